@@ -27,18 +27,21 @@ class MigrationsTest {
   private static final Path RELEASED = MODULE.resolve("src/test/releases/migrations.sha256");
 
   @Test
-  void whatWasReleasedStaysAsItIs() throws IOException {
-    assertThat(scripts())
+  void releasedScriptsAreUnchanged() throws IOException {
+    assertThat(computeScriptChecksums())
         .as("a released script is never changed: write another one that changes what it made")
-        .containsAllEntriesOf(released());
+        .containsAllEntriesOf(readReleasedChecksums());
   }
 
   @Test
-  void whatIsNewComesAfterWhatWasReleased() throws IOException {
-    Map<String, String> released = released();
-    int last = released.keySet().stream().mapToInt(MigrationsTest::version).max().orElseThrow();
+  void newScriptsHaveHigherVersionsThanReleasedOnes() throws IOException {
+    Map<String, String> releasedChecksums = readReleasedChecksums();
+    int last =
+        releasedChecksums.keySet().stream().mapToInt(MigrationsTest::version).max().orElseThrow();
 
-    assertThat(scripts().keySet().stream().filter(script -> !released.containsKey(script)))
+    assertThat(
+            computeScriptChecksums().keySet().stream()
+                .filter(script -> !releasedChecksums.containsKey(script)))
         .as("V%d is released: a new script has a higher number", last)
         .allSatisfy(script -> assertThat(version(script)).isGreaterThan(last));
   }
@@ -48,31 +51,31 @@ class MigrationsTest {
   }
 
   /** Checksums by name, as {@code sha256sum} writes them. */
-  private static Map<String, String> released() throws IOException {
-    Map<String, String> released = new TreeMap<>();
+  private static Map<String, String> readReleasedChecksums() throws IOException {
+    Map<String, String> releasedChecksums = new TreeMap<>();
     for (String line : Files.readAllLines(RELEASED)) {
       String[] sumAndName = line.split(" +", 2);
-      released.put(sumAndName[1], sumAndName[0]);
+      releasedChecksums.put(sumAndName[1], sumAndName[0]);
     }
-    return released;
+    return releasedChecksums;
   }
 
-  private static Map<String, String> scripts() throws IOException {
-    Map<String, String> sums = new TreeMap<>();
+  private static Map<String, String> computeScriptChecksums() throws IOException {
+    Map<String, String> checksums = new TreeMap<>();
     try (Stream<Path> files = Files.list(SCRIPTS)) {
       for (Path script :
           files.filter(file -> file.getFileName().toString().startsWith("V")).toList()) {
-        sums.put(SCRIPTS.relativize(script).toString(), sha256(Files.readAllBytes(script)));
+        checksums.put(SCRIPTS.relativize(script).toString(), sha256(Files.readAllBytes(script)));
       }
     }
-    return sums;
+    return checksums;
   }
 
   private static String sha256(byte[] content) {
     try {
       return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content));
-    } catch (NoSuchAlgorithmException never) {
-      throw new IllegalStateException(never);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
     }
   }
 }

@@ -14,19 +14,19 @@ import org.junit.jupiter.api.Test;
 final class CommittedEventsTest {
   @Test
   void eventObserversRunOnlyAfterCommit() {
-    List<JavaParameter> heard =
+    List<JavaParameter> observerParameters =
         ProductClasses.classes().stream()
             .map(JavaClass::getMethods)
-            .flatMap(methods -> methods.stream().flatMap(each -> each.getParameters().stream()))
-            .filter(each ->
-                each.isAnnotatedWith(Observes.class)
-                    && each.getRawType().isEquivalentTo(DomainEvent.class))
+            .flatMap(methods -> methods.stream().flatMap(method -> method.getParameters().stream()))
+            .filter(parameter ->
+                parameter.isAnnotatedWith(Observes.class)
+                    && parameter.getRawType().isEquivalentTo(DomainEvent.class))
             .toList();
 
-    assertThat(heard)
+    assertThat(observerParameters)
         .isNotEmpty()
-        .allSatisfy(each ->
-            assertThat(each.getAnnotationOfType(Observes.class).during())
+        .allSatisfy(parameter ->
+            assertThat(parameter.getAnnotationOfType(Observes.class).during())
                 .isEqualTo(TransactionPhase.AFTER_SUCCESS));
   }
 }

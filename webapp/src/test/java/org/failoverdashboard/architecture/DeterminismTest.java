@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that time, randomness and ids are injected, so that tests can replay a failover. */
 final class DeterminismTest {
-  private static final JavaClasses PRODUCT = ProductClasses.classes();
+  private static final JavaClasses PRODUCT_CLASSES = ProductClasses.classes();
 
   @ParameterizedTest
   @ValueSource(
@@ -40,7 +40,7 @@ final class DeterminismTest {
         .doNotBelongToAnyOf(SystemTime.class)
         .should()
         .callMethod(clock, "now")
-        .check(PRODUCT);
+        .check(PRODUCT_CLASSES);
   }
 
   @Test
@@ -54,7 +54,7 @@ final class DeterminismTest {
         .callMethod(System.class, "currentTimeMillis")
         .orShould()
         .callMethod(Clock.class, "systemUTC")
-        .check(PRODUCT);
+        .check(PRODUCT_CLASSES);
   }
 
   @Test
@@ -65,7 +65,7 @@ final class DeterminismTest {
         .should()
         .callMethodWhere(
             target(owner(assignableTo(Thread.class))).and(target(nameMatching("sleep"))))
-        .check(PRODUCT);
+        .check(PRODUCT_CLASSES);
   }
 
   @Test
@@ -79,6 +79,6 @@ final class DeterminismTest {
         .callMethod(UUID.class, "randomUUID")
         .orShould()
         .callMethod(ThreadLocalRandom.class, "current")
-        .check(PRODUCT);
+        .check(PRODUCT_CLASSES);
   }
 }

@@ -12,23 +12,24 @@ import org.failoverdashboard.web.yaml.InventoryYaml;
 import org.junit.jupiter.api.Test;
 
 final class InventoryDocumentTest {
-  private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```(\\w*)\n(.*?)^ *```");
+  private static final Pattern CODE_BLOCK_PATTERN =
+      Pattern.compile("(?ms)^ *```(\\w*)\n(.*?)^ *```");
 
   @Test
   void everyInventoryExampleParses() throws IOException {
     String page = Files.readString(Path.of("../docs/operations/clusters.md"));
-    int read = 0;
-    for (MatchResult block : BLOCK.matcher(page).results().toList()) {
+    int parsedCount = 0;
+    for (MatchResult block : CODE_BLOCK_PATTERN.matcher(page).results().toList()) {
       String text = block.group(2);
       if (block.group(1).equals("yaml")) {
         assertThat(InventoryYaml.read(text).clusters()).as(text).isNotEmpty();
-        read++;
+        parsedCount++;
       } else if (CsvServerList.isServerList(text)) {
         assertThat(CsvServerList.read(text).inventory().clusters()).as(text).hasSize(1);
-        read++;
+        parsedCount++;
       }
     }
 
-    assertThat(read).isGreaterThanOrEqualTo(3);
+    assertThat(parsedCount).isGreaterThanOrEqualTo(3);
   }
 }

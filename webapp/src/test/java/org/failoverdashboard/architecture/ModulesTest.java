@@ -21,8 +21,8 @@ import org.w3c.dom.Document;
 
 /** Enforces the module boundaries of docs/development/architecture.md. */
 final class ModulesTest {
-  private static final JavaClasses PRODUCT = ProductClasses.classes();
-  private static final String ROOT = "org.failoverdashboard.";
+  private static final JavaClasses PRODUCT_CLASSES = ProductClasses.classes();
+  private static final String ROOT_PACKAGE = "org.failoverdashboard.";
 
   @Test
   void everyModuleIsScanned() {
@@ -37,21 +37,24 @@ final class ModulesTest {
             "history",
             "alerting",
             "web")) {
-      assertThat(PRODUCT.that(resideInAPackage(ROOT + module + ".."))).as(module).isNotEmpty();
+      assertThat(PRODUCT_CLASSES.that(resideInAPackage(ROOT_PACKAGE + module + "..")))
+          .as(module)
+          .isNotEmpty();
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"regions", "access", "monitoring", "failover", "history", "alerting"})
   void modulesAreUsedOnlyThroughTheirApi(String module) {
-    String inside = ROOT + module + "..";
+    String modulePackage = ROOT_PACKAGE + module + "..";
     noClasses()
         .that()
-        .resideOutsideOfPackage(inside)
+        .resideOutsideOfPackage(modulePackage)
         .should()
         .dependOnClassesThat(
-            resideInAPackage(inside).and(resideOutsideOfPackage(ROOT + module + ".api..")))
-        .check(PRODUCT);
+            resideInAPackage(modulePackage)
+                .and(resideOutsideOfPackage(ROOT_PACKAGE + module + ".api..")))
+        .check(PRODUCT_CLASSES);
   }
 
   /** The core makes the decisions and plans that the failover module executes. */
@@ -59,11 +62,12 @@ final class ModulesTest {
   void onlyFailoverUsesCoreInternals() {
     noClasses()
         .that()
-        .resideOutsideOfPackages(ROOT + "core..", ROOT + "failover..")
+        .resideOutsideOfPackages(ROOT_PACKAGE + "core..", ROOT_PACKAGE + "failover..")
         .should()
         .dependOnClassesThat(
-            resideInAPackage(ROOT + "core..").and(resideOutsideOfPackage(ROOT + "core.api..")))
-        .check(PRODUCT);
+            resideInAPackage(ROOT_PACKAGE + "core..")
+                .and(resideOutsideOfPackage(ROOT_PACKAGE + "core.api..")))
+        .check(PRODUCT_CLASSES);
   }
 
   @ParameterizedTest
@@ -72,10 +76,10 @@ final class ModulesTest {
   void noModuleDependsOnTheWebApplication(String module) {
     noClasses()
         .that()
-        .resideInAPackage(ROOT + module + "..")
+        .resideInAPackage(ROOT_PACKAGE + module + "..")
         .should()
-        .dependOnClassesThat(resideInAPackage(ROOT + "web.."))
-        .check(PRODUCT);
+        .dependOnClassesThat(resideInAPackage(ROOT_PACKAGE + "web.."))
+        .check(PRODUCT_CLASSES);
   }
 
   @ParameterizedTest
@@ -83,20 +87,20 @@ final class ModulesTest {
   void onlyAlertingAndTheWebApplicationDependOnHistory(String module) {
     noClasses()
         .that()
-        .resideInAPackage(ROOT + module + "..")
+        .resideInAPackage(ROOT_PACKAGE + module + "..")
         .should()
-        .dependOnClassesThat(resideInAPackage(ROOT + "history.."))
-        .check(PRODUCT);
+        .dependOnClassesThat(resideInAPackage(ROOT_PACKAGE + "history.."))
+        .check(PRODUCT_CLASSES);
   }
 
   @Test
   void onlyTheWebApplicationDependsOnAlerting() {
     noClasses()
         .that()
-        .resideOutsideOfPackages(ROOT + "alerting..", ROOT + "web..")
+        .resideOutsideOfPackages(ROOT_PACKAGE + "alerting..", ROOT_PACKAGE + "web..")
         .should()
-        .dependOnClassesThat(resideInAPackage(ROOT + "alerting.."))
-        .check(PRODUCT);
+        .dependOnClassesThat(resideInAPackage(ROOT_PACKAGE + "alerting.."))
+        .check(PRODUCT_CLASSES);
   }
 
   @Test
@@ -105,19 +109,19 @@ final class ModulesTest {
         .should()
         .dependOnClassesThat(
             resideInAnyPackage(
-                ROOT + "embedded..",
-                ROOT + "lab..",
-                ROOT + "fixtures..",
-                ROOT + "launcher..",
-                ROOT + "bench.."))
-        .check(PRODUCT);
+                ROOT_PACKAGE + "embedded..",
+                ROOT_PACKAGE + "lab..",
+                ROOT_PACKAGE + "fixtures..",
+                ROOT_PACKAGE + "launcher..",
+                ROOT_PACKAGE + "bench.."))
+        .check(PRODUCT_CLASSES);
   }
 
   @Test
   void theCoreIsPureJava() {
     classes()
         .that()
-        .resideInAPackage(ROOT + "core..")
+        .resideInAPackage(ROOT_PACKAGE + "core..")
         .should()
         .onlyDependOnClassesThat(
             resideInAnyPackage(
@@ -126,18 +130,18 @@ final class ModulesTest {
                 "java.util..",
                 "java.math..",
                 "org.jspecify..",
-                ROOT + "core..",
-                ROOT + "common..",
-                ROOT + "regions.api..",
-                ROOT + "monitoring.api.."))
-        .check(PRODUCT);
+                ROOT_PACKAGE + "core..",
+                ROOT_PACKAGE + "common..",
+                ROOT_PACKAGE + "regions.api..",
+                ROOT_PACKAGE + "monitoring.api.."))
+        .check(PRODUCT_CLASSES);
   }
 
   @Test
   void domainPackagesUseNoContainerOrIoClasses() {
     noClasses()
         .that()
-        .resideInAPackage(ROOT + "(*).domain..")
+        .resideInAPackage(ROOT_PACKAGE + "(*).domain..")
         .should()
         .dependOnClassesThat(
             resideInAnyPackage(
@@ -149,34 +153,36 @@ final class ModulesTest {
                 "org.redisson..",
                 "org.hibernate..",
                 "org.eclipse.microprofile.."))
-        .check(PRODUCT);
+        .check(PRODUCT_CLASSES);
   }
 
   @Test
   void commonDependsOnNoOtherModule() {
     noClasses()
         .that()
-        .resideInAPackage(ROOT + "common..")
+        .resideInAPackage(ROOT_PACKAGE + "common..")
         .should()
         .dependOnClassesThat(
-            resideInAPackage(ROOT + ".").and(resideOutsideOfPackage(ROOT + "common..")))
-        .check(PRODUCT);
+            resideInAPackage(ROOT_PACKAGE + ".")
+                .and(resideOutsideOfPackage(ROOT_PACKAGE + "common..")))
+        .check(PRODUCT_CLASSES);
   }
 
   @Test
   void productModulesUseTestToolingOnlyInTestScope() throws Exception {
-    List<Path> tooling = modulesIn("../modules/testing");
-    assertThat(tooling).isNotEmpty();
+    List<Path> toolingModules = modulesIn("../modules/testing");
+    assertThat(toolingModules).isNotEmpty();
     for (Path module :
         Stream.concat(modulesIn("..").stream(), modulesIn("../modules").stream()).toList()) {
       Document pom =
           DocumentBuilderFactory.newInstance()
               .newDocumentBuilder()
               .parse(module.resolve("pom.xml").toFile());
-      for (Path tool : tooling) {
-        String dependency =
-            "//dependency[artifactId='%s' and not(scope='test')]".formatted(tool.getFileName());
-        assertThat(XPathFactory.newInstance().newXPath().evaluate(dependency, pom))
+      for (Path toolingModule : toolingModules) {
+        String dependencyXpath =
+            "//dependency[artifactId='%s' and not(scope='test')]"
+                .formatted(toolingModule.getFileName());
+        assertThat(XPathFactory.newInstance().newXPath().evaluate(dependencyXpath, pom))
             .as(module.toString())
             .isEmpty();
       }

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /** The classes that go into the WAR: of the modules and the web application. */
 final class ProductClasses {
-  private static final Pattern ELSEWHERE =
+  private static final Pattern NON_PRODUCT_PATTERN =
       Pattern.compile(".*/org/failoverdashboard/(lab|embedded|fixtures|client|jdbc)/.*");
 
   private static final JavaClasses CLASSES = importClasses();
@@ -27,6 +27,6 @@ final class ProductClasses {
   }
 
   private static boolean isProduct(Location location) {
-    return !location.matches(ELSEWHERE);
+    return !location.matches(NON_PRODUCT_PATTERN);
   }
 }

@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Test;
 class UnsharedConnectionsTest {
   @Test
   void noConnectionToTheControlDatabaseIsShared() {
-    List<JavaField> sources =
+    List<JavaField> dataSourceFields =
         ProductClasses.classes().stream()
             .flatMap(type -> type.getFields().stream())
             .filter(field -> field.getRawType().isEquivalentTo(DataSource.class))
             .filter(field -> field.isAnnotatedWith(Resource.class))
             .toList();
 
-    assertThat(sources)
+    assertThat(dataSourceFields)
         .hasSizeGreaterThan(3)
         .noneMatch(field -> field.getAnnotationOfType(Resource.class).shareable());
   }

@@ -19,21 +19,22 @@ public final class Clusters {
 
   private Clusters() {}
 
-  public static NodeId id(int number) {
+  public static NodeId nodeId(int number) {
     return new NodeId(new UUID(1, number));
   }
 
-  public static ClusterView orders(long term, NodeView... nodes) {
-    return orders(new UUID(2, 0), Diagnosis.Kind.HEALTHY, term, nodes);
+  public static ClusterView ordersCluster(long term, NodeView... nodes) {
+    return ordersCluster(new UUID(2, 0), Diagnosis.Kind.HEALTHY, term, nodes);
   }
 
-  public static ClusterView orders(UUID id, Diagnosis.Kind kind, long term, NodeView... nodes) {
+  public static ClusterView ordersCluster(
+      UUID id, Diagnosis.Kind kind, long term, NodeView... nodes) {
     return new ClusterView(
         new ClusterId(id),
         "orders",
         term,
-        id(1),
-        new Diagnosis(kind, id(1), "seen"),
+        nodeId(1),
+        new Diagnosis(kind, nodeId(1), "seen"),
         false,
         List.of(),
         List.of(nodes),
@@ -60,7 +61,7 @@ public final class Clusters {
       @Nullable Long lagBytes,
       @Nullable Duration lag) {
     return new NodeView(
-        id(number),
+        nodeId(number),
         "orders-" + number,
         "eu-central-1",
         role,

@@ -27,12 +27,13 @@ public final class Programs {
   private Programs() {}
 
   /** On ports that nobody has, without the data of an earlier start. */
-  public static DashboardServerSettings fresh(Path directory, Map<String, String> environment) {
+  public static DashboardServerSettings freshSettings(
+      Path directory, Map<String, String> environment) {
     return settings(directory, environment, false);
   }
 
   /** On ports that nobody has, with the data that the directory holds. */
-  public static DashboardServerSettings keepingData(
+  public static DashboardServerSettings settingsKeepingData(
       Path directory, Map<String, String> environment) {
     return settings(directory, environment, true);
   }
@@ -41,21 +42,26 @@ public final class Programs {
       Path directory, Map<String, String> environment, boolean keepData) {
     PortAllocator ports = PortAllocator.shared();
     return new DashboardServerSettings(
-        REPOSITORY, directory, ports.next(), ports.next(), small(environment), keepData);
+        REPOSITORY,
+        directory,
+        ports.next(),
+        ports.next(),
+        tuneForSmallFleet(environment),
+        keepData);
   }
 
   /** With a lab, on ports that nobody has. */
-  public static LabDashboard.Options inLab(Path directory, Map<String, String> environment) {
+  public static LabDashboard.Options labOptions(Path directory, Map<String, String> environment) {
     PortAllocator ports = PortAllocator.shared();
     return new LabDashboard.Options(
-        REPOSITORY, directory, ports.next(), ports.next(), small(environment));
+        REPOSITORY, directory, ports.next(), ports.next(), tuneForSmallFleet(environment));
   }
 
   /** A control database that the test brings counts as large, with which a start takes longer. */
-  private static Map<String, String> small(Map<String, String> environment) {
+  private static Map<String, String> tuneForSmallFleet(Map<String, String> environment) {
     Map<String, String> tuned = new HashMap<>(environment);
     if (environment.containsKey("FAILOVER_DB_HOST")) {
-      tuned.putIfAbsent(LibertyServer.TUNING, "small");
+      tuned.putIfAbsent(LibertyServer.TUNING_VARIABLE, "small");
     }
     return tuned;
   }
@@ -77,13 +83,13 @@ public final class Programs {
   }
 
   /** Its own control database, as the superuser. */
-  public static SqlClient control(DashboardServer dashboardServer) {
+  public static SqlClient controlDatabase(DashboardServer dashboardServer) {
     return SqlClient.on(Objects.requireNonNull(dashboardServer.database()), "failover");
   }
 
   /** The header {@code Authorization} for a name and a password. */
-  public static String basic(String name, String password) {
-    byte[] pair = (name + ":" + password).getBytes(StandardCharsets.UTF_8);
-    return "Basic " + Base64.getEncoder().encodeToString(pair);
+  public static String basicAuth(String name, String password) {
+    byte[] credentials = (name + ":" + password).getBytes(StandardCharsets.UTF_8);
+    return "Basic " + Base64.getEncoder().encodeToString(credentials);
   }
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * HttpClient}.
  */
 public final class ApiClient {
-  private static final String API = "/api/v1";
+  private static final String API_PREFIX = "/api/v1";
   private static final String JSON = "application/json";
   private static final int CONNECT_TIMEOUT_MS = 10_000;
   private static final int HEALTH_TIMEOUT_MS = 10_000;
@@ -33,7 +33,7 @@ public final class ApiClient {
   /** An import may check a thousand nodes. */
   private static final int WRITE_TIMEOUT_MS = 180_000;
 
-  private final String base;
+  private final String baseUrl;
   private final Supplier<String> authorization;
   private final @Nullable SSLSocketFactory tls;
   private final Supplier<UUID> requestIds;
@@ -46,11 +46,11 @@ public final class ApiClient {
   }
 
   ApiClient(
-      URI base,
+      URI baseUrl,
       Supplier<String> authorization,
       @Nullable SSLSocketFactory tls,
       Supplier<UUID> requestIds) {
-    this.base = base.toString().replaceFirst("(/api/v1)?/*$", "");
+    this.baseUrl = baseUrl.toString().replaceFirst("(/api/v1)?/*$", "");
     this.authorization = authorization;
     this.tls = tls;
     this.requestIds = requestIds;
@@ -69,16 +69,16 @@ public final class ApiClient {
   }
 
   public JsonNode get(String path) {
-    return json(get(path, JSON));
+    return parseJson(get(path, JSON));
   }
 
   public String get(String path, String mediaType) {
-    return accepted(read(path, mediaType));
+    return requireSuccess(read(path, mediaType));
   }
 
   private Reply read(String path, String mediaType) {
     return send(
-        API + path,
+        API_PREFIX + path,
         READ_TIMEOUT_MS,
         connection -> {
           connection.setRequestProperty("Authorization", authorization.get());
@@ -93,8 +93,8 @@ public final class ApiClient {
   /** Changes some fields of a resource. Fails if another user changes it meanwhile. */
   public JsonNode update(String path, ObjectNode fields) {
     Reply current = read(path, JSON);
-    JsonNode changed = ((ObjectNode) json(accepted(current))).setAll(fields);
-    return write("PUT", path, JSON, changed.toString().getBytes(UTF_8), current.etag());
+    JsonNode updated = ((ObjectNode) parseJson(requireSuccess(current))).setAll(fields);
+    return write("PUT", path, JSON, updated.toString().getBytes(UTF_8), current.etag());
   }
 
   public JsonNode post(String path, JsonNode body) {
@@ -113,7 +113,7 @@ public final class ApiClient {
       String method, String path, String mediaType, byte[] body, @Nullable String etag) {
     Reply reply =
         send(
-            API + path,
+            API_PREFIX + path,
             WRITE_TIMEOUT_MS,
             connection -> {
               connection.setRequestProperty("Authorization", authorization.get());
@@ -132,20 +132,20 @@ public final class ApiClient {
             });
     return reply.status() == HttpURLConnection.HTTP_NO_CONTENT
         ? JsonTrees.object()
-        : json(accepted(reply));
+        : parseJson(requireSuccess(reply));
   }
 
   /** Returns the health report, which needs no credentials and also comes with HTTP 503. */
   public JsonNode health() {
-    return json(send("/health", HEALTH_TIMEOUT_MS, _ -> {}).body());
+    return parseJson(send("/health", HEALTH_TIMEOUT_MS, _ -> {}).body());
   }
 
   private Reply send(String path, int timeoutMs, RequestWriter request) {
     try {
       HttpURLConnection connection =
-          (HttpURLConnection) URI.create(base + path).toURL().openConnection();
-      if (tls != null && connection instanceof HttpsURLConnection secure) {
-        secure.setSSLSocketFactory(tls);
+          (HttpURLConnection) URI.create(baseUrl + path).toURL().openConnection();
+      if (tls != null && connection instanceof HttpsURLConnection httpsConnection) {
+        httpsConnection.setSSLSocketFactory(tls);
       }
       connection.setInstanceFollowRedirects(false);
       connection.setConnectTimeout(CONNECT_TIMEOUT_MS);
@@ -164,30 +164,31 @@ public final class ApiClient {
       throw new ApiException(
           ApiException.NO_RESPONSE,
           "TLS with %s failed: %s\nCheck the host name and port. For a private CA, use --ca-file."
-              .formatted(base, e.getMessage()),
+              .formatted(baseUrl, e.getMessage()),
           e);
     } catch (IOException e) {
       throw new ApiException(
           ApiException.NO_RESPONSE,
           "Cannot reach Failover Dashboard at %s: %s. Start it, or select another server with --url."
-              .formatted(base, e instanceof UnknownHostException ? "unknown host" : e.getMessage()),
+              .formatted(
+                  baseUrl, e instanceof UnknownHostException ? "unknown host" : e.getMessage()),
           e);
     }
   }
 
-  private String accepted(Reply reply) {
+  private String requireSuccess(Reply reply) {
     if (reply.status() / 100 == 2) {
       return reply.body();
     }
     String message = describeProblem(JsonTrees.parse(reply.body()));
     if (reply.status() == 401) {
       message =
-          base
+          baseUrl
               + " rejected the credentials. Provide a valid API key with --key-file or FAILOVER_API_KEY.";
     } else if (message.isEmpty()) {
       message =
           "%s returned HTTP %d. Check the URL and that the server has started."
-              .formatted(base, reply.status());
+              .formatted(baseUrl, reply.status());
     }
     throw new ApiException(reply.status(), message, null);
   }
@@ -204,12 +205,12 @@ public final class ApiClient {
     return errors.isEmpty() ? problem.path("detail").asText(problem.toString()) : errors;
   }
 
-  private JsonNode json(String body) {
+  private JsonNode parseJson(String body) {
     JsonNode json = JsonTrees.parse(body);
     if (json.isMissingNode()) {
       throw new ApiException(
           ApiException.NO_RESPONSE,
-          base + " did not return JSON. Check the URL and that the server has started.",
+          baseUrl + " did not return JSON. Check the URL and that the server has started.",
           null);
     }
     return json;

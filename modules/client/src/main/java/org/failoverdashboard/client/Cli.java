@@ -70,15 +70,15 @@ public final class Cli {
       words.add("--help");
     }
     // Reflecting on only the requested command shortens startup.
-    List<Class<?>> requested =
+    List<Class<?>> requestedCommands =
         commands.stream()
             .filter(type -> type.getAnnotation(Command.class).name().equals(words.getFirst()))
             .toList();
-    CommandLine root = parser(requested.isEmpty() ? commands : requested);
+    CommandLine root = parser(requestedCommands.isEmpty() ? commands : requestedCommands);
     try {
       List<CommandLine> path = root.parseArgs(words.toArray(String[]::new)).asCommandLineList();
-      CommandLine selected = path.getLast();
-      Object command = selected.getCommand();
+      CommandLine selectedCommand = path.getLast();
+      Object command = selectedCommand.getCommand();
       if (root.isVersionHelpRequested()) {
         terminal.print(
             "Failover Dashboard "
@@ -86,24 +86,26 @@ public final class Cli {
                         Cli.class.getPackage().getImplementationVersion(), "(development build)")
                     .replace("-SNAPSHOT", ""));
       } else if (path.stream().anyMatch(CommandLine::isUsageHelpRequested)) {
-        selected.usage(terminal.out(), terminal.interactive() ? Help.Ansi.AUTO : Help.Ansi.OFF);
+        selectedCommand.usage(
+            terminal.out(), terminal.interactive() ? Help.Ansi.AUTO : Help.Ansi.OFF);
       } else if (command instanceof Completion) {
         // The script searches all words for a subcommand. The first, "failover", would always
         // match.
         terminal.print(
             AutoComplete.bash("failover", root)
                 .replace("in \"${COMP_WORDS[@]}\"", "in \"${COMP_WORDS[@]:1}\""));
-      } else if (selected
+      } else if (selectedCommand
           .getCommandSpec()
           .usageMessage()
           .synopsisSubcommandLabel()
           .equals("COMMAND")) {
         // The label of an optional subcommand is [COMMAND].
         throw new ParameterException(
-            selected, "Missing command: " + String.join(", ", selected.getSubcommands().keySet()));
+            selectedCommand,
+            "Missing command: " + String.join(", ", selectedCommand.getSubcommands().keySet()));
       } else {
-        requireOwnOptions(path);
-        return executor.applyAsInt(selected.getCommandSpec());
+        rejectParentOptions(path);
+        return executor.applyAsInt(selectedCommand.getCommandSpec());
       }
       return ExitStatus.OK.code();
     } catch (ParameterException e) {
@@ -142,7 +144,7 @@ public final class Cli {
   }
 
   /** A subcommand would ignore its parent's {@code --url} and act on another server. */
-  private static void requireOwnOptions(List<CommandLine> path) {
+  private static void rejectParentOptions(List<CommandLine> path) {
     if (path.stream()
         .limit(path.size() - 1L)
         .anyMatch(parent -> !parent.getParseResult().matchedOptions().isEmpty())) {
@@ -157,16 +159,18 @@ public final class Cli {
     if (error instanceof UnmatchedArgumentException unmatched
         && !unmatched.getUnmatched().isEmpty()) {
       // Omits the value of an unknown option, which may be a secret.
-      String word = unmatched.getUnmatched().getFirst().replaceFirst("=.*", "");
+      String argument = unmatched.getUnmatched().getFirst().replaceFirst("=.*", "");
       String problem =
           command.getSubcommands().isEmpty() ? "Unexpected argument" : "Unknown command";
-      List<String> similar = unmatched.getSuggestions();
+      List<String> suggestions = unmatched.getSuggestions();
       message =
           "%s '%s'.%s"
               .formatted(
                   unmatched.isUnknownOption() ? "Unknown option" : problem,
-                  word,
-                  similar.isEmpty() ? "" : " Did you mean " + String.join(" or ", similar) + "?");
+                  argument,
+                  suggestions.isEmpty()
+                      ? ""
+                      : " Did you mean " + String.join(" or ", suggestions) + "?");
     }
     return "%s\nUsage: %sAdd --help for details."
         .formatted(

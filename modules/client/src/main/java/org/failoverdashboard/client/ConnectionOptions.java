@@ -61,19 +61,19 @@ final class ConnectionOptions {
   private @Nullable String authorization;
 
   ApiClient connect(ClientEnvironment environment) {
-    Optional<URI> remote =
+    Optional<URI> remoteUrl =
         environment.resolve(url, "FAILOVER_URL").map(ConnectionOptions::parseUrl);
     return new ApiClient(
-        remote.orElse(environment.localUrl()),
+        remoteUrl.orElse(environment.localUrl()),
         () -> {
           if (authorization == null) {
-            authorization = authorization(environment, remote);
+            authorization = authorization(environment, remoteUrl);
           }
           return authorization;
         },
         environment
             .resolve(Objects.toString(caFile, null), "FAILOVER_CA_FILE")
-            .map(ConnectionOptions::trusting)
+            .map(ConnectionOptions::createSocketFactory)
             .orElse(null),
         () -> new UuidV7(environment.time(), new SecureRandom()).next());
   }
@@ -86,15 +86,15 @@ final class ConnectionOptions {
           && uri.getPort() <= 65_535) {
         return uri;
       }
-    } catch (URISyntaxException invalid) {
+    } catch (URISyntaxException e) {
       // Reported below, without the text, which may contain a password.
     }
     throw ClientException.usage(
         "The server URL must have the form https://HOST[:PORT], without a user or password.");
   }
 
-  private String authorization(ClientEnvironment environment, Optional<URI> remote) {
-    if (remote.filter(ConnectionOptions::isUnprotected).isPresent()) {
+  private String authorization(ClientEnvironment environment, Optional<URI> remoteUrl) {
+    if (remoteUrl.filter(ConnectionOptions::isUnprotected).isPresent()) {
       throw ClientException.usage(
           "Plain HTTP would expose the API key to the network. Use an https:// URL (port 9443 by default).");
     }
@@ -113,14 +113,14 @@ final class ConnectionOptions {
     }
     // The local admin password must not reach any other server.
     Optional<String> password =
-        remote.isPresent() ? Optional.empty() : environment.localAdminPassword().get();
+        remoteUrl.isPresent() ? Optional.empty() : environment.localAdminPassword().get();
     return password
         .map(secret ->
             "Basic " + Base64.getEncoder().encodeToString(("admin:" + secret).getBytes(UTF_8)))
         .orElseThrow(() ->
             ClientException.usage(
                 "No API key was given. Create one on the API keys page, and provide it with --key-file or FAILOVER_API_KEY."
-                    + (remote.isPresent()
+                    + (remoteUrl.isPresent()
                         ? ""
                         : " The owner of the local instance can use --data DIR instead.")));
   }
@@ -147,7 +147,7 @@ final class ConnectionOptions {
     }
   }
 
-  private static SSLSocketFactory trusting(String file) {
+  private static SSLSocketFactory createSocketFactory(String file) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(

@@ -14,7 +14,7 @@ import java.io.IOException;
  * takes to run.
  */
 public final class JsonTrees {
-  private static final JsonFactory PARSERS = new JsonFactory();
+  private static final JsonFactory JSON_FACTORY = new JsonFactory();
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
   private JsonTrees() {}
@@ -25,9 +25,9 @@ public final class JsonTrees {
 
   /** Returns a missing node if the text is not a JSON object. */
   static JsonNode parse(String text) {
-    try (JsonParser parser = PARSERS.createParser(text)) {
+    try (JsonParser parser = JSON_FACTORY.createParser(text)) {
       return parser.nextToken() == JsonToken.START_OBJECT ? read(parser) : NODES.missingNode();
-    } catch (IOException malformed) {
+    } catch (IOException e) {
       return NODES.missingNode();
     }
   }

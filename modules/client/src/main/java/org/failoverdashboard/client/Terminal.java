@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  * @param interactive whether both input and output are a terminal
  */
 public record Terminal(InputStream in, PrintStream out, PrintStream err, boolean interactive) {
-  private static final Pattern CONTROLS = Pattern.compile("[\\p{Cc}&&[^\n\t]]");
+  private static final Pattern CONTROL_CHARACTERS = Pattern.compile("[\\p{Cc}&&[^\n\t]]");
   private static final Pattern BIDI_OVERRIDES =
       Pattern.compile("[\\x{202A}-\\x{202E}\\x{2066}-\\x{2069}]");
 
@@ -27,13 +27,13 @@ public record Terminal(InputStream in, PrintStream out, PrintStream err, boolean
 
   /** Makes control characters visible. The notation is JSON's, so JSON output keeps its values. */
   public static String escape(String text) {
-    return escape(BIDI_OVERRIDES, escape(CONTROLS, text));
+    return escape(BIDI_OVERRIDES, escape(CONTROL_CHARACTERS, text));
   }
 
   private static String escape(Pattern characters, String text) {
     return characters
         .matcher(text)
-        .replaceAll(found -> "\\\\u%04x".formatted((int) found.group().charAt(0)));
+        .replaceAll(match -> "\\\\u%04x".formatted((int) match.group().charAt(0)));
   }
 
   public void print(String text) {
@@ -46,7 +46,7 @@ public record Terminal(InputStream in, PrintStream out, PrintStream err, boolean
 
   /** Prints YAML. Valid YAML has no raw control characters, so it stays unchanged. */
   public void printYaml(String yaml) {
-    out.writeBytes(escape(CONTROLS, yaml).getBytes(UTF_8));
+    out.writeBytes(escape(CONTROL_CHARACTERS, yaml).getBytes(UTF_8));
   }
 
   /** Prepares for the next view of {@code --watch}. */
@@ -59,11 +59,11 @@ public record Terminal(InputStream in, PrintStream out, PrintStream err, boolean
   /**
    * Reads one line; empty at the end of input.
    *
-   * @param withoutTerminal the error message if the user cannot be asked
+   * @param noTerminalMessage the error message if the user cannot be asked
    */
-  public String ask(String question, String withoutTerminal) {
+  public String ask(String question, String noTerminalMessage) {
     if (!interactive) {
-      throw ClientException.usage(withoutTerminal);
+      throw ClientException.usage(noTerminalMessage);
     }
     err.print(escape(question));
     err.flush();
@@ -73,7 +73,7 @@ public record Terminal(InputStream in, PrintStream out, PrintStream err, boolean
         line.write(next);
       }
     } catch (IOException e) {
-      throw new ClientException(ExitStatus.USAGE, withoutTerminal, e);
+      throw new ClientException(ExitStatus.USAGE, noTerminalMessage, e);
     }
     return line.toString(UTF_8).strip();
   }

@@ -14,15 +14,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ChangeCommandsTest extends ClientFixture {
-  private static final String SWITCHOVER = "/clusters/billing/switchover";
-  private static final String PLAN = "200 {'outcome':'SWITCH_OVER','would_promote':'b'}";
-  private static final String RUNNING =
+  private static final String SWITCHOVER_PATH = "/clusters/billing/switchover";
+  private static final String PLAN_RESPONSE = "200 {'outcome':'SWITCH_OVER','would_promote':'b'}";
+  private static final String RUNNING_RESPONSE =
       "200 {'id':'1','state':'RUNNING','steps':[{'step':'PROMOTE','node':'b'}]}";
 
   @BeforeEach
-  void acceptASwitchover() {
-    respond(SWITCHOVER, PLAN, "202 {'operation':{'id':'1','state':'WAITING'}}");
-    respond("/operations/1", RUNNING, "503 {}", RUNNING, RUNNING.replace("RUNNING", "COMPLETED"));
+  void acceptSwitchover() {
+    respond(SWITCHOVER_PATH, PLAN_RESPONSE, "202 {'operation':{'id':'1','state':'WAITING'}}");
+    respond(
+        "/operations/1",
+        RUNNING_RESPONSE,
+        "503 {}",
+        RUNNING_RESPONSE,
+        RUNNING_RESPONSE.replace("RUNNING", "COMPLETED"));
   }
 
   @ParameterizedTest
@@ -34,7 +39,7 @@ class ChangeCommandsTest extends ClientFixture {
     "-r test, '', 3"
   })
   void changesNothingWithoutReasonAndConfirmation(String options, String input, int code) {
-    typed = input;
+    typedInput = input;
     run(code, "switchover billing " + options);
     assertThat(out).contains("New primary: b");
     assertThat(requests)
@@ -47,14 +52,15 @@ class ChangeCommandsTest extends ClientFixture {
   @ParameterizedTest
   @CsvSource({"COMPLETED, 0, false", "ABANDONED, 1, true"})
   void printsRollbackStepsOnlyAfterARollback(String state, int code, boolean printed) {
-    respond("/operations/1", RUNNING.replace("PROMOTE", "RELEASE").replace("RUNNING", state));
+    respond(
+        "/operations/1", RUNNING_RESPONSE.replace("PROMOTE", "RELEASE").replace("RUNNING", state));
     run(code, "switchover billing --yes -r test");
     assertThat(out.contains("re-enabling writes")).isEqualTo(printed);
   }
 
   @Test
   void promotesTheConfirmedNodeAndPrintsEachStepOnce() {
-    typed = "new kernel\ny\n";
+    typedInput = "new kernel\ny\n";
     run(0, "switchover billing");
     assertThat(requests.get(1).body()).isEqualTo("{'target':'b','reason':'new kernel'}");
     assertThat(out).containsOnlyOnce("b: promoting a standby").contains("Status: completed");
@@ -91,7 +97,7 @@ class ChangeCommandsTest extends ClientFixture {
     respond("/operations/1", "503 {}");
     run(4, "switchover billing -y -r test");
     assertThat(err).containsOnlyOnce("Retrying").contains("result is unknown");
-    respond(SWITCHOVER, PLAN, "504 timeout");
+    respond(SWITCHOVER_PATH, PLAN_RESPONSE, "504 timeout");
     run(4, "switchover billing -y -r test");
     assertThat(err).contains("may have been accepted");
   }
@@ -108,10 +114,10 @@ class ChangeCommandsTest extends ClientFixture {
 
   @Test
   void losingALogicalSlotNeedsItsOwnOption() {
-    respond(SWITCHOVER, "200 {'outcome':'REFUSE','obstacles':[{'lift':'logical-slot-loss'}]}");
+    respond(SWITCHOVER_PATH, "200 {'outcome':'REFUSE','obstacles':[{'lift':'logical-slot-loss'}]}");
     run(3, "switchover billing -y -r test");
     assertThat(out).contains("--allow-slot-loss");
-    acceptASwitchover();
+    acceptSwitchover();
     run(0, "switchover billing -y -r test --allow-slot-loss");
     assertThat(requests.get(1).body()).contains("'override':['logical-slot-loss']");
   }
@@ -158,28 +164,28 @@ class ChangeCommandsTest extends ClientFixture {
 
   @Test
   void showsTheOutputOfAFailedRestartAndResumesIt() {
-    String failed =
+    String failedJob =
         "{'id':'3','cluster':'billing','kind':'RESTART','state':'FAILED','steps':[{'state':'FAILED','node':'b','output':'no such unit'}]}";
-    respond("/clusters/billing/restart", "200 {'blockers':[]}", "202 " + failed);
+    respond("/clusters/billing/restart", "200 {'blockers':[]}", "202 " + failedJob);
     run(1, "restart billing -y -r test");
     assertThat(out).contains("no such unit", "--resume");
-    respond("/clusters/billing/jobs", "200 {'items':[" + failed + "]}");
-    respond("/clusters/billing/jobs/3/resume", "200 " + failed.replace("FAILED", "COMPLETED"));
+    respond("/clusters/billing/jobs", "200 {'items':[" + failedJob + "]}");
+    respond("/clusters/billing/jobs/3/resume", "200 " + failedJob.replace("FAILED", "COMPLETED"));
     run(3, "rebuild billing b --resume -y -r test");
     run(0, "restart billing --resume -y -r test");
   }
 
   @Test
   void appliesOnlyTheConfirmedDifferences(@TempDir Path directory) throws IOException {
-    String apply =
+    String applyCommand =
         "inventory apply --prune " + Files.writeString(directory.resolve("Nodes.CSV"), "a;b");
     String plan = "200 {'changes':[{'what':'cluster','name':'old','action':'deleted'}]}";
-    typed = "y";
+    typedInput = "y";
     respond("/inventory/import", plan, plan.replace("old", "new"));
-    run(3, apply);
+    run(3, applyCommand);
     assertThat(out).contains("- delete cluster old");
     assertThat(requests).allMatch(request -> request.line().contains("dry_run=true"));
-    run(0, apply);
+    run(0, applyCommand);
     assertThat(requests.getLast().line()).contains("dry_run=false&prune=true");
     assertThat(requests.getLast().contentType()).isEqualTo("text/csv");
   }

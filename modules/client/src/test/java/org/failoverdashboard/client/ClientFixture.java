@@ -43,7 +43,7 @@ abstract class ClientFixture {
   String err = "";
 
   /** What the user types; null without a terminal. */
-  @Nullable String typed;
+  @Nullable String typedInput;
 
   private final Map<String, Deque<String>> responses = new ConcurrentHashMap<>();
 
@@ -71,8 +71,8 @@ abstract class ClientFixture {
     serve(HttpServer.create());
   }
 
-  final void serve(HttpServer unbound) throws IOException {
-    server = unbound;
+  final void serve(HttpServer unboundServer) throws IOException {
+    server = unboundServer;
     server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", this::handle);
     server.start();
@@ -119,16 +119,16 @@ abstract class ClientFixture {
     ByteArrayOutputStream errors = new ByteArrayOutputStream();
     Terminal terminal =
         new Terminal(
-            new ByteArrayInputStream(Objects.toString(typed, "").getBytes(UTF_8)),
+            new ByteArrayInputStream(Objects.toString(typedInput, "").getBytes(UTF_8)),
             new PrintStream(output, true, UTF_8),
             new PrintStream(errors, true, UTF_8),
-            typed != null);
+            typedInput != null);
     ClientEnvironment environment =
         new ClientEnvironment(
             settings, URI.create(url()), () -> Optional.of("local"), terminal, new SkippingTime());
     int code =
         Cli.run(
-            ClientCommands.ALL,
+            ClientCommands.ALL_COMMANDS,
             List.of(line.split(" ")),
             terminal,
             command -> ((ClientCommand) command.userObject()).execute(environment));

@@ -88,10 +88,10 @@ class ConnectionTest extends ClientFixture {
         password);
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(keys.getKeyManagers(), null, null);
-    HttpsServer secure = HttpsServer.create();
-    secure.setHttpsConfigurator(new HttpsConfigurator(context));
+    HttpsServer httpsServer = HttpsServer.create();
+    httpsServer.setHttpsConfigurator(new HttpsConfigurator(context));
     stopServer();
-    serve(secure);
+    serve(httpsServer);
     settings.put("FAILOVER_API_KEY", "fdk_1");
     settings.put("FAILOVER_URL", "https://localhost:" + server.getAddress().getPort());
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class DrillCommandTest extends ClientFixture {
   private static final String DRILL = "{'id':'1','cluster':'b','kind':'DRILL','state':'COMPLETED'}";
-  private static final String OLDER =
+  private static final String DRILL_HISTORY =
       DRILL + ",{'id':'0','cluster':'b','kind':'DRILL','state':'COMPLETED'}]}";
 
   @BeforeEach
@@ -23,10 +23,10 @@ class DrillCommandTest extends ClientFixture {
   void switchbackDecidesTheExitCode(int code, String state) {
     respond(
         "/operations",
-        "200 {'items':[" + OLDER,
+        "200 {'items':[" + DRILL_HISTORY,
         "503 {}",
         "200 {'items':[{'id':'2','cluster':'b','kind':'DRILL','state':'RUNNING'},{'cluster':'other'},"
-            + OLDER);
+            + DRILL_HISTORY);
     respond("/operations/2", "200 {'id':'2','state':'" + state + "'}");
     run(code, "drill b -y -r test -o json");
     assertThat(JsonTrees.parse(out).at("/switchback/state").asText()).isEqualTo(state);
@@ -34,14 +34,16 @@ class DrillCommandTest extends ClientFixture {
 
   @Test
   void timeoutBeforeTheSwitchbackIsPending() {
-    respond("/operations", "200 {'items':[" + OLDER);
+    respond("/operations", "200 {'items':[" + DRILL_HISTORY);
     run(4, "drill b -y -r test --timeout 2s");
     assertThat(out).contains("has not started");
   }
 
   @Test
   void skippedSwitchbackIsAFailure() {
-    respond("/operations", "200 {'items':[{'id':'2','cluster':'b','kind':'SWITCHOVER'}," + OLDER);
+    respond(
+        "/operations",
+        "200 {'items':[{'id':'2','cluster':'b','kind':'SWITCHOVER'}," + DRILL_HISTORY);
     run(1, "drill b -y -r test");
     assertThat(out).contains("another operation");
   }

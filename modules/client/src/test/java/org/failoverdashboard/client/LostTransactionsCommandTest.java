@@ -12,7 +12,7 @@ class LostTransactionsCommandTest extends ClientFixture {
   private static final String PATH = "/incidents/" + ID;
 
   @BeforeEach
-  void incidentWithLoss() {
+  void stubIncidentWithLoss() {
     String incident =
         "{'id':'"
             + ID

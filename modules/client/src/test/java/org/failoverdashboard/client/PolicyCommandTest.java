@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PolicyCommandTest extends ClientFixture {
   @BeforeEach
-  void policy() {
+  void stubPolicy() {
     respond(
         "/clusters/b/policy",
         """

@@ -106,19 +106,19 @@ class ViewCommandsTest extends ClientFixture {
 
   @Test
   void escapesServerTextInTablesJsonAndErrors() throws IOException {
-    String hostile = "\\u001b[2J\\u009b1m\\r\\u202e\\nforged";
-    String printable = "[ -~\n]+";
-    respond("/alerts", "200 {'open':[{'summary':'" + hostile + "'}]}");
+    String hostileText = "\\u001b[2J\\u009b1m\\r\\u202e\\nforged";
+    String printablePattern = "[ -~\n]+";
+    respond("/alerts", "200 {'open':[{'summary':'" + hostileText + "'}]}");
     run(0, "alerts");
-    assertThat(out).matches(printable).hasLineCount(2);
+    assertThat(out).matches(printablePattern).hasLineCount(2);
     run(0, "alerts -o json");
-    assertThat(out).matches(printable);
+    assertThat(out).matches(printablePattern);
     JsonMapper mapper = new JsonMapper();
     assertThat(mapper.readTree(out).at("/open/0/summary"))
-        .isEqualTo(mapper.readTree('"' + hostile + '"'));
-    respond("/alerts", "403 {'detail':'" + hostile + "'}");
+        .isEqualTo(mapper.readTree('"' + hostileText + '"'));
+    respond("/alerts", "403 {'detail':'" + hostileText + "'}");
     run(1, "alerts");
-    assertThat(err).matches(printable);
+    assertThat(err).matches(printablePattern);
   }
 
   @Test
@@ -127,7 +127,7 @@ class ViewCommandsTest extends ClientFixture {
     run(0, "status");
     assertThat(out).isEqualTo("{\n  \"status\" : \"DOWN\"\n}\n");
     assertThat(requests.getFirst().authorization()).isNull();
-    typed = "";
+    typedInput = "";
     run(3, "status --check");
     assertThat(out).startsWith("Failover Dashboard is DOWN.");
   }

@@ -18,16 +18,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that Helm renders the chart into valid Kubernetes manifests. */
 final class ChartTest {
-  private static final Path KUBERNETES =
+  private static final Path KUBERNETES_DIRECTORY =
       Path.of(System.getProperty("failover.repository", "../.."), "modules/deployment/kubernetes")
           .toAbsolutePath()
           .normalize();
-  private static final Helm CHART = new Helm(KUBERNETES.resolve("failover-dashboard"));
+  private static final Helm CHART = new Helm(KUBERNETES_DIRECTORY.resolve("failover-dashboard"));
 
   private static final String KUBERNETES_VERSION = "1.34";
 
   /** Everything that a value can switch on. */
-  private static final Map<String, String> ALL =
+  private static final Map<String, String> ALL_VALUES =
       Map.ofEntries(
           Map.entry("settings.FAILOVER_OBSERVER_REGION", "eu-central-1"),
           Map.entry("tlsSecret", "dashboard-tls"),
@@ -51,26 +51,26 @@ final class ChartTest {
           Map.entry("tolerations[0].key", "dedicated"));
 
   @Test
-  void helmFindsNothingToComplainOf() {
+  void helmLintPasses() {
     LintResult lint = CHART.lint().strict().call();
 
     assertThat(lint.isFailed()).as(String.join("\n", lint.getMessages())).isFalse();
   }
 
   @Test
-  void everythingIsOfTheTypesOfTheApi() throws IOException {
-    List<JsonNode> usual = Manifests.parse(template(Map.of()));
-    List<JsonNode> all = Manifests.parse(template(ALL));
+  void manifestsMatchKubernetesApiTypes() throws IOException {
+    List<JsonNode> defaultManifests = Manifests.parse(renderTemplate(Map.of()));
+    List<JsonNode> allManifests = Manifests.parse(renderTemplate(ALL_VALUES));
 
-    assertThat(usual).hasSize(5).allSatisfy(Manifests::check);
-    assertThat(all).hasSize(15).allSatisfy(Manifests::check);
+    assertThat(defaultManifests).hasSize(5).allSatisfy(Manifests::check);
+    assertThat(allManifests).hasSize(15).allSatisfy(Manifests::check);
   }
 
   @Test
-  void aFieldThatTheApiDoesNotKnowIsFound() throws IOException {
-    List<JsonNode> all = Manifests.parse(template(ALL));
+  void detectsUnknownApiField() throws IOException {
+    List<JsonNode> manifests = Manifests.parse(renderTemplate(ALL_VALUES));
 
-    for (JsonNode manifest : all) {
+    for (JsonNode manifest : manifests) {
       if (manifest.path("spec") instanceof ObjectNode spec) {
         spec.put("replicaz", 3);
         assertThatThrownBy(() -> Manifests.check(manifest)).hasMessageContaining("replicaz");
@@ -80,19 +80,19 @@ final class ChartTest {
 
   /** What observers share may be away without Kubernetes taking all of them out, or ending them. */
   @Test
-  void noProbeAsksWhatAllObserversShare() throws IOException {
-    JsonNode observer =
-        Manifests.find(Manifests.parse(template(Map.of())), "StatefulSet")
+  void probesDoNotCheckSharedDependencies() throws IOException {
+    JsonNode container =
+        Manifests.find(Manifests.parse(renderTemplate(Map.of())), "StatefulSet")
             .at("/spec/template/spec/containers/0");
 
-    assertThat(observer.at("/readinessProbe/httpGet/path").asText()).isEqualTo("/health/started");
-    assertThat(observer.at("/livenessProbe/httpGet/path").asText()).isEqualTo("/health/live");
-    assertThat(observer.at("/startupProbe/httpGet/path").asText()).isEqualTo("/health/live");
+    assertThat(container.at("/readinessProbe/httpGet/path").asText()).isEqualTo("/health/started");
+    assertThat(container.at("/livenessProbe/httpGet/path").asText()).isEqualTo("/health/live");
+    assertThat(container.at("/startupProbe/httpGet/path").asText()).isEqualTo("/health/live");
   }
 
   /** Probes and services ask for the ports by name. A file's numbers arrive as floats. */
   @Test
-  void aPortOfAValuesFileIsWhereTheProgramIsAsked(@TempDir Path directory) throws IOException {
+  void usesPortFromValuesFile(@TempDir Path directory) throws IOException {
     Path values =
         Files.writeString(
             directory.resolve("values.yaml"),
@@ -102,91 +102,99 @@ final class ChartTest {
               FAILOVER_AGENT_PORT: 8480
               FAILOVER_HISTORY_WAITING_EVENTS: 1000000
             """);
-    List<JsonNode> all = Manifests.parse(template().withValuesFile(values).call());
+    List<JsonNode> manifests = Manifests.parse(renderTemplate().withValuesFile(values).call());
 
-    assertThat(all).allSatisfy(Manifests::check);
-    JsonNode observer = Manifests.find(all, "StatefulSet").at("/spec/template/spec/containers/0");
-    assertThat(observer.path("ports").findValuesAsText("containerPort"))
+    assertThat(manifests).allSatisfy(Manifests::check);
+    JsonNode container =
+        Manifests.find(manifests, "StatefulSet").at("/spec/template/spec/containers/0");
+    assertThat(container.path("ports").findValuesAsText("containerPort"))
         .containsExactly("8443", "8480");
-    assertThat(observer.path("env").findValuesAsText("value")).contains("8443", "8480", "1000000");
-    assertThat(all.toString()).doesNotContain("9443");
+    assertThat(container.path("env").findValuesAsText("value")).contains("8443", "8480", "1000000");
+    assertThat(manifests.toString()).doesNotContain("9443");
   }
 
   /** {@code helm upgrade --reuse-values} knows no value that is newer than the release. */
   @Test
-  void aReleaseOfAnEarlierChartCanBeUpgradedWithItsValues() throws IOException {
-    assertThat(template(Map.of("primaries", "null", "cloudnativepg", "null")))
-        .isEqualTo(template(Map.of()));
+  void acceptsValuesOfEarlierChartRelease() throws IOException {
+    assertThat(renderTemplate(Map.of("primaries", "null", "cloudnativepg", "null")))
+        .isEqualTo(renderTemplate(Map.of()));
   }
 
   @Test
   void cloudNativePgSpecIsWritableOnlyOnRequest() throws IOException {
-    String namespace = "cloudnativepg.namespaces[0]";
-    List<JsonNode> usual = Manifests.parse(template(Map.of(namespace, "databases")));
-    assertThat(Manifests.find(usual, "Role").at("/rules/0/verbs")).hasToString("[\"get\"]");
-    assertThat(Manifests.find(usual, "RoleBinding").at("/subjects/0/name"))
-        .isEqualTo(Manifests.find(usual, "ServiceAccount").at("/metadata/name"))
+    String namespaceKey = "cloudnativepg.namespaces[0]";
+    List<JsonNode> defaultManifests =
+        Manifests.parse(renderTemplate(Map.of(namespaceKey, "databases")));
+    assertThat(Manifests.find(defaultManifests, "Role").at("/rules/0/verbs"))
+        .hasToString("[\"get\"]");
+    assertThat(Manifests.find(defaultManifests, "RoleBinding").at("/subjects/0/name"))
+        .isEqualTo(Manifests.find(defaultManifests, "ServiceAccount").at("/metadata/name"))
         .isEqualTo(
-            Manifests.find(usual, "StatefulSet").at("/spec/template/spec/serviceAccountName"));
+            Manifests.find(defaultManifests, "StatefulSet")
+                .at("/spec/template/spec/serviceAccountName"));
 
-    List<JsonNode> all =
+    List<JsonNode> writableManifests =
         Manifests.parse(
-            template(Map.of(namespace, "databases", "cloudnativepg.replicaClusters", "true")));
+            renderTemplate(
+                Map.of(namespaceKey, "databases", "cloudnativepg.replicaClusters", "true")));
     String manual =
-        Files.readString(KUBERNETES.resolve("../../../docs/operations/cloudnativepg.md"));
-    JsonNode documented =
+        Files.readString(KUBERNETES_DIRECTORY.resolve("../../../docs/operations/cloudnativepg.md"));
+    JsonNode documentedManifest =
         Manifests.parse(manual.split("```yaml", 2)[1].split("```", 2)[0]).getFirst();
-    assertThat(Manifests.find(all, "Role").path("rules")).isEqualTo(documented.path("rules"));
+    assertThat(Manifests.find(writableManifests, "Role").path("rules"))
+        .isEqualTo(documentedManifest.path("rules"));
   }
 
   /** The Prometheus Operator calls a job like the service, whatever that is called. */
   @Test
-  void theRulesAskForTheJobThatTheObserversAre() throws IOException {
-    List<JsonNode> all = Manifests.parse(template(ALL));
-    JsonNode job = Manifests.find(all, "ServiceMonitor").at("/spec/endpoints/0/relabelings/0");
+  void alertRulesUseInstanceJobLabel() throws IOException {
+    List<JsonNode> manifests = Manifests.parse(renderTemplate(ALL_VALUES));
+    JsonNode job =
+        Manifests.find(manifests, "ServiceMonitor").at("/spec/endpoints/0/relabelings/0");
 
     assertThat(job.path("targetLabel").asText()).isEqualTo("job");
-    assertThat(Manifests.find(all, "PrometheusRule").toString())
+    assertThat(Manifests.find(manifests, "PrometheusRule").toString())
         .contains("up{job=\\\"" + job.path("replacement").asText() + "\\\"}");
   }
 
   @Test
-  void wrongValuesEndInASentenceThatNamesThem() {
+  void invalidValuesFailWithMessageNamingThem() {
     assertThatThrownBy(() -> CHART.template().withKubeVersion(KUBERNETES_VERSION).call())
         .hasMessageContaining("settings.FAILOVER_DB_HOST");
-    assertThatThrownBy(() -> template(Map.of("replicaz", "3"))).hasMessageContaining("replicaz");
-    assertThatThrownBy(() -> template(Map.of("settings.DB_PORT", "5433")))
+    assertThatThrownBy(() -> renderTemplate(Map.of("replicaz", "3")))
+        .hasMessageContaining("replicaz");
+    assertThatThrownBy(() -> renderTemplate(Map.of("settings.DB_PORT", "5433")))
         .hasMessageContaining("DB_PORT");
-    assertThatThrownBy(() -> template(Map.of("ingress.enabled", "true")))
+    assertThatThrownBy(() -> renderTemplate(Map.of("ingress.enabled", "true")))
         .hasMessageContaining("ingress.host");
   }
 
   /** They are for whoever has no Helm, and say the same as the chart. */
   @Test
-  void theManifestsAreThoseOfTheChart() throws IOException {
-    Path made = Path.of("target/manifests.yaml").toAbsolutePath();
-    Path kept = KUBERNETES.resolve("manifests.yaml");
-    String head = "# Made by Helm from the chart beside this file: change that one.\n";
-    Files.createDirectories(made.getParent());
-    Files.writeString(made, head + template(Map.of()));
+  void plainManifestsMatchChart() throws IOException {
+    Path generatedFile = Path.of("target/manifests.yaml").toAbsolutePath();
+    Path committedFile = KUBERNETES_DIRECTORY.resolve("manifests.yaml");
+    String header = "# Made by Helm from the chart beside this file: change that one.\n";
+    Files.createDirectories(generatedFile.getParent());
+    Files.writeString(generatedFile, header + renderTemplate(Map.of()));
 
-    assertThat(kept)
-        .as("the chart changed: cp %s %s", made, kept)
+    assertThat(committedFile)
+        .as("the chart changed: cp %s %s", generatedFile, committedFile)
         .exists()
-        .hasSameTextualContentAs(made);
+        .hasSameTextualContentAs(generatedFile);
   }
 
-  static List<JsonNode> withEverything() throws IOException {
-    return Manifests.parse(template(ALL));
+  static List<JsonNode> renderWithAllValues() throws IOException {
+    return Manifests.parse(renderTemplate(ALL_VALUES));
   }
 
-  private static String template(Map<String, String> values) {
-    TemplateCommand template = template();
+  private static String renderTemplate(Map<String, String> values) {
+    TemplateCommand template = renderTemplate();
     values.forEach(template::set);
     return template.call();
   }
 
-  private static TemplateCommand template() {
+  private static TemplateCommand renderTemplate() {
     return CHART
         .template()
         .withName("failover")

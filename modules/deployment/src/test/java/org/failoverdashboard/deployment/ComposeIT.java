@@ -40,154 +40,163 @@ final class ComposeIT {
   private static final Path REPOSITORY = Path.of("..", "..").toAbsolutePath().normalize();
   private static final Path CONTAINERS = REPOSITORY.resolve("modules/deployment/containers");
   private static final Path SCRIPTS = Path.of("src/test/bash").toAbsolutePath();
-  private static final Duration LIMIT = Duration.ofMinutes(10);
-  private static final String PROGRAM = "failover-dashboard:0.1.0";
-  private static final String PAGES = "http://localhost:9080";
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
+  private static final String DASHBOARD_IMAGE = "failover-dashboard:0.1.0";
+  private static final String DASHBOARD_URL = "http://localhost:9080";
 
   private final Time time = new SystemTime();
-  private final Map<String, Process> running = new HashMap<>();
+  private final Map<String, Process> processes = new HashMap<>();
   private JsonNode compose = JSON.createObjectNode();
   @TempDir private Path directory;
 
   @BeforeEach
-  void makeHosts() throws Exception {
+  void createHosts() throws Exception {
     assertTrue(
         start("probe", List.of("unshare", "--mount", "--net", "--pid", "--fork", "true"), Map.of())
                 .waitFor()
             == 0,
         "compose.yaml is not tried: only root may make hosts with networks of their own");
     // Unlike Jackson's own reader this one takes what "<<" refers to.
-    Object read = new Yaml().load(Files.readString(CONTAINERS.resolve("compose.yaml")));
-    compose = JSON.valueToTree(read);
-    everybodys(directory);
+    Object parsedYaml = new Yaml().load(Files.readString(CONTAINERS.resolve("compose.yaml")));
+    compose = JSON.valueToTree(parsedYaml);
+    makeWorldAccessible(directory);
     // The checkout may be closed to the users that run the services.
     Path entry = Path.of("docker-entrypoint.sh");
-    everybodys(Files.copy(SCRIPTS.resolve(entry), directory.resolve(entry)));
+    makeWorldAccessible(Files.copy(SCRIPTS.resolve(entry), directory.resolve(entry)));
     try (Stream<Path> files = Files.list(REPOSITORY.resolve("target/release"))) {
       Path archive =
-          files.filter(each -> each.toString().endsWith(".tar.gz")).findFirst().orElseThrow();
-      List<String> tar = List.of("tar", "-xzf", archive.toString(), "--strip-components=1");
-      assertThat(start("image", tar, Map.of()).waitFor()).isZero();
+          files.filter(file -> file.toString().endsWith(".tar.gz")).findFirst().orElseThrow();
+      List<String> tarCommand = List.of("tar", "-xzf", archive.toString(), "--strip-components=1");
+      assertThat(start("image", tarCommand, Map.of()).waitFor()).isZero();
     }
     List<String> command = new ArrayList<>(List.of("unshare", "--mount", "--net", "--pid"));
     command.addAll(List.of("--fork", "--kill-child", "--mount-proc", "bash"));
     command.addAll(List.of(SCRIPTS.resolve("compose.sh").toString(), directory.toString()));
     compose.path("services").fieldNames().forEachRemaining(command::add);
-    running.put("", start("hosts", command, Map.of()));
-    await("the hosts", () -> said("hosts").endsWith("ready\n"));
+    processes.put("", start("hosts", command, Map.of()));
+    await("the hosts", () -> readLog("hosts").endsWith("ready\n"));
   }
 
   @AfterEach
-  void endHosts() throws InterruptedException {
-    Process hosts = running.get("");
+  void stopHosts() throws InterruptedException {
+    Process hosts = processes.get("");
     if (hosts != null) {
       hosts.destroyForcibly().waitFor();
     }
   }
 
   @Test
-  void itBringsAPageThatWatchesACluster() throws Exception {
-    up("watch");
+  void composeStackServesDashboardAndMonitorsCluster() throws Exception {
+    startService("watch");
 
-    assertThat(running("watch").waitFor()).as(said("watch")).isZero();
-    assertThat(said("watch")).contains("billing-fra", "billing-iad", "is monitored");
-    assertThat(isDone("dashboard", "curl", "-fs", PAGES + "/login.xhtml")).isTrue();
+    assertThat(requireProcess("watch").waitFor()).as(readLog("watch")).isZero();
+    assertThat(readLog("watch")).contains("billing-fra", "billing-iad", "is monitored");
+    assertThat(commandSucceeds("dashboard", "curl", "-fs", DASHBOARD_URL + "/login.xhtml"))
+        .isTrue();
     await(
         "a healthy cluster",
         () -> {
-          isDone("dashboard", "curl", "-su", "admin:development", PAGES + "/api/v1/status");
-          JsonNode clusters = JSON.readTree(said("asked")).path("clusters");
+          commandSucceeds(
+              "dashboard", "curl", "-su", "admin:development", DASHBOARD_URL + "/api/v1/status");
+          JsonNode clusters = JSON.readTree(readLog("asked")).path("clusters");
           return clusters.path(0).path("diagnosis").path("kind").asText().equals("HEALTHY");
         });
-    assertThat(running("redis").isAlive()).as(said("redis")).isTrue();
+    assertThat(requireProcess("redis").isAlive()).as(readLog("redis")).isTrue();
   }
 
   /** Starts the service after what it depends on. */
-  private void up(String name) throws Exception {
+  private void startService(String name) throws Exception {
     JsonNode service = compose.path("services").path(name);
-    for (var needed : service.path("depends_on").properties()) {
-      if (!running.containsKey(needed.getKey())) {
-        up(needed.getKey());
+    for (var dependency : service.path("depends_on").properties()) {
+      if (!processes.containsKey(dependency.getKey())) {
+        startService(dependency.getKey());
       }
-      if (needed.getValue().path("condition").asText().equals("service_healthy")) {
-        await(needed.getKey(), () -> isHealthy(needed.getKey()));
+      if (dependency.getValue().path("condition").asText().equals("service_healthy")) {
+        await(dependency.getKey(), () -> isHealthy(dependency.getKey()));
       }
     }
-    Path own = everybodys(Files.createDirectory(directory.resolve(name + ".own")));
+    Path serviceDirectory =
+        makeWorldAccessible(Files.createDirectory(directory.resolve(name + ".own")));
     Map<String, String> variables = new HashMap<>();
     service
         .path("environment")
         .properties()
-        .forEach(each -> variables.put(each.getKey(), each.getValue().asText()));
-    variables.put("HOME", own.toString());
-    variables.put("FAILOVER_DATA", own.resolve("observer").toString());
-    variables.put("PGDATA", own.resolve("data").toString());
-    variables.put("INIT", everybodys(Files.createDirectory(own.resolve("init"))).toString());
+        .forEach(entry -> variables.put(entry.getKey(), entry.getValue().asText()));
+    variables.put("HOME", serviceDirectory.toString());
+    variables.put("FAILOVER_DATA", serviceDirectory.resolve("observer").toString());
+    variables.put("PGDATA", serviceDirectory.resolve("data").toString());
+    variables.put(
+        "INIT",
+        makeWorldAccessible(Files.createDirectory(serviceDirectory.resolve("init"))).toString());
     for (JsonNode config : service.path("configs")) {
       String file = config.path("target").asText().replaceFirst(".*/", "");
-      Files.writeString(own.resolve("init").resolve(file), content(config.path("source").asText()));
+      Files.writeString(
+          serviceDirectory.resolve("init").resolve(file),
+          readConfig(config.path("source").asText()));
     }
     String network = service.path("network_mode").asText("service:" + name);
-    List<String> command = inside(network.replaceFirst("service:", ""));
-    if (service.path("image").asText().equals(PROGRAM)) {
+    List<String> command = enterHostCommand(network.replaceFirst("service:", ""));
+    if (service.path("image").asText().equals(DASHBOARD_IMAGE)) {
       command.addAll(List.of("setpriv", "--reuid=10001", "--regid=0", "--clear-groups"));
       command.addAll(List.of("--no-new-privs", "--bounding-set=-all"));
       command.add(directory.resolve("bin/failover").toString());
-      command.addAll(words(service.path("command"), "serve"));
+      command.addAll(toArguments(service.path("command"), "serve"));
     } else {
       command.addAll(List.of("runuser", "-u", "postgres", "--"));
       boolean ready = service.has("entrypoint") || name.equals("redis");
-      command.addAll(words(service.path("entrypoint"), ready ? "env" : "docker-entrypoint.sh"));
-      command.addAll(words(service.path("command"), "postgres"));
+      command.addAll(
+          toArguments(service.path("entrypoint"), ready ? "env" : "docker-entrypoint.sh"));
+      command.addAll(toArguments(service.path("command"), "postgres"));
     }
-    running.put(name, start(name, command, variables));
+    processes.put(name, start(name, command, variables));
   }
 
-  private Process running(String name) {
-    return Objects.requireNonNull(running.get(name), name);
+  private Process requireProcess(String name) {
+    return Objects.requireNonNull(processes.get(name), name);
   }
 
-  private String content(String config) throws IOException {
+  private String readConfig(String config) throws IOException {
     JsonNode source = compose.path("configs").path(config);
     return source.has("file")
         ? Files.readString(CONTAINERS.resolve(source.path("file").asText()))
-        : unescaped(source.path("content").asText());
+        : unescape(source.path("content").asText());
   }
 
-  private static List<String> words(JsonNode list, String otherwise) {
-    List<String> words = new ArrayList<>();
-    list.forEach(word -> words.add(unescaped(word.asText())));
-    return words.isEmpty() ? List.of(otherwise) : words;
+  private static List<String> toArguments(JsonNode list, String fallback) {
+    List<String> arguments = new ArrayList<>();
+    list.forEach(argument -> arguments.add(unescape(argument.asText())));
+    return arguments.isEmpty() ? List.of(fallback) : arguments;
   }
 
   /** Compose itself fills in what follows a single one. */
-  private static String unescaped(String text) {
+  private static String unescape(String text) {
     return text.replace("$$", "$");
   }
 
   /** As the file says, or else the image. */
   private boolean isHealthy(String name) throws IOException {
-    assertThat(running(name).isAlive()).as("%s: %s", name, said(name)).isTrue();
-    List<String> test = words(compose.at("/services/" + name + "/healthcheck/test"), "");
-    return test.size() > 1
-        ? isDone(name, test.subList(1, test.size()).toArray(String[]::new))
-        : isDone(name, "curl", "-fs", PAGES + "/health/started");
+    assertThat(requireProcess(name).isAlive()).as("%s: %s", name, readLog(name)).isTrue();
+    List<String> healthCheck =
+        toArguments(compose.at("/services/" + name + "/healthcheck/test"), "");
+    return healthCheck.size() > 1
+        ? commandSucceeds(name, healthCheck.subList(1, healthCheck.size()).toArray(String[]::new))
+        : commandSucceeds(name, "curl", "-fs", DASHBOARD_URL + "/health/started");
   }
 
-  private boolean isDone(String host, String... words) throws IOException {
-    List<String> command = inside(host);
-    command.addAll(List.of(words));
+  private boolean commandSucceeds(String host, String... arguments) throws IOException {
+    List<String> command = enterHostCommand(host);
+    command.addAll(List.of(arguments));
     return start("asked", command, Map.of()).onExit().join().exitValue() == 0;
   }
 
-  private List<String> inside(String host) throws IOException {
+  private List<String> enterHostCommand(String host) throws IOException {
     String first = Files.readString(directory.resolve(host + ".pid")).strip();
-    long outer = running("").children().findFirst().orElseThrow().pid();
+    long outerPid = requireProcess("").children().findFirst().orElseThrow().pid();
     return new ArrayList<>(
         List.of(
             "nsenter",
             "--target",
-            Long.toString(outer),
+            Long.toString(outerPid),
             "--mount",
             "--net",
             "--pid",
@@ -206,33 +215,34 @@ final class ComposeIT {
       throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
     builder.environment().putAll(variables);
-    String postgres;
+    String postgresBin;
     try (Stream<Path> versions = Files.list(Path.of("/usr/lib/postgresql"))) {
-      postgres = versions.sorted().toList().getLast().resolve("bin").toString();
+      postgresBin = versions.sorted().toList().getLast().resolve("bin").toString();
     }
     builder
         .environment()
-        .merge("PATH", directory + ":" + postgres, (path, ours) -> ours + ":" + path);
+        .merge("PATH", directory + ":" + postgresBin, (path, extraPath) -> extraPath + ":" + path);
     Path log = directory.resolve(name + ".log");
     return builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
   }
 
-  private String said(String name) throws IOException {
+  private String readLog(String name) throws IOException {
     return Files.readString(directory.resolve(name + ".log"), UTF_8);
   }
 
-  private static Path everybodys(Path place) throws IOException {
-    return Files.setPosixFilePermissions(place, PosixFilePermissions.fromString("rwxrwxrwx"));
+  private static Path makeWorldAccessible(Path path) throws IOException {
+    return Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxrwxrwx"));
   }
 
   private interface Condition {
     boolean holds() throws IOException;
   }
 
-  private void await(String what, Condition condition) throws IOException, InterruptedException {
-    long limit = time.nanoTime() + LIMIT.toNanos();
+  private void await(String description, Condition condition)
+      throws IOException, InterruptedException {
+    long limit = time.nanoTime() + TIMEOUT.toNanos();
     while (!condition.holds()) {
-      assertThat(time.nanoTime()).as("waited in vain for " + what).isLessThan(limit);
+      assertThat(time.nanoTime()).as("waited in vain for " + description).isLessThan(limit);
       time.sleep(Duration.ofMillis(500));
     }
   }

@@ -17,14 +17,14 @@ final class FakeDashboardApi implements AutoCloseable {
   /** The id of billing. */
   static final String CLUSTER = "0199a000-0000-7000-8000-000000000000";
 
-  private static final String INVENTORY =
+  private static final String INVENTORY_JSON =
       """
       {"clusters":[{"name":"billing","nodes":[
         {"name":"billing-fra","host":"10.1.0.4","port":5433},
         {"name":"billing-iad","host":"10.2.0.4","port":5432},
         {"name":"billing-six","host":"2001:db8::4","port":5432}]}]}
       """;
-  private static final String STATUS =
+  private static final String STATUS_TEMPLATE =
       """
       {"clusters":[{"id":"%s","name":"billing","term":%d,"primary":%s,"nodes":[
         {"name":%s,"state":"%s","simulated":null}]},{"name":"new","term":0,"primary":null,"nodes":[]}]}
@@ -35,8 +35,8 @@ final class FakeDashboardApi implements AutoCloseable {
 
   FakeDashboardApi() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    answer("/api/v1/inventory", () -> INVENTORY);
-    answer("/api/v1/status", () -> status);
+    serve("/api/v1/inventory", () -> INVENTORY_JSON);
+    serve("/api/v1/status", () -> status);
     server.start();
   }
 
@@ -45,21 +45,21 @@ final class FakeDashboardApi implements AutoCloseable {
   }
 
   void publish(long term, String node) {
-    tell(CLUSTER, term, node, "PRIMARY");
+    setStatus(CLUSTER, term, node, "PRIMARY");
   }
 
-  void tell(String cluster, long term, String node, String state) {
+  void setStatus(String cluster, long term, String node, String state) {
     String name = '"' + node + '"';
-    status = STATUS.formatted(cluster, term, name, name, state);
+    status = STATUS_TEMPLATE.formatted(cluster, term, name, name, state);
   }
 
   void losePrimary(long term, String node) {
-    status = STATUS.formatted(CLUSTER, term, "null", '"' + node + '"', "DOWN");
+    status = STATUS_TEMPLATE.formatted(CLUSTER, term, "null", '"' + node + '"', "DOWN");
   }
 
   void becomeStandbyCluster(long term) {
     status =
-        STATUS.formatted(
+        STATUS_TEMPLATE.formatted(
             CLUSTER,
             term,
             "null,\"diagnosis\":{\"kind\":\"FOLLOWING\"}",
@@ -72,7 +72,7 @@ final class FakeDashboardApi implements AutoCloseable {
     server.stop(0);
   }
 
-  private void answer(String path, Supplier<String> document) {
+  private void serve(String path, Supplier<String> document) {
     server.createContext(
         path,
         exchange -> {

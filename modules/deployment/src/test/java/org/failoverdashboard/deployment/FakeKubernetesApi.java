@@ -27,7 +27,7 @@ final class FakeKubernetesApi implements AutoCloseable {
 
   FakeKubernetesApi() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext("/", this::answer);
+    server.createContext("/", this::handle);
     server.start();
   }
 
@@ -48,15 +48,16 @@ final class FakeKubernetesApi implements AutoCloseable {
     server.stop(0);
   }
 
-  private synchronized void answer(HttpExchange exchange) throws IOException {
+  private synchronized void handle(HttpExchange exchange) throws IOException {
     String path = exchange.getRequestURI().getPath();
-    JsonNode sent = JSON.readTree(exchange.getRequestBody());
+    JsonNode requestBody = JSON.readTree(exchange.getRequestBody());
     int status =
         switch (exchange.getRequestMethod()) {
           case "GET" -> objects.containsKey(path) ? 200 : 404;
-          case "POST" -> create(path + "/" + sent.at("/metadata/name").asText(), sent);
-          case "PUT" -> replace(path, sent);
-          case "DELETE" -> delete(path, sent.at("/preconditions/resourceVersion"));
+          case "POST" ->
+              create(path + "/" + requestBody.at("/metadata/name").asText(), requestBody);
+          case "PUT" -> replace(path, requestBody);
+          case "DELETE" -> delete(path, requestBody.at("/preconditions/resourceVersion"));
           default -> 405;
         };
     byte[] body = object(path).toString().getBytes(UTF_8);
@@ -65,35 +66,39 @@ final class FakeKubernetesApi implements AutoCloseable {
     exchange.close();
   }
 
-  private int create(String path, JsonNode sent) {
-    return objects.containsKey(path) ? 409 : keep(path, sent, 201);
+  private int create(String path, JsonNode resource) {
+    return objects.containsKey(path) ? 409 : store(path, resource, 201);
   }
 
-  private int replace(String path, JsonNode sent) {
+  private int replace(String path, JsonNode resource) {
     JsonNode now = object(path);
-    if (!now.at("/metadata/resourceVersion").equals(sent.at("/metadata/resourceVersion"))) {
+    if (!now.at("/metadata/resourceVersion").equals(resource.at("/metadata/resourceVersion"))) {
       return 409;
     }
     // "This field is immutable after creation" (EndpointSlice).
-    return now.path("addressType").equals(sent.path("addressType")) ? keep(path, sent, 200) : 422;
+    return now.path("addressType").equals(resource.path("addressType"))
+        ? store(path, resource, 200)
+        : 422;
   }
 
-  private int delete(String path, JsonNode seen) {
-    if (!object(path).at("/metadata/resourceVersion").equals(seen)) {
+  private int delete(String path, JsonNode expectedVersion) {
+    if (!object(path).at("/metadata/resourceVersion").equals(expectedVersion)) {
       return 409;
     }
     objects.remove(path);
     return 200;
   }
 
-  private int keep(String path, JsonNode sent, int status) {
-    Manifests.check(sent);
-    if (sent.path("kind").asText().equals("Service")) {
+  private int store(String path, JsonNode resource, int status) {
+    Manifests.check(resource);
+    if (resource.path("kind").asText().equals("Service")) {
       // The default of a single-stack cluster.
-      sent.withObject("spec").withArray("ipFamilies").add("IPv4");
+      resource.withObject("spec").withArray("ipFamilies").add("IPv4");
     }
-    ((ObjectNode) sent).withObject("metadata").put("resourceVersion", Integer.toString(++version));
-    objects.put(path, sent);
+    ((ObjectNode) resource)
+        .withObject("metadata")
+        .put("resourceVersion", Integer.toString(++version));
+    objects.put(path, resource);
     return status;
   }
 }

@@ -37,22 +37,22 @@ import org.junit.jupiter.api.io.TempDir;
 final class ImageIT {
   private static final Path REPOSITORY =
       Path.of(System.getProperty("failover.repository", "../..")).toAbsolutePath().normalize();
-  private static final String CONTAINERS = "modules/deployment/containers/Containerfile";
+  private static final String CONTAINERFILE = "modules/deployment/containers/Containerfile";
   private static final String IMAGE = "localhost/failover-dashboard:test";
-  private static final String BASE = "localhost/failover-base:test";
+  private static final String BASE_IMAGE = "localhost/failover-base:test";
   private static final String NAME = "failover-test-" + ProcessHandle.current().pid();
-  private static final String KEY = "ZGV2ZWxvcG1lbnQgZGV2ZWxvcG1lbnQgZGV2ZWxvcG0=";
+  private static final String SECRET_KEY = "ZGV2ZWxvcG1lbnQgZGV2ZWxvcG1lbnQgZGV2ZWxvcG0=";
 
   @TempDir private Path directory;
   private final Time time = new SystemTime();
   private final HttpClient http = HttpClient.newHttpClient();
 
   @BeforeEach
-  void whatItTakesIsThere() throws IOException {
+  void checkPrerequisites() throws IOException {
     for (String program : List.of("buildah", "podman", "runc")) {
       assertTrue(
           Stream.of(System.getenv("PATH").split(":", -1))
-              .anyMatch(place -> Files.isExecutable(Path.of(place, program))),
+              .anyMatch(pathEntry -> Files.isExecutable(Path.of(pathEntry, program))),
           "No image is tried: there is no " + program + " here");
     }
     Path releases = REPOSITORY.resolve("target/release");
@@ -70,17 +70,17 @@ final class ImageIT {
 
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
-  void itRunsWithNoRightsAndEndsInOrder() throws Exception {
-    Path base = directory.resolve("base");
-    run("bash", "modules/deployment/src/test/bash/base.sh", base.toString());
-    buildah("-f", base + ".Containerfile", "-t", BASE, base.toString());
+  void runsUnprivilegedAndShutsDownCleanly() throws Exception {
+    Path baseDirectory = directory.resolve("base");
+    run("bash", "modules/deployment/src/test/bash/base.sh", baseDirectory.toString());
+    buildah("-f", baseDirectory + ".Containerfile", "-t", BASE_IMAGE, baseDirectory.toString());
     buildah(
         "--build-arg",
-        "BASE=" + BASE,
+        "BASE=" + BASE_IMAGE,
         "--build-arg",
-        "JDK=" + BASE,
+        "JDK=" + BASE_IMAGE,
         "-f",
-        CONTAINERS,
+        CONTAINERFILE,
         "-t",
         IMAGE,
         ".");
@@ -131,7 +131,7 @@ final class ImageIT {
               "-e",
               "FAILOVER_REDIS_URL=" + redis.url(),
               "-e",
-              "FAILOVER_SECRET_KEY=" + KEY,
+              "FAILOVER_SECRET_KEY=" + SECRET_KEY,
               "-e",
               "FAILOVER_HTTP_PORT=" + port,
               "-e",
@@ -141,7 +141,7 @@ final class ImageIT {
               IMAGE);
       try {
         while (!isStarted(port)) {
-          assertThat(container.isAlive()).as("the container, see %s", log()).isTrue();
+          assertThat(container.isAlive()).as("the container, see %s", logFile()).isTrue();
           time.sleep(Duration.ofSeconds(1));
         }
         assertThat(podman("healthcheck", "run", NAME).waitFor()).isZero();
@@ -151,33 +151,33 @@ final class ImageIT {
         assertThat(podman("stop", "--time", "60", NAME).waitFor()).isZero();
       }
       assertThat(container.waitFor(30, TimeUnit.SECONDS)).isTrue();
-      assertThat(log()).content().contains("CWWKE0036I");
+      assertThat(logFile()).content().contains("CWWKE0036I");
     }
   }
 
   private boolean isStarted(int port) throws InterruptedException {
-    HttpRequest started =
+    HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/health/started"))
             .timeout(Duration.ofSeconds(10))
             .build();
     try {
-      return http.send(started, HttpResponse.BodyHandlers.discarding()).statusCode() == 200;
-    } catch (IOException notYet) {
+      return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() == 200;
+    } catch (IOException e) {
       return false;
     }
   }
 
   private static void buildah(String... arguments) throws Exception {
-    List<String> command = new ArrayList<>(List.of("buildah", "--root", store("images")));
-    command.addAll(List.of("--runroot", store("run"), "--storage-driver", "overlay", "bud"));
+    List<String> command = new ArrayList<>(List.of("buildah", "--root", storagePath("images")));
+    command.addAll(List.of("--runroot", storagePath("run"), "--storage-driver", "overlay", "bud"));
     command.addAll(List.of("--isolation", "chroot", "--format", "docker"));
     command.addAll(List.of(arguments));
     run(command.toArray(String[]::new));
   }
 
   private static Process podman(String... arguments) throws IOException {
-    List<String> command = new ArrayList<>(List.of("podman", "--root", store("images")));
-    command.addAll(List.of("--runroot", store("run"), "--storage-driver", "overlay"));
+    List<String> command = new ArrayList<>(List.of("podman", "--root", storagePath("images")));
+    command.addAll(List.of("--runroot", storagePath("run"), "--storage-driver", "overlay"));
     command.addAll(List.of("--runtime", "runc", "--cgroup-manager", "cgroupfs"));
     command.addAll(List.of("--events-backend", "file"));
     command.addAll(List.of(arguments));
@@ -186,7 +186,7 @@ final class ImageIT {
 
   private static void run(String... command) throws Exception {
     assertThat(start(List.of(command)).waitFor())
-        .as("%s, see %s", String.join(" ", command), log())
+        .as("%s, see %s", String.join(" ", command), logFile())
         .isZero();
   }
 
@@ -194,17 +194,17 @@ final class ImageIT {
     return new ProcessBuilder(command)
         .directory(REPOSITORY.toFile())
         .redirectErrorStream(true)
-        .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
+        .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()))
         .start();
   }
 
   /** Outside of what is thrown away. */
-  private static Path log() {
+  private static Path logFile() {
     return Path.of("target", "image.log").toAbsolutePath();
   }
 
   /** Kept: it holds mounts, of which a temporary directory cannot be rid, and layers. */
-  private static String store(String name) {
+  private static String storagePath(String name) {
     return Path.of("target", "images", name).toAbsolutePath().toString();
   }
 }

@@ -30,15 +30,15 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class KubernetesIT {
   private static final Path REPOSITORY = Path.of("..", "..").toAbsolutePath().normalize();
-  private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```\n(.*?)^ *```$");
-  private static final List<String> PROGRAMS =
+  private static final Pattern CODE_BLOCK_PATTERN = Pattern.compile("(?ms)^ *```\n(.*?)^ *```$");
+  private static final List<String> REQUIRED_PROGRAMS =
       List.of("etcd", "kube-apiserver", "kube-controller-manager", "kubectl", "helm", "openssl");
 
   /** The strictest of the "Pod Security Standards". */
-  private static final String RESTRICT =
+  private static final String RESTRICT_NAMESPACE_COMMAND =
       "kubectl label namespace failover pod-security.kubernetes.io/enforce=restricted";
 
-  private static final String THREE_PODS =
+  private static final String AWAIT_PODS_COMMAND =
       "for n in 0 1 2; do kubectl -n failover wait --for=create --timeout=2m pod/failover-$n; done";
 
   @TempDir private Path directory;
@@ -47,13 +47,13 @@ final class KubernetesIT {
 
   @BeforeEach
   void startControlPlane() throws IOException {
-    for (String program : PROGRAMS) {
+    for (String program : REQUIRED_PROGRAMS) {
       assertTrue(
           Stream.of(System.getenv("PATH").split(":", -1))
-              .anyMatch(place -> Files.isExecutable(Path.of(place, program))),
+              .anyMatch(pathEntry -> Files.isExecutable(Path.of(pathEntry, program))),
           "No Kubernetes is tried: there is no " + program + " here (docs/development/testing.md)");
     }
-    Process started =
+    Process process =
         new ProcessBuilder(
                 "bash",
                 Path.of("src/test/bash/control-plane.sh").toAbsolutePath().toString(),
@@ -63,12 +63,12 @@ final class KubernetesIT {
             .directory(directory.toFile())
             .redirectErrorStream(true)
             .start();
-    controlPlane = started;
-    assertThat(started.inputReader().lines().anyMatch("ready"::equals)).as("it is up").isTrue();
+    controlPlane = process;
+    assertThat(process.inputReader().lines().anyMatch("ready"::equals)).as("it is up").isTrue();
   }
 
   @AfterEach
-  void endControlPlane() throws InterruptedException {
+  void stopControlPlane() throws InterruptedException {
     if (controlPlane != null) {
       controlPlane.destroy();
       controlPlane.waitFor();
@@ -76,36 +76,44 @@ final class KubernetesIT {
   }
 
   @Test
-  void theChartIsInstalledAndItsServicesFollowThePrimary() throws IOException {
-    List<String> shown = commands();
-    assertThat(shown).hasSize(3);
-    run(shown.get(0));
-    run(RESTRICT);
-    assertThat(run(shown.get(1))).doesNotContainIgnoringCase("warning");
-    run(THREE_PODS);
-    assertThat(run(shown.get(2))).doesNotContainIgnoringCase("warning");
+  void chartInstallsAndServicesFollowPrimary() throws IOException {
+    List<String> documentedCommands = readDocumentedCommands();
+    assertThat(documentedCommands).hasSize(3);
+    run(documentedCommands.get(0));
+    run(RESTRICT_NAMESPACE_COMMAND);
+    assertThat(run(documentedCommands.get(1))).doesNotContainIgnoringCase("warning");
+    run(AWAIT_PODS_COMMAND);
+    assertThat(run(documentedCommands.get(2))).doesNotContainIgnoringCase("warning");
     // As an update replaces it: the next one has the container of the Services beside it.
     run("kubectl -n failover delete pod failover-2");
-    run(THREE_PODS);
+    run(AWAIT_PODS_COMMAND);
     assertThat(run("kubectl -n failover get pod failover-2 -o jsonpath={..containers[*].name}"))
         .isEqualTo("observer primaries");
 
-    try (FakeDashboardApi program = new FakeDashboardApi()) {
-      KubernetesServiceController serviceController = services(program);
-      assertThat(leadsTo(program, serviceController, 1, "billing-fra")).isEqualTo("10.1.0.4 5433");
-      assertThat(leadsTo(program, serviceController, 2, "billing-iad")).isEqualTo("10.2.0.4 5432");
-      assertThat(leadsTo(program, services(program), 1, "billing-fra")).isEqualTo("10.2.0.4 5432");
+    try (FakeDashboardApi dashboard = new FakeDashboardApi()) {
+      KubernetesServiceController serviceController = createServiceController(dashboard);
+      assertThat(publishAndReadEndpoint(dashboard, serviceController, 1, "billing-fra"))
+          .isEqualTo("10.1.0.4 5433");
+      assertThat(publishAndReadEndpoint(dashboard, serviceController, 2, "billing-iad"))
+          .isEqualTo("10.2.0.4 5432");
+      assertThat(
+              publishAndReadEndpoint(
+                  dashboard, createServiceController(dashboard), 1, "billing-fra"))
+          .isEqualTo("10.2.0.4 5432");
 
       run("kubectl -n failover delete service postgres-billing");
-      assertThat(leadsTo(program, services(program), 2, "billing-iad")).isEqualTo("10.2.0.4 5432");
+      assertThat(
+              publishAndReadEndpoint(
+                  dashboard, createServiceController(dashboard), 2, "billing-iad"))
+          .isEqualTo("10.2.0.4 5432");
 
-      program.becomeStandbyCluster(3);
+      dashboard.becomeStandbyCluster(3);
       assertThat(serviceController.reconcile())
           .singleElement()
           .asString()
           .contains("no ready endpoint");
 
-      program.publish(4, "billing-six");
+      dashboard.publish(4, "billing-six");
       assertThat(serviceController.reconcile()).isEmpty();
       assertThat(serviceController.reconcile())
           .singleElement()
@@ -113,7 +121,7 @@ final class KubernetesIT {
           .contains("only an IPv6 address");
 
       run("kubectl -n failover set selector service postgres-billing app=other");
-      assertThat(services(program).reconcile())
+      assertThat(createServiceController(dashboard).reconcile())
           .singleElement()
           .asString()
           .contains("has a selector");
@@ -121,18 +129,18 @@ final class KubernetesIT {
   }
 
   @Test
-  void thePlainManifestsMakeThreePods() throws IOException {
-    run(commands().getFirst());
-    run(RESTRICT);
+  void plainManifestsCreateThreePods() throws IOException {
+    run(readDocumentedCommands().getFirst());
+    run(RESTRICT_NAMESPACE_COMMAND);
 
     assertThat(run("kubectl -n failover apply -f modules/deployment/kubernetes/manifests.yaml"))
         .doesNotContainIgnoringCase("warning");
 
-    run(THREE_PODS);
+    run(AWAIT_PODS_COMMAND);
   }
 
-  private static List<String> commands() throws IOException {
-    return BLOCK
+  private static List<String> readDocumentedCommands() throws IOException {
+    return CODE_BLOCK_PATTERN
         .matcher(
             Files.readString(REPOSITORY.resolve("docs/getting-started/installation.md"))
                 .split("\n## Kubernetes\n", 2)[1])
@@ -142,28 +150,31 @@ final class KubernetesIT {
   }
 
   /** With what a kubelet would mount. */
-  private KubernetesServiceController services(FakeDashboardApi program) throws IOException {
-    Path account = Files.createTempDirectory(directory, "account");
+  private KubernetesServiceController createServiceController(FakeDashboardApi dashboard)
+      throws IOException {
+    Path serviceAccountDirectory = Files.createTempDirectory(directory, "account");
     Files.writeString(
-        account.resolve("token"), run("kubectl -n failover create token failover-primaries"));
-    Files.writeString(account.resolve("namespace"), "failover");
-    Files.copy(directory.resolve("certificates/apiserver.crt"), account.resolve("ca.crt"));
+        serviceAccountDirectory.resolve("token"),
+        run("kubectl -n failover create token failover-primaries"));
+    Files.writeString(serviceAccountDirectory.resolve("namespace"), "failover");
+    Files.copy(
+        directory.resolve("certificates/apiserver.crt"), serviceAccountDirectory.resolve("ca.crt"));
     return new KubernetesServiceController(
-        program.uri(),
-        Files.writeString(account.resolve("key"), "any"),
+        dashboard.uri(),
+        Files.writeString(serviceAccountDirectory.resolve("key"), "any"),
         URI.create("https://127.0.0.1:" + port),
-        account);
+        serviceAccountDirectory);
   }
 
-  private String leadsTo(
-      FakeDashboardApi program,
+  private String publishAndReadEndpoint(
+      FakeDashboardApi dashboard,
       KubernetesServiceController serviceController,
       long term,
       String primary)
       throws IOException {
-    program.publish(term, primary);
+    dashboard.publish(term, primary);
     assertThat(serviceController.reconcile())
-        .allMatch(news -> news.startsWith("postgres-billing routes to " + primary));
+        .allMatch(message -> message.startsWith("postgres-billing routes to " + primary));
     run("kubectl -n failover get service postgres-billing");
     return run(
         "kubectl -n failover get endpointslice postgres-billing"
@@ -178,8 +189,8 @@ final class KubernetesIT {
     shell.environment().put("HOME", directory.toString());
     shell.environment().put("KUBECONFIG", directory.resolve("kubeconfig").toString());
     Process process = shell.start();
-    String said = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
-    assertThat(process.onExit().join().exitValue()).as("%s: %s", commands, said).isZero();
-    return said;
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
+    assertThat(process.onExit().join().exitValue()).as("%s: %s", commands, output).isZero();
+    return output;
   }
 }

@@ -16,16 +16,16 @@ import java.util.Objects;
 /** Validates manifests against the Kubernetes API types. */
 final class Manifests {
   private static final ObjectMapper YAML = new ObjectMapper(new YAMLFactory());
-  private static final String PROMETHEUS = "monitoring.coreos.com/v1";
+  private static final String PROMETHEUS_API_VERSION = "monitoring.coreos.com/v1";
 
   /** These types take whatever they do not know, unless nothing tells Jackson where to put it. */
-  private static final ObjectMapper STRICT =
+  private static final ObjectMapper STRICT_MAPPER =
       new ObjectMapper()
           .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .setAnnotationIntrospector(
               new JacksonAnnotationIntrospector() {
                 @Override
-                public Boolean hasAnySetter(Annotated where) {
+                public Boolean hasAnySetter(Annotated annotated) {
                   return false;
                 }
               });
@@ -51,8 +51,8 @@ final class Manifests {
   static void check(JsonNode manifest) {
     String kind = manifest.path("kind").asText();
     try {
-      if (manifest.path("apiVersion").asText().equals(PROMETHEUS)) {
-        STRICT.treeToValue(
+      if (manifest.path("apiVersion").asText().equals(PROMETHEUS_API_VERSION)) {
+        STRICT_MAPPER.treeToValue(
             manifest, Class.forName("io.fabric8.openshift.api.model.monitoring.v1." + kind));
         return;
       }
@@ -61,11 +61,10 @@ final class Manifests {
       type.getMethod("validateJsonElement", JsonElement.class)
           .invoke(null, JsonParser.parseString(json));
       type.getMethod("fromJson", String.class).invoke(null, json);
-    } catch (InvocationTargetException refused) {
-      throw new AssertionError(
-          kind + ": " + Objects.requireNonNull(refused.getCause()).getMessage(), refused);
-    } catch (ReflectiveOperationException | IOException refused) {
-      throw new AssertionError(kind + ": " + refused.getMessage(), refused);
+    } catch (InvocationTargetException e) {
+      throw new AssertionError(kind + ": " + Objects.requireNonNull(e.getCause()).getMessage(), e);
+    } catch (ReflectiveOperationException | IOException e) {
+      throw new AssertionError(kind + ": " + e.getMessage(), e);
     }
   }
 }

@@ -24,7 +24,8 @@ final class MisconfigurationTest {
   private static final Path CONTAINERS =
       Path.of(System.getProperty("failover.repository", "../.."), "modules/deployment/containers");
 
-  private static final Pattern SECRET = Pattern.compile("\\w*(PASSWORD|TOKEN|SECRET|KEY)");
+  private static final Pattern SECRET_NAME_PATTERN =
+      Pattern.compile("\\w*(PASSWORD|TOKEN|SECRET|KEY)");
 
   private enum Part {
     POD,
@@ -61,56 +62,58 @@ final class MisconfigurationTest {
         new Rule(
             Part.CONTAINER,
             "is not root",
-            each ->
-                each.at("/securityContext/runAsNonRoot").asBoolean()
-                    && each.at("/securityContext/runAsUser").asInt() > 10_000
-                    && each.at("/securityContext/runAsGroup").asInt() > 10_000,
+            spec ->
+                spec.at("/securityContext/runAsNonRoot").asBoolean()
+                    && spec.at("/securityContext/runAsUser").asInt() > 10_000
+                    && spec.at("/securityContext/runAsGroup").asInt() > 10_000,
             "securityContext: {runAsNonRoot: true, runAsUser: 0, runAsGroup: 10001}"),
         new Rule(
             Part.CONTAINER,
             "gets no more rights",
-            each ->
-                !each.at("/securityContext/allowPrivilegeEscalation").asBoolean(true)
-                    && !each.at("/securityContext").has("privileged"),
+            spec ->
+                !spec.at("/securityContext/allowPrivilegeEscalation").asBoolean(true)
+                    && !spec.at("/securityContext").has("privileged"),
             "securityContext: {privileged: true, allowPrivilegeEscalation: false}"),
         new Rule(
             Part.CONTAINER,
             "has no capability",
-            each ->
-                each.at("/securityContext/capabilities").toString().equals("{\"drop\":[\"ALL\"]}"),
+            spec ->
+                spec.at("/securityContext/capabilities").toString().equals("{\"drop\":[\"ALL\"]}"),
             "securityContext: {capabilities: {drop: [ALL], add: [SYS_ADMIN]}}"),
         new Rule(
             Part.CONTAINER,
             "makes the usual system calls alone",
-            each ->
-                each.at("/securityContext/seccompProfile/type").asText().equals("RuntimeDefault"),
+            spec ->
+                spec.at("/securityContext/seccompProfile/type").asText().equals("RuntimeDefault"),
             "securityContext: {seccompProfile: {type: Unconfined}}"),
         new Rule(
             Part.CONTAINER,
             "writes to volumes alone",
-            each -> each.at("/securityContext/readOnlyRootFilesystem").asBoolean(),
+            spec -> spec.at("/securityContext/readOnlyRootFilesystem").asBoolean(),
             "securityContext: {}"),
         new Rule(
             Part.CONTAINER,
             "says what it takes of its host",
-            each ->
-                each.at("/resources/limits").has("memory")
-                    && each.at("/resources/requests").has("memory")
-                    && each.at("/resources/requests").has("cpu"),
+            spec ->
+                spec.at("/resources/limits").has("memory")
+                    && spec.at("/resources/requests").has("memory")
+                    && spec.at("/resources/requests").has("cpu"),
             "resources: {requests: {cpu: 1, memory: 1Gi}}"),
         new Rule(
             Part.CONTAINER,
             "is of one version",
-            each -> hasVersion(each.path("image").asText()),
+            spec -> hasVersion(spec.path("image").asText()),
             "image: failover-dashboard:latest"),
         new Rule(
             Part.CONTAINER,
             "shows no password",
-            each ->
-                elements(each.path("env"))
+            spec ->
+                elements(spec.path("env"))
                     .noneMatch(variable ->
                         variable.has("value")
-                            && SECRET.matcher(variable.path("name").asText()).matches()),
+                            && SECRET_NAME_PATTERN
+                                .matcher(variable.path("name").asText())
+                                .matches()),
             "env: [{name: FAILOVER_DB_PASSWORD, value: secret}]"),
         new Rule(
             Part.ROLE,
@@ -120,17 +123,17 @@ final class MisconfigurationTest {
         new Rule(
             Part.COMPOSE,
             "runs with no rights",
-            each ->
-                each.path("read_only").asBoolean()
-                    && each.path("cap_drop").toString().equals("[\"ALL\"]")
-                    && each.path("security_opt").toString().contains("no-new-privileges:true")
-                    && !each.has("privileged"),
+            spec ->
+                spec.path("read_only").asBoolean()
+                    && spec.path("cap_drop").toString().equals("[\"ALL\"]")
+                    && spec.path("security_opt").toString().contains("no-new-privileges:true")
+                    && !spec.has("privileged"),
             "{read_only: true, cap_drop: [ALL]}"),
         new Rule(
             Part.COMPOSE,
             "is open to this machine alone",
-            each ->
-                elements(each.path("ports"))
+            spec ->
+                elements(spec.path("ports"))
                     .allMatch(port -> port.asText().startsWith("127.0.0.1:")),
             "ports: ['9080:9080']"),
         new Rule(
@@ -145,8 +148,9 @@ final class MisconfigurationTest {
                 Pattern.compile("(?m)^ARG (?:JDK|BASE)=(.*)$|^FROM (?!\\$)(\\S+)")
                     .matcher(image.asText())
                     .results()
-                    .allMatch(
-                        base -> hasVersion(base.group(1) == null ? base.group(2) : base.group(1))),
+                    .allMatch(baseImage ->
+                        hasVersion(
+                            baseImage.group(1) == null ? baseImage.group(2) : baseImage.group(1))),
             "FROM debian"),
         new Rule(
             Part.IMAGE,
@@ -156,7 +160,7 @@ final class MisconfigurationTest {
         new Rule(
             Part.IMAGE,
             "keeps no password",
-            image -> !image.asText().matches("(?s).*\\n(ENV|ARG) " + SECRET + "\\b.*"),
+            image -> !image.asText().matches("(?s).*\\n(ENV|ARG) " + SECRET_NAME_PATTERN + "\\b.*"),
             "\nENV FAILOVER_DB_PASSWORD=secret\n"),
         new Rule(
             Part.IMAGE,
@@ -170,17 +174,17 @@ final class MisconfigurationTest {
 
   @ParameterizedTest
   @MethodSource("rules")
-  void isKeptAndWouldBeMissed(Rule rule) throws IOException {
-    assertThat(all(rule.part())).isNotEmpty().allMatch(rule.isKept());
-    JsonNode broken =
+  void ruleHoldsAndDetectsViolation(Rule rule) throws IOException {
+    assertThat(loadSpecs(rule.part())).isNotEmpty().allMatch(rule.isKept());
+    JsonNode violatingSpec =
         rule.part() == Part.IMAGE
             ? TextNode.valueOf(rule.broken())
             : Manifests.parse(rule.broken()).getFirst();
-    assertThat(rule.isKept()).rejects(broken);
+    assertThat(rule.isKept()).rejects(violatingSpec);
   }
 
-  private static List<JsonNode> all(Part part) throws IOException {
-    List<JsonNode> chart = ChartTest.withEverything();
+  private static List<JsonNode> loadSpecs(Part part) throws IOException {
+    List<JsonNode> chart = ChartTest.renderWithAllValues();
     JsonNode pod = Manifests.find(chart, "StatefulSet").at("/spec/template/spec");
     return switch (part) {
       case POD -> List.of(pod);
@@ -189,14 +193,14 @@ final class MisconfigurationTest {
               .flatMap(kind -> elements(pod.path(kind)))
               .toList();
       case ROLE -> elements(Manifests.find(chart, "Role").path("rules")).toList();
-      case COMPOSE -> compose();
+      case COMPOSE -> composeServices();
       case IMAGE ->
           List.of(TextNode.valueOf(Files.readString(CONTAINERS.resolve("Containerfile"))));
     };
   }
 
   /** Those of the program; PostgreSQL and Redis are there to try it with. */
-  private static List<JsonNode> compose() throws IOException {
+  private static List<JsonNode> composeServices() throws IOException {
     JsonNode file =
         Manifests.parse(Files.readString(CONTAINERS.resolve("compose.yaml"))).getFirst();
     return elements(file.path("services"))

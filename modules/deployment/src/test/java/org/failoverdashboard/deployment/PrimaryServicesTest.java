@@ -15,174 +15,184 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests {@code failover services} against a fake REST API. */
 final class PrimaryServicesTest {
   /** A cluster that is added again has a later id. */
-  private static final String AGAIN = "0199b000-0000-7000-8000-000000000000";
+  private static final String READDED_CLUSTER_ID = "0199b000-0000-7000-8000-000000000000";
 
-  private static final String SERVICE = "/api/v1/namespaces/failover/services/postgres-billing";
-  private static final String SLICE =
+  private static final String SERVICE_PATH =
+      "/api/v1/namespaces/failover/services/postgres-billing";
+  private static final String SLICE_PATH =
       "/apis/discovery.k8s.io/v1/namespaces/failover/endpointslices/postgres-billing";
 
-  @TempDir private Path account;
-  private FakeDashboardApi program;
+  @TempDir private Path serviceAccountDirectory;
+  private FakeDashboardApi dashboard;
   private FakeKubernetesApi kubernetes;
 
   @BeforeEach
   void start() throws IOException {
-    Files.writeString(account.resolve("token"), "secret\n");
-    Files.writeString(account.resolve("namespace"), "failover");
+    Files.writeString(serviceAccountDirectory.resolve("token"), "secret\n");
+    Files.writeString(serviceAccountDirectory.resolve("namespace"), "failover");
     kubernetes = new FakeKubernetesApi();
-    program = new FakeDashboardApi();
+    dashboard = new FakeDashboardApi();
   }
 
   @AfterEach
-  void end() {
-    program.close();
+  void stop() {
+    dashboard.close();
     kubernetes.close();
   }
 
   @Test
-  void aServiceLeadsToWhereThePrimaryIs() throws IOException {
-    KubernetesServiceController serviceController = services();
+  void serviceRoutesToPrimary() throws IOException {
+    KubernetesServiceController serviceController = createServiceController();
 
-    program.publish(7, "billing-fra");
+    dashboard.publish(7, "billing-fra");
     assertThat(serviceController.reconcile())
         .containsExactly("postgres-billing routes to billing-fra (10.1.0.4, port 5433)");
     assertThat(serviceController.reconcile()).isEmpty();
-    assertThat(leadsTo()).isEqualTo("10.1.0.4 5433");
+    assertThat(routedEndpoint()).isEqualTo("10.1.0.4 5433");
 
-    program.publish(8, "billing-iad");
+    dashboard.publish(8, "billing-iad");
     serviceController.reconcile();
-    assertThat(leadsTo()).isEqualTo("10.2.0.4 5432");
+    assertThat(routedEndpoint()).isEqualTo("10.2.0.4 5432");
   }
 
   @Test
   void reportsAnAddressFamilyThatTheServiceLacks() throws IOException {
-    KubernetesServiceController serviceController = services();
-    program.publish(7, "billing-fra");
+    KubernetesServiceController serviceController = createServiceController();
+    dashboard.publish(7, "billing-fra");
     serviceController.reconcile();
 
-    program.publish(8, "billing-six");
+    dashboard.publish(8, "billing-six");
     serviceController.reconcile();
     assertThat(serviceController.reconcile())
         .singleElement()
         .asString()
         .startsWith("postgres-billing cannot route to billing-six, which has only an IPv6");
-    assertThat(leadsTo()).isEqualTo("2001:db8::4 5432");
+    assertThat(routedEndpoint()).isEqualTo("2001:db8::4 5432");
   }
 
   /** There is one beside each observer, and an observer may learn of a failover later. */
   @Test
-  void whoeverIsLateDoesNotLeadBack() throws IOException {
-    program.publish(8, "billing-iad");
-    services().reconcile();
+  void staleInstanceDoesNotRouteBack() throws IOException {
+    dashboard.publish(8, "billing-iad");
+    createServiceController().reconcile();
 
-    program.publish(7, "billing-fra");
-    assertThat(services().reconcile()).isEmpty();
-    assertThat(leadsTo()).isEqualTo("10.2.0.4 5432");
+    dashboard.publish(7, "billing-fra");
+    assertThat(createServiceController().reconcile()).isEmpty();
+    assertThat(routedEndpoint()).isEqualTo("10.2.0.4 5432");
   }
 
   /** Its primary is published later, and an observer may read the inventory in between. */
   @Test
-  void whoeverKnowsOnlyTheTermDoesNotLeadBack() throws IOException {
-    program.publish(8, "billing-iad");
-    services().reconcile();
+  void doesNotRouteBackToFencedPrimaryInSameTerm() throws IOException {
+    dashboard.publish(8, "billing-iad");
+    createServiceController().reconcile();
 
-    program.tell(FakeDashboardApi.CLUSTER, 8, "billing-fra", "FENCED");
-    assertThat(services().reconcile()).isEmpty();
-    assertThat(leadsTo()).isEqualTo("10.2.0.4 5432");
+    dashboard.setStatus(FakeDashboardApi.CLUSTER, 8, "billing-fra", "FENCED");
+    assertThat(createServiceController().reconcile()).isEmpty();
+    assertThat(routedEndpoint()).isEqualTo("10.2.0.4 5432");
   }
 
   @Test
-  void aClusterThatWasAddedAgainIsFollowedFromItsFirstTerm() throws IOException {
-    program.publish(8, "billing-fra");
-    services().reconcile();
+  void followsReaddedClusterFromFirstTerm() throws IOException {
+    dashboard.publish(8, "billing-fra");
+    createServiceController().reconcile();
 
-    program.tell(AGAIN, 1, "billing-iad", "PRIMARY");
-    services().reconcile();
-    program.publish(8, "billing-fra");
-    services().reconcile();
-    assertThat(leadsTo()).isEqualTo("10.2.0.4 5432");
+    dashboard.setStatus(READDED_CLUSTER_ID, 1, "billing-iad", "PRIMARY");
+    createServiceController().reconcile();
+    dashboard.publish(8, "billing-fra");
+    createServiceController().reconcile();
+    assertThat(routedEndpoint()).isEqualTo("10.2.0.4 5432");
   }
 
   @Test
-  void whileNoPrimaryIsKnownTheServiceStaysAsItIs() throws IOException {
-    KubernetesServiceController serviceController = services();
-    program.publish(7, "billing-fra");
+  void keepsServiceWhilePrimaryIsUnknown() throws IOException {
+    KubernetesServiceController serviceController = createServiceController();
+    dashboard.publish(7, "billing-fra");
     serviceController.reconcile();
 
-    program.losePrimary(8, "billing-fra");
+    dashboard.losePrimary(8, "billing-fra");
     assertThat(serviceController.reconcile()).isEmpty();
-    program.close();
+    dashboard.close();
     assertThat(serviceController.reconcile())
         .singleElement()
         .asString()
         .startsWith("Cannot get the current primaries from Failover Dashboard: ")
         .doesNotEndWith("null");
-    assertThat(leadsTo()).isEqualTo("10.1.0.4 5433");
+    assertThat(routedEndpoint()).isEqualTo("10.1.0.4 5433");
   }
 
   @Test
   void recreatesADeletedServiceWithinAMinute() throws IOException {
-    KubernetesServiceController controller = services();
-    program.publish(7, "billing-fra");
+    KubernetesServiceController controller = createServiceController();
+    dashboard.publish(7, "billing-fra");
     controller.reconcile();
-    kubernetes.remove(SERVICE);
+    kubernetes.remove(SERVICE_PATH);
     for (int round = 0; round < 60; round++) {
       controller.reconcile();
     }
-    assertThat(leadsTo()).isEqualTo("10.1.0.4 5433");
+    assertThat(routedEndpoint()).isEqualTo("10.1.0.4 5433");
   }
 
   @Test
   void leavesAServiceThatHasASelector() throws IOException {
-    program.publish(7, "billing-fra");
-    services().reconcile();
-    kubernetes.object(SERVICE).withObject("/spec/selector").put("app", "other");
-    assertThat(services().reconcile()).singleElement().asString().contains("has a selector");
-    assertThat(kubernetes.object(SLICE)).isEmpty();
+    dashboard.publish(7, "billing-fra");
+    createServiceController().reconcile();
+    kubernetes.object(SERVICE_PATH).withObject("/spec/selector").put("app", "other");
+    assertThat(createServiceController().reconcile())
+        .singleElement()
+        .asString()
+        .contains("has a selector");
+    assertThat(kubernetes.object(SLICE_PATH)).isEmpty();
   }
 
   @Test
   void usesAnUnlabeledServiceOnlyIfAnEarlierReleaseDid() throws IOException {
-    program.publish(7, "billing-fra");
-    services().reconcile();
-    kubernetes.object(SERVICE).withObject("metadata").remove("labels");
-    program.publish(8, "billing-iad");
-    services().reconcile();
-    assertThat(leadsTo()).isEqualTo("10.2.0.4 5432");
+    dashboard.publish(7, "billing-fra");
+    createServiceController().reconcile();
+    kubernetes.object(SERVICE_PATH).withObject("metadata").remove("labels");
+    dashboard.publish(8, "billing-iad");
+    createServiceController().reconcile();
+    assertThat(routedEndpoint()).isEqualTo("10.2.0.4 5432");
 
-    kubernetes.remove(SLICE);
-    assertThat(services().reconcile()).singleElement().asString().contains("was not created by");
-    assertThat(kubernetes.object(SLICE)).isEmpty();
+    kubernetes.remove(SLICE_PATH);
+    assertThat(createServiceController().reconcile())
+        .singleElement()
+        .asString()
+        .contains("was not created by");
+    assertThat(kubernetes.object(SLICE_PATH)).isEmpty();
   }
 
   @Test
   void standbyClusterHasNoReadyEndpoint() throws IOException {
-    program.publish(7, "billing-fra");
+    dashboard.publish(7, "billing-fra");
     assertThat(isReadyAfterReconciling()).isTrue();
-    program.becomeStandbyCluster(8);
+    dashboard.becomeStandbyCluster(8);
     assertThat(isReadyAfterReconciling()).isFalse();
-    program.publish(7, "billing-fra");
+    dashboard.publish(7, "billing-fra");
     assertThat(isReadyAfterReconciling()).as("after a stale primary").isFalse();
-    program.publish(9, "billing-fra");
+    dashboard.publish(9, "billing-fra");
     assertThat(isReadyAfterReconciling()).isTrue();
-    program.becomeStandbyCluster(8);
+    dashboard.becomeStandbyCluster(8);
     assertThat(isReadyAfterReconciling()).as("after a stale withdrawal").isTrue();
   }
 
   private boolean isReadyAfterReconciling() throws IOException {
-    services().reconcile();
-    return kubernetes.object(SLICE).at("/endpoints/0/conditions/ready").asBoolean();
+    createServiceController().reconcile();
+    return kubernetes.object(SLICE_PATH).at("/endpoints/0/conditions/ready").asBoolean();
   }
 
-  private KubernetesServiceController services() throws IOException {
+  private KubernetesServiceController createServiceController() throws IOException {
     return new KubernetesServiceController(
-        program.uri(), account.resolve("token"), kubernetes.uri(), account);
+        dashboard.uri(),
+        serviceAccountDirectory.resolve("token"),
+        kubernetes.uri(),
+        serviceAccountDirectory);
   }
 
   /** As kube-proxy reads it: the Service selects no pods, and its port has the slice's by name. */
-  private String leadsTo() {
-    JsonNode service = kubernetes.object(SERVICE).path("spec");
-    JsonNode slice = kubernetes.object(SLICE);
+  private String routedEndpoint() {
+    JsonNode service = kubernetes.object(SERVICE_PATH).path("spec");
+    JsonNode slice = kubernetes.object(SLICE_PATH);
     assertThat(service.has("selector")).isFalse();
     assertThat(slice.at("/ports/0/name")).isEqualTo(service.at("/ports/0/name"));
     assertThat(slice.at("/metadata/labels/kubernetes.io~1service-name").asText())

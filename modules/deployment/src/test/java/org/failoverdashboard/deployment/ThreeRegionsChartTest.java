@@ -18,7 +18,7 @@ final class ThreeRegionsChartTest {
 
   @Test
   void instancesCanReachEveryControlPlaneMember() throws IOException {
-    List<JsonNode> control =
+    List<JsonNode> controlManifests =
         Manifests.parse(
             new Helm(DEPLOYMENT.resolve("three-regions/chart"))
                 .template()
@@ -33,10 +33,11 @@ final class ThreeRegionsChartTest {
                 .withValuesFile(DEPLOYMENT.resolve("three-regions/instance-values.yaml"))
                 .call());
 
-    assertThat(control).hasSize(4).allSatisfy(Manifests::check);
-    assertThat(variable(instance, "FAILOVER_DB_HOST")).isEqualTo(variable(control, "HOSTS"));
+    assertThat(controlManifests).hasSize(4).allSatisfy(Manifests::check);
+    assertThat(environmentValue(instance, "FAILOVER_DB_HOST"))
+        .isEqualTo(environmentValue(controlManifests, "HOSTS"));
     assertThat(
-            Manifests.find(control, "NetworkPolicy")
+            Manifests.find(controlManifests, "NetworkPolicy")
                 .at("/spec/ingress/1/from/0/podSelector/matchLabels")
                 .properties())
         .isNotEmpty()
@@ -46,7 +47,7 @@ final class ThreeRegionsChartTest {
                 .properties());
   }
 
-  private static String variable(List<JsonNode> manifests, String name) {
+  private static String environmentValue(List<JsonNode> manifests, String name) {
     return Manifests.find(manifests, "StatefulSet")
         .at("/spec/template/spec/containers/0/env")
         .valueStream()

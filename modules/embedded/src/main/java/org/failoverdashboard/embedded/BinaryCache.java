@@ -35,12 +35,12 @@ public final class BinaryCache {
    * temporary files where the home cannot be written or the server could not read it.
    */
   public static BinaryCache of(ProcessUser user) {
-    Path home = Path.of(System.getProperty("user.home"), ".cache", NAME);
-    if (!user.isDifferentUser() && isUsable(home)) {
-      return new BinaryCache(home);
+    Path userCache = Path.of(System.getProperty("user.home"), ".cache", NAME);
+    if (!user.isDifferentUser() && isUsable(userCache)) {
+      return new BinaryCache(userCache);
     }
-    Path shared = Path.of(System.getProperty("java.io.tmpdir"), NAME + "-" + Platform.uid());
-    return new BinaryCache(shared);
+    Path tempCache = Path.of(System.getProperty("java.io.tmpdir"), NAME + "-" + Platform.uid());
+    return new BinaryCache(tempCache);
   }
 
   /** Writes what the resource holds into an empty directory. */
@@ -54,7 +54,7 @@ public final class BinaryCache {
    *
    * @throws EmbeddedServerException when it cannot be unpacked
    */
-  Path unpacked(String resource, Unpacker unpacker) {
+  Path unpackIfMissing(String resource, Unpacker unpacker) {
     URL url = BinaryCache.class.getClassLoader().getResource(resource);
     if (url == null) {
       throw new EmbeddedServerException(
@@ -67,31 +67,33 @@ public final class BinaryCache {
     }
     try {
       createOwnDirectory();
-      Path place = directory.resolve(resource + "-" + version(url));
-      return Files.isDirectory(place) ? place : unpack(url, place, unpacker);
+      Path targetDirectory = directory.resolve(resource + "-" + version(url));
+      return Files.isDirectory(targetDirectory)
+          ? targetDirectory
+          : unpack(url, targetDirectory, unpacker);
     } catch (IOException e) {
       throw failure(resource, e);
     }
   }
 
   /** The directories with what releases unpacked of resources of that name. */
-  List<Path> allOf(String resource) throws IOException {
+  List<Path> findUnpacked(String resource) throws IOException {
     if (!Files.isDirectory(directory)) {
       return List.of();
     }
-    try (Stream<Path> all = Files.list(directory)) {
-      return all.filter(each -> each.getFileName().toString().startsWith(resource)).toList();
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.filter(entry -> entry.getFileName().toString().startsWith(resource)).toList();
     }
   }
 
-  private Path unpack(URL url, Path place, Unpacker unpacker) throws IOException {
-    Path beside = Files.createTempDirectory(directory, "unpacking-");
+  private Path unpack(URL url, Path targetDirectory, Unpacker unpacker) throws IOException {
+    Path stagingDirectory = Files.createTempDirectory(directory, "unpacking-");
     try (InputStream in = new BufferedInputStream(url.openStream(), 1 << 16)) {
-      Files.setPosixFilePermissions(beside, PosixFilePermissions.fromString("rwxr-xr-x"));
-      unpacker.unpack(in, beside);
-      return rename(beside, place);
+      Files.setPosixFilePermissions(stagingDirectory, PosixFilePermissions.fromString("rwxr-xr-x"));
+      unpacker.unpack(in, stagingDirectory);
+      return rename(stagingDirectory, targetDirectory);
     } finally {
-      deleteTree(beside);
+      deleteTree(stagingDirectory);
     }
   }
 

@@ -23,11 +23,11 @@ public final class CertificateAuthority {
   /** Of all key stores that it makes. */
   public static final String PASSWORD = "changeit";
 
-  private static final String SELF = "authority";
-  private static final int COLUMNS = 64;
+  private static final String AUTHORITY_ALIAS = "authority";
+  private static final int PEM_LINE_LENGTH = 64;
 
   private final Path directory;
-  private final Path store;
+  private final Path keyStoreFile;
 
   /**
    * What a server shows, in the formats that servers want.
@@ -40,16 +40,18 @@ public final class CertificateAuthority {
 
   private CertificateAuthority(Path directory) {
     this.directory = directory;
-    this.store = directory.resolve(SELF + ".p12");
+    this.keyStoreFile = directory.resolve(AUTHORITY_ALIAS + ".p12");
   }
 
   /** A new one, in a directory of its own. */
   public static CertificateAuthority in(Path directory) {
     try {
       CertificateAuthority authority = new CertificateAuthority(Files.createDirectories(directory));
-      Files.deleteIfExists(authority.store);
-      authority.pair(SELF, "CN=Authority of " + directory.getFileName(), "-ext", "bc:c=ca:true");
-      Files.writeString(authority.file(), pem(authority.opened().getCertificate(SELF)));
+      Files.deleteIfExists(authority.keyStoreFile);
+      authority.generateKeyPair(
+          AUTHORITY_ALIAS, "CN=Authority of " + directory.getFileName(), "-ext", "bc:c=ca:true");
+      Files.writeString(
+          authority.file(), toPem(authority.loadKeyStore().getCertificate(AUTHORITY_ALIAS)));
       return authority;
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalStateException("Cannot create a certificate authority in " + directory, e);
@@ -58,7 +60,7 @@ public final class CertificateAuthority {
 
   /** Its own certificate (PEM): what is to be trusted. */
   public Path file() {
-    return directory.resolve(SELF + ".pem");
+    return directory.resolve(AUTHORITY_ALIAS + ".pem");
   }
 
   /**
@@ -69,54 +71,56 @@ public final class CertificateAuthority {
    */
   public ServerCertificate sign(String name, String... hosts) {
     try {
-      String san = "san=" + String.join(",", hosts);
-      pair(name, "CN=" + name, "-signer", SELF, "-ext", san);
-      KeyStore all = opened();
-      Certificate[] chain = all.getCertificateChain(name);
-      Key key = all.getKey(name, PASSWORD.toCharArray());
+      String sanExtension = "san=" + String.join(",", hosts);
+      generateKeyPair(name, "CN=" + name, "-signer", AUTHORITY_ALIAS, "-ext", sanExtension);
+      KeyStore keyStore = loadKeyStore();
+      Certificate[] chain = keyStore.getCertificateChain(name);
+      Key key = keyStore.getKey(name, PASSWORD.toCharArray());
       return new ServerCertificate(
-          Files.writeString(directory.resolve(name + ".pem"), pem(chain)),
-          Files.writeString(directory.resolve(name + ".key"), pem("PRIVATE KEY", key.getEncoded())),
-          stored(name, key, chain));
+          Files.writeString(directory.resolve(name + ".pem"), toPem(chain)),
+          Files.writeString(
+              directory.resolve(name + ".key"), toPem("PRIVATE KEY", key.getEncoded())),
+          writeKeyStore(name, key, chain));
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalStateException("Cannot sign " + name + " in " + directory, e);
     }
   }
 
-  private Path stored(String name, Key key, Certificate[] chain)
+  private Path writeKeyStore(String name, Key key, Certificate[] chain)
       throws IOException, GeneralSecurityException {
-    KeyStore own = KeyStore.getInstance("PKCS12");
-    own.load(null, null);
-    own.setKeyEntry("default", key, PASSWORD.toCharArray(), chain);
+    KeyStore serverKeyStore = KeyStore.getInstance("PKCS12");
+    serverKeyStore.load(null, null);
+    serverKeyStore.setKeyEntry("default", key, PASSWORD.toCharArray(), chain);
     Path file = directory.resolve(name + ".p12");
     try (OutputStream out = Files.newOutputStream(file)) {
-      own.store(out, PASSWORD.toCharArray());
+      serverKeyStore.store(out, PASSWORD.toCharArray());
     }
     return file;
   }
 
-  private KeyStore opened() throws IOException, GeneralSecurityException {
-    KeyStore all = KeyStore.getInstance("PKCS12");
-    try (InputStream stored = Files.newInputStream(store)) {
-      all.load(stored, PASSWORD.toCharArray());
+  private KeyStore loadKeyStore() throws IOException, GeneralSecurityException {
+    KeyStore keyStore = KeyStore.getInstance("PKCS12");
+    try (InputStream in = Files.newInputStream(keyStoreFile)) {
+      keyStore.load(in, PASSWORD.toCharArray());
     }
-    return all;
+    return keyStore;
   }
 
-  private static String pem(Certificate... chain) throws GeneralSecurityException {
+  private static String toPem(Certificate... chain) throws GeneralSecurityException {
     StringBuilder text = new StringBuilder();
     for (Certificate certificate : chain) {
-      text.append(pem("CERTIFICATE", certificate.getEncoded()));
+      text.append(toPem("CERTIFICATE", certificate.getEncoded()));
     }
     return text.toString();
   }
 
-  private static String pem(String what, byte[] der) {
-    String text = Base64.getMimeEncoder(COLUMNS, new byte[] {'\n'}).encodeToString(der);
-    return "-----BEGIN %s-----\n%s\n-----END %s-----\n".formatted(what, text, what);
+  private static String toPem(String label, byte[] der) {
+    String text = Base64.getMimeEncoder(PEM_LINE_LENGTH, new byte[] {'\n'}).encodeToString(der);
+    return "-----BEGIN %s-----\n%s\n-----END %s-----\n".formatted(label, text, label);
   }
 
-  private void pair(String alias, String subject, String... more) throws IOException {
+  private void generateKeyPair(String alias, String subject, String... extraArguments)
+      throws IOException {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -132,21 +136,21 @@ public final class CertificateAuthority {
                 "-dname",
                 subject,
                 "-keystore",
-                store.toString(),
+                keyStoreFile.toString(),
                 "-storetype",
                 "PKCS12",
                 "-storepass",
                 PASSWORD));
-    command.addAll(Arrays.asList(more));
+    command.addAll(Arrays.asList(extraArguments));
     Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     try {
       if (keytool.waitFor() != 0) {
-        throw new IOException("keytool: " + said);
+        throw new IOException("keytool: " + output);
       }
-    } catch (InterruptedException stopped) {
+    } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("interrupted while keytool ran", stopped);
+      throw new IOException("interrupted while keytool ran", e);
     }
   }
 }

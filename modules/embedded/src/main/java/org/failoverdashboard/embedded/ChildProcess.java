@@ -21,7 +21,7 @@ public final class ChildProcess {
   private static final int LOG_TAIL_BYTES = 8_192;
 
   /** Far more than a process takes to be stopped, also on busy cores: some seconds. */
-  private static final int LOOKS = 100_000;
+  private static final int MAX_STOP_CHECKS = 100_000;
 
   private final Process process;
   private final Path log;
@@ -64,7 +64,7 @@ public final class ChildProcess {
    * @param name of the thread
    */
   public static void onShutdown(String name, Runnable close) {
-    ChildProcessLauncher.atEnd(name, close);
+    ChildProcessLauncher.onShutdown(name, close);
   }
 
   public long pid() {
@@ -92,46 +92,48 @@ public final class ChildProcess {
    */
   public void signalTree(Signal signal) {
     signalAndWait(signal, process.toHandle());
-    List<ProcessHandle> started = process.descendants().toList();
-    started.forEach(signal::sendTo);
-    started.forEach(receiver -> awaitStopped(signal, receiver));
+    List<ProcessHandle> descendants = process.descendants().toList();
+    descendants.forEach(signal::sendTo);
+    descendants.forEach(target -> awaitStopped(signal, target));
   }
 
   /** Ends the process and everything it started at once, as a host that loses power. */
   public void killTree() {
     signalAndWait(Signal.STOP, process.toHandle());
-    List<ProcessHandle> started = process.descendants().toList();
+    List<ProcessHandle> descendants = process.descendants().toList();
     process.destroyForcibly();
-    started.forEach(ProcessHandle::destroyForcibly);
+    descendants.forEach(ProcessHandle::destroyForcibly);
     awaitExit(Duration.ofSeconds(10));
   }
 
-  private static void signalAndWait(Signal signal, ProcessHandle receiver) {
-    signal.sendTo(receiver);
-    awaitStopped(signal, receiver);
+  private static void signalAndWait(Signal signal, ProcessHandle target) {
+    signal.sendTo(target);
+    awaitStopped(signal, target);
   }
 
   /** A signal is only queued when kill(2) returns; in the midst of a fork it comes after that. */
-  private static void awaitStopped(Signal signal, ProcessHandle receiver) {
-    for (int look = 0; signal == Signal.STOP && look < LOOKS && runs(receiver); look++) {
+  private static void awaitStopped(Signal signal, ProcessHandle target) {
+    for (int attempt = 0;
+        signal == Signal.STOP && attempt < MAX_STOP_CHECKS && isRunning(target);
+        attempt++) {
       Thread.yield();
     }
   }
 
   /** By the third field of proc_pid_stat(5); false where the system has no such file. */
-  private static boolean runs(ProcessHandle process) {
+  private static boolean isRunning(ProcessHandle process) {
     try {
       String stat = Files.readString(Path.of("/proc", Long.toString(process.pid()), "stat"));
       return "RSD".indexOf(stat.charAt(stat.lastIndexOf(')') + 2)) >= 0;
-    } catch (IOException ended) {
+    } catch (IOException e) {
       return false;
     }
   }
 
   /** Whether it ended within the time. */
-  public boolean awaitExit(Duration atMost) {
+  public boolean awaitExit(Duration timeout) {
     try {
-      return process.waitFor(atMost.toNanos(), TimeUnit.NANOSECONDS);
+      return process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

@@ -28,16 +28,16 @@ final class ChildProcessLauncher {
           .findFirst();
 
   /** Those who end children in order, and {@link #killAll}, which waits for them. */
-  private static final Phaser ENDING = new Phaser(1);
+  private static final Phaser SHUTDOWN_PHASER = new Phaser(1);
 
   private static final Set<Process> CHILDREN = ConcurrentHashMap.newKeySet();
-  private static final ExecutorService THREAD =
+  private static final ExecutorService LAUNCHER_THREAD =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("child-processes").factory());
 
   static {
     if (SETPRIV.isEmpty()) {
-      killAllAtEnd();
+      killAllOnShutdown();
     }
   }
 
@@ -51,32 +51,32 @@ final class ChildProcessLauncher {
     try {
       return Files.isExecutable(setpriv)
           && Files.readString(setpriv, StandardCharsets.ISO_8859_1).contains("--pdeathsig");
-    } catch (IOException unreadable) {
+    } catch (IOException e) {
       return false;
     }
   }
 
-  static void killAllAtEnd() {
+  static void killAllOnShutdown() {
     Runtime.getRuntime()
         .addShutdownHook(new Thread(ChildProcessLauncher::killAll, "end-child-processes"));
   }
 
   /** Has children ended in order when this JVM ends; all shutdown hooks run at once. */
-  static void atEnd(String name, Runnable close) {
-    Runnable closing =
+  static void onShutdown(String name, Runnable close) {
+    Runnable shutdownHook =
         () -> {
           try {
             close.run();
           } finally {
-            ENDING.arriveAndDeregister();
+            SHUTDOWN_PHASER.arriveAndDeregister();
           }
         };
-    ENDING.register();
+    SHUTDOWN_PHASER.register();
     try {
-      Runtime.getRuntime().addShutdownHook(new Thread(closing, name));
-    } catch (IllegalStateException tooLate) {
-      ENDING.arriveAndDeregister();
-      throw tooLate;
+      Runtime.getRuntime().addShutdownHook(new Thread(shutdownHook, name));
+    } catch (IllegalStateException e) {
+      SHUTDOWN_PHASER.arriveAndDeregister();
+      throw e;
     }
   }
 
@@ -89,7 +89,7 @@ final class ChildProcessLauncher {
     command.addAll(builder.command());
     builder.command(command);
     try {
-      return THREAD.submit(() -> register(builder.start())).get();
+      return LAUNCHER_THREAD.submit(() -> register(builder.start())).get();
     } catch (ExecutionException e) {
       throw new IOException("cannot start " + builder.command().getFirst(), e.getCause());
     } catch (InterruptedException e) {
@@ -105,7 +105,7 @@ final class ChildProcessLauncher {
   }
 
   private static void killAll() {
-    ENDING.arriveAndAwaitAdvance();
+    SHUTDOWN_PHASER.arriveAndAwaitAdvance();
     for (Process child : CHILDREN) {
       child.descendants().forEach(ProcessHandle::destroyForcibly);
       child.destroyForcibly();

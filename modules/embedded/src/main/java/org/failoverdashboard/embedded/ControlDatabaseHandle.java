@@ -22,19 +22,19 @@ public final class ControlDatabaseHandle implements AutoCloseable {
   private static final String DEFAULT_NAME = ControlDatabaseRoles.DATABASE;
 
   private final DataSource source;
-  private final @Nullable PostgresServer started;
+  private final @Nullable PostgresServer startedServer;
 
-  private ControlDatabaseHandle(DataSource source, @Nullable PostgresServer started) {
+  private ControlDatabaseHandle(DataSource source, @Nullable PostgresServer startedServer) {
     this.source = source;
-    this.started = started;
+    this.startedServer = startedServer;
   }
 
   /**
    * @throws EmbeddedServerException when there is none, or it cannot be started
    */
   public static ControlDatabaseHandle open(DashboardServerSettings settings, Time time) {
-    if (!settings.hasOwnDatabase()) {
-      return new ControlDatabaseHandle(given(settings), null);
+    if (!settings.usesEmbeddedDatabase()) {
+      return new ControlDatabaseHandle(externalDataSource(settings), null);
     }
     if (!Files.exists(settings.directory().resolve("control").resolve("PG_VERSION"))) {
       throw new EmbeddedServerException(
@@ -47,19 +47,19 @@ public final class ControlDatabaseHandle implements AutoCloseable {
     InstallationSecrets.requireForExistingDatabase(settings);
     InstallationSecrets secrets = InstallationSecrets.in(settings.directory());
     PostgresServer server = DashboardServer.database(settings, secrets, time);
-    int running = runningPort(server);
-    if (running > 0) {
-      return new ControlDatabaseHandle(embedded(running, secrets), null);
+    int existingPort = runningPort(server);
+    if (existingPort > 0) {
+      return new ControlDatabaseHandle(embeddedDataSource(existingPort, secrets), null);
     }
     Platform.refuseRoot(settings.directory());
-    return start(server, ControlDatabaseRoles.RUNTIME, secrets);
+    return start(server, ControlDatabaseRoles.RUNTIME_ROLE, secrets);
   }
 
   static ControlDatabaseHandle start(
       PostgresServer server, String role, InstallationSecrets secrets) {
     server.start();
     new ControlDatabaseRoles(server, secrets).prepare();
-    return new ControlDatabaseHandle(embedded(server.port(), role, secrets), server);
+    return new ControlDatabaseHandle(embeddedDataSource(server.port(), role, secrets), server);
   }
 
   public DataSource dataSource() {
@@ -69,14 +69,14 @@ public final class ControlDatabaseHandle implements AutoCloseable {
   /** Stops the server if it was started for this command. */
   @Override
   public void close() {
-    if (started != null) {
-      started.stop(StopMode.FAST);
+    if (startedServer != null) {
+      startedServer.stop(StopMode.FAST);
     }
   }
 
   private static int runningPort(PostgresServer server) {
     try {
-      return server.portOfAnother().orElse(0);
+      return server.findRunningServerPort().orElse(0);
     } catch (IOException e) {
       throw new EmbeddedServerException(
           Reason.NOT_STARTED, "Cannot read " + server.dataDirectory() + ": " + e.getMessage(), e);
@@ -84,63 +84,66 @@ public final class ControlDatabaseHandle implements AutoCloseable {
   }
 
   /** To read and to append, which is what tools do with a database that is there. */
-  private static DataSource embedded(int port, InstallationSecrets secrets) {
-    return embedded(port, ControlDatabaseRoles.RUNTIME, secrets);
+  private static DataSource embeddedDataSource(int port, InstallationSecrets secrets) {
+    return embeddedDataSource(port, ControlDatabaseRoles.RUNTIME_ROLE, secrets);
   }
 
-  static DataSource embedded(int port, String role, InstallationSecrets secrets) {
-    return source(
+  static DataSource embeddedDataSource(int port, String role, InstallationSecrets secrets) {
+    return createDataSource(
         "127.0.0.1", Integer.toString(port), DEFAULT_NAME, role, secrets.passwordOf(role));
   }
 
-  private static DataSource given(DashboardServerSettings settings) {
-    return given(settings, givenUser(settings), settings.given("FAILOVER_DB_PASSWORD").orElse(""));
+  private static DataSource externalDataSource(DashboardServerSettings settings) {
+    return externalDataSource(
+        settings, configuredUser(settings), settings.setting("FAILOVER_DB_PASSWORD").orElse(""));
   }
 
-  static String givenUser(DashboardServerSettings settings) {
+  static String configuredUser(DashboardServerSettings settings) {
     return Setting.DB_USER.read(String.class, settings.environment());
   }
 
   /** Connects as the owner role if one is configured, otherwise as the runtime role. */
-  static DataSource givenOwner(DashboardServerSettings settings) {
+  static DataSource externalOwnerDataSource(DashboardServerSettings settings) {
     return settings
-        .given("FAILOVER_DB_OWNER_USER")
+        .setting("FAILOVER_DB_OWNER_USER")
         .map(owner ->
-            given(settings, owner, settings.given("FAILOVER_DB_OWNER_PASSWORD").orElse("")))
-        .orElseGet(() -> given(settings));
+            externalDataSource(
+                settings, owner, settings.setting("FAILOVER_DB_OWNER_PASSWORD").orElse("")))
+        .orElseGet(() -> externalDataSource(settings));
   }
 
-  private static DataSource given(DashboardServerSettings settings, String user, String password) {
+  private static DataSource externalDataSource(
+      DashboardServerSettings settings, String user, String password) {
     Map<String, String> environment = settings.environment();
     PGSimpleDataSource source =
-        source(
+        createDataSource(
             environment.getOrDefault("FAILOVER_DB_HOST", ""),
             Setting.DB_PORT.text(environment.get("FAILOVER_DB_PORT")).orElseThrow(),
             Setting.DB_NAME.read(String.class, environment),
             user,
             password);
     source.setPrepareThreshold(Setting.DB_PREPARE_THRESHOLD.read(Integer.class, environment));
-    return encrypted(source, settings);
+    return configureTls(source, settings);
   }
 
-  private static DataSource encrypted(PGSimpleDataSource source, DashboardServerSettings settings) {
+  private static DataSource configureTls(
+      PGSimpleDataSource source, DashboardServerSettings settings) {
     try {
       ServerTls tls =
           ServerTls.of(
               "FAILOVER_DB",
-              settings.given("FAILOVER_DB_TLS"),
-              settings.given("FAILOVER_DB_CA_FILE"));
-      for (Map.Entry<String, String> each : tls.properties().entrySet()) {
-        source.setProperty(each.getKey(), each.getValue());
+              settings.setting("FAILOVER_DB_TLS"),
+              settings.setting("FAILOVER_DB_CA_FILE"));
+      for (Map.Entry<String, String> property : tls.properties().entrySet()) {
+        source.setProperty(property.getKey(), property.getValue());
       }
       return source;
-    } catch (IllegalArgumentException | SQLException wrong) {
-      throw new EmbeddedServerException(
-          Reason.NOT_STARTED, String.valueOf(wrong.getMessage()), wrong);
+    } catch (IllegalArgumentException | SQLException e) {
+      throw new EmbeddedServerException(Reason.NOT_STARTED, String.valueOf(e.getMessage()), e);
     }
   }
 
-  private static PGSimpleDataSource source(
+  private static PGSimpleDataSource createDataSource(
       String host, String port, String name, String user, String password) {
     PGSimpleDataSource source = new MultiHostDataSource();
     ControlDatabaseHosts.of(host, port).configure(source);

@@ -13,9 +13,11 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /** The servers of {@code FAILOVER_DB_HOST}: one host, or a list that includes the primary. */
 public record ControlDatabaseHosts(List<HostPort> servers) {
-  public static final String FORM = "a host, or a list such as db1,db2:5433,[2001:db8::3]:5432";
+  public static final String FORMAT_HINT =
+      "a host, or a list such as db1,db2:5433,[2001:db8::3]:5432";
 
-  private static final Pattern SERVER = Pattern.compile("(\\[[\\w:.%]+]|[\\w.-]+)(?::(\\d{1,5}))?");
+  private static final Pattern SERVER_PATTERN =
+      Pattern.compile("(\\[[\\w:.%]+]|[\\w.-]+)(?::(\\d{1,5}))?");
   private static final Pattern BARE_IPV6 = Pattern.compile("(\\p{XDigit}{0,4}:){2}[\\w:.%]*");
 
   /**
@@ -25,14 +27,14 @@ public record ControlDatabaseHosts(List<HostPort> servers) {
 
   /**
    * @param defaultPort for hosts without a port
-   * @return empty if the text does not have the {@link #FORM}
+   * @return empty if the text does not have the {@link #FORMAT_HINT}
    */
   public static Optional<ControlDatabaseHosts> parse(String text, int defaultPort) {
     List<HostPort> servers = new ArrayList<>();
     for (String part : text.split(",", -1)) {
       String entry = part.strip();
       Matcher server =
-          SERVER.matcher(BARE_IPV6.matcher(entry).matches() ? "[" + entry + "]" : entry);
+          SERVER_PATTERN.matcher(BARE_IPV6.matcher(entry).matches() ? "[" + entry + "]" : entry);
       if (!server.matches()) {
         return Optional.empty();
       }
@@ -54,7 +56,7 @@ public record ControlDatabaseHosts(List<HostPort> servers) {
         .orElseThrow(() ->
             new EmbeddedServerException(
                 EmbeddedServerException.Reason.NOT_STARTED,
-                "FAILOVER_DB_HOST must be " + FORM + ", but is: " + hosts));
+                "FAILOVER_DB_HOST must be " + FORMAT_HINT + ", but is: " + hosts));
   }
 
   void configure(PGSimpleDataSource source) {

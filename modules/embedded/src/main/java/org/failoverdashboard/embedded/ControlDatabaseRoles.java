@@ -13,8 +13,8 @@ import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
  */
 final class ControlDatabaseRoles {
   static final String DATABASE = "failover";
-  static final String OWNER = "failover_owner";
-  static final String RUNTIME = "failover";
+  static final String OWNER_ROLE = "failover_owner";
+  static final String RUNTIME_ROLE = "failover";
 
   private final PostgresServer server;
   private final InstallationSecrets secrets;
@@ -29,16 +29,16 @@ final class ControlDatabaseRoles {
     try {
       try (Connection connection = server.connect("postgres");
           Statement statement = connection.createStatement()) {
-        role(statement, OWNER);
-        role(statement, RUNTIME);
-        if (!found(statement, "SELECT FROM pg_database WHERE datname = '" + DATABASE + "'")) {
-          statement.execute("CREATE DATABASE " + DATABASE + " OWNER " + OWNER);
+        ensureRole(statement, OWNER_ROLE);
+        ensureRole(statement, RUNTIME_ROLE);
+        if (!returnsRow(statement, "SELECT FROM pg_database WHERE datname = '" + DATABASE + "'")) {
+          statement.execute("CREATE DATABASE " + DATABASE + " OWNER " + OWNER_ROLE);
           return;
         }
       }
       try (Connection connection = server.connect(DATABASE)) {
         // Also what was restored, or left by a start that was killed in between.
-        Sql.execute(connection, "REASSIGN OWNED BY " + RUNTIME + " TO " + OWNER);
+        Sql.execute(connection, "REASSIGN OWNED BY " + RUNTIME_ROLE + " TO " + OWNER_ROLE);
       }
     } catch (SQLException e) {
       throw new EmbeddedServerException(
@@ -46,18 +46,18 @@ final class ControlDatabaseRoles {
     }
   }
 
-  private void role(Statement statement, String name) throws SQLException {
-    boolean there = found(statement, "SELECT FROM pg_roles WHERE rolname = '" + name + "'");
+  private void ensureRole(Statement statement, String name) throws SQLException {
+    boolean exists = returnsRow(statement, "SELECT FROM pg_roles WHERE rolname = '" + name + "'");
     // Passwords are of an alphabet without quotes.
     statement.execute(
-        (there ? "ALTER ROLE " : "CREATE ROLE ")
+        (exists ? "ALTER ROLE " : "CREATE ROLE ")
             + name
             + " LOGIN PASSWORD '"
             + secrets.passwordOf(name)
             + "'");
   }
 
-  private static boolean found(Statement statement, String sql) throws SQLException {
+  private static boolean returnsRow(Statement statement, String sql) throws SQLException {
     try (ResultSet row = statement.executeQuery(sql)) {
       return row.next();
     }

@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DashboardServer implements AutoCloseable {
   /** For a new control database with its first WAL, Liberty's caches and some logs. */
-  private static final long MEGABYTES = 250;
+  private static final long REQUIRED_MEGABYTES = 250;
 
   /** The number of waits for external dependencies. */
-  private static final int ROUNDS = 12;
+  private static final int MAX_READY_CHECKS = 12;
 
-  private static final Duration ROUND = Duration.ofSeconds(10);
+  private static final Duration READY_CHECK_TIMEOUT = Duration.ofSeconds(10);
 
   private final DashboardServerSettings settings;
   private final InstallationSecrets secrets;
@@ -36,9 +36,11 @@ public final class DashboardServer implements AutoCloseable {
     this.settings = settings;
     this.secrets = secrets;
     this.metricsPassword =
-        settings.given("FAILOVER_METRICS_PASSWORD").orElseGet(() -> secrets.passwordOf("metrics"));
-    this.database = settings.hasOwnDatabase() ? database(settings, secrets, time) : null;
-    this.redis = settings.hasOwnRedis() ? redis(settings, secrets, time) : null;
+        settings
+            .setting("FAILOVER_METRICS_PASSWORD")
+            .orElseGet(() -> secrets.passwordOf("metrics"));
+    this.database = settings.usesEmbeddedDatabase() ? database(settings, secrets, time) : null;
+    this.redis = settings.usesEmbeddedRedis() ? redis(settings, secrets, time) : null;
     LibertySettings server =
         LibertySettings.ofBuild(
                 settings.repository(),
@@ -55,19 +57,19 @@ public final class DashboardServer implements AutoCloseable {
    * @throws EmbeddedServerException if a check fails
    */
   public static void checkPrerequisites(DashboardServerSettings settings) {
-    DiskSpace.require(settings.directory(), MEGABYTES, "Failover Dashboard");
+    DiskSpace.require(settings.directory(), REQUIRED_MEGABYTES, "Failover Dashboard");
     LibertyServer.checkPorts(settings.environment(), settings.httpPort(), settings.httpsPort());
-    if (hasToGetReady(settings)) {
+    if (mustBecomeReady(settings)) {
       LibertyServer.nonLocalAddressWarning("http", settings.environment())
-          .ifPresent(strange -> {
-            throw new EmbeddedServerException(Reason.NOT_STARTED, strange);
+          .ifPresent(addressError -> {
+            throw new EmbeddedServerException(Reason.NOT_STARTED, addressError);
           });
     }
   }
 
   /** An instance may start while external dependencies are unavailable. */
-  private static boolean hasToGetReady(DashboardServerSettings settings) {
-    return settings.hasOwnDatabase() && settings.hasOwnRedis();
+  private static boolean mustBecomeReady(DashboardServerSettings settings) {
+    return settings.usesEmbeddedDatabase() && settings.usesEmbeddedRedis();
   }
 
   /**
@@ -78,11 +80,12 @@ public final class DashboardServer implements AutoCloseable {
   public static DashboardServer start(DashboardServerSettings settings, Time time) {
     checkPrerequisites(settings);
     InstallationSecrets.requireForExistingDatabase(settings);
-    InstallationSecrets secrets = InstallationSecrets.toStartWith(settings.directory(), time.now());
+    InstallationSecrets secrets =
+        InstallationSecrets.loadForStartup(settings.directory(), time.now());
     DashboardServer dashboardServer = new DashboardServer(settings, secrets, time);
     try {
-      if (dashboardServer.beginsEmpty()) {
-        dashboardServer.liberty.expectNoServers();
+      if (dashboardServer.isDatabaseUninitialized()) {
+        dashboardServer.liberty.markFleetSmall();
       }
       dashboardServer.liberty.start();
       dashboardServer.startServers();
@@ -106,12 +109,12 @@ public final class DashboardServer implements AutoCloseable {
    */
   public boolean awaitUsable() {
     boolean ready = false;
-    for (int round = 0;
-        !ready && round < ROUNDS && liberty.controlDatabaseError().isEmpty();
-        round++) {
-      ready = liberty.isReadyWithin(ROUND);
+    for (int attempt = 0;
+        !ready && attempt < MAX_READY_CHECKS && liberty.controlDatabaseError().isEmpty();
+        attempt++) {
+      ready = liberty.isReadyWithin(READY_CHECK_TIMEOUT);
     }
-    if (!ready && hasToGetReady(settings)) {
+    if (!ready && mustBecomeReady(settings)) {
       awaitReady();
       return true;
     }
@@ -129,7 +132,7 @@ public final class DashboardServer implements AutoCloseable {
 
   /** The password of the user {@code admin}. */
   public String adminPassword() {
-    return settings.given("FAILOVER_ADMIN_PASSWORD").orElse(secrets.adminPassword());
+    return settings.setting("FAILOVER_ADMIN_PASSWORD").orElse(secrets.adminPassword());
   }
 
   /** The password of the user {@code metrics}. */
@@ -174,7 +177,7 @@ public final class DashboardServer implements AutoCloseable {
     }
   }
 
-  private boolean beginsEmpty() {
+  private boolean isDatabaseUninitialized() {
     return database != null && Files.notExists(database.dataDirectory().resolve("PG_VERSION"));
   }
 
@@ -204,10 +207,12 @@ public final class DashboardServer implements AutoCloseable {
       environment.put("FAILOVER_DB_PORT", Integer.toString(database.port()));
       environment.put("FAILOVER_DB_ADDRESS_CHECK_SECONDS", "0");
       environment.put("FAILOVER_DB_NAME", ControlDatabaseRoles.DATABASE);
-      environment.put("FAILOVER_DB_USER", ControlDatabaseRoles.RUNTIME);
-      environment.put("FAILOVER_DB_PASSWORD", secrets.passwordOf(ControlDatabaseRoles.RUNTIME));
-      environment.put("FAILOVER_DB_OWNER_USER", ControlDatabaseRoles.OWNER);
-      environment.put("FAILOVER_DB_OWNER_PASSWORD", secrets.passwordOf(ControlDatabaseRoles.OWNER));
+      environment.put("FAILOVER_DB_USER", ControlDatabaseRoles.RUNTIME_ROLE);
+      environment.put(
+          "FAILOVER_DB_PASSWORD", secrets.passwordOf(ControlDatabaseRoles.RUNTIME_ROLE));
+      environment.put("FAILOVER_DB_OWNER_USER", ControlDatabaseRoles.OWNER_ROLE);
+      environment.put(
+          "FAILOVER_DB_OWNER_PASSWORD", secrets.passwordOf(ControlDatabaseRoles.OWNER_ROLE));
     }
     if (redis != null) {
       environment.put("FAILOVER_REDIS_URL", redis.url());

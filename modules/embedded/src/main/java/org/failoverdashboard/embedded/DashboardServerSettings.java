@@ -34,15 +34,15 @@ public record DashboardServerSettings(
         repository, directory, ports.next(), ports.next(), environment, false);
   }
 
-  boolean hasOwnDatabase() {
-    return given("FAILOVER_DB_HOST").isEmpty();
+  boolean usesEmbeddedDatabase() {
+    return setting("FAILOVER_DB_HOST").isEmpty();
   }
 
-  boolean hasOwnRedis() {
-    return given("FAILOVER_REDIS_URL").isEmpty();
+  boolean usesEmbeddedRedis() {
+    return setting("FAILOVER_REDIS_URL").isEmpty();
   }
 
-  Optional<String> given(String variable) {
+  Optional<String> setting(String variable) {
     return Optional.ofNullable(environment.get(variable)).filter(value -> !value.isBlank());
   }
 

@@ -19,34 +19,34 @@ public final class DiskSpace {
    *
    * @param directory which may still be missing
    * @param megabytes that have to be free
-   * @param what needs them, as the beginning of a sentence
+   * @param purpose needs them, as the beginning of a sentence
    * @throws EmbeddedServerException when there is less
    */
-  public static void require(Path directory, long megabytes, String what) {
-    long left = left(directory);
+  public static void require(Path directory, long megabytes, String purpose) {
+    long left = freeMegabytes(directory);
     if (left < megabytes) {
       throw new EmbeddedServerException(
           Reason.DISK_FULL,
           "%s needs about %d MB, but the disk that holds %s has %d MB left. Free some space, or use a directory on another disk."
-              .formatted(what, megabytes, directory, left));
+              .formatted(purpose, megabytes, directory, left));
     }
   }
 
   /** Whether nothing more can be written there. */
   static boolean isFull(Path directory) {
-    return left(directory) == 0;
+    return freeMegabytes(directory) == 0;
   }
 
   /** Returns the free megabytes, or the maximum value if unknown. */
-  private static long left(Path directory) {
+  private static long freeMegabytes(Path directory) {
     try {
-      return Files.getFileStore(existing(directory)).getUsableSpace() / MEGABYTE;
-    } catch (IOException unknown) {
+      return Files.getFileStore(nearestExistingPath(directory)).getUsableSpace() / MEGABYTE;
+    } catch (IOException e) {
       return Long.MAX_VALUE;
     }
   }
 
-  private static Path existing(Path directory) {
+  private static Path nearestExistingPath(Path directory) {
     Path path = directory.toAbsolutePath();
     while (!Files.exists(path) && path.getParent() != null) {
       path = path.getParent();

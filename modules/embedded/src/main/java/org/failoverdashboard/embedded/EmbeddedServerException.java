@@ -21,12 +21,12 @@ public final class EmbeddedServerException extends RuntimeException {
 
   private final Reason reason;
 
-  public EmbeddedServerException(Reason reason, String sentence) {
-    this(reason, sentence, null);
+  public EmbeddedServerException(Reason reason, String message) {
+    this(reason, message, null);
   }
 
-  public EmbeddedServerException(Reason reason, String sentence, @Nullable Throwable cause) {
-    super(sentence, cause);
+  public EmbeddedServerException(Reason reason, String message, @Nullable Throwable cause) {
+    super(message, cause);
     this.reason = reason;
   }
 

@@ -14,7 +14,7 @@ import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
  * directory.
  */
 record Initdb(PostgresSettings settings) {
-  private static final Duration LIMIT = Duration.ofSeconds(120);
+  private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
   /**
    * Makes it.
@@ -22,16 +22,16 @@ record Initdb(PostgresSettings settings) {
    * @throws EmbeddedServerException when it cannot be made
    */
   void run() {
-    refuseHiddenDirectory();
+    requireAccessibleParent();
     Path data = settings.dataDirectory();
-    Path beside = data.resolveSibling(data.getFileName() + ".new");
+    Path stagingDirectory = data.resolveSibling(data.getFileName() + ".new");
     try {
-      BinaryCache.deleteTree(beside);
-      create(beside);
-      initdb(beside);
-      Files.move(beside, data, StandardCopyOption.REPLACE_EXISTING);
+      BinaryCache.deleteTree(stagingDirectory);
+      createDirectory(stagingDirectory);
+      initdb(stagingDirectory);
+      Files.move(stagingDirectory, data, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
-      throw PostgresFailures.of("Cannot create the data directory " + data, settings, e);
+      throw PostgresFailures.translate("Cannot create the data directory " + data, settings, e);
     }
   }
 
@@ -39,13 +39,13 @@ record Initdb(PostgresSettings settings) {
   void sync() {
     Path data = settings.dataDirectory();
     try {
-      await(List.of("--sync-only", "--pgdata=" + data.toAbsolutePath()));
+      runAndWait(List.of("--sync-only", "--pgdata=" + data.toAbsolutePath()));
     } catch (IOException e) {
-      throw PostgresFailures.of("Cannot flush " + data + " to disk", settings, e);
+      throw PostgresFailures.translate("Cannot flush " + data + " to disk", settings, e);
     }
   }
 
-  private void create(Path path) throws IOException {
+  private void createDirectory(Path path) throws IOException {
     Files.createDirectories(path);
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
     settings.user().chown(path);
@@ -56,15 +56,15 @@ record Initdb(PostgresSettings settings) {
     try {
       Files.writeString(password, settings.password());
       settings.user().chown(password);
-      await(arguments(data, password));
+      runAndWait(arguments(data, password));
     } finally {
       Files.deleteIfExists(password);
     }
   }
 
-  private void await(List<String> arguments) throws IOException {
+  private void runAndWait(List<String> arguments) throws IOException {
     ChildProcess initdb = PostgresBinaries.of(settings).start("initdb", arguments, settings);
-    if (!initdb.awaitExit(LIMIT) || initdb.exitCode() != 0) {
+    if (!initdb.awaitExit(TIMEOUT) || initdb.exitCode() != 0) {
       initdb.killTree();
       throw new IOException("initdb failed:\n" + initdb.logTail());
     }
@@ -84,7 +84,7 @@ record Initdb(PostgresSettings settings) {
         "--no-instructions");
   }
 
-  private void refuseHiddenDirectory() {
+  private void requireAccessibleParent() {
     Path parent = settings.dataDirectory().toAbsolutePath().getParent();
     if (parent != null && !settings.user().canEnter(parent)) {
       throw new EmbeddedServerException(

@@ -41,10 +41,10 @@ public record InstallationSecrets(
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final String FILE = "secrets.properties";
   private static final int KEY_BYTES = 32;
-  private static final String HMAC = "HmacSHA256";
+  private static final String HMAC_ALGORITHM = "HmacSHA256";
 
   /** Longer than any session, so that a key rotation signs out no user. */
-  private static final Duration PREVIOUS_KEPT = Duration.ofDays(1);
+  private static final Duration PREVIOUS_KEY_RETENTION = Duration.ofDays(1);
 
   /** Those in the directory; generated and written there the first time. */
   public static InstallationSecrets in(Path directory) {
@@ -67,27 +67,28 @@ public record InstallationSecrets(
    * where that was begun before and not ended.
    */
   public static InstallationSecrets withNewKey(Path directory) {
-    InstallationSecrets known = in(directory);
-    boolean begun = known.previousKey() != null && known.replacedAt() == null;
-    return begun
-        ? known
-        : known.withKeys(
-            random(KEY_BYTES, Base64.getEncoder()), known.secretKey(), null, directory);
+    InstallationSecrets storedSecrets = in(directory);
+    boolean rotationStarted =
+        storedSecrets.previousKey() != null && storedSecrets.replacedAt() == null;
+    return rotationStarted
+        ? storedSecrets
+        : storedSecrets.withKeys(
+            randomText(KEY_BYTES, Base64.getEncoder()), storedSecrets.secretKey(), null, directory);
   }
 
   /** Everything is under the new key now. */
   public static void keyReplaced(Path directory, Instant now) {
-    InstallationSecrets known = in(directory);
-    known.withKeys(known.secretKey(), known.previousKey(), now, directory);
+    InstallationSecrets storedSecrets = in(directory);
+    storedSecrets.withKeys(storedSecrets.secretKey(), storedSecrets.previousKey(), now, directory);
   }
 
   /** Loads the secrets and discards an expired previous key. */
-  static InstallationSecrets toStartWith(Path directory, Instant now) {
-    InstallationSecrets known = in(directory);
-    Instant since = known.replacedAt();
-    return since != null && now.isAfter(since.plus(PREVIOUS_KEPT))
-        ? known.withKeys(known.secretKey(), null, null, directory)
-        : known;
+  static InstallationSecrets loadForStartup(Path directory, Instant now) {
+    InstallationSecrets storedSecrets = in(directory);
+    Instant replacedAt = storedSecrets.replacedAt();
+    return replacedAt != null && now.isAfter(replacedAt.plus(PREVIOUS_KEY_RETENTION))
+        ? storedSecrets.withKeys(storedSecrets.secretKey(), null, null, directory)
+        : storedSecrets;
   }
 
   /**
@@ -97,7 +98,7 @@ public record InstallationSecrets(
    */
   static void requireForExistingDatabase(DashboardServerSettings settings) {
     Path directory = settings.directory();
-    if (settings.hasOwnDatabase()
+    if (settings.usesEmbeddedDatabase()
         && Files.exists(directory.resolve("control").resolve("PG_VERSION"))
         && !existIn(directory)) {
       throw new EmbeddedServerException(
@@ -115,19 +116,20 @@ public record InstallationSecrets(
   /** There is one whole file at any moment. */
   private InstallationSecrets withKeys(
       String key, @Nullable String previous, @Nullable Instant replacedAt, Path directory) {
-    InstallationSecrets changed =
+    InstallationSecrets updatedSecrets =
         new InstallationSecrets(
             adminPassword, key, previous, replacedAt, controlPassword, redisPassword);
     Path file = directory.resolve(FILE);
-    Path fresh = directory.resolve(FILE + ".new");
+    Path tempFile = directory.resolve(FILE + ".new");
     try {
-      Files.deleteIfExists(fresh);
-      changed.write(fresh);
-      try (FileChannel channel = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
+      Files.deleteIfExists(tempFile);
+      updatedSecrets.write(tempFile);
+      try (FileChannel channel = FileChannel.open(tempFile, StandardOpenOption.WRITE)) {
         channel.force(true);
       }
-      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      return changed;
+      Files.move(
+          tempFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      return updatedSecrets;
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot read or write the secrets file " + file, e);
     }
@@ -135,12 +137,12 @@ public record InstallationSecrets(
 
   private static InstallationSecrets generate() {
     return new InstallationSecrets(
-        random(12, Base64.getUrlEncoder().withoutPadding()),
-        random(KEY_BYTES, Base64.getEncoder()),
+        randomText(12, Base64.getUrlEncoder().withoutPadding()),
+        randomText(KEY_BYTES, Base64.getEncoder()),
         null,
         null,
-        random(18, Base64.getUrlEncoder().withoutPadding()),
-        random(18, Base64.getUrlEncoder().withoutPadding()));
+        randomText(18, Base64.getUrlEncoder().withoutPadding()),
+        randomText(18, Base64.getUrlEncoder().withoutPadding()));
   }
 
   /**
@@ -149,19 +151,19 @@ public record InstallationSecrets(
    */
   public String passwordOf(String role) {
     try {
-      Mac mac = Mac.getInstance(HMAC);
-      mac.init(new SecretKeySpec(controlPassword.getBytes(StandardCharsets.UTF_8), HMAC));
+      Mac mac = Mac.getInstance(HMAC_ALGORITHM);
+      mac.init(new SecretKeySpec(controlPassword.getBytes(StandardCharsets.UTF_8), HMAC_ALGORITHM));
       byte[] digest = mac.doFinal(role.getBytes(StandardCharsets.UTF_8));
       return Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("The Java runtime does not support " + HMAC, e);
+      throw new IllegalStateException("The Java runtime does not support " + HMAC_ALGORITHM, e);
     }
   }
 
-  private static String random(int bytes, Base64.Encoder encoder) {
-    byte[] random = new byte[bytes];
-    RANDOM.nextBytes(random);
-    return encoder.encodeToString(random);
+  private static String randomText(int bytes, Base64.Encoder encoder) {
+    byte[] randomBytes = new byte[bytes];
+    RANDOM.nextBytes(randomBytes);
+    return encoder.encodeToString(randomBytes);
   }
 
   private static InstallationSecrets read(Path file) throws IOException {
@@ -170,15 +172,16 @@ public record InstallationSecrets(
       properties.load(reader);
     }
     return new InstallationSecrets(
-        value(properties, "admin.password", file),
-        value(properties, "secret.key", file),
+        requireProperty(properties, "admin.password", file),
+        requireProperty(properties, "secret.key", file),
         properties.getProperty("secret.key.previous"),
-        instant(properties, "secret.key.replaced", file),
-        value(properties, "control.password", file),
-        value(properties, "redis.password", file));
+        parseInstant(properties, "secret.key.replaced", file),
+        requireProperty(properties, "control.password", file),
+        requireProperty(properties, "redis.password", file));
   }
 
-  private static String value(Properties properties, String name, Path file) throws IOException {
+  private static String requireProperty(Properties properties, String name, Path file)
+      throws IOException {
     String value = properties.getProperty(name);
     if (value == null) {
       throw new IOException(file + " lacks " + name + ": restore it from a backup");
@@ -186,7 +189,7 @@ public record InstallationSecrets(
     return value;
   }
 
-  private static @Nullable Instant instant(Properties properties, String name, Path file)
+  private static @Nullable Instant parseInstant(Properties properties, String name, Path file)
       throws IOException {
     String value = properties.getProperty(name);
     try {

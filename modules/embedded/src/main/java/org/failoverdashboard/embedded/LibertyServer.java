@@ -34,30 +34,30 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LibertyServer implements AutoCloseable {
   /** For which fleet the JVM is tuned, {@code small} or {@code large}. */
-  public static final String TUNING = "FAILOVER_TUNING";
+  public static final String TUNING_VARIABLE = "FAILOVER_TUNING";
 
-  private static final Duration START_LIMIT = Duration.ofMinutes(5);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
   /** A switchover that is under way is ended first, which may take half of it. */
-  private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final Duration POLL = Duration.ofMillis(100);
-  private static final String APPLICATION_FAILED = "CWWKZ0002E";
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final String APPLICATION_FAILED_CODE = "CWWKZ0002E";
 
   /** As {@code ControlDatabaseState} logs it, to the end of the line or of the field in JSON. */
-  private static final Pattern FAILED =
+  private static final Pattern DATABASE_FAILURE_PATTERN =
       Pattern.compile("Control database FAILED: (.*?)(?:\",\"|$)", Pattern.MULTILINE);
 
   /** Names the build that the caches beside it are of. */
-  private static final String CACHED = "cached-build";
+  private static final String CACHED_BUILD_FILE = "cached-build";
 
-  private static final String OWN = "server.xml";
+  private static final String CONFIG_FILE = "server.xml";
 
   /** Every address, as Liberty, IPv4 and IPv6 write it. */
-  private static final Pattern ANY = Pattern.compile("[*0.:\\[\\]]+");
+  private static final Pattern WILDCARD_HOST_PATTERN = Pattern.compile("[*0.:\\[\\]]+");
 
   /** What bind(2) says of EACCES: "the address is protected, and the user is not the superuser". */
-  private static final String PROTECTED = "Permission denied";
+  private static final String PERMISSION_DENIED = "Permission denied";
 
   /** Made with the first question, when Liberty is under way: it takes a third of a second. */
   private static final class Http {
@@ -70,7 +70,7 @@ public final class LibertyServer implements AutoCloseable {
   private boolean stopRequested;
 
   /** The one that was started: an upgrade replaces its files while it runs. */
-  private String build = "";
+  private String buildChecksum = "";
 
   public LibertyServer(LibertySettings settings, Time time) {
     this.settings = settings;
@@ -92,7 +92,13 @@ public final class LibertyServer implements AutoCloseable {
     String host = host(scheme, variables);
     try {
       return new URI(
-          scheme, null, ANY.matcher(host).matches() ? "127.0.0.1" : host, port, null, null, null);
+          scheme,
+          null,
+          WILDCARD_HOST_PATTERN.matcher(host).matches() ? "127.0.0.1" : host,
+          port,
+          null,
+          null,
+          null);
     } catch (URISyntaxException e) {
       throw new EmbeddedServerException(
           Reason.NOT_STARTED,
@@ -160,8 +166,8 @@ public final class LibertyServer implements AutoCloseable {
    */
   public static void checkPorts(Map<String, String> variables, int httpPort, int httpsPort) {
     refuseSamePort(variables, httpPort, httpsPort);
-    refuseTaken(host("http", variables), httpPort, "FAILOVER_HTTP_PORT");
-    refuseTaken(host("https", variables), httpsPort, "FAILOVER_HTTPS_PORT");
+    requireFreePort(host("http", variables), httpPort, "FAILOVER_HTTP_PORT");
+    requireFreePort(host("https", variables), httpsPort, "FAILOVER_HTTPS_PORT");
   }
 
   /**
@@ -171,7 +177,7 @@ public final class LibertyServer implements AutoCloseable {
   public static Optional<String> nonLocalAddressWarning(
       String scheme, Map<String, String> variables) {
     String host = host(scheme, variables);
-    return refusal(host, 0).isEmpty()
+    return bindError(host, 0).isEmpty()
         ? Optional.empty()
         : Optional.of(
             "%s is %s, which is not an address of this machine. Set it to a local address or to * for all addresses, or unset it."
@@ -182,8 +188,8 @@ public final class LibertyServer implements AutoCloseable {
     checkPorts(settings.environment(), settings.httpPort(), settings.httpsPort());
     Files.createDirectories(settings.outputDirectory());
     Files.deleteIfExists(log());
-    offerOwnSettings();
-    build = build();
+    linkAdminConfiguration();
+    buildChecksum = computeBuildChecksum();
     dropOldCaches();
   }
 
@@ -193,18 +199,18 @@ public final class LibertyServer implements AutoCloseable {
    * @throws EmbeddedServerException when it ends, the application fails, or it takes too long
    */
   public void awaitReady() {
-    awaitReady(START_LIMIT);
+    awaitReady(START_TIMEOUT);
   }
 
   /** Waits until the application is ready; longer than usual where several start at once. */
-  public void awaitReady(Duration atMost) {
-    if (!isReadyWithin(atMost)) {
-      String refused = controlDatabaseError();
-      throw notStarted(
+  public void awaitReady(Duration timeout) {
+    if (!isReadyWithin(timeout)) {
+      String databaseError = controlDatabaseError();
+      throw startFailure(
           "The application is not ready after "
-              + atMost.toMinutes()
+              + timeout.toMinutes()
               + " min"
-              + (refused.isEmpty() ? "" : ": " + refused));
+              + (databaseError.isEmpty() ? "" : ": " + databaseError));
     }
   }
 
@@ -213,11 +219,11 @@ public final class LibertyServer implements AutoCloseable {
    *
    * @throws EmbeddedServerException when it ends, or the application fails
    */
-  boolean isReadyWithin(Duration atMost) {
-    long limit = time.nanoTime() + atMost.toNanos();
+  boolean isReadyWithin(Duration timeout) {
+    long limit = time.nanoTime() + timeout.toNanos();
     while (!isReady()) {
-      if (!isRunning() || logTail().contains(APPLICATION_FAILED)) {
-        throw notStarted("Liberty failed to start the application");
+      if (!isRunning() || logTail().contains(APPLICATION_FAILED_CODE)) {
+        throw startFailure("Liberty failed to start the application");
       }
       if (DiskSpace.isFull(settings.outputDirectory())) {
         throw diskFull("Liberty cannot start");
@@ -226,10 +232,10 @@ public final class LibertyServer implements AutoCloseable {
         return false;
       }
       try {
-        time.sleep(POLL);
+        time.sleep(POLL_INTERVAL);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw notStarted("Interrupted while Liberty was starting");
+        throw startFailure("Interrupted while Liberty was starting");
       }
     }
     return true;
@@ -237,31 +243,31 @@ public final class LibertyServer implements AutoCloseable {
 
   /** Whether the application has read its inventory, and all it depends on is ready. */
   public boolean isReady() {
-    return health().filter(answer -> answer.statusCode() == 200).isPresent();
+    return fetchHealth().filter(response -> response.statusCode() == 200).isPresent();
   }
 
   /** Returns why the reachable control database cannot be used; otherwise an empty string. */
   public String controlDatabaseError() {
-    if (health().filter(answer -> answer.body().contains("\"FAILED\"")).isEmpty()) {
+    if (fetchHealth().filter(response -> response.body().contains("\"FAILED\"")).isEmpty()) {
       return "";
     }
-    String unknown = "The control database cannot be used";
+    String fallbackMessage = "The control database cannot be used";
     try {
-      return FAILED
+      return DATABASE_FAILURE_PATTERN
           .matcher(Files.readString(log()))
           .results()
-          .map(failed -> failed.group(1))
-          .reduce(unknown, (_, last) -> last);
-    } catch (IOException unread) {
-      return unknown;
+          .map(match -> match.group(1))
+          .reduce(fallbackMessage, (_, last) -> last);
+    } catch (IOException e) {
+      return fallbackMessage;
     }
   }
 
-  private Optional<HttpResponse<String>> health() {
-    HttpRequest health =
+  private Optional<HttpResponse<String>> fetchHealth() {
+    HttpRequest request =
         HttpRequest.newBuilder(uri().resolve("/health")).timeout(Duration.ofSeconds(5)).build();
     try {
-      return Optional.of(Http.CLIENT.send(health));
+      return Optional.of(Http.CLIENT.send(request));
     } catch (IOException e) {
       return Optional.empty();
     } catch (InterruptedException e) {
@@ -271,18 +277,18 @@ public final class LibertyServer implements AutoCloseable {
   }
 
   public boolean isRunning() {
-    ChildProcess running = process;
-    return running != null && running.isAlive();
+    ChildProcess child = process;
+    return child != null && child.isAlive();
   }
 
   /** Suspends the server. Connections stay open but get no response. */
   public void pause() {
-    running().signal(Signal.STOP);
+    requireRunning().signal(Signal.STOP);
   }
 
   /** It wakes and goes on as if nothing had happened. */
   public void resume() {
-    running().signal(Signal.CONT);
+    requireRunning().signal(Signal.CONT);
   }
 
   /**
@@ -291,15 +297,15 @@ public final class LibertyServer implements AutoCloseable {
    * @return an exception with the end of the log, which the next start deletes
    */
   public EmbeddedServerException awaitEnd() {
-    ChildProcess running = Objects.requireNonNull(process, "Liberty was not started");
-    while (!running.awaitExit(Duration.ofDays(1))) {
+    ChildProcess child = Objects.requireNonNull(process, "Liberty was not started");
+    while (!child.awaitExit(Duration.ofDays(1))) {
       // It goes on.
     }
-    if (running.exitCode() == ExitCodes.STALLED && restart()) {
+    if (child.exitCode() == ExitCodes.STALLED && restart()) {
       return awaitEnd();
     }
-    return notStarted(
-        "Failover Dashboard exited unexpectedly with exit code " + running.exitCode());
+    return startFailure(
+        "Failover Dashboard exited unexpectedly with exit code " + child.exitCode());
   }
 
   private synchronized boolean restart() {
@@ -311,29 +317,29 @@ public final class LibertyServer implements AutoCloseable {
 
   /** Its process id. */
   public long pid() {
-    return running().pid();
+    return requireRunning().pid();
   }
 
   /** Stops it in order, or kills it when it takes too long; does nothing when it does not run. */
   public synchronized void stop() {
     stopRequested = true;
-    ChildProcess running = process;
-    if (running == null || !running.isAlive()) {
+    ChildProcess child = process;
+    if (child == null || !child.isAlive()) {
       return;
     }
-    running.signal(Signal.TERM);
-    if (running.awaitExit(STOP_LIMIT)) {
-      keepCaches();
+    child.signal(Signal.TERM);
+    if (child.awaitExit(STOP_TIMEOUT)) {
+      recordCachedBuild();
     } else {
-      running.killTree();
+      child.killTree();
     }
   }
 
   /** Ends it at once. */
   public void kill() {
-    ChildProcess running = process;
-    if (running != null) {
-      running.killTree();
+    ChildProcess child = process;
+    if (child != null) {
+      child.killTree();
     }
   }
 
@@ -349,33 +355,33 @@ public final class LibertyServer implements AutoCloseable {
    * an orderly end, for the same build.
    */
   private void dropOldCaches() throws IOException {
-    Path cached = settings.outputDirectory().resolve(CACHED);
-    if (!Files.exists(cached) || !Files.readString(cached).equals(build)) {
+    Path buildMarker = settings.outputDirectory().resolve(CACHED_BUILD_FILE);
+    if (!Files.exists(buildMarker) || !Files.readString(buildMarker).equals(buildChecksum)) {
       BinaryCache.deleteTree(
-          settings.outputDirectory().resolve(LibertySettings.SERVER).resolve("workarea"));
+          settings.outputDirectory().resolve(LibertySettings.SERVER_NAME).resolve("workarea"));
     }
-    Files.deleteIfExists(cached);
+    Files.deleteIfExists(buildMarker);
   }
 
-  private void keepCaches() {
+  private void recordCachedBuild() {
     try {
-      Files.writeString(settings.outputDirectory().resolve(CACHED), build);
-    } catch (IOException full) {
+      Files.writeString(settings.outputDirectory().resolve(CACHED_BUILD_FILE), buildChecksum);
+    } catch (IOException e) {
       // The next start makes them anew.
     }
   }
 
   /** A checksum of the application's files and their places: another one means another build. */
-  private String build() throws IOException {
-    CRC32 sum = new CRC32();
+  private String computeBuildChecksum() throws IOException {
+    CRC32 checksum = new CRC32();
     Path application =
         settings
             .userDirectory()
-            .resolve(Path.of("servers", LibertySettings.SERVER, "apps", "failover.war"));
-    try (InputStream war = new CheckedInputStream(Files.newInputStream(application), sum)) {
+            .resolve(Path.of("servers", LibertySettings.SERVER_NAME, "apps", "failover.war"));
+    try (InputStream war = new CheckedInputStream(Files.newInputStream(application), checksum)) {
       war.transferTo(OutputStream.nullOutputStream());
     }
-    return settings.home() + " " + Long.toHexString(sum.getValue());
+    return settings.home() + " " + Long.toHexString(checksum.getValue());
   }
 
   private List<String> command() {
@@ -399,25 +405,27 @@ public final class LibertyServer implements AutoCloseable {
     command.addAll(settings.jvmOptions());
     command.addAll(
         List.of(
-            "-jar", home.resolve("bin/tools/ws-server.jar").toString(), LibertySettings.SERVER));
+            "-jar",
+            home.resolve("bin/tools/ws-server.jar").toString(),
+            LibertySettings.SERVER_NAME));
     return command;
   }
 
   /** Assumes a large fleet if the size is unknown. */
   private boolean isFleetSmall() {
-    String tuning = settings.environment().getOrDefault(TUNING, "").strip();
+    String tuning = settings.environment().getOrDefault(TUNING_VARIABLE, "").strip();
     return tuning.isEmpty() ? Files.exists(smallFleet()) : tuning.equalsIgnoreCase("small");
   }
 
   /** The file that the application's {@code FleetSizeMarker} keeps while it watches few servers. */
   public Path smallFleet() {
-    return settings.outputDirectory().resolve(LibertySettings.SERVER).resolve("small-fleet");
+    return settings.outputDirectory().resolve(LibertySettings.SERVER_NAME).resolve("small-fleet");
   }
 
   /** Before a start with a control database that is new. */
-  void expectNoServers() {
+  void markFleetSmall() {
     try {
-      Files.createDirectories(settings.outputDirectory().resolve(LibertySettings.SERVER));
+      Files.createDirectories(settings.outputDirectory().resolve(LibertySettings.SERVER_NAME));
       Files.writeString(smallFleet(), "");
     } catch (IOException e) {
       throw new EmbeddedServerException(
@@ -441,28 +449,28 @@ public final class LibertyServer implements AutoCloseable {
    * Links the administrator's configuration into the server directory. Admin Center shows only
    * files below known locations and cannot create files, so an editable file is provided.
    */
-  private void offerOwnSettings() throws IOException {
-    Path output = settings.outputDirectory().resolve(LibertySettings.SERVER);
-    Path shipped = settings.serverDirectory().resolve("liberty-config");
-    Path console = output.resolve("admin-center.xml");
+  private void linkAdminConfiguration() throws IOException {
+    Path output = settings.outputDirectory().resolve(LibertySettings.SERVER_NAME);
+    Path defaultConfig = settings.serverDirectory().resolve("liberty-config");
+    Path adminCenterConfig = output.resolve("admin-center.xml");
     Path link = output.resolve("conf");
     Files.createDirectories(output);
-    Files.deleteIfExists(console);
+    Files.deleteIfExists(adminCenterConfig);
     Files.deleteIfExists(link);
-    boolean changeable =
+    boolean adminCenterEnabled =
         !settings.environment().getOrDefault("FAILOVER_ADMIN_CENTER_PASSWORD", "").isBlank();
-    if (changeable) {
-      Files.copy(shipped.resolve("admin-center.xml"), console);
+    if (adminCenterEnabled) {
+      Files.copy(defaultConfig.resolve("admin-center.xml"), adminCenterConfig);
     }
     String conf = settings.environment().getOrDefault("FAILOVER_CONF", "");
     if (conf.isBlank()) {
       return;
     }
-    Path own = ownSettings(Path.of(conf), settings.outputDirectory());
-    if (changeable && !Files.exists(own)) {
-      own = copy(shipped.resolve("own-settings.xml"), own);
+    Path adminConfig = ownSettings(Path.of(conf), settings.outputDirectory());
+    if (adminCenterEnabled && !Files.exists(adminConfig)) {
+      adminConfig = copy(defaultConfig.resolve("own-settings.xml"), adminConfig);
     }
-    Files.createSymbolicLink(link, own.toAbsolutePath().getParent());
+    Files.createSymbolicLink(link, adminConfig.toAbsolutePath().getParent());
   }
 
   /**
@@ -470,29 +478,33 @@ public final class LibertyServer implements AutoCloseable {
    * configuration directory is read-only, as in a Debian package or a container.
    */
   public static Path ownSettings(Path conf, Path outputDirectory) {
-    Path own = conf.resolve(OWN);
-    Path kept = outputDirectory.resolve("conf").resolve(OWN);
-    return !Files.exists(own) && Files.exists(kept) ? kept : own;
+    Path adminConfig = conf.resolve(CONFIG_FILE);
+    Path fallbackConfig = outputDirectory.resolve("conf").resolve(CONFIG_FILE);
+    return !Files.exists(adminConfig) && Files.exists(fallbackConfig)
+        ? fallbackConfig
+        : adminConfig;
   }
 
-  private Path copy(Path shipped, Path own) throws IOException {
+  private Path copy(Path defaultConfig, Path adminConfig) throws IOException {
     try {
-      Files.createDirectories(own.toAbsolutePath().getParent());
-      return Files.copy(shipped, own);
-    } catch (IOException notOurs) {
-      Path kept = settings.outputDirectory().resolve("conf").resolve(OWN);
-      Files.createDirectories(kept.getParent());
-      return Files.copy(shipped, kept);
+      Files.createDirectories(adminConfig.toAbsolutePath().getParent());
+      return Files.copy(defaultConfig, adminConfig);
+    } catch (IOException e) {
+      Path fallbackConfig = settings.outputDirectory().resolve("conf").resolve(CONFIG_FILE);
+      Files.createDirectories(fallbackConfig.getParent());
+      return Files.copy(defaultConfig, fallbackConfig);
     }
   }
 
   /** Each is free before the other is opened, and Liberty goes on with the first alone. */
   private static void refuseSamePort(Map<String, String> variables, int httpPort, int httpsPort) {
-    String http = host("http", variables);
-    String https = host("https", variables);
-    boolean apart =
-        !http.equals(https) && !ANY.matcher(http).matches() && !ANY.matcher(https).matches();
-    if (httpPort == httpsPort && !apart) {
+    String httpHost = host("http", variables);
+    String httpsHost = host("https", variables);
+    boolean distinctHosts =
+        !httpHost.equals(httpsHost)
+            && !WILDCARD_HOST_PATTERN.matcher(httpHost).matches()
+            && !WILDCARD_HOST_PATTERN.matcher(httpsHost).matches();
+    if (httpPort == httpsPort && !distinctHosts) {
       throw new EmbeddedServerException(
           Reason.NOT_STARTED,
           "FAILOVER_HTTP_PORT and FAILOVER_HTTPS_PORT are both %d: give one of them another port."
@@ -500,58 +512,58 @@ public final class LibertyServer implements AutoCloseable {
     }
   }
 
-  private static void refuseTaken(String host, int port, String variable) {
-    String refused = refusal(host, port);
+  private static void requireFreePort(String host, int port, String variable) {
+    String bindError = bindError(host, port);
     // See strangeAddress.
-    if (refused.isEmpty() || !refusal(host, 0).isEmpty()) {
+    if (bindError.isEmpty() || !bindError(host, 0).isEmpty()) {
       return;
     }
-    if (refused.equals(PROTECTED)) {
+    if (bindError.equals(PERMISSION_DENIED)) {
       throw new EmbeddedServerException(
           Reason.NOT_STARTED,
           "%s is %d, which only root may open. Choose port 1024 or higher, or set AmbientCapabilities=CAP_NET_BIND_SERVICE for the service (docs/getting-started/installation.md)."
               .formatted(variable, port));
     }
-    throw new EmbeddedServerException(Reason.PORT_TAKEN, PortOwner.taken(port, variable));
+    throw new EmbeddedServerException(Reason.PORT_TAKEN, PortOwner.inUseMessage(port, variable));
   }
 
   /** Returns the bind error, or an empty string if the address is available. */
-  private static String refusal(String host, int port) {
-    boolean any = ANY.matcher(host).matches();
+  private static String bindError(String host, int port) {
+    boolean wildcard = WILDCARD_HOST_PATTERN.matcher(host).matches();
     try (ServerSocket socket = new ServerSocket()) {
-      socket.bind(any ? new InetSocketAddress(port) : new InetSocketAddress(host, port));
+      socket.bind(wildcard ? new InetSocketAddress(port) : new InetSocketAddress(host, port));
       return "";
-    } catch (IOException refused) {
-      return String.valueOf(refused.getMessage());
+    } catch (IOException e) {
+      return String.valueOf(e.getMessage());
     }
   }
 
-  private ChildProcess running() {
-    ChildProcess running = process;
-    if (running == null || !running.isAlive()) {
+  private ChildProcess requireRunning() {
+    ChildProcess child = process;
+    if (child == null || !child.isAlive()) {
       throw new IllegalStateException("Liberty is not running");
     }
-    return running;
+    return child;
   }
 
   private String logTail() {
-    ChildProcess started = process;
-    return started == null ? "" : started.logTail();
+    ChildProcess child = process;
+    return child == null ? "" : child.logTail();
   }
 
-  private EmbeddedServerException notStarted(String what) {
+  private EmbeddedServerException startFailure(String summary) {
     String tail = logTail();
     if (tail.contains("No space left on device")) {
-      return diskFull(what);
+      return diskFull(summary);
     }
     return new EmbeddedServerException(
-        Reason.NOT_STARTED, what + ". The end of " + log() + ":\n" + tail);
+        Reason.NOT_STARTED, summary + ". The end of " + log() + ":\n" + tail);
   }
 
-  private EmbeddedServerException diskFull(String what) {
+  private EmbeddedServerException diskFull(String summary) {
     return new EmbeddedServerException(
         Reason.DISK_FULL,
-        what
+        summary
             + ": the disk that holds "
             + settings.outputDirectory()
             + " is full. Free about 1 GB and try again.");

@@ -24,7 +24,7 @@ public record LibertySettings(
     Map<String, String> environment,
     List<String> jvmOptions) {
   /** The server's name, and that of its directory. */
-  static final String SERVER = "failover";
+  static final String SERVER_NAME = "failover";
 
   public LibertySettings {
     environment = Map.copyOf(environment);
@@ -37,9 +37,11 @@ public record LibertySettings(
    */
   public static LibertySettings ofBuild(
       Path repository, Path outputDirectory, int httpPort, int httpsPort) {
-    Path released = repository.resolve("lib");
+    Path releaseLib = repository.resolve("lib");
     Path target =
-        Files.isDirectory(released.resolve("wlp")) ? released : repository.resolve("webapp/target");
+        Files.isDirectory(releaseLib.resolve("wlp"))
+            ? releaseLib
+            : repository.resolve("webapp/target");
     return new LibertySettings(
         target.resolve("wlp"),
         target.resolve("usr"),
@@ -52,7 +54,7 @@ public record LibertySettings(
 
   /** Configuration and application. */
   Path serverDirectory() {
-    return userDirectory.resolve("servers").resolve(SERVER);
+    return userDirectory.resolve("servers").resolve(SERVER_NAME);
   }
 
   /** A copy with this environment. */

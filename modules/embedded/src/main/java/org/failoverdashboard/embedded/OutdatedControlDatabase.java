@@ -18,22 +18,23 @@ import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
  * there, the next start finishes the rename.
  */
 public final class OutdatedControlDatabase {
-  private static final String NEXT = "control.next";
-  private static final String PROVED = "control.proved";
-  private static final String BACKUP = "upgrade.backup";
+  private static final String NEXT_DIRECTORY = "control.next";
+  private static final String VERIFIED_FILE = "control.proved";
+  private static final String BACKUP_FILE = "upgrade.backup";
   private static final long MEGABYTE = 1L << 20;
 
   /** What a new one takes while it is empty. */
-  private static final long EMPTY = 250;
+  private static final long EMPTY_DATABASE_MEGABYTES = 250;
 
   private final DashboardServerSettings settings;
-  private final Path place;
-  private final Path programs;
+  private final Path dataDirectory;
+  private final Path binariesDirectory;
 
-  private OutdatedControlDatabase(DashboardServerSettings settings, Path place, Path programs) {
+  private OutdatedControlDatabase(
+      DashboardServerSettings settings, Path dataDirectory, Path binariesDirectory) {
     this.settings = settings;
-    this.place = place;
-    this.programs = programs;
+    this.dataDirectory = dataDirectory;
+    this.binariesDirectory = binariesDirectory;
   }
 
   /**
@@ -44,49 +45,54 @@ public final class OutdatedControlDatabase {
    */
   public static Optional<OutdatedControlDatabase> find(
       DashboardServerSettings settings, BinaryCache cache) {
-    if (!settings.hasOwnDatabase()) {
+    if (!settings.usesEmbeddedDatabase()) {
       return Optional.empty();
     }
-    Path place = settings.directory().resolve("control");
+    Path dataDirectory = settings.directory().resolve("control");
     try {
-      finishRename(place);
-      Path version = place.resolve("PG_VERSION");
+      finishRename(dataDirectory);
+      Path version = dataDirectory.resolve("PG_VERSION");
       if (!Files.exists(version)) {
         return Optional.empty();
       }
-      int wrote = Integer.parseInt(Files.readString(version).strip());
-      int present = PostgresBinaries.in(BinaryCache.of(ProcessUser.detect())).version();
-      if (wrote <= present) {
+      int dataVersion = Integer.parseInt(Files.readString(version).strip());
+      int currentVersion =
+          PostgresBinaries.fromCache(BinaryCache.of(ProcessUser.detect())).version();
+      if (dataVersion <= currentVersion) {
         // To a release before the upgrade the copy is the way back.
-        removeProved(place);
+        removeVerifiedCopies(dataDirectory);
       }
-      return wrote < present
-          ? PostgresBinaries.left(cache, wrote)
-              .map(earlier -> new OutdatedControlDatabase(settings, place, earlier.home()))
+      return dataVersion < currentVersion
+          ? PostgresBinaries.findCachedVersion(cache, dataVersion)
+              .map(oldBinaries ->
+                  new OutdatedControlDatabase(settings, dataDirectory, oldBinaries.home()))
           : Optional.empty();
     } catch (IOException e) {
-      throw new UncheckedIOException("Cannot access " + place, e);
+      throw new UncheckedIOException("Cannot access " + dataDirectory, e);
     }
   }
 
   /** In its directory, and so gone with it. */
   public Path backup() {
-    return place.resolve(BACKUP);
+    return dataDirectory.resolve(BACKUP_FILE);
   }
 
   /** Starts the database with the binaries of its own version. */
   public ControlDatabaseHandle open(Time time) throws IOException {
     refuseSecondCopy();
-    BinaryCache.deleteTree(place.resolveSibling(NEXT));
+    BinaryCache.deleteTree(dataDirectory.resolveSibling(NEXT_DIRECTORY));
     // The backup, what is made of it, and the WAL of that.
-    DiskSpace.require(place, 3 * size() / MEGABYTE + EMPTY, "Upgrading the control database");
+    DiskSpace.require(
+        dataDirectory,
+        3 * sizeInBytes() / MEGABYTE + EMPTY_DATABASE_MEGABYTES,
+        "Upgrading the control database");
     InstallationSecrets.requireForExistingDatabase(settings);
     InstallationSecrets secrets = InstallationSecrets.in(settings.directory());
-    PostgresSettings present = DashboardServer.database(settings, secrets, time).settings();
+    PostgresSettings currentSettings = DashboardServer.database(settings, secrets, time).settings();
     // Whatever release made the tables: the owner reads all of them.
     return ControlDatabaseHandle.start(
-        new PostgresServer(present.installedIn(programs), time),
-        ControlDatabaseRoles.OWNER,
+        new PostgresServer(currentSettings.installedIn(binariesDirectory), time),
+        ControlDatabaseRoles.OWNER_ROLE,
         secrets);
   }
 
@@ -97,77 +103,79 @@ public final class OutdatedControlDatabase {
 
   /** Marks the upgrade as successful, so that the next start deletes the old copy. */
   public static void confirmUpgrade(DashboardServerSettings settings) {
-    Path place = settings.directory().resolve("control");
+    Path dataDirectory = settings.directory().resolve("control");
     try {
-      if (settings.hasOwnDatabase() && !copies(place).isEmpty()) {
-        Files.write(place.resolveSibling(PROVED), copies(place));
+      if (settings.usesEmbeddedDatabase() && !listUpgradeCopies(dataDirectory).isEmpty()) {
+        Files.write(dataDirectory.resolveSibling(VERIFIED_FILE), listUpgradeCopies(dataDirectory));
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("Cannot list the copies of " + place, e);
+      throw new UncheckedIOException("Cannot list the copies of " + dataDirectory, e);
     }
   }
 
   /** Moves a complete database into place and keeps the previous one under its version number. */
-  static void replace(Path place, Path by) throws IOException {
-    Path next = place.resolveSibling(NEXT);
-    Files.move(by, next, StandardCopyOption.ATOMIC_MOVE);
-    if (Files.exists(place)) {
-      Files.move(place, copy(place), StandardCopyOption.ATOMIC_MOVE);
+  static void replace(Path dataDirectory, Path replacement) throws IOException {
+    Path next = dataDirectory.resolveSibling(NEXT_DIRECTORY);
+    Files.move(replacement, next, StandardCopyOption.ATOMIC_MOVE);
+    if (Files.exists(dataDirectory)) {
+      Files.move(dataDirectory, copyPath(dataDirectory), StandardCopyOption.ATOMIC_MOVE);
     }
-    finishRename(place);
+    finishRename(dataDirectory);
   }
 
-  static void finishRename(Path place) throws IOException {
-    Path next = place.resolveSibling(NEXT);
-    if (Files.exists(next) && !Files.exists(place)) {
-      Files.move(next, place, StandardCopyOption.ATOMIC_MOVE);
+  static void finishRename(Path dataDirectory) throws IOException {
+    Path next = dataDirectory.resolveSibling(NEXT_DIRECTORY);
+    if (Files.exists(next) && !Files.exists(dataDirectory)) {
+      Files.move(next, dataDirectory, StandardCopyOption.ATOMIC_MOVE);
     }
   }
 
-  private static void removeProved(Path place) throws IOException {
-    Path proved = place.resolveSibling(PROVED);
-    if (Files.exists(proved)) {
-      List<String> named = Files.readAllLines(proved);
-      for (String copy : names(place)) {
-        if (named.contains(copy)) {
-          BinaryCache.deleteTree(place.resolveSibling(copy));
+  private static void removeVerifiedCopies(Path dataDirectory) throws IOException {
+    Path verifiedFile = dataDirectory.resolveSibling(VERIFIED_FILE);
+    if (Files.exists(verifiedFile)) {
+      List<String> listedCopies = Files.readAllLines(verifiedFile);
+      for (String copy : listCopyNames(dataDirectory)) {
+        if (listedCopies.contains(copy)) {
+          BinaryCache.deleteTree(dataDirectory.resolveSibling(copy));
         }
       }
-      Files.delete(proved);
+      Files.delete(verifiedFile);
     }
   }
 
   /** Lists the copies made by upgrades. Manual copies contain no backup file. */
-  private static List<String> copies(Path place) throws IOException {
-    return names(place).stream()
-        .filter(name -> Files.exists(place.resolveSibling(name).resolve(BACKUP)))
+  private static List<String> listUpgradeCopies(Path dataDirectory) throws IOException {
+    return listCopyNames(dataDirectory).stream()
+        .filter(name -> Files.exists(dataDirectory.resolveSibling(name).resolve(BACKUP_FILE)))
         .toList();
   }
 
-  private static List<String> names(Path place) throws IOException {
-    try (Stream<Path> all = Files.list(place.toAbsolutePath().getParent())) {
-      return all.map(each -> each.getFileName().toString())
+  private static List<String> listCopyNames(Path dataDirectory) throws IOException {
+    try (Stream<Path> entries = Files.list(dataDirectory.toAbsolutePath().getParent())) {
+      return entries
+          .map(entry -> entry.getFileName().toString())
           .filter(name -> name.matches("control\\.\\d\\d"))
           .toList();
     }
   }
 
-  private static Path copy(Path place) throws IOException {
-    return place.resolveSibling("control." + Files.readString(place.resolve("PG_VERSION")).strip());
+  private static Path copyPath(Path dataDirectory) throws IOException {
+    return dataDirectory.resolveSibling(
+        "control." + Files.readString(dataDirectory.resolve("PG_VERSION")).strip());
   }
 
   private void refuseSecondCopy() throws IOException {
-    Path copy = copy(place);
-    if (Files.exists(copy)) {
+    Path copyDirectory = copyPath(dataDirectory);
+    if (Files.exists(copyDirectory)) {
       throw new EmbeddedServerException(
           Reason.NOT_STARTED,
           "%s remains from an earlier upgrade and will not be overwritten. Move it, or delete it if it is no longer needed."
-              .formatted(copy));
+              .formatted(copyDirectory));
     }
   }
 
-  private long size() throws IOException {
-    try (Stream<Path> files = Files.walk(place)) {
+  private long sizeInBytes() throws IOException {
+    try (Stream<Path> files = Files.walk(dataDirectory)) {
       return files.mapToLong(file -> file.toFile().length()).sum();
     }
   }

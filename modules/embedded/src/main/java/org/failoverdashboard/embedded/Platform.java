@@ -37,13 +37,13 @@ public final class Platform {
   }
 
   static void refuseRoot(Path directory, boolean hasServices) {
-    Path liberty = directory.resolve("liberty");
+    Path libertyDirectory = directory.resolve("liberty");
     try {
       if (!hasServices
           || uid() != 0
           || !Files.exists(directory)
           || ownerOf(directory) == 0
-          || Files.exists(liberty) && ownerOf(liberty) == 0) {
+          || Files.exists(libertyDirectory) && ownerOf(libertyDirectory) == 0) {
         return;
       }
       String owner = Files.getOwner(directory).getName();
@@ -61,11 +61,11 @@ public final class Platform {
   /** Reads the UID from a new file. Java exposes only user names, which a container may lack. */
   private static int readUid() {
     try {
-      Path mine = Files.createTempFile("whoami", "");
+      Path tempFile = Files.createTempFile("whoami", "");
       try {
-        return ownerOf(mine);
+        return ownerOf(tempFile);
       } finally {
-        Files.delete(mine);
+        Files.delete(tempFile);
       }
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot write a temporary file: " + e.getMessage(), e);

@@ -20,16 +20,16 @@ import java.util.random.RandomGenerator;
  * block without listening on it.
  */
 public final class PortAllocator {
-  private static final int FIRST = 20_000;
-  private static final int END = 32_000;
-  private static final int BLOCK = 50;
-  private static final int BLOCKS = (END - FIRST) / BLOCK;
+  private static final int FIRST_PORT = 20_000;
+  private static final int END_PORT = 32_000;
+  private static final int BLOCK_SIZE = 50;
+  private static final int BLOCK_COUNT = (END_PORT - FIRST_PORT) / BLOCK_SIZE;
 
   private static final PortAllocator SHARED = new PortAllocator(new SplittableRandom());
 
   private final RandomGenerator random;
   private final List<Socket> reservations = new ArrayList<>();
-  private int usedInBlock = BLOCK;
+  private int usedInBlock = BLOCK_SIZE;
 
   public PortAllocator(RandomGenerator random) {
     this.random = random;
@@ -47,7 +47,7 @@ public final class PortAllocator {
    */
   public synchronized int next() {
     while (true) {
-      if (usedInBlock == BLOCK) {
+      if (usedInBlock == BLOCK_SIZE) {
         reservations.add(reserveBlock());
         usedInBlock = 1;
       }
@@ -59,21 +59,21 @@ public final class PortAllocator {
   }
 
   private Socket reserveBlock() {
-    int start = random.nextInt(BLOCKS);
+    int start = random.nextInt(BLOCK_COUNT);
     try {
-      for (int i = 0; i < BLOCKS; i++) {
+      for (int i = 0; i < BLOCK_COUNT; i++) {
         Socket reservation = new Socket();
         try {
-          reservation.bind(loopback(FIRST + ((start + i) % BLOCKS) * BLOCK));
+          reservation.bind(loopback(FIRST_PORT + ((start + i) % BLOCK_COUNT) * BLOCK_SIZE));
           return reservation;
-        } catch (BindException taken) {
+        } catch (BindException e) {
           reservation.close();
         }
       }
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot reserve ports on the loopback address", e);
     }
-    throw new IllegalStateException("No free port between " + FIRST + " and " + END);
+    throw new IllegalStateException("No free port between " + FIRST_PORT + " and " + END_PORT);
   }
 
   /** Returns whether a server can listen on this port of the loopback address. */

@@ -22,18 +22,21 @@ import org.apache.commons.compress.compressors.xz.XZCompressorInputStream;
 record PostgresBinaries(Path home) {
 
   static PostgresBinaries of(PostgresSettings settings) {
-    Path installed = settings.installed();
-    return installed == null ? in(settings.cache()) : new PostgresBinaries(installed);
+    Path installDirectory = settings.installed();
+    return installDirectory == null
+        ? fromCache(settings.cache())
+        : new PostgresBinaries(installDirectory);
   }
 
   /** The present ones; unpacked there if they are missing. */
-  static PostgresBinaries in(BinaryCache cache) {
-    return new PostgresBinaries(cache.unpacked(resource(), PostgresBinaries::untar));
+  static PostgresBinaries fromCache(BinaryCache cache) {
+    return new PostgresBinaries(cache.unpackIfMissing(resourceName(), PostgresBinaries::untar));
   }
 
   /** Those of that major version that an earlier release unpacked there, if they are left. */
-  static Optional<PostgresBinaries> left(BinaryCache cache, int version) throws IOException {
-    for (Path home : cache.allOf(resource())) {
+  static Optional<PostgresBinaries> findCachedVersion(BinaryCache cache, int version)
+      throws IOException {
+    for (Path home : cache.findUnpacked(resourceName())) {
       PostgresBinaries binaries = new PostgresBinaries(home);
       if (binaries.version() == version) {
         return Optional.of(binaries);
@@ -42,17 +45,17 @@ record PostgresBinaries(Path home) {
     return Optional.empty();
   }
 
-  private static String resource() {
+  private static String resourceName() {
     return "postgres-" + Platform.os() + "-" + Platform.arch("x86_64", "arm_64") + ".txz";
   }
 
   /** The major version, from the first line of what initdb reads; 0 where that is gone. */
   int version() throws IOException {
-    Path ofInitdb = home.resolve("share/postgresql/postgres.bki");
-    if (!Files.exists(ofInitdb)) {
+    Path catalogFile = home.resolve("share/postgresql/postgres.bki");
+    if (!Files.exists(catalogFile)) {
       return 0;
     }
-    try (BufferedReader catalog = Files.newBufferedReader(ofInitdb)) {
+    try (BufferedReader catalog = Files.newBufferedReader(catalogFile)) {
       return Integer.parseInt(String.valueOf(catalog.readLine()).replace("# PostgreSQL ", ""));
     }
   }
@@ -67,8 +70,9 @@ record PostgresBinaries(Path home) {
         settings.user(), command, Map.of("LC_ALL", "C"), Path.of("/"), settings.log());
   }
 
-  private static void untar(InputStream txz, Path target) throws IOException {
-    try (TarArchiveInputStream tar = new TarArchiveInputStream(new XZCompressorInputStream(txz))) {
+  private static void untar(InputStream archive, Path target) throws IOException {
+    try (TarArchiveInputStream tar =
+        new TarArchiveInputStream(new XZCompressorInputStream(archive))) {
       for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
         extract(tar, entry, target);
       }
@@ -86,9 +90,9 @@ record PostgresBinaries(Path home) {
       Files.createSymbolicLink(file, Path.of(entry.getLinkName()));
     } else if (entry.isFile()) {
       Files.copy(tar, file);
-      boolean program = (entry.getMode() & 0100) != 0;
+      boolean executable = (entry.getMode() & 0100) != 0;
       Files.setPosixFilePermissions(
-          file, PosixFilePermissions.fromString(program ? "rwxr-xr-x" : "rw-r--r--"));
+          file, PosixFilePermissions.fromString(executable ? "rwxr-xr-x" : "rw-r--r--"));
     }
   }
 }

@@ -17,8 +17,8 @@ import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 
 /** Reads and writes the configuration and PID files of a PostgreSQL data directory. */
 final class PostgresDirectory {
-  private static final String OURS = "embedded.conf";
-  private static final String POSTMASTER = "postmaster.pid";
+  private static final String EMBEDDED_CONFIG_FILE = "embedded.conf";
+  private static final String POSTMASTER_PID_FILE = "postmaster.pid";
   private static final Map<String, String> DEFAULTS =
       Map.of(
           "listen_addresses", "127.0.0.1",
@@ -45,12 +45,12 @@ final class PostgresDirectory {
     this.path = settings.dataDirectory();
   }
 
-  boolean isInitialised() {
+  boolean isInitialized() {
     return Files.exists(path.resolve("PG_VERSION"));
   }
 
   /** Makes everything in it the server's own: after a copy that this JVM's user made. */
-  void own() {
+  void takeOwnership() {
     settings.user().chown(path);
   }
 
@@ -61,14 +61,14 @@ final class PostgresDirectory {
     parameters.put("cluster_name", settings.name());
     parameters.putAll(settings.parameters());
     write(
-        OURS,
+        EMBEDDED_CONFIG_FILE,
         parameters.entrySet().stream()
-            .map(p -> p.getKey() + " = " + quoted(p.getValue()))
+            .map(parameter -> parameter.getKey() + " = " + quote(parameter.getValue()))
             .collect(Collectors.joining("\n", "", "\n")));
-    Path main = path.resolve("postgresql.conf");
-    String include = "include '" + OURS + "'";
-    if (Files.readAllLines(main).stream().noneMatch(include::equals)) {
-      Files.writeString(main, include + "\n", StandardOpenOption.APPEND);
+    Path mainConfig = path.resolve("postgresql.conf");
+    String includeLine = "include '" + EMBEDDED_CONFIG_FILE + "'";
+    if (Files.readAllLines(mainConfig).stream().noneMatch(includeLine::equals)) {
+      Files.writeString(mainConfig, includeLine + "\n", StandardOpenOption.APPEND);
     }
     write(
         "pg_hba.conf",
@@ -83,25 +83,27 @@ final class PostgresDirectory {
    * a later one replaces it; what else stands there stays, except what was about another role.
    */
   void markStandby(String primaryConninfo) throws IOException {
-    Path auto = path.resolve("postgresql.auto.conf");
-    Stream<String> kept =
-        Files.readAllLines(auto).stream()
+    Path autoConfig = path.resolve("postgresql.auto.conf");
+    Stream<String> retainedLines =
+        Files.readAllLines(autoConfig).stream()
             .filter(line -> ROLE_PARAMETERS.stream().noneMatch(line::startsWith));
-    Stream<String> conninfo = Stream.of("primary_conninfo = " + quoted(primaryConninfo), "");
-    write("postgresql.auto.conf", Stream.concat(kept, conninfo).collect(Collectors.joining("\n")));
+    Stream<String> conninfo = Stream.of("primary_conninfo = " + quote(primaryConninfo), "");
+    write(
+        "postgresql.auto.conf",
+        Stream.concat(retainedLines, conninfo).collect(Collectors.joining("\n")));
     write("standby.signal", "");
   }
 
   /** Writes a certificate and its key to PostgreSQL's default locations. */
-  void installCertificate(ServerCertificate shown) throws IOException {
-    write("server.crt", Files.readString(shown.certificates()));
+  void installCertificate(ServerCertificate certificate) throws IOException {
+    write("server.crt", Files.readString(certificate.certificates()));
     Path key = path.resolve("server.key");
     Files.deleteIfExists(key);
     Files.createFile(key, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
-    write("server.key", Files.readString(shown.key()));
+    write("server.key", Files.readString(certificate.key()));
   }
 
-  static String quoted(String value) {
+  static String quote(String value) {
     return "'" + value.replace("'", "''") + "'";
   }
 
@@ -129,11 +131,11 @@ final class PostgresDirectory {
   }
 
   void removePostmasterPid() throws IOException {
-    Files.deleteIfExists(path.resolve(POSTMASTER));
+    Files.deleteIfExists(path.resolve(POSTMASTER_PID_FILE));
   }
 
   private List<String> postmasterLines() throws IOException {
-    Path file = path.resolve(POSTMASTER);
+    Path file = path.resolve(POSTMASTER_PID_FILE);
     List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
     if (isCopied(lines)) {
       Files.delete(file);
@@ -151,8 +153,9 @@ final class PostgresDirectory {
     if (lines.size() < 2) {
       return false;
     }
-    Path named = Path.of(lines.get(1));
-    return Files.exists(named.resolve(POSTMASTER)) && !Files.isSameFile(named, path);
+    Path recordedDirectory = Path.of(lines.get(1));
+    return Files.exists(recordedDirectory.resolve(POSTMASTER_PID_FILE))
+        && !Files.isSameFile(recordedDirectory, path);
   }
 
   /** Writes the file and makes it the server's. */

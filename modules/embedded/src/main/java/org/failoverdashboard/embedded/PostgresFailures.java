@@ -10,7 +10,7 @@ final class PostgresFailures {
   /**
    * What a server says of data that another major version wrote (miscinit.c, ValidatePgVersion).
    */
-  private static final Pattern OTHER_VERSION =
+  private static final Pattern VERSION_MISMATCH_PATTERN =
       Pattern.compile(
           "initialized by PostgreSQL version ([^,\\s]+), which is not compatible with this version"
               + " (\\d+)");
@@ -27,7 +27,8 @@ final class PostgresFailures {
             + " needs it. Stop that process or choose another port.");
   }
 
-  static EmbeddedServerException of(String what, PostgresSettings settings, IOException e) {
+  static EmbeddedServerException translate(
+      String summary, PostgresSettings settings, IOException e) {
     String message = String.valueOf(e.getMessage());
     if (message.contains("Address already in use")) {
       return portTaken(settings);
@@ -36,7 +37,7 @@ final class PostgresFailures {
     if (message.contains("shmget(") || message.contains("semget(")) {
       return new EmbeddedServerException(
           Reason.NOT_STARTED,
-          what
+          summary
               + ": this machine has run out of shared memory or semaphores. Killed"
               + " servers do not release them. List them with ipcs and remove them with"
               + " ipcrm.",
@@ -45,10 +46,13 @@ final class PostgresFailures {
     if (message.contains("No space left on device")) {
       return new EmbeddedServerException(
           Reason.DISK_FULL,
-          what + ": the disk that holds " + settings.dataDirectory() + " is full. Free some space.",
+          summary
+              + ": the disk that holds "
+              + settings.dataDirectory()
+              + " is full. Free some space.",
           e);
     }
-    Matcher version = OTHER_VERSION.matcher(message);
+    Matcher version = VERSION_MISMATCH_PATTERN.matcher(message);
     if (version.find()) {
       return new EmbeddedServerException(
           Reason.NOT_STARTED,
@@ -56,6 +60,6 @@ final class PostgresFailures {
               .formatted(settings.dataDirectory(), version.group(1), version.group(2)),
           e);
     }
-    return new EmbeddedServerException(Reason.NOT_STARTED, what + ": " + message, e);
+    return new EmbeddedServerException(Reason.NOT_STARTED, summary + ": " + message, e);
   }
 }

@@ -23,9 +23,9 @@ import org.postgresql.ds.PGSimpleDataSource;
  * {@link #killHost} may come from anywhere.
  */
 public final class PostgresServer implements AutoCloseable {
-  private static final Duration START_LIMIT = Duration.ofSeconds(60);
-  private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
-  private static final Duration POLL = Duration.ofMillis(5);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   /** How a server is asked to stop. */
   public enum StopMode {
@@ -72,7 +72,7 @@ public final class PostgresServer implements AutoCloseable {
 
   /** Whether it has a data directory. */
   public boolean isInitialised() {
-    return directory.isInitialised();
+    return directory.isInitialized();
   }
 
   /** Makes the data directory unless it was made before. */
@@ -96,13 +96,13 @@ public final class PostgresServer implements AutoCloseable {
       if (!PortAllocator.isFree(port())) {
         throw PostgresFailures.portTaken(settings);
       }
-      directory.own();
+      directory.takeOwnership();
       directory.writeConfiguration();
-      ChildProcess started = launch(options);
-      process = started;
-      awaitReady(started);
+      ChildProcess postmaster = launch(options);
+      process = postmaster;
+      awaitReady(postmaster);
     } catch (IOException e) {
-      throw PostgresFailures.of("Cannot start PostgreSQL " + settings.name(), settings, e);
+      throw PostgresFailures.translate("Cannot start PostgreSQL " + settings.name(), settings, e);
     }
   }
 
@@ -115,18 +115,19 @@ public final class PostgresServer implements AutoCloseable {
     try {
       directory.markStandby(primaryConninfo);
     } catch (IOException e) {
-      throw PostgresFailures.of("Cannot configure the standby " + settings.name(), settings, e);
+      throw PostgresFailures.translate(
+          "Cannot configure the standby " + settings.name(), settings, e);
     }
   }
 
   /**
    * Takes connections over TLS as well, and shows that certificate to new ones. The server runs.
    */
-  public void enableTls(ServerCertificate shown) throws SQLException {
+  public void enableTls(ServerCertificate certificate) throws SQLException {
     try {
-      directory.installCertificate(shown);
+      directory.installCertificate(certificate);
     } catch (IOException e) {
-      throw PostgresFailures.of("Cannot configure TLS of " + settings.name(), settings, e);
+      throw PostgresFailures.translate("Cannot configure TLS of " + settings.name(), settings, e);
     }
     try (Connection connection = connect("postgres")) {
       AlterSystem.writeAndReload(connection, "ssl", "on");
@@ -135,18 +136,18 @@ public final class PostgresServer implements AutoCloseable {
 
   /** Stops it and waits until it ended; does nothing when it does not run. */
   public void stop(StopMode mode) {
-    ChildProcess running = process;
-    if (running == null || !running.isAlive()) {
+    ChildProcess postmaster = process;
+    if (postmaster == null || !postmaster.isAlive()) {
       return;
     }
-    running.signal(mode.signal);
-    if (!running.awaitExit(STOP_LIMIT)) {
+    postmaster.signal(mode.signal);
+    if (!postmaster.awaitExit(STOP_TIMEOUT)) {
       throw new EmbeddedServerException(
           Reason.NOT_STOPPED,
           "PostgreSQL "
               + settings.name()
               + " did not stop within "
-              + STOP_LIMIT.toSeconds()
+              + STOP_TIMEOUT.toSeconds()
               + " s.");
     }
   }
@@ -164,31 +165,33 @@ public final class PostgresServer implements AutoCloseable {
 
   /** The host loses power: the postmaster and all its children end at once, without a word. */
   public void killHost() {
-    ChildProcess running = process;
-    if (running != null && running.isAlive()) {
-      running.killTree();
+    ChildProcess postmaster = process;
+    if (postmaster != null && postmaster.isAlive()) {
+      postmaster.killTree();
     }
   }
 
   /** Suspends the server. Connections stay open but get no response. */
   public void pause() {
-    running().signalTree(Signal.STOP);
+    requireRunning().signalTree(Signal.STOP);
   }
 
   /** The frozen host wakes and goes on as if nothing had happened. */
   public void resume() {
-    running().signalTree(Signal.CONT);
+    requireRunning().signalTree(Signal.CONT);
   }
 
   public boolean isRunning() {
-    ChildProcess running = process;
-    return running != null && running.isAlive();
+    ChildProcess postmaster = process;
+    return postmaster != null && postmaster.isAlive();
   }
 
   /** The postmaster's process id, while it runs. */
   public Optional<Long> pid() {
-    ChildProcess running = process;
-    return running != null && running.isAlive() ? Optional.of(running.pid()) : Optional.empty();
+    ChildProcess postmaster = process;
+    return postmaster != null && postmaster.isAlive()
+        ? Optional.of(postmaster.pid())
+        : Optional.empty();
   }
 
   /**
@@ -241,24 +244,24 @@ public final class PostgresServer implements AutoCloseable {
     return PostgresBinaries.of(settings).start("postgres", arguments, settings);
   }
 
-  private void awaitReady(ChildProcess started) throws IOException {
-    long limit = time.nanoTime() + START_LIMIT.toNanos();
-    while (!directory.isReady(started.pid())) {
-      if (!started.isAlive()) {
-        throw new IOException("it exited during startup:\n" + started.logTail());
+  private void awaitReady(ChildProcess postmaster) throws IOException {
+    long limit = time.nanoTime() + START_TIMEOUT.toNanos();
+    while (!directory.isReady(postmaster.pid())) {
+      if (!postmaster.isAlive()) {
+        throw new IOException("it exited during startup:\n" + postmaster.logTail());
       }
       if (time.nanoTime() - limit > 0) {
-        started.killTree();
+        postmaster.killTree();
         throw new IOException(
-            "not ready within " + START_LIMIT.toSeconds() + " s:\n" + started.logTail());
+            "not ready within " + START_TIMEOUT.toSeconds() + " s:\n" + postmaster.logTail());
       }
-      pauseShortly();
+      sleepBetweenPolls();
     }
   }
 
-  private void pauseShortly() throws IOException {
+  private void sleepBetweenPolls() throws IOException {
     try {
-      time.sleep(POLL);
+      time.sleep(POLL_INTERVAL);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while PostgreSQL " + settings.name() + " was starting", e);
@@ -269,14 +272,14 @@ public final class PostgresServer implements AutoCloseable {
    * The port on which a server that this object did not start takes connections on the same data
    * directory; empty when none runs.
    */
-  Optional<Integer> portOfAnother() throws IOException {
-    boolean runs =
+  Optional<Integer> findRunningServerPort() throws IOException {
+    boolean running =
         directory
             .postmasterPid()
             .flatMap(ProcessHandle::of)
             .filter(PostgresServer::isPostgres)
             .isPresent();
-    return runs ? directory.postmasterPort() : Optional.empty();
+    return running ? directory.postmasterPort() : Optional.empty();
   }
 
   /** After a kill the file of a dead postmaster is left, and its pid may be another's by now. */
@@ -302,11 +305,11 @@ public final class PostgresServer implements AutoCloseable {
         && process.info().command().map(c -> c.endsWith("postgres")).orElse(false);
   }
 
-  private ChildProcess running() {
-    ChildProcess running = process;
-    if (running == null || !running.isAlive()) {
+  private ChildProcess requireRunning() {
+    ChildProcess postmaster = process;
+    if (postmaster == null || !postmaster.isAlive()) {
       throw new IllegalStateException("PostgreSQL " + settings.name() + " is not running");
     }
-    return running;
+    return postmaster;
   }
 }

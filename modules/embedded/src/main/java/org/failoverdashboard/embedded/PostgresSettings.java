@@ -55,9 +55,9 @@ public record PostgresSettings(
   }
 
   /** A copy with more parameters; they replace those of the same name. */
-  public PostgresSettings with(Map<String, String> more) {
-    Map<String, String> all = new LinkedHashMap<>(parameters);
-    all.putAll(more);
+  public PostgresSettings with(Map<String, String> extraParameters) {
+    Map<String, String> merged = new LinkedHashMap<>(parameters);
+    merged.putAll(extraParameters);
     return new PostgresSettings(
         name,
         dataDirectory,
@@ -66,7 +66,7 @@ public record PostgresSettings(
         superuser,
         password,
         walSegmentMegabytes,
-        all,
+        merged,
         user,
         cache,
         installed);

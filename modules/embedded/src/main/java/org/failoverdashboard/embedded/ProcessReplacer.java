@@ -33,15 +33,17 @@ final class ProcessReplacer {
                 ValueLayout.ADDRESS,
                 ValueLayout.ADDRESS));
     List<String> variables =
-        environment.entrySet().stream().map(set -> set.getKey() + "=" + set.getValue()).toList();
+        environment.entrySet().stream()
+            .map(variable -> variable.getKey() + "=" + variable.getValue())
+            .toList();
     try (Arena arena = Arena.ofConfined()) {
-      int failed =
+      int returnCode =
           (int)
               execve.invokeExact(
                   arena.allocateFrom(command.getFirst()),
-                  strings(arena, command),
-                  strings(arena, variables));
-      throw new IOException("cannot run " + command.getFirst() + " (" + failed + ")");
+                  toCStringArray(arena, command),
+                  toCStringArray(arena, variables));
+      throw new IOException("cannot run " + command.getFirst() + " (" + returnCode + ")");
     } catch (IOException | RuntimeException | Error e) {
       throw e;
     } catch (Throwable e) {
@@ -50,10 +52,10 @@ final class ProcessReplacer {
   }
 
   /** As C has them: an array of pointers that ends with null. */
-  private static MemorySegment strings(Arena arena, List<String> texts) {
-    MemorySegment array = arena.allocate(ValueLayout.ADDRESS, texts.size() + 1L);
-    for (int i = 0; i < texts.size(); i++) {
-      array.setAtIndex(ValueLayout.ADDRESS, i, arena.allocateFrom(texts.get(i)));
+  private static MemorySegment toCStringArray(Arena arena, List<String> values) {
+    MemorySegment array = arena.allocate(ValueLayout.ADDRESS, values.size() + 1L);
+    for (int i = 0; i < values.size(); i++) {
+      array.setAtIndex(ValueLayout.ADDRESS, i, arena.allocateFrom(values.get(i)));
     }
     return array;
   }

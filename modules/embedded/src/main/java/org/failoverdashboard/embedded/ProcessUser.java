@@ -30,14 +30,14 @@ public sealed interface ProcessUser {
       return true;
     }
     for (Path path = directory.toAbsolutePath(); path != null; path = path.getParent()) {
-      if (Files.exists(path) && !letsEverybodyIn(path)) {
+      if (Files.exists(path) && !isWorldTraversable(path)) {
         return false;
       }
     }
     return true;
   }
 
-  private static boolean letsEverybodyIn(Path directory) {
+  private static boolean isWorldTraversable(Path directory) {
     try {
       return Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OTHERS_EXECUTE);
     } catch (IOException e) {

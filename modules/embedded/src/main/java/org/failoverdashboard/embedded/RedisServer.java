@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One real Redis server as a child process. It is used by one thread at a time. */
 public final class RedisServer implements AutoCloseable {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
-  private static final Duration POLL = Duration.ofMillis(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   private final RedisSettings settings;
   private final Time time;
@@ -56,9 +56,9 @@ public final class RedisServer implements AutoCloseable {
               + " choose another port.");
     }
     try {
-      ChildProcess started = launch();
-      process = started;
-      awaitReady(started);
+      ChildProcess child = launch();
+      process = child;
+      awaitReady(child);
     } catch (IOException e) {
       throw new EmbeddedServerException(
           Reason.NOT_STARTED, "Cannot start Redis: " + e.getMessage(), e);
@@ -67,21 +67,21 @@ public final class RedisServer implements AutoCloseable {
 
   /** Stops it in order, its data written; does nothing when it does not run. */
   public void stop() {
-    ChildProcess running = process;
-    if (running == null || !running.isAlive()) {
+    ChildProcess child = process;
+    if (child == null || !child.isAlive()) {
       return;
     }
-    running.signal(Signal.TERM);
-    if (!running.awaitExit(LIMIT)) {
+    child.signal(Signal.TERM);
+    if (!child.awaitExit(TIMEOUT)) {
       throw new EmbeddedServerException(Reason.NOT_STOPPED, "Redis did not stop within 30 s.");
     }
   }
 
   /** Ends it at once. */
   public void kill() {
-    ChildProcess running = process;
-    if (running != null) {
-      running.killTree();
+    ChildProcess child = process;
+    if (child != null) {
+      child.killTree();
     }
   }
 
@@ -93,8 +93,8 @@ public final class RedisServer implements AutoCloseable {
 
   /** Its process id, while it runs. */
   public Optional<Long> pid() {
-    ChildProcess running = process;
-    return running != null && running.isAlive() ? Optional.of(running.pid()) : Optional.empty();
+    ChildProcess child = process;
+    return child != null && child.isAlive() ? Optional.of(child.pid()) : Optional.empty();
   }
 
   @Override
@@ -113,7 +113,7 @@ public final class RedisServer implements AutoCloseable {
     Files.writeString(configuration, configuration(directory));
     List<String> command =
         new ArrayList<>(
-            List.of(program(BinaryCache.of(user)).toString(), configuration.toString()));
+            List.of(unpackExecutable(BinaryCache.of(user)).toString(), configuration.toString()));
     if (settings.role() == Role.SENTINEL) {
       command.add("--sentinel");
     }
@@ -137,28 +137,29 @@ public final class RedisServer implements AutoCloseable {
     return String.join("\n", lines) + "\n";
   }
 
-  private static Path program(BinaryCache cache) {
+  private static Path unpackExecutable(BinaryCache cache) {
     String name = "redis-server-7.0.15-" + Platform.os() + "-" + Platform.arch("amd64", "arm64");
     Path home =
-        cache.unpacked(
+        cache.unpackIfMissing(
             name,
             (resource, target) -> {
-              Path program = target.resolve("redis-server");
-              Files.copy(resource, program);
-              Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
+              Path executable = target.resolve("redis-server");
+              Files.copy(resource, executable);
+              Files.setPosixFilePermissions(
+                  executable, PosixFilePermissions.fromString("rwxr-xr-x"));
             });
     return home.resolve("redis-server");
   }
 
-  private void awaitReady(ChildProcess started) throws IOException {
-    long limit = time.nanoTime() + LIMIT.toNanos();
+  private void awaitReady(ChildProcess child) throws IOException {
+    long limit = time.nanoTime() + TIMEOUT.toNanos();
     while (!answersPing()) {
-      if (!started.isAlive() || time.nanoTime() - limit > 0) {
-        started.killTree();
-        throw new IOException("it does not respond:\n" + started.logTail());
+      if (!child.isAlive() || time.nanoTime() - limit > 0) {
+        child.killTree();
+        throw new IOException("it does not respond:\n" + child.logTail());
       }
       try {
-        time.sleep(POLL);
+        time.sleep(POLL_INTERVAL);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new IOException("interrupted while Redis was starting", e);
@@ -171,12 +172,12 @@ public final class RedisServer implements AutoCloseable {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port()), 1_000);
       socket.setSoTimeout(1_000);
-      boolean open = settings.password().isEmpty();
-      String commands = (open ? "" : "AUTH " + settings.password() + "\r\n") + "PING\r\n";
+      boolean passwordless = settings.password().isEmpty();
+      String commands = (passwordless ? "" : "AUTH " + settings.password() + "\r\n") + "PING\r\n";
       socket.getOutputStream().write(commands.getBytes(StandardCharsets.US_ASCII));
-      String welcome = (open ? "" : "+OK\r\n") + "+PONG\r\n";
-      byte[] answer = socket.getInputStream().readNBytes(welcome.length());
-      return new String(answer, StandardCharsets.US_ASCII).endsWith("+PONG\r\n");
+      String expectedReply = (passwordless ? "" : "+OK\r\n") + "+PONG\r\n";
+      byte[] reply = socket.getInputStream().readNBytes(expectedReply.length());
+      return new String(reply, StandardCharsets.US_ASCII).endsWith("+PONG\r\n");
     } catch (IOException e) {
       return false;
     }

@@ -14,7 +14,7 @@ public enum Signal {
   CONT(18, 19);
 
   /** Calling it directly takes microseconds; a shell's {@code kill} is two processes to start. */
-  private static final MethodHandle KILL =
+  private static final MethodHandle KILL_FUNCTION =
       Linker.nativeLinker()
           .downcallHandle(
               Linker.nativeLinker().defaultLookup().findOrThrow("kill"),
@@ -23,25 +23,27 @@ public enum Signal {
 
   private static final boolean ON_MAC = Platform.os().equals("darwin");
 
-  private final int onLinux;
-  private final int onMac;
+  private final int linuxNumber;
+  private final int macNumber;
 
-  Signal(int onLinux, int onMac) {
-    this.onLinux = onLinux;
-    this.onMac = onMac;
+  Signal(int linuxNumber, int macNumber) {
+    this.linuxNumber = linuxNumber;
+    this.macNumber = macNumber;
   }
 
   /** Sends it to the process; nothing happens where that has ended. */
-  public void sendTo(ProcessHandle receiver) {
-    if (!receiver.isAlive()) {
+  public void sendTo(ProcessHandle process) {
+    if (!process.isAlive()) {
       return;
     }
     try {
-      int failed =
-          (int) KILL.invokeExact(Math.toIntExact(receiver.pid()), ON_MAC ? onMac : onLinux);
-      if (failed != 0 && receiver.isAlive()) {
+      int returnCode =
+          (int)
+              KILL_FUNCTION.invokeExact(
+                  Math.toIntExact(process.pid()), ON_MAC ? macNumber : linuxNumber);
+      if (returnCode != 0 && process.isAlive()) {
         throw new IllegalStateException(
-            "Cannot send signal " + this + " to process " + receiver.pid());
+            "Cannot send signal " + this + " to process " + process.pid());
       }
     } catch (RuntimeException | Error e) {
       throw e;

@@ -21,40 +21,43 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StagedControlDatabase implements AutoCloseable {
   private final DataSource source;
-  private final String dailyUser;
-  private final @Nullable PostgresServer started;
-  private final Path place;
-  private boolean kept;
+  private final String runtimeUser;
+  private final @Nullable PostgresServer startedServer;
+  private final Path dataDirectory;
+  private boolean complete;
 
   private StagedControlDatabase(
-      DataSource source, String dailyUser, @Nullable PostgresServer started, Path place) {
+      DataSource source,
+      String runtimeUser,
+      @Nullable PostgresServer startedServer,
+      Path dataDirectory) {
     this.source = source;
-    this.dailyUser = dailyUser;
-    this.started = started;
-    this.place = place;
+    this.runtimeUser = runtimeUser;
+    this.startedServer = startedServer;
+    this.dataDirectory = dataDirectory;
   }
 
   /**
    * @throws EmbeddedServerException when there is one already, or it cannot be started
    */
   public static StagedControlDatabase open(DashboardServerSettings settings, Time time) {
-    Path place = settings.directory().resolve("control");
-    if (!settings.hasOwnDatabase()) {
+    Path dataDirectory = settings.directory().resolve("control");
+    if (!settings.usesEmbeddedDatabase()) {
       return new StagedControlDatabase(
-          ControlDatabaseHandle.givenOwner(settings),
-          ControlDatabaseHandle.givenUser(settings),
+          ControlDatabaseHandle.externalOwnerDataSource(settings),
+          ControlDatabaseHandle.configuredUser(settings),
           null,
-          place);
+          dataDirectory);
     }
-    endRenaming(place);
-    if (Files.exists(place)) {
+    finishRename(dataDirectory);
+    if (Files.exists(dataDirectory)) {
       throw new EmbeddedServerException(
           Reason.NOT_STARTED,
           "A control database already exists in "
               + settings.directory()
               + " and will not be overwritten. Specify another directory with --data, or"
               + " move "
-              + place
+              + dataDirectory
               + " elsewhere.");
     }
     return begin(settings, time);
@@ -62,16 +65,18 @@ public final class StagedControlDatabase implements AutoCloseable {
 
   /** A new embedded one, whether or not there is one. */
   static StagedControlDatabase begin(DashboardServerSettings settings, Time time) {
-    Path place = settings.directory().resolve("control");
+    Path dataDirectory = settings.directory().resolve("control");
     InstallationSecrets secrets = InstallationSecrets.in(settings.directory());
     PostgresServer server =
-        DashboardServer.database(secrets, place.resolveSibling("control.new"), time);
+        DashboardServer.database(secrets, dataDirectory.resolveSibling("control.new"), time);
     remove(server.dataDirectory());
     server.start();
     new ControlDatabaseRoles(server, secrets).prepare();
     DataSource owner =
-        ControlDatabaseHandle.embedded(server.port(), ControlDatabaseRoles.OWNER, secrets);
-    return new StagedControlDatabase(owner, ControlDatabaseRoles.RUNTIME, server, place);
+        ControlDatabaseHandle.embeddedDataSource(
+            server.port(), ControlDatabaseRoles.OWNER_ROLE, secrets);
+    return new StagedControlDatabase(
+        owner, ControlDatabaseRoles.RUNTIME_ROLE, server, dataDirectory);
   }
 
   public DataSource dataSource() {
@@ -85,39 +90,40 @@ public final class StagedControlDatabase implements AutoCloseable {
   public void grantRuntimePrivileges() throws SQLException {
     try (Connection connection = source.getConnection()) {
       String sql = "select grant_daily_work(rolname) from pg_roles where rolname = ?::name";
-      Sql.call(connection, sql, dailyUser);
+      Sql.call(connection, sql, runtimeUser);
     }
   }
 
   /** Marks the database as complete. */
   public void markComplete() {
-    kept = true;
+    complete = true;
   }
 
   /** Stops what was started and gives it its place, or removes it when it is not to be kept. */
   @Override
   public void close() {
-    if (started == null) {
+    if (startedServer == null) {
       return;
     }
-    started.stop(StopMode.FAST);
-    if (!kept) {
-      remove(started.dataDirectory());
+    startedServer.stop(StopMode.FAST);
+    if (!complete) {
+      remove(startedServer.dataDirectory());
       return;
     }
-    started.sync();
+    startedServer.sync();
     try {
-      OutdatedControlDatabase.replace(place, started.dataDirectory());
+      OutdatedControlDatabase.replace(dataDirectory, startedServer.dataDirectory());
     } catch (IOException e) {
-      throw new UncheckedIOException("Cannot move " + started.dataDirectory() + " to " + place, e);
+      throw new UncheckedIOException(
+          "Cannot move " + startedServer.dataDirectory() + " to " + dataDirectory, e);
     }
   }
 
-  private static void endRenaming(Path place) {
+  private static void finishRename(Path dataDirectory) {
     try {
-      OutdatedControlDatabase.finishRename(place);
+      OutdatedControlDatabase.finishRename(dataDirectory);
     } catch (IOException e) {
-      throw new UncheckedIOException("Cannot access " + place, e);
+      throw new UncheckedIOException("Cannot access " + dataDirectory, e);
     }
   }
 

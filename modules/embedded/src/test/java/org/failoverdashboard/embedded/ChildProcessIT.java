@@ -19,9 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 class ChildProcessIT {
   /** Of this test alone among all processes of the machine. */
-  private static final String SECONDS = "98." + ProcessHandle.current().pid();
+  private static final String SLEEP_SECONDS = "98." + ProcessHandle.current().pid();
 
-  private static final String BUSY = "while :; do sleep %s & sleep 0.002; done".formatted(SECONDS);
+  private static final String FORKING_SCRIPT =
+      "while :; do sleep %s & sleep 0.002; done".formatted(SLEEP_SECONDS);
 
   @TempDir private Path directory;
   private ChildProcess process;
@@ -31,7 +32,7 @@ class ChildProcessIT {
     process =
         ChildProcess.start(
             new ProcessUser.CurrentOsUser(),
-            List.of("sh", "-c", BUSY),
+            List.of("sh", "-c", FORKING_SCRIPT),
             Map.of(),
             directory,
             directory.resolve("log"));
@@ -41,13 +42,13 @@ class ChildProcessIT {
   }
 
   @AfterEach
-  void end() {
+  void stop() {
     process.killTree();
     children().forEach(ProcessHandle::destroyForcibly);
   }
 
   @RepeatedTest(5)
-  void nothingThatItStartsMeanwhileEscapesAFreeze() throws IOException {
+  void freezeStopsConcurrentlyForkedChildren() throws IOException {
     process.signalTree(Signal.STOP);
 
     for (ProcessHandle child : children()) {
@@ -56,7 +57,7 @@ class ChildProcessIT {
   }
 
   @RepeatedTest(5)
-  void norAKill() throws Exception {
+  void killEndsConcurrentlyForkedChildren() throws Exception {
     process.killTree();
 
     for (ProcessHandle child : children()) {
@@ -67,8 +68,8 @@ class ChildProcessIT {
 
   private static List<ProcessHandle> children() {
     return ProcessHandle.allProcesses()
-        .filter(
-            it -> it.info().commandLine().filter(line -> line.endsWith(" " + SECONDS)).isPresent())
+        .filter(it ->
+            it.info().commandLine().filter(line -> line.endsWith(" " + SLEEP_SECONDS)).isPresent())
         .toList();
   }
 

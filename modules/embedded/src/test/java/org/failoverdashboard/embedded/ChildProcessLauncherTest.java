@@ -27,19 +27,19 @@ final class ChildProcessLauncherTest {
 
     public static void main(String[] arguments) throws Exception {
       Path directory = Path.of(arguments[0]);
-      String slow =
+      String slowShutdownScript =
           "trap 'sleep 1; echo in order; exit' TERM; echo up; while :; do sleep 0.1; done";
       ChildProcess child =
           ChildProcess.start(
               new ProcessUser.CurrentOsUser(),
-              List.of("/bin/sh", "-c", slow),
+              List.of("/bin/sh", "-c", slowShutdownScript),
               Map.of(),
               directory,
               directory.resolve("log"));
       while (!child.logTail().contains("up")) {
         TimeUnit.MILLISECONDS.sleep(10);
       }
-      ChildProcessLauncher.killAllAtEnd();
+      ChildProcessLauncher.killAllOnShutdown();
       ChildProcess.onShutdown(
           "stop",
           () -> {
@@ -51,7 +51,7 @@ final class ChildProcessLauncherTest {
   }
 
   @Test
-  void aSetprivWithoutTheOptionIsPassedOver() throws IOException {
+  void skipsSetprivWithoutParentDeathOption() throws IOException {
     Path setpriv = Files.writeString(directory.resolve("setpriv"), "--reuid <uid|user>");
     assertThat(setpriv.toFile().setExecutable(true)).isTrue();
     assertThat(ChildProcessLauncher.sendsParentDeathSignal(setpriv)).isFalse();
@@ -61,7 +61,7 @@ final class ChildProcessLauncherTest {
   }
 
   @Test
-  void nobodyIsKilledWhoIsEndedInOrder() throws Exception {
+  void doesNotKillChildDuringGracefulShutdown() throws Exception {
     Process parent =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

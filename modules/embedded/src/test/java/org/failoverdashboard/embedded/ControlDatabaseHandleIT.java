@@ -22,7 +22,7 @@ class ControlDatabaseHandleIT {
   @TempDir Path directory;
 
   @Test
-  void theServerThatRunsIsUsedElseOneIsStartedForTheMoment() throws SQLException {
+  void reusesRunningServerOrStartsTemporaryOne() throws SQLException {
     InstallationSecrets secrets = InstallationSecrets.in(directory);
     PostgresServer server = DashboardServer.database(settings(Map.of()), secrets, TIME);
     server.start();
@@ -43,7 +43,7 @@ class ControlDatabaseHandleIT {
   }
 
   @Test
-  void whatAnEarlierVersionMadeGetsItsOwner() throws SQLException {
+  void migratesLegacyObjectsToOwnerRole() throws SQLException {
     InstallationSecrets secrets = InstallationSecrets.in(directory);
     PostgresServer server = DashboardServer.database(settings(Map.of()), secrets, TIME);
     server.start();
@@ -61,9 +61,9 @@ class ControlDatabaseHandleIT {
     new ControlDatabaseRoles(server, secrets).prepare();
     new ControlDatabaseRoles(server, secrets).prepare();
 
-    String daily = secrets.passwordOf("failover");
-    assertThat(daily).isNotEqualTo(secrets.controlPassword());
-    try (Connection connection = server.connect("failover", "failover", daily)) {
+    String runtimePassword = secrets.passwordOf("failover");
+    assertThat(runtimePassword).isNotEqualTo(secrets.controlPassword());
+    try (Connection connection = server.connect("failover", "failover", runtimePassword)) {
       assertThatThrownBy(() -> execute(connection, "drop table made_before"))
           .hasMessageContaining("must be owner");
     }
@@ -81,7 +81,7 @@ class ControlDatabaseHandleIT {
   }
 
   @Test
-  void aDirectoryWithoutOneIsNamed() {
+  void reportsDirectoryWithoutDatabase() {
     assertThatThrownBy(() -> ControlDatabaseHandle.open(settings(Map.of()), TIME))
         .isInstanceOf(EmbeddedServerException.class)
         .hasMessageContaining(directory.toString())
@@ -91,7 +91,7 @@ class ControlDatabaseHandleIT {
 
   /** As when somebody copied the data and forgot the file: other secrets would open nothing. */
   @Test
-  void dataWithoutTheirSecretsAreRefusedBeforeOthersAreMade() throws IOException {
+  void rejectsDataWithoutSecretsBeforeGeneratingNewOnes() throws IOException {
     Path version = Files.createDirectory(directory.resolve("control")).resolve("PG_VERSION");
     Files.writeString(version, "18\n");
 
@@ -102,7 +102,7 @@ class ControlDatabaseHandleIT {
   }
 
   @Test
-  void aPortThatIsNoneIsNamed() {
+  void reportsInvalidPort() {
     Map<String, String> environment =
         Map.of("FAILOVER_DB_HOST", "127.0.0.1", "FAILOVER_DB_PORT", "many");
     assertThatThrownBy(() -> ControlDatabaseHandle.open(settings(environment), TIME))

@@ -18,13 +18,14 @@ class ControlDatabaseHostsTest {
     Map<String, String> variables =
         ControlDatabaseHosts.libertyVariables(
             Map.of("FAILOVER_DB_HOST", hosts, "FAILOVER_DB_PORT", "6000"));
-    PGSimpleDataSource liberty = new PGSimpleDataSource();
-    liberty.setServerNames(new String[] {variables.getOrDefault("CONTROL_DB_SERVERS", "")});
-    liberty.setPortNumbers(
+    PGSimpleDataSource libertyDataSource = new PGSimpleDataSource();
+    libertyDataSource.setServerNames(
+        new String[] {variables.getOrDefault("CONTROL_DB_SERVERS", "")});
+    libertyDataSource.setPortNumbers(
         new int[] {Integer.parseInt(variables.getOrDefault("CONTROL_DB_LAST_PORT", ""))});
-    liberty.setTargetServerType(variables.get("CONTROL_DB_SERVER_TYPE"));
+    libertyDataSource.setTargetServerType(variables.get("CONTROL_DB_SERVER_TYPE"));
 
-    assertThat(liberty.getUrl())
+    assertThat(libertyDataSource.getUrl())
         .isEqualTo(command.getUrl())
         .startsWith("jdbc:postgresql://db1:6000,db2:5433,[::1]:6000,[2001:db8::3]:7/")
         .contains("targetServerType=primary");

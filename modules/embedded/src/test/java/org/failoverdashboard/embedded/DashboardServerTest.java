@@ -35,63 +35,70 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What Liberty is started with, where a control database and a Redis of others are named. */
 final class DashboardServerTest {
-  private static final String AWAY = "127.0.0.1";
+  private static final String UNAVAILABLE_HOST = "127.0.0.1";
 
   @TempDir private Path home;
 
   private final Map<String, String> variables =
-      new HashMap<>(Map.of("FAILOVER_DB_HOST", AWAY, "FAILOVER_REDIS_URL", "redis://" + AWAY));
+      new HashMap<>(
+          Map.of(
+              "FAILOVER_DB_HOST",
+              UNAVAILABLE_HOST,
+              "FAILOVER_REDIS_URL",
+              "redis://" + UNAVAILABLE_HOST));
   private Path war = Path.of("");
 
   /** Stands where Liberty does, says what it was told, and is never ready unless it is told so. */
   static final class Standin {
     private Standin() {}
 
-    public static void premain(String none, Instrumentation instrumentation) {}
+    public static void premain(String agentArguments, Instrumentation instrumentation) {}
 
     public static void main(String[] arguments) throws IOException {
-      Map<String, String> told = System.getenv();
-      int port = Integer.parseInt(told.get("FAILOVER_HTTP_PORT"));
-      String host = told.getOrDefault("FAILOVER_HTTP_HOST", "127.0.0.1");
-      byte[] health = told.getOrDefault("HEALTH", "DOWN").getBytes(UTF_8);
+      Map<String, String> environment = System.getenv();
+      int port = Integer.parseInt(environment.get("FAILOVER_HTTP_PORT"));
+      String host = environment.getOrDefault("FAILOVER_HTTP_HOST", "127.0.0.1");
+      byte[] health = environment.getOrDefault("HEALTH", "DOWN").getBytes(UTF_8);
       HttpServer server = HttpServer.create(new InetSocketAddress(host, port), 0);
       server.createContext(
           "/",
-          asked -> {
-            asked.sendResponseHeaders("UP".equals(told.get("HEALTH")) ? 200 : 503, health.length);
-            asked.getResponseBody().write(health);
-            asked.close();
+          exchange -> {
+            exchange.sendResponseHeaders(
+                "UP".equals(environment.get("HEALTH")) ? 200 : 503, health.length);
+            exchange.getResponseBody().write(health);
+            exchange.close();
           });
-      System.out.println(told.get("SAYS"));
-      Files.writeString(Path.of("told"), told + " tuned " + System.getProperty("tuned", "large"));
+      System.out.println(environment.get("SAYS"));
+      Files.writeString(
+          Path.of("told"), environment + " tuned " + System.getProperty("tuned", "large"));
       server.start();
     }
   }
 
   /** Whose waiting takes no time. */
   private static final class Leaping implements Time {
-    private final Time real = new SystemTime();
-    private long leapt;
+    private final Time systemTime = new SystemTime();
+    private long skippedNanos;
 
     @Override
     public Instant now() {
-      return real.now();
+      return systemTime.now();
     }
 
     @Override
     public long nanoTime() {
-      return real.nanoTime() + leapt;
+      return systemTime.nanoTime() + skippedNanos;
     }
 
     @Override
     public void sleep(Duration duration) throws InterruptedException {
-      leapt += Duration.ofSeconds(1).toNanos();
-      real.sleep(Duration.ofMillis(10));
+      skippedNanos += Duration.ofSeconds(1).toNanos();
+      systemTime.sleep(Duration.ofMillis(10));
     }
   }
 
   @BeforeEach
-  void build() throws IOException {
+  void createFakeInstallation() throws IOException {
     Path tools = Files.createDirectories(home.resolve("lib/wlp/bin/tools"));
     Path options = Files.createDirectories(home.resolve("lib/wlp/lib/platform/java"));
     Files.createFile(options.resolve("java24.options"));
@@ -133,31 +140,32 @@ final class DashboardServerTest {
         new Leaping());
   }
 
-  private String told(DashboardServer dashboardServer) throws IOException {
+  private String readReportedSettings(DashboardServer dashboardServer) throws IOException {
     dashboardServer.awaitUsable();
     assertThat(dashboardServer.liberty().isRunning()).as("it works without what is away").isTrue();
     return Files.readString(home.resolve("data/liberty/told"));
   }
 
   @Test
-  void observersOfOneControlDatabaseHaveTheirHostsNames() throws IOException {
+  void instancesSharingControlDatabaseUseHostNames() throws IOException {
     try (DashboardServer dashboardServer = start()) {
-      assertThat(told(dashboardServer)).contains("FAILOVER_OBSERVER=" + Platform.hostName());
+      assertThat(readReportedSettings(dashboardServer))
+          .contains("FAILOVER_OBSERVER=" + Platform.hostName());
     }
   }
 
   @ParameterizedTest
   @CsvSource({"'', false, large", "'', true, small", "large, true, large", "Small, false, small"})
-  void isTunedAsItIsToldOrElseByTheLastCount(String tuning, boolean few, String tuned)
+  void usesConfiguredTuningOrLastFleetSize(String tuning, boolean smallFleet, String expectedTuning)
       throws IOException {
     variables.put("FAILOVER_TUNING", tuning);
-    if (few) {
+    if (smallFleet) {
       Files.createFile(
           Files.createDirectories(home.resolve("data/liberty/failover")).resolve("small-fleet"));
     }
 
     try (DashboardServer dashboardServer = start()) {
-      assertThat(told(dashboardServer)).endsWith("tuned " + tuned);
+      assertThat(readReportedSettings(dashboardServer)).endsWith("tuned " + expectedTuning);
     }
   }
 
@@ -168,7 +176,7 @@ final class DashboardServerTest {
     try (DashboardServer dashboardServer = start()) {
       dashboardServer.awaitReady();
       assertThat(dashboardServer.uri()).hasHost("127.0.0.2");
-      assertThat(told(dashboardServer)).contains("JWKS_HOST=127.0.0.2");
+      assertThat(readReportedSettings(dashboardServer)).contains("JWKS_HOST=127.0.0.2");
     }
   }
 
@@ -182,10 +190,12 @@ final class DashboardServerTest {
     "::1, [::1]",
     "dashboard.example.com, dashboard.example.com",
   })
-  void whoListensEverywhereIsAskedHere(@Nullable String told, String asked) {
-    Map<String, String> host = told == null ? Map.of() : Map.of("FAILOVER_HTTPS_HOST", told);
+  void usesLocalAddressForWildcardHost(@Nullable String configuredHost, String expectedHost) {
+    Map<String, String> host =
+        configuredHost == null ? Map.of() : Map.of("FAILOVER_HTTPS_HOST", configuredHost);
 
-    assertThat(LibertyServer.uri("https", host, 9443)).hasToString("https://" + asked + ":9443");
+    assertThat(LibertyServer.uri("https", host, 9443))
+        .hasToString("https://" + expectedHost + ":9443");
   }
 
   @Test
@@ -215,7 +225,7 @@ final class DashboardServerTest {
   }
 
   @Test
-  void onePortForBothIsRefusedWithBothNames() {
+  void rejectsSameHttpAndHttpsPort() {
     int port = PortAllocator.shared().next();
 
     assertThatThrownBy(() -> start(port, port).kill())
@@ -242,16 +252,16 @@ final class DashboardServerTest {
   @Test
   @EnabledOnOs(value = OS.LINUX, disabledReason = "No directory without any room is known there")
   void reportsFullDiskBeforeWriting() {
-    DashboardServerSettings full =
+    DashboardServerSettings fullDiskSettings =
         new DashboardServerSettings(home, Path.of("/proc/failover"), 9080, 9443, variables, true);
 
-    assertThatThrownBy(() -> DashboardServer.start(full, new Leaping()).kill())
+    assertThatThrownBy(() -> DashboardServer.start(fullDiskSettings, new Leaping()).kill())
         .isInstanceOf(EmbeddedServerException.class)
         .hasMessageStartingWith("Failover Dashboard needs about");
   }
 
   @Test
-  void whyItCannotUseItsControlDatabaseIsTold() {
+  void reportsControlDatabaseError() {
     variables.put("HEALTH", "{'control_database':'FAILED'}".replace('\'', '"'));
     variables.put("SAYS", "Control database FAILED: no rights\nand something else");
 
@@ -262,7 +272,7 @@ final class DashboardServerTest {
   }
 
   @Test
-  void whoWaitsIsToldThatItGotReady() {
+  void awaitUsableReportsReadiness() {
     variables.put("HEALTH", "UP");
 
     try (DashboardServer dashboardServer = start()) {
@@ -272,46 +282,46 @@ final class DashboardServerTest {
 
   /** The demo would watch the production's clusters. */
   @Test
-  void anAdministratorsSettingsCountOnlyWhereTheyAreNamed() throws IOException {
+  void usesAdminConfigurationOnlyWhenConfigured() throws IOException {
     Path conf = Files.createDirectories(home.resolve("conf"));
     Files.writeString(conf.resolve("server.xml"), "<server/>");
-    Path seen = home.resolve("data/liberty/failover/conf/server.xml");
+    Path linkedConfig = home.resolve("data/liberty/failover/conf/server.xml");
 
     start().kill();
-    assertThat(seen).doesNotExist();
+    assertThat(linkedConfig).doesNotExist();
 
     variables.put("FAILOVER_CONF", conf.toString());
     start().kill();
-    assertThat(seen).exists();
+    assertThat(linkedConfig).exists();
   }
 
   @Test
-  void theConsoleHasAFileWhereTheAdministratorsIsNotToBeWritten() throws IOException {
-    Path closed = Files.createFile(home.resolve("closed"));
-    variables.put("FAILOVER_CONF", closed.resolve("conf").toString());
+  void adminCenterGetsCopyWhenConfigurationIsNotWritable() throws IOException {
+    Path unwritablePath = Files.createFile(home.resolve("closed"));
+    variables.put("FAILOVER_CONF", unwritablePath.resolve("conf").toString());
     variables.put("FAILOVER_ADMIN_CENTER_PASSWORD", "secret");
 
     start().kill();
-    Path own = home.resolve("data/liberty/failover/conf/server.xml");
-    Files.writeString(own, "<server description='changed'/>");
+    Path configCopy = home.resolve("data/liberty/failover/conf/server.xml");
+    Files.writeString(configCopy, "<server description='changed'/>");
     start().kill();
 
-    assertThat(own).content().contains("changed");
+    assertThat(configCopy).content().contains("changed");
   }
 
   /** An upgrade replaces the files before it ends what runs. */
   @Test
-  void cachesAreOfTheBuildThatRan() throws IOException {
+  void dropsCachesOfPreviousBuild() throws IOException {
     Path cache = home.resolve("data/liberty/failover/workarea/cache");
     try (DashboardServer dashboardServer = start()) {
-      told(dashboardServer);
+      readReportedSettings(dashboardServer);
       Files.createDirectories(cache);
     }
     start().close();
     assertThat(cache).as("of the same build").exists();
 
     try (DashboardServer dashboardServer = start()) {
-      told(dashboardServer);
+      readReportedSettings(dashboardServer);
       Files.createDirectories(cache);
       Files.writeString(war, "the next build");
     }

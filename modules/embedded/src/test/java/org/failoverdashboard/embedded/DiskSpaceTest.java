@@ -13,20 +13,20 @@ final class DiskSpaceTest {
   @TempDir private Path directory;
 
   @Test
-  void isThereForALittle() {
+  void acceptsSmallSpaceRequirement() {
     assertThatCode(() -> DiskSpace.require(directory.resolve("not/yet/there"), 1, "A note"))
         .doesNotThrowAnyException();
     assertThat(DiskSpace.isFull(directory)).isFalse();
   }
 
   @Test
-  void isMissingForTooMuch() {
-    Path place = directory.resolve("data");
+  void rejectsExcessiveSpaceRequirement() {
+    Path dataDirectory = directory.resolve("data");
 
-    assertThatThrownBy(() -> DiskSpace.require(place, Long.MAX_VALUE / 2, "A library"))
+    assertThatThrownBy(() -> DiskSpace.require(dataDirectory, Long.MAX_VALUE / 2, "A library"))
         .isInstanceOfSatisfying(
             EmbeddedServerException.class, e -> assertThat(e.reason()).isEqualTo(Reason.DISK_FULL))
         .hasMessageStartingWith("A library needs about")
-        .hasMessageContaining("the disk that holds " + place + " has");
+        .hasMessageContaining("the disk that holds " + dataDirectory + " has");
   }
 }

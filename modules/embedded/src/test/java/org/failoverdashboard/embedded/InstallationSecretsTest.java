@@ -18,29 +18,29 @@ class InstallationSecretsTest {
   @TempDir Path directory;
 
   @Test
-  void aKeyThatIsBeingReplacedIsKeptWhateverTheTime() {
-    InstallationSecrets begun = InstallationSecrets.withNewKey(directory);
+  void keepsPreviousKeyWhileRotationIsUnfinished() {
+    InstallationSecrets rotatingSecrets = InstallationSecrets.withNewKey(directory);
 
-    assertThat(InstallationSecrets.toStartWith(directory, NOW)).isEqualTo(begun);
-    assertThat(begun.previousKey()).isNotNull();
+    assertThat(InstallationSecrets.loadForStartup(directory, NOW)).isEqualTo(rotatingSecrets);
+    assertThat(rotatingSecrets.previousKey()).isNotNull();
   }
 
   @Test
-  void aKeyThatWasReplacedIsForgottenWhenNoSessionOfItIsLeft() throws Exception {
-    InstallationSecrets begun = InstallationSecrets.withNewKey(directory);
+  void discardsReplacedKeyAfterItsSessionsExpire() throws Exception {
+    InstallationSecrets rotatingSecrets = InstallationSecrets.withNewKey(directory);
     InstallationSecrets.keyReplaced(directory, NOW);
 
     assertThat(
-            InstallationSecrets.toStartWith(directory, NOW.plus(Duration.ofHours(12)))
+            InstallationSecrets.loadForStartup(directory, NOW.plus(Duration.ofHours(12)))
                 .previousKey())
-        .isEqualTo(begun.previousKey());
-    InstallationSecrets later =
-        InstallationSecrets.toStartWith(directory, NOW.plus(Duration.ofHours(25)));
-    assertThat(later.previousKey()).isNull();
-    assertThat(later.secretKey()).isEqualTo(begun.secretKey());
-    assertThat(later.adminPassword()).isEqualTo(begun.adminPassword());
+        .isEqualTo(rotatingSecrets.previousKey());
+    InstallationSecrets laterSecrets =
+        InstallationSecrets.loadForStartup(directory, NOW.plus(Duration.ofHours(25)));
+    assertThat(laterSecrets.previousKey()).isNull();
+    assertThat(laterSecrets.secretKey()).isEqualTo(rotatingSecrets.secretKey());
+    assertThat(laterSecrets.adminPassword()).isEqualTo(rotatingSecrets.adminPassword());
     assertThat(Files.readString(directory.resolve("secrets.properties")))
-        .doesNotContain(String.valueOf(begun.previousKey()), "secret.key.previous");
+        .doesNotContain(String.valueOf(rotatingSecrets.previousKey()), "secret.key.previous");
   }
 
   @Test

@@ -27,7 +27,7 @@ class OrphanIT {
   @TempDir private Path directory;
 
   @BeforeEach
-  void letEverybodyIn() throws IOException {
+  void makeDirectoryTraversable() throws IOException {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
   }
 
@@ -68,12 +68,12 @@ class OrphanIT {
 
     public static void main(String[] arguments) throws IOException {
       Path directory = Path.of(arguments[0]);
-      boolean stranger = Boolean.parseBoolean(arguments[1]);
+      boolean unprivileged = Boolean.parseBoolean(arguments[1]);
       PortAllocator ports = PortAllocator.shared();
       PostgresServer postgres =
           new PostgresServer(
               PostgresSettings.of("orphan", directory.resolve("pg"), ports.next(), "secret")
-                  .as(stranger ? ProcessUser.UnprivilegedUser.NOBODY : ProcessUser.detect()),
+                  .as(unprivileged ? ProcessUser.UnprivilegedUser.NOBODY : ProcessUser.detect()),
               new SystemTime());
       postgres.start();
       RedisServer redis =
@@ -82,8 +82,8 @@ class OrphanIT {
               new SystemTime());
       redis.start();
       System.out.println(postgres.pid().orElseThrow() + " " + redis.pid().orElseThrow());
-      int ended = System.in.read();
-      System.exit(ended);
+      int input = System.in.read();
+      System.exit(input);
     }
   }
 }

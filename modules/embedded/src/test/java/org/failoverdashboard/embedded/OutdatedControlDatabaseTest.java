@@ -14,46 +14,46 @@ import org.junit.jupiter.api.io.TempDir;
 class OutdatedControlDatabaseTest {
   @TempDir private Path directory;
   private DashboardServerSettings settings;
-  private Path copy;
+  private Path upgradeCopy;
 
   @BeforeEach
-  void upgraded() throws IOException {
+  void simulateUpgrade() throws IOException {
     settings = new DashboardServerSettings(directory, directory, 9080, 9443, Map.of(), true);
-    copy = Files.createDirectory(directory.resolve("control.17"));
-    Files.createFile(copy.resolve("upgrade.backup"));
+    upgradeCopy = Files.createDirectory(directory.resolve("control.17"));
+    Files.createFile(upgradeCopy.resolve("upgrade.backup"));
     Files.createDirectory(directory.resolve("control"));
     OutdatedControlDatabase.confirmUpgrade(settings);
   }
 
-  private void find(String version) throws IOException {
+  private void findWithVersion(String version) throws IOException {
     Files.writeString(directory.resolve("control/PG_VERSION"), version);
     OutdatedControlDatabase.find(settings, new BinaryCache(directory.resolve("cache")));
   }
 
   @Test
-  void theReleaseBeforeTheUpgradeKeepsItsWayBack() throws IOException {
-    find("99\n");
-    assertThat(copy).exists();
+  void keepsRollbackCopyForPreviousRelease() throws IOException {
+    findWithVersion("99\n");
+    assertThat(upgradeCopy).exists();
 
-    find("18\n");
-    assertThat(copy).doesNotExist();
+    findWithVersion("18\n");
+    assertThat(upgradeCopy).doesNotExist();
   }
 
   @Test
-  void whatMayBeTheOnlyOneIsKept() throws IOException {
+  void keepsCopyThatMayBeTheOnlyDatabase() throws IOException {
     Files.delete(directory.resolve("control"));
 
     OutdatedControlDatabase.find(settings, new BinaryCache(directory.resolve("cache")));
 
-    assertThat(copy).exists();
+    assertThat(upgradeCopy).exists();
   }
 
   @Test
-  void whatPeoplePutAsideIsKept() throws IOException {
-    Path aside = Files.createDirectory(directory.resolve("control.18"));
+  void keepsManualCopy() throws IOException {
+    Path manualCopy = Files.createDirectory(directory.resolve("control.18"));
 
-    find("18\n");
+    findWithVersion("18\n");
 
-    assertThat(aside).exists();
+    assertThat(manualCopy).exists();
   }
 }

@@ -15,36 +15,38 @@ class PlatformTest {
   private @TempDir Path parent;
 
   @BeforeEach
-  void onlyRootMakesADirectoryOfAnotherUser() {
+  void assumeRoot() {
     assumeTrue(Platform.uid() == 0, "Only root can make a directory of another user");
   }
 
   /** The service whose directory it is would not start any more. */
   @Test
-  void rootLeavesNothingInTheDirectoryOfAService() throws IOException {
-    Path service = of(1, "service");
-    String owner = Files.getOwner(service).getName();
+  void rejectsRootInServiceUserDirectory() throws IOException {
+    Path serviceDirectory = directoryOwnedBy(1, "service");
+    String owner = Files.getOwner(serviceDirectory).getName();
 
-    assertThatThrownBy(() -> Platform.refuseRoot(service, true))
+    assertThatThrownBy(() -> Platform.refuseRoot(serviceDirectory, true))
         .isInstanceOf(EmbeddedServerException.class)
-        .hasMessageContainingAll(service + " belongs to the user " + owner, "sudo -u " + owner);
+        .hasMessageContainingAll(
+            serviceDirectory + " belongs to the user " + owner, "sudo -u " + owner);
   }
 
   @Test
-  void rootGoesOnWhereItHasAlwaysRun() throws IOException {
-    Path volume = of(1, "volume");
+  void allowsRootWhereItRanBefore() throws IOException {
+    Path volume = directoryOwnedBy(1, "volume");
     assertThatCode(() -> Platform.refuseRoot(volume, false))
         .as("in a container")
         .doesNotThrowAnyException();
-    Path nameless = of(54_321, "nameless");
-    assertThatCode(() -> Platform.refuseRoot(nameless, true)).doesNotThrowAnyException();
+    Path unknownUserDirectory = directoryOwnedBy(54_321, "nameless");
+    assertThatCode(() -> Platform.refuseRoot(unknownUserDirectory, true))
+        .doesNotThrowAnyException();
     Files.createDirectory(volume.resolve("liberty"));
     assertThatCode(() -> Platform.refuseRoot(volume, true))
         .as("root has run it there before")
         .doesNotThrowAnyException();
   }
 
-  private Path of(int uid, String name) throws IOException {
+  private Path directoryOwnedBy(int uid, String name) throws IOException {
     Path directory = Files.createDirectory(parent.resolve(name));
     Files.setAttribute(directory, "unix:uid", uid);
     return directory;

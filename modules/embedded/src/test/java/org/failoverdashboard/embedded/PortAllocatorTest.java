@@ -14,28 +14,31 @@ class PortAllocatorTest {
   private static final long SEED = 20_261_123;
 
   @Test
-  void givesNoPortTwiceAndNoneOfTheClients() {
+  void returnsUniquePortsOutsideEphemeralRange() {
     PortAllocator ports = new PortAllocator(new Random(SEED));
-    List<Integer> given = IntStream.range(0, 500).mapToObj(i -> ports.next()).toList();
-    assertThat(given).doesNotHaveDuplicates().allMatch(port -> port >= 1024 && port < 32_768);
+    List<Integer> allocatedPorts = IntStream.range(0, 500).mapToObj(i -> ports.next()).toList();
+    assertThat(allocatedPorts)
+        .doesNotHaveDuplicates()
+        .allMatch(port -> port >= 1024 && port < 32_768);
   }
 
   @Test
   void twoAllocatorsNeverReturnTheSamePort() {
-    PortAllocator one = new PortAllocator(new Random(SEED));
+    PortAllocator first = new PortAllocator(new Random(SEED));
     PortAllocator other = new PortAllocator(new Random(SEED));
 
-    assertThat(IntStream.range(0, 200).map(i -> (i % 2 == 0 ? one : other).next()))
+    assertThat(IntStream.range(0, 200).map(i -> (i % 2 == 0 ? first : other).next()))
         .doesNotHaveDuplicates();
   }
 
   @Test
   void skipsAPortThatIsInUse() throws IOException {
     PortAllocator ports = new PortAllocator(new Random(SEED));
-    int following = ports.next() + 1;
-    try (ServerSocket taken = new ServerSocket(following, 1, InetAddress.getLoopbackAddress())) {
-      assertThat(PortAllocator.isFree(taken.getLocalPort())).isFalse();
-      assertThat(ports.next()).isNotEqualTo(following);
+    int nextPort = ports.next() + 1;
+    try (ServerSocket occupyingSocket =
+        new ServerSocket(nextPort, 1, InetAddress.getLoopbackAddress())) {
+      assertThat(PortAllocator.isFree(occupyingSocket.getLocalPort())).isFalse();
+      assertThat(ports.next()).isNotEqualTo(nextPort);
     }
   }
 }

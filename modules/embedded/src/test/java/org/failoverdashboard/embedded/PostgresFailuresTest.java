@@ -13,17 +13,19 @@ class PostgresFailuresTest {
 
   /** Both say "No space left on device". */
   @Test
-  void sharedMemoryIsToldFromADisk() {
-    EmbeddedServerException memory =
+  void distinguishesSharedMemoryErrorFromFullDisk() {
+    EmbeddedServerException sharedMemoryFailure =
         failure("Failed system call was shmget(key=1, size=56, 03600): No space left on device");
-    assertThat(memory.reason()).isEqualTo(Reason.NOT_STARTED);
-    assertThat(memory).hasMessageContaining("shared memory").hasMessageContaining("ipcrm");
+    assertThat(sharedMemoryFailure.reason()).isEqualTo(Reason.NOT_STARTED);
+    assertThat(sharedMemoryFailure)
+        .hasMessageContaining("shared memory")
+        .hasMessageContaining("ipcrm");
 
     assertThat(failure("could not extend file: No space left on device").reason())
         .isEqualTo(Reason.DISK_FULL);
   }
 
   private static EmbeddedServerException failure(String message) {
-    return PostgresFailures.of("Cannot start it", SETTINGS, new IOException(message));
+    return PostgresFailures.translate("Cannot start it", SETTINGS, new IOException(message));
   }
 }

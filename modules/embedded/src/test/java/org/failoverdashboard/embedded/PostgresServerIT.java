@@ -28,13 +28,13 @@ class PostgresServerIT {
   @TempDir private Path directory;
 
   @BeforeEach
-  void letEverybodyIn() throws IOException {
+  void makeDirectoryTraversable() throws IOException {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
   }
 
-  static Stream<ProcessUser> everyWayOfThisMachine() {
+  static Stream<ProcessUser> availableProcessUsers() {
     return switch (ProcessUser.detect()) {
-      case ProcessUser.CurrentOsUser me -> Stream.of(me);
+      case ProcessUser.CurrentOsUser currentUser -> Stream.of(currentUser);
       case ProcessUser.UserNamespace namespace ->
           Stream.of(namespace, ProcessUser.UnprivilegedUser.NOBODY);
       case ProcessUser.UnprivilegedUser unprivilegedUser -> Stream.of(unprivilegedUser);
@@ -42,22 +42,22 @@ class PostgresServerIT {
   }
 
   @ParameterizedTest
-  @MethodSource("everyWayOfThisMachine")
-  void keepsItsDataOverAKilledHost(ProcessUser user) throws SQLException {
+  @MethodSource("availableProcessUsers")
+  void keepsDataAfterHostIsKilled(ProcessUser user) throws SQLException {
     try (PostgresServer server = server(settings().as(user))) {
       server.start();
       execute(server, "CREATE TABLE kept AS SELECT 42 AS answer");
       server.killHost();
       assertThat(server.isRunning()).isFalse();
       server.start();
-      assertThat(ask(server, "SELECT answer FROM kept")).isEqualTo("42");
+      assertThat(query(server, "SELECT answer FROM kept")).isEqualTo("42");
       server.restart();
-      assertThat(ask(server, "SELECT answer FROM kept")).isEqualTo("42");
+      assertThat(query(server, "SELECT answer FROM kept")).isEqualTo("42");
     }
   }
 
   @Test
-  void startsOnWhatAnEarlierProgramLeft() throws SQLException {
+  void startsOnExistingDataDirectory() throws SQLException {
     PostgresSettings settings = settings();
     try (PostgresServer server = server(settings)) {
       server.start();
@@ -65,8 +65,8 @@ class PostgresServerIT {
     }
     try (PostgresServer server = server(settings.with(Map.of("work_mem", "5MB")))) {
       server.start();
-      assertThat(ask(server, "SELECT answer FROM kept")).isEqualTo("42");
-      assertThat(ask(server, "SHOW work_mem")).isEqualTo("5MB");
+      assertThat(query(server, "SELECT answer FROM kept")).isEqualTo("42");
+      assertThat(query(server, "SHOW work_mem")).isEqualTo("5MB");
       server.stop(StopMode.FAST);
       assertThat(server.pid()).isEmpty();
     }
@@ -74,48 +74,49 @@ class PostgresServerIT {
 
   /** After an upgrade that brings the next major version; the numbers are made up. */
   @Test
-  void saysWhatToDoWithDataOfAnotherMajorVersion() throws IOException {
+  void reportsRemedyForDifferentMajorVersion() throws IOException {
     PostgresSettings settings = settings();
     Path version = settings.dataDirectory().resolve("PG_VERSION");
     try (PostgresServer server = server(settings)) {
       server.initialise();
-      String ours = Files.readString(version).strip();
+      String currentVersion = Files.readString(version).strip();
       Files.writeString(version, "12\n");
 
       assertThatThrownBy(server::start)
           .isInstanceOf(EmbeddedServerException.class)
-          .hasMessageContaining("by PostgreSQL 12. This release includes PostgreSQL " + ours)
+          .hasMessageContaining(
+              "by PostgreSQL 12. This release includes PostgreSQL " + currentVersion)
           .hasMessageContaining("./failover restore FILE --data DIR");
     }
   }
 
   @Test
-  void commitsSafelyAndAsksForThePassword() throws SQLException {
+  void commitsDurablyAndRequiresPassword() throws SQLException {
     try (PostgresServer server = server(settings())) {
       server.start();
-      assertThat(ask(server, "SHOW fsync")).isEqualTo("on");
-      assertThat(ask(server, "SHOW data_checksums")).isEqualTo("on");
+      assertThat(query(server, "SHOW fsync")).isEqualTo("on");
+      assertThat(query(server, "SHOW data_checksums")).isEqualTo("on");
       assertThatThrownBy(() -> server.connect("postgres", "postgres", "wrong"))
           .hasMessageContaining("password authentication failed");
     }
   }
 
   @Test
-  void isSilentWhilePaused() throws SQLException {
+  void doesNotRespondWhilePaused() throws SQLException {
     try (PostgresServer server = server(settings())) {
       server.start();
       try (Connection connection = server.connect("postgres")) {
         connection.setNetworkTimeout(Runnable::run, 200);
         server.pause();
-        assertThatThrownBy(() -> ask(connection, "SELECT 1")).isInstanceOf(SQLException.class);
+        assertThatThrownBy(() -> query(connection, "SELECT 1")).isInstanceOf(SQLException.class);
       }
       server.resume();
-      assertThat(ask(server, "SELECT 1")).isEqualTo("1");
+      assertThat(query(server, "SELECT 1")).isEqualTo("1");
     }
   }
 
   @Test
-  void saysThatThePortIsTaken() throws IOException {
+  void reportsPortInUse() throws IOException {
     PostgresSettings settings = settings();
     try (ServerSocket other =
             new ServerSocket(settings.port(), 1, InetAddress.getLoopbackAddress());
@@ -141,33 +142,33 @@ class PostgresServerIT {
 
   /** With it came the other one's postmaster.pid. */
   @Test
-  void runsOnACopyOfADirectoryWhoseServerRuns() throws Exception {
+  void startsOnCopyOfRunningServersDirectory() throws Exception {
     PostgresSettings settings = settings();
-    PostgresSettings copied =
+    PostgresSettings copySettings =
         PostgresSettings.of(
             "copy", directory.resolve("copy"), PortAllocator.shared().next(), "secret");
     try (PostgresServer original = server(settings);
-        PostgresServer copy = server(copied)) {
+        PostgresServer copy = server(copySettings)) {
       original.start();
       assertThat(
               new ProcessBuilder(
                       "cp",
                       "-a",
                       settings.dataDirectory().toString(),
-                      copied.dataDirectory().toString())
+                      copySettings.dataDirectory().toString())
                   .inheritIO()
                   .start()
                   .waitFor())
           .isZero();
 
-      assertThat(copy.portOfAnother()).isEmpty();
+      assertThat(copy.findRunningServerPort()).isEmpty();
       copy.start();
       assertThat(original.isRunning()).isTrue();
     }
   }
 
   @Test
-  void saysWhichParameterIsWrong() {
+  void reportsInvalidParameter() {
     try (PostgresServer server = server(settings().with(Map.of("no_such_parameter", "1")))) {
       assertThatThrownBy(server::start)
           .isInstanceOf(EmbeddedServerException.class)
@@ -176,7 +177,7 @@ class PostgresServerIT {
   }
 
   @Test
-  void saysThatAnotherUserCannotEnterTheDirectory() throws IOException {
+  void reportsInaccessibleDirectory() throws IOException {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
     try (PostgresServer server = server(settings().as(ProcessUser.UnprivilegedUser.NOBODY))) {
       assertThatThrownBy(server::start)
@@ -201,15 +202,15 @@ class PostgresServerIT {
     }
   }
 
-  private static String ask(PostgresServer server, String question) throws SQLException {
+  private static String query(PostgresServer server, String sql) throws SQLException {
     try (Connection connection = server.connect("postgres")) {
-      return ask(connection, question);
+      return query(connection, sql);
     }
   }
 
-  private static String ask(Connection connection, String question) throws SQLException {
+  private static String query(Connection connection, String sql) throws SQLException {
     try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(question)) {
+        ResultSet row = statement.executeQuery(sql)) {
       row.next();
       return row.getString(1);
     }

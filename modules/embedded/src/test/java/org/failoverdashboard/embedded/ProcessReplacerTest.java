@@ -23,7 +23,7 @@ final class ProcessReplacerTest {
   }
 
   @Test
-  void theOtherProgramHasTheProcessIdTheEnvironmentAndTheOutput() throws Exception {
+  void execKeepsProcessIdEnvironmentAndOutput() throws Exception {
     Process process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

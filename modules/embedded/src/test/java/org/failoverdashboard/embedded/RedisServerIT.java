@@ -17,29 +17,29 @@ class RedisServerIT {
   @TempDir private Path directory;
 
   @Test
-  void keepsItsDataOverARestartWhenTold() throws IOException {
+  void keepsDataAcrossRestartWhenConfigured() throws IOException {
     try (RedisServer redis = redis(true)) {
       redis.start();
-      assertThat(ask(redis, "SET answer 42")).isEqualTo("+OK");
+      assertThat(sendCommand(redis, "SET answer 42")).isEqualTo("+OK");
       redis.restart();
-      assertThat(ask(redis, "INCR answer")).isEqualTo(":43");
+      assertThat(sendCommand(redis, "INCR answer")).isEqualTo(":43");
     }
   }
 
   @Test
-  void forgetsEverythingOtherwise() throws IOException {
+  void discardsDataOnRestartByDefault() throws IOException {
     try (RedisServer redis = redis(false)) {
       redis.start();
-      ask(redis, "SET answer 42");
+      sendCommand(redis, "SET answer 42");
       redis.kill();
       assertThat(redis.pid()).isEmpty();
       redis.start();
-      assertThat(ask(redis, "INCR answer")).isEqualTo(":1");
+      assertThat(sendCommand(redis, "INCR answer")).isEqualTo(":1");
     }
   }
 
   @Test
-  void saysThatThePortIsTaken() throws IOException {
+  void reportsPortInUse() throws IOException {
     try (RedisServer redis = redis(false);
         ServerSocket other = new ServerSocket(redis.port(), 1, InetAddress.getLoopbackAddress())) {
       assertThatThrownBy(redis::start)
@@ -53,13 +53,13 @@ class RedisServerIT {
         new SystemTime());
   }
 
-  private static String ask(RedisServer redis, String command) throws IOException {
+  private static String sendCommand(RedisServer redis, String command) throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), redis.port())) {
       String commands = "AUTH secret\r\n" + command + "\r\nQUIT\r\n";
       socket.getOutputStream().write(commands.getBytes(StandardCharsets.US_ASCII));
-      String answers =
+      String replies =
           new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-      return answers.lines().skip(1).findFirst().orElseThrow();
+      return replies.lines().skip(1).findFirst().orElseThrow();
     }
   }
 }

@@ -13,13 +13,18 @@ public final class GeneratedSection {
       throws IOException {
     String text = Files.readString(page);
     String marker = "<!-- generated: " + name + " -->";
-    int begin = text.indexOf(marker);
-    int end = text.indexOf("<!-- end generated -->", begin);
-    if (begin < 0 || end < 0) {
+    int startIndex = text.indexOf(marker);
+    int end = text.indexOf("<!-- end generated -->", startIndex);
+    if (startIndex < 0 || end < 0) {
       throw new AssertionError(page + " has no complete section " + marker);
     }
     String expected =
-        text.substring(0, begin) + marker + "\n\n" + content.strip() + "\n\n" + text.substring(end);
+        text.substring(0, startIndex)
+            + marker
+            + "\n\n"
+            + content.strip()
+            + "\n\n"
+            + text.substring(end);
     if (Boolean.getBoolean("docs.write")) {
       Files.writeString(page, expected);
     } else if (!text.equals(expected)) {

@@ -51,39 +51,39 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TestCluster {
   public static final long NOW = Duration.ofMinutes(10).toNanos();
-  public static final DecisionContext CALM =
+  public static final DecisionContext DEFAULT_CONTEXT =
       new DecisionContext(true, true, false, Duration.ofMinutes(10), null, null, null);
 
-  private static final Instant STARTED = Instant.parse("2026-01-01T00:00:00Z");
+  private static final Instant STARTED_AT = Instant.parse("2026-01-01T00:00:00Z");
 
   private final Map<String, Node> nodes = new LinkedHashMap<>();
-  private final List<Observation> seen = new ArrayList<>();
+  private final List<Observation> probeResults = new ArrayList<>();
   private boolean automaticFailover = true;
   private int observersRequired = 1;
   private long maxLossBytes;
   private List<String> regionOrder = List.of();
-  private String home = "never";
+  private String failbackMode = "never";
   private boolean paused;
   private @Nullable Suspension pausedBy;
   private boolean drillsAllowed;
   private boolean approvalRequired;
   private @Nullable String primary = "alpha";
-  private String synchronous = "ANY 1 (alpha, beta, gamma)";
+  private String standbyNames = "ANY 1 (alpha, beta, gamma)";
   private String synchronousCommit = "on";
   private FailureResponse onWritesStalled = FailureResponse.ALERT;
-  private boolean lacksRoom;
+  private boolean diskFull;
   private @Nullable String successor;
   private FailureResponse onSilenceWithoutQuorum = FailureResponse.ALERT;
-  private List<String> receivers = List.of();
+  private List<String> primaryReceivers = List.of();
   private final Map<NodeId, String> receiverNames = new LinkedHashMap<>();
-  private List<String> exempt = List.of();
-  private Diagnosis.@Nullable Kind diagnosed;
+  private List<String> exemptions = List.of();
+  private Diagnosis.@Nullable Kind forcedDiagnosis;
   private final Map<String, TimelineHistory> histories = new LinkedHashMap<>();
-  private final Set<String> restarted = new HashSet<>();
-  private boolean mayLive;
+  private final Set<String> restartedNodes = new HashSet<>();
+  private boolean primaryMayBeAlive;
   private @Nullable ManualFailoverRequest failoverRequest;
-  private DecisionContext decisionContext = CALM;
-  private List<InstanceVote> others = List.of();
+  private DecisionContext decisionContext = DEFAULT_CONTEXT;
+  private List<InstanceVote> otherVotes = List.of();
 
   public TestCluster() {
     List.of("alpha", "beta", "gamma").forEach(name -> nodes.put(name, newNode(name)));
@@ -102,14 +102,14 @@ public final class TestCluster {
   }
 
   /** The primary refuses connections, and both standbys have lost it. */
-  public static TestCluster dead() {
+  public static TestCluster deadPrimary() {
     return healthy().refuses("alpha").receivesNothing("beta", 1000).receivesNothing("gamma", 1000);
   }
 
   /** The primary refuses connections, both standbys have lost it, and commits waited for these. */
-  public static TestCluster dead(String synchronous) {
+  public static TestCluster deadPrimary(String standbyNames) {
     return new TestCluster()
-        .synchronous(synchronous)
+        .standbyNames(standbyNames)
         .writes("alpha", 1000)
         .streams("beta", 1000)
         .streams("gamma", 1000)
@@ -119,18 +119,18 @@ public final class TestCluster {
   }
 
   /** Beta was detached by a failover whose record was lost. */
-  public static TestCluster leftCut() {
-    return healthy().refusesForLong("alpha").cut("beta", 1000);
+  public static TestCluster leftDetached() {
+    return healthy().refusesPastSilenceLimit("alpha").detached("beta", 1000);
   }
 
   /** One more node, of which nothing is known yet. */
-  public TestCluster joined(String name) {
+  public TestCluster withNode(String name) {
     nodes.put(name, newNode(name));
     return this;
   }
 
   /** These were never declared. */
-  public TestCluster without(String... names) {
+  public TestCluster withoutNodes(String... names) {
     nodes.keySet().removeAll(List.of(names));
     return this;
   }
@@ -139,13 +139,13 @@ public final class TestCluster {
     return Objects.requireNonNull(nodes.get(name), name);
   }
 
-  public TestCluster published(@Nullable String name) {
+  public TestCluster withPrimary(@Nullable String name) {
     primary = name;
     return this;
   }
 
-  public TestCluster synchronous(String names) {
-    synchronous = names;
+  public TestCluster standbyNames(String names) {
+    standbyNames = names;
     return this;
   }
 
@@ -155,37 +155,37 @@ public final class TestCluster {
   }
 
   /** Sets the synchronous commit exemptions of later observations. */
-  public TestCluster exempt(String... owners) {
-    exempt = List.of(owners);
+  public TestCluster withExemptions(String... owners) {
+    exemptions = List.of(owners);
     return this;
   }
 
   /** The {@code application_name} of every receiver the electorate's primary had. */
-  public TestCluster receivers(String... names) {
-    receivers = List.of(names);
+  public TestCluster withReceivers(String... names) {
+    primaryReceivers = List.of(names);
     return this;
   }
 
   /** The name under which a node's receiver reports; also in what is observed from then on. */
-  public TestCluster reports(String name, String as) {
-    receiverNames.put(node(name).id(), as);
+  public TestCluster withReceiverName(String name, String applicationName) {
+    receiverNames.put(node(name).id(), applicationName);
     return this;
   }
 
   /** Forces the diagnosis, regardless of the observations. */
-  public TestCluster diagnosed(Diagnosis.Kind kind) {
-    diagnosed = kind;
+  public TestCluster withDiagnosis(Diagnosis.Kind kind) {
+    forcedDiagnosis = kind;
     return this;
   }
 
   /** The primary answers, and its disk takes no more data. */
-  public TestCluster lacksRoom() {
-    lacksRoom = true;
-    return diagnosed(Diagnosis.Kind.WRITES_STALLED);
+  public TestCluster diskFull() {
+    diskFull = true;
+    return withDiagnosis(Diagnosis.Kind.WRITES_STALLED);
   }
 
   /** What the history file of that timeline says on that node. */
-  public TestCluster history(String name, int timeline, String file) {
+  public TestCluster withHistory(String name, int timeline, String file) {
     histories.put(name, TimelineHistory.parse(timeline, file));
     return this;
   }
@@ -194,8 +194,8 @@ public final class TestCluster {
    * The history file of that timeline on a server that was promoted so long after the others were
    * started.
    */
-  public TestCluster promoted(String name, int timeline, String file, Duration after) {
-    histories.put(name, TimelineHistory.parse(timeline, file).since(STARTED.plus(after)));
+  public TestCluster promotedAfter(String name, int timeline, String file, Duration after) {
+    histories.put(name, TimelineHistory.parse(timeline, file).since(STARTED_AT.plus(after)));
     return this;
   }
 
@@ -205,8 +205,8 @@ public final class TestCluster {
     return this;
   }
 
-  public TestCluster mayLive() {
-    mayLive = true;
+  public TestCluster primaryMayBeAlive() {
+    primaryMayBeAlive = true;
     return this;
   }
 
@@ -221,15 +221,15 @@ public final class TestCluster {
   }
 
   /** Adds a manual failover request with the given overrides. */
-  public TestCluster ordered(String... lifts) {
-    return orderedFor(null, lifts);
+  public TestCluster failoverRequested(String... overrides) {
+    return failoverRequestedTo(null, overrides);
   }
 
   /** Adds a manual failover request with a target and overrides. */
-  public TestCluster orderedFor(@Nullable String target, String... lifts) {
+  public TestCluster failoverRequestedTo(@Nullable String target, String... overrides) {
     NodeId id = target == null ? null : node(target).id();
     failoverRequest =
-        new ManualFailoverRequest(Actor.person("ops"), "because I say so", id, Set.of(lifts));
+        new ManualFailoverRequest(Actor.person("ops"), "because I say so", id, Set.of(overrides));
     decisionContext = decisionContext.withRequest(failoverRequest);
     return this;
   }
@@ -239,18 +239,18 @@ public final class TestCluster {
     return this;
   }
 
-  public TestCluster regionOrder(String... codes) {
-    regionOrder = List.of(codes);
+  public TestCluster regionOrder(String... regionCodes) {
+    regionOrder = List.of(regionCodes);
     return this;
   }
 
-  public TestCluster home(String when) {
-    home = when;
+  public TestCluster failbackMode(String mode) {
+    failbackMode = mode;
     return this;
   }
 
-  public TestCluster automaticFailover(boolean on) {
-    automaticFailover = on;
+  public TestCluster automaticFailover(boolean enabled) {
+    automaticFailover = enabled;
     return this;
   }
 
@@ -274,8 +274,8 @@ public final class TestCluster {
     return this;
   }
 
-  public TestCluster paused(Suspension said) {
-    pausedBy = said;
+  public TestCluster paused(Suspension suspension) {
+    pausedBy = suspension;
     return paused();
   }
 
@@ -283,24 +283,30 @@ public final class TestCluster {
     return maintenance(name, null);
   }
 
-  public TestCluster maintenance(String name, @Nullable Suspension said) {
-    return change(name, n -> like(n, n.region(), n.priority(), true, said));
+  public TestCluster maintenance(String name, @Nullable Suspension suspension) {
+    return updateNode(name, n -> copyNode(n, n.region(), n.priority(), true, suspension));
   }
 
   public TestCluster neverPromote(String name) {
-    return change(name, n -> n.with(Promotion.NEVER));
+    return updateNode(name, n -> n.with(Promotion.NEVER));
   }
 
   public TestCluster region(String name, String code) {
-    return change(name, n -> like(n, code, n.priority(), n.maintenance(), n.maintainedBy()));
+    return updateNode(
+        name, n -> copyNode(n, code, n.priority(), n.maintenance(), n.maintainedBy()));
   }
 
   public TestCluster priority(String name, int priority) {
-    return change(name, n -> like(n, n.region(), priority, n.maintenance(), n.maintainedBy()));
+    return updateNode(
+        name, n -> copyNode(n, n.region(), priority, n.maintenance(), n.maintainedBy()));
   }
 
-  private static Node like(
-      Node node, String region, int priority, boolean maintenance, @Nullable Suspension said) {
+  private static Node copyNode(
+      Node node,
+      String region,
+      int priority,
+      boolean maintenance,
+      @Nullable Suspension suspension) {
     return new Node(
         node.id(),
         node.name(),
@@ -310,11 +316,11 @@ public final class TestCluster {
         node.promotion(),
         priority,
         maintenance,
-        said);
+        suspension);
   }
 
   /** The order in which the inventory lists them. */
-  public TestCluster listed(String... names) {
+  public TestCluster inventoryOrder(String... names) {
     for (String name : names) {
       Node node = node(name);
       nodes.remove(name);
@@ -323,33 +329,33 @@ public final class TestCluster {
     return this;
   }
 
-  private TestCluster change(String name, UnaryOperator<Node> change) {
+  private TestCluster updateNode(String name, UnaryOperator<Node> change) {
     nodes.compute(name, (key, node) -> change.apply(node));
     return this;
   }
 
-  public TestCluster circumstances(UnaryOperator<DecisionContext> change) {
+  public TestCluster withContext(UnaryOperator<DecisionContext> change) {
     decisionContext = change.apply(decisionContext);
     return this;
   }
 
   public TestCluster failoverRunning() {
-    return circumstances(c -> led(c, true, true, true));
+    return withContext(c -> copyContext(c, true, true, true));
   }
 
-  public TestCluster following() {
-    return circumstances(c -> led(c, false, true, false));
+  public TestCluster nonLeader() {
+    return withContext(c -> copyContext(c, false, true, false));
   }
 
   public TestCluster controlDatabaseDown() {
-    return circumstances(c -> led(c, true, false, false));
+    return withContext(c -> copyContext(c, true, false, false));
   }
 
   /** Its server did not let it be fenced a moment ago. */
   public TestCluster unfenced(String name) {
-    List<DecisionContext.Unfenced> all =
+    List<DecisionContext.Unfenced> unfencedNodes =
         List.of(new DecisionContext.Unfenced(node(name).id(), "permission denied"));
-    return circumstances(c ->
+    return withContext(c ->
         new DecisionContext(
             c.leading(),
             c.controlDatabaseUp(),
@@ -358,19 +364,25 @@ public final class TestCluster {
             c.sinceLastFailover(),
             c.storm(),
             c.order(),
-            all,
+            unfencedNodes,
             null,
             null));
   }
 
-  private static DecisionContext led(
-      DecisionContext c, boolean leading, boolean databaseUp, boolean running) {
+  private static DecisionContext copyContext(
+      DecisionContext c, boolean leading, boolean databaseUp, boolean failoverRunning) {
     return new DecisionContext(
-        leading, databaseUp, running, c.sinceStart(), c.sinceLastFailover(), c.storm(), c.order());
+        leading,
+        databaseUp,
+        failoverRunning,
+        c.sinceStart(),
+        c.sinceLastFailover(),
+        c.storm(),
+        c.order());
   }
 
   public TestCluster votes(InstanceVote... votes) {
-    others = List.of(votes);
+    otherVotes = List.of(votes);
     return this;
   }
 
@@ -379,11 +391,11 @@ public final class TestCluster {
   }
 
   public TestCluster writes(String name, long position, int timeline) {
-    return answers(name, false, timeline, position, answer -> {});
+    return responds(name, false, timeline, position, answer -> {});
   }
 
   public TestCluster readOnly(String name, long position, int timeline) {
-    return answers(name, false, timeline, position, answer -> answer.readOnly = true);
+    return responds(name, false, timeline, position, answer -> answer.readOnly = true);
   }
 
   public TestCluster streams(String name, long position) {
@@ -391,20 +403,20 @@ public final class TestCluster {
   }
 
   /** The node is a detached standby. */
-  public TestCluster cut(String name, long position) {
-    return cut(name, position, position);
+  public TestCluster detached(String name, long position) {
+    return detached(name, position, position);
   }
 
   /** It has no upstream any more, and has replayed no more than that. */
-  public TestCluster cut(String name, long position, long replayed) {
-    return answers(
+  public TestCluster detached(String name, long position, long replayPosition) {
+    return responds(
         name,
         true,
         1,
         position,
         answer -> {
           answer.hasUpstream = false;
-          answer.replayed = new Lsn(replayed);
+          answer.replayLsn = new Lsn(replayPosition);
         });
   }
 
@@ -414,8 +426,8 @@ public final class TestCluster {
   }
 
   /** It takes writes, and that standby streams from it in that state of synchronisation. */
-  public TestCluster sends(String name, int timeline, String standby, String syncState) {
-    return answers(
+  public TestCluster sendsTo(String name, int timeline, String standby, String syncState) {
+    return responds(
         name,
         false,
         timeline,
@@ -424,32 +436,32 @@ public final class TestCluster {
   }
 
   /** That standby streamed from it a second ago; it has not answered since. */
-  public TestCluster sentBefore(String name, String standby) {
+  public TestCluster previouslySentTo(String name, String standby) {
     Answer before = new Answer(false, 1, new Lsn(1000));
     before.senders = sender(standby, "quorum", new Lsn(1000));
-    return saw(
+    return addProbeResult(
         name, new ProbeResult.Answered(before.state()), NOW - Duration.ofSeconds(1).toNanos());
   }
 
-  private static List<ServerState.Sender> sender(String standby, String syncState, Lsn all) {
+  private static List<ServerState.Sender> sender(String standby, String syncState, Lsn lsn) {
     return List.of(
-        new ServerState.Sender(standby, "streaming", syncState, all, all, all, all, null));
+        new ServerState.Sender(standby, "streaming", syncState, lsn, lsn, lsn, lsn, null));
   }
 
   /** It streams from the primary, and that standby from it. */
-  public TestCluster relays(String name, long position, String standby) {
+  public TestCluster cascadesTo(String name, long position, String standby) {
     return streams(
         name, position, answer -> answer.senders = sender(standby, "async", new Lsn(position)));
   }
 
   /** The node's WAL receiver is still connecting. */
-  public TestCluster connects(String name, long position) {
+  public TestCluster connecting(String name, long position) {
     return receives(name, position, 1, "connecting", "alpha");
   }
 
   private TestCluster receives(
       String name, long position, int timeline, String status, @Nullable String from) {
-    return answers(
+    return responds(
         name,
         true,
         timeline,
@@ -466,7 +478,7 @@ public final class TestCluster {
   }
 
   public TestCluster receivesNothing(String name, long position, int timeline) {
-    return answers(name, true, timeline, position, answer -> {});
+    return responds(name, true, timeline, position, answer -> {});
   }
 
   /** It streams, and replays nothing of it for now. */
@@ -476,32 +488,33 @@ public final class TestCluster {
 
   /** It streams, and replays that an hour later. */
   public TestCluster streamsDelayed(String name, long position) {
-    Lsn held = new Lsn(position);
-    ReplayProgress delayed = ReplayProgress.of(held, held, "Timeout/RecoveryApplyDelay", "1h");
-    return streams(name, position, answer -> answer.replayProgress = delayed);
+    Lsn lsn = new Lsn(position);
+    ReplayProgress replayProgress = ReplayProgress.of(lsn, lsn, "Timeout/RecoveryApplyDelay", "1h");
+    return streams(name, position, answer -> answer.replayProgress = replayProgress);
   }
 
   /** It streams, and queries of its clients keep it from replaying that. */
-  public TestCluster streamsHeldUpBySessions(String name, long position) {
-    ReplayProgress heldUp = new ReplayProgress(true, new Lsn(position), ReplayProgress.BY_SESSIONS);
-    return streams(name, position, answer -> answer.replayProgress = heldUp);
+  public TestCluster streamsBlockedBySessions(String name, long position) {
+    ReplayProgress replayProgress =
+        new ReplayProgress(true, new Lsn(position), ReplayProgress.BLOCKED_BY_SESSIONS);
+    return streams(name, position, answer -> answer.replayProgress = replayProgress);
   }
 
-  private TestCluster streams(String name, long position, Consumer<Answer> change) {
-    return answers(
+  private TestCluster streams(String name, long position, Consumer<Answer> customizer) {
+    return responds(
         name,
         true,
         1,
         position,
         answer -> {
           answer.receiver = receiver("streaming", "alpha", 1);
-          change.accept(answer);
+          customizer.accept(answer);
         });
   }
 
   /** It has not come to the end of the WAL on its own disk. */
-  public TestCluster replaysItsOwn(String name, long position, int timeline) {
-    return answers(
+  public TestCluster replaysLocalWal(String name, long position, int timeline) {
+    return responds(
         name,
         true,
         timeline,
@@ -510,16 +523,17 @@ public final class TestCluster {
   }
 
   public TestCluster replayPaused(String name, long position) {
-    return answers(name, true, 1, position, answer -> answer.replayPaused = true);
+    return responds(name, true, 1, position, answer -> answer.replayPaused = true);
   }
 
-  public TestCluster stranger(String name, long position) {
-    return answers(name, true, 1, position, answer -> answer.database = "another database");
+  public TestCluster foreignStandby(String name, long position) {
+    return responds(name, true, 1, position, answer -> answer.database = "another database");
   }
 
   /** It takes writes, and is no copy of the others. */
-  public TestCluster strangerWrites(String name, long position, int timeline) {
-    return answers(name, false, timeline, position, answer -> answer.database = "another database");
+  public TestCluster foreignPrimary(String name, long position, int timeline) {
+    return responds(
+        name, false, timeline, position, answer -> answer.database = "another database");
   }
 
   public TestCluster refuses(String name) {
@@ -527,30 +541,31 @@ public final class TestCluster {
   }
 
   /** Refuses for longer than any silence limit. */
-  public TestCluster refusesForLong(String name) {
+  public TestCluster refusesPastSilenceLimit(String name) {
     return refusesFor(name, Duration.ofSeconds(2));
   }
 
   public TestCluster refusesFor(String name, Duration time) {
-    long since = NOW - time.toNanos();
-    return saw(name, new ProbeResult.Failed(FailureKind.REFUSED, "refused"), since);
+    long sinceNanos = NOW - time.toNanos();
+    return addProbeResult(name, new ProbeResult.Failed(FailureKind.REFUSED, "refused"), sinceNanos);
   }
 
   /** Silent for longer than any silence limit, and its standbys have heard nothing either. */
-  public static TestCluster silent(String synchronous, String... exempt) {
-    long longAgo = NOW - Duration.ofSeconds(2).toNanos();
+  public static TestCluster silentPrimary(String standbyNames, String... exemptions) {
+    long sinceNanos = NOW - Duration.ofSeconds(2).toNanos();
     return new TestCluster()
-        .synchronous(synchronous)
-        .exempt(exempt)
+        .standbyNames(standbyNames)
+        .withExemptions(exemptions)
         .writes("alpha", 1000)
-        .saw("alpha", new ProbeResult.Failed(FailureKind.TIMED_OUT, "silent"), longAgo)
+        .addProbeResult(
+            "alpha", new ProbeResult.Failed(FailureKind.TIMED_OUT, "silent"), sinceNanos)
         .receivesNothing("beta", 1000)
         .receivesNothing("gamma", 1000)
-        .diagnosed(Diagnosis.Kind.PRIMARY_DEAD);
+        .withDiagnosis(Diagnosis.Kind.PRIMARY_DEAD);
   }
 
   public TestCluster fails(String name, FailureKind kind) {
-    return saw(name, new ProbeResult.Failed(kind, kind.name()));
+    return addProbeResult(name, new ProbeResult.Failed(kind, kind.name()));
   }
 
   /** A mutable server state with healthy defaults. */
@@ -558,14 +573,14 @@ public final class TestCluster {
     private final boolean inRecovery;
     private final int timeline;
     private final Lsn position;
-    private Lsn replayed;
+    private Lsn replayLsn;
     private ServerState.@Nullable Receiver receiver;
     private List<ServerState.Sender> senders = List.of();
     private boolean readOnly;
     private boolean replayPaused;
     private boolean hasUpstream = true;
     private String database = "db";
-    private Instant startedAt = STARTED;
+    private Instant startedAt = STARTED_AT;
     private @Nullable String receiverName;
     private @Nullable ReplayProgress replayProgress;
 
@@ -573,7 +588,7 @@ public final class TestCluster {
       this.inRecovery = inRecovery;
       this.timeline = timeline;
       this.position = position;
-      this.replayed = position;
+      this.replayLsn = position;
     }
 
     private ServerState state() {
@@ -581,47 +596,48 @@ public final class TestCluster {
           inRecovery,
           timeline,
           position,
-          replayed,
+          replayLsn,
           receiver,
           senders,
           readOnly,
-          synchronous,
+          standbyNames,
           synchronousCommit,
           replayPaused,
           hasUpstream,
           database,
           180_006,
-          STARTED,
+          STARTED_AT,
           startedAt,
           Duration.ofMillis(1),
           receiverName,
           replayProgress,
-          exempt,
+          exemptions,
           null);
     }
   }
 
   /** From now on another postmaster answers there. */
   public TestCluster restarted(String name) {
-    restarted.add(name);
+    restartedNodes.add(name);
     return this;
   }
 
-  private TestCluster answers(
-      String name, boolean inRecovery, int timeline, long position, Consumer<Answer> change) {
+  private TestCluster responds(
+      String name, boolean inRecovery, int timeline, long position, Consumer<Answer> customizer) {
     Answer answer = new Answer(inRecovery, timeline, new Lsn(position));
-    answer.startedAt = restarted.contains(name) ? STARTED.plusSeconds(60) : STARTED;
+    answer.startedAt = restartedNodes.contains(name) ? STARTED_AT.plusSeconds(60) : STARTED_AT;
     answer.receiverName = receiverNames.get(node(name).id());
-    change.accept(answer);
-    return saw(name, new ProbeResult.Answered(answer.state()));
+    customizer.accept(answer);
+    return addProbeResult(name, new ProbeResult.Answered(answer.state()));
   }
 
-  private TestCluster saw(String name, ProbeResult result) {
-    return saw(name, result, NOW - Duration.ofMillis(10).toNanos() + seen.size());
+  private TestCluster addProbeResult(String name, ProbeResult result) {
+    return addProbeResult(
+        name, result, NOW - Duration.ofMillis(10).toNanos() + probeResults.size());
   }
 
-  private TestCluster saw(String name, ProbeResult result, long atNanos) {
-    seen.add(new Observation(node(name).id(), "here", STARTED, atNanos, result));
+  private TestCluster addProbeResult(String name, ProbeResult result, long atNanos) {
+    probeResults.add(new Observation(node(name).id(), "here", STARTED_AT, atNanos, result));
     return this;
   }
 
@@ -631,7 +647,7 @@ public final class TestCluster {
         .with(PolicyField.OBSERVERS_REQUIRED, observersRequired)
         .with(PolicyField.MAX_LOSS_BYTES, maxLossBytes)
         .with(PolicyField.REGION_ORDER, regionOrder)
-        .with(PolicyField.HOME, home)
+        .with(PolicyField.HOME, failbackMode)
         .with(PolicyField.ON_WRITES_STALLED, onWritesStalled)
         .with(PolicyField.ON_SILENCE_WITHOUT_QUORUM, onSilenceWithoutQuorum)
         .with(PolicyField.DRILLS_ALLOWED, drillsAllowed)
@@ -654,24 +670,25 @@ public final class TestCluster {
   }
 
   /** Adds an earlier observation in which the standbys had confirmed all WAL. */
-  private ClusterObservations longWatched(Observation first, ClusterObservations observations) {
+  private ClusterObservations withEarlierObservation(
+      Observation first, ClusterObservations observations) {
     ServerState state = first.answer().filter(it -> !it.inRecovery()).orElse(null);
     if (state == null) {
       return observations;
     }
-    Lsn all = state.position();
-    Answer before = new Answer(false, state.timeline(), all);
+    Lsn lsn = state.position();
+    Answer before = new Answer(false, state.timeline(), lsn);
     before.readOnly = state.readOnly();
     before.database = state.systemIdentifier();
     before.senders =
         nodes.keySet().stream()
-            .map(it -> new ServerState.Sender(it, "streaming", "quorum", all, all, all, all, null))
+            .map(it -> new ServerState.Sender(it, "streaming", "quorum", lsn, lsn, lsn, lsn, null))
             .toList();
     return observations.after(
         new Observation(
             first.node(),
             "here",
-            STARTED,
+            STARTED_AT,
             first.atNanos(),
             new ProbeResult.Answered(before.state())));
   }
@@ -681,19 +698,19 @@ public final class TestCluster {
     ClusterObservations observations =
         new ClusterObservations(
             cluster, cluster.nodes().stream().map(NodeObservations::none).toList());
-    for (Observation observation : seen) {
+    for (Observation observation : probeResults) {
       if (observations.node(observation.node()).orElseThrow().lastAnswer() == null) {
-        observations = longWatched(observation, observations);
+        observations = withEarlierObservation(observation, observations);
       }
       observations = observations.after(observation);
     }
-    for (Map.Entry<String, TimelineHistory> known : histories.entrySet()) {
-      observations = observations.withHistory(node(known.getKey()).id(), known.getValue());
+    for (Map.Entry<String, TimelineHistory> entry : histories.entrySet()) {
+      observations = observations.withHistory(node(entry.getKey()).id(), entry.getValue());
     }
     if (successor != null) {
       observations = observations.withSuccessor(node(successor).id());
     }
-    return lacksRoom
+    return diskFull
         ? observations.withWriteCheck(
             node("alpha").id(), new WriteCheck(NOW, new WriteCheck.NoRoom("No space left")))
         : observations;
@@ -701,16 +718,16 @@ public final class TestCluster {
 
   public DecisionSnapshot snapshot() {
     Diagnosis diagnosis =
-        diagnosed == null
+        forcedDiagnosis == null
             ? ClusterDiagnoser.diagnose(observations(), NOW)
-            : new Diagnosis(diagnosed, cluster().primary(), "as the test says");
-    List<InstanceVote> votes = new ArrayList<>(others);
+            : new Diagnosis(forcedDiagnosis, cluster().primary(), "as the test says");
+    List<InstanceVote> votes = new ArrayList<>(otherVotes);
     votes.add(new InstanceVote("here", diagnosis.kind()));
     return new DecisionSnapshot(observations(), diagnosis, votes, decisionContext, NOW);
   }
 
   /** The cluster as its primary was last seen: at position 1000 on timeline 1. */
-  public PreFailoverTopology electorate() {
+  public PreFailoverTopology topology() {
     return new PreFailoverTopology(
         cluster(),
         node("alpha").id(),
@@ -718,21 +735,21 @@ public final class TestCluster {
         new Lsn(1000),
         1,
         new SynchronousCommitConfig(
-            synchronous, synchronousCommit, receivers, receiverNames, exempt),
-        mayLive,
+            standbyNames, synchronousCommit, primaryReceivers, receiverNames, exemptions),
+        primaryMayBeAlive,
         failoverRequest);
   }
 
-  public StandbyPosition reading(String name, long position) {
-    return reading(name, position, 1);
+  public StandbyPosition standbyPosition(String name, long position) {
+    return standbyPosition(name, position, 1);
   }
 
-  public StandbyPosition reading(String name, long position, int timeline) {
+  public StandbyPosition standbyPosition(String name, long position, int timeline) {
     return new StandbyPosition(node(name), new Lsn(position), timeline, false);
   }
 
-  public TestCluster hooks(HookStatus status) {
-    return circumstances(c ->
+  public TestCluster withHookStatus(HookStatus status) {
+    return withContext(c ->
         new DecisionContext(
             true, true, false, c.sinceStart(), null, null, c.order(), List.of(), null, status));
   }

@@ -31,82 +31,82 @@ import org.failoverdashboard.regions.api.policy.PolicyField;
  * began. Each cluster's primary is in its first region.
  */
 public final class TestFleet {
-  private static final long LOST = TestCluster.NOW - Duration.ofSeconds(2).toNanos();
+  private static final long OUTAGE_START_NANOS = TestCluster.NOW - Duration.ofSeconds(2).toNanos();
 
   private final List<Region> regions = new ArrayList<>();
   private final List<List<String>> clusters = new ArrayList<>();
-  private final List<String> longGone = new ArrayList<>();
-  private final List<String> lost = new ArrayList<>();
-  private final List<String> unasked = new ArrayList<>();
-  private final List<Integer> streaming = new ArrayList<>();
-  private final List<Integer> heard = new ArrayList<>();
-  private final List<Integer> failing = new ArrayList<>();
-  private final List<Integer> maintenance = new ArrayList<>();
-  private final List<Integer> paused = new ArrayList<>();
+  private final List<String> longDownRegions = new ArrayList<>();
+  private final List<String> lostRegions = new ArrayList<>();
+  private final List<String> unprobedRegions = new ArrayList<>();
+  private final List<Integer> streamingClusters = new ArrayList<>();
+  private final List<Integer> witnessedClusters = new ArrayList<>();
+  private final List<Integer> failingClusters = new ArrayList<>();
+  private final List<Integer> maintenanceClusters = new ArrayList<>();
+  private final List<Integer> pausedClusters = new ArrayList<>();
   private Policy policy = Policy.FASTEST;
 
   /** So many clusters, no two of which have a region in common. */
   public static TestFleet scattered(int count) {
     TestFleet fleet = new TestFleet();
     for (int i = 0; i < count; i++) {
-      fleet.clusters(1, "region-" + i, "other-" + i);
+      fleet.addClusters(1, "region-" + i, "other-" + i);
     }
     return fleet;
   }
 
-  public TestFleet clusters(int count, String... over) {
+  public TestFleet addClusters(int count, String... regionCodes) {
     for (int i = 0; i < count; i++) {
-      clusters.add(List.of(over));
+      clusters.add(List.of(regionCodes));
     }
     return this;
   }
 
-  public TestFleet domain(String name, String... codes) {
-    for (String code : codes) {
+  public TestFleet failureDomain(String name, String... regionCodes) {
+    for (String code : regionCodes) {
       regions.add(new Region(code, code, 0, 0, name, List.of(), 1));
     }
     return this;
   }
 
   /** Nothing there answers any more. */
-  public TestFleet lost(String... codes) {
-    lost.addAll(List.of(codes));
+  public TestFleet loseRegions(String... regionCodes) {
+    lostRegions.addAll(List.of(regionCodes));
     return this;
   }
 
   /** The primary of that cluster does not answer any more. */
-  public TestFleet failing(int... numbers) {
-    for (int number : numbers) {
-      failing.add(number);
+  public TestFleet failPrimaries(int... clusterNumbers) {
+    for (int number : clusterNumbers) {
+      failingClusters.add(number);
     }
     return this;
   }
 
   /** Puts the primaries of these clusters in maintenance. */
-  public TestFleet maintenance(Integer... numbers) {
-    maintenance.addAll(List.of(numbers));
+  public TestFleet maintenance(Integer... clusterNumbers) {
+    maintenanceClusters.addAll(List.of(clusterNumbers));
     return this;
   }
 
   public TestFleet paused(int number) {
-    paused.add(number);
+    pausedClusters.add(number);
     return this;
   }
 
   /** Nothing there has answered for an hour. */
-  public TestFleet longGone(String code) {
-    longGone.add(code);
+  public TestFleet downForAnHour(String code) {
+    longDownRegions.add(code);
     return this;
   }
 
   /** The region was last probed before the outage. */
-  public TestFleet unasked(String code) {
-    unasked.add(code);
+  public TestFleet notProbedSinceOutage(String code) {
+    unprobedRegions.add(code);
     return this;
   }
 
   /** Sets the probe interval. */
-  public TestFleet askedEvery(long milliseconds) {
+  public TestFleet probeInterval(long milliseconds) {
     policy = policy.with(PolicyField.PROBE_INTERVAL_MS, milliseconds);
     return this;
   }
@@ -118,34 +118,34 @@ public final class TestFleet {
   }
 
   /** The standbys of that cluster have not noticed yet that they hear nothing. */
-  public TestFleet streaming(int number) {
-    streaming.add(number);
+  public TestFleet stillStreaming(int number) {
+    streamingClusters.add(number);
     return this;
   }
 
   /** The standbys of that cluster go on hearing its primary. */
-  public TestFleet heard(int number) {
-    heard.add(number);
-    return streaming(number);
+  public TestFleet witnessedAlive(int number) {
+    witnessedClusters.add(number);
+    return stillStreaming(number);
   }
 
-  public RegionOutageDetector view() {
-    return RegionOutageDetector.of(seen(), regions);
+  public RegionOutageDetector outageDetector() {
+    return RegionOutageDetector.of(observedClusters(), regions);
   }
 
-  public List<ClusterObserved> seen() {
-    List<ClusterObserved> all = new ArrayList<>();
+  public List<ClusterObserved> observedClusters() {
+    List<ClusterObserved> observed = new ArrayList<>();
     for (int i = 0; i < clusters.size(); i++) {
-      all.add(cluster(i, clusters.get(i)));
+      observed.add(cluster(i, clusters.get(i)));
     }
-    return all;
+    return observed;
   }
 
-  private ClusterObserved cluster(int number, List<String> over) {
+  private ClusterObserved cluster(int number, List<String> regionCodes) {
     List<NodeObservations> nodes = new ArrayList<>();
-    for (int i = 0; i < over.size(); i++) {
-      boolean fails = i == 0 && failing.contains(number);
-      nodes.add(node(number, i, over.get(i), fails));
+    for (int i = 0; i < regionCodes.size(); i++) {
+      boolean fails = i == 0 && failingClusters.contains(number);
+      nodes.add(node(number, i, regionCodes.get(i), fails));
     }
     Node primary = nodes.getFirst().node();
     Cluster cluster =
@@ -156,59 +156,60 @@ public final class TestFleet {
             nodes.stream().map(NodeObservations::node).toList(),
             1,
             primary.id(),
-            paused.contains(number),
+            pausedClusters.contains(number),
             1);
     Kind kind =
         nodes.getFirst().current().isPresent()
             ? Kind.HEALTHY
-            : streaming.contains(number) ? Kind.PRIMARY_UNREACHABLE : Kind.PRIMARY_DEAD;
-    ClusterObservations seen = new ClusterObservations(cluster, nodes);
-    if (heard.contains(number)) {
-      for (NodeObservations standby : seen.others()) {
-        seen = seen.withStreaming(standby.node().id(), primary.address(), TestCluster.NOW - 1);
+            : streamingClusters.contains(number) ? Kind.PRIMARY_UNREACHABLE : Kind.PRIMARY_DEAD;
+    ClusterObservations observations = new ClusterObservations(cluster, nodes);
+    if (witnessedClusters.contains(number)) {
+      for (NodeObservations standby : observations.others()) {
+        observations =
+            observations.withStreaming(standby.node().id(), primary.address(), TestCluster.NOW - 1);
       }
     }
-    return new ClusterObserved(seen, new Diagnosis(kind, primary.id(), "as the test says"));
+    return new ClusterObserved(observations, new Diagnosis(kind, primary.id(), "as the test says"));
   }
 
   private NodeObservations node(int cluster, int number, String region, boolean fails) {
     String name = "cluster-" + cluster + "-" + number;
     HostPort address = new HostPort(name, 5432);
     NodeId id = new NodeId(UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)));
-    boolean worked = number == 0 && maintenance.contains(cluster);
-    Node node = new Node(id, name, region, address, address, Promotion.ALLOWED, 0, worked);
-    ServerState state = state(number == 0 ? "alpha" : "beta");
+    boolean inMaintenance = number == 0 && maintenanceClusters.contains(cluster);
+    Node node = new Node(id, name, region, address, address, Promotion.ALLOWED, 0, inMaintenance);
+    ServerState state = stateOf(number == 0 ? "alpha" : "beta");
     long hourAgo = TestCluster.NOW - Duration.ofHours(1).toNanos();
-    NodeObservations seen =
+    NodeObservations observations =
         NodeObservations.none(node)
-            .after(saw(node, new ProbeResult.Answered(state), hourAgo))
+            .after(observation(node, new ProbeResult.Answered(state), hourAgo))
             .after(
-                longGone.contains(region)
-                    ? saw(node, silent(), hourAgo + 1)
-                    : saw(node, new ProbeResult.Answered(state), LOST - 1));
-    if (longGone.contains(region) || unasked.contains(region)) {
-      return seen;
+                longDownRegions.contains(region)
+                    ? observation(node, timedOut(), hourAgo + 1)
+                    : observation(node, new ProbeResult.Answered(state), OUTAGE_START_NANOS - 1));
+    if (longDownRegions.contains(region) || unprobedRegions.contains(region)) {
+      return observations;
     }
-    if (fails || lost.contains(region)) {
-      return seen.after(saw(node, silent(), LOST));
+    if (fails || lostRegions.contains(region)) {
+      return observations.after(observation(node, timedOut(), OUTAGE_START_NANOS));
     }
-    long lately = TestCluster.NOW - 1;
-    return seen.after(saw(node, new ProbeResult.Answered(state), lately));
+    long recentNanos = TestCluster.NOW - 1;
+    return observations.after(observation(node, new ProbeResult.Answered(state), recentNanos));
   }
 
-  private static ServerState state(String like) {
+  private static ServerState stateOf(String nodeName) {
     return TestCluster.healthy().receivesNothing("beta", 1000).observations().nodes().stream()
-        .filter(seen -> seen.node().name().equals(like))
+        .filter(observations -> observations.node().name().equals(nodeName))
         .findFirst()
         .flatMap(NodeObservations::current)
         .orElseThrow();
   }
 
-  private static ProbeResult silent() {
+  private static ProbeResult timedOut() {
     return new ProbeResult.Failed(FailureKind.TIMED_OUT, "silent");
   }
 
-  private static Observation saw(Node node, ProbeResult result, long atNanos) {
+  private static Observation observation(Node node, ProbeResult result, long atNanos) {
     return new Observation(node.id(), "here", Instant.EPOCH, atNanos, result);
   }
 }

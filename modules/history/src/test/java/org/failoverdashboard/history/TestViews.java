@@ -24,15 +24,15 @@ import org.jspecify.annotations.Nullable;
 public final class TestViews {
   public static final NodeId PRIMARY = new NodeId(new UUID(1, 1));
   public static final NodeId STANDBY = new NodeId(new UUID(1, 2));
-  public static final Instant BEGIN = Instant.parse("2026-11-24T12:00:00Z");
+  public static final Instant START_TIME = Instant.parse("2026-11-24T12:00:00Z");
 
   private TestViews() {}
 
-  public static ClusterView healthy() {
+  public static ClusterView healthyView() {
     return view("orders", Diagnosis.Kind.HEALTHY, NodeState.PRIMARY, NodeState.STREAMING);
   }
 
-  public static ClusterView dead() {
+  public static ClusterView deadPrimaryView() {
     return view("orders", Diagnosis.Kind.PRIMARY_DEAD, NodeState.DOWN, NodeState.DISCONNECTED);
   }
 
@@ -49,18 +49,20 @@ public final class TestViews {
         List.of(
             node(PRIMARY, "orders-eu", "primary", primary, null),
             node(STANDBY, "orders-us", "standby", standby, "sync")),
-        BEGIN);
+        START_TIME);
   }
 
   /** The event by which that observer tells what it sees. */
-  public static DomainEvent seen(UUID id, Instant at, String observer, ClusterView view) {
+  public static DomainEvent viewEvent(
+      UUID id, Instant observedAt, String instanceName, ClusterView view) {
     String stream = DomainEvent.viewStream(view.name());
-    Actor by = Actor.observer(observer);
-    return new DomainEvent(id, stream, ViewEvents.TYPE, at, by, null, "", ViewEvents.payload(view));
+    Actor actor = Actor.observer(instanceName);
+    return new DomainEvent(
+        id, stream, ViewEvents.TYPE, observedAt, actor, null, "", ViewEvents.payload(view));
   }
 
   private static NodeView node(
-      NodeId id, String name, String role, NodeState state, @Nullable String sync) {
+      NodeId id, String name, String role, NodeState state, @Nullable String syncState) {
     return new NodeView(
         id,
         name,
@@ -71,17 +73,17 @@ public final class TestViews {
         7,
         new Lsn(1_000),
         new Lsn(900),
-        sync == null ? null : sender(name, sync),
+        syncState == null ? null : sender(name, syncState),
         100L,
         null,
         null,
-        BEGIN,
-        BEGIN,
+        START_TIME,
+        START_TIME,
         null);
   }
 
-  private static ServerState.Sender sender(String name, String sync) {
-    Lsn at = new Lsn(900);
-    return new ServerState.Sender(name, "streaming", sync, at, at, at, at, null);
+  private static ServerState.Sender sender(String name, String syncState) {
+    Lsn lsn = new Lsn(900);
+    return new ServerState.Sender(name, "streaming", syncState, lsn, lsn, lsn, lsn, null);
   }
 }

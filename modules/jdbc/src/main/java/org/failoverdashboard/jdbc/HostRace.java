@@ -29,9 +29,9 @@ final class HostRace {
   }
 
   /** Returns null if every host fails. */
-  @Nullable Connection first(List<String> hosts) {
+  @Nullable Connection connectToFirst(List<String> hosts) {
     CompletableFuture<Optional<Connection>> winner = new CompletableFuture<>();
-    AtomicInteger running = new AtomicInteger(hosts.size());
+    AtomicInteger pendingAttempts = new AtomicInteger(hosts.size());
     for (String host : hosts) {
       Thread.ofPlatform()
           .daemon()
@@ -45,7 +45,7 @@ final class HostRace {
             } catch (SQLException failure) {
               failures.put(host, failure);
             } finally {
-              if (running.decrementAndGet() == 0) {
+              if (pendingAttempts.decrementAndGet() == 0) {
                 winner.complete(Optional.empty());
               }
             }
@@ -58,7 +58,7 @@ final class HostRace {
    * Prefers a wrong login (SQLSTATE class 28) or database name (3D), which callers must not treat
    * as an outage.
    */
-  SQLException failure() {
+  SQLException mostRelevantFailure() {
     return failures.values().stream()
         .filter(failure -> String.valueOf(failure.getSQLState()).matches("(28|3D)..."))
         .findFirst()

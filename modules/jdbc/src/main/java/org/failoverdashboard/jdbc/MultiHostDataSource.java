@@ -61,16 +61,16 @@ public final class MultiHostDataSource extends PGSimpleDataSource
     List<String> remaining = new ArrayList<>(hosts);
     String last = LAST_HOST.get(hosts);
     if (last != null) {
-      Connection connection = race.first(List.of(last));
+      Connection connection = race.connectToFirst(List.of(last));
       if (connection != null) {
         return connection;
       }
       LAST_HOST.remove(hosts, last);
       remaining.remove(last);
     }
-    Connection connection = race.first(remaining);
+    Connection connection = race.connectToFirst(remaining);
     if (connection == null) {
-      throw race.failure();
+      throw race.mostRelevantFailure();
     }
     return connection;
   }

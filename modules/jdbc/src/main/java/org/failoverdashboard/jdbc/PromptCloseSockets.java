@@ -34,12 +34,12 @@ public class PromptCloseSockets extends SocketFactory {
   }
 
   @Override
-  public Socket createSocket(String host, int port, InetAddress local, int localPort) {
+  public Socket createSocket(String host, int port, InetAddress localAddress, int localPort) {
     throw unsupported();
   }
 
   @Override
-  public Socket createSocket(InetAddress host, int port, InetAddress local, int localPort) {
+  public Socket createSocket(InetAddress host, int port, InetAddress localAddress, int localPort) {
     throw unsupported();
   }
 

@@ -17,18 +17,18 @@ import org.postgresql.core.BaseConnection;
  * statement fails and the pool is emptied.
  */
 final class RecentUseValidation implements InvocationHandler {
-  private static final Duration RECENT = Duration.ofSeconds(2);
+  private static final Duration RECENT_USE_WINDOW = Duration.ofSeconds(2);
 
   /** A faster validation is always worth its time. */
-  private static final Duration DISTANT = Duration.ofMillis(10);
+  private static final Duration SLOW_ROUND_TRIP = Duration.ofMillis(10);
 
   /** One slow validation may be due to load. */
-  private static final int SAMPLES = 2;
+  private static final int MIN_SAMPLES = 2;
 
   private final Connection connection;
   private final LongSupplier nanoTime;
   private long fastestNanos = Long.MAX_VALUE;
-  private long samples;
+  private long sampleCount;
   private long borrowedNanos;
 
   private RecentUseValidation(Connection connection, LongSupplier nanoTime) {
@@ -63,13 +63,13 @@ final class RecentUseValidation implements InvocationHandler {
    */
   private boolean isValid(int timeoutSeconds) throws SQLException {
     long now = nanoTime.getAsLong();
-    boolean recent = now - borrowedNanos < RECENT.toNanos();
+    boolean recentlyUsed = now - borrowedNanos < RECENT_USE_WINDOW.toNanos();
     borrowedNanos = now;
-    if (recent && samples >= SAMPLES && fastestNanos > DISTANT.toNanos()) {
+    if (recentlyUsed && sampleCount >= MIN_SAMPLES && fastestNanos > SLOW_ROUND_TRIP.toNanos()) {
       return !connection.isClosed();
     }
     boolean valid = connection.isValid(timeoutSeconds);
-    samples = valid ? samples + 1 : 0;
+    sampleCount = valid ? sampleCount + 1 : 0;
     fastestNanos = Math.min(fastestNanos, nanoTime.getAsLong() - now);
     return valid;
   }

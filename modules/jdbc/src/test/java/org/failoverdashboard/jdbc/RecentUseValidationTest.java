@@ -15,9 +15,9 @@ final class RecentUseValidationTest {
 
   @ParameterizedTest
   @CsvSource({"90, 500, 2", "90, 3000, 10", "1, 500, 10"})
-  void skipsOnlyDistantConnectionsInFrequentUse(long roundTripMillis, long idleMillis, int expected)
-      throws SQLException {
-    Connection driver =
+  void skipsValidationOnlyForSlowRecentlyUsedConnections(
+      long roundTripMillis, long idleMillis, int expected) throws SQLException {
+    Connection driverConnection =
         (Connection)
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
@@ -30,7 +30,7 @@ final class RecentUseValidationTest {
                   nanos += roundTripMillis * 1_000_000;
                   return !closed;
                 });
-    Connection connection = RecentUseValidation.wrap(driver, () -> nanos);
+    Connection connection = RecentUseValidation.wrap(driverConnection, () -> nanos);
 
     for (int use = 0; use < 10; use++) {
       assertThat(connection.isValid(2)).isTrue();

@@ -23,7 +23,7 @@ import org.postgresql.PGConnection;
  */
 public final class BaselineFailover {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration POLL = Duration.ofMillis(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
   private final LabCluster cluster;
   private final Time time;
@@ -47,11 +47,11 @@ public final class BaselineFailover {
     try (Connection session = open(primary)) {
       Thread killer = Thread.ofVirtual().unstarted(primary.server()::killHost);
       Moments moments =
-          replace(
+          replacePrimary(
               primary,
               () -> {
                 killer.start();
-                awaitEnd(session, primary);
+                awaitPrimaryDown(session, primary);
               });
       killer.join();
       return moments;
@@ -63,7 +63,7 @@ public final class BaselineFailover {
    */
   public Moments switchOver(LabNode primary) throws SQLException, InterruptedException {
     try (Connection session = open(primary)) {
-      return replace(
+      return replacePrimary(
           primary,
           () -> {
             AlterSystem.writeAndReload(session, "default_transaction_read_only", "on");
@@ -74,83 +74,90 @@ public final class BaselineFailover {
     }
   }
 
-  private Moments replace(LabNode primary, Work stopWrites)
+  private Moments replacePrimary(LabNode primary, Work stopWrites)
       throws SQLException, InterruptedException {
     List<LabNode> standbys = cluster.nodes().stream().filter(node -> node != primary).toList();
     try (Standby first = new Standby(standbys.getFirst());
         Standby second = new Standby(standbys.getLast())) {
       long start = time.nanoTime();
       stopWrites.run();
-      double detected = since(start);
-      together(first::detach, second::detach);
-      Standby ahead = first.received.compareTo(second.received) >= 0 ? first : second;
-      Standby behind = ahead == first ? second : first;
-      execute(ahead.control, "select pg_promote(false)");
-      until(ahead.control, "not pg_is_in_recovery()");
-      double promoted = since(start);
+      double detectedMs = millisSince(start);
+      runInParallel(first::detach, second::detach);
+      Standby leadingStandby =
+          first.receivedLsn.compareTo(second.receivedLsn) >= 0 ? first : second;
+      Standby laggingStandby = leadingStandby == first ? second : first;
+      execute(leadingStandby.controlConnection, "select pg_promote(false)");
+      awaitCondition(leadingStandby.controlConnection, "not pg_is_in_recovery()");
+      double promotedMs = millisSince(start);
       AlterSystem.writeAndReload(
-          behind.control, "primary_conninfo", cluster.conninfo(behind.node, ahead.node));
-      ahead.writer.commit(time.now().toEpochMilli(), time.now());
-      return new Moments(detected, promoted, since(start));
+          laggingStandby.controlConnection,
+          "primary_conninfo",
+          cluster.conninfo(laggingStandby.node, leadingStandby.node));
+      leadingStandby.writer.commit(time.now().toEpochMilli(), time.now());
+      return new Moments(detectedMs, promotedMs, millisSince(start));
     }
   }
 
   /** A standby with sessions that were opened before the measurement. */
   private final class Standby implements AutoCloseable {
     final LabNode node;
-    final Connection control;
+    final Connection controlConnection;
     final WriterSession writer;
-    Lsn received = Lsn.ZERO;
+    Lsn receivedLsn = Lsn.ZERO;
 
     Standby(LabNode node) throws SQLException {
       this.node = node;
-      this.control = open(node);
+      this.controlConnection = open(node);
       this.writer = WriterSession.open(node.address(), cluster.writer(), TIMEOUT);
       writer.isWritable();
     }
 
     void detach() throws SQLException, InterruptedException {
-      AlterSystem.writeAndReload(control, "primary_conninfo", "");
-      until(
-          control, "not exists (select from pg_stat_activity where backend_type = 'walreceiver')");
-      received =
-          Sql.one(control, "select pg_last_wal_receive_lsn()", row -> Lsn.parse(row.getString(1)));
+      AlterSystem.writeAndReload(controlConnection, "primary_conninfo", "");
+      awaitCondition(
+          controlConnection,
+          "not exists (select from pg_stat_activity where backend_type = 'walreceiver')");
+      receivedLsn =
+          Sql.one(
+              controlConnection,
+              "select pg_last_wal_receive_lsn()",
+              row -> Lsn.parse(row.getString(1)));
     }
 
     @Override
     public void close() throws SQLException {
       writer.close();
-      control.close();
+      controlConnection.close();
     }
   }
 
-  private double since(long nanoTime) {
+  private double millisSince(long nanoTime) {
     return (time.nanoTime() - nanoTime) / 1e6;
   }
 
   private Connection open(LabNode node) throws SQLException {
-    Credentials observer = cluster.observer();
+    Credentials credentials = cluster.observer();
     return DriverManager.getConnection(
         "jdbc:postgresql://"
             + node.address()
             + "/"
-            + observer.database()
+            + credentials.database()
             + "?sslmode=disable&gssEncMode=disable",
-        observer.user(),
-        observer.password());
+        credentials.user(),
+        credentials.password());
   }
 
-  private void awaitEnd(Connection watch, LabNode old) {
+  private void awaitPrimaryDown(Connection monitorConnection, LabNode oldPrimary) {
     try {
       while (true) {
-        watch.unwrap(PGConnection.class).getNotifications(0);
+        monitorConnection.unwrap(PGConnection.class).getNotifications(0);
       }
-    } catch (SQLException ended) {
+    } catch (SQLException connectionLost) {
       // Expected after the kill.
     }
-    try (Connection stillThere = open(old)) {
-      throw new LabException(old.name() + " still responds " + stillThere + ".");
-    } catch (SQLException refused) {
+    try (Connection probeConnection = open(oldPrimary)) {
+      throw new LabException(oldPrimary.name() + " still responds " + probeConnection + ".");
+    } catch (SQLException connectionRefused) {
       // Expected after the kill.
     }
   }
@@ -161,19 +168,19 @@ public final class BaselineFailover {
     }
   }
 
-  private void until(Connection connection, String condition)
+  private void awaitCondition(Connection connection, String condition)
       throws SQLException, InterruptedException {
     long limit = time.nanoTime() + TIMEOUT.toNanos();
-    while (!holds(connection, condition)) {
+    while (!isTrue(connection, condition)) {
       if (time.nanoTime() - limit > 0) {
         throw new LabException(
             "Timed out after " + TIMEOUT.toSeconds() + " s waiting for " + condition);
       }
-      time.sleep(POLL);
+      time.sleep(POLL_INTERVAL);
     }
   }
 
-  private static boolean holds(Connection connection, String condition) throws SQLException {
+  private static boolean isTrue(Connection connection, String condition) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery("select " + condition)) {
       return row.next() && row.getBoolean(1);
@@ -185,18 +192,19 @@ public final class BaselineFailover {
     void run() throws SQLException, InterruptedException;
   }
 
-  private static void together(Work one, Work another) throws SQLException, InterruptedException {
-    CompletableFuture<Void> beside =
+  private static void runInParallel(Work first, Work second)
+      throws SQLException, InterruptedException {
+    CompletableFuture<Void> backgroundTask =
         CompletableFuture.runAsync(
             () -> {
               try {
-                one.run();
+                first.run();
               } catch (SQLException | InterruptedException e) {
                 throw new CompletionException(e);
               }
             },
-            work -> Thread.ofVirtual().start(work));
-    another.run();
-    beside.join();
+            task -> Thread.ofVirtual().start(task));
+    second.run();
+    backgroundTask.join();
   }
 }

@@ -16,13 +16,13 @@ import org.failoverdashboard.embedded.DashboardServer;
 /** A REST client that calls Failover Dashboard as the administrator. */
 public final class DashboardClient {
   private static final JsonMapper JSON = new JsonMapper();
-  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
   /** A document may declare a thousand nodes. */
-  private static final Duration DOCUMENT_LIMIT = Duration.ofMinutes(3);
+  private static final Duration DOCUMENT_TIMEOUT = Duration.ofMinutes(3);
 
   private final BoundedHttpClient http = BoundedHttpClient.create();
-  private final URI base;
+  private final URI baseUri;
   private final String authorization;
 
   /**
@@ -32,18 +32,18 @@ public final class DashboardClient {
    */
   public record Answer(int status, String version, JsonNode body) {}
 
-  private DashboardClient(URI base, String password) {
-    byte[] pair = ("admin:" + password).getBytes(StandardCharsets.UTF_8);
-    this.base = base;
-    this.authorization = "Basic " + Base64.getEncoder().encodeToString(pair);
+  private DashboardClient(URI baseUri, String password) {
+    byte[] credentialBytes = ("admin:" + password).getBytes(StandardCharsets.UTF_8);
+    this.baseUri = baseUri;
+    this.authorization = "Basic " + Base64.getEncoder().encodeToString(credentialBytes);
   }
 
   public static DashboardClient of(DashboardServer dashboardServer) {
     return of(dashboardServer.uri(), dashboardServer.adminPassword());
   }
 
-  public static DashboardClient of(URI program, String adminPassword) {
-    return new DashboardClient(program, adminPassword);
+  public static DashboardClient of(URI baseUri, String adminPassword) {
+    return new DashboardClient(baseUri, adminPassword);
   }
 
   /**
@@ -52,7 +52,7 @@ public final class DashboardClient {
    * @throws LabException when Failover Dashboard does not answer or refuses
    */
   public JsonNode get(String path) {
-    return required("GET", path, exchange(request(path).GET()));
+    return requireSuccess("GET", path, exchange(request(path).GET()));
   }
 
   /**
@@ -64,9 +64,9 @@ public final class DashboardClient {
     HttpRequest.Builder request =
         request(path)
             .header("Content-Type", "application/yaml")
-            .timeout(DOCUMENT_LIMIT)
+            .timeout(DOCUMENT_TIMEOUT)
             .POST(BodyPublishers.ofString(yaml));
-    return required("POST", path, exchange(request));
+    return requireSuccess("POST", path, exchange(request));
   }
 
   /** Sends a JSON document and returns what came back, whatever the status. */
@@ -89,12 +89,12 @@ public final class DashboardClient {
   }
 
   private HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(base.resolve(path))
-        .timeout(LIMIT)
+    return HttpRequest.newBuilder(baseUri.resolve(path))
+        .timeout(REQUEST_TIMEOUT)
         .header("Authorization", authorization);
   }
 
-  private static JsonNode required(String method, String path, Answer answer) {
+  private static JsonNode requireSuccess(String method, String path, Answer answer) {
     if (answer.status() >= 300) {
       throw new LabException(
           method + " " + path + " returned " + answer.status() + ": " + answer.body());
@@ -106,17 +106,17 @@ public final class DashboardClient {
     try {
       HttpResponse<String> response = http.send(request.build());
       String version = response.headers().firstValue("ETag").orElse("");
-      return new Answer(response.statusCode(), version, json(response.body()));
+      return new Answer(response.statusCode(), version, parseJson(response.body()));
     } catch (IOException e) {
-      throw new LabException("Failover Dashboard at " + base + " does not respond: " + e, e);
+      throw new LabException("Failover Dashboard at " + baseUri + " does not respond: " + e, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new LabException("Interrupted while waiting for " + base, e);
+      throw new LabException("Interrupted while waiting for " + baseUri, e);
     }
   }
 
   /** A text node for what is not JSON. */
-  private static JsonNode json(String body) {
+  private static JsonNode parseJson(String body) {
     try {
       return JSON.readTree(body);
     } catch (IOException notJson) {

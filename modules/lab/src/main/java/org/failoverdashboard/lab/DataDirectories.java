@@ -15,13 +15,13 @@ import org.failoverdashboard.embedded.BinaryCache;
 
 /** Copies PostgreSQL data directories. */
 public final class DataDirectories {
-  private static final String SLOTS = "pg_replslot";
+  private static final String SLOTS_DIRECTORY = "pg_replslot";
 
   /** Directories whose files are omitted, as in pg_basebackup. */
-  private static final Set<String> ONLY_FOLDERS =
+  private static final Set<String> DIRECTORIES_COPIED_EMPTY =
       Set.of(
           "pg_wal",
-          SLOTS,
+          SLOTS_DIRECTORY,
           "pg_dynshmem",
           "pg_notify",
           "pg_serial",
@@ -29,7 +29,7 @@ public final class DataDirectories {
           "pg_stat_tmp",
           "pg_subtrans");
 
-  private static final Set<String> LEFT_OUT =
+  private static final Set<String> EXCLUDED_FILES =
       Set.of("postmaster.pid", "postmaster.opts", "standby.signal", "backup_label");
 
   /** Copied last, so that it is never older than a page that says it is older. */
@@ -44,7 +44,7 @@ public final class DataDirectories {
 
   /** Copies the directory of a running server in backup mode, without its WAL. */
   static void copyRunning(Path from, Path to) throws IOException {
-    copy(from, to, ONLY_FOLDERS);
+    copy(from, to, DIRECTORIES_COPIED_EMPTY);
   }
 
   /**
@@ -59,10 +59,10 @@ public final class DataDirectories {
     }
   }
 
-  private static void copy(Path from, Path to, Set<String> onlyFolders) throws IOException {
+  private static void copy(Path from, Path to, Set<String> emptiedDirectories) throws IOException {
     Files.createDirectories(to);
     Files.setPosixFilePermissions(to, PosixFilePermissions.fromString("rwx------"));
-    Files.walkFileTree(from, new Copier(from, to, onlyFolders));
+    Files.walkFileTree(from, new Copier(from, to, emptiedDirectories));
     Files.copy(
         from.resolve(CONTROL_FILE),
         to.resolve(CONTROL_FILE),
@@ -73,12 +73,12 @@ public final class DataDirectories {
   private static final class Copier extends SimpleFileVisitor<Path> {
     private final Path from;
     private final Path to;
-    private final Set<String> onlyFolders;
+    private final Set<String> emptiedDirectories;
 
-    Copier(Path from, Path to, Set<String> onlyFolders) {
+    Copier(Path from, Path to, Set<String> emptiedDirectories) {
       this.from = from;
       this.to = to;
-      this.onlyFolders = onlyFolders;
+      this.emptiedDirectories = emptiedDirectories;
     }
 
     @Override
@@ -86,16 +86,17 @@ public final class DataDirectories {
         throws IOException {
       Files.createDirectories(target(directory));
       // PostgreSQL does not start if a slot has a directory but no state file.
-      return onlyFolders.contains(SLOTS) && directory.equals(from.resolve(SLOTS))
+      return emptiedDirectories.contains(SLOTS_DIRECTORY)
+              && directory.equals(from.resolve(SLOTS_DIRECTORY))
           ? FileVisitResult.SKIP_SUBTREE
           : FileVisitResult.CONTINUE;
     }
 
     @Override
     public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-      Path relative = from.relativize(file);
-      if (!isLeftOut(relative)) {
-        copyIfThere(file);
+      Path relativePath = from.relativize(file);
+      if (!isExcluded(relativePath)) {
+        copyIfExists(file);
       }
       return FileVisitResult.CONTINUE;
     }
@@ -109,7 +110,7 @@ public final class DataDirectories {
     }
 
     /** A running server may drop a file meanwhile; its WAL tells so. */
-    private void copyIfThere(Path file) throws IOException {
+    private void copyIfExists(Path file) throws IOException {
       try {
         Files.copy(file, target(file), StandardCopyOption.COPY_ATTRIBUTES);
       } catch (NoSuchFileException e) {
@@ -119,12 +120,12 @@ public final class DataDirectories {
       }
     }
 
-    private boolean isLeftOut(Path relative) {
-      String name = relative.getFileName().toString();
-      return relative.equals(CONTROL_FILE)
-          || LEFT_OUT.contains(name)
+    private boolean isExcluded(Path relativePath) {
+      String name = relativePath.getFileName().toString();
+      return relativePath.equals(CONTROL_FILE)
+          || EXCLUDED_FILES.contains(name)
           || name.startsWith("pgsql_tmp")
-          || onlyFolders.contains(relative.getName(0).toString());
+          || emptiedDirectories.contains(relativePath.getName(0).toString());
     }
 
     private Path target(Path file) {

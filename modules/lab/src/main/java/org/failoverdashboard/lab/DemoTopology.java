@@ -19,7 +19,7 @@ import org.failoverdashboard.regions.api.policy.PolicyForm;
 /** Defines the two clusters and six regions of the demo. */
 public final class DemoTopology {
   /** Where the demo's observer and its clients stand. */
-  public static final String OBSERVER_REGION = "eu-central-1";
+  public static final String INSTANCE_REGION = "eu-central-1";
 
   /** What the asynchronous cluster may lose in a failover. */
   public static final long CATALOG_MAX_LOSS_BYTES = 16L << 20;
@@ -70,7 +70,7 @@ public final class DemoTopology {
   /** The inventory of these clusters, with the observers' passwords in it. */
   public static InventoryForm inventory(List<LabCluster> clusters) {
     List<RegionForm> regions = REGIONS.stream().filter(region -> isUsed(region, clusters)).toList();
-    return new InventoryForm(regions, clusters.stream().map(DemoTopology::cluster).toList());
+    return new InventoryForm(regions, clusters.stream().map(DemoTopology::clusterForm).toList());
   }
 
   /** Lowers the lag warning of an {@link #inventory}, so that a simulated lag exceeds it. */
@@ -104,22 +104,22 @@ public final class DemoTopology {
         .anyMatch(node -> node.region().equals(region.code()));
   }
 
-  private static ClusterForm cluster(LabCluster cluster) {
+  private static ClusterForm clusterForm(LabCluster cluster) {
     LabNode primary = cluster.primary().orElse(cluster.nodes().getFirst());
     return new ClusterForm(
         cluster.name(),
-        cluster.spec().synchronous() ? null : mayLose(CATALOG_MAX_LOSS_BYTES),
+        cluster.spec().synchronous() ? null : policyWithMaxLoss(CATALOG_MAX_LOSS_BYTES),
         null,
         TAGS.get(cluster.name()),
-        cluster.nodes().stream().map(node -> node(cluster, node, node == primary)).toList());
+        cluster.nodes().stream().map(node -> nodeForm(cluster, node, node == primary)).toList());
   }
 
-  private static PolicyForm mayLose(long bytes) {
+  private static PolicyForm policyWithMaxLoss(long bytes) {
     return PolicyForm.fastest(bytes, null, null);
   }
 
-  private static NodeForm node(LabCluster cluster, LabNode node, boolean primary) {
-    Credentials observer = cluster.observer();
+  private static NodeForm nodeForm(LabCluster cluster, LabNode node, boolean primary) {
+    Credentials credentials = cluster.observer();
     return new NodeForm(
         node.name(),
         node.region(),
@@ -131,9 +131,9 @@ public final class DemoTopology {
         null,
         null,
         null,
-        observer.database(),
-        observer.user(),
-        observer.password(),
+        credentials.database(),
+        credentials.user(),
+        credentials.password(),
         null,
         null);
   }

@@ -36,27 +36,27 @@ import org.failoverdashboard.regions.api.postgres.NodeSetupScript;
  * specification says otherwise. Every node is configured alike, so that any may become the primary.
  */
 public final class LabCluster implements AutoCloseable {
-  private static final Executor THREADS = command -> Thread.ofVirtual().start(command);
-  private static final Duration STREAMING_LIMIT = Duration.ofSeconds(30);
+  private static final Executor EXECUTOR = command -> Thread.ofVirtual().start(command);
+  private static final Duration STREAMING_TIMEOUT = Duration.ofSeconds(30);
   private static final int START_ATTEMPTS = 3;
 
   /** A new data directory and its first WAL; it may grow by {@code wal_keep_size} later. */
-  private static final long MEGABYTES_A_NODE = 100;
+  private static final long MEGABYTES_PER_NODE = 100;
 
-  private static final Duration POLL = Duration.ofMillis(25);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
 
   private final LabSpec spec;
   private final LabSecrets secrets;
   private final Time time;
   private final List<LabNode> nodes;
 
-  private final ReentrantLock rejoining = new ReentrantLock();
+  private final ReentrantLock rejoinLock = new ReentrantLock();
 
   private LabCluster(LabSpec spec, LabSecrets secrets, Time time) {
     this.spec = spec;
     this.secrets = secrets;
     this.time = time;
-    this.nodes = spec.nodes().stream().map(this::open).toList();
+    this.nodes = spec.nodes().stream().map(this::createNode).toList();
   }
 
   /**
@@ -67,7 +67,7 @@ public final class LabCluster implements AutoCloseable {
    */
   public static LabCluster start(LabSpec spec, Time time) {
     DiskSpace.require(
-        spec.directory(), spec.nodes().size() * MEGABYTES_A_NODE, "Cluster " + spec.name());
+        spec.directory(), spec.nodes().size() * MEGABYTES_PER_NODE, "Cluster " + spec.name());
     for (int attempt = 1; ; attempt++) {
       LabCluster cluster = new LabCluster(spec, LabSecrets.random(), time);
       try {
@@ -79,7 +79,7 @@ public final class LabCluster implements AutoCloseable {
             "Lab cluster " + spec.name() + " failed to start: " + e.getMessage(), e);
       } catch (RuntimeException e) {
         cluster.close();
-        if (!isBadLuck(e) || attempt == START_ATTEMPTS) {
+        if (!isPortConflict(e) || attempt == START_ATTEMPTS) {
           throw e;
         }
       }
@@ -87,7 +87,7 @@ public final class LabCluster implements AutoCloseable {
   }
 
   /** Another program took a port between its choice and its use. */
-  private static boolean isBadLuck(RuntimeException e) {
+  private static boolean isPortConflict(RuntimeException e) {
     return e instanceof EmbeddedServerException server && server.reason() == Reason.PORT_TAKEN;
   }
 
@@ -129,14 +129,14 @@ public final class LabCluster implements AutoCloseable {
   private void grant(String statement) {
     LabNode primary = primary().orElseThrow();
     SqlClient.on(primary).execute("SET synchronous_commit = local", statement);
-    String replayed =
+    String replayedSql =
         "SELECT coalesce(pg_last_wal_replay_lsn() >= '%s', true)"
             .formatted(SqlClient.on(primary).text("SELECT pg_current_wal_flush_lsn()"));
     if (!await(
         () ->
             nodes.stream()
                 .filter(node -> node != primary)
-                .allMatch(node -> SqlClient.on(node).holds(replayed)))) {
+                .allMatch(node -> SqlClient.on(node).holds(replayedSql)))) {
       throw new LabException("The standbys of " + name() + " did not replay: " + statement);
     }
   }
@@ -181,22 +181,22 @@ public final class LabCluster implements AutoCloseable {
    * @throws LabException with a sentence when it cannot
    */
   public boolean rejoin(String node, String primary) {
-    rejoining.lock();
+    rejoinLock.lock();
     try {
       return new LabRejoin(this, node(node), node(primary)).run();
     } finally {
-      rejoining.unlock();
+      rejoinLock.unlock();
     }
   }
 
   public boolean await(BooleanSupplier condition) {
-    long limit = time.nanoTime() + STREAMING_LIMIT.toNanos();
+    long limit = time.nanoTime() + STREAMING_TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
       if (time.nanoTime() - limit > 0) {
         return false;
       }
       try {
-        time.sleep(POLL);
+        time.sleep(POLL_INTERVAL);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return false;
@@ -211,7 +211,7 @@ public final class LabCluster implements AutoCloseable {
     nodes.forEach(LabNode::close);
   }
 
-  private LabNode open(NodeSpec node) {
+  private LabNode createNode(NodeSpec node) {
     Path data = spec.directory().resolve(node.name());
     PostgresSettings settings =
         PostgresSettings.of(node.name(), data, PortAllocator.shared().next(), secrets.superuser())
@@ -282,12 +282,12 @@ public final class LabCluster implements AutoCloseable {
   }
 
   private void startAll() {
-    List<CompletableFuture<Void>> starts =
+    List<CompletableFuture<Void>> startFutures =
         nodes.stream()
-            .map(node -> CompletableFuture.runAsync(node.server()::start, THREADS))
+            .map(node -> CompletableFuture.runAsync(node.server()::start, EXECUTOR))
             .toList();
     try {
-      starts.forEach(CompletableFuture::join);
+      startFutures.forEach(CompletableFuture::join);
     } catch (CompletionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }

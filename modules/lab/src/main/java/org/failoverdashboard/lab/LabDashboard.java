@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * all startup steps; a caller that shows progress can run them individually.
  */
 public final class LabDashboard implements AutoCloseable {
-  private static final Duration HEALTHY_LIMIT = Duration.ofSeconds(90);
-  private static final Duration POLL = Duration.ofMillis(100);
+  private static final Duration HEALTHY_TIMEOUT = Duration.ofSeconds(90);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private final Options options;
   private final Time time;
@@ -58,10 +58,12 @@ public final class LabDashboard implements AutoCloseable {
      */
     public static Options onFreePorts(
         Path repository, Path directory, Map<String, String> variables) {
-      Map<String, String> tuning =
-          Map.of(LibertyServer.TUNING, variables.getOrDefault(LibertyServer.TUNING, ""));
+      Map<String, String> tuningVariables =
+          Map.of(
+              LibertyServer.TUNING_VARIABLE,
+              variables.getOrDefault(LibertyServer.TUNING_VARIABLE, ""));
       PortAllocator ports = PortAllocator.shared();
-      return new Options(repository, directory, ports.next(), ports.next(), tuning);
+      return new Options(repository, directory, ports.next(), ports.next(), tuningVariables);
     }
   }
 
@@ -97,15 +99,15 @@ public final class LabDashboard implements AutoCloseable {
   /** All the steps: returns when Failover Dashboard shows every cluster as healthy. */
   public static LabDashboard start(
       Options options, List<LabSpec> specs, UnaryOperator<InventoryForm> inventory, Time time) {
-    LabDashboard started = starting(options, time);
+    LabDashboard dashboard = starting(options, time);
     try {
-      started.startLab(specs);
-      started.awaitReady();
-      started.importInventory(inventory);
-      started.awaitHealthy();
-      return started;
+      dashboard.startLab(specs);
+      dashboard.awaitReady();
+      dashboard.importInventory(inventory);
+      dashboard.awaitHealthy();
+      return dashboard;
     } catch (RuntimeException e) {
-      started.close();
+      dashboard.close();
       throw e;
     }
   }
@@ -121,10 +123,10 @@ public final class LabDashboard implements AutoCloseable {
       clusters.forEach(LabCluster::close);
       throw e;
     }
-    Lab started = new Lab(clusters, time);
-    lab = started;
-    control = LabControlServer.start(started, options.directory(), time);
-    return started;
+    Lab newLab = new Lab(clusters, time);
+    lab = newLab;
+    control = LabControlServer.start(newLab, options.directory(), time);
+    return newLab;
   }
 
   public void awaitReady() {
@@ -143,23 +145,23 @@ public final class LabDashboard implements AutoCloseable {
    * @throws LabException with what it says instead, when that takes too long
    */
   public void awaitHealthy() {
-    long limit = time.nanoTime() + HEALTHY_LIMIT.toNanos();
+    long limit = time.nanoTime() + HEALTHY_TIMEOUT.toNanos();
     for (LabCluster cluster : lab().clusters()) {
       while (!isHealthy(cluster)) {
         if (time.nanoTime() - limit > 0) {
           throw new LabException(
               "Cluster " + cluster.name() + " did not become healthy in time: " + status(cluster));
         }
-        pause();
+        sleepPollInterval();
       }
     }
   }
 
   /** What Failover Dashboard says of the cluster now; a missing node when it does not know it. */
   public JsonNode status(LabCluster cluster) {
-    for (JsonNode known : client.get("/api/v1/status").path("clusters")) {
-      if (known.path("name").asText().equals(cluster.name())) {
-        return known;
+    for (JsonNode clusterStatus : client.get("/api/v1/status").path("clusters")) {
+      if (clusterStatus.path("name").asText().equals(cluster.name())) {
+        return clusterStatus;
       }
     }
     return MissingNode.getInstance();
@@ -201,9 +203,9 @@ public final class LabDashboard implements AutoCloseable {
     return status(cluster).path("diagnosis").path("kind").asText().equals("HEALTHY");
   }
 
-  private void pause() {
+  private void sleepPollInterval() {
     try {
-      time.sleep(POLL);
+      time.sleep(POLL_INTERVAL);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new LabException("Interrupted while the clusters came up", e);

@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 public final class LabException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  public LabException(String sentence) {
-    this(sentence, null);
+  public LabException(String message) {
+    this(message, null);
   }
 
-  public LabException(String sentence, @Nullable Throwable cause) {
-    super(sentence, cause);
+  public LabException(String message, @Nullable Throwable cause) {
+    super(message, cause);
   }
 }

@@ -29,12 +29,12 @@ public record LabNode(
 
   /** Where observers and clients reach it. */
   public HostPort address() {
-    return at(clientProxy);
+    return addressVia(clientProxy);
   }
 
   /** Where the other nodes reach it. */
   public HostPort replicationAddress() {
-    return at(replicationProxy);
+    return addressVia(replicationProxy);
   }
 
   /**
@@ -44,7 +44,7 @@ public record LabNode(
    */
   @Override
   public FaultProxy clientProxy() {
-    return proxy(clientProxy);
+    return requireProxy(clientProxy);
   }
 
   /**
@@ -54,17 +54,17 @@ public record LabNode(
    */
   @Override
   public FaultProxy replicationProxy() {
-    return proxy(replicationProxy);
+    return requireProxy(replicationProxy);
   }
 
   /** Whether it runs and says that it is not a standby; asked of the server itself. */
   public boolean isPrimary() {
-    return answers("SELECT NOT pg_is_in_recovery()");
+    return queryBoolean("SELECT NOT pg_is_in_recovery()");
   }
 
   /** Whether it runs and receives WAL from where the others reach that node. */
   public boolean streamsFrom(LabNode primary) {
-    return answers(
+    return queryBoolean(
         "SELECT count(*) = 1 FROM pg_stat_wal_receiver WHERE status = 'streaming' AND sender_port = "
             + primary.replicationAddress().port());
   }
@@ -82,11 +82,11 @@ public record LabNode(
     server.close();
   }
 
-  private HostPort at(@Nullable FaultProxy proxy) {
+  private HostPort addressVia(@Nullable FaultProxy proxy) {
     return proxy == null ? server.address() : proxy.address();
   }
 
-  private FaultProxy proxy(@Nullable FaultProxy proxy) {
+  private FaultProxy requireProxy(@Nullable FaultProxy proxy) {
     if (proxy == null) {
       throw new LabException(
           "The links of " + name + " have no proxies, so faults cannot be injected.");
@@ -94,13 +94,13 @@ public record LabNode(
     return proxy;
   }
 
-  private boolean answers(String question) {
+  private boolean queryBoolean(String sql) {
     if (!server.isRunning()) {
       return false;
     }
     try (Connection connection = server.connect("postgres");
         Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(question)) {
+        ResultSet row = statement.executeQuery(sql)) {
       return row.next() && row.getBoolean(1);
     } catch (SQLException e) {
       return false;

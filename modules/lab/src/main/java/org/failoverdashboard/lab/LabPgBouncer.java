@@ -24,25 +24,26 @@ public final class LabPgBouncer implements AutoCloseable {
   public static final String DATABASE = "app-db";
 
   private final int port = PortAllocator.shared().next();
-  private final Path home;
+  private final Path homeDirectory;
   private final Credentials login;
   private final ChildProcess process;
 
   /**
-   * @param backend the address to connect to while a node is the primary
+   * @param backendAddress the address to connect to while a node is the primary
    */
-  public LabPgBouncer(Path directory, LabCluster cluster, Function<LabNode, HostPort> backend)
+  public LabPgBouncer(
+      Path directory, LabCluster cluster, Function<LabNode, HostPort> backendAddress)
       throws IOException {
-    home = Files.createDirectories(directory.resolve("pgbouncer-" + port));
+    homeDirectory = Files.createDirectories(directory.resolve("pgbouncer-" + port));
     login = cluster.writer();
-    ProcessUser.detect().chown(home);
+    ProcessUser.detect().chown(homeDirectory);
     ProcessUser.detect()
         .chown(
             Files.writeString(
-                home.resolve("users"),
+                homeDirectory.resolve("users"),
                 "\"%s\" \"%s\"\n".formatted(login.user(), login.password())));
     for (LabNode node : cluster.nodes()) {
-      HostPort server = backend.apply(node);
+      HostPort server = backendAddress.apply(node);
       ProcessUser.detect()
           .chown(
               Files.writeString(
@@ -78,7 +79,7 @@ public final class LabPgBouncer implements AutoCloseable {
                 System.getenv().getOrDefault("LAB_PGBOUNCER", "/usr/sbin/pgbouncer"),
                 file(cluster.primary().orElseThrow().name()).toString()),
             Map.of(),
-            home,
+            homeDirectory,
             directory.resolve("pgbouncer-" + port + ".log"));
     if (!cluster.await(() -> process.logTail().contains("process up"))) {
       process.killTree();
@@ -91,7 +92,7 @@ public final class LabPgBouncer implements AutoCloseable {
   }
 
   public Path file(String node) {
-    return home.resolve(node + ".ini");
+    return homeDirectory.resolve(node + ".ini");
   }
 
   /** Returns its inventory entry. */

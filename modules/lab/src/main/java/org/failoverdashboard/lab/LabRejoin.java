@@ -65,8 +65,8 @@ final class LabRejoin {
       Sql.execute(connection, "SELECT pg_backup_start('rejoin', fast => true)");
       DataDirectories.clear(to);
       DataDirectories.copyRunning(primary.server().dataDirectory(), to);
-      String stop = "SELECT labelfile FROM pg_backup_stop(wait_for_archive => false)";
-      String label = Sql.one(connection, stop, row -> row.getString(1));
+      String stopBackupSql = "SELECT labelfile FROM pg_backup_stop(wait_for_archive => false)";
+      String label = Sql.one(connection, stopBackupSql, row -> row.getString(1));
       Files.writeString(to.resolve("backup_label"), label);
     }
   }

@@ -78,11 +78,19 @@ public record LabSpec(
   }
 
   /** A copy with more PostgreSQL parameters; they replace those of the same name. */
-  public LabSpec with(Map<String, String> more) {
-    Map<String, String> all = new LinkedHashMap<>(parameters);
-    all.putAll(more);
+  public LabSpec with(Map<String, String> extraParameters) {
+    Map<String, String> mergedParameters = new LinkedHashMap<>(parameters);
+    mergedParameters.putAll(extraParameters);
     return new LabSpec(
-        name, nodes, synchronous, all, walSegmentMegabytes, directory, user, proxied, installed);
+        name,
+        nodes,
+        synchronous,
+        mergedParameters,
+        walSegmentMegabytes,
+        directory,
+        user,
+        proxied,
+        installed);
   }
 
   /** A copy without proxies, whose work would be done by the cores that the servers need. */
@@ -130,37 +138,45 @@ public record LabSpec(
   }
 
   /** A copy for the programs below that directory, as {@code /usr/lib/postgresql/15}. */
-  public LabSpec installedIn(Path home) {
+  public LabSpec installedIn(Path postgresHome) {
     return new LabSpec(
-        name, nodes, synchronous, parameters, walSegmentMegabytes, directory, user, proxied, home);
+        name,
+        nodes,
+        synchronous,
+        parameters,
+        walSegmentMegabytes,
+        directory,
+        user,
+        proxied,
+        postgresHome);
   }
 
   /** The parameters of every node; all are alike, so that any may become the primary. */
   Map<String, String> allParameters() {
-    Map<String, String> all = new LinkedHashMap<>();
-    all.put("fsync", "on");
-    all.put("wal_log_hints", "on");
-    all.put("wal_keep_size", "1GB");
+    Map<String, String> mergedParameters = new LinkedHashMap<>();
+    mergedParameters.put("fsync", "on");
+    mergedParameters.put("wal_log_hints", "on");
+    mergedParameters.put("wal_keep_size", "1GB");
     // initdb would make them as small as its segments are.
-    all.put("min_wal_size", "80MB");
-    all.put("max_wal_size", "1GB");
-    all.put("wal_sender_timeout", "10s");
-    all.put("wal_receiver_timeout", "10s");
-    all.put("wal_receiver_status_interval", "1s");
-    all.put("hot_standby_feedback", "off");
+    mergedParameters.put("min_wal_size", "80MB");
+    mergedParameters.put("max_wal_size", "1GB");
+    mergedParameters.put("wal_sender_timeout", "10s");
+    mergedParameters.put("wal_receiver_timeout", "10s");
+    mergedParameters.put("wal_receiver_status_interval", "1s");
+    mergedParameters.put("hot_standby_feedback", "off");
     if (installed == null) {
       // Workers for I/O, from 18 on, would be three more processes of each server, on a machine
       // that carries all.
-      all.put("io_method", "sync");
+      mergedParameters.put("io_method", "sync");
     }
     // They share its disk as well, so new segments are not filled with zeros unless asked for.
-    all.put("wal_init_zero", "off");
-    all.put("synchronous_standby_names", synchronous ? anyOne() : "");
-    all.putAll(parameters);
-    return all;
+    mergedParameters.put("wal_init_zero", "off");
+    mergedParameters.put("synchronous_standby_names", synchronous ? quorumStandbyNames() : "");
+    mergedParameters.putAll(parameters);
+    return mergedParameters;
   }
 
-  private String anyOne() {
+  private String quorumStandbyNames() {
     return nodes.stream()
         .map(node -> '"' + node.name() + '"')
         .collect(Collectors.joining(", ", "ANY 1 (", ")"));

@@ -13,19 +13,19 @@ import org.failoverdashboard.embedded.PostgresSettings;
 
 /** Runs Debian's pgbench against a lab node. */
 public final class Pgbench implements AutoCloseable {
-  private static final Path PROGRAM = Path.of("/usr/bin/pgbench");
+  private static final Path EXECUTABLE = Path.of("/usr/bin/pgbench");
 
   private final ChildProcess process;
 
   private Pgbench(LabNode node, String... options) {
-    if (!Files.exists(PROGRAM)) {
+    if (!Files.exists(EXECUTABLE)) {
       throw new LabException("pgbench is missing. Run sudo apt-get install postgresql.");
     }
     PostgresSettings server = node.server().settings();
     List<String> command =
         new ArrayList<>(
             List.of(
-                PROGRAM.toString(),
+                EXECUTABLE.toString(),
                 "-h127.0.0.1",
                 "-p" + server.port(),
                 "-U" + server.superuser()));

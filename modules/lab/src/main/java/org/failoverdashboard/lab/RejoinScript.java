@@ -25,9 +25,11 @@ public final class RejoinScript {
       if (script == null) {
         throw new IllegalStateException(NAME + " is not on the class path");
       }
-      Path place = directory.resolve(NAME);
-      Files.copy(script, place, StandardCopyOption.REPLACE_EXISTING);
-      return "bash " + workingDirectory.relativize(place) + " {cluster} {node} {primary} {mode}";
+      Path scriptPath = directory.resolve(NAME);
+      Files.copy(script, scriptPath, StandardCopyOption.REPLACE_EXISTING);
+      return "bash "
+          + workingDirectory.relativize(scriptPath)
+          + " {cluster} {node} {primary} {mode}";
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot write " + directory.resolve(NAME), e);
     }

@@ -9,30 +9,30 @@ public final class ReplayThrottle implements AutoCloseable {
   private static final long PERIOD_NANOS = Duration.ofMillis(100).toNanos();
 
   private final Thread thread;
-  private volatile double share;
+  private volatile double runFraction;
 
   /**
-   * @param share the fraction of the time in which replay runs
+   * @param runFraction the fraction of the time in which replay runs
    */
-  public ReplayThrottle(LabNode standby, double share) {
-    this.share = share;
+  public ReplayThrottle(LabNode standby, double runFraction) {
+    this.runFraction = runFraction;
     long pid =
         SqlClient.on(standby)
             .number("select pid from pg_stat_activity where backend_type = 'startup'");
-    ProcessHandle startup = ProcessHandle.of(pid).orElseThrow();
-    thread = Thread.ofPlatform().daemon().start(() -> throttle(startup));
+    ProcessHandle startupProcess = ProcessHandle.of(pid).orElseThrow();
+    thread = Thread.ofPlatform().daemon().start(() -> throttle(startupProcess));
   }
 
   public void setShare(double value) {
-    share = value;
+    runFraction = value;
   }
 
-  private void throttle(ProcessHandle startup) {
+  private void throttle(ProcessHandle startupProcess) {
     while (!Thread.currentThread().isInterrupted()) {
-      long runNanos = (long) (share * PERIOD_NANOS);
-      Signal.STOP.sendTo(startup);
+      long runNanos = (long) (runFraction * PERIOD_NANOS);
+      Signal.STOP.sendTo(startupProcess);
       LockSupport.parkNanos(PERIOD_NANOS - runNanos);
-      Signal.CONT.sendTo(startup);
+      Signal.CONT.sendTo(startupProcess);
       LockSupport.parkNanos(runNanos);
     }
   }

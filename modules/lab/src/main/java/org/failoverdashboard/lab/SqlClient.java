@@ -53,7 +53,7 @@ public final class SqlClient {
         statement.execute(sql);
       }
     } catch (SQLException failure) {
-      throw refused(String.join("; ", statements), failure);
+      throw queryFailure(String.join("; ", statements), failure);
     }
   }
 
@@ -66,7 +66,7 @@ public final class SqlClient {
       }
       return statement.executeUpdate();
     } catch (SQLException failure) {
-      throw refused(sql, failure);
+      throw queryFailure(sql, failure);
     }
   }
 
@@ -80,8 +80,8 @@ public final class SqlClient {
   }
 
   public boolean holds(String query) {
-    List<Boolean> answers = firstColumn(query, ResultSet::getBoolean);
-    return answers.getFirst();
+    List<Boolean> results = firstColumn(query, ResultSet::getBoolean);
+    return results.getFirst();
   }
 
   /** The first column of every row. */
@@ -103,11 +103,11 @@ public final class SqlClient {
       }
       return values;
     } catch (SQLException failure) {
-      throw refused(query, failure);
+      throw queryFailure(query, failure);
     }
   }
 
-  private static IllegalStateException refused(String sql, SQLException failure) {
+  private static IllegalStateException queryFailure(String sql, SQLException failure) {
     return new IllegalStateException(sql + ": " + failure.getMessage(), failure);
   }
 }

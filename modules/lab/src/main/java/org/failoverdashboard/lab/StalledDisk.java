@@ -17,10 +17,10 @@ import org.failoverdashboard.embedded.Signal;
  * could hold the lock instead.
  */
 public final class StalledDisk implements AutoCloseable {
-  private static final int ATTEMPTS = 20;
-  private static final Duration UNTIL_IN_THE_DELAY = Duration.ofMillis(30);
+  private static final int MAX_ATTEMPTS = 20;
+  private static final Duration COMMIT_DELAY_WAIT = Duration.ofMillis(30);
   private static final int TIMEOUT_MS = 700;
-  private static final String COMMIT = "SELECT pg_logical_emit_message(true, 'lab', 'wedge')";
+  private static final String COMMIT_SQL = "SELECT pg_logical_emit_message(true, 'lab', 'wedge')";
 
   private final Connection session;
   private final ProcessHandle backend;
@@ -38,12 +38,12 @@ public final class StalledDisk implements AutoCloseable {
   public static StalledDisk under(LabNode primary, Time time) {
     PostgresServer server = primary.server();
     try {
-      for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-        StalledDisk wedged = stopOneThatFlushes(server, time);
-        if (!commits(server)) {
-          return wedged;
+      for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+        StalledDisk stalledDisk = stopFlushingBackend(server, time);
+        if (!canCommit(server)) {
+          return stalledDisk;
         }
-        wedged.close();
+        stalledDisk.close();
       }
     } catch (SQLException e) {
       throw new LabException("Cannot stall the disk of " + primary.name(), e);
@@ -53,44 +53,44 @@ public final class StalledDisk implements AutoCloseable {
     throw new LabException("The disk of " + primary.name() + " did not stall.");
   }
 
-  private static StalledDisk stopOneThatFlushes(PostgresServer server, Time time)
+  private static StalledDisk stopFlushingBackend(PostgresServer server, Time time)
       throws SQLException, InterruptedException {
     Connection session = server.connect("postgres");
-    ProcessHandle backend = ProcessHandle.of(backend(session)).orElseThrow();
+    ProcessHandle backend = ProcessHandle.of(backendPid(session)).orElseThrow();
     Sql.execute(
         session,
         "SET synchronous_commit = local",
         "SET commit_delay = 100000",
         "SET commit_siblings = 0");
-    Thread.ofVirtual().start(() -> commitForEver(session));
-    time.sleep(UNTIL_IN_THE_DELAY);
+    Thread.ofVirtual().start(() -> commitUntilClosed(session));
+    time.sleep(COMMIT_DELAY_WAIT);
     Signal.STOP.sendTo(backend);
     return new StalledDisk(session, backend);
   }
 
-  private static void commitForEver(Connection session) {
+  private static void commitUntilClosed(Connection session) {
     try (Statement statement = session.createStatement()) {
       while (true) {
-        statement.execute(COMMIT);
+        statement.execute(COMMIT_SQL);
       }
-    } catch (SQLException closed) {
+    } catch (SQLException sessionClosed) {
       // The end of it.
     }
   }
 
-  private static boolean commits(PostgresServer server) throws SQLException {
+  private static boolean canCommit(PostgresServer server) throws SQLException {
     try (Connection connection = server.connect("postgres");
         Statement statement = connection.createStatement()) {
       statement.execute("SET synchronous_commit = local");
       connection.setNetworkTimeout(Runnable::run, TIMEOUT_MS);
-      statement.execute(COMMIT);
+      statement.execute(COMMIT_SQL);
       return true;
-    } catch (SQLException hangs) {
+    } catch (SQLException timeout) {
       return false;
     }
   }
 
-  private static long backend(Connection session) throws SQLException {
+  private static long backendPid(Connection session) throws SQLException {
     return Sql.one(session, "SELECT pg_backend_pid()", row -> row.getLong(1));
   }
 

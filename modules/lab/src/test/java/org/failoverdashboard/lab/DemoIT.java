@@ -27,7 +27,7 @@ class DemoIT {
     assertThatThrownBy(() -> LabClient.in(directory))
         .hasMessageContaining("No lab is running here");
     LabCluster orders = LabCluster.start(DemoTopology.orders(directory), time);
-    RegionLatency.apply(orders, DemoTopology.OBSERVER_REGION);
+    RegionLatency.apply(orders, DemoTopology.INSTANCE_REGION);
     try (Lab lab = new Lab(List.of(orders), time);
         LabControlServer control = LabControlServer.start(lab, directory, time)) {
       lab.startWriters(Duration.ofMillis(50), Duration.ofSeconds(2));
@@ -50,8 +50,8 @@ class DemoIT {
 
   @Test
   void exportsItsInventory() {
-    LabSpec one = LabSpec.asynchronous("catalog", directory, "eu-west-1", "us-east-1");
-    try (LabCluster cluster = LabCluster.start(one, time)) {
+    LabSpec spec = LabSpec.asynchronous("catalog", directory, "eu-west-1", "us-east-1");
+    try (LabCluster cluster = LabCluster.start(spec, time)) {
       String yaml = DemoTopology.yaml(DemoTopology.inventory(List.of(cluster)));
       assertThat(yaml)
           .contains("code: \"eu-west-1\"")

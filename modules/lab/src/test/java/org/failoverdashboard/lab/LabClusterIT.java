@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class LabClusterIT {
-  private static final Duration OFTEN = Duration.ofMillis(10);
+  private static final Duration WRITE_INTERVAL = Duration.ofMillis(10);
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private final Time time = new SystemTime();
@@ -28,16 +28,16 @@ class LabClusterIT {
   @TempDir private Path directory;
 
   @Test
-  void losesNoAcknowledgedRowWhenThePrimaryDiesAndRejoinsIt() throws SQLException {
-    try (LabCluster cluster = LabCluster.start(orders(), time);
-        LabWriter writer = LabWriter.start(cluster, OFTEN, TIMEOUT, time)) {
-      LabNode old = cluster.primary().orElseThrow();
+  void losesNoAcknowledgedRowsAcrossFailoverAndRejoin() throws SQLException {
+    try (LabCluster cluster = LabCluster.start(ordersSpec(), time);
+        LabWriter writer = LabWriter.start(cluster, WRITE_INTERVAL, TIMEOUT, time)) {
+      LabNode oldPrimary = cluster.primary().orElseThrow();
       awaitCommits(cluster, writer, 20);
-      old.server().killHost();
-      LabNode standby = furthest(cluster, old);
+      oldPrimary.server().killHost();
+      LabNode standby = mostAdvancedStandby(cluster, oldPrimary);
       SqlClient.on(standby).execute("SELECT pg_promote()");
-      assertThat(cluster.rejoin(old.name(), standby.name())).isTrue();
-      assertThat(cluster.rejoin(old.name(), standby.name())).isFalse();
+      assertThat(cluster.rejoin(oldPrimary.name(), standby.name())).isTrue();
+      assertThat(cluster.rejoin(oldPrimary.name(), standby.name())).isFalse();
       int before = writer.acknowledged().size();
       awaitCommits(cluster, writer, before + 20);
       assertThat(writer.latest().orElseThrow().node()).isEqualTo(standby.name());
@@ -47,8 +47,8 @@ class LabClusterIT {
   }
 
   @Test
-  void saysWhyANodeCannotRejoin() {
-    try (LabCluster cluster = LabCluster.start(orders(), time)) {
+  void reportsWhyNodeCannotRejoin() {
+    try (LabCluster cluster = LabCluster.start(ordersSpec(), time)) {
       LabNode primary = cluster.nodes().getFirst();
       LabNode standby = cluster.nodes().getLast();
       assertThatThrownBy(() -> cluster.rejoin(primary.name(), standby.name()))
@@ -61,8 +61,8 @@ class LabClusterIT {
   }
 
   @Test
-  void aCommitWaitsForTheNearestOtherRegion() {
-    try (LabCluster cluster = LabCluster.start(orders(), time)) {
+  void commitWaitsForNearestOtherRegion() {
+    try (LabCluster cluster = LabCluster.start(ordersSpec(), time)) {
       RegionLatency.apply(cluster, "eu-central-1");
       try (LabWriter writer = LabWriter.start(cluster, Duration.ZERO, TIMEOUT, time)) {
         awaitCommits(cluster, writer, 10);
@@ -76,7 +76,7 @@ class LabClusterIT {
     }
   }
 
-  private LabSpec orders() {
+  private LabSpec ordersSpec() {
     return LabSpec.synchronous("orders", directory, "eu-central-1", "us-east-1", "ap-southeast-2");
   }
 
@@ -85,18 +85,21 @@ class LabClusterIT {
   }
 
   /** Only the standby with most WAL surely holds what ANY 1 of them had acknowledged. */
-  private static LabNode furthest(LabCluster cluster, LabNode old) throws SQLException {
-    List<LabNode> standbys = cluster.nodes().stream().filter(node -> node != old).toList();
-    assertThat(cluster.await(() -> standbys.stream().noneMatch(node -> node.streamsFrom(old))))
+  private static LabNode mostAdvancedStandby(LabCluster cluster, LabNode oldPrimary)
+      throws SQLException {
+    List<LabNode> standbys = cluster.nodes().stream().filter(node -> node != oldPrimary).toList();
+    assertThat(
+            cluster.await(() -> standbys.stream().noneMatch(node -> node.streamsFrom(oldPrimary))))
         .isTrue();
-    LabNode furthest = standbys.getFirst();
+    LabNode mostAdvanced = standbys.getFirst();
     for (LabNode standby : standbys) {
-      furthest = received(standby).compareTo(received(furthest)) > 0 ? standby : furthest;
+      mostAdvanced =
+          receivedLsn(standby).compareTo(receivedLsn(mostAdvanced)) > 0 ? standby : mostAdvanced;
     }
-    return furthest;
+    return mostAdvanced;
   }
 
-  private static Lsn received(LabNode node) {
+  private static Lsn receivedLsn(LabNode node) {
     return Lsn.parse(SqlClient.on(node).text("SELECT pg_last_wal_receive_lsn()::text"));
   }
 }

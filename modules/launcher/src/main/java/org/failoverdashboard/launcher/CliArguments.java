@@ -17,19 +17,19 @@ public record CliArguments(List<String> words, Map<String, String> options) {
   /**
    * Parses a command line.
    *
-   * @param known the names of the valid options
+   * @param knownOptions the names of the valid options
    */
-  public static CliArguments parse(List<String> arguments, Set<String> known) {
-    List<String> words = new ArrayList<>();
+  public static CliArguments parse(List<String> arguments, Set<String> knownOptions) {
+    List<String> positionals = new ArrayList<>();
     Map<String, String> options = new HashMap<>();
     for (int i = 0; i < arguments.size(); i++) {
       String argument = arguments.get(i);
       if (!argument.startsWith("--")) {
-        words.add(argument);
+        positionals.add(argument);
         continue;
       }
       String name = argument.substring(2);
-      if (!known.contains(name)) {
+      if (!knownOptions.contains(name)) {
         throw new LauncherException(
             "Unknown option " + argument + ". Run ./failover bench --help to list the options.");
       }
@@ -38,16 +38,16 @@ public record CliArguments(List<String> words, Map<String, String> options) {
       }
       options.put(name, arguments.get(i));
     }
-    return new CliArguments(List.copyOf(words), Map.copyOf(options));
+    return new CliArguments(List.copyOf(positionals), Map.copyOf(options));
   }
 
-  public String option(String name, String otherwise) {
-    return options.getOrDefault(name, otherwise);
+  public String option(String name, String defaultValue) {
+    return options.getOrDefault(name, defaultValue);
   }
 
   /** Returns an option as a positive integer. */
-  public int count(String name, int otherwise) {
-    String value = option(name, Integer.toString(otherwise));
+  public int count(String name, int defaultValue) {
+    String value = option(name, Integer.toString(defaultValue));
     try {
       int count = Integer.parseInt(value);
       if (count > 0) {
@@ -63,8 +63,8 @@ public record CliArguments(List<String> words, Map<String, String> options) {
    * The size of a WAL segment in MiB: initdb takes a power of two, and the lab's {@code
    * min_wal_size} has to hold two of them.
    */
-  public int walSegment(int otherwise) {
-    int megabytes = count("wal-segment-mb", otherwise);
+  public int walSegment(int defaultValue) {
+    int megabytes = count("wal-segment-mb", defaultValue);
     if (Integer.bitCount(megabytes) != 1 || megabytes > 32) {
       throw new LauncherException(
           "--wal-segment-mb must be a power of two from 1 to 32, not " + megabytes);
@@ -72,8 +72,8 @@ public record CliArguments(List<String> words, Map<String, String> options) {
     return megabytes;
   }
 
-  public boolean isOn(String name, boolean otherwise) {
-    String value = option(name, otherwise ? "on" : "off");
+  public boolean isOn(String name, boolean defaultValue) {
+    String value = option(name, defaultValue ? "on" : "off");
     return switch (value) {
       case "on" -> true;
       case "off" -> false;

@@ -11,18 +11,18 @@ import org.failoverdashboard.common.time.Time;
 
 /** Prints messages and progress to the terminal. */
 public final class CliConsole {
-  private static final ScheduledExecutorService CLOCK =
+  private static final ScheduledExecutorService PROGRESS_SCHEDULER =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("progress").factory());
 
   private final PrintStream out;
   private final Time time;
-  private final boolean terminal;
+  private final boolean interactive;
 
   CliConsole(PrintStream out, Time time) {
     this.out = out;
     this.time = time;
-    this.terminal = System.console() != null && System.console().isTerminal();
+    this.interactive = System.console() != null && System.console().isTerminal();
   }
 
   public void print(String line) {
@@ -30,43 +30,46 @@ public final class CliConsole {
   }
 
   /** Runs a task while showing its description and the elapsed time. */
-  public void step(String what, Runnable work) {
+  public void step(String description, Runnable task) {
     stepWithResult(
-        what,
+        description,
         () -> {
-          work.run();
-          return what;
+          task.run();
+          return description;
         });
   }
 
   /** Like {@link #step}, but returns the task's result. */
-  public <T> T stepWithResult(String what, Supplier<T> work) {
+  public <T> T stepWithResult(String description, Supplier<T> task) {
     long start = time.nanoTime();
-    Future<?> ticking =
-        CLOCK.scheduleAtFixedRate(() -> running(what, start), 0, 500, TimeUnit.MILLISECONDS);
-    String how = "failed";
+    Future<?> progressTicker =
+        PROGRESS_SCHEDULER.scheduleAtFixedRate(
+            () -> printProgress(description, start), 0, 500, TimeUnit.MILLISECONDS);
+    String outcome = "failed";
     try {
-      T made = work.get();
-      how = "done";
-      return made;
+      T result = task.get();
+      outcome = "done";
+      return result;
     } finally {
-      ticking.cancel(false);
-      finished(what, how, start);
+      progressTicker.cancel(false);
+      printOutcome(description, outcome, start);
     }
   }
 
-  private synchronized void running(String what, long start) {
-    if (terminal) {
-      out.printf("\r\033[K%s ... %d s", what, seconds(start));
+  private synchronized void printProgress(String description, long start) {
+    if (interactive) {
+      out.printf("\r\033[K%s ... %d s", description, secondsSince(start));
       out.flush();
     }
   }
 
-  private synchronized void finished(String what, String how, long start) {
-    out.printf("%s%s: %s after %d s%n", terminal ? "\r\033[K" : "", what, how, seconds(start));
+  private synchronized void printOutcome(String description, String outcome, long start) {
+    out.printf(
+        "%s%s: %s after %d s%n",
+        interactive ? "\r\033[K" : "", description, outcome, secondsSince(start));
   }
 
-  private long seconds(long start) {
+  private long secondsSince(long start) {
     return TimeUnit.NANOSECONDS.toSeconds(time.nanoTime() - start);
   }
 }

@@ -9,16 +9,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Formats an exception as a command-line error message, with a remedy if one is known. */
 final class CliErrorFormatter {
-  private static final String NO_SPACE = "No space left on device";
+  private static final String DISK_FULL_MESSAGE = "No space left on device";
 
   private CliErrorFormatter() {}
 
-  static String of(RuntimeException failure) {
-    String what = withCommandName(what(failure));
-    if (mentions(failure, NO_SPACE) && !what.contains("disk")) {
-      return what + "\nThe disk is full: free about 1 GB and try again.";
+  static String format(RuntimeException failure) {
+    String message = withCommandName(describe(failure));
+    if (mentions(failure, DISK_FULL_MESSAGE) && !message.contains("disk")) {
+      return message + "\nThe disk is full: free about 1 GB and try again.";
     }
-    return what;
+    return message;
   }
 
   /** Replaces {@code ./failover} with the command name that the user actually ran. */
@@ -27,26 +27,28 @@ final class CliErrorFormatter {
   }
 
   /** Avoids the class name that a wrapper exception uses as its default message. */
-  private static String what(RuntimeException failure) {
+  private static String describe(RuntimeException failure) {
     String message = String.valueOf(failure.getMessage());
     Throwable cause = failure.getCause();
     if (!(failure instanceof UncheckedIOException) || cause == null) {
       return message;
     }
-    return message.equals(cause.toString()) ? reason(cause) : message + ": " + reason(cause);
+    return message.equals(cause.toString())
+        ? describeCause(cause)
+        : message + ": " + describeCause(cause);
   }
 
   /** Describes file system exceptions whose message is only a path. */
-  static String reason(Throwable refused) {
-    return switch (refused) {
+  static String describeCause(Throwable cause) {
+    return switch (cause) {
       case FileAlreadyExistsException file -> file.getFile() + " exists and is not a directory";
       case AccessDeniedException file -> "you do not have permission to write " + file.getFile();
-      default -> String.valueOf(refused.getMessage());
+      default -> String.valueOf(cause.getMessage());
     };
   }
 
-  private static boolean mentions(Throwable failure, String words) {
-    return causes(failure).anyMatch(cause -> String.valueOf(cause.getMessage()).contains(words));
+  private static boolean mentions(Throwable failure, String text) {
+    return causes(failure).anyMatch(cause -> String.valueOf(cause.getMessage()).contains(text));
   }
 
   private static Stream<Throwable> causes(@Nullable Throwable failure) {

@@ -37,22 +37,22 @@ public record CommandContext(
     Path repository =
         Path.of(System.getProperty("failover.repository", ".")).toAbsolutePath().normalize();
     Map<String, String> variables =
-        SettingsLoader.of(repository, System.getenv(), arguments, unprivileged);
+        SettingsLoader.load(repository, System.getenv(), arguments, unprivileged);
     return new CommandContext(repository, variables, time, new CliConsole(System.out, time));
   }
 
   /** Rejects invalid settings and warns about ignored ones. */
-  void check() {
-    SettingsLoader.check(variables);
+  void validateSettings() {
+    SettingsLoader.validate(variables);
     SettingsLoader.ignoredSettingWarnings(variables)
-        .forEach(each -> console.print("WARNING: " + each));
+        .forEach(warning -> console.print("WARNING: " + warning));
   }
 
   /** Warns about unusable listen addresses. Monitoring runs regardless. */
-  void warnOfAddresses() {
+  void warnAboutListenAddresses() {
     Stream.of("http", "https")
         .flatMap(scheme -> LibertyServer.nonLocalAddressWarning(scheme, variables).stream())
-        .forEach(each -> console.print("WARNING: " + each));
+        .forEach(warning -> console.print("WARNING: " + warning));
   }
 
   public void pause(Duration duration) {
@@ -65,23 +65,23 @@ public record CommandContext(
   }
 
   /** Polls a condition and returns whether it became true before the timeout. */
-  public boolean await(Duration atMost, Duration pause, BooleanSupplier happened) {
-    long limit = time.nanoTime() + atMost.toNanos();
-    while (!happened.getAsBoolean()) {
+  public boolean await(Duration timeout, Duration pollInterval, BooleanSupplier condition) {
+    long limit = time.nanoTime() + timeout.toNanos();
+    while (!condition.getAsBoolean()) {
       if (time.nanoTime() - limit > 0) {
         return false;
       }
-      pause(pause);
+      pause(pollInterval);
     }
     return true;
   }
 
   int httpPort() {
-    return port(Setting.HTTP_PORT);
+    return parsePort(Setting.HTTP_PORT);
   }
 
   int httpsPort() {
-    return port(Setting.HTTPS_PORT);
+    return parsePort(Setting.HTTPS_PORT);
   }
 
   /** Returns the plain HTTP address of the dashboard. */
@@ -89,25 +89,27 @@ public record CommandContext(
     return LibertyServer.uri("http", variables, httpPort());
   }
 
-  URI https() {
+  URI httpsUri() {
     return LibertyServer.uri("https", variables, httpsPort());
   }
 
   /** Returns the environment variables to pass to the dashboard process. */
   Map<String, String> serverVariables() {
-    Map<String, String> all = new HashMap<>(variables);
-    all.keySet().removeIf(name -> !name.startsWith("FAILOVER_") && !name.startsWith("OTEL_"));
+    Map<String, String> environment = new HashMap<>(variables);
+    environment
+        .keySet()
+        .removeIf(name -> !name.startsWith("FAILOVER_") && !name.startsWith("OTEL_"));
     // As in the configuration file, an empty value means unset.
-    all.values().removeIf(String::isBlank);
-    all.putIfAbsent("FAILOVER_CONF", repository.resolve("conf").toString());
+    environment.values().removeIf(String::isBlank);
+    environment.putIfAbsent("FAILOVER_CONF", repository.resolve("conf").toString());
     // Repeats the warnings in the server log.
-    all.put(
+    environment.put(
         "FAILOVER_UNREAD_SETTINGS",
         String.join("\n", SettingsLoader.ignoredSettingWarnings(variables)));
-    return all;
+    return environment;
   }
 
-  private int port(Setting setting) {
+  private int parsePort(Setting setting) {
     try {
       setting.check(setting.read(Integer.class, variables).toString());
       return setting.read(Integer.class, variables);

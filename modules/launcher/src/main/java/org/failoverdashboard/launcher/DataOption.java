@@ -20,10 +20,10 @@ public final class DataOption {
   public Path resolve(CommandContext commandContext) {
     Map<String, String> variables = commandContext.variables();
     String home = variables.getOrDefault("HOME", System.getProperty("user.home"));
-    Path configured =
+    Path configuredPath =
         Path.of(
             variables.getOrDefault(
                 "FAILOVER_DATA", Path.of(home, ".failover-dashboard").toString()));
-    return Objects.requireNonNullElse(directory, configured).toAbsolutePath().normalize();
+    return Objects.requireNonNullElse(directory, configuredPath).toAbsolutePath().normalize();
   }
 }

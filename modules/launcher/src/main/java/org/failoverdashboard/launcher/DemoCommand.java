@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
     description = "Start and monitor two clusters in six regions. Ctrl-C stops everything.",
     subcommands = DemoStatusCommand.class)
 final class DemoCommand implements LauncherCommand {
-  private static final Duration WRITE_EVERY = Duration.ofMillis(100);
+  private static final Duration WRITE_INTERVAL = Duration.ofMillis(100);
   private static final Duration WRITER_TIMEOUT = Duration.ofSeconds(2);
 
   @Override
@@ -42,7 +42,7 @@ final class DemoCommand implements LauncherCommand {
                 forwardedSettings(commandContext)),
             commandContext.time());
     ShutdownHook.register("end-demo", demo::close);
-    bringUp(demo, directory, commandContext.console());
+    startDemo(demo, directory, commandContext.console());
     printInstructions(demo, commandContext);
     // Restarts a stalled instance. After any other exit, the clusters stay up for inspection.
     var _ = demo.program().liberty().awaitEnd();
@@ -55,10 +55,10 @@ final class DemoCommand implements LauncherCommand {
 
   /** Returns the few user settings that also apply to the demo. */
   private static Map<String, String> forwardedSettings(CommandContext commandContext) {
-    Map<String, String> told = new HashMap<>(commandContext.variables());
-    told.keySet().retainAll(Set.of("FAILOVER_HTTP_HOST", "FAILOVER_HTTPS_HOST"));
-    told.put("FAILOVER_METRICS_PASSWORD", metricsPassword(commandContext));
-    return told;
+    Map<String, String> settings = new HashMap<>(commandContext.variables());
+    settings.keySet().retainAll(Set.of("FAILOVER_HTTP_HOST", "FAILOVER_HTTPS_HOST"));
+    settings.put("FAILOVER_METRICS_PASSWORD", metricsPassword(commandContext));
+    return settings;
   }
 
   /** Stored outside the demo directory, so that a Prometheus configuration survives restarts. */
@@ -71,16 +71,16 @@ final class DemoCommand implements LauncherCommand {
                 .passwordOf("metrics"));
   }
 
-  private static void bringUp(LabDashboard demo, Path directory, CliConsole console) {
+  private static void startDemo(LabDashboard demo, Path directory, CliConsole console) {
     console.step(
         "Starting two PostgreSQL clusters, seven servers",
         () ->
             demo.startLab(
                 List.of(DemoTopology.orders(directory), DemoTopology.catalog(directory))));
     for (LabCluster cluster : demo.lab().clusters()) {
-      RegionLatency.apply(cluster, DemoTopology.OBSERVER_REGION);
+      RegionLatency.apply(cluster, DemoTopology.INSTANCE_REGION);
     }
-    demo.lab().startWriters(WRITE_EVERY, WRITER_TIMEOUT);
+    demo.lab().startWriters(WRITE_INTERVAL, WRITER_TIMEOUT);
     console.step("Starting Failover Dashboard in Open Liberty", demo::awaitReady);
     console.step(
         "Registering the clusters", () -> demo.importInventory(DemoTopology::withLagWarning));
@@ -91,7 +91,7 @@ final class DemoCommand implements LauncherCommand {
     CliConsole console = commandContext.console();
     URI page = demo.program().uri();
     console.print("");
-    console.print(DemoStatusCommand.table(demo.lab().status()));
+    console.print(DemoStatusCommand.formatTable(demo.lab().status()));
     console.print(
         """
         Open %s and sign in: user admin, password %s
@@ -110,6 +110,6 @@ final class DemoCommand implements LauncherCommand {
                 DemoStatusCommand.primaryPid(demo.lab().status()),
                 directory(commandContext),
                 demo.program().metricsPassword(),
-                commandContext.https()));
+                commandContext.httpsUri()));
   }
 }

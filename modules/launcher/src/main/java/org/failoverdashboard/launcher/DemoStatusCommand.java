@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 /** Implements {@code ./failover demo status}, which lists the nodes, roles and process ids. */
 @Command(name = "status", description = "List the demo's nodes, roles and process ids.")
 final class DemoStatusCommand implements LauncherCommand {
-  private static final String ROW = "%-9s %-24s %-15s %-8s %8s  %s%n";
+  private static final String ROW_FORMAT = "%-9s %-24s %-15s %-8s %8s  %s%n";
 
   @Override
   public boolean isUnprivileged() {
@@ -20,17 +20,17 @@ final class DemoStatusCommand implements LauncherCommand {
   @Override
   public void run(CommandContext commandContext) {
     LabStatus status = LabClient.in(DemoCommand.directory(commandContext)).status();
-    commandContext.console().print(table(status));
+    commandContext.console().print(formatTable(status));
   }
 
-  static String table(LabStatus status) {
+  static String formatTable(LabStatus status) {
     StringBuilder table = new StringBuilder();
-    table.append(String.format(ROW, "CLUSTER", "NODE", "REGION", "ROLE", "PID", "ADDRESS"));
+    table.append(String.format(ROW_FORMAT, "CLUSTER", "NODE", "REGION", "ROLE", "PID", "ADDRESS"));
     for (ClusterStatus cluster : status.clusters()) {
       for (NodeStatus node : cluster.nodes()) {
         table.append(
             String.format(
-                ROW,
+                ROW_FORMAT,
                 cluster.name(),
                 node.name(),
                 node.region(),

@@ -4,11 +4,11 @@ package org.failoverdashboard.launcher;
 public final class LauncherException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  public LauncherException(String sentence) {
-    super(sentence);
+  public LauncherException(String message) {
+    super(message);
   }
 
-  public LauncherException(String sentence, Throwable cause) {
-    super(sentence, cause);
+  public LauncherException(String message, Throwable cause) {
+    super(message, cause);
   }
 }

@@ -28,7 +28,7 @@ import picocli.CommandLine.Model.CommandSpec;
 public final class Main {
   static final List<Class<?>> COMMANDS =
       Stream.concat(
-              ClientCommands.ALL.stream(),
+              ClientCommands.ALL_COMMANDS.stream(),
               Stream.<Class<?>>of(
                   AddCommand.class,
                   StartCommand.class,
@@ -67,15 +67,15 @@ public final class Main {
     try {
       System.exit(command.getAsInt());
     } catch (LauncherException | EmbeddedServerException | LabException | UncheckedIOException e) {
-      System.err.println(Terminal.escape(CliErrorFormatter.of(e)));
+      System.err.println(Terminal.escape(CliErrorFormatter.format(e)));
       System.exit(ExitStatus.FAILED.code());
     }
   }
 
   private static int execute(CommandSpec command, Terminal terminal) {
     Path data = command.commandLine().getParseResult().matchedOptionValue("--data", null);
-    if (command.userObject() instanceof LauncherCommand local) {
-      local.run(CommandContext.ofProcess(data, local.isUnprivileged()));
+    if (command.userObject() instanceof LauncherCommand launcherCommand) {
+      launcherCommand.run(CommandContext.ofProcess(data, launcherCommand.isUnprivileged()));
       return ExitStatus.OK.code();
     }
     CommandContext context = CommandContext.ofProcess(data, true);

@@ -12,9 +12,10 @@ public final class NameValuePairs {
   public static Map<String, String> parse(String option, @Nullable String text) {
     Map<String, String> pairs = new LinkedHashMap<>();
     for (String pair : Objects.requireNonNullElse(text, "").split(",", -1)) {
-      int equals = pair.indexOf('=');
-      if (equals > 0) {
-        pairs.put(pair.substring(0, equals).strip(), pair.substring(equals + 1).strip());
+      int separatorIndex = pair.indexOf('=');
+      if (separatorIndex > 0) {
+        pairs.put(
+            pair.substring(0, separatorIndex).strip(), pair.substring(separatorIndex + 1).strip());
       } else if (!pair.isBlank()) {
         throw new LauncherException(option + " needs NAME=VALUE, separated by commas, not " + pair);
       }

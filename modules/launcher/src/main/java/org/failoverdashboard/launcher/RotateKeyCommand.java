@@ -27,8 +27,8 @@ import picocli.CommandLine.Option;
       "See docs/reference/security.md."
     })
 final class RotateKeyCommand implements LauncherCommand {
-  private static final String KEY = "FAILOVER_SECRET_KEY";
-  private static final String PREVIOUS = "FAILOVER_SECRET_KEY_PREVIOUS";
+  private static final String KEY_VARIABLE = "FAILOVER_SECRET_KEY";
+  private static final String PREVIOUS_KEY_VARIABLE = "FAILOVER_SECRET_KEY_PREVIOUS";
 
   @Option(
       names = "--leave-unreadable",
@@ -41,18 +41,19 @@ final class RotateKeyCommand implements LauncherCommand {
   @Override
   public void run(CommandContext commandContext) {
     Map<String, String> variables = commandContext.variables();
-    if (variables.containsKey(KEY) || variables.containsKey(PREVIOUS)) {
-      ofEnvironment(commandContext);
+    if (variables.containsKey(KEY_VARIABLE) || variables.containsKey(PREVIOUS_KEY_VARIABLE)) {
+      rotateFromEnvironment(commandContext);
     } else {
-      ofDirectory(commandContext);
+      rotateInDataDirectory(commandContext);
     }
   }
 
-  private void ofEnvironment(CommandContext commandContext) {
-    String key = given(commandContext, KEY);
-    String previous = given(commandContext, PREVIOUS);
+  private void rotateFromEnvironment(CommandContext commandContext) {
+    String key = requireVariable(commandContext, KEY_VARIABLE);
+    String previous = requireVariable(commandContext, PREVIOUS_KEY_VARIABLE);
     if (key.equals(previous)) {
-      throw new LauncherException(KEY + " and " + PREVIOUS + " are the same key.");
+      throw new LauncherException(
+          KEY_VARIABLE + " and " + PREVIOUS_KEY_VARIABLE + " are the same key.");
     }
     reencrypt(commandContext, key, previous);
     commandContext
@@ -60,20 +61,20 @@ final class RotateKeyCommand implements LauncherCommand {
         .print(
             "After every instance has run with the new key for 12 hours (the session"
                 + " lifetime), restart them without "
-                + PREVIOUS
+                + PREVIOUS_KEY_VARIABLE
                 + ". Keep the old key for as long as you keep earlier backups, which need it.");
   }
 
-  private void ofDirectory(CommandContext commandContext) {
+  private void rotateInDataDirectory(CommandContext commandContext) {
     Path data = dataOption.resolve(commandContext);
     if (!InstallationSecrets.existIn(data)) {
       throw new LauncherException(
           "There is no secrets.properties in "
               + data
               + ". Specify the data directory with --data, or set "
-              + KEY
+              + KEY_VARIABLE
               + " and "
-              + PREVIOUS
+              + PREVIOUS_KEY_VARIABLE
               + ".");
     }
     StateDirectory.lock(data, "Failover Dashboard");
@@ -85,14 +86,14 @@ final class RotateKeyCommand implements LauncherCommand {
         .print("The new key is in " + data.resolve("secrets.properties") + ": back it up.");
   }
 
-  private static String given(CommandContext commandContext, String name) {
+  private static String requireVariable(CommandContext commandContext, String name) {
     String key = commandContext.variables().getOrDefault(name, "").strip();
     if (key.isEmpty()) {
       throw new LauncherException(
           "Set the new key in "
-              + KEY
+              + KEY_VARIABLE
               + " and the old key in "
-              + PREVIOUS
+              + PREVIOUS_KEY_VARIABLE
               + ", with the same values as on every instance.");
     }
     return key;
@@ -103,9 +104,9 @@ final class RotateKeyCommand implements LauncherCommand {
     try (ControlDatabaseHandle control =
         ControlDatabaseHandle.open(
             StartCommand.settings(data, commandContext), commandContext.time())) {
-      boolean leaving = leaveUnreadable == OnOff.ON;
+      boolean skipUnreadable = leaveUnreadable == OnOff.ON;
       printResult(
-          SecretTools.reencrypt(control.dataSource(), key, previous, leaving),
+          SecretTools.reencrypt(control.dataSource(), key, previous, skipUnreadable),
           commandContext.console());
     } catch (MissingSecretException e) {
       throw new LauncherException(String.valueOf(e.getMessage()), e);
@@ -118,14 +119,14 @@ final class RotateKeyCommand implements LauncherCommand {
     }
   }
 
-  private static void printResult(KeyRotationResult done, CliConsole console) {
+  private static void printResult(KeyRotationResult result, CliConsole console) {
     console.print(
-        done.anew().entrySet().stream()
+        result.anew().entrySet().stream()
             .map(kind -> kind.getValue() + " " + kind.getKey())
             .collect(Collectors.joining(", ", "Re-encrypted: ", ".")));
-    if (!done.left().isEmpty()) {
+    if (!result.left().isEmpty()) {
       console.print(
-          "Skipped because neither key decrypts them: " + String.join(", ", done.left()) + ".");
+          "Skipped because neither key decrypts them: " + String.join(", ", result.left()) + ".");
     }
   }
 }

@@ -20,12 +20,13 @@ import picocli.CommandLine.Mixin;
     description = "Run with an external control database and Redis, as in a container.")
 final class ServeCommand implements LauncherCommand {
   /** Required because the defaults of {@code start} cannot be shared between instances. */
-  private static final Map<String, String> NEEDED = new LinkedHashMap<>();
+  private static final Map<String, String> REQUIRED_SETTINGS = new LinkedHashMap<>();
 
   static {
-    NEEDED.put("FAILOVER_DB_HOST", "the host of the control database");
-    NEEDED.put("FAILOVER_REDIS_URL", "the Redis URL, such as redis://:password@redis:6379");
-    NEEDED.put(
+    REQUIRED_SETTINGS.put("FAILOVER_DB_HOST", "the host of the control database");
+    REQUIRED_SETTINGS.put(
+        "FAILOVER_REDIS_URL", "the Redis URL, such as redis://:password@redis:6379");
+    REQUIRED_SETTINGS.put(
         "FAILOVER_SECRET_KEY",
         "the key that all instances share. Generate one with: openssl rand -base64 32");
   }
@@ -34,11 +35,11 @@ final class ServeCommand implements LauncherCommand {
 
   @Override
   public void run(CommandContext commandContext) {
-    commandContext.check();
+    commandContext.validateSettings();
     Map<String, String> given = commandContext.serverVariables();
-    NEEDED.forEach((name, what) -> {
+    REQUIRED_SETTINGS.forEach((name, description) -> {
       if (given.getOrDefault(name, "").isBlank()) {
-        throw new LauncherException("Set " + name + " to " + what + ".");
+        throw new LauncherException("Set " + name + " to " + description + ".");
       }
     });
     Path data = dataOption.resolve(commandContext);
@@ -47,7 +48,7 @@ final class ServeCommand implements LauncherCommand {
         "Failover Dashboard",
         () ->
             LibertyServer.checkPorts(given, commandContext.httpPort(), commandContext.httpsPort()));
-    commandContext.warnOfAddresses();
+    commandContext.warnAboutListenAddresses();
     Map<String, String> variables = new HashMap<>();
     variables.put("FAILOVER_OBSERVER", Platform.hostName());
     variables.put("FAILOVER_HISTORY_JOURNAL", data.resolve("journal").toString());

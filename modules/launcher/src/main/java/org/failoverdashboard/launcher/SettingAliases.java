@@ -9,7 +9,7 @@ import org.failoverdashboard.common.settings.Setting;
 /** Accepts the standard names of settings that were first published under another name. */
 final class SettingAliases {
   /** Maps each standard name to the original name, which the application reads. */
-  private static final Map<String, String> ORIGINALS =
+  private static final Map<String, String> ORIGINAL_NAMES =
       Setting.configurable().stream()
           .filter(setting -> !setting.standardName().equals(setting.variable()))
           .collect(Collectors.toMap(Setting::standardName, Setting::variable));
@@ -17,7 +17,7 @@ final class SettingAliases {
   private SettingAliases() {}
 
   static Set<String> standardNames() {
-    return ORIGINALS.keySet();
+    return ORIGINAL_NAMES.keySet();
   }
 
   /**
@@ -26,18 +26,18 @@ final class SettingAliases {
    */
   static Map<String, String> resolve(Map<String, String> source) {
     Map<String, String> resolved = new HashMap<>(source);
-    ORIGINALS.forEach((standard, original) -> {
-      String value = resolved.remove(standard);
+    ORIGINAL_NAMES.forEach((standardName, originalName) -> {
+      String value = resolved.remove(standardName);
       if (value == null) {
         return;
       }
-      String other = source.getOrDefault(original, "");
+      String other = source.getOrDefault(originalName, "");
       if (other.isBlank()) {
-        resolved.put(original, value);
+        resolved.put(originalName, value);
       } else if (!value.isBlank() && !value.equals(other)) {
         throw new LauncherException(
             "%s and %s are the same setting but have different values. Remove one of them."
-                .formatted(standard, original));
+                .formatted(standardName, originalName));
       }
     });
     return resolved;

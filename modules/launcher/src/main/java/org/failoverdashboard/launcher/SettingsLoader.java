@@ -34,18 +34,18 @@ import org.xml.sax.SAXParseException;
  */
 final class SettingsLoader {
   /** Contains {@code NAME=VALUE} lines, a format that systemd, Docker and Compose also read. */
-  private static final String FILE = "failover.conf";
+  private static final String CONFIG_FILE_NAME = "failover.conf";
 
-  private static final String DIRECTORY = "FAILOVER_CONF";
-  private static final String DATA = "FAILOVER_DATA";
-  private static final String IN_FILE = "_FILE";
-  private static final String CERTIFICATE = "FAILOVER_HTTPS_CERTIFICATE_FILE";
-  private static final String CERTIFICATE_KEY = "FAILOVER_HTTPS_KEY_FILE";
+  private static final String CONF_VARIABLE = "FAILOVER_CONF";
+  private static final String DATA_VARIABLE = "FAILOVER_DATA";
+  private static final String FILE_SUFFIX = "_FILE";
+  private static final String CERTIFICATE_VARIABLE = "FAILOVER_HTTPS_CERTIFICATE_FILE";
+  private static final String CERTIFICATE_KEY_VARIABLE = "FAILOVER_HTTPS_KEY_FILE";
 
-  private static final String OWN = "FAILOVER_";
+  private static final String SETTING_PREFIX = "FAILOVER_";
 
   /** OpenTelemetry settings are not validated, because each release adds more. */
-  private static final String TELEMETRY = "OTEL_";
+  private static final String TELEMETRY_PREFIX = "OTEL_";
 
   /**
    * Earlier releases accepted any name with these prefixes. Unknown ones only cause a warning, so
@@ -58,7 +58,7 @@ final class SettingsLoader {
    * Matches the variables that Kubernetes injects for Services whose names begin with "failover"
    * (kubernetes.io, "Service", "Environment variables").
    */
-  private static final Pattern SERVICE =
+  private static final Pattern KUBERNETES_SERVICE_PATTERN =
       Pattern.compile(
           "FAILOVER_(\\w+_)?(SERVICE_HOST=.*|SERVICE_PORT(_\\w+)?=.*|PORT=\\w+://.*"
               + "|PORT_\\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?=.*)");
@@ -74,33 +74,35 @@ final class SettingsLoader {
    * @param home the source checkout or the unpacked release
    * @param variables the process environment
    * @param arguments the command line; {@code --data} overrides {@code FAILOVER_DATA}
-   * @param anybodys whether to skip files that this user cannot read
+   * @param unprivileged whether to skip files that this user cannot read
    */
-  static Map<String, String> of(
-      Path home, Map<String, String> variables, List<String> arguments, boolean anybodys) {
-    Map<String, String> all = new HashMap<>();
+  static Map<String, String> load(
+      Path home, Map<String, String> variables, List<String> arguments, boolean unprivileged) {
+    Map<String, String> settings = new HashMap<>();
     if (Files.isDirectory(home.resolve("lib/jre"))) {
-      all.put(DATA, home.resolve("data").toString());
+      settings.put(DATA_VARIABLE, home.resolve("data").toString());
     }
-    String given = variables.getOrDefault(DIRECTORY, "");
-    String named = given.isBlank() ? null : given;
-    Path conf = named == null ? home.resolve("conf") : Path.of(named);
-    Path file = conf.resolve(FILE);
-    if (!(anybodys && isUnreadable(file)) && (named != null || !Files.notExists(file))) {
-      all.putAll(SettingAliases.resolve(read(file)));
+    String confSetting = variables.getOrDefault(CONF_VARIABLE, "");
+    String explicitDirectory = confSetting.isBlank() ? null : confSetting;
+    Path confDirectory =
+        explicitDirectory == null ? home.resolve("conf") : Path.of(explicitDirectory);
+    Path file = confDirectory.resolve(CONFIG_FILE_NAME);
+    if (!(unprivileged && isUnreadable(file))
+        && (explicitDirectory != null || !Files.notExists(file))) {
+      settings.putAll(SettingAliases.resolve(readConfigFile(file)));
     }
-    all.putAll(SettingAliases.resolve(variables));
+    settings.putAll(SettingAliases.resolve(variables));
     int option = arguments.indexOf("--data") + 1;
     if (option > 0 && option < arguments.size()) {
-      all.put(DATA, arguments.get(option));
+      settings.put(DATA_VARIABLE, arguments.get(option));
     }
-    Path data = Path.of(all.getOrDefault(DATA, home.resolve("data").toString()));
-    Path ofConsole = LibertyServer.ownSettings(conf, data.resolve("liberty"));
-    if (!(anybodys && isUnreadable(ofConsole))) {
-      all.putAll(SettingAliases.resolve(ofConsole(ofConsole)));
+    Path data = Path.of(settings.getOrDefault(DATA_VARIABLE, home.resolve("data").toString()));
+    Path adminCenterFile = LibertyServer.ownSettings(confDirectory, data.resolve("liberty"));
+    if (!(unprivileged && isUnreadable(adminCenterFile))) {
+      settings.putAll(SettingAliases.resolve(readAdminCenterSettings(adminCenterFile)));
     }
-    all.putAll(secrets(all, anybodys));
-    return all;
+    settings.putAll(readSecretFiles(settings, unprivileged));
+    return settings;
   }
 
   /**
@@ -112,7 +114,7 @@ final class SettingsLoader {
   }
 
   /** Rejects invalid values before anything is started or created. */
-  static void check(Map<String, String> variables) {
+  static void validate(Map<String, String> variables) {
     try {
       new HookSettings(variables).requireExecutables();
       OutboundHttp.parse(
@@ -132,7 +134,7 @@ final class SettingsLoader {
     if (!hosts.isEmpty() && ControlDatabaseHosts.parse(hosts, port).isEmpty()) {
       throw new LauncherException(
           "FAILOVER_DB_HOST must be %s, but is \"%s\"."
-              .formatted(ControlDatabaseHosts.FORM, hosts));
+              .formatted(ControlDatabaseHosts.FORMAT_HINT, hosts));
     }
   }
 
@@ -141,28 +143,31 @@ final class SettingsLoader {
    * startup, but are often misspellings.
    */
   static List<String> ignoredSettingWarnings(Map<String, String> variables) {
-    Stream<String> halves =
+    Stream<String> pairWarnings =
         Stream.of(
-                incompletePair(variables, CERTIFICATE, CERTIFICATE_KEY),
-                incompletePair(variables, CERTIFICATE_KEY, CERTIFICATE),
+                incompletePair(variables, CERTIFICATE_VARIABLE, CERTIFICATE_KEY_VARIABLE),
+                incompletePair(variables, CERTIFICATE_KEY_VARIABLE, CERTIFICATE_VARIABLE),
                 incompletePair(
                     variables, "FAILOVER_PATRONI_KEY_FILE", "FAILOVER_PATRONI_CERTIFICATE_FILE"))
             .flatMap(Optional::stream);
-    Stream<String> unknown =
+    Stream<String> unknownWarnings =
         variables.entrySet().stream()
-            .filter(each -> each.getKey().startsWith(OWN) && !each.getValue().isBlank())
-            .filter(each -> !isKnown(each.getKey()) && !SERVICE.matcher(each.toString()).matches())
-            .map(each ->
-                "Unknown setting " + each.getKey() + " is ignored." + suggestion(each.getKey()));
-    return Stream.concat(unknown, halves).sorted().toList();
+            .filter(
+                entry -> entry.getKey().startsWith(SETTING_PREFIX) && !entry.getValue().isBlank())
+            .filter(entry ->
+                !isKnown(entry.getKey())
+                    && !KUBERNETES_SERVICE_PATTERN.matcher(entry.toString()).matches())
+            .map(entry ->
+                "Unknown setting " + entry.getKey() + " is ignored." + suggestion(entry.getKey()));
+    return Stream.concat(unknownWarnings, pairWarnings).sorted().toList();
   }
 
   private static Optional<String> incompletePair(
-      Map<String, String> variables, String given, String other) {
-    return variables.getOrDefault(given, "").isBlank()
+      Map<String, String> variables, String name, String other) {
+    return variables.getOrDefault(name, "").isBlank()
             || !variables.getOrDefault(other, "").isBlank()
         ? Optional.empty()
-        : Optional.of("%s is ignored because %s is not set.".formatted(given, other));
+        : Optional.of("%s is ignored because %s is not set.".formatted(name, other));
   }
 
   private static String suggestion(String name) {
@@ -171,31 +176,31 @@ final class SettingsLoader {
             Stream.concat(
                 SettingAliases.standardNames().stream(),
                 Setting.configurable().stream().map(Setting::variable)))
-        .map(known -> " The closest match is " + known + ".")
+        .map(match -> " The closest match is " + match + ".")
         .orElse("");
   }
 
-  private static Map<String, String> read(Path file) {
+  private static Map<String, String> readConfigFile(Path file) {
     Map<String, String> settings = new HashMap<>();
-    List<String> lines = lines(file, DIRECTORY);
+    List<String> lines = readLines(file, CONF_VARIABLE);
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i).strip();
       if (line.isEmpty() || line.startsWith("#")) {
         continue;
       }
-      int equals = line.indexOf('=');
-      String name = line.substring(0, Math.max(0, equals)).strip();
+      int separatorIndex = line.indexOf('=');
+      String name = line.substring(0, Math.max(0, separatorIndex)).strip();
       if (!isAccepted(name)) {
         throw new LauncherException(
             "%s, line %d: %s docs/reference/configuration.md lists all settings."
                 .formatted(
                     file,
                     i + 1,
-                    equals < 0
+                    separatorIndex < 0
                         ? "expected NAME=VALUE or a comment starting with #."
                         : "unknown setting " + name + "." + suggestion(name)));
       }
-      String value = unquoted(line.substring(equals + 1).strip());
+      String value = unquote(line.substring(separatorIndex + 1).strip());
       if (!value.isBlank()) {
         settings.put(name, value);
       }
@@ -204,7 +209,7 @@ final class SettingsLoader {
   }
 
   /** Reads the settings saved in Admin Center, to learn the ports and validate the values. */
-  private static Map<String, String> ofConsole(Path file) {
+  private static Map<String, String> readAdminCenterSettings(Path file) {
     Map<String, String> settings = new HashMap<>();
     if (Files.notExists(file)) {
       return settings;
@@ -238,29 +243,30 @@ final class SettingsLoader {
   }
 
   /** Reads secrets from files named by settings such as {@code FAILOVER_DB_PASSWORD_FILE}. */
-  private static Map<String, String> secrets(Map<String, String> all, boolean anybodys) {
-    Map<String, String> read = new HashMap<>();
-    all.forEach((name, value) -> {
-      String secret = secretIn(name);
+  private static Map<String, String> readSecretFiles(
+      Map<String, String> settings, boolean unprivileged) {
+    Map<String, String> secrets = new HashMap<>();
+    settings.forEach((name, value) -> {
+      String secret = secretNameFor(name);
       if (secret != null
           && !value.isBlank()
-          && !(anybodys && !Files.isReadable(Path.of(value.strip())))) {
-        if (!all.getOrDefault(secret, "").isBlank()) {
+          && !(unprivileged && !Files.isReadable(Path.of(value.strip())))) {
+        if (!settings.getOrDefault(secret, "").isBlank()) {
           throw new LauncherException(
               secret + " and " + name + " are both set. Remove one of them.");
         }
-        read.put(secret, String.join("\n", lines(Path.of(value.strip()), name)).strip());
+        secrets.put(secret, String.join("\n", readLines(Path.of(value.strip()), name)).strip());
       }
     });
-    return read;
+    return secrets;
   }
 
   /** Returns the secret setting that a {@code _FILE} setting provides, or null. */
-  private static @Nullable String secretIn(String name) {
-    if (KNOWN.containsKey(name) || !name.endsWith(IN_FILE)) {
+  private static @Nullable String secretNameFor(String name) {
+    if (KNOWN.containsKey(name) || !name.endsWith(FILE_SUFFIX)) {
       return null;
     }
-    String secret = name.substring(0, name.length() - IN_FILE.length());
+    String secret = name.substring(0, name.length() - FILE_SUFFIX.length());
     Setting setting = KNOWN.get(secret);
     return setting != null && setting.type().secret() ? secret : null;
   }
@@ -269,8 +275,8 @@ final class SettingsLoader {
     return KNOWN.containsKey(name)
         || SettingAliases.standardNames().contains(name)
         || HookSettings.isSetting(name)
-        || name.startsWith(TELEMETRY)
-        || secretIn(name) != null;
+        || name.startsWith(TELEMETRY_PREFIX)
+        || secretNameFor(name) != null;
   }
 
   /** Whether a settings file may contain this name. */
@@ -282,7 +288,7 @@ final class SettingsLoader {
     return LENIENT_PREFIXES.stream().anyMatch(name::startsWith);
   }
 
-  private static List<String> lines(Path file, String setting) {
+  private static List<String> readLines(Path file, String setting) {
     try {
       return Files.readAllLines(file);
     } catch (MalformedInputException e) {
@@ -295,7 +301,7 @@ final class SettingsLoader {
     }
   }
 
-  private static String unquoted(String value) {
+  private static String unquote(String value) {
     boolean quoted =
         value.length() > 1
             && (value.startsWith("\"") || value.startsWith("'"))

@@ -6,23 +6,23 @@ import org.failoverdashboard.embedded.ChildProcess;
 
 /** Runs cleanup once when the JVM receives Ctrl-C or a termination signal. */
 public final class ShutdownHook {
-  private static final AtomicBoolean BEGUN = new AtomicBoolean();
+  private static final AtomicBoolean SHUTDOWN_STARTED = new AtomicBoolean();
 
   private ShutdownHook() {}
 
   /** Registers a cleanup task. */
-  public static void register(String name, Runnable close) {
+  public static void register(String name, Runnable cleanup) {
     ChildProcess.onShutdown(
         name,
         () -> {
-          BEGUN.set(true);
-          close.run();
+          SHUTDOWN_STARTED.set(true);
+          cleanup.run();
         });
   }
 
   /** Whether shutdown has started. */
-  static boolean hasBegun() {
-    return BEGUN.get();
+  static boolean isShuttingDown() {
+    return SHUTDOWN_STARTED.get();
   }
 
   /** Blocks until the process is terminated. */

@@ -40,11 +40,11 @@ import picocli.CommandLine.Option;
       "The ports are FAILOVER_HTTP_PORT (9080) and FAILOVER_HTTPS_PORT (9443)."
     })
 public final class StartCommand implements LauncherCommand {
-  private static final String HOST = "FAILOVER_DB_HOST";
-  private static final String KEY = "FAILOVER_SECRET_KEY";
+  private static final String DB_HOST_VARIABLE = "FAILOVER_DB_HOST";
+  private static final String KEY_VARIABLE = "FAILOVER_SECRET_KEY";
 
   /** Set when systemd logs the output (systemd.exec(5)), so passwords must not be printed. */
-  private static final String JOURNAL = "JOURNAL_STREAM";
+  private static final String JOURNAL_VARIABLE = "JOURNAL_STREAM";
 
   @Option(
       names = "--leave-unreadable",
@@ -56,12 +56,12 @@ public final class StartCommand implements LauncherCommand {
 
   @Override
   public void run(CommandContext commandContext) {
-    commandContext.check();
+    commandContext.validateSettings();
     Path data = dataOption.resolve(commandContext);
     DashboardServerSettings settings = settings(data, commandContext);
     StateDirectory.lock(
         data, "Failover Dashboard", () -> DashboardServer.checkPrerequisites(settings));
-    commandContext.warnOfAddresses();
+    commandContext.warnAboutListenAddresses();
     ControlDatabaseUpgrade.run(settings, commandContext, BinaryCache.of(ProcessUser.detect()));
     DashboardServer dashboardServer = DashboardServer.start(settings, commandContext.time());
     ShutdownHook.register("stop-program", dashboardServer::close);
@@ -72,15 +72,15 @@ public final class StartCommand implements LauncherCommand {
     if (ready) {
       OutdatedControlDatabase.confirmUpgrade(settings);
     } else if (LibertyServer.nonLocalAddressWarning("http", settings.environment()).isEmpty()) {
-      String refused = dashboardServer.liberty().controlDatabaseError();
+      String databaseError = dashboardServer.liberty().controlDatabaseError();
       console.print(
-          refused.isEmpty()
+          databaseError.isEmpty()
               ? "The control database or Redis is not available yet. Startup continues."
                   + " Run ./failover status for details."
-              : refused
+              : databaseError
                   + "\nRetrying every few seconds. Users cannot sign in until this succeeds.");
     }
-    boolean logged = commandContext.variables().containsKey(JOURNAL);
+    boolean logsToJournal = commandContext.variables().containsKey(JOURNAL_VARIABLE);
     console.print(
         """
 
@@ -95,21 +95,23 @@ public final class StartCommand implements LauncherCommand {
             .formatted(
                 ready ? "is ready" : "runs",
                 dashboardServer.uri(),
-                commandContext.https(),
-                logged ? "in secrets.properties" : dashboardServer.adminPassword(),
-                commandContext.https(),
-                logged ? "as set in FAILOVER_METRICS_PASSWORD" : dashboardServer.metricsPassword(),
-                real(data),
-                dataOption.directory != null ? " --data " + real(data) : ""));
-    EmbeddedServerException ended = dashboardServer.liberty().awaitEnd();
-    if (!ShutdownHook.hasBegun()) {
-      throw ended;
+                commandContext.httpsUri(),
+                logsToJournal ? "in secrets.properties" : dashboardServer.adminPassword(),
+                commandContext.httpsUri(),
+                logsToJournal
+                    ? "as set in FAILOVER_METRICS_PASSWORD"
+                    : dashboardServer.metricsPassword(),
+                resolveRealPath(data),
+                dataOption.directory != null ? " --data " + resolveRealPath(data) : ""));
+    EmbeddedServerException exitFailure = dashboardServer.liberty().awaitEnd();
+    if (!ShutdownHook.isShuttingDown()) {
+      throw exitFailure;
     }
     ShutdownHook.await();
   }
 
   /** Resolves symbolic links, so that the user backs up the data and not a link. */
-  private static Path real(Path data) {
+  private static Path resolveRealPath(Path data) {
     try {
       return data.toRealPath();
     } catch (IOException e) {
@@ -119,35 +121,37 @@ public final class StartCommand implements LauncherCommand {
 
   /** Checks the schema version and the key, if the control database is already available. */
   private static void checkControlDatabase(
-      DashboardServerSettings settings, CommandContext commandContext, boolean leaving) {
-    Map<String, String> told = settings.environment();
+      DashboardServerSettings settings, CommandContext commandContext, boolean skipUnreadable) {
+    Map<String, String> environment = settings.environment();
     try (ControlDatabaseHandle control =
         ControlDatabaseHandle.open(settings, commandContext.time())) {
       rejectNewerSchema(
-          control.dataSource(), told.getOrDefault(HOST, settings.directory().toString()));
+          control.dataSource(),
+          environment.getOrDefault(DB_HOST_VARIABLE, settings.directory().toString()));
       // Skipped for a generated key: after a restore without the old key, users re-enter the
       // passwords.
-      if (!leaving && (told.containsKey(KEY) || told.containsKey(HOST))) {
+      if (!skipUnreadable
+          && (environment.containsKey(KEY_VARIABLE) || environment.containsKey(DB_HOST_VARIABLE))) {
         InstallationSecrets secrets = InstallationSecrets.in(settings.directory());
         rejectWrongKey(
             control.dataSource(),
             SecretTools.cipher(
-                told.getOrDefault(KEY, secrets.secretKey()),
-                told.getOrDefault(KEY + "_PREVIOUS", secrets.previousKey())));
+                environment.getOrDefault(KEY_VARIABLE, secrets.secretKey()),
+                environment.getOrDefault(KEY_VARIABLE + "_PREVIOUS", secrets.previousKey())));
       }
-    } catch (FlywayException | SQLException away) {
+    } catch (FlywayException | SQLException unavailable) {
       // The dashboard waits for the control database and checks it then.
     }
   }
 
   /** Rejects a schema that a newer release has migrated. */
-  static void rejectNewerSchema(DataSource control, String where) {
-    Flyway tables = Flyway.configure().dataSource(control).load();
-    if (Stream.of(tables.info().all())
-        .anyMatch(one -> one.getState() == MigrationState.FUTURE_SUCCESS)) {
+  static void rejectNewerSchema(DataSource controlDatabase, String location) {
+    Flyway flyway = Flyway.configure().dataSource(controlDatabase).load();
+    if (Stream.of(flyway.info().all())
+        .anyMatch(migration -> migration.getState() == MigrationState.FUTURE_SUCCESS)) {
       throw new LauncherException(
           "A newer release wrote the data in %s. Nothing was changed. Start that release, or restore an earlier backup into a new directory."
-              .formatted(where));
+              .formatted(location));
     }
   }
 
@@ -155,30 +159,32 @@ public final class StartCommand implements LauncherCommand {
    * Rejects a key with which no node could be monitored. One usable password is enough, so that a
    * few passwords under an old key do not prevent startup.
    */
-  static void rejectWrongKey(DataSource control, SecretCipher secretCipher) throws SQLException {
-    boolean any = false;
-    try (Connection connection = control.getConnection();
+  static void rejectWrongKey(DataSource controlDatabase, SecretCipher secretCipher)
+      throws SQLException {
+    boolean hasPasswords = false;
+    try (Connection connection = controlDatabase.getConnection();
         Statement statement = connection.createStatement();
         ResultSet node = statement.executeQuery("select id, password_encrypted from node")) {
       while (node.next()) {
-        any = true;
-        byte[] sealed = node.getBytes(2);
-        if (sealed == null || decrypts(secretCipher, node.getObject(1, UUID.class), sealed)) {
+        hasPasswords = true;
+        byte[] ciphertext = node.getBytes(2);
+        if (ciphertext == null
+            || canDecrypt(secretCipher, node.getObject(1, UUID.class), ciphertext)) {
           return;
         }
       }
     }
-    if (any) {
+    if (hasPasswords) {
       throw new LauncherException(
           "None of the passwords in the control database can be decrypted with this %s. Nothing was changed. Use the key of the other instances, or the previous key. If the key is lost, start with --leave-unreadable on and enter the passwords again."
-              .formatted(KEY));
+              .formatted(KEY_VARIABLE));
     }
   }
 
-  private static boolean decrypts(SecretCipher secretCipher, UUID node, byte[] sealed) {
+  private static boolean canDecrypt(SecretCipher secretCipher, UUID node, byte[] ciphertext) {
     try {
-      return !secretCipher.decrypt(node, sealed).isEmpty();
-    } catch (MissingSecretException another) {
+      return !secretCipher.decrypt(node, ciphertext).isEmpty();
+    } catch (MissingSecretException wrongKey) {
       return false;
     }
   }

@@ -16,7 +16,7 @@ import org.failoverdashboard.embedded.ProcessUser;
 /** Creates and locks state directories, so that only one process uses each at a time. */
 public final class StateDirectory {
   /** Keeps the locks reachable, because garbage collection would release them. */
-  private static final List<FileLock> HELD = new CopyOnWriteArrayList<>();
+  private static final List<FileLock> HELD_LOCKS = new CopyOnWriteArrayList<>();
 
   private StateDirectory() {}
 
@@ -25,17 +25,18 @@ public final class StateDirectory {
    * or the servers run as another user; then it is in the system's temporary directory.
    */
   public static Path of(Path repository, String name) {
-    Path place = repository.resolve(".failover").resolve(name);
+    Path directory = repository.resolve(".failover").resolve(name);
     if (!ProcessUser.detect().isDifferentUser() && Files.isWritable(repository)) {
-      return place;
+      return directory;
     }
-    String unique = Integer.toHexString((place + System.getProperty("user.name")).hashCode());
-    return Path.of(System.getProperty("java.io.tmpdir"), "failover-" + name + "-" + unique);
+    String uniqueSuffix =
+        Integer.toHexString((directory + System.getProperty("user.name")).hashCode());
+    return Path.of(System.getProperty("java.io.tmpdir"), "failover-" + name + "-" + uniqueSuffix);
   }
 
   /** Locks and empties the directory. The lock file is outside it, so that it is not deleted. */
-  public static void lockAndClear(Path directory, String whatRuns) {
-    lock(directory, directory.resolveSibling(directory.getFileName() + ".lock"), whatRuns);
+  public static void lockAndClear(Path directory, String processName) {
+    lock(directory, directory.resolveSibling(directory.getFileName() + ".lock"), processName);
     try {
       BinaryCache.deleteTree(directory);
       create(directory);
@@ -48,17 +49,17 @@ public final class StateDirectory {
    * Locks the directory like {@link #lock(Path, String)}, but does not create it if a precondition
    * fails, because an upgrade may need to move data to that path.
    *
-   * @param requirements checks the preconditions. An existing directory is locked first, so that a
-   *     running instance is not reported as a port conflict
+   * @param preconditionCheck checks the preconditions. An existing directory is locked first, so
+   *     that a running instance is not reported as a port conflict
    */
-  static void lock(Path directory, String whatRuns, Runnable requirements) {
+  static void lock(Path directory, String processName, Runnable preconditionCheck) {
     boolean missing = !Files.exists(directory);
     if (missing) {
-      requirements.run();
+      preconditionCheck.run();
     }
-    lock(directory, whatRuns);
+    lock(directory, processName);
     if (!missing) {
-      requirements.run();
+      preconditionCheck.run();
     }
   }
 
@@ -67,45 +68,45 @@ public final class StateDirectory {
    *
    * @throws LauncherException if another process holds the lock
    */
-  public static void lock(Path directory, String whatRuns) {
+  public static void lock(Path directory, String processName) {
     Platform.refuseRoot(directory);
-    lock(directory, directory.resolve("in-use.lock"), whatRuns);
+    lock(directory, directory.resolve("in-use.lock"), processName);
   }
 
-  private static void lock(Path directory, Path lock, String whatRuns) {
+  private static void lock(Path directory, Path lock, String processName) {
     try {
       create(directory);
-      FileLock held = new RandomAccessFile(lock.toFile(), "rw").getChannel().tryLock();
-      if (held == null) {
+      FileLock fileLock = new RandomAccessFile(lock.toFile(), "rw").getChannel().tryLock();
+      if (fileLock == null) {
         throw new LauncherException(
-            whatRuns
+            processName
                 + " is already running with "
                 + directory
                 + ". Stop it first (Ctrl-C in its terminal).");
       }
-      HELD.add(held);
+      HELD_LOCKS.add(fileLock);
     } catch (IOException e) {
       String remedy =
-          isOfAnother(lock)
+          belongsToOtherUser(lock)
               ? "change its owner: sudo chown -R %s %s"
               : "create it: sudo install -d -o %s -m 700 %s";
       throw new LauncherException(
           "Cannot use %s: %s. Specify a directory that you own, or "
-                  .formatted(directory, CliErrorFormatter.reason(e))
+                  .formatted(directory, CliErrorFormatter.describeCause(e))
               + remedy.formatted(System.getProperty("user.name"), directory),
           e);
     }
   }
 
   /** Earlier releases could leave a root-owned lock file in this user's directory. */
-  private static boolean isOfAnother(Path lock) {
+  private static boolean belongsToOtherUser(Path lock) {
     return Files.exists(lock) && !Files.isWritable(lock);
   }
 
   private static void create(Path directory) throws IOException {
     Files.createDirectories(directory);
-    boolean stranger = ProcessUser.detect().isDifferentUser();
+    boolean differentUser = ProcessUser.detect().isDifferentUser();
     Files.setPosixFilePermissions(
-        directory, PosixFilePermissions.fromString(stranger ? "rwx--x--x" : "rwx------"));
+        directory, PosixFilePermissions.fromString(differentUser ? "rwx--x--x" : "rwx------"));
   }
 }

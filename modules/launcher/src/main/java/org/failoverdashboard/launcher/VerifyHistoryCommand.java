@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
  */
 @Command(name = "verify-history", description = "Check the event history for tampering.")
 final class VerifyHistoryCommand implements LauncherCommand {
-  private static final int RETRIES = 5;
+  private static final int MAX_RETRIES = 5;
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   @Option(
@@ -36,16 +36,16 @@ final class VerifyHistoryCommand implements LauncherCommand {
 
   @Override
   public void run(CommandContext commandContext) {
-    HashChainCheckpoint known = checkpoint == null ? null : ends(checkpoint);
+    HashChainCheckpoint expected = checkpoint == null ? null : parseCheckpoint(checkpoint);
     Path data = dataOption.resolve(commandContext);
     try (ControlDatabaseHandle control =
         ControlDatabaseHandle.open(
             StartCommand.settings(data, commandContext), commandContext.time())) {
-      verify(control, known, commandContext);
+      verify(control, expected, commandContext);
     }
   }
 
-  private static HashChainCheckpoint ends(String text) {
+  private static HashChainCheckpoint parseCheckpoint(String text) {
     return HashChainCheckpoint.parse(text)
         .orElseThrow(() ->
             new LauncherException(
@@ -56,10 +56,10 @@ final class VerifyHistoryCommand implements LauncherCommand {
 
   private static void verify(
       ControlDatabaseHandle control,
-      @Nullable HashChainCheckpoint known,
+      @Nullable HashChainCheckpoint expected,
       CommandContext commandContext) {
     CliConsole console = commandContext.console();
-    HashChainReport now = walk(control, null);
+    HashChainReport now = verifyChains(control, null);
     console.print(
         "%,d events in %,d streams, up to position %d"
             .formatted(now.events(), now.streams(), now.ends().position()));
@@ -70,20 +70,20 @@ final class VerifyHistoryCommand implements LauncherCommand {
     }
     InvalidEvent first = now.first();
     if (first != null) {
-      throw new LauncherException(broken(now, first));
+      throw new LauncherException(describeBrokenChain(now, first));
     }
-    if (known != null) {
-      compare(known, walk(control, known.position()));
-      console.print("The history up to position " + known.position() + " matches --ends.");
+    if (expected != null) {
+      compareCheckpoint(expected, verifyChains(control, expected.position()));
+      console.print("The history up to position " + expected.position() + " matches --ends.");
     }
     if (Flyway.configure().dataSource(control.dataSource()).load().info().pending().length > 0) {
       console.print(
           "The inventory was not compared with its events because the schema is from an"
               + " earlier release. Start this release, then run the command again.");
     } else {
-      Difference difference = proof(control, commandContext).first();
+      Difference difference = verifyInventory(control, commandContext).first();
       if (difference != null) {
-        throw new LauncherException(different(difference));
+        throw new LauncherException(describeDifference(difference));
       }
       console.print("Regions, clusters and nodes match their events.");
     }
@@ -92,7 +92,7 @@ final class VerifyHistoryCommand implements LauncherCommand {
             + now.ends());
   }
 
-  private static String different(Difference first) {
+  private static String describeDifference(Difference first) {
     return """
     The inventory does not match its events. Its tables were changed directly, or by
     a version that did not record every change. The first difference:
@@ -104,7 +104,7 @@ final class VerifyHistoryCommand implements LauncherCommand {
             Objects.requireNonNullElse(first.told(), "absent"));
   }
 
-  private static String broken(HashChainReport report, InvalidEvent first) {
+  private static String describeBrokenChain(HashChainReport report, InvalidEvent first) {
     return """
     The history was changed. The first broken event:
       position %d, stream %s, version %d
@@ -120,17 +120,17 @@ final class VerifyHistoryCommand implements LauncherCommand {
             report.streams());
   }
 
-  private static void compare(HashChainCheckpoint known, HashChainReport then) {
-    if (then.unknownEnds() > 0) {
+  private static void compareCheckpoint(HashChainCheckpoint expected, HashChainReport report) {
+    if (report.unknownEnds() > 0) {
       throw new LauncherException(
           """
           Every chain is intact, but --ends is too old to compare. For %,d streams, retention
           has deleted the last event up to position %d. Use a newer checkpoint.\
           """
-              .formatted(then.unknownEnds(), known.position()));
+              .formatted(report.unknownEnds(), expected.position()));
     }
-    HashChainCheckpoint found = then.ends();
-    if (!known.equals(found)) {
+    HashChainCheckpoint actual = report.ends();
+    if (!expected.equals(actual)) {
       throw new LauncherException(
           """
           The history was changed: every chain is intact, but the checkpoint at position %d
@@ -139,34 +139,35 @@ final class VerifyHistoryCommand implements LauncherCommand {
             known %s
             found %s\
           """
-              .formatted(known.position(), known, found));
+              .formatted(expected.position(), expected, actual));
     }
   }
 
-  private static HashChainReport walk(ControlDatabaseHandle control, @Nullable Long until) {
+  private static HashChainReport verifyChains(
+      ControlDatabaseHandle control, @Nullable Long maxPosition) {
     try {
-      return StandaloneHistory.verify(control.dataSource(), until);
+      return StandaloneHistory.verify(control.dataSource(), maxPosition);
     } catch (SQLException e) {
-      throw unreadable(e);
+      throw readFailure(e);
     }
   }
 
   /** Retries on a difference, because a failover records its event just after its change. */
-  private static InventoryVerification proof(
+  private static InventoryVerification verifyInventory(
       ControlDatabaseHandle control, CommandContext commandContext) {
     try {
-      InventoryVerification proof = StandaloneHistory.verifyInventory(control.dataSource());
-      for (int again = 0; again < RETRIES && !proof.consistent(); again++) {
+      InventoryVerification verification = StandaloneHistory.verifyInventory(control.dataSource());
+      for (int retry = 0; retry < MAX_RETRIES && !verification.consistent(); retry++) {
         commandContext.pause(RETRY_DELAY);
-        proof = StandaloneHistory.verifyInventory(control.dataSource());
+        verification = StandaloneHistory.verifyInventory(control.dataSource());
       }
-      return proof;
+      return verification;
     } catch (SQLException e) {
-      throw unreadable(e);
+      throw readFailure(e);
     }
   }
 
-  private static LauncherException unreadable(SQLException e) {
+  private static LauncherException readFailure(SQLException e) {
     return new LauncherException(
         "The history cannot be read from the control database: " + e.getMessage(), e);
   }

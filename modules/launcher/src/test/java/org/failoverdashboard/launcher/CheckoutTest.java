@@ -21,7 +21,7 @@ class CheckoutTest {
   private static final Path SCRIPTS = Path.of("modules", "launcher", "src", "main", "bash");
 
   /** Builds what the real one would, with the rights that Liberty's archive has. */
-  private static final String MAVEN =
+  private static final String FAKE_MAVEN_SCRIPT =
       """
       #!/bin/sh
       [ "$1" != --version ] || { echo "Apache Maven 3.9.9"; exit; }
@@ -30,20 +30,20 @@ class CheckoutTest {
       chmod 640 webapp/target/wlp/server.jar
       """;
 
-  private static final String JAVA = "#!/bin/sh\necho \"$@\" in ${LC_ALL-no locale}\n";
+  private static final String FAKE_JAVA_SCRIPT = "#!/bin/sh\necho \"$@\" in ${LC_ALL-no locale}\n";
 
   @TempDir private Path directory;
-  private Path tools = Path.of("");
+  private Path toolsDirectory = Path.of("");
   private Path checkout = Path.of("");
 
   @BeforeEach
   void prepare() throws IOException {
     checkout = directory.resolve("checkout");
-    tools = directory.resolve("bin");
+    toolsDirectory = directory.resolve("bin");
     Files.createDirectories(checkout.resolve(SCRIPTS));
-    for (String place :
+    for (String subdirectory :
         new String[] {"webapp", "liberty-config", "db-migrations", ".mvn/wrapper"}) {
-      Files.createDirectories(checkout.resolve(place));
+      Files.createDirectories(checkout.resolve(subdirectory));
     }
     for (String file : new String[] {"pom.xml", "server.xml"}) {
       Files.createFile(checkout.resolve(file));
@@ -56,39 +56,41 @@ class CheckoutTest {
         Files.copy(script, checkout.resolve(SCRIPTS).resolve(script.getFileName()));
       }
     }
-    Files.createDirectories(tools);
+    Files.createDirectories(toolsDirectory);
     Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"25\"\n");
-    program("java", JAVA);
-    program("javac", "#!/bin/sh\n");
-    program("node", "#!/bin/sh\necho v22.0.0\n");
-    program("npm", "#!/bin/sh\n");
-    program("mvn", MAVEN);
+    writeExecutable("java", FAKE_JAVA_SCRIPT);
+    writeExecutable("javac", "#!/bin/sh\n");
+    writeExecutable("node", "#!/bin/sh\necho v22.0.0\n");
+    writeExecutable("npm", "#!/bin/sh\n");
+    writeExecutable("mvn", FAKE_MAVEN_SCRIPT);
   }
 
-  private void program(String name, String text) throws IOException {
-    Path file = Files.writeString(tools.resolve(name), text);
+  private void writeExecutable(String name, String text) throws IOException {
+    Path file = Files.writeString(toolsDirectory.resolve(name), text);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
-  private String status() throws IOException, InterruptedException {
-    return status("bash", checkout.resolve("failover"));
+  private String runStatus() throws IOException, InterruptedException {
+    return runStatus("bash", checkout.resolve("failover"));
   }
 
-  private String status(String shell, Path script) throws IOException, InterruptedException {
+  private String runStatus(String shell, Path script) throws IOException, InterruptedException {
     ProcessBuilder command = new ProcessBuilder(shell, script.toString(), "status");
     command.environment().keySet().removeIf(name -> name.matches("LANG|LC_.*"));
     command.environment().put("JAVA_HOME", directory.toString());
     command.environment().put("MAVEN_USER_HOME", directory.toString());
-    command.environment().merge("PATH", tools.toString(), (before, ours) -> ours + ":" + before);
+    command
+        .environment()
+        .merge("PATH", toolsDirectory.toString(), (before, toolsPath) -> toolsPath + ":" + before);
     Process process = command.redirectErrorStream(true).start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(said).isZero();
-    return said;
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+    return output;
   }
 
   @Test
-  void whatOneUserBuiltAnotherMayRun() throws Exception {
-    status();
+  void buildOutputIsUsableByOtherUsers() throws Exception {
+    runStatus();
 
     Path library = checkout.resolve("webapp/target/wlp/server.jar");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(library)))
@@ -98,22 +100,23 @@ class CheckoutTest {
   /** Else Java finds nothing where a directory above has an umlaut. */
   @Test
   @EnabledOnOs(value = OS.LINUX, disabledReason = "Java asks for no locale there")
-  void namesOfFilesAreReadWithoutALocale() throws Exception {
-    assertThat(status()).endsWith("in C.UTF-8\n");
+  void readsFileNamesWithoutConfiguredLocale() throws Exception {
+    assertThat(runStatus()).endsWith("in C.UTF-8\n");
 
     Path release = Files.createDirectories(directory.resolve("unpacked/bin"));
     Path script = Path.of("src/main/release/bin/failover").toAbsolutePath();
     Path java = Files.createDirectories(release.resolveSibling("lib/jre/bin")).resolve("java");
-    Files.copy(tools.resolve("java"), java, StandardCopyOption.COPY_ATTRIBUTES);
-    assertThat(status("sh", Files.copy(script, release.resolve("failover"))))
+    Files.copy(toolsDirectory.resolve("java"), java, StandardCopyOption.COPY_ATTRIBUTES);
+    assertThat(runStatus("sh", Files.copy(script, release.resolve("failover"))))
         .contains("-Dfailover.repository=" + release.getParent())
         .endsWith("in C.UTF-8\n");
   }
 
   /** The first failure may be no more than what the test before it left behind. */
   @Test
-  void ofATestThatFailedTwiceTheSummaryTellsBothFailures() throws Exception {
-    Path started = Files.setLastModifiedTime(checkout.resolve("pom.xml"), FileTime.fromMillis(0));
+  void summaryListsBothFailuresOfRetriedTest() throws Exception {
+    Path startMarker =
+        Files.setLastModifiedTime(checkout.resolve("pom.xml"), FileTime.fromMillis(0));
     Files.writeString(
         Files.createDirectories(checkout.resolve("webapp/target/failsafe-reports"))
             .resolve("TEST-SomeIT.xml"),
@@ -128,7 +131,7 @@ class CheckoutTest {
     String script = "REPO=$PWD; . " + SCRIPTS.resolve("test.sh") + "; summary \"$0\"";
 
     Process summary =
-        new ProcessBuilder("bash", "-c", script, started.toString())
+        new ProcessBuilder("bash", "-c", script, startMarker.toString())
             .directory(checkout.toFile())
             .start();
 
@@ -137,11 +140,11 @@ class CheckoutTest {
   }
 
   @Test
-  void aCheckoutThatWasMovedRunsItsOwnLibraries() throws Exception {
-    status();
+  void movedCheckoutUsesItsOwnLibraries() throws Exception {
+    runStatus();
     checkout = Files.move(checkout, directory.resolve("elsewhere"));
 
-    assertThat(status())
+    assertThat(runStatus())
         .contains(checkout + "/modules/launcher/target/lib/*")
         .doesNotContain(directory.resolve("checkout").toString(), "Building");
   }

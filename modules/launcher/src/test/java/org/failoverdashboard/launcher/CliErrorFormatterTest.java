@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class CliErrorFormatterTest {
   @Test
   void printsUserFacingMessage() {
-    assertThat(CliErrorFormatter.of(new LauncherException("End it first.")))
+    assertThat(CliErrorFormatter.format(new LauncherException("End it first.")))
         .isEqualTo("End it first.");
   }
 
@@ -19,7 +19,7 @@ final class CliErrorFormatterTest {
   void includesIoFailureReason() {
     var failure = new UncheckedIOException("Cannot empty /data", new IOException("not yours"));
 
-    assertThat(CliErrorFormatter.of(failure)).isEqualTo("Cannot empty /data: not yours");
+    assertThat(CliErrorFormatter.format(failure)).isEqualTo("Cannot empty /data: not yours");
   }
 
   @Test
@@ -28,7 +28,7 @@ final class CliErrorFormatterTest {
         new UncheckedIOException(
             "Cannot keep the secrets in /data", new IOException("No space left on device"));
 
-    assertThat(CliErrorFormatter.of(failure))
+    assertThat(CliErrorFormatter.format(failure))
         .startsWith("Cannot keep the secrets in /data")
         .endsWith("The disk is full: free about 1 GB and try again.");
   }
@@ -40,14 +40,14 @@ final class CliErrorFormatterTest {
             "Cannot use /data",
             new IOException("write", new IOException("No space left on device")));
 
-    assertThat(CliErrorFormatter.of(failure)).contains("The disk is full");
+    assertThat(CliErrorFormatter.format(failure)).contains("The disk is full");
   }
 
   @Test
   void explainsFileSystemErrors() {
-    assertThat(CliErrorFormatter.reason(new AccessDeniedException("/data")))
+    assertThat(CliErrorFormatter.describeCause(new AccessDeniedException("/data")))
         .contains("not have permission to write");
-    assertThat(CliErrorFormatter.reason(new FileAlreadyExistsException("/data")))
+    assertThat(CliErrorFormatter.describeCause(new FileAlreadyExistsException("/data")))
         .contains("not a directory");
   }
 }

@@ -38,35 +38,39 @@ final class DebianPackageIT {
   private static final String NAME = "failover-dashboard";
 
   /** How a JVM says that it was asked to end. */
-  private static final int TERMINATED = 143;
+  private static final int SIGTERM_EXIT_CODE = 143;
 
   private final Time time = new SystemTime();
   private Path directory = Path.of("");
-  private Path debian = Path.of("");
+  private Path debianRoot = Path.of("");
 
   @BeforeEach
   void makeDirectory() throws IOException {
     directory = Files.createTempDirectory("failover-debian");
-    debian = Files.createDirectory(directory.resolve("debian"));
+    debianRoot = Files.createDirectory(directory.resolve("debian"));
   }
 
-  private void makeDebian() throws Exception {
+  private void bootstrapDebian() throws Exception {
     assertTrue(
         System.getProperty("user.name").equals("root"),
         "The Debian package is not tried: only root may make a Debian to install it in");
     assertTrue(
         Files.isExecutable(Path.of("/usr/sbin/debootstrap")),
         "The Debian package is not tried: there is no debootstrap here");
-    String release = setting(Files.readString(Path.of("/etc/os-release")), "VERSION_CODENAME");
+    String release = readSetting(Files.readString(Path.of("/etc/os-release")), "VERSION_CODENAME");
     Files.createDirectories(LOG.getParent());
-    Process made =
+    Process debootstrap =
         new ProcessBuilder(
-                "debootstrap", "--variant=minbase", "--include=adduser", release, debian.toString())
+                "debootstrap",
+                "--variant=minbase",
+                "--include=adduser",
+                release,
+                debianRoot.toString())
             .redirectErrorStream(true)
             .redirectOutput(LOG.toFile())
             .start();
     assertTrue(
-        made.waitFor() == 0,
+        debootstrap.waitFor() == 0,
         "The Debian package is not tried: debootstrap could not fetch a Debian, see " + LOG);
   }
 
@@ -77,42 +81,50 @@ final class DebianPackageIT {
 
   /** Of what it cannot read it only warns, and goes on without. */
   @Test
-  void systemdReadsAllOfItsUnit() throws Exception {
-    Path tool = Path.of("/usr/bin/systemd-analyze");
-    assertTrue(Files.isExecutable(tool), "The unit is not tried: there is no systemd-analyze here");
-    String root = debian.toString();
-    done("dpkg-deb", "--extract", ReleaseIT.released(".deb").toString(), root);
+  void systemdAcceptsUnitFile() throws Exception {
+    Path systemdAnalyze = Path.of("/usr/bin/systemd-analyze");
+    assertTrue(
+        Files.isExecutable(systemdAnalyze),
+        "The unit is not tried: there is no systemd-analyze here");
+    String root = debianRoot.toString();
+    runOnHost("dpkg-deb", "--extract", ReleaseIT.releaseArtifact(".deb").toString(), root);
     // The targets that it names.
-    done("cp", "--recursive", "/usr/lib/systemd/system", root + "/usr/lib/systemd");
+    runOnHost("cp", "--recursive", "/usr/lib/systemd/system", root + "/usr/lib/systemd");
 
-    assertThat(done(tool.toString(), "verify", "--man=no", "--root=" + root, NAME + ".service"))
+    assertThat(
+            runOnHost(
+                systemdAnalyze.toString(),
+                "verify",
+                "--man=no",
+                "--root=" + root,
+                NAME + ".service"))
         .isEmpty();
   }
 
   @Test
-  void itRunsAsItsOwnUserAndLeavesItsDataBehind() throws Exception {
-    makeDebian();
+  void runsAsDedicatedUserAndKeepsDataAfterRemoval() throws Exception {
+    bootstrapDebian();
     int port = PortAllocator.shared().next();
     int tlsPort = PortAllocator.shared().next();
-    Path data = debian.resolve("var/lib").resolve(NAME);
-    Files.copy(ReleaseIT.released(".deb"), debian.resolve("package.deb"));
-    said("dpkg", "--install", "/package.deb");
-    Path settings = debian.resolve("etc").resolve(NAME).resolve("failover.conf");
+    Path data = debianRoot.resolve("var/lib").resolve(NAME);
+    Files.copy(ReleaseIT.releaseArtifact(".deb"), debianRoot.resolve("package.deb"));
+    runAndCapture("dpkg", "--install", "/package.deb");
+    Path settings = debianRoot.resolve("etc").resolve(NAME).resolve("failover.conf");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(settings)))
         .isEqualTo("rw-r-----");
-    ReleaseIT.changeByConsole(data.resolve("liberty/conf"), tlsPort);
-    said("chown", "-R", NAME + ":", "/var/lib/" + NAME);
+    ReleaseIT.writeAdminCenterSettings(data.resolve("liberty/conf"), tlsPort);
+    runAndCapture("chown", "-R", NAME + ":", "/var/lib/" + NAME);
     // An upgrade, from itself, where somebody wants no such file.
     Files.delete(settings);
-    said("dpkg", "--install", "/package.deb");
+    runAndCapture("dpkg", "--install", "/package.deb");
     assertThat(settings).doesNotExist();
     Files.writeString(settings, "FAILOVER_HTTP_PORT=%d%nFAILOVER_AGENT_PORT=0%n".formatted(port));
 
-    Process service = service();
+    Process service = startService();
     try {
-      assertThat(ReleaseIT.await(service, ReleaseIT.READY))
+      assertThat(ReleaseIT.awaitLine(service, ReleaseIT.READY_MESSAGE))
           .contains("https://127.0.0.1:" + tlsPort, "are in /var/lib/" + NAME + ":");
-      while (!health(port).startsWith("{\"status\":\"UP\"")) {
+      while (!fetchHealth(port).startsWith("{\"status\":\"UP\"")) {
         time.sleep(Duration.ofSeconds(1));
       }
       assertThat(PortAllocator.isFree(tlsPort)).isFalse();
@@ -120,28 +132,28 @@ final class DebianPackageIT {
       service.children().forEach(ProcessHandle::destroy);
       service.waitFor(60, TimeUnit.SECONDS);
     }
-    assertThat(service.exitValue()).isEqualTo(TERMINATED);
+    assertThat(service.exitValue()).isEqualTo(SIGTERM_EXIT_CODE);
 
-    said("dpkg", "--purge", NAME);
-    assertThat(debian.resolve("usr/lib").resolve(NAME)).doesNotExist();
+    runAndCapture("dpkg", "--purge", NAME);
+    assertThat(debianRoot.resolve("usr/lib").resolve(NAME)).doesNotExist();
     assertThat(data.resolve("secrets.properties")).isNotEmptyFile();
     assertThat(data.resolve("control/PG_VERSION")).isNotEmptyFile();
   }
 
-  private Process service() throws IOException {
+  private Process startService() throws IOException {
     String unit =
-        Files.readString(debian.resolve("usr/lib/systemd/system").resolve(NAME + ".service"));
-    String user = setting(unit, "User");
+        Files.readString(debianRoot.resolve("usr/lib/systemd/system").resolve(NAME + ".service"));
+    String user = readSetting(unit, "User");
     List<String> command = new ArrayList<>(List.of("setpriv", "--no-new-privs", "--init-groups"));
-    command.addAll(List.of("--reuid=" + user, "--regid=" + setting(unit, "Group")));
+    command.addAll(List.of("--reuid=" + user, "--regid=" + readSetting(unit, "Group")));
     // Of what systemd.exec(5) says that it sets; and as the program is started in all tests.
     command.addAll(List.of("env", "HOME=/var/lib/" + NAME, "USER=" + user, "JOURNAL_STREAM=1:1"));
     command.add("JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1");
-    command.addAll(List.of(setting(unit, "ExecStart").split(" ", -1)));
-    return inside(command.toArray(String[]::new));
+    command.addAll(List.of(readSetting(unit, "ExecStart").split(" ", -1)));
+    return startInChroot(command.toArray(String[]::new));
   }
 
-  private static String setting(String file, String name) {
+  private static String readSetting(String file, String name) {
     return Pattern.compile("(?m)^" + name + "=(.*)$")
         .matcher(file)
         .results()
@@ -150,33 +162,33 @@ final class DebianPackageIT {
         .group(1);
   }
 
-  private static String health(int port) throws IOException, InterruptedException {
+  private static String fetchHealth(int port) throws IOException, InterruptedException {
     URI address = URI.create("http://127.0.0.1:" + port + "/health");
     try (HttpClient http = HttpClient.newHttpClient()) {
       return http.send(HttpRequest.newBuilder(address).build(), BodyHandlers.ofString()).body();
     }
   }
 
-  private void said(String... command) throws IOException {
-    said(inside(command));
+  private void runAndCapture(String... command) throws IOException {
+    runAndCapture(startInChroot(command));
   }
 
-  private static String done(String... command) throws IOException {
-    return said(new ProcessBuilder(command).redirectErrorStream(true).start());
+  private static String runOnHost(String... command) throws IOException {
+    return runAndCapture(new ProcessBuilder(command).redirectErrorStream(true).start());
   }
 
-  private static String said(Process process) throws IOException {
-    String said = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.onExit().join().exitValue()).as(said).isZero();
-    return said;
+  private static String runAndCapture(Process process) throws IOException {
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.onExit().join().exitValue()).as(output).isZero();
+    return output;
   }
 
   /** With processes and mounts of its own, which end with it. */
-  private Process inside(String... command) throws IOException {
-    List<String> all = new ArrayList<>(List.of("unshare", "--mount", "--pid", "--fork"));
-    all.addAll(List.of("--kill-child", "--root=" + debian, "--wd=/", "--mount-proc"));
-    all.addAll(List.of("env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin"));
-    all.addAll(List.of(command));
-    return new ProcessBuilder(all).redirectErrorStream(true).start();
+  private Process startInChroot(String... command) throws IOException {
+    List<String> fullCommand = new ArrayList<>(List.of("unshare", "--mount", "--pid", "--fork"));
+    fullCommand.addAll(List.of("--kill-child", "--root=" + debianRoot, "--wd=/", "--mount-proc"));
+    fullCommand.addAll(List.of("env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin"));
+    fullCommand.addAll(List.of(command));
+    return new ProcessBuilder(fullCommand).redirectErrorStream(true).start();
   }
 }

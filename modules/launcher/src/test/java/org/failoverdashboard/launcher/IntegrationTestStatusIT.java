@@ -40,15 +40,15 @@ final class IntegrationTestStatusIT {
     writeModule("crashing", "Runtime.getRuntime().halt(1);");
     writeModule("common", "");
 
-    Process run =
+    Process process =
         new ProcessBuilder(
                 "bash", "-c", SCRIPT, ROOT.resolve("modules/launcher/src/main/bash").toString())
             .directory(checkout.toFile())
             .redirectErrorStream(true)
             .start();
-    String output = new String(run.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
-    assertThat(run.waitFor()).as(output).isNotZero();
+    assertThat(process.waitFor()).as(output).isNotZero();
     assertThat(output)
         .containsPattern(":verify .* on project failing")
         .containsPattern(":verify .* on project crashing")

@@ -26,9 +26,9 @@ import picocli.CommandLine;
 /** Checks the help of all commands, and that the manual agrees with it. */
 class MainTest {
   private static final Path ROOT = Path.of("../..");
-  private static final Pattern EXAMPLE =
+  private static final Pattern EXAMPLE_PATTERN =
       Pattern.compile("(?:\\./|bin/|sudo -u \\S+ )failover ([a-z-]+)([^\n`#|]*)");
-  private static final Pattern OPTION = Pattern.compile("--[a-z-]+");
+  private static final Pattern OPTION_PATTERN = Pattern.compile("--[a-z-]+");
 
   static Stream<String> commands() {
     return Cli.parser(Main.COMMANDS).getSubcommands().values().stream()
@@ -63,22 +63,24 @@ class MainTest {
   @ParameterizedTest
   @ValueSource(strings = {"test", "package", "bench", "bench failover"})
   void developmentCommandsHaveTheirOwnHelp(String command) throws Exception {
-    assertThat(bash("./failover " + command + " --help"))
+    assertThat(runBash("./failover " + command + " --help"))
         .startsWith("Usage: ./failover " + command + " ");
   }
 
   @Test
   void completesCommandsAndOptions(@TempDir Path directory) throws Exception {
     Path script = Files.writeString(directory.resolve("completion"), run("completion", 0));
-    String complete =
+    String completionTemplate =
         ". '%s'; COMP_WORDS=(failover %s); COMP_LINE=${COMP_WORDS[*]}; COMP_CWORD=%d; _complete_failover; echo $COMPREPLY";
-    assertThat(bash(complete.formatted(script, "swi", 1))).isEqualTo("switchover\n");
-    assertThat(bash(complete.formatted(script, "switchover --dr", 2))).isEqualTo("--dry-run\n");
-    assertThat(bash(complete.formatted(script, "list --ta", 2))).isEqualTo("--tag\n");
-    assertThat(bash(complete.formatted(script, "failover --ov", 2))).isEqualTo("--override\n");
+    assertThat(runBash(completionTemplate.formatted(script, "swi", 1))).isEqualTo("switchover\n");
+    assertThat(runBash(completionTemplate.formatted(script, "switchover --dr", 2)))
+        .isEqualTo("--dry-run\n");
+    assertThat(runBash(completionTemplate.formatted(script, "list --ta", 2))).isEqualTo("--tag\n");
+    assertThat(runBash(completionTemplate.formatted(script, "failover --ov", 2)))
+        .isEqualTo("--override\n");
   }
 
-  private static String bash(String script) throws IOException {
+  private static String runBash(String script) throws IOException {
     Process process = new ProcessBuilder("bash", "-c", script).directory(ROOT.toFile()).start();
     return new String(process.getInputStream().readAllBytes(), UTF_8);
   }
@@ -98,13 +100,13 @@ class MainTest {
   @Test
   void manualUsesOnlyExistingCommandsAndOptions() throws IOException {
     CommandLine root = Cli.parser(Main.COMMANDS);
-    String development = Files.readString(Path.of("src/main/bash/help.txt"));
+    String developmentHelp = Files.readString(Path.of("src/main/bash/help.txt"));
     List<MatchResult> examples = new ArrayList<>();
-    try (Stream<Path> top = Files.list(ROOT);
+    try (Stream<Path> rootFiles = Files.list(ROOT);
         Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
       for (Path page :
-          Stream.concat(top, docs).filter(file -> file.toString().endsWith(".md")).toList()) {
-        EXAMPLE
+          Stream.concat(rootFiles, docs).filter(file -> file.toString().endsWith(".md")).toList()) {
+        EXAMPLE_PATTERN
             .matcher(Files.readString(page).replace("\\\n", ""))
             .results()
             .forEach(examples::add);
@@ -113,7 +115,7 @@ class MainTest {
     assertThat(examples).hasSizeGreaterThan(20);
     for (MatchResult example : examples) {
       List<String> options =
-          OPTION.matcher(example.group(2)).results().map(MatchResult::group).toList();
+          OPTION_PATTERN.matcher(example.group(2)).results().map(MatchResult::group).toList();
       CommandLine command = root.getSubcommands().get(example.group(1));
       if (command != null) {
         command =
@@ -125,8 +127,8 @@ class MainTest {
             .isSubsetOf(command.getCommandSpec().optionsMap().keySet());
       } else if (root.getCommandSpec().findOption(example.group(1)) == null) {
         assertThat(
-                development.contains("./failover " + example.group(1))
-                    && options.stream().allMatch(development::contains))
+                developmentHelp.contains("./failover " + example.group(1))
+                    && options.stream().allMatch(developmentHelp::contains))
             .as(example.group())
             .isTrue();
       }

@@ -49,57 +49,58 @@ import org.tukaani.xz.XZInputStream;
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class ReleaseIT {
   private static final Path REPOSITORY = Path.of("..", "..").toAbsolutePath().normalize();
-  private static final Path EARLIER = REPOSITORY.resolve("db-migrations/src/test/releases/87f18fa");
-  private static final int TOO_MANY = 429;
+  private static final Path EARLIER_RELEASE =
+      REPOSITORY.resolve("db-migrations/src/test/releases/87f18fa");
+  private static final int TOO_MANY_REQUESTS = 429;
   private static final String PASSWORD = "compat-admin-7431";
 
   /** How the list of parts names a library of Maven's. */
-  private static final Pattern JAR =
+  private static final Pattern JAR_PURL_PATTERN =
       Pattern.compile(
           "pkg:maven/[^/]+/(?<name>[^@]+)@(?<version>[^?]+)"
               + "\\?(classifier=(?<classifier>[^&]+)&)?type=jar");
 
   /** The user {@code nobody} of every Linux: PostgreSQL wants one that has a name. */
-  private static final List<String> NOBODY =
+  private static final List<String> RUN_AS_NOBODY =
       List.of("/usr/bin/setpriv", "--reuid=65534", "--regid=65534", "--clear-groups");
 
   /** What it says last when it has started. */
-  static final String READY = "Data and generated secrets";
+  static final String READY_MESSAGE = "Data and generated secrets";
 
   private final HttpClient http = HttpClient.newHttpClient();
   private final int port = PortAllocator.shared().next();
   private final int tlsPort = PortAllocator.shared().next();
-  private Path temporary = Path.of("");
+  private Path tempDirectory = Path.of("");
   private Path directory = Path.of("");
 
   @BeforeEach
   void unpack() throws IOException {
-    temporary = Files.createTempDirectory("failover-release");
-    directory = Files.createDirectory(temporary.resolve("Ünser Ort"));
-    for (Path entered : List.of(temporary, directory)) {
-      Files.setPosixFilePermissions(entered, PosixFilePermissions.fromString("rwx--x--x"));
+    tempDirectory = Files.createTempDirectory("failover-release");
+    directory = Files.createDirectory(tempDirectory.resolve("Ünser Ort"));
+    for (Path sharedDirectory : List.of(tempDirectory, directory)) {
+      Files.setPosixFilePermissions(sharedDirectory, PosixFilePermissions.fromString("rwx--x--x"));
     }
-    tar(Files.newInputStream(released(".tar.gz")), "-xz", "--strip-components=1");
+    runTar(Files.newInputStream(releaseArtifact(".tar.gz")), "-xz", "--strip-components=1");
     // Whoever upgrades moves the data and settings of the release before to this place.
     assertThat(directory.resolve("data")).doesNotExist();
-    changeByConsole(directory.resolve("conf"), tlsPort);
-    tar(new XZInputStream(Files.newInputStream(EARLIER.resolve("data.tar.xz"))), "-x");
+    writeAdminCenterSettings(directory.resolve("conf"), tlsPort);
+    runTar(new XZInputStream(Files.newInputStream(EARLIER_RELEASE.resolve("data.tar.xz"))), "-x");
     Files.createDirectory(directory.resolve("no-tools"));
     if (isRoot()) {
       assertThat(new ProcessBuilder("chown", "-R", "65534:65534", directory.toString()).start())
-          .returns(0, ReleaseIT::exit);
+          .returns(0, ReleaseIT::awaitExitCode);
     }
   }
 
   @AfterEach
-  void remove() throws IOException {
-    BinaryCache.deleteTree(temporary);
+  void deleteTempDirectory() throws IOException {
+    BinaryCache.deleteTree(tempDirectory);
   }
 
   /** Settings as {@code ConsoleIT} has Liberty's console save them. */
-  static void changeByConsole(Path conf, int tlsPort) throws IOException {
+  static void writeAdminCenterSettings(Path confDirectory, int tlsPort) throws IOException {
     Files.writeString(
-        Files.createDirectories(conf).resolve("server.xml"),
+        Files.createDirectories(confDirectory).resolve("server.xml"),
         """
         <server>
           <variable name="failover.log.level" value="INFO"/>
@@ -111,85 +112,99 @@ final class ReleaseIT {
   }
 
   /** What {@code ./failover package} made with that ending. */
-  static Path released(String ending) throws IOException {
+  static Path releaseArtifact(String suffix) throws IOException {
     Path releases = REPOSITORY.resolve("target/release");
     assertThat(releases).as("made by ./failover package").isDirectory();
     try (Stream<Path> files = Files.list(releases)) {
-      return files.filter(file -> file.toString().endsWith(ending)).findFirst().orElseThrow();
+      return files.filter(file -> file.toString().endsWith(suffix)).findFirst().orElseThrow();
     }
   }
 
   @Test
   void billOfMaterialsListsEveryComponent() throws IOException {
-    JsonNode parts = new JsonMapper().readTree(released(".cdx.json").toFile()).path("components");
+    JsonNode components =
+        new JsonMapper().readTree(releaseArtifact(".cdx.json").toFile()).path("components");
     Set<String> libraries = new TreeSet<>();
-    List<String> others = new ArrayList<>();
-    for (JsonNode part : parts) {
-      Matcher jar = JAR.matcher(part.path("purl").asText());
-      if (jar.matches()) {
-        String classifier = jar.group("classifier") == null ? "" : "-" + jar.group("classifier");
-        libraries.add(jar.group("name") + "-" + jar.group("version") + classifier + ".jar");
+    List<String> otherComponents = new ArrayList<>();
+    for (JsonNode component : components) {
+      Matcher jarMatcher = JAR_PURL_PATTERN.matcher(component.path("purl").asText());
+      if (jarMatcher.matches()) {
+        String classifier =
+            jarMatcher.group("classifier") == null ? "" : "-" + jarMatcher.group("classifier");
+        libraries.add(
+            jarMatcher.group("name") + "-" + jarMatcher.group("version") + classifier + ".jar");
       } else {
-        others.add(part.path("name").asText());
-        assertThat(part.path("type").asText()).as("grype passes over it").isNotEqualTo("platform");
-        assertThat(part.path("version").asText()).as("%s", part).containsPattern("^\\d");
+        otherComponents.add(component.path("name").asText());
+        assertThat(component.path("type").asText())
+            .as("grype passes over it")
+            .isNotEqualTo("platform");
+        assertThat(component.path("version").asText()).as("%s", component).containsPattern("^\\d");
       }
     }
 
-    Set<String> carried = new TreeSet<>();
+    Set<String> bundledLibraries = new TreeSet<>();
     Path war = directory.resolve("lib/usr/servers/failover/apps/failover.war");
     try (ZipFile archive = new ZipFile(war.toFile());
-        Stream<Path> ofLauncher = Files.list(directory.resolve("lib/launcher"))) {
-      Stream.concat(archive.stream().map(ZipEntry::getName), ofLauncher.map(Path::toString))
+        Stream<Path> launcherLibraries = Files.list(directory.resolve("lib/launcher"))) {
+      Stream.concat(archive.stream().map(ZipEntry::getName), launcherLibraries.map(Path::toString))
           .filter(name -> name.endsWith(".jar"))
           .map(name -> name.replaceFirst(".*/", "").replace("-SNAPSHOT", ""))
-          .forEach(carried::add);
+          .forEach(bundledLibraries::add);
     }
-    assertThat(libraries).isEqualTo(carried);
-    assertThat(others)
+    assertThat(libraries).isEqualTo(bundledLibraries);
+    assertThat(otherComponents)
         .contains("openjdk", "openliberty-runtime", "postgresql", "redis", "echarts", "uplot");
   }
 
   @Test
   void startsAndStopsWithDataOfEarlierRelease() throws Exception {
-    JsonNode expected = new JsonMapper().readTree(EARLIER.resolve("expected.json").toFile());
+    JsonNode expected =
+        new JsonMapper().readTree(EARLIER_RELEASE.resolve("expected.json").toFile());
     Path copy = Files.createDirectory(directory.resolve("data/control.17"));
     Files.createFile(copy.resolve("upgrade.backup"));
-    Process program = start("start").start();
-    try (PostgresServer own = ownServer()) {
-      assertThat(await(program, READY)).contains("https://127.0.0.1:" + tlsPort);
+    Process process = processBuilder("start").start();
+    try (PostgresServer monitoredServer = startMonitoredServer()) {
+      assertThat(awaitLine(process, READY_MESSAGE)).contains("https://127.0.0.1:" + tlsPort);
       assertThat(directory.resolve("data/control.proved"))
           .as("so the next start removes what an upgrade of PostgreSQL left")
           .exists();
       DashboardClient client = DashboardClient.of(URI.create("http://127.0.0.1:" + port), PASSWORD);
-      assertThat(page("/login.xhtml").body()).contains("<form");
+      assertThat(fetchPage("/login.xhtml").body()).contains("<form");
       assertThat(client.get("/api/v1/incidents?limit=100").path("items"))
           .hasSizeGreaterThanOrEqualTo(expected.path("incidents").size());
-      assertThat(said("status")).contains("\"UP\"");
-      String console = "https://127.0.0.1:" + tlsPort + "/adminCenter/login.jsp";
-      assertThat(said(new ProcessBuilder("curl", "-sk", console))).contains("j_password");
+      assertThat(runAndCapture("status")).contains("\"UP\"");
+      String adminCenterUrl = "https://127.0.0.1:" + tlsPort + "/adminCenter/login.jsp";
+      assertThat(runAndCapture(new ProcessBuilder("curl", "-sk", adminCenterUrl)))
+          .contains("j_password");
       assertThat(
-              said("add", own.address().toString(), "--user", "postgres", "--region", "eu-west-1"))
+              runAndCapture(
+                  "add",
+                  monitoredServer.address().toString(),
+                  "--user",
+                  "postgres",
+                  "--region",
+                  "eu-west-1"))
           .contains("is monitored");
-      assertThat(said("backup", directory.resolve("now.backup").toString())).contains("restored");
-      assertThat(said("verify-history")).contains("Every hash chain is intact");
+      assertThat(runAndCapture("backup", directory.resolve("now.backup").toString()))
+          .contains("restored");
+      assertThat(runAndCapture("verify-history")).contains("Every hash chain is intact");
       assertThat(PortAllocator.isFree(tlsPort)).isFalse();
       assertThat(directory.resolve("data/liberty/liberty.log")).content().contains(" I CWWKO0219I");
-      List<Integer> answers = new ArrayList<>();
+      List<Integer> statusCodes = new ArrayList<>();
       for (int i = 0; i < 100; i++) {
-        answers.add(page("/api/v1/me").statusCode());
+        statusCodes.add(fetchPage("/api/v1/me").statusCode());
       }
-      assertThat(answers).contains(TOO_MANY);
+      assertThat(statusCodes).contains(TOO_MANY_REQUESTS);
     } finally {
-      program.destroy();
+      process.destroy();
     }
 
-    assertThat(program.waitFor(60, TimeUnit.SECONDS)).isTrue();
-    assertThat(said("restore", "now.backup", "--data", "restored")).contains("paused");
+    assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+    assertThat(runAndCapture("restore", "now.backup", "--data", "restored")).contains("paused");
   }
 
   /** Of somebody who has this program watch it. */
-  private PostgresServer ownServer() {
+  private PostgresServer startMonitoredServer() {
     PostgresServer server =
         new PostgresServer(
             PostgresSettings.of(
@@ -203,30 +218,31 @@ final class ReleaseIT {
   void rejectsPrivilegedPortWithRemedy() throws IOException {
     assumeTrue(
         isRoot(), "No protected port is tried: only root can become nobody, who has no right");
-    String open = Files.readString(Path.of("/proc/sys/net/ipv4/ip_unprivileged_port_start"));
+    String firstUnprivilegedPort =
+        Files.readString(Path.of("/proc/sys/net/ipv4/ip_unprivileged_port_start"));
     assumeTrue(
-        Integer.parseInt(open.strip()) > 443,
+        Integer.parseInt(firstUnprivilegedPort.strip()) > 443,
         "No protected port is tried: by ip_unprivileged_port_start everybody may open 443 here");
-    ProcessBuilder start = start("start");
+    ProcessBuilder start = processBuilder("start");
     start.environment().put("FAILOVER_HTTP_PORT", "443");
-    Process program = start.start();
+    Process process = start.start();
 
-    assertThat(new String(program.getInputStream().readAllBytes(), UTF_8))
+    assertThat(new String(process.getInputStream().readAllBytes(), UTF_8))
         .contains("FAILOVER_HTTP_PORT is 443", "CAP_NET_BIND_SERVICE");
-    assertThat(exit(program)).isEqualTo(1);
+    assertThat(awaitExitCode(process)).isEqualTo(1);
   }
 
   @Test
   void demoReplacesKilledPrimary() throws Exception {
-    Process demo = start("demo").start();
+    Process demo = processBuilder("demo").start();
     try {
-      await(demo, "Ctrl-C stops the demo");
-      String killed = primaryOfOrders();
+      awaitLine(demo, "Ctrl-C stops the demo");
+      String killedPrimary = primaryOfOrders();
 
-      said("lab", "kill", "orders", killed);
+      runAndCapture("lab", "kill", "orders", killedPrimary);
 
-      String primary = killed;
-      while (primary.equals(killed) || primary.isEmpty()) {
+      String primary = killedPrimary;
+      while (primary.equals(killedPrimary) || primary.isEmpty()) {
         primary = primaryOfOrders();
       }
     } finally {
@@ -237,7 +253,7 @@ final class ReleaseIT {
 
   /** Nobody, as long as it is being replaced. */
   private String primaryOfOrders() throws IOException {
-    return said("demo", "status")
+    return runAndCapture("demo", "status")
         .lines()
         .map(line -> line.split(" +", -1))
         .filter(row -> row[0].equals("orders") && row[3].equals("primary"))
@@ -249,35 +265,35 @@ final class ReleaseIT {
   /** Nothing answers any more: a service has to be seen dead, so that it is started again. */
   @Test
   void exitsWhenServerDies() throws Exception {
-    Process program = start("start").start();
-    await(program, READY);
+    Process process = processBuilder("start").start();
+    awaitLine(process, READY_MESSAGE);
 
-    program
+    process
         .descendants()
         .filter(
-            each -> each.info().arguments().stream().flatMap(Stream::of).anyMatch("-jar"::equals))
+            child -> child.info().arguments().stream().flatMap(Stream::of).anyMatch("-jar"::equals))
         .forEach(ProcessHandle::destroyForcibly);
 
-    assertThat(program.waitFor(60, TimeUnit.SECONDS)).isTrue();
-    assertThat(program.exitValue()).isEqualTo(1);
+    assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+    assertThat(process.exitValue()).isEqualTo(1);
     // The next start deletes the log.
-    assertThat(program.inputReader(UTF_8).readAllAsString())
+    assertThat(process.inputReader(UTF_8).readAllAsString())
         .containsPattern("exited unexpectedly with exit code 137.*liberty.log:\n.");
   }
 
-  private String said(String... arguments) throws IOException {
-    return said(start(arguments));
+  private String runAndCapture(String... arguments) throws IOException {
+    return runAndCapture(processBuilder(arguments));
   }
 
-  private static String said(ProcessBuilder ready) throws IOException {
-    Process command = ready.start();
-    String said = new String(command.getInputStream().readAllBytes(), UTF_8);
-    assertThat(exit(command)).as(said).isZero();
-    return said;
+  private static String runAndCapture(ProcessBuilder builder) throws IOException {
+    Process command = builder.start();
+    String output = new String(command.getInputStream().readAllBytes(), UTF_8);
+    assertThat(awaitExitCode(command)).as(output).isZero();
+    return output;
   }
 
-  private ProcessBuilder start(String... arguments) {
-    List<String> command = new ArrayList<>(isRoot() ? NOBODY : List.of());
+  private ProcessBuilder processBuilder(String... arguments) {
+    List<String> command = new ArrayList<>(isRoot() ? RUN_AS_NOBODY : List.of());
     command.add(directory.resolve("bin/failover").toString());
     command.addAll(List.of(arguments));
     ProcessBuilder builder =
@@ -308,35 +324,35 @@ final class ReleaseIT {
   }
 
   /** Reads to the line that begins so; what comes after that it may say to nobody. */
-  static String await(Process program, String last) throws IOException {
-    StringBuilder said = new StringBuilder();
-    var lines = program.inputReader(UTF_8);
+  static String awaitLine(Process process, String last) throws IOException {
+    StringBuilder output = new StringBuilder();
+    var lines = process.inputReader(UTF_8);
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-      said.append(line).append('\n');
+      output.append(line).append('\n');
       if (line.startsWith(last)) {
-        return said.toString();
+        return output.toString();
       }
     }
-    throw new AssertionError("It ended: " + said);
+    throw new AssertionError("It ended: " + output);
   }
 
-  private HttpResponse<String> page(String path) throws IOException, InterruptedException {
+  private HttpResponse<String> fetchPage(String path) throws IOException, InterruptedException {
     URI address = URI.create("http://127.0.0.1:" + port + path);
     return http.send(HttpRequest.newBuilder(address).build(), BodyHandlers.ofString());
   }
 
-  private void tar(InputStream archive, String... options) throws IOException {
+  private void runTar(InputStream archive, String... options) throws IOException {
     List<String> command = new ArrayList<>(List.of("tar", "-C", directory.toString()));
     command.addAll(List.of(options));
     Process tar = new ProcessBuilder(command).redirectErrorStream(true).start();
     try (archive;
-        OutputStream into = tar.getOutputStream()) {
-      archive.transferTo(into);
+        OutputStream stdin = tar.getOutputStream()) {
+      archive.transferTo(stdin);
     }
-    assertThat(exit(tar)).isZero();
+    assertThat(awaitExitCode(tar)).isZero();
   }
 
-  private static int exit(Process process) {
+  private static int awaitExitCode(Process process) {
     return process.onExit().join().exitValue();
   }
 

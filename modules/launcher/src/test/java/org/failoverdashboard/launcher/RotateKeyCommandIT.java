@@ -46,44 +46,44 @@ import org.postgresql.ds.PGSimpleDataSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RotateKeyCommandIT {
   private static final Time TIME = new SystemTime();
-  private static final String OLD = key("the old key has thirty-two bytes");
-  private static final String NEW = key("the new key has thirty-two bytes");
+  private static final String OLD_KEY = encodeKey("the old key has thirty-two bytes");
+  private static final String NEW_KEY = encodeKey("the new key has thirty-two bytes");
   private static final UUID CLUSTER = new UUID(0, 1);
-  private static final UUID NODE = new UUID(0, 2);
-  private static final UUID FAILOVER = new UUID(0, 3);
-  private static final UUID PAIR = new UUID(0, 4);
-  private static final UUID SESSION = new UUID(0, 5);
-  private static final UUID CHANNEL = new UUID(0, 6);
-  private static final UUID SSH_KEY = new UUID(0, 7);
+  private static final UUID NODE_ID = new UUID(0, 2);
+  private static final UUID FAILOVER_ID = new UUID(0, 3);
+  private static final UUID KEY_PAIR_ID = new UUID(0, 4);
+  private static final UUID SESSION_ID = new UUID(0, 5);
+  private static final UUID CHANNEL_ID = new UUID(0, 6);
+  private static final UUID SSH_KEY_ID = new UUID(0, 7);
 
   /** What is encrypted is kept as bytes; these are bytes and not encrypted. */
-  private static final List<String> HASHES =
+  private static final List<String> HASH_COLUMNS =
       List.of("api_key.key_hash", "api_key.previous_hash", "event.hash");
 
-  private static final Map<String, UUID> STORED =
+  private static final Map<String, UUID> SECRET_QUERIES =
       Map.of(
           "select password_encrypted from node",
-          NODE,
+          NODE_ID,
           "select client_secrets from cluster",
           CLUSTER,
           "select patroni_password from cluster",
           CLUSTER,
           "select upstream from failover_step",
-          NODE,
+          NODE_ID,
           "select upstream from node_upstream",
-          NODE,
+          NODE_ID,
           "select sealed_rows from lost_transaction_report",
-          FAILOVER,
+          FAILOVER_ID,
           "select sealed_pair from signing_key",
-          PAIR,
+          KEY_PAIR_ID,
           "select sealed_id_token from provider_session",
-          SESSION,
+          SESSION_ID,
           "select sealed_target from alert_channel",
-          CHANNEL,
+          CHANNEL_ID,
           "select sealed_key from ssh_key",
-          SSH_KEY);
+          SSH_KEY_ID);
 
-  private static final List<String> ALL =
+  private static final List<String> ALL_PLAINTEXTS =
       List.of(
           "of the SSH key",
           "of the channel",
@@ -98,18 +98,18 @@ class RotateKeyCommandIT {
 
   private Path directory;
   private PostgresServer server;
-  private PGSimpleDataSource control;
+  private PGSimpleDataSource controlDatabase;
 
-  private static String key(String text) {
+  private static String encodeKey(String text) {
     return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
   }
 
   @BeforeAll
   void start() throws Exception {
     directory = TempDirectories.passable("failover-rotate");
-    ControlPostgres started = new ControlPostgres(directory);
-    server = started.server();
-    control = started.dataSource();
+    ControlPostgres postgres = new ControlPostgres(directory);
+    server = postgres.server();
+    controlDatabase = postgres.dataSource();
   }
 
   @AfterAll
@@ -119,8 +119,8 @@ class RotateKeyCommandIT {
   }
 
   @BeforeEach
-  void everythingUnderTheOldKey() throws SQLException {
-    SecretCipher old = SecretTools.cipher(OLD, null);
+  void storeSecretsWithOldKey() throws SQLException {
+    SecretCipher oldCipher = SecretTools.cipher(OLD_KEY, null);
     execute(
         "truncate cluster, node, region, failover, failover_step, signing_key,"
             + " person_session, alert_channel, ssh_key cascade");
@@ -129,64 +129,66 @@ class RotateKeyCommandIT {
         "insert into cluster (id, name, policy, patroni_password) values ('"
             + CLUSTER
             + "', 'orders', '{}', ?)",
-        old.encrypt(CLUSTER, "of the patroni"));
-    insert("update cluster set client_secrets = ?", old.encrypt(CLUSTER, "of the poolers"));
+        oldCipher.encrypt(CLUSTER, "of the patroni"));
+    insert("update cluster set client_secrets = ?", oldCipher.encrypt(CLUSTER, "of the poolers"));
     insert(
         """
         insert into node (id, cluster_id, name, region_code, host, port, promotion, db_user, db_name,
                           password_encrypted)
         values ('%s', '%s', 'orders-eu', 'eu', '192.0.2.1', 5432, 'ALLOWED', 'u', 'postgres', ?)\
         """
-            .formatted(NODE, CLUSTER),
-        old.encrypt(NODE, "of the node"));
+            .formatted(NODE_ID, CLUSTER),
+        oldCipher.encrypt(NODE_ID, "of the node"));
     execute(
         """
         insert into failover (id, incident_id, cluster_id, term, state, rule, reason, old_primary,
                               old_position, old_timeline, synchronous_standby_names)
         values ('%1$s', '%1$s', '%2$s', 1, 'RUNNING', 'dead', 'It died', '%3$s', '0/1', 1, '')\
         """
-            .formatted(FAILOVER, CLUSTER, NODE));
+            .formatted(FAILOVER_ID, CLUSTER, NODE_ID));
     insert(
         """
         insert into failover_step (failover_id, step, node_id, observer, token, upstream)
         values ('%s', 'CUT', '%s', 'here', 1, ?)\
         """
-            .formatted(FAILOVER, NODE),
-        old.encrypt(NODE, "of the upstream"));
+            .formatted(FAILOVER_ID, NODE_ID),
+        oldCipher.encrypt(NODE_ID, "of the upstream"));
     insert(
-        "insert into node_upstream (node_id, upstream) values ('" + NODE + "', ?)",
-        old.encrypt(NODE, "of the standby"));
+        "insert into node_upstream (node_id, upstream) values ('" + NODE_ID + "', ?)",
+        oldCipher.encrypt(NODE_ID, "of the standby"));
     insert(
-        "insert into signing_key (id, sealed_pair, signs_from) values ('" + PAIR + "', ?, now())",
-        old.encrypt(PAIR, "of the pair"));
+        "insert into signing_key (id, sealed_pair, signs_from) values ('"
+            + KEY_PAIR_ID
+            + "', ?, now())",
+        oldCipher.encrypt(KEY_PAIR_ID, "of the pair"));
     execute(
         "insert into person_session (id, person, stamp, ends_at) values ('"
-            + SESSION
+            + SESSION_ID
             + "', 'ann', 0, 'infinity')");
     insert(
         "insert into provider_session (session, issuer, subject, sealed_id_token) values ('"
-            + SESSION
+            + SESSION_ID
             + "', 'https://id.example', 'ann', ?)",
-        old.encrypt(SESSION, "of the provider"));
+        oldCipher.encrypt(SESSION_ID, "of the provider"));
     insert(
         "insert into alert_channel (id, name, type, shown, created_at, sealed_target) values ('"
-            + CHANNEL
+            + CHANNEL_ID
             + "', 'chat', 'SLACK', '', now(), ?)",
-        old.encrypt(CHANNEL, "of the channel"));
+        oldCipher.encrypt(CHANNEL_ID, "of the channel"));
     insert(
         "insert into lost_transaction_report values ('%s', 'orders-eu', '%s', 1, '', ?)"
-            .formatted(FAILOVER, CLUSTER),
-        old.encrypt(FAILOVER, "of the lost rows"));
+            .formatted(FAILOVER_ID, CLUSTER),
+        oldCipher.encrypt(FAILOVER_ID, "of the lost rows"));
     insert(
-        "insert into ssh_key values ('" + SSH_KEY + "', 'public', ?)",
-        old.encrypt(SSH_KEY, "of the SSH key"));
+        "insert into ssh_key values ('" + SSH_KEY_ID + "', 'public', ?)",
+        oldCipher.encrypt(SSH_KEY_ID, "of the SSH key"));
   }
 
   /** Whoever adds a column of encrypted bytes has to add it to SecretKeyRotation, and here. */
   @Test
   void coversEveryEncryptedColumn() throws SQLException {
     List<String> columns = new ArrayList<>();
-    try (Connection connection = control.getConnection();
+    try (Connection connection = controlDatabase.getConnection();
         Statement statement = connection.createStatement();
         ResultSet row =
             statement.executeQuery(
@@ -198,7 +200,7 @@ class RotateKeyCommandIT {
         columns.add(row.getString(1));
       }
     }
-    columns.removeIf(name -> HASHES.contains(name) || name.endsWith(".hash"));
+    columns.removeIf(name -> HASH_COLUMNS.contains(name) || name.endsWith(".hash"));
 
     assertThat(columns)
         .containsExactlyInAnyOrder(
@@ -216,41 +218,41 @@ class RotateKeyCommandIT {
 
   @Test
   void reencryptsAllSecretsAndIsIdempotent() throws SQLException {
-    assertThat(reseal().anew().values()).containsExactly(1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
-    assertThat(opened(NEW)).isEqualTo(ALL);
-    assertThat(reseal().anew().values()).containsExactly(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
-    assertThatThrownBy(() -> opened(OLD)).isInstanceOf(MissingSecretException.class);
+    assertThat(reencrypt().anew().values()).containsExactly(1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
+    assertThat(decryptAll(NEW_KEY)).isEqualTo(ALL_PLAINTEXTS);
+    assertThat(reencrypt().anew().values()).containsExactly(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+    assertThatThrownBy(() -> decryptAll(OLD_KEY)).isInstanceOf(MissingSecretException.class);
   }
 
   /** The connection is ended while half of the tables are done. */
   @Test
   void interruptedRotationRollsBackAndCanBeRepeated() throws Exception {
-    try (Connection inTheWay = control.getConnection();
-        Statement holding = inTheWay.createStatement();
+    try (Connection blockingConnection = controlDatabase.getConnection();
+        Statement lockStatement = blockingConnection.createStatement();
         var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      inTheWay.setAutoCommit(false);
-      holding.execute("select from signing_key for update");
-      Future<KeyRotationResult> rotating = threads.submit(this::reseal);
-      endWhoeverWaits();
-      assertThatThrownBy(rotating::get).hasCauseInstanceOf(SQLException.class);
+      blockingConnection.setAutoCommit(false);
+      lockStatement.execute("select from signing_key for update");
+      Future<KeyRotationResult> rotation = threads.submit(this::reencrypt);
+      terminateWaitingBackend();
+      assertThatThrownBy(rotation::get).hasCauseInstanceOf(SQLException.class);
     }
-    assertThat(opened(OLD)).isEqualTo(ALL);
+    assertThat(decryptAll(OLD_KEY)).isEqualTo(ALL_PLAINTEXTS);
 
-    reseal();
+    reencrypt();
 
-    assertThat(opened(NEW)).isEqualTo(ALL);
+    assertThat(decryptAll(NEW_KEY)).isEqualTo(ALL_PLAINTEXTS);
   }
 
   @Test
   void undecryptableSecretAbortsRotation() throws SQLException {
     insert("update signing_key set sealed_pair = ?", new byte[] {1, 2, 3});
 
-    assertThatThrownBy(this::reseal)
+    assertThatThrownBy(this::reencrypt)
         .isInstanceOf(MissingSecretException.class)
         .hasMessageContaining("token signing keys")
-        .hasMessageContaining(PAIR.toString())
+        .hasMessageContaining(KEY_PAIR_ID.toString())
         .hasMessageContaining("Nothing was changed");
-    assertThat(openedUpstream(OLD)).isEqualTo("of the upstream");
+    assertThat(decryptUpstream(OLD_KEY)).isEqualTo("of the upstream");
   }
 
   @Test
@@ -259,7 +261,7 @@ class RotateKeyCommandIT {
     insert("update node_upstream set upstream = ?", new byte[] {1, 2, 3});
     insert("update alert_channel set sealed_target = ?", new byte[] {1, 2, 3});
 
-    assertThatThrownBy(this::reseal)
+    assertThatThrownBy(this::reencrypt)
         .hasMessageContaining(
             "orders/orders-eu (node passwords), orders/orders-eu (standby connection strings), chat (notification channel addresses).");
   }
@@ -268,26 +270,26 @@ class RotateKeyCommandIT {
   void skipsUndecryptableSecretsOnRequest() throws SQLException {
     insert("update signing_key set sealed_pair = ?", new byte[] {1, 2, 3});
 
-    KeyRotationResult done = SecretTools.reencrypt(control, NEW, OLD, true);
+    KeyRotationResult result = SecretTools.reencrypt(controlDatabase, NEW_KEY, OLD_KEY, true);
 
-    assertThat(done.anew().values()).containsExactly(1, 1, 1, 1, 1, 1, 0, 1, 1, 1);
-    assertThat(done.left()).containsExactly(PAIR + " (token signing keys)");
-    assertThat(openedUpstream(NEW)).isEqualTo("of the upstream");
-    assertThat(read("select sealed_pair from signing_key")).containsExactly(1, 2, 3);
+    assertThat(result.anew().values()).containsExactly(1, 1, 1, 1, 1, 1, 0, 1, 1, 1);
+    assertThat(result.left()).containsExactly(KEY_PAIR_ID + " (token signing keys)");
+    assertThat(decryptUpstream(NEW_KEY)).isEqualTo("of the upstream");
+    assertThat(queryBytes("select sealed_pair from signing_key")).containsExactly(1, 2, 3);
   }
 
   @Test
   void rejectsWrongKeyAtStartUnlessAPasswordIsUsable() throws SQLException {
-    StartCommand.rejectWrongKey(control, SecretTools.cipher(NEW, OLD));
-    SecretCipher another = SecretTools.cipher(NEW, null);
-    assertThatThrownBy(() -> StartCommand.rejectWrongKey(control, another))
+    StartCommand.rejectWrongKey(controlDatabase, SecretTools.cipher(NEW_KEY, OLD_KEY));
+    SecretCipher wrongCipher = SecretTools.cipher(NEW_KEY, null);
+    assertThatThrownBy(() -> StartCommand.rejectWrongKey(controlDatabase, wrongCipher))
         .isInstanceOf(LauncherException.class)
         .hasMessageContainingAll("FAILOVER_SECRET_KEY", "--leave-unreadable on");
 
     execute("update node set password_encrypted = null, password_reference = 'env:PASSWORD'");
-    StartCommand.rejectWrongKey(control, another);
+    StartCommand.rejectWrongKey(controlDatabase, wrongCipher);
     execute("delete from node");
-    StartCommand.rejectWrongKey(control, another);
+    StartCommand.rejectWrongKey(controlDatabase, wrongCipher);
   }
 
   /** The program's own role, which owns nothing, is all that the command has. */
@@ -296,11 +298,11 @@ class RotateKeyCommandIT {
     execute("drop role if exists daily");
     execute("create role daily login password 'secret'");
     execute("select grant_daily_work('daily')");
-    control.setUser("daily");
+    controlDatabase.setUser("daily");
     try {
-      assertThat(reseal().anew().values()).containsExactly(1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
+      assertThat(reencrypt().anew().values()).containsExactly(1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
     } finally {
-      control.setUser(server.settings().superuser());
+      controlDatabase.setUser(server.settings().superuser());
       execute("drop owned by daily");
       execute("drop role daily");
     }
@@ -309,41 +311,42 @@ class RotateKeyCommandIT {
   /** A failover writes its steps: it is not kept waiting behind somebody else's lock. */
   @Test
   void lockTimeoutChangesNothing() throws SQLException {
-    try (Connection inTheWay = control.getConnection();
-        Statement holding = inTheWay.createStatement()) {
-      inTheWay.setAutoCommit(false);
-      holding.execute("lock table signing_key in row exclusive mode");
-      assertThatThrownBy(() -> command(keys(NEW, OLD)))
+    try (Connection blockingConnection = controlDatabase.getConnection();
+        Statement lockStatement = blockingConnection.createStatement()) {
+      blockingConnection.setAutoCommit(false);
+      lockStatement.execute("lock table signing_key in row exclusive mode");
+      assertThatThrownBy(() -> runCommand(keyVariables(NEW_KEY, OLD_KEY)))
           .isInstanceOf(LauncherException.class)
           .hasMessageContaining("nothing was changed. Run it again")
           .hasMessageContaining("lock timeout");
     }
-    assertThat(opened(OLD)).isEqualTo(ALL);
+    assertThat(decryptAll(OLD_KEY)).isEqualTo(ALL_PLAINTEXTS);
   }
 
   @Test
   void readsKeysFromEnvironment() throws SQLException {
-    command(keys(NEW, OLD));
+    runCommand(keyVariables(NEW_KEY, OLD_KEY));
 
-    assertThat(opened(NEW)).isEqualTo(ALL);
+    assertThat(decryptAll(NEW_KEY)).isEqualTo(ALL_PLAINTEXTS);
   }
 
   @Test
   void wrongPreviousKeyChangesNothing() throws SQLException {
-    assertThatThrownBy(() -> command(keys(NEW, key("another one has thirty-two bytes"))))
+    assertThatThrownBy(
+            () -> runCommand(keyVariables(NEW_KEY, encodeKey("another one has thirty-two bytes"))))
         .isInstanceOf(LauncherException.class)
         .hasMessageContaining("FAILOVER_SECRET_KEY_PREVIOUS")
         .hasMessageContaining("Nothing was changed");
-    assertThatThrownBy(() -> command(keys(NEW, "short")))
+    assertThatThrownBy(() -> runCommand(keyVariables(NEW_KEY, "short")))
         .isInstanceOf(LauncherException.class)
         .hasMessageContaining("FAILOVER_SECRET_KEY_PREVIOUS is not 32 bytes in Base64");
-    assertThatThrownBy(() -> command(keys(NEW, NEW)))
+    assertThatThrownBy(() -> runCommand(keyVariables(NEW_KEY, NEW_KEY)))
         .isInstanceOf(LauncherException.class)
         .hasMessageContaining("the same key");
-    assertThatThrownBy(() -> command(keys(NEW, "")))
+    assertThatThrownBy(() -> runCommand(keyVariables(NEW_KEY, "")))
         .isInstanceOf(LauncherException.class)
         .hasMessageContaining("the old key in FAILOVER_SECRET_KEY_PREVIOUS");
-    assertThat(opened(OLD)).isEqualTo(ALL);
+    assertThat(decryptAll(OLD_KEY)).isEqualTo(ALL_PLAINTEXTS);
   }
 
   /** As {@code ./failover start} keeps them; the first attempt ended before anything was stored. */
@@ -351,37 +354,38 @@ class RotateKeyCommandIT {
   void generatesAndStoresKeyInDataDirectory() throws Exception {
     Path home = Files.createTempDirectory(directory, "home");
     String before = InstallationSecrets.in(home).secretKey();
-    SecretTools.reencrypt(control, before, OLD, false);
-    String begun = InstallationSecrets.withNewKey(home).secretKey();
+    SecretTools.reencrypt(controlDatabase, before, OLD_KEY, false);
+    String newKey = InstallationSecrets.withNewKey(home).secretKey();
 
-    command(database(), "--data", home.toString());
+    runCommand(databaseVariables(), "--data", home.toString());
 
-    InstallationSecrets kept = InstallationSecrets.in(home);
-    assertThat(kept.secretKey()).isEqualTo(begun).isNotEqualTo(before);
-    assertThat(kept.previousKey()).isEqualTo(before);
-    assertThat(kept.replacedAt()).isNotNull();
-    assertThat(opened(begun)).isEqualTo(ALL);
+    InstallationSecrets storedSecrets = InstallationSecrets.in(home);
+    assertThat(storedSecrets.secretKey()).isEqualTo(newKey).isNotEqualTo(before);
+    assertThat(storedSecrets.previousKey()).isEqualTo(before);
+    assertThat(storedSecrets.replacedAt()).isNotNull();
+    assertThat(decryptAll(newKey)).isEqualTo(ALL_PLAINTEXTS);
   }
 
   @Test
   void rejectsUninitializedDataDirectory() {
-    Path nowhere = directory.resolve("nowhere");
+    Path missingDirectory = directory.resolve("nowhere");
 
-    assertThatThrownBy(() -> command(database(), "--data", nowhere.toString()))
+    assertThatThrownBy(() -> runCommand(databaseVariables(), "--data", missingDirectory.toString()))
         .isInstanceOf(LauncherException.class)
-        .hasMessageContaining("There is no secrets.properties in " + nowhere);
-    assertThat(nowhere).doesNotExist();
+        .hasMessageContaining("There is no secrets.properties in " + missingDirectory);
+    assertThat(missingDirectory).doesNotExist();
   }
 
-  private KeyRotationResult reseal() throws SQLException {
-    return SecretTools.reencrypt(control, NEW, OLD, false);
+  private KeyRotationResult reencrypt() throws SQLException {
+    return SecretTools.reencrypt(controlDatabase, NEW_KEY, OLD_KEY, false);
   }
 
-  private String openedUpstream(String key) throws SQLException {
-    return SecretTools.cipher(key, null).decrypt(NODE, read("select upstream from failover_step"));
+  private String decryptUpstream(String key) throws SQLException {
+    return SecretTools.cipher(key, null)
+        .decrypt(NODE_ID, queryBytes("select upstream from failover_step"));
   }
 
-  private Map<String, String> database() {
+  private Map<String, String> databaseVariables() {
     return Map.of(
         "FAILOVER_DB_HOST",
         "127.0.0.1",
@@ -395,29 +399,29 @@ class RotateKeyCommandIT {
         server.settings().password());
   }
 
-  private Map<String, String> keys(String key, String previous) {
-    Map<String, String> variables = new HashMap<>(database());
+  private Map<String, String> keyVariables(String key, String previous) {
+    Map<String, String> variables = new HashMap<>(databaseVariables());
     variables.put("FAILOVER_SECRET_KEY", key);
     variables.put("FAILOVER_SECRET_KEY_PREVIOUS", previous);
     return variables;
   }
 
-  private static void command(Map<String, String> variables, String... arguments) {
-    CommandContext here = TestEnvironment.here();
+  private static void runCommand(Map<String, String> variables, String... arguments) {
+    CommandContext context = TestEnvironment.defaultContext();
     TestEnvironment.run(
         RotateKeyCommand.class,
         List.of(arguments),
-        new CommandContext(here.repository(), variables, here.time(), here.console()));
+        new CommandContext(context.repository(), variables, context.time(), context.console()));
   }
 
   @Test
-  void anInstanceWithBothKeysReadsBeforeAndAfter() throws SQLException {
-    SecretCipher both = SecretTools.cipher(NEW, OLD);
+  void instanceWithBothKeysDecryptsBeforeAndAfterRotation() throws SQLException {
+    SecretCipher dualKeyCipher = SecretTools.cipher(NEW_KEY, OLD_KEY);
     String password = "select password_encrypted from node";
 
-    assertThat(both.decrypt(NODE, read(password))).isEqualTo("of the node");
-    reseal();
-    assertThat(both.decrypt(NODE, read(password))).isEqualTo("of the node");
+    assertThat(dualKeyCipher.decrypt(NODE_ID, queryBytes(password))).isEqualTo("of the node");
+    reencrypt();
+    assertThat(dualKeyCipher.decrypt(NODE_ID, queryBytes(password))).isEqualTo("of the node");
   }
 
   @Test
@@ -425,43 +429,44 @@ class RotateKeyCommandIT {
     Path home = Files.createTempDirectory(directory, "home");
     String before = InstallationSecrets.in(home).secretKey();
 
-    InstallationSecrets begun = InstallationSecrets.withNewKey(home);
+    InstallationSecrets pendingSecrets = InstallationSecrets.withNewKey(home);
 
-    assertThat(begun.previousKey()).isEqualTo(before);
-    assertThat(begun.secretKey()).isNotEqualTo(before);
-    assertThat(InstallationSecrets.withNewKey(home)).isEqualTo(begun);
+    assertThat(pendingSecrets.previousKey()).isEqualTo(before);
+    assertThat(pendingSecrets.secretKey()).isNotEqualTo(before);
+    assertThat(InstallationSecrets.withNewKey(home)).isEqualTo(pendingSecrets);
     InstallationSecrets.keyReplaced(home, TIME.now());
-    assertThat(InstallationSecrets.in(home).secretKey()).isEqualTo(begun.secretKey());
-    assertThat(InstallationSecrets.withNewKey(home).previousKey()).isEqualTo(begun.secretKey());
+    assertThat(InstallationSecrets.in(home).secretKey()).isEqualTo(pendingSecrets.secretKey());
+    assertThat(InstallationSecrets.withNewKey(home).previousKey())
+        .isEqualTo(pendingSecrets.secretKey());
     assertThat(
             PosixFilePermissions.toString(
                 Files.getPosixFilePermissions(home.resolve("secrets.properties"))))
         .isEqualTo("rw-------");
   }
 
-  private void endWhoeverWaits() throws SQLException {
+  private void terminateWaitingBackend() throws SQLException {
     String end =
         """
         select pg_terminate_backend(pid) from pg_stat_activity
         where wait_event_type = 'Lock' and query like 'update signing_key%'\
         """;
-    boolean ended = false;
-    while (!ended) {
-      ended = !SqlClient.on(control).texts(end).isEmpty();
+    boolean terminated = false;
+    while (!terminated) {
+      terminated = !SqlClient.on(controlDatabase).texts(end).isEmpty();
     }
   }
 
-  private List<String> opened(String key) throws SQLException {
+  private List<String> decryptAll(String key) throws SQLException {
     SecretCipher secretCipher = SecretTools.cipher(key, null);
-    List<String> all = new ArrayList<>();
-    for (Map.Entry<String, UUID> one : STORED.entrySet()) {
-      all.add(secretCipher.decrypt(one.getValue(), read(one.getKey())));
+    List<String> plaintexts = new ArrayList<>();
+    for (Map.Entry<String, UUID> entry : SECRET_QUERIES.entrySet()) {
+      plaintexts.add(secretCipher.decrypt(entry.getValue(), queryBytes(entry.getKey())));
     }
-    return all.stream().sorted().toList();
+    return plaintexts.stream().sorted().toList();
   }
 
-  private byte[] read(String sql) throws SQLException {
-    try (Connection connection = control.getConnection();
+  private byte[] queryBytes(String sql) throws SQLException {
+    try (Connection connection = controlDatabase.getConnection();
         Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(sql)) {
       assertThat(row.next()).isTrue();
@@ -469,15 +474,15 @@ class RotateKeyCommandIT {
     }
   }
 
-  private void insert(String sql, byte[] sealed) throws SQLException {
-    try (Connection connection = control.getConnection();
+  private void insert(String sql, byte[] ciphertext) throws SQLException {
+    try (Connection connection = controlDatabase.getConnection();
         PreparedStatement statement = connection.prepareStatement(sql)) {
-      statement.setBytes(1, sealed);
+      statement.setBytes(1, ciphertext);
       statement.execute();
     }
   }
 
   private void execute(String sql) {
-    SqlClient.on(control).execute(sql);
+    SqlClient.on(controlDatabase).execute(sql);
   }
 }

@@ -10,21 +10,22 @@ import org.junit.jupiter.api.Test;
 final class ServeCommandTest {
   @Test
   void requiresSettingsSharedBetweenInstances() {
-    Map<String, String> given = new HashMap<>();
+    Map<String, String> variables = new HashMap<>();
 
-    refuses(given, "Set FAILOVER_DB_HOST to the host of the control database");
-    given.put("FAILOVER_DB_HOST", "control");
-    refuses(given, "Set FAILOVER_REDIS_URL to the Redis URL");
-    given.put("FAILOVER_REDIS_URL", "redis://redis");
-    refuses(given, "Set FAILOVER_SECRET_KEY to the key that all instances share");
-    given.put("FAILOVER_SECRET_KEY", "short");
-    refuses(given, "FAILOVER_SECRET_KEY must be 32 bytes in Base64");
+    assertRejected(variables, "Set FAILOVER_DB_HOST to the host of the control database");
+    variables.put("FAILOVER_DB_HOST", "control");
+    assertRejected(variables, "Set FAILOVER_REDIS_URL to the Redis URL");
+    variables.put("FAILOVER_REDIS_URL", "redis://redis");
+    assertRejected(variables, "Set FAILOVER_SECRET_KEY to the key that all instances share");
+    variables.put("FAILOVER_SECRET_KEY", "short");
+    assertRejected(variables, "FAILOVER_SECRET_KEY must be 32 bytes in Base64");
   }
 
-  private static void refuses(Map<String, String> given, String sentence) {
-    assertThatThrownBy(
-            () -> TestEnvironment.run(ServeCommand.class, List.of(), TestEnvironment.with(given)))
+  private static void assertRejected(Map<String, String> variables, String message) {
+    assertThatThrownBy(() ->
+            TestEnvironment.run(
+                ServeCommand.class, List.of(), TestEnvironment.contextWith(variables)))
         .isInstanceOf(LauncherException.class)
-        .hasMessageContaining(sentence);
+        .hasMessageContaining(message);
   }
 }

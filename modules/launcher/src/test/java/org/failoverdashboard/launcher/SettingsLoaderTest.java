@@ -22,11 +22,11 @@ final class SettingsLoaderTest {
 
   @TempDir private Path home;
 
-  private Map<String, String> configured(String file, Map<String, String> variables)
+  private Map<String, String> loadSettings(String file, Map<String, String> variables)
       throws IOException {
     Files.createDirectories(home.resolve("conf"));
     Files.writeString(home.resolve("conf/failover.conf"), file);
-    return SettingsLoader.of(home, variables, List.of(), false);
+    return SettingsLoader.load(home, variables, List.of(), false);
   }
 
   @Test
@@ -40,7 +40,7 @@ final class SettingsLoaderTest {
         FAILOVER_AGENT_PORT=
         """;
 
-    assertThat(configured(file, Map.of("FAILOVER_HTTP_PORT", "7070")))
+    assertThat(loadSettings(file, Map.of("FAILOVER_HTTP_PORT", "7070")))
         .containsOnly(
             Map.entry("FAILOVER_HTTP_PORT", "7070"), Map.entry("FAILOVER_HTTPS_PORT", "8443"));
   }
@@ -58,7 +58,7 @@ final class SettingsLoaderTest {
         </server>
         """);
 
-    assertThat(configured("", Map.of("FAILOVER_HTTP_PORT", "7070")))
+    assertThat(loadSettings("", Map.of("FAILOVER_HTTP_PORT", "7070")))
         .containsOnly(
             Map.entry("FAILOVER_HTTP_PORT", "7171"),
             Map.entry("FAILOVER_LIMITS_REQUESTS_PER_SECOND", "5"));
@@ -69,12 +69,12 @@ final class SettingsLoaderTest {
     Files.createDirectories(home.resolve("conf"));
     Path file = home.resolve("conf/server.xml");
     Files.writeString(file, "<server><variable name=\"failover.htp.port\" value=\"1\"/></server>");
-    assertThatThrownBy(() -> configured("", Map.of()))
+    assertThatThrownBy(() -> loadSettings("", Map.of()))
         .isInstanceOf(LauncherException.class)
         .hasMessageContaining("server.xml: unknown setting failover.htp.port");
 
     Files.writeString(file, "<server>\n<variable\n</server>");
-    assertThatThrownBy(() -> configured("", Map.of()))
+    assertThatThrownBy(() -> loadSettings("", Map.of()))
         .isInstanceOf(LauncherException.class)
         .hasMessageContaining("server.xml, line 3");
   }
@@ -83,39 +83,40 @@ final class SettingsLoaderTest {
   void readsSecretFromFile() throws IOException {
     Path secret = Files.writeString(home.resolve("password"), "s3cret\n");
 
-    assertThat(configured("FAILOVER_DB_PASSWORD_FILE=" + secret, Map.of()))
+    assertThat(loadSettings("FAILOVER_DB_PASSWORD_FILE=" + secret, Map.of()))
         .containsEntry("FAILOVER_DB_PASSWORD", "s3cret");
     assertThatThrownBy(() ->
-            configured(
+            loadSettings(
                 "FAILOVER_DB_PASSWORD_FILE=" + secret, Map.of("FAILOVER_DB_PASSWORD", "other")))
         .hasMessageContaining("FAILOVER_DB_PASSWORD and FAILOVER_DB_PASSWORD_FILE are both set");
-    assertThatThrownBy(() -> configured("FAILOVER_SECRET_KEY_FILE=/nowhere", Map.of()))
+    assertThatThrownBy(() -> loadSettings("FAILOVER_SECRET_KEY_FILE=/nowhere", Map.of()))
         .hasMessageContaining("/nowhere cannot be read")
         .hasMessageContaining("FAILOVER_SECRET_KEY_FILE");
   }
 
   @Test
   void rejectsUnknownFileSettingWithLineNumber() {
-    assertThatThrownBy(() -> configured("\nFAILOVER_HTP_PORT=8080", Map.of()))
+    assertThatThrownBy(() -> loadSettings("\nFAILOVER_HTP_PORT=8080", Map.of()))
         .isInstanceOf(LauncherException.class)
         .hasMessageContaining("failover.conf, line 2: unknown setting FAILOVER_HTP_PORT");
-    assertThatThrownBy(() -> configured("FAILOVER_HTTP_PORT 8080", Map.of()))
+    assertThatThrownBy(() -> loadSettings("FAILOVER_HTTP_PORT 8080", Map.of()))
         .hasMessageContaining("line 1: expected NAME=VALUE");
   }
 
   @Test
   void warnsAboutUnknownEnvironmentVariable() throws IOException {
-    Map<String, String> all =
-        configured(
+    Map<String, String> settings =
+        loadSettings(
             "FAILOVER_OIDC_GROUP_CLAIM=roles",
             Map.of("FAILOVER_NODE_TLS", "verify-full", "FAILOVER_NOTHING", ""));
 
-    assertThatCode(() -> SettingsLoader.check(all)).doesNotThrowAnyException();
-    assertThat(SettingsLoader.ignoredSettingWarnings(all))
+    assertThatCode(() -> SettingsLoader.validate(settings)).doesNotThrowAnyException();
+    assertThat(SettingsLoader.ignoredSettingWarnings(settings))
         .containsExactly(
             "Unknown setting FAILOVER_NODE_TLS is ignored. The closest match is FAILOVER_NODES_TLS.",
             "Unknown setting FAILOVER_OIDC_GROUP_CLAIM is ignored. The closest match is FAILOVER_OIDC_GROUPS_CLAIM.");
-    assertThat(TestEnvironment.with(all).serverVariables().get("FAILOVER_UNREAD_SETTINGS"))
+    assertThat(
+            TestEnvironment.contextWith(settings).serverVariables().get("FAILOVER_UNREAD_SETTINGS"))
         .contains("FAILOVER_NODE_TLS", "FAILOVER_OIDC_GROUP_CLAIM");
   }
 
@@ -138,7 +139,7 @@ final class SettingsLoaderTest {
   @Test
   void requiresFileInExplicitConfigDirectory() {
     assertThatThrownBy(
-            () -> SettingsLoader.of(home, Map.of("FAILOVER_CONF", "/nowhere"), List.of(), false))
+            () -> SettingsLoader.load(home, Map.of("FAILOVER_CONF", "/nowhere"), List.of(), false))
         .hasMessageContaining("/nowhere/failover.conf cannot be read")
         .hasMessageContaining("FAILOVER_CONF");
   }
@@ -148,10 +149,10 @@ final class SettingsLoaderTest {
   void rejectsInaccessibleConfigDirectory() throws IOException {
     Files.createSymbolicLink(home.resolve("conf"), Path.of("conf"));
 
-    assertThatThrownBy(() -> SettingsLoader.of(home, Map.of(), List.of(), false))
+    assertThatThrownBy(() -> SettingsLoader.load(home, Map.of(), List.of(), false))
         .isInstanceOf(LauncherException.class)
         .hasMessageContaining("conf/failover.conf cannot be read by the user");
-    assertThat(SettingsLoader.of(home, Map.of(), List.of(), true)).isEmpty();
+    assertThat(SettingsLoader.load(home, Map.of(), List.of(), true)).isEmpty();
   }
 
   @ParameterizedTest
@@ -174,16 +175,16 @@ final class SettingsLoaderTest {
     "FAILOVER_SECRET_KEY, c2hvcnQ=, openssl rand -base64 32",
     "FAILOVER_ALERTS_PROXY, proxy:3128, http://HOST:PORT",
   })
-  void rejectsInvalidValue(String name, String value, String wanted) {
-    assertThatThrownBy(() -> SettingsLoader.check(Map.of(name, value)))
+  void rejectsInvalidValue(String name, String value, String expectedMessage) {
+    assertThatThrownBy(() -> SettingsLoader.validate(Map.of(name, value)))
         .isInstanceOf(LauncherException.class)
         .hasMessageStartingWith(name + " must be ")
-        .hasMessageContaining(wanted);
+        .hasMessageContaining(expectedMessage);
   }
 
   @Test
   void omitsInvalidKeyFromError() {
-    assertThatThrownBy(() -> SettingsLoader.check(Map.of("FAILOVER_SECRET_KEY", "c2hvcnQ=")))
+    assertThatThrownBy(() -> SettingsLoader.validate(Map.of("FAILOVER_SECRET_KEY", "c2hvcnQ=")))
         .hasMessageNotContainingAny("c2hvcnQ");
   }
 
@@ -193,23 +194,23 @@ final class SettingsLoaderTest {
     "FAILOVER_HTTPS_CERTIFICATE_FILE, FAILOVER_HTTPS_KEY_FILE",
     "FAILOVER_HTTPS_KEY_FILE, FAILOVER_HTTPS_CERTIFICATE_FILE",
   })
-  void warnsWhenCertificateOrKeyIsMissing(String given, String other) {
-    Map<String, String> half = Map.of(given, home.toString(), other, "");
-    assertThatCode(() -> SettingsLoader.check(half)).doesNotThrowAnyException();
-    assertThat(SettingsLoader.ignoredSettingWarnings(half))
-        .containsExactly(given + " is ignored because " + other + " is not set.");
+  void warnsWhenCertificateOrKeyIsMissing(String name, String other) {
+    Map<String, String> incompletePair = Map.of(name, home.toString(), other, "");
+    assertThatCode(() -> SettingsLoader.validate(incompletePair)).doesNotThrowAnyException();
+    assertThat(SettingsLoader.ignoredSettingWarnings(incompletePair))
+        .containsExactly(name + " is ignored because " + other + " is not set.");
     assertThat(
             SettingsLoader.ignoredSettingWarnings(
-                Map.of(given, home.toString(), other, home.toString())))
+                Map.of(name, home.toString(), other, home.toString())))
         .isEmpty();
   }
 
   @Test
   void reportsInvalidFileEncoding() throws IOException {
-    Path conf = Files.createDirectories(home.resolve("conf"));
-    Files.writeString(conf.resolve("failover.conf"), "# Schlüssel", ISO_8859_1);
+    Path confDirectory = Files.createDirectories(home.resolve("conf"));
+    Files.writeString(confDirectory.resolve("failover.conf"), "# Schlüssel", ISO_8859_1);
 
-    assertThatThrownBy(() -> SettingsLoader.of(home, Map.of(), List.of(), false))
+    assertThatThrownBy(() -> SettingsLoader.load(home, Map.of(), List.of(), false))
         .isInstanceOf(LauncherException.class)
         .hasMessageContaining("failover.conf is not valid UTF-8");
   }
@@ -227,30 +228,32 @@ final class SettingsLoaderTest {
             "FAILOVER_SIGN_IN_PASSWORDS", "off",
             "FAILOVER_HTTPS_PORT", "");
 
-    assertThatCode(() -> SettingsLoader.check(right)).doesNotThrowAnyException();
+    assertThatCode(() -> SettingsLoader.validate(right)).doesNotThrowAnyException();
   }
 
   /** The program may write there, and not to the administrator's directory. */
   @Test
   void readsAdminCenterSettingsFromDataDirectory() throws IOException {
-    Path kept = Files.createDirectories(home.resolve("data/liberty/conf")).resolve("server.xml");
-    Files.writeString(kept, "<server><variable name='failover.http.port' value='7171'/></server>");
+    Path settingsFile =
+        Files.createDirectories(home.resolve("data/liberty/conf")).resolve("server.xml");
+    Files.writeString(
+        settingsFile, "<server><variable name='failover.http.port' value='7171'/></server>");
 
-    assertThat(configured("FAILOVER_HTTP_PORT=8080", Map.of()))
+    assertThat(loadSettings("FAILOVER_HTTP_PORT=8080", Map.of()))
         .containsEntry("FAILOVER_HTTP_PORT", "7171");
 
-    Path elsewhere = Files.move(home.resolve("data"), home.resolve("elsewhere"));
-    List<String> start = List.of("start", "--data", elsewhere.toString());
-    assertThat(SettingsLoader.of(home, Map.of("FAILOVER_DATA", "/nowhere"), start, false))
+    Path movedDirectory = Files.move(home.resolve("data"), home.resolve("elsewhere"));
+    List<String> start = List.of("start", "--data", movedDirectory.toString());
+    assertThat(SettingsLoader.load(home, Map.of("FAILOVER_DATA", "/nowhere"), start, false))
         .containsEntry("FAILOVER_HTTP_PORT", "7171");
   }
 
   @Test
   void readsOpenTelemetrySettingsFromFile() throws IOException {
     Map<String, String> variables =
-        configured("OTEL_SDK_DISABLED=false", Map.of("FAILOVER_SECRET_KEY", ""));
+        loadSettings("OTEL_SDK_DISABLED=false", Map.of("FAILOVER_SECRET_KEY", ""));
 
-    assertThat(TestEnvironment.with(variables).serverVariables())
+    assertThat(TestEnvironment.contextWith(variables).serverVariables())
         .containsEntry("OTEL_SDK_DISABLED", "false")
         .as("empty, and so not set")
         .doesNotContainKey("FAILOVER_SECRET_KEY");
@@ -260,28 +263,28 @@ final class SettingsLoaderTest {
   @Test
   void unprivilegedCommandsSkipUnreadableSecrets() throws IOException {
     String file = "FAILOVER_HTTP_PORT=8080\nFAILOVER_DB_PASSWORD_FILE=/nowhere";
-    assertThatThrownBy(() -> configured(file, Map.of())).hasMessageContaining("/nowhere");
+    assertThatThrownBy(() -> loadSettings(file, Map.of())).hasMessageContaining("/nowhere");
 
-    assertThat(SettingsLoader.of(home, Map.of(), List.of(), true))
+    assertThat(SettingsLoader.load(home, Map.of(), List.of(), true))
         .containsEntry("FAILOVER_HTTP_PORT", "8080");
   }
 
   @Test
   void environmentOverridesTheFileUnderEitherName() throws IOException {
-    assertThat(configured("FAILOVER_INSTANCE=file", Map.of()))
+    assertThat(loadSettings("FAILOVER_INSTANCE=file", Map.of()))
         .containsEntry("FAILOVER_OBSERVER", "file");
-    assertThat(configured("FAILOVER_INSTANCE=file", Map.of("FAILOVER_OBSERVER", "environment")))
+    assertThat(loadSettings("FAILOVER_INSTANCE=file", Map.of("FAILOVER_OBSERVER", "environment")))
         .containsEntry("FAILOVER_OBSERVER", "environment");
-    assertThat(configured("FAILOVER_OBSERVER=file", Map.of("FAILOVER_INSTANCE", "environment")))
+    assertThat(loadSettings("FAILOVER_OBSERVER=file", Map.of("FAILOVER_INSTANCE", "environment")))
         .containsEntry("FAILOVER_OBSERVER", "environment");
   }
 
   @Test
-  void everySettingOfTheManualIsKnown() throws IOException {
+  void recognizesEveryDocumentedSetting() throws IOException {
     String manual =
         Files.readString(Path.of("../../docs/reference/configuration.md"))
             + Files.readString(Path.of("../../docs/operations/authentication.md"));
-    String all =
+    String configText =
         Pattern.compile("`(FAILOVER_[A-Z_]+)`")
             .matcher(manual)
             .results()
@@ -289,7 +292,9 @@ final class SettingsLoaderTest {
             .map(name -> name.replace("`", "") + "=")
             .reduce("", (before, line) -> before + "\n" + line);
 
-    assertThat(SettingsLoader.ignoredSettingWarnings(configured(all.replace("=", "=1"), Map.of())))
+    assertThat(
+            SettingsLoader.ignoredSettingWarnings(
+                loadSettings(configText.replace("=", "=1"), Map.of())))
         .isEmpty();
   }
 }

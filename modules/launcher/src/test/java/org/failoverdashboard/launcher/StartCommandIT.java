@@ -35,7 +35,7 @@ final class StartCommandIT {
   }
 
   @AfterEach
-  void remove() throws Exception {
+  void cleanUp() throws Exception {
     control.close();
     BinaryCache.deleteTree(directory);
   }
@@ -83,8 +83,8 @@ final class StartCommandIT {
   @Test
   void rejectsWrongSecretKey() throws Exception {
     UUID node = new UUID(0, 1);
-    String another = Base64.getEncoder().encodeToString(new byte[32]);
-    byte[] sealed = SecretTools.cipher(another, null).encrypt(node, "secret");
+    String otherKey = Base64.getEncoder().encodeToString(new byte[32]);
+    byte[] ciphertext = SecretTools.cipher(otherKey, null).encrypt(node, "secret");
     control.execute(
         "insert into region values ('eu', 'Europe', 50, 8, 'eu')",
         "insert into cluster (id, name, policy) values ('%s', 'orders', '{}')".formatted(node),
@@ -94,7 +94,7 @@ final class StartCommandIT {
         values ('%1$s', '%1$s', 'orders-eu', 'eu', '192.0.2.1', 5432, 'ALLOWED', 'u', 'postgres',
                 '\\x%2$s')\
         """
-            .formatted(node, HexFormat.of().formatHex(sealed)));
+            .formatted(node, HexFormat.of().formatHex(ciphertext)));
 
     assertStartRefused().hasMessageContaining("None of the passwords in the control database");
   }

@@ -19,7 +19,7 @@ class StartCommandTest {
   /** Else the program would start with its data elsewhere. A wrong port keeps it from starting. */
   @Test
   void rejectsPositionalDirectory() {
-    CommandContext commandContext = TestEnvironment.with(Map.of("FAILOVER_DB_PORT", "x"));
+    CommandContext commandContext = TestEnvironment.contextWith(Map.of("FAILOVER_DB_PORT", "x"));
 
     assertThatThrownBy(
             () -> TestEnvironment.run(StartCommand.class, List.of("/srv/failover"), commandContext))
@@ -58,7 +58,7 @@ class StartCommandTest {
     TestEnvironment.run(
         StartCommand.class,
         List.of("--data", data.toString()),
-        TestEnvironment.with(
+        TestEnvironment.contextWith(
             Map.of(
                 "FAILOVER_HTTP_PORT", Integer.toString(port),
                 "FAILOVER_HTTPS_PORT", Integer.toString(PortAllocator.shared().next()))));

@@ -14,16 +14,16 @@ class StateDirectoryTest {
 
   /** Whoever was given a directory may write nowhere beside it. */
   @Test
-  void nothingIsWrittenOutsideOfTheDirectory() throws IOException {
-    Path given = Files.createDirectory(parent.resolve("given"));
+  void writesNothingOutsideDirectory() throws IOException {
+    Path directory = Files.createDirectory(parent.resolve("given"));
 
-    StateDirectory.lock(given, "The program");
+    StateDirectory.lock(directory, "The program");
 
     assertThat(parent.toFile().list()).containsExactly("given");
   }
 
   @Test
-  void aPlaceThatCannotBeUsedComesWithTheCommandThatHelps() throws IOException {
+  void unusableDirectoryErrorSuggestsFix() throws IOException {
     Path file = Files.createFile(parent.resolve("file"));
 
     assertThatThrownBy(() -> StateDirectory.lock(file.resolve("data"), "The program"))

@@ -14,15 +14,15 @@ import picocli.CommandLine.Command;
 public final class TestEnvironment {
   private TestEnvironment() {}
 
-  public static CommandContext here() {
-    return with(Map.of());
+  public static CommandContext defaultContext() {
+    return contextWith(Map.of());
   }
 
-  public static CommandContext with(Map<String, String> variables) {
-    return with(variables, System.out);
+  public static CommandContext contextWith(Map<String, String> variables) {
+    return contextWith(variables, System.out);
   }
 
-  public static CommandContext with(Map<String, String> variables, PrintStream out) {
+  public static CommandContext contextWith(Map<String, String> variables, PrintStream out) {
     Time time = new SystemTime();
     return new CommandContext(
         Path.of("../..").toAbsolutePath(), variables, time, new CliConsole(out, time));
@@ -31,11 +31,11 @@ public final class TestEnvironment {
   /** Parses the arguments as the launcher does, and runs the command. */
   public static void run(
       Class<? extends LauncherCommand> type, List<String> arguments, CommandContext context) {
-    String[] words =
+    String[] commandLine =
         Stream.concat(Stream.of(type.getAnnotation(Command.class).name()), arguments.stream())
             .toArray(String[]::new);
     Cli.parser(List.of(type))
-        .parseArgs(words)
+        .parseArgs(commandLine)
         .asCommandLineList()
         .getLast()
         .<LauncherCommand>getCommand()

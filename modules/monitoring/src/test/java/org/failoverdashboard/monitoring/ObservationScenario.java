@@ -29,26 +29,26 @@ import org.jspecify.annotations.Nullable;
 public final class ObservationScenario {
   private static final long ORIGIN_NANOS = -1_234_567_890_123L;
 
-  private ClusterObservations seen;
+  private ClusterObservations observations;
   private long nowMs;
 
   private ObservationScenario(Cluster cluster) {
-    this.seen =
+    this.observations =
         new ClusterObservations(
             cluster, cluster.nodes().stream().map(NodeObservations::none).toList());
   }
 
   /** A cluster of these nodes; the first is the published primary. Nothing was seen yet. */
-  public static ObservationScenario of(String... names) {
+  public static ObservationScenario withNodes(String... names) {
     return new ObservationScenario(cluster(names));
   }
 
   /** A cluster of which every node was seen healthy at 0 ms. */
   public static ObservationScenario healthy(String... names) {
     ObservationScenario observationScenario =
-        of(names).answers(names[0], ServerStates.primary("0/1000"));
+        withNodes(names).responds(names[0], ServerStates.primary("0/1000"));
     for (String standby : Arrays.asList(names).subList(1, names.length)) {
-      observationScenario.answers(standby, ServerStates.standbyOf(names[0], "0/1000"));
+      observationScenario.responds(standby, ServerStates.standbyOf(names[0], "0/1000"));
     }
     return observationScenario;
   }
@@ -81,89 +81,101 @@ public final class ObservationScenario {
     return new HostPort(name, 5433);
   }
 
-  public ObservationScenario at(long ms) {
-    nowMs = ms;
+  public ObservationScenario at(long millis) {
+    nowMs = millis;
     return this;
   }
 
-  public ObservationScenario answers(String name, ServerState state) {
-    return observed(name, new ProbeResult.Answered(state));
+  public ObservationScenario responds(String name, ServerState state) {
+    return recordProbe(name, new ProbeResult.Answered(state));
   }
 
   public ObservationScenario fails(String name, FailureKind kind) {
-    return observed(name, new ProbeResult.Failed(kind, kind.name()));
+    return recordProbe(name, new ProbeResult.Failed(kind, kind.name()));
   }
 
   /** Records the result of a test write. */
-  public ObservationScenario checked(String name, WriteCheck.Result result) {
-    seen = seen.withWriteCheck(new NodeId(id(name)), new WriteCheck(nowNanos(), result));
+  public ObservationScenario withWriteCheck(String name, WriteCheck.Result result) {
+    observations =
+        observations.withWriteCheck(new NodeId(id(name)), new WriteCheck(nowNanos(), result));
     return this;
   }
 
   /** Records the node as a former primary. */
-  public ObservationScenario replaced(String name) {
-    seen = seen.withFormerPrimaries(Set.of(new NodeId(id(name))));
+  public ObservationScenario withFormerPrimary(String name) {
+    observations = observations.withFormerPrimaries(Set.of(new NodeId(id(name))));
     return this;
   }
 
   /** Records that a failover saw the standby streaming from the given node. */
-  public ObservationScenario streams(String standby, String from) {
-    seen = seen.withStreaming(new NodeId(id(standby)), replicationAddress(from), nowNanos());
+  public ObservationScenario withStreaming(String standby, String from) {
+    observations =
+        observations.withStreaming(new NodeId(id(standby)), replicationAddress(from), nowNanos());
     return this;
   }
 
-  public ObservationScenario policy(Policy policy) {
-    return with(seen.cluster().with(policy));
+  public ObservationScenario withPolicy(Policy policy) {
+    return withCluster(observations.cluster().with(policy));
   }
 
   /** The inventory changes. */
-  public ObservationScenario with(Cluster changed) {
-    seen = seen.with(changed);
+  public ObservationScenario withCluster(Cluster newCluster) {
+    observations = observations.with(newCluster);
     return this;
   }
 
   /** No primary is published any more. */
-  public ObservationScenario unpublished() {
-    return published(null);
+  public ObservationScenario withoutPrimary() {
+    return withPrimary(null);
   }
 
-  public ObservationScenario published(@Nullable String name) {
-    return with(seen.cluster().withTerm(2, name == null ? null : new NodeId(id(name))));
+  public ObservationScenario withPrimary(@Nullable String name) {
+    return withCluster(
+        observations.cluster().withTerm(2, name == null ? null : new NodeId(id(name))));
   }
 
   public ObservationScenario paused() {
-    Cluster is = seen.cluster();
-    return with(
+    Cluster cluster = observations.cluster();
+    return withCluster(
         new Cluster(
-            is.id(), is.name(), is.policy(), is.nodes(), 1, is.primary(), true, is.version()));
+            cluster.id(),
+            cluster.name(),
+            cluster.policy(),
+            cluster.nodes(),
+            1,
+            cluster.primary(),
+            true,
+            cluster.version()));
   }
 
   public ObservationScenario inMaintenance(String name) {
-    return with(seen.cluster().withNodesInMaintenance(Set.of(new NodeId(id(name)))));
+    return withCluster(observations.cluster().withNodesInMaintenance(Set.of(new NodeId(id(name)))));
   }
 
-  public ClusterObservations seen() {
-    return seen;
+  public ClusterObservations observations() {
+    return observations;
   }
 
-  public NodeObservations seen(String name) {
-    return seen.node(new NodeId(id(name))).orElseThrow();
+  public NodeObservations observations(String name) {
+    return observations.node(new NodeId(id(name))).orElseThrow();
   }
 
   public long nowNanos() {
-    return nanos(nowMs);
+    return toNanos(nowMs);
   }
 
   public Instant now() {
     return Instant.EPOCH.plusMillis(nowMs);
   }
 
-  public static long nanos(long ms) {
-    return ORIGIN_NANOS + Duration.ofMillis(ms).toNanos();
+  public static long toNanos(long millis) {
+    return ORIGIN_NANOS + Duration.ofMillis(millis).toNanos();
   }
 
-  private ObservationScenario observed(String name, ProbeResult result) {
-    seen = seen.after(new Observation(new NodeId(id(name)), "test", now(), nowNanos(), result));
+  private ObservationScenario recordProbe(String name, ProbeResult result) {
+    observations =
+        observations.after(
+            new Observation(new NodeId(id(name)), "test", now(), nowNanos(), result));
     return this;
   }
 

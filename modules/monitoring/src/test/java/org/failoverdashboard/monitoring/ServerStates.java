@@ -26,21 +26,21 @@ public final class ServerStates {
   }
 
   /** Streams from that node, from which a message has just arrived. */
-  public static ServerState standbyOf(String upstream, String replayed) {
-    return standbyOf(upstream, replayed, Duration.ZERO);
+  public static ServerState standbyOf(String upstream, String replayLsn) {
+    return standbyOf(upstream, replayLsn, Duration.ZERO);
   }
 
   /** Streams from that node, from which the last message came that long ago. */
-  public static ServerState standbyOf(String upstream, String replayed, Duration lastMessageAge) {
-    return standbyOf(upstream, replayed, lastMessageAge, VERSION);
+  public static ServerState standbyOf(String upstream, String replayLsn, Duration lastMessageAge) {
+    return standbyOf(upstream, replayLsn, lastMessageAge, VERSION);
   }
 
   public static ServerState standbyOf(
-      String upstream, String replayed, Duration lastMessageAge, int version) {
+      String upstream, String replayLsn, Duration lastMessageAge, int version) {
     HostPort from = ObservationScenario.replicationAddress(upstream);
     Receiver receiver =
         new Receiver("streaming", from.host(), from.port(), 1, lastMessageAge, null);
-    return state(true, replayed, receiver, List.of(), false, version);
+    return state(true, replayLsn, receiver, List.of(), false, version);
   }
 
   /** A standby whose own clock says that the last message came at that moment. */
@@ -52,13 +52,13 @@ public final class ServerStates {
   }
 
   /** A standby whose receiver process has not got through to its upstream yet. */
-  public static ServerState connectingStandby(String replayed) {
-    return state(true, replayed, Receiver.connecting(), List.of(), false, VERSION);
+  public static ServerState connectingStandby(String replayLsn) {
+    return state(true, replayLsn, Receiver.connecting(), List.of(), false, VERSION);
   }
 
   /** A standby whose {@code primary_conninfo} was emptied. */
-  public static ServerState detachedStandby(String replayed) {
-    return state(true, replayed, null, List.of(), false, "", false, VERSION);
+  public static ServerState detachedStandby(String replayLsn) {
+    return state(true, replayLsn, null, List.of(), false, "", false, VERSION);
   }
 
   /** A primary whose commits wait for standbys. */
@@ -67,34 +67,34 @@ public final class ServerStates {
   }
 
   /** A standby without a WAL receiver. */
-  public static ServerState disconnectedStandby(String replayed) {
-    return state(true, replayed, null, List.of(), false, VERSION);
+  public static ServerState disconnectedStandby(String replayLsn) {
+    return state(true, replayLsn, null, List.of(), false, VERSION);
   }
 
   /** That state with a receiver that reports under that name. */
-  public static ServerState reporting(@Nullable String name, ServerState state) {
-    return told(state, name, state.senders(), state.recovery(), null);
+  public static ServerState withReceiverName(@Nullable String name, ServerState state) {
+    return copyWith(state, name, state.senders(), state.recovery(), null);
   }
 
-  public static ServerState sending(ServerState state, Sender... senders) {
-    return told(state, state.receiverName(), List.of(senders), state.recovery(), null);
+  public static ServerState withSenders(ServerState state, Sender... senders) {
+    return copyWith(state, state.receiverName(), List.of(senders), state.recovery(), null);
   }
 
-  public static ServerState recovering(ServerState state, ReplayProgress replayProgress) {
-    return told(state, state.receiverName(), state.senders(), replayProgress, null);
+  public static ServerState withReplayProgress(ServerState state, ReplayProgress replayProgress) {
+    return copyWith(state, state.receiverName(), state.senders(), replayProgress, null);
   }
 
   /** Returns a copy in which the given owners are exempt from synchronous commit. */
-  public static ServerState exempting(ServerState state, String... owners) {
-    return told(state, null, state.senders(), null, List.of(owners));
+  public static ServerState withExemptions(ServerState state, String... owners) {
+    return copyWith(state, null, state.senders(), null, List.of(owners));
   }
 
-  private static ServerState told(
+  private static ServerState copyWith(
       ServerState state,
       @Nullable String receiverName,
       List<Sender> senders,
       @Nullable ReplayProgress replayProgress,
-      @Nullable List<String> exempt) {
+      @Nullable List<String> exemptions) {
     return new ServerState(
         state.inRecovery(),
         state.timeline(),
@@ -114,7 +114,7 @@ public final class ServerStates {
         state.roundTrip(),
         receiverName,
         replayProgress,
-        exempt,
+        exemptions,
         null);
   }
 

@@ -19,7 +19,7 @@ final class AccessDeniedResponses {
           "Your password is temporary. POST /api/v1/me/password with old_password and"
               + " password, or open /account.");
 
-  static final Problem NO_CLUSTER =
+  static final Problem CLUSTER_NOT_FOUND =
       Problem.of(
           "not-found",
           404,
@@ -40,7 +40,7 @@ final class AccessDeniedResponses {
   }
 
   /** Shows the not-found page for a cluster that the user may not see. */
-  static void sendNoCluster(
+  static void sendClusterNotFound(
       HttpServletRequest request, HttpServletResponse response, String cluster)
       throws IOException, ServletException {
     request.setAttribute("missing", "There is no cluster called " + cluster);
@@ -51,7 +51,8 @@ final class AccessDeniedResponses {
   }
 
   /** Shows the access-denied page. */
-  static void sendPage(HttpServletRequest request, HttpServletResponse response, String advice)
+  static void sendAccessDeniedPage(
+      HttpServletRequest request, HttpServletResponse response, String advice)
       throws IOException, ServletException {
     request.setAttribute("missing", "Access denied");
     request.setAttribute("advice", "Your roles do not allow it. " + advice);
@@ -64,11 +65,11 @@ final class AccessDeniedResponses {
    *
    * @param advice which role to request, and from whom
    */
-  static Optional<Problem> of(AccessDecision verdict, Supplier<String> advice) {
-    return switch (verdict) {
+  static Optional<Problem> toProblem(AccessDecision decision, Supplier<String> advice) {
+    return switch (decision) {
       case ALLOWED -> Optional.empty();
       case CHANGE_PASSWORD_FIRST -> Optional.of(PASSWORD);
-      case HIDDEN -> Optional.of(NO_CLUSTER);
+      case HIDDEN -> Optional.of(CLUSTER_NOT_FOUND);
       case DENIED, UNKNOWN -> Optional.of(forbidden(advice.get()));
     };
   }

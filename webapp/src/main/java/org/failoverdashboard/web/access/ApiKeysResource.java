@@ -67,10 +67,11 @@ public class ApiKeysResource {
     if (form == null) {
       throw new InvalidInputException("", "The request has no body; send name and grants.");
     }
-    NewApiKey made = keys.create(form, caller.actor());
-    return Response.created(uri.getAbsolutePathBuilder().path(made.key().id().toString()).build())
-        .header(PermissionHolders.WARNING, holders.warning(form.grants()))
-        .entity(made)
+    NewApiKey createdKey = keys.create(form, caller.actor());
+    return Response.created(
+            uri.getAbsolutePathBuilder().path(createdKey.key().id().toString()).build())
+        .header(PermissionHolders.WARNING_HEADER, holders.warningHeader(form.grants()))
+        .entity(createdKey)
         .build();
   }
 
@@ -84,7 +85,8 @@ public class ApiKeysResource {
   @APIResponse(responseCode = "200", description = "The key and its new secret")
   public NewApiKey rotate(@PathParam("id") String id, @Nullable RotationForm form) {
     Integer minutes = form == null ? null : form.overlapMinutes();
-    return keys.rotate(uuid(id), Duration.ofMinutes(minutes == null ? 0 : minutes), caller.actor());
+    return keys.rotate(
+        parseId(id), Duration.ofMinutes(minutes == null ? 0 : minutes), caller.actor());
   }
 
   @DELETE
@@ -92,10 +94,10 @@ public class ApiKeysResource {
   @Operation(summary = "Revoke an API key")
   @APIResponse(responseCode = "204", description = "Revoked")
   public void revoke(@PathParam("id") String id) {
-    keys.revoke(uuid(id), caller.actor());
+    keys.revoke(parseId(id), caller.actor());
   }
 
-  private static UUID uuid(String id) {
+  private static UUID parseId(String id) {
     return PathIds.uuid("id", "a key's", id);
   }
 }

@@ -19,26 +19,26 @@ import org.jspecify.annotations.Nullable;
  */
 @ApplicationScoped
 public class Authorizer {
-  @Inject private Event<DomainEvent> happened;
+  @Inject private Event<DomainEvent> events;
   @Inject private IdGenerator idGenerator;
   @Inject private Time time;
 
   /**
    * @param operation empty if the permission table has no row
-   * @param asked describes the request in the audit event
+   * @param action describes the request in the audit event
    * @param cluster the target cluster, or null
    */
   AccessDecision check(
-      Identity who, Optional<AccessRule> operation, String asked, @Nullable String cluster) {
-    AccessDecision verdict = decide(who, operation, cluster);
-    if (verdict == AccessDecision.DENIED || verdict == AccessDecision.HIDDEN) {
-      recordDenial(who.actor(), asked, cluster, who.name() + " may not " + asked);
+      Identity identity, Optional<AccessRule> operation, String action, @Nullable String cluster) {
+    AccessDecision decision = decide(identity, operation, cluster);
+    if (decision == AccessDecision.DENIED || decision == AccessDecision.HIDDEN) {
+      recordDenial(identity.actor(), action, cluster, identity.name() + " may not " + action);
     }
-    return verdict;
+    return decision;
   }
 
   static AccessDecision decide(
-      Identity who, Optional<AccessRule> operation, @Nullable String cluster) {
+      Identity identity, Optional<AccessRule> operation, @Nullable String cluster) {
     if (operation.isEmpty()) {
       return AccessDecision.UNKNOWN;
     }
@@ -46,36 +46,43 @@ public class Authorizer {
     if (row.self()) {
       return AccessDecision.ALLOWED;
     }
-    if (who.mustChangePassword()) {
+    if (identity.mustChangePassword()) {
       return AccessDecision.CHANGE_PASSWORD_FIRST;
     }
     return switch (row.reach()) {
-      case INSTALLATION -> allowedIf(who.holdsAny(row.may(), null));
-      case PART -> allowedIf(!who.clustersWithAnyRole(row.may()).nothing());
+      case INSTALLATION -> allowedIf(identity.holdsAny(row.may(), null));
+      case PART -> allowedIf(!identity.clustersWithAnyRole(row.may()).nothing());
       case CLUSTER ->
-          who.holdsAny(row.may(), cluster)
+          identity.holdsAny(row.may(), cluster)
               ? AccessDecision.ALLOWED
-              : (isHidden(who, cluster) ? AccessDecision.HIDDEN : AccessDecision.DENIED);
+              : (isHidden(identity, cluster) ? AccessDecision.HIDDEN : AccessDecision.DENIED);
     };
   }
 
-  private static AccessDecision allowedIf(boolean may) {
-    return may ? AccessDecision.ALLOWED : AccessDecision.DENIED;
+  private static AccessDecision allowedIf(boolean allowed) {
+    return allowed ? AccessDecision.ALLOWED : AccessDecision.DENIED;
   }
 
   /** A caller restricted to some clusters must not learn whether others exist. */
-  private static boolean isHidden(Identity who, @Nullable String cluster) {
-    VisibleClusters visibleClusters = who.clustersWithAnyRole(PermissionTable.SEE);
+  private static boolean isHidden(Identity identity, @Nullable String cluster) {
+    VisibleClusters visibleClusters = identity.clustersWithAnyRole(PermissionTable.VIEW_ROLES);
     return cluster != null && !visibleClusters.nothing() && !visibleClusters.sees(cluster);
   }
 
   /** Records a denied request. */
-  public void recordDenial(Actor who, String asked, @Nullable String cluster, String reason) {
+  public void recordDenial(Actor actor, String action, @Nullable String cluster, String reason) {
     Map<String, Object> payload =
-        cluster == null ? Map.of("asked", asked) : Map.of("asked", asked, "cluster", cluster);
-    happened.fire(
+        cluster == null ? Map.of("asked", action) : Map.of("asked", action, "cluster", cluster);
+    events.fire(
         new DomainEvent(
-            idGenerator.next(), "access", "access.denied", time.now(), who, null, reason, payload));
+            idGenerator.next(),
+            "access",
+            "access.denied",
+            time.now(),
+            actor,
+            null,
+            reason,
+            payload));
   }
 
   /** The result of an authorization check. */

@@ -53,37 +53,37 @@ public class Caller {
    * @throws InvalidInputException if the caller is an API key
    */
   public Identity requireUser() {
-    Identity who =
+    Identity identity =
         identity().orElseThrow(() -> new IllegalStateException("The request is not authenticated"));
-    if (!who.isPerson()) {
+    if (!identity.isPerson()) {
       throw new InvalidInputException("", "An API key has no password and no sessions.");
     }
-    return who;
+    return identity;
   }
 
   /** Returns the clusters that the caller may see. */
   public VisibleClusters visible() {
-    return by(PermissionTable.SEE);
+    return clustersWithAnyRole(PermissionTable.VIEW_ROLES);
   }
 
   /** Returns the clusters on which the caller may run operations. */
   public VisibleClusters operableClusters() {
-    return by(PermissionTable.ACT);
+    return clustersWithAnyRole(PermissionTable.OPERATE_ROLES);
   }
 
   /** Returns the clusters whose audit log the caller may read. */
   public VisibleClusters auditableClusters() {
-    return by(PermissionTable.AUDIT);
+    return clustersWithAnyRole(PermissionTable.AUDIT_ROLES);
   }
 
   /** Returns the clusters on which the caller has the admin role. */
   public VisibleClusters administeredClusters() {
-    return by(PermissionTable.CHANGE);
+    return clustersWithAnyRole(PermissionTable.CHANGE_ROLES);
   }
 
-  private VisibleClusters by(Set<Role> roles) {
+  private VisibleClusters clustersWithAnyRole(Set<Role> roles) {
     return identity()
-        .map(who -> who.clustersWithAnyRole(roles))
+        .map(identity -> identity.clustersWithAnyRole(roles))
         .orElseGet(() -> VisibleClusters.only(Set.of()));
   }
 
@@ -101,19 +101,19 @@ public class Caller {
   /** Returns whether the caller may open the page. */
   public boolean opens(String page) {
     Optional<AccessRule> operation = PermissionTable.page(page);
-    return may(
-        operation, operation.flatMap(row -> PermissionTable.cluster(row, page)).orElse(null));
+    return isAllowed(
+        operation, operation.flatMap(row -> PermissionTable.clusterName(row, page)).orElse(null));
   }
 
   /** Returns whether the caller may run the form action on the current page's cluster. */
   public boolean does(String action) {
     Object subject = request.getAttribute("subject");
-    return may(PermissionTable.action(action), subject == null ? null : subject.toString());
+    return isAllowed(PermissionTable.action(action), subject == null ? null : subject.toString());
   }
 
-  private boolean may(Optional<AccessRule> operation, @Nullable String cluster) {
+  private boolean isAllowed(Optional<AccessRule> operation, @Nullable String cluster) {
     return identity()
-        .map(who -> Authorizer.decide(who, operation, cluster) == AccessDecision.ALLOWED)
+        .map(identity -> Authorizer.decide(identity, operation, cluster) == AccessDecision.ALLOWED)
         .orElse(false);
   }
 }

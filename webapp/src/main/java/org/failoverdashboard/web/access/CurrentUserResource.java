@@ -64,12 +64,12 @@ public class CurrentUserResource {
   @Operation(summary = "Get your identity and permissions")
   @APIResponse(responseCode = "200", description = "Your identity")
   public Me me() {
-    Identity who = caller.identity().orElseThrow();
+    Identity identity = caller.identity().orElseThrow();
     return new Me(
-        who.kind(),
-        who.name(),
-        who.grants().stream().map(RoleGrant::format).toList(),
-        who.mustChangePassword());
+        identity.kind(),
+        identity.name(),
+        identity.grants().stream().map(RoleGrant::format).toList(),
+        identity.mustChangePassword());
   }
 
   @POST
@@ -109,8 +109,9 @@ public class CurrentUserResource {
               + " session of this request.")
   @APIResponse(responseCode = "200", description = "A page of sessions, without tokens")
   public Page<OwnSession> sessions(@BeanParam PageQuery page) {
-    Identity who = caller.requireUser();
-    return page.byId((before, most) -> sessions.listActive(who, before, most), OwnSession::id);
+    Identity identity = caller.requireUser();
+    return page.byId(
+        (before, limit) -> sessions.listActive(identity, before, limit), OwnSession::id);
   }
 
   @DELETE

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public class FormActionAuthorizer implements ActionListener {
   /** The only action allowed before sign-in. */
-  private static final String OPEN = "signInPage.enter";
+  private static final String SIGN_IN_ACTION = "signInPage.enter";
 
   private final ActionListener wrapped;
 
@@ -34,8 +34,8 @@ public class FormActionAuthorizer implements ActionListener {
 
   @Override
   public void processAction(ActionEvent event) {
-    String action = action(event);
-    if (action.equals(OPEN) || allowed(action)) {
+    String action = actionName(event);
+    if (action.equals(SIGN_IN_ACTION) || isAllowed(action)) {
       wrapped.processAction(event);
       return;
     }
@@ -50,35 +50,35 @@ public class FormActionAuthorizer implements ActionListener {
                   CDI.current()
                       .select(PermissionHolders.class)
                       .get()
-                      .advice(PermissionTable.action(action), subject())),
+                      .advice(PermissionTable.action(action), pageSubject())),
               (HttpServletRequest) context.getRequest(),
               (HttpServletResponse) context.getResponse());
-    } catch (IOException gone) {
-      throw new UncheckedIOException(gone);
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
     }
     faces.responseComplete();
   }
 
-  private static boolean allowed(String action) {
+  private static boolean isAllowed(String action) {
     ExternalContext context = FacesContext.getCurrentInstance().getExternalContext();
-    Optional<Identity> who = RequestIdentity.in((HttpServletRequest) context.getRequest());
-    return who.isPresent()
+    Optional<Identity> identity = RequestIdentity.in((HttpServletRequest) context.getRequest());
+    return identity.isPresent()
         && CDI.current()
                 .select(Authorizer.class)
                 .get()
-                .check(who.get(), PermissionTable.action(action), action, subject())
+                .check(identity.get(), PermissionTable.action(action), action, pageSubject())
             == AccessDecision.ALLOWED;
   }
 
   /** Returns the subject of the form's page, such as a cluster name, or null. */
-  private static @Nullable String subject() {
+  private static @Nullable String pageSubject() {
     ExternalContext context = FacesContext.getCurrentInstance().getExternalContext();
     Object subject = ((HttpServletRequest) context.getRequest()).getAttribute("subject");
     return subject == null ? null : subject.toString();
   }
 
   /** {@code nodePage.save}; empty where nothing would be called. */
-  private static String action(ActionEvent event) {
+  private static String actionName(ActionEvent event) {
     if (event.getComponent() instanceof ActionSource source) {
       MethodExpression expression = source.getActionExpression();
       String text = expression == null ? "" : expression.getExpressionString();

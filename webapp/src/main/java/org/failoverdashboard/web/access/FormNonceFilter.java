@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 @WebFilter(urlPatterns = "/*", asyncSupported = true)
 public class FormNonceFilter extends HttpFilter {
   private static final long serialVersionUID = 1;
-  private static final String NONCE = "primefaces.nonce";
-  private static final String VIEW_STATE = "jakarta.faces.ViewState";
+  private static final String NONCE_PARAMETER = "primefaces.nonce";
+  private static final String VIEW_STATE_PARAMETER = "jakarta.faces.ViewState";
 
-  private static final Problem UNREADABLE =
+  private static final Problem INVALID_FORM =
       Problem.of(
           "not-our-form",
           HttpServletResponse.SC_BAD_REQUEST,
@@ -47,17 +47,17 @@ public class FormNonceFilter extends HttpFilter {
       chain.doFilter(request, response);
       return;
     }
-    if (!isNonce(request.getParameter(NONCE))) {
-      problems.writeNegotiated(UNREADABLE, request, response);
+    if (!isNonce(request.getParameter(NONCE_PARAMETER))) {
+      problems.writeNegotiated(INVALID_FORM, request, response);
       return;
     }
     try {
       chain.doFilter(request, response);
-    } catch (ServletException failed) {
-      if (response.isCommitted() || !isOfTheState(failed)) {
-        throw failed;
+    } catch (ServletException failure) {
+      if (response.isCommitted() || !isViewExpired(failure)) {
+        throw failure;
       }
-      problems.writeNegotiated(UNREADABLE, request, response);
+      problems.writeNegotiated(INVALID_FORM, request, response);
     }
   }
 
@@ -69,7 +69,7 @@ public class FormNonceFilter extends HttpFilter {
     request.setCharacterEncoding(StandardCharsets.UTF_8.name());
     return request.getMethod().equals("POST")
         || request.getHeader("Faces-Request") != null
-        || request.getParameter(VIEW_STATE) != null;
+        || request.getParameter(VIEW_STATE_PARAMETER) != null;
   }
 
   /** As PrimeFaces makes them: a UUID in Base64. */
@@ -78,13 +78,13 @@ public class FormNonceFilter extends HttpFilter {
       byte[] decoded = Base64.getDecoder().decode(text == null ? "" : text);
       UUID.fromString(new String(decoded, StandardCharsets.UTF_8));
       return true;
-    } catch (IllegalArgumentException nonsense) {
+    } catch (IllegalArgumentException malformed) {
       return false;
     }
   }
 
-  private static boolean isOfTheState(Throwable failure) {
-    return Stream.iterate(failure, each -> each != null, Throwable::getCause)
+  private static boolean isViewExpired(Throwable failure) {
+    return Stream.iterate(failure, cause -> cause != null, Throwable::getCause)
         .anyMatch(ViewExpiredException.class::isInstance);
   }
 }

@@ -21,8 +21,8 @@ import org.failoverdashboard.web.security.RequestIdentity;
 @WebFilter(urlPatterns = "/*", asyncSupported = true)
 public class PageAuthorizationFilter extends HttpFilter {
   private static final long serialVersionUID = 1;
-  private static final String REST = "/api/v1/";
-  private static final String WEBSOCKET = "/ws/";
+  private static final String REST_PREFIX = "/api/v1/";
+  private static final String WEBSOCKET_PREFIX = "/ws/";
 
   @Inject private transient Authorizer authorizer;
   @Inject private transient ProblemWriter problems;
@@ -32,33 +32,35 @@ public class PageAuthorizationFilter extends HttpFilter {
   protected void doFilter(
       HttpServletRequest request, HttpServletResponse response, FilterChain chain)
       throws IOException, ServletException {
-    Optional<Identity> who = RequestIdentity.in(request);
+    Optional<Identity> identity = RequestIdentity.in(request);
     String path = path(request);
-    if (who.isEmpty() || path.startsWith(REST)) {
+    if (identity.isEmpty() || path.startsWith(REST_PREFIX)) {
       chain.doFilter(request, response);
       return;
     }
     Optional<AccessRule> operation =
-        path.startsWith(WEBSOCKET) ? PermissionTable.webSocket(path) : PermissionTable.page(path);
-    String cluster = operation.flatMap(row -> PermissionTable.cluster(row, path)).orElse(null);
-    switch (authorizer.check(who.get(), operation, "open " + path, cluster)) {
+        path.startsWith(WEBSOCKET_PREFIX)
+            ? PermissionTable.webSocket(path)
+            : PermissionTable.page(path);
+    String cluster = operation.flatMap(row -> PermissionTable.clusterName(row, path)).orElse(null);
+    switch (authorizer.check(identity.get(), operation, "open " + path, cluster)) {
       case ALLOWED -> chain.doFilter(request, response);
       case UNKNOWN -> response.sendError(HttpServletResponse.SC_NOT_FOUND);
-      case CHANGE_PASSWORD_FIRST -> changePassword(request, response);
-      case HIDDEN -> hide(request, response, String.valueOf(cluster));
+      case CHANGE_PASSWORD_FIRST -> requirePasswordChange(request, response);
+      case HIDDEN -> sendClusterNotFound(request, response, String.valueOf(cluster));
       case DENIED -> deny(request, response, holders.advice(operation, cluster));
     }
   }
 
   /** Returns the path as the target servlet sees it. */
   private static String path(HttpServletRequest request) {
-    String below = request.getPathInfo() == null ? "" : request.getPathInfo();
-    String path = request.getServletPath() + below;
-    boolean closed = path.length() > 1 && path.endsWith("/");
-    return path.isEmpty() ? "/" : closed ? path.substring(0, path.length() - 1) : path;
+    String pathInfo = request.getPathInfo() == null ? "" : request.getPathInfo();
+    String path = request.getServletPath() + pathInfo;
+    boolean hasTrailingSlash = path.length() > 1 && path.endsWith("/");
+    return path.isEmpty() ? "/" : hasTrailingSlash ? path.substring(0, path.length() - 1) : path;
   }
 
-  private void changePassword(HttpServletRequest request, HttpServletResponse response)
+  private void requirePasswordChange(HttpServletRequest request, HttpServletResponse response)
       throws IOException {
     if (PageType.of(request) == PageType.FACES) {
       response.sendRedirect(request.getContextPath() + "/account");
@@ -67,19 +69,20 @@ public class PageAuthorizationFilter extends HttpFilter {
     problems.write(AccessDeniedResponses.PASSWORD, request, response);
   }
 
-  private void hide(HttpServletRequest request, HttpServletResponse response, String cluster)
+  private void sendClusterNotFound(
+      HttpServletRequest request, HttpServletResponse response, String cluster)
       throws IOException, ServletException {
     if (PageType.of(request) == PageType.FACES && request.getMethod().equals("GET")) {
-      AccessDeniedResponses.sendNoCluster(request, response, cluster);
+      AccessDeniedResponses.sendClusterNotFound(request, response, cluster);
     } else {
-      problems.writeNegotiated(AccessDeniedResponses.NO_CLUSTER, request, response);
+      problems.writeNegotiated(AccessDeniedResponses.CLUSTER_NOT_FOUND, request, response);
     }
   }
 
   private void deny(HttpServletRequest request, HttpServletResponse response, String advice)
       throws IOException, ServletException {
     if (PageType.of(request) == PageType.FACES && request.getMethod().equals("GET")) {
-      AccessDeniedResponses.sendPage(request, response, advice);
+      AccessDeniedResponses.sendAccessDeniedPage(request, response, advice);
     } else {
       problems.writeNegotiated(AccessDeniedResponses.forbidden(advice), request, response);
     }

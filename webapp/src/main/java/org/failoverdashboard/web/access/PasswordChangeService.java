@@ -24,10 +24,11 @@ public class PasswordChangeService {
    * @throws InvalidInputException if the old password is wrong or the new one is too weak
    * @throws TooManyAttemptsException after too many wrong passwords
    */
-  public void change(String old, String wanted) {
+  public void change(String oldPassword, String newPassword) {
     String name = caller.username();
-    switch (authenticationService.byPassword(name, old, request.getRemoteAddr())) {
-      case AuthenticationResult.Authenticated _ -> userService.changeOwnPassword(name, old, wanted);
+    switch (authenticationService.byPassword(name, oldPassword, request.getRemoteAddr())) {
+      case AuthenticationResult.Authenticated _ ->
+          userService.changeOwnPassword(name, oldPassword, newPassword);
       case AuthenticationResult.Expired _ ->
           throw new InvalidInputException(
               "old_password", "has expired; ask an administrator for a new one");

@@ -35,22 +35,22 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class PermissionHolders implements SwitchoverPermission {
   /** The response header that warns of grants on unknown clusters, which may be added later. */
-  static final String WARNING = "Failover-Warning";
+  static final String WARNING_HEADER = "Failover-Warning";
 
   private static final System.Logger LOG = System.getLogger(PermissionHolders.class.getName());
-  private static final int AFTER_THE_INVENTORY = 10_000;
+  private static final int AFTER_INVENTORY_PRIORITY = 10_000;
 
   /** The settings that map OIDC and LDAP groups to roles. */
-  private static final List<String> MAPPINGS =
+  private static final List<String> ROLE_MAPPING_VARIABLES =
       List.of("FAILOVER_OIDC_ROLES", "FAILOVER_LDAP_ROLES");
 
-  private static final int MOST_NAMED = 3;
+  private static final int MAX_ADMINS_LISTED = 3;
 
   /** The maximum edit distance for suggesting a cluster name. */
-  private static final int FEW = 3;
+  private static final int MAX_EDIT_DISTANCE = 3;
 
   /** Roles from least to most powerful. */
-  private static final List<Role> BY_POWER =
+  private static final List<Role> ROLES_BY_PRIVILEGE =
       List.of(Role.VIEWER, Role.AUDITOR, Role.OPERATOR, Role.ADMIN);
 
   @Inject private UserService userService;
@@ -66,9 +66,9 @@ public class PermissionHolders implements SwitchoverPermission {
    */
   public record Holder(String kind, String name, List<String> grants) {
     boolean holdsAny(Set<Role> roles, @Nullable String cluster) {
-      List<RoleGrant> held =
-          grants.stream().flatMap(each -> RoleGrant.parse(each).stream()).toList();
-      return Identity.person(name, held, false, 0).holdsAny(roles, cluster);
+      List<RoleGrant> parsedGrants =
+          grants.stream().flatMap(grant -> RoleGrant.parse(grant).stream()).toList();
+      return Identity.person(name, parsedGrants, false, 0).holdsAny(roles, cluster);
     }
   }
 
@@ -81,10 +81,10 @@ public class PermissionHolders implements SwitchoverPermission {
 
     private Set<Role> roles() {
       return switch (this) {
-        case SEE -> PermissionTable.SEE;
-        case ACT -> PermissionTable.ACT;
+        case SEE -> PermissionTable.VIEW_ROLES;
+        case ACT -> PermissionTable.OPERATE_ROLES;
         case CHANGE -> Set.of(Role.ADMIN);
-        case AUDIT -> PermissionTable.AUDIT;
+        case AUDIT -> PermissionTable.AUDIT_ROLES;
       };
     }
   }
@@ -93,14 +93,14 @@ public class PermissionHolders implements SwitchoverPermission {
    * @param cluster null for the whole installation
    */
   public List<Holder> find(PermissionCategory permissionCategory, @Nullable String cluster) {
-    return Stream.concat(named(userService.all(), keys.all()), groups())
+    return Stream.concat(userAndKeyHolders(userService.all(), keys.all()), groups())
         .filter(holder -> holder.holdsAny(permissionCategory.roles(), cluster))
         .toList();
   }
 
-  private static Stream<Holder> named(List<User> people, List<ApiKey> keys) {
+  private static Stream<Holder> userAndKeyHolders(List<User> users, List<ApiKey> keys) {
     return Stream.concat(
-        people.stream()
+        users.stream()
             .filter(user -> !user.disabled())
             .map(user -> new Holder("person", user.name(), user.grants())),
         keys.stream().map(key -> new Holder("key", key.name(), key.grants())));
@@ -108,33 +108,35 @@ public class PermissionHolders implements SwitchoverPermission {
 
   /** Answered from memory. */
   @Override
-  public boolean maySwitchOver(Actor who, String cluster) {
-    return mayAct(who, cluster, userService.all(), keys.all(), time.now());
+  public boolean maySwitchOver(Actor actor, String cluster) {
+    return canOperate(actor, cluster, userService.all(), keys.all(), time.now());
   }
 
   /** Returns false for deleted or disabled users and for expired keys. */
-  static boolean mayAct(
-      Actor who, String cluster, List<User> people, List<ApiKey> keys, Instant now) {
-    return named(people, keys.stream().filter(key -> now.isBefore(key.expiresAt())).toList())
-        .filter(holder -> holder.kind().equals(who.kind()) && holder.name().equals(who.name()))
-        .anyMatch(holder -> holder.holdsAny(PermissionTable.ACT, cluster));
+  static boolean canOperate(
+      Actor actor, String cluster, List<User> users, List<ApiKey> keys, Instant now) {
+    return userAndKeyHolders(
+            users, keys.stream().filter(key -> now.isBefore(key.expiresAt())).toList())
+        .filter(holder -> holder.kind().equals(actor.kind()) && holder.name().equals(actor.name()))
+        .anyMatch(holder -> holder.holdsAny(PermissionTable.OPERATE_ROLES, cluster));
   }
 
   private Stream<Holder> groups() {
-    return MAPPINGS.stream().flatMap(this::groupsOf);
+    return ROLE_MAPPING_VARIABLES.stream().flatMap(this::groupsOf);
   }
 
   private Stream<Holder> groupsOf(String variable) {
     return settingValues.lookup(variable).stream().flatMap(PermissionHolders::groups);
   }
 
-  void logUnknownClusters(@Observes @Priority(AFTER_THE_INVENTORY) ControlDatabaseReady ready) {
-    groupsWithoutClusters().forEach(each -> LOG.log(System.Logger.Level.WARNING, each));
+  void logUnknownClusters(
+      @Observes @Priority(AFTER_INVENTORY_PRIORITY) ControlDatabaseReady ready) {
+    groupsWithoutClusters().forEach(warning -> LOG.log(System.Logger.Level.WARNING, warning));
   }
 
   /** Returns a warning for each group with a grant on an unknown, possibly misspelled cluster. */
   public List<String> groupsWithoutClusters() {
-    return MAPPINGS.stream()
+    return ROLE_MAPPING_VARIABLES.stream()
         .flatMap(variable ->
             groupsOf(variable)
                 .filter(group -> !unknownClusterWarning(group.grants()).isEmpty())
@@ -144,16 +146,16 @@ public class PermissionHolders implements SwitchoverPermission {
         .toList();
   }
 
-  private static Stream<Holder> groups(String written) {
+  private static Stream<Holder> groups(String mappingText) {
     try {
-      return GroupRoleMapping.parse(written).byGroup().entrySet().stream()
+      return GroupRoleMapping.parse(mappingText).byGroup().entrySet().stream()
           .map(group ->
               new Holder(
                   "group",
                   group.getKey(),
                   group.getValue().stream().map(RoleGrant::format).toList()))
           .sorted(Comparator.comparing(Holder::name));
-    } catch (BadRoleMapException toldAtTheStart) {
+    } catch (BadRoleMapException alreadyLogged) {
       return Stream.of();
     }
   }
@@ -161,11 +163,12 @@ public class PermissionHolders implements SwitchoverPermission {
   /** Returns a sentence that says which role to request, and from whom. */
   String advice(Optional<AccessRule> operation, @Nullable String cluster) {
     String role =
-        BY_POWER.stream()
-            .filter(each -> operation.filter(row -> row.may().contains(each)).isPresent())
+        ROLES_BY_PRIVILEGE.stream()
+            .filter(candidate -> operation.filter(row -> row.may().contains(candidate)).isPresent())
             .findFirst()
-            .map(each ->
-                "for the role " + new RoleGrant(each, ofCluster(operation, cluster)).format())
+            .map(candidate ->
+                "for the role "
+                    + new RoleGrant(candidate, scopedCluster(operation, cluster)).format())
             .orElse("");
     return "Ask %s %s".formatted(administratorNames(), role).strip() + ".";
   }
@@ -181,7 +184,7 @@ public class PermissionHolders implements SwitchoverPermission {
                 new Holder("person", user.name(), user.grants()).holdsAny(Set.of(Role.ADMIN), null))
             .sorted(Comparator.comparing(User::configured))
             .map(User::name)
-            .limit(MOST_NAMED)
+            .limit(MAX_ADMINS_LISTED)
             .toList();
     return admins.isEmpty() ? "an administrator" : String.join(" or ", admins);
   }
@@ -197,7 +200,7 @@ public class PermissionHolders implements SwitchoverPermission {
         .collect(Collectors.joining(", "));
   }
 
-  private static @Nullable String ofCluster(
+  private static @Nullable String scopedCluster(
       Optional<AccessRule> operation, @Nullable String cluster) {
     return operation.filter(row -> row.reach() == AccessRule.RoleScope.CLUSTER).isPresent()
         ? cluster
@@ -206,31 +209,31 @@ public class PermissionHolders implements SwitchoverPermission {
 
   /** Returns a warning about grants on unknown clusters, or an empty string. */
   public String unknownClusterWarning(@Nullable List<@Nullable String> grants) {
-    List<String> sentences = new ArrayList<>();
+    List<String> warnings = new ArrayList<>();
     for (String text : grants == null ? List.<String>of() : grants) {
       Optional.ofNullable(text)
           .flatMap(RoleGrant::parse)
           .map(RoleGrant::cluster)
           .filter(name -> inventory.cluster(name).isEmpty())
-          .ifPresent(name -> sentences.add(unknownClusterWarning(name)));
+          .ifPresent(name -> warnings.add(unknownClusterWarning(name)));
     }
-    return sentences.stream().distinct().collect(Collectors.joining(" "));
+    return warnings.stream().distinct().collect(Collectors.joining(" "));
   }
 
   /**
    * Returns the result of {@link #unknownClusterWarning} as a header value, or null if it is empty.
    */
-  @Nullable String warning(@Nullable List<@Nullable String> grants) {
-    String sentences = unknownClusterWarning(grants);
-    return sentences.isEmpty() ? null : sentences;
+  @Nullable String warningHeader(@Nullable List<@Nullable String> grants) {
+    String warning = unknownClusterWarning(grants);
+    return warning.isEmpty() ? null : warning;
   }
 
   private String unknownClusterWarning(String name) {
-    String meant =
+    String suggestion =
         NameSuggestions.nearest(name, inventory.clusters().stream().map(Cluster::name))
-            .filter(known -> NameSuggestions.distance(name, known) <= FEW)
-            .map(known -> " Did you mean " + known + "?")
+            .filter(candidate -> NameSuggestions.distance(name, candidate) <= MAX_EDIT_DISTANCE)
+            .map(candidate -> " Did you mean " + candidate + "?")
             .orElse("");
-    return "There is no cluster called " + name + "." + meant;
+    return "There is no cluster called " + name + "." + suggestion;
   }
 }

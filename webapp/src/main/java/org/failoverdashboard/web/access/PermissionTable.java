@@ -24,27 +24,27 @@ import org.failoverdashboard.web.access.AccessRule.RoleScope;
  * docs/reference/security.md.
  */
 public final class PermissionTable {
-  static final Set<Role> SEE = Set.of(VIEWER, OPERATOR, ADMIN, AUDITOR);
-  static final Set<Role> ACT = Set.of(OPERATOR, ADMIN);
-  static final Set<Role> CHANGE = Set.of(ADMIN);
-  static final Set<Role> AUDIT = Set.of(ADMIN, AUDITOR);
+  static final Set<Role> VIEW_ROLES = Set.of(VIEWER, OPERATOR, ADMIN, AUDITOR);
+  static final Set<Role> OPERATE_ROLES = Set.of(OPERATOR, ADMIN);
+  static final Set<Role> CHANGE_ROLES = Set.of(ADMIN);
+  static final Set<Role> AUDIT_ROLES = Set.of(ADMIN, AUDITOR);
 
-  private static final Pattern PARAMETER = Pattern.compile("\\{[^}]*}");
+  private static final Pattern PATH_PARAMETER_PATTERN = Pattern.compile("\\{[^}]*}");
   private static final String CLUSTER = "/clusters/{}";
-  private static final String ANYTHING_BELOW = "/**";
+  private static final String WILDCARD_SUFFIX = "/**";
 
   /**
    * Operations that declare a server. They decide where Failover Dashboard connects and which
    * secrets it sends there, so a role on one cluster is not enough.
    */
-  private static final Set<String> OF_SERVERS =
+  private static final Set<String> SERVER_ENDPOINTS =
       Set.of(
           "PUT /clusters/{}",
           "POST /clusters/{}/nodes",
           "PUT /clusters/{}/nodes/{}",
           "PUT /clusters/{}/nodes/{}/host-access");
 
-  private static final Set<String> OF_CLUSTER_PAGE =
+  private static final Set<String> CLUSTER_PAGE_ACTIONS =
       Set.of(
           "inventoryClusterPage.save",
           "inventoryClusterPage.delete",
@@ -55,7 +55,7 @@ public final class PermissionTable {
           "nodePage.delete");
 
   /** Operations whose response is filtered to the clusters that the caller may see. */
-  private static final Set<String> PARTS =
+  private static final Set<String> FILTERED_ENTRY_POINTS =
       Set.of(
           "GET /status",
           "GET /trends",
@@ -103,21 +103,21 @@ public final class PermissionTable {
           "/openapi/**",
           "/webjars/**");
 
-  private static final List<AccessRule> ALL = new PermissionTable().rows;
+  private static final List<AccessRule> RULES = new PermissionTable().rows;
 
   private final List<AccessRule> rows = new ArrayList<>();
 
   private PermissionTable() {
-    rest();
-    pages();
-    actions();
-    of(WEBSOCKET, SEE, "/ws/v1/live");
+    addRestRules();
+    addPageRules();
+    addActionRules();
+    addRules(WEBSOCKET, VIEW_ROLES, "/ws/v1/live");
   }
 
-  private void rest() {
-    of(
+  private void addRestRules() {
+    addRules(
         REST,
-        SEE,
+        VIEW_ROLES,
         "GET /status",
         "GET /trends",
         "GET /observers",
@@ -166,9 +166,9 @@ public final class PermissionTable {
         "GET /clusters/{}/marks",
         "GET /clusters/{}/appointments/{}",
         "GET /appointments");
-    of(
+    addRules(
         REST,
-        ACT,
+        OPERATE_ROLES,
         "POST /clusters/{}/switchover",
         "POST /clusters/{}/failover",
         "POST /clusters/{}/drill",
@@ -210,9 +210,9 @@ public final class PermissionTable {
         "POST /incidents/{}/notes",
         "POST /incidents/{}/follow-ups",
         "POST /incidents/{}/follow-ups/{}/done");
-    of(
+    addRules(
         REST,
-        CHANGE,
+        CHANGE_ROLES,
         "POST /inventory/import",
         "POST /regions",
         "PUT /regions/{}",
@@ -245,15 +245,15 @@ public final class PermissionTable {
         "POST /keys",
         "POST /keys/{}/rotate",
         "DELETE /keys/{}");
-    of(
+    addRules(
         REST,
-        AUDIT,
+        AUDIT_ROLES,
         "GET /people",
         "GET /people/{}",
         "GET /keys",
         "GET /audit",
         "GET /audit/export");
-    self(
+    addSelfServiceRules(
         REST,
         "GET /me",
         "POST /me/password",
@@ -262,10 +262,10 @@ public final class PermissionTable {
         "DELETE /me/sessions/{}");
   }
 
-  private void pages() {
-    of(
+  private void addPageRules() {
+    addRules(
         PAGE,
-        SEE,
+        VIEW_ROLES,
         "/",
         "/index.xhtml",
         "/clusters",
@@ -290,10 +290,10 @@ public final class PermissionTable {
         "/openapi",
         "/openapi/**",
         "/webjars/**");
-    of(PAGE, ACT, "/simulate");
-    of(
+    addRules(PAGE, OPERATE_ROLES, "/simulate");
+    addRules(
         PAGE,
-        CHANGE,
+        CHANGE_ROLES,
         "/errors",
         "/inventory/import",
         "/inventory/regions/{}",
@@ -304,23 +304,23 @@ public final class PermissionTable {
         "/inventory/clusters/{}/standby",
         "/inventory/clusters/{}/nodes/{}",
         "/access/people/{}");
-    of(PAGE, AUDIT, "/access", "/access/keys", "/audit");
-    self(PAGE, "/account", "/missing.xhtml");
+    addRules(PAGE, AUDIT_ROLES, "/access", "/access/keys", "/audit");
+    addSelfServiceRules(PAGE, "/account", "/missing.xhtml");
   }
 
-  private void actions() {
-    of(
+  private void addActionRules() {
+    addRules(
         ACTION,
-        ACT,
+        OPERATE_ROLES,
         "simulatePage.start",
         "inventoryClusterPage.togglePause",
         "nodePage.ask",
         "reportPage.addNote",
         "reportPage.addFollowUp",
         "reportPage.finish");
-    of(
+    addRules(
         ACTION,
-        CHANGE,
+        CHANGE_ROLES,
         "regionPage.save",
         "regionPage.delete",
         "inventoryClusterPage.save",
@@ -351,7 +351,7 @@ public final class PermissionTable {
         "keysPage.create",
         "keysPage.rotate",
         "keysPage.revoke");
-    self(
+    addSelfServiceRules(
         ACTION,
         "signInPage.leave",
         "accountPage.changePassword",
@@ -359,95 +359,98 @@ public final class PermissionTable {
         "accountPage.signOutEverywhere");
   }
 
-  private void of(EntryPointType entryPointType, Set<Role> may, String... names) {
+  private void addRules(EntryPointType entryPointType, Set<Role> roles, String... names) {
     for (String name : names) {
-      rows.add(new AccessRule(entryPointType, name, may, reach(entryPointType, name), false));
+      rows.add(new AccessRule(entryPointType, name, roles, roleScope(entryPointType, name), false));
     }
   }
 
-  private void self(EntryPointType entryPointType, String... names) {
+  private void addSelfServiceRules(EntryPointType entryPointType, String... names) {
     for (String name : names) {
       rows.add(new AccessRule(entryPointType, name, Set.of(), RoleScope.INSTALLATION, true));
     }
   }
 
   /** A form action applies to the cluster of its page. */
-  private static RoleScope reach(EntryPointType entryPointType, String name) {
-    boolean ofCluster =
+  private static RoleScope roleScope(EntryPointType entryPointType, String name) {
+    boolean clusterScoped =
         switch (entryPointType) {
-          case REST, PAGE -> name.contains(CLUSTER) && !OF_SERVERS.contains(name);
-          case ACTION -> OF_CLUSTER_PAGE.contains(name);
+          case REST, PAGE -> name.contains(CLUSTER) && !SERVER_ENDPOINTS.contains(name);
+          case ACTION -> CLUSTER_PAGE_ACTIONS.contains(name);
           case WEBSOCKET -> false;
         };
-    if (ofCluster) {
+    if (clusterScoped) {
       return RoleScope.CLUSTER;
     }
-    return entryPointType == WEBSOCKET || PARTS.contains(name)
+    return entryPointType == WEBSOCKET || FILTERED_ENTRY_POINTS.contains(name)
         ? RoleScope.PART
         : RoleScope.INSTALLATION;
   }
 
   public static List<AccessRule> all() {
-    return List.copyOf(ALL);
+    return List.copyOf(RULES);
   }
 
   /**
    * @param template its path below {@code /api/v1}, as JAX-RS knows it: {@code /regions/{code}}
    */
   public static Optional<AccessRule> rest(String method, String template) {
-    return named(REST, method + " " + PARAMETER.matcher(template).replaceAll("{}"));
+    return findRule(REST, method + " " + PATH_PARAMETER_PATTERN.matcher(template).replaceAll("{}"));
   }
 
   /**
    * @param expression the method expression without delimiters: {@code nodePage.save}
    */
   public static Optional<AccessRule> action(String expression) {
-    return named(ACTION, expression);
+    return findRule(ACTION, expression);
   }
 
   public static Optional<AccessRule> webSocket(String path) {
-    return named(WEBSOCKET, path);
+    return findRule(WEBSOCKET, path);
   }
 
   /** Returns the rule for a page path. An exact match takes precedence over a template. */
   public static Optional<AccessRule> page(String path) {
-    Optional<AccessRule> exact = named(PAGE, path);
-    return exact.isPresent()
-        ? exact
-        : ALL.stream().filter(row -> row.way() == PAGE && matches(row.name(), path)).findFirst();
+    Optional<AccessRule> exactMatch = findRule(PAGE, path);
+    return exactMatch.isPresent()
+        ? exactMatch
+        : RULES.stream().filter(row -> row.way() == PAGE && matches(row.name(), path)).findFirst();
   }
 
   /** Returns the cluster name in a page path, or empty if the page is not about one cluster. */
-  static Optional<String> cluster(AccessRule page, String path) {
+  static Optional<String> clusterName(AccessRule page, String path) {
     if (page.reach() != RoleScope.CLUSTER) {
       return Optional.empty();
     }
-    String[] parts = path.split("/", -1);
-    int at = page.name().startsWith(CLUSTER) ? 2 : 3;
-    return Optional.of(parts[at]);
+    String[] segments = path.split("/", -1);
+    int clusterIndex = page.name().startsWith(CLUSTER) ? 2 : 3;
+    return Optional.of(segments[clusterIndex]);
   }
 
   private static boolean matches(String template, String path) {
-    if (template.endsWith(ANYTHING_BELOW)) {
+    if (template.endsWith(WILDCARD_SUFFIX)) {
       String root = template.substring(0, template.length() - 2);
       return path.startsWith(root);
     }
-    String[] wanted = template.split("/", -1);
-    String[] parts = path.split("/", -1);
-    if (wanted.length != parts.length) {
+    String[] templateSegments = template.split("/", -1);
+    String[] segments = path.split("/", -1);
+    if (templateSegments.length != segments.length) {
       return false;
     }
-    for (int i = 0; i < wanted.length; i++) {
-      boolean fits = wanted[i].equals("{}") ? !parts[i].isEmpty() : wanted[i].equals(parts[i]);
-      if (!fits) {
+    for (int i = 0; i < templateSegments.length; i++) {
+      boolean matches =
+          templateSegments[i].equals("{}")
+              ? !segments[i].isEmpty()
+              : templateSegments[i].equals(segments[i]);
+      if (!matches) {
         return false;
       }
     }
     return true;
   }
 
-  private static Optional<AccessRule> named(EntryPointType entryPointType, String name) {
-    return ALL.stream()
+  private static Optional<AccessRule> findRule(EntryPointType entryPointType, String name) {
+    return RULES.stream()
         .filter(row -> row.way() == entryPointType && row.name().equals(name))
         .findFirst();
   }

@@ -20,24 +20,26 @@ public class PrincipalChain {
 
   /** Returns their names. To be safe, a user and a key with the same name are treated as one. */
   public Set<String> names() {
-    Identity who =
+    Identity identity =
         caller
             .identity()
             .orElseThrow(() -> new IllegalStateException("The request is not authenticated"));
-    return who.isPerson() ? Set.of(who.name()) : behind(who.name(), keys.all());
+    return identity.isPerson()
+        ? Set.of(identity.name())
+        : principalsBehind(identity.name(), keys.all());
   }
 
-  static Set<String> behind(String key, List<ApiKey> all) {
-    Set<String> found = new HashSet<>(Set.of(key));
-    boolean more = true;
-    while (more) {
-      more =
-          found.addAll(
-              all.stream()
-                  .filter(one -> found.contains(one.name()))
+  static Set<String> principalsBehind(String key, List<ApiKey> keys) {
+    Set<String> principals = new HashSet<>(Set.of(key));
+    boolean changed = true;
+    while (changed) {
+      changed =
+          principals.addAll(
+              keys.stream()
+                  .filter(apiKey -> principals.contains(apiKey.name()))
                   .map(ApiKey::createdBy)
                   .toList());
     }
-    return Set.copyOf(found);
+    return Set.copyOf(principals);
   }
 }

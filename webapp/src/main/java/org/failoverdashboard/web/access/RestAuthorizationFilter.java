@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
 @Provider
 @Priority(Priorities.AUTHORIZATION)
 public class RestAuthorizationFilter implements ContainerRequestFilter {
-  private static final String CLUSTERS = "/clusters/{";
+  private static final String CLUSTER_PATH_PREFIX = "/clusters/{";
 
   /** Caches the rule of each resource method, which is found by reflection. */
-  private static final Map<Found, Asked> KNOWN = new ConcurrentHashMap<>();
+  private static final Map<Found, Asked> ENDPOINT_CACHE = new ConcurrentHashMap<>();
 
   private record Found(Class<?> type, Method method) {}
 
@@ -47,27 +47,27 @@ public class RestAuthorizationFilter implements ContainerRequestFilter {
 
   @Override
   public void filter(ContainerRequestContext context) {
-    Asked asked = asked(resource.getResourceClass(), resource.getResourceMethod());
-    Identity who =
+    Asked asked = resolveEndpoint(resource.getResourceClass(), resource.getResourceMethod());
+    Identity identity =
         RequestIdentity.in(request)
             .orElseThrow(() -> new IllegalStateException("The REST request is not authenticated"));
-    String cluster = cluster(asked.template(), context);
-    AccessDecision verdict = authorizer.check(who, asked.operation(), asked.words(), cluster);
-    AccessDeniedResponses.of(verdict, () -> holders.advice(asked.operation(), cluster))
-        .ifPresent(problem -> context.abortWith(answer(problem)));
+    String cluster = clusterName(asked.template(), context);
+    AccessDecision decision = authorizer.check(identity, asked.operation(), asked.words(), cluster);
+    AccessDeniedResponses.toProblem(decision, () -> holders.advice(asked.operation(), cluster))
+        .ifPresent(problem -> context.abortWith(toResponse(problem)));
   }
 
-  private static Asked asked(Class<?> type, Method method) {
-    return KNOWN.computeIfAbsent(
+  private static Asked resolveEndpoint(Class<?> type, Method method) {
+    return ENDPOINT_CACHE.computeIfAbsent(
         new Found(type, method),
         _ -> {
-          String template = template(type, method);
-          String verb = methods(method).findFirst().orElse("");
+          String template = pathTemplate(type, method);
+          String verb = httpMethods(method).findFirst().orElse("");
           return new Asked(template, verb + " " + template, PermissionTable.rest(verb, template));
         });
   }
 
-  private Response answer(Problem problem) {
+  private Response toResponse(Problem problem) {
     return Response.status(problem.status())
         .type(Problem.MEDIA_TYPE)
         .entity(problem.at(request.getRequestURI()))
@@ -75,31 +75,31 @@ public class RestAuthorizationFilter implements ContainerRequestFilter {
   }
 
   /** Finds the cluster parameter by position, because resources name it differently. */
-  private static @Nullable String cluster(String template, ContainerRequestContext context) {
-    if (!template.startsWith(CLUSTERS)) {
+  private static @Nullable String clusterName(String template, ContainerRequestContext context) {
+    if (!template.startsWith(CLUSTER_PATH_PREFIX)) {
       return null;
     }
-    String name = template.substring(CLUSTERS.length(), template.indexOf('}'));
+    String name = template.substring(CLUSTER_PATH_PREFIX.length(), template.indexOf('}'));
     return context.getUriInfo().getPathParameters().getFirst(name);
   }
 
   /** Returns the path template of a resource method, such as {@code /regions/{code}}. */
-  static String template(Class<?> type, Method method) {
+  static String pathTemplate(Class<?> type, Method method) {
     String path =
         Stream.of(type.getAnnotation(Path.class), method.getAnnotation(Path.class))
             .flatMap(Stream::ofNullable)
             .map(Path::value)
             .flatMap(value -> Stream.of(value.split("/", -1)))
-            .filter(part -> !part.isEmpty())
-            .reduce("", (all, part) -> all + "/" + part);
+            .filter(segment -> !segment.isEmpty())
+            .reduce("", (joined, segment) -> joined + "/" + segment);
     return path.isEmpty() ? "/" : path;
   }
 
   /** Returns the annotated HTTP methods. A HEAD request may match a GET method. */
-  static Stream<String> methods(Method method) {
+  static Stream<String> httpMethods(Method method) {
     return List.of(method.getAnnotations()).stream()
         .map(annotation -> annotation.annotationType().getAnnotation(HttpMethod.class))
-        .flatMap(each -> Optional.ofNullable(each).stream())
+        .flatMap(httpMethod -> Optional.ofNullable(httpMethod).stream())
         .map(HttpMethod::value);
   }
 }

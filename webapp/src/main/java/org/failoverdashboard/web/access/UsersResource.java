@@ -60,11 +60,11 @@ public class UsersResource {
       responseCode = "201",
       description = "Created; the Location header has the user's URL")
   public Response create(@Nullable UserForm form) {
-    userService.create(required(form), caller.actor());
-    User created = person(String.valueOf(required(form).name()));
-    return Response.created(uri.getAbsolutePathBuilder().path(created.name()).build())
-        .header(PermissionHolders.WARNING, holders.warning(created.grants()))
-        .entity(created)
+    userService.create(requireBody(form), caller.actor());
+    User createdUser = person(String.valueOf(requireBody(form).name()));
+    return Response.created(uri.getAbsolutePathBuilder().path(createdUser.name()).build())
+        .header(PermissionHolders.WARNING_HEADER, holders.warningHeader(createdUser.grants()))
+        .entity(createdUser)
         .build();
   }
 
@@ -85,10 +85,11 @@ public class UsersResource {
       description = "Omitted fields are unchanged. All sessions of the user end.")
   @APIResponse(responseCode = "200", description = "The updated user")
   public User change(@PathParam("name") String name, @Nullable UserForm form) {
-    userService.update(name, required(form), caller.actor());
-    User changed = person(name);
-    response.setHeader(PermissionHolders.WARNING, holders.warning(changed.grants()));
-    return changed;
+    userService.update(name, requireBody(form), caller.actor());
+    User updatedUser = person(name);
+    response.setHeader(
+        PermissionHolders.WARNING_HEADER, holders.warningHeader(updatedUser.grants()));
+    return updatedUser;
   }
 
   @DELETE
@@ -107,7 +108,7 @@ public class UsersResource {
     userService.signOutEverywhere(name, caller.actor());
   }
 
-  private static UserForm required(@Nullable UserForm form) {
+  private static UserForm requireBody(@Nullable UserForm form) {
     if (form == null) {
       throw new InvalidInputException(
           "", "The request has no body; send name, password and grants.");

@@ -27,13 +27,14 @@ import org.failoverdashboard.web.security.RequestIdentity;
 @ApplicationScoped
 public class WebSocketAuthorizer {
   private static final System.Logger LOG = System.getLogger(WebSocketAuthorizer.class.getName());
-  private static final Optional<AccessRule> TO_WATCH = PermissionTable.webSocket("/ws/v1/live");
-  private static final CloseReason NOTHING_TO_SEE =
+  private static final Optional<AccessRule> LIVE_FEED_RULE =
+      PermissionTable.webSocket("/ws/v1/live");
+  private static final CloseReason ACCESS_ENDED =
       new CloseReason(
           CloseCodes.VIOLATED_POLICY, "Your session has ended or your permissions have changed");
-  private static final CloseReason SPOKE =
+  private static final CloseReason UNEXPECTED_MESSAGE =
       new CloseReason(CloseCodes.VIOLATED_POLICY, "This WebSocket does not accept messages");
-  private static final CloseReason TOO_MANY =
+  private static final CloseReason TOO_MANY_CONNECTIONS =
       new CloseReason(CloseCodes.TRY_AGAIN_LATER, "You have too many open WebSockets");
 
   private record Open(Session session, Identity who, VisibleClusters visible) {}
@@ -47,15 +48,15 @@ public class WebSocketAuthorizer {
   protected WebSocketAuthorizer() {}
 
   /**
-   * @param mostOfOne the maximum connections per user or key on this instance; 0 for no limit
+   * @param maxPerUser the maximum connections per user or key on this instance; 0 for no limit
    */
   @Inject
   public WebSocketAuthorizer(
       IdentityResolver identityResolver,
-      @Setting.Value(Setting.LIMITS_WEBSOCKETS_PER_USER) int mostOfOne) {
+      @Setting.Value(Setting.LIMITS_WEBSOCKETS_PER_USER) int maxPerUser) {
     this.identityResolver = identityResolver;
     this.concurrencyLimiter =
-        new ConcurrencyLimiter(Integer.MAX_VALUE, mostOfOne == 0 ? Integer.MAX_VALUE : mostOfOne);
+        new ConcurrencyLimiter(Integer.MAX_VALUE, maxPerUser == 0 ? Integer.MAX_VALUE : maxPerUser);
   }
 
   /**
@@ -63,36 +64,36 @@ public class WebSocketAuthorizer {
    * authorized or exceeds the limit.
    */
   public Optional<VisibleClusters> admit(Session session) {
-    Optional<Identity> who = RequestIdentity.fromPrincipal(session.getUserPrincipal());
-    Optional<VisibleClusters> visible = who.flatMap(this::sees);
+    Optional<Identity> identity = RequestIdentity.fromPrincipal(session.getUserPrincipal());
+    Optional<VisibleClusters> visible = identity.flatMap(this::visibleClusters);
     if (visible.isEmpty()) {
-      close(session, NOTHING_TO_SEE);
+      close(session, ACCESS_ENDED);
       return visible;
     }
-    if (!concurrencyLimiter.tryAcquire(who.get().principal())) {
-      close(session, TOO_MANY);
+    if (!concurrencyLimiter.tryAcquire(identity.get().principal())) {
+      close(session, TOO_MANY_CONNECTIONS);
       return Optional.empty();
     }
-    open.put(session.getId(), new Open(session, who.get(), visible.get()));
+    open.put(session.getId(), new Open(session, identity.get(), visible.get()));
     return visible;
   }
 
   public void remove(Session session) {
-    Open gone = open.remove(session.getId());
-    if (gone != null) {
-      concurrencyLimiter.release(gone.who().principal());
+    Open removed = open.remove(session.getId());
+    if (removed != null) {
+      concurrencyLimiter.release(removed.who().principal());
     }
   }
 
   /** Closes a connection whose client sent a message. */
   public void rejectMessage(Session session) {
-    close(session, SPOKE);
+    close(session, UNEXPECTED_MESSAGE);
   }
 
   /** Returns the ids of user sessions with an open connection. */
   Set<UUID> userSessionIds() {
     return open.values().stream()
-        .flatMap(each -> Optional.ofNullable(each.who().session()).stream())
+        .flatMap(connection -> Optional.ofNullable(connection.who().session()).stream())
         .collect(Collectors.toUnmodifiableSet());
   }
 
@@ -101,26 +102,26 @@ public class WebSocketAuthorizer {
    * changed. Call it every second.
    */
   public void revalidate() {
-    for (Open each : open.values()) {
-      if (!sees(each.who()).equals(Optional.of(each.visible()))) {
-        close(each.session(), NOTHING_TO_SEE);
+    for (Open connection : open.values()) {
+      if (!visibleClusters(connection.who()).equals(Optional.of(connection.visible()))) {
+        close(connection.session(), ACCESS_ENDED);
       }
     }
   }
 
-  private Optional<VisibleClusters> sees(Identity who) {
+  private Optional<VisibleClusters> visibleClusters(Identity identity) {
     return identityResolver
-        .revalidate(who)
-        .filter(now -> Authorizer.decide(now, TO_WATCH, null) == AccessDecision.ALLOWED)
-        .map(now -> now.clustersWithAnyRole(PermissionTable.SEE));
+        .revalidate(identity)
+        .filter(now -> Authorizer.decide(now, LIVE_FEED_RULE, null) == AccessDecision.ALLOWED)
+        .map(now -> now.clustersWithAnyRole(PermissionTable.VIEW_ROLES));
   }
 
   private void close(Session session, CloseReason reason) {
     remove(session);
     try {
       session.close(reason);
-    } catch (IOException | IllegalStateException gone) {
-      LOG.log(System.Logger.Level.DEBUG, "The WebSocket was already closed", gone);
+    } catch (IOException | IllegalStateException failure) {
+      LOG.log(System.Logger.Level.DEBUG, "The WebSocket was already closed", failure);
     }
   }
 }

@@ -55,7 +55,7 @@ public class ApprovalsResource {
       @Nullable Long bytesAtRisk,
       boolean grown,
       boolean yours) {
-    static ApprovalItem of(ApprovalService.Assessment now) {
+    static ApprovalItem from(ApprovalService.Assessment now) {
       return new ApprovalItem(
           now.operation(),
           DecisionItem.of(now.decision()),
@@ -66,7 +66,7 @@ public class ApprovalsResource {
   }
 
   @Inject private ApprovalService approvalService;
-  @Inject private OperationService ordering;
+  @Inject private OperationService operationService;
   @Inject private Caller caller;
   @Inject private Authorizer authorizer;
 
@@ -86,7 +86,7 @@ public class ApprovalsResource {
   public Waiting waiting() {
     return new Waiting(
         approvalService.waiting().stream()
-            .filter(one -> caller.operableClusters().sees(one.cluster()))
+            .filter(operation -> caller.operableClusters().sees(operation.cluster()))
             .toList());
   }
 
@@ -97,7 +97,8 @@ public class ApprovalsResource {
       description = "Review this before approving: the data at risk may have grown.")
   @APIResponse(responseCode = "200", description = "The operation and the current decision")
   public ApprovalItem assess(@PathParam("id") String id) {
-    return ApprovalItem.of(approvalService.assess(mine(id, "review"), identity().name()));
+    return ApprovalItem.from(
+        approvalService.assess(requireOperable(id, "review"), identity().name()));
   }
 
   @POST
@@ -111,12 +112,12 @@ public class ApprovalsResource {
   @APIResponse(responseCode = "204", description = "Approved; the operation starts within a minute")
   @APIResponse(responseCode = "409", ref = "Problem")
   public void approve(@PathParam("id") String id, @Nullable ApprovalForm form) {
-    UUID operation = mine(id, "approve");
+    UUID operation = requireOperable(id, "approve");
     if (!identity().isPerson()) {
       throw new ForbiddenException("An API key cannot approve an operation. Sign in as a user.");
     }
-    ApprovalForm given = required(form);
-    approvalService.approve(operation, caller.actor(), given.bytesAtRisk(), given.reason());
+    ApprovalForm approval = requireBody(form);
+    approvalService.approve(operation, caller.actor(), approval.bytesAtRisk(), approval.reason());
   }
 
   @POST
@@ -125,22 +126,22 @@ public class ApprovalsResource {
   @APIResponse(responseCode = "204", description = "Denied")
   @APIResponse(responseCode = "409", ref = "Problem")
   public void deny(@PathParam("id") String id, @Nullable ApprovalForm form) {
-    approvalService.deny(mine(id, "deny"), caller.actor(), required(form).reason());
+    approvalService.deny(requireOperable(id, "deny"), caller.actor(), requireBody(form).reason());
   }
 
   /** Checks that the caller may operate the operation's cluster, which the URL does not name. */
-  private UUID mine(String id, String what) {
+  private UUID requireOperable(String id, String verb) {
     UUID operation = PathIds.uuid("id", "an operation's", id);
     String cluster =
-        ordering
+        operationService
             .operation(operation)
             .map(org.failoverdashboard.failover.api.Operation::cluster)
             .filter(caller.visible()::sees)
             .orElseThrow(() -> new NotFoundException("There is no operation " + id + "."));
     if (!caller.operableClusters().sees(cluster)) {
-      String asked = what + " an operation on " + cluster;
+      String action = verb + " an operation on " + cluster;
       authorizer.recordDenial(
-          caller.actor(), asked, cluster, identity().name() + " may not " + asked);
+          caller.actor(), action, cluster, identity().name() + " may not " + action);
       throw new ForbiddenException("Your roles do not allow this on " + cluster + ".");
     }
     return operation;
@@ -150,7 +151,7 @@ public class ApprovalsResource {
     return caller.identity().orElseThrow();
   }
 
-  private static ApprovalForm required(@Nullable ApprovalForm form) {
+  private static ApprovalForm requireBody(@Nullable ApprovalForm form) {
     if (form == null) {
       throw new InvalidInputException("", "The request has no body; send at least a reason.");
     }

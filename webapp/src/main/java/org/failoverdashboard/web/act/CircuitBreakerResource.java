@@ -43,7 +43,7 @@ public class CircuitBreakerResource {
       @Nullable Integer watched,
       @Nullable Long lastingMs,
       String reason) {
-    static BrakeItem of(CircuitBreakerState state) {
+    static BrakeItem from(CircuitBreakerState state) {
       MassFailure massFailure = state.storm();
       return massFailure == null
           ? new BrakeItem(
@@ -66,7 +66,7 @@ public class CircuitBreakerResource {
     }
   }
 
-  @Inject private CircuitBreakerService braking;
+  @Inject private CircuitBreakerService circuitBreaker;
   @Inject private Caller caller;
 
   @GET
@@ -79,7 +79,7 @@ public class CircuitBreakerResource {
               + " instance has its own state.")
   @APIResponse(responseCode = "200", description = "The state and the number of failing clusters")
   public BrakeItem state() {
-    return BrakeItem.of(braking.state());
+    return BrakeItem.from(circuitBreaker.state());
   }
 
   @POST
@@ -92,6 +92,6 @@ public class CircuitBreakerResource {
   @APIResponse(responseCode = "200", description = "The released circuit breaker")
   @APIResponse(responseCode = "409", ref = "Problem")
   public BrakeItem release(@Nullable ReasonForm form) {
-    return BrakeItem.of(braking.release(caller.actor(), ReasonForm.given(form)));
+    return BrakeItem.from(circuitBreaker.release(caller.actor(), ReasonForm.given(form)));
   }
 }

@@ -47,12 +47,12 @@ public class ClusterOperationsResource {
    */
   public record OperationItem(URI link, org.failoverdashboard.failover.api.Operation operation) {}
 
-  private static final String KEY = "Idempotency-Key";
-  private static final String KEY_MEANS =
+  private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+  private static final String IDEMPOTENCY_KEY_DESCRIPTION =
       "Up to 200 characters. Repeating a request with the same key does not create a"
           + " second operation";
 
-  @Inject private OperationService ordering;
+  @Inject private OperationService operationService;
   @Inject private LabDrillService labDrillService;
   @Inject private Caller caller;
   @Inject private Inventory inventory;
@@ -73,9 +73,10 @@ public class ClusterOperationsResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response switchover(
       @PathParam("name") String name,
-      @Parameter(description = KEY_MEANS) @HeaderParam(KEY) @Nullable String key,
+      @Parameter(description = IDEMPOTENCY_KEY_DESCRIPTION) @HeaderParam(IDEMPOTENCY_KEY)
+          @Nullable String key,
       OperationForm form) {
-    return order(name, Kind.SWITCHOVER, key, form);
+    return submit(name, Kind.SWITCHOVER, key, form);
   }
 
   @POST
@@ -93,9 +94,10 @@ public class ClusterOperationsResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response failover(
       @PathParam("name") String name,
-      @Parameter(description = KEY_MEANS) @HeaderParam(KEY) @Nullable String key,
+      @Parameter(description = IDEMPOTENCY_KEY_DESCRIPTION) @HeaderParam(IDEMPOTENCY_KEY)
+          @Nullable String key,
       OperationForm form) {
-    return order(name, Kind.FAILOVER, key, form);
+    return submit(name, Kind.FAILOVER, key, form);
   }
 
   @POST
@@ -113,11 +115,12 @@ public class ClusterOperationsResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response drill(
       @PathParam("name") String name,
-      @Parameter(description = KEY_MEANS) @HeaderParam(KEY) @Nullable String key,
+      @Parameter(description = IDEMPOTENCY_KEY_DESCRIPTION) @HeaderParam(IDEMPOTENCY_KEY)
+          @Nullable String key,
       @Nullable OperationForm form) {
     return form != null && form.fault() != null
-        ? failForReal(name, key, form)
-        : order(name, Kind.DRILL, key, form);
+        ? startFaultDrill(name, key, form)
+        : submit(name, Kind.DRILL, key, form);
   }
 
   @POST
@@ -133,9 +136,10 @@ public class ClusterOperationsResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response adopt(
       @PathParam("name") String name,
-      @Parameter(description = KEY_MEANS) @HeaderParam(KEY) @Nullable String key,
+      @Parameter(description = IDEMPOTENCY_KEY_DESCRIPTION) @HeaderParam(IDEMPOTENCY_KEY)
+          @Nullable String key,
       OperationForm form) {
-    return order(name, Kind.ADOPT, key, form);
+    return submit(name, Kind.ADOPT, key, form);
   }
 
   @POST
@@ -151,14 +155,16 @@ public class ClusterOperationsResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response commitAlone(
       @PathParam("name") String name,
-      @Parameter(description = KEY_MEANS) @HeaderParam(KEY) @Nullable String key,
+      @Parameter(description = IDEMPOTENCY_KEY_DESCRIPTION) @HeaderParam(IDEMPOTENCY_KEY)
+          @Nullable String key,
       OperationForm form) {
-    return order(name, Kind.COMMIT_ALONE, key, form);
+    return submit(name, Kind.COMMIT_ALONE, key, form);
   }
 
-  private Response failForReal(String name, @Nullable String key, OperationForm form) {
-    OperationRequestParser.refuseKey(key);
-    return Response.accepted(SimulationItem.of(labDrillService.begin(name, form, caller.actor())))
+  private Response startFaultDrill(String name, @Nullable String key, OperationForm form) {
+    OperationRequestParser.rejectIdempotencyKey(key);
+    return Response.accepted(
+            SimulationItem.of(labDrillService.startDrill(name, form, caller.actor())))
         .build();
   }
 
@@ -174,18 +180,24 @@ public class ClusterOperationsResource {
     }
   }
 
-  private Response order(
+  private Response submit(
       String name, Kind kind, @Nullable String key, @Nullable OperationForm form) {
-    OperationService.Request request = OperationRequestParser.of(name, kind, form);
+    OperationService.Request request = OperationRequestParser.parse(name, kind, form);
     requireTarget(name, request.target());
-    Actor by = caller.actor();
+    Actor actor = caller.actor();
     if (OperationRequestParser.isDryRun(form)) {
-      return Response.ok(DecisionItem.of(ordering.dryRun(request, by))).build();
+      return Response.ok(DecisionItem.of(operationService.dryRun(request, actor))).build();
     }
-    UUID id = ordering.submit(request, by, principalChain.names(), OperationRequestParser.key(key));
-    URI where = uri.getBaseUriBuilder().path("operations").path(id.toString()).build();
-    return Response.accepted(new OperationItem(where, ordering.operation(id).orElseThrow()))
-        .location(where)
+    UUID id =
+        operationService.submit(
+            request,
+            actor,
+            principalChain.names(),
+            OperationRequestParser.parseIdempotencyKey(key));
+    URI location = uri.getBaseUriBuilder().path("operations").path(id.toString()).build();
+    return Response.accepted(
+            new OperationItem(location, operationService.operation(id).orElseThrow()))
+        .location(location)
         .build();
   }
 }

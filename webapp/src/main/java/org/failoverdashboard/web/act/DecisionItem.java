@@ -49,7 +49,7 @@ public record DecisionItem(
       int timeline,
       boolean synchronous,
       @Nullable String blockedBy) {
-    static CandidateItem of(PromotionCandidate candidate) {
+    static CandidateItem from(PromotionCandidate candidate) {
       return new CandidateItem(
           candidate.node().name(),
           candidate.node().region(),
@@ -73,7 +73,7 @@ public record DecisionItem(
         loss == null ? null : loss.bytes(),
         loss == null ? null : loss.describe(),
         loss == null ? null : Boolean.valueOf(!loss.isAtRisk()),
-        decision.candidates().stream().map(CandidateItem::of).toList(),
+        decision.candidates().stream().map(CandidateItem::from).toList(),
         decision.vetoes(),
         decision.lifted(),
         decision.votes().stream()

@@ -58,7 +58,7 @@ public class ExplainResource {
       @Nullable String writesWait,
       OutageEstimate estimate) {
 
-    static ExplanationItem of(FailoverPrediction failoverPrediction, OutageEstimate estimate) {
+    static ExplanationItem from(FailoverPrediction failoverPrediction, OutageEstimate estimate) {
       return new ExplanationItem(
           failoverPrediction.cluster().name(),
           failoverPrediction.losesPrimary(),
@@ -79,16 +79,16 @@ public class ExplainResource {
   public record RegionExplanation(
       String region, List<ExplanationItem> clusters, RegionComponents program) {}
 
-  static final int INCIDENTS = 200;
+  static final int MAX_INCIDENTS = 200;
 
   /** Limited, because each region requires evaluating the whole fleet. */
-  private static final int REGIONS = 100;
+  private static final int MAX_REGIONS = 100;
 
   @Inject private PredictionService predictionService;
   @Inject private Inventory inventory;
   @Inject private IncidentService incidentService;
   @Inject private Caller caller;
-  @Inject private VisibleRegions seen;
+  @Inject private VisibleRegions visibleRegions;
   @Inject private InstanceRegistry instanceRegistry;
 
   @Inject
@@ -112,7 +112,8 @@ public class ExplainResource {
     return inventory
         .cluster(name)
         .flatMap(cluster -> predictionService.primaryLost(cluster.id()))
-        .map(failoverPrediction -> item(failoverPrediction, incidentService.recent(INCIDENTS)))
+        .map(
+            failoverPrediction -> toItem(failoverPrediction, incidentService.recent(MAX_INCIDENTS)))
         .orElseThrow(() -> new NotFoundException("No cluster called " + name + " is monitored."));
   }
 
@@ -127,17 +128,17 @@ public class ExplainResource {
       responseCode = "200",
       description = "The decision about each cluster with a node there")
   public RegionExplanation region(@PathParam("code") String code) {
-    if (!seen.sees(code)
+    if (!visibleRegions.sees(code)
         || inventory.regions().stream().noneMatch(region -> region.code().equals(code))) {
       throw new NotFoundException("There is no region " + code + ".");
     }
-    List<Incident> known = incidentService.recent(INCIDENTS);
+    List<Incident> incidents = incidentService.recent(MAX_INCIDENTS);
     return new RegionExplanation(
         code,
         predictionService.regionLost(code).stream()
             .filter(
                 failoverPrediction -> caller.visible().sees(failoverPrediction.cluster().name()))
-            .map(failoverPrediction -> item(failoverPrediction, known))
+            .map(failoverPrediction -> toItem(failoverPrediction, incidents))
             .sorted(Comparator.comparing(ExplanationItem::cluster))
             .toList(),
         RegionComponents.of(code, instanceRegistry.all(), controlRegion, redisRegion));
@@ -162,19 +163,19 @@ public class ExplainResource {
       responseCode = "200",
       description = "One row per region that has a primary or whose failure needs an operator")
   public RegionLosses regions() {
-    Map<String, Long> primaries =
+    Map<String, Long> primariesByRegion =
         inventory.clusters().stream()
             .filter(cluster -> caller.visible().sees(cluster.name()))
             .flatMap(cluster ->
                 cluster.nodes().stream()
                     .map(node -> Map.entry(node.region(), node.id().equals(cluster.primary()))))
-            .collect(groupingBy(Map.Entry::getKey, summingLong(at -> at.getValue() ? 1 : 0)));
+            .collect(groupingBy(Map.Entry::getKey, summingLong(entry -> entry.getValue() ? 1 : 0)));
     return new RegionLosses(
-        primaries.entrySet().stream()
+        primariesByRegion.entrySet().stream()
             .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
-            .limit(REGIONS)
+            .limit(MAX_REGIONS)
             .map(Map.Entry::getKey)
-            .map(region -> RegionLoss.of(region, touched(region)))
+            .map(region -> RegionLoss.of(region, affectedClusters(region)))
             .filter(loss -> loss.losing() > 0 || !loss.needSomebody().isEmpty())
             .sorted(
                 Comparator.comparingInt((RegionLoss loss) -> -loss.needSomebody().size())
@@ -182,16 +183,18 @@ public class ExplainResource {
             .toList());
   }
 
-  private List<FailoverPrediction> touched(String region) {
+  private List<FailoverPrediction> affectedClusters(String region) {
     return predictionService.regionLost(region).stream()
         .filter(failoverPrediction -> caller.visible().sees(failoverPrediction.cluster().name()))
         .toList();
   }
 
-  static ExplanationItem item(FailoverPrediction failoverPrediction, List<Incident> known) {
+  static ExplanationItem toItem(FailoverPrediction failoverPrediction, List<Incident> incidents) {
     String cluster = failoverPrediction.cluster().name();
-    List<Incident> alike = known.stream().filter(it -> !RegionMovePreview.isPlanned(it)).toList();
-    return ExplanationItem.of(
-        failoverPrediction, OutageEstimate.of(cluster, failoverPrediction.failsOver(), alike));
+    List<Incident> similarIncidents =
+        incidents.stream().filter(it -> !RegionMovePreview.isPlanned(it)).toList();
+    return ExplanationItem.from(
+        failoverPrediction,
+        OutageEstimate.of(cluster, failoverPrediction.failsOver(), similarIncidents));
   }
 }

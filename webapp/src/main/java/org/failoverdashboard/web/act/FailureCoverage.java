@@ -46,7 +46,7 @@ public record FailureCoverage(
    * @param components what runs in the primary's region
    * @param incidents the cluster's incidents, newest first
    */
-  static FailureCoverage of(
+  static FailureCoverage assess(
       FailureScope scope,
       FailoverPrediction prediction,
       FailoverVerdict verdict,
@@ -54,7 +54,7 @@ public record FailureCoverage(
       List<Incident> incidents) {
     Cluster cluster = prediction.cluster();
     Optional<String> obstacle =
-        obstacle(prediction, verdict)
+        findObstacle(prediction, verdict)
             .or(() ->
                 scope == FailureScope.REGION
                         && !components.observers().isEmpty()
@@ -62,9 +62,10 @@ public record FailureCoverage(
                     ? Optional.of("every Failover Dashboard instance runs in that region")
                     : Optional.empty());
     boolean verified = scope != FailureScope.REGION || components.observersElsewhere() > 0;
-    List<Incident> proofs =
-        incidents.stream().filter(it -> verified && proves(it, scope, cluster)).toList();
-    Long measured = OutageEstimate.of(cluster.name(), obstacle.isEmpty(), proofs).durationMs();
+    List<Incident> evidenceIncidents =
+        incidents.stream().filter(it -> verified && provesCoverage(it, scope, cluster)).toList();
+    Long measuredMs =
+        OutageEstimate.of(cluster.name(), obstacle.isEmpty(), evidenceIncidents).durationMs();
     String condition =
         verified
             ? ""
@@ -82,24 +83,26 @@ public record FailureCoverage(
             prediction.decision().bestCandidate().map(it -> it.node().name()).orElse("a standby")
                 + " is promoted"
                 + condition),
-        dataLoss(prediction.decision().loss()),
+        describeDataLoss(prediction.decision().loss()),
         obstacle.isPresent()
             ? "until an operator acts"
-            : outage(delay(scope, prediction), measured),
-        measured,
-        proofs.isEmpty() ? null : proofs.getFirst().startedAt());
+            : describeOutage(failoverDelay(scope, prediction), measuredMs),
+        measuredMs,
+        evidenceIncidents.isEmpty() ? null : evidenceIncidents.getFirst().startedAt());
   }
 
-  private static Optional<String> obstacle(FailoverPrediction prediction, FailoverVerdict verdict) {
+  private static Optional<String> findObstacle(
+      FailoverPrediction prediction, FailoverVerdict verdict) {
     if (verdict.state() != FailoverVerdict.FailoverState.READY) {
       return Optional.of("the cluster is not ready for failover");
     }
     return prediction.failsOver()
-        ? Optional.ofNullable(prediction.writesWait()).map(why -> "writes would block: " + why)
+        ? Optional.ofNullable(prediction.writesWait())
+            .map(reason -> "writes would block: " + reason)
         : Optional.of(prediction.decision().reason());
   }
 
-  private static String dataLoss(@Nullable DataLoss loss) {
+  private static String describeDataLoss(@Nullable DataLoss loss) {
     if (loss == null) {
       return "unknown: no standby can be promoted";
     }
@@ -113,7 +116,7 @@ public record FailureCoverage(
   }
 
   /** The waits of the policy all start at the failure, so the longest one counts. */
-  private static Duration delay(FailureScope scope, FailoverPrediction prediction) {
+  private static Duration failoverDelay(FailureScope scope, FailoverPrediction prediction) {
     Policy policy = prediction.cluster().policy();
     DataLoss loss = prediction.decision().loss();
     return Collections.max(
@@ -123,7 +126,7 @@ public record FailureCoverage(
             loss == null || loss.isExcluded() ? Duration.ZERO : policy.dataLossDelay()));
   }
 
-  private static String outage(Duration delay, @Nullable Long measuredMs) {
+  private static String describeOutage(Duration delay, @Nullable Long measuredMs) {
     if (measuredMs != null && measuredMs >= delay.toMillis()) {
       return "about " + UnitFormat.time(Duration.ofMillis(measuredMs)) + " (measured)";
     }
@@ -131,7 +134,7 @@ public record FailureCoverage(
   }
 
   /** A lost host stands for its region only if the cluster has no other node there. */
-  private static boolean proves(Incident incident, FailureScope scope, Cluster cluster) {
+  private static boolean provesCoverage(Incident incident, FailureScope scope, Cluster cluster) {
     if (incident.newPrimary() == null
         || incident.rtoMs() == null
         || incident.reached(IncidentPhase.ORDERED).isPresent()) {
@@ -145,7 +148,7 @@ public record FailureCoverage(
           wasConfirmedAs(
               incident, FailureKind.TIMED_OUT, FailureKind.UNROUTABLE, FailureKind.UNRESOLVED);
       case REGION ->
-          proves(incident, FailureScope.HOST, cluster)
+          provesCoverage(incident, FailureScope.HOST, cluster)
               && cluster.nodes().stream()
                       .filter(node -> node.region().equals(incident.region()))
                       .count()

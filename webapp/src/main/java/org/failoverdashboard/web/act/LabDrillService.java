@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class LabDrillService {
   /** Long enough for a failover, and short enough to wait for the rejoin. */
-  private static final Duration LASTING = Duration.ofSeconds(30);
+  private static final Duration DRILL_DURATION = Duration.ofSeconds(30);
 
   /** Other faults leave the primary responsive and cause no failover. */
   private static final Set<String> FAULTS = Set.of("outage", "silence");
@@ -61,15 +61,16 @@ public class LabDrillService {
    * @throws InvalidInputException when the form asks for what no drill of a lab can do
    * @throws InventoryConflictException when the cluster may not have one now
    */
-  Simulation begin(String cluster, OperationForm form, Actor by) {
-    Cluster of =
+  Simulation startDrill(String cluster, OperationForm form, Actor actor) {
+    Cluster drillCluster =
         inventory
             .cluster(cluster)
             .orElseThrow(
                 () -> new NotInInventoryException("There is no cluster called " + cluster + "."));
-    Node primary = primary(of);
-    check(of, form);
-    return start(form.fault(), "node:" + of.name() + "/" + primary.name(), form.reason(), by);
+    Node primary = primary(drillCluster);
+    validate(drillCluster, form);
+    return startSimulation(
+        form.fault(), "node:" + drillCluster.name() + "/" + primary.name(), form.reason(), actor);
   }
 
   /**
@@ -79,7 +80,7 @@ public class LabDrillService {
    * @throws InvalidInputException when the form asks for what no drill of a lab can do
    * @throws InventoryConflictException when the region may not have one now
    */
-  Simulation begin(String region, RegionMovesResource.DrillForm form, Actor by) {
+  Simulation startDrill(String region, RegionMovesResource.DrillForm form, Actor actor) {
     if (inventory.regions().stream().noneMatch(it -> it.code().equals(region))) {
       throw new NotInInventoryException("There is no region " + region + ".");
     }
@@ -93,12 +94,12 @@ public class LabDrillService {
               + region
               + "/explain");
     }
-    refuse(forbidden(region, predictionService.regionLost(region)));
-    return start(form.fault(), "region:" + region, form.reason(), by);
+    refuseIfPresent(refusalReason(region, predictionService.regionLost(region)));
+    return startSimulation(form.fault(), "region:" + region, form.reason(), actor);
   }
 
-  private Optional<String> forbidden(String region, List<FailoverPrediction> touched) {
-    RegionLoss loss = RegionLoss.of(region, touched);
+  private Optional<String> refusalReason(String region, List<FailoverPrediction> predictions) {
+    RegionLoss loss = RegionLoss.of(region, predictions);
     if (loss.losing() == 0) {
       return Optional.of("Region " + region + " has no primary to fail.");
     }
@@ -107,44 +108,51 @@ public class LabDrillService {
           "If %s fails, these clusters need an operator: %s. See GET /api/v1/regions/%s/explain."
               .formatted(region, String.join(", ", loss.needSomebody()), region));
     }
-    return touched.stream()
+    return predictions.stream()
         .filter(FailoverPrediction::losesPrimary)
-        .flatMap(each -> noDrills(each.cluster()).stream())
+        .flatMap(prediction -> policyRefusal(prediction.cluster()).stream())
         .findFirst()
-        .or(() -> touched.stream().flatMap(each -> busy(each.cluster()).stream()).findFirst());
+        .or(() ->
+            predictions.stream()
+                .flatMap(prediction -> runningSimulationRefusal(prediction.cluster()).stream())
+                .findFirst());
   }
 
-  private Simulation start(
-      @Nullable String fault, String target, @Nullable String reason, Actor by) {
+  private Simulation startSimulation(
+      @Nullable String fault, String target, @Nullable String reason, Actor actor) {
     return simulationService.start(
-        new SimulationForm(fault, target, null, LASTING.toSeconds(), reason), by);
+        new SimulationForm(fault, target, null, DRILL_DURATION.toSeconds(), reason), actor);
   }
 
-  private static Node primary(Cluster of) {
-    return of.nodes().stream()
-        .filter(node -> node.id().equals(of.primary()))
+  private static Node primary(Cluster drillCluster) {
+    return drillCluster.nodes().stream()
+        .filter(node -> node.id().equals(drillCluster.primary()))
         .findFirst()
         .orElseThrow(() ->
-            new InventoryConflictException("", of.name() + " has no primary that could fail."));
+            new InventoryConflictException(
+                "", drillCluster.name() + " has no primary that could fail."));
   }
 
-  private void check(Cluster of, OperationForm form) {
+  private void validate(Cluster drillCluster, OperationForm form) {
     requireFault(form.fault());
-    requireLab(of, _ -> true);
+    requireLab(drillCluster, _ -> true);
     if (form.target() != null || form.override() != null || OperationRequestParser.isDryRun(form)) {
       throw new InvalidInputException(
           "fault",
           "cannot be combined with target, override or dry_run; for a preview, use GET"
               + " /api/v1/clusters/"
-              + of.name()
+              + drillCluster.name()
               + "/explain");
     }
-    refuse(noDrills(of).or(() -> whyNoFailover(of)).or(() -> busy(of)));
+    refuseIfPresent(
+        policyRefusal(drillCluster)
+            .or(() -> failoverRefusal(drillCluster))
+            .or(() -> runningSimulationRefusal(drillCluster)));
   }
 
-  private static void refuse(Optional<String> forbidden) {
-    forbidden.ifPresent(why -> {
-      throw new InventoryConflictException("", why);
+  private static void refuseIfPresent(Optional<String> refusal) {
+    refusal.ifPresent(reason -> {
+      throw new InventoryConflictException("", reason);
     });
   }
 
@@ -155,42 +163,49 @@ public class LabDrillService {
   }
 
   /** Of the cluster's nodes those that would fail, or are to take over, are the lab's. */
-  private void requireLab(Cluster of, Predicate<Node> meant) {
-    if (!of.nodes().stream()
-        .filter(meant)
-        .allMatch(node -> simulationService.isLab(of.name(), node.name()))) {
+  private void requireLab(Cluster drillCluster, Predicate<Node> affectedNodes) {
+    if (!drillCluster.nodes().stream()
+        .filter(affectedNodes)
+        .allMatch(node -> simulationService.isLab(drillCluster.name(), node.name()))) {
       throw new InvalidInputException(
           "fault",
           "is available only in a lab, and "
-              + of.name()
+              + drillCluster.name()
               + " is not a lab cluster; omit it to run a switchover and a switchback");
     }
   }
 
-  private static Optional<String> noDrills(Cluster of) {
-    return of.policy().drillsAllowed()
+  private static Optional<String> policyRefusal(Cluster drillCluster) {
+    return drillCluster.policy().drillsAllowed()
         ? Optional.empty()
-        : Optional.of("The policy of " + of.name() + " allows no drills; set drills_allowed.");
+        : Optional.of(
+            "The policy of " + drillCluster.name() + " allows no drills; set drills_allowed.");
   }
 
-  private Optional<String> whyNoFailover(Cluster of) {
-    Decision foreseen =
-        predictionService.primaryLost(of.id()).map(FailoverPrediction::decision).orElse(null);
-    return foreseen != null && foreseen.outcome() == DecisionOutcome.FAIL_OVER
+  private Optional<String> failoverRefusal(Cluster drillCluster) {
+    Decision prediction =
+        predictionService
+            .primaryLost(drillCluster.id())
+            .map(FailoverPrediction::decision)
+            .orElse(null);
+    return prediction != null && prediction.outcome() == DecisionOutcome.FAIL_OVER
         ? Optional.empty()
         : Optional.of(
             "No standby would be promoted: "
-                + (foreseen == null ? of.name() + " is not monitored yet" : foreseen.reason()));
+                + (prediction == null
+                    ? drillCluster.name() + " is not monitored yet"
+                    : prediction.reason()));
   }
 
-  private Optional<String> busy(Cluster of) {
-    return simulationService.running().stream().anyMatch(it -> happensIn(of, it))
-        ? Optional.of("A simulation is running in " + of.name() + " already; stop it first.")
+  private Optional<String> runningSimulationRefusal(Cluster drillCluster) {
+    return simulationService.running().stream().anyMatch(it -> affectsCluster(drillCluster, it))
+        ? Optional.of(
+            "A simulation is running in " + drillCluster.name() + " already; stop it first.")
         : Optional.empty();
   }
 
-  private static boolean happensIn(Cluster of, Simulation simulation) {
+  private static boolean affectsCluster(Cluster drillCluster, Simulation simulation) {
     return simulation.places().stream()
-        .anyMatch(place -> place.real() && place.cluster().equals(of.name()));
+        .anyMatch(place -> place.real() && place.cluster().equals(drillCluster.name()));
   }
 }

@@ -84,17 +84,17 @@ public class MaintenanceJobsResource {
       @PathParam("name") String name,
       @HeaderParam("Idempotency-Key") @Nullable String key,
       @Nullable RestartForm form) {
-    RestartForm sent = required(form);
+    RestartForm body = requireBody(form);
     JobRequest request =
         new JobRequest(
             JobKind.RESTART,
-            ReasonValidator.stripped(sent.reason()),
-            sent.target(),
-            isSet(sent.switchBack()),
-            isSet(sent.pendingOnly()),
-            isSet(sent.inPlace()),
-            OperationRequestParser.overrides(sent.override()));
-    return submit(name, request, isSet(sent.dryRun()), key);
+            ReasonValidator.stripped(body.reason()),
+            body.target(),
+            isSet(body.switchBack()),
+            isSet(body.pendingOnly()),
+            isSet(body.inPlace()),
+            OperationRequestParser.parseOverrides(body.override()));
+    return submit(name, request, isSet(body.dryRun()), key);
   }
 
   @POST
@@ -118,11 +118,11 @@ public class MaintenanceJobsResource {
       @PathParam("node") String node,
       @HeaderParam("Idempotency-Key") @Nullable String key,
       @Nullable RebuildForm form) {
-    RebuildForm sent = required(form);
+    RebuildForm body = requireBody(form);
     return submit(
         cluster,
-        JobRequest.rebuild(node, ReasonValidator.stripped(sent.reason())),
-        isSet(sent.dryRun()),
+        JobRequest.rebuild(node, ReasonValidator.stripped(body.reason())),
+        isSet(body.dryRun()),
         key);
   }
 
@@ -159,7 +159,7 @@ public class MaintenanceJobsResource {
   @Operation(summary = "Get a rolling restart or rebuild")
   @APIResponse(responseCode = "200", description = "Its state, steps and progress")
   public MaintenanceJob job(@PathParam("name") String name, @PathParam("id") String id) {
-    return service.job(name, jobId(id));
+    return service.job(name, parseJobId(id));
   }
 
   @POST
@@ -171,7 +171,7 @@ public class MaintenanceJobsResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public MaintenanceJob cancel(
       @PathParam("name") String name, @PathParam("id") String id, @Nullable ReasonForm form) {
-    return service.cancel(name, jobId(id), caller.actor(), ReasonForm.given(form));
+    return service.cancel(name, parseJobId(id), caller.actor(), ReasonForm.given(form));
   }
 
   @POST
@@ -184,7 +184,7 @@ public class MaintenanceJobsResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public MaintenanceJob resume(
       @PathParam("name") String name, @PathParam("id") String id, @Nullable ReasonForm form) {
-    return service.resume(name, jobId(id), caller.actor(), ReasonForm.given(form));
+    return service.resume(name, parseJobId(id), caller.actor(), ReasonForm.given(form));
   }
 
   @GET
@@ -201,7 +201,8 @@ public class MaintenanceJobsResource {
       return Response.ok(service.plan(cluster, request)).build();
     }
     MaintenanceJob job =
-        service.start(cluster, request, caller.actor(), OperationRequestParser.key(key));
+        service.start(
+            cluster, request, caller.actor(), OperationRequestParser.parseIdempotencyKey(key));
     return Response.accepted(job)
         .location(
             uri.getBaseUriBuilder()
@@ -210,7 +211,7 @@ public class MaintenanceJobsResource {
         .build();
   }
 
-  private static <T> T required(@Nullable T form) {
+  private static <T> T requireBody(@Nullable T form) {
     if (form == null) {
       throw new InvalidInputException("", "The request has no body; send at least a reason.");
     }
@@ -221,7 +222,7 @@ public class MaintenanceJobsResource {
     return flag != null && flag;
   }
 
-  private static UUID jobId(String id) {
+  private static UUID parseJobId(String id) {
     return PathIds.uuid("id", "a job's", id);
   }
 }

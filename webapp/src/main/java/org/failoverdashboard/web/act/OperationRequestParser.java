@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates and converts the body and headers of an operation request. */
 final class OperationRequestParser {
-  private static final int LONGEST_KEY = 200;
+  private static final int MAX_KEY_LENGTH = 200;
 
   private OperationRequestParser() {}
 
   /**
    * @throws InvalidInputException if the body is missing, an override is null, or a fault is given
    */
-  static OperationService.Request of(
+  static OperationService.Request parse(
       String cluster, Operation.Kind kind, @Nullable OperationForm form) {
     if (form == null) {
       throw new InvalidInputException("", "The request has no body; send at least a reason.");
@@ -26,20 +26,20 @@ final class OperationRequestParser {
           "fault", "is valid only for drills: POST /clusters/{name}/drill");
     }
     return new OperationService.Request(
-        cluster, kind, form.target(), overrides(form.override()), form.reason());
+        cluster, kind, form.target(), parseOverrides(form.override()), form.reason());
   }
 
-  static List<String> overrides(@Nullable List<@Nullable String> sent) {
-    List<String> lifts = new ArrayList<>();
-    List<@Nullable String> given = sent == null ? List.of() : sent;
-    for (int i = 0; i < given.size(); i++) {
-      String lifted = given.get(i);
-      if (lifted == null) {
+  static List<String> parseOverrides(@Nullable List<@Nullable String> input) {
+    List<String> overrides = new ArrayList<>();
+    List<@Nullable String> entries = input == null ? List.of() : input;
+    for (int i = 0; i < entries.size(); i++) {
+      String override = entries.get(i);
+      if (override == null) {
         throw new InvalidInputException("override[" + i + "]", "must be text, was null");
       }
-      lifts.add(lifted);
+      overrides.add(override);
     }
-    return lifts;
+    return overrides;
   }
 
   static boolean isDryRun(@Nullable OperationForm form) {
@@ -49,7 +49,7 @@ final class OperationRequestParser {
   /**
    * @throws InvalidInputException if a key was sent; lab faults do not support one
    */
-  static void refuseKey(@Nullable String header) {
+  static void rejectIdempotencyKey(@Nullable String header) {
     if (header != null) {
       throw new InvalidInputException(
           "Idempotency-Key", "is not supported for a drill with a fault; omit the header");
@@ -59,13 +59,13 @@ final class OperationRequestParser {
   /**
    * @throws InvalidInputException when it is too long
    */
-  static @Nullable String key(@Nullable String header) {
+  static @Nullable String parseIdempotencyKey(@Nullable String header) {
     if (header == null || header.isBlank()) {
       return null;
     }
-    if (header.length() > LONGEST_KEY) {
+    if (header.length() > MAX_KEY_LENGTH) {
       throw new InvalidInputException(
-          "Idempotency-Key", "must not be longer than " + LONGEST_KEY + " characters");
+          "Idempotency-Key", "must not be longer than " + MAX_KEY_LENGTH + " characters");
     }
     return header.strip();
   }

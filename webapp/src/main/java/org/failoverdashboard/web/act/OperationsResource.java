@@ -29,7 +29,7 @@ import org.failoverdashboard.web.rest.PathIds;
 @Tag(name = "Act")
 @ApplicationScoped
 public class OperationsResource {
-  @Inject private OperationService ordering;
+  @Inject private OperationService operationService;
   @Inject private Caller caller;
 
   @GET
@@ -44,8 +44,8 @@ public class OperationsResource {
         UUID::fromString,
         (before, limit) ->
             visibleClusters.everything()
-                ? ordering.page(before, limit)
-                : ordering.pageOf(visibleClusters.clusters(), before, limit),
+                ? operationService.page(before, limit)
+                : operationService.pageOf(visibleClusters.clusters(), before, limit),
         Operation::id,
         operation -> operation);
   }
@@ -56,7 +56,7 @@ public class OperationsResource {
       summary = "Get an operation with its state, steps, requester, reason and decision")
   @APIResponse(responseCode = "200", description = "The operation's current state")
   public Operation operation(@PathParam("id") String id) {
-    return ordering
+    return operationService
         .operation(PathIds.uuid("id", "an operation's", id))
         .filter(operation -> caller.visible().sees(operation.cluster()))
         .orElseThrow(() -> new NotFoundException("There is no operation " + id + "."));

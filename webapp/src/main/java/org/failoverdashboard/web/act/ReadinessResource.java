@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 @Tag(name = "Act")
 @ApplicationScoped
 public class ReadinessResource {
-  @Inject private ReadinessService readying;
+  @Inject private ReadinessService readinessService;
   @Inject private Inventory inventory;
   @Inject private Caller caller;
   @Inject private PredictionService predictionService;
@@ -84,24 +84,24 @@ public class ReadinessResource {
       List<FailureCoverage> coverage,
       @Nullable Instant lastDrillAt,
       List<WalRemovalForecast> walRemoval) {
-    static ReadinessItem of(
+    static ReadinessItem from(
         Cluster cluster,
         ClusterAssessment assessment,
         @Nullable ExplanationItem explanation,
         List<FailureCoverage> coverage,
         List<Incident> incidents,
         List<WalRemovalForecast> walRemoval) {
-      Readiness checks = assessment.readiness();
+      Readiness readiness = assessment.readiness();
       return new ReadinessItem(
           cluster.name(),
           assessment.ready(),
           assessment.needsOperator(),
-          checks != null && checks.watchedOnly(),
-          checks == null ? null : checks.askedAt(),
-          checks == null ? List.of() : checks.findings(),
+          readiness != null && readiness.watchedOnly(),
+          readiness == null ? null : readiness.askedAt(),
+          readiness == null ? List.of() : readiness.findings(),
           assessment.verdict(),
           explanation,
-          checks == null ? List.of() : checks.unverified(),
+          readiness == null ? List.of() : readiness.unverified(),
           coverage,
           incidents.stream()
               .filter(
@@ -122,13 +122,13 @@ public class ReadinessResource {
    */
   public record FleetReadiness(
       String sentence, int clusters, long ready, long needSomebody, List<ReadinessItem> items) {
-    static FleetReadiness of(List<ReadinessItem> items) {
-      long ready = items.stream().filter(item -> Boolean.TRUE.equals(item.ready())).count();
-      long needSomebody = items.stream().filter(ReadinessItem::needsSomebody).count();
-      String sentence =
+    static FleetReadiness from(List<ReadinessItem> items) {
+      long readyCount = items.stream().filter(item -> Boolean.TRUE.equals(item.ready())).count();
+      long attentionCount = items.stream().filter(ReadinessItem::needsSomebody).count();
+      String summary =
           "%d of %d clusters are ready for failover; %d need%s attention"
-              .formatted(ready, items.size(), needSomebody, needSomebody == 1 ? "s" : "");
-      return new FleetReadiness(sentence, items.size(), ready, needSomebody, items);
+              .formatted(readyCount, items.size(), attentionCount, attentionCount == 1 ? "s" : "");
+      return new FleetReadiness(summary, items.size(), readyCount, attentionCount, items);
     }
   }
 
@@ -152,24 +152,24 @@ public class ReadinessResource {
             .cluster(name)
             .orElseThrow(() -> new NotFoundException("There is no cluster called " + name + "."));
     if (now) {
-      readying.now(cluster.id());
+      readinessService.now(cluster.id());
     }
     ClusterAssessment assessment = predictionService.assess(cluster.id());
-    FailoverPrediction predicted = assessment.explanation();
+    FailoverPrediction prediction = assessment.explanation();
     List<Incident> incidents =
-        incidentService.recent(ExplainResource.INCIDENTS).stream()
+        incidentService.recent(ExplainResource.MAX_INCIDENTS).stream()
             .filter(it -> it.cluster().equals(name))
             .toList();
     List<WalRemovalForecast> walRemoval =
         live.cluster(name)
             .map(view -> WalRemovalForecast.of(view, assessment.readiness(), time.now()))
             .orElse(List.of());
-    return predicted == null
-        ? ReadinessItem.of(cluster, assessment, null, List.of(), incidents, walRemoval)
-        : ReadinessItem.of(
+    return prediction == null
+        ? ReadinessItem.from(cluster, assessment, null, List.of(), incidents, walRemoval)
+        : ReadinessItem.from(
             cluster,
             assessment,
-            ExplainResource.item(predicted, incidents),
+            ExplainResource.toItem(prediction, incidents),
             coverage(cluster, assessment.verdict(), incidents),
             incidents,
             walRemoval);
@@ -182,7 +182,8 @@ public class ReadinessResource {
     RegionComponents components =
         RegionComponents.of(region, instances.all(), Optional.empty(), Optional.empty());
     return predictionService.byScope(cluster.id()).entrySet().stream()
-        .map(it -> FailureCoverage.of(it.getKey(), it.getValue(), verdict, components, incidents))
+        .map(it ->
+            FailureCoverage.assess(it.getKey(), it.getValue(), verdict, components, incidents))
         .toList();
   }
 
@@ -193,14 +194,14 @@ public class ReadinessResource {
       description = "Returns the verdict and findings of every cluster you can view.")
   @APIResponse(responseCode = "200", description = "The counts and one item per cluster")
   public FleetReadiness fleet() {
-    Map<ClusterId, ClusterAssessment> all = predictionService.assessAll();
-    return FleetReadiness.of(
+    Map<ClusterId, ClusterAssessment> assessments = predictionService.assessAll();
+    return FleetReadiness.from(
         inventory.clusters().stream()
             .filter(cluster -> caller.visible().sees(cluster.name()))
             .map(cluster ->
-                ReadinessItem.of(
+                ReadinessItem.from(
                     cluster,
-                    all.getOrDefault(cluster.id(), ClusterAssessment.PENDING),
+                    assessments.getOrDefault(cluster.id(), ClusterAssessment.PENDING),
                     null,
                     List.of(),
                     List.of(),

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class RegionMoveFinder {
   /** An incident's id carries the time it was recorded, which can be this long after it began. */
-  private static final Duration TOLD_WITHIN = Duration.ofMinutes(15);
+  private static final Duration CORRELATION_WINDOW = Duration.ofMinutes(15);
 
-  private RegionMoveService moving;
+  private RegionMoveService moveService;
   private IncidentService incidentService;
   private Inventory inventory;
   private Time time;
@@ -39,8 +39,11 @@ public class RegionMoveFinder {
 
   @Inject
   public RegionMoveFinder(
-      RegionMoveService moving, IncidentService incidentService, Inventory inventory, Time time) {
-    this.moving = moving;
+      RegionMoveService moveService,
+      IncidentService incidentService,
+      Inventory inventory,
+      Time time) {
+    this.moveService = moveService;
     this.incidentService = incidentService;
     this.inventory = inventory;
     this.time = time;
@@ -51,13 +54,15 @@ public class RegionMoveFinder {
    *
    * @param kind the filter; null for all evacuations and failbacks
    */
-  List<RegionMove> newest(@Nullable String kind) {
+  List<RegionMove> listNewest(@Nullable String kind) {
     return switch (kind) {
-      case null -> moving.moves();
+      case null -> moveService.moves();
       case "LOSS" ->
-          losses(incidentService.recent(EventLog.MAX_PAGE)).stream().map(Loss::move).toList();
+          detectRegionLosses(incidentService.recent(EventLog.MAX_PAGE_SIZE)).stream()
+              .map(Loss::move)
+              .toList();
       case "EVACUATE", "RETURN" ->
-          moving.moves().stream().filter(move -> move.kind() == Kind.valueOf(kind)).toList();
+          moveService.moves().stream().filter(move -> move.kind() == Kind.valueOf(kind)).toList();
       default ->
           throw new InvalidInputException(
               "kind", "must be EVACUATE, RETURN or LOSS, or be left out, was " + kind);
@@ -65,44 +70,44 @@ public class RegionMoveFinder {
   }
 
   public boolean exists(UUID id) {
-    return moving.move(id).isPresent() || loss(id).isPresent();
+    return moveService.move(id).isPresent() || findRegionLoss(id).isPresent();
   }
 
   /**
    * @param id of an evacuation or failback, or of any incident of a region failure
    */
   Optional<RegionMoveReport> find(UUID id) {
-    return moving
+    return moveService
         .move(id)
         .map(move -> RegionMoveReport.of(move, incidentService::incident))
-        .or(() -> loss(id).map(loss -> RegionMoveReport.of(loss, time.now())));
+        .or(() -> findRegionLoss(id).map(loss -> RegionMoveReport.of(loss, time.now())));
   }
 
-  private Optional<Loss> loss(UUID id) {
+  private Optional<Loss> findRegionLoss(UUID id) {
     return incidentService
         .incident(id)
-        .flatMap(one ->
-            losses(near(one)).stream()
+        .flatMap(incident ->
+            detectRegionLosses(incidentsAround(incident)).stream()
                 .filter(loss -> loss.incidents().stream().anyMatch(it -> it.id().equals(id)))
                 .findFirst());
   }
 
   /** A page holds the newest before an id, and ids have the order of time. */
-  private List<Incident> near(Incident one) {
-    Instant from = one.startedAt().minus(TOLD_WITHIN);
-    UUID before = new UUID(one.startedAt().plus(TOLD_WITHIN).toEpochMilli() << 16, 0);
-    List<Incident> near = new ArrayList<>();
+  private List<Incident> incidentsAround(Incident incident) {
+    Instant from = incident.startedAt().minus(CORRELATION_WINDOW);
+    UUID before = new UUID(incident.startedAt().plus(CORRELATION_WINDOW).toEpochMilli() << 16, 0);
+    List<Incident> nearbyIncidents = new ArrayList<>();
     List<Incident> page;
     do {
-      page = incidentService.page(before, EventLog.MAX_PAGE);
-      near.addAll(page);
+      page = incidentService.page(before, EventLog.MAX_PAGE_SIZE);
+      nearbyIncidents.addAll(page);
       before = page.isEmpty() ? before : page.getLast().id();
-    } while (page.size() == EventLog.MAX_PAGE && page.getLast().startedAt().isAfter(from));
-    return near;
+    } while (page.size() == EventLog.MAX_PAGE_SIZE && page.getLast().startedAt().isAfter(from));
+    return nearbyIncidents;
   }
 
-  private List<Loss> losses(List<Incident> among) {
+  private List<Loss> detectRegionLosses(List<Incident> incidents) {
     return new RegionFailureDetector(inventory.regions(), inventory.clusters())
-        .detect(among, time.now());
+        .detect(incidents, time.now());
   }
 }

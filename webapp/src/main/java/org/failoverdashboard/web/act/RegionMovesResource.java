@@ -66,10 +66,10 @@ public class RegionMovesResource {
       @Nullable Boolean failureDomain,
       @Nullable String fault) {}
 
-  private static final String KEY = "Idempotency-Key";
-  private static final int INCIDENTS = 200;
+  private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+  private static final int MAX_INCIDENTS = 200;
 
-  @Inject private RegionMoveService moving;
+  @Inject private RegionMoveService moveService;
   @Inject private RegionMoveFinder regionMoveFinder;
   @Inject private LabDrillService labDrillService;
   @Inject private IncidentService incidentService;
@@ -97,9 +97,9 @@ public class RegionMovesResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response evacuate(
       @PathParam("code") String code,
-      @HeaderParam(KEY) @Nullable String key,
+      @HeaderParam(IDEMPOTENCY_KEY) @Nullable String key,
       @Nullable MoveForm form) {
-    return order(RegionMove.Kind.EVACUATE, code, key, form, false);
+    return submit(RegionMove.Kind.EVACUATE, code, key, form, false);
   }
 
   @POST
@@ -114,9 +114,9 @@ public class RegionMovesResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response bringHome(
       @PathParam("code") String code,
-      @HeaderParam(KEY) @Nullable String key,
+      @HeaderParam(IDEMPOTENCY_KEY) @Nullable String key,
       @Nullable MoveForm form) {
-    return order(RegionMove.Kind.RETURN, code, key, form, false);
+    return submit(RegionMove.Kind.RETURN, code, key, form, false);
   }
 
   @POST
@@ -132,14 +132,15 @@ public class RegionMovesResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response drill(
       @PathParam("code") String code,
-      @HeaderParam(KEY) @Nullable String key,
+      @HeaderParam(IDEMPOTENCY_KEY) @Nullable String key,
       @Nullable DrillForm form) {
     if (form != null && form.fault() != null) {
-      OperationRequestParser.refuseKey(key);
-      return Response.accepted(SimulationItem.of(labDrillService.begin(code, form, caller.actor())))
+      OperationRequestParser.rejectIdempotencyKey(key);
+      return Response.accepted(
+              SimulationItem.of(labDrillService.startDrill(code, form, caller.actor())))
           .build();
     }
-    return order(
+    return submit(
         RegionMove.Kind.EVACUATE,
         code,
         key,
@@ -147,7 +148,7 @@ public class RegionMovesResource {
         true);
   }
 
-  private Response order(
+  private Response submit(
       RegionMove.Kind kind,
       String code,
       @Nullable String key,
@@ -161,14 +162,18 @@ public class RegionMovesResource {
             kind, code, Boolean.TRUE.equals(form.failureDomain()), form.reason(), drill);
     if (Boolean.TRUE.equals(form.dryRun())) {
       return Response.ok(
-              RegionMovePreview.of(moving.preview(request), incidentService.recent(INCIDENTS)))
+              RegionMovePreview.of(
+                  moveService.preview(request), incidentService.recent(MAX_INCIDENTS)))
           .build();
     }
     UUID id =
-        moving.begin(
-            request, caller.actor(), principalChain.names(), OperationRequestParser.key(key));
-    URI where = uri.getBaseUriBuilder().path("moves").path(id.toString()).build();
-    return Response.accepted(item(id)).location(where).build();
+        moveService.begin(
+            request,
+            caller.actor(),
+            principalChain.names(),
+            OperationRequestParser.parseIdempotencyKey(key));
+    URI location = uri.getBaseUriBuilder().path("moves").path(id.toString()).build();
+    return Response.accepted(requireReport(id)).location(location).build();
   }
 
   @GET
@@ -187,7 +192,7 @@ public class RegionMovesResource {
       @Parameter(description = "EVACUATE, RETURN or LOSS; by default EVACUATE and RETURN")
           @QueryParam("kind")
           @Nullable String kind) {
-    return new Page(regionMoveFinder.newest(kind));
+    return new Page(regionMoveFinder.listNewest(kind));
   }
 
   @GET
@@ -199,7 +204,7 @@ public class RegionMovesResource {
               + " any cluster was not moved.")
   @APIResponse(responseCode = "200", description = "The move with its clusters")
   public RegionMoveReport move(@PathParam("id") String id) {
-    return item(uuid(id));
+    return requireReport(parseId(id));
   }
 
   @POST
@@ -208,8 +213,8 @@ public class RegionMovesResource {
   @APIResponse(responseCode = "200", description = "The paused move")
   @APIResponse(responseCode = "409", ref = "Problem")
   public RegionMoveReport hold(@PathParam("id") String id) {
-    moving.setPaused(uuid(id), true, caller.actor());
-    return item(uuid(id));
+    moveService.setPaused(parseId(id), true, caller.actor());
+    return requireReport(parseId(id));
   }
 
   @POST
@@ -218,8 +223,8 @@ public class RegionMovesResource {
   @APIResponse(responseCode = "200", description = "The resumed move")
   @APIResponse(responseCode = "409", ref = "Problem")
   public RegionMoveReport goOn(@PathParam("id") String id) {
-    moving.setPaused(uuid(id), false, caller.actor());
-    return item(uuid(id));
+    moveService.setPaused(parseId(id), false, caller.actor());
+    return requireReport(parseId(id));
   }
 
   @POST
@@ -232,8 +237,8 @@ public class RegionMovesResource {
   @APIResponse(responseCode = "200", description = "The move, ended")
   @APIResponse(responseCode = "409", ref = "Problem")
   public RegionMoveReport end(@PathParam("id") String id) {
-    moving.end(uuid(id), caller.actor());
-    return item(uuid(id));
+    moveService.end(parseId(id), caller.actor());
+    return requireReport(parseId(id));
   }
 
   @POST
@@ -242,17 +247,17 @@ public class RegionMovesResource {
   @APIResponse(responseCode = "200", description = "The resumed move")
   @APIResponse(responseCode = "409", ref = "Problem")
   public RegionMoveReport tryAgain(@PathParam("id") String id) {
-    moving.retry(uuid(id), caller.actor());
-    return item(uuid(id));
+    moveService.retry(parseId(id), caller.actor());
+    return requireReport(parseId(id));
   }
 
-  private RegionMoveReport item(UUID id) {
+  private RegionMoveReport requireReport(UUID id) {
     return regionMoveFinder
         .find(id)
         .orElseThrow(() -> new NotFoundException("There is no move " + id + "."));
   }
 
-  private static UUID uuid(String id) {
+  private static UUID parseId(String id) {
     return PathIds.uuid("id", "a move's", id);
   }
 }

@@ -51,7 +51,7 @@ public class ScheduledSwitchoversResource {
       @Nullable Long windowMinutes,
       @Nullable String reason) {}
 
-  private static final long WINDOW_MINUTES = 15;
+  private static final long DEFAULT_WINDOW_MINUTES = 15;
 
   @Inject private SwitchoverScheduler switchoverScheduler;
   @Inject private Caller caller;
@@ -74,7 +74,7 @@ public class ScheduledSwitchoversResource {
   public Page appointments() {
     return new Page(
         switchoverScheduler.all().stream()
-            .filter(one -> caller.visible().sees(one.cluster()))
+            .filter(switchover -> caller.visible().sees(switchover.cluster()))
             .toList());
   }
 
@@ -98,29 +98,36 @@ public class ScheduledSwitchoversResource {
     }
     SwitchoverScheduler.Request request =
         new SwitchoverScheduler.Request(
-            name, form.target(), at(form.at()), window(form.windowMinutes()), form.reason());
+            name,
+            form.target(),
+            parseStartTime(form.at()),
+            parseWindow(form.windowMinutes()),
+            form.reason());
     UUID id =
         switchoverScheduler.schedule(
-            request, caller.actor(), principalChain.names(), OperationRequestParser.key(key));
+            request,
+            caller.actor(),
+            principalChain.names(),
+            OperationRequestParser.parseIdempotencyKey(key));
     return Response.created(
             uri.getBaseUriBuilder()
                 .path("clusters/{name}/appointments/{id}")
                 .build(name, id.toString()))
-        .entity(appointment(name, id))
+        .entity(requireSwitchover(name, id))
         .build();
   }
 
-  private static Instant at(@Nullable String at) {
-    if (at == null) {
+  private static Instant parseStartTime(@Nullable String text) {
+    if (text == null) {
       throw new InvalidInputException("at", "is required: the start time of the switchover");
     }
-    return TimestampParser.read("at", at);
+    return TimestampParser.read("at", text);
   }
 
   /** Clamps the value, so that an overflow is rejected like any other out-of-range window. */
-  private static Duration window(@Nullable Long minutes) {
+  private static Duration parseWindow(@Nullable Long minutes) {
     return Duration.ofMinutes(
-        minutes == null ? WINDOW_MINUTES : Math.clamp(minutes, -1, Integer.MAX_VALUE));
+        minutes == null ? DEFAULT_WINDOW_MINUTES : Math.clamp(minutes, -1, Integer.MAX_VALUE));
   }
 
   @GET
@@ -129,7 +136,7 @@ public class ScheduledSwitchoversResource {
   @APIResponse(responseCode = "200", description = "Its current state")
   public ScheduledSwitchover appointment(
       @PathParam("name") String name, @PathParam("id") String id) {
-    return appointment(name, PathIds.uuid("id", "an appointment's", id));
+    return requireSwitchover(name, PathIds.uuid("id", "an appointment's", id));
   }
 
   @POST
@@ -141,15 +148,15 @@ public class ScheduledSwitchoversResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public ScheduledSwitchover callOff(
       @PathParam("name") String name, @PathParam("id") String id, @Nullable ReasonForm form) {
-    ScheduledSwitchover there = appointment(name, id);
-    switchoverScheduler.cancel(there.id(), caller.actor(), ReasonForm.given(form));
-    return appointment(name, there.id());
+    ScheduledSwitchover switchover = appointment(name, id);
+    switchoverScheduler.cancel(switchover.id(), caller.actor(), ReasonForm.given(form));
+    return requireSwitchover(name, switchover.id());
   }
 
-  private ScheduledSwitchover appointment(String cluster, UUID id) {
+  private ScheduledSwitchover requireSwitchover(String cluster, UUID id) {
     return switchoverScheduler
         .find(id)
-        .filter(one -> one.cluster().equals(cluster))
+        .filter(switchover -> switchover.cluster().equals(cluster))
         .orElseThrow(
             () -> new NotFoundException(cluster + " has no scheduled switchover " + id + "."));
   }

@@ -53,9 +53,9 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class SynchronousReplicationResource {
   /** How long a request waits for the leader instance to confirm the new list. */
-  private static final Duration CONFIRMATION = Duration.ofSeconds(15);
+  private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(15);
 
-  private static final Duration POLL = Duration.ofMillis(250);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   /** The primary's setting, and the policy that maintains it. */
   public record Waiting(String synchronousStandbyNames, String goal, String onNoStandby) {}
@@ -76,8 +76,8 @@ public class SynchronousReplicationResource {
   /** The restored settings; empty if there were none. */
   public record GivenBack(List<String> changes) {}
 
-  @Inject private SynchronousReplicationService commits;
-  @Inject private ReadinessService readying;
+  @Inject private SynchronousReplicationService replicationService;
+  @Inject private ReadinessService readinessService;
   @Inject private Inventory inventory;
   @Inject private Caller caller;
 
@@ -101,11 +101,11 @@ public class SynchronousReplicationResource {
                   "block or continue; the default is continue across exactly two regions, otherwise block")
           @QueryParam("on_no_standby")
           @Nullable String onNoStandby) {
-    Cluster wanted = choice(goal, onNoStandby).applyTo(cluster(name));
+    Cluster desiredCluster = parseChoice(goal, onNoStandby).applyTo(requireCluster(name));
     List<String> standbys =
-        Optional.ofNullable(wanted.primary())
-            .flatMap(wanted::node)
-            .map(wanted::eligibleStandbys)
+        Optional.ofNullable(desiredCluster.primary())
+            .flatMap(desiredCluster::node)
+            .map(desiredCluster::eligibleStandbys)
             .orElse(List.of());
     Double latency =
         views.cluster(name).stream()
@@ -116,7 +116,7 @@ public class SynchronousReplicationResource {
             .min(Comparator.naturalOrder())
             .map(lag -> lag.toNanos() / 1e6)
             .orElse(null);
-    Policy policy = wanted.policy();
+    Policy policy = desiredCluster.policy();
     return new SynchronousPreview(
         policy.synchronousGoal().word(),
         policy.onNoStandby().word(),
@@ -163,10 +163,10 @@ public class SynchronousReplicationResource {
           @QueryParam("on_no_standby")
           @Nullable String onNoStandby)
       throws InterruptedException {
-    Cluster cluster = cluster(name);
-    SynchronousChoice choice = choice(goal, onNoStandby);
+    Cluster cluster = requireCluster(name);
+    SynchronousChoice choice = parseChoice(goal, onNoStandby);
     Readiness readiness =
-        readying
+        readinessService
             .now(cluster.id())
             .orElseThrow(() ->
                 new InventoryConflictException(
@@ -187,9 +187,9 @@ public class SynchronousReplicationResource {
         .ifPresent(reason -> {
           throw new InventoryConflictException("", reason);
         });
-    String names = commits.enable(name, choice, caller.actor());
+    String names = replicationService.enable(name, choice, caller.actor());
     awaitConfirmation(name, names);
-    Policy policy = cluster(name).policy();
+    Policy policy = requireCluster(name).policy();
     return new Waiting(names, policy.synchronousGoal().word(), policy.onNoStandby().word());
   }
 
@@ -197,25 +197,26 @@ public class SynchronousReplicationResource {
    * A lossless failover is possible only after the confirmation. Readiness reports a longer delay.
    */
   private void awaitConfirmation(String name, String names) throws InterruptedException {
-    long deadline = time.nanoTime() + CONFIRMATION.toNanos();
-    while (time.nanoTime() - deadline < 0 && !cluster(name).paused()) {
-      SynchronousQuorum quorum = cluster(name).quorum();
+    long deadline = time.nanoTime() + CONFIRMATION_TIMEOUT.toNanos();
+    while (time.nanoTime() - deadline < 0 && !requireCluster(name).paused()) {
+      SynchronousQuorum quorum = requireCluster(name).quorum();
       if (quorum != null
           && quorum.settled()
           && SynchronousSetting.of(names).names().containsAll(quorum.standbys())) {
         return;
       }
-      time.sleep(POLL);
+      time.sleep(POLL_INTERVAL);
     }
   }
 
-  private Cluster cluster(String name) {
+  private Cluster requireCluster(String name) {
     return inventory
         .cluster(name)
         .orElseThrow(() -> new NotInInventoryException("There is no cluster " + name + "."));
   }
 
-  private static SynchronousChoice choice(@Nullable String goal, @Nullable String onNoStandby) {
+  private static SynchronousChoice parseChoice(
+      @Nullable String goal, @Nullable String onNoStandby) {
     SynchronousChoice choice =
         new SynchronousChoice(SynchronousGoal.of(goal), NoStandbyAction.of(onNoStandby));
     if (goal != null && (choice.goal() == null || choice.goal() == SynchronousGoal.NONE)) {
@@ -238,6 +239,6 @@ public class SynchronousReplicationResource {
   @APIResponse(responseCode = "200", description = "One sentence per restored or kept setting")
   @APIResponse(responseCode = "404", ref = "Problem")
   public GivenBack withdraw(@PathParam("name") String name) {
-    return new GivenBack(commits.revert(name, caller.actor()));
+    return new GivenBack(replicationService.revert(name, caller.actor()));
   }
 }

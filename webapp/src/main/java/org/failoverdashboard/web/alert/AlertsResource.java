@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class AlertsResource {
   /** The number of resolved alerts to return. */
-  private static final int ENDED = 50;
+  private static final int MAX_ENDED_ALERTS = 50;
 
   @Inject private AlertService alertService;
   @Inject private ChannelService channelService;
@@ -73,12 +73,12 @@ public class AlertsResource {
           @QueryParam("as_of")
           @Nullable String asOf) {
     if (asOf != null) {
-      Instant moment = TimestampParser.read("as_of", asOf);
-      return new AlertList(seen(alertService.openAt(moment)), List.of(), List.of());
+      Instant asOfTime = TimestampParser.read("as_of", asOf);
+      return new AlertList(filterVisible(alertService.openAt(asOfTime)), List.of(), List.of());
     }
     return new AlertList(
-        seen(alertService.open()),
-        seen(alertService.resolved(ENDED)),
+        filterVisible(alertService.open()),
+        filterVisible(alertService.resolved(MAX_ENDED_ALERTS)),
         caller.visible().everything() ? channelService.silences() : List.of());
   }
 
@@ -90,28 +90,28 @@ public class AlertsResource {
   @APIResponse(responseCode = "200", description = "The acknowledged alert")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Alert acknowledge(@PathParam("id") String id, @Nullable ReasonForm form) {
-    UUID wanted = PathIds.uuid("id", "an alert's", id);
+    UUID alertId = PathIds.uuid("id", "an alert's", id);
     Alert alert =
-        seen(alertService.open()).stream()
-            .filter(open -> open.id().equals(wanted))
+        filterVisible(alertService.open()).stream()
+            .filter(openAlert -> openAlert.id().equals(alertId))
             .findFirst()
             .orElseThrow(() ->
                 new NotFoundException(
                     "There is no open alert " + id + ". It may have been resolved."));
-    if (!sees(caller.operableClusters(), alert)) {
-      String asked = "acknowledge " + alert.key();
+    if (!isVisible(caller.operableClusters(), alert)) {
+      String action = "acknowledge " + alert.key();
       authorizer.recordDenial(
-          caller.actor(), asked, alert.cluster(), caller.getName() + " may not " + asked);
+          caller.actor(), action, alert.cluster(), caller.getName() + " may not " + action);
       throw new ForbiddenException("Your roles do not allow this on " + alert.subject() + ".");
     }
-    return alertService.acknowledge(wanted, caller.actor(), ReasonForm.given(form));
+    return alertService.acknowledge(alertId, caller.actor(), ReasonForm.given(form));
   }
 
-  private List<Alert> seen(List<Alert> all) {
-    return all.stream().filter(alert -> sees(caller.visible(), alert)).toList();
+  private List<Alert> filterVisible(List<Alert> alerts) {
+    return alerts.stream().filter(alert -> isVisible(caller.visible(), alert)).toList();
   }
 
-  private static boolean sees(VisibleClusters visibleClusters, Alert alert) {
+  private static boolean isVisible(VisibleClusters visibleClusters, Alert alert) {
     return alert.cluster() == null
         ? visibleClusters.everything()
         : visibleClusters.sees(alert.cluster());

@@ -23,64 +23,68 @@ public record AuditFilter(
     @Nullable String from,
     @Nullable String to,
     @Nullable String text) {
-  private static final int LONGEST = 200;
-  private static final int MOST_WORDS = 10;
+  private static final int MAX_LENGTH = 200;
+  private static final int MAX_WORDS = 10;
 
   /**
    * What history is asked for, once the filter is checked.
    *
-   * @param audited only of these clusters
+   * @param auditableClusters only of these clusters
    * @throws InvalidInputException with every field that is wrong
    */
-  public AuditQuery query(VisibleClusters audited) {
-    List<Violation> wrong = new ArrayList<>();
-    String by = text("actor", actor, wrong);
-    String about = text("object", object, wrong);
-    Instant begin = at("from", from, wrong);
-    Instant end = at("to", to, wrong);
-    if (begin != null && end != null && !begin.isBefore(end)) {
-      wrong.add(new Violation("from", "must be before `to`; the range is empty"));
+  public AuditQuery query(VisibleClusters auditableClusters) {
+    List<Violation> violations = new ArrayList<>();
+    String actorFilter = parseText("actor", actor, violations);
+    String objectFilter = parseText("object", object, violations);
+    Instant start = parseTimestamp("from", from, violations);
+    Instant end = parseTimestamp("to", to, violations);
+    if (start != null && end != null && !start.isBefore(end)) {
+      violations.add(new Violation("from", "must be before `to`; the range is empty"));
     }
-    List<String> words = words(wrong);
-    InvalidInputException.throwIfAny(wrong);
-    AuditQuery all = new AuditQuery(by, about, begin, end, words);
-    return audited.everything() ? all : all.of(audited.clusters());
+    List<String> searchTerms = parseSearchTerms(violations);
+    InvalidInputException.throwIfAny(violations);
+    AuditQuery query = new AuditQuery(actorFilter, objectFilter, start, end, searchTerms);
+    return auditableClusters.everything() ? query : query.of(auditableClusters.clusters());
   }
 
-  private List<String> words(List<Violation> wrong) {
-    String given = text("text", text, wrong);
-    List<String> words = given == null ? List.of() : AuditQuery.words(given);
-    if (given != null && (words.isEmpty() || words.size() > MOST_WORDS)) {
-      wrong.add(
+  private List<String> parseSearchTerms(List<Violation> violations) {
+    String searchText = parseText("text", text, violations);
+    List<String> terms = searchText == null ? List.of() : AuditQuery.words(searchText);
+    if (searchText != null && (terms.isEmpty() || terms.size() > MAX_WORDS)) {
+      violations.add(
           new Violation(
               "text",
-              "must contain 1 to " + MOST_WORDS + " words of letters and digits, was " + given));
+              "must contain 1 to "
+                  + MAX_WORDS
+                  + " words of letters and digits, was "
+                  + searchText));
     }
-    return words;
+    return terms;
   }
 
-  private static @Nullable String text(
-      String field, @Nullable String given, List<Violation> wrong) {
-    if (given == null || given.isBlank()) {
+  private static @Nullable String parseText(
+      String field, @Nullable String value, List<Violation> violations) {
+    if (value == null || value.isBlank()) {
       return null;
     }
-    if (given.length() > LONGEST) {
-      wrong.add(new Violation(field, "must have at most " + LONGEST + " characters"));
+    if (value.length() > MAX_LENGTH) {
+      violations.add(new Violation(field, "must have at most " + MAX_LENGTH + " characters"));
     }
-    if (given.chars().anyMatch(Character::isISOControl)) {
-      wrong.add(new Violation(field, "must have no control characters"));
+    if (value.chars().anyMatch(Character::isISOControl)) {
+      violations.add(new Violation(field, "must have no control characters"));
     }
-    return given.strip();
+    return value.strip();
   }
 
-  private static @Nullable Instant at(String field, @Nullable String given, List<Violation> wrong) {
-    if (given == null || given.isBlank()) {
+  private static @Nullable Instant parseTimestamp(
+      String field, @Nullable String value, List<Violation> violations) {
+    if (value == null || value.isBlank()) {
       return null;
     }
-    Optional<Instant> at = TimestampParser.parse(given.strip());
-    if (at.isEmpty()) {
-      wrong.add(new Violation(field, TimestampParser.errorMessage(given)));
+    Optional<Instant> timestamp = TimestampParser.parse(value.strip());
+    if (timestamp.isEmpty()) {
+      violations.add(new Violation(field, TimestampParser.errorMessage(value)));
     }
-    return at.orElse(null);
+    return timestamp.orElse(null);
   }
 }

@@ -40,22 +40,24 @@ enum AuditFormat {
     }
   };
 
-  private final String word;
+  private final String formatName;
   private final String mediaType;
   private final String header;
 
-  AuditFormat(String word, String mediaType, String header) {
-    this.word = word;
+  AuditFormat(String formatName, String mediaType, String header) {
+    this.formatName = formatName;
     this.mediaType = mediaType;
     this.header = header;
   }
 
-  static Optional<AuditFormat> of(String word) {
-    return Arrays.stream(values()).filter(format -> format.word.equals(word)).findFirst();
+  static Optional<AuditFormat> fromName(String formatName) {
+    return Arrays.stream(values())
+        .filter(format -> format.formatName.equals(formatName))
+        .findFirst();
   }
 
-  String word() {
-    return word;
+  String formatName() {
+    return formatName;
   }
 
   String mediaType() {

@@ -47,7 +47,7 @@ public class AuditResource {
    * Each holds a connection to the control database as long as its reader takes, and what failovers
    * are recorded with comes out of the same pool.
    */
-  private static final Semaphore EXPORTS = new Semaphore(2);
+  private static final Semaphore EXPORT_PERMITS = new Semaphore(2);
 
   @Inject private AuditLog auditLog;
   @Inject private Caller caller;
@@ -58,7 +58,7 @@ public class AuditResource {
   @Operation(summary = "Search the audit log, newest first")
   @APIResponse(responseCode = "200", description = "A page of events")
   public Page<EventItem> page(@BeanParam AuditParameters filter, @BeanParam PageQuery page) {
-    AuditQuery query = filter.query(caller.auditableClusters());
+    AuditQuery query = filter.buildQuery(caller.auditableClusters());
     return page.by(
         AuditCursor::parse,
         (before, limit) -> auditLog.page(query, before, limit),
@@ -78,39 +78,43 @@ public class AuditResource {
       @BeanParam AuditParameters filter,
       @Parameter(description = "csv or jsonl") @QueryParam("format") @DefaultValue("csv")
           String format) {
-    AuditQuery query = filter.query(caller.auditableClusters());
-    AuditFormat as =
-        AuditFormat.of(format)
+    AuditQuery query = filter.buildQuery(caller.auditableClusters());
+    AuditFormat auditFormat =
+        AuditFormat.fromName(format)
             .orElseThrow(
                 () -> new InvalidInputException("format", "must be csv or jsonl, was " + format));
     // What cannot be read at all is said before the first byte.
     auditLog.page(query, null, 1);
-    StreamingOutput file = out -> write(query, as, out);
-    return Response.ok(file, as.mediaType())
-        .header("Content-Disposition", "attachment; filename=\"audit." + as.word() + "\"")
+    StreamingOutput file = out -> write(query, auditFormat, out);
+    return Response.ok(file, auditFormat.mediaType())
+        .header(
+            "Content-Disposition",
+            "attachment; filename=\"audit." + auditFormat.formatName() + "\"")
         .build();
   }
 
-  private void write(AuditQuery query, AuditFormat as, OutputStream out) throws IOException {
-    if (!EXPORTS.tryAcquire()) {
+  private void write(AuditQuery query, AuditFormat auditFormat, OutputStream out)
+      throws IOException {
+    if (!EXPORT_PERMITS.tryAcquire()) {
       throw new WebApplicationException(Response.Status.SERVICE_UNAVAILABLE);
     }
     try {
-      writeAll(query, as, out);
+      writeAll(query, auditFormat, out);
     } finally {
-      EXPORTS.release();
+      EXPORT_PERMITS.release();
     }
   }
 
-  private void writeAll(AuditQuery query, AuditFormat as, OutputStream out) throws IOException {
+  private void writeAll(AuditQuery query, AuditFormat auditFormat, OutputStream out)
+      throws IOException {
     Writer writer = new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8));
-    writer.write(as.header());
-    auditLog.<IOException>forEach(query, event -> writer.write(line(as, event)));
+    writer.write(auditFormat.header());
+    auditLog.<IOException>forEach(query, event -> writer.write(formatLine(auditFormat, event)));
     writer.flush();
   }
 
-  private String line(AuditFormat as, RecordedEvent event) throws IOException {
-    return as.line(EventItem.of(event), json);
+  private String formatLine(AuditFormat auditFormat, RecordedEvent event) throws IOException {
+    return auditFormat.line(EventItem.of(event), json);
   }
 
   /** The filters of the audit in an address. Read by hand: a bad value is a 400 that says why. */
@@ -138,10 +142,10 @@ public class AuditResource {
     @Nullable String text;
 
     /**
-     * @param audited only of these clusters
+     * @param auditableClusters only of these clusters
      */
-    AuditQuery query(VisibleClusters audited) {
-      return new AuditFilter(actor, object, from, to, text).query(audited);
+    AuditQuery buildQuery(VisibleClusters auditableClusters) {
+      return new AuditFilter(actor, object, from, to, text).query(auditableClusters);
     }
   }
 }

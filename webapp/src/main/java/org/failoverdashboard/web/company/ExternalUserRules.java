@@ -9,7 +9,7 @@ import org.failoverdashboard.access.api.Identity;
 /** Username and admission rules shared by OIDC and LDAP sign-in. */
 public final class ExternalUserRules {
   /** The characters allowed besides letters and digits, as shown in error messages. */
-  public static final String NAME_SIGNS = ". _ @ + - ' ! ^ and single spaces";
+  public static final String ALLOWED_NAME_SYMBOLS = ". _ @ + - ' ! ^ and single spaces";
 
   /**
    * Allows letters of all scripts, and those special characters of Entra ID, Google and Active
@@ -23,15 +23,16 @@ public final class ExternalUserRules {
   private ExternalUserRules() {}
 
   /** Returns the normalized name, or an empty string if it is invalid. */
-  public static String name(String said) {
-    String name = Normalizer.normalize(said.strip(), Normalizer.Form.NFC).toLowerCase(Locale.ROOT);
+  public static String name(String rawName) {
+    String name =
+        Normalizer.normalize(rawName.strip(), Normalizer.Form.NFC).toLowerCase(Locale.ROOT);
     return NAME.matcher(name).matches() ? name : "";
   }
 
   /** Returns the external user's identity, unless the account is disabled or the name is taken. */
-  public static Identity admitted(RegistrationResult arrived) throws SignInRefusedException {
-    return switch (arrived) {
-      case RegistrationResult.Admitted(Identity who) -> who;
+  public static Identity admitted(RegistrationResult registration) throws SignInRefusedException {
+    return switch (registration) {
+      case RegistrationResult.Admitted(Identity identity) -> identity;
       case RegistrationResult.Disabled(String name) ->
           throw new SignInRefusedException(SignInRefusal.DISABLED, "The account is disabled", name);
       case RegistrationResult.NameTaken(String name) ->

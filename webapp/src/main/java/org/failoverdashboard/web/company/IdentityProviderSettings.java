@@ -15,27 +15,28 @@ import org.failoverdashboard.common.settings.Setting;
 /** Reads the settings common to OIDC and LDAP, and collects their validation errors. */
 public final class IdentityProviderSettings {
   /** The loopback host names. */
-  public static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
+  public static final Set<String> LOOPBACK_HOSTS = Set.of("localhost", "127.0.0.1", "[::1]");
 
   /** The label follows a {@code ~} in usernames, so they cannot collide with local ones. */
-  private static final Pattern LABEL = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,62}[a-z0-9])?");
+  private static final Pattern LABEL_PATTERN =
+      Pattern.compile("[a-z0-9]([a-z0-9.-]{0,62}[a-z0-9])?");
 
   private final String prefix;
-  private final Function<String, Optional<String>> given;
-  private final List<String> wrong = new ArrayList<>();
+  private final Function<String, Optional<String>> lookup;
+  private final List<String> errors = new ArrayList<>();
 
   /**
    * @param prefix the prefix of all variables, such as {@code FAILOVER_OIDC_}
-   * @param given looks up a variable by its full name
+   * @param lookup looks up a variable by its full name
    */
-  public IdentityProviderSettings(String prefix, Function<String, Optional<String>> given) {
+  public IdentityProviderSettings(String prefix, Function<String, Optional<String>> lookup) {
     this.prefix = prefix;
-    this.given = given;
+    this.lookup = lookup;
   }
 
   /** Returns the trimmed value or, if it is unset or blank, the default. */
   public Optional<String> text(String name) {
-    return setting(name).text(given.apply(prefix + name).orElse(null)).map(String::strip);
+    return setting(name).text(lookup.apply(prefix + name).orElse(null)).map(String::strip);
   }
 
   private Setting setting(String name) {
@@ -54,11 +55,11 @@ public final class IdentityProviderSettings {
   /**
    * Returns the label that identifies the provider in usernames.
    *
-   * @param usual the default
+   * @param defaultLabel the default
    */
-  public String label(String usual) {
-    String label = text("LABEL").orElse(usual);
-    if (!LABEL.matcher(label).matches()) {
+  public String label(String defaultLabel) {
+    String label = text("LABEL").orElse(defaultLabel);
+    if (!LABEL_PATTERN.matcher(label).matches()) {
       wrong("LABEL", "\"" + label + "\" must be lower-case letters, digits, dots and hyphens");
     }
     return label;
@@ -92,12 +93,12 @@ public final class IdentityProviderSettings {
   }
 
   /** Records an error in a related setting. */
-  public void wrong(String sentence) {
-    wrong.add(sentence);
+  public void wrong(String message) {
+    errors.add(message);
   }
 
   /** Returns the recorded errors. */
   public List<String> wrong() {
-    return List.copyOf(wrong);
+    return List.copyOf(errors);
   }
 }

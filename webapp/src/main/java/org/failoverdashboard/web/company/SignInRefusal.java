@@ -51,9 +51,9 @@ public enum SignInRefusal {
   /**
    * Returns the message for the user.
    *
-   * @param whom the administrators to contact
+   * @param contacts the administrators to contact
    */
-  public String advice(String whom) {
-    return advice.replace("%s", whom);
+  public String advice(String contacts) {
+    return advice.replace("%s", contacts);
   }
 }

@@ -17,17 +17,17 @@ public final class TlsSocketFactories {
   private TlsSocketFactories() {}
 
   /**
-   * @param authorities a PEM file of trusted CAs; empty for Java's defaults
+   * @param caFile a PEM file of trusted CAs; empty for Java's defaults
    * @throws IOException if the file cannot be read or contains no certificate
    */
-  public static SSLSocketFactory of(Optional<String> authorities) throws IOException {
+  public static SSLSocketFactory of(Optional<String> caFile) throws IOException {
     try {
-      TrustManagerFactory managers = TrustedCertificates.of(authorities.map(Path::of));
+      TrustManagerFactory managers = TrustedCertificates.of(caFile.map(Path::of));
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(null, managers.getTrustManagers(), null);
       return context.getSocketFactory();
-    } catch (GeneralSecurityException unusable) {
-      throw new IOException("it holds no usable certificate", unusable);
+    } catch (GeneralSecurityException failure) {
+      throw new IOException("it holds no usable certificate", failure);
     }
   }
 }

@@ -22,7 +22,7 @@ import org.eclipse.microprofile.health.Readiness;
 @Readiness
 @ApplicationScoped
 public class ControlDatabaseCheck implements HealthCheck {
-  private static final long TIMEOUT_S = 1;
+  private static final long TIMEOUT_SECONDS = 1;
 
   @Resource(lookup = "jdbc/control", shareable = false)
   private DataSource database;
@@ -32,21 +32,21 @@ public class ControlDatabaseCheck implements HealthCheck {
 
   @Override
   public HealthCheckResponse call() {
-    Future<Boolean> answer = executor.submit(this::answers);
+    Future<Boolean> result = executor.submit(this::ping);
     try {
-      return answer.get(TIMEOUT_S, TimeUnit.SECONDS) ? up() : down("no response");
-    } catch (TimeoutException slow) {
-      answer.cancel(true);
-      return down("no response within " + TIMEOUT_S + " s");
-    } catch (ExecutionException failed) {
+      return result.get(TIMEOUT_SECONDS, TimeUnit.SECONDS) ? up() : down("no response");
+    } catch (TimeoutException timeout) {
+      result.cancel(true);
+      return down("no response within " + TIMEOUT_SECONDS + " s");
+    } catch (ExecutionException failure) {
       return down("it cannot be reached");
-    } catch (InterruptedException stopping) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return down("the server is shutting down");
     }
   }
 
-  private boolean answers() throws SQLException {
+  private boolean ping() throws SQLException {
     try (Connection connection = database.getConnection();
         Statement statement = connection.createStatement()) {
       return statement.execute("SELECT 1");

@@ -18,14 +18,14 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 @Startup
 @ApplicationScoped
 public class InventoryCheck implements HealthCheck {
-  private static final int AFTER_THE_INVENTORY = 10_000;
+  private static final int AFTER_INVENTORY_PRIORITY = 10_000;
 
   @Inject private ControlDatabase database;
   @Inject private Inventory inventory;
 
   private volatile boolean loaded;
 
-  void ready(@Observes @Priority(AFTER_THE_INVENTORY) ControlDatabaseReady ready) {
+  void onDatabaseReady(@Observes @Priority(AFTER_INVENTORY_PRIORITY) ControlDatabaseReady ready) {
     loaded = true;
   }
 

@@ -21,7 +21,7 @@ import java.util.List;
  */
 record CertificateFiles(Path certificates, Path key, Path store, String password) {
   /** Some file systems keep whole seconds. */
-  private static final long LATER_MS = 1_000;
+  private static final long TOUCH_OFFSET_MS = 1_000;
 
   /**
    * Updates the key store if the files have changed. Invalid files leave it unchanged.
@@ -30,8 +30,8 @@ record CertificateFiles(Path certificates, Path key, Path store, String password
    * @throws IOException if the files are invalid
    */
   boolean updateKeyStore() throws IOException {
-    PemCertificateAndKey pair = PemCertificateAndKey.read(certificates, key);
-    if (stored().equals(pair.chain())) {
+    PemCertificateAndKey certificateAndKey = PemCertificateAndKey.read(certificates, key);
+    if (storedChain().equals(certificateAndKey.chain())) {
       return false;
     }
     Path directory = Files.createDirectories(store.toAbsolutePath().getParent());
@@ -41,7 +41,7 @@ record CertificateFiles(Path certificates, Path key, Path store, String password
             "next",
             ".p12",
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    Files.write(next, pair.keyStore(password));
+    Files.write(next, certificateAndKey.toKeyStore(password));
     Files.move(next, store, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     return true;
   }
@@ -51,21 +51,21 @@ record CertificateFiles(Path certificates, Path key, Path store, String password
    * have been replaced just before Liberty began polling it.
    */
   void touch() throws IOException {
-    long later = Files.getLastModifiedTime(store).toMillis() + LATER_MS;
-    Files.setLastModifiedTime(store, FileTime.fromMillis(later));
+    long modifiedMillis = Files.getLastModifiedTime(store).toMillis() + TOUCH_OFFSET_MS;
+    Files.setLastModifiedTime(store, FileTime.fromMillis(modifiedMillis));
   }
 
   /** Returns the stored chain, or an empty list if it cannot be read. */
-  private List<Certificate> stored() {
+  private List<Certificate> storedChain() {
     if (!Files.exists(store)) {
       return List.of();
     }
     try {
-      KeyStore there = KeyStore.getInstance("PKCS12");
-      there.load(new ByteArrayInputStream(Files.readAllBytes(store)), password.toCharArray());
-      Certificate[] chain = there.getCertificateChain("default");
+      KeyStore keyStore = KeyStore.getInstance("PKCS12");
+      keyStore.load(new ByteArrayInputStream(Files.readAllBytes(store)), password.toCharArray());
+      Certificate[] chain = keyStore.getCertificateChain("default");
       return chain == null ? List.of() : Arrays.asList(chain);
-    } catch (IOException | GeneralSecurityException unreadable) {
+    } catch (IOException | GeneralSecurityException failure) {
       return List.of();
     }
   }

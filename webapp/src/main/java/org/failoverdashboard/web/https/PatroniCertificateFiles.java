@@ -24,8 +24,8 @@ class PatroniCertificateFiles implements PatroniClientCertificate {
   private final Optional<Path> certificate;
   private final Optional<Path> key;
   private final Time time;
-  private @Nullable PrivateKeyEntry loaded;
-  private long readNanos;
+  private @Nullable PrivateKeyEntry loadedEntry;
+  private long lastReadNanos;
   private boolean invalid;
 
   @Inject
@@ -41,24 +41,26 @@ class PatroniCertificateFiles implements PatroniClientCertificate {
   @Override
   public synchronized Optional<PrivateKeyEntry> current() throws IOException {
     if (certificate.isPresent()
-        && (loaded == null || time.nanoTime() - readNanos >= RELOAD_INTERVAL.toNanos())) {
-      readNanos = time.nanoTime();
+        && (loadedEntry == null || time.nanoTime() - lastReadNanos >= RELOAD_INTERVAL.toNanos())) {
+      lastReadNanos = time.nanoTime();
       reload(certificate.get(), key.orElseThrow());
     }
-    return Optional.ofNullable(loaded);
+    return Optional.ofNullable(loadedEntry);
   }
 
   /** Keeps the previous pair on failure, because a renewal replaces the two files one at a time. */
   private void reload(Path certificateFile, Path keyFile) throws IOException {
     try {
-      PemCertificateAndKey pair = PemCertificateAndKey.read(certificateFile, keyFile);
-      loaded = new PrivateKeyEntry(pair.key(), pair.chain().toArray(Certificate[]::new));
+      PemCertificateAndKey certificateAndKey = PemCertificateAndKey.read(certificateFile, keyFile);
+      loadedEntry =
+          new PrivateKeyEntry(
+              certificateAndKey.key(), certificateAndKey.chain().toArray(Certificate[]::new));
       invalid = false;
     } catch (IOException error) {
       String message =
           "check FAILOVER_PATRONI_CERTIFICATE_FILE and FAILOVER_PATRONI_KEY_FILE: "
               + error.getMessage();
-      if (loaded == null) {
+      if (loadedEntry == null) {
         throw new IOException(message, error);
       }
       if (!invalid) {

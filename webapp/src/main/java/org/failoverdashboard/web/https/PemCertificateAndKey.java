@@ -38,24 +38,24 @@ import java.util.regex.Pattern;
  * @param chain the server's certificate first
  */
 record PemCertificateAndKey(PrivateKey key, List<Certificate> chain) {
-  private static final Pattern KEY =
+  private static final Pattern PRIVATE_KEY_PATTERN =
       Pattern.compile("-----BEGIN (|RSA |EC )PRIVATE KEY-----([^-]*)-----END \\1PRIVATE KEY-----");
 
   /** Other PEM blocks, which Java would treat as damaged certificates. */
-  private static final Pattern OTHERS =
+  private static final Pattern NON_CERTIFICATE_PATTERN =
       Pattern.compile("(?s)-----BEGIN ([A-Z0-9 ]*(?:KEY|PARAMETERS))-----.*?-----END \\1-----");
 
   /** The signature algorithm for each key type (Java Security Standard Algorithm Names). */
-  private static final Map<String, String> SIGNING =
+  private static final Map<String, String> SIGNATURE_ALGORITHMS =
       Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA", "EdDSA", "EdDSA");
 
   /** The OIDs of the key types (RFC 3279, 2.3.1 and 2.3.5). */
-  private static final String RSA = "1.2.840.113549.1.1.1";
+  private static final String RSA_OID = "1.2.840.113549.1.1.1";
 
-  private static final String EC = "1.2.840.10045.2.1";
+  private static final String EC_OID = "1.2.840.10045.2.1";
 
   /** The tag of the parameters in a key of SEC 1. */
-  private static final byte CURVE = (byte) 0xA0;
+  private static final byte CURVE_TAG = (byte) 0xA0;
 
   PemCertificateAndKey {
     chain = List.copyOf(chain);
@@ -64,106 +64,110 @@ record PemCertificateAndKey(PrivateKey key, List<Certificate> chain) {
   /**
    * @throws IOException if a file is invalid or the key matches no certificate
    */
-  static PemCertificateAndKey read(Path certificates, Path key) throws IOException {
-    PrivateKey own = key(key);
-    List<X509Certificate> all = certificates(certificates);
+  static PemCertificateAndKey read(Path certificateFile, Path key) throws IOException {
+    PrivateKey privateKey = readKey(key);
+    List<X509Certificate> certificates = readCertificates(certificateFile);
     X509Certificate leaf =
-        all.stream()
-            .filter(each -> belongsTogether(own, each))
+        certificates.stream()
+            .filter(certificate -> matchesKey(privateKey, certificate))
             .findFirst()
             .orElseThrow(() ->
                 new IOException(
-                    "the key in " + key + " does not match any certificate in " + certificates));
-    return new PemCertificateAndKey(own, chain(leaf, all));
+                    "the key in " + key + " does not match any certificate in " + certificateFile));
+    return new PemCertificateAndKey(privateKey, buildChain(leaf, certificates));
   }
 
   /**
    * Orders the chain from leaf to root and drops unrelated certificates, as Java's PKCS12KeyStore
    * requires.
    */
-  private static List<Certificate> chain(X509Certificate leaf, List<X509Certificate> all) {
+  private static List<Certificate> buildChain(
+      X509Certificate leaf, List<X509Certificate> certificates) {
     List<Certificate> chain = new ArrayList<>();
     Optional<X509Certificate> next = Optional.of(leaf);
     while (next.isPresent()) {
       X509Certificate last = next.get();
       chain.add(last);
       next =
-          all.stream()
-              .filter(each -> each.getSubjectX500Principal().equals(last.getIssuerX500Principal()))
-              .filter(each -> !chain.contains(each))
+          certificates.stream()
+              .filter(certificate ->
+                  certificate.getSubjectX500Principal().equals(last.getIssuerX500Principal()))
+              .filter(certificate -> !chain.contains(certificate))
               .findFirst();
     }
     return chain;
   }
 
   /** One file may hold them and the key: cert-manager's tls-combined.pem, or lego's by --pem. */
-  private static List<X509Certificate> certificates(Path file) throws IOException {
+  private static List<X509Certificate> readCertificates(Path file) throws IOException {
     String text = new String(read(file), StandardCharsets.ISO_8859_1);
-    byte[] without = OTHERS.matcher(text).replaceAll("").getBytes(StandardCharsets.ISO_8859_1);
+    byte[] certificateBytes =
+        NON_CERTIFICATE_PATTERN.matcher(text).replaceAll("").getBytes(StandardCharsets.ISO_8859_1);
     try {
-      List<X509Certificate> all =
+      List<X509Certificate> certificates =
           CertificateFactory.getInstance("X.509")
-              .generateCertificates(new ByteArrayInputStream(without))
+              .generateCertificates(new ByteArrayInputStream(certificateBytes))
               .stream()
               .map(X509Certificate.class::cast)
               .toList();
-      if (!all.isEmpty()) {
-        return all;
+      if (!certificates.isEmpty()) {
+        return certificates;
       }
-    } catch (CertificateException unreadable) {
-      throw new IOException(file + " contains no readable PEM certificate", unreadable);
+    } catch (CertificateException failure) {
+      throw new IOException(file + " contains no readable PEM certificate", failure);
     }
     throw new IOException(file + " contains no PEM certificate");
   }
 
-  private static PrivateKey key(Path file) throws IOException {
-    Matcher found = KEY.matcher(new String(read(file), StandardCharsets.US_ASCII));
-    if (!found.find()) {
+  private static PrivateKey readKey(Path file) throws IOException {
+    Matcher matcher =
+        PRIVATE_KEY_PATTERN.matcher(new String(read(file), StandardCharsets.US_ASCII));
+    if (!matcher.find()) {
       throw new IOException(
           file
               + " contains no unencrypted PEM key; convert the key with: openssl pkcs8"
               + " -topk8 -nocrypt -in KEY -out NEW");
     }
-    PKCS8EncodedKeySpec spec = new PKCS8EncodedKeySpec(pkcs8(file, found));
-    for (String kind : SIGNING.keySet()) {
+    PKCS8EncodedKeySpec spec = new PKCS8EncodedKeySpec(toPkcs8(file, matcher));
+    for (String kind : SIGNATURE_ALGORITHMS.keySet()) {
       try {
         return KeyFactory.getInstance(kind).generatePrivate(spec);
-      } catch (InvalidKeySpecException another) {
+      } catch (InvalidKeySpecException wrongAlgorithm) {
         // Try the next key type.
-      } catch (GeneralSecurityException missing) {
-        throw new IOException("this Java runtime does not support the key type " + kind, missing);
+      } catch (GeneralSecurityException failure) {
+        throw new IOException("this Java runtime does not support the key type " + kind, failure);
       }
     }
     throw new IOException(
-        file + " contains an unsupported key type; use one of " + SIGNING.keySet());
+        file + " contains an unsupported key type; use one of " + SIGNATURE_ALGORITHMS.keySet());
   }
 
   /**
    * Wraps a PKCS #1 (RFC 8017, A.1.2) or SEC 1 (RFC 5915) key as PKCS #8 (RFC 5208, 5).
    * cert-manager and older OpenSSL versions write those formats by default.
    */
-  private static byte[] pkcs8(Path file, Matcher found) throws IOException {
+  private static byte[] toPkcs8(Path file, Matcher matcher) throws IOException {
     try {
-      byte[] key = Base64.getMimeDecoder().decode(found.group(2));
-      return switch (found.group(1)) {
-        case "RSA " -> pkcs8(key, new ASN1ObjectIdentifier(RSA), new ASN1Null());
-        case "EC " -> pkcs8(key, new ASN1ObjectIdentifier(EC), curve(key));
+      byte[] key = Base64.getMimeDecoder().decode(matcher.group(2));
+      return switch (matcher.group(1)) {
+        case "RSA " -> toPkcs8(key, new ASN1ObjectIdentifier(RSA_OID), new ASN1Null());
+        case "EC " -> toPkcs8(key, new ASN1ObjectIdentifier(EC_OID), findCurve(key));
         default -> key;
       };
-    } catch (ASN1Exception | IllegalArgumentException damaged) {
-      throw new IOException(file + " contains a damaged key", damaged);
+    } catch (ASN1Exception | IllegalArgumentException failure) {
+      throw new IOException(file + " contains a damaged key", failure);
     }
   }
 
-  private static byte[] pkcs8(byte[] key, ASN1Element... kind) {
+  private static byte[] toPkcs8(byte[] key, ASN1Element... kind) {
     return new ASN1Sequence(new ASN1Integer(0), new ASN1Sequence(kind), new ASN1OctetString(key))
         .encode();
   }
 
-  private static ASN1Element curve(byte[] key) throws ASN1Exception {
-    for (ASN1Element part : ASN1Sequence.decodeAsSequence(key).elements()) {
-      if (part.getType() == CURVE) {
-        return ASN1Element.decode(part.getValue());
+  private static ASN1Element findCurve(byte[] key) throws ASN1Exception {
+    for (ASN1Element element : ASN1Sequence.decodeAsSequence(key).elements()) {
+      if (element.getType() == CURVE_TAG) {
+        return ASN1Element.decode(element.getValue());
       }
     }
     throw new IllegalArgumentException("it names no curve");
@@ -172,27 +176,28 @@ record PemCertificateAndKey(PrivateKey key, List<Certificate> chain) {
   private static byte[] read(Path file) throws IOException {
     try {
       return Files.readAllBytes(file);
-    } catch (IOException unreadable) {
-      throw new IOException(file + " cannot be read", unreadable);
+    } catch (IOException failure) {
+      throw new IOException(file + " cannot be read", failure);
     }
   }
 
-  private static boolean belongsTogether(PrivateKey key, Certificate certificate) {
+  private static boolean matchesKey(PrivateKey key, Certificate certificate) {
     try {
-      Signature signing = Signature.getInstance(SIGNING.getOrDefault(key.getAlgorithm(), "EdDSA"));
-      signing.initSign(key);
-      signing.update((byte) 1);
-      byte[] signed = signing.sign();
-      signing.initVerify(certificate.getPublicKey());
-      signing.update((byte) 1);
-      return signing.verify(signed);
-    } catch (GeneralSecurityException otherKinds) {
+      Signature signature =
+          Signature.getInstance(SIGNATURE_ALGORITHMS.getOrDefault(key.getAlgorithm(), "EdDSA"));
+      signature.initSign(key);
+      signature.update((byte) 1);
+      byte[] signatureBytes = signature.sign();
+      signature.initVerify(certificate.getPublicKey());
+      signature.update((byte) 1);
+      return signature.verify(signatureBytes);
+    } catch (GeneralSecurityException mismatch) {
       return false;
     }
   }
 
   /** As a key store (PKCS #12) under that password. */
-  byte[] keyStore(String password) throws IOException {
+  byte[] toKeyStore(String password) throws IOException {
     try {
       KeyStore store = KeyStore.getInstance("PKCS12");
       store.load(null, null);
@@ -200,8 +205,8 @@ record PemCertificateAndKey(PrivateKey key, List<Certificate> chain) {
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
       store.store(bytes, password.toCharArray());
       return bytes.toByteArray();
-    } catch (GeneralSecurityException impossible) {
-      throw new IOException("cannot write the certificate and key to a key store", impossible);
+    } catch (GeneralSecurityException failure) {
+      throw new IOException("cannot write the certificate and key to a key store", failure);
     }
   }
 

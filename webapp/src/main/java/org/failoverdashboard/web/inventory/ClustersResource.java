@@ -69,9 +69,9 @@ public class ClustersResource {
       description = "Created; Location contains the URL and ETag the version")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response create(
-      @QueryParam("check") @DefaultValue("true") boolean check, ClusterForm form) {
+      @QueryParam("check") @DefaultValue("true") boolean checkServers, ClusterForm form) {
     requestHandler.write(
-        new InventoryEdit.CreateCluster(InventoryRequestHandler.required(form)), check);
+        new InventoryEdit.CreateCluster(InventoryRequestHandler.requireBody(form)), checkServers);
     String name = String.valueOf(form.name());
     return EntityTags.created(
         uri.getAbsolutePathBuilder().path(name).build(), requestHandler.cluster(name));
@@ -96,12 +96,13 @@ public class ClustersResource {
   public Response replace(
       @PathParam("name") String name,
       @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch,
-      @QueryParam("check") @DefaultValue("true") boolean check,
+      @QueryParam("check") @DefaultValue("true") boolean checkServers,
       ClusterForm form) {
-    long seen = EntityTags.parseIfMatch(ifMatch);
+    long expectedVersion = EntityTags.parseIfMatch(ifMatch);
     requestHandler.write(
-        new InventoryEdit.ReplaceCluster(name, seen, InventoryRequestHandler.required(form)),
-        check);
+        new InventoryEdit.ReplaceCluster(
+            name, expectedVersion, InventoryRequestHandler.requireBody(form)),
+        checkServers);
     return EntityTags.ok(requestHandler.cluster(name));
   }
 

@@ -55,12 +55,13 @@ public class DiscoveryResource {
   @APIResponse(responseCode = "200", description = "The discovered cluster, without passwords")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Answer discover(DiscoveryForm form) {
-    DiscoveredCluster found = discovery.discover(InventoryRequestHandler.required(form));
+    DiscoveredCluster discovered = discovery.discover(InventoryRequestHandler.requireBody(form));
     boolean create = Boolean.FALSE.equals(form.dryRun());
     if (create) {
-      requestHandler.write(new InventoryEdit.CreateCluster(found.cluster()), true);
+      requestHandler.write(new InventoryEdit.CreateCluster(discovered.cluster()), true);
     }
-    return new Answer(create, withoutPasswords(found.cluster()), found.complete(), found.notes());
+    return new Answer(
+        create, withoutPasswords(discovered.cluster()), discovered.complete(), discovered.notes());
   }
 
   @GET

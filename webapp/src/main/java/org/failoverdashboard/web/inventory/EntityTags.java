@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * and Jetty do the like). {@code *} stands for any version, and several may be given (13.1.1).
  */
 final class EntityTags {
-  private static final Pattern TAG =
+  private static final Pattern ETAG_PATTERN =
       Pattern.compile("(?:W/)?\"?(\\d{1,18})(?:--?(?:gzip|br|zstd))?\"?");
 
   private EntityTags() {}
@@ -35,11 +35,14 @@ final class EntityTags {
     if (ifMatch.strip().equals("*")) {
       return InventoryEdit.ANY_VERSION;
     }
-    return Arrays.stream(ifMatch.split(",", -1)).mapToLong(EntityTags::version).max().orElseThrow();
+    return Arrays.stream(ifMatch.split(",", -1))
+        .mapToLong(EntityTags::parseVersion)
+        .max()
+        .orElseThrow();
   }
 
-  private static long version(String text) {
-    Matcher tag = TAG.matcher(text.strip());
+  private static long parseVersion(String text) {
+    Matcher tag = ETAG_PATTERN.matcher(text.strip());
     if (!tag.matches()) {
       throw new InvalidInputException(
           "If-Match",
@@ -52,8 +55,8 @@ final class EntityTags {
     return Response.ok(versionedForm.form()).tag(tag(versionedForm)).build();
   }
 
-  static <T> Response created(URI where, VersionedForm<T> versionedForm) {
-    return Response.created(where).entity(versionedForm.form()).tag(tag(versionedForm)).build();
+  static <T> Response created(URI location, VersionedForm<T> versionedForm) {
+    return Response.created(location).entity(versionedForm.form()).tag(tag(versionedForm)).build();
   }
 
   private static EntityTag tag(VersionedForm<?> versionedForm) {

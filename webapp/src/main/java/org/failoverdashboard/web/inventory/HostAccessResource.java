@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 @Tag(name = "Inventory")
 @ApplicationScoped
 public class HostAccessResource {
-  private static final String NODE = "clusters/{cluster}/nodes/{node}/host-access";
+  private static final String NODE_PATH = "clusters/{cluster}/nodes/{node}/host-access";
 
   /** The installation's public key, in OpenSSH format. */
   public record SshKey(String publicKey) {}
@@ -54,19 +54,19 @@ public class HostAccessResource {
   }
 
   @GET
-  @Path(NODE)
+  @Path(NODE_PATH)
   @Operation(summary = "Get the SSH user, port and host keys of a node")
   @APIResponse(responseCode = "200", description = "The host access")
   public HostAccess hostAccess(
       @PathParam("cluster") String cluster, @PathParam("node") String node) {
     return hosts
-        .find(node(cluster, node))
+        .find(requireNode(cluster, node))
         .orElseThrow(
             () -> new NotFoundException(node + " has no host access. Run failover setup."));
   }
 
   @PUT
-  @Path(NODE)
+  @Path(NODE_PATH)
   @Operation(
       summary = "Set the SSH user, port and host keys of a node",
       description =
@@ -75,30 +75,31 @@ public class HostAccessResource {
   public HostAccess setHostAccess(
       @PathParam("cluster") String cluster, @PathParam("node") String node, HostAccessForm form) {
     HostAccess access =
-        HostAccess.of(InventoryRequestHandler.required(form).user(), form.port(), form.hostKeys());
-    hosts.update(cluster(cluster), node(cluster, node), access, caller.actor());
+        HostAccess.of(
+            InventoryRequestHandler.requireBody(form).user(), form.port(), form.hostKeys());
+    hosts.update(requireCluster(cluster), requireNode(cluster, node), access, caller.actor());
     return access;
   }
 
   @DELETE
-  @Path(NODE)
+  @Path(NODE_PATH)
   @Operation(
       summary = "Stop using the host script of a node",
       description = "The configured commands apply again. The host is not changed.")
   @APIResponse(responseCode = "204", description = "The node has no host access")
   public void removeHostAccess(
       @PathParam("cluster") String cluster, @PathParam("node") String node) {
-    hosts.update(cluster(cluster), node(cluster, node), null, caller.actor());
+    hosts.update(requireCluster(cluster), requireNode(cluster, node), null, caller.actor());
   }
 
-  private Cluster cluster(String name) {
+  private Cluster requireCluster(String name) {
     return inventory
         .cluster(name)
         .orElseThrow(() -> new NotInInventoryException("There is no cluster " + name + "."));
   }
 
-  private Node node(String cluster, String name) {
-    return cluster(cluster)
+  private Node requireNode(String cluster, String name) {
+    return requireCluster(cluster)
         .node(name)
         .orElseThrow(() -> new NotInInventoryException(cluster + " has no node " + name + "."));
   }

@@ -22,28 +22,28 @@ public class InventoryRequestHandler {
   @Inject private InventoryEditor editor;
   @Inject private Caller caller;
 
-  List<InventoryChange> now(InventoryEdit edit, Options options) {
+  List<InventoryChange> apply(InventoryEdit edit, Options options) {
     return editor.edit(edit, options, caller.actor());
   }
 
   /** Writes without asking any server. */
   void write(InventoryEdit edit) {
-    now(edit, new Options(false, false));
+    apply(edit, new Options(false, false));
   }
 
   /** Asks the servers that are new first, if wanted; then writes. */
   void write(InventoryEdit edit, boolean checkServers) {
-    now(edit, new Options(false, checkServers));
+    apply(edit, new Options(false, checkServers));
   }
 
   VersionedForm<RegionForm> region(String code) {
     return editor.regions().stream()
         .filter(versionedForm -> code.equals(versionedForm.form().code()))
         .findFirst()
-        .orElseThrow(() -> noRegion(code));
+        .orElseThrow(() -> regionNotFound(code));
   }
 
-  static NotFoundException noRegion(String code) {
+  static NotFoundException regionNotFound(String code) {
     return new NotFoundException("There is no region " + code + ".");
   }
 
@@ -69,7 +69,7 @@ public class InventoryRequestHandler {
   }
 
   /** A body may be missing, or be the JSON null: both reach a resource as null. */
-  static <T> T required(@Nullable T body) {
+  static <T> T requireBody(@Nullable T body) {
     if (body == null) {
       throw new InvalidInputException("", "The request has no body. Send the object to store.");
     }

@@ -59,15 +59,17 @@ public class InventoryResource {
           @DefaultValue("false")
           boolean alerting) {
     InventoryForm inventory = editor.export().only(caller.visible()::sees, regions::sees);
-    return ConfigurationDocument.of(inventory, alerting ? alerting() : null);
+    return ConfigurationDocument.of(inventory, alerting ? exportAlerting() : null);
   }
 
   /** Returns null while the control database is unavailable. Only the inventory is cached. */
-  private @Nullable AlertingForm alerting() {
+  private @Nullable AlertingForm exportAlerting() {
     try {
-      AlertingForm all = caller.visible().everything() ? channelService.export() : null;
-      return all == null || (all.channels() == null && all.routes() == null) ? null : all;
-    } catch (ControlDatabaseException away) {
+      AlertingForm alerting = caller.visible().everything() ? channelService.export() : null;
+      return alerting == null || (alerting.channels() == null && alerting.routes() == null)
+          ? null
+          : alerting;
+    } catch (ControlDatabaseException unavailable) {
       return null;
     }
   }
@@ -99,8 +101,9 @@ public class InventoryResource {
           @QueryParam("check")
           @DefaultValue("false")
           boolean check,
-      ConfigurationDocument form) {
-    return taken(InventoryRequestHandler.required(form), prune, new Options(dryRun, check));
+      ConfigurationDocument document) {
+    return importDocument(
+        InventoryRequestHandler.requireBody(document), prune, new Options(dryRun, check));
   }
 
   @POST
@@ -111,15 +114,16 @@ public class InventoryResource {
   public Imported takeTable(
       @QueryParam("dry_run") @DefaultValue("false") boolean dryRun,
       @QueryParam("prune") @DefaultValue("false") boolean prune,
-      @QueryParam("check") @DefaultValue("false") boolean check,
+      @QueryParam("check") @DefaultValue("false") boolean checkServers,
       CsvServerList table) {
-    InventoryForm form = InventoryRequestHandler.required(table).mergeInto(editor.export());
-    return table.withLineNumbers(
-        () -> taken(ConfigurationDocument.of(form, null), prune, new Options(dryRun, check)));
+    InventoryForm form = InventoryRequestHandler.requireBody(table).mergeInto(editor.export());
+    return table.withLineNumbers(() ->
+        importDocument(
+            ConfigurationDocument.of(form, null), prune, new Options(dryRun, checkServers)));
   }
 
-  private Imported taken(ConfigurationDocument form, boolean prune, Options options) {
+  private Imported importDocument(ConfigurationDocument document, boolean prune, Options options) {
     return new Imported(
-        options.dryRun(), requestHandler.now(form.toEdit(prune, channelService), options));
+        options.dryRun(), requestHandler.apply(document.toEdit(prune, channelService), options));
   }
 }

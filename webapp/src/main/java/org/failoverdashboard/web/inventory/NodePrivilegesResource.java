@@ -20,7 +20,7 @@ import org.failoverdashboard.regions.api.postgres.NodePrivilegeService;
 @Tag(name = "Inventory")
 @ApplicationScoped
 public class NodePrivilegesResource {
-  @Inject private NodePrivilegeService rights;
+  @Inject private NodePrivilegeService privilegeService;
 
   /** The privileges that Failover Dashboard uses, and whether each is granted. */
   public record Rights(List<NodePrivilege> items) {
@@ -38,6 +38,6 @@ public class NodePrivilegesResource {
               + " privilege is returned with its purpose and the statement that grants it.")
   @APIResponse(responseCode = "200", description = "Each privilege and whether it is granted")
   public Rights rights(@PathParam("cluster") String cluster, @PathParam("node") String node) {
-    return new Rights(rights.of(cluster, node));
+    return new Rights(privilegeService.of(cluster, node));
   }
 }

@@ -59,10 +59,11 @@ public class NodesResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response create(
       @PathParam("cluster") String cluster,
-      @QueryParam("check") @DefaultValue("true") boolean check,
+      @QueryParam("check") @DefaultValue("true") boolean checkServers,
       NodeForm form) {
     requestHandler.write(
-        new InventoryEdit.CreateNode(cluster, InventoryRequestHandler.required(form)), check);
+        new InventoryEdit.CreateNode(cluster, InventoryRequestHandler.requireBody(form)),
+        checkServers);
     String name = String.valueOf(form.name());
     return EntityTags.created(
         uri.getAbsolutePathBuilder().path(name).build(), requestHandler.node(cluster, name));
@@ -88,12 +89,13 @@ public class NodesResource {
       @PathParam("cluster") String cluster,
       @PathParam("node") String node,
       @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch,
-      @QueryParam("check") @DefaultValue("true") boolean check,
+      @QueryParam("check") @DefaultValue("true") boolean checkServers,
       NodeForm form) {
-    long seen = EntityTags.parseIfMatch(ifMatch);
+    long expectedVersion = EntityTags.parseIfMatch(ifMatch);
     requestHandler.write(
-        new InventoryEdit.ReplaceNode(cluster, node, seen, InventoryRequestHandler.required(form)),
-        check);
+        new InventoryEdit.ReplaceNode(
+            cluster, node, expectedVersion, InventoryRequestHandler.requireBody(form)),
+        checkServers);
     return EntityTags.ok(requestHandler.node(cluster, node));
   }
 

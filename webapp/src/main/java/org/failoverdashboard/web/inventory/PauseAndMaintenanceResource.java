@@ -66,8 +66,9 @@ public class PauseAndMaintenanceResource {
   @APIResponse(responseCode = "200", description = "The paused cluster")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response pause(@PathParam("cluster") String cluster, @Nullable PauseForm form) {
-    PauseForm sent = form == null ? new PauseForm(null, null) : form;
-    requestHandler.write(new InventoryEdit.Pause(cluster, true, sent.reason(), end(sent.until())));
+    PauseForm body = form == null ? new PauseForm(null, null) : form;
+    requestHandler.write(
+        new InventoryEdit.Pause(cluster, true, body.reason(), parseEndTime(body.until())));
     return EntityTags.ok(requestHandler.cluster(cluster));
   }
 
@@ -93,7 +94,7 @@ public class PauseAndMaintenanceResource {
             .id());
   }
 
-  private @Nullable Instant end(@Nullable String until) {
+  private @Nullable Instant parseEndTime(@Nullable String until) {
     if (until == null) {
       return null;
     }
@@ -117,13 +118,14 @@ public class PauseAndMaintenanceResource {
       @PathParam("cluster") String cluster,
       @PathParam("node") String node,
       @Nullable MaintenanceForm form) {
-    MaintenanceForm sent = InventoryRequestHandler.required(form);
-    if (sent.on() == null) {
+    MaintenanceForm body = InventoryRequestHandler.requireBody(form);
+    if (body.on() == null) {
       throw new InvalidInputException(
           "on", "is required: true to start maintenance, false to end it");
     }
     requestHandler.write(
-        new InventoryEdit.Maintenance(cluster, node, sent.on(), sent.reason(), end(sent.until())));
+        new InventoryEdit.Maintenance(
+            cluster, node, body.on(), body.reason(), parseEndTime(body.until())));
     return EntityTags.ok(requestHandler.node(cluster, node));
   }
 }

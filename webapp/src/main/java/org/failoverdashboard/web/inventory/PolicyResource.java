@@ -35,7 +35,7 @@ public class PolicyResource {
   @Operation(summary = "Get the policy of a cluster; the ETag is the cluster's version")
   @APIResponse(responseCode = "200", description = "The policy, every field filled in")
   public Response policy(@PathParam("cluster") String cluster) {
-    return answer(requestHandler.cluster(cluster));
+    return toResponse(requestHandler.cluster(cluster));
   }
 
   @PUT
@@ -50,11 +50,11 @@ public class PolicyResource {
       PolicyForm form) {
     requestHandler.write(
         new InventoryEdit.ReplacePolicy(
-            cluster, EntityTags.parseIfMatch(ifMatch), InventoryRequestHandler.required(form)));
-    return answer(requestHandler.cluster(cluster));
+            cluster, EntityTags.parseIfMatch(ifMatch), InventoryRequestHandler.requireBody(form)));
+    return toResponse(requestHandler.cluster(cluster));
   }
 
-  private static Response answer(VersionedForm<ClusterForm> cluster) {
+  private static Response toResponse(VersionedForm<ClusterForm> cluster) {
     PolicyForm policy = cluster.form().policy();
     return EntityTags.ok(
         new VersionedForm<>(policy == null ? PolicyForm.EMPTY : policy, cluster.version()));

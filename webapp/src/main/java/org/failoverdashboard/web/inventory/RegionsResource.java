@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 public class RegionsResource {
   @Inject private InventoryEditor editor;
   @Inject private InventoryRequestHandler requestHandler;
-  @Inject private VisibleRegions seen;
+  @Inject private VisibleRegions visibleRegions;
   @Context private UriInfo uri;
 
   @GET
@@ -49,7 +49,7 @@ public class RegionsResource {
     return page.byName(
         editor.regions().stream()
             .map(VersionedForm::form)
-            .filter(region -> seen.sees(String.valueOf(region.code())))
+            .filter(region -> visibleRegions.sees(String.valueOf(region.code())))
             .toList(),
         region -> String.valueOf(region.code()));
   }
@@ -62,7 +62,7 @@ public class RegionsResource {
       description = "Created; Location contains the URL and ETag the version")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response create(RegionForm form) {
-    requestHandler.write(new InventoryEdit.CreateRegion(InventoryRequestHandler.required(form)));
+    requestHandler.write(new InventoryEdit.CreateRegion(InventoryRequestHandler.requireBody(form)));
     String code = String.valueOf(form.code());
     return EntityTags.created(
         uri.getAbsolutePathBuilder().path(code).build(), requestHandler.region(code));
@@ -73,8 +73,8 @@ public class RegionsResource {
   @Operation(summary = "Get a region; the ETag is its version")
   @APIResponse(responseCode = "200", description = "The region")
   public Response region(@PathParam("code") String code) {
-    if (!seen.sees(code)) {
-      throw InventoryRequestHandler.noRegion(code);
+    if (!visibleRegions.sees(code)) {
+      throw InventoryRequestHandler.regionNotFound(code);
     }
     return EntityTags.ok(requestHandler.region(code));
   }
@@ -89,7 +89,7 @@ public class RegionsResource {
       RegionForm form) {
     requestHandler.write(
         new InventoryEdit.ReplaceRegion(
-            code, EntityTags.parseIfMatch(ifMatch), InventoryRequestHandler.required(form)));
+            code, EntityTags.parseIfMatch(ifMatch), InventoryRequestHandler.requireBody(form)));
     return EntityTags.ok(requestHandler.region(code));
   }
 

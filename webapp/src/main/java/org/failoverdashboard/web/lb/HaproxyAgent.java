@@ -50,27 +50,27 @@ import org.jspecify.annotations.Nullable;
 @Startup
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)
 @TransactionAttribute(TransactionAttributeType.NOT_SUPPORTED)
-@ManagedThreadFactoryDefinition(name = HaproxyAgent.THREADS, virtual = true)
+@ManagedThreadFactoryDefinition(name = HaproxyAgent.THREAD_FACTORY_NAME, virtual = true)
 public class HaproxyAgent {
-  static final String THREADS = "java:app/concurrent/haproxy-agent";
+  static final String THREAD_FACTORY_NAME = "java:app/concurrent/haproxy-agent";
 
   private static final Logger LOG = System.getLogger(HaproxyAgent.class.getName());
 
   /** Longer than any path with two names in it. */
-  private static final int LONGEST_QUESTION = 512;
+  private static final int MAX_REQUEST_LENGTH = 512;
 
   private static final int TIMEOUT_MS = 1_000;
-  private static final int MOST_AT_ONCE = 1_000;
-  private static final Duration AGAIN = Duration.ofSeconds(1);
-  private static final String PREFIX = "/lb/v1";
+  private static final int MAX_CONCURRENT = 1_000;
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+  private static final String PATH_PREFIX = "/lb/v1";
 
-  private static final Set<NodeState> TAKES_NONE =
+  private static final Set<NodeState> NON_WRITABLE_STATES =
       EnumSet.of(NodeState.STREAMING, NodeState.LAGGING, NodeState.DISCONNECTED, NodeState.FENCED);
 
-  private static final Set<NodeState> UNSEEN =
+  private static final Set<NodeState> UNOBSERVED_STATES =
       EnumSet.of(NodeState.UNKNOWN, NodeState.STALE, NodeState.REJECTING, NodeState.UNREACHABLE);
 
-  @Resource(lookup = THREADS)
+  @Resource(lookup = THREAD_FACTORY_NAME)
   private ManagedThreadFactory threads;
 
   @Inject private LiveClusterViews live;
@@ -85,7 +85,7 @@ public class HaproxyAgent {
   @Setting.Value(Setting.AGENT_HOST)
   private String host;
 
-  private final Semaphore places = new Semaphore(MOST_AT_ONCE);
+  private final Semaphore permits = new Semaphore(MAX_CONCURRENT);
   private volatile boolean stopped;
   private volatile @Nullable ServerSocket listener;
 
@@ -98,12 +98,12 @@ public class HaproxyAgent {
 
   /** Retries, because the address or port may become available after startup. */
   private void run() {
-    boolean told = false;
+    boolean errorLogged = false;
     while (!stopped && listener == null) {
       try {
         listener = open();
-      } catch (IOException | IllegalArgumentException taken) {
-        if (!told) {
+      } catch (IOException | IllegalArgumentException bindFailure) {
+        if (!errorLogged) {
           LOG.log(
               Level.WARNING,
               "Cannot listen for HAProxy agent checks on port {0} of {1} ({2})."
@@ -111,10 +111,10 @@ public class HaproxyAgent {
                   + " the agent.",
               Integer.toString(port),
               host,
-              taken.getMessage());
+              bindFailure.getMessage());
         }
-        told = true;
-        LockSupport.parkNanos(AGAIN.toNanos());
+        errorLogged = true;
+        LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
       }
     }
     ServerSocket socket = listener;
@@ -130,9 +130,9 @@ public class HaproxyAgent {
       socket.bind(
           new InetSocketAddress(host.equals("*") ? null : InetAddress.getByName(host), port));
       return socket;
-    } catch (IOException | IllegalArgumentException taken) {
+    } catch (IOException | IllegalArgumentException bindFailure) {
       close(socket);
-      throw taken;
+      throw bindFailure;
     }
   }
 
@@ -148,84 +148,84 @@ public class HaproxyAgent {
   private void listen(ServerSocket socket) {
     while (!socket.isClosed()) {
       try {
-        Socket asking = socket.accept();
+        Socket client = socket.accept();
         if (progress.isStalled()) {
           // A closed port makes the load balancer use another instance.
-          asking.close();
+          client.close();
           socket.close();
-        } else if (places.tryAcquire()) {
-          threads.newThread(() -> serve(asking)).start();
+        } else if (permits.tryAcquire()) {
+          threads.newThread(() -> serve(client)).start();
         } else {
-          asking.close();
+          client.close();
         }
-      } catch (IOException gone) {
+      } catch (IOException failure) {
         LOG.log(
             Level.DEBUG,
             "Cannot accept an agent check: the client disconnected or the listener was closed",
-            gone);
+            failure);
       }
     }
   }
 
-  private void serve(Socket asking) {
-    try (asking) {
-      asking.setSoTimeout(TIMEOUT_MS);
-      Optional<String> answer =
-          answer(
+  private void serve(Socket client) {
+    try (client) {
+      client.setSoTimeout(TIMEOUT_MS);
+      Optional<String> response =
+          buildResponse(
               live,
-              question(asking),
-              check -> check.recordIn(polls, asking.getInetAddress().getHostAddress()));
-      if (answer.isPresent()) {
-        asking.getOutputStream().write((answer.get() + "\n").getBytes(StandardCharsets.US_ASCII));
+              readRequest(client),
+              check -> check.recordIn(polls, client.getInetAddress().getHostAddress()));
+      if (response.isPresent()) {
+        client.getOutputStream().write((response.get() + "\n").getBytes(StandardCharsets.US_ASCII));
       }
-    } catch (IOException tooLate) {
-      LOG.log(Level.DEBUG, "An agent check timed out or the client disconnected", tooLate);
+    } catch (IOException failure) {
+      LOG.log(Level.DEBUG, "An agent check timed out or the client disconnected", failure);
     } finally {
-      places.release();
+      permits.release();
     }
   }
 
   /** What stands before the end of the line; HAProxy sends it whole and goes on listening. */
-  private static String question(Socket asking) throws IOException {
+  private static String readRequest(Socket client) throws IOException {
     StringBuilder line = new StringBuilder();
-    var in = asking.getInputStream();
-    for (int c = in.read(); c >= ' ' && line.length() < LONGEST_QUESTION; c = in.read()) {
+    var in = client.getInputStream();
+    for (int c = in.read(); c >= ' ' && line.length() < MAX_REQUEST_LENGTH; c = in.read()) {
       line.append((char) c);
     }
     return line.toString();
   }
 
   /**
-   * @param question the path of the same question by HTTP, {@code max_lag} included
+   * @param request the path of the same question by HTTP, {@code max_lag} included
    * @return {@code up} or {@code down}; empty where nothing should change
    */
-  static Optional<String> answer(
-      LiveClusterViews live, String question, Consumer<LoadBalancerCheck> listener) {
-    String[] parts = question.strip().split("\\?max_lag=", 2);
+  static Optional<String> buildResponse(
+      LiveClusterViews live, String request, Consumer<LoadBalancerCheck> listener) {
+    String[] parts = request.strip().split("\\?max_lag=", 2);
     Optional<MaxLag> maxLag = parts.length == 1 ? Optional.empty() : MaxLag.parse(parts[1]);
-    if (!parts[0].startsWith(PREFIX) || parts.length > 1 && maxLag.isEmpty()) {
+    if (!parts[0].startsWith(PATH_PREFIX) || parts.length > 1 && maxLag.isEmpty()) {
       return Optional.empty();
     }
     Optional<LoadBalancerCheck> check =
-        LoadBalancerCheck.of(live, parts[0].substring(PREFIX.length()));
+        LoadBalancerCheck.parse(live, parts[0].substring(PATH_PREFIX.length()));
     check.ifPresent(listener);
     return check
         .filter(asked -> !isDisputed(asked))
         .flatMap(asked -> {
-          if (asked.verdict(maxLag.orElse(null)).usable()) {
+          if (asked.decide(maxLag.orElse(null)).usable()) {
             return Optional.of("up");
           }
-          return isSure(asked) ? Optional.of("down") : Optional.empty();
+          return canReportDown(asked) ? Optional.of("down") : Optional.empty();
         });
   }
 
   /** Leaves routing unchanged until an operator resolves a disputed primary. */
-  private static boolean isDisputed(LoadBalancerCheck asked) {
-    NodeId claimant = asked.cluster().claimant();
-    NodeId node = asked.node().id();
-    return asked.question() == TrafficType.PRIMARY
+  private static boolean isDisputed(LoadBalancerCheck check) {
+    NodeId claimant = check.cluster().claimant();
+    NodeId node = check.node().id();
+    return check.question() == TrafficType.PRIMARY
         && claimant != null
-        && (node.equals(claimant) || node.equals(asked.cluster().primary()));
+        && (node.equals(claimant) || node.equals(check.cluster().primary()));
   }
 
   /**
@@ -234,32 +234,33 @@ public class HaproxyAgent {
    * read-only, because the inventory or passwords may be outdated. A standby keeps its readers if
    * only monitoring fails or its lag is unknown.
    */
-  private static boolean isSure(LoadBalancerCheck asked) {
-    NodeState state = asked.node().state();
-    if (asked.question() == TrafficType.PRIMARY) {
-      ClusterView cluster = asked.cluster();
-      NodeId leads = cluster.successor() == null ? cluster.primary() : cluster.successor();
-      if (leads == null) {
+  private static boolean canReportDown(LoadBalancerCheck check) {
+    NodeState state = check.node().state();
+    if (check.question() == TrafficType.PRIMARY) {
+      ClusterView cluster = check.cluster();
+      NodeId expectedPrimary =
+          cluster.successor() == null ? cluster.primary() : cluster.successor();
+      if (expectedPrimary == null) {
         // It follows another cluster, which may stand in the same list of servers.
-        return TAKES_NONE.contains(state);
+        return NON_WRITABLE_STATES.contains(state);
       }
-      return !asked.node().id().equals(leads)
-          && (TAKES_NONE.contains(state) || takesWrites(cluster, leads));
+      return !check.node().id().equals(expectedPrimary)
+          && (NON_WRITABLE_STATES.contains(state) || acceptsWrites(cluster, expectedPrimary));
     }
-    return !UNSEEN.contains(state)
-        && (state != NodeState.STREAMING || asked.node().lagTime() != null);
+    return !UNOBSERVED_STATES.contains(state)
+        && (state != NodeState.STREAMING || check.node().lagTime() != null);
   }
 
-  private static boolean takesWrites(ClusterView cluster, NodeId node) {
+  private static boolean acceptsWrites(ClusterView cluster, NodeId node) {
     return cluster.nodes().stream()
-        .anyMatch(seen -> seen.id().equals(node) && RoutingDecision.serves(seen));
+        .anyMatch(nodeView -> nodeView.id().equals(node) && RoutingDecision.serves(nodeView));
   }
 
   private static void close(ServerSocket socket) {
     try {
       socket.close();
-    } catch (IOException closed) {
-      LOG.log(Level.DEBUG, "Cannot close the agent socket", closed);
+    } catch (IOException failure) {
+      LOG.log(Level.DEBUG, "Cannot close the agent socket", failure);
     }
   }
 }

@@ -18,22 +18,24 @@ record LoadBalancerCheck(ClusterView cluster, NodeView node, TrafficType questio
    * @param path such as {@code /clusters/orders/nodes/orders-1/primary}
    * @return empty where it names nothing that is watched
    */
-  static Optional<LoadBalancerCheck> of(LiveClusterViews live, @Nullable String path) {
-    List<String> parts = path == null ? List.of() : List.of(path.split("/", -1));
-    if (parts.size() != 6 || !parts.get(1).equals("clusters") || !parts.get(3).equals("nodes")) {
+  static Optional<LoadBalancerCheck> parse(LiveClusterViews live, @Nullable String path) {
+    List<String> segments = path == null ? List.of() : List.of(path.split("/", -1));
+    if (segments.size() != 6
+        || !segments.get(1).equals("clusters")
+        || !segments.get(3).equals("nodes")) {
       return Optional.empty();
     }
-    return live.cluster(parts.get(2))
+    return live.cluster(segments.get(2))
         .flatMap(cluster ->
             cluster.nodes().stream()
-                .filter(node -> node.name().equals(parts.get(4)))
+                .filter(node -> node.name().equals(segments.get(4)))
                 .findFirst()
                 .flatMap(node ->
-                    TrafficType.named(parts.get(5))
+                    TrafficType.named(segments.get(5))
                         .map(trafficType -> new LoadBalancerCheck(cluster, node, trafficType))));
   }
 
-  RoutingDecision verdict(@Nullable MaxLag maxLag) {
+  RoutingDecision decide(@Nullable MaxLag maxLag) {
     return RoutingDecision.of(cluster, node, question, maxLag);
   }
 

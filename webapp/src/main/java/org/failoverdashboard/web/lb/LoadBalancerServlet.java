@@ -28,16 +28,16 @@ import org.failoverdashboard.web.problem.ProblemWriter;
 public class LoadBalancerServlet extends HttpServlet {
   private static final long serialVersionUID = 1;
 
-  private static final Set<String> METHODS = Set.of("GET", "HEAD", "OPTIONS");
+  private static final Set<String> ALLOWED_METHODS = Set.of("GET", "HEAD", "OPTIONS");
 
-  private static final Problem METHOD =
+  private static final Problem METHOD_NOT_ALLOWED =
       Problem.of("method-not-allowed", 405, "Method not allowed", "Use GET, HEAD or OPTIONS.");
-  private static final String LAG_FORM =
+  private static final String MAX_LAG_FORMAT_MESSAGE =
       "must be a whole number, 0 or more, with a unit: 500ms, 10s, 5min, 64kB or 16MB";
-  private static final Problem LAG =
-      Problem.of("invalid-input", 400, "Invalid input", "max_lag " + LAG_FORM)
-          .with(List.of(new Violation("max_lag", LAG_FORM)));
-  private static final Problem ADDRESS =
+  private static final Problem INVALID_MAX_LAG =
+      Problem.of("invalid-input", 400, "Invalid input", "max_lag " + MAX_LAG_FORMAT_MESSAGE)
+          .with(List.of(new Violation("max_lag", MAX_LAG_FORMAT_MESSAGE)));
+  private static final Problem NOT_FOUND =
       Problem.of(
           "not-found",
           404,
@@ -51,27 +51,27 @@ public class LoadBalancerServlet extends HttpServlet {
   @Override
   protected void service(HttpServletRequest request, HttpServletResponse response)
       throws IOException {
-    if (!METHODS.contains(request.getMethod())) {
+    if (!ALLOWED_METHODS.contains(request.getMethod())) {
       response.setHeader("Allow", "GET, HEAD, OPTIONS");
-      problems.write(METHOD, request, response);
+      problems.write(METHOD_NOT_ALLOWED, request, response);
       return;
     }
     String lag = request.getParameter("max_lag");
     Optional<MaxLag> maxLag = Optional.ofNullable(lag).flatMap(MaxLag::parse);
     if (lag != null && maxLag.isEmpty()) {
-      problems.write(LAG, request, response);
+      problems.write(INVALID_MAX_LAG, request, response);
       return;
     }
-    Optional<LoadBalancerCheck> asked = LoadBalancerCheck.of(live, request.getPathInfo());
-    if (asked.isEmpty()) {
-      problems.write(ADDRESS, request, response);
+    Optional<LoadBalancerCheck> check = LoadBalancerCheck.parse(live, request.getPathInfo());
+    if (check.isEmpty()) {
+      problems.write(NOT_FOUND, request, response);
       return;
     }
-    asked.get().recordIn(polls, request.getRemoteAddr());
-    answer(response, asked.get().verdict(maxLag.orElse(null)));
+    check.get().recordIn(polls, request.getRemoteAddr());
+    sendDecision(response, check.get().decide(maxLag.orElse(null)));
   }
 
-  private static void answer(HttpServletResponse response, RoutingDecision routingDecision)
+  private static void sendDecision(HttpServletResponse response, RoutingDecision routingDecision)
       throws IOException {
     byte[] body = (routingDecision.why() + "\n").getBytes(StandardCharsets.UTF_8);
     response.setStatus(routingDecision.usable() ? 200 : 503);

@@ -33,21 +33,21 @@ public class LdapAuthenticator {
   private static final System.Logger LOG = System.getLogger(LdapAuthenticator.class.getName());
 
   /** The minimum duration of a rejection, so that timing does not reveal which names exist. */
-  private static final Duration AT_LEAST = Duration.ofMillis(400);
+  private static final Duration MIN_REJECTION_DURATION = Duration.ofMillis(400);
 
   private record Ready(LdapSettings settings, LdapDirectory directory) {}
 
   @Inject private SettingValues settingValues;
-  @Inject private ExternalUserService arrivals;
+  @Inject private ExternalUserService externalUsers;
   @Inject private Time time;
   private @Nullable Ready ready;
 
-  void started(@Observes Startup startup) {
+  void onStartup(@Observes Startup startup) {
     // Observing startup creates this bean, which logs configuration errors.
   }
 
   @PostConstruct
-  void read() {
+  void loadSettings() {
     LdapSettingsReader.Read read = LdapSettingsReader.read(settingValues::lookup);
     read.wrong().forEach(LdapAuthenticator::logConfigurationError);
     read.settings().ifPresent(this::prepare);
@@ -55,19 +55,19 @@ public class LdapAuthenticator {
 
   private void prepare(LdapSettings settings) {
     try {
-      SSLSocketFactory trusting = TlsSocketFactories.of(settings.authorities());
-      ready = new Ready(settings, new LdapDirectory(settings, trusting, time));
-    } catch (IOException unreadable) {
+      SSLSocketFactory socketFactory = TlsSocketFactories.of(settings.authorities());
+      ready = new Ready(settings, new LdapDirectory(settings, socketFactory, time));
+    } catch (IOException failure) {
       logConfigurationError(
           "FAILOVER_LDAP_CA_FILE "
               + settings.authorities().orElse("")
               + " cannot be read: "
-              + unreadable.getMessage());
+              + failure.getMessage());
     }
   }
 
-  private static void logConfigurationError(String wrong) {
-    LOG.log(System.Logger.Level.ERROR, "LDAP sign-in is disabled: " + wrong);
+  private static void logConfigurationError(String message) {
+    LOG.log(System.Logger.Level.ERROR, "LDAP sign-in is disabled: " + message);
   }
 
   /** Returns whether a directory is configured correctly. */
@@ -79,21 +79,21 @@ public class LdapAuthenticator {
    * Returns whether a user who signed in with a password is an LDAP user. The label is not
    * compared, because names keep their original label.
    */
-  public boolean isLdapUser(Identity person) {
-    Ready asked = ready;
-    return asked != null && person.name().contains("~");
+  public boolean isLdapUser(Identity identity) {
+    Ready configured = ready;
+    return configured != null && identity.name().contains("~");
   }
 
   /** Returns the maximum session lifetime of LDAP users. */
   public Duration sessionLifetime() {
-    Ready asked = ready;
-    return asked == null ? SessionService.MAX_LIFETIME : asked.settings().life();
+    Ready configured = ready;
+    return configured == null ? SessionService.MAX_LIFETIME : configured.settings().life();
   }
 
   /** Returns the directory's URL, or an empty string if none is configured. */
   public String issuer() {
-    Ready asked = ready;
-    return asked == null ? "" : asked.settings().issuer();
+    Ready configured = ready;
+    return configured == null ? "" : configured.settings().issuer();
   }
 
   /**
@@ -102,48 +102,50 @@ public class LdapAuthenticator {
    * @throws SignInRefusedException if the credentials are correct but the user may not sign in
    */
   public Optional<Identity> byPassword(String user, String password) throws SignInRefusedException {
-    Ready asked = ready;
-    if (asked == null) {
+    Ready configured = ready;
+    if (configured == null) {
       return Optional.empty();
     }
-    long begun = time.nanoTime();
+    long startNanos = time.nanoTime();
     String name = ExternalUserRules.name(user);
-    Optional<LdapDirectory.LdapUser> found = found(asked, name, password);
+    Optional<LdapDirectory.LdapUser> found = findUser(configured, name, password);
     if (found.isEmpty()) {
-      waitUntil(begun + AT_LEAST.toNanos());
+      waitUntil(startNanos + MIN_REJECTION_DURATION.toNanos());
       return Optional.empty();
     }
-    return Optional.of(welcome(asked.settings(), name, found.get()));
+    return Optional.of(registerUser(configured.settings(), name, found.get()));
   }
 
-  private static Optional<LdapDirectory.LdapUser> found(Ready asked, String name, String password)
-      throws SignInRefusedException {
+  private static Optional<LdapDirectory.LdapUser> findUser(
+      Ready configured, String name, String password) throws SignInRefusedException {
     try {
       return name.isEmpty()
-          ? asked.directory().byPassword("nobody", "")
-          : asked.directory().byPassword(name, password);
-    } catch (LDAPException away) {
+          ? configured.directory().authenticate("nobody", "")
+          : configured.directory().authenticate(name, password);
+    } catch (LDAPException failure) {
       LOG.log(
           System.Logger.Level.WARNING,
-          asked.settings().issuer() + " is unavailable or returned an error: " + away.getMessage());
-      throw new LdapUnavailableException(asked.settings().issuer(), away);
+          configured.settings().issuer()
+              + " is unavailable or returned an error: "
+              + failure.getMessage());
+      throw new LdapUnavailableException(configured.settings().issuer(), failure);
     }
   }
 
-  private Identity welcome(LdapSettings settings, String name, LdapDirectory.LdapUser ldapUser)
+  private Identity registerUser(LdapSettings settings, String name, LdapDirectory.LdapUser ldapUser)
       throws SignInRefusedException {
     List<RoleGrant> grants = settings.roles().grants(ldapUser.groups());
-    String known = settings.known(name);
+    String localName = settings.localName(name);
     if (grants.isEmpty()) {
-      arrivals.revokeAllPermissions(settings.issuer(), ldapUser.subject());
-      arrivals.revokeAllPermissions(settings.issuer(), ldapUser.former());
+      externalUsers.revokeAllPermissions(settings.issuer(), ldapUser.subject());
+      externalUsers.revokeAllPermissions(settings.issuer(), ldapUser.former());
       throw new SignInRefusedException(
-          SignInRefusal.NO_ROLE, "None of the user's groups is mapped to a role", known);
+          SignInRefusal.NO_ROLE, "None of the user's groups is mapped to a role", localName);
     }
     return ExternalUserRules.admitted(
-        arrivals.register(
+        externalUsers.register(
             new ExternalUser(
-                settings.issuer(), ldapUser.subject(), ldapUser.former(), known, grants)));
+                settings.issuer(), ldapUser.subject(), ldapUser.former(), localName, grants)));
   }
 
   private void waitUntil(long nanos) {
@@ -153,7 +155,7 @@ public class LdapAuthenticator {
     }
     try {
       time.sleep(Duration.ofNanos(left));
-    } catch (InterruptedException stopped) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
   }

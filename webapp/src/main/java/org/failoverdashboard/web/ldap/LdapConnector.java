@@ -28,24 +28,24 @@ import org.jspecify.annotations.Nullable;
  * that fails is tried last afterwards, so it delays only one sign-in.
  */
 final class LdapConnector {
-  private static final int CONNECT_MS = 3_000;
-  private static final int IN_ALL_MS = 6_000;
-  private static final long ANSWER_MS = 5_000;
+  private static final int CONNECT_TIMEOUT_MS = 3_000;
+  private static final int TOTAL_TIMEOUT_MS = 6_000;
+  private static final long RESPONSE_TIMEOUT_MS = 5_000;
 
   private final LdapSettings settings;
-  private final SSLSocketFactory trusting;
+  private final SSLSocketFactory socketFactory;
   private final Time time;
 
   /** Failed servers and addresses, the most recent last. */
-  private final List<Object> failed = new ArrayList<>();
+  private final List<Object> failedEndpoints = new ArrayList<>();
 
   /** A connection with its server and address. */
   record OpenLdapConnection(
       LDAPConnection connection, HostPort server, InetSocketAddress address) {}
 
-  LdapConnector(LdapSettings settings, SSLSocketFactory trusting, Time time) {
+  LdapConnector(LdapSettings settings, SSLSocketFactory socketFactory, Time time) {
     this.settings = settings;
-    this.trusting = trusting;
+    this.socketFactory = socketFactory;
     this.time = time;
   }
 
@@ -53,66 +53,69 @@ final class LdapConnector {
    * @throws LDAPException with each server's error, if none responds
    */
   OpenLdapConnection connect() throws LDAPException {
-    long begun = time.nanoTime();
-    List<String> reasons = new ArrayList<>();
-    for (HostPort server : failedLast(settings.servers())) {
-      if (left(begun, reasons) <= 0) {
-        reasons.add(server + ": not tried, because the other servers took too long");
+    long startNanos = time.nanoTime();
+    List<String> errors = new ArrayList<>();
+    for (HostPort server : sortFailedLast(settings.servers())) {
+      if (remainingMillis(startNanos, errors) <= 0) {
+        errors.add(server + ": not tried, because the other servers took too long");
         continue;
       }
-      for (InetSocketAddress address : failedLast(addresses(server, reasons))) {
-        int left = left(begun, reasons);
+      for (InetSocketAddress address : sortFailedLast(resolveAddresses(server, errors))) {
+        int left = remainingMillis(startNanos, errors);
         if (left > 0) {
           try {
-            return new OpenLdapConnection(connected(server, address, left), server, address);
+            return new OpenLdapConnection(openConnection(server, address, left), server, address);
           } catch (LDAPException failure) {
-            failed(server, address);
-            reasons.add(server + ": " + failure.getMessage());
+            markFailed(server, address);
+            errors.add(server + ": " + failure.getMessage());
           }
         }
       }
     }
-    throw new LDAPException(ResultCode.CONNECT_ERROR, String.join("; ", reasons));
+    throw new LDAPException(ResultCode.CONNECT_ERROR, String.join("; ", errors));
   }
 
   /**
    * Returns the timeout for the next attempt. The first gets the full timeout, even after a slow
    * DNS lookup.
    */
-  private int left(long begun, List<String> reasons) {
-    long taken = Duration.ofNanos(time.nanoTime() - begun).toMillis();
-    return reasons.isEmpty() ? CONNECT_MS : (int) Math.min(CONNECT_MS, IN_ALL_MS - taken);
+  private int remainingMillis(long startNanos, List<String> errors) {
+    long elapsedMillis = Duration.ofNanos(time.nanoTime() - startNanos).toMillis();
+    return errors.isEmpty()
+        ? CONNECT_TIMEOUT_MS
+        : (int) Math.min(CONNECT_TIMEOUT_MS, TOTAL_TIMEOUT_MS - elapsedMillis);
   }
 
-  private List<InetSocketAddress> addresses(HostPort server, List<String> reasons) {
+  private List<InetSocketAddress> resolveAddresses(HostPort server, List<String> errors) {
     try {
       return Stream.of(InetAddress.getAllByName(server.host()))
           .map(address -> new InetSocketAddress(address, server.port()))
           .toList();
-    } catch (UnknownHostException nowhere) {
-      failed(server);
-      reasons.add(server + ": cannot resolve the host name");
+    } catch (UnknownHostException unresolved) {
+      markFailed(server);
+      errors.add(server + ": cannot resolve the host name");
       return List.of();
     }
   }
 
-  private LDAPConnection connected(HostPort server, InetSocketAddress address, int limit)
+  private LDAPConnection openConnection(HostPort server, InetSocketAddress address, int limit)
       throws LDAPException {
     LDAPConnectionOptions options = new LDAPConnectionOptions();
     options.setConnectTimeoutMillis(limit);
-    options.setResponseTimeoutMillis(ANSWER_MS);
+    options.setResponseTimeoutMillis(RESPONSE_TIMEOUT_MS);
     options.setFollowReferrals(false);
     // By default the library does not verify the host name.
     options.setSSLSocketVerifier(new HostNameSSLSocketVerifier(true));
     LDAPConnection connection =
         new LDAPConnection(
             new LdapSockets(
-                settings.secrecy() == LdapTlsMode.TLS ? trusting : null, server.host(), limit),
+                settings.secrecy() == LdapTlsMode.TLS ? socketFactory : null, server.host(), limit),
             options);
     try {
       connection.connect(server.host(), address.getAddress(), server.port(), 2 * limit);
       if (settings.secrecy() == LdapTlsMode.START_TLS) {
-        new StartTLSPostConnectProcessor(trusting).processPreAuthenticatedConnection(connection);
+        new StartTLSPostConnectProcessor(socketFactory)
+            .processPreAuthenticatedConnection(connection);
       }
       return connection;
     } catch (LDAPException failure) {
@@ -121,14 +124,14 @@ final class LdapConnector {
     }
   }
 
-  private synchronized <T> List<T> failedLast(List<T> all) {
-    return all.stream().sorted(Comparator.comparingInt(failed::indexOf)).toList();
+  private synchronized <T> List<T> sortFailedLast(List<T> endpoints) {
+    return endpoints.stream().sorted(Comparator.comparingInt(failedEndpoints::indexOf)).toList();
   }
 
   /** Moves servers or addresses to the end of the connection order. */
-  synchronized void failed(Object... who) {
-    failed.removeAll(List.of(who));
-    failed.addAll(List.of(who));
+  synchronized void markFailed(Object... endpoints) {
+    failedEndpoints.removeAll(List.of(endpoints));
+    failedEndpoints.addAll(List.of(endpoints));
   }
 
   /**
@@ -165,7 +168,7 @@ final class LdapConnector {
     }
 
     @Override
-    public Socket createSocket(InetAddress address, int port, InetAddress from, int fromPort) {
+    public Socket createSocket(InetAddress address, int port, InetAddress from, int localPort) {
       throw new UnsupportedOperationException();
     }
 
@@ -175,7 +178,7 @@ final class LdapConnector {
     }
 
     @Override
-    public Socket createSocket(String name, int port, InetAddress from, int fromPort) {
+    public Socket createSocket(String name, int port, InetAddress from, int localPort) {
       throw new UnsupportedOperationException();
     }
   }

@@ -39,32 +39,32 @@ final class LdapDirectory {
   private static final System.Logger LOG = System.getLogger(LdapDirectory.class.getName());
 
   /** Active Directory's identifier, which is binary. */
-  static final String GUID = "objectGUID";
+  static final String GUID_ATTRIBUTE = "objectGUID";
 
   /**
    * Active Directory's transitive group list, returned only for a base search ([MS-ADTS],
    * 3.1.1.4.5). Other directories lack it.
    */
-  private static final String ALL_GROUPS = "msds-memberOfTransitive";
+  private static final String TRANSITIVE_GROUPS_ATTRIBUTE = "msds-memberOfTransitive";
 
   /**
    * Active Directory gives only the id of the primary group. That group is not in {@code memberOf},
    * so it and its parents need separate queries.
    */
-  private static final String PRIMARY_GROUP = "primaryGroupID";
+  private static final String PRIMARY_GROUP_ATTRIBUTE = "primaryGroupID";
 
-  private static final String SID = "objectSid";
+  private static final String SID_ATTRIBUTE = "objectSid";
 
   /** The case-sensitive name by which POSIX groups list members (RFC 2307). */
-  private static final String UID = "uid";
+  private static final String UID_ATTRIBUTE = "uid";
 
   /** The id of a POSIX account's primary group. */
-  private static final String GID = "gidNumber";
+  private static final String GID_ATTRIBUTE = "gidNumber";
 
   /** The maximum depth of nested groups. */
-  private static final int DEPTH = 10;
+  private static final int MAX_GROUP_DEPTH = 10;
 
-  private static final Set<ResultCode> NO =
+  private static final Set<ResultCode> REJECTION_CODES =
       Set.of(
           ResultCode.INVALID_CREDENTIALS,
           ResultCode.NO_SUCH_OBJECT,
@@ -72,7 +72,7 @@ final class LdapDirectory {
           ResultCode.UNWILLING_TO_PERFORM,
           ResultCode.CONSTRAINT_VIOLATION);
 
-  private static final Pattern OVER = Pattern.compile("\\bdata (532|773)\\b");
+  private static final Pattern PASSWORD_EXPIRED_PATTERN = Pattern.compile("\\bdata (532|773)\\b");
 
   private final LdapSettings settings;
   private final LdapConnector servers;
@@ -91,11 +91,11 @@ final class LdapDirectory {
   }
 
   /**
-   * @param trusting validates the certificate chain; the host name is verified separately
+   * @param socketFactory validates the certificate chain; the host name is verified separately
    */
-  LdapDirectory(LdapSettings settings, SSLSocketFactory trusting, Time time) {
+  LdapDirectory(LdapSettings settings, SSLSocketFactory socketFactory, Time time) {
     this.settings = settings;
-    this.servers = new LdapConnector(settings, trusting, time);
+    this.servers = new LdapConnector(settings, socketFactory, time);
   }
 
   /**
@@ -103,21 +103,22 @@ final class LdapDirectory {
    * @throws LDAPException if the directory is unavailable
    * @throws SignInRefusedException if the password has expired or must be changed
    */
-  Optional<LdapUser> byPassword(String name, String password)
+  Optional<LdapUser> authenticate(String name, String password)
       throws LDAPException, SignInRefusedException {
     LdapConnector.OpenLdapConnection openLdapConnection = servers.connect();
     try (LDAPConnection connection = openLdapConnection.connection()) {
       bindForSearch(connection);
-      @Nullable SearchResultEntry entry = password.isEmpty() ? null : entry(connection, name);
+      @Nullable SearchResultEntry entry =
+          password.isEmpty() ? null : findUserEntry(connection, name);
       boolean right = bindAsUser(connection, entry, name, password);
       if (entry == null || !right) {
         return Optional.empty();
       }
       bindForSearch(connection);
-      return Optional.of(found(entry, groups(connection, entry.getDN(), name)));
-    } catch (LDAPException ill) {
-      servers.failed(openLdapConnection.server(), openLdapConnection.address());
-      throw ill;
+      return Optional.of(toUser(entry, findGroups(connection, entry.getDN(), name)));
+    } catch (LDAPException failure) {
+      servers.markFailed(openLdapConnection.server(), openLdapConnection.address());
+      throw failure;
     }
   }
 
@@ -128,7 +129,7 @@ final class LdapDirectory {
   }
 
   /** Returns null unless exactly one entry matches. Multiple matches are logged. */
-  private @Nullable SearchResultEntry entry(LDAPConnection connection, String name)
+  private @Nullable SearchResultEntry findUserEntry(LDAPConnection connection, String name)
       throws LDAPException {
     Filter filter = Filter.create(settings.filter().replace("{0}", Filter.encodeValue(name)));
     SearchRequest search =
@@ -136,18 +137,18 @@ final class LdapDirectory {
             settings.people(), SearchScope.SUB, filter, settings.ids().toArray(String[]::new));
     search.setSizeLimit(2);
     try {
-      List<SearchResultEntry> found = connection.search(search).getSearchEntries();
-      return found.size() > 1 ? several() : found.stream().findFirst().orElse(null);
-    } catch (LDAPException failed) {
-      if (failed.getResultCode().equals(ResultCode.SIZE_LIMIT_EXCEEDED)) {
-        return several();
+      List<SearchResultEntry> entries = connection.search(search).getSearchEntries();
+      return entries.size() > 1 ? logAmbiguousMatch() : entries.stream().findFirst().orElse(null);
+    } catch (LDAPException failure) {
+      if (failure.getResultCode().equals(ResultCode.SIZE_LIMIT_EXCEEDED)) {
+        return logAmbiguousMatch();
       }
-      throw failed;
+      throw failure;
     }
   }
 
   /** This happens at the root of FreeIPA, which lists every user twice for legacy clients. */
-  private @Nullable SearchResultEntry several() {
+  private @Nullable SearchResultEntry logAmbiguousMatch() {
     LOG.log(
         System.Logger.Level.WARNING,
         "FAILOVER_LDAP_FILTER finds several entries for one name below "
@@ -169,17 +170,17 @@ final class LdapDirectory {
     try {
       connection.bind(dn, password.isEmpty() ? "none" : password);
       return true;
-    } catch (LDAPException failed) {
-      if (isPasswordExpired(failed)) {
+    } catch (LDAPException failure) {
+      if (isPasswordExpired(failure)) {
         throw new SignInRefusedException(
             SignInRefusal.PASSWORD_OVER,
             "The password in the directory has expired or must be changed",
-            settings.known(name));
+            settings.localName(name));
       }
-      if (NO.contains(failed.getResultCode())) {
+      if (REJECTION_CODES.contains(failure.getResultCode())) {
         return false;
       }
-      throw failed;
+      throw failure;
     }
   }
 
@@ -188,21 +189,21 @@ final class LdapDirectory {
    * changed) if the password is otherwise correct ([MS-ERREF], 2.2). Other servers use a control
    * (draft-vchu-ldap-pwd-policy).
    */
-  private static boolean isPasswordExpired(LDAPException failed) {
-    return failed.getResponseControl(PasswordExpiredControl.PASSWORD_EXPIRED_OID) != null
-        || OVER.matcher(String.valueOf(failed.getDiagnosticMessage())).find();
+  private static boolean isPasswordExpired(LDAPException failure) {
+    return failure.getResponseControl(PasswordExpiredControl.PASSWORD_EXPIRED_OID) != null
+        || PASSWORD_EXPIRED_PATTERN.matcher(String.valueOf(failure.getDiagnosticMessage())).find();
   }
 
   /** Earlier releases read every id as text, and used the DN if there was none. */
-  private LdapUser found(SearchResultEntry entry, List<String> groups) {
+  private LdapUser toUser(SearchResultEntry entry, List<String> groups) {
     @Nullable String id =
         settings.ids().stream().filter(entry::hasAttribute).findFirst().orElse(null);
     if (id == null) {
       return new LdapUser(entry.getDN(), entry.getDN(), groups);
     }
     byte[] value = entry.getAttributeValueBytes(id);
-    if (id.equalsIgnoreCase(GUID)) {
-      return new LdapUser(guid(value), entry.getDN(), groups);
+    if (id.equalsIgnoreCase(GUID_ATTRIBUTE)) {
+      return new LdapUser(formatGuid(value), entry.getDN(), groups);
     }
     String text = new String(value, StandardCharsets.UTF_8);
     if (Arrays.equals(text.getBytes(StandardCharsets.UTF_8), value)
@@ -217,47 +218,56 @@ final class LdapDirectory {
   /**
    * As Microsoft writes it: the first three parts have their lowest byte first ([MS-DTYP], 2.3.4).
    */
-  private static String guid(byte[] bytes) {
-    ByteBuffer parts = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    long high =
-        ((long) parts.getInt() << 32)
-            | ((parts.getShort() & 0xFFFFL) << 16)
-            | (parts.getShort() & 0xFFFFL);
-    return new UUID(high, parts.order(ByteOrder.BIG_ENDIAN).getLong()).toString();
+  private static String formatGuid(byte[] bytes) {
+    ByteBuffer buffer = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    long highBits =
+        ((long) buffer.getInt() << 32)
+            | ((buffer.getShort() & 0xFFFFL) << 16)
+            | (buffer.getShort() & 0xFFFFL);
+    return new UUID(highBits, buffer.order(ByteOrder.BIG_ENDIAN).getLong()).toString();
   }
 
   /** Returns the user's direct and nested groups. */
-  private List<String> groups(LDAPConnection connection, String dn, String name)
+  private List<String> findGroups(LDAPConnection connection, String dn, String name)
       throws LDAPException {
     @Nullable SearchResultEntry entry =
-        connection.getEntry(dn, settings.groups(), ALL_GROUPS, PRIMARY_GROUP, SID, UID, GID);
+        connection.getEntry(
+            dn,
+            settings.groups(),
+            TRANSITIVE_GROUPS_ATTRIBUTE,
+            PRIMARY_GROUP_ATTRIBUTE,
+            SID_ATTRIBUTE,
+            UID_ATTRIBUTE,
+            GID_ATTRIBUTE);
     Set<String> groups = new LinkedHashSet<>();
     if (entry != null) {
-      groups.addAll(named(entry));
-      @Nullable String primary = primaryGroup(connection, entry).orElse(null);
+      groups.addAll(listedGroups(entry));
+      @Nullable String primary = findPrimaryGroup(connection, entry).orElse(null);
       if (primary != null) {
         groups.add(primary);
-        groups.addAll(named(connection.getEntry(primary, settings.groups(), ALL_GROUPS)));
+        groups.addAll(
+            listedGroups(
+                connection.getEntry(primary, settings.groups(), TRANSITIVE_GROUPS_ATTRIBUTE)));
       }
     }
     if (settings.groupsBelow().isPresent()) {
-      List<Filter> naming = new ArrayList<>(posixGroups(entry, name));
-      naming.addAll(havingMembers(Stream.concat(Stream.of(dn), groups.stream())));
-      for (int depth = 0; depth < DEPTH && !naming.isEmpty(); depth++) {
-        Set<String> next = found(connection, settings.groupsBelow().get(), naming);
+      List<Filter> memberFilters = new ArrayList<>(posixGroupFilters(entry, name));
+      memberFilters.addAll(memberFilters(Stream.concat(Stream.of(dn), groups.stream())));
+      for (int depth = 0; depth < MAX_GROUP_DEPTH && !memberFilters.isEmpty(); depth++) {
+        Set<String> next = toUser(connection, settings.groupsBelow().get(), memberFilters);
         next.removeAll(groups);
         groups.addAll(next);
-        naming = havingMembers(next.stream());
+        memberFilters = memberFilters(next.stream());
       }
     }
-    return groups.stream().flatMap(LdapDirectory::names).distinct().toList();
+    return groups.stream().flatMap(LdapDirectory::groupNames).distinct().toList();
   }
 
   /** The groups that an entry names itself. */
-  private List<String> named(@Nullable SearchResultEntry entry) {
+  private List<String> listedGroups(@Nullable SearchResultEntry entry) {
     return entry == null
         ? List.of()
-        : Stream.of(settings.groups(), ALL_GROUPS)
+        : Stream.of(settings.groups(), TRANSITIVE_GROUPS_ATTRIBUTE)
             .flatMap(attribute -> values(entry, attribute))
             .toList();
   }
@@ -266,19 +276,21 @@ final class LdapDirectory {
     return Stream.ofNullable(entry.getAttributeValues(attribute)).flatMap(Arrays::stream);
   }
 
-  private static List<Filter> posixGroups(@Nullable SearchResultEntry entry, String name) {
+  private static List<Filter> posixGroupFilters(@Nullable SearchResultEntry entry, String name) {
     Stream<String> names =
-        entry == null ? Stream.of(name) : Stream.concat(Stream.of(name), values(entry, UID));
+        entry == null
+            ? Stream.of(name)
+            : Stream.concat(Stream.of(name), values(entry, UID_ATTRIBUTE));
     Stream<Filter> primary =
         entry == null
             ? Stream.of()
-            : values(entry, GID)
+            : values(entry, GID_ATTRIBUTE)
                 .map(number ->
                     Filter.createANDFilter(
                         Filter.createEqualityFilter("objectClass", "posixGroup"),
-                        Filter.createEqualityFilter(GID, number)));
+                        Filter.createEqualityFilter(GID_ATTRIBUTE, number)));
     return Stream.concat(
-            names.distinct().map(each -> Filter.createEqualityFilter("memberUid", each)), primary)
+            names.distinct().map(uid -> Filter.createEqualityFilter("memberUid", uid)), primary)
         .toList();
   }
 
@@ -286,7 +298,7 @@ final class LdapDirectory {
    * OpenLDAP does not index {@code uniqueMember} by default, so the filter adds the indexed object
    * classes that have it (RFC 4519, 3.6; Univention uses {@code posixGroup}).
    */
-  private static List<Filter> havingMembers(Stream<String> members) {
+  private static List<Filter> memberFilters(Stream<String> members) {
     return members
         .flatMap(member ->
             Stream.of(
@@ -299,10 +311,11 @@ final class LdapDirectory {
         .toList();
   }
 
-  private static Set<String> found(LDAPConnection connection, String below, List<Filter> any)
+  private static Set<String> toUser(LDAPConnection connection, String baseDn, List<Filter> filters)
       throws LDAPException {
     return connection
-        .search(below, SearchScope.SUB, Filter.createORFilter(any), SearchRequest.NO_ATTRIBUTES)
+        .search(
+            baseDn, SearchScope.SUB, Filter.createORFilter(filters), SearchRequest.NO_ATTRIBUTES)
         .getSearchEntries()
         .stream()
         .map(SearchResultEntry::getDN)
@@ -310,10 +323,10 @@ final class LdapDirectory {
   }
 
   /** The group's SID is the user's SID with a different last component ([MS-DTYP], 2.4.2.2). */
-  private Optional<String> primaryGroup(LDAPConnection connection, SearchResultEntry entry)
+  private Optional<String> findPrimaryGroup(LDAPConnection connection, SearchResultEntry entry)
       throws LDAPException {
-    @Nullable Integer number = entry.getAttributeValueAsInteger(PRIMARY_GROUP);
-    byte @Nullable [] sid = entry.getAttributeValueBytes(SID);
+    @Nullable Integer number = entry.getAttributeValueAsInteger(PRIMARY_GROUP_ATTRIBUTE);
+    byte @Nullable [] sid = entry.getAttributeValueBytes(SID_ATTRIBUTE);
     if (number == null || sid == null || sid.length < Integer.BYTES) {
       return Optional.empty();
     }
@@ -323,9 +336,9 @@ final class LdapDirectory {
         .putInt(group.length - Integer.BYTES, number);
     return connection
         .search(
-            domain(),
+            domainDn(),
             SearchScope.SUB,
-            Filter.createEqualityFilter(SID, group),
+            Filter.createEqualityFilter(SID_ATTRIBUTE, group),
             SearchRequest.NO_ATTRIBUTES)
         .getSearchEntries()
         .stream()
@@ -334,25 +347,25 @@ final class LdapDirectory {
   }
 
   /** Returns the domain part of the user base DN, such as {@code dc=example,dc=com}. */
-  private String domain() throws LDAPException {
-    DN people = new DN(settings.people());
+  private String domainDn() throws LDAPException {
+    DN userBaseDn = new DN(settings.people());
     DN domain =
         new DN(
-            Arrays.stream(people.getRDNs())
-                .filter(part -> part.hasAttribute("dc"))
+            Arrays.stream(userBaseDn.getRDNs())
+                .filter(rdn -> rdn.hasAttribute("dc"))
                 .toArray(RDN[]::new));
-    return (domain.isNullDN() ? people : domain).toString();
+    return (domain.isNullDN() ? userBaseDn : domain).toString();
   }
 
   /** {@code cn=dba,ou=groups}, and {@code dba}. */
-  private static Stream<String> names(String group) {
+  private static Stream<String> groupNames(String group) {
     try {
       @Nullable RDN first = new DN(group).getRDN();
       return Stream.concat(
               Stream.of(group),
               first == null ? Stream.of() : Arrays.stream(first.getAttributeValues()))
           .map(LdapDirectory::normalize);
-    } catch (LDAPException noDn) {
+    } catch (LDAPException invalidDn) {
       return Stream.of(normalize(group));
     }
   }
@@ -361,7 +374,7 @@ final class LdapDirectory {
   static String normalize(String group) {
     try {
       return new DN(group).toNormalizedString();
-    } catch (LDAPException noDn) {
+    } catch (LDAPException invalidDn) {
       return group.toLowerCase(Locale.ROOT);
     }
   }

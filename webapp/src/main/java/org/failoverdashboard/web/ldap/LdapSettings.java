@@ -57,7 +57,7 @@ record LdapSettings(
   }
 
   /** Returns the local name of an LDAP user. */
-  String known(String name) {
+  String localName(String name) {
     return name + "~" + label;
   }
 

@@ -16,14 +16,15 @@ import org.failoverdashboard.web.ldap.LdapSettings.LdapTlsMode;
 final class LdapSettingsReader {
   private static final String PREFIX = "FAILOVER_LDAP_";
   private static final int TLS_PORT = 636;
-  private static final int PORT = 389;
+  private static final int PLAIN_PORT = 389;
 
-  private static final URI NOWHERE = URI.create("ldaps://localhost");
+  private static final URI PLACEHOLDER_URL = URI.create("ldaps://localhost");
 
   /** Active Directory has the second one. */
-  private static final List<String> IDS = List.of("entryUUID", LdapDirectory.GUID);
+  private static final List<String> ID_ATTRIBUTES =
+      List.of("entryUUID", LdapDirectory.GUID_ATTRIBUTE);
 
-  private final IdentityProviderSettings company;
+  private final IdentityProviderSettings providerSettings;
 
   /**
    * The result of parsing.
@@ -37,116 +38,121 @@ final class LdapSettingsReader {
     }
   }
 
-  private LdapSettingsReader(Function<String, Optional<String>> given) {
-    company = new IdentityProviderSettings(PREFIX, given);
+  private LdapSettingsReader(Function<String, Optional<String>> lookup) {
+    providerSettings = new IdentityProviderSettings(PREFIX, lookup);
   }
 
   /**
-   * @param given looks up a variable by its full name
+   * @param lookup looks up a variable by its full name
    */
-  static Read read(Function<String, Optional<String>> given) {
-    LdapSettingsReader reader = new LdapSettingsReader(given);
-    if (reader.company.text("URL").isEmpty()) {
+  static Read read(Function<String, Optional<String>> lookup) {
+    LdapSettingsReader reader = new LdapSettingsReader(lookup);
+    if (reader.providerSettings.text("URL").isEmpty()) {
       return new Read(Optional.empty(), List.of());
     }
-    LdapSettings settings = reader.settings();
+    LdapSettings settings = reader.readSettings();
     return new Read(
-        reader.company.wrong().isEmpty() ? Optional.of(settings) : Optional.empty(),
-        reader.company.wrong());
+        reader.providerSettings.wrong().isEmpty() ? Optional.of(settings) : Optional.empty(),
+        reader.providerSettings.wrong());
   }
 
-  private LdapSettings settings() {
-    boolean startTls = startTls();
-    List<URI> urls = urls(startTls);
-    LdapTlsMode ldapTlsMode = secrecy(urls.getFirst(), startTls);
-    int usual = ldapTlsMode == LdapTlsMode.TLS ? TLS_PORT : PORT;
+  private LdapSettings readSettings() {
+    boolean startTls = readStartTls();
+    List<URI> urls = readUrls(startTls);
+    LdapTlsMode ldapTlsMode = tlsMode(urls.getFirst(), startTls);
+    int defaultPort = ldapTlsMode == LdapTlsMode.TLS ? TLS_PORT : PLAIN_PORT;
     return new LdapSettings(
         urls.stream()
-            .map(url -> new HostPort(url.getHost(), url.getPort() < 0 ? usual : url.getPort()))
+            .map(
+                url -> new HostPort(url.getHost(), url.getPort() < 0 ? defaultPort : url.getPort()))
             .toList(),
         ldapTlsMode,
-        company.text("BIND_DN"),
-        company.text("BIND_PASSWORD").orElse(""),
-        people(),
-        filter(),
-        company.text("ID_ATTRIBUTE").map(List::of).orElse(IDS),
-        company.text("GROUPS_ATTRIBUTE").orElseThrow(),
-        company.text("GROUPS").map(below -> entry("GROUPS", below)),
-        company.label(urls.getFirst().getHost()),
-        company.roles().withNormalizedNames(LdapDirectory::normalize),
-        company.sessionLifetime(),
-        company.text("CA_FILE"));
+        providerSettings.text("BIND_DN"),
+        providerSettings.text("BIND_PASSWORD").orElse(""),
+        readUserBaseDn(),
+        readFilter(),
+        providerSettings.text("ID_ATTRIBUTE").map(List::of).orElse(ID_ATTRIBUTES),
+        providerSettings.text("GROUPS_ATTRIBUTE").orElseThrow(),
+        providerSettings.text("GROUPS").map(baseDn -> validateDn("GROUPS", baseDn)),
+        providerSettings.label(urls.getFirst().getHost()),
+        providerSettings.roles().withNormalizedNames(LdapDirectory::normalize),
+        providerSettings.sessionLifetime(),
+        providerSettings.text("CA_FILE"));
   }
 
   /** Allows unencrypted connections only on loopback, where passwords cannot be intercepted. */
-  private List<URI> urls(boolean startTls) {
+  private List<URI> readUrls(boolean startTls) {
     List<URI> urls = new ArrayList<>();
-    for (String text : company.text("URL").orElse("").split("[ ,]+")) {
-      Optional<URI> url = url(text, startTls);
+    for (String text : providerSettings.text("URL").orElse("").split("[ ,]+")) {
+      Optional<URI> url = parseUrl(text, startTls);
       if (url.isEmpty()) {
-        company.wrong(
+        providerSettings.wrong(
             "URL", "\"" + text + "\" is not an ldaps:// URL, such as ldaps://ldap.example.com:636");
       } else if (!urls.isEmpty() && !url.get().getScheme().equals(urls.getFirst().getScheme())) {
-        company.wrong("URL", "must use the same scheme for all servers: ldaps:// or ldap://");
+        providerSettings.wrong(
+            "URL", "must use the same scheme for all servers: ldaps:// or ldap://");
       }
-      urls.add(url.orElse(NOWHERE));
+      urls.add(url.orElse(PLACEHOLDER_URL));
     }
     return urls;
   }
 
-  private static Optional<URI> url(String text, boolean startTls) {
+  private static Optional<URI> parseUrl(String text, boolean startTls) {
     try {
       URI url = URI.create(text);
-      boolean plain =
-          startTls || IdentityProviderSettings.LOOPBACK.contains(String.valueOf(url.getHost()));
+      boolean ldapSchemeAllowed =
+          startTls
+              || IdentityProviderSettings.LOOPBACK_HOSTS.contains(String.valueOf(url.getHost()));
       return Optional.of(url)
           .filter(it ->
               it.getHost() != null
-                  && ("ldaps".equals(it.getScheme()) || ("ldap".equals(it.getScheme()) && plain)));
-    } catch (IllegalArgumentException nonsense) {
+                  && ("ldaps".equals(it.getScheme())
+                      || ("ldap".equals(it.getScheme()) && ldapSchemeAllowed)));
+    } catch (IllegalArgumentException malformed) {
       return Optional.empty();
     }
   }
 
-  private boolean startTls() {
-    String text = company.text("STARTTLS").orElseThrow();
+  private boolean readStartTls() {
+    String text = providerSettings.text("STARTTLS").orElseThrow();
     if (!text.equals("true") && !text.equals("false")) {
-      company.wrong("STARTTLS", "\"" + text + "\" must be true or false");
+      providerSettings.wrong("STARTTLS", "\"" + text + "\" must be true or false");
     }
     return text.equals("true");
   }
 
-  private LdapTlsMode secrecy(URI url, boolean startTls) {
+  private LdapTlsMode tlsMode(URI url, boolean startTls) {
     if (!url.getScheme().equals("ldaps")) {
       return startTls ? LdapTlsMode.START_TLS : LdapTlsMode.NONE;
     }
     if (startTls) {
-      company.wrong("STARTTLS", "requires ldap://, because ldaps:// is already encrypted");
+      providerSettings.wrong("STARTTLS", "requires ldap://, because ldaps:// is already encrypted");
     }
     return LdapTlsMode.TLS;
   }
 
   /** The launcher passes FAILOVER_LDAP_USERS on under its original name. */
-  private String people() {
-    String base = company.text("PEOPLE").orElse("");
-    if (base.isEmpty()) {
-      company.wrong(
+  private String readUserBaseDn() {
+    String baseDn = providerSettings.text("PEOPLE").orElse("");
+    if (baseDn.isEmpty()) {
+      providerSettings.wrong(
           "USERS", "is missing: set it to the base DN of users, such as ou=people,dc=example");
     }
-    return entry("USERS", base);
+    return validateDn("USERS", baseDn);
   }
 
-  private String entry(String name, String entry) {
+  private String validateDn(String name, String entry) {
     if (!DN.isValidDN(entry)) {
-      company.wrong(name, "\"" + entry + "\" is not a valid DN, such as ou=people,dc=example");
+      providerSettings.wrong(
+          name, "\"" + entry + "\" is not a valid DN, such as ou=people,dc=example");
     }
     return entry;
   }
 
-  private String filter() {
-    String filter = company.text("FILTER").orElseThrow();
+  private String readFilter() {
+    String filter = providerSettings.text("FILTER").orElseThrow();
     if (!filter.contains("{0}") || !filter.startsWith("(") || !isFilter(filter)) {
-      company.wrong(
+      providerSettings.wrong(
           "FILTER", "\"" + filter + "\" must be a filter with {0} for the name, such as (uid={0})");
     }
     return filter;
@@ -155,7 +161,7 @@ final class LdapSettingsReader {
   private static boolean isFilter(String filter) {
     try {
       return !Filter.create(filter.replace("{0}", "name")).toString().isEmpty();
-    } catch (LDAPException unreadable) {
+    } catch (LDAPException malformed) {
       return false;
     }
   }

@@ -4,7 +4,7 @@ package org.failoverdashboard.web.ldap;
 public final class LdapUnavailableException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  public LdapUnavailableException(String place, Throwable cause) {
-    super(place + " is unavailable or returned an error", cause);
+  public LdapUnavailableException(String directoryName, Throwable cause) {
+    super(directoryName + " is unavailable or returned an error", cause);
   }
 }

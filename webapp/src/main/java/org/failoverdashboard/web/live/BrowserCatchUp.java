@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class BrowserCatchUp {
   /** Limits the batch, because other browsers receive nothing meanwhile. */
-  private static final int AT_ONCE = 50;
+  private static final int BATCH_SIZE = 50;
 
   private final SerializedPush.Latest backlog;
   private final DashboardSnapshotCache snapshotCache;
   private final SerializedPush.Writer writer;
 
   /** Each with what it has seen. */
-  private final Map<BrowserChannel, Optional<Change.Seen>> waiting = new LinkedHashMap<>();
+  private final Map<BrowserChannel, Optional<Change.Seen>> pendingChannels = new LinkedHashMap<>();
 
   /** The numbers of an epoch, up to now. */
   record Now(String epoch, long seq) {}
@@ -38,78 +38,81 @@ final class BrowserCatchUp {
   }
 
   void add(BrowserChannel channel, Change.@Nullable Seen seen) {
-    waiting.put(channel, Optional.ofNullable(seen));
+    pendingChannels.put(channel, Optional.ofNullable(seen));
   }
 
   void remove(BrowserChannel channel) {
-    waiting.remove(channel);
+    pendingChannels.remove(channel);
   }
 
   boolean isEmpty() {
-    return waiting.isEmpty();
+    return pendingChannels.isEmpty();
   }
 
   /**
    * Sends one batch of browsers what they missed. Pending broadcasts must be sent first, because
    * the snapshot includes them.
    *
-   * @param admitted called for each browser
+   * @param onAdmitted called for each browser
    */
-  void sendMissed(Now now, Consumer<BrowserChannel> admitted) {
-    for (int i = 0; i < AT_ONCE; i++) {
-      var next = waiting.entrySet().iterator();
+  void sendMissed(Now now, Consumer<BrowserChannel> onAdmitted) {
+    for (int i = 0; i < BATCH_SIZE; i++) {
+      var next = pendingChannels.entrySet().iterator();
       if (!next.hasNext()) {
         return;
       }
-      Map.Entry<BrowserChannel, Optional<Change.Seen>> one = next.next();
+      Map.Entry<BrowserChannel, Optional<Change.Seen>> entry = next.next();
       next.remove();
-      BrowserChannel channel = one.getKey();
-      admitted.accept(channel);
-      channel.restart(missing(channel.visible(), one.getValue(), now));
+      BrowserChannel channel = entry.getKey();
+      onAdmitted.accept(channel);
+      channel.restart(catchUpFrames(channel.visibleClusters(), entry.getValue(), now));
     }
   }
 
   /** A change of permissions changes the epoch, which forces a snapshot. */
-  private List<WebSocketFrame> missing(
+  private List<WebSocketFrame> catchUpFrames(
       VisibleClusters visibleClusters, Optional<Change.Seen> seen, Now now) {
-    Now its = new Now(now.epoch() + visibleClusters.fingerprint(), now.seq());
-    return seen.filter(it -> it.epoch().equals(its.epoch()) && it.seq() <= its.seq())
-        .flatMap(it -> missed(visibleClusters, it))
-        .orElseGet(() -> everything(visibleClusters, its));
+    Now scopedPosition = new Now(now.epoch() + visibleClusters.fingerprint(), now.seq());
+    return seen.filter(
+            it -> it.epoch().equals(scopedPosition.epoch()) && it.seq() <= scopedPosition.seq())
+        .flatMap(it -> replayFrames(visibleClusters, it))
+        .orElseGet(() -> snapshotFrames(visibleClusters, scopedPosition));
   }
 
   /** A browser that disconnects midway resumes from the last message it received. */
-  private Optional<List<WebSocketFrame>> missed(VisibleClusters visibleClusters, Change.Seen seen) {
-    return after(visibleClusters, seen.seq())
+  private Optional<List<WebSocketFrame>> replayFrames(
+      VisibleClusters visibleClusters, Change.Seen seen) {
+    return pushesAfter(visibleClusters, seen.seq())
         .map(messages -> {
-          List<SerializedPush> all = new ArrayList<>();
-          all.add(
+          List<SerializedPush> pushes = new ArrayList<>();
+          pushes.add(
               writer.write(
                   "resumed",
                   seen.seq(),
                   writer.time().nanoTime(),
-                  (seq, at) -> new PushMessage.Resumed(seen.epoch(), seq, at)));
-          all.addAll(messages);
-          return WebSocketFrame.splitForOne(all);
+                  (seq, timestamp) -> new PushMessage.Resumed(seen.epoch(), seq, timestamp)));
+          pushes.addAll(messages);
+          return WebSocketFrame.splitUnshared(pushes);
         });
   }
 
-  private Optional<List<SerializedPush>> after(VisibleClusters visibleClusters, long seq) {
+  private Optional<List<SerializedPush>> pushesAfter(VisibleClusters visibleClusters, long seq) {
     return backlog
-        .after(seq)
-        .map(all -> all.stream().filter(one -> one.audience().includes(visibleClusters)).toList());
+        .pushesAfter(seq)
+        .map(pushes ->
+            pushes.stream().filter(push -> push.audience().includes(visibleClusters)).toList());
   }
 
   /** A snapshot of a moment ago and what changed since, or else one of now. */
-  private List<WebSocketFrame> everything(VisibleClusters visibleClusters, Now now) {
+  private List<WebSocketFrame> snapshotFrames(VisibleClusters visibleClusters, Now now) {
     DashboardSnapshotCache.Written snapshot =
-        snapshotCache.lately(visibleClusters, now.epoch(), now.seq());
-    Optional<List<SerializedPush>> since = after(visibleClusters, snapshot.seq());
-    if (since.isEmpty()) {
-      return snapshotCache.now(visibleClusters, now.epoch(), now.seq()).frames();
+        snapshotCache.recentSnapshot(visibleClusters, now.epoch(), now.seq());
+    Optional<List<SerializedPush>> laterPushes = pushesAfter(visibleClusters, snapshot.seq());
+    if (laterPushes.isEmpty()) {
+      return snapshotCache.createSnapshot(visibleClusters, now.epoch(), now.seq()).frames();
     }
     List<WebSocketFrame> frames = new ArrayList<>(snapshot.frames());
-    frames.addAll(WebSocketFrame.splitForOne(since.get()));
+    frames.addAll(WebSocketFrame.splitUnshared(laterPushes.get()));
     return frames;
   }
 }

@@ -23,32 +23,32 @@ final class BrowserChannel {
    */
   record Room(int frames, int messages) {}
 
-  private static final int MOST_SECONDS = 60;
+  private static final int MAX_STALL_SECONDS = 60;
 
   private final Wire wire;
   private final VisibleClusters visibleClusters;
   private final Room room;
-  private final SerializedPush.Latest waiting;
+  private final SerializedPush.Latest pendingPushes;
   private final Listener listener;
   private final AtomicInteger signals = new AtomicInteger();
   private volatile boolean inFlight;
 
   /** How many frames were sent. */
-  private final AtomicInteger flights = new AtomicInteger();
+  private final AtomicInteger sendCount = new AtomicInteger();
 
-  private int flightsBefore;
-  private int secondsWithout;
+  private int lastSendCount;
+  private int stalledSeconds;
 
   /** What is on its way; null when that tells what others have known for long. */
-  private volatile @Nullable WebSocketFrame news;
+  private volatile @Nullable WebSocketFrame currentUpdate;
 
   private volatile boolean closed;
 
   /** What it does not know yet, a snapshot mostly; what changed since waits behind it. */
-  private final Deque<WebSocketFrame> unknown = new ArrayDeque<>();
+  private final Deque<WebSocketFrame> catchUpFrames = new ArrayDeque<>();
 
   /** Frames that hardly anything waits before: sent together, and the same to many. */
-  private final Deque<WebSocketFrame> ready = new ArrayDeque<>();
+  private final Deque<WebSocketFrame> readyFrames = new ArrayDeque<>();
 
   private Pace pace = Pace.KEEPS_UP;
 
@@ -76,7 +76,7 @@ final class BrowserChannel {
     this.wire = wire;
     this.visibleClusters = visibleClusters;
     this.room = room;
-    this.waiting = new SerializedPush.Latest(room.messages());
+    this.pendingPushes = new SerializedPush.Latest(room.messages());
     this.listener = listener;
   }
 
@@ -84,29 +84,29 @@ final class BrowserChannel {
    * @param frames to be sent in this order
    */
   void offer(List<WebSocketFrame> frames) {
-    synchronized (waiting) {
-      take(frames);
+    synchronized (pendingPushes) {
+      enqueue(frames);
     }
     pump();
   }
 
   /** Forgets what waits; these frames say all of it, or all that it has not seen. */
   void restart(List<WebSocketFrame> frames) {
-    synchronized (waiting) {
-      waiting.clear();
-      ready.clear();
+    synchronized (pendingPushes) {
+      pendingPushes.clear();
+      readyFrames.clear();
       pace = Pace.KEEPS_UP;
-      unknown.clear();
-      unknown.addAll(frames);
+      catchUpFrames.clear();
+      catchUpFrames.addAll(frames);
     }
     pump();
   }
 
-  VisibleClusters visible() {
+  VisibleClusters visibleClusters() {
     return visibleClusters;
   }
 
-  boolean closed() {
+  boolean isClosed() {
     return closed;
   }
 
@@ -114,11 +114,11 @@ final class BrowserChannel {
    * A second has passed. One that has taken nothing for a minute is ended: a suspended laptop costs
    * a thread and its buffers no longer than that.
    */
-  void secondPassed() {
-    int now = flights.get();
-    secondsWithout = inFlight && now == flightsBefore ? secondsWithout + 1 : 0;
-    flightsBefore = now;
-    if (secondsWithout >= MOST_SECONDS) {
+  void onTick() {
+    int now = sendCount.get();
+    stalledSeconds = inFlight && now == lastSendCount ? stalledSeconds + 1 : 0;
+    lastSendCount = now;
+    if (stalledSeconds >= MAX_STALL_SECONDS) {
       close("too slow");
     }
   }
@@ -129,23 +129,23 @@ final class BrowserChannel {
     wire.close(Wire.TRY_AGAIN_LATER, reason);
   }
 
-  private void take(List<WebSocketFrame> frames) {
+  private void enqueue(List<WebSocketFrame> frames) {
     if (pace != Pace.KEEPS_UP) {
       return;
     }
-    boolean fewWait = ready.size() < room.frames() && waiting.size() == 0;
-    ready.addAll(frames);
-    if (fewWait) {
+    boolean shortQueue = readyFrames.size() < room.frames() && pendingPushes.size() == 0;
+    readyFrames.addAll(frames);
+    if (shortQueue) {
       return;
     }
     boolean fits = true;
-    for (WebSocketFrame frame = ready.poll(); frame != null; frame = ready.poll()) {
+    for (WebSocketFrame frame = readyFrames.poll(); frame != null; frame = readyFrames.poll()) {
       for (SerializedPush serializedPush : frame.messages()) {
-        fits &= waiting.put(serializedPush);
+        fits &= pendingPushes.put(serializedPush);
       }
     }
     if (!fits) {
-      waiting.clear();
+      pendingPushes.clear();
       pace = Pace.BEHIND;
     }
   }
@@ -158,60 +158,60 @@ final class BrowserChannel {
     if (signals.getAndIncrement() > 0) {
       return;
     }
-    int seen = 1;
+    int pendingSignals = 1;
     do {
       sendNext();
-      seen = signals.addAndGet(-seen);
-    } while (seen > 0);
+      pendingSignals = signals.addAndGet(-pendingSignals);
+    } while (pendingSignals > 0);
   }
 
   private void sendNext() {
     if (inFlight || closed) {
       return;
     }
-    boolean somethingWaits;
-    boolean readsAgain;
-    synchronized (waiting) {
-      somethingWaits = !unknown.isEmpty() || !ready.isEmpty() || waiting.size() > 0;
-      readsAgain = !somethingWaits && pace == Pace.BEHIND;
-      if (readsAgain) {
+    boolean hasPending;
+    boolean resumedReading;
+    synchronized (pendingPushes) {
+      hasPending = !catchUpFrames.isEmpty() || !readyFrames.isEmpty() || pendingPushes.size() > 0;
+      resumedReading = !hasPending && pace == Pace.BEHIND;
+      if (resumedReading) {
         pace = Pace.AWAITS_SNAPSHOT;
       }
     }
-    if (readsAgain) {
+    if (resumedReading) {
       listener.readsAgain(this);
-    } else if (somethingWaits) {
-      flights.incrementAndGet();
+    } else if (hasPending) {
+      sendCount.incrementAndGet();
       inFlight = true;
-      wire.send(this::next, this::finished);
+      wire.send(this::nextFrame, this::onSendFinished);
     }
   }
 
   /** What is unknown is sent to its end even when too much changed meanwhile: it is a whole. */
-  private @Nullable WebSocketFrame next() {
-    synchronized (waiting) {
-      WebSocketFrame part = unknown.poll();
-      news = part == null ? takeNews() : null;
-      return part == null ? news : part;
+  private @Nullable WebSocketFrame nextFrame() {
+    synchronized (pendingPushes) {
+      WebSocketFrame catchUpFrame = catchUpFrames.poll();
+      currentUpdate = catchUpFrame == null ? takeUpdate() : null;
+      return catchUpFrame == null ? currentUpdate : catchUpFrame;
     }
   }
 
-  private @Nullable WebSocketFrame takeNews() {
-    if (!ready.isEmpty()) {
-      return WebSocketFrame.takeTogether(ready);
+  private @Nullable WebSocketFrame takeUpdate() {
+    if (!readyFrames.isEmpty()) {
+      return WebSocketFrame.takeMerged(readyFrames);
     }
-    return waiting.size() == 0 ? null : WebSocketFrame.forOne(waiting.takeSome());
+    return pendingPushes.size() == 0 ? null : WebSocketFrame.unshared(pendingPushes.takeBatch());
   }
 
-  private void finished(@Nullable Throwable failure) {
+  private void onSendFinished(@Nullable Throwable failure) {
     if (failure != null) {
       close("too slow");
       return;
     }
-    WebSocketFrame told = news;
-    news = null;
-    if (told != null) {
-      listener.sent(told);
+    WebSocketFrame sentFrame = currentUpdate;
+    currentUpdate = null;
+    if (sentFrame != null) {
+      listener.sent(sentFrame);
     }
     inFlight = false;
     pump();
@@ -223,14 +223,14 @@ final class BrowserChannel {
     int TRY_AGAIN_LATER = 1013;
 
     /**
-     * Sends without waiting; not called again before {@code done} was.
+     * Sends without waiting; not called again before {@code onComplete} was.
      *
      * @param next asked once, on any thread, when it is this browser's turn: what has changed until
      *     then goes with it; null when there is nothing to send any more
-     * @param done called once, on any thread, perhaps before this returns; with the failure, or
-     *     null
+     * @param onComplete called once, on any thread, perhaps before this returns; with the failure,
+     *     or null
      */
-    void send(Supplier<@Nullable WebSocketFrame> next, Consumer<@Nullable Throwable> done);
+    void send(Supplier<@Nullable WebSocketFrame> next, Consumer<@Nullable Throwable> onComplete);
 
     void close(int code, String reason);
   }

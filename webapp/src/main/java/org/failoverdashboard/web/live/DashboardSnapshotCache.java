@@ -17,12 +17,12 @@ import org.failoverdashboard.web.live.status.ObserverStatus;
  * connections share one.
  */
 final class DashboardSnapshotCache {
-  private static final Duration YOUNG = Duration.ofSeconds(1);
+  private static final Duration MAX_AGE = Duration.ofSeconds(1);
 
   /** About 50 kB of JSON. */
-  static final int CLUSTERS_A_SLICE = 50;
+  static final int CLUSTERS_PER_SLICE = 50;
 
-  private final Function<VisibleClusters, DashboardState> picture;
+  private final Function<VisibleClusters, DashboardState> stateProvider;
   private final SerializedPush.Writer writer;
   private final Map<VisibleClusters, Written> last = new HashMap<>();
 
@@ -36,37 +36,39 @@ final class DashboardSnapshotCache {
   record Written(String epoch, long seq, long atNanos, List<WebSocketFrame> frames) {}
 
   /**
-   * @param picture all that is visible, now; answered from memory
+   * @param stateProvider all that is visible, now; answered from memory
    */
   DashboardSnapshotCache(
-      Function<VisibleClusters, DashboardState> picture, SerializedPush.Writer writer) {
-    this.picture = picture;
+      Function<VisibleClusters, DashboardState> stateProvider, SerializedPush.Writer writer) {
+    this.stateProvider = stateProvider;
     this.writer = writer;
   }
 
   /** One that is young; the one of now where there is none. */
-  Written lately(VisibleClusters visibleClusters, String epoch, long seq) {
+  Written recentSnapshot(VisibleClusters visibleClusters, String epoch, long seq) {
     long now = writer.time().nanoTime();
-    last.values().removeIf(written -> now - written.atNanos() >= YOUNG.toNanos());
-    Written known = last.get(visibleClusters);
-    return known != null && known.epoch().equals(epoch) ? known : now(visibleClusters, epoch, seq);
+    last.values().removeIf(written -> now - written.atNanos() >= MAX_AGE.toNanos());
+    Written cached = last.get(visibleClusters);
+    return cached != null && cached.epoch().equals(epoch)
+        ? cached
+        : createSnapshot(visibleClusters, epoch, seq);
   }
 
   /** The one of now. */
-  Written now(VisibleClusters visibleClusters, String epoch, long seq) {
-    Written fresh =
-        new Written(epoch, seq, writer.time().nanoTime(), written(visibleClusters, epoch, seq));
-    last.put(visibleClusters, fresh);
-    return fresh;
+  Written createSnapshot(VisibleClusters visibleClusters, String epoch, long seq) {
+    Written snapshot =
+        new Written(epoch, seq, writer.time().nanoTime(), serialize(visibleClusters, epoch, seq));
+    last.put(visibleClusters, snapshot);
+    return snapshot;
   }
 
-  private List<WebSocketFrame> written(VisibleClusters visibleClusters, String epoch, long seq) {
+  private List<WebSocketFrame> serialize(VisibleClusters visibleClusters, String epoch, long seq) {
     // First: a state may be over before the rest of the picture is put together.
     long now = writer.time().nanoTime();
-    DashboardState whole = picture.apply(visibleClusters);
-    List<Slice> slices = slices(whole);
-    DashboardState first = reduced(whole, slices.getFirst());
-    int more = slices.size() - 1;
+    DashboardState state = stateProvider.apply(visibleClusters);
+    List<Slice> slices = slices(state);
+    DashboardState first = restrictToSlice(state, slices.getFirst());
+    int remainingSlices = slices.size() - 1;
     List<WebSocketFrame> frames = new ArrayList<>();
     frames.add(
         WebSocketFrame.of(
@@ -74,11 +76,13 @@ final class DashboardSnapshotCache {
                 "snapshot",
                 seq,
                 now,
-                (n, at) -> new PushMessage.Snapshot(epoch, n, at, more, first))));
+                (n, timestamp) ->
+                    new PushMessage.Snapshot(epoch, n, timestamp, remainingSlices, first))));
     for (Slice slice : slices.subList(1, slices.size())) {
       frames.add(
           WebSocketFrame.of(
-              writer.write("part", seq, now, (n, at) -> new PushMessage.Part(n, at, slice))));
+              writer.write(
+                  "part", seq, now, (n, timestamp) -> new PushMessage.Part(n, timestamp, slice))));
     }
     return List.copyOf(frames);
   }
@@ -89,40 +93,45 @@ final class DashboardSnapshotCache {
    * shown a thousand clusters, take the memory of a slice each and not of everything.
    */
   static List<Slice> slices(DashboardState dashboardState) {
-    int longest =
+    int maxSize =
         Math.max(
             Math.max(dashboardState.clusters().size(), dashboardState.regions().size()),
-            dashboardState.observers().stream().mapToInt(one -> one.sees().size()).max().orElse(0));
-    return IntStream.range(0, Math.max(1, Math.ceilDiv(longest, CLUSTERS_A_SLICE)))
+            dashboardState.observers().stream()
+                .mapToInt(instance -> instance.sees().size())
+                .max()
+                .orElse(0));
+    return IntStream.range(0, Math.max(1, Math.ceilDiv(maxSize, CLUSTERS_PER_SLICE)))
         .mapToObj(number -> slice(dashboardState, number))
         .toList();
   }
 
   private static Slice slice(DashboardState dashboardState, int number) {
-    List<ObserverStatus> observers = new ArrayList<>();
-    for (ObserverStatus one : dashboardState.observers()) {
-      observers.add(one.with(some(one.sees(), number)));
+    List<ObserverStatus> instances = new ArrayList<>();
+    for (ObserverStatus instance : dashboardState.observers()) {
+      instances.add(instance.with(sliceOf(instance.sees(), number)));
     }
     return new Slice(
-        some(dashboardState.clusters(), number), some(dashboardState.regions(), number), observers);
+        sliceOf(dashboardState.clusters(), number),
+        sliceOf(dashboardState.regions(), number),
+        instances);
   }
 
-  private static <T> List<T> some(List<T> all, int number) {
-    int from = Math.min(all.size(), number * CLUSTERS_A_SLICE);
-    return all.subList(from, Math.min(all.size(), from + CLUSTERS_A_SLICE));
+  private static <T> List<T> sliceOf(List<T> items, int number) {
+    int from = Math.min(items.size(), number * CLUSTERS_PER_SLICE);
+    return items.subList(from, Math.min(items.size(), from + CLUSTERS_PER_SLICE));
   }
 
   /** The picture with the clusters, regions and sights of that slice alone. */
-  private static DashboardState reduced(DashboardState whole, Slice slice) {
+  private static DashboardState restrictToSlice(DashboardState state, Slice slice) {
     return new DashboardState(
-        whole.observer(),
+        state.observer(),
         slice.observers(),
         slice.clusters(),
         slice.regions(),
-        whole.incidents(),
-        whole.events(),
-        whole.degraded(),
-        whole.simulations(),
-        whole.handsOff());
+        state.incidents(),
+        state.events(),
+        state.degraded(),
+        state.simulations(),
+        state.handsOff());
   }
 }

@@ -33,26 +33,26 @@ import org.jspecify.annotations.Nullable;
 public class LiveEndpoint extends Endpoint {
   private static final System.Logger LOG = System.getLogger(LiveEndpoint.class.getName());
 
-  @Inject private LiveEventQueue hub;
+  @Inject private LiveEventQueue eventQueue;
   @Inject private WebSocketAuthorizer sessions;
 
   private @Nullable BrowserChannel channel;
 
   @Override
   public void onOpen(Session session, EndpointConfig config) {
-    refuseWords(session);
+    rejectIncomingMessages(session);
     sessions
         .admit(session)
         .ifPresent(visibleClusters ->
             channel =
-                hub.join(
-                    new SessionWire(session, hub.sender()),
+                eventQueue.join(
+                    new SessionWire(session, eventQueue.sender()),
                     visibleClusters,
-                    seen(session.getRequestParameterMap())));
+                    parseResumePosition(session.getRequestParameterMap())));
   }
 
   /** A part with something in it is refused before it is read; the handlers get empty ones. */
-  private void refuseWords(Session session) {
+  private void rejectIncomingMessages(Session session) {
     session.setMaxTextMessageBufferSize(0);
     session.setMaxBinaryMessageBufferSize(0);
     session.addMessageHandler(
@@ -65,7 +65,7 @@ public class LiveEndpoint extends Endpoint {
   public void onClose(Session session, CloseReason reason) {
     sessions.remove(session);
     if (channel != null) {
-      hub.leave(channel);
+      eventQueue.leave(channel);
     }
   }
 
@@ -75,16 +75,16 @@ public class LiveEndpoint extends Endpoint {
     LOG.log(System.Logger.Level.DEBUG, "A WebSocket session failed", failure);
   }
 
-  static Change.@Nullable Seen seen(Map<String, List<String>> parameters) {
-    String epoch = first(parameters, "epoch");
-    String since = first(parameters, "since");
+  static Change.@Nullable Seen parseResumePosition(Map<String, List<String>> parameters) {
+    String epoch = firstValue(parameters, "epoch");
+    String since = firstValue(parameters, "since");
     if (epoch == null || since == null || !since.matches("\\d{1,18}")) {
       return null;
     }
     return new Change.Seen(epoch, Long.parseLong(since));
   }
 
-  private static @Nullable String first(Map<String, List<String>> parameters, String name) {
+  private static @Nullable String firstValue(Map<String, List<String>> parameters, String name) {
     List<String> values = parameters.get(name);
     return values == null || values.isEmpty() ? null : values.getFirst();
   }
@@ -97,19 +97,21 @@ public class LiveEndpoint extends Endpoint {
 
     private final Session session;
     private final RemoteEndpoint.Basic remote;
-    private final boolean unpacks;
+    private final boolean acceptsCompression;
     private final Executor sender;
 
     SessionWire(Session session, Executor sender) {
       this.sender = sender;
       this.session = session;
       this.remote = session.getBasicRemote();
-      this.unpacks = session.getNegotiatedSubprotocol().equals(WebSocketFrame.PACKED_PROTOCOL);
+      this.acceptsCompression =
+          session.getNegotiatedSubprotocol().equals(WebSocketFrame.PACKED_PROTOCOL);
     }
 
     @Override
-    public void send(Supplier<@Nullable WebSocketFrame> next, Consumer<@Nullable Throwable> done) {
-      sender.execute(() -> done.accept(write(next)));
+    public void send(
+        Supplier<@Nullable WebSocketFrame> next, Consumer<@Nullable Throwable> onComplete) {
+      sender.execute(() -> onComplete.accept(write(next)));
     }
 
     /**
@@ -129,9 +131,9 @@ public class LiveEndpoint extends Endpoint {
     }
 
     private void write(WebSocketFrame frame) throws IOException {
-      Optional<ByteBuffer> packed = unpacks ? frame.packed() : Optional.empty();
-      if (packed.isPresent()) {
-        remote.sendBinary(packed.get());
+      Optional<ByteBuffer> compressed = acceptsCompression ? frame.compressed() : Optional.empty();
+      if (compressed.isPresent()) {
+        remote.sendBinary(compressed.get());
       } else {
         remote.sendText(frame.text());
       }
@@ -140,14 +142,14 @@ public class LiveEndpoint extends Endpoint {
     /** On a thread of its own, too: to say good-bye may have to wait for what is being written. */
     @Override
     public void close(int code, String reason) {
-      Thread.ofVirtual().name("close").start(() -> end(code, reason));
+      Thread.ofVirtual().name("close").start(() -> closeSession(code, reason));
     }
 
-    private void end(int code, String reason) {
+    private void closeSession(int code, String reason) {
       try {
         session.close(new CloseReason(CloseReason.CloseCodes.getCloseCode(code), reason));
-      } catch (IOException | IllegalStateException gone) {
-        LOG.log(System.Logger.Level.DEBUG, "A WebSocket session was already closed", gone);
+      } catch (IOException | IllegalStateException failure) {
+        LOG.log(System.Logger.Level.DEBUG, "A WebSocket session was already closed", failure);
       }
     }
   }

@@ -11,7 +11,8 @@ public class LiveEndpointConfig implements ServerApplicationConfig {
   public static final String PATH = "/ws/v1/live";
 
   @Override
-  public Set<ServerEndpointConfig> getEndpointConfigs(Set<Class<? extends Endpoint>> found) {
+  public Set<ServerEndpointConfig> getEndpointConfigs(
+      Set<Class<? extends Endpoint>> endpointClasses) {
     return Set.of(
         ServerEndpointConfig.Builder.create(LiveEndpoint.class, PATH)
             .subprotocols(List.of(WebSocketFrame.PACKED_PROTOCOL))
@@ -19,7 +20,7 @@ public class LiveEndpointConfig implements ServerApplicationConfig {
   }
 
   @Override
-  public Set<Class<?>> getAnnotatedEndpointClasses(Set<Class<?>> found) {
-    return found;
+  public Set<Class<?>> getAnnotatedEndpointClasses(Set<Class<?>> scannedClasses) {
+    return scannedClasses;
   }
 }

@@ -46,14 +46,14 @@ public class LiveEventQueue {
   private static final BrowserChannel.Room ROOM = new BrowserChannel.Room(128, 4_096);
 
   /** Of so many frames to a browser one is timed: to write each down took 6 % of sending them. */
-  private static final int TIMED = 16;
+  private static final int TIMING_SAMPLE_INTERVAL = 16;
 
   private final LiveFeedRunner runner =
-      new LiveFeedRunner(this::newFeed, this::currentState, this::countSessions);
+      new LiveFeedRunner(this::newFeed, this::currentState, this::recordSessionCount);
 
   @Inject private DegradedComponents components;
   @Inject private DashboardStateService stateService;
-  @Inject private InstanceStatusService observers;
+  @Inject private InstanceStatusService instanceStatus;
   @Inject private FaultSimulationService simulationService;
   @Inject private LiveClusterViews live;
   @Inject private ReadinessSummaries summaries;
@@ -69,13 +69,13 @@ public class LiveEventQueue {
   }
 
   /** Runs before other listeners to keep the display latency low (CDI 4.1, "Observer ordering"). */
-  void changed(@Observes @Priority(0) ClusterViewChanged changed) {
+  void onChanged(@Observes @Priority(0) ClusterViewChanged changed) {
 
-    runner.offer(
-        () -> new Change.ViewChanged(shown(changed.view(), changed.at(), changed.atNanos())));
+    runner.offer(() ->
+        new Change.ViewChanged(toViewUpdate(changed.view(), changed.at(), changed.atNanos())));
   }
 
-  void changed(@Observes ReadinessChanged changed) {
+  void onChanged(@Observes ReadinessChanged changed) {
     live.cluster(changed.cluster().name()).ifPresent(this::reassess);
   }
 
@@ -85,22 +85,23 @@ public class LiveEventQueue {
 
   private void pushReadiness(String cluster, ClusterStatus.Ready readiness) {
     // In this order: a view that becomes known in between counts as newer, with its own moment.
-    long since = time.nanoTime();
-    Instant at = time.now();
+    long sinceNanos = time.nanoTime();
+    Instant timestamp = time.now();
     live.cluster(cluster)
         .ifPresent(view ->
-            runner.offer(() -> new Change.ReadinessMoved(shown(view, at, since), readiness)));
+            runner.offer(() ->
+                new Change.ReadinessMoved(toViewUpdate(view, timestamp, sinceNanos), readiness)));
   }
 
-  void changed(@Observes IncidentChanged changed) {
+  void onChanged(@Observes IncidentChanged changed) {
     runner.offer(() -> new Change.IncidentMoved(changed.incident(), time.nanoTime()));
   }
 
-  void recorded(@Observes RecordedEvent recorded) {
+  void onEventRecorded(@Observes RecordedEvent recorded) {
     runner.offer(() -> new Change.Happened(recorded.event(), time.nanoTime()));
   }
 
-  void changed(@Observes PeerViewChanged changed) {
+  void onChanged(@Observes PeerViewChanged changed) {
     runner.offer(() ->
         new Change.SightMoved(
             changed.sight().observer(),
@@ -108,18 +109,18 @@ public class LiveEventQueue {
             time.nanoTime()));
   }
 
-  void changed(@Observes InventoryChanged changed) {
+  void onChanged(@Observes InventoryChanged changed) {
     runner.offer(Change.InventoryMoved::new);
   }
 
   /** Rare, and every cluster may look another way: everybody gets everything anew. */
-  void changed(@Observes SimulationsChanged changed) {
+  void onChanged(@Observes SimulationsChanged changed) {
     runner.offer(Change.InventoryMoved::new);
   }
 
   /** A second has passed. */
   void tick(List<Degraded> degraded) {
-    runner.offer(() -> new Change.ObserversMoved(observers.now(), time.nanoTime()));
+    runner.offer(() -> new Change.ObserversMoved(instanceStatus.now(), time.nanoTime()));
     runner.offer(() -> new Change.Tick(degraded));
     summaries.due(live.clusters()).forEach(this::reassess);
   }
@@ -138,15 +139,15 @@ public class LiveEventQueue {
   /** Feeds the browsers until the thread is interrupted. */
   void run() {
     // Registers the metrics, which must exist before the first browser connects.
-    countSessions(0);
+    recordSessionCount(0);
 
     while (!Thread.currentThread().isInterrupted()) {
       try {
         runner.step();
-      } catch (InterruptedException stopping) {
+      } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();
-      } catch (RuntimeException broken) {
-        LOG.log(System.Logger.Level.ERROR, "A change could not be pushed to browsers", broken);
+      } catch (RuntimeException failure) {
+        LOG.log(System.Logger.Level.ERROR, "A change could not be pushed to browsers", failure);
       }
     }
   }
@@ -156,37 +157,37 @@ public class LiveEventQueue {
   }
 
   private List<Change> currentState() {
-    long since = time.nanoTime();
-    Instant at = time.now();
+    long sinceNanos = time.nanoTime();
+    Instant timestamp = time.now();
     List<Change> state = new ArrayList<>();
     for (ClusterView view : live.clusters()) {
-      UpdateThrottle.Due due = shown(view, at, since);
+      UpdateThrottle.Due due = toViewUpdate(view, timestamp, sinceNanos);
       ClusterStatus.Ready readiness = summaries.of(view.id());
       state.add(
           readiness == null
               ? new Change.ViewChanged(due)
               : new Change.ReadinessMoved(due, readiness));
     }
-    state.add(new Change.ObserversMoved(observers.now(), since));
+    state.add(new Change.ObserversMoved(instanceStatus.now(), sinceNanos));
     state.add(new Change.Tick(components.degraded()));
     return state;
   }
 
-  private UpdateThrottle.Due shown(ClusterView view, Instant at, long sinceNanos) {
-    return new UpdateThrottle.Due(simulationService.applyTo(view), at, sinceNanos);
+  private UpdateThrottle.Due toViewUpdate(ClusterView view, Instant timestamp, long sinceNanos) {
+    return new UpdateThrottle.Due(simulationService.applyTo(view), timestamp, sinceNanos);
   }
 
-  private void countSessions(int sessions) {
+  private void recordSessionCount(int sessions) {
     metrics.sessions(sessions);
   }
 
   /** What becomes of one browser's frames. */
   private final class ChannelListener implements BrowserChannel.Listener {
-    private int frames;
+    private int frameCount;
 
     @Override
     public void sent(WebSocketFrame frame) {
-      if (frames++ % TIMED == 0) {
+      if (frameCount++ % TIMING_SAMPLE_INTERVAL == 0) {
         metrics.sent(time.nanoTime() - frame.sinceNanos());
       }
     }

@@ -36,21 +36,21 @@ import org.jspecify.annotations.Nullable;
  * exactly between two numbers.
  */
 final class LiveFeed {
-  private static final Duration PAUSE = Duration.ofMillis(100);
-  private static final int BACKLOG = 4_096;
+  private static final Duration THROTTLE_INTERVAL = Duration.ofMillis(100);
+  private static final int BACKLOG_SIZE = 4_096;
 
   /** No keepalive is sent within this time after a message. */
-  private static final Duration LATELY = Duration.ofMillis(900);
+  private static final Duration RECENT_WINDOW = Duration.ofMillis(900);
 
-  private static final String NUMBERS = "numbers";
+  private static final String NUMBERS_KEY = "numbers";
 
   /** After this time the browser must reconnect and authenticate again. */
-  private static final Duration LONGEST_SESSION = Duration.ofHours(1);
+  private static final Duration MAX_SESSION_DURATION = Duration.ofHours(1);
 
   /** The feed outlives its last browser by this time, so that the browser can resume. */
   private static final int LINGER_SECONDS = 30;
 
-  private final String run;
+  private final String runId;
   private final SerializedPush.Writer writer;
   private final BrowserCatchUp browserCatchUp;
   private final Time time;
@@ -59,63 +59,68 @@ final class LiveFeed {
   private final Map<BrowserChannel, Long> channels = new LinkedHashMap<>();
 
   /** What those see who do not see everything; a round is put together for each of them. */
-  private final Set<VisibleClusters> partial = new HashSet<>();
+  private final Set<VisibleClusters> restrictedAudiences = new HashSet<>();
 
-  private final SerializedPush.Latest backlog = new SerializedPush.Latest(BACKLOG);
+  private final SerializedPush.Latest backlog = new SerializedPush.Latest(BACKLOG_SIZE);
   private final List<SerializedPush> outgoing = new ArrayList<>();
-  private final UpdateThrottle updateThrottle = new UpdateThrottle(PAUSE);
+  private final UpdateThrottle updateThrottle = new UpdateThrottle(THROTTLE_INTERVAL);
   private final BatchTimer batchTimer = new BatchTimer();
   private final MetricsBandwidthBudget budget = new MetricsBandwidthBudget();
-  private final SentInstanceStates told = new SentInstanceStates();
+  private final SentInstanceStates sentStates = new SentInstanceStates();
   private final Map<ClusterId, ClusterStatus.Ready> readiness = new HashMap<>();
   private List<Degraded> degraded = List.of();
   private long seq;
-  private long happened;
+  private long eventCount;
 
   /** Another one from each change of the inventory on: what is missed over it cannot be told. */
   private String epoch;
 
-  private int restarts;
+  private int restartCount;
   private int secondsUnused;
 
   /**
    * @param epoch unique to this feed
-   * @param picture all that is visible, now; answered from memory
+   * @param stateProvider all that is visible, now; answered from memory
    */
   LiveFeed(
       String epoch,
-      Function<VisibleClusters, DashboardState> picture,
+      Function<VisibleClusters, DashboardState> stateProvider,
       ObjectMapper json,
       Time time) {
-    this.run = epoch;
+    this.runId = epoch;
     this.epoch = epoch;
     this.writer = new SerializedPush.Writer(json, time);
     this.browserCatchUp =
-        new BrowserCatchUp(backlog, new DashboardSnapshotCache(picture, writer), writer);
+        new BrowserCatchUp(backlog, new DashboardSnapshotCache(stateProvider, writer), writer);
     this.time = time;
   }
 
   void accept(Change change) {
     switch (change) {
-      case Change.ViewChanged(var due) -> updateThrottle.changed(due);
-      case Change.ReadinessMoved(var due, var found) -> {
-        if (!found.equals(readiness.put(due.view().id(), found))) {
-          updateThrottle.again(due);
+      case Change.ViewChanged(var due) -> updateThrottle.enqueue(due);
+      case Change.ReadinessMoved(var due, var newReadiness) -> {
+        if (!newReadiness.equals(readiness.put(due.view().id(), newReadiness))) {
+          updateThrottle.enqueueUrgent(due);
         }
       }
-      case Change.IncidentMoved(var incident, long since) ->
+      case Change.IncidentMoved(var incident, long sinceNanos) ->
           send(
               "incident:" + incident.id(),
               Audience.of(incident.cluster()),
-              since,
-              (n, at) -> new PushMessage.OfIncident(n, at, incident));
-      case Change.Happened(var event, long since) ->
-          send(place(), ofEvent(event), since, (n, at) -> new PushMessage.OfEvent(n, at, event));
+              sinceNanos,
+              (n, timestamp) -> new PushMessage.OfIncident(n, timestamp, incident));
+      case Change.Happened(var event, long sinceNanos) ->
+          send(
+              nextEventKey(),
+              audienceFor(event),
+              sinceNanos,
+              (n, timestamp) -> new PushMessage.OfEvent(n, timestamp, event));
       case Change.InventoryMoved() -> restart();
-      case Change.ObserversMoved(var all, long since) -> observersMoved(all, since);
-      case Change.SightMoved(String observer, var sight, long since) ->
-          sightMoved(observer, sight, since);
-      case Change.Tick(var parts) -> tick(parts);
+      case Change.ObserversMoved(var instances, long sinceNanos) ->
+          sendInstanceChanges(instances, sinceNanos);
+      case Change.SightMoved(String instanceName, var observation, long sinceNanos) ->
+          sendObservationIfChanged(instanceName, observation, sinceNanos);
+      case Change.Tick(var degradedParts) -> tick(degradedParts);
       case Change.Joined(BrowserChannel channel, Change.Seen seen) ->
           browserCatchUp.add(channel, seen);
       case Change.Left(BrowserChannel channel) -> {
@@ -133,44 +138,43 @@ final class LiveFeed {
   /** Sends the pending changes and snapshots that are due. */
   void flush() {
     long now = time.nanoTime();
-    if (!outgoing.isEmpty() || updateThrottle.nextDue(now).equals(OptionalLong.of(0))) {
-      batchTimer.waits(now, channels.size());
+    if (!outgoing.isEmpty() || updateThrottle.nanosUntilDue(now).equals(OptionalLong.of(0))) {
+      batchTimer.startBatching(now, channels.size());
     }
-    if (batchTimer.remaining(now) > 0) {
+    if (batchTimer.remainingNanos(now) > 0) {
       return;
     }
-    updateThrottle.due(now).forEach(this::sendCluster);
-    if (!outgoing.isEmpty() || numbersRemaining(now).equals(OptionalLong.of(0))) {
+    updateThrottle.takeDue(now).forEach(this::sendCluster);
+    if (!outgoing.isEmpty() || nanosUntilNumbersDue(now).equals(OptionalLong.of(0))) {
       addNumbers(now);
     }
-    sendRound();
-    browserCatchUp.sendMissed(
-        new BrowserCatchUp.Now(epoch, seq), channel -> admitted(channel, now));
+    sendBatch();
+    browserCatchUp.sendMissed(new BrowserCatchUp.Now(epoch, seq), channel -> admit(channel, now));
   }
 
   /** In how many nanoseconds {@link #flush} has something to do; empty when nothing waits. */
   OptionalLong nextFlush() {
     long now = time.nanoTime();
-    OptionalLong due =
+    OptionalLong delayNanos =
         outgoing.isEmpty() && browserCatchUp.isEmpty()
-            ? sooner(updateThrottle.nextDue(now), now)
+            ? earliestDelay(updateThrottle.nanosUntilDue(now), now)
             : OptionalLong.of(0);
-    return due.isEmpty()
-        ? due
-        : OptionalLong.of(Math.max(batchTimer.remaining(now), due.getAsLong()));
+    return delayNanos.isEmpty()
+        ? delayNanos
+        : OptionalLong.of(Math.max(batchTimer.remainingNanos(now), delayNanos.getAsLong()));
   }
 
-  private OptionalLong sooner(OptionalLong views, long now) {
-    OptionalLong numbers = numbersRemaining(now);
-    return views.isEmpty() || numbers.isEmpty()
-        ? (views.isEmpty() ? numbers : views)
-        : OptionalLong.of(Math.min(views.getAsLong(), numbers.getAsLong()));
+  private OptionalLong earliestDelay(OptionalLong viewDelay, long now) {
+    OptionalLong numbersDelay = nanosUntilNumbersDue(now);
+    return viewDelay.isEmpty() || numbersDelay.isEmpty()
+        ? (viewDelay.isEmpty() ? numbersDelay : viewDelay)
+        : OptionalLong.of(Math.min(viewDelay.getAsLong(), numbersDelay.getAsLong()));
   }
 
   /** In how many nanoseconds numbers are worth a round of their own; empty when none wait. */
-  private OptionalLong numbersRemaining(long now) {
-    return updateThrottle.numbersWait()
-        ? OptionalLong.of(budget.remaining(now, channels.size()))
+  private OptionalLong nanosUntilNumbersDue(long now) {
+    return updateThrottle.hasPendingNumbers()
+        ? OptionalLong.of(budget.remainingNanos(now, channels.size()))
         : OptionalLong.empty();
   }
 
@@ -179,78 +183,84 @@ final class LiveFeed {
     return secondsUnused >= LINGER_SECONDS && browserCatchUp.isEmpty();
   }
 
-  int sessions() {
+  int sessionCount() {
     return channels.size();
   }
 
   /** Reuses keys, so that only as many events are kept as a page shows. */
-  private String place() {
-    return "event:" + happened++ % DashboardStateService.EVENTS;
+  private String nextEventKey() {
+    return "event:" + eventCount++ % DashboardStateService.MAX_EVENTS;
   }
 
   private void restart() {
-    sendRound();
+    sendBatch();
     seq++;
     updateThrottle.clear();
-    epoch = run + "." + ++restarts;
+    epoch = runId + "." + ++restartCount;
     channels.keySet().forEach(channel -> browserCatchUp.add(channel, null));
   }
 
-  private void tick(List<Degraded> parts) {
+  private void tick(List<Degraded> degradedParts) {
     long now = time.nanoTime();
-    channels.forEach((channel, joined) -> {
-      channel.secondPassed();
-      if (now - joined > LONGEST_SESSION.toNanos()) {
+    channels.forEach((channel, joinedNanos) -> {
+      channel.onTick();
+      if (now - joinedNanos > MAX_SESSION_DURATION.toNanos()) {
         channel.close("come again");
       }
     });
-    channels.keySet().removeIf(BrowserChannel::closed);
+    channels.keySet().removeIf(BrowserChannel::isClosed);
     if (channels.isEmpty()) {
       secondsUnused++;
     }
-    partial.clear();
-    channels.keySet().forEach(this::remember);
-    if (!parts.equals(degraded)) {
-      degraded = parts;
+    restrictedAudiences.clear();
+    channels.keySet().forEach(this::trackAudience);
+    if (!degradedParts.equals(degraded)) {
+      degraded = degradedParts;
       send(
-          "degraded", Audience.EVERYBODY, now, (n, at) -> new PushMessage.OfDegraded(n, at, parts));
+          "degraded",
+          Audience.ALL_USERS,
+          now,
+          (n, timestamp) -> new PushMessage.OfDegraded(n, timestamp, degradedParts));
       return;
     }
-    if (outgoing.isEmpty() && !batchTimer.sentSince(now - LATELY.toNanos())) {
+    if (outgoing.isEmpty() && !batchTimer.hasSentSince(now - RECENT_WINDOW.toNanos())) {
       outgoing.add(write("pulse", PushMessage.Pulse::new));
-    } else if (!partial.isEmpty()) {
+    } else if (!restrictedAudiences.isEmpty()) {
       // What was sent may have been of clusters that they do not see.
-      outgoing.add(write("pulse", PushMessage.Pulse::new).to(Audience.WHO_SEES_A_PART));
+      outgoing.add(write("pulse", PushMessage.Pulse::new).withAudience(Audience.RESTRICTED_USERS));
     }
   }
 
-  private void admitted(BrowserChannel channel, long now) {
+  private void admit(BrowserChannel channel, long now) {
     secondsUnused = 0;
     channels.putIfAbsent(channel, now);
-    remember(channel);
+    trackAudience(channel);
   }
 
-  private void remember(BrowserChannel channel) {
-    if (!channel.visible().everything()) {
-      partial.add(channel.visible());
+  private void trackAudience(BrowserChannel channel) {
+    if (!channel.visibleClusters().everything()) {
+      restrictedAudiences.add(channel.visibleClusters());
     }
   }
 
-  private static Audience ofEvent(DomainEvent event) {
-    return event.cluster().map(Audience::of).orElse(Audience.WHO_SEES_ALL);
+  private static Audience audienceFor(DomainEvent event) {
+    return event.cluster().map(Audience::of).orElse(Audience.UNRESTRICTED_USERS);
   }
 
-  private void observersMoved(List<ObserverStatus> all, long sinceNanos) {
-    if (told.headsMoved(all)) {
-      List<ObserverHead> heads = all.stream().map(ObserverHead::of).toList();
+  private void sendInstanceChanges(List<ObserverStatus> instances, long sinceNanos) {
+    if (sentStates.updateHeadsIfChanged(instances)) {
+      List<ObserverHead> heads = instances.stream().map(ObserverHead::from).toList();
       send(
           "observers",
-          Audience.EVERYBODY,
+          Audience.ALL_USERS,
           sinceNanos,
-          (n, at) -> new PushMessage.OfObservers(n, at, heads));
+          (n, timestamp) -> new PushMessage.OfObservers(n, timestamp, heads));
     }
-    for (ObserverStatus observer : all) {
-      observer.sees().forEach(sight -> sightMoved(observer.name(), sight, sinceNanos));
+    for (ObserverStatus instance : instances) {
+      instance
+          .sees()
+          .forEach(
+              observation -> sendObservationIfChanged(instance.name(), observation, sinceNanos));
     }
   }
 
@@ -263,42 +273,44 @@ final class LiveFeed {
         (n, _) -> new PushMessage.OfCluster(n, due.at(), cluster));
   }
 
-  private void sightMoved(String observer, Sees sight, long sinceNanos) {
-    if (!told.moved(observer, sight)) {
+  private void sendObservationIfChanged(String instanceName, Sees observation, long sinceNanos) {
+    if (!sentStates.updateIfChanged(instanceName, observation)) {
       return;
     }
     send(
-        "sees:" + observer + ":" + sight.cluster(),
-        Audience.of(sight.cluster()),
+        "sees:" + instanceName + ":" + observation.cluster(),
+        Audience.of(observation.cluster()),
         sinceNanos,
-        (n, at) -> new PushMessage.OfSight(n, at, observer, sight));
+        (n, timestamp) -> new PushMessage.OfSight(n, timestamp, instanceName, observation));
   }
 
   /** With the next round. */
   private void send(
       String key, Audience audience, long sinceNanos, SerializedPush.Writer.Numbered numbered) {
     seq++;
-    SerializedPush serializedPush = writer.write(key, seq, sinceNanos, numbered).to(audience);
+    SerializedPush serializedPush =
+        writer.write(key, seq, sinceNanos, numbered).withAudience(audience);
     backlog.put(serializedPush);
     outgoing.add(serializedPush);
   }
 
-  private void sendRound() {
+  private void sendBatch() {
     if (outgoing.isEmpty()) {
       return;
     }
-    Map<VisibleClusters, List<WebSocketFrame>> rounds = new HashMap<>();
-    rounds.put(VisibleClusters.EVERYTHING, round(VisibleClusters.EVERYTHING));
-    partial.forEach(part -> rounds.put(part, round(part)));
+    Map<VisibleClusters, List<WebSocketFrame>> framesByAudience = new HashMap<>();
+    framesByAudience.put(VisibleClusters.EVERYTHING, batchFrames(VisibleClusters.EVERYTHING));
+    restrictedAudiences.forEach(audience -> framesByAudience.put(audience, batchFrames(audience)));
     outgoing.clear();
-    long began = time.nanoTime();
+    long startNanos = time.nanoTime();
     channels
         .keySet()
-        .forEach(channel -> channel.offer(rounds.getOrDefault(channel.visible(), List.of())));
-    batchTimer.sent(began, time.nanoTime());
+        .forEach(channel ->
+            channel.offer(framesByAudience.getOrDefault(channel.visibleClusters(), List.of())));
+    batchTimer.markSent(startNanos, time.nanoTime());
   }
 
-  private List<WebSocketFrame> round(VisibleClusters visibleClusters) {
+  private List<WebSocketFrame> batchFrames(VisibleClusters visibleClusters) {
     return WebSocketFrame.split(
         outgoing.stream()
             .filter(serializedPush -> serializedPush.audience().includes(visibleClusters))
@@ -306,29 +318,32 @@ final class LiveFeed {
   }
 
   private void addNumbers(long now) {
-    if (!updateThrottle.numbersWait() || !budget.allows(now)) {
+    if (!updateThrottle.hasPendingNumbers() || !budget.allows(now)) {
       return;
     }
-    List<UpdateThrottle.Due> due = updateThrottle.numbers(budget.most(now, channels.size()));
-    budget.sent(now);
+    List<UpdateThrottle.Due> due =
+        updateThrottle.takeNumberUpdates(budget.maxNodes(now, channels.size()));
+    budget.markSent(now);
     // Metrics are not kept for later connections.
     if (channels.isEmpty()) {
       return;
     }
-    List<ClusterStatus> told = due.stream().map(one -> ClusterStatus.of(one.view(), null)).toList();
-    outgoing.add(numbers(told, VisibleClusters.EVERYTHING));
-    partial.forEach(part -> outgoing.add(numbers(told, part)));
+    List<ClusterStatus> statuses =
+        due.stream().map(update -> ClusterStatus.of(update.view(), null)).toList();
+    outgoing.add(serializeNumbers(statuses, VisibleClusters.EVERYTHING));
+    restrictedAudiences.forEach(audience -> outgoing.add(serializeNumbers(statuses, audience)));
   }
 
-  private SerializedPush numbers(List<ClusterStatus> told, VisibleClusters visibleClusters) {
+  private SerializedPush serializeNumbers(
+      List<ClusterStatus> statuses, VisibleClusters visibleClusters) {
     List<NodeNumbers> numbers =
-        told.stream()
+        statuses.stream()
             .filter(cluster -> visibleClusters.sees(cluster.name()))
             .flatMap(cluster -> cluster.nodes().stream())
-            .map(NodeNumbers::of)
+            .map(NodeNumbers::from)
             .toList();
-    return write(NUMBERS, (n, at) -> new PushMessage.OfNumbers(n, at, numbers))
-        .to(Audience.just(visibleClusters));
+    return write(NUMBERS_KEY, (n, timestamp) -> new PushMessage.OfNumbers(n, timestamp, numbers))
+        .withAudience(Audience.just(visibleClusters));
   }
 
   private SerializedPush write(String key, SerializedPush.Writer.Numbered numbered) {
@@ -338,24 +353,25 @@ final class LiveFeed {
   /** Remembers the instance states already sent, so that only changes are sent again. */
   private static final class SentInstanceStates {
     private List<ObserverHead> heads = List.of();
-    private final Map<String, Map<String, Sees>> seen = new HashMap<>();
+    private final Map<String, Map<String, Sees>> sentByInstance = new HashMap<>();
 
     /** Whether who watches or leads differs from what was told last; then this counts as told. */
-    boolean headsMoved(List<ObserverStatus> all) {
+    boolean updateHeadsIfChanged(List<ObserverStatus> instances) {
       List<ObserverHead> now =
-          all.stream().map(observer -> ObserverHead.of(observer).essence()).toList();
-      boolean moved = !now.equals(heads);
+          instances.stream().map(instance -> ObserverHead.from(instance).withoutAge()).toList();
+      boolean changed = !now.equals(heads);
       heads = now;
-      Set<String> names = new HashSet<>(all.stream().map(ObserverStatus::name).toList());
-      seen.keySet().retainAll(names);
-      return moved;
+      Set<String> names = new HashSet<>(instances.stream().map(ObserverStatus::name).toList());
+      sentByInstance.keySet().retainAll(names);
+      return changed;
     }
 
     /** Whether it says something else than was told last; then it counts as told. */
-    boolean moved(String observer, Sees sight) {
-      Map<String, Sees> told = seen.computeIfAbsent(observer, _ -> new HashMap<>());
-      Sees essence = sight.essence();
-      return !essence.equals(told.put(sight.cluster(), essence));
+    boolean updateIfChanged(String instanceName, Sees observation) {
+      Map<String, Sees> sentByCluster =
+          sentByInstance.computeIfAbsent(instanceName, _ -> new HashMap<>());
+      Sees summary = observation.essence();
+      return !summary.equals(sentByCluster.put(observation.cluster(), summary));
     }
   }
 

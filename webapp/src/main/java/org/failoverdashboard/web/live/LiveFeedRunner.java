@@ -61,21 +61,24 @@ final class LiveFeedRunner {
   /** Waits for changes and sends one batch. Only the push thread calls this. */
   void step() throws InterruptedException {
     BlockingQueue<Change> queue = awaitBrowser();
-    LiveFeed running = feed;
-    if (running == null) {
-      running = feeds.get();
-      feed = running;
-      currentState.get().forEach(running::accept);
+    LiveFeed activeFeed = feed;
+    if (activeFeed == null) {
+      activeFeed = feeds.get();
+      feed = activeFeed;
+      currentState.get().forEach(activeFeed::accept);
     }
-    OptionalLong due = running.nextFlush();
-    Change next = due.isEmpty() ? queue.take() : queue.poll(due.getAsLong(), TimeUnit.NANOSECONDS);
-    for (int taken = 1; next != null; taken++) {
-      running.accept(next);
-      next = taken < MAX_BATCH ? queue.poll() : null;
+    OptionalLong delayNanos = activeFeed.nextFlush();
+    Change next =
+        delayNanos.isEmpty()
+            ? queue.take()
+            : queue.poll(delayNanos.getAsLong(), TimeUnit.NANOSECONDS);
+    for (int batchSize = 1; next != null; batchSize++) {
+      activeFeed.accept(next);
+      next = batchSize < MAX_BATCH ? queue.poll() : null;
     }
-    running.flush();
-    sessions.accept(running.sessions());
-    if (running.isUnused()) {
+    activeFeed.flush();
+    sessions.accept(activeFeed.sessionCount());
+    if (activeFeed.isUnused()) {
       stopIfEmpty(queue);
     }
   }

@@ -101,7 +101,7 @@ sealed interface PushMessage {
       @Nullable LagStatus lagAnalysis,
       @Nullable Long walBytesPerSecond) {
 
-    static NodeNumbers of(NodeStatus node) {
+    static NodeNumbers from(NodeStatus node) {
       return new NodeNumbers(
           node.id(),
           node.position(),
@@ -128,18 +128,18 @@ sealed interface PushMessage {
       @Nullable Instant startedAt,
       long ageMs) {
 
-    static ObserverHead of(ObserverStatus observer) {
+    static ObserverHead from(ObserverStatus instance) {
       return new ObserverHead(
-          observer.name(),
-          observer.here(),
-          observer.leads(),
-          observer.lost(),
-          observer.startedAt(),
-          observer.ageMs());
+          instance.name(),
+          instance.here(),
+          instance.leads(),
+          instance.lost(),
+          instance.startedAt(),
+          instance.ageMs());
     }
 
     /** What is worth a message: all but its age. */
-    ObserverHead essence() {
+    ObserverHead withoutAge() {
       return new ObserverHead(name, here, leads, lost, startedAt, 0);
     }
   }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 @Dependent
 class SendExecutor implements Executor {
   /** A write that fits into the socket's buffer takes microseconds. */
-  private static final Duration BLOCKED_AFTER = Duration.ofMillis(10);
+  private static final Duration BLOCKED_THRESHOLD = Duration.ofMillis(10);
 
   private final BlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
   private final ThreadPoolExecutor sender =
@@ -34,18 +34,18 @@ class SendExecutor implements Executor {
           Thread.ofPlatform().daemon().name("live-send").factory()) {
         @Override
         protected void beforeExecute(Thread thread, Runnable write) {
-          running = write;
+          runningWrite = write;
         }
 
         @Override
         protected void afterExecute(Runnable write, @Nullable Throwable failure) {
-          running = null;
+          runningWrite = null;
         }
       };
   private final AtomicBoolean watchdogRunning = new AtomicBoolean();
   private final Time time;
-  private volatile @Nullable Runnable running;
-  private volatile @Nullable Runnable blocked;
+  private volatile @Nullable Runnable runningWrite;
+  private volatile @Nullable Runnable blockedWrite;
 
   @Inject
   SendExecutor(Time time) {
@@ -55,7 +55,7 @@ class SendExecutor implements Executor {
 
   @Override
   public void execute(Runnable write) {
-    if (isRunning(blocked)) {
+    if (isRunning(blockedWrite)) {
       runSeparately(write);
     } else {
       sender.execute(write);
@@ -64,7 +64,7 @@ class SendExecutor implements Executor {
   }
 
   private boolean isRunning(@Nullable Runnable write) {
-    return write != null && write.equals(running);
+    return write != null && write.equals(runningWrite);
   }
 
   private void startWatchdog() {
@@ -74,14 +74,14 @@ class SendExecutor implements Executor {
   }
 
   private void checkProgress() {
-    Runnable before = running;
+    Runnable before = runningWrite;
     try {
-      time.sleep(BLOCKED_AFTER);
-    } catch (InterruptedException stopped) {
+      time.sleep(BLOCKED_THRESHOLD);
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
     if (isRunning(before)) {
-      blocked = before;
+      blockedWrite = before;
       for (Runnable write = queue.poll(); write != null; write = queue.poll()) {
         runSeparately(write);
       }

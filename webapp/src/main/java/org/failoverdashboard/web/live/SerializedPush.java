@@ -19,20 +19,20 @@ import org.failoverdashboard.common.time.Time;
  */
 record SerializedPush(String key, long seq, String text, long sinceNanos, Audience audience) {
   /** This message for another audience. */
-  SerializedPush to(Audience others) {
-    return new SerializedPush(key, seq, text, sinceNanos, others);
+  SerializedPush withAudience(Audience newAudience) {
+    return new SerializedPush(key, seq, text, sinceNanos, newAudience);
   }
 
   /** Selects recipients by the clusters they may view. */
   @FunctionalInterface
   interface Audience {
     /** What speaks of no cluster. */
-    Audience EVERYBODY = visibleClusters -> true;
+    Audience ALL_USERS = visibleClusters -> true;
 
     /** What is of no single cluster. */
-    Audience WHO_SEES_ALL = VisibleClusters::everything;
+    Audience UNRESTRICTED_USERS = VisibleClusters::everything;
 
-    Audience WHO_SEES_A_PART = visibleClusters -> !visibleClusters.everything();
+    Audience RESTRICTED_USERS = visibleClusters -> !visibleClusters.everything();
 
     boolean includes(VisibleClusters visibleClusters);
 
@@ -42,8 +42,8 @@ record SerializedPush(String key, long seq, String text, long sinceNanos, Audien
     }
 
     /** Selects sessions with exactly this visibility. */
-    static Audience just(VisibleClusters which) {
-      return which::equals;
+    static Audience just(VisibleClusters clusters) {
+      return clusters::equals;
     }
   }
 
@@ -52,7 +52,7 @@ record SerializedPush(String key, long seq, String text, long sinceNanos, Audien
     /** A push that is given its number and its time. */
     @FunctionalInterface
     interface Numbered {
-      PushMessage push(long seq, Instant at);
+      PushMessage push(long seq, Instant timestamp);
     }
 
     /**
@@ -63,15 +63,15 @@ record SerializedPush(String key, long seq, String text, long sinceNanos, Audien
      */
     SerializedPush write(String key, long seq, long sinceNanos, Numbered numbered) {
       try {
-        Instant at = time.now().minusNanos(time.nanoTime() - sinceNanos);
+        Instant timestamp = time.now().minusNanos(time.nanoTime() - sinceNanos);
         return new SerializedPush(
             key,
             seq,
-            json.writeValueAsString(numbered.push(seq, at)),
+            json.writeValueAsString(numbered.push(seq, timestamp)),
             sinceNanos,
-            Audience.EVERYBODY);
-      } catch (JsonProcessingException impossible) {
-        throw new IllegalStateException("cannot be written as JSON: " + key, impossible);
+            Audience.ALL_USERS);
+      } catch (JsonProcessingException failure) {
+        throw new IllegalStateException("cannot be written as JSON: " + key, failure);
       }
     }
   }
@@ -83,41 +83,41 @@ record SerializedPush(String key, long seq, String text, long sinceNanos, Audien
    * <p>Invariant: it never holds more than its bound; what fell out is not forgotten silently.
    */
   static final class Latest {
-    private final int bound;
+    private final int capacity;
     private final LinkedHashMap<String, SerializedPush> byKey = new LinkedHashMap<>();
-    private long lost;
+    private long lastEvictedSeq;
 
-    Latest(int bound) {
-      this.bound = bound;
+    Latest(int capacity) {
+      this.capacity = capacity;
     }
 
     /** False when the oldest had to go to make room. */
     boolean put(SerializedPush serializedPush) {
       byKey.putLast(serializedPush.key(), serializedPush);
-      if (byKey.size() <= bound) {
+      if (byKey.size() <= capacity) {
         return true;
       }
-      lost = byKey.pollFirstEntry().getValue().seq();
+      lastEvictedSeq = byKey.pollFirstEntry().getValue().seq();
       return false;
     }
 
     /** The oldest of them, at least one, as many as go into one frame; they are left no more. */
-    List<SerializedPush> takeSome() {
-      List<SerializedPush> some = new ArrayList<>();
+    List<SerializedPush> takeBatch() {
+      List<SerializedPush> batch = new ArrayList<>();
       int length = 0;
       while (!byKey.isEmpty()) {
         length += byKey.firstEntry().getValue().text().length() + 1;
-        if (!some.isEmpty() && length > WebSocketFrame.LONGEST) {
+        if (!batch.isEmpty() && length > WebSocketFrame.MAX_LENGTH) {
           break;
         }
-        some.add(byKey.pollFirstEntry().getValue());
+        batch.add(byKey.pollFirstEntry().getValue());
       }
-      return some;
+      return batch;
     }
 
     /** All after that number; empty when some of them are lost. */
-    Optional<List<SerializedPush>> after(long seq) {
-      return seq < lost
+    Optional<List<SerializedPush>> pushesAfter(long seq) {
+      return seq < lastEvictedSeq
           ? Optional.empty()
           : Optional.of(
               byKey.values().stream()

@@ -37,38 +37,38 @@ final class UpdateThrottle {
 
   private final long pauseNanos;
   private final Map<ClusterId, Pace> paces = new HashMap<>();
-  private final Map<ClusterId, Due> urgent = new LinkedHashMap<>();
-  private final Map<ClusterId, Due> words = new LinkedHashMap<>();
-  private final Map<ClusterId, Due> numbers = new LinkedHashMap<>();
+  private final Map<ClusterId, Due> urgentUpdates = new LinkedHashMap<>();
+  private final Map<ClusterId, Due> detailUpdates = new LinkedHashMap<>();
+  private final Map<ClusterId, Due> numberUpdates = new LinkedHashMap<>();
 
   /** Whether it waits, was sent, or went with a snapshot. */
-  private final Map<ClusterId, Due> newest = new HashMap<>();
+  private final Map<ClusterId, Due> newestUpdates = new HashMap<>();
 
   UpdateThrottle(Duration pause) {
     this.pauseNanos = pause.toNanos();
   }
 
-  void changed(Due due) {
+  void enqueue(Due due) {
     ClusterId id = due.view().id();
-    newest.put(id, due);
+    newestUpdates.put(id, due);
     Pace pace = paces.get(id);
     ChangeKind changeKind =
-        pace == null || urgent.containsKey(id)
+        pace == null || urgentUpdates.containsKey(id)
             ? ChangeKind.STATE
-            : ChangeKind.of(pace.sent(), due.view());
+            : ChangeKind.classify(pace.sent(), due.view());
     switch (changeKind) {
       case STATE -> {
-        urgent.put(id, due);
-        words.remove(id);
-        numbers.remove(id);
+        urgentUpdates.put(id, due);
+        detailUpdates.remove(id);
+        numberUpdates.remove(id);
       }
       case WORDS -> {
-        words.put(id, due);
-        numbers.remove(id);
+        detailUpdates.put(id, due);
+        numberUpdates.remove(id);
       }
       case NUMBERS -> {
-        words.remove(id);
-        numbers.put(id, due);
+        detailUpdates.remove(id);
+        numberUpdates.put(id, due);
       }
     }
   }
@@ -79,29 +79,29 @@ final class UpdateThrottle {
    * @param due with the view as it was at that moment or later; one that became known since then
    *     goes in its place. When a view was sent says nothing of how old it is
    */
-  void again(Due due) {
+  void enqueueUrgent(Due due) {
     ClusterId id = due.view().id();
-    words.remove(id);
-    numbers.remove(id);
-    urgent.put(id, newest.merge(id, due, UpdateThrottle::later));
+    detailUpdates.remove(id);
+    numberUpdates.remove(id);
+    urgentUpdates.put(id, newestUpdates.merge(id, due, UpdateThrottle::newer));
   }
 
-  private static Due later(Due known, Due told) {
-    return known.sinceNanos() - told.sinceNanos() > 0 ? known : told;
+  private static Due newer(Due existing, Due incoming) {
+    return existing.sinceNanos() - incoming.sinceNanos() > 0 ? existing : incoming;
   }
 
   /** The whole views to be sent now; they count as sent. */
-  List<Due> due(long nowNanos) {
-    List<Due> due = new ArrayList<>(urgent.values());
-    urgent.clear();
-    for (Iterator<Due> all = words.values().iterator(); all.hasNext(); ) {
-      Due next = all.next();
-      if (remaining(next, nowNanos) <= 0) {
-        all.remove();
+  List<Due> takeDue(long nowNanos) {
+    List<Due> due = new ArrayList<>(urgentUpdates.values());
+    urgentUpdates.clear();
+    for (Iterator<Due> iterator = detailUpdates.values().iterator(); iterator.hasNext(); ) {
+      Due next = iterator.next();
+      if (remainingNanos(next, nowNanos) <= 0) {
+        iterator.remove();
         due.add(next);
       }
     }
-    due.forEach(one -> sent(one, nowNanos));
+    due.forEach(update -> markSent(update, nowNanos));
     return due;
   }
 
@@ -109,27 +109,28 @@ final class UpdateThrottle {
    * The views whose numbers are to be sent now, those that wait for the longest time; they count as
    * sent.
    */
-  List<Due> numbers(int mostNodes) {
+  List<Due> takeNumberUpdates(int maxNodes) {
     List<Due> due = new ArrayList<>();
-    int nodes = 0;
-    for (Iterator<Due> all = numbers.values().iterator(); all.hasNext() && nodes < mostNodes; ) {
-      Due next = all.next();
-      all.remove();
-      nodes += next.view().nodes().size();
+    int nodeCount = 0;
+    for (Iterator<Due> iterator = numberUpdates.values().iterator();
+        iterator.hasNext() && nodeCount < maxNodes; ) {
+      Due next = iterator.next();
+      iterator.remove();
+      nodeCount += next.view().nodes().size();
       paces.put(next.view().id(), new Pace(next.view(), sentNanos(next)));
       due.add(next);
     }
     return due;
   }
 
-  boolean numbersWait() {
-    return !numbers.isEmpty();
+  boolean hasPendingNumbers() {
+    return !numberUpdates.isEmpty();
   }
 
   /** In how many nanoseconds a whole view is due; empty when none waits. */
-  OptionalLong nextDue(long nowNanos) {
-    return urgent.isEmpty()
-        ? words.values().stream().mapToLong(it -> remaining(it, nowNanos)).min()
+  OptionalLong nanosUntilDue(long nowNanos) {
+    return urgentUpdates.isEmpty()
+        ? detailUpdates.values().stream().mapToLong(it -> remainingNanos(it, nowNanos)).min()
         : OptionalLong.of(0);
   }
 
@@ -138,14 +139,14 @@ final class UpdateThrottle {
    * those clusters does not: the next one goes as a whole, whatever it says.
    */
   void clear() {
-    paces.keySet().removeAll(urgent.keySet());
-    paces.keySet().removeAll(words.keySet());
-    urgent.clear();
-    words.clear();
-    numbers.clear();
+    paces.keySet().removeAll(urgentUpdates.keySet());
+    paces.keySet().removeAll(detailUpdates.keySet());
+    urgentUpdates.clear();
+    detailUpdates.clear();
+    numberUpdates.clear();
   }
 
-  private void sent(Due due, long nowNanos) {
+  private void markSent(Due due, long nowNanos) {
     paces.put(due.view().id(), new Pace(due.view(), nowNanos));
   }
 
@@ -154,7 +155,7 @@ final class UpdateThrottle {
     return before == null ? due.sinceNanos() : before.sentNanos();
   }
 
-  private long remaining(Due next, long nowNanos) {
+  private long remainingNanos(Due next, long nowNanos) {
     Pace pace = paces.get(next.view().id());
     return pace == null ? 0 : Math.max(0, pauseNanos - (nowNanos - pace.sentNanos()));
   }
@@ -168,51 +169,51 @@ final class UpdateThrottle {
     /** What changes with every probe. */
     NUMBERS;
 
-    static ChangeKind of(ClusterView before, ClusterView after) {
+    static ChangeKind classify(ClusterView before, ClusterView after) {
       if (before.term() != after.term()
           || before.paused() != after.paused()
           || before.diagnosis().kind() != after.diagnosis().kind()
           || !Objects.equals(before.primary(), after.primary())
-          || !all(before.nodes(), after.nodes(), ChangeKind::sameState)) {
+          || !allMatch(before.nodes(), after.nodes(), ChangeKind::sameState)) {
         return STATE;
       }
       return before.name().equals(after.name())
               && before.tags().equals(after.tags())
               && before.diagnosis().equals(after.diagnosis())
               && before.since().equals(after.since())
-              && all(before.nodes(), after.nodes(), ChangeKind::sameWords)
+              && allMatch(before.nodes(), after.nodes(), ChangeKind::hasSameDetails)
           ? NUMBERS
           : WORDS;
     }
 
-    private static boolean all(
-        List<NodeView> before, List<NodeView> after, BiPredicate<NodeView, NodeView> same) {
+    private static boolean allMatch(
+        List<NodeView> before, List<NodeView> after, BiPredicate<NodeView, NodeView> equivalence) {
       if (before.size() != after.size()) {
         return false;
       }
       for (int i = 0; i < after.size(); i++) {
-        if (!same.test(before.get(i), after.get(i))) {
+        if (!equivalence.test(before.get(i), after.get(i))) {
           return false;
         }
       }
       return true;
     }
 
-    private static boolean sameState(NodeView one, NodeView other) {
-      return one.name().equals(other.name())
-          && one.region().equals(other.region())
-          && one.role().equals(other.role())
-          && one.state() == other.state()
-          && Objects.equals(one.simulated(), other.simulated())
-          && Objects.equals(one.timeline(), other.timeline())
-          && Objects.equals(one.syncState(), other.syncState());
+    private static boolean sameState(NodeView node, NodeView other) {
+      return node.name().equals(other.name())
+          && node.region().equals(other.region())
+          && node.role().equals(other.role())
+          && node.state() == other.state()
+          && Objects.equals(node.simulated(), other.simulated())
+          && Objects.equals(node.timeline(), other.timeline())
+          && Objects.equals(node.syncState(), other.syncState());
     }
 
-    private static boolean sameWords(NodeView one, NodeView other) {
-      return one.id().equals(other.id())
-          && one.detail().equals(other.detail())
-          && one.since().equals(other.since())
-          && lagCause(one) == lagCause(other);
+    private static boolean hasSameDetails(NodeView node, NodeView other) {
+      return node.id().equals(other.id())
+          && node.detail().equals(other.detail())
+          && node.since().equals(other.since())
+          && lagCause(node) == lagCause(other);
     }
 
     private static @Nullable LagCause lagCause(NodeView node) {
@@ -225,46 +226,50 @@ final class UpdateThrottle {
    * bursts of changes into one frame.
    */
   static final class BatchTimer {
-    private static final Duration LONGEST_REST = Duration.ofMillis(100);
+    private static final Duration MAX_PAUSE = Duration.ofMillis(100);
 
     /** To so few, everything is sent at once. */
-    private static final int FEW = 40;
+    private static final int MIN_BROWSERS_FOR_BATCHING = 40;
 
     /** What is waited for each browser: an eighth of what it takes to send it a frame. */
-    private static final Duration GATHERING = Duration.ofNanos(3_000);
+    private static final Duration BATCH_DELAY_PER_BROWSER = Duration.ofNanos(3_000);
 
-    private boolean begun;
-    private long beganNanos;
-    private long restedNanos;
-    private boolean gathers;
-    private long gatheredNanos;
+    private boolean hasSent;
+    private long sendStartNanos;
+    private long pauseEndNanos;
+    private boolean batching;
+    private long batchEndNanos;
 
     /** In how many nanoseconds something may be offered; zero for now. */
-    long remaining(long nowNanos) {
-      long rest = begun ? restedNanos - nowNanos : 0;
-      long gathering = gathers ? gatheredNanos - nowNanos : 0;
-      return Math.max(0, Math.max(rest, gathering));
+    long remainingNanos(long nowNanos) {
+      long remainingPause = hasSent ? pauseEndNanos - nowNanos : 0;
+      long remainingBatchDelay = batching ? batchEndNanos - nowNanos : 0;
+      return Math.max(0, Math.max(remainingPause, remainingBatchDelay));
     }
 
     /** Something waits that goes to so many browsers. */
-    void waits(long nowNanos, int browsers) {
-      if (!gathers) {
-        gathers = true;
-        gatheredNanos = nowNanos + (browsers < FEW ? 0 : browsers * GATHERING.toNanos());
+    void startBatching(long nowNanos, int browserCount) {
+      if (!batching) {
+        batching = true;
+        batchEndNanos =
+            nowNanos
+                + (browserCount < MIN_BROWSERS_FOR_BATCHING
+                    ? 0
+                    : browserCount * BATCH_DELAY_PER_BROWSER.toNanos());
       }
     }
 
     /** Whether something was offered at that time or later. */
-    boolean sentSince(long nanos) {
-      return begun && beganNanos - nanos >= 0;
+    boolean hasSentSince(long nanos) {
+      return hasSent && sendStartNanos - nanos >= 0;
     }
 
     /** Everybody was offered what waited. */
-    void sent(long began, long ended) {
-      begun = true;
-      gathers = false;
-      beganNanos = began;
-      restedNanos = ended + Math.min((ended - began) / 2, LONGEST_REST.toNanos());
+    void markSent(long startNanos, long endNanos) {
+      hasSent = true;
+      batching = false;
+      sendStartNanos = startNanos;
+      pauseEndNanos = endNanos + Math.min((endNanos - startNanos) / 2, MAX_PAUSE.toNanos());
     }
   }
 
@@ -277,42 +282,44 @@ final class UpdateThrottle {
     private static final double BYTES_PER_SECOND = 20_000_000;
 
     /** What one node's numbers take on the wire, about. */
-    private static final double BYTES_OF_NODE = 200;
+    private static final double BYTES_PER_NODE = 200;
 
     /** Saved for no longer than that. */
-    private static final Duration LONGEST_SAVED = Duration.ofSeconds(1);
+    private static final Duration MAX_ACCRUAL = Duration.ofSeconds(1);
 
-    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(100);
+    private static final Duration MIN_PAUSE = Duration.ofMillis(100);
 
     /** Every browser costs its sending, however little is sent. */
     private static final Duration PAUSE_PER_SESSION = Duration.ofMillis(1);
 
-    private long lastNanos;
-    private boolean begun;
+    private long lastSentNanos;
+    private boolean hasSent;
 
     /** Of how many nodes the numbers may go with a round that is sent now; at least of one. */
-    int most(long nowNanos, int sessions) {
-      long saved =
-          begun ? Math.min(nowNanos - lastNanos, LONGEST_SAVED.toNanos()) : LONGEST_SAVED.toNanos();
-      double bytes = BYTES_PER_SECOND * saved / 1e9;
-      return (int) Math.max(1, bytes / BYTES_OF_NODE / Math.max(1, sessions));
+    int maxNodes(long nowNanos, int sessions) {
+      long accruedNanos =
+          hasSent
+              ? Math.min(nowNanos - lastSentNanos, MAX_ACCRUAL.toNanos())
+              : MAX_ACCRUAL.toNanos();
+      double bytes = BYTES_PER_SECOND * accruedNanos / 1e9;
+      return (int) Math.max(1, bytes / BYTES_PER_NODE / Math.max(1, sessions));
     }
 
     /** In how many nanoseconds numbers alone are worth a round. */
-    long remaining(long nowNanos, int sessions) {
-      Duration each = PAUSE_PER_SESSION.multipliedBy(sessions);
-      Duration pause = each.compareTo(SHORTEST_PAUSE) > 0 ? each : SHORTEST_PAUSE;
-      return begun ? Math.max(0, pause.toNanos() - (nowNanos - lastNanos)) : 0;
+    long remainingNanos(long nowNanos, int sessions) {
+      Duration scaledPause = PAUSE_PER_SESSION.multipliedBy(sessions);
+      Duration pause = scaledPause.compareTo(MIN_PAUSE) > 0 ? scaledPause : MIN_PAUSE;
+      return hasSent ? Math.max(0, pause.toNanos() - (nowNanos - lastSentNanos)) : 0;
     }
 
     /** Whether numbers may go with a round that is sent now. */
     boolean allows(long nowNanos) {
-      return !begun || nowNanos - lastNanos >= SHORTEST_PAUSE.toNanos();
+      return !hasSent || nowNanos - lastSentNanos >= MIN_PAUSE.toNanos();
     }
 
-    void sent(long nowNanos) {
-      begun = true;
-      lastNanos = nowNanos;
+    void markSent(long nowNanos) {
+      hasSent = true;
+      lastSentNanos = nowNanos;
     }
   }
 }

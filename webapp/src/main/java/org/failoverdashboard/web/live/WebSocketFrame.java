@@ -23,13 +23,13 @@ final class WebSocketFrame {
    * In characters. Each browser takes the memory of what is on its way to it, so a burst goes to a
    * thousand of them piece by piece.
    */
-  static final int LONGEST = 65_536;
+  static final int MAX_LENGTH = 65_536;
 
   /** The subprotocol of browsers that unpack: plain text comes in text frames, packed in binary. */
   static final String PACKED_PROTOCOL = "failover.packed.v1";
 
   /** In characters: what is shorter is not worth the work of either side. */
-  private static final int WORTH_PACKING = 512;
+  private static final int MIN_COMPRESSION_LENGTH = 512;
 
   private final List<SerializedPush> messages;
   private final String text;
@@ -37,10 +37,10 @@ final class WebSocketFrame {
   /** Whether it goes to many: only then packing it pays. */
   private final boolean shared;
 
-  private volatile @Nullable ByteBuffer packed;
+  private volatile @Nullable ByteBuffer compressed;
 
   /** Caches the last merged frame, which many browsers share. */
-  private volatile @Nullable WebSocketFrame joined;
+  private volatile @Nullable WebSocketFrame mergedFrame;
 
   private WebSocketFrame(List<SerializedPush> messages, boolean shared) {
     this.messages = List.copyOf(messages);
@@ -65,7 +65,7 @@ final class WebSocketFrame {
   }
 
   /** For one browser only, whose messages waited. */
-  static WebSocketFrame forOne(List<SerializedPush> messages) {
+  static WebSocketFrame unshared(List<SerializedPush> messages) {
     return new WebSocketFrame(messages, false);
   }
 
@@ -75,26 +75,26 @@ final class WebSocketFrame {
   }
 
   /** Like {@link #split(List)}, for one browser only: these are never packed. */
-  static List<WebSocketFrame> splitForOne(List<SerializedPush> messages) {
+  static List<WebSocketFrame> splitUnshared(List<SerializedPush> messages) {
     return split(messages, false);
   }
 
   private static List<WebSocketFrame> split(List<SerializedPush> messages, boolean shared) {
     List<WebSocketFrame> frames = new ArrayList<>();
-    List<SerializedPush> together = new ArrayList<>();
+    List<SerializedPush> batch = new ArrayList<>();
     int length = 0;
     for (SerializedPush serializedPush : messages) {
-      int longer = serializedPush.text().length() + 1;
-      if (!together.isEmpty() && length + longer > LONGEST) {
-        frames.add(new WebSocketFrame(together, shared));
-        together.clear();
+      int addedLength = serializedPush.text().length() + 1;
+      if (!batch.isEmpty() && length + addedLength > MAX_LENGTH) {
+        frames.add(new WebSocketFrame(batch, shared));
+        batch.clear();
         length = 0;
       }
-      together.add(serializedPush);
-      length += longer;
+      batch.add(serializedPush);
+      length += addedLength;
     }
-    if (!together.isEmpty()) {
-      frames.add(new WebSocketFrame(together, shared));
+    if (!batch.isEmpty()) {
+      frames.add(new WebSocketFrame(batch, shared));
     }
     return frames;
   }
@@ -103,31 +103,33 @@ final class WebSocketFrame {
    * Takes as many as fit into one, at least the first, and makes one of them. Many browsers take
    * the same, and get the same.
    *
-   * @param waiting not empty; what is taken is left there no more
+   * @param pendingFrames not empty; what is taken is left there no more
    */
-  static WebSocketFrame takeTogether(Queue<WebSocketFrame> waiting) {
-    WebSocketFrame first = waiting.remove();
-    List<SerializedPush> all = new ArrayList<>(first.messages);
+  static WebSocketFrame takeMerged(Queue<WebSocketFrame> pendingFrames) {
+    WebSocketFrame first = pendingFrames.remove();
+    List<SerializedPush> mergedMessages = new ArrayList<>(first.messages);
     int length = first.text.length();
-    for (WebSocketFrame next = waiting.peek(); next != null; next = waiting.peek()) {
+    for (WebSocketFrame next = pendingFrames.peek(); next != null; next = pendingFrames.peek()) {
       length += next.text.length();
-      if (length > LONGEST) {
+      if (length > MAX_LENGTH) {
         break;
       }
-      all.addAll(next.messages);
-      waiting.remove();
+      mergedMessages.addAll(next.messages);
+      pendingFrames.remove();
     }
-    return all.size() == first.messages.size() ? first : first.joined(all);
+    return mergedMessages.size() == first.messages.size()
+        ? first
+        : first.mergedFrame(mergedMessages);
   }
 
-  private WebSocketFrame joined(List<SerializedPush> all) {
-    WebSocketFrame known = joined;
-    if (known != null && known.messages.getLast() == all.getLast()) {
-      return known;
+  private WebSocketFrame mergedFrame(List<SerializedPush> mergedMessages) {
+    WebSocketFrame cached = mergedFrame;
+    if (cached != null && cached.messages.getLast() == mergedMessages.getLast()) {
+      return cached;
     }
-    WebSocketFrame fresh = new WebSocketFrame(all, shared);
-    joined = fresh;
-    return fresh;
+    WebSocketFrame frame = new WebSocketFrame(mergedMessages, shared);
+    mergedFrame = frame;
+    return frame;
   }
 
   List<SerializedPush> messages() {
@@ -143,16 +145,16 @@ final class WebSocketFrame {
    * The text deflated (RFC 1951, no header), once for all browsers that unpack: what a change costs
    * is its way to a thousand of them, byte by byte. Empty where the text is the better way.
    */
-  Optional<ByteBuffer> packed() {
-    if (!shared || text.length() < WORTH_PACKING) {
+  Optional<ByteBuffer> compressed() {
+    if (!shared || text.length() < MIN_COMPRESSION_LENGTH) {
       return Optional.empty();
     }
-    ByteBuffer known = packed;
-    if (known == null) {
-      known = deflated(text);
-      packed = known;
+    ByteBuffer cached = compressed;
+    if (cached == null) {
+      cached = deflate(text);
+      compressed = cached;
     }
-    return Optional.of(known.duplicate());
+    return Optional.of(cached.duplicate());
   }
 
   /** When the oldest of the changes in it became known, by the monotonic clock. */
@@ -163,16 +165,16 @@ final class WebSocketFrame {
   /**
    * Outside the heap, from where it is sent: the container would copy it there for each browser.
    */
-  private static ByteBuffer deflated(String text) {
+  private static ByteBuffer deflate(String text) {
     Deflater deflater = new Deflater(Deflater.DEFAULT_COMPRESSION, true);
     try {
       ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length() / 4);
-      try (DeflaterOutputStream packing = new DeflaterOutputStream(bytes, deflater)) {
-        packing.write(text.getBytes(StandardCharsets.UTF_8));
+      try (DeflaterOutputStream deflaterStream = new DeflaterOutputStream(bytes, deflater)) {
+        deflaterStream.write(text.getBytes(StandardCharsets.UTF_8));
       }
       return ByteBuffer.allocateDirect(bytes.size()).put(bytes.toByteArray()).flip();
-    } catch (IOException impossible) {
-      throw new UncheckedIOException("Could not compress a frame in memory", impossible);
+    } catch (IOException failure) {
+      throw new UncheckedIOException("Could not compress a frame in memory", failure);
     } finally {
       deflater.end();
     }

@@ -22,24 +22,24 @@ class DomainEventLogger {
   private static final Logger LOG = System.getLogger("failover.events");
 
   @Inject private Time time;
-  private volatile Instant started = Instant.MAX;
+  private volatile Instant startedAt = Instant.MAX;
 
   /** What happened before is read from the store, and stands in an earlier log. */
-  void begin(@Observes Startup starting) {
-    started = time.now();
+  void onStartup(@Observes Startup startup) {
+    startedAt = time.now();
   }
 
-  void recorded(@Observes RecordedEvent recorded) {
+  void onEventRecorded(@Observes RecordedEvent recorded) {
     DomainEvent event = recorded.event();
-    if (!event.at().isBefore(started) && !DomainEvent.isViewStream(event.stream())) {
+    if (!event.at().isBefore(startedAt) && !DomainEvent.isViewStream(event.stream())) {
       LogFields.during(
           fields(event),
-          () -> LOG.log(Level.INFO, "{0}: {1}", event.type(), onOneLine(event.reason())));
+          () -> LOG.log(Level.INFO, "{0}: {1}", event.type(), escapeLineBreaks(event.reason())));
     }
   }
 
   /** Escapes line breaks, so that user input cannot forge log lines. */
-  static String onOneLine(String reason) {
+  static String escapeLineBreaks(String reason) {
     return reason.replaceAll("\\R", "\\\\n");
   }
 

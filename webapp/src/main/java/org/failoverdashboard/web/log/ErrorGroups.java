@@ -12,14 +12,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Groups and counts logged errors by cause. It keeps at most {@value #MOST} groups and evicts the
- * least recently seen.
+ * Groups and counts logged errors by cause. It keeps at most {@value #MAX_GROUPS} groups and evicts
+ * the least recently seen.
  */
 public final class ErrorGroups {
-  static final int MOST = 200;
-  private static final int LONGEST = 500;
-  private static final int FRAMES = 12;
-  private static final String OURS = "org.failoverdashboard.";
+  static final int MAX_GROUPS = 200;
+  private static final int MAX_MESSAGE_LENGTH = 500;
+  private static final int MAX_FRAMES = 12;
+  private static final String OWN_PACKAGE_PREFIX = "org.failoverdashboard.";
 
   /**
    * Log records with the same cause. It and its enclosing class are public for Faces expressions.
@@ -44,7 +44,7 @@ public final class ErrorGroups {
   private final Map<Key, Group> groups = new HashMap<>();
 
   /** Errors, and warnings about something that was thrown. */
-  static boolean counts(LogRecord line) {
+  static boolean isError(LogRecord line) {
     int level = line.getLevel().intValue();
     return level >= Level.SEVERE.intValue()
         || (level >= Level.WARNING.intValue() && line.getThrown() != null);
@@ -54,14 +54,15 @@ public final class ErrorGroups {
    * @param message the formatted message
    */
   synchronized void add(LogRecord line, String message) {
-    Throwable first = line.getThrown() == null ? null : first(line.getThrown());
-    String logger = String.valueOf(line.getLoggerName());
-    String place = first == null ? null : place(first).orElse(null);
+    Throwable first = line.getThrown() == null ? null : rootCause(line.getThrown());
+    String loggerName = String.valueOf(line.getLoggerName());
+    String location = first == null ? null : findLocation(first).orElse(null);
     // What is written has parameters in it that differ each time; its pattern has not.
     Key key =
-        new Key(first == null ? logger + line.getMessage() : first.getClass().getName(), place);
+        new Key(
+            first == null ? loggerName + line.getMessage() : first.getClass().getName(), location);
     Group before = groups.get(key);
-    if (before == null && groups.size() >= MOST) {
+    if (before == null && groups.size() >= MAX_GROUPS) {
       groups.entrySet().stream()
           .min(Comparator.comparing(entry -> entry.getValue().lastAt()))
           .map(Map.Entry::getKey)
@@ -70,17 +71,19 @@ public final class ErrorGroups {
     groups.put(
         key,
         new Group(
-            logger,
-            message.length() > LONGEST ? message.substring(0, LONGEST) + "…" : message,
+            loggerName,
+            message.length() > MAX_MESSAGE_LENGTH
+                ? message.substring(0, MAX_MESSAGE_LENGTH) + "…"
+                : message,
             first == null ? null : first.getClass().getName(),
-            place,
+            location,
             before == null ? 1 : before.count() + 1,
             before == null ? line.getInstant() : before.firstAt(),
             line.getInstant(),
             first == null
                 ? List.of()
                 : Stream.of(first.getStackTrace())
-                    .limit(FRAMES)
+                    .limit(MAX_FRAMES)
                     .map(StackTraceElement::toString)
                     .toList()));
   }
@@ -90,17 +93,17 @@ public final class ErrorGroups {
     return groups.values().stream().sorted(Comparator.comparing(Group::lastAt).reversed()).toList();
   }
 
-  private static Throwable first(Throwable thrown) {
+  private static Throwable rootCause(Throwable thrown) {
     Throwable first = thrown;
-    for (int depth = 0; first.getCause() != null && depth < MOST; depth++) {
+    for (int depth = 0; first.getCause() != null && depth < MAX_GROUPS; depth++) {
       first = first.getCause();
     }
     return first;
   }
 
-  private static Optional<String> place(Throwable thrown) {
+  private static Optional<String> findLocation(Throwable thrown) {
     return Stream.of(thrown.getStackTrace())
-        .filter(frame -> frame.getClassName().startsWith(OURS))
+        .filter(frame -> frame.getClassName().startsWith(OWN_PACKAGE_PREFIX))
         .map(frame ->
             frame.getClassName().substring(frame.getClassName().lastIndexOf('.') + 1)
                 + "."

@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  * receive the startup event.
  */
 public class ErrorListener implements Extension {
-  private static final Logger ALL = Logger.getLogger("");
+  private static final Logger ROOT_LOGGER = Logger.getLogger("");
 
   private final ErrorGroups groups = new ErrorGroups();
   private final Handler lines = new Lines();
   private @Nullable Counter counter;
-  private long uncounted;
+  private long pendingCount;
 
   /** Must write no line itself. */
   private final class Lines extends Handler {
@@ -32,9 +32,9 @@ public class ErrorListener implements Extension {
 
     @Override
     public void publish(LogRecord line) {
-      if (ErrorGroups.counts(line)) {
+      if (ErrorGroups.isError(line)) {
         groups.add(line, format.formatMessage(line));
-        count();
+        countError();
       }
     }
 
@@ -45,12 +45,12 @@ public class ErrorListener implements Extension {
     public void close() {}
   }
 
-  void begin(@Observes AfterDeploymentValidation deployed) {
-    ALL.addHandler(lines);
+  void installHandler(@Observes AfterDeploymentValidation event) {
+    ROOT_LOGGER.addHandler(lines);
   }
 
-  void end(@Observes BeforeShutdown ending) {
-    ALL.removeHandler(lines);
+  void removeHandler(@Observes BeforeShutdown event) {
+    ROOT_LOGGER.removeHandler(lines);
   }
 
   /** The last seen first. */
@@ -60,13 +60,13 @@ public class ErrorListener implements Extension {
 
   /** With those that were written before there were metrics. */
   public synchronized void countBy(Counter errors) {
-    errors.inc(uncounted);
+    errors.inc(pendingCount);
     counter = errors;
   }
 
-  private synchronized void count() {
+  private synchronized void countError() {
     if (counter == null) {
-      uncounted++;
+      pendingCount++;
     } else {
       counter.inc();
     }

@@ -25,7 +25,7 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 public class ErrorsResource {
   @Inject private ErrorListener listener;
 
-  void begin(@Observes Startup starting, MetricRegistry registry) {
+  void onStartup(@Observes Startup startup, MetricRegistry registry) {
     listener.countBy(
         registry.counter(
             Metadata.builder()

@@ -17,9 +17,9 @@ class UnknownSettingsLogger {
   /** A sentence a line. */
   @Inject
   @Setting.Value(Setting.UNREAD_SETTINGS)
-  private Optional<String> sentences;
+  private Optional<String> warnings;
 
-  void begin(@Observes Startup starting) {
-    sentences.stream().flatMap(String::lines).forEach(each -> LOG.log(Level.WARNING, each));
+  void onStartup(@Observes Startup startup) {
+    warnings.stream().flatMap(String::lines).forEach(warning -> LOG.log(Level.WARNING, warning));
   }
 }

@@ -30,14 +30,14 @@ public class AccessDeniedMetrics {
     CROSS_ORIGIN
   }
 
-  private static final Map<String, Kind> BY_EVENT =
+  private static final Map<String, Kind> KIND_BY_EVENT_TYPE =
       Map.of(
           "access.password.wrong", Kind.WRONG_PASSWORD,
           "access.denied", Kind.NO_RIGHT,
           "access.session.replayed", Kind.REPLAYED_TOKEN,
           "access.provider.refused", Kind.PROVIDER_REFUSED);
 
-  private static final Metadata DENIED =
+  private static final Metadata DENIED_METADATA =
       Metadata.builder()
           .withName("failover_access_denied_total")
           .withDescription("Access attempts denied since startup")
@@ -54,22 +54,22 @@ public class AccessDeniedMetrics {
   public AccessDeniedMetrics(MetricRegistry registry) {
     for (Kind kind : Kind.values()) {
       Tag tag = new Tag("kind", kind.name().toLowerCase(Locale.ROOT));
-      denied.put(kind, registry.counter(DENIED, tag));
+      denied.put(kind, registry.counter(DENIED_METADATA, tag));
     }
   }
 
   /** They are there before anything is denied. */
-  void register(@Observes Startup started) {}
+  void register(@Observes Startup startup) {}
 
-  void happened(@Observes(during = TransactionPhase.AFTER_SUCCESS) DomainEvent event) {
-    Kind kind = BY_EVENT.get(event.type());
+  void onEvent(@Observes(during = TransactionPhase.AFTER_SUCCESS) DomainEvent event) {
+    Kind kind = KIND_BY_EVENT_TYPE.get(event.type());
     if (kind != null) {
       count(kind);
     }
   }
 
   /** Each of them; of events there are fewer. */
-  void refused(@Observes Rejection rejection) {
+  void onRejection(@Observes Rejection rejection) {
     Kind kind =
         switch (rejection.kind()) {
           case LOCKED_OUT -> Kind.LOCKED_OUT;

@@ -12,31 +12,30 @@ import org.failoverdashboard.history.api.events.EventBacklog;
 @ApplicationScoped
 class BacklogMetrics {
   void register(
-      @Observes Startup started,
+      @Observes Startup startup,
       MetricRegistry registry,
       EventBacklog events,
       SampleBacklog samples) {
     registry.gauge(
-        described(
-            "failover_events_waiting", "Events waiting to be written to the control database"),
+        metadata("failover_events_waiting", "Events waiting to be written to the control database"),
         events,
         now -> now.status().waiting());
     registry.gauge(
-        described("failover_events_lost", "Events dropped since startup"),
+        metadata("failover_events_lost", "Events dropped since startup"),
         events,
         now -> now.status().lost());
     registry.gauge(
-        described(
+        metadata(
             "failover_samples_waiting", "Samples waiting to be written to the control database"),
         samples,
         now -> now.status().waiting());
     registry.gauge(
-        described("failover_samples_lost", "Samples dropped since startup"),
+        metadata("failover_samples_lost", "Samples dropped since startup"),
         samples,
         now -> now.status().lost());
   }
 
-  private static Metadata described(String name, String description) {
+  private static Metadata metadata(String name, String description) {
     return Metadata.builder().withName(name).withDescription(description).build();
   }
 }

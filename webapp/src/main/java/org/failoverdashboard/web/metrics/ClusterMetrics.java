@@ -44,11 +44,11 @@ class ClusterMetrics {
   private static final List<String> ROLES = List.of("primary", "standby");
 
   @Inject private ScopedMetricRegistries registries;
-  @Inject private ReadinessService readying;
+  @Inject private ReadinessService readinessService;
   @Inject private PredictionService predictions;
   @Inject private Inventory inventory;
-  @Inject private MonitoringService monitors;
-  @Inject private RegionMoveService moving;
+  @Inject private MonitoringService monitoring;
+  @Inject private RegionMoveService moveService;
   @Inject private Time time;
   @Inject private WalRemovalMetrics walRemoval;
 
@@ -66,25 +66,25 @@ class ClusterMetrics {
       this.view = view;
     }
 
-    private void update(ClusterView latest) {
-      view = latest;
+    private void update(ClusterView latestView) {
+      view = latestView;
       if (lagGauges != null) {
-        latest.nodes().forEach(lagGauges::update);
+        latestView.nodes().forEach(lagGauges::update);
       }
     }
 
     /** Whether the gauges that there are say all of the other view. */
-    boolean covers(ClusterView other) {
-      return places(view).equals(places(other));
+    boolean hasSameSeries(ClusterView other) {
+      return seriesKeys(view).equals(seriesKeys(other));
     }
 
-    private static Set<List<Object>> places(ClusterView view) {
+    private static Set<List<Object>> seriesKeys(ClusterView view) {
       return view.nodes().stream()
           .map(node -> List.<Object>of(node.id(), node.name(), node.region(), isSwitchedOff(node)))
           .collect(Collectors.toUnmodifiableSet());
     }
 
-    double of(NodeId id, ToDoubleFunction<NodeView> value) {
+    double nodeValue(NodeId id, ToDoubleFunction<NodeView> value) {
       return view.nodes().stream()
           .filter(node -> node.id().equals(id))
           .mapToDouble(value)
@@ -93,105 +93,108 @@ class ClusterMetrics {
     }
   }
 
-  void changed(@Observes ClusterViewChanged changed) {
+  void onChanged(@Observes ClusterViewChanged changed) {
     ClusterView view = changed.view();
     sources.compute(
         view.name(),
         (_, before) -> {
-          if (before != null && before.covers(view)) {
+          if (before != null && before.hasSameSeries(view)) {
             before.update(view);
             return before;
           }
-          GaugeSource fresh = new GaugeSource(view);
-          MetricRegistry registry = emptied(view.name());
-          ofCluster(registry, fresh);
-          view.nodes().forEach(node -> ofNode(registry, fresh, node));
-          view.nodes().forEach(node -> walRemoval.register(registry, () -> fresh.view, node));
-          view.nodes().stream().map(NodeView::region).filter(regions::add).forEach(this::ofRegion);
-          fresh.lagGauges = new LagGauges(registry, fresh, view.name());
-          fresh.update(view);
-          return fresh;
+          GaugeSource source = new GaugeSource(view);
+          MetricRegistry registry = clearRegistry(view.name());
+          registerClusterGauges(registry, source);
+          view.nodes().forEach(node -> registerNodeGauges(registry, source, node));
+          view.nodes().forEach(node -> walRemoval.register(registry, () -> source.view, node));
+          view.nodes().stream()
+              .map(NodeView::region)
+              .filter(regions::add)
+              .forEach(this::registerRegionGauge);
+          source.lagGauges = new LagGauges(registry, source, view.name());
+          source.update(view);
+          return source;
         });
   }
 
-  void changed(@Observes InventoryChanged changed) {
+  void onChanged(@Observes InventoryChanged changed) {
     Set<String> names =
         inventory.clusters().stream().map(Cluster::name).collect(Collectors.toUnmodifiableSet());
-    sources.keySet().stream().filter(name -> !names.contains(name)).forEach(this::forget);
+    sources.keySet().stream().filter(name -> !names.contains(name)).forEach(this::removeCluster);
   }
 
   /** Of a region in which no server stands any more it goes on to say 0. */
-  private void ofRegion(String code) {
+  private void registerRegionGauge(String code) {
     registries
-        .of("regions")
+        .forScope("regions")
         .gauge(
             Metadata.builder()
                 .withName("failover_region_closed")
                 .withDescription("1 if the region is evacuated, otherwise 0")
                 .build(),
-            moving,
-            it -> truth(it.closed().contains(code)),
+            moveService,
+            it -> toGaugeValue(it.closed().contains(code)),
             new Tag("region", code));
   }
 
-  private void forget(String cluster) {
+  private void removeCluster(String cluster) {
     sources.computeIfPresent(
         cluster,
         (_, _) -> {
-          emptied(cluster);
+          clearRegistry(cluster);
           return null;
         });
   }
 
-  private MetricRegistry emptied(String cluster) {
-    MetricRegistry registry = registries.of("cluster:" + cluster);
+  private MetricRegistry clearRegistry(String cluster) {
+    MetricRegistry registry = registries.forScope("cluster:" + cluster);
     registry.removeMatching((_, _) -> true);
     return registry;
   }
 
-  private void ofCluster(MetricRegistry registry, GaugeSource cluster) {
+  private void registerClusterGauges(MetricRegistry registry, GaugeSource cluster) {
     Tag name = new Tag("cluster", cluster.view.name());
     for (Diagnosis.Kind kind : Diagnosis.Kind.values()) {
-      gauge(
+      registerGauge(
           registry,
           "failover_cluster_diagnosis",
           "1 for the current diagnosis of the cluster, otherwise 0",
           cluster,
-          it -> truth(it.view.diagnosis().kind() == kind),
+          it -> toGaugeValue(it.view.diagnosis().kind() == kind),
           name,
           new Tag("diagnosis", kind.name().toLowerCase(Locale.ROOT)));
     }
-    gauge(
+    registerGauge(
         registry,
         "failover_cluster_ready",
         "1 if the cluster is ready for automatic failover, otherwise 0",
         cluster,
         it ->
-            readying
+            readinessService
                 .latest(it.view.id())
-                .map(checks -> ready(it.view, checks, predictions::isReady))
+                .map(readiness -> readinessValue(it.view, readiness, predictions::isReady))
                 .orElse(UNKNOWN),
         name);
-    gauge(
+    registerGauge(
         registry,
         "failover_cluster_paused",
         "1 while automatic failover is paused",
         cluster,
-        it -> truth(it.view.paused()),
+        it -> toGaugeValue(it.view.paused()),
         name);
-    gauge(
+    registerGauge(
         registry,
         "failover_cluster_term",
         "How many failovers and switchovers the cluster has had",
         cluster,
         it -> (double) it.view.term(),
         name);
-    gauge(
+    registerGauge(
         registry,
         "failover_cluster_commit_seconds",
         "Commit latency of the last write probe on the primary",
         cluster,
-        it -> seconds(monitors.commitTime(it.view.id(), time.nanoTime()).orElse(null)),
+        it -> seconds(monitoring.commitTime(it.view.id(), time.nanoTime()).orElse(null)),
         name);
   }
 
@@ -200,69 +203,70 @@ class ClusterMetrics {
     return node.state() == NodeState.MAINTENANCE && node.unresponsive();
   }
 
-  static void ofNode(MetricRegistry registry, GaugeSource cluster, NodeView node) {
+  static void registerNodeGauges(MetricRegistry registry, GaugeSource cluster, NodeView node) {
     Tag[] tags = {
       new Tag("cluster", cluster.view.name()),
       new Tag("node", node.name()),
       new Tag("region", node.region())
     };
     if (!isSwitchedOff(node)) {
-      gauge(
+      registerGauge(
           registry,
           "failover_node_up",
           "1 if the server responds, otherwise 0",
           cluster,
           it ->
-              it.of(
-                  node.id(), now -> truth(!now.unresponsive() && now.state() != NodeState.UNKNOWN)),
+              it.nodeValue(
+                  node.id(),
+                  now -> toGaugeValue(!now.unresponsive() && now.state() != NodeState.UNKNOWN)),
           tags);
     }
     for (String role : ROLES) {
-      gauge(
+      registerGauge(
           registry,
           "failover_node_role",
           "1 for the current role of the server, otherwise 0",
           cluster,
-          it -> it.of(node.id(), now -> truth(now.role().equals(role))),
+          it -> it.nodeValue(node.id(), now -> toGaugeValue(now.role().equals(role))),
           tags[0],
           tags[1],
           tags[2],
           new Tag("role", role));
     }
-    gauge(
+    registerGauge(
         registry,
         "failover_node_replication_lag_seconds",
         "Replay lag of the standby in seconds",
         cluster,
-        it -> it.of(node.id(), now -> seconds(now.lagTime())),
+        it -> it.nodeValue(node.id(), now -> seconds(now.lagTime())),
         tags);
-    gauge(
+    registerGauge(
         registry,
         "failover_node_replication_lag_bytes",
         "Replay lag of the standby in bytes of WAL",
         cluster,
-        it -> it.of(node.id(), now -> now.lagBytes() == null ? UNKNOWN : now.lagBytes()),
+        it -> it.nodeValue(node.id(), now -> now.lagBytes() == null ? UNKNOWN : now.lagBytes()),
         tags);
-    gauge(
+    registerGauge(
         registry,
         "failover_node_wal_bytes_per_second",
         "WAL that the primary wrote per second during the last minute",
         cluster,
         it ->
-            it.of(
+            it.nodeValue(
                 node.id(),
                 now -> now.walBytesPerSecond() == null ? UNKNOWN : now.walBytesPerSecond()),
         tags);
-    gauge(
+    registerGauge(
         registry,
         "failover_node_probe_seconds",
         "Round-trip time of the last probe",
         cluster,
-        it -> it.of(node.id(), now -> seconds(now.roundTrip())),
+        it -> it.nodeValue(node.id(), now -> seconds(now.roundTrip())),
         tags);
   }
 
-  private static void gauge(
+  private static void registerGauge(
       MetricRegistry registry,
       String name,
       String help,
@@ -274,14 +278,15 @@ class ClusterMetrics {
   }
 
   /** Readiness does not apply to a monitor-only or standby cluster. */
-  static Double ready(ClusterView view, Readiness checks, Predicate<ClusterId> verdictIsReady) {
-    return checks.watchedOnly() || view.diagnosis().kind() == Diagnosis.Kind.FOLLOWING
+  static Double readinessValue(
+      ClusterView view, Readiness readiness, Predicate<ClusterId> verdictIsReady) {
+    return readiness.watchedOnly() || view.diagnosis().kind() == Diagnosis.Kind.FOLLOWING
         ? UNKNOWN
-        : truth(verdictIsReady.test(view.id()));
+        : toGaugeValue(verdictIsReady.test(view.id()));
   }
 
-  private static double truth(boolean is) {
-    return is ? 1 : 0;
+  private static double toGaugeValue(boolean condition) {
+    return condition ? 1 : 0;
   }
 
   static double seconds(@Nullable Duration duration) {

@@ -28,7 +28,7 @@ import org.failoverdashboard.monitoring.api.views.NodeState;
 public class FleetMetrics {
   @Inject private MetricRegistry registry;
   @Inject private LiveClusterViews live;
-  @Inject private ReadinessService readying;
+  @Inject private ReadinessService readinessService;
   @Inject private PredictionService predictions;
   @Inject private ControlDatabase database;
   @Inject private RedisHealth redis;
@@ -36,15 +36,16 @@ public class FleetMetrics {
 
   void register(@Observes @Initialized(ApplicationScoped.class) Object start) {
     for (NodeState state : NodeState.values()) {
-      gauge("failover_nodes", "Nodes in this state", "state", state, now -> nodes(now, state));
+      registerGauge(
+          "failover_nodes", "Nodes in this state", "state", state, now -> countNodes(now, state));
     }
     for (Diagnosis.Kind kind : Diagnosis.Kind.values()) {
-      gauge(
+      registerGauge(
           "failover_clusters",
           "Clusters with this diagnosis",
           "diagnosis",
           kind,
-          now -> clusters(now, kind));
+          now -> countClusters(now, kind));
     }
     for (Incident.State state : List.of(Incident.State.RUNNING, Incident.State.BLOCKED)) {
       registry.gauge(
@@ -54,42 +55,43 @@ public class FleetMetrics {
           it -> it.running().stream().filter(incident -> incident.state() == state).count(),
           new Tag("state", state.name().toLowerCase(Locale.ROOT)));
     }
-    readiness();
-    dependency(
+    registerReadinessGauges();
+    registerDependencyGauge(
         "control-database",
         database,
         it -> it.status().state() == ControlDatabase.State.READY ? 1 : 0);
-    dependency("redis", redis, it -> it.available() ? 1 : 0);
+    registerDependencyGauge("redis", redis, it -> it.available() ? 1 : 0);
   }
 
-  private <T> void dependency(String name, T part, Function<T, Integer> up) {
+  private <T> void registerDependencyGauge(
+      String name, T dependency, Function<T, Integer> availability) {
     registry.gauge(
         metadata("failover_dependency_up", "1 if the dependency is reachable, otherwise 0"),
-        part,
-        up,
+        dependency,
+        availability,
         new Tag("dependency", name));
   }
 
-  private void readiness() {
+  private void registerReadinessGauges() {
     registry.gauge(
         metadata("failover_clusters_ready", "Clusters that are ready for automatic failover"),
         live,
         it -> it.clusters().stream().filter(view -> predictions.isReady(view.id())).count());
-    for (String check : readying.checks()) {
+    for (String checkName : readinessService.checks()) {
       registry.gauge(
           metadata(
               "failover_readiness_findings",
               "Findings of this readiness check; see docs/reference/rules-and-checks.md"),
-          readying,
-          it -> findings(it, check),
-          new Tag("check", check));
+          readinessService,
+          it -> countFindings(it, checkName),
+          new Tag("check", checkName));
     }
   }
 
-  private static long findings(ReadinessService readying, String check) {
-    return readying.all().stream()
+  private static long countFindings(ReadinessService readinessService, String checkName) {
+    return readinessService.all().stream()
         .flatMap(readiness -> readiness.findings().stream())
-        .filter(finding -> finding.check().equals(check))
+        .filter(finding -> finding.check().equals(checkName))
         .count();
   }
 
@@ -97,13 +99,13 @@ public class FleetMetrics {
     return Metadata.builder().withName(name).withDescription(help).build();
   }
 
-  void happened(@Observes(during = TransactionPhase.AFTER_SUCCESS) DomainEvent event) {
+  void onEvent(@Observes(during = TransactionPhase.AFTER_SUCCESS) DomainEvent event) {
     if (event.type().equals("incident.promoted")) {
       registry.counter("failover_promotions_total", new Tag("stream", event.stream())).inc();
     }
   }
 
-  private void gauge(
+  private void registerGauge(
       String name,
       String help,
       String tag,
@@ -116,14 +118,14 @@ public class FleetMetrics {
         new Tag(tag, value.name().toLowerCase(Locale.ROOT)));
   }
 
-  private static double nodes(LiveClusterViews live, NodeState state) {
+  private static double countNodes(LiveClusterViews live, NodeState state) {
     return live.clusters().stream()
         .flatMap(cluster -> cluster.nodes().stream())
         .filter(node -> node.state() == state)
         .count();
   }
 
-  private static double clusters(LiveClusterViews live, Diagnosis.Kind kind) {
+  private static double countClusters(LiveClusterViews live, Diagnosis.Kind kind) {
     return live.clusters().stream().filter(view -> view.diagnosis().kind() == kind).count();
   }
 }

@@ -22,11 +22,12 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  * otherwise double the series of every healthy node. Not thread-safe.
  */
 final class LagGauges {
-  private static final String CAUSE = "failover_node_replication_lag_cause";
-  private static final String STAGE = "failover_node_replication_lag_stage_bytes";
-  private static final String CATCH_UP = "failover_node_catch_up_seconds";
-  private static final String PROMOTION = "failover_node_promotion_delay_seconds";
-  static final Set<String> NAMES = Set.of(CAUSE, STAGE, CATCH_UP, PROMOTION);
+  private static final String CAUSE_METRIC = "failover_node_replication_lag_cause";
+  private static final String STAGE_METRIC = "failover_node_replication_lag_stage_bytes";
+  private static final String CATCH_UP_METRIC = "failover_node_catch_up_seconds";
+  private static final String PROMOTION_DELAY_METRIC = "failover_node_promotion_delay_seconds";
+  static final Set<String> METRIC_NAMES =
+      Set.of(CAUSE_METRIC, STAGE_METRIC, CATCH_UP_METRIC, PROMOTION_DELAY_METRIC);
 
   private static final Map<String, ToLongFunction<LagStages>> STAGES =
       Map.of(
@@ -42,7 +43,7 @@ final class LagGauges {
   private final MetricRegistry registry;
   private final ClusterMetrics.GaugeSource source;
   private final String cluster;
-  private final Map<NodeId, LagCause> exported = new HashMap<>();
+  private final Map<NodeId, LagCause> exportedCauses = new HashMap<>();
 
   LagGauges(MetricRegistry registry, ClusterMetrics.GaugeSource source, String cluster) {
     this.registry = registry;
@@ -52,40 +53,41 @@ final class LagGauges {
 
   void update(NodeView node) {
     LagCause cause = node.lagAnalysis() == null ? null : node.lagAnalysis().cause();
-    LagCause before = cause == null ? exported.remove(node.id()) : exported.put(node.id(), cause);
+    LagCause before =
+        cause == null ? exportedCauses.remove(node.id()) : exportedCauses.put(node.id(), cause);
     if (cause == before) {
       return;
     }
-    Set<String> obsolete = cause == null ? NAMES : Set.of(CAUSE);
-    registry.removeMatching(
-        (id, _) -> obsolete.contains(id.getName()) && node.name().equals(id.getTags().get("node")));
+    Set<String> obsoleteMetrics = cause == null ? METRIC_NAMES : Set.of(CAUSE_METRIC);
+    registry.removeMatching((id, _) ->
+        obsoleteMetrics.contains(id.getName()) && node.name().equals(id.getTags().get("node")));
     if (cause != null) {
-      gauge(
+      registerGauge(
           node,
-          CAUSE,
+          CAUSE_METRIC,
           "1 for the cause of the standby's lag",
           _ -> 1,
           new Tag("cause", cause.name().toLowerCase(Locale.ROOT)));
     }
     if (before == null) {
       STAGES.forEach((stage, bytes) ->
-          gauge(
+          registerGauge(
               node,
-              STAGE,
+              STAGE_METRIC,
               "Bytes of WAL that wait at each stage of replication",
               it -> it.lagStages() == null ? Double.NaN : bytes.applyAsLong(it.lagStages()),
               new Tag("stage", stage)));
-      gauge(
+      registerGauge(
           node,
-          CATCH_UP,
+          CATCH_UP_METRIC,
           "Estimated time until the standby catches up; +Inf if it is not catching up",
           it ->
               forecast(it).trend() == Trend.NOT_CATCHING_UP
                   ? Double.POSITIVE_INFINITY
                   : ClusterMetrics.seconds(forecast(it).catchUp()));
-      gauge(
+      registerGauge(
           node,
-          PROMOTION,
+          PROMOTION_DELAY_METRIC,
           "Estimated time that replay would add to a failover to the standby",
           it -> ClusterMetrics.seconds(forecast(it).failoverDelay()));
     }
@@ -95,20 +97,20 @@ final class LagGauges {
     return node.lagAnalysis() == null ? LagForecast.UNKNOWN : node.lagAnalysis().forecast();
   }
 
-  private void gauge(
-      NodeView node, String name, String help, ToDoubleFunction<NodeView> value, Tag... extra) {
+  private void registerGauge(
+      NodeView node, String name, String help, ToDoubleFunction<NodeView> value, Tag... extraTags) {
     Tag[] tags =
         Stream.concat(
                 Stream.of(
                     new Tag("cluster", cluster),
                     new Tag("node", node.name()),
                     new Tag("region", node.region())),
-                Stream.of(extra))
+                Stream.of(extraTags))
             .toArray(Tag[]::new);
     registry.gauge(
         Metadata.builder().withName(name).withDescription(help).build(),
         source,
-        it -> it.of(node.id(), value),
+        it -> it.nodeValue(node.id(), value),
         tags);
   }
 }

@@ -31,7 +31,7 @@ import org.failoverdashboard.history.api.incidents.IncidentChanged;
 @ApplicationScoped
 class OutageMetrics {
   /** Exceeds the number of concurrent incidents. An ended incident can be reported again. */
-  private static final int REMEMBERED = 4_096;
+  private static final int MAX_TRACKED_INCIDENTS = 4_096;
 
   /** What came of an incident for those who write. */
   enum Outcome {
@@ -51,7 +51,7 @@ class OutageMetrics {
 
   @Inject private MetricRegistry registry;
   @Inject private Time time;
-  private volatile Instant started = Instant.MAX;
+  private volatile Instant startedAt = Instant.MAX;
   private final Map<Case, Timer> outages = new ConcurrentHashMap<>();
 
   /** Cached, because each registry lookup scans all series of the metric. */
@@ -65,7 +65,7 @@ class OutageMetrics {
 
                 @Override
                 protected boolean removeEldestEntry(Map.Entry<Counted, Boolean> eldest) {
-                  return size() > REMEMBERED;
+                  return size() > MAX_TRACKED_INCIDENTS;
                 }
               }));
 
@@ -73,18 +73,18 @@ class OutageMetrics {
    * Registers all series at startup, because Prometheus sees no increase in a new series. Replayed
    * earlier incidents are ignored.
    */
-  void register(@Observes Startup starting) {
-    started = time.now();
+  void register(@Observes Startup startup) {
+    startedAt = time.now();
     for (Incident.Kind kind : Incident.Kind.values()) {
       for (Outcome outcome : Outcome.values()) {
-        outages.put(new Case(kind, outcome), outage(kind, outcome));
+        outages.put(new Case(kind, outcome), outageTimer(kind, outcome));
       }
     }
   }
 
-  void changed(@Observes IncidentChanged changed) {
+  void onIncidentChanged(@Observes IncidentChanged changed) {
     Incident incident = changed.incident();
-    if (incident.phases().isEmpty() || incident.phases().getLast().at().isBefore(started)) {
+    if (incident.phases().isEmpty() || incident.phases().getLast().at().isBefore(startedAt)) {
       return;
     }
     outcome(incident)
@@ -103,19 +103,19 @@ class OutageMetrics {
     };
   }
 
-  private Timer outage(Incident.Kind kind, Outcome outcome) {
+  private Timer outageTimer(Incident.Kind kind, Outcome outcome) {
     return registry.timer(
         Metadata.builder()
             .withName("failover_outage")
             .withDescription("Write downtime by incident kind and outcome")
             .build(),
-        new Tag("kind", word(kind)),
-        new Tag("outcome", word(outcome)));
+        new Tag("kind", tagValue(kind)),
+        new Tag("outcome", tagValue(outcome)));
   }
 
   private void count(Incident incident, Outcome outcome) {
     Objects.requireNonNull(outages.get(new Case(incident.kind(), outcome)))
-        .update(lasted(incident));
+        .update(outageDuration(incident));
     counters
         .computeIfAbsent(new Series(incident.cluster(), incident.kind(), outcome), this::counter)
         .inc();
@@ -128,17 +128,17 @@ class OutageMetrics {
             .withDescription("Incidents by cluster, kind and outcome")
             .build(),
         new Tag("cluster", series.cluster()),
-        new Tag("kind", word(series.kind())),
-        new Tag("outcome", word(series.outcome())));
+        new Tag("kind", tagValue(series.kind())),
+        new Tag("outcome", tagValue(series.outcome())));
   }
 
-  private static Duration lasted(Incident incident) {
+  private static Duration outageDuration(Incident incident) {
     Long rto = incident.rtoMs();
     double millis = rto == null ? incident.phases().getLast().elapsedMs() : rto;
     return Duration.ofNanos(Math.round(millis * 1e6));
   }
 
-  private static String word(Enum<?> value) {
+  private static String tagValue(Enum<?> value) {
     return value.name().toLowerCase(Locale.ROOT);
   }
 }

@@ -23,9 +23,9 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 /** Exports metrics for probe latency and probe failures. */
 @ApplicationScoped
 public class ProbeMetrics {
-  private final Map<NodeId, Long> counted = new ConcurrentHashMap<>();
+  private final Map<NodeId, Long> lastCountedNanos = new ConcurrentHashMap<>();
   private final Map<FailureKind, Counter> failures = new EnumMap<>(FailureKind.class);
-  private Timer answers;
+  private Timer roundTripTimer;
 
   /** For the container's proxy only. */
   @SuppressWarnings("NullAway.Init")
@@ -44,7 +44,7 @@ public class ProbeMetrics {
                   .build(),
               new Tag("kind", kind.name().toLowerCase(Locale.ROOT))));
     }
-    this.answers =
+    this.roundTripTimer =
         registry.timer(
             Metadata.builder()
                 .withName("failover_probe")
@@ -53,8 +53,8 @@ public class ProbeMetrics {
   }
 
   /** Counts only new observations, because each event contains the whole cluster. */
-  void observed(@Observes ClusterObserved seen) {
-    for (NodeObservations node : seen.observations().nodes()) {
+  void onObserved(@Observes ClusterObserved observed) {
+    for (NodeObservations node : observed.observations().nodes()) {
       Observation latest = node.latest();
       if (latest != null && isNew(latest)) {
         count(latest.result());
@@ -63,13 +63,13 @@ public class ProbeMetrics {
   }
 
   private boolean isNew(Observation latest) {
-    Long before = counted.put(latest.node(), latest.atNanos());
+    Long before = lastCountedNanos.put(latest.node(), latest.atNanos());
     return before == null || before != latest.atNanos();
   }
 
   private void count(ProbeResult result) {
     switch (result) {
-      case ProbeResult.Answered(var state) -> answers.update(state.roundTrip());
+      case ProbeResult.Answered(var state) -> roundTripTimer.update(state.roundTrip());
       case ProbeResult.Failed(FailureKind kind, _, _) ->
           Objects.requireNonNull(failures.get(kind)).inc();
     }

@@ -29,10 +29,10 @@ public class PrometheusDiscoveryServlet extends HttpServlet {
   private static final long serialVersionUID = 1;
 
   /** That of postgres_exporter, as Prometheus' list of ports has it. */
-  private static final String USUAL_PORT = "9187";
+  private static final String DEFAULT_PORT = "9187";
 
-  private static final int LAST_PORT = 65_535;
-  private static final Problem NO_PORT =
+  private static final int MAX_PORT = 65_535;
+  private static final Problem INVALID_PORT =
       Problem.of(
           "invalid-input",
           HttpServletResponse.SC_BAD_REQUEST,
@@ -53,12 +53,12 @@ public class PrometheusDiscoveryServlet extends HttpServlet {
       throws IOException {
     Optional<Integer> port =
         Optional.ofNullable(request.getParameter("port"))
-            .or(() -> Optional.of(USUAL_PORT))
+            .or(() -> Optional.of(DEFAULT_PORT))
             .filter(text -> text.matches("\\d{1,5}"))
             .map(Integer::valueOf)
-            .filter(number -> number > 0 && number <= LAST_PORT);
+            .filter(number -> number > 0 && number <= MAX_PORT);
     if (port.isEmpty()) {
-      problems.write(NO_PORT, request, response);
+      problems.write(INVALID_PORT, request, response);
       return;
     }
     response.setContentType(MediaType.APPLICATION_JSON);

@@ -39,8 +39,8 @@ public class PushMetrics {
                 .build());
   }
 
-  public void sessions(int open) {
-    sessions.set(open);
+  public void sessions(int openSessions) {
+    sessions.set(openSessions);
   }
 
   public void sent(long nanos) {

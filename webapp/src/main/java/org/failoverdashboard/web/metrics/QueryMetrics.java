@@ -13,18 +13,21 @@ import org.failoverdashboard.regions.api.edits.QueryCacheStats;
 @ApplicationScoped
 public class QueryMetrics {
   @Inject private MetricRegistry registry;
-  @Inject private QueryCacheStats counts;
+  @Inject private QueryCacheStats cacheStats;
 
   void register(@Observes @Initialized(ApplicationScoped.class) Object start) {
-    gauge("failover_query_cache_hits", "Queries served from the cache", QueryCacheStats::hits);
-    gauge("failover_query_cache_misses", "Queries that missed the cache", QueryCacheStats::misses);
-    gauge("failover_query_cache_entries", "Entries in the query cache", QueryCacheStats::entries);
+    registerGauge(
+        "failover_query_cache_hits", "Queries served from the cache", QueryCacheStats::hits);
+    registerGauge(
+        "failover_query_cache_misses", "Queries that missed the cache", QueryCacheStats::misses);
+    registerGauge(
+        "failover_query_cache_entries", "Entries in the query cache", QueryCacheStats::entries);
   }
 
-  private void gauge(String name, String help, ToDoubleFunction<QueryCacheStats> value) {
+  private void registerGauge(String name, String help, ToDoubleFunction<QueryCacheStats> value) {
     registry.gauge(
         Metadata.builder().withName(name).withDescription(help).build(),
-        counts,
+        cacheStats,
         value::applyAsDouble);
   }
 }

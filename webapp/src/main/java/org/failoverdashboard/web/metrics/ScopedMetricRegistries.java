@@ -25,7 +25,7 @@ class ScopedMetricRegistries {
   @Inject private BeanManager beans;
 
   /** The one of that scope, which is also the label {@code mp_scope}; made where there is none. */
-  MetricRegistry of(String scope) {
+  MetricRegistry forScope(String scope) {
     CreationalContext<?> context = beans.createCreationalContext(null);
     return (MetricRegistry) beans.getInjectableReference(new Place(scope), context);
   }

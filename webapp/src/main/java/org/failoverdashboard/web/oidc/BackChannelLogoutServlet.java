@@ -35,27 +35,27 @@ public class BackChannelLogoutServlet extends HttpServlet {
 
   @Inject private transient OidcConfiguration oidcConfiguration;
   @Inject private transient SessionService sessionService;
-  @Inject private transient SignInFailureReporter refusals;
+  @Inject private transient SignInFailureReporter failureReporter;
   @Inject private transient AuthenticationEvents events;
 
   @Override
   protected void doPost(HttpServletRequest request, HttpServletResponse response)
       throws IOException {
-    Optional<OidcClient> ready = oidcConfiguration.ready();
-    if (ready.isEmpty()) {
+    Optional<OidcClient> client = oidcConfiguration.client();
+    if (client.isEmpty()) {
       response.sendError(HttpServletResponse.SC_NOT_FOUND);
       return;
     }
-    String issuer = ready.get().settings().issuer();
+    String issuer = client.get().settings().issuer();
     try {
-      ProviderLogout logout = read(ready.get(), request.getParameter("logout_token"));
-      sessionService.endByProviderLogout(logout).forEach(person -> recordEvent(person, issuer));
-      answer(HttpServletResponse.SC_OK, "{}", response);
-    } catch (ControlDatabaseException away) {
-      answer(HttpServletResponse.SC_SERVICE_UNAVAILABLE, "{}", response);
+      ProviderLogout logout = parseLogoutToken(client.get(), request.getParameter("logout_token"));
+      sessionService.endByProviderLogout(logout).forEach(username -> recordEvent(username, issuer));
+      sendJson(HttpServletResponse.SC_OK, "{}", response);
+    } catch (ControlDatabaseException unavailable) {
+      sendJson(HttpServletResponse.SC_SERVICE_UNAVAILABLE, "{}", response);
     } catch (SignInRefusedException refused) {
-      refusals.report(refused, issuer, request.getRemoteAddr());
-      answer(
+      failureReporter.report(refused, issuer, request.getRemoteAddr());
+      sendJson(
           HttpServletResponse.SC_BAD_REQUEST,
           "{\"error\":\"invalid_request\",\"error_description\":\"The logout token is"
               + " invalid.\"}",
@@ -63,32 +63,35 @@ public class BackChannelLogoutServlet extends HttpServlet {
     }
   }
 
-  private static ProviderLogout read(OidcClient oidcClient, @Nullable String token)
+  private static ProviderLogout parseLogoutToken(OidcClient oidcClient, @Nullable String token)
       throws SignInRefusedException {
     OidcProvider provider = oidcClient.provider();
     try {
       LogoutTokenClaimsSet claims =
-          provider.logoutTokens().validate(JWTParser.parse(String.valueOf(token)));
+          provider.logoutTokenValidator().validate(JWTParser.parse(String.valueOf(token)));
       Subject subject = claims.getSubject();
       SessionID session = claims.getSessionID();
       return new ProviderLogout(
           claims.getIssuer().getValue(),
           subject == null ? null : subject.getValue(),
           session == null ? null : session.getValue());
-    } catch (BadJOSEException | JOSEException | ParseException | IllegalArgumentException forged) {
+    } catch (BadJOSEException
+        | JOSEException
+        | ParseException
+        | IllegalArgumentException invalidToken) {
       throw new SignInRefusedException(SignInRefusal.INVALID, "Received an invalid logout token");
     }
   }
 
-  private void recordEvent(String person, String issuer) {
+  private void recordEvent(String username, String issuer) {
     events.record(
         "access.session.ended",
-        Actor.person(person),
-        issuer + " ended a session of " + person,
-        Map.of("person", person, "issuer", issuer));
+        Actor.person(username),
+        issuer + " ended a session of " + username,
+        Map.of("person", username, "issuer", issuer));
   }
 
-  private static void answer(int status, String json, HttpServletResponse response)
+  private static void sendJson(int status, String json, HttpServletResponse response)
       throws IOException {
     response.setStatus(status);
     response.setContentType("application/json");

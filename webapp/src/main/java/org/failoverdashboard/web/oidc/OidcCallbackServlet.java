@@ -40,38 +40,39 @@ public class OidcCallbackServlet extends HttpServlet {
   static final String PATH = "/oidc/callback";
 
   private static final long serialVersionUID = 1;
-  private static final int MOST = 12;
-  private static final int MOST_OF_ONE = 6;
+  private static final int MAX_CONCURRENT = 12;
+  private static final int MAX_CONCURRENT_PER_ADDRESS = 6;
 
   private final transient ConcurrencyLimiter concurrencyLimiter =
-      new ConcurrencyLimiter(MOST, MOST_OF_ONE);
+      new ConcurrencyLimiter(MAX_CONCURRENT, MAX_CONCURRENT_PER_ADDRESS);
 
   @Inject private transient OidcConfiguration oidcConfiguration;
   @Inject private transient SecretCipher secretCipher;
-  @Inject private transient ExternalUserService people;
+  @Inject private transient ExternalUserService externalUsers;
   @Inject private transient BrowserSessions sessions;
   @Inject private transient AuthenticationEvents events;
   @Inject private transient Time time;
-  @Inject private transient SignInFailureReporter refusals;
+  @Inject private transient SignInFailureReporter failureReporter;
 
   @Override
   protected void doGet(HttpServletRequest request, HttpServletResponse response)
       throws IOException {
-    Optional<OidcClient> ready = oidcConfiguration.ready();
-    if (ready.isEmpty()) {
+    Optional<OidcClient> client = oidcConfiguration.client();
+    if (client.isEmpty()) {
       response.sendError(HttpServletResponse.SC_NOT_FOUND);
       return;
     }
     try {
-      String next = arrive(ready.get(), request, response);
+      String next = handleCallback(client.get(), request, response);
       String to = next.isEmpty() ? request.getContextPath() + "/" : next;
       PlainPage.refreshTo(to, "You are signed in. Continue", request, response);
     } catch (SignInRefusedException refused) {
-      refusals.reportAndRedirect(refused, ready.get().settings().issuer(), request, response);
+      failureReporter.reportAndRedirect(
+          refused, client.get().settings().issuer(), request, response);
     }
   }
 
-  private String arrive(
+  private String handleCallback(
       OidcClient oidcClient, HttpServletRequest request, HttpServletResponse response)
       throws SignInRefusedException {
     String address = request.getRemoteAddr();
@@ -80,15 +81,15 @@ public class OidcCallbackServlet extends HttpServlet {
     }
     try {
       return signIn(oidcClient, request, response);
-    } catch (ControlDatabaseException away) {
+    } catch (ControlDatabaseException unavailable) {
       throw new SignInRefusedException(
-          SignInRefusal.DATABASE_AWAY, String.valueOf(away.getMessage()));
-    } catch (RuntimeException failed) {
-      if (ProblemFactory.isDatabaseUnavailable(failed)) {
+          SignInRefusal.DATABASE_AWAY, String.valueOf(unavailable.getMessage()));
+    } catch (RuntimeException failure) {
+      if (ProblemFactory.isDatabaseUnavailable(failure)) {
         throw new SignInRefusedException(
             SignInRefusal.DATABASE_AWAY, "The control database is unavailable");
       }
-      throw failed;
+      throw failure;
     } finally {
       concurrencyLimiter.release(address);
     }
@@ -99,21 +100,28 @@ public class OidcCallbackServlet extends HttpServlet {
       OidcClient oidcClient, HttpServletRequest request, HttpServletResponse response)
       throws SignInRefusedException {
     OidcLoginState oidcLoginState =
-        OidcLoginState.take(secretCipher, request, response)
+        OidcLoginState.takeFromCookie(secretCipher, request, response)
             .orElseThrow(() ->
                 new SignInRefusedException(
                     SignInRefusal.STALE, "No sign-in was started in this browser"));
-    URI back = oidcClient.address(PATH, request);
-    var answer = oidcLoginState.validateCallback(oidcClient, back, brought(request), time.now());
+    URI redirectUri = oidcClient.publicUrl(PATH, request);
+    var authResponse =
+        oidcLoginState.validateCallback(
+            oidcClient, redirectUri, queryParameters(request), time.now());
     var verifiedIdToken =
         oidcClient
             .exchange()
-            .exchange(oidcClient.provider(), answer.getAuthorizationCode(), oidcLoginState, back);
-    Identity who =
-        ExternalUserRules.admitted(people.register(toUser(oidcClient, verifiedIdToken, people)));
+            .exchange(
+                oidcClient.provider(),
+                authResponse.getAuthorizationCode(),
+                oidcLoginState,
+                redirectUri);
+    Identity identity =
+        ExternalUserRules.admitted(
+            externalUsers.register(toUser(oidcClient, verifiedIdToken, externalUsers)));
     sessions.beginExternal(
-        who, oidcClient.settings().life(), origin(verifiedIdToken), request, response);
-    events.signedIn(who, request.getRemoteAddr());
+        identity, oidcClient.settings().life(), toOidcSession(verifiedIdToken), request, response);
+    events.signedIn(identity, request.getRemoteAddr());
     return oidcLoginState.next();
   }
 
@@ -121,20 +129,21 @@ public class OidcCallbackServlet extends HttpServlet {
   static ExternalUser toUser(
       OidcClient oidcClient,
       OidcCodeExchange.VerifiedIdToken verifiedIdToken,
-      ExternalUserService known)
+      ExternalUserService userService)
       throws SignInRefusedException {
     try {
       return oidcClient.claims().toUser(verifiedIdToken);
     } catch (SignInRefusedException refused) {
       if (refused.refusal() == SignInRefusal.NO_ROLE) {
         IDTokenClaimsSet claims = verifiedIdToken.claims();
-        known.revokeAllPermissions(claims.getIssuer().getValue(), claims.getSubject().getValue());
+        userService.revokeAllPermissions(
+            claims.getIssuer().getValue(), claims.getSubject().getValue());
       }
       throw refused;
     }
   }
 
-  private static OidcSession origin(OidcCodeExchange.VerifiedIdToken verifiedIdToken) {
+  private static OidcSession toOidcSession(OidcCodeExchange.VerifiedIdToken verifiedIdToken) {
     IDTokenClaimsSet claims = verifiedIdToken.claims();
     @Nullable SessionID session = claims.getSessionID();
     return new OidcSession(
@@ -144,8 +153,8 @@ public class OidcCallbackServlet extends HttpServlet {
         verifiedIdToken.token());
   }
 
-  private static Map<String, List<String>> brought(HttpServletRequest request) {
+  private static Map<String, List<String>> queryParameters(HttpServletRequest request) {
     return request.getParameterMap().entrySet().stream()
-        .collect(Collectors.toMap(Map.Entry::getKey, each -> List.of(each.getValue())));
+        .collect(Collectors.toMap(Map.Entry::getKey, entry -> List.of(entry.getValue())));
   }
 }

@@ -31,13 +31,13 @@ final class OidcClaimMapper {
   }
 
   private ExternalUser toUser(IDTokenClaimsSet claims) throws SignInRefusedException {
-    Map<String, Object> all = claims.toJSONObject();
+    Map<String, Object> claimMap = claims.toJSONObject();
     String issuer = claims.getIssuer().getValue();
     String subject = claims.getSubject().getValue();
-    String name = name(all);
-    List<String> groups = texts(found(all, settings.groups()).orElse(null));
+    String name = username(claimMap);
+    List<String> groups = toStrings(findClaim(claimMap, settings.groups()).orElse(null));
     List<RoleGrant> grants = settings.roles().grants(groups);
-    if (groups.isEmpty() && leavesOutGroups(all)) {
+    if (groups.isEmpty() && hasGroupsOverage(claimMap)) {
       throw new SignInRefusedException(
           SignInRefusal.TOO_MANY_GROUPS,
           "The identity provider omitted the groups because there are too many",
@@ -56,61 +56,64 @@ final class OidcClaimMapper {
 
   /** Returns whether the claims include the name and the groups. */
   boolean hasNameAndGroups(IDTokenClaimsSet claims) {
-    Map<String, Object> all = claims.toJSONObject();
-    return found(all, settings.name()).isPresent()
-        && (found(all, settings.groups()).isPresent() || leavesOutGroups(all));
+    Map<String, Object> claimMap = claims.toJSONObject();
+    return findClaim(claimMap, settings.name()).isPresent()
+        && (findClaim(claimMap, settings.groups()).isPresent() || hasGroupsOverage(claimMap));
   }
 
   /**
    * Entra ID omits the groups of a user with more than 200 and sets a marker (Microsoft identity
    * platform, "Groups overage claim").
    */
-  private boolean leavesOutGroups(Map<String, Object> all) {
-    return (all.containsKey("hasgroups") && settings.groups().equals("groups"))
-        || (all.get("_claim_names") instanceof Map<?, ?> elsewhere
-            && elsewhere.containsKey(settings.groups()));
+  private boolean hasGroupsOverage(Map<String, Object> claimMap) {
+    return (claimMap.containsKey("hasgroups") && settings.groups().equals("groups"))
+        || (claimMap.get("_claim_names") instanceof Map<?, ?> claimNames
+            && claimNames.containsKey(settings.groups()));
   }
 
   /**
    * Returns a name such as {@code jane~sso.example.com}. Local usernames cannot contain the tilde.
    */
-  private String name(Map<String, Object> all) throws SignInRefusedException {
-    Object said = found(all, settings.name()).orElse(null);
-    String name = said instanceof String text ? ExternalUserRules.name(text) : "";
+  private String username(Map<String, Object> claimMap) throws SignInRefusedException {
+    Object claimValue = findClaim(claimMap, settings.name()).orElse(null);
+    String name = claimValue instanceof String text ? ExternalUserRules.name(text) : "";
     if (name.isEmpty()) {
       throw new SignInRefusedException(
           SignInRefusal.NO_NAME,
-          "The claim " + settings.name() + " contains no valid username: " + kind(said));
+          "The claim "
+              + settings.name()
+              + " contains no valid username: "
+              + describeInvalidName(claimValue));
     }
     return name + "~" + settings.label();
   }
 
-  private static String kind(@Nullable Object said) {
-    return said == null
+  private static String describeInvalidName(@Nullable Object claimValue) {
+    return claimValue == null
         ? "it is missing"
-        : "letters, digits, " + ExternalUserRules.NAME_SIGNS + " are expected";
+        : "letters, digits, " + ExternalUserRules.ALLOWED_NAME_SYMBOLS + " are expected";
   }
 
   /** Finds a claim by its full name or as a nested path: {@code realm_access.roles}. */
-  private static Optional<Object> found(Map<?, ?> all, String claim) {
-    Object whole = all.get(claim);
+  private static Optional<Object> findClaim(Map<?, ?> claimMap, String claim) {
+    Object exactValue = claimMap.get(claim);
     int dot = claim.indexOf('.');
-    if (whole != null || dot < 0) {
-      return Optional.ofNullable(whole);
+    if (exactValue != null || dot < 0) {
+      return Optional.ofNullable(exactValue);
     }
-    return all.get(claim.substring(0, dot)) instanceof Map<?, ?> inside
-        ? found(inside, claim.substring(dot + 1))
+    return claimMap.get(claim.substring(0, dot)) instanceof Map<?, ?> nested
+        ? findClaim(nested, claim.substring(dot + 1))
         : Optional.empty();
   }
 
   /** Reads a string, a list, or the field names of an object (Zitadel's format for roles). */
-  private static List<String> texts(@Nullable Object value) {
+  private static List<String> toStrings(@Nullable Object value) {
     return switch (value) {
       case null -> List.of();
-      case String one -> List.of(one);
-      case Map<?, ?> fields -> texts(fields.keySet());
-      case Collection<?> many ->
-          many.stream().filter(String.class::isInstance).map(String.class::cast).toList();
+      case String text -> List.of(text);
+      case Map<?, ?> fields -> toStrings(fields.keySet());
+      case Collection<?> values ->
+          values.stream().filter(String.class::isInstance).map(String.class::cast).toList();
       default -> List.of();
     };
   }

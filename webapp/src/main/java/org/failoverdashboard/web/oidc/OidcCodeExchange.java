@@ -60,23 +60,23 @@ final class OidcCodeExchange {
   }
 
   /**
-   * @param back the redirect URI that received the code
+   * @param redirectUri the redirect URI that received the code
    */
   VerifiedIdToken exchange(
-      OidcProvider provider, AuthorizationCode code, OidcLoginState oidcLoginState, URI back)
+      OidcProvider provider, AuthorizationCode code, OidcLoginState oidcLoginState, URI redirectUri)
       throws SignInRefusedException {
-    OIDCTokens tokens = asked(provider, code, oidcLoginState, back).getOIDCTokens();
+    OIDCTokens tokens = requestTokens(provider, code, oidcLoginState, redirectUri).getOIDCTokens();
     JWT token = tokens.getIDToken();
     try {
       IDTokenClaimsSet claims =
-          provider.idTokens().validate(token, new Nonce(oidcLoginState.nonce()));
-      URI place = provider.metadata().getUserInfoEndpointURI();
-      String missing = complete(claims, place, tokens.getAccessToken());
-      return new VerifiedIdToken(claims, token.getParsedString(), missing);
-    } catch (BadJOSEException | JOSEException forged) {
+          provider.idTokenValidator().validate(token, new Nonce(oidcLoginState.nonce()));
+      URI userInfoUri = provider.metadata().getUserInfoEndpointURI();
+      String userInfoProblem = addUserInfoClaims(claims, userInfoUri, tokens.getAccessToken());
+      return new VerifiedIdToken(claims, token.getParsedString(), userInfoProblem);
+    } catch (BadJOSEException | JOSEException invalidToken) {
       throw new SignInRefusedException(
           SignInRefusal.INVALID,
-          "The identity provider's ID token is invalid: " + forged.getMessage());
+          "The identity provider's ID token is invalid: " + invalidToken.getMessage());
     }
   }
 
@@ -84,89 +84,98 @@ final class OidcCodeExchange {
    * Adds claims from UserInfo (OpenID Connect Core 1.0, 5.4). Some providers, such as Authelia and
    * GitLab, send the name and groups only there. Claims in the token take precedence.
    */
-  private String complete(IDTokenClaimsSet claims, @Nullable URI place, AccessToken access)
+  private String addUserInfoClaims(
+      IDTokenClaimsSet claims, @Nullable URI userInfoUri, AccessToken access)
       throws SignInRefusedException {
-    if (place == null || new OidcClaimMapper(settings).hasNameAndGroups(claims)) {
+    if (userInfoUri == null || new OidcClaimMapper(settings).hasNameAndGroups(claims)) {
       return "";
     }
     try {
-      HTTPResponse said = http.send(new UserInfoRequest(place, access).toHTTPRequest());
-      UserInfoResponse answer = UserInfoResponse.parse(said);
-      @Nullable UserInfo told =
-          answer.indicatesSuccess() ? answer.toSuccessResponse().getUserInfo() : null;
-      if (told == null || !told.getSubject().equals(claims.getSubject())) {
-        String why =
-            answer.indicatesSuccess()
+      HTTPResponse httpResponse =
+          http.send(new UserInfoRequest(userInfoUri, access).toHTTPRequest());
+      UserInfoResponse response = UserInfoResponse.parse(httpResponse);
+      @Nullable UserInfo userInfo =
+          response.indicatesSuccess() ? response.toSuccessResponse().getUserInfo() : null;
+      if (userInfo == null || !userInfo.getSubject().equals(claims.getSubject())) {
+        String reason =
+            response.indicatesSuccess()
                 ? "the response is signed or describes another user"
-                : "status " + said.getStatusCode();
-        return "; " + place + " returned no claims for this user: " + why;
+                : "status " + httpResponse.getStatusCode();
+        return "; " + userInfoUri + " returned no claims for this user: " + reason;
       }
-      Map<String, Object> known = claims.toJSONObject();
-      told.toJSONObject().entrySet().stream()
-          .filter(each -> !known.containsKey(each.getKey()))
-          .forEach(each -> claims.setClaim(each.getKey(), each.getValue()));
+      Map<String, Object> existingClaims = claims.toJSONObject();
+      userInfo.toJSONObject().entrySet().stream()
+          .filter(entry -> !existingClaims.containsKey(entry.getKey()))
+          .forEach(entry -> claims.setClaim(entry.getKey(), entry.getValue()));
       return "";
-    } catch (IOException away) {
+    } catch (IOException unavailable) {
       throw new SignInRefusedException(
-          SignInRefusal.AWAY, place + " is unavailable: " + away.getMessage());
-    } catch (ParseException nonsense) {
+          SignInRefusal.AWAY, userInfoUri + " is unavailable: " + unavailable.getMessage());
+    } catch (ParseException malformed) {
       throw new SignInRefusedException(
           SignInRefusal.INVALID,
-          place + " returned an invalid UserInfo response: " + nonsense.getMessage());
+          userInfoUri + " returned an invalid UserInfo response: " + malformed.getMessage());
     }
   }
 
-  private OIDCTokenResponse asked(
-      OidcProvider provider, AuthorizationCode code, OidcLoginState oidcLoginState, URI back)
+  private OIDCTokenResponse requestTokens(
+      OidcProvider provider, AuthorizationCode code, OidcLoginState oidcLoginState, URI redirectUri)
       throws SignInRefusedException {
-    var grant = new AuthorizationCodeGrant(code, back, new CodeVerifier(oidcLoginState.verifier()));
-    TokenResponse answer = sent(request(provider, grant));
-    if (answer.indicatesSuccess()) {
-      return (OIDCTokenResponse) answer.toSuccessResponse();
+    var grant =
+        new AuthorizationCodeGrant(code, redirectUri, new CodeVerifier(oidcLoginState.verifier()));
+    TokenResponse response = send(buildTokenRequest(provider, grant));
+    if (response.indicatesSuccess()) {
+      return (OIDCTokenResponse) response.toSuccessResponse();
     }
     throw new SignInRefusedException(
         SignInRefusal.DENIED,
         "The identity provider rejected the authorization code: "
-            + code(answer.toErrorResponse().getErrorObject()));
+            + safeErrorCode(response.toErrorResponse().getErrorObject()));
   }
 
-  private TokenResponse sent(TokenRequest request) throws SignInRefusedException {
+  private TokenResponse send(TokenRequest request) throws SignInRefusedException {
     try {
       return OIDCTokenResponseParser.parse(http.send(request.toHTTPRequest()));
-    } catch (IOException away) {
+    } catch (IOException unavailable) {
       throw new SignInRefusedException(
-          SignInRefusal.AWAY, request.getEndpointURI() + " is unavailable: " + away.getMessage());
-    } catch (ParseException nonsense) {
+          SignInRefusal.AWAY,
+          request.getEndpointURI() + " is unavailable: " + unavailable.getMessage());
+    } catch (ParseException malformed) {
       throw new SignInRefusedException(
           SignInRefusal.INVALID,
           "The identity provider returned no ID token; the scopes must include openid");
     }
   }
 
-  private TokenRequest request(OidcProvider provider, AuthorizationCodeGrant grant) {
+  private TokenRequest buildTokenRequest(OidcProvider provider, AuthorizationCodeGrant grant) {
     URI endpoint = provider.metadata().getTokenEndpointURI();
     ClientID client = new ClientID(settings.client());
     return settings
         .secret()
-        .map(secret -> new TokenRequest(endpoint, shown(provider, client, secret), grant))
+        .map(secret ->
+            new TokenRequest(endpoint, clientAuthentication(provider, client, secret), grant))
         .orElseGet(() -> new TokenRequest(endpoint, client, grant));
   }
 
   /**
    * Uses {@code client_secret_basic} unless the provider supports only {@code client_secret_post}.
    */
-  private static ClientAuthentication shown(OidcProvider provider, ClientID client, String secret) {
-    List<ClientAuthenticationMethod> known = provider.metadata().getTokenEndpointAuthMethods();
-    boolean post =
-        known != null
-            && !known.contains(ClientAuthenticationMethod.CLIENT_SECRET_BASIC)
-            && known.contains(ClientAuthenticationMethod.CLIENT_SECRET_POST);
-    Secret shown = new Secret(secret);
-    return post ? new ClientSecretPost(client, shown) : new ClientSecretBasic(client, shown);
+  private static ClientAuthentication clientAuthentication(
+      OidcProvider provider, ClientID client, String secret) {
+    List<ClientAuthenticationMethod> supportedMethods =
+        provider.metadata().getTokenEndpointAuthMethods();
+    boolean usePost =
+        supportedMethods != null
+            && !supportedMethods.contains(ClientAuthenticationMethod.CLIENT_SECRET_BASIC)
+            && supportedMethods.contains(ClientAuthenticationMethod.CLIENT_SECRET_POST);
+    Secret clientSecret = new Secret(secret);
+    return usePost
+        ? new ClientSecretPost(client, clientSecret)
+        : new ClientSecretBasic(client, clientSecret);
   }
 
   /** The error code is untrusted, so it is kept only if it has the standard format. */
-  static String code(ErrorObject error) {
+  static String safeErrorCode(ErrorObject error) {
     String code = String.valueOf(error.getCode());
     return code.matches("[a-z_]{1,40}") ? code : "an unknown error";
   }

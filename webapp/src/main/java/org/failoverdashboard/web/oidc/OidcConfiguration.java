@@ -36,22 +36,24 @@ public class OidcConfiguration {
     OidcProvider provider() throws SignInRefusedException {
       try {
         return source.get();
-      } catch (IOException away) {
-        throw new SignInRefusedException(SignInRefusal.AWAY, String.valueOf(away.getMessage()));
+      } catch (IOException unavailable) {
+        throw new SignInRefusedException(
+            SignInRefusal.AWAY, String.valueOf(unavailable.getMessage()));
       }
     }
 
     /** Returns the public URL of a local path. */
-    URI address(String path, HttpServletRequest request) throws SignInRefusedException {
-      String sent = request.getRequestURL().toString();
-      String base =
+    URI publicUrl(String path, HttpServletRequest request) throws SignInRefusedException {
+      String requestUrl = request.getRequestURL().toString();
+      String baseUrl =
           settings
               .own()
               .map(URI::toString)
-              .orElseGet(() -> sent.substring(0, sent.length() - request.getRequestURI().length()));
+              .orElseGet(() ->
+                  requestUrl.substring(0, requestUrl.length() - request.getRequestURI().length()));
       try {
-        return URI.create(base.replaceFirst("/$", "") + request.getContextPath() + path);
-      } catch (IllegalArgumentException nonsense) {
+        return URI.create(baseUrl.replaceFirst("/$", "") + request.getContextPath() + path);
+      } catch (IllegalArgumentException malformed) {
         throw new SignInRefusedException(SignInRefusal.STALE, "The request names no host");
       }
     }
@@ -63,17 +65,18 @@ public class OidcConfiguration {
   private @Nullable OidcClient oidcClient;
   private boolean misconfigured;
 
-  void started(@Observes Startup startup) {
+  void onStartup(@Observes Startup startup) {
     // Observing startup creates this bean, which logs configuration errors.
   }
 
   @PostConstruct
-  void read() {
+  void loadSettings() {
     SettingsReader.Read read = SettingsReader.read(settingValues::lookup);
-    List<String> wrong = new ArrayList<>(read.wrong());
-    read.settings().ifPresent(settings -> prepare(settings, wrong));
-    misconfigured = !wrong.isEmpty();
-    wrong.forEach(each -> LOG.log(System.Logger.Level.ERROR, "OIDC sign-in is disabled: " + each));
+    List<String> errors = new ArrayList<>(read.wrong());
+    read.settings().ifPresent(settings -> prepare(settings, errors));
+    misconfigured = !errors.isEmpty();
+    errors.forEach(
+        error -> LOG.log(System.Logger.Level.ERROR, "OIDC sign-in is disabled: " + error));
     if (!authenticationService.acceptsPasswords() && oidcClient == null) {
       LOG.log(
           System.Logger.Level.ERROR,
@@ -82,26 +85,26 @@ public class OidcConfiguration {
     }
   }
 
-  private void prepare(OidcSettings settings, List<String> wrong) {
+  private void prepare(OidcSettings settings, List<String> errors) {
     try {
-      OidcHttpClient http = OidcHttpClient.trusting(settings.authorities());
+      OidcHttpClient http = OidcHttpClient.withTrustedCa(settings.authorities());
       oidcClient =
           new OidcClient(
               settings,
               new OidcProvider.DiscoveryCache(() -> OidcProvider.discover(settings, http), time),
               new OidcCodeExchange(settings, http),
               new OidcClaimMapper(settings));
-    } catch (IOException unreadable) {
-      wrong.add(
+    } catch (IOException failure) {
+      errors.add(
           "FAILOVER_OIDC_CA_FILE "
               + settings.authorities().orElse("")
               + " cannot be read: "
-              + unreadable.getMessage());
+              + failure.getMessage());
     }
   }
 
   /** Returns empty unless a provider is configured correctly. */
-  Optional<OidcClient> ready() {
+  Optional<OidcClient> client() {
     return Optional.ofNullable(oidcClient);
   }
 
@@ -112,6 +115,6 @@ public class OidcConfiguration {
 
   /** Returns the provider's label for the sign-in button, if there is a provider. */
   public Optional<String> label() {
-    return ready().map(each -> each.settings().label());
+    return client().map(client -> client.settings().label());
   }
 }

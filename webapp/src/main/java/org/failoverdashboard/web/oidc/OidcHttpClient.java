@@ -15,9 +15,9 @@ import org.failoverdashboard.web.company.TlsSocketFactories;
  * a user request is waiting.
  */
 final class OidcHttpClient {
-  private static final int CONNECT_MS = 3_000;
-  private static final int READ_MS = 5_000;
-  private static final int MOST_BYTES = 1 << 20;
+  private static final int CONNECT_TIMEOUT_MS = 3_000;
+  private static final int READ_TIMEOUT_MS = 5_000;
+  private static final int MAX_BYTES = 1 << 20;
   private static final int TOO_MANY_REQUESTS = 429;
 
   private final SSLSocketFactory sockets;
@@ -26,41 +26,42 @@ final class OidcHttpClient {
     this.sockets = sockets;
   }
 
-  static OidcHttpClient trusting(Optional<String> authorities) throws IOException {
-    return new OidcHttpClient(TlsSocketFactories.of(authorities));
+  static OidcHttpClient withTrustedCa(Optional<String> caFile) throws IOException {
+    return new OidcHttpClient(TlsSocketFactories.of(caFile));
   }
 
   /** Returns a retriever for provider resources such as the key set. */
   ResourceRetriever retriever() {
-    return new DefaultResourceRetriever(CONNECT_MS, READ_MS, MOST_BYTES, true, sockets);
+    return new DefaultResourceRetriever(
+        CONNECT_TIMEOUT_MS, READ_TIMEOUT_MS, MAX_BYTES, true, sockets);
   }
 
   /**
    * @throws IOException also for status 429 and 5xx, which say nothing about the user
    */
   HTTPResponse send(HTTPRequest request) throws IOException {
-    request.setConnectTimeout(CONNECT_MS);
-    request.setReadTimeout(READ_MS);
+    request.setConnectTimeout(CONNECT_TIMEOUT_MS);
+    request.setReadTimeout(READ_TIMEOUT_MS);
     request.setFollowRedirects(false);
     request.setSSLSocketFactory(sockets);
-    HTTPResponse answer = request.send();
-    int status = answer.getStatusCode();
+    HTTPResponse response = request.send();
+    int status = response.getStatusCode();
     if (status == TOO_MANY_REQUESTS || status >= HTTPResponse.SC_SERVER_ERROR) {
       throw new IOException("status " + status);
     }
-    return answer;
+    return response;
   }
 
   /**
    * @throws IOException also if the status is not 200
    */
   String read(HTTPRequest request) throws IOException {
-    HTTPResponse answer = send(request);
+    HTTPResponse response = send(request);
     try {
-      answer.ensureStatusCode(HTTPResponse.SC_OK);
+      response.ensureStatusCode(HTTPResponse.SC_OK);
     } catch (ParseException other) {
-      throw new IOException("the server returned status " + answer.getStatusCode(), other);
+      throw new IOException("the server returned status " + response.getStatusCode(), other);
     }
-    return String.valueOf(answer.getBody());
+    return String.valueOf(response.getBody());
   }
 }

@@ -47,15 +47,16 @@ import org.jspecify.annotations.Nullable;
  * @param begunMs the start time in epoch milliseconds
  */
 record OidcLoginState(String state, String nonce, String verifier, String next, long begunMs) {
-  private static final Duration LASTS = Duration.ofMinutes(10);
-  private static final String COOKIE = "failover_journey";
+  private static final Duration LIFETIME = Duration.ofMinutes(10);
+  private static final String COOKIE_NAME = "failover_journey";
 
   /** Binds the ciphertext to this purpose. */
-  private static final UUID PURPOSE = UUID.fromString("6f696463-6a6f-8572-8e65-790000000001");
+  private static final UUID ENCRYPTION_CONTEXT =
+      UUID.fromString("6f696463-6a6f-8572-8e65-790000000001");
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  static OidcLoginState begin(String next, Instant now) {
+  static OidcLoginState create(String next, Instant now) {
     return new OidcLoginState(
         new State().getValue(),
         new Nonce().getValue(),
@@ -67,10 +68,11 @@ record OidcLoginState(String state, String nonce, String verifier, String next, 
   /**
    * Returns the provider's authorization URL.
    *
-   * @param back the redirect URI
-   * @param another true to make the provider prompt for credentials even if the user is signed in
+   * @param redirectUri the redirect URI
+   * @param switchAccount true to make the provider prompt for credentials even if the user is
+   *     signed in
    */
-  URI authorizationUri(OidcClient oidcClient, URI back, boolean another)
+  URI authorizationUri(OidcClient oidcClient, URI redirectUri, boolean switchAccount)
       throws SignInRefusedException {
     OidcSettings settings = oidcClient.settings();
     AuthenticationRequest.Builder request =
@@ -78,53 +80,53 @@ record OidcLoginState(String state, String nonce, String verifier, String next, 
                 ResponseType.CODE,
                 new Scope(settings.scopes().toArray(String[]::new)),
                 new ClientID(settings.client()),
-                back)
+                redirectUri)
             .endpointURI(oidcClient.provider().metadata().getAuthorizationEndpointURI())
             .state(new State(state))
             .nonce(new Nonce(nonce))
             .codeChallenge(new CodeVerifier(verifier), CodeChallengeMethod.S256);
-    return (another ? request.prompt(Prompt.Type.LOGIN) : request).build().toURI();
+    return (switchAccount ? request.prompt(Prompt.Type.LOGIN) : request).build().toURI();
   }
 
   /** Parses the callback and verifies that it belongs to this sign-in. */
   AuthenticationSuccessResponse validateCallback(
-      OidcClient oidcClient, URI back, Map<String, List<String>> brought, Instant now)
+      OidcClient oidcClient, URI redirectUri, Map<String, List<String>> parameters, Instant now)
       throws SignInRefusedException {
-    AuthenticationResponse answer = parsed(back, brought);
-    if (Duration.between(Instant.ofEpochMilli(begunMs), now).compareTo(LASTS) > 0) {
+    AuthenticationResponse response = parseResponse(redirectUri, parameters);
+    if (Duration.between(Instant.ofEpochMilli(begunMs), now).compareTo(LIFETIME) > 0) {
       throw new SignInRefusedException(
           SignInRefusal.STALE, "The sign-in took more than ten minutes");
     }
-    if (!new State(state).equals(answer.getState())) {
+    if (!new State(state).equals(response.getState())) {
       throw new SignInRefusedException(
           SignInRefusal.STALE, "The state parameter does not match this browser's sign-in");
     }
-    check(oidcClient.provider(), answer.getIssuer());
-    if (!answer.indicatesSuccess()) {
-      String code = OidcCodeExchange.code(answer.toErrorResponse().getErrorObject());
+    verifyIssuer(oidcClient.provider(), response.getIssuer());
+    if (!response.indicatesSuccess()) {
+      String code = OidcCodeExchange.safeErrorCode(response.toErrorResponse().getErrorObject());
       throw new SignInRefusedException(
           SignInRefusal.DENIED, "The identity provider denied the sign-in: " + code);
     }
-    return answer.toSuccessResponse();
+    return response.toSuccessResponse();
   }
 
-  private static AuthenticationResponse parsed(URI back, Map<String, List<String>> brought)
-      throws SignInRefusedException {
+  private static AuthenticationResponse parseResponse(
+      URI redirectUri, Map<String, List<String>> parameters) throws SignInRefusedException {
     try {
-      return AuthenticationResponseParser.parse(back, brought);
-    } catch (ParseException nonsense) {
+      return AuthenticationResponseParser.parse(redirectUri, parameters);
+    } catch (ParseException malformed) {
       throw new SignInRefusedException(
           SignInRefusal.STALE, "The callback is not a valid authorization response");
     }
   }
 
   /** Rejects a response from another provider (RFC 9207). */
-  private static void check(OidcProvider provider, @Nullable Issuer said)
+  private static void verifyIssuer(OidcProvider provider, @Nullable Issuer issuer)
       throws SignInRefusedException {
     boolean right =
-        said == null
+        issuer == null
             ? !provider.metadata().supportsAuthorizationResponseIssuerParam()
-            : said.equals(provider.metadata().getIssuer());
+            : issuer.equals(provider.metadata().getIssuer());
     if (!right) {
       throw new SignInRefusedException(
           SignInRefusal.INVALID, "The response has a missing or unexpected issuer");
@@ -133,13 +135,13 @@ record OidcLoginState(String state, String nonce, String verifier, String next, 
 
   /** Stores this state in an encrypted and authenticated cookie. */
   void store(SecretCipher secretCipher, HttpServletRequest request, HttpServletResponse response) {
-    byte[] sealed = secretCipher.encrypt(PURPOSE, JSON.valueToTree(this).toString());
-    String text = Base64.getUrlEncoder().withoutPadding().encodeToString(sealed);
-    response.addCookie(cookie(text, (int) LASTS.toSeconds(), request));
+    byte[] ciphertext = secretCipher.encrypt(ENCRYPTION_CONTEXT, JSON.valueToTree(this).toString());
+    String text = Base64.getUrlEncoder().withoutPadding().encodeToString(ciphertext);
+    response.addCookie(cookie(text, (int) LIFETIME.toSeconds(), request));
   }
 
   /** Reads the state from the cookie and removes the cookie. */
-  static Optional<OidcLoginState> take(
+  static Optional<OidcLoginState> takeFromCookie(
       SecretCipher secretCipher, HttpServletRequest request, HttpServletResponse response) {
     Cookie[] cookies = request.getCookies();
     if (cookies == null) {
@@ -147,17 +149,20 @@ record OidcLoginState(String state, String nonce, String verifier, String next, 
     }
     response.addCookie(cookie("", 0, request));
     return Stream.of(cookies)
-        .filter(each -> each.getName().equals(COOKIE))
+        .filter(cookie -> cookie.getName().equals(COOKIE_NAME))
         .findFirst()
-        .flatMap(each -> open(secretCipher, each.getValue()));
+        .flatMap(cookie -> decrypt(secretCipher, cookie.getValue()));
   }
 
-  private static Optional<OidcLoginState> open(SecretCipher secretCipher, String text) {
+  private static Optional<OidcLoginState> decrypt(SecretCipher secretCipher, String text) {
     try {
-      byte[] sealed = Base64.getUrlDecoder().decode(text);
+      byte[] ciphertext = Base64.getUrlDecoder().decode(text);
       return Optional.of(
-          JSON.readValue(secretCipher.decrypt(PURPOSE, sealed), OidcLoginState.class));
-    } catch (MissingSecretException | IllegalArgumentException | JsonProcessingException foreign) {
+          JSON.readValue(
+              secretCipher.decrypt(ENCRYPTION_CONTEXT, ciphertext), OidcLoginState.class));
+    } catch (MissingSecretException
+        | IllegalArgumentException
+        | JsonProcessingException invalidCookie) {
       return Optional.empty();
     }
   }
@@ -167,7 +172,7 @@ record OidcLoginState(String state, String nonce, String verifier, String next, 
    * site. It is limited to {@code /oidc} and to the sign-in's lifetime.
    */
   private static Cookie cookie(String value, int seconds, HttpServletRequest request) {
-    Cookie cookie = new Cookie(COOKIE, value);
+    Cookie cookie = new Cookie(COOKIE_NAME, value);
     cookie.setHttpOnly(true);
     cookie.setSecure(request.isSecure());
     cookie.setAttribute("SameSite", "Lax");

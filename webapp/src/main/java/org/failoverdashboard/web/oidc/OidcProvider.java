@@ -31,9 +31,10 @@ import org.jspecify.annotations.Nullable;
  * seconds, because key ids are untrusted.
  */
 final class OidcProvider {
-  private static final String DOCUMENT = "/.well-known/openid-configuration";
+  private static final String DISCOVERY_PATH = "/.well-known/openid-configuration";
   private static final int CLOCK_SKEW_SECONDS = 30;
-  private static final Set<JWSAlgorithm> ALLOWED = Set.copyOf(JWSAlgorithm.Family.SIGNATURE);
+  private static final Set<JWSAlgorithm> ALLOWED_ALGORITHMS =
+      Set.copyOf(JWSAlgorithm.Family.SIGNATURE);
 
   private final OIDCProviderMetadata metadata;
   private final IDTokenValidator idTokens;
@@ -52,9 +53,10 @@ final class OidcProvider {
    * @throws IOException with a readable message that includes the URL
    */
   static OidcProvider discover(OidcSettings settings, OidcHttpClient http) throws IOException {
-    String place = settings.issuer().replaceFirst("/$", "") + DOCUMENT;
+    String discoveryUrl = settings.issuer().replaceFirst("/$", "") + DISCOVERY_PATH;
     try {
-      String document = http.read(new HTTPRequest(HTTPRequest.Method.GET, URI.create(place)));
+      String document =
+          http.read(new HTTPRequest(HTTPRequest.Method.GET, URI.create(discoveryUrl)));
       OIDCProviderMetadata metadata = OIDCProviderMetadata.parse(document);
       if (!metadata.getIssuer().getValue().equals(settings.issuer())) {
         throw new IOException(
@@ -63,15 +65,16 @@ final class OidcProvider {
                 + ", but FAILOVER_OIDC_ISSUER is "
                 + settings.issuer());
       }
-      return of(metadata, settings, http);
-    } catch (ParseException nonsense) {
-      throw new IOException(place + " is not a valid OpenID discovery document", nonsense);
-    } catch (IOException away) {
-      throw new IOException(place + " cannot be read: " + away.getMessage(), away);
+      return fromMetadata(metadata, settings, http);
+    } catch (ParseException malformed) {
+      throw new IOException(discoveryUrl + " is not a valid OpenID discovery document", malformed);
+    } catch (IOException unavailable) {
+      throw new IOException(
+          discoveryUrl + " cannot be read: " + unavailable.getMessage(), unavailable);
     }
   }
 
-  private static OidcProvider of(
+  private static OidcProvider fromMetadata(
       OIDCProviderMetadata metadata, OidcSettings settings, OidcHttpClient http)
       throws IOException, ParseException {
     if (metadata.getAuthorizationEndpointURI() == null || metadata.getTokenEndpointURI() == null) {
@@ -86,33 +89,33 @@ final class OidcProvider {
   }
 
   private static Set<JWSAlgorithm> algorithms(OIDCProviderMetadata metadata) throws IOException {
-    var named =
+    var advertised =
         Objects.requireNonNullElse(
             metadata.getIDTokenJWSAlgs(), List.<JWSAlgorithm>of(JWSAlgorithm.RS256));
-    Set<JWSAlgorithm> both = new LinkedHashSet<>(named);
-    both.retainAll(ALLOWED);
-    if (both.isEmpty()) {
+    Set<JWSAlgorithm> accepted = new LinkedHashSet<>(advertised);
+    accepted.retainAll(ALLOWED_ALGORITHMS);
+    if (accepted.isEmpty()) {
       throw new IOException(
           "the provider offers no supported signature algorithm, such as RS256, PS256,"
               + " ES256 or EdDSA");
     }
-    return both;
+    return accepted;
   }
 
   OIDCProviderMetadata metadata() {
     return metadata;
   }
 
-  IDTokenValidator idTokens() {
+  IDTokenValidator idTokenValidator() {
     return idTokens;
   }
 
-  LogoutTokenValidator logoutTokens() {
+  LogoutTokenValidator logoutTokenValidator() {
     return logoutTokens;
   }
 
   /** Returns the provider's logout endpoint, if it has one. */
-  Optional<URI> endSession() {
+  Optional<URI> endSessionEndpoint() {
     return Optional.ofNullable(metadata.getEndSessionEndpointURI());
   }
 
@@ -121,7 +124,7 @@ final class OidcProvider {
    * unavailable, stale metadata stays in use and discovery is retried at most every five seconds.
    */
   static final class DiscoveryCache {
-    private static final Duration FRESH = Duration.ofHours(1);
+    private static final Duration CACHE_TTL = Duration.ofHours(1);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
 
     /** Fetches the provider's metadata. */
@@ -148,14 +151,14 @@ final class OidcProvider {
      * @throws IOException with a readable message
      */
     OidcProvider get() throws IOException {
-      Known found = known;
-      return found != null && isBefore(found.askAgainNanos()) ? found.provider() : asked();
+      Known cached = known;
+      return cached != null && isBefore(cached.askAgainNanos()) ? cached.provider() : refresh();
     }
 
-    private synchronized OidcProvider asked() throws IOException {
-      Known found = known;
-      if (found != null && isBefore(found.askAgainNanos())) {
-        return found.provider();
+    private synchronized OidcProvider refresh() throws IOException {
+      Known cached = known;
+      if (cached != null && isBefore(cached.askAgainNanos())) {
+        return cached.provider();
       }
       Failed before = failed;
       if (before != null && isBefore(before.askAgainNanos())) {
@@ -163,16 +166,16 @@ final class OidcProvider {
       }
       try {
         OidcProvider provider = discovery.discover();
-        known = new Known(provider, in(FRESH));
+        known = new Known(provider, deadlineAfter(CACHE_TTL));
         failed = null;
         return provider;
-      } catch (IOException away) {
-        if (found == null) {
-          failed = new Failed(away, in(RETRY_INTERVAL));
-          throw away;
+      } catch (IOException unavailable) {
+        if (cached == null) {
+          failed = new Failed(unavailable, deadlineAfter(RETRY_INTERVAL));
+          throw unavailable;
         }
-        known = new Known(found.provider(), in(RETRY_INTERVAL));
-        return found.provider();
+        known = new Known(cached.provider(), deadlineAfter(RETRY_INTERVAL));
+        return cached.provider();
       }
     }
 
@@ -180,7 +183,7 @@ final class OidcProvider {
       return time.nanoTime() - nanos < 0;
     }
 
-    private long in(Duration duration) {
+    private long deadlineAfter(Duration duration) {
       return time.nanoTime() + duration.toNanos();
     }
   }

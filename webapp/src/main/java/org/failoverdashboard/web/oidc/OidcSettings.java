@@ -48,8 +48,8 @@ record OidcSettings(
   static final class SettingsReader {
     private static final String PREFIX = "FAILOVER_OIDC_";
 
-    private final Function<String, Optional<String>> given;
-    private final IdentityProviderSettings company;
+    private final Function<String, Optional<String>> lookup;
+    private final IdentityProviderSettings providerSettings;
 
     /**
      * The result of parsing.
@@ -63,34 +63,34 @@ record OidcSettings(
       }
     }
 
-    private SettingsReader(Function<String, Optional<String>> given) {
-      this.given = given;
-      company = new IdentityProviderSettings(PREFIX, given);
+    private SettingsReader(Function<String, Optional<String>> lookup) {
+      this.lookup = lookup;
+      providerSettings = new IdentityProviderSettings(PREFIX, lookup);
     }
 
     /**
-     * @param given looks up a variable by its full name
+     * @param lookup looks up a variable by its full name
      */
-    static Read read(Function<String, Optional<String>> given) {
-      SettingsReader reader = new SettingsReader(given);
-      if (reader.company.text("ISSUER").isEmpty()) {
-        reader.forgotten();
-        return new Read(Optional.empty(), reader.company.wrong());
+    static Read read(Function<String, Optional<String>> lookup) {
+      SettingsReader reader = new SettingsReader(lookup);
+      if (reader.providerSettings.text("ISSUER").isEmpty()) {
+        reader.reportMissingIssuer();
+        return new Read(Optional.empty(), reader.providerSettings.wrong());
       }
-      OidcSettings settings = reader.settings();
+      OidcSettings settings = reader.readSettings();
       return new Read(
-          reader.company.wrong().isEmpty() ? Optional.of(settings) : Optional.empty(),
-          reader.company.wrong());
+          reader.providerSettings.wrong().isEmpty() ? Optional.of(settings) : Optional.empty(),
+          reader.providerSettings.wrong());
     }
 
-    private void forgotten() {
-      for (String each : List.of("CLIENT_ID", "CLIENT_SECRET", "ROLES")) {
-        if (company.text(each).isPresent()) {
-          company.wrong(
+    private void reportMissingIssuer() {
+      for (String name : List.of("CLIENT_ID", "CLIENT_SECRET", "ROLES")) {
+        if (providerSettings.text(name).isPresent()) {
+          providerSettings.wrong(
               "ISSUER",
               "is missing, but "
                   + PREFIX
-                  + each
+                  + name
                   + " is set. Set it to the identity provider's issuer, such as"
                   + " https://sso.example.com/realms/company");
           return;
@@ -98,32 +98,32 @@ record OidcSettings(
       }
     }
 
-    private OidcSettings settings() {
-      String issuer = issuer();
-      if (given.apply("FAILOVER_SECRET_KEY").isEmpty()) {
-        company.wrong(
+    private OidcSettings readSettings() {
+      String issuer = readIssuer();
+      if (lookup.apply("FAILOVER_SECRET_KEY").isEmpty()) {
+        providerSettings.wrong(
             "FAILOVER_SECRET_KEY is missing: OIDC sign-in requires it. Generate one"
                 + " with `openssl rand -base64 32` and use it on all instances.");
       }
       return new OidcSettings(
           issuer,
-          company.required(
+          providerSettings.required(
               "CLIENT_ID", "set it to the client ID registered at the identity provider"),
-          company.text("CLIENT_SECRET"),
-          company.label(address(issuer).map(URI::getHost).orElse("provider")),
-          List.of(company.text("SCOPES").orElseThrow().split("[ ,]+", -1)),
-          company.text("GROUPS_CLAIM").orElseThrow(),
-          company.text("NAME_CLAIM").orElseThrow(),
-          company.roles(),
-          own(),
-          company.sessionLifetime(),
-          company.text("CA_FILE"));
+          providerSettings.text("CLIENT_SECRET"),
+          providerSettings.label(parseSecureUrl(issuer).map(URI::getHost).orElse("provider")),
+          List.of(providerSettings.text("SCOPES").orElseThrow().split("[ ,]+", -1)),
+          providerSettings.text("GROUPS_CLAIM").orElseThrow(),
+          providerSettings.text("NAME_CLAIM").orElseThrow(),
+          providerSettings.roles(),
+          readPublicUrl(),
+          providerSettings.sessionLifetime(),
+          providerSettings.text("CA_FILE"));
     }
 
-    private String issuer() {
-      String issuer = company.text("ISSUER").orElse("");
-      if (address(issuer).isEmpty()) {
-        company.wrong(
+    private String readIssuer() {
+      String issuer = providerSettings.text("ISSUER").orElse("");
+      if (parseSecureUrl(issuer).isEmpty()) {
+        providerSettings.wrong(
             "ISSUER",
             "\"" + issuer + "\" is not an https:// URL; use the identity provider's issuer URL");
       }
@@ -131,7 +131,7 @@ record OidcSettings(
     }
 
     /** Allows plain HTTP only on loopback, where it cannot be intercepted. */
-    private static Optional<URI> address(String text) {
+    private static Optional<URI> parseSecureUrl(String text) {
       try {
         URI uri = URI.create(text);
         String scheme = String.valueOf(uri.getScheme()).toLowerCase(Locale.ROOT);
@@ -139,24 +139,24 @@ record OidcSettings(
         boolean secret =
             scheme.equals("https")
                 || (scheme.equals("http")
-                    && IdentityProviderSettings.LOOPBACK.contains(String.valueOf(host)));
+                    && IdentityProviderSettings.LOOPBACK_HOSTS.contains(String.valueOf(host)));
         return host != null && secret ? Optional.of(uri) : Optional.empty();
-      } catch (IllegalArgumentException nonsense) {
+      } catch (IllegalArgumentException malformed) {
         return Optional.empty();
       }
     }
 
-    private Optional<URI> own() {
-      Optional<String> text = given.apply("FAILOVER_PUBLIC_URL").filter(each -> !each.isBlank());
-      Optional<URI> own = text.flatMap(SettingsReader::address);
-      if (text.isPresent() && own.isEmpty()) {
-        company.wrong(
+    private Optional<URI> readPublicUrl() {
+      Optional<String> text = lookup.apply("FAILOVER_PUBLIC_URL").filter(value -> !value.isBlank());
+      Optional<URI> publicUrl = text.flatMap(SettingsReader::parseSecureUrl);
+      if (text.isPresent() && publicUrl.isEmpty()) {
+        providerSettings.wrong(
             "FAILOVER_PUBLIC_URL \""
                 + text.get()
                 + "\" is not an https:// URL. Set it to the URL that browsers use, such"
                 + " as https://failover.example.com");
       }
-      return own;
+      return publicUrl;
     }
   }
 }

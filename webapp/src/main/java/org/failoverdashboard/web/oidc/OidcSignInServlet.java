@@ -21,26 +21,27 @@ public class OidcSignInServlet extends HttpServlet {
   @Inject private transient OidcConfiguration oidcConfiguration;
   @Inject private transient SecretCipher secretCipher;
   @Inject private transient Time time;
-  @Inject private transient SignInFailureReporter refusals;
+  @Inject private transient SignInFailureReporter failureReporter;
 
   @Override
   protected void doGet(HttpServletRequest request, HttpServletResponse response)
       throws IOException {
-    Optional<OidcConfiguration.OidcClient> ready = oidcConfiguration.ready();
-    if (ready.isEmpty()) {
+    Optional<OidcConfiguration.OidcClient> client = oidcConfiguration.client();
+    if (client.isEmpty()) {
       response.sendError(HttpServletResponse.SC_NOT_FOUND);
       return;
     }
     String next = PageType.localPathOr(request.getParameter("next"), "");
-    boolean another = request.getParameter("another") != null;
+    boolean switchAccount = request.getParameter("another") != null;
     try {
-      OidcLoginState oidcLoginState = OidcLoginState.begin(next, time.now());
-      URI back = ready.get().address(OidcCallbackServlet.PATH, request);
-      URI to = oidcLoginState.authorizationUri(ready.get(), back, another);
+      OidcLoginState oidcLoginState = OidcLoginState.create(next, time.now());
+      URI redirectUri = client.get().publicUrl(OidcCallbackServlet.PATH, request);
+      URI to = oidcLoginState.authorizationUri(client.get(), redirectUri, switchAccount);
       oidcLoginState.store(secretCipher, request, response);
       response.sendRedirect(to.toString());
     } catch (SignInRefusedException refused) {
-      refusals.reportAndRedirect(refused, ready.get().settings().issuer(), request, response);
+      failureReporter.reportAndRedirect(
+          refused, client.get().settings().issuer(), request, response);
     }
   }
 }

@@ -30,7 +30,7 @@ public class OidcSignOut {
    * URLs of up to 4,096 characters. Without a hint the provider asks the user to confirm
    * (RP-Initiated Logout 1.0, 2).
    */
-  private static final int LONGEST_HINT = 3_000;
+  private static final int MAX_HINT_LENGTH = 3_000;
 
   @Inject private OidcConfiguration oidcConfiguration;
   @Inject private SessionService sessionService;
@@ -45,38 +45,41 @@ public class OidcSignOut {
     return token.isEmpty()
         ? Optional.empty()
         : oidcConfiguration
-            .ready()
+            .client()
             .flatMap(oidcClient -> logoutUri(oidcClient, token.get(), request));
   }
 
   private static Optional<URI> logoutUri(
       OidcClient oidcClient, String token, HttpServletRequest request) {
     try {
-      return logoutUri(oidcClient, token, oidcClient.address("/login.xhtml", request));
-    } catch (SignInRefusedException | ParseException away) {
+      return logoutUri(oidcClient, token, oidcClient.publicUrl("/login.xhtml", request));
+    } catch (SignInRefusedException | ParseException failure) {
       LOG.log(
-          System.Logger.Level.WARNING, "Cannot sign the user out at the identity provider", away);
+          System.Logger.Level.WARNING,
+          "Cannot sign the user out at the identity provider",
+          failure);
       return Optional.empty();
     }
   }
 
   /**
    * @param token the session's ID token
-   * @param back the redirect URL after logout
+   * @param redirectUri the redirect URL after logout
    */
-  static Optional<URI> logoutUri(OidcClient oidcClient, String token, URI back)
+  static Optional<URI> logoutUri(OidcClient oidcClient, String token, URI redirectUri)
       throws SignInRefusedException, ParseException {
     ClientID client = new ClientID(oidcClient.settings().client());
-    @Nullable JWT shown = token.length() > LONGEST_HINT ? null : JWTParser.parse(token);
+    @Nullable JWT idTokenHint = token.length() > MAX_HINT_LENGTH ? null : JWTParser.parse(token);
     return oidcClient
         .provider()
-        .endSession()
-        .map(end -> new LogoutRequest(end, shown, null, client, back, null, null).toURI());
+        .endSessionEndpoint()
+        .map(end ->
+            new LogoutRequest(end, idTokenHint, null, client, redirectUri, null, null).toURI());
   }
 
   /** Responds with a page that forwards the browser to the logout URL. */
-  public void redirect(URI there, HttpServletRequest request, HttpServletResponse response)
+  public void redirect(URI target, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
-    PlainPage.refreshTo(there.toString(), "Sign out at the identity provider", request, response);
+    PlainPage.refreshTo(target.toString(), "Sign out at the identity provider", request, response);
   }
 }

@@ -28,14 +28,15 @@ public class SignInFailureReporter {
   private static final System.Logger LOG = System.getLogger(SignInFailureReporter.class.getName());
 
   /** The limit of events per second and address, so that failures cannot flood the audit log. */
-  private static final int A_SECOND = 5;
+  private static final int MAX_EVENTS_PER_SECOND = 5;
 
   private static final String UNKNOWN_USER = "unknown";
 
   /** Binds the ciphertext to this purpose. */
-  private static final UUID KNOWN = UUID.fromString("6f696463-6b6e-8f77-8e00-000000000001");
+  private static final UUID ENCRYPTION_CONTEXT =
+      UUID.fromString("6f696463-6b6e-8f77-8e00-000000000001");
 
-  private static final Duration TOLD_FOR = Duration.ofMinutes(10);
+  private static final Duration PROOF_LIFETIME = Duration.ofMinutes(10);
 
   @Inject private SecretCipher secretCipher;
   @Inject private AuthenticationEvents events;
@@ -50,31 +51,37 @@ public class SignInFailureReporter {
       HttpServletResponse response)
       throws IOException {
     report(refused, issuer, request.getRemoteAddr());
-    String known = refused.name() == null ? "" : "&known=" + mark();
+    String proofParameter = refused.name() == null ? "" : "&known=" + createProof();
     response.sendRedirect(
-        request.getContextPath() + "/login.xhtml?refused=" + refused.refusal().word() + known);
+        request.getContextPath()
+            + "/login.xhtml?refused="
+            + refused.refusal().word()
+            + proofParameter);
   }
 
   /**
    * Returns proof that the provider authenticated the user. The sign-in page names administrators
    * only with this proof, because the rest of its URL can be forged.
    */
-  private String mark() {
+  private String createProof() {
     return Base64.getUrlEncoder()
         .withoutPadding()
-        .encodeToString(secretCipher.encrypt(KNOWN, time.now().toString()));
+        .encodeToString(secretCipher.encrypt(ENCRYPTION_CONTEXT, time.now().toString()));
   }
 
   /** Returns whether the proof is genuine and recent. */
-  public boolean isKnown(@Nullable String mark) {
-    if (mark == null) {
+  public boolean isKnown(@Nullable String proof) {
+    if (proof == null) {
       return false;
     }
     try {
-      Instant told =
-          Instant.parse(secretCipher.decrypt(KNOWN, Base64.getUrlDecoder().decode(mark)));
-      return time.now().isBefore(told.plus(TOLD_FOR));
-    } catch (MissingSecretException | IllegalArgumentException | DateTimeParseException forged) {
+      Instant issuedAt =
+          Instant.parse(
+              secretCipher.decrypt(ENCRYPTION_CONTEXT, Base64.getUrlDecoder().decode(proof)));
+      return time.now().isBefore(issuedAt.plus(PROOF_LIFETIME));
+    } catch (MissingSecretException
+        | IllegalArgumentException
+        | DateTimeParseException invalidProof) {
       return false;
     }
   }
@@ -96,7 +103,7 @@ public class SignInFailureReporter {
   }
 
   private void record(SignInRefusedException refused, String issuer, String address) {
-    if (!rate().allows(address)) {
+    if (!rateLimiter().allows(address)) {
       return;
     }
     events.record(
@@ -106,9 +113,10 @@ public class SignInFailureReporter {
         Map.of("address", address, "issuer", issuer, "refusal", refused.refusal().word()));
   }
 
-  private synchronized RequestRateLimiter rate() {
-    RequestRateLimiter there = rate.orElseGet(() -> new RequestRateLimiter(A_SECOND, time));
-    rate = Optional.of(there);
-    return there;
+  private synchronized RequestRateLimiter rateLimiter() {
+    RequestRateLimiter limiter =
+        rate.orElseGet(() -> new RequestRateLimiter(MAX_EVENTS_PER_SECOND, time));
+    rate = Optional.of(limiter);
+    return limiter;
   }
 }

@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
 @RequestScoped
 public class AccessKeysPage {
   /** How long the old secret stays valid after a rotation. */
-  private static final Duration OVERLAP = Duration.ofHours(1);
+  private static final Duration ROTATION_OVERLAP = Duration.ofHours(1);
 
   @Inject private ApiKeyService keys;
   @Inject private Caller caller;
   @Inject private SubmittedForm form;
   @Inject private PermissionHolders holders;
   @Inject private DisplayFormat displayFormat;
-  private @Nullable NewApiKey made;
+  private @Nullable NewApiKey createdKey;
 
   public List<ApiKey> getKeys() {
     return keys.all();
@@ -45,17 +45,17 @@ public class AccessKeysPage {
 
   /** Returns the key created or rotated by this request. Its secret is shown only once. */
   public @Nullable NewApiKey getMade() {
-    return made;
+    return createdKey;
   }
 
   /** Formats the expiry time of a key. */
   public String ends(ApiKey key) {
-    return key.expiresAt().equals(ApiKey.NEVER) ? "never" : displayFormat.utc(key.expiresAt());
+    return key.expiresAt().equals(ApiKey.NO_EXPIRY) ? "never" : displayFormat.utc(key.expiresAt());
   }
 
   /** Returns whether the new key is a wall display key. */
   public boolean isScreen() {
-    return made != null && made.key().expiresAt().equals(ApiKey.NEVER);
+    return createdKey != null && createdKey.key().expiresAt().equals(ApiKey.NO_EXPIRY);
   }
 
   public void create() {
@@ -63,24 +63,24 @@ public class AccessKeysPage {
       return;
     }
     form.tryEdit(() ->
-        made =
+        createdKey =
             keys.create(
                 form.read(ApiKeyForm.class, "name", "grants", "expires_in_days", "screen"),
                 caller.actor()));
   }
 
   public void rotate() {
-    form.tryEdit(() -> made = keys.rotate(chosen(), OVERLAP, caller.actor()));
+    form.tryEdit(() -> createdKey = keys.rotate(selectedKeyId(), ROTATION_OVERLAP, caller.actor()));
   }
 
   public void revoke() {
-    form.tryEdit(() -> keys.revoke(chosen(), caller.actor()));
+    form.tryEdit(() -> keys.revoke(selectedKeyId(), caller.actor()));
   }
 
-  private UUID chosen() {
+  private UUID selectedKeyId() {
     try {
       return UUID.fromString(String.valueOf(form.text("key")));
-    } catch (IllegalArgumentException none) {
+    } catch (IllegalArgumentException invalidId) {
       throw new InvalidInputException("key", "choose one");
     }
   }

@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 @RequestScoped
 public class AccessPage {
   /** Display labels by the name of the {@link PermissionHolders.PermissionCategory}. */
-  private static final SequencedMap<String, String> DEEDS = new LinkedHashMap<>();
+  private static final SequencedMap<String, String> ACTION_LABELS = new LinkedHashMap<>();
 
   static {
-    DEEDS.put("see", "View");
-    DEEDS.put("act", "Switch over, fail over, pause");
-    DEEDS.put("change", "Manage inventory and access");
-    DEEDS.put("audit", "Read the audit log");
+    ACTION_LABELS.put("see", "View");
+    ACTION_LABELS.put("act", "Switch over, fail over, pause");
+    ACTION_LABELS.put("change", "Manage inventory and access");
+    ACTION_LABELS.put("audit", "Read the audit log");
   }
 
   @Inject private UserService userService;
@@ -49,11 +49,11 @@ public class AccessPage {
   }
 
   public List<String> getDeeds() {
-    return List.copyOf(DEEDS.keySet());
+    return List.copyOf(ACTION_LABELS.keySet());
   }
 
-  public String told(String deed) {
-    return DEEDS.getOrDefault(deed, deed);
+  public String told(String action) {
+    return ACTION_LABELS.getOrDefault(action, action);
   }
 
   /** Returns the selected cluster, or an empty string for the entire installation. */
@@ -99,12 +99,12 @@ public class AccessPage {
     return user.mustChange() ? temporaryPasswordStatus(user.passwordEndsAt()) : "active";
   }
 
-  private String temporaryPasswordStatus(@Nullable Instant ends) {
-    if (ends == null) {
+  private String temporaryPasswordStatus(@Nullable Instant expiresAt) {
+    if (expiresAt == null) {
       return "must change password";
     }
-    return time.now().isBefore(ends)
-        ? "must change password by " + displayFormat.utc(ends)
+    return time.now().isBefore(expiresAt)
+        ? "must change password by " + displayFormat.utc(expiresAt)
         : "temporary password expired: set a new one";
   }
 }

@@ -14,17 +14,17 @@ import org.failoverdashboard.web.page.PageResolver.ResolvedPage;
 @WebServlet(urlPatterns = {"/access/*", "/account"})
 public class AccessPageServlet extends HttpServlet {
   private static final long serialVersionUID = 1;
-  private static final String PEOPLE = "/people/";
+  private static final String USERS_PATH = "/people/";
 
-  private static final ResolvedPage NOTHING =
-      ResolvedPage.missing("There is no such access page", PageResolver.MISTYPED);
+  private static final ResolvedPage NOT_FOUND_PAGE =
+      ResolvedPage.missing("There is no such access page", PageResolver.NOT_FOUND_ADVICE);
 
   @Inject private transient UserService userService;
 
   @Override
   protected void doGet(HttpServletRequest request, HttpServletResponse response)
       throws ServletException, IOException {
-    subject(request).show(request, response);
+    resolvePage(request).render(request, response);
   }
 
   @Override
@@ -33,7 +33,7 @@ public class AccessPageServlet extends HttpServlet {
     doGet(request, response);
   }
 
-  private ResolvedPage subject(HttpServletRequest request) {
+  private ResolvedPage resolvePage(HttpServletRequest request) {
     String path = request.getPathInfo() == null ? "" : request.getPathInfo();
     if (request.getServletPath().equals("/account")) {
       return ResolvedPage.of("/account.xhtml", "");
@@ -41,18 +41,20 @@ public class AccessPageServlet extends HttpServlet {
     if (path.equals("/keys")) {
       return ResolvedPage.of("/access-keys.xhtml", "");
     }
-    if (path.startsWith(PEOPLE)) {
-      return person(path.substring(PEOPLE.length()));
+    if (path.startsWith(USERS_PATH)) {
+      return resolveUserPage(path.substring(USERS_PATH.length()));
     }
-    return path.isEmpty() || path.equals("/") ? ResolvedPage.of("/access.xhtml", "") : NOTHING;
+    return path.isEmpty() || path.equals("/")
+        ? ResolvedPage.of("/access.xhtml", "")
+        : NOT_FOUND_PAGE;
   }
 
-  private ResolvedPage person(String name) {
+  private ResolvedPage resolveUserPage(String name) {
     if (name.equals("new")) {
       return ResolvedPage.of("/access-person.xhtml", "");
     }
     return userService.find(name).isPresent()
         ? ResolvedPage.of("/access-person.xhtml", name)
-        : ResolvedPage.missing("There is no user called " + name, PageResolver.MISTYPED);
+        : ResolvedPage.missing("There is no user called " + name, PageResolver.NOT_FOUND_ADVICE);
   }
 }

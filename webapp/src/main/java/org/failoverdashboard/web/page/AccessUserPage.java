@@ -16,7 +16,7 @@ import org.failoverdashboard.web.access.PermissionHolders;
 @Named("personPage")
 @RequestScoped
 public class AccessUserPage {
-  private static final String LIST = "/access";
+  private static final String LIST_PATH = "/access";
 
   @Inject private UserService userService;
   @Inject private Caller caller;
@@ -27,7 +27,7 @@ public class AccessUserPage {
   private String provider = "";
 
   @PostConstruct
-  void begin() {
+  void init() {
     name = InventoryPage.requestAttribute("subject");
     userService.find(name).ifPresent(this::show);
   }
@@ -60,21 +60,21 @@ public class AccessUserPage {
     if (!form.validateGrants(holders)) {
       return;
     }
-    done(() -> {
+    applyAndRedirect(() -> {
       if (name.isEmpty()) {
         userService.create(read("name", "password", "grants"), caller.actor());
       } else {
-        userService.update(name, changes(), caller.actor());
+        userService.update(name, readChanges(), caller.actor());
       }
     });
   }
 
-  private UserForm changes() {
+  private UserForm readChanges() {
     return provider.isEmpty() ? read("password", "grants", "disabled") : read("disabled");
   }
 
   public void signOut() {
-    done(() -> userService.signOutEverywhere(name, caller.actor()));
+    applyAndRedirect(() -> userService.signOutEverywhere(name, caller.actor()));
   }
 
   public void delete() {
@@ -82,12 +82,12 @@ public class AccessUserPage {
       form.addError("confirm", "must be " + name + " to confirm the deletion");
       return;
     }
-    done(() -> userService.delete(name, caller.actor()));
+    applyAndRedirect(() -> userService.delete(name, caller.actor()));
   }
 
-  private void done(Runnable edit) {
+  private void applyAndRedirect(Runnable edit) {
     if (form.tryEdit(edit)) {
-      InventoryPage.redirect(LIST);
+      InventoryPage.redirect(LIST_PATH);
     }
   }
 

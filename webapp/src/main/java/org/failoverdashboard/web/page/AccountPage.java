@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 @Named
 @RequestScoped
 public class AccountPage {
-  private static final String SIGN_IN = "/login.xhtml?";
-  private static final String HERE = "/account";
+  private static final String SIGN_IN_URL = "/login.xhtml?";
+  private static final String PAGE_PATH = "/account";
   private static final int MAX_SESSIONS = 100;
 
   @Inject private UserService userService;
@@ -51,24 +51,24 @@ public class AccountPage {
   }
 
   public void changePassword() {
-    String again = secret("again");
-    if (!again.equals(secret("password"))) {
+    String confirmation = untrimmedField("again");
+    if (!confirmation.equals(untrimmedField("password"))) {
       form.addError("again", "does not match the new password");
       return;
     }
-    done(
-        () -> password.change(secret("old_password"), secret("password")),
+    applyAndSignOut(
+        () -> password.change(untrimmedField("old_password"), untrimmedField("password")),
         SessionEndReason.PASSWORD_CHANGED);
   }
 
   /** Returns the 100 newest active sessions. */
   public List<OwnSession> getSessions() {
-    List<OwnSession> known = sessions;
-    if (known == null) {
-      known = readSessions();
-      sessions = known;
+    List<OwnSession> cachedSessions = sessions;
+    if (cachedSessions == null) {
+      cachedSessions = readSessions();
+      sessions = cachedSessions;
     }
-    return known;
+    return cachedSessions;
   }
 
   /**
@@ -77,7 +77,7 @@ public class AccountPage {
   private List<OwnSession> readSessions() {
     try {
       return own.listActive(caller.requireUser(), null, MAX_SESSIONS);
-    } catch (ControlDatabaseException away) {
+    } catch (ControlDatabaseException unavailable) {
       return List.of();
     }
   }
@@ -102,17 +102,17 @@ public class AccountPage {
   }
 
   public void endSession() {
-    UUID chosen = chosen();
-    if (chosen == null) {
+    UUID sessionId = selectedSessionId();
+    if (sessionId == null) {
       form.addError("session", "choose one");
       return;
     }
-    if (form.tryEdit(() -> own.end(caller.requireUser(), chosen))) {
-      InventoryPage.redirect(HERE);
+    if (form.tryEdit(() -> own.end(caller.requireUser(), sessionId))) {
+      InventoryPage.redirect(PAGE_PATH);
     }
   }
 
-  private @Nullable UUID chosen() {
+  private @Nullable UUID selectedSessionId() {
     return getSessions().stream()
         .map(OwnSession::id)
         .filter(id -> id.toString().equals(form.text("session")))
@@ -121,7 +121,7 @@ public class AccountPage {
   }
 
   public void signOutEverywhere() {
-    done(
+    applyAndSignOut(
         () -> userService.signOutEverywhere(caller.username(), caller.actor()),
         SessionEndReason.EVERYWHERE);
   }
@@ -129,14 +129,14 @@ public class AccountPage {
   /**
    * Applies an edit that revokes all sessions of the caller, then redirects to the sign-in page.
    */
-  private void done(Runnable edit, SessionEndReason why) {
+  private void applyAndSignOut(Runnable edit, SessionEndReason reason) {
     if (form.tryEdit(edit)) {
-      InventoryPage.redirect(SIGN_IN + why.query());
+      InventoryPage.redirect(SIGN_IN_URL + reason.query());
     }
   }
 
   /** Returns the field without trimming it, because spaces are significant in passwords. */
-  private String secret(String field) {
+  private String untrimmedField(String field) {
     return Objects.toString(form.getValues().get(field), "");
   }
 }

@@ -16,10 +16,12 @@ public class ActionUrls extends ViewHandlerWrapper {
 
   @Override
   public String getActionURL(FacesContext context, String viewId) {
-    Object asked =
+    Object originalUri =
         context.getExternalContext().getRequestMap().get(RequestDispatcher.FORWARD_REQUEST_URI);
-    boolean same =
+    boolean sameView =
         context.getViewRoot() != null && viewId.equals(context.getViewRoot().getViewId());
-    return same && asked instanceof String address ? address : super.getActionURL(context, viewId);
+    return sameView && originalUri instanceof String address
+        ? address
+        : super.getActionURL(context, viewId);
   }
 }

@@ -36,13 +36,13 @@ public class AlertsPage {
   @Inject private Caller caller;
   @Inject private SubmittedForm form;
   private ChannelService.@Nullable ChannelTestResult channelTestResult;
-  private @Nullable String hearers;
+  private @Nullable String recipientSummary;
 
   /** Returns no channels while the control database is unavailable. A banner reports the outage. */
   public List<NotificationChannel> getChannels() {
     try {
       return channelService.all();
-    } catch (ControlDatabaseException away) {
+    } catch (ControlDatabaseException failure) {
       return List.of();
     }
   }
@@ -60,8 +60,8 @@ public class AlertsPage {
     Map<String, String> types = new LinkedHashMap<>();
     types.put("Detect from address", "");
     for (ChannelType type : ChannelType.values()) {
-      String word = type.name().toLowerCase(Locale.ROOT);
-      types.put(word, word);
+      String typeName = type.name().toLowerCase(Locale.ROOT);
+      types.put(typeName, typeName);
     }
     return types;
   }
@@ -77,46 +77,46 @@ public class AlertsPage {
   public List<String> getRoutes() {
     try {
       return channelService.routes().stream().map(AlertsPage::describe).toList();
-    } catch (ControlDatabaseException away) {
+    } catch (ControlDatabaseException failure) {
       return List.of();
     }
   }
 
   private static String describe(AlertRoute route) {
-    AlertScope matching = Objects.requireNonNullElse(route.matching(), AlertScope.ALL);
-    List<String> words = new ArrayList<>();
-    words.add(
+    AlertScope scope = Objects.requireNonNullElse(route.matching(), AlertScope.ALL);
+    List<String> parts = new ArrayList<>();
+    parts.add(
         "%s: %s"
             .formatted(
-                matching.equals(AlertScope.ALL) ? "All alerts" : "Alerts" + narrowed(matching),
+                scope.equals(AlertScope.ALL) ? "All alerts" : "Alerts" + describeScope(scope),
                 route.channels().isEmpty() ? "no channel" : String.join(", ", route.channels())));
     if (route.escalateMinutes() != null) {
-      words.add(
+      parts.add(
           "if unacknowledged for %d min, escalate to %s"
               .formatted(route.escalateMinutes(), String.join(", ", route.escalateTo())));
     }
     if (route.repeatMinutes() != null) {
-      words.add("repeat every %d min".formatted(route.repeatMinutes()));
+      parts.add("repeat every %d min".formatted(route.repeatMinutes()));
     }
     if (route.goOn()) {
-      words.add("continue matching later routes");
+      parts.add("continue matching later routes");
     }
-    return String.join("; ", words);
+    return String.join("; ", parts);
   }
 
-  private static String narrowed(AlertScope matching) {
+  private static String describeScope(AlertScope scope) {
     return Stream.of(
-            named(" with severity ", matching.severities()),
-            named(" of kind ", matching.kinds()),
-            named(" for cluster ", matching.clusters()),
-            named(" in region ", matching.regions()),
-            named(" tagged ", matching.tags()),
-            named(" about ", matching.subjects()))
+            formatClause(" with severity ", scope.severities()),
+            formatClause(" of kind ", scope.kinds()),
+            formatClause(" for cluster ", scope.clusters()),
+            formatClause(" in region ", scope.regions()),
+            formatClause(" tagged ", scope.tags()),
+            formatClause(" about ", scope.subjects()))
         .collect(joining());
   }
 
-  private static String named(String word, List<String> any) {
-    return any.isEmpty() ? "" : word + String.join(" or ", any);
+  private static String formatClause(String prefix, List<String> values) {
+    return values.isEmpty() ? "" : prefix + String.join(" or ", values);
   }
 
   public Map<String, String> getSeverities() {
@@ -129,18 +129,18 @@ public class AlertsPage {
   }
 
   public Map<String, String> getPlaces() {
-    Map<String, String> places = new LinkedHashMap<>();
-    places.put("Choose a route", "");
-    for (int place = 1; place <= getRoutes().size(); place++) {
-      places.put(Integer.toString(place), Integer.toString(place));
+    Map<String, String> positions = new LinkedHashMap<>();
+    positions.put("Choose a route", "");
+    for (int position = 1; position <= getRoutes().size(); position++) {
+      positions.put(Integer.toString(position), Integer.toString(position));
     }
-    return places;
+    return positions;
   }
 
   /** Inserts a route at the given position, or appends it. */
   public void addRoute() {
     form.tryEdit(() -> {
-      AlertRoute said =
+      AlertRoute submittedRoute =
           form.read(
               AlertRoute.class,
               "channels",
@@ -148,47 +148,47 @@ public class AlertsPage {
               "repeat_minutes",
               "escalate_minutes",
               "escalate_to");
-      if (said.channels().isEmpty()) {
+      if (submittedRoute.channels().isEmpty()) {
         throw new InvalidInputException("channels", "must name at least one channel");
       }
-      AlertScope matching =
+      AlertScope scope =
           form.read(AlertScope.class, "severities", "kinds", "clusters", "regions", "tags");
       AlertRoute route =
           new AlertRoute(
-              matching.equals(AlertScope.ALL) ? null : matching,
-              said.channels(),
-              said.goOn(),
-              said.repeatMinutes(),
-              said.escalateMinutes(),
-              said.escalateTo());
-      List<@Nullable AlertRoute> all = new ArrayList<>(channelService.routes());
-      all.add(place("before", all.size() + 1) - 1, route);
-      channelService.replaceRoutes(all, caller.actor());
+              scope.equals(AlertScope.ALL) ? null : scope,
+              submittedRoute.channels(),
+              submittedRoute.goOn(),
+              submittedRoute.repeatMinutes(),
+              submittedRoute.escalateMinutes(),
+              submittedRoute.escalateTo());
+      List<@Nullable AlertRoute> updatedRoutes = new ArrayList<>(channelService.routes());
+      updatedRoutes.add(parsePosition("before", updatedRoutes.size() + 1) - 1, route);
+      channelService.replaceRoutes(updatedRoutes, caller.actor());
     });
   }
 
   public void deleteRoute() {
     form.tryEdit(() -> {
-      List<@Nullable AlertRoute> all = new ArrayList<>(channelService.routes());
-      if (all.isEmpty() || form.text("route") == null) {
+      List<@Nullable AlertRoute> updatedRoutes = new ArrayList<>(channelService.routes());
+      if (updatedRoutes.isEmpty() || form.text("route") == null) {
         throw new InvalidInputException("route", "choose one");
       }
-      all.remove(place("route", all.size()) - 1);
-      channelService.replaceRoutes(all, caller.actor());
+      updatedRoutes.remove(parsePosition("route", updatedRoutes.size()) - 1);
+      channelService.replaceRoutes(updatedRoutes, caller.actor());
     });
   }
 
   /** The number in that field; the last one where it is empty. */
-  private int place(String field, int last) {
-    String given = form.text(field);
-    if (given == null) {
+  private int parsePosition(String field, int last) {
+    String input = form.text(field);
+    if (input == null) {
       return last;
     }
-    int place = given.matches("\\d{1,4}") ? Integer.parseInt(given) : 0;
-    if (place < 1 || place > last) {
+    int position = input.matches("\\d{1,4}") ? Integer.parseInt(input) : 0;
+    if (position < 1 || position > last) {
       throw new InvalidInputException(field, "must be the number of a route, 1 to " + last);
     }
-    return place;
+    return position;
   }
 
   /** Returns the result of the test notification sent by this request. */
@@ -198,20 +198,20 @@ public class AlertsPage {
 
   /** Returns the result of the routing preview as a sentence. */
   public @Nullable String getHearers() {
-    return hearers;
+    return recipientSummary;
   }
 
   public void preview() {
     form.tryEdit(() -> {
       String kind = form.text("kind");
-      List<AlertRecipient> all = channelService.recipients(kind, form.text("cluster"));
-      hearers =
-          all.isEmpty()
+      List<AlertRecipient> recipients = channelService.recipients(kind, form.text("cluster"));
+      recipientSummary =
+          recipients.isEmpty()
               ? "No channel would be notified of " + kind + "."
               : "Channels notified of "
                   + kind
                   + ": "
-                  + all.stream().map(AlertsPage::describe).collect(joining(", "))
+                  + recipients.stream().map(AlertsPage::describe).collect(joining(", "))
                   + ".";
     });
   }
@@ -226,13 +226,13 @@ public class AlertsPage {
   public void save() {
     form.tryEdit(() ->
         channelService.save(
-            named(),
+            formatClause(),
             form.read(ChannelForm.class, "type", "address", "secret", "user", "sender", "to"),
             caller.actor()));
   }
 
   /** Uses the default name only while it is free, so that no channel is overwritten by accident. */
-  private String named() {
+  private String formatClause() {
     String name = form.text("name");
     if (name != null) {
       return name;
@@ -247,18 +247,18 @@ public class AlertsPage {
   }
 
   public void test() {
-    form.tryEdit(() -> channelTestResult = channelService.test(chosen(), caller.actor()));
+    form.tryEdit(() -> channelTestResult = channelService.test(selectedChannel(), caller.actor()));
   }
 
   public void delete() {
-    form.tryEdit(() -> channelService.delete(chosen(), caller.actor()));
+    form.tryEdit(() -> channelService.delete(selectedChannel(), caller.actor()));
   }
 
-  private String chosen() {
-    String chosen = form.text("channel");
-    if (chosen == null) {
+  private String selectedChannel() {
+    String channel = form.text("channel");
+    if (channel == null) {
       throw new InvalidInputException("channel", "choose one");
     }
-    return chosen;
+    return channel;
   }
 }

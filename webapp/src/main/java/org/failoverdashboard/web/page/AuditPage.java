@@ -27,43 +27,43 @@ import org.jspecify.annotations.Nullable;
 @Named
 @RequestScoped
 public class AuditPage {
-  private static final List<String> FILTERS = List.of("actor", "object", "from", "to", "text");
-  private static final int ROWS = 100;
+  private static final List<String> FILTER_NAMES = List.of("actor", "object", "from", "to", "text");
+  private static final int PAGE_SIZE = 100;
 
   @Inject private AuditLog auditLog;
   @Inject private Caller caller;
-  private final Map<String, String> asked = new LinkedHashMap<>();
-  private final Map<String, String> wrong = new HashMap<>();
+  private final Map<String, String> filterValues = new LinkedHashMap<>();
+  private final Map<String, String> errors = new HashMap<>();
   private final List<RecordedEvent> events = new ArrayList<>();
   private String cursor = "";
   private String next = "";
-  private String unavailable = "";
+  private String unavailableMessage = "";
 
   @PostConstruct
-  void begin() {
+  void init() {
     Map<String, String> parameters =
         FacesContext.getCurrentInstance().getExternalContext().getRequestParameterMap();
-    FILTERS.forEach(name -> asked.put(name, parameters.getOrDefault(name, "").strip()));
+    FILTER_NAMES.forEach(name -> filterValues.put(name, parameters.getOrDefault(name, "").strip()));
     cursor = parameters.getOrDefault("cursor", "");
     try {
-      load(filter().query(caller.auditableClusters()), before(cursor));
+      load(filter().query(caller.auditableClusters()), parseCursor(cursor));
     } catch (InvalidInputException invalid) {
-      invalid.violations().forEach(violation -> wrong.put(violation.field(), violation.reason()));
+      invalid.violations().forEach(violation -> errors.put(violation.field(), violation.reason()));
     } catch (HistoryUnavailableException e) {
-      unavailable = String.valueOf(e.getMessage());
+      unavailableMessage = String.valueOf(e.getMessage());
     }
   }
 
   private AuditFilter filter() {
     return new AuditFilter(
-        asked.get("actor"),
-        asked.get("object"),
-        asked.get("from"),
-        asked.get("to"),
-        asked.get("text"));
+        filterValues.get("actor"),
+        filterValues.get("object"),
+        filterValues.get("from"),
+        filterValues.get("to"),
+        filterValues.get("text"));
   }
 
-  private static @Nullable AuditCursor before(String cursor) {
+  private static @Nullable AuditCursor parseCursor(String cursor) {
     try {
       return cursor.isEmpty() ? null : AuditCursor.parse(cursor);
     } catch (IllegalArgumentException e) {
@@ -73,26 +73,26 @@ public class AuditPage {
   }
 
   private void load(AuditQuery query, @Nullable AuditCursor before) {
-    List<RecordedEvent> found = auditLog.page(query, before, ROWS + 1);
-    events.addAll(found.subList(0, Math.min(ROWS, found.size())));
-    if (found.size() > ROWS) {
+    List<RecordedEvent> page = auditLog.page(query, before, PAGE_SIZE + 1);
+    events.addAll(page.subList(0, Math.min(PAGE_SIZE, page.size())));
+    if (page.size() > PAGE_SIZE) {
       next = AuditCursor.of(events.getLast()).toString();
     }
   }
 
   /** Returns the filter values by name. */
   public Map<String, String> getAsked() {
-    return asked;
+    return filterValues;
   }
 
   /** Returns the validation errors by filter name. */
   public Map<String, String> getWrong() {
-    return wrong;
+    return errors;
   }
 
   /** Returns why the audit log is unavailable, or an empty string. */
   public String getUnavailable() {
-    return unavailable;
+    return unavailableMessage;
   }
 
   public List<RecordedEvent> getEvents() {
@@ -106,9 +106,9 @@ public class AuditPage {
 
   /** Returns the filters as a query string. */
   public String getQuery() {
-    return asked.entrySet().stream()
+    return filterValues.entrySet().stream()
         .filter(filter -> !filter.getValue().isEmpty())
-        .map(filter -> filter.getKey() + "=" + encoded(filter.getValue()))
+        .map(filter -> filter.getKey() + "=" + urlEncode(filter.getValue()))
         .collect(Collectors.joining("&"));
   }
 
@@ -117,7 +117,7 @@ public class AuditPage {
     return next.isEmpty() ? "" : (getQuery().isEmpty() ? "" : getQuery() + "&") + "cursor=" + next;
   }
 
-  private static String encoded(String value) {
+  private static String urlEncode(String value) {
     return URLEncoder.encode(value, StandardCharsets.UTF_8);
   }
 }

@@ -31,12 +31,12 @@ import org.failoverdashboard.web.page.PageResolver.ResolvedPage;
     })
 public class DashboardPageServlet extends HttpServlet {
   private static final long serialVersionUID = 1;
-  private static final String REPORT = "/report";
-  private static final Pattern CLUSTER_TAB =
+  private static final String REPORT_SUFFIX = "/report";
+  private static final Pattern CLUSTER_TAB_PATTERN =
       Pattern.compile("([^/]+)/(replication|readiness|clients|history|settings)");
 
   /** Collection URLs that redirect to the overview. */
-  private static final Set<String> ON_OVERVIEW = Set.of("/clusters", "/regions", "/moves");
+  private static final Set<String> OVERVIEW_PATHS = Set.of("/clusters", "/regions", "/moves");
 
   @Inject private transient PageResolver pageResolver;
 
@@ -45,17 +45,17 @@ public class DashboardPageServlet extends HttpServlet {
       throws ServletException, IOException {
     String name = request.getPathInfo() == null ? "" : request.getPathInfo().substring(1);
     String kind = request.getServletPath();
-    if (name.isEmpty() && ON_OVERVIEW.contains(kind)) {
+    if (name.isEmpty() && OVERVIEW_PATHS.contains(kind)) {
       response.sendRedirect(request.getContextPath() + "/");
       return;
     }
     if (kind.equals("/clusters")) {
-      Matcher tab = CLUSTER_TAB.matcher(name);
-      boolean named = tab.matches();
-      request.setAttribute("tab", named ? tab.group(2) : "summary");
-      name = named ? tab.group(1) : name;
+      Matcher tabMatcher = CLUSTER_TAB_PATTERN.matcher(name);
+      boolean hasTab = tabMatcher.matches();
+      request.setAttribute("tab", hasTab ? tabMatcher.group(2) : "summary");
+      name = hasTab ? tabMatcher.group(1) : name;
     }
-    subject(kind, name).show(request, response);
+    resolvePage(kind, name).render(request, response);
   }
 
   /** Accepts POST because every page contains the sign-out form. */
@@ -65,7 +65,7 @@ public class DashboardPageServlet extends HttpServlet {
     doGet(request, response);
   }
 
-  private ResolvedPage subject(String kind, String name) {
+  private ResolvedPage resolvePage(String kind, String name) {
     return switch (kind) {
       case "/clusters" -> pageResolver.cluster(name);
       case "/regions" -> pageResolver.region(name);
@@ -76,15 +76,16 @@ public class DashboardPageServlet extends HttpServlet {
       case "/simulate" -> ResolvedPage.of("/simulate.xhtml", "");
       case "/audit" -> ResolvedPage.of("/audit.xhtml", "");
       case "/errors" -> ResolvedPage.of("/errors.xhtml", "");
-      default -> name.isEmpty() ? ResolvedPage.of("/incidents.xhtml", "") : incident(name);
+      default ->
+          name.isEmpty() ? ResolvedPage.of("/incidents.xhtml", "") : resolveIncidentPage(name);
     };
   }
 
-  private ResolvedPage incident(String name) {
-    return name.endsWith(REPORT)
+  private ResolvedPage resolveIncidentPage(String name) {
+    return name.endsWith(REPORT_SUFFIX)
         ? pageResolver
-            .incident(name.substring(0, name.length() - REPORT.length()))
-            .at("/incident-report.xhtml")
+            .incident(name.substring(0, name.length() - REPORT_SUFFIX.length()))
+            .withView("/incident-report.xhtml")
         : pageResolver.incident(name);
   }
 }

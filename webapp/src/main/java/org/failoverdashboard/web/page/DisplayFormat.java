@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 @Named("words")
 @ApplicationScoped
 public class DisplayFormat {
-  private static final String NONE = "–";
-  private static final int MANY_MS = 10_000;
+  private static final String NO_VALUE = "–";
+  private static final int SECONDS_THRESHOLD_MS = 10_000;
   private static final String NARROW_SPACE = "\u202f";
-  private static final DateTimeFormatter UTC =
+  private static final DateTimeFormatter UTC_FORMAT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS 'UTC'", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
 
@@ -49,16 +49,16 @@ public class DisplayFormat {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
-  public String utc(@Nullable Instant at) {
-    return at == null ? NONE : UTC.format(at);
+  public String utc(@Nullable Instant timestamp) {
+    return timestamp == null ? NO_VALUE : UTC_FORMAT.format(timestamp);
   }
 
   /** Formats milliseconds, switching to larger units from 10 s: 2 480 ms, 12.5 s. */
   public String millis(@Nullable Number ms) {
     if (ms == null) {
-      return NONE;
+      return NO_VALUE;
     }
-    return ms.doubleValue() >= MANY_MS
+    return ms.doubleValue() >= SECONDS_THRESHOLD_MS
         ? UnitFormat.time(Duration.ofMillis(Math.round(ms.doubleValue())))
         : String.format(Locale.ROOT, "%,d ms", Math.round(ms.doubleValue()))
             .replace(",", NARROW_SPACE);
@@ -66,16 +66,16 @@ public class DisplayFormat {
 
   /** 1 kB is 1024 bytes, as in PostgreSQL. */
   public String bytes(@Nullable Number bytes) {
-    return bytes == null ? NONE : UnitFormat.bytes(bytes.longValue());
+    return bytes == null ? NO_VALUE : UnitFormat.bytes(bytes.longValue());
   }
 
   /** Formats the data loss. If loss could not be ruled out, the amount is a lower bound. */
   public String rpo(Incident incident) {
-    Long lost = incident.rpoBytes();
+    Long lostBytes = incident.rpoBytes();
     if (Boolean.FALSE.equals(incident.lossExcluded())) {
-      return lost == null || lost == 0 ? "loss possible" : "at least " + bytes(lost);
+      return lostBytes == null || lostBytes == 0 ? "loss possible" : "at least " + bytes(lostBytes);
     }
-    return lost == null && incident.newPrimary() != null ? "unknown" : bytes(lost);
+    return lostBytes == null && incident.newPrimary() != null ? "unknown" : bytes(lostBytes);
   }
 
   /** Names an incident's kind, as the live pages do. */
@@ -102,21 +102,21 @@ public class DisplayFormat {
   /** Returns an incident's headline. It says "Failover" only if the primary changed. */
   public String headline(Incident incident) {
     String from = incident.oldPrimary() == null ? "no primary" : incident.oldPrimary();
-    String of = " of cluster " + incident.cluster() + ": " + from;
+    String clusterSuffix = " of cluster " + incident.cluster() + ": " + from;
     if (incident.newPrimary() != null) {
-      return constant(incident.kind()) + of + " → " + incident.newPrimary();
+      return constant(incident.kind()) + clusterSuffix + " → " + incident.newPrimary();
     }
     return switch (incident.kind()) {
-      case SWITCHOVER, DRILL -> constant(incident.kind()) + of + " remains the primary";
-      case STALL -> "Write stall" + of + " could not complete writes";
+      case SWITCHOVER, DRILL -> constant(incident.kind()) + clusterSuffix + " remains the primary";
+      case STALL -> "Write stall" + clusterSuffix + " could not complete writes";
       case FAILOVER -> {
         if (incident.state() == Incident.State.RECOVERED) {
-          yield "False alarm" + of + " was suspected of failure; nothing was changed";
+          yield "False alarm" + clusterSuffix + " was suspected of failure; nothing was changed";
         }
-        yield isLost(incident)
-            ? "Outage" + of + " failed and no standby was promoted"
+        yield isFailureConfirmed(incident)
+            ? "Outage" + clusterSuffix + " failed and no standby was promoted"
             : "Suspected failure"
-                + of
+                + clusterSuffix
                 + " is unavailable to this instance; the failure is not confirmed";
       }
     };
@@ -125,7 +125,7 @@ public class DisplayFormat {
   /**
    * Until confirmed, the primary may only be out of connections or unreachable from one instance.
    */
-  private static boolean isLost(Incident incident) {
+  private static boolean isFailureConfirmed(Incident incident) {
     return incident.phases().stream()
         .map(Incident.Phase::phase)
         .anyMatch(phase -> phase == IncidentPhase.CONFIRMED || phase == IncidentPhase.BLOCKED);
@@ -134,7 +134,7 @@ public class DisplayFormat {
   /** Formats the duration between two instants: 3 min 20 s. */
   public String lasting(@Nullable Instant from, @Nullable Instant to) {
     if (from == null || to == null) {
-      return NONE;
+      return NO_VALUE;
     }
     return UnitFormat.time(Duration.between(from, to));
   }
@@ -149,14 +149,14 @@ public class DisplayFormat {
   }
 
   public String list(List<String> names) {
-    return names.isEmpty() ? NONE : String.join(", ", names);
+    return names.isEmpty() ? NO_VALUE : String.join(", ", names);
   }
 
   /** STREAMING_AGAIN as "Streaming again". */
   public String constant(@Nullable Object constant) {
     String text = String.valueOf(constant).toLowerCase(Locale.ROOT).replace('_', ' ');
     return constant == null || text.isEmpty()
-        ? NONE
+        ? NO_VALUE
         : LABELS.getOrDefault(
             constant.toString(), text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1));
   }

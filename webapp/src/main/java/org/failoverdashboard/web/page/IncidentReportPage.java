@@ -27,22 +27,24 @@ public class IncidentReportPage {
   @Inject private Caller caller;
   @Inject private SubmittedForm form;
   private String id = "";
-  private String unavailable = "";
+  private String unavailableMessage = "";
   private @Nullable IncidentReport report;
 
   /** Loads the report. The servlet has already validated the id. */
   @PostConstruct
-  void begin() {
+  void init() {
     id = InventoryPage.requestAttribute("subject");
     try {
       report =
-          reports.report(incident()).orElseThrow(() -> new UnknownIncidentException(incident()));
+          reports
+              .report(incidentId())
+              .orElseThrow(() -> new UnknownIncidentException(incidentId()));
     } catch (HistoryUnavailableException e) {
-      unavailable = String.valueOf(e.getMessage());
+      unavailableMessage = String.valueOf(e.getMessage());
     }
   }
 
-  private UUID incident() {
+  private UUID incidentId() {
     return UUID.fromString(id);
   }
 
@@ -52,7 +54,7 @@ public class IncidentReportPage {
 
   /** Returns why the report is unavailable, or an empty string. */
   public String getUnavailable() {
-    return unavailable;
+    return unavailableMessage;
   }
 
   public @Nullable IncidentReport getReport() {
@@ -64,34 +66,34 @@ public class IncidentReportPage {
   }
 
   public List<SelectItem> getOpenFollowUps() {
-    List<FollowUp> all = report == null ? List.of() : report.followUps();
-    return all.stream()
+    List<FollowUp> followUps = report == null ? List.of() : report.followUps();
+    return followUps.stream()
         .filter(followUp -> followUp.done() == null)
         .map(followUp -> new SelectItem(followUp.id().toString(), followUp.what()))
         .toList();
   }
 
   public void addNote() {
-    added(() -> notes.addNote(incident(), form.text("text"), caller.actor()));
+    applyAndRedirect(() -> notes.addNote(incidentId(), form.text("text"), caller.actor()));
   }
 
   public void addFollowUp() {
-    added(() ->
+    applyAndRedirect(() ->
         notes.addFollowUp(
-            incident(), form.read(FollowUpForm.class, "what", "owner", "due"), caller.actor()));
+            incidentId(), form.read(FollowUpForm.class, "what", "owner", "due"), caller.actor()));
   }
 
   public void finish() {
-    added(() ->
+    applyAndRedirect(() ->
         notes.completeFollowUp(
-            incident(),
+            incidentId(),
             PathIds.uuid("follow_up", "a follow-up's", String.valueOf(form.text("follow_up"))),
             form.text("how"),
             caller.actor()));
   }
 
-  private void added(Runnable adding) {
-    if (form.tryEdit(adding)) {
+  private void applyAndRedirect(Runnable edit) {
+    if (form.tryEdit(edit)) {
       InventoryPage.redirect("/incidents/" + id + "/report#notes");
     }
   }

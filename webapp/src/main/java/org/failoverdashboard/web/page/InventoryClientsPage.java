@@ -71,12 +71,12 @@ public class InventoryClientsPage {
           dns = stored.form().dns();
           if (!FacesContext.getCurrentInstance().isPostback()) {
             form.fill(Map.of("version", stored.version()));
-            fill();
+            fillForm();
           }
         });
   }
 
-  private void fill() {
+  private void fillForm() {
     if (!selection.equals("dns")) {
       selectedPooler().ifPresent(form::fill);
     } else if (dns != null) {
@@ -124,15 +124,16 @@ public class InventoryClientsPage {
   }
 
   public void savePooler() {
-    boolean remove = Boolean.parseBoolean(form.text("remove_password"));
-    form.getValues().put("password_stored", isPasswordStored() && !remove);
+    boolean removePassword = Boolean.parseBoolean(form.text("remove_password"));
+    form.getValues().put("password_stored", isPasswordStored() && !removePassword);
     save(() -> {
       PoolerForm pooler = form.read(PoolerForm.class, POOLER_FIELDS);
-      List<PoolerForm> changed = new ArrayList<>(poolers);
+      List<PoolerForm> updatedPoolers = new ArrayList<>(poolers);
       selectedPooler()
           .ifPresentOrElse(
-              old -> changed.set(changed.indexOf(old), pooler), () -> changed.add(pooler));
-      return replace(changed, null);
+              existing -> updatedPoolers.set(updatedPoolers.indexOf(existing), pooler),
+              () -> updatedPoolers.add(pooler));
+      return replace(updatedPoolers, null);
     });
     form.askForSecretAgain("password");
   }
@@ -150,7 +151,7 @@ public class InventoryClientsPage {
             null,
             form.read(
                 DnsForm.class,
-                Map.of("addresses", text -> SubmittedForm.pairs("addresses", text)),
+                Map.of("addresses", text -> SubmittedForm.parsePairs("addresses", text)),
                 DNS_FIELDS)));
     form.askForSecretAgain("secret");
   }

@@ -28,20 +28,20 @@ import org.jspecify.annotations.Nullable;
 @Named
 @RequestScoped
 public class InventoryClusterPage {
-  private static final String[] POLICY =
+  private static final String[] POLICY_FIELDS =
       Arrays.stream(PolicyField.values()).map(PolicyField::key).toArray(String[]::new);
 
   @Inject private LiveClusterViews views;
   @Inject private InventoryPage inventory;
   @Inject private SubmittedForm form;
-  @Inject private SynchronousReplicationResource loseNothing;
+  @Inject private SynchronousReplicationResource synchronousReplication;
   private String name = "";
   private List<NodeForm> nodes = List.of();
   private boolean paused;
   private boolean synchronousManaged;
 
   @PostConstruct
-  void begin() {
+  void init() {
     name = InventoryPage.requestAttribute("subject");
     inventory.cluster(name).ifPresent(this::show);
   }
@@ -55,11 +55,11 @@ public class InventoryClusterPage {
             .or(Policy.DEFAULT)
             .managesSynchronousStandbys();
     if (!FacesContext.getCurrentInstance().isPostback()) {
-      fill(versionedForm);
+      fillForm(versionedForm);
     }
   }
 
-  private void fill(VersionedForm<ClusterForm> versionedForm) {
+  private void fillForm(VersionedForm<ClusterForm> versionedForm) {
     ClusterForm cluster = versionedForm.form();
     PolicyForm policy =
         withoutProfileDelays(requireNonNullElse(cluster.policy(), PolicyForm.EMPTY));
@@ -81,14 +81,14 @@ public class InventoryClusterPage {
 
   /** Shows only overridden delays, so that the others follow a change of profile. */
   private static PolicyForm withoutProfileDelays(PolicyForm policy) {
-    PolicyForm shown = policy;
+    PolicyForm result = policy;
     for (Map.Entry<PolicyField, Long> delay :
         policy.or(Policy.DEFAULT).profile().delays().entrySet()) {
       if (delay.getValue().equals(delay.getKey().of(policy))) {
-        shown = shown.with(delay.getKey(), null);
+        result = result.with(delay.getKey(), null);
       }
     }
-    return shown;
+    return result;
   }
 
   public String getName() {
@@ -96,7 +96,9 @@ public class InventoryClusterPage {
   }
 
   public String getSynchronousPreview() {
-    return nodes.isEmpty() ? "" : loseNothing.previewSynchronous(name, null, null).summary();
+    return nodes.isEmpty()
+        ? ""
+        : synchronousReplication.previewSynchronous(name, null, null).summary();
   }
 
   public SynchronousStatus getSynchronousStatus() {
@@ -120,15 +122,15 @@ public class InventoryClusterPage {
   /** Saves the policy, tags and failover manager. Fails if the cluster was changed meanwhile. */
   public void save() {
     inventory.save(
-        () -> new InventoryEdit.ReplaceCluster(name, form.version(), described()),
+        () -> new InventoryEdit.ReplaceCluster(name, form.version(), readClusterForm()),
         false,
-        here() + "?saved=true");
+        pagePath() + "?saved=true");
   }
 
-  private ClusterForm described() {
+  private ClusterForm readClusterForm() {
     return new ClusterForm(
         name,
-        form.read(PolicyForm.class, PolicyUnits.parsers(), POLICY),
+        form.read(PolicyForm.class, PolicyUnits.parsers(), POLICY_FIELDS),
         paused,
         tags(),
         requireNonNullElse(form.text("patroni"), ""),
@@ -144,37 +146,40 @@ public class InventoryClusterPage {
 
   public void togglePause() {
     inventory.save(
-        () -> new InventoryEdit.Pause(name, !isShownPaused(), form.text("reason")), false, here());
+        () -> new InventoryEdit.Pause(name, !isShownPaused(), form.text("reason")),
+        false,
+        pagePath());
   }
 
   /** Enables synchronous replication and reloads the page. */
   public void loseNothing() {
-    if (form.tryEdit(this::introduce)) {
-      InventoryPage.redirect(here());
+    if (form.tryEdit(this::enableSynchronousReplication)) {
+      InventoryPage.redirect(pagePath());
     }
   }
 
   /** Restores the previous replication settings and lists the changes. */
   public void waitNoMore() {
     form.tryEdit(() -> {
-      List<String> changes = loseNothing.withdraw(name).changes();
-      String said =
+      List<String> changes = synchronousReplication.withdraw(name).changes();
+      String message =
           changes.isEmpty() ? "There were no settings to restore." : String.join(" ", changes);
-      FacesContext.getCurrentInstance().addMessage(null, new FacesMessage(said));
+      FacesContext.getCurrentInstance().addMessage(null, new FacesMessage(message));
       inventory
           .cluster(name)
           .ifPresent(restored -> {
             show(restored);
-            fill(restored);
+            fillForm(restored);
           });
     });
   }
 
-  private void introduce() {
+  private void enableSynchronousReplication() {
     try {
       String action = form.text("without_standby");
-      loseNothing.introduce(name, null, action == null || action.isEmpty() ? null : action);
-    } catch (InterruptedException ending) {
+      synchronousReplication.introduce(
+          name, null, action == null || action.isEmpty() ? null : action);
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new InventoryConflictException(
           "", "Failover Dashboard is shutting down. Try again after it restarts.");
@@ -194,22 +199,22 @@ public class InventoryClusterPage {
   public void create() {
     form.getValues().put("role", "primary");
     form.mapField("cluster", "name");
-    String wanted = form.text("cluster");
-    boolean check = Boolean.TRUE.equals(form.getValues().get("check"));
+    String requestedName = form.text("cluster");
+    boolean checkServers = Boolean.TRUE.equals(form.getValues().get("check"));
     inventory.save(
         () ->
             new InventoryEdit.CreateCluster(
                 new ClusterForm(
-                    wanted,
+                    requestedName,
                     null,
                     null,
                     tags(),
                     List.of(form.read(NodeForm.class, InventoryNodePage.FIELDS)))),
-        check,
-        wanted == null ? "/inventory" : "/inventory/clusters/" + wanted);
+        checkServers,
+        requestedName == null ? "/inventory" : "/inventory/clusters/" + requestedName);
   }
 
-  private String here() {
+  private String pagePath() {
     return "/inventory/clusters/" + name;
   }
 }

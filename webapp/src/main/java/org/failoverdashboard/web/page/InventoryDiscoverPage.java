@@ -38,53 +38,54 @@ public class InventoryDiscoverPage {
   private static final String[] FIELDS = {
     "name", "host", "port", "database", "user", "password", "password_reference", "region"
   };
-  private static final String USER = "failover";
-  private static final String DATABASE = "postgres";
+  private static final String DEFAULT_USER = "failover";
+  private static final String DEFAULT_DATABASE = "postgres";
   private static final String PASSWORD = "password";
 
-  private static final String INCOMPLETE = "incomplete";
+  private static final String INCOMPLETE_FIELD = "incomplete";
 
   /** Hidden field with the encrypted password, so that the user enters it only once. */
-  private static final String SEALED = "sealed";
+  private static final String ENCRYPTED_PASSWORD_FIELD = "sealed";
 
   @Inject private ClusterDiscovery discovery;
   @Inject private InventoryPage inventory;
   @Inject private SecretCipher secretCipher;
   @Inject private SubmittedForm form;
-  private ClusterDiscovery.@Nullable DiscoveredCluster found;
+  private ClusterDiscovery.@Nullable DiscoveredCluster discovered;
   private @Nullable NodeSetupScript nodeSetupScript;
 
   @PostConstruct
-  void begin() {
+  void init() {
     if (!FacesContext.getCurrentInstance().isPostback()) {
-      form.getValues().put("user", USER);
+      form.getValues().put("user", DEFAULT_USER);
     }
   }
 
   public void find() {
-    find(true);
+    runDiscovery(true);
   }
 
-  private void find(boolean only) {
+  private void runDiscovery(boolean dryRun) {
     form.tryEdit(() -> {
       decryptPassword();
-      found = discovery.discover(asked(only));
+      discovered = discovery.discover(readDiscoveryForm(dryRun));
       encryptPassword();
     });
   }
 
   /** Adds the cluster with automatic failover off, so that the user reviews readiness first. */
   public void create() {
-    find(false);
-    if (found == null) {
+    runDiscovery(false);
+    if (discovered == null) {
       return;
     }
-    if (!found.complete() && !Boolean.TRUE.equals(form.getValues().get(INCOMPLETE))) {
+    if (!discovered.complete() && !Boolean.TRUE.equals(form.getValues().get(INCOMPLETE_FIELD))) {
       form.addError(
-          INCOMPLETE, "Some nodes were not found. Fix the problems above, or select this option.");
+          INCOMPLETE_FIELD,
+          "Some nodes were not found. Fix the problems above, or select this option.");
     } else {
       form.getValues().put("automatic_failover", false);
-      var cluster = found.cluster();
+      var cluster = discovered.cluster();
       inventory.save(
           () ->
               new InventoryEdit.CreateCluster(
@@ -102,27 +103,32 @@ public class InventoryDiscoverPage {
   private void encryptPassword() {
     String password = form.text(PASSWORD);
     if (password != null) {
-      byte[] sealed = secretCipher.encrypt(context(), password);
-      form.getValues().put(SEALED, Base64.getEncoder().encodeToString(sealed));
+      byte[] ciphertext = secretCipher.encrypt(encryptionContext(), password);
+      form.getValues()
+          .put(ENCRYPTED_PASSWORD_FIELD, Base64.getEncoder().encodeToString(ciphertext));
     }
   }
 
   private void decryptPassword() {
-    String sealed = form.text(SEALED);
-    if (sealed == null || form.text(PASSWORD) != null || form.text("password_reference") != null) {
+    String ciphertext = form.text(ENCRYPTED_PASSWORD_FIELD);
+    if (ciphertext == null
+        || form.text(PASSWORD) != null
+        || form.text("password_reference") != null) {
       return;
     }
     try {
       form.getValues()
-          .put(PASSWORD, secretCipher.decrypt(context(), Base64.getDecoder().decode(sealed)));
-    } catch (MissingSecretException | IllegalArgumentException ofAnotherServer) {
+          .put(
+              PASSWORD,
+              secretCipher.decrypt(encryptionContext(), Base64.getDecoder().decode(ciphertext)));
+    } catch (MissingSecretException | IllegalArgumentException contextMismatch) {
       throw new InvalidInputException(
           PASSWORD, "must be entered again because the connection details changed");
     }
   }
 
   /** Binds the encrypted password to the servers for which it was entered. */
-  private UUID context() {
+  private UUID encryptionContext() {
     String servers =
         Stream.of("host", "port", "database", "user", "addresses")
             .map(name -> String.valueOf(form.text(name)))
@@ -133,20 +139,20 @@ public class InventoryDiscoverPage {
   /** Returns the setup commands for the entered server, or generic ones. */
   public NodeSetupScript getAdmission() {
     if (nodeSetupScript == null) {
-      nodeSetupScript = admission();
+      nodeSetupScript = setupScript();
     }
     return nodeSetupScript;
   }
 
-  private NodeSetupScript admission() {
+  private NodeSetupScript setupScript() {
     try {
       return discovery.setupScript(
           form.text("host"),
           port(),
-          requireNonNullElse(form.text("user"), USER),
-          requireNonNullElse(form.text("database"), DATABASE));
-    } catch (InvalidInputException saidBesideItsField) {
-      return discovery.setupScript(null, null, USER, DATABASE);
+          requireNonNullElse(form.text("user"), DEFAULT_USER),
+          requireNonNullElse(form.text("database"), DEFAULT_DATABASE));
+    } catch (InvalidInputException alreadyReported) {
+      return discovery.setupScript(null, null, DEFAULT_USER, DEFAULT_DATABASE);
     }
   }
 
@@ -158,50 +164,54 @@ public class InventoryDiscoverPage {
 
   /** Returns the inventory's regions and the built-in cloud regions. */
   public List<RegionForm> getPlaces() {
-    List<RegionForm> declared = inventory.getRegions();
+    List<RegionForm> declaredRegions = inventory.getRegions();
     Set<String> codes =
-        declared.stream().map(region -> String.valueOf(region.code())).collect(Collectors.toSet());
+        declaredRegions.stream()
+            .map(region -> String.valueOf(region.code()))
+            .collect(Collectors.toSet());
     return Stream.concat(
-            declared.stream(),
+            declaredRegions.stream(),
             CloudRegions.all().stream()
-                .filter(place -> !codes.contains(String.valueOf(place.code()))))
+                .filter(suggestedRegion -> !codes.contains(String.valueOf(suggestedRegion.code()))))
         .toList();
   }
 
-  private DiscoveryForm asked(boolean only) {
-    DiscoveryForm one = form.read(DiscoveryForm.class, FIELDS);
+  private DiscoveryForm readDiscoveryForm(boolean dryRun) {
+    DiscoveryForm submitted = form.read(DiscoveryForm.class, FIELDS);
     return new DiscoveryForm(
-        one.name(),
-        one.host(),
-        one.port(),
-        one.database(),
-        one.user(),
-        one.password(),
-        one.passwordReference(),
-        one.region(),
-        form.pairs("regions"),
-        form.pairs("addresses"),
-        only);
+        submitted.name(),
+        submitted.host(),
+        submitted.port(),
+        submitted.database(),
+        submitted.user(),
+        submitted.password(),
+        submitted.passwordReference(),
+        submitted.region(),
+        form.parsePairs("regions"),
+        form.parsePairs("addresses"),
+        dryRun);
   }
 
   public boolean isFound() {
-    return found != null;
+    return discovered != null;
   }
 
   public String getName() {
-    return found == null ? "" : String.valueOf(found.cluster().name());
+    return discovered == null ? "" : String.valueOf(discovered.cluster().name());
   }
 
   public List<NodeForm> getNodes() {
-    return found == null || found.cluster().nodes() == null ? List.of() : found.cluster().nodes();
+    return discovered == null || discovered.cluster().nodes() == null
+        ? List.of()
+        : discovered.cluster().nodes();
   }
 
   /** Returns whether discovery found every known member of the cluster. */
   public boolean isComplete() {
-    return found == null || found.complete();
+    return discovered == null || discovered.complete();
   }
 
   public List<String> getNotes() {
-    return found == null ? List.of() : found.notes();
+    return discovered == null ? List.of() : discovered.notes();
   }
 }

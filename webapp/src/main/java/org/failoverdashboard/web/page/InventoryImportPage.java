@@ -28,18 +28,18 @@ public class InventoryImportPage {
   @Inject private ChannelService channelService;
   @Inject private SubmittedForm form;
   private @Nullable List<InventoryChange> changes;
-  private boolean written;
+  private boolean imported;
 
   public void preview() {
-    take(true);
+    runImport(true);
   }
 
   public void write() {
-    take(false);
-    written = changes != null;
+    runImport(false);
+    imported = changes != null;
   }
 
-  private void take(boolean dryRun) {
+  private void runImport(boolean dryRun) {
     boolean prune = Boolean.TRUE.equals(form.getValues().get("prune"));
     Options options = new Options(dryRun, false);
     String text = DocumentDecoder.unfenced(requireNonNullElse(form.text("document"), ""));
@@ -52,18 +52,18 @@ public class InventoryImportPage {
             table.withLineNumbers(
                 () -> inventory.edit(document.toEdit(prune, channelService), options));
       } else {
-        changes = inventory.edit(document(text).toEdit(prune, channelService), options);
+        changes = inventory.edit(parseDocument(text).toEdit(prune, channelService), options);
       }
     });
   }
 
-  private static ConfigurationDocument document(String text) {
+  private static ConfigurationDocument parseDocument(String text) {
     try {
       return InventoryYaml.read(text);
-    } catch (JsonProcessingException unreadable) {
-      throw new IllegalArgumentException(unreadable);
-    } catch (IOException impossible) {
-      throw new UncheckedIOException(impossible);
+    } catch (JsonProcessingException malformed) {
+      throw new IllegalArgumentException(malformed);
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
     }
   }
 
@@ -83,6 +83,6 @@ public class InventoryImportPage {
   }
 
   public boolean isWritten() {
-    return written;
+    return imported;
   }
 }

@@ -39,13 +39,13 @@ public class InventoryNodePage {
   @Inject private InventoryEditor editor;
   @Inject private InventoryPage inventory;
   @Inject private SubmittedForm form;
-  @Inject private NodePrivilegeService rights;
-  private List<NodePrivilege> allowed = List.of();
+  @Inject private NodePrivilegeService privilegeService;
+  private List<NodePrivilege> privileges = List.of();
   private String cluster = "";
   private String node = "";
 
   @PostConstruct
-  void begin() {
+  void init() {
     cluster = InventoryPage.requestAttribute("subject");
     node = InventoryPage.requestAttribute("node");
     if (FacesContext.getCurrentInstance().isPostback()) {
@@ -58,13 +58,13 @@ public class InventoryNodePage {
     }
     editor.clusters().stream()
         .filter(versionedForm -> cluster.equals(versionedForm.form().name()))
-        .forEach(this::fill);
+        .forEach(this::fillForm);
   }
 
-  private void fill(VersionedForm<ClusterForm> versionedForm) {
+  private void fillForm(VersionedForm<ClusterForm> versionedForm) {
     List<NodeForm> nodes =
         versionedForm.form().nodes() == null ? List.of() : versionedForm.form().nodes();
-    nodes.stream().filter(each -> node.equals(each.name())).forEach(form::fill);
+    nodes.stream().filter(candidate -> node.equals(candidate.name())).forEach(form::fill);
     form.getValues().put("version", versionedForm.version());
   }
 
@@ -78,17 +78,17 @@ public class InventoryNodePage {
   }
 
   public void save() {
-    boolean check = Boolean.TRUE.equals(form.getValues().get("check"));
+    boolean checkServers = Boolean.TRUE.equals(form.getValues().get("check"));
     if (!node.isEmpty()) {
       form.getValues().put("name", node);
     }
     inventory.save(
         () ->
             node.isEmpty()
-                ? new InventoryEdit.CreateNode(cluster, read())
-                : new InventoryEdit.ReplaceNode(cluster, node, form.version(), read()),
-        check,
-        back());
+                ? new InventoryEdit.CreateNode(cluster, readForm())
+                : new InventoryEdit.ReplaceNode(cluster, node, form.version(), readForm()),
+        checkServers,
+        clusterPagePath());
     form.askForSecretAgain("password");
   }
 
@@ -98,20 +98,22 @@ public class InventoryNodePage {
       return;
     }
     inventory.save(
-        () -> new InventoryEdit.DeleteNode(cluster, node, form.version()), false, back());
+        () -> new InventoryEdit.DeleteNode(cluster, node, form.version()),
+        false,
+        clusterPagePath());
   }
 
   /** Checks the PostgreSQL privileges of the saved user on the node. */
   public void ask() {
-    form.tryEdit(() -> allowed = rights.of(cluster, node));
+    form.tryEdit(() -> privileges = privilegeService.of(cluster, node));
   }
 
   /** Returns the privileges; empty until they are checked. */
   public List<NodePrivilege> getAllowed() {
-    return allowed;
+    return privileges;
   }
 
-  private NodeForm read() {
+  private NodeForm readForm() {
     // A new password or reference replaces the stored password.
     if (form.text("password") != null || form.text("password_reference") != null) {
       form.getValues().remove("password_stored");
@@ -119,7 +121,7 @@ public class InventoryNodePage {
     return form.read(NodeForm.class, FIELDS);
   }
 
-  private String back() {
+  private String clusterPagePath() {
     return "/inventory/clusters/" + cluster;
   }
 }

@@ -26,13 +26,13 @@ import org.failoverdashboard.web.page.PageResolver.ResolvedPage;
 public class InventoryPage {
   @Inject private InventoryEditor editor;
   @Inject private Caller caller;
-  @Inject private VisibleRegions seen;
+  @Inject private VisibleRegions visibleRegions;
   @Inject private SubmittedForm form;
 
   public List<RegionForm> getRegions() {
     return editor.regions().stream()
         .map(VersionedForm::form)
-        .filter(region -> seen.sees(String.valueOf(region.code())))
+        .filter(region -> visibleRegions.sees(String.valueOf(region.code())))
         .toList();
   }
 
@@ -71,8 +71,8 @@ public class InventoryPage {
     var context = FacesContext.getCurrentInstance().getExternalContext();
     try {
       context.redirect(context.getRequestContextPath() + path);
-    } catch (IOException gone) {
-      throw new UncheckedIOException(gone);
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
     }
   }
 

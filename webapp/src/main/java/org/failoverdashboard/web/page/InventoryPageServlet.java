@@ -17,16 +17,16 @@ import org.jspecify.annotations.Nullable;
 public class InventoryPageServlet extends HttpServlet {
   private static final long serialVersionUID = 1;
 
-  private static final ResolvedPage NOTHING =
-      ResolvedPage.missing("There is no such inventory page", PageResolver.MISTYPED);
+  private static final ResolvedPage NOT_FOUND_PAGE =
+      ResolvedPage.missing("There is no such inventory page", PageResolver.NOT_FOUND_ADVICE);
 
   @Inject private transient PageResolver pageResolver;
 
   @Override
   protected void doGet(HttpServletRequest request, HttpServletResponse response)
       throws ServletException, IOException {
-    ResolvedPage resolvedPage = subject(request, parts(request.getPathInfo()));
-    resolvedPage.show(request, response);
+    ResolvedPage resolvedPage = resolvePage(request, pathSegments(request.getPathInfo()));
+    resolvedPage.render(request, response);
   }
 
   @Override
@@ -35,53 +35,55 @@ public class InventoryPageServlet extends HttpServlet {
     doGet(request, response);
   }
 
-  private static List<String> parts(@Nullable String path) {
+  private static List<String> pathSegments(@Nullable String path) {
     return path == null
         ? List.of()
-        : Stream.of(path.split("/", -1)).filter(part -> !part.isEmpty()).toList();
+        : Stream.of(path.split("/", -1)).filter(segment -> !segment.isEmpty()).toList();
   }
 
-  private ResolvedPage subject(HttpServletRequest request, List<String> parts) {
-    if (parts.isEmpty()) {
+  private ResolvedPage resolvePage(HttpServletRequest request, List<String> segments) {
+    if (segments.isEmpty()) {
       return ResolvedPage.of("/inventory.xhtml", "");
     }
-    return switch (parts.getFirst() + " " + parts.size()) {
+    return switch (segments.getFirst() + " " + segments.size()) {
       case "import 1" -> ResolvedPage.of("/inventory-import.xhtml", "");
-      case "regions 2" -> region(parts.get(1));
-      case "clusters 2" -> cluster(parts.get(1));
-      case "clusters 3" -> clusterForm(parts.get(1), parts.get(2));
+      case "regions 2" -> resolveRegionPage(segments.get(1));
+      case "clusters 2" -> resolveClusterPage(segments.get(1));
+      case "clusters 3" -> resolveClusterForm(segments.get(1), segments.get(2));
       case "clusters 4" ->
-          parts.get(2).equals("nodes") ? node(request, parts.get(1), parts.get(3)) : NOTHING;
-      default -> NOTHING;
+          segments.get(2).equals("nodes")
+              ? resolveNodePage(request, segments.get(1), segments.get(3))
+              : NOT_FOUND_PAGE;
+      default -> NOT_FOUND_PAGE;
     };
   }
 
-  private ResolvedPage region(String code) {
+  private ResolvedPage resolveRegionPage(String code) {
     return code.equals("new")
         ? ResolvedPage.of("/inventory-region.xhtml", "")
-        : pageResolver.region(code).at("/inventory-region.xhtml");
+        : pageResolver.region(code).withView("/inventory-region.xhtml");
   }
 
-  private ResolvedPage cluster(String name) {
+  private ResolvedPage resolveClusterPage(String name) {
     return switch (name) {
       case "new" -> ResolvedPage.of("/inventory-new-cluster.xhtml", "");
       case "discover" -> ResolvedPage.of("/inventory-discover.xhtml", "");
-      default -> pageResolver.cluster(name).at("/inventory-cluster.xhtml");
+      default -> pageResolver.cluster(name).withView("/inventory-cluster.xhtml");
     };
   }
 
-  private ResolvedPage clusterForm(String cluster, String form) {
+  private ResolvedPage resolveClusterForm(String cluster, String form) {
     return switch (form) {
-      case "clients" -> pageResolver.cluster(cluster).at("/inventory-clients.xhtml");
-      case "standby" -> pageResolver.cluster(cluster).at("/inventory-standby.xhtml");
-      default -> NOTHING;
+      case "clients" -> pageResolver.cluster(cluster).withView("/inventory-clients.xhtml");
+      case "standby" -> pageResolver.cluster(cluster).withView("/inventory-standby.xhtml");
+      default -> NOT_FOUND_PAGE;
     };
   }
 
-  private ResolvedPage node(HttpServletRequest request, String cluster, String node) {
+  private ResolvedPage resolveNodePage(HttpServletRequest request, String cluster, String node) {
     request.setAttribute("node", node.equals("new") ? "" : node);
     return node.equals("new")
-        ? pageResolver.cluster(cluster).at("/inventory-node.xhtml")
-        : pageResolver.node(cluster, node).at("/inventory-node.xhtml");
+        ? pageResolver.cluster(cluster).withView("/inventory-node.xhtml")
+        : pageResolver.node(cluster, node).withView("/inventory-node.xhtml");
   }
 }

@@ -23,7 +23,7 @@ public class InventoryRegionPage {
   private String code = "";
 
   @PostConstruct
-  void begin() {
+  void init() {
     code = InventoryPage.requestAttribute("subject");
     if (code.isEmpty() || FacesContext.getCurrentInstance().isPostback()) {
       return;
@@ -44,12 +44,14 @@ public class InventoryRegionPage {
 
   public void save() {
     if (code.isEmpty()) {
-      inventory.save(() -> new InventoryEdit.CreateRegion(read()), false, "/inventory");
+      inventory.save(() -> new InventoryEdit.CreateRegion(readForm()), false, "/inventory");
       return;
     }
     form.getValues().put("code", code);
     inventory.save(
-        () -> new InventoryEdit.ReplaceRegion(code, form.version(), read()), false, "/inventory");
+        () -> new InventoryEdit.ReplaceRegion(code, form.version(), readForm()),
+        false,
+        "/inventory");
   }
 
   public void delete() {
@@ -60,7 +62,7 @@ public class InventoryRegionPage {
     inventory.save(() -> new InventoryEdit.DeleteRegion(code, form.version()), false, "/inventory");
   }
 
-  private RegionForm read() {
+  private RegionForm readForm() {
     return form.read(RegionForm.class, FIELDS);
   }
 }

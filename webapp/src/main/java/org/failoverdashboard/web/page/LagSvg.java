@@ -52,8 +52,8 @@ public final class LagSvg {
 
   /** The greatest lag of each step; a step in which it was not known is left out of the line. */
   public String getLine() {
-    Double greatest = getGreatest();
-    double top = greatest == null || greatest <= 0 ? 1 : greatest;
+    Double maxLag = getGreatest();
+    double axisMax = maxLag == null || maxLag <= 0 ? 1 : maxLag;
     StringBuilder path = new StringBuilder();
     Instant last = null;
     for (Point point : chart().points()) {
@@ -62,9 +62,11 @@ public final class LagSvg {
         last = null;
         continue;
       }
-      boolean follows = last != null && !last.plus(step().multipliedBy(2)).isBefore(point.at());
-      path.append(follows ? 'L' : 'M')
-          .append(at(x(point.at()), HEIGHT - 1 - band.max() / top * (HEIGHT - 2)));
+      boolean contiguous = last != null && !last.plus(step().multipliedBy(2)).isBefore(point.at());
+      path.append(contiguous ? 'L' : 'M')
+          .append(
+              formatPoint(
+                  xCoordinate(point.at()), HEIGHT - 1 - band.max() / axisMax * (HEIGHT - 2)));
       last = point.at();
     }
     // For an old incident, only a single hourly rollup may remain.
@@ -75,13 +77,17 @@ public final class LagSvg {
 
   /** A bar over every step in which the node could not be used the whole time. */
   public String getOutages() {
-    double width = Math.max(1, x(chart().from().plus(step())));
+    double width = Math.max(1, xCoordinate(chart().from().plus(step())));
     List<Point> points = chart().points();
     return points.stream()
         .filter(point -> point.availability() < 1)
         .map(point ->
             "M%sh%s v%d h-%s z"
-                .formatted(at(x(point.at()), 0), number(width), HEIGHT, number(width)))
+                .formatted(
+                    formatPoint(xCoordinate(point.at()), 0),
+                    formatNumber(width),
+                    HEIGHT,
+                    formatNumber(width)))
         .collect(Collectors.joining());
   }
 
@@ -93,16 +99,16 @@ public final class LagSvg {
     return Duration.ofMillis(chart().stepMs());
   }
 
-  private double x(Instant at) {
-    double whole = Duration.between(chart().from(), chart().to()).toMillis();
-    return Duration.between(chart().from(), at).toMillis() / whole * WIDTH;
+  private double xCoordinate(Instant timestamp) {
+    double totalMillis = Duration.between(chart().from(), chart().to()).toMillis();
+    return Duration.between(chart().from(), timestamp).toMillis() / totalMillis * WIDTH;
   }
 
-  private static String at(double x, double y) {
-    return number(x) + " " + number(y);
+  private static String formatPoint(double x, double y) {
+    return formatNumber(x) + " " + formatNumber(y);
   }
 
-  private static String number(double value) {
+  private static String formatNumber(double value) {
     return String.format(Locale.ROOT, "%.1f", value);
   }
 }

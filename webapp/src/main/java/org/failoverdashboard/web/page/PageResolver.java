@@ -18,37 +18,37 @@ import org.failoverdashboard.web.act.RegionMoveFinder;
 /** Resolves the cluster, node, region or incident named in a page URL. */
 @ApplicationScoped
 public class PageResolver {
-  static final String MISTYPED =
+  static final String NOT_FOUND_ADVICE =
       "It may have been deleted, or the URL is mistyped. Names are case-sensitive.";
 
   @Inject private Inventory inventory;
   @Inject private IncidentService incidentService;
   @Inject private RegionMoveFinder regionMoveFinder;
   @Inject private Caller caller;
-  @Inject private VisibleRegions seen;
+  @Inject private VisibleRegions visibleRegions;
 
   ResolvedPage cluster(String name) {
     return inventory.cluster(name).isPresent()
         ? ResolvedPage.of("/cluster.xhtml", name)
-        : ResolvedPage.missing("There is no cluster called " + name, MISTYPED);
+        : ResolvedPage.missing("There is no cluster called " + name, NOT_FOUND_ADVICE);
   }
 
   ResolvedPage node(String cluster, String name) {
-    boolean there =
+    boolean exists =
         inventory.cluster(cluster).stream()
-            .flatMap(found -> found.nodes().stream())
+            .flatMap(foundCluster -> foundCluster.nodes().stream())
             .anyMatch(node -> node.name().equals(name));
-    return there
+    return exists
         ? cluster(cluster)
         : ResolvedPage.missing(
-            "There is no node called " + name + " in cluster " + cluster, MISTYPED);
+            "There is no node called " + name + " in cluster " + cluster, NOT_FOUND_ADVICE);
   }
 
   ResolvedPage region(String code) {
-    return seen.sees(code)
+    return visibleRegions.sees(code)
             && inventory.regions().stream().anyMatch(region -> region.code().equals(code))
         ? ResolvedPage.of("/region.xhtml", code)
-        : ResolvedPage.missing("There is no region with the code " + code, MISTYPED);
+        : ResolvedPage.missing("There is no region with the code " + code, NOT_FOUND_ADVICE);
   }
 
   ResolvedPage move(String id) {
@@ -63,9 +63,9 @@ public class PageResolver {
   private boolean moveExists(String id) {
     try {
       return regionMoveFinder.exists(UUID.fromString(id));
-    } catch (IllegalArgumentException noId) {
+    } catch (IllegalArgumentException invalidId) {
       return false;
-    } catch (ControlDatabaseException | HistoryUnavailableException unknown) {
+    } catch (ControlDatabaseException | HistoryUnavailableException unavailable) {
       return true;
     }
   }
@@ -85,9 +85,9 @@ public class PageResolver {
           .incident(UUID.fromString(id))
           .filter(incident -> caller.visible().sees(incident.cluster()))
           .isPresent();
-    } catch (IllegalArgumentException noId) {
+    } catch (IllegalArgumentException invalidId) {
       return false;
-    } catch (HistoryUnavailableException unknown) {
+    } catch (HistoryUnavailableException unavailable) {
       return true;
     }
   }
@@ -105,16 +105,16 @@ public class PageResolver {
       return new ResolvedPage(view, name, "", "");
     }
 
-    static ResolvedPage missing(String what, String advice) {
-      return new ResolvedPage("/missing.xhtml", "", what, advice);
+    static ResolvedPage missing(String message, String advice) {
+      return new ResolvedPage("/missing.xhtml", "", message, advice);
     }
 
     /** This subject on another view; what is missing stays missing. */
-    ResolvedPage at(String other) {
+    ResolvedPage withView(String other) {
       return missing.isEmpty() ? new ResolvedPage(other, name, "", "") : this;
     }
 
-    void show(HttpServletRequest request, HttpServletResponse response)
+    void render(HttpServletRequest request, HttpServletResponse response)
         throws ServletException, IOException {
       request.setAttribute("subject", name);
       if (!missing.isEmpty()) {

@@ -26,11 +26,11 @@ public class ReadReplicaNote {
     if (!readSourceStatus.replica()) {
       return "Read from the primary: " + readSourceStatus.why() + ".";
     }
-    Duration behind = readSourceStatus.behind();
+    Duration lag = readSourceStatus.behind();
     String age =
-        behind == null
+        lag == null
             ? "of unknown age"
-            : String.format(Locale.ROOT, "at most %.1f s old", behind.toMillis() / 1e3);
+            : String.format(Locale.ROOT, "at most %.1f s old", lag.toMillis() / 1e3);
     return "Read from the replica, "
         + age
         + (readSourceStatus.why().isEmpty() ? "." : ": " + readSourceStatus.why() + ".");

@@ -35,13 +35,13 @@ import org.jspecify.annotations.Nullable;
 @Named
 @RequestScoped
 public class SignInPage {
-  private static final String SCREEN = "/?kiosk";
-  private static final String SIGN_IN = "/login.xhtml?faces-redirect=true";
+  private static final String KIOSK_PATH = "/?kiosk";
+  private static final String SIGN_IN_URL = "/login.xhtml?faces-redirect=true";
 
   @Inject private AuthenticationService authenticationService;
   @Inject private OidcConfiguration oidcConfiguration;
   @Inject private OidcSignOut signOut;
-  @Inject private SignInFailureReporter refusals;
+  @Inject private SignInFailureReporter failureReporter;
   @Inject private LdapAuthenticator directory;
   @Inject private PermissionHolders holders;
   private String user = "";
@@ -50,25 +50,25 @@ public class SignInPage {
   private boolean refused;
   private boolean expired;
   private Optional<SignInRefusal> refusal = Optional.empty();
-  private Optional<SessionEndReason> ended = Optional.empty();
+  private Optional<SessionEndReason> sessionEndReason = Optional.empty();
 
   /** The setting that maps this user's groups to roles; empty for an unauthenticated visitor. */
   private String groups = "";
 
-  private boolean away;
-  private long waits;
+  private boolean unavailable;
+  private long retryAfterSeconds;
 
   @PostConstruct
-  void begin() {
-    Map<String, String> asked =
+  void init() {
+    Map<String, String> parameters =
         FacesContext.getCurrentInstance().getExternalContext().getRequestParameterMap();
-    setNext(asked.get("next"));
+    setNext(parameters.get("next"));
     refusal =
         Stream.of(SignInRefusal.values())
-            .filter(each -> each.word().equals(asked.get("refused")))
+            .filter(candidate -> candidate.word().equals(parameters.get("refused")))
             .findFirst();
-    ended = SessionEndReason.of(asked.get(SessionEndReason.PARAMETER));
-    groups = refusals.isKnown(asked.get("known")) ? "FAILOVER_OIDC_ROLES" : "";
+    sessionEndReason = SessionEndReason.of(parameters.get(SessionEndReason.PARAMETER));
+    groups = failureReporter.isKnown(parameters.get("known")) ? "FAILOVER_OIDC_ROLES" : "";
   }
 
   /** Signs in and redirects to the requested page. Stays on this page if sign-in fails. */
@@ -76,36 +76,37 @@ public class SignInPage {
     ExternalContext context = FacesContext.getCurrentInstance().getExternalContext();
     try {
       switch (authenticationService.signIn(user, password, request(context), response(context))) {
-        case AuthenticationResult.Authenticated(Identity who) -> redirectAfterSignIn(context, who);
+        case AuthenticationResult.Authenticated(Identity identity) ->
+            redirectAfterSignIn(context, identity);
         case AuthenticationResult.Expired _ -> expired = true;
         case AuthenticationResult.Unauthenticated _ -> refused = true;
-        case AuthenticationResult.Throttled throttled -> waits = throttled.seconds();
+        case AuthenticationResult.Throttled throttled -> retryAfterSeconds = throttled.seconds();
       }
-    } catch (SignInRefusedException known) {
-      refusals.report(known, directory.issuer(), request(context).getRemoteAddr());
-      refusal = Optional.of(known.refusal());
+    } catch (SignInRefusedException refusedSignIn) {
+      failureReporter.report(refusedSignIn, directory.issuer(), request(context).getRemoteAddr());
+      refusal = Optional.of(refusedSignIn.refusal());
       groups = "FAILOVER_LDAP_ROLES";
-    } catch (LdapUnavailableException | ControlDatabaseException unsure) {
-      away = true;
+    } catch (LdapUnavailableException | ControlDatabaseException failure) {
+      unavailable = true;
     }
   }
 
-  private void redirectAfterSignIn(ExternalContext context, Identity who) throws IOException {
-    String home = context.getRequestContextPath() + "/";
-    String wanted = next.isEmpty() ? home : next;
-    context.redirect(who.mustChangePassword() ? home + "account" : wanted);
+  private void redirectAfterSignIn(ExternalContext context, Identity identity) throws IOException {
+    String homePath = context.getRequestContextPath() + "/";
+    String targetPath = next.isEmpty() ? homePath : next;
+    context.redirect(identity.mustChangePassword() ? homePath + "account" : targetPath);
   }
 
   /** Signs out locally and, if applicable, at the identity provider. */
   public @Nullable String leave() throws IOException {
     FacesContext faces = FacesContext.getCurrentInstance();
     ExternalContext context = faces.getExternalContext();
-    Optional<URI> there = signOut.logoutUri(request(context));
+    Optional<URI> logoutUri = signOut.logoutUri(request(context));
     authenticationService.signOut(request(context), response(context));
-    if (there.isEmpty()) {
-      return SIGN_IN;
+    if (logoutUri.isEmpty()) {
+      return SIGN_IN_URL;
     }
-    signOut.redirect(there.get(), request(context), response(context));
+    signOut.redirect(logoutUri.get(), request(context), response(context));
     faces.responseComplete();
     return null;
   }
@@ -117,17 +118,17 @@ public class SignInPage {
 
   /** Returns whether to show the password form. Wall displays use it to enter their API key. */
   public boolean isPasswords() {
-    return authenticationService.acceptsPasswords() || next.endsWith(SCREEN);
+    return authenticationService.acceptsPasswords() || next.endsWith(KIOSK_PATH);
   }
 
   /** Returns the URL that starts single sign-on and then returns to the requested page. */
   public String getWay() {
     ExternalContext context = FacesContext.getCurrentInstance().getExternalContext();
-    String another = refusal.isPresent() ? "&another=yes" : "";
+    String switchAccountParameter = refusal.isPresent() ? "&another=yes" : "";
     return context.getRequestContextPath()
         + "/oidc/sign-in?next="
         + URLEncoder.encode(next, StandardCharsets.UTF_8)
-        + another;
+        + switchAccountParameter;
   }
 
   /** Returns why an external user's sign-in was refused, or an empty string. */
@@ -142,20 +143,20 @@ public class SignInPage {
   }
 
   /** Explains how to get access. Only authenticated users see administrator and group names. */
-  private String advice(SignInRefusal why) {
+  private String advice(SignInRefusal reason) {
     if (groups.isEmpty()) {
-      return why.advice("an administrator");
+      return reason.advice("an administrator");
     }
-    String rights =
-        why == SignInRefusal.NO_ROLE
+    String groupHint =
+        reason == SignInRefusal.NO_ROLE
             ? " Groups with access: " + holders.groupsWithRoles(groups) + "."
             : "";
-    return why.advice(holders.administratorNames()) + rights;
+    return reason.advice(holders.administratorNames()) + groupHint;
   }
 
   /** Returns why the previous session ended, or an empty string. */
   public String getEnded() {
-    return ended.map(SessionEndReason::sentence).orElse("");
+    return sessionEndReason.map(SessionEndReason::sentence).orElse("");
   }
 
   public boolean isRefused() {
@@ -169,12 +170,12 @@ public class SignInPage {
 
   /** Returns whether the LDAP server or the control database was unavailable. */
   public boolean isAway() {
-    return away;
+    return unavailable;
   }
 
   /** Returns the seconds until the next attempt is allowed, or 0. */
   public long getWaits() {
-    return waits;
+    return retryAfterSeconds;
   }
 
   /** Where to go afterwards; empty for the overview. */

@@ -26,23 +26,26 @@ public class SimulatePage {
   @Inject private SimulationTargets targets;
   @Inject private Caller caller;
   @Inject private SubmittedForm form;
-  private String missing = "";
+  private String errorMessage = "";
 
   @PostConstruct
-  void begin() {
+  void init() {
     if (FacesContext.getCurrentInstance().isPostback()) {
       return;
     }
     Map<String, Object> values = form.getValues();
-    values.put("fault", asked("fault").orElse(SimulatedFault.LAG.word()));
-    values.put("target", asked("target").orElse(""));
+    values.put("fault", requestParameter("fault").orElse(SimulatedFault.LAG.word()));
+    values.put("target", requestParameter("target").orElse(""));
     values.put("lag_ms", "2000");
     values.put("duration_s", "60");
-    missing =
-        Stream.of(unknownFault(), unknownTarget()).flatMap(Optional::stream).findFirst().orElse("");
+    errorMessage =
+        Stream.of(unknownFaultMessage(), unknownTargetMessage())
+            .flatMap(Optional::stream)
+            .findFirst()
+            .orElse("");
   }
 
-  private static Optional<String> asked(String parameter) {
+  private static Optional<String> requestParameter(String parameter) {
     String value =
         FacesContext.getCurrentInstance()
             .getExternalContext()
@@ -51,30 +54,31 @@ public class SimulatePage {
     return Optional.ofNullable(value).filter(it -> !it.isBlank());
   }
 
-  private static Optional<String> unknownFault() {
-    return asked("fault")
-        .filter(word -> SimulatedFault.of(word).isEmpty())
-        .map(word -> "Unknown fault: " + word + ". Choose one below.");
+  private static Optional<String> unknownFaultMessage() {
+    return requestParameter("fault")
+        .filter(faultName -> SimulatedFault.of(faultName).isEmpty())
+        .map(faultName -> "Unknown fault: " + faultName + ". Choose one below.");
   }
 
-  private Optional<String> unknownTarget() {
-    return asked("target")
-        .filter(word -> !targets.contains(word))
-        .map(word -> "There is no " + word + " in the inventory. Choose a target below.");
+  private Optional<String> unknownTargetMessage() {
+    return requestParameter("target")
+        .filter(targetName -> !targets.contains(targetName))
+        .map(targetName ->
+            "There is no " + targetName + " in the inventory. Choose a target below.");
   }
 
   /** Returns the error for an invalid query parameter, or an empty string. */
   public String getMissing() {
-    return missing;
+    return errorMessage;
   }
 
   public List<SelectItem> getFaults() {
     return Stream.of(SimulatedFault.values())
-        .map(fault -> new SelectItem(fault.word(), words(fault)))
+        .map(fault -> new SelectItem(fault.word(), label(fault)))
         .toList();
   }
 
-  private static String words(SimulatedFault fault) {
+  private static String label(SimulatedFault fault) {
     return switch (fault) {
       case LAG -> "Lag: write-ahead log arrives late";
       case OUTAGE -> "Outage: every connection is refused";
@@ -89,14 +93,16 @@ public class SimulatePage {
   }
 
   public void start() {
-    if (form.tryEdit(() -> simulationService.start(read(), caller.actor()))) {
+    if (form.tryEdit(() -> simulationService.start(readForm(), caller.actor()))) {
       InventoryPage.redirect("/simulate");
     }
   }
 
-  private SimulationForm read() {
-    SimulationForm read = form.read(SimulationForm.class, FIELDS);
-    @Nullable Long lag = SimulatedFault.LAG.word().equals(read.fault()) ? read.lagMs() : null;
-    return new SimulationForm(read.fault(), read.target(), lag, read.durationS(), read.reason());
+  private SimulationForm readForm() {
+    SimulationForm submitted = form.read(SimulationForm.class, FIELDS);
+    @Nullable Long lag =
+        SimulatedFault.LAG.word().equals(submitted.fault()) ? submitted.lagMs() : null;
+    return new SimulationForm(
+        submitted.fault(), submitted.target(), lag, submitted.durationS(), submitted.reason());
   }
 }

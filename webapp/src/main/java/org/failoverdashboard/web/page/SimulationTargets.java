@@ -30,11 +30,11 @@ public class SimulationTargets {
         group("Regions", regions()));
   }
 
-  boolean contains(String word) {
-    return SimulationTarget.of(word).filter(this::isThere).isPresent();
+  boolean contains(String targetName) {
+    return SimulationTarget.of(targetName).filter(this::exists).isPresent();
   }
 
-  private boolean isThere(SimulationTarget target) {
+  private boolean exists(SimulationTarget target) {
     return switch (target) {
       case OfNode(String cluster, String node) -> hasNode(cluster, node);
       case OfLink(String cluster, String node, String peer) ->
@@ -57,7 +57,7 @@ public class SimulationTargets {
             new SelectItem(
                 new OfNode(cluster.name(), node.name()).word(),
                 "%s, %s of %s%s"
-                    .formatted(node.name(), role, cluster.name(), manner(cluster, node))));
+                    .formatted(node.name(), role, cluster.name(), modeSuffix(cluster, node))));
       }
     }
     return items;
@@ -77,14 +77,14 @@ public class SimulationTargets {
           items.add(
               new SelectItem(
                   new OfLink(cluster.name(), primary.name(), node.name()).word(),
-                  primary.name() + " – " + node.name() + manner(cluster, node)));
+                  primary.name() + " – " + node.name() + modeSuffix(cluster, node)));
         }
       }
     }
     return items;
   }
 
-  private String manner(Cluster cluster, Node node) {
+  private String modeSuffix(Cluster cluster, Node node) {
     return simulationService.isLab(cluster.name(), node.name())
         ? " (lab: real)"
         : " (display only)";
@@ -92,11 +92,11 @@ public class SimulationTargets {
 
   private List<SelectItem> regions() {
     return inventory.regions().stream()
-        .map(region -> new SelectItem(new OfRegion(region.code()).word(), words(region)))
+        .map(region -> new SelectItem(new OfRegion(region.code()).word(), label(region)))
         .toList();
   }
 
-  private static String words(Region region) {
+  private static String label(Region region) {
     return region.code() + ", " + region.name();
   }
 

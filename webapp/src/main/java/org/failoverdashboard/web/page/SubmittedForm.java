@@ -36,11 +36,11 @@ public class SubmittedForm {
   private static final String ID = "form:";
 
   /** Unlike REST's, takes "5432" for a number: fields hold text. */
-  private static final JsonMapper FIELDS =
+  private static final JsonMapper MAPPER =
       JsonMapper.builder().propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE).build();
 
   /** Fields that hold comma-separated lists. */
-  private static final Set<String> LISTS =
+  private static final Set<String> LIST_FIELDS =
       Set.of(
           "region_order",
           "grants",
@@ -54,9 +54,9 @@ public class SubmittedForm {
           "kinds",
           "severities");
 
-  @Inject private DurabilityBarrier records;
+  @Inject private DurabilityBarrier durabilityBarrier;
   private final Map<String, Object> values = new HashMap<>();
-  private final Map<String, String> askedBy = new HashMap<>();
+  private final Map<String, String> formFieldsByRestField = new HashMap<>();
 
   public Map<String, Object> getValues() {
     return values;
@@ -68,8 +68,8 @@ public class SubmittedForm {
   }
 
   /** Maps a REST field to a form field with a different name. */
-  void mapField(String field, String forWhat) {
-    askedBy.put(forWhat, field);
+  void mapField(String field, String restField) {
+    formFieldsByRestField.put(restField, field);
   }
 
   @Nullable String text(String name) {
@@ -85,12 +85,12 @@ public class SubmittedForm {
 
   /** Puts what is stored into the fields. */
   void fill(Object stored) {
-    FIELDS
+    MAPPER
         .convertValue(stored, Map.class)
-        .forEach((name, value) -> values.put(String.valueOf(name), shown(value)));
+        .forEach((name, value) -> values.put(String.valueOf(name), toDisplayValue(value)));
   }
 
-  private static @Nullable Object shown(@Nullable Object value) {
+  private static @Nullable Object toDisplayValue(@Nullable Object value) {
     return value instanceof List<?> list
         ? String.join(", ", list.stream().map(String::valueOf).toList())
         : value;
@@ -111,58 +111,62 @@ public class SubmittedForm {
    * @param parsers by field name; each throws {@link InvalidInputException} for invalid text
    */
   <T> T read(Class<T> type, Map<String, Function<String, Object>> parsers, String... names) {
-    Map<String, Object> filled = new HashMap<>();
-    List<Violation> unreadable = new ArrayList<>();
+    Map<String, Object> filledValues = new HashMap<>();
+    List<Violation> violations = new ArrayList<>();
     for (String name : names) {
       Object value = values.get(name);
-      Object kept = value instanceof Boolean ? value : text(name);
-      if (kept == null) {
+      Object fieldValue = value instanceof Boolean ? value : text(name);
+      if (fieldValue == null) {
         continue;
       }
       Function<String, Object> parser =
-          LISTS.contains(name) ? SubmittedForm::list : parsers.get(name);
+          LIST_FIELDS.contains(name) ? SubmittedForm::parseList : parsers.get(name);
       try {
-        filled.put(name, parser == null ? kept : parser.apply(kept.toString()));
+        filledValues.put(name, parser == null ? fieldValue : parser.apply(fieldValue.toString()));
       } catch (InvalidInputException invalid) {
-        unreadable.addAll(invalid.violations());
+        violations.addAll(invalid.violations());
       }
     }
-    filled.forEach((name, value) -> unreadable.addAll(unreadable(type, name, value)));
-    InvalidInputException.throwIfAny(unreadable);
-    return FIELDS.convertValue(filled, type);
+    filledValues.forEach((name, value) -> violations.addAll(validateField(type, name, value)));
+    InvalidInputException.throwIfAny(violations);
+    return MAPPER.convertValue(filledValues, type);
   }
 
   /** Validates one field separately, because converting all at once stops at the first error. */
-  private static List<Violation> unreadable(Class<?> type, String name, Object value) {
+  private static List<Violation> validateField(Class<?> type, String name, Object value) {
     try {
-      FIELDS.convertValue(Map.of(name, value), type);
+      MAPPER.convertValue(Map.of(name, value), type);
       return List.of();
-    } catch (IllegalArgumentException wrong) {
-      if (!(wrong.getCause() instanceof JsonProcessingException reason)) {
-        throw wrong;
+    } catch (IllegalArgumentException invalid) {
+      if (!(invalid.getCause() instanceof JsonProcessingException reason)) {
+        throw invalid;
       }
-      return ProblemFactory.of(reason).map(Problem::errors).orElseThrow(() -> wrong);
+      return ProblemFactory.of(reason).map(Problem::errors).orElseThrow(() -> invalid);
     }
   }
 
-  private static List<String> list(String text) {
-    return Stream.of(text.split(",", -1)).map(String::strip).filter(s -> !s.isEmpty()).toList();
+  private static List<String> parseList(String text) {
+    return Stream.of(text.split(",", -1))
+        .map(String::strip)
+        .filter(item -> !item.isEmpty())
+        .toList();
   }
 
   /** Lines such as {@code billing-iad = us-east-1}; null when there is none. */
-  @Nullable Map<String, String> pairs(String field) {
+  @Nullable Map<String, String> parsePairs(String field) {
     String text = text(field);
-    return text == null ? null : pairs(field, text);
+    return text == null ? null : parsePairs(field, text);
   }
 
-  static Map<String, String> pairs(String field, String text) {
+  static Map<String, String> parsePairs(String field, String text) {
     Map<String, String> pairs = new LinkedHashMap<>();
-    for (String line : text.lines().map(String::strip).filter(l -> !l.isEmpty()).toList()) {
-      int sign = line.indexOf('=');
-      if (sign < 1) {
+    for (String line :
+        text.lines().map(String::strip).filter(candidate -> !candidate.isEmpty()).toList()) {
+      int equalsIndex = line.indexOf('=');
+      if (equalsIndex < 1) {
         throw new InvalidInputException(field, "must have lines such as node = value, was " + line);
       }
-      pairs.put(line.substring(0, sign).strip(), line.substring(sign + 1).strip());
+      pairs.put(line.substring(0, equalsIndex).strip(), line.substring(equalsIndex + 1).strip());
     }
     return pairs;
   }
@@ -178,49 +182,49 @@ public class SubmittedForm {
   /** Checks that the permissions refer to existing clusters, and reports those that do not. */
   boolean validateGrants(PermissionHolders holders) {
     String grants = text("grants");
-    String unknown = holders.unknownClusterWarning(grants == null ? List.of() : list(grants));
-    if (!unknown.isEmpty()) {
-      addError("grants", unknown);
+    String warning = holders.unknownClusterWarning(grants == null ? List.of() : parseList(grants));
+    if (!warning.isEmpty()) {
+      addError("grants", warning);
     }
-    return unknown.isEmpty();
+    return warning.isEmpty();
   }
 
   /** Runs an edit and reports errors next to their fields. Returns true on success. */
   boolean tryEdit(Runnable edit) {
     try {
-      long before = records.before();
+      long before = durabilityBarrier.before();
       edit.run();
-      if (records.awaitDurable(before)) {
+      if (durabilityBarrier.awaitDurable(before)) {
         return true;
       }
       addError("", ProblemFactory.notRecorded().detail());
       return false;
-    } catch (RuntimeException refused) {
+    } catch (RuntimeException failure) {
       Throwable reason =
-          refused.getCause() instanceof JsonProcessingException unreadable ? unreadable : refused;
-      Problem problem = ProblemFactory.of(reason).orElseThrow(() -> refused);
+          failure.getCause() instanceof JsonProcessingException malformed ? malformed : failure;
+      Problem problem = ProblemFactory.of(reason).orElseThrow(() -> failure);
       if (problem.errors().isEmpty()) {
         addError("", problem.detail());
       }
-      for (Violation wrong : problem.errors()) {
-        addError(wrong.field(), wrong.reason());
+      for (Violation violation : problem.errors()) {
+        addError(violation.field(), violation.reason());
       }
       return false;
     }
   }
 
   /** Converts a REST path such as {@code nodes[0].port} or {@code grants[0]} to a field name. */
-  private static String ofForm(String field) {
+  private static String toFieldName(String field) {
     return field.substring(field.lastIndexOf('.') + 1).replaceFirst("\\[\\d+]$", "");
   }
 
   /** Adds an error next to the field, or above the form if it has no such field. */
-  void addError(String field, String what) {
+  void addError(String field, String message) {
     FacesContext faces = FacesContext.getCurrentInstance();
-    String id = ID + askedBy.getOrDefault(field, ofForm(field));
-    UIComponent there = field.isEmpty() ? null : faces.getViewRoot().findComponent(id);
-    String text = there != null || field.isEmpty() ? what : field + " " + what;
+    String id = ID + formFieldsByRestField.getOrDefault(field, toFieldName(field));
+    UIComponent component = field.isEmpty() ? null : faces.getViewRoot().findComponent(id);
+    String text = component != null || field.isEmpty() ? message : field + " " + message;
     faces.addMessage(
-        there == null ? null : id, new FacesMessage(FacesMessage.SEVERITY_ERROR, text, text));
+        component == null ? null : id, new FacesMessage(FacesMessage.SEVERITY_ERROR, text, text));
   }
 }

@@ -43,7 +43,7 @@ public class DecisionReplayResource {
   public record RedecideForm(
       @Nullable String from, @Nullable String to, @Nullable PolicyForm policy) {}
 
-  private static final Duration LONGEST = Duration.ofDays(31);
+  private static final Duration MAX_RANGE = Duration.ofDays(31);
 
   @Inject private DecisionReplayService replayService;
   @Inject private Inventory inventory;
@@ -75,10 +75,11 @@ public class DecisionReplayResource {
     }
     // Validate the policy even if there is nothing to replay.
     policy.over(cluster.policy());
-    PastTimeRange pastTimeRange = PastTimeRange.read(form.from(), form.to(), LONGEST, time.now());
+    PastTimeRange pastTimeRange =
+        PastTimeRange.parse(form.from(), form.to(), MAX_RANGE, time.now());
     DecisionReplay decisionReplay =
         replayService.redecide(
-            name, pastTimeRange.from(), pastTimeRange.to(), then -> policy.over(then));
+            name, pastTimeRange.from(), pastTimeRange.to(), pastPolicy -> policy.over(pastPolicy));
     return RedecisionItem.of(name, decisionReplay);
   }
 

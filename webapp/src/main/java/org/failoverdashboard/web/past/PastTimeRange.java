@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param from before {@code to}
  */
 record PastTimeRange(Instant from, Instant to) {
-  private static final String FROM = "from";
+  private static final String FROM_FIELD = "from";
 
   /**
    * @param from as it was written; required
@@ -20,25 +20,25 @@ record PastTimeRange(Instant from, Instant to) {
    * @throws InvalidInputException when one of them is no moment, it begins in the future, ends
    *     before it begins, or is longer than allowed
    */
-  static PastTimeRange read(
-      @Nullable String from, @Nullable String to, Duration longest, Instant now) {
-    Instant begin = at(FROM, from);
-    Instant end = at("to", to);
-    if (begin.isAfter(now)) {
-      throw new InvalidInputException(FROM, "is in the future: it is " + now + " now");
+  static PastTimeRange parse(
+      @Nullable String from, @Nullable String to, Duration maxRange, Instant now) {
+    Instant start = parseTimestamp(FROM_FIELD, from);
+    Instant end = parseTimestamp("to", to);
+    if (start.isAfter(now)) {
+      throw new InvalidInputException(FROM_FIELD, "is in the future: it is " + now + " now");
     }
-    if (!begin.isBefore(end)) {
+    if (!start.isBefore(end)) {
       throw new InvalidInputException(
-          FROM, "must be before `to`; the range from " + begin + " to " + end + " is empty");
+          FROM_FIELD, "must be before `to`; the range from " + start + " to " + end + " is empty");
     }
-    if (Duration.between(begin, end).compareTo(longest) > 0) {
+    if (Duration.between(start, end).compareTo(maxRange) > 0) {
       throw new InvalidInputException(
-          FROM, "must not be more than " + longest.toHours() + " hours before `to`");
+          FROM_FIELD, "must not be more than " + maxRange.toHours() + " hours before `to`");
     }
-    return new PastTimeRange(begin, end.isAfter(now) ? now : end);
+    return new PastTimeRange(start, end.isAfter(now) ? now : end);
   }
 
-  private static Instant at(String field, @Nullable String value) {
+  private static Instant parseTimestamp(String field, @Nullable String value) {
     if (value == null) {
       throw new InvalidInputException(field, "is required: a time such as 2026-11-24T12:00:00Z");
     }

@@ -47,28 +47,28 @@ record PlaybackItem(
         playback.frames().stream()
             .map(frame -> new Frame(frame.changedAt(), PastDashboardStateService.status(frame)))
             .toList(),
-        playback.charts().stream().map(PlaybackItem::numbers).toList());
+        playback.charts().stream().map(PlaybackItem::toNodeNumbers).toList());
   }
 
-  private static NodeNumbers numbers(Chart chart) {
+  private static NodeNumbers toNodeNumbers(Chart chart) {
     return new NodeNumbers(
         chart.node().toString(),
         chart.stepMs(),
-        chart.points().stream().map(PlaybackItem::point).toList());
+        chart.points().stream().map(PlaybackItem::toPoint).toList());
   }
 
-  private static Point point(Chart.Point point) {
+  private static Point toPoint(Chart.Point point) {
     Band lag = point.lagBytes();
     Band delay = point.lagMs();
     Band roundTrip = point.latencyMs();
     return new Point(
         point.at(),
         lag == null ? null : Long.valueOf(Math.round(lag.max())),
-        delay == null ? null : rounded(delay.max()),
-        roundTrip == null ? null : rounded(roundTrip.mean()));
+        delay == null ? null : roundMillis(delay.max()),
+        roundTrip == null ? null : roundMillis(roundTrip.mean()));
   }
 
-  private static Double rounded(double ms) {
+  private static Double roundMillis(double ms) {
     return Math.round(ms * 1e3) / 1e3;
   }
 }

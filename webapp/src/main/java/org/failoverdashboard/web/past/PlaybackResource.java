@@ -42,15 +42,15 @@ public class PlaybackResource {
       @Parameter(description = "ISO-8601; a future time means now") @QueryParam("to")
           @Nullable String to) {
     PastTimeRange pastTimeRange =
-        PastTimeRange.read(from, to, PointInTimeService.LONGEST_PLAYBACK, time.now());
+        PastTimeRange.parse(from, to, PointInTimeService.MAX_PLAYBACK_DURATION, time.now());
     try {
       return pointInTimeService
           .playback(name, pastTimeRange.from(), pastTimeRange.to())
           .map(PlaybackItem::of)
           .orElseThrow(
               () -> new NotFoundException("No cluster called " + name + " was ever monitored."));
-    } catch (TimeOutOfRangeException beyond) {
-      throw new InvalidInputException("from", beyond.reason());
+    } catch (TimeOutOfRangeException outOfRange) {
+      throw new InvalidInputException("from", outOfRange.reason());
     }
   }
 }

@@ -23,7 +23,7 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 @Tag(name = "History")
 @ApplicationScoped
 public class ProfileComparisonResource {
-  private static final Duration PERIOD = Duration.ofDays(90);
+  private static final Duration COMPARISON_PERIOD = Duration.ofDays(90);
 
   @Inject private DecisionReplayService replayService;
   @Inject private Inventory inventory;
@@ -39,6 +39,6 @@ public class ProfileComparisonResource {
     if (inventory.cluster(name).isEmpty()) {
       throw new NotFoundException("There is no cluster called " + name + ".");
     }
-    return replayService.compareProfiles(name, time.now().minus(PERIOD));
+    return replayService.compareProfiles(name, time.now().minus(COMPARISON_PERIOD));
   }
 }

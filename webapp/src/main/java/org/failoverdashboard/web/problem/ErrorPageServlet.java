@@ -32,18 +32,19 @@ public class ErrorPageServlet extends HttpServlet {
     }
     Object failure = request.getAttribute(RequestDispatcher.ERROR_EXCEPTION);
     Object status = request.getAttribute(RequestDispatcher.ERROR_STATUS_CODE);
-    Optional<Problem> away =
+    Optional<Problem> unavailableProblem =
         failure instanceof Throwable thrown
-            ? ProblemFactory.ifUnavailable(thrown)
+            ? ProblemFactory.findUnavailableProblem(thrown)
             : Optional.empty();
-    if (away.isPresent()) {
+    if (unavailableProblem.isPresent()) {
       response.setHeader("Retry-After", RETRY_AFTER_SECONDS);
     }
-    Problem problem = away.orElseGet(() -> problem(status instanceof Integer code ? code : 500));
-    problems.writeNegotiated(problem, asked(request), response);
+    Problem problem =
+        unavailableProblem.orElseGet(() -> problemFor(status instanceof Integer code ? code : 500));
+    problems.writeNegotiated(problem, originalRequest(request), response);
   }
 
-  static Problem problem(int status) {
+  static Problem problemFor(int status) {
     return status < HttpServletResponse.SC_INTERNAL_SERVER_ERROR
         ? Problem.of(
             "bad-request", status, "Bad request", "Check the URL and the headers of the request.")
@@ -51,7 +52,7 @@ public class ErrorPageServlet extends HttpServlet {
             "internal-error", status, "Internal server error", "See the server log for details.");
   }
 
-  private static HttpServletRequest asked(HttpServletRequest request) {
+  private static HttpServletRequest originalRequest(HttpServletRequest request) {
     Object uri = request.getAttribute(RequestDispatcher.ERROR_REQUEST_URI);
     return new HttpServletRequestWrapper(request) {
       @Override

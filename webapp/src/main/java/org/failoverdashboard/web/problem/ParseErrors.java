@@ -21,30 +21,35 @@ final class ParseErrors {
   private ParseErrors() {}
 
   static Violation explain(JsonProcessingException failure) {
-    String where = line(failure.getLocation());
+    String location = formatLocation(failure.getLocation());
     return switch (failure) {
-      case UnrecognizedPropertyException unknown ->
-          new Violation(path(unknown.getPath()), where + unknownKey(unknown));
+      case UnrecognizedPropertyException unknownProperty ->
+          new Violation(
+              formatPath(unknownProperty.getPath()),
+              location + describeUnknownKey(unknownProperty));
       case MismatchedInputException mismatch ->
           new Violation(
-              path(mismatch.getPath()),
-              where + "must be " + kind(mismatch.getTargetType()) + quotesHint(mismatch));
+              formatPath(mismatch.getPath()),
+              location
+                  + "must be "
+                  + describeType(mismatch.getTargetType())
+                  + quotesHint(mismatch));
       case JsonMappingException mapping ->
-          new Violation(path(mapping.getPath()), where + syntax(mapping));
-      default -> new Violation("", where + syntax(failure));
+          new Violation(formatPath(mapping.getPath()), location + describeSyntaxError(mapping));
+      default -> new Violation("", location + describeSyntaxError(failure));
     };
   }
 
-  private static String unknownKey(UnrecognizedPropertyException unknown) {
-    Collection<Object> known = unknown.getKnownPropertyIds();
+  private static String describeUnknownKey(UnrecognizedPropertyException unknownProperty) {
+    Collection<Object> knownKeys = unknownProperty.getKnownPropertyIds();
     String names =
-        known == null
+        knownKeys == null
             ? "none"
-            : known.stream().map(String::valueOf).sorted().collect(Collectors.joining(", "));
+            : knownKeys.stream().map(String::valueOf).sorted().collect(Collectors.joining(", "));
     return "is not a known field; valid fields: " + names;
   }
 
-  private static String kind(@Nullable Class<?> target) {
+  private static String describeType(@Nullable Class<?> target) {
     if (target == null) {
       return "of another type";
     }
@@ -70,32 +75,32 @@ final class ParseErrors {
     return quoted ? "; remove the quotes" : "";
   }
 
-  private static String syntax(JsonProcessingException failure) {
+  private static String describeSyntaxError(JsonProcessingException failure) {
     if (String.valueOf(failure.getOriginalMessage())
         .matches("(?s)Unexpected character \\('(}'.*start field name|]'.*expected a).*")) {
       return "cannot be read as JSON: an entry is missing before this bracket; remove the trailing comma";
     }
-    boolean twice = String.valueOf(failure.getOriginalMessage()).contains("Duplicate field");
-    return twice
+    boolean duplicateKey = String.valueOf(failure.getOriginalMessage()).contains("Duplicate field");
+    return duplicateKey
         ? "occurs twice in the same object; remove one"
-        : "cannot be read" + format(failure) + ": check the syntax and the Content-Type header";
+        : "cannot be read" + formatName(failure) + ": check the syntax and the Content-Type header";
   }
 
   /** As what it was read: YAML that was sent as JSON may be right in itself. */
-  private static String format(JsonProcessingException failure) {
+  private static String formatName(JsonProcessingException failure) {
     boolean json =
         failure.getProcessor() instanceof JsonParser parser
             && parser.getClass().getPackageName().startsWith("com.fasterxml.jackson.core");
     return json ? " as JSON" : "";
   }
 
-  private static String line(@Nullable JsonLocation location) {
+  private static String formatLocation(@Nullable JsonLocation location) {
     return location == null || location.getLineNr() < 1
         ? ""
         : "(line " + location.getLineNr() + ", column " + location.getColumnNr() + ") ";
   }
 
-  private static String path(List<Reference> references) {
+  private static String formatPath(List<Reference> references) {
     StringBuilder path = new StringBuilder();
     for (Reference reference : references) {
       if (reference.getFieldName() == null) {

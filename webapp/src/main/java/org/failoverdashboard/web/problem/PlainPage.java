@@ -10,9 +10,10 @@ public final class PlainPage {
   private PlainPage() {}
 
   /** Renders a problem as a page with navigation links. */
-  static void problem(Problem problem, HttpServletRequest request, HttpServletResponse response)
+  static void renderProblem(
+      Problem problem, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
-    String main =
+    String mainHtml =
         """
         <section class="card missing">
         <h1>%s</h1>
@@ -22,12 +23,12 @@ public final class PlainPage {
         </section>
         """
             .formatted(
-                escaped(problem.title()),
-                escaped(problem.detail()),
-                escaped(request.getRequestURI().replaceFirst("^[/\\\\]+", "/")),
-                escaped(request.getContextPath()));
+                escapeHtml(problem.title()),
+                escapeHtml(problem.detail()),
+                escapeHtml(request.getRequestURI().replaceFirst("^[/\\\\]+", "/")),
+                escapeHtml(request.getContextPath()));
     response.setStatus(problem.status());
-    write(problem.title(), "", main, request, response);
+    write(problem.title(), "", mainHtml, request, response);
   }
 
   /**
@@ -39,20 +40,20 @@ public final class PlainPage {
   public static void refreshTo(
       String target, String text, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
-    String refresh = "<meta http-equiv=\"refresh\" content=\"0;url=%s\">\n";
+    String refreshTag = "<meta http-equiv=\"refresh\" content=\"0;url=%s\">\n";
     String link = "<p class=\"ways\"><a class=\"button\" href=\"%s\">%s</a></p>";
     write(
         text,
-        refresh.formatted(escaped(target)),
-        link.formatted(escaped(target), escaped(text)),
+        refreshTag.formatted(escapeHtml(target)),
+        link.formatted(escapeHtml(target), escapeHtml(text)),
         request,
         response);
   }
 
   private static void write(
       String title,
-      String head,
-      String main,
+      String headHtml,
+      String mainHtml,
       HttpServletRequest request,
       HttpServletResponse response)
       throws IOException {
@@ -68,11 +69,12 @@ public final class PlainPage {
         <body class="sign-in"><main>%s</main></body>
         </html>
         """
-            .formatted(head, escaped(title), escaped(request.getContextPath()), main);
-    ProblemWriter.end("text/html;charset=UTF-8", page.getBytes(StandardCharsets.UTF_8), response);
+            .formatted(headHtml, escapeHtml(title), escapeHtml(request.getContextPath()), mainHtml);
+    ProblemWriter.writeBody(
+        "text/html;charset=UTF-8", page.getBytes(StandardCharsets.UTF_8), response);
   }
 
-  private static String escaped(String text) {
+  private static String escapeHtml(String text) {
     return text.replace("&", "&amp;")
         .replace("<", "&lt;")
         .replace(">", "&gt;")

@@ -35,7 +35,7 @@ public record Problem(
   }
 
   /** This problem, naming the fields that are wrong. */
-  public Problem with(List<Violation> wrong) {
-    return new Problem(type, title, status, detail, instance, wrong);
+  public Problem with(List<Violation> violations) {
+    return new Problem(type, title, status, detail, instance, violations);
   }
 }

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Maps exceptions to problem documents. */
 public final class ProblemFactory {
-  private static final int UNAVAILABLE = 503;
-  private static final int DEEPEST = 20;
+  private static final int SERVICE_UNAVAILABLE = 503;
+  private static final int MAX_CAUSE_DEPTH = 20;
 
   /** The SQLSTATE of a statement that timed out or was cancelled. */
   private static final String QUERY_CANCELED = "57014";
@@ -35,10 +35,11 @@ public final class ProblemFactory {
   public static Optional<Problem> of(Throwable failure) {
     String message = String.valueOf(failure.getMessage());
     return switch (failure) {
-      case InvalidInputException invalid -> Optional.of(invalid(invalid.violations()));
-      case JsonProcessingException unreadable ->
-          Optional.of(invalid(List.of(ParseErrors.explain(unreadable))));
-      case InventoryConflictException conflict -> Optional.of(conflict(conflict.violation()));
+      case InvalidInputException invalid -> Optional.of(invalidInputProblem(invalid.violations()));
+      case JsonProcessingException parseError ->
+          Optional.of(invalidInputProblem(List.of(ParseErrors.explain(parseError))));
+      case InventoryConflictException conflict ->
+          Optional.of(conflictProblem(conflict.violation()));
       case NotInInventoryException _ ->
           Optional.of(Problem.of("not-found", 404, "Not found", message));
       case UnknownIncidentException _ ->
@@ -52,22 +53,24 @@ public final class ProblemFactory {
       case TooManyAttemptsException _ -> Optional.of(tooMany(message));
       case MissingSecretException _ ->
           Optional.of(Problem.of("missing-secret", 409, "A secret is missing", message));
-      case ControlDatabaseException _ -> Optional.of(unavailable(message));
-      case HistoryUnavailableException _ -> Optional.of(unavailable(message));
-      case WebApplicationException web -> ofCause(web).or(() -> Optional.of(refusedByRest(web)));
+      case ControlDatabaseException _ -> Optional.of(unavailableProblem(message));
+      case HistoryUnavailableException _ -> Optional.of(unavailableProblem(message));
+      case WebApplicationException web ->
+          fromCause(web).or(() -> Optional.of(fromRestException(web)));
       default ->
           isDatabaseUnavailable(failure)
-              ? Optional.of(unavailable("The control database is unavailable. Try again later."))
+              ? Optional.of(
+                  unavailableProblem("The control database is unavailable. Try again later."))
               : Optional.empty();
     };
   }
 
   /** Returns a problem if any cause shows that the control database is unavailable. */
-  static Optional<Problem> ifUnavailable(Throwable failure) {
+  static Optional<Problem> findUnavailableProblem(Throwable failure) {
     @Nullable Throwable cause = failure;
-    for (int depth = 0; cause != null && depth < DEEPEST; depth++) {
+    for (int depth = 0; cause != null && depth < MAX_CAUSE_DEPTH; depth++) {
       Optional<Problem> problem = of(cause);
-      if (problem.isPresent() && problem.get().status() == UNAVAILABLE) {
+      if (problem.isPresent() && problem.get().status() == SERVICE_UNAVAILABLE) {
         return problem;
       }
       cause = cause.getCause();
@@ -93,11 +96,11 @@ public final class ProblemFactory {
   }
 
   /** What was thrown while a body was read comes wrapped. */
-  private static Optional<Problem> ofCause(WebApplicationException failure) {
+  private static Optional<Problem> fromCause(WebApplicationException failure) {
     return Optional.ofNullable(failure.getCause()).flatMap(ProblemFactory::of);
   }
 
-  private static Problem invalid(List<Violation> violations) {
+  private static Problem invalidInputProblem(List<Violation> violations) {
     String detail =
         violations.size() == 1
             ? (violations.getFirst().field() + " " + violations.getFirst().reason()).strip()
@@ -105,29 +108,29 @@ public final class ProblemFactory {
     return Problem.of("invalid-input", 400, "Invalid input", detail).with(violations);
   }
 
-  private static Problem conflict(Violation violation) {
+  private static Problem conflictProblem(Violation violation) {
     Problem problem =
         Problem.of("conflict", 409, "Conflict with the current state", violation.reason());
     return violation.field().isEmpty() ? problem : problem.with(List.of(violation));
   }
 
-  private static Problem unavailable(String detail) {
+  private static Problem unavailableProblem(String detail) {
     return Problem.of(
         "control-database-unavailable",
-        UNAVAILABLE,
+        SERVICE_UNAVAILABLE,
         "The control database is not available",
         detail);
   }
 
   /** What REST itself refuses: addresses, methods, media types, sizes. */
-  private static Problem refusedByRest(WebApplicationException failure) {
+  private static Problem fromRestException(WebApplicationException failure) {
     int status = failure.getResponse().getStatus();
     String title = failure.getResponse().getStatusInfo().getReasonPhrase();
     String kind = title.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
-    return Problem.of(kind, status, title, advice(status).orElse(message(failure)));
+    return Problem.of(kind, status, title, adviceForStatus(status).orElse(userMessage(failure)));
   }
 
-  private static Optional<String> advice(int status) {
+  private static Optional<String> adviceForStatus(int status) {
     return switch (status) {
       case 405 ->
           Optional.of(
@@ -148,10 +151,10 @@ public final class ProblemFactory {
   /**
    * Returns the resource's message, replacing framework text such as {@code HTTP 404 Not Found}.
    */
-  private static String message(WebApplicationException failure) {
+  private static String userMessage(WebApplicationException failure) {
     String message = String.valueOf(failure.getMessage());
-    boolean forPeople = !message.startsWith("HTTP ") && !message.startsWith("RESTEASY");
-    return forPeople
+    boolean userFacing = !message.startsWith("HTTP ") && !message.startsWith("RESTEASY");
+    return userFacing
         ? message
         : "This request cannot be served. See /openapi/ui for the available operations.";
   }
@@ -159,7 +162,7 @@ public final class ProblemFactory {
   /** Distinguishes an unavailable control database from a statement error. */
   public static boolean isDatabaseUnavailable(Throwable failure) {
     @Nullable Throwable cause = failure;
-    for (int depth = 0; cause != null && depth < DEEPEST; depth++) {
+    for (int depth = 0; cause != null && depth < MAX_CAUSE_DEPTH; depth++) {
       if (cause instanceof SQLException sql) {
         return isDatabaseUnavailable(sql);
       }

@@ -23,24 +23,25 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
 
   @Override
   public Response toResponse(Throwable failure) {
-    Problem problem = ProblemFactory.of(failure).orElseGet(() -> fault(failure)).at(path());
-    Response.ResponseBuilder answer =
+    Problem problem =
+        ProblemFactory.of(failure).orElseGet(() -> logInternalError(failure)).at(path());
+    Response.ResponseBuilder response =
         Response.status(problem.status()).type(Problem.MEDIA_TYPE).entity(problem);
     if (problem.status() == Response.Status.SERVICE_UNAVAILABLE.getStatusCode()) {
-      answer.header(HttpHeaders.RETRY_AFTER, RETRY_AFTER_SECONDS);
+      response.header(HttpHeaders.RETRY_AFTER, RETRY_AFTER_SECONDS);
     }
-    if (failure instanceof TooManyAttemptsException early) {
-      answer.header(HttpHeaders.RETRY_AFTER, early.seconds());
+    if (failure instanceof TooManyAttemptsException throttled) {
+      response.header(HttpHeaders.RETRY_AFTER, throttled.seconds());
     }
     if (failure instanceof WebApplicationException web) {
-      String allow = web.getResponse().getHeaderString(HttpHeaders.ALLOW);
-      answer.header(HttpHeaders.ALLOW, allow);
+      String allowHeader = web.getResponse().getHeaderString(HttpHeaders.ALLOW);
+      response.header(HttpHeaders.ALLOW, allowHeader);
     }
-    return answer.build();
+    return response.build();
   }
 
   /** What went wrong stays in the log; the answer only says where to look. */
-  private Problem fault(Throwable failure) {
+  private Problem logInternalError(Throwable failure) {
     UUID id = idGenerator.next();
     LOG.log(Level.ERROR, "Internal error " + id + " while handling " + path(), failure);
     return Problem.of(

@@ -17,9 +17,9 @@ public class ProblemWriter {
       Problem problem, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
     // Browsers ask for HTML where they show the answer, and for nothing special in scripts.
-    String accept = request.getHeader("Accept");
-    if (accept != null && accept.contains("text/html")) {
-      PlainPage.problem(problem, request, response);
+    String acceptHeader = request.getHeader("Accept");
+    if (acceptHeader != null && acceptHeader.contains("text/html")) {
+      PlainPage.renderProblem(problem, request, response);
     } else {
       write(problem, request, response);
     }
@@ -30,10 +30,11 @@ public class ProblemWriter {
       throws IOException {
     byte[] body = json.writeValueAsBytes(problem.at(request.getRequestURI()));
     response.setStatus(problem.status());
-    end(Problem.MEDIA_TYPE, body, response);
+    writeBody(Problem.MEDIA_TYPE, body, response);
   }
 
-  static void end(String mediaType, byte[] body, HttpServletResponse response) throws IOException {
+  static void writeBody(String mediaType, byte[] body, HttpServletResponse response)
+      throws IOException {
     response.setContentType(mediaType);
     response.setHeader("Cache-Control", "no-store");
     response.setContentLength(body.length);

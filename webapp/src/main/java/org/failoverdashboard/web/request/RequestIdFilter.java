@@ -28,7 +28,7 @@ public class RequestIdFilter extends HttpFilter {
   protected void doFilter(
       HttpServletRequest request, HttpServletResponse response, FilterChain chain)
       throws IOException, ServletException {
-    UUID id = id(request.getHeader(HEADER));
+    UUID id = parseOrGenerateId(request.getHeader(HEADER));
     response.setHeader(HEADER, id.toString());
     try {
       CurrentRequest.runWithId(
@@ -46,9 +46,9 @@ public class RequestIdFilter extends HttpFilter {
   }
 
   /** What is no UUID is another system's own matter. */
-  private UUID id(@Nullable String given) {
+  private UUID parseOrGenerateId(@Nullable String header) {
     try {
-      return given == null ? idGenerator.next() : UUID.fromString(given);
+      return header == null ? idGenerator.next() : UUID.fromString(header);
     } catch (IllegalArgumentException e) {
       return idGenerator.next();
     }

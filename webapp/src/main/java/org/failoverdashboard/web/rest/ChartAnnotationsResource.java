@@ -68,17 +68,17 @@ public class ChartAnnotationsResource {
             .cluster(name)
             .orElseThrow(
                 () -> new NotInInventoryException("There is no cluster called " + name + "."));
-    RangeQuery.Range asked = range.read(time.now());
+    RangeQuery.Range requestedRange = range.parse(time.now());
     return new MarksItem(
         name,
-        asked.from(),
-        asked.to(),
-        chartService.marks(name, asked.from(), asked.to()),
+        requestedRange.from(),
+        requestedRange.to(),
+        chartService.marks(name, requestedRange.from(), requestedRange.to()),
         cluster.policy().lagWarning().toMillis(),
-        late(cluster));
+        lagAnnotations(cluster));
   }
 
-  private List<LateNode> late(Cluster cluster) {
+  private List<LateNode> lagAnnotations(Cluster cluster) {
     return cluster.nodes().stream()
         .filter(node -> !node.id().equals(cluster.primary()))
         .flatMap(node ->

@@ -51,18 +51,27 @@ public class ChartsResource {
           @DefaultValue("false")
           boolean stages,
       @BeanParam RangeQuery range) {
-    Node found = node(cluster, node);
-    RangeQuery.Range asked = range.read(time.now());
+    Node targetNode = requireNode(cluster, node);
+    RangeQuery.Range requestedRange = range.parse(time.now());
     return ChartItem.of(
         cluster,
         node,
         stages
             ? chartService.chartWithStages(
-                found.id(), observer, asked.from(), asked.to(), asked.points())
-            : chartService.chart(found.id(), observer, asked.from(), asked.to(), asked.points()));
+                targetNode.id(),
+                observer,
+                requestedRange.from(),
+                requestedRange.to(),
+                requestedRange.points())
+            : chartService.chart(
+                targetNode.id(),
+                observer,
+                requestedRange.from(),
+                requestedRange.to(),
+                requestedRange.points()));
   }
 
-  private Node node(String cluster, String node) {
+  private Node requireNode(String cluster, String node) {
     return inventory
         .cluster(cluster)
         .orElseThrow(

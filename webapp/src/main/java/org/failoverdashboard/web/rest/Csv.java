@@ -7,8 +7,9 @@ public final class Csv {
   /** Quotes a cell and prefixes formulas with an apostrophe (OWASP, "CSV Injection"). */
   public static String cell(String text) {
     boolean formula = !text.isEmpty() && "=+-@\t\r".indexOf(text.charAt(0)) >= 0;
-    String harmless = formula ? "'" + text : text;
-    boolean plain = harmless.chars().noneMatch(c -> c == ',' || c == '"' || c == '\n' || c == '\r');
-    return plain ? harmless : '"' + harmless.replace("\"", "\"\"") + '"';
+    String sanitized = formula ? "'" + text : text;
+    boolean needsNoQuotes =
+        sanitized.chars().noneMatch(c -> c == ',' || c == '"' || c == '\n' || c == '\r');
+    return needsNoQuotes ? sanitized : '"' + sanitized.replace("\"", "\"\"") + '"';
   }
 }

@@ -21,36 +21,36 @@ import org.failoverdashboard.web.problem.ProblemFactory;
 @Provider
 public class DurableResponseFilter implements ContainerRequestFilter, ContainerResponseFilter {
   private static final String BEFORE = DurableResponseFilter.class.getName();
-  private static final Set<String> READING =
+  private static final Set<String> READ_METHODS =
       Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS);
-  private static final int FIRST_FAILURE = 400;
-  private static final MediaType PROBLEM = new MediaType("application", "problem+json");
+  private static final int MIN_ERROR_STATUS = 400;
+  private static final MediaType PROBLEM_JSON = new MediaType("application", "problem+json");
 
-  @Inject private DurabilityBarrier records;
+  @Inject private DurabilityBarrier barrier;
 
   public DurableResponseFilter() {}
 
-  DurableResponseFilter(DurabilityBarrier records) {
-    this.records = records;
+  DurableResponseFilter(DurabilityBarrier barrier) {
+    this.barrier = barrier;
   }
 
   @Override
   public void filter(ContainerRequestContext request) {
-    if (!READING.contains(request.getMethod())) {
-      request.setProperty(BEFORE, records.before());
+    if (!READ_METHODS.contains(request.getMethod())) {
+      request.setProperty(BEFORE, barrier.before());
     }
   }
 
   @Override
   public void filter(ContainerRequestContext request, ContainerResponseContext response) {
     if (request.getProperty(BEFORE) instanceof Long before
-        && response.getStatus() < FIRST_FAILURE
-        && !records.awaitDurable(before)) {
+        && response.getStatus() < MIN_ERROR_STATUS
+        && !barrier.awaitDurable(before)) {
       Problem problem =
           ProblemFactory.notRecorded().at(request.getUriInfo().getRequestUri().getRawPath());
       response.setStatus(problem.status());
       response.getHeaders().remove(HttpHeaders.LOCATION);
-      response.setEntity(problem, new Annotation[0], PROBLEM);
+      response.setEntity(problem, new Annotation[0], PROBLEM_JSON);
     }
   }
 }

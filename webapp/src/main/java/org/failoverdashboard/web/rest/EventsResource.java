@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 @Tag(name = "History")
 @ApplicationScoped
 public class EventsResource {
-  private static final Set<String> ALWAYS_THERE = Set.of("system", "access", "retention");
-  private static final String REGION = "region:";
+  private static final Set<String> BUILT_IN_STREAMS = Set.of("system", "access", "retention");
+  private static final String REGION_PREFIX = "region:";
 
   @Inject private EventLog log;
   @Inject private Inventory inventory;
@@ -59,87 +59,89 @@ public class EventsResource {
           @Nullable String correlation,
       @BeanParam PageQuery page) {
     int limit = page.limit();
-    Long before = page.position();
-    if (before != null && isBeyondTheEnd(before)) {
+    Long before = page.cursorPosition();
+    if (before != null && isPastNewestEvent(before)) {
       throw PageQuery.invalidCursor();
     }
-    List<RecordedEvent> found =
+    List<RecordedEvent> events =
         correlation == null
-            ? read(stream, before, limit + 1)
-            : following(id(correlation), stream, before, limit + 1);
+            ? readEvents(stream, before, limit + 1)
+            : readByCorrelation(parseCorrelationId(correlation), stream, before, limit + 1);
     return Page.of(
-        found.stream().map(EventItem::of).toList(),
+        events.stream().map(EventItem::of).toList(),
         limit,
         event -> Long.toString(event.position()));
   }
 
   /** It would be answered with the newest events, as if it were the first page. */
-  private boolean isBeyondTheEnd(long position) {
+  private boolean isPastNewestEvent(long position) {
     return log.page(null, null, 1).stream().noneMatch(newest -> position <= newest.position());
   }
 
-  private static UUID id(String correlation) {
+  private static UUID parseCorrelationId(String correlationId) {
     try {
-      return UUID.fromString(correlation);
+      return UUID.fromString(correlationId);
     } catch (IllegalArgumentException e) {
       throw new InvalidInputException(
           "correlation", "must be the id of a request, an operation or an incident");
     }
   }
 
-  private List<RecordedEvent> following(
-      UUID correlation, @Nullable String stream, @Nullable Long before, int limit) {
+  private List<RecordedEvent> readByCorrelation(
+      UUID correlationId, @Nullable String stream, @Nullable Long before, int limit) {
     VisibleClusters visibleClusters = caller.visible();
     if (stream == null) {
       return log.correlatedWith(
-          correlation,
-          visibleClusters.everything() ? null : streams(visibleClusters),
+          correlationId,
+          visibleClusters.everything() ? null : visibleStreams(visibleClusters),
           before,
           limit);
     }
-    if (!sees(visibleClusters, stream)) {
+    if (!isVisible(visibleClusters, stream)) {
       throw new UnknownStreamException(stream);
     }
-    return log.correlatedWith(correlation, Set.of(stream), before, limit);
+    return log.correlatedWith(correlationId, Set.of(stream), before, limit);
   }
 
-  private List<RecordedEvent> read(@Nullable String stream, @Nullable Long before, int limit) {
+  private List<RecordedEvent> readEvents(
+      @Nullable String stream, @Nullable Long before, int limit) {
     VisibleClusters visibleClusters = caller.visible();
     if (stream != null) {
-      return page(stream, visibleClusters, before, limit);
+      return readStreamPage(stream, visibleClusters, before, limit);
     }
     return visibleClusters.everything()
         ? log.page(null, before, limit)
-        : log.pageOf(streams(visibleClusters), before, limit);
+        : log.pageOf(visibleStreams(visibleClusters), before, limit);
   }
 
   /** A stream that must not be seen is answered as one that there is not. */
-  private List<RecordedEvent> page(
+  private List<RecordedEvent> readStreamPage(
       String stream, VisibleClusters visibleClusters, @Nullable Long before, int limit) {
-    boolean seen = sees(visibleClusters, stream);
-    List<RecordedEvent> page = seen ? log.page(stream, before, limit) : List.of();
-    boolean there = !page.isEmpty() || before != null || isThere(stream);
-    if (!seen || !there) {
+    boolean visible = isVisible(visibleClusters, stream);
+    List<RecordedEvent> page = visible ? log.page(stream, before, limit) : List.of();
+    boolean exists = !page.isEmpty() || before != null || streamExists(stream);
+    if (!visible || !exists) {
       throw new UnknownStreamException(stream);
     }
     return page;
   }
 
   /** PostgreSQL's text holds no U+0000, so nothing is ever recorded under a name with one. */
-  private static boolean sees(VisibleClusters visibleClusters, String stream) {
+  private static boolean isVisible(VisibleClusters visibleClusters, String stream) {
     return stream.indexOf('\0') < 0
         && (visibleClusters.everything()
             || DomainEvent.clusterOf(stream).filter(visibleClusters::sees).isPresent());
   }
 
   /** Also while nothing was recorded of it yet, or nothing is left. */
-  private boolean isThere(String stream) {
-    return ALWAYS_THERE.contains(stream)
+  private boolean streamExists(String stream) {
+    return BUILT_IN_STREAMS.contains(stream)
         || DomainEvent.clusterOf(stream).flatMap(inventory::cluster).isPresent()
-        || inventory.regions().stream().anyMatch(region -> stream.equals(REGION + region.code()));
+        || inventory.regions().stream()
+            .anyMatch(region -> stream.equals(REGION_PREFIX + region.code()));
   }
 
-  private static Set<String> streams(VisibleClusters visibleClusters) {
+  private static Set<String> visibleStreams(VisibleClusters visibleClusters) {
     return visibleClusters.clusters().stream()
         .map(DomainEvent::clusterStream)
         .collect(Collectors.toUnmodifiableSet());

@@ -104,7 +104,7 @@ public class IncidentReportResource {
               + " /incidents/{id}/report is a printable version.")
   @APIResponse(responseCode = "200", description = "The report")
   public ReportItem report(@PathParam("id") String id) {
-    UUID incident = incident(id);
+    UUID incident = parseIncidentId(id);
     return reports
         .report(incident)
         .filter(report -> caller.visible().sees(report.incident().cluster()))
@@ -121,7 +121,7 @@ public class IncidentReportResource {
               + " users see the assignment.")
   @APIResponse(responseCode = "204", description = "Acknowledged")
   public void take(@PathParam("id") String id) {
-    notes.acknowledge(incident(id), caller.actor());
+    notes.acknowledge(parseIncidentId(id), caller.actor());
   }
 
   @POST
@@ -132,7 +132,7 @@ public class IncidentReportResource {
           "Records the caller and the note, and clears loss_unreviewed. A review is final.")
   @APIResponse(responseCode = "204", description = "Reviewed")
   public void reviewLoss(@PathParam("id") String id, @Nullable LossReviewForm form) {
-    notes.reviewLoss(incident(id), required(form).note(), caller.actor());
+    notes.reviewLoss(parseIncidentId(id), requireBody(form).note(), caller.actor());
   }
 
   @POST
@@ -140,7 +140,8 @@ public class IncidentReportResource {
   @Operation(summary = "Add a note to an incident; notes cannot be edited or deleted")
   @APIResponse(responseCode = "201", description = "Added")
   public Response note(@PathParam("id") String id, @Nullable NoteForm form) {
-    return added(notes.addNote(incident(id), required(form).text(), caller.actor()));
+    return createdResponse(
+        notes.addNote(parseIncidentId(id), requireBody(form).text(), caller.actor()));
   }
 
   @POST
@@ -148,7 +149,8 @@ public class IncidentReportResource {
   @Operation(summary = "Add a follow-up task to an incident")
   @APIResponse(responseCode = "201", description = "Added")
   public Response followUp(@PathParam("id") String id, @Nullable FollowUpForm form) {
-    return added(notes.addFollowUp(incident(id), required(form), caller.actor()));
+    return createdResponse(
+        notes.addFollowUp(parseIncidentId(id), requireBody(form), caller.actor()));
   }
 
   @POST
@@ -160,24 +162,24 @@ public class IncidentReportResource {
       @PathParam("follow_up") String followUp,
       @Nullable DoneForm form) {
     notes.completeFollowUp(
-        incident(id),
+        parseIncidentId(id),
         PathIds.uuid("follow_up", "a follow-up's", followUp),
-        required(form).how(),
+        requireBody(form).how(),
         caller.actor());
   }
 
-  private static UUID incident(String id) {
+  private static UUID parseIncidentId(String id) {
     return PathIds.uuid("id", "an incident's", id);
   }
 
-  private static <T> T required(@Nullable T body) {
+  private static <T> T requireBody(@Nullable T body) {
     if (body == null) {
       throw new InvalidInputException("", "The request has no body. Send a JSON object.");
     }
     return body;
   }
 
-  private static Response added(UUID id) {
+  private static Response createdResponse(UUID id) {
     return Response.status(Response.Status.CREATED).entity(new AddedItem(id)).build();
   }
 }

@@ -9,30 +9,30 @@ import org.failoverdashboard.failover.api.LostRows;
 
 /** Names a download of lost rows, and formats it as CSV. */
 final class LostRowsFile {
-  private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?");
+  private static final Pattern NUMBER_PATTERN = Pattern.compile("-?\\d+(\\.\\d+)?");
 
   private LostRowsFile() {}
 
   /** As in PostgreSQL's CSV format, NULL is an empty cell and an empty string is quoted. */
-  static void csv(LostRows table, Appendable out) throws IOException {
+  static void writeCsv(LostRows table, Appendable out) throws IOException {
     out.append("lost_xid,lost_operation,").append(join(table.columns(), Csv::cell)).append("\r\n");
     for (LostRows.Row row : table.rows()) {
-      out.append(row.xid() + "," + operation(row.origin()));
+      out.append(row.xid() + "," + operationName(row.origin()));
       for (String value : row.values()) {
-        out.append(',').append(value == null ? "" : cell(value));
+        out.append(',').append(value == null ? "" : formatCell(value));
       }
       out.append("\r\n");
     }
   }
 
-  private static String cell(String value) {
+  private static String formatCell(String value) {
     if (value.isEmpty()) {
       return "\"\"";
     }
-    return NUMBER.matcher(value).matches() ? value : Csv.cell(value);
+    return NUMBER_PATTERN.matcher(value).matches() ? value : Csv.cell(value);
   }
 
-  private static String operation(LostRows.Origin origin) {
+  private static String operationName(LostRows.Origin origin) {
     return switch (origin) {
       case INSERTED, REINSERTED -> "insert";
       case UPDATED, MOVED -> "update";
@@ -41,7 +41,7 @@ final class LostRowsFile {
   }
 
   /** CSV has no comments, so the name must say when rows are missing. */
-  static String name(LostRows table, String extension) {
+  static String fileName(LostRows table, String extension) {
     return (table.lossExcluded() ? "unacknowledged-" : "lost-")
         + table.table().replaceAll("\\W", "_")
         + (table.complete() ? "." : "-incomplete.")

@@ -94,13 +94,13 @@ public class LostTransactionsResource {
         out -> {
           Writer writer = new BufferedWriter(new OutputStreamWriter(out, UTF_8));
           if (csv) {
-            LostRowsFile.csv(rows, writer);
+            LostRowsFile.writeCsv(rows, writer);
           } else {
             writer.write(LostRowsSql.script(rows));
           }
           writer.flush();
         };
-    String name = LostRowsFile.name(rows, format);
+    String name = LostRowsFile.fileName(rows, format);
     return Response.ok(file, (csv ? "text/csv" : "application/sql") + "; charset=utf-8")
         .header("Content-Disposition", "attachment; filename=\"" + name + "\"")
         .build();
@@ -110,7 +110,7 @@ public class LostTransactionsResource {
     UUID incident = PathIds.uuid("id", "an incident's", id);
     return incidents
         .incident(incident)
-        .filter(found -> caller.visible().sees(found.cluster()))
+        .filter(candidate -> caller.visible().sees(candidate.cluster()))
         .orElseThrow(() -> new UnknownIncidentException(incident));
   }
 }

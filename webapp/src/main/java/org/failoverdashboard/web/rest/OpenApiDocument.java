@@ -29,9 +29,9 @@ public class OpenApiDocument extends HttpServlet {
 
   private static boolean wantsJson(HttpServletRequest request) {
     String format = request.getParameter("format");
-    String accept = request.getHeader("Accept");
+    String acceptHeader = request.getHeader("Accept");
     return format != null
         ? format.equalsIgnoreCase("json")
-        : accept != null && accept.contains("application/json");
+        : acceptHeader != null && acceptHeader.contains("application/json");
   }
 }

@@ -22,7 +22,7 @@ import org.eclipse.microprofile.openapi.models.media.Schema;
  * and path aliases. The build runs it; see {@code openapi.properties}.
  */
 public final class OpenApiFilter implements OASFilter {
-  static final String ROOT = "/api/v1";
+  static final String API_ROOT = "/api/v1";
 
   private final Set<Schema> references = Collections.newSetFromMap(new IdentityHashMap<>());
 
@@ -58,16 +58,17 @@ public final class OpenApiFilter implements OASFilter {
     paths
         .getPathItems()
         .forEach((path, item) -> {
-          String standard = ROOT + PathAliases.toStandard(path.substring(ROOT.length()));
-          items.put(standard, item);
-          if (!standard.equals(path)) {
-            items.put(path, deprecatedCopy(item, standard));
+          String standardPath =
+              API_ROOT + PathAliases.toStandard(path.substring(API_ROOT.length()));
+          items.put(standardPath, item);
+          if (!standardPath.equals(path)) {
+            items.put(path, deprecatedCopy(item, standardPath));
           }
         });
     paths.setPathItems(items);
   }
 
-  private static PathItem deprecatedCopy(PathItem item, String standard) {
+  private static PathItem deprecatedCopy(PathItem item, String standardPath) {
     PathItem copy = OASFactory.createPathItem().parameters(item.getParameters());
     item.getOperations()
         .forEach((method, operation) ->
@@ -76,7 +77,7 @@ public final class OpenApiFilter implements OASFilter {
                 OASFactory.createOperation()
                     .deprecated(true)
                     .summary(operation.getSummary())
-                    .description("Use `" + standard + "`, which behaves identically.")
+                    .description("Use `" + standardPath + "`, which behaves identically.")
                     .tags(operation.getTags())
                     .security(operation.getSecurity())
                     .parameters(operation.getParameters())

@@ -14,14 +14,14 @@ public record Page<T>(List<T> items, @Nullable String nextCursor) {
   /**
    * The first items of those found.
    *
-   * @param found one more than the limit where there are more
-   * @param cursor how an item is named as the last one seen
+   * @param rows one more than the limit where there are more
+   * @param cursorOf how an item is named as the last one seen
    */
-  static <T> Page<T> of(List<T> found, int limit, Function<T, String> cursor) {
-    if (found.size() <= limit) {
-      return new Page<>(found, null);
+  static <T> Page<T> of(List<T> rows, int limit, Function<T, String> cursorOf) {
+    if (rows.size() <= limit) {
+      return new Page<>(rows, null);
     }
-    List<T> items = List.copyOf(found.subList(0, limit));
-    return new Page<>(items, cursor.apply(items.getLast()));
+    List<T> items = List.copyOf(rows.subList(0, limit));
+    return new Page<>(items, cursorOf.apply(items.getLast()));
   }
 }

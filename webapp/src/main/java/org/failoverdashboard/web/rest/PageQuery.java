@@ -34,20 +34,20 @@ public class PageQuery {
    * @throws InvalidInputException when it is no number or out of range
    */
   int limit() {
-    return wholeNumber("limit", limit, MAX_LIMIT);
+    return parseWholeNumber("limit", limit, MAX_LIMIT);
   }
 
-  static int wholeNumber(String field, String text, int most) {
+  static int parseWholeNumber(String field, String text, int max) {
     try {
       int number = Integer.parseInt(text);
-      if (number >= 1 && number <= most) {
+      if (number >= 1 && number <= max) {
         return number;
       }
     } catch (NumberFormatException e) {
       // Answered below as any other number that is none of those allowed.
     }
     throw new InvalidInputException(
-        field, "must be a whole number from 1 to " + most + ", was " + text);
+        field, "must be a whole number from 1 to " + max + ", was " + text);
   }
 
   /**
@@ -55,8 +55,8 @@ public class PageQuery {
    *
    * @throws InvalidInputException when the cursor came from no page of this list
    */
-  @Nullable Long position() {
-    return cursor(Long::valueOf);
+  @Nullable Long cursorPosition() {
+    return parseCursor(Long::valueOf);
   }
 
   /**
@@ -64,8 +64,8 @@ public class PageQuery {
    *
    * @throws InvalidInputException when the cursor came from no page of this list
    */
-  @Nullable UUID id() {
-    return cursor(UUID::fromString);
+  @Nullable UUID cursorId() {
+    return parseCursor(UUID::fromString);
   }
 
   /**
@@ -73,51 +73,56 @@ public class PageQuery {
    *
    * @param name of an item; what a cursor holds
    */
-  public <T> Page<T> byName(List<T> all, Function<T, String> name) {
-    int most = limit();
+  public <T> Page<T> byName(List<T> allItems, Function<T, String> name) {
+    int pageSize = limit();
     String last = cursor == null ? "" : cursor;
-    List<T> rest = all.stream().filter(item -> name.apply(item).compareTo(last) > 0).toList();
-    return Page.of(rest, most, name);
+    List<T> remaining =
+        allItems.stream().filter(item -> name.apply(item).compareTo(last) > 0).toList();
+    return Page.of(remaining, pageSize, name);
   }
 
   /**
    * The page of a list that is read from its newest end, where items may go at any time.
    *
-   * @param read gives at most so many items older than that id; null from the newest
+   * @param pageReader gives at most so many items older than that id; null from the newest
    * @param id of an item; what a cursor holds
    */
-  public <T> Page<T> byId(BiFunction<@Nullable UUID, Integer, List<T>> read, Function<T, UUID> id) {
-    int most = limit();
-    return Page.of(read.apply(id(), most + 1), most, item -> id.apply(item).toString());
+  public <T> Page<T> byId(
+      BiFunction<@Nullable UUID, Integer, List<T>> pageReader, Function<T, UUID> id) {
+    int pageSize = limit();
+    return Page.of(
+        pageReader.apply(cursorId(), pageSize + 1), pageSize, item -> id.apply(item).toString());
   }
 
   /**
    * The page of a list that only grows, at its newest end, where it is read from. So a page that
    * follows another one never begins with the newest item: that cursor came from no page.
    *
-   * @param parse reads a cursor; fails with {@link IllegalArgumentException} when it is none
-   * @param read gives at most so many items after that cursor; null from the newest
+   * @param cursorParser reads a cursor; fails with {@link IllegalArgumentException} when it is none
+   * @param pageReader gives at most so many items after that cursor; null from the newest
    * @param last the cursor of an item
-   * @param shown an item as the interface shows it
+   * @param toItem an item as the interface shows it
    */
   public <C, T, I> Page<I> by(
-      Function<String, C> parse,
-      BiFunction<@Nullable C, Integer, List<T>> read,
+      Function<String, C> cursorParser,
+      BiFunction<@Nullable C, Integer, List<T>> pageReader,
       Function<T, C> last,
-      Function<T, I> shown) {
-    int most = limit();
-    C before = cursor(parse);
-    List<T> found = read.apply(before, most + 1);
+      Function<T, I> toItem) {
+    int pageSize = limit();
+    C before = parseCursor(cursorParser);
+    List<T> rows = pageReader.apply(before, pageSize + 1);
     if (before != null
-        && !found.isEmpty()
-        && read.apply(null, 1).stream().map(last).anyMatch(last.apply(found.getFirst())::equals)) {
+        && !rows.isEmpty()
+        && pageReader.apply(null, 1).stream()
+            .map(last)
+            .anyMatch(last.apply(rows.getFirst())::equals)) {
       throw invalidCursor();
     }
-    Page<T> page = Page.of(found, most, item -> last.apply(item).toString());
-    return new Page<>(page.items().stream().map(shown).toList(), page.nextCursor());
+    Page<T> page = Page.of(rows, pageSize, item -> last.apply(item).toString());
+    return new Page<>(page.items().stream().map(toItem).toList(), page.nextCursor());
   }
 
-  private <T> @Nullable T cursor(Function<String, T> parser) {
+  private <T> @Nullable T parseCursor(Function<String, T> parser) {
     if (cursor == null || cursor.isEmpty()) {
       return null;
     }

@@ -37,13 +37,13 @@ public class PathAliases implements ContainerRequestFilter {
 
   /** Two names of one path segment. In its parent path, {@code *} matches any one segment. */
   private record Alias(Pattern segment, String standard, String original) {
-    Alias(String parent, String standard, String original) {
+    Alias(String parent, String standardName, String originalName) {
       this(
           Pattern.compile(
               "^(/%s)(?:%s|%s)(?=[/;]|$)"
-                  .formatted(parent.replace("*", "[^/]+"), standard, original)),
-          standard,
-          original);
+                  .formatted(parent.replace("*", "[^/]+"), standardName, originalName)),
+          standardName,
+          originalName);
     }
 
     String rewrite(String path, String name) {
@@ -54,19 +54,19 @@ public class PathAliases implements ContainerRequestFilter {
   @Override
   public void filter(ContainerRequestContext request) {
     UriInfo uri = request.getUriInfo();
-    URI requested = uri.getRequestUri();
-    URI target = toOriginal(uri.getBaseUri(), requested);
-    if (!target.equals(requested)) {
+    URI requestUri = uri.getRequestUri();
+    URI target = toOriginal(uri.getBaseUri(), requestUri);
+    if (!target.equals(requestUri)) {
       request.setRequestUri(target);
     }
   }
 
   /** Returns the URI that the resources declare. Percent-encoding and the query are preserved. */
-  static URI toOriginal(URI base, URI requested) {
-    String root = base.toString().replaceFirst("/$", "");
-    String uri = requested.toString();
+  static URI toOriginal(URI baseUri, URI requestUri) {
+    String root = baseUri.toString().replaceFirst("/$", "");
+    String uri = requestUri.toString();
     if (!uri.startsWith(root)) {
-      return requested;
+      return requestUri;
     }
     int query = uri.contains("?") ? uri.indexOf('?') : uri.length();
     String path = uri.substring(root.length(), query);
@@ -77,8 +77,8 @@ public class PathAliases implements ContainerRequestFilter {
   }
 
   /** Returns the standard form of a path below {@code /api/v1}. */
-  public static String toStandard(String original) {
-    String path = original;
+  public static String toStandard(String originalPath) {
+    String path = originalPath;
     for (Alias alias : ALIASES.reversed()) {
       path = alias.rewrite(path, alias.standard());
     }

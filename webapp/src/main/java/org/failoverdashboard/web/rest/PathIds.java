@@ -9,14 +9,14 @@ public final class PathIds {
 
   /**
    * @param field the name of the part of the address
-   * @param whose of what it is the id: "an incident's"
+   * @param owner of what it is the id: "an incident's"
    * @throws InvalidInputException when it is no UUID
    */
-  public static UUID uuid(String field, String whose, String id) {
+  public static UUID uuid(String field, String owner, String id) {
     try {
       return UUID.fromString(id);
     } catch (IllegalArgumentException e) {
-      throw new InvalidInputException(field, "must be " + whose + " id, a UUID, was " + id);
+      throw new InvalidInputException(field, "must be " + owner + " id, a UUID, was " + id);
     }
   }
 }

@@ -17,13 +17,13 @@ import org.eclipse.microprofile.openapi.models.responses.APIResponses;
 public final class ProblemResponses implements OASFilter {
   @Override
   public void filterOpenAPI(OpenAPI document) {
-    document.getPaths().getPathItems().forEach(ProblemResponses::complete);
+    document.getPaths().getPathItems().forEach(ProblemResponses::addProblemResponses);
   }
 
-  private static void complete(String path, PathItem item) {
+  private static void addProblemResponses(String path, PathItem item) {
     for (Operation operation : item.getOperations().values()) {
       APIResponses responses = operation.getResponses();
-      for (String code : codes(path, operation)) {
+      for (String code : errorCodes(path, operation)) {
         if (!responses.hasAPIResponse(code)) {
           responses.addAPIResponse(code, OASFactory.createAPIResponse().ref("Problem"));
         }
@@ -31,18 +31,18 @@ public final class ProblemResponses implements OASFilter {
     }
   }
 
-  private static List<String> codes(String path, Operation operation) {
+  private static List<String> errorCodes(String path, Operation operation) {
     List<String> codes = new ArrayList<>(List.of("400", "401", "403", "429", "503"));
     if (path.contains("{")) {
       codes.add("404");
     }
-    if (namesVersion(operation)) {
+    if (hasVersionParameter(operation)) {
       codes.addAll(List.of("412", "428"));
     }
     return codes;
   }
 
-  private static boolean namesVersion(Operation operation) {
+  private static boolean hasVersionParameter(Operation operation) {
     return operation.getParameters() != null
         && operation.getParameters().stream()
             .anyMatch(parameter ->

@@ -30,64 +30,70 @@ import org.jspecify.annotations.Nullable;
 @Priority(Priorities.USER)
 public class QueryParameterValidator implements ContainerRequestFilter {
   /** The parameters of each method of a resource with their types, found by reflection once. */
-  private static final Map<Method, Map<String, Class<?>>> KNOWN = new ConcurrentHashMap<>();
+  private static final Map<Method, Map<String, Class<?>>> PARAMETERS_BY_METHOD =
+      new ConcurrentHashMap<>();
 
   @Context private ResourceInfo resource;
 
   @Override
   public void filter(ContainerRequestContext context) {
-    Map<String, Class<?>> known =
-        KNOWN.computeIfAbsent(resource.getResourceMethod(), QueryParameterValidator::of);
-    List<Violation> violations = wrong(known, context.getUriInfo().getQueryParameters());
+    Map<String, Class<?>> parameterTypes =
+        PARAMETERS_BY_METHOD.computeIfAbsent(
+            resource.getResourceMethod(), QueryParameterValidator::declaredParameters);
+    List<Violation> violations =
+        validate(parameterTypes, context.getUriInfo().getQueryParameters());
     InvalidInputException.throwIfAny(violations);
   }
 
-  static List<Violation> wrong(Map<String, Class<?>> known, Map<String, List<String>> query) {
+  static List<Violation> validate(
+      Map<String, Class<?>> parameterTypes, Map<String, List<String>> query) {
     List<Violation> violations = new ArrayList<>();
     query.forEach((name, values) -> {
-      String wrong = wrong(known, name, values);
-      if (wrong != null) {
-        violations.add(new Violation(name, wrong));
+      String error = validate(parameterTypes, name, values);
+      if (error != null) {
+        violations.add(new Violation(name, error));
       }
     });
     return violations;
   }
 
-  private static @Nullable String wrong(
-      Map<String, Class<?>> known, String name, List<String> values) {
-    Class<?> type = known.get(name);
+  private static @Nullable String validate(
+      Map<String, Class<?>> parameterTypes, String name, List<String> values) {
+    Class<?> type = parameterTypes.get(name);
     if (type == null) {
-      return known.isEmpty()
+      return parameterTypes.isEmpty()
           ? "is not a known parameter; this URL accepts no parameters"
-          : "is not a known parameter; valid parameters: " + String.join(", ", known.keySet());
+          : "is not a known parameter; valid parameters: "
+              + String.join(", ", parameterTypes.keySet());
     }
     if (type == boolean.class) {
-      return unlike("(?i)true|false", "true or false", values);
+      return checkPattern("(?i)true|false", "true or false", values);
     }
     return type == Integer.class
-        ? unlike("[-+]?[0-9]{1,9}", "a whole number of at most 9 digits", values)
+        ? checkPattern("[-+]?[0-9]{1,9}", "a whole number of at most 9 digits", values)
         : null;
   }
 
-  private static @Nullable String unlike(String pattern, String words, List<String> values) {
+  private static @Nullable String checkPattern(
+      String pattern, String description, List<String> values) {
     return values.stream().allMatch(value -> value.matches(pattern))
         ? null
-        : "must be %s, was %s".formatted(words, String.join(", ", values));
+        : "must be %s, was %s".formatted(description, String.join(", ", values));
   }
 
-  static Map<String, Class<?>> of(Method method) {
-    Map<String, Class<?>> known = new TreeMap<>();
+  static Map<String, Class<?>> declaredParameters(Method method) {
+    Map<String, Class<?>> parameterTypes = new TreeMap<>();
     for (Parameter parameter : method.getParameters()) {
-      QueryParam named = parameter.getAnnotation(QueryParam.class);
-      if (named != null) {
-        known.put(named.value(), parameter.getType());
+      QueryParam queryParam = parameter.getAnnotation(QueryParam.class);
+      if (queryParam != null) {
+        parameterTypes.put(queryParam.value(), parameter.getType());
       } else if (parameter.isAnnotationPresent(BeanParam.class)) {
         Stream.of(parameter.getType().getDeclaredFields())
             .filter(field -> field.isAnnotationPresent(QueryParam.class))
-            .forEach(
-                field -> known.put(field.getAnnotation(QueryParam.class).value(), field.getType()));
+            .forEach(field ->
+                parameterTypes.put(field.getAnnotation(QueryParam.class).value(), field.getType()));
       }
     }
-    return known;
+    return parameterTypes;
   }
 }

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * get a descriptive 400 response.
  */
 public class RangeQuery {
-  private static final Duration DEFAULT = Duration.ofHours(1);
-  private static final Duration LONGEST = Duration.ofDays(3_660);
+  private static final Duration DEFAULT_RANGE = Duration.ofHours(1);
+  private static final Duration MAX_RANGE = Duration.ofDays(3_660);
 
   @QueryParam("from")
   @Parameter(
@@ -49,21 +49,21 @@ public class RangeQuery {
    * @param now what stands for a missing end
    * @throws InvalidInputException when a value is none, or the range ends before it begins
    */
-  Range read(Instant now) {
+  Range parse(Instant now) {
     Instant end = to == null ? now : TimestampParser.read("to", to);
-    Instant begin = from == null ? end.minus(DEFAULT) : TimestampParser.read("from", from);
-    if (!begin.isBefore(end)) {
+    Instant start = from == null ? end.minus(DEFAULT_RANGE) : TimestampParser.read("from", from);
+    if (!start.isBefore(end)) {
       throw new InvalidInputException(
-          "from", "must be before `to`; the range from " + begin + " to " + end + " is empty");
+          "from", "must be before `to`; the range from " + start + " to " + end + " is empty");
     }
-    if (Duration.between(begin, end).compareTo(LONGEST) > 0) {
+    if (Duration.between(start, end).compareTo(MAX_RANGE) > 0) {
       throw new InvalidInputException(
-          "from", "must not be more than " + LONGEST.toDays() + " days before `to`");
+          "from", "must not be more than " + MAX_RANGE.toDays() + " days before `to`");
     }
-    return new Range(begin, end, points());
+    return new Range(start, end, points());
   }
 
   private int points() {
-    return PageQuery.wholeNumber("points", points, ChartService.MAX_POINTS);
+    return PageQuery.parseWholeNumber("points", points, ChartService.MAX_POINTS);
   }
 }

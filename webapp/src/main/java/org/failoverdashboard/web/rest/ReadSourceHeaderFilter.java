@@ -23,11 +23,11 @@ public class ReadSourceHeaderFilter implements ContainerResponseFilter {
   public void filter(ContainerRequestContext request, ContainerResponseContext response) {
     source
         .current()
-        .ifPresent(
-            readSourceStatus -> response.getHeaders().putSingle(NAME, text(readSourceStatus)));
+        .ifPresent(readSourceStatus ->
+            response.getHeaders().putSingle(NAME, headerValue(readSourceStatus)));
   }
 
-  static String text(ReadSourceStatus readSourceStatus) {
+  static String headerValue(ReadSourceStatus readSourceStatus) {
     if (!readSourceStatus.replica()) {
       return "primary";
     }

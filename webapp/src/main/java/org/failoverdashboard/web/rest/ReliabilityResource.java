@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 @ReplicaReadable
 @ApplicationScoped
 public class ReliabilityResource {
-  private static final Duration DEFAULT = Duration.ofDays(30);
-  private static final Duration SHORTEST = Duration.ofSeconds(1);
-  private static final Duration LONGEST = Duration.ofDays(366);
+  private static final Duration DEFAULT_RANGE = Duration.ofDays(30);
+  private static final Duration MIN_RANGE = Duration.ofSeconds(1);
+  private static final Duration MAX_RANGE = Duration.ofDays(366);
   private static final double PERCENT = 100;
 
   @Inject private ReliabilityService reliabilityService;
@@ -57,22 +57,24 @@ public class ReliabilityResource {
           @QueryParam("objective")
           @Nullable String objective) {
     Instant now = time.now();
-    Instant asked = to == null ? now : TimestampParser.read("to", to);
-    Instant end = asked.isAfter(now) ? now : asked;
-    Instant begin = from == null ? end.minus(DEFAULT) : TimestampParser.read("from", from);
-    if (!begin.isBefore(end)) {
+    Instant requestedEnd = to == null ? now : TimestampParser.read("to", to);
+    Instant end = requestedEnd.isAfter(now) ? now : requestedEnd;
+    Instant start = from == null ? end.minus(DEFAULT_RANGE) : TimestampParser.read("from", from);
+    if (!start.isBefore(end)) {
       throw new InvalidInputException(
           "from", "must be before `to` and before now; the range is empty");
     }
-    Duration span = Duration.between(begin, end);
-    if (span.compareTo(SHORTEST) < 0 || span.compareTo(LONGEST) > 0) {
+    Duration span = Duration.between(start, end);
+    if (span.compareTo(MIN_RANGE) < 0 || span.compareTo(MAX_RANGE) > 0) {
       throw new InvalidInputException("from", "must be 1 second to 366 days before `to`");
     }
     VisibleClusters visibleClusters = caller.visible();
-    return reliabilityService.between(begin, end, objective(objective)).of(visibleClusters::sees);
+    return reliabilityService
+        .between(start, end, parseObjective(objective))
+        .of(visibleClusters::sees);
   }
 
-  private static @Nullable Double objective(@Nullable String value) {
+  private static @Nullable Double parseObjective(@Nullable String value) {
     if (value == null) {
       return null;
     }

@@ -28,56 +28,59 @@ import org.jspecify.annotations.Nullable;
 final class SchemaNames {
   private final OpenAPI document;
   private final Map<String, Schema> schemas;
-  private final Properties uses;
+  private final Properties usages;
 
-  SchemaNames(OpenAPI document, Properties uses) {
+  SchemaNames(OpenAPI document, Properties usages) {
     this.document = document;
-    this.uses = uses;
+    this.usages = usages;
     schemas = new TreeMap<>(document.getComponents().getSchemas());
   }
 
   /** Renames the schemas of the document, and the given references to them. */
   void apply(Set<Schema> references) {
     Map<String, String> names = new HashMap<>();
-    uses.stringPropertyNames().forEach(published -> names.put(generatedName(published), published));
+    usages
+        .stringPropertyNames()
+        .forEach(publishedName -> names.put(generatedName(publishedName), publishedName));
     Map<String, Schema> renamed = new TreeMap<>();
-    schemas.forEach((generated, schema) -> {
-      names.putIfAbsent(generated, unusedName(generated, names));
-      renamed.put(names.get(generated), schema);
+    schemas.forEach((generatedName, schema) -> {
+      names.putIfAbsent(generatedName, unusedName(generatedName, names));
+      renamed.put(names.get(generatedName), schema);
     });
-    references.forEach(reference -> reference.setRef(names.get(target(reference))));
+    references.forEach(reference -> reference.setRef(names.get(targetName(reference))));
     document.getComponents().setSchemas(renamed);
   }
 
-  private static String unusedName(String generated, Map<String, String> names) {
-    String name = generated;
+  private static String unusedName(String generatedName, Map<String, String> names) {
+    String name = generatedName;
     for (int number = 1; names.containsValue(name); number++) {
-      name = generated.replaceFirst("\\d+$", "") + number;
+      name = generatedName.replaceFirst("\\d+$", "") + number;
     }
     return name;
   }
 
-  private String generatedName(String published) {
-    String use = uses.getProperty(published);
-    if (use == null) {
-      return published;
+  private String generatedName(String publishedName) {
+    String usage = usages.getProperty(publishedName);
+    if (usage == null) {
+      return publishedName;
     }
-    return schemasAt(use.split(" ", -1))
+    return schemasAt(usage.split(" ", -1))
         .flatMap(SchemaNames::referencedNames)
         .findFirst()
         .orElseThrow(() ->
             new IllegalStateException(
-                "The published schema %s is no longer used at '%s'.".formatted(published, use)));
+                "The published schema %s is no longer used at '%s'."
+                    .formatted(publishedName, usage)));
   }
 
-  private Stream<Schema> schemasAt(String[] use) {
-    if (use.length == 2) {
-      return Stream.ofNullable(schemas.get(generatedName(use[0])))
-          .map(parent -> parent.getProperties().get(use[1]));
+  private Stream<Schema> schemasAt(String[] usage) {
+    if (usage.length == 2) {
+      return Stream.ofNullable(schemas.get(generatedName(usage[0])))
+          .map(parent -> parent.getProperties().get(usage[1]));
     }
-    return Optional.ofNullable(document.getPaths().getPathItem(OpenApiFilter.ROOT + use[1]))
-        .map(item -> item.getOperations().get(HttpMethod.valueOf(use[0])))
-        .flatMap(operation -> content(operation, use[2]))
+    return Optional.ofNullable(document.getPaths().getPathItem(OpenApiFilter.API_ROOT + usage[1]))
+        .map(item -> item.getOperations().get(HttpMethod.valueOf(usage[0])))
+        .flatMap(operation -> content(operation, usage[2]))
         .stream()
         .flatMap(content -> content.getMediaTypes().values().stream())
         .map(MediaType::getSchema);
@@ -96,7 +99,7 @@ final class SchemaNames {
       return Stream.empty();
     }
     if (schema.getRef() != null) {
-      return Stream.of(target(schema));
+      return Stream.of(targetName(schema));
     }
     return Stream.concat(
             Stream.of(schema.getItems(), schema.getAdditionalPropertiesSchema()),
@@ -104,7 +107,7 @@ final class SchemaNames {
         .flatMap(SchemaNames::referencedNames);
   }
 
-  private static String target(Schema reference) {
+  private static String targetName(Schema reference) {
     return reference.getRef().substring(reference.getRef().lastIndexOf('/') + 1);
   }
 }

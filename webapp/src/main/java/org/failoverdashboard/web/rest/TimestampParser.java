@@ -8,15 +8,17 @@ import org.failoverdashboard.common.errors.InvalidInputException;
 
 /** Parses and validates ISO-8601 timestamps in requests. */
 public final class TimestampParser {
-  private static final Instant LATEST = Instant.parse("2200-01-01T00:00:00Z");
+  private static final Instant MAX_TIMESTAMP = Instant.parse("2200-01-01T00:00:00Z");
 
   private TimestampParser() {}
 
   /** Empty for anything but a moment between 1970 and 2200. */
   public static Optional<Instant> parse(String text) {
     try {
-      Instant at = OffsetDateTime.parse(text).toInstant();
-      return at.isAfter(Instant.EPOCH) && at.isBefore(LATEST) ? Optional.of(at) : Optional.empty();
+      Instant timestamp = OffsetDateTime.parse(text).toInstant();
+      return timestamp.isAfter(Instant.EPOCH) && timestamp.isBefore(MAX_TIMESTAMP)
+          ? Optional.of(timestamp)
+          : Optional.empty();
     } catch (DateTimeParseException e) {
       return Optional.empty();
     }

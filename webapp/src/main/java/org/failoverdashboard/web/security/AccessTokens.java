@@ -45,24 +45,24 @@ final class AccessTokens {
 
   static final String ISSUER = "failover-dashboard";
   static final String AUDIENCE = "failover-dashboard";
-  static final String STAMP = "stamp";
-  static final String SESSION = "sid";
-  static final String SESSION_ENDS = "session_exp";
-  static final String RENEWAL = "renewal";
+  static final String STAMP_CLAIM = "stamp";
+  static final String SESSION_CLAIM = "sid";
+  static final String SESSION_EXPIRY_CLAIM = "session_exp";
+  static final String RENEWAL_CLAIM = "renewal";
 
-  private static final String TYPE = "JWT";
+  private static final String TOKEN_TYPE = "JWT";
   private static final String NAME = "upn";
-  private static final String GROUPS = "groups";
+  private static final String GROUPS_CLAIM = "groups";
 
   /**
    * The maximum size of the claims as JSON. Browsers may drop cookies over 4,096 bytes (RFC 6265,
    * 6.1). Base64 adds a third, the header and signature take 184 bytes, and the cookie's name and
    * attributes fewer than 130.
    */
-  private static final int MOST_BYTES = 2_800;
+  private static final int MAX_BYTES = 2_800;
 
-  private static final int MOST_REMEMBERED = 10_000;
-  private static final Duration REMEMBERED_FOR = Duration.ofMinutes(1);
+  private static final int MAX_CACHE_SIZE = 10_000;
+  private static final Duration CACHE_TTL = Duration.ofMinutes(1);
 
   /**
    * The claims of a token with a valid signature.
@@ -76,16 +76,16 @@ final class AccessTokens {
   private final Time time;
 
   /** Cached, because verifying a signature costs more than most requests. */
-  private final Cache<String, VerifiedToken> remembered;
+  private final Cache<String, VerifiedToken> cache;
 
   AccessTokens(TokenSigningKeys keys, IdGenerator idGenerator, Time time) {
     this.keys = keys;
     this.idGenerator = idGenerator;
     this.time = time;
-    this.remembered =
+    this.cache =
         Caffeine.newBuilder()
-            .maximumSize(MOST_REMEMBERED)
-            .expireAfterWrite(REMEMBERED_FOR)
+            .maximumSize(MAX_CACHE_SIZE)
+            .expireAfterWrite(CACHE_TTL)
             .ticker(time::nanoTime)
             .build();
   }
@@ -95,55 +95,55 @@ final class AccessTokens {
    *
    * @param groups included as far as they fit
    */
-  String issue(Payload who, Groups groups) {
-    Session session = who.session();
+  String issue(Payload payload, Groups groups) {
+    Session session = payload.session();
     Instant now = time.now();
-    Instant end = now.plus(TokenSigningKeys.TOKEN_LIFE);
+    Instant end = now.plus(TokenSigningKeys.TOKEN_LIFETIME);
     JwtClaims claims = new JwtClaims();
     claims.setIssuer(ISSUER);
     claims.setAudience(AUDIENCE);
     claims.setJwtId(idGenerator.next().toString());
     claims.setSubject(session.person());
     claims.setClaim(NAME, session.person());
-    claims.setClaim(STAMP, session.stamp());
-    claims.setClaim(SESSION, session.id().toString());
-    claims.setClaim(SESSION_ENDS, session.ends().toEpochMilli());
-    claims.setClaim(RENEWAL, who.renewal());
-    claims.setIssuedAt(date(now));
-    claims.setExpirationTime(date(end.isBefore(session.ends()) ? end : session.ends()));
-    claims.setStringListClaim(GROUPS, List.of());
-    int room = MOST_BYTES - claims.toJson().getBytes(UTF_8).length;
-    claims.setStringListClaim(GROUPS, groups.within(room).names());
-    return signed(claims, keys.signer());
+    claims.setClaim(STAMP_CLAIM, session.stamp());
+    claims.setClaim(SESSION_CLAIM, session.id().toString());
+    claims.setClaim(SESSION_EXPIRY_CLAIM, session.ends().toEpochMilli());
+    claims.setClaim(RENEWAL_CLAIM, payload.renewal());
+    claims.setIssuedAt(toNumericDate(now));
+    claims.setExpirationTime(toNumericDate(end.isBefore(session.ends()) ? end : session.ends()));
+    claims.setStringListClaim(GROUPS_CLAIM, List.of());
+    int freeBytes = MAX_BYTES - claims.toJson().getBytes(UTF_8).length;
+    claims.setStringListClaim(GROUPS_CLAIM, groups.truncateTo(freeBytes).names());
+    return sign(claims, keys.signer());
   }
 
   /** Returns a token that passes MicroProfile JWT but names no user and no session. */
-  static String withoutSession(TokenSigningKey key, Instant now) {
+  static String issueWithoutSession(TokenSigningKey key, Instant now) {
     JwtClaims claims = new JwtClaims();
     claims.setIssuer(ISSUER);
     claims.setAudience(AUDIENCE);
-    claims.setIssuedAt(date(now));
-    claims.setExpirationTime(date(now.plus(TokenSigningKeys.CLOCK_SKEW)));
-    return signed(claims, key);
+    claims.setIssuedAt(toNumericDate(now));
+    claims.setExpirationTime(toNumericDate(now.plus(TokenSigningKeys.CLOCK_SKEW)));
+    return sign(claims, key);
   }
 
-  private static String signed(JwtClaims claims, TokenSigningKey key) {
+  private static String sign(JwtClaims claims, TokenSigningKey key) {
     JsonWebSignature signature = new JsonWebSignature();
     signature.setAlgorithmHeaderValue(ALGORITHM);
     signature.setKeyIdHeaderValue(key.id().toString());
-    signature.setHeader(HeaderParameterNames.TYPE, TYPE);
+    signature.setHeader(HeaderParameterNames.TYPE, TOKEN_TYPE);
     signature.setKey(key.pair().getPrivate());
     signature.setPayload(claims.toJson());
     try {
       return signature.getCompactSerialization();
-    } catch (JoseException unusable) {
-      throw new IllegalStateException("The key cannot sign tokens.", unusable);
+    } catch (JoseException signingError) {
+      throw new IllegalStateException("The key cannot sign tokens.", signingError);
     }
   }
 
   /** Returns the token's session, or empty if the token is invalid or expired. */
   Optional<Payload> verify(String token) {
-    return verified(token, TokenSigningKeys.CLOCK_SKEW);
+    return verifyWithGrace(token, TokenSigningKeys.CLOCK_SKEW);
   }
 
   /**
@@ -151,87 +151,95 @@ final class AccessTokens {
    * authenticates a request only together with its refresh token.
    */
   Optional<Payload> verifyAllowingExpired(String token) {
-    return verified(token, SessionService.MAX_LIFETIME);
+    return verifyWithGrace(token, SessionService.MAX_LIFETIME);
   }
 
   /**
-   * @param late how long after expiry the token is accepted
+   * @param gracePeriod how long after expiry the token is accepted
    */
-  private Optional<Payload> verified(String token, Duration late) {
-    return genuine(token, late).filter(said -> isStillValid(said, late)).map(VerifiedToken::who);
+  private Optional<Payload> verifyWithGrace(String token, Duration gracePeriod) {
+    return verifyCached(token, gracePeriod)
+        .filter(verified -> isStillValid(verified, gracePeriod))
+        .map(VerifiedToken::who);
   }
 
-  private Optional<VerifiedToken> genuine(String token, Duration late) {
-    VerifiedToken known = remembered.getIfPresent(token);
-    if (known != null) {
-      return Optional.of(known);
+  private Optional<VerifiedToken> verifyCached(String token, Duration gracePeriod) {
+    VerifiedToken cached = cache.getIfPresent(token);
+    if (cached != null) {
+      return Optional.of(cached);
     }
-    Optional<VerifiedToken> read = verifiedNow(token, late);
-    read.ifPresent(said -> remembered.put(token, said));
+    Optional<VerifiedToken> read = verifyUncached(token, gracePeriod);
+    read.ifPresent(verified -> cache.put(token, verified));
     return read;
   }
 
   /** Rechecks what may have changed since the signature was verified. */
-  private boolean isStillValid(VerifiedToken said, Duration late) {
+  private boolean isStillValid(VerifiedToken verified, Duration gracePeriod) {
     Instant now = time.now();
-    boolean fromTheFuture = said.issued().isAfter(now.plus(TokenSigningKeys.CLOCK_SKEW));
-    boolean ended = !now.isBefore(said.ends().plus(late));
-    boolean over = !now.isBefore(said.who().session().ends());
-    return !fromTheFuture && !ended && !over && keys.accepted(said.key()).isPresent();
+    boolean issuedInFuture = verified.issued().isAfter(now.plus(TokenSigningKeys.CLOCK_SKEW));
+    boolean tokenExpired = !now.isBefore(verified.ends().plus(gracePeriod));
+    boolean sessionExpired = !now.isBefore(verified.who().session().ends());
+    return !issuedInFuture
+        && !tokenExpired
+        && !sessionExpired
+        && keys.accepted(verified.key()).isPresent();
   }
 
-  private Optional<VerifiedToken> verifiedNow(String token, Duration late) {
+  private Optional<VerifiedToken> verifyUncached(String token, Duration gracePeriod) {
     try {
-      JwtContext read = consumer(late).process(token);
-      String key = read.getJoseObjects().getFirst().getKeyIdHeaderValue();
-      return read(read.getJwtClaims(), key);
-    } catch (InvalidJwtException | MalformedClaimException | IllegalArgumentException refused) {
+      JwtContext context = buildConsumer(gracePeriod).process(token);
+      String key = context.getJoseObjects().getFirst().getKeyIdHeaderValue();
+      return parseClaims(context.getJwtClaims(), key);
+    } catch (InvalidJwtException
+        | MalformedClaimException
+        | IllegalArgumentException invalidToken) {
       return Optional.empty();
     }
   }
 
-  private JwtConsumer consumer(Duration late) {
+  private JwtConsumer buildConsumer(Duration gracePeriod) {
     return new JwtConsumerBuilder()
         .setJwsAlgorithmConstraints(new AlgorithmConstraints(ConstraintType.PERMIT, ALGORITHM))
-        .setVerificationKeyResolver((signature, _) -> key(signature.getKeyIdHeaderValue()))
+        .setVerificationKeyResolver((signature, _) -> resolveKey(signature.getKeyIdHeaderValue()))
         .setExpectedIssuer(ISSUER)
         .setExpectedAudience(AUDIENCE)
         .setRequireSubject()
         .setRequireExpirationTime()
         .setRequireIssuedAt()
-        .setAllowedClockSkewInSeconds((int) late.toSeconds())
-        .setEvaluationTime(date(time.now()))
+        .setAllowedClockSkewInSeconds((int) gracePeriod.toSeconds())
+        .setEvaluationTime(toNumericDate(time.now()))
         .build();
   }
 
-  private Key key(String id) throws UnresolvableKeyException {
+  private Key resolveKey(String id) throws UnresolvableKeyException {
     return keys.accepted(String.valueOf(id))
         .map(key -> key.pair().getPublic())
         .orElseThrow(() -> new UnresolvableKeyException("Unknown or retired signing key."));
   }
 
-  private Optional<VerifiedToken> read(JwtClaims claims, String key)
+  private Optional<VerifiedToken> parseClaims(JwtClaims claims, String key)
       throws MalformedClaimException {
-    Long stamp = claims.getClaimValue(STAMP, Long.class);
-    Long ends = claims.getClaimValue(SESSION_ENDS, Long.class);
-    String id = claims.getStringClaimValue(SESSION);
-    String renewal = claims.getStringClaimValue(RENEWAL);
-    if (stamp == null || ends == null || id == null || renewal == null) {
+    Long stamp = claims.getClaimValue(STAMP_CLAIM, Long.class);
+    Long sessionExpiry = claims.getClaimValue(SESSION_EXPIRY_CLAIM, Long.class);
+    String id = claims.getStringClaimValue(SESSION_CLAIM);
+    String renewalDigest = claims.getStringClaimValue(RENEWAL_CLAIM);
+    if (stamp == null || sessionExpiry == null || id == null || renewalDigest == null) {
       return Optional.empty();
     }
     Session session =
-        new Session(UUID.fromString(id), claims.getSubject(), stamp, Instant.ofEpochMilli(ends));
-    Instant issued = instant(claims.getIssuedAt());
-    Instant end = instant(claims.getExpirationTime());
-    return Optional.of(new VerifiedToken(new Payload(session, renewal), key, issued, end));
+        new Session(
+            UUID.fromString(id), claims.getSubject(), stamp, Instant.ofEpochMilli(sessionExpiry));
+    Instant issuedAt = toInstant(claims.getIssuedAt());
+    Instant end = toInstant(claims.getExpirationTime());
+    return Optional.of(new VerifiedToken(new Payload(session, renewalDigest), key, issuedAt, end));
   }
 
-  private static Instant instant(NumericDate date) {
+  private static Instant toInstant(NumericDate date) {
     return Instant.ofEpochMilli(date.getValueInMillis());
   }
 
-  private static NumericDate date(Instant at) {
-    return NumericDate.fromMilliseconds(at.toEpochMilli());
+  private static NumericDate toNumericDate(Instant instant) {
+    return NumericDate.fromMilliseconds(instant.toEpochMilli());
   }
 
   /**
@@ -248,19 +256,19 @@ final class AccessTokens {
    */
   record Groups(List<String> names) {
     /** Quotes and a comma. */
-    private static final int AROUND = 3;
+    private static final int OVERHEAD_BYTES = 3;
 
     Groups {
       names = List.copyOf(names);
     }
 
     /** Returns the user's roles, or none while the password is temporary. */
-    static Groups of(Identity who) {
-      if (who.mustChangePassword()) {
+    static Groups of(Identity identity) {
+      if (identity.mustChangePassword()) {
         return new Groups(List.of());
       }
       return new Groups(
-          who.grants().stream()
+          identity.grants().stream()
               .sorted(Comparator.comparing((RoleGrant grant) -> grant.cluster() != null))
               .map(RoleGrant::format)
               .distinct()
@@ -272,17 +280,17 @@ final class AccessTokens {
      *
      * @param bytes the space available in JSON
      */
-    Groups within(int bytes) {
-      List<String> fitting = new ArrayList<>();
+    Groups truncateTo(int bytes) {
+      List<String> keptNames = new ArrayList<>();
       int left = bytes;
       for (String name : names) {
-        left -= name.getBytes(UTF_8).length + AROUND;
+        left -= name.getBytes(UTF_8).length + OVERHEAD_BYTES;
         if (left < 0) {
           break;
         }
-        fitting.add(name);
+        keptNames.add(name);
       }
-      return new Groups(fitting);
+      return new Groups(keptNames);
     }
   }
 }

@@ -18,17 +18,17 @@ import org.failoverdashboard.common.time.Time;
 /** Records sign-ins and authentication failures as audit events. */
 @ApplicationScoped
 public class AuthenticationEvents {
-  private static final Duration SILENCE = Duration.ofMinutes(1);
-  private static final int MOST_REMEMBERED = 10_000;
+  private static final Duration SUPPRESSION_WINDOW = Duration.ofMinutes(1);
+  private static final int MAX_CACHE_SIZE = 10_000;
 
   private record RejectionKey(Rejection.Kind kind, String name, String address) {}
 
   private UserService userService;
-  private Event<Rejection> counted;
-  private Event<DomainEvent> happened;
+  private Event<Rejection> rejections;
+  private Event<DomainEvent> domainEvents;
   private IdGenerator idGenerator;
   private Time time;
-  private Cache<RejectionKey, Boolean> told;
+  private Cache<RejectionKey, Boolean> recentRejections;
 
   /** For the container's proxy only. */
   @SuppressWarnings("NullAway.Init")
@@ -37,43 +37,43 @@ public class AuthenticationEvents {
   @Inject
   public AuthenticationEvents(
       UserService userService,
-      Event<Rejection> counted,
-      Event<DomainEvent> happened,
+      Event<Rejection> rejections,
+      Event<DomainEvent> domainEvents,
       IdGenerator idGenerator,
       Time time) {
     this.userService = userService;
-    this.counted = counted;
-    this.happened = happened;
+    this.rejections = rejections;
+    this.domainEvents = domainEvents;
     this.idGenerator = idGenerator;
     this.time = time;
-    this.told =
+    this.recentRejections =
         Caffeine.newBuilder()
-            .maximumSize(MOST_REMEMBERED)
-            .expireAfterWrite(SILENCE)
+            .maximumSize(MAX_CACHE_SIZE)
+            .expireAfterWrite(SUPPRESSION_WINDOW)
             .ticker(time::nanoTime)
             .build();
   }
 
-  public void signedIn(Identity person, String address) {
+  public void signedIn(Identity identity, String address) {
     record(
         "access.session.begun",
-        person.actor(),
-        person.name() + " signed in from " + address,
-        Map.of("person", person.name(), "address", address));
+        identity.actor(),
+        identity.name() + " signed in from " + address,
+        Map.of("person", identity.name(), "address", address));
   }
 
   void wrongPassword(String user, String address) {
     record(
         "access.password.wrong",
-        Actor.person(known(user)),
+        Actor.person(nameOrUnknown(user)),
         "Wrong name or password from " + address,
         Map.of("address", address));
   }
 
   /** Records an attempt that was blocked without checking the password. */
-  void lockedOut(String user, String address) {
+  void recordLockout(String user, String address) {
     String reason = "Blocked a sign-in from " + address + " after too many failed attempts";
-    rejected(new Rejection(Rejection.Kind.LOCKED_OUT, known(user), address, reason));
+    rejected(new Rejection(Rejection.Kind.LOCKED_OUT, nameOrUnknown(user), address, reason));
   }
 
   /**
@@ -81,11 +81,11 @@ public class AuthenticationEvents {
    * recorded for each kind, name and address.
    */
   void rejected(Rejection rejection) {
-    counted.fire(rejection);
+    rejections.fire(rejection);
     RejectionKey now = new RejectionKey(rejection.kind(), rejection.name(), rejection.address());
-    if (told.asMap().putIfAbsent(now, true) == null) {
+    if (recentRejections.asMap().putIfAbsent(now, true) == null) {
       record(
-          rejection.kind().event(),
+          rejection.kind().eventType(),
           Actor.person(rejection.name()),
           rejection.reason(),
           Map.of("address", rejection.address()));
@@ -93,16 +93,16 @@ public class AuthenticationEvents {
   }
 
   /** Records an event in the {@code access} stream. */
-  public void record(String type, Actor who, String summary, Map<String, Object> payload) {
-    happened.fire(
+  public void record(String type, Actor actor, String summary, Map<String, Object> payload) {
+    domainEvents.fire(
         new DomainEvent(
-            idGenerator.next(), "access", type, time.now(), who, null, summary, payload));
+            idGenerator.next(), "access", type, time.now(), actor, null, summary, payload));
   }
 
   /**
    * Unknown names are not recorded, because users sometimes type a password into the name field.
    */
-  private String known(String user) {
+  private String nameOrUnknown(String user) {
     return userService.find(user).map(User::name).orElse(Rejection.UNKNOWN_USER);
   }
 
@@ -131,7 +131,7 @@ public class AuthenticationEvents {
       }
 
       /** Returns the audit event type. */
-      String event() {
+      String eventType() {
         return event;
       }
     }

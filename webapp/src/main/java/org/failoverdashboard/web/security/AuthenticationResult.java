@@ -6,8 +6,8 @@ import org.failoverdashboard.access.api.Identity;
 
 /** The result of an authentication attempt. */
 public sealed interface AuthenticationResult {
-  static AuthenticationResult of(Optional<Identity> proved) {
-    return proved.<AuthenticationResult>map(Authenticated::new).orElseGet(Unauthenticated::new);
+  static AuthenticationResult of(Optional<Identity> identity) {
+    return identity.<AuthenticationResult>map(Authenticated::new).orElseGet(Unauthenticated::new);
   }
 
   /** The credentials are valid. */

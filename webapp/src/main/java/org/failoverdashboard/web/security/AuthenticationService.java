@@ -27,7 +27,7 @@ public class AuthenticationService {
   private static final Duration ONE_SECOND = Duration.ofSeconds(1);
 
   /** The maximum that browsers accept (RFC 6265bis, 5.5). */
-  private static final Duration COOKIE_LIFE = Duration.ofDays(400);
+  private static final Duration COOKIE_LIFETIME = Duration.ofDays(400);
 
   private IdentityResolver identityResolver;
   private LoginThrottle loginThrottle;
@@ -36,7 +36,7 @@ public class AuthenticationService {
   private BrowserSessions sessions;
   private MicroProfileJwtVerifier verifier;
   private LdapAuthenticator directory;
-  private boolean passwords;
+  private boolean passwordsEnabled;
 
   /** For the container's proxy only. */
   @SuppressWarnings("NullAway.Init")
@@ -45,83 +45,86 @@ public class AuthenticationService {
   @Inject
   public AuthenticationService(
       IdentityResolver identityResolver,
-      SharedCounters counts,
+      SharedCounters counters,
       AuthenticationEvents events,
       BrowserSessions sessions,
       MicroProfileJwtVerifier verifier,
       LdapAuthenticator directory,
-      @Setting.Value(Setting.LIMITS_REQUESTS_PER_SECOND) int perSecond,
-      @Setting.Value(Setting.SIGN_IN_PASSWORDS) boolean passwords,
+      @Setting.Value(Setting.LIMITS_REQUESTS_PER_SECOND) int requestsPerSecond,
+      @Setting.Value(Setting.SIGN_IN_PASSWORDS) boolean passwordsEnabled,
       Time time) {
     this.identityResolver = identityResolver;
-    this.loginThrottle = new LoginThrottle(counts, time);
+    this.loginThrottle = new LoginThrottle(counters, time);
     this.events = events;
-    this.rate = new SharedRateLimiter(perSecond, counts, time);
+    this.rate = new SharedRateLimiter(requestsPerSecond, counters, time);
     this.sessions = sessions;
     this.verifier = verifier;
     this.directory = directory;
-    this.passwords = passwords;
+    this.passwordsEnabled = passwordsEnabled;
   }
 
   /** Authenticates a request and applies the rate limit. */
   AuthenticationResult identify(HttpServletRequest request, HttpServletResponse response) {
     String header = request.getHeader("Authorization");
     if (header != null) {
-      return counted(byHeader(header, request), request);
+      return applyRateLimit(authenticateHeader(header, request), request);
     }
-    AuthenticationResult authenticationResult = byCookie(request, response);
+    AuthenticationResult authenticationResult = authenticateCookie(request, response);
     if (authenticationResult instanceof AuthenticationResult.Unauthenticated) {
-      Optional<Identity> screen = screen(request, response);
-      if (screen.isPresent()) {
-        return counted(AuthenticationResult.of(screen), request);
+      Optional<Identity> wallDisplay = authenticateDisplay(request, response);
+      if (wallDisplay.isPresent()) {
+        return applyRateLimit(AuthenticationResult.of(wallDisplay), request);
       }
     }
     if (authenticationResult instanceof AuthenticationResult.Unauthenticated
-        && sessions.forged(request)) {
-      refused("An invalid session token", request);
+        && sessions.hasInvalidToken(request)) {
+      recordInvalidToken("An invalid session token", request);
     }
     return authenticationResult;
   }
 
-  private AuthenticationResult byCookie(HttpServletRequest request, HttpServletResponse response) {
-    Optional<Identity> known = sessions.byCookie(request);
-    return known.isEmpty() && BrowserSessions.renewable(request)
-        ? renewed(request, response)
-        : counted(AuthenticationResult.of(known), request);
+  private AuthenticationResult authenticateCookie(
+      HttpServletRequest request, HttpServletResponse response) {
+    Optional<Identity> identity = sessions.findUserByCookie(request);
+    return identity.isEmpty() && BrowserSessions.isRenewable(request)
+        ? renewSession(request, response)
+        : applyRateLimit(AuthenticationResult.of(identity), request);
   }
 
   /**
    * Authenticates a wall display. Browsers cap cookie lifetimes, so each page load renews the
    * cookie.
    */
-  private Optional<Identity> screen(HttpServletRequest request, HttpServletResponse response) {
+  private Optional<Identity> authenticateDisplay(
+      HttpServletRequest request, HttpServletResponse response) {
     Optional<String> key = SessionCookies.SCREEN.read(request);
-    Optional<Identity> who = key.flatMap(identityResolver::byKey).filter(Identity::isScreen);
-    if (who.isPresent() && PageType.of(request) == PageType.FACES) {
-      SessionCookies.SCREEN.write(request, response, key.get(), COOKIE_LIFE);
+    Optional<Identity> identity = key.flatMap(identityResolver::byKey).filter(Identity::isScreen);
+    if (identity.isPresent() && PageType.of(request) == PageType.FACES) {
+      SessionCookies.SCREEN.write(request, response, key.get(), COOKIE_LIFETIME);
     }
-    return who;
+    return identity;
   }
 
   /** Renewal queries the control database, so the address is rate-limited first, and only once. */
-  private AuthenticationResult renewed(HttpServletRequest request, HttpServletResponse response) {
+  private AuthenticationResult renewSession(
+      HttpServletRequest request, HttpServletResponse response) {
     if (!rate.allows(request.getRemoteAddr())) {
       return new AuthenticationResult.Throttled(ONE_SECOND);
     }
     AuthenticationResult authenticationResult =
-        AuthenticationResult.of(sessions.renewed(request, response));
+        AuthenticationResult.of(sessions.renew(request, response));
     return authenticationResult instanceof AuthenticationResult.Authenticated
-        ? counted(authenticationResult, request)
+        ? applyRateLimit(authenticationResult, request)
         : authenticationResult;
   }
 
-  private AuthenticationResult counted(
+  private AuthenticationResult applyRateLimit(
       AuthenticationResult authenticationResult, HttpServletRequest request) {
-    String counted =
-        authenticationResult instanceof AuthenticationResult.Authenticated(Identity who)
-            ? who.principal()
+    String rateKey =
+        authenticationResult instanceof AuthenticationResult.Authenticated(Identity identity)
+            ? identity.principal()
             : request.getRemoteAddr();
-    return rate.allows(counted)
+    return rate.allows(rateKey)
         ? authenticationResult
         : new AuthenticationResult.Throttled(ONE_SECOND);
   }
@@ -129,38 +132,40 @@ public class AuthenticationService {
   /**
    * Exchanges request counts with other instances.
    *
-   * @param perSecond the current limit; 0 for none
+   * @param requestsPerSecond the current limit; 0 for none
    */
-  void shareRates(int perSecond) {
-    rate.limit(perSecond);
-    rate.share();
+  void shareRates(int requestsPerSecond) {
+    rate.setLimit(requestsPerSecond);
+    rate.syncCounts();
   }
 
   /** Authenticates HTTP Basic credentials, an API key or a bearer token. */
-  private AuthenticationResult byHeader(String header, HttpServletRequest request) {
-    int space = header.indexOf(' ');
-    String scheme = space < 0 ? header : header.substring(0, space);
-    String rest = header.substring(space + 1).strip();
+  private AuthenticationResult authenticateHeader(String header, HttpServletRequest request) {
+    int spaceIndex = header.indexOf(' ');
+    String scheme = spaceIndex < 0 ? header : header.substring(0, spaceIndex);
+    String credentials = header.substring(spaceIndex + 1).strip();
     return switch (scheme.toLowerCase(Locale.ROOT)) {
-      case "bearer" -> byBearer(rest, request);
-      case "basic" -> basic(rest, request.getRemoteAddr());
+      case "bearer" -> authenticateBearer(credentials, request);
+      case "basic" -> authenticateBasic(credentials, request.getRemoteAddr());
       default -> new AuthenticationResult.Unauthenticated();
     };
   }
 
-  private AuthenticationResult byBearer(String token, HttpServletRequest request) {
-    Optional<Identity> apiKey = identityResolver.byKey(token);
+  private AuthenticationResult authenticateBearer(String token, HttpServletRequest request) {
+    Optional<Identity> keyIdentity = identityResolver.byKey(token);
     AuthenticationResult authenticationResult =
-        apiKey.isPresent() ? AuthenticationResult.of(apiKey) : byAccessToken(token);
+        keyIdentity.isPresent()
+            ? AuthenticationResult.of(keyIdentity)
+            : authenticateAccessToken(token);
     if (authenticationResult instanceof AuthenticationResult.Unauthenticated) {
-      refused("An invalid, expired or revoked API key or token", request);
+      recordInvalidToken("An invalid, expired or revoked API key or token", request);
     }
     return authenticationResult;
   }
 
   /** Accepts a token only if its session is active and MicroProfile JWT verifies it. */
-  private AuthenticationResult byAccessToken(String token) {
-    Optional<Identity> user = sessions.byToken(token);
+  private AuthenticationResult authenticateAccessToken(String token) {
+    Optional<Identity> user = sessions.findUserByToken(token);
     if (user.isEmpty()) {
       return new AuthenticationResult.Unauthenticated();
     }
@@ -171,14 +176,14 @@ public class AuthenticationService {
     };
   }
 
-  private void refused(String what, HttpServletRequest request) {
+  private void recordInvalidToken(String description, HttpServletRequest request) {
     String address = request.getRemoteAddr();
     events.rejected(
         new Rejection(
             Rejection.Kind.INVALID_TOKEN,
             Rejection.UNKNOWN_USER,
             address,
-            what + " was received from " + address));
+            description + " was received from " + address));
   }
 
   /**
@@ -191,22 +196,22 @@ public class AuthenticationService {
       String user, String password, HttpServletRequest request, HttpServletResponse response)
       throws SignInRefusedException {
     AuthenticationResult authenticationResult =
-        throttled(
+        attemptWithThrottle(
             user,
             request.getRemoteAddr(),
             () -> {
-              Optional<Identity> screen = screen(user, password);
-              return screen.isPresent() ? screen : person(user, password);
+              Optional<Identity> wallDisplay = authenticateDisplay(user, password);
+              return wallDisplay.isPresent() ? wallDisplay : authenticatePassword(user, password);
             });
-    if (authenticationResult instanceof AuthenticationResult.Authenticated(Identity screen)
-        && screen.isScreen()) {
-      SessionCookies.SCREEN.write(request, response, password, COOKIE_LIFE);
-      events.signedIn(screen, request.getRemoteAddr());
+    if (authenticationResult instanceof AuthenticationResult.Authenticated(Identity wallDisplay)
+        && wallDisplay.isScreen()) {
+      SessionCookies.SCREEN.write(request, response, password, COOKIE_LIFETIME);
+      events.signedIn(wallDisplay, request.getRemoteAddr());
     } else if (authenticationResult
-        instanceof AuthenticationResult.Authenticated(Identity person)) {
-      begin(person, request, response);
-      identityResolver.recordSignIn(person.name());
-      events.signedIn(person, request.getRemoteAddr());
+        instanceof AuthenticationResult.Authenticated(Identity identity)) {
+      beginSession(identity, request, response);
+      identityResolver.recordSignIn(identity.name());
+      events.signedIn(identity, request.getRemoteAddr());
     }
     return authenticationResult;
   }
@@ -216,56 +221,61 @@ public class AuthenticationService {
    * user's password is sent to LDAP only if it is wrong. A rejection takes equally long for every
    * name.
    */
-  private Optional<Identity> person(String user, String password) throws SignInRefusedException {
+  private Optional<Identity> authenticatePassword(String user, String password)
+      throws SignInRefusedException {
     if (identityResolver.hasPassword(user)) {
-      Optional<Identity> here = known(user, password);
-      return here.isPresent() ? here : directory.byPassword(user, password);
+      Optional<Identity> localUser = checkLocalPassword(user, password);
+      return localUser.isPresent() ? localUser : directory.byPassword(user, password);
     }
     try {
-      Optional<Identity> there = directory.byPassword(user, password);
-      return there.isPresent() ? there : known(user, password);
-    } catch (LdapUnavailableException away) {
-      known(user, password); // keeps the timing uniform
-      throw away;
+      Optional<Identity> ldapUser = directory.byPassword(user, password);
+      return ldapUser.isPresent() ? ldapUser : checkLocalPassword(user, password);
+    } catch (LdapUnavailableException unavailable) {
+      checkLocalPassword(user, password); // keeps the timing uniform
+      throw unavailable;
     }
   }
 
   /** Authenticates a wall display by its key name, with the secret as the password. */
-  private Optional<Identity> screen(String name, String key) {
-    return identityResolver.byKey(key).filter(who -> who.isScreen() && who.name().equals(name));
+  private Optional<Identity> authenticateDisplay(String name, String key) {
+    return identityResolver
+        .byKey(key)
+        .filter(identity -> identity.isScreen() && identity.name().equals(name));
   }
 
   public void signOut(HttpServletRequest request, HttpServletResponse response) {
     sessions.end(request, response);
   }
 
-  private AuthenticationResult basic(String encoded, String address) {
+  private AuthenticationResult authenticateBasic(String encoded, String address) {
     try {
-      String pair = new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);
-      int colon = pair.indexOf(':');
-      return colon < 0
+      String credentials = new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);
+      int colonIndex = credentials.indexOf(':');
+      return colonIndex < 0
           ? new AuthenticationResult.Unauthenticated()
-          : byPassword(pair.substring(0, colon), pair.substring(colon + 1), address);
+          : byPassword(
+              credentials.substring(0, colonIndex), credentials.substring(colonIndex + 1), address);
     } catch (IllegalArgumentException notBase64) {
       return new AuthenticationResult.Unauthenticated();
     }
   }
 
-  private void begin(Identity person, HttpServletRequest request, HttpServletResponse response) {
-    if (directory.isLdapUser(person)) {
-      sessions.beginExternal(person, directory.sessionLifetime(), null, request, response);
+  private void beginSession(
+      Identity identity, HttpServletRequest request, HttpServletResponse response) {
+    if (directory.isLdapUser(identity)) {
+      sessions.beginExternal(identity, directory.sessionLifetime(), null, request, response);
     } else {
-      sessions.begin(person, request, response);
+      sessions.begin(identity, request, response);
     }
   }
 
-  private <E extends Exception> AuthenticationResult throttled(
+  private <E extends Exception> AuthenticationResult attemptWithThrottle(
       String user, String address, LoginThrottle.CredentialCheck<E> credentialCheck) throws E {
     AuthenticationResult authenticationResult =
         loginThrottle.attempt(user, address, credentialCheck);
     return switch (authenticationResult) {
-      case AuthenticationResult.Authenticated(Identity who) ->
-          identityResolver.isPasswordExpired(who)
+      case AuthenticationResult.Authenticated(Identity identity) ->
+          identityResolver.isPasswordExpired(identity)
               ? new AuthenticationResult.Expired()
               : authenticationResult;
       case AuthenticationResult.Unauthenticated _ -> {
@@ -273,24 +283,24 @@ public class AuthenticationService {
         yield authenticationResult;
       }
       case AuthenticationResult.Throttled _ -> {
-        events.lockedOut(user, address);
+        events.recordLockout(user, address);
         yield authenticationResult;
       }
       case AuthenticationResult.Expired _ -> authenticationResult;
     };
   }
 
-  private Optional<Identity> known(String user, String password) {
-    return passwords ? identityResolver.byPassword(user, password) : Optional.empty();
+  private Optional<Identity> checkLocalPassword(String user, String password) {
+    return passwordsEnabled ? identityResolver.byPassword(user, password) : Optional.empty();
   }
 
   /** Returns whether local or LDAP password sign-in is enabled. */
   public boolean acceptsPasswords() {
-    return passwords || directory.isConfigured();
+    return passwordsEnabled || directory.isConfigured();
   }
 
   /** Checks a local password, with throttling and an audit event on failure. */
   public AuthenticationResult byPassword(String user, String password, String address) {
-    return throttled(user, address, () -> known(user, password));
+    return attemptWithThrottle(user, address, () -> checkLocalPassword(user, password));
   }
 }

@@ -52,40 +52,40 @@ public class BrowserSessions {
   }
 
   /** Returns the user of a valid access token whose session is active. */
-  Optional<Identity> byToken(String token) {
-    return tokens.verify(token).flatMap(shown -> current(shown.session()));
+  Optional<Identity> findUserByToken(String token) {
+    return tokens.verify(token).flatMap(payload -> currentIdentity(payload.session()));
   }
 
   /** Returns the user of the access token cookie. */
-  Optional<Identity> byCookie(HttpServletRequest request) {
-    return SessionCookies.ACCESS.read(request).flatMap(this::byToken);
+  Optional<Identity> findUserByCookie(HttpServletRequest request) {
+    return SessionCookies.ACCESS.read(request).flatMap(this::findUserByToken);
   }
 
   /** Returns whether the cookie holds an invalid or long-expired access token. */
-  boolean forged(HttpServletRequest request) {
+  boolean hasInvalidToken(HttpServletRequest request) {
     return SessionCookies.ACCESS
         .read(request)
         .filter(token -> tokens.verifyAllowingExpired(token).isEmpty())
         .isPresent();
   }
 
-  static boolean renewable(HttpServletRequest request) {
+  static boolean isRenewable(HttpServletRequest request) {
     return SessionCookies.REFRESH.read(request).isPresent();
   }
 
   /** Renews the session with the refresh token cookie. Queries the control database. */
-  Optional<Identity> renewed(HttpServletRequest request, HttpServletResponse response) {
+  Optional<Identity> renew(HttpServletRequest request, HttpServletResponse response) {
     return SessionCookies.REFRESH
         .read(request)
-        .flatMap(refresh -> renewed(refresh, request, response));
+        .flatMap(refreshToken -> renew(refreshToken, request, response));
   }
 
-  private Optional<Identity> renewed(
-      String refresh, HttpServletRequest request, HttpServletResponse response) {
-    return switch (sessionService.renew(refresh, BrowserNames.client(request))) {
-      case SessionRenewal.Renewed on -> continueSession(on, request, response);
+  private Optional<Identity> renew(
+      String refreshToken, HttpServletRequest request, HttpServletResponse response) {
+    return switch (sessionService.renew(refreshToken, BrowserNames.client(request))) {
+      case SessionRenewal.Renewed renewal -> continueSession(renewal, request, response);
       case SessionRenewal.DatabaseUnavailable _ ->
-          continueWithoutDatabase(refresh, request, response);
+          continueWithoutDatabase(refreshToken, request, response);
       case SessionRenewal.Refused _ -> Optional.empty();
     };
   }
@@ -95,68 +95,69 @@ public class BrowserSessions {
    * token that it was issued with.
    */
   private Optional<Identity> continueWithoutDatabase(
-      String refresh, HttpServletRequest request, HttpServletResponse response) {
+      String refreshToken, HttpServletRequest request, HttpServletResponse response) {
     return SessionCookies.ACCESS
         .read(request)
         .flatMap(tokens::verifyAllowingExpired)
-        .filter(shown -> shown.renewal().equals(SessionRenewal.digest(refresh)))
-        .flatMap(shown ->
+        .filter(payload -> payload.renewal().equals(SessionRenewal.digest(refreshToken)))
+        .flatMap(payload ->
             continueSession(
-                new SessionRenewal.Renewed(shown.session(), refresh), request, response));
+                new SessionRenewal.Renewed(payload.session(), refreshToken), request, response));
   }
 
   private Optional<Identity> continueSession(
-      SessionRenewal.Renewed on, HttpServletRequest request, HttpServletResponse response) {
-    Optional<Identity> who = current(on.session());
-    who.ifPresent(person -> write(on, person, request, response));
-    return who;
+      SessionRenewal.Renewed renewal, HttpServletRequest request, HttpServletResponse response) {
+    Optional<Identity> identity = currentIdentity(renewal.session());
+    identity.ifPresent(user -> writeCookies(renewal, user, request, response));
+    return identity;
   }
 
-  private Optional<Identity> current(Session session) {
+  private Optional<Identity> currentIdentity(Session session) {
     return sessionService.isRevoked(session.id())
         ? Optional.empty()
         : identityResolver
             .current(session.person(), session.stamp())
-            .map(who -> who.withSession(session));
+            .map(identity -> identity.withSession(session));
   }
 
   /** Begins a session and sets its cookies. */
-  void begin(Identity person, HttpServletRequest request, HttpServletResponse response) {
-    write(sessionService.begin(person, BrowserNames.client(request)), person, request, response);
+  void begin(Identity user, HttpServletRequest request, HttpServletResponse response) {
+    writeCookies(sessionService.begin(user, BrowserNames.client(request)), user, request, response);
   }
 
   /**
    * Starts a session for an external user and sets its cookies.
    *
-   * @param life the maximum session lifetime
+   * @param lifetime the maximum session lifetime
    */
   public void beginExternal(
-      Identity person,
-      Duration life,
+      Identity user,
+      Duration lifetime,
       @Nullable OidcSession oidcSession,
       HttpServletRequest request,
       HttpServletResponse response) {
     SessionClient client = BrowserNames.client(request);
-    write(
-        sessionService.beginExternal(person, life, oidcSession, client), person, request, response);
+    writeCookies(
+        sessionService.beginExternal(user, lifetime, oidcSession, client), user, request, response);
   }
 
-  private void write(
-      SessionRenewal.Renewed on,
-      Identity person,
+  private void writeCookies(
+      SessionRenewal.Renewed renewal,
+      Identity user,
       HttpServletRequest request,
       HttpServletResponse response) {
-    Duration left = Duration.between(time.now(), on.session().ends());
-    String access =
-        tokens.issue(new AccessTokens.Payload(on.session(), on.digest()), Groups.of(person));
-    SessionCookies.ACCESS.write(request, response, access, left);
-    SessionCookies.REFRESH.write(request, response, on.refreshToken(), left);
+    Duration left = Duration.between(time.now(), renewal.session().ends());
+    String accessToken =
+        tokens.issue(
+            new AccessTokens.Payload(renewal.session(), renewal.digest()), Groups.of(user));
+    SessionCookies.ACCESS.write(request, response, accessToken, left);
+    SessionCookies.REFRESH.write(request, response, renewal.refreshToken(), left);
   }
 
   /** Ends the caller's session and removes its cookies. */
   void end(HttpServletRequest request, HttpServletResponse response) {
     RequestIdentity.in(request)
-        .flatMap(who -> Optional.ofNullable(who.session()))
+        .flatMap(identity -> Optional.ofNullable(identity.session()))
         .ifPresent(sessionService::end);
     SessionCookies.ACCESS.remove(request, response);
     SessionCookies.REFRESH.remove(request, response);
@@ -176,7 +177,7 @@ public class BrowserSessions {
     private static final Map<String, String> SYSTEMS = new LinkedHashMap<>();
 
     /** The product token of other clients: {@code curl/8.5.0}. */
-    private static final Pattern PRODUCT =
+    private static final Pattern PRODUCT_PATTERN =
         Pattern.compile("^([A-Za-z][A-Za-z0-9._-]{0,39})(/| |$)");
 
     static {
@@ -198,23 +199,24 @@ public class BrowserSessions {
     private BrowserNames() {}
 
     static SessionClient client(HttpServletRequest request) {
-      return new SessionClient(request.getRemoteAddr(), name(request.getHeader("User-Agent")));
+      return new SessionClient(
+          request.getRemoteAddr(), describeUserAgent(request.getHeader("User-Agent")));
     }
 
     /** Returns a name of at most about 50 characters. */
-    static String name(@Nullable String userAgent) {
-      String sent = userAgent == null ? "" : userAgent;
-      Optional<String> browser = first(BROWSERS, sent);
+    static String describeUserAgent(@Nullable String userAgent) {
+      String header = userAgent == null ? "" : userAgent;
+      Optional<String> browser = firstMatch(BROWSERS, header);
       if (browser.isEmpty()) {
-        Matcher product = PRODUCT.matcher(sent);
+        Matcher product = PRODUCT_PATTERN.matcher(header);
         return product.find() ? product.group(1) : UNKNOWN;
       }
-      return browser.get() + first(SYSTEMS, sent).map(system -> " on " + system).orElse("");
+      return browser.get() + firstMatch(SYSTEMS, header).map(system -> " on " + system).orElse("");
     }
 
-    private static Optional<String> first(Map<String, String> names, String sent) {
+    private static Optional<String> firstMatch(Map<String, String> names, String userAgent) {
       return names.entrySet().stream()
-          .filter(each -> sent.contains(each.getKey()))
+          .filter(entry -> userAgent.contains(entry.getKey()))
           .map(Map.Entry::getValue)
           .findFirst();
     }

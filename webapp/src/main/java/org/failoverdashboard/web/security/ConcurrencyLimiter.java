@@ -5,29 +5,29 @@ import java.util.Map;
 
 /** Limits concurrent work in total and per caller, so that one caller cannot exclude all others. */
 public final class ConcurrencyLimiter {
-  private final int most;
-  private final int mostOfOne;
-  private final Map<String, Integer> inside = new HashMap<>();
-  private int all;
+  private final int maxTotal;
+  private final int maxPerCaller;
+  private final Map<String, Integer> activeByCaller = new HashMap<>();
+  private int activeTotal;
 
-  public ConcurrencyLimiter(int most, int mostOfOne) {
-    this.most = most;
-    this.mostOfOne = mostOfOne;
+  public ConcurrencyLimiter(int maxTotal, int maxPerCaller) {
+    this.maxTotal = maxTotal;
+    this.maxPerCaller = maxPerCaller;
   }
 
   /** Tries to take a slot. After success the caller must call {@link #release}. */
-  public synchronized boolean tryAcquire(String who) {
-    int ofOne = inside.getOrDefault(who, 0);
-    if (all >= most || ofOne >= mostOfOne) {
+  public synchronized boolean tryAcquire(String caller) {
+    int callerCount = activeByCaller.getOrDefault(caller, 0);
+    if (activeTotal >= maxTotal || callerCount >= maxPerCaller) {
       return false;
     }
-    inside.put(who, ofOne + 1);
-    all++;
+    activeByCaller.put(caller, callerCount + 1);
+    activeTotal++;
     return true;
   }
 
-  public synchronized void release(String who) {
-    inside.computeIfPresent(who, (_, many) -> many == 1 ? null : many - 1);
-    all--;
+  public synchronized void release(String caller) {
+    activeByCaller.computeIfPresent(caller, (_, count) -> count == 1 ? null : count - 1);
+    activeTotal--;
   }
 }

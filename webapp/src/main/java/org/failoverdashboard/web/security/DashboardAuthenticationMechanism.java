@@ -35,19 +35,19 @@ public class DashboardAuthenticationMechanism implements HttpAuthenticationMecha
           HttpServletResponse.SC_UNAUTHORIZED,
           "Sign in first",
           "Send HTTP Basic credentials or a bearer token, or sign in at /login.xhtml.");
-  private static final Problem WRONG =
+  private static final Problem INVALID_CREDENTIALS =
       Problem.of(
           "unauthenticated",
           HttpServletResponse.SC_UNAUTHORIZED,
           "Wrong name or password",
           "The credentials in the Authorization header are invalid or have expired.");
-  private static final Problem EXPIRED =
+  private static final Problem PASSWORD_EXPIRED =
       Problem.of(
           "password-expired",
           HttpServletResponse.SC_UNAUTHORIZED,
           "The password has expired",
           AuthenticationResult.Expired.ADVICE);
-  private static final Problem FOREIGN =
+  private static final Problem CROSS_ORIGIN =
       Problem.of(
           "foreign-origin",
           HttpServletResponse.SC_FORBIDDEN,
@@ -62,17 +62,17 @@ public class DashboardAuthenticationMechanism implements HttpAuthenticationMecha
   @Override
   public AuthenticationStatus validateRequest(
       HttpServletRequest request, HttpServletResponse response, HttpMessageContext context) {
-    if (SameOrigin.foreign(request, SessionCookies.any(request))) {
-      events.rejected(foreign(request));
-      return refuse(FOREIGN, request, response);
+    if (SameOrigin.crossOrigin(request, SessionCookies.hasAny(request))) {
+      events.rejected(crossOrigin(request));
+      return refuse(CROSS_ORIGIN, request, response);
     }
     if (!context.isProtected()) {
       return context.doNothing();
     }
     return switch (authenticationService.identify(request, response)) {
-      case AuthenticationResult.Authenticated(Identity who) ->
+      case AuthenticationResult.Authenticated(Identity identity) ->
           context.notifyContainerAboutLogin(
-              RequestIdentity.attach(who, request), Set.of(SIGNED_IN));
+              RequestIdentity.attach(identity, request), Set.of(SIGNED_IN));
       case AuthenticationResult.Throttled throttled -> {
         response.setHeader("Retry-After", Long.toString(throttled.seconds()));
         yield refuse(
@@ -81,12 +81,12 @@ public class DashboardAuthenticationMechanism implements HttpAuthenticationMecha
             request,
             response);
       }
-      case AuthenticationResult.Expired _ -> refuse(EXPIRED, request, response);
+      case AuthenticationResult.Expired _ -> refuse(PASSWORD_EXPIRED, request, response);
       case AuthenticationResult.Unauthenticated _ -> requestCredentials(request, response);
     };
   }
 
-  private static Rejection foreign(HttpServletRequest request) {
+  private static Rejection crossOrigin(HttpServletRequest request) {
     String address = request.getRemoteAddr();
     return new Rejection(
         Rejection.Kind.CROSS_ORIGIN,
@@ -100,18 +100,18 @@ public class DashboardAuthenticationMechanism implements HttpAuthenticationMecha
     if (isPage(request)) {
       return redirect(request, response);
     }
-    challenge(request, response);
+    addChallenge(request, response);
     boolean anonymous = request.getHeader("Authorization") == null;
-    return refuse(anonymous ? UNAUTHENTICATED : WRONG, request, response);
+    return refuse(anonymous ? UNAUTHENTICATED : INVALID_CREDENTIALS, request, response);
   }
 
   /**
    * Includes a form submitted after its session expired: the page can be reloaded after sign-in.
    */
   private static boolean isPage(HttpServletRequest request) {
-    boolean read = request.getMethod().equals("GET") && PageType.of(request) != PageType.NONE;
-    boolean sent = request.getMethod().equals("POST") && PageType.of(request) == PageType.FACES;
-    return (read || sent) && request.getHeader("Authorization") == null;
+    boolean pageLoad = request.getMethod().equals("GET") && PageType.of(request) != PageType.NONE;
+    boolean formPost = request.getMethod().equals("POST") && PageType.of(request) == PageType.FACES;
+    return (pageLoad || formPost) && request.getHeader("Authorization") == null;
   }
 
   private static AuthenticationStatus redirect(
@@ -119,16 +119,18 @@ public class DashboardAuthenticationMechanism implements HttpAuthenticationMecha
     try {
       String query = request.getQueryString() == null ? "" : "?" + request.getQueryString();
       String next = URLEncoder.encode(request.getRequestURI() + query, StandardCharsets.UTF_8);
-      String why = SessionCookies.anySession(request) ? "&" + SessionEndReason.OVER.query() : "";
-      response.sendRedirect(request.getContextPath() + "/login.xhtml?next=" + next + why);
+      String reasonParameter =
+          SessionCookies.hasSession(request) ? "&" + SessionEndReason.OVER.query() : "";
+      response.sendRedirect(
+          request.getContextPath() + "/login.xhtml?next=" + next + reasonParameter);
       return AuthenticationStatus.SEND_CONTINUE;
-    } catch (IOException gone) {
-      throw new UncheckedIOException(gone);
+    } catch (IOException disconnected) {
+      throw new UncheckedIOException(disconnected);
     }
   }
 
   /** Omits the Basic challenge for browser scripts, because it would open a password dialog. */
-  private static void challenge(HttpServletRequest request, HttpServletResponse response) {
+  private static void addChallenge(HttpServletRequest request, HttpServletResponse response) {
     response.addHeader("WWW-Authenticate", "Bearer realm=\"failover-dashboard\"");
     if (request.getHeader("Sec-Fetch-Mode") == null) {
       response.addHeader(
@@ -141,8 +143,8 @@ public class DashboardAuthenticationMechanism implements HttpAuthenticationMecha
     try {
       problems.write(problem, request, response);
       return AuthenticationStatus.SEND_FAILURE;
-    } catch (IOException gone) {
-      throw new UncheckedIOException(gone);
+    } catch (IOException disconnected) {
+      throw new UncheckedIOException(disconnected);
     }
   }
 
@@ -152,36 +154,36 @@ public class DashboardAuthenticationMechanism implements HttpAuthenticationMecha
    * header is missing.
    */
   static final class SameOrigin {
-    private static final Set<String> READING = Set.of("GET", "HEAD", "OPTIONS", "TRACE");
-    private static final Set<String> OWN_SITES = Set.of("same-origin", "none");
+    private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS", "TRACE");
+    private static final Set<String> TRUSTED_FETCH_SITES = Set.of("same-origin", "none");
 
     private SameOrigin() {}
 
     /**
      * @param tokenFromCookie whether the request carries an authentication cookie
      */
-    static boolean foreign(HttpServletRequest request, boolean tokenFromCookie) {
+    static boolean crossOrigin(HttpServletRequest request, boolean tokenFromCookie) {
       boolean webSocket = "websocket".equalsIgnoreCase(request.getHeader("Upgrade"));
-      if (READING.contains(request.getMethod()) && !webSocket) {
+      if (SAFE_METHODS.contains(request.getMethod()) && !webSocket) {
         return false;
       }
-      String site = request.getHeader("Sec-Fetch-Site");
-      if (site != null) {
-        return !OWN_SITES.contains(site);
+      String fetchSite = request.getHeader("Sec-Fetch-Site");
+      if (fetchSite != null) {
+        return !TRUSTED_FETCH_SITES.contains(fetchSite);
       }
       String origin = request.getHeader("Origin");
       if (origin != null) {
-        return !matches(origin, request.getHeader("Host"));
+        return !originMatchesHost(origin, request.getHeader("Host"));
       }
       // Current browsers never get here. A script that uses cookies must send this header.
       return tokenFromCookie && request.getHeader("X-Requested-With") == null;
     }
 
-    private static boolean matches(String origin, @Nullable String host) {
+    private static boolean originMatchesHost(String origin, @Nullable String host) {
       try {
         String authority = URI.create(origin).getRawAuthority();
         return authority != null && authority.equalsIgnoreCase(host);
-      } catch (IllegalArgumentException nonsense) {
+      } catch (IllegalArgumentException malformed) {
         return false;
       }
     }

@@ -23,11 +23,11 @@ import org.failoverdashboard.web.problem.ProblemWriter;
  */
 public class FormLimitFilter extends HttpFilter {
   private static final long serialVersionUID = 1;
-  private static final int MOST = 12;
-  private static final int MOST_OF_ONE = 6;
-  private static final int TOO_MANY = 429;
+  private static final int MAX_CONCURRENT = 12;
+  private static final int MAX_PER_SENDER = 6;
+  private static final int TOO_MANY_REQUESTS = 429;
 
-  private static final Problem UNREADABLE =
+  private static final Problem MALFORMED_FORM =
       Problem.of(
           "invalid-input",
           HttpServletResponse.SC_BAD_REQUEST,
@@ -40,35 +40,37 @@ public class FormLimitFilter extends HttpFilter {
   /** In bytes: an inventory of 1 MiB, where encoding may triple each character. */
   private static final long MAX_AUTHENTICATED_BYTES = 4L << 20;
 
-  private static final String FORM = "application/x-www-form-urlencoded";
-  private static final String PARTS = "multipart/";
-  private static final Problem ENDLESS =
+  private static final String FORM_TYPE = "application/x-www-form-urlencoded";
+  private static final String MULTIPART_PREFIX = "multipart/";
+  private static final Problem LENGTH_REQUIRED =
       Problem.of(
           "length-required",
           HttpServletResponse.SC_LENGTH_REQUIRED,
           "Length Required",
           "A form submission requires a Content-Length header.");
-  private static final Problem PACKED =
+  private static final Problem UNSUPPORTED_TYPE =
       Problem.of(
           "unsupported-media-type",
           HttpServletResponse.SC_UNSUPPORTED_MEDIA_TYPE,
           "Unsupported Media Type",
-          "Send the form as " + FORM + ", uncompressed and without files.");
+          "Send the form as " + FORM_TYPE + ", uncompressed and without files.");
 
-  private final transient ConcurrencyLimiter strangers = new ConcurrencyLimiter(MOST, MOST_OF_ONE);
-  private final transient ConcurrencyLimiter people = new ConcurrencyLimiter(MOST, MOST_OF_ONE);
+  private final transient ConcurrencyLimiter anonymousLimiter =
+      new ConcurrencyLimiter(MAX_CONCURRENT, MAX_PER_SENDER);
+  private final transient ConcurrencyLimiter userLimiter =
+      new ConcurrencyLimiter(MAX_CONCURRENT, MAX_PER_SENDER);
   @Inject private transient ProblemWriter problems;
 
   @Override
   protected void doFilter(
       HttpServletRequest request, HttpServletResponse response, FilterChain chain)
       throws IOException, ServletException {
-    Optional<Problem> refusal = isForm(request) ? read(request) : Optional.empty();
+    Optional<Problem> refusal = isForm(request) ? readForm(request) : Optional.empty();
     if (refusal.isEmpty()) {
       chain.doFilter(request, response);
       return;
     }
-    if (refusal.get().status() == TOO_MANY) {
+    if (refusal.get().status() == TOO_MANY_REQUESTS) {
       response.setHeader("Retry-After", "1");
     }
     // Otherwise the server would wait for the rest of the body to reach the next request.
@@ -77,18 +79,18 @@ public class FormLimitFilter extends HttpFilter {
   }
 
   /** Reads the form; returns the error if it is rejected. */
-  private Optional<Problem> read(HttpServletRequest request) throws IOException {
-    Optional<Identity> who = RequestIdentity.in(request);
-    Optional<Problem> refusal = refusal(request, who.isPresent());
+  private Optional<Problem> readForm(HttpServletRequest request) throws IOException {
+    Optional<Identity> identity = RequestIdentity.in(request);
+    Optional<Problem> refusal = checkHeaders(request, identity.isPresent());
     if (refusal.isPresent()) {
       return refusal;
     }
-    return who.isPresent()
-        ? read(request, people, who.get().principal())
-        : read(request, strangers, request.getRemoteAddr());
+    return identity.isPresent()
+        ? readForm(request, userLimiter, identity.get().principal())
+        : readForm(request, anonymousLimiter, request.getRemoteAddr());
   }
 
-  private static Optional<Problem> read(
+  private static Optional<Problem> readForm(
       HttpServletRequest request, ConcurrencyLimiter concurrencyLimiter, String sender)
       throws IOException {
     if (!concurrencyLimiter.tryAcquire(sender)) {
@@ -102,7 +104,7 @@ public class FormLimitFilter extends HttpFilter {
       Objects.requireNonNull(request.getParameterMap());
       return Optional.empty();
     } catch (IllegalArgumentException undecodable) {
-      return Optional.of(UNREADABLE);
+      return Optional.of(MALFORMED_FORM);
     } finally {
       concurrencyLimiter.release(sender);
     }
@@ -110,39 +112,40 @@ public class FormLimitFilter extends HttpFilter {
 
   /** Ignores the case of the method, as the container does. */
   private static boolean isForm(HttpServletRequest request) {
-    String type = type(request);
+    String type = contentType(request);
     return request.getMethod().equalsIgnoreCase("POST")
-        && (type.startsWith(FORM) || type.startsWith(PARTS));
+        && (type.startsWith(FORM_TYPE) || type.startsWith(MULTIPART_PREFIX));
   }
 
   /**
    * Checks the headers. The container allocates the declared length up front, and has no limit for
    * chunked or compressed bodies.
    *
-   * @param known whether the sender is authenticated
+   * @param authenticated whether the sender is authenticated
    * @return empty if the form may be read
    */
-  private static Optional<Problem> refusal(HttpServletRequest form, boolean known) {
-    if (type(form).startsWith(PARTS) || form.getHeader("Content-Encoding") != null) {
-      return Optional.of(PACKED);
+  private static Optional<Problem> checkHeaders(HttpServletRequest request, boolean authenticated) {
+    if (contentType(request).startsWith(MULTIPART_PREFIX)
+        || request.getHeader("Content-Encoding") != null) {
+      return Optional.of(UNSUPPORTED_TYPE);
     }
-    long length = form.getContentLengthLong();
-    if (length < 0 || form.getHeader("Transfer-Encoding") != null) {
-      return Optional.of(ENDLESS);
+    long length = request.getContentLengthLong();
+    if (length < 0 || request.getHeader("Transfer-Encoding") != null) {
+      return Optional.of(LENGTH_REQUIRED);
     }
-    long most = known ? MAX_AUTHENTICATED_BYTES : MAX_ANONYMOUS_BYTES;
-    return length > most ? Optional.of(tooLarge(most)) : Optional.empty();
+    long maxBytes = authenticated ? MAX_AUTHENTICATED_BYTES : MAX_ANONYMOUS_BYTES;
+    return length > maxBytes ? Optional.of(tooLarge(maxBytes)) : Optional.empty();
   }
 
-  private static Problem tooLarge(long most) {
+  private static Problem tooLarge(long maxBytes) {
     return Problem.of(
         "request-entity-too-large",
         HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE,
         "Request Entity Too Large",
-        "The form is larger than " + most + " bytes.");
+        "The form is larger than " + maxBytes + " bytes.");
   }
 
-  private static String type(HttpServletRequest request) {
+  private static String contentType(HttpServletRequest request) {
     String type = request.getContentType();
     return type == null ? "" : type.strip().toLowerCase(Locale.ROOT);
   }

@@ -27,23 +27,23 @@ public class JwksServlet extends HttpServlet {
   @Override
   protected void doGet(HttpServletRequest request, HttpServletResponse response)
       throws IOException {
-    byte[] body = text(keys).getBytes(StandardCharsets.UTF_8);
+    byte[] body = toJson(keys).getBytes(StandardCharsets.UTF_8);
     response.setContentType("application/jwk-set+json");
     response.setContentLength(body.length);
     response.getOutputStream().write(body);
   }
 
-  static String text(TokenSigningKeys keys) {
-    JsonWebKey[] all =
-        keys.accepted().stream().map(JwksServlet::published).toArray(JsonWebKey[]::new);
-    return new JsonWebKeySet(all).toJson(JsonWebKey.OutputControlLevel.PUBLIC_ONLY);
+  static String toJson(TokenSigningKeys keys) {
+    JsonWebKey[] webKeys =
+        keys.accepted().stream().map(JwksServlet::toWebKey).toArray(JsonWebKey[]::new);
+    return new JsonWebKeySet(webKeys).toJson(JsonWebKey.OutputControlLevel.PUBLIC_ONLY);
   }
 
-  private static JsonWebKey published(TokenSigningKey key) {
-    var published = new EllipticCurveJsonWebKey((ECPublicKey) key.pair().getPublic());
-    published.setKeyId(key.id().toString());
-    published.setUse(Use.SIGNATURE);
-    published.setAlgorithm(AccessTokens.ALGORITHM);
-    return published;
+  private static JsonWebKey toWebKey(TokenSigningKey key) {
+    var webKey = new EllipticCurveJsonWebKey((ECPublicKey) key.pair().getPublic());
+    webKey.setKeyId(key.id().toString());
+    webKey.setUse(Use.SIGNATURE);
+    webKey.setAlgorithm(AccessTokens.ALGORITHM);
+    return webKey;
   }
 }

@@ -28,7 +28,7 @@ public class JwtKeyPreloader {
   private static final int INTERVAL_MS = 2_000;
 
   /** Grows by one key a day. */
-  private final Set<UUID> attempted = ConcurrentHashMap.newKeySet();
+  private final Set<UUID> attemptedKeys = ConcurrentHashMap.newKeySet();
 
   @Inject TokenSigningKeys keys;
   @Inject MicroProfileJwtVerifier verifier;
@@ -50,9 +50,9 @@ public class JwtKeyPreloader {
   /** Tries each key once, because Liberty logs every failure. A request can still fetch the key. */
   public void preload() {
     for (TokenSigningKey key : keys.accepted()) {
-      if (!attempted.contains(key.id()) && isServed(key)) {
-        verifier.verify(AccessTokens.withoutSession(key, time.now()));
-        attempted.add(key.id());
+      if (!attemptedKeys.contains(key.id()) && isServed(key)) {
+        verifier.verify(AccessTokens.issueWithoutSession(key, time.now()));
+        attemptedKeys.add(key.id());
       }
     }
   }
@@ -60,8 +60,8 @@ public class JwtKeyPreloader {
   /** Liberty opens its HTTP port only after the application has started. */
   private boolean isServed(TokenSigningKey key) {
     try {
-      URI jwks = URI.create("http://" + host + ":" + port + JwksServlet.PATH);
-      URLConnection connection = jwks.toURL().openConnection(Proxy.NO_PROXY);
+      URI jwksUri = URI.create("http://" + host + ":" + port + JwksServlet.PATH);
+      URLConnection connection = jwksUri.toURL().openConnection(Proxy.NO_PROXY);
       connection.setConnectTimeout(INTERVAL_MS);
       connection.setReadTimeout(INTERVAL_MS);
       try (InputStream body = connection.getInputStream()) {

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * For one name or one address, no more run at once than there are free attempts left.
  */
 final class LoginThrottle {
-  private static final int MOST_REMEMBERED = 100_000;
+  private static final int MAX_CACHE_SIZE = 100_000;
 
   /**
    * A lockout rule. The wait doubles with each further failure.
@@ -44,35 +44,36 @@ final class LoginThrottle {
    */
   private record LockOut(int free, Duration first, Duration longest) {
     /** One name tried from one address. */
-    static final LockOut NAME_AND_ADDRESS =
+    static final LockOut NAME_AND_ADDRESS_RULE =
         new LockOut(5, Duration.ofSeconds(1), Duration.ofMinutes(15));
 
     /** Any names tried from one address, which many users may share. */
-    static final LockOut ADDRESS = new LockOut(50, Duration.ofSeconds(1), Duration.ofMinutes(15));
+    static final LockOut ADDRESS_RULE =
+        new LockOut(50, Duration.ofSeconds(1), Duration.ofMinutes(15));
 
     /** One name tried from anywhere. */
     static final LockOut NAME = new LockOut(100, Duration.ofSeconds(1), Duration.ofMinutes(1));
 
     /** How long failures are kept after the last one. */
-    static final Duration REMEMBERED = Duration.ofHours(1);
+    static final Duration RETENTION = Duration.ofHours(1);
 
-    private static final int MOST_DOUBLINGS = 20;
+    private static final int MAX_DOUBLINGS = 20;
 
     /**
-     * @param wrong the number of failures, including the latest
+     * @param failures the number of failures, including the latest
      */
-    Duration after(long wrong) {
-      if (wrong <= free) {
+    Duration afterFailure(long failures) {
+      if (failures <= free) {
         return Duration.ZERO;
       }
-      long doublings = Math.min(wrong - free - 1, MOST_DOUBLINGS);
-      Duration wait = first.multipliedBy(1L << doublings);
-      return wait.compareTo(longest) < 0 ? wait : longest;
+      long doublings = Math.min(failures - free - 1, MAX_DOUBLINGS);
+      Duration delay = first.multipliedBy(1L << doublings);
+      return delay.compareTo(longest) < 0 ? delay : longest;
     }
   }
 
   private record Counter(String key, LockOut rule) {
-    Counter apart() {
+    Counter unverifiedCounter() {
       return new Counter("unsure-" + key, rule);
     }
   }
@@ -87,18 +88,18 @@ final class LoginThrottle {
   private final Cache<String, State> states;
 
   /** Locks by name and address, dropped when no thread uses them. */
-  private final Cache<String, Lock> turns = Caffeine.newBuilder().weakValues().build();
+  private final Cache<String, Lock> locks = Caffeine.newBuilder().weakValues().build();
 
   /** The number of attempts in progress, by counter key. */
-  private final Map<String, Integer> looking = new HashMap<>();
+  private final Map<String, Integer> inFlight = new HashMap<>();
 
   LoginThrottle(SharedCounters shared, Time time) {
     this.shared = shared;
     this.time = time;
     this.states =
         Caffeine.newBuilder()
-            .maximumSize(MOST_REMEMBERED)
-            .expireAfterWrite(LockOut.REMEMBERED)
+            .maximumSize(MAX_CACHE_SIZE)
+            .expireAfterWrite(LockOut.RETENTION)
             .ticker(time::nanoTime)
             .build();
   }
@@ -122,73 +123,75 @@ final class LoginThrottle {
    */
   <E extends Exception> AuthenticationResult attempt(
       String name, String address, CredentialCheck<E> credentialCheck) throws E {
-    List<Counter> counters = counters(name, address);
-    Lock turn = turns.get(counters.getFirst().key(), _ -> new ReentrantLock());
-    turn.lock();
+    List<Counter> counters = countersFor(name, address);
+    Lock lock = locks.get(counters.getFirst().key(), _ -> new ReentrantLock());
+    lock.lock();
     try {
-      Duration wait = begin(counters);
-      return wait.isPositive()
-          ? new AuthenticationResult.Throttled(wait)
+      Duration delay = beginAttempt(counters);
+      return delay.isPositive()
+          ? new AuthenticationResult.Throttled(delay)
           : checkAndCount(counters, credentialCheck);
     } finally {
-      turn.unlock();
+      lock.unlock();
     }
   }
 
   private <E extends Exception> AuthenticationResult checkAndCount(
       List<Counter> counters, CredentialCheck<E> credentialCheck) throws E {
     try {
-      Optional<Identity> who = credentialCheck.verify();
-      counters.forEach(counter -> reset(counter.apart().key()));
-      if (who.isPresent()) {
+      Optional<Identity> identity = credentialCheck.verify();
+      counters.forEach(counter -> reset(counter.unverifiedCounter().key()));
+      if (identity.isPresent()) {
         reset(counters.getFirst().key());
       } else {
-        counters.forEach(this::wrong);
+        counters.forEach(this::recordFailure);
       }
-      return AuthenticationResult.of(who);
-    } catch (LdapUnavailableException unsure) {
-      counters.forEach(counter -> wrong(counter.apart()));
-      throw unsure;
+      return AuthenticationResult.of(identity);
+    } catch (LdapUnavailableException unavailable) {
+      counters.forEach(counter -> recordFailure(counter.unverifiedCounter()));
+      throw unavailable;
     } finally {
-      end(counters);
+      endAttempt(counters);
     }
   }
 
   /** Returns the remaining wait, or registers the attempt and returns zero. */
-  private synchronized Duration begin(List<Counter> counters) {
-    Duration wait =
-        counters.stream().map(this::left).max(Duration::compareTo).orElse(Duration.ZERO);
-    if (!wait.isPositive()) {
-      counters.forEach(counter -> looking.merge(counter.key(), 1, Integer::sum));
+  private synchronized Duration beginAttempt(List<Counter> counters) {
+    Duration delay =
+        counters.stream().map(this::remainingDelay).max(Duration::compareTo).orElse(Duration.ZERO);
+    if (!delay.isPositive()) {
+      counters.forEach(counter -> inFlight.merge(counter.key(), 1, Integer::sum));
     }
-    return wait;
+    return delay;
   }
 
-  private synchronized void end(List<Counter> counters) {
+  private synchronized void endAttempt(List<Counter> counters) {
     counters.forEach(counter ->
-        looking.computeIfPresent(counter.key(), (_, many) -> many == 1 ? null : many - 1));
+        inFlight.computeIfPresent(counter.key(), (_, count) -> count == 1 ? null : count - 1));
   }
 
-  private Duration left(Counter counter) {
-    Duration sure = counted(counter);
-    Duration unsure = counted(counter.apart());
-    return sure.compareTo(unsure) < 0 ? unsure : sure;
+  private Duration remainingDelay(Counter counter) {
+    Duration failureDelay = counterDelay(counter);
+    Duration unverifiedDelay = counterDelay(counter.unverifiedCounter());
+    return failureDelay.compareTo(unverifiedDelay) < 0 ? unverifiedDelay : failureDelay;
   }
 
-  private Duration counted(Counter counter) {
+  private Duration counterDelay(Counter counter) {
     State state = states.getIfPresent(counter.key());
-    int atOnce = looking.getOrDefault(counter.key(), 0);
-    long wrong = state == null ? 0 : state.wrong();
-    if (atOnce > 0 && wrong + atOnce > counter.rule().free()) {
+    int concurrent = inFlight.getOrDefault(counter.key(), 0);
+    long failures = state == null ? 0 : state.wrong();
+    if (concurrent > 0 && failures + concurrent > counter.rule().free()) {
       return counter.rule().first();
     }
     long nanos = state == null ? 0 : state.untilNanos() - time.nanoTime();
     return nanos > 0 ? Duration.ofNanos(nanos) : Duration.ZERO;
   }
 
-  private void wrong(Counter counter) {
-    long elsewhere = shared.add(counter.key(), LockOut.REMEMBERED).orElse(0);
-    states.asMap().compute(counter.key(), (_, before) -> after(counter, before, elsewhere));
+  private void recordFailure(Counter counter) {
+    long sharedFailures = shared.add(counter.key(), LockOut.RETENTION).orElse(0);
+    states
+        .asMap()
+        .compute(counter.key(), (_, before) -> afterFailure(counter, before, sharedFailures));
   }
 
   private void reset(String key) {
@@ -198,22 +201,22 @@ final class LoginThrottle {
     }
   }
 
-  private State after(Counter counter, @Nullable State before, long elsewhere) {
-    long wrong = Math.max(elsewhere, before == null ? 1 : before.wrong() + 1);
-    return new State(wrong, time.nanoTime() + counter.rule().after(wrong).toNanos());
+  private State afterFailure(Counter counter, @Nullable State before, long sharedFailures) {
+    long failures = Math.max(sharedFailures, before == null ? 1 : before.wrong() + 1);
+    return new State(failures, time.nanoTime() + counter.rule().afterFailure(failures).toNanos());
   }
 
   /**
    * Normalizes the name. LDAP servers accept many spellings of one name (RFC 4518, 2), and each
    * would otherwise get its own attempts.
    */
-  private static List<Counter> counters(String name, String address) {
-    String letters = Normalizer.normalize(name, Normalizer.Form.NFKD).toLowerCase(Locale.ROOT);
-    String who = digest(letters.replaceAll("[\\p{M}\\p{C}\\p{Z}\\s]", ""));
+  private static List<Counter> countersFor(String name, String address) {
+    String normalized = Normalizer.normalize(name, Normalizer.Form.NFKD).toLowerCase(Locale.ROOT);
+    String nameDigest = digest(normalized.replaceAll("[\\p{M}\\p{C}\\p{Z}\\s]", ""));
     return List.of(
-        new Counter("sign-in:" + who + ":" + address, LockOut.NAME_AND_ADDRESS),
-        new Counter("sign-in:from:" + address, LockOut.ADDRESS),
-        new Counter("sign-in:as:" + who, LockOut.NAME));
+        new Counter("sign-in:" + nameDigest + ":" + address, LockOut.NAME_AND_ADDRESS_RULE),
+        new Counter("sign-in:from:" + address, LockOut.ADDRESS_RULE),
+        new Counter("sign-in:as:" + nameDigest, LockOut.NAME));
   }
 
   private static String digest(String name) {

@@ -35,15 +35,15 @@ public class MicroProfileJwtVerifier {
   }
 
   private final Semaphore permits = new Semaphore(MAX_CONCURRENT, true);
-  private final Predicate<String> check;
+  private final Predicate<String> validator;
   private final Duration maxWait;
 
   public MicroProfileJwtVerifier() {
     this(MicroProfileJwtVerifier::acceptedByLiberty, Duration.ofSeconds(1));
   }
 
-  MicroProfileJwtVerifier(Predicate<String> check, Duration maxWait) {
-    this.check = check;
+  MicroProfileJwtVerifier(Predicate<String> validator, Duration maxWait) {
+    this.validator = validator;
     this.maxWait = maxWait;
   }
 
@@ -63,7 +63,7 @@ public class MicroProfileJwtVerifier {
       return Result.BUSY;
     }
     try {
-      return check.test(token) ? Result.VALID : Result.INVALID;
+      return validator.test(token) ? Result.VALID : Result.INVALID;
     } finally {
       permits.release();
     }

@@ -23,7 +23,7 @@ public enum PageType {
   NONE("default-src 'none'; frame-ancestors 'none'");
 
   /** Path prefixes of APIs and static resources. */
-  private static final List<String> PROGRAMS =
+  private static final List<String> API_PREFIXES =
       List.of(
           "/api/",
           "/ws/",
@@ -36,7 +36,7 @@ public enum PageType {
           "/webjars/",
           "/jakarta.faces.resource/");
 
-  private static final List<String> ADDRESSES =
+  private static final List<String> PAGE_PREFIXES =
       List.of(
           "/clusters",
           "/regions",
@@ -53,7 +53,8 @@ public enum PageType {
           "/errors");
 
   /** A local path. Backslashes are excluded because browsers read them as slashes. */
-  private static final Pattern OWN = Pattern.compile("/(?![/\\\\])[^\\\\\\p{Cntrl}]*");
+  private static final Pattern LOCAL_PATH_PATTERN =
+      Pattern.compile("/(?![/\\\\])[^\\\\\\p{Cntrl}]*");
 
   private final String policy;
 
@@ -72,7 +73,7 @@ public enum PageType {
     if (path.startsWith("/openapi/ui")) {
       return API;
     }
-    if (PROGRAMS.stream().anyMatch(path::startsWith)) {
+    if (API_PREFIXES.stream().anyMatch(path::startsWith)) {
       return NONE;
     }
     return isPage(path) || acceptsHtml(request) ? FACES : NONE;
@@ -82,20 +83,22 @@ public enum PageType {
     return path.isEmpty()
         || path.equals("/")
         || path.endsWith(".xhtml")
-        || ADDRESSES.stream().anyMatch(path::startsWith);
+        || PAGE_PREFIXES.stream().anyMatch(path::startsWith);
   }
 
   private static boolean acceptsHtml(HttpServletRequest request) {
-    String accept = request.getHeader("Accept");
-    return accept != null && accept.contains("text/html");
+    String acceptHeader = request.getHeader("Accept");
+    return acceptHeader != null && acceptHeader.contains("text/html");
   }
 
   /**
    * Returns a safe redirect target after sign-in, never on another host.
    *
-   * @param wanted the untrusted requested path, or null
+   * @param requested the untrusted requested path, or null
    */
-  public static String localPathOr(@Nullable String wanted, String otherwise) {
-    return wanted != null && OWN.matcher(wanted).matches() ? wanted : otherwise;
+  public static String localPathOr(@Nullable String requested, String fallback) {
+    return requested != null && LOCAL_PATH_PATTERN.matcher(requested).matches()
+        ? requested
+        : fallback;
   }
 }

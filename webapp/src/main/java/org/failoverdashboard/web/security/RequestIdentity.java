@@ -15,20 +15,20 @@ public final class RequestIdentity {
   private static final class IdentityPrincipal extends CallerPrincipal {
     private static final long serialVersionUID = 1;
 
-    private final transient Identity who;
+    private final transient Identity identity;
 
-    private IdentityPrincipal(Identity who) {
-      super(who.principal());
-      this.who = who;
+    private IdentityPrincipal(Identity identity) {
+      super(identity.principal());
+      this.identity = identity;
     }
   }
 
   private RequestIdentity() {}
 
   /** Attaches the identity and returns its container principal. */
-  static CallerPrincipal attach(Identity who, HttpServletRequest request) {
-    request.setAttribute(ATTRIBUTE, who);
-    return new IdentityPrincipal(who);
+  static CallerPrincipal attach(Identity identity, HttpServletRequest request) {
+    request.setAttribute(ATTRIBUTE, identity);
+    return new IdentityPrincipal(identity);
   }
 
   /** Returns the request's identity, or empty on a public path. */
@@ -39,7 +39,7 @@ public final class RequestIdentity {
   /** Returns the identity as of authentication, or empty if the container created the principal. */
   public static Optional<Identity> fromPrincipal(@Nullable Principal principal) {
     return principal instanceof IdentityPrincipal identityPrincipal
-        ? Optional.of(identityPrincipal.who)
+        ? Optional.of(identityPrincipal.identity)
         : Optional.empty();
   }
 }

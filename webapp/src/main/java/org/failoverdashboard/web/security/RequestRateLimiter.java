@@ -11,79 +11,79 @@ import org.jspecify.annotations.Nullable;
  * seconds.
  */
 public final class RequestRateLimiter {
-  private static final int MOST_REMEMBERED = 100_000;
-  private static final Duration FORGOTTEN_AFTER = Duration.ofMinutes(1);
+  private static final int MAX_CACHE_SIZE = 100_000;
+  private static final Duration IDLE_EXPIRY = Duration.ofMinutes(1);
   private static final int BURST_SECONDS = 2;
   private static final double NANOS_PER_SECOND = 1e9;
 
   private record Bucket(double left, long atNanos, boolean allowed) {}
 
-  private volatile int perSecond;
+  private volatile int ratePerSecond;
   private final Time time;
   private final Cache<String, Bucket> buckets;
 
   /**
-   * @param perSecond 0 for no limit
+   * @param ratePerSecond 0 for no limit
    */
-  public RequestRateLimiter(int perSecond, Time time) {
-    this.perSecond = perSecond;
+  public RequestRateLimiter(int ratePerSecond, Time time) {
+    this.ratePerSecond = ratePerSecond;
     this.time = time;
     this.buckets =
         Caffeine.newBuilder()
-            .maximumSize(MOST_REMEMBERED)
-            .expireAfterAccess(FORGOTTEN_AFTER)
+            .maximumSize(MAX_CACHE_SIZE)
+            .expireAfterAccess(IDLE_EXPIRY)
             .ticker(time::nanoTime)
             .build();
   }
 
   /** Sets the limit in requests per second. */
-  void limit(int now) {
-    perSecond = now;
+  void setLimit(int now) {
+    ratePerSecond = now;
   }
 
   /** Counts a request; returns false if it exceeds the limit. */
-  public boolean allows(String who) {
-    if (perSecond == 0) {
+  public boolean allows(String caller) {
+    if (ratePerSecond == 0) {
       return true;
     }
-    Bucket after = buckets.asMap().compute(who, (_, before) -> after(before));
+    Bucket after = buckets.asMap().compute(caller, (_, before) -> takeToken(before));
     return after.allowed();
   }
 
   /**
    * Deducts requests that other instances accepted. This blocks the caller for at most two seconds.
    */
-  void deduct(String who, long many) {
+  void deduct(String caller, long count) {
     buckets
         .asMap()
         .compute(
-            who,
+            caller,
             (_, before) -> {
-              Bucket now = filled(before);
-              return new Bucket(Math.max(-most(), now.left() - many), now.atNanos(), false);
+              Bucket now = refill(before);
+              return new Bucket(Math.max(-capacity(), now.left() - count), now.atNanos(), false);
             });
   }
 
   /** Returns whether the bucket is full. */
-  boolean isFull(String who) {
-    return filled(buckets.getIfPresent(who)).left() >= most();
+  boolean isFull(String caller) {
+    return refill(buckets.getIfPresent(caller)).left() >= capacity();
   }
 
-  private Bucket after(@Nullable Bucket before) {
-    Bucket now = filled(before);
+  private Bucket takeToken(@Nullable Bucket before) {
+    Bucket now = refill(before);
     return now.left() < 1 ? now : new Bucket(now.left() - 1, now.atNanos(), true);
   }
 
-  private Bucket filled(@Nullable Bucket before) {
+  private Bucket refill(@Nullable Bucket before) {
     long now = time.nanoTime();
     double left =
         before == null
-            ? most()
-            : before.left() + (now - before.atNanos()) / NANOS_PER_SECOND * perSecond;
-    return new Bucket(Math.min(most(), left), now, false);
+            ? capacity()
+            : before.left() + (now - before.atNanos()) / NANOS_PER_SECOND * ratePerSecond;
+    return new Bucket(Math.min(capacity(), left), now, false);
   }
 
-  private double most() {
-    return (double) perSecond * BURST_SECONDS;
+  private double capacity() {
+    return (double) ratePerSecond * BURST_SECONDS;
   }
 }

@@ -25,7 +25,7 @@ public class SecurityHeaders extends HttpFilter {
     response.setHeader("Referrer-Policy", "no-referrer");
     response.setHeader("Cross-Origin-Opener-Policy", "same-origin");
     response.setHeader("Cross-Origin-Resource-Policy", "same-origin");
-    response.setHeader("Cache-Control", caching(request, page));
+    response.setHeader("Cache-Control", cacheControl(request, page));
     if (request.isSecure()) {
       response.setHeader("Strict-Transport-Security", "max-age=31536000");
     }
@@ -36,7 +36,7 @@ public class SecurityHeaders extends HttpFilter {
    * Script chunks have content-hashed names and are immutable. Other assets are revalidated each
    * time.
    */
-  private static String caching(HttpServletRequest request, PageType page) {
+  private static String cacheControl(HttpServletRequest request, PageType page) {
     if (request.getRequestURI().startsWith(request.getContextPath() + "/assets/part-")) {
       return "max-age=31536000, immutable";
     }

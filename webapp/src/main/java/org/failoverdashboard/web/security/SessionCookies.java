@@ -25,12 +25,12 @@ enum SessionCookies {
   }
 
   /** Returns whether the request has any authentication cookie. */
-  static boolean any(HttpServletRequest request) {
+  static boolean hasAny(HttpServletRequest request) {
     return Stream.of(values()).anyMatch(cookie -> cookie.read(request).isPresent());
   }
 
   /** Returns whether the request has a user session cookie, valid or not. */
-  static boolean anySession(HttpServletRequest request) {
+  static boolean hasSession(HttpServletRequest request) {
     return ACCESS.read(request).isPresent() || REFRESH.read(request).isPresent();
   }
 
@@ -45,15 +45,15 @@ enum SessionCookies {
   }
 
   void write(
-      HttpServletRequest request, HttpServletResponse response, String token, Duration kept) {
-    response.addCookie(cookie(request, token, (int) kept.toSeconds()));
+      HttpServletRequest request, HttpServletResponse response, String token, Duration maxAge) {
+    response.addCookie(buildCookie(request, token, (int) maxAge.toSeconds()));
   }
 
   void remove(HttpServletRequest request, HttpServletResponse response) {
-    response.addCookie(cookie(request, "", 0));
+    response.addCookie(buildCookie(request, "", 0));
   }
 
-  private Cookie cookie(HttpServletRequest request, String value, int seconds) {
+  private Cookie buildCookie(HttpServletRequest request, String value, int seconds) {
     Cookie cookie = new Cookie(label, value);
     cookie.setHttpOnly(true);
     cookie.setSecure(request.isSecure());

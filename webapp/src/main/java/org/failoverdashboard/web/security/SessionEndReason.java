@@ -13,29 +13,29 @@ public enum SessionEndReason {
 
   public static final String PARAMETER = "ended";
 
-  private final String sentence;
+  private final String message;
 
-  SessionEndReason(String sentence) {
-    this.sentence = sentence;
+  SessionEndReason(String message) {
+    this.message = message;
   }
 
   public String sentence() {
-    return sentence;
+    return message;
   }
 
   /** Returns the query string for the sign-in page. */
   public String query() {
-    return PARAMETER + "=" + word();
+    return PARAMETER + "=" + parameterValue();
   }
 
-  private String word() {
+  private String parameterValue() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   /**
-   * @param word the query parameter value, or null
+   * @param value the query parameter value, or null
    */
-  public static Optional<SessionEndReason> of(@Nullable String word) {
-    return Stream.of(values()).filter(end -> end.word().equals(word)).findFirst();
+  public static Optional<SessionEndReason> of(@Nullable String value) {
+    return Stream.of(values()).filter(end -> end.parameterValue().equals(value)).findFirst();
   }
 }

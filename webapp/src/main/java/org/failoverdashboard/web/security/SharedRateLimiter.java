@@ -14,72 +14,73 @@ import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
  * instance limits on its own.
  */
 final class SharedRateLimiter {
-  private static final String KEY = "rate:";
-  private static final Duration KEPT = Duration.ofMinutes(1);
+  private static final String KEY_PREFIX = "rate:";
+  private static final Duration COUNTER_TTL = Duration.ofMinutes(1);
 
   /** Callers below this fraction of the limit are not shared, so light use causes no Redis load. */
-  private static final int PART = 20;
+  private static final int SHARE_THRESHOLD_DIVISOR = 20;
 
-  private volatile int perSecond;
+  private volatile int ratePerSecond;
   private final RequestRateLimiter rate;
-  private final SharedCounters counts;
-  private final Map<String, Integer> letIn = new ConcurrentHashMap<>();
+  private final SharedCounters counters;
+  private final Map<String, Integer> acceptedCounts = new ConcurrentHashMap<>();
 
   /** The totals of all instances at the last exchange. */
   private Map<String, Long> before = Map.of();
 
   /**
-   * @param perSecond 0 for no limit
+   * @param ratePerSecond 0 for no limit
    */
-  SharedRateLimiter(int perSecond, SharedCounters counts, Time time) {
-    this.perSecond = perSecond;
-    this.rate = new RequestRateLimiter(perSecond, time);
-    this.counts = counts;
+  SharedRateLimiter(int ratePerSecond, SharedCounters counters, Time time) {
+    this.ratePerSecond = ratePerSecond;
+    this.rate = new RequestRateLimiter(ratePerSecond, time);
+    this.counters = counters;
   }
 
   /** Sets the limit in requests per second. */
-  void limit(int now) {
-    perSecond = now;
-    rate.limit(now);
+  void setLimit(int now) {
+    ratePerSecond = now;
+    rate.setLimit(now);
   }
 
   /** Counts a request; returns false if it exceeds the limit. */
-  boolean allows(String who) {
-    boolean allowed = rate.allows(who);
-    if (allowed && perSecond > 0) {
-      letIn.merge(who, 1, Integer::sum);
+  boolean allows(String caller) {
+    boolean allowed = rate.allows(caller);
+    if (allowed && ratePerSecond > 0) {
+      acceptedCounts.merge(caller, 1, Integer::sum);
     }
     return allowed;
   }
 
   /** To be called every second; may wait for Redis. */
-  synchronized void share() {
-    Map<String, Integer> here = taken();
-    Map<String, Long> now = counts.addAll(here, KEPT);
-    now.forEach((key, all) -> {
-      Long known = before.get(key);
-      long elsewhere = known == null ? 0 : all - known - here.getOrDefault(key, 0);
-      if (elsewhere > 0) {
-        rate.deduct(key.substring(KEY.length()), elsewhere);
+  synchronized void syncCounts() {
+    Map<String, Integer> localCounts = drainCounts();
+    Map<String, Long> now = counters.addAll(localCounts, COUNTER_TTL);
+    now.forEach((key, total) -> {
+      Long previousTotal = before.get(key);
+      long remoteCount =
+          previousTotal == null ? 0 : total - previousTotal - localCounts.getOrDefault(key, 0);
+      if (remoteCount > 0) {
+        rate.deduct(key.substring(KEY_PREFIX.length()), remoteCount);
       }
     });
     before = now;
   }
 
-  private Map<String, Integer> taken() {
-    Map<String, Integer> taken = new HashMap<>();
-    for (String who : List.copyOf(letIn.keySet())) {
-      Integer many = letIn.remove(who);
-      if (many != null && many * PART >= perSecond) {
-        taken.put(KEY + who, many);
+  private Map<String, Integer> drainCounts() {
+    Map<String, Integer> drained = new HashMap<>();
+    for (String caller : List.copyOf(acceptedCounts.keySet())) {
+      Integer count = acceptedCounts.remove(caller);
+      if (count != null && count * SHARE_THRESHOLD_DIVISOR >= ratePerSecond) {
+        drained.put(KEY_PREFIX + caller, count);
       }
     }
     // A caller that was throttled here may continue on another instance.
     for (String key : before.keySet()) {
-      if (!rate.isFull(key.substring(KEY.length()))) {
-        taken.putIfAbsent(key, 0);
+      if (!rate.isFull(key.substring(KEY_PREFIX.length()))) {
+        drained.putIfAbsent(key, 0);
       }
     }
-    return taken;
+    return drained;
   }
 }

@@ -56,7 +56,7 @@ public class SimulationsResource {
     return new Running(
         simulationService.running().stream()
             .map(SimulationItem::of)
-            .flatMap(one -> one.seenBy(visibleClusters).stream())
+            .flatMap(simulation -> simulation.seenBy(visibleClusters).stream())
             .toList());
   }
 
@@ -74,9 +74,9 @@ public class SimulationsResource {
       throw new InvalidInputException(
           "", "The request has no body; send fault, target, duration_s and reason.");
     }
-    SimulationItem begun = SimulationItem.of(simulationService.start(form, person()));
-    return Response.created(uri.getAbsolutePathBuilder().path(begun.id().toString()).build())
-        .entity(begun)
+    SimulationItem simulation = SimulationItem.of(simulationService.start(form, currentActor()));
+    return Response.created(uri.getAbsolutePathBuilder().path(simulation.id().toString()).build())
+        .entity(simulation)
         .build();
   }
 
@@ -84,7 +84,7 @@ public class SimulationsResource {
   @Operation(summary = "Stop all simulations")
   @APIResponse(responseCode = "200", description = "The number of stopped simulations")
   public Ended stopAll() {
-    return new Ended(simulationService.stopAll(person()));
+    return new Ended(simulationService.stopAll(currentActor()));
   }
 
   @DELETE
@@ -92,10 +92,10 @@ public class SimulationsResource {
   @Operation(summary = "Stop a simulation")
   @APIResponse(responseCode = "204", description = "Stopped")
   public void stop(@PathParam("id") String id) {
-    simulationService.stop(PathIds.uuid("id", "a simulation's", id), person());
+    simulationService.stop(PathIds.uuid("id", "a simulation's", id), currentActor());
   }
 
-  private Actor person() {
+  private Actor currentActor() {
     return caller.actor();
   }
 }

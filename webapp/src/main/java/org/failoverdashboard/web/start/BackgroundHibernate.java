@@ -28,24 +28,25 @@ public final class BackgroundHibernate extends HibernatePersistenceProvider {
   @Override
   public EntityManagerFactory createContainerEntityManagerFactory(
       PersistenceUnitInfo unit, Map<?, ?> settings) {
-    Map<?, ?> own = new HashMap<>(settings);
+    Map<?, ?> settingsCopy = new HashMap<>(settings);
     // CDI is not there yet. So nothing is injected into a converter or an entity's listener.
-    own.remove(ManagedBeanSettings.JAKARTA_CDI_BEAN_MANAGER);
-    ClassLoader application = unit.getClassLoader();
-    return begin(() -> {
+    settingsCopy.remove(ManagedBeanSettings.JAKARTA_CDI_BEAN_MANAGER);
+    ClassLoader classLoader = unit.getClassLoader();
+    return createInBackground(() -> {
       // Liberty gives up the one that this thread has inherited as soon as its own call returns.
-      Thread.currentThread().setContextClassLoader(application);
-      return super.createContainerEntityManagerFactory(unit, own);
+      Thread.currentThread().setContextClassLoader(classLoader);
+      return super.createContainerEntityManagerFactory(unit, settingsCopy);
     });
   }
 
   /** Returns at once, with a factory that passes every call on to the one that is being made. */
   @SuppressWarnings("ReferenceEquality") // a factory equals itself alone, also before it is there
-  static EntityManagerFactory begin(Supplier<EntityManagerFactory> making) {
+  static EntityManagerFactory createInBackground(Supplier<EntityManagerFactory> factorySupplier) {
     // The container has no threads for an application that has not started.
-    CompletableFuture<EntityManagerFactory> made =
+    CompletableFuture<EntityManagerFactory> factoryFuture =
         CompletableFuture.supplyAsync(
-                making, work -> Thread.ofPlatform().name("start-hibernate").daemon().start(work))
+                factorySupplier,
+                task -> Thread.ofPlatform().name("start-hibernate").daemon().start(task))
             .whenComplete((_, failure) -> {
               if (failure != null) {
                 LOG.log(Level.ERROR, "Hibernate could not be set up", failure);
@@ -59,19 +60,21 @@ public final class BackgroundHibernate extends HibernatePersistenceProvider {
                 switch (method.getName()) {
                   case "equals" -> factory == arguments[0];
                   case "hashCode" -> System.identityHashCode(factory);
-                  default -> call(made, method, arguments);
+                  default -> delegate(factoryFuture, method, arguments);
                 });
   }
 
-  private static @Nullable Object call(
-      CompletableFuture<EntityManagerFactory> made, Method method, Object @Nullable [] arguments)
+  private static @Nullable Object delegate(
+      CompletableFuture<EntityManagerFactory> factoryFuture,
+      Method method,
+      Object @Nullable [] arguments)
       throws Throwable {
     try {
-      return method.invoke(made.join(), arguments);
-    } catch (CompletionException unmade) {
-      throw new PersistenceException("Hibernate could not be set up", unmade.getCause());
-    } catch (InvocationTargetException thrown) {
-      throw thrown.getTargetException();
+      return method.invoke(factoryFuture.join(), arguments);
+    } catch (CompletionException creationFailure) {
+      throw new PersistenceException("Hibernate could not be set up", creationFailure.getCause());
+    } catch (InvocationTargetException invocationFailure) {
+      throw invocationFailure.getTargetException();
     }
   }
 }

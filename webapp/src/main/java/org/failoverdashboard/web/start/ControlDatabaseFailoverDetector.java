@@ -33,18 +33,18 @@ class ControlDatabaseFailoverDetector {
    * Reads the timeline from the WAL file name, which needs no privilege but works only on a
    * primary. A promotion changes it; a restart does not (PostgreSQL manual, 9.28.3 and 26.3.6).
    */
-  private static final String TIMELINE =
+  private static final String TIMELINE_SQL =
       """
       select case when not pg_is_in_recovery()
                   then left(pg_walfile_name(pg_current_wal_insert_lsn()), 8) end
       """;
 
   /** What {@code control-database.xml} has Liberty empty its pool for. */
-  private static final String STALE = "25006";
+  private static final String READ_ONLY_SQLSTATE = "25006";
 
-  private static final String GIVE_UP =
+  private static final String EVICT_SESSIONS_SQL =
       "do $$ begin raise sqlstate '%s' using message = 'the control database has moved'; end $$"
-          .formatted(STALE);
+          .formatted(READ_ONLY_SQLSTATE);
 
   @Resource(lookup = "jdbc/control", shareable = false)
   private DataSource pool;
@@ -62,7 +62,7 @@ class ControlDatabaseFailoverDetector {
    * The last known timeline. The pool is not queried again, because one connection does not
    * represent the others.
    */
-  private volatile @Nullable String known;
+  private volatile @Nullable String lastTimeline;
 
   @Produces
   List<PeriodicTask> tasks() {
@@ -76,10 +76,10 @@ class ControlDatabaseFailoverDetector {
   }
 
   private void check() throws SQLException {
-    String before = known == null ? timeline(pool) : known;
-    String now = timeline(unpooled);
+    String before = lastTimeline == null ? queryTimeline(pool) : lastTimeline;
+    String now = queryTimeline(unpooled);
     if (now != null && !now.equals(before)) {
-      giveUpSessions();
+      evictSessions();
       LOG.log(
           Level.WARNING,
           "The control database has failed over: its address now points to a server"
@@ -87,23 +87,23 @@ class ControlDatabaseFailoverDetector {
               + " Make sure that it is stopped.",
           Long.toString(Long.parseLong(now, 16)));
     }
-    known = now == null ? before : now;
+    lastTimeline = now == null ? before : now;
   }
 
-  private static @Nullable String timeline(DataSource server) throws SQLException {
+  private static @Nullable String queryTimeline(DataSource server) throws SQLException {
     try (Connection connection = server.getConnection();
         Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(TIMELINE)) {
+        ResultSet row = statement.executeQuery(TIMELINE_SQL)) {
       return row.next() ? row.getString(1) : null;
     }
   }
 
-  private void giveUpSessions() throws SQLException {
+  private void evictSessions() throws SQLException {
     try {
-      Sql.execute(pool, GIVE_UP);
-    } catch (SQLException refused) {
-      if (!STALE.equals(refused.getSQLState())) {
-        throw refused;
+      Sql.execute(pool, EVICT_SESSIONS_SQL);
+    } catch (SQLException failure) {
+      if (!READ_ONLY_SQLSTATE.equals(failure.getSQLState())) {
+        throw failure;
       }
     }
   }

@@ -46,9 +46,9 @@ import org.jspecify.annotations.Nullable;
 @Startup
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)
 @TransactionAttribute(TransactionAttributeType.NOT_SUPPORTED)
-@ManagedThreadFactoryDefinition(name = ControlDatabaseMigrator.THREADS)
+@ManagedThreadFactoryDefinition(name = ControlDatabaseMigrator.THREAD_FACTORY_NAME)
 public class ControlDatabaseMigrator {
-  static final String THREADS = "java:app/concurrent/migration";
+  static final String THREAD_FACTORY_NAME = "java:app/concurrent/migration";
 
   /**
    * SQLSTATE insufficient_privilege. Since PostgreSQL 15, only the owner can create tables in a new
@@ -57,21 +57,22 @@ public class ControlDatabaseMigrator {
   private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
   /** SQLSTATE lock_not_available, raised by the timeout in {@code beforeEachMigrate.sql}. */
-  private static final String LOCKED = "55P03";
+  private static final String LOCK_NOT_AVAILABLE = "55P03";
 
   /**
    * Filtered, because this class reports the errors. The strong reference keeps the filter alive.
    */
-  private static final Logger SCRIPTS =
+  private static final Logger FLYWAY_LOGGER =
       Logger.getLogger("org.flywaydb.core.internal.command.DbMigrate");
 
   static {
-    SCRIPTS.setFilter(told -> !told.getLevel().equals(Level.SEVERE));
+    FLYWAY_LOGGER.setFilter(logRecord -> !logRecord.getLevel().equals(Level.SEVERE));
   }
 
-  private static final Backoff RETRY = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(5));
+  private static final Backoff RETRY_BACKOFF =
+      new Backoff(Duration.ofMillis(250), Duration.ofSeconds(5));
 
-  @Resource(lookup = THREADS)
+  @Resource(lookup = THREAD_FACTORY_NAME)
   private ManagedThreadFactory threads;
 
   @Resource(lookup = "jdbc/control", shareable = false)
@@ -82,7 +83,7 @@ public class ControlDatabaseMigrator {
 
   @Inject
   @Setting.Value(Setting.HISTORY_KEEP_EVENTS_DAYS)
-  private int keptDays;
+  private int retentionDays;
 
   @Inject private ControlDatabaseState state;
   @Inject private Event<ControlDatabaseReady> ready;
@@ -97,17 +98,17 @@ public class ControlDatabaseMigrator {
    * an umlaut in its name, since it looks for the decoded name in the encoded one (its issue 3424).
    */
   private static final class Scripts extends ClassLoader {
-    private static final String MARK = "/flyway.location";
+    private static final String MARKER_FILE = "/flyway.location";
 
-    Scripts(ClassLoader application) {
-      super(application);
+    Scripts(ClassLoader classLoader) {
+      super(classLoader);
     }
 
     @Override
     public Enumeration<URL> getResources(String name) throws IOException {
       List<URL> directories = new ArrayList<>();
-      for (URL mark : Collections.list(super.getResources(name + MARK))) {
-        directories.add(URI.create(mark.toString().replace(MARK, "")).toURL());
+      for (URL marker : Collections.list(super.getResources(name + MARKER_FILE))) {
+        directories.add(URI.create(marker.toString().replace(MARKER_FILE, "")).toURL());
       }
       return directories.isEmpty()
           ? super.getResources(name)
@@ -117,10 +118,10 @@ public class ControlDatabaseMigrator {
 
   @PostConstruct
   void start() {
-    Thread started = threads.newThread(this::run);
-    started.setName("control-database-migration");
-    started.start();
-    thread = started;
+    Thread worker = threads.newThread(this::run);
+    worker.setName("control-database-migration");
+    worker.start();
+    thread = worker;
   }
 
   @PreDestroy
@@ -132,44 +133,46 @@ public class ControlDatabaseMigrator {
 
   private void run() {
     try {
-      for (long failures = 1; !migrated(); failures++) {
-        time.sleep(RETRY.delay(failures));
+      for (long failures = 1; !tryMigrate(); failures++) {
+        time.sleep(RETRY_BACKOFF.delay(failures));
       }
-      state.ready();
+      state.markReady();
       ready.fire(new ControlDatabaseReady());
-    } catch (InterruptedException stopping) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private boolean migrated() {
+  private boolean tryMigrate() {
     try {
       // Liberty's threads do not always carry the application's class loader.
-      ClassLoader scripts = new Scripts(ControlDatabaseMigrator.class.getClassLoader());
-      Flyway flyway = Flyway.configure(scripts).dataSource(owner).load();
+      ClassLoader scriptLoader = new Scripts(ControlDatabaseMigrator.class.getClassLoader());
+      Flyway flyway = Flyway.configure(scriptLoader).dataSource(owner).load();
       if (Stream.of(flyway.info().all())
-          .anyMatch(one -> one.getState() == MigrationState.FUTURE_SUCCESS)) {
-        state.failed(
+          .anyMatch(migration -> migration.getState() == MigrationState.FUTURE_SUCCESS)) {
+        state.markFailed(
             "A newer release of Failover Dashboard has migrated the control database. Start"
                 + " that release.");
         return false;
       }
       flyway.migrate();
-      new ControlDatabaseSetup(owner, database).apply(keptDays);
+      new ControlDatabaseSetup(owner, database).apply(retentionDays);
       return true;
-    } catch (FlywaySqlUnableToConnectToDbException absent) {
-      state.waiting("The control database cannot be reached: " + reason(absent));
-      reportOutage(root(absent));
-    } catch (FlywayException refused) {
-      if (is(LOCKED, root(refused))) {
-        state.waiting(
+    } catch (FlywaySqlUnableToConnectToDbException unreachable) {
+      state.markWaiting("The control database cannot be reached: " + describeFailure(unreachable));
+      reportOutage(rootCause(unreachable));
+    } catch (FlywayException failure) {
+      if (hasSqlState(LOCK_NOT_AVAILABLE, rootCause(failure))) {
+        state.markWaiting(
             "The control database's tables are in use, for example by a backup. The"
                 + " migration continues when the locks are released.");
       } else {
-        state.failed("The control database's tables cannot be migrated: " + reason(refused));
+        state.markFailed(
+            "The control database's tables cannot be migrated: " + describeFailure(failure));
       }
-    } catch (SQLException refused) {
-      state.failed("Cannot apply the owner's settings to the control database: " + reason(refused));
+    } catch (SQLException failure) {
+      state.markFailed(
+          "Cannot apply the owner's settings to the control database: " + describeFailure(failure));
     }
     return false;
   }
@@ -193,7 +196,7 @@ public class ControlDatabaseMigrator {
     }
   }
 
-  private static Throwable root(Throwable failure) {
+  private static Throwable rootCause(Throwable failure) {
     Throwable root = failure;
     while (root.getCause() != null) {
       root = root.getCause();
@@ -201,15 +204,15 @@ public class ControlDatabaseMigrator {
     return root;
   }
 
-  private static boolean is(String state, Throwable root) {
+  private static boolean hasSqlState(String state, Throwable root) {
     return root instanceof SQLException sql && state.equals(sql.getSQLState());
   }
 
-  private static String reason(Throwable failure) {
-    Throwable root = root(failure);
-    String said = String.valueOf(root.getMessage()).lines().findFirst().orElse("");
-    return is(INSUFFICIENT_PRIVILEGE, root)
-        ? said + ". Set FAILOVER_DB_USER or FAILOVER_DB_OWNER_USER to the owner of the database."
-        : said;
+  private static String describeFailure(Throwable failure) {
+    Throwable root = rootCause(failure);
+    String message = String.valueOf(root.getMessage()).lines().findFirst().orElse("");
+    return hasSqlState(INSUFFICIENT_PRIVILEGE, root)
+        ? message + ". Set FAILOVER_DB_USER or FAILOVER_DB_OWNER_USER to the owner of the database."
+        : message;
   }
 }

@@ -14,9 +14,9 @@ import org.failoverdashboard.common.postgres.Sql;
  */
 final class ControlDatabaseSetup {
   private static final Logger LOG = System.getLogger(ControlDatabaseSetup.class.getName());
-  private static final Sql.RowMapper<String> TEXT = row -> row.getString(1);
+  private static final Sql.RowMapper<String> TEXT_MAPPER = row -> row.getString(1);
 
-  private static final String MAY_CHANGE =
+  private static final String CAN_MODIFY_SQL =
       """
       select pg_has_role(relowner, 'USAGE')
              or has_table_privilege(oid, 'UPDATE, DELETE, TRUNCATE, TRIGGER')
@@ -24,28 +24,28 @@ final class ControlDatabaseSetup {
       """;
 
   private final DataSource owner;
-  private final DataSource daily;
+  private final DataSource appDataSource;
 
   /**
    * @param owner connects as the table owner
-   * @param daily connects as the runtime role
+   * @param appDataSource connects as the runtime role
    */
-  ControlDatabaseSetup(DataSource owner, DataSource daily) {
+  ControlDatabaseSetup(DataSource owner, DataSource appDataSource) {
     this.owner = owner;
-    this.daily = daily;
+    this.appDataSource = appDataSource;
   }
 
   /**
    * @param days for how long events are kept
    */
   void apply(int days) throws SQLException {
-    String user = Sql.one(daily, "select current_user", TEXT);
+    String user = Sql.one(appDataSource, "select current_user", TEXT_MAPPER);
     try (Connection connection = owner.getConnection()) {
       Sql.call(connection, "select grant_daily_work(?::name)", user);
-      keep(connection, days);
-      makeRoom(connection);
+      storeRetention(connection, days);
+      reserveSpace(connection);
     }
-    if (Sql.one(daily, MAY_CHANGE, TEXT).equals("f")) {
+    if (Sql.one(appDataSource, CAN_MODIFY_SQL, TEXT_MAPPER).equals("f")) {
       LOG.log(Level.INFO, "The event store is protected by privileges: {0} can only append", user);
     } else {
       LOG.log(
@@ -57,8 +57,8 @@ final class ControlDatabaseSetup {
   }
 
   /** An instance that was not given the owner leaves it as others settled it. */
-  private static void keep(Connection connection, int days) throws SQLException {
-    if (Sql.one(connection, "select has_table_privilege('event_keeping', 'UPDATE')", TEXT)
+  private static void storeRetention(Connection connection, int days) throws SQLException {
+    if (Sql.one(connection, "select has_table_privilege('event_keeping', 'UPDATE')", TEXT_MAPPER)
         .equals("f")) {
       return;
     }
@@ -66,17 +66,17 @@ final class ControlDatabaseSetup {
   }
 
   /** For more failovers than there are between two starts; a disk that is full by now has none. */
-  private static void makeRoom(Connection connection) {
+  private static void reserveSpace(Connection connection) {
     try {
       Sql.execute(
           connection,
           "select make_room(200)",
           "vacuum cluster, failover, failover_step, open_incident, stray_fence, vote, lost_standby");
-    } catch (SQLException full) {
+    } catch (SQLException failure) {
       LOG.log(
           Level.WARNING,
           "Cannot reserve space in the control database for recording failovers on a full disk",
-          full);
+          failure);
     }
   }
 }

@@ -10,7 +10,7 @@ import org.failoverdashboard.common.ControlDatabase;
 public class ControlDatabaseState implements ControlDatabase {
   private static final System.Logger LOG = System.getLogger(ControlDatabaseState.class.getName());
 
-  private static final Status ANSWERS =
+  private static final Status AVAILABLE =
       new Status(State.READY, "The control database is available.");
 
   private volatile Status current =
@@ -23,38 +23,38 @@ public class ControlDatabaseState implements ControlDatabase {
 
   @Override
   public void reportAvailable() {
-    become(before -> migrated(before) ? ANSWERS : before);
+    transition(before -> isMigrated(before) ? AVAILABLE : before);
   }
 
   @Override
   public void reportUnavailable(String reason) {
-    become(before -> migrated(before) ? new Status(State.UNREACHABLE, reason) : before);
+    transition(before -> isMigrated(before) ? new Status(State.UNREACHABLE, reason) : before);
   }
 
-  void waiting(String reason) {
-    become(_ -> new Status(State.WAITING, reason));
+  void markWaiting(String reason) {
+    transition(_ -> new Status(State.WAITING, reason));
   }
 
-  void failed(String reason) {
-    become(_ -> new Status(State.FAILED, reason));
+  void markFailed(String reason) {
+    transition(_ -> new Status(State.FAILED, reason));
   }
 
-  void ready() {
-    become(_ -> ANSWERS);
+  void markReady() {
+    transition(_ -> AVAILABLE);
   }
 
-  private synchronized void become(UnaryOperator<Status> change) {
+  private synchronized void transition(UnaryOperator<Status> change) {
     Status before = current;
     current = change.apply(before);
     // What keeps the tables from being made may be one thing after the other.
     if (current.state() != before.state()
-        || !migrated(current) && !current.reason().equals(before.reason())) {
-      LOG.log(level(current), "Control database {0}: {1}", current.state(), current.reason());
+        || !isMigrated(current) && !current.reason().equals(before.reason())) {
+      LOG.log(logLevel(current), "Control database {0}: {1}", current.state(), current.reason());
     }
   }
 
   /** Standard output, where a service and a container are looked at, has no INFO. */
-  private static Level level(Status status) {
+  private static Level logLevel(Status status) {
     return switch (status.state()) {
       case READY -> Level.INFO;
       case WAITING, UNREACHABLE -> Level.WARNING;
@@ -62,7 +62,7 @@ public class ControlDatabaseState implements ControlDatabase {
     };
   }
 
-  private static boolean migrated(Status status) {
+  private static boolean isMigrated(Status status) {
     return switch (status.state()) {
       case READY, UNREACHABLE -> true;
       case WAITING, FAILED -> false;

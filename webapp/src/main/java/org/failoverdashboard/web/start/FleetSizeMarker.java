@@ -20,54 +20,54 @@ class FleetSizeMarker {
   private static final Logger LOG = System.getLogger(FleetSizeMarker.class.getName());
 
   /** Without the second compiler so many take about half a core (docs/reference/performance.md). */
-  static final int MOST_SMALL = 50;
+  static final int MAX_SMALL_FLEET = 50;
 
   private final Path file;
-  private final boolean tunedSmall;
+  private final boolean tunedForSmall;
 
   /** The last value written to the file. It avoids a write on every inventory change. */
-  private @Nullable Boolean small;
+  private @Nullable Boolean lastSmall;
 
   /** Liberty names its directory, and {@code small-fleet.options} says that it was read. */
   FleetSizeMarker() {
     this(System.getProperty("server.output.dir"), Boolean.getBoolean("failover.tuned.small"));
   }
 
-  FleetSizeMarker(String directory, boolean tunedSmall) {
+  FleetSizeMarker(String directory, boolean tunedForSmall) {
     this.file = Path.of(directory, "small-fleet");
-    this.tunedSmall = tunedSmall;
+    this.tunedForSmall = tunedForSmall;
   }
 
-  synchronized void changed(@Observes InventoryChanged changed, Inventory inventory) {
-    counted(inventory.clusters().stream().mapToInt(cluster -> cluster.nodes().size()).sum());
+  synchronized void onInventoryChanged(@Observes InventoryChanged changed, Inventory inventory) {
+    updateMarker(inventory.clusters().stream().mapToInt(cluster -> cluster.nodes().size()).sum());
   }
 
-  void counted(int servers) {
-    boolean few = servers <= MOST_SMALL;
-    if (small != null && small == few) {
+  void updateMarker(int servers) {
+    boolean smallFleet = servers <= MAX_SMALL_FLEET;
+    if (lastSmall != null && lastSmall == smallFleet) {
       return;
     }
-    small = few;
-    if (tunedSmall && !few) {
+    lastSmall = smallFleet;
+    if (tunedForSmall && !smallFleet) {
       LOG.log(
           Level.WARNING,
           "{0} servers are monitored, but this instance is tuned for up to {1}. Restart"
               + " it to reduce CPU usage. A restart has no effect if FAILOVER_TUNING is"
               + " small.",
           servers,
-          MOST_SMALL);
+          MAX_SMALL_FLEET);
     }
     try {
-      if (few) {
-        Files.writeString(file, "At most " + MOST_SMALL + " servers are monitored.\n");
+      if (smallFleet) {
+        Files.writeString(file, "At most " + MAX_SMALL_FLEET + " servers are monitored.\n");
       } else {
         Files.deleteIfExists(file);
       }
-    } catch (IOException failed) {
+    } catch (IOException failure) {
       LOG.log(
           Level.WARNING,
           "Cannot record the fleet size. The next start may use the wrong JVM tuning.",
-          failed);
+          failure);
     }
   }
 }

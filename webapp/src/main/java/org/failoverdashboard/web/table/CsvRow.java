@@ -29,46 +29,46 @@ record CsvRow(int line, List<String> cells, boolean open) {
   }
 
   /** Cells lose the blanks around them; what stands in quotes may hold separators and lines. */
-  static List<CsvRow> of(String text, char separator) {
+  static List<CsvRow> parse(String text, char separator) {
     List<CsvRow> rows = new ArrayList<>();
     List<String> cells = new ArrayList<>();
     StringBuilder cell = new StringBuilder();
     boolean quoted = false;
     int line = 1;
-    int begin = 1;
+    int startLine = 1;
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if (c == '\n') {
         line++;
       }
       if (quoted) {
-        boolean twice = c == '"' && i + 1 < text.length() && text.charAt(i + 1) == '"';
-        if (c == '"' && !twice) {
+        boolean escapedQuote = c == '"' && i + 1 < text.length() && text.charAt(i + 1) == '"';
+        if (c == '"' && !escapedQuote) {
           quoted = false;
         } else {
           cell.append(c);
-          i += twice ? 1 : 0;
+          i += escapedQuote ? 1 : 0;
         }
       } else if (c == '"' && cell.toString().isBlank()) {
         quoted = true;
       } else if (c == separator) {
-        cells.add(stripped(cell));
+        cells.add(takeStripped(cell));
       } else if (c == '\n') {
-        cells.add(stripped(cell));
-        rows.add(new CsvRow(begin, cells, false));
+        cells.add(takeStripped(cell));
+        rows.add(new CsvRow(startLine, cells, false));
         cells = new ArrayList<>();
-        begin = line;
+        startLine = line;
       } else {
         cell.append(c);
       }
     }
-    cells.add(stripped(cell));
-    rows.add(new CsvRow(begin, cells, quoted));
+    cells.add(takeStripped(cell));
+    rows.add(new CsvRow(startLine, cells, quoted));
     return rows;
   }
 
   /** Also of what no eye sees and {@link String#strip} leaves, such as no-break spaces. */
-  private static String stripped(StringBuilder cell) {
+  private static String takeStripped(StringBuilder cell) {
     String text = cell.toString().replaceAll("^[\\p{Z}\\p{C}]+|[\\p{Z}\\p{C}]+$", "");
     cell.setLength(0);
     return text;

@@ -36,26 +36,26 @@ import org.jspecify.annotations.Nullable;
  */
 public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String, Integer> lines) {
   /** A list has no policy columns, so a new cluster starts without automatic failover. */
-  private static final ClusterForm NO_CLUSTER =
+  private static final ClusterForm EMPTY_CLUSTER =
       new ClusterForm(
           null, PolicyForm.EMPTY.with(PolicyField.AUTOMATIC_FAILOVER, false), null, null, null);
 
-  private static final NodeForm NO_NODE =
+  private static final NodeForm EMPTY_NODE =
       new NodeForm(
           null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
 
   /** What an empty cell means for a new node. */
-  private static final Map<ServerListColumn, Object> USUAL =
+  private static final Map<ServerListColumn, Object> DEFAULTS =
       Map.of(ServerListColumn.PORT, 5432, ServerListColumn.DATABASE, "postgres");
 
   private static final String SEPARATORS = ",;\t|";
-  private static final int LONGEST_TITLE = 20;
+  private static final int MAX_HEADER_ROW = 20;
 
   /** A thing of an inventory, and its field that is wrong. */
-  private static final Pattern PLACE =
+  private static final Pattern FIELD_PATH_PATTERN =
       Pattern.compile("((?:regions|clusters)\\[\\d+](?:\\.nodes\\[\\d+])?)\\.?(.*)");
 
-  private static final Map<String, String> ROLES =
+  private static final Map<String, String> ROLE_ALIASES =
       Map.ofEntries(
           Map.entry("master", "primary"),
           Map.entry("leader", "primary"),
@@ -66,7 +66,7 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
           Map.entry("hot standby", "standby"),
           Map.entry("read replica", "standby"));
 
-  private static final Map<String, Boolean> TRUTHS =
+  private static final Map<String, Boolean> BOOLEANS =
       Map.of(
           "true", true, "yes", true, "x", true, "1", true, "false", false, "no", false, "0", false);
 
@@ -85,11 +85,11 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
 
   /** Whether a text is a list of servers rather than YAML, though maybe with unknown headers. */
   public static boolean isServerList(String text) {
-    return beginsAsOne(text) || sheet(text).isPresent();
+    return looksLikeCsv(text) || parseSheet(text).isPresent();
   }
 
   /** The first line that is no remark has values between separators, and no key as YAML has. */
-  private static boolean beginsAsOne(String text) {
+  private static boolean looksLikeCsv(String text) {
     return text.lines()
         .filter(line -> !line.isBlank() && !line.startsWith("#"))
         .findFirst()
@@ -103,25 +103,25 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
    */
   public static CsvServerList read(String text) {
     Sheet sheet =
-        sheet(text)
+        parseSheet(text)
             .orElseThrow(() ->
                 new InvalidInputException(
                     "",
                     "No header row was found. A server list needs the columns cluster"
                         + " and host. Valid columns: "
-                        + ServerListColumn.known()));
-    List<Violation> wrong = new ArrayList<>();
+                        + ServerListColumn.listNames()));
+    List<Violation> violations = new ArrayList<>();
     Map<String, List<NodeForm>> clusters = new LinkedHashMap<>();
     Map<String, RegionForm> regions = new LinkedHashMap<>();
     List<Gap> gaps = new ArrayList<>();
     Map<String, Integer> lines = new HashMap<>();
-    Map<String, Integer> places = new HashMap<>();
-    Map<ServerListColumn, Object> above = new EnumMap<>(USUAL);
+    Map<String, Integer> lineNumbers = new HashMap<>();
+    Map<ServerListColumn, Object> previousValues = new EnumMap<>(DEFAULTS);
     for (CsvRow row : sheet.rows()) {
       if (row.open()) {
-        wrong.add(new Violation("", "(line " + row.line() + ") has an unclosed quote"));
+        violations.add(new Violation("", "(line " + row.line() + ") has an unclosed quote"));
       } else if (row.isWiderThan(sheet.width())) {
-        wrong.add(
+        violations.add(
             new Violation(
                 "",
                 "(line "
@@ -129,7 +129,7 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
                     + ") has more cells than the header row. Quote values that contain"
                     + " the separator, or add a remark column for notes"));
       } else if (!row.isEmpty()) {
-        Cells cells = new Cells(row, sheet.columns(), wrong);
+        Cells cells = new Cells(row, sheet.columns(), violations);
         cells
             .region()
             .filter(region -> regions.putIfAbsent(region.code() + "", region) == null)
@@ -138,21 +138,21 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
         NodeForm node = cells.node();
         List<NodeForm> nodes = clusters.computeIfAbsent(cluster, name -> new ArrayList<>());
         nodes.add(node);
-        places.putIfAbsent(cluster, places.size());
-        String path = "clusters[%d]".formatted(places.get(cluster));
+        lineNumbers.putIfAbsent(cluster, lineNumbers.size());
+        String path = "clusters[%d]".formatted(lineNumbers.get(cluster));
         lines.putIfAbsent(path, row.line());
         lines.put(path + ".nodes[%d]".formatted(nodes.size() - 1), row.line());
         Stream.of(
-                cells.gap(ServerListColumn.PORT, node.port(), above),
-                cells.gap(ServerListColumn.DATABASE, node.database(), above))
+                cells.findGap(ServerListColumn.PORT, node.port(), previousValues),
+                cells.findGap(ServerListColumn.DATABASE, node.database(), previousValues))
             .flatMap(Optional::stream)
             .forEach(gap -> gaps.add(new Gap(cluster, node.name() + "", gap)));
       }
     }
     if (clusters.isEmpty()) {
-      wrong.add(new Violation("", "There is no server below the headers."));
+      violations.add(new Violation("", "There is no server below the headers."));
     }
-    InvalidInputException.throwIfAny(wrong);
+    InvalidInputException.throwIfAny(violations);
     return new CsvServerList(
         new InventoryForm(
             regions.isEmpty() ? null : List.copyOf(regions.values()),
@@ -168,37 +168,38 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
   public <T> T withLineNumbers(Supplier<T> change) {
     try {
       return change.get();
-    } catch (InvalidInputException refused) {
-      throw new InvalidInputException(refused.violations().stream().map(this::inRow).toList());
+    } catch (InvalidInputException invalid) {
+      throw new InvalidInputException(
+          invalid.violations().stream().map(this::withLineNumber).toList());
     }
   }
 
-  private Violation inRow(Violation wrong) {
-    Matcher place = PLACE.matcher(wrong.field());
-    Integer line = place.matches() ? lines.get(place.group(1)) : null;
+  private Violation withLineNumber(Violation violation) {
+    Matcher matcher = FIELD_PATH_PATTERN.matcher(violation.field());
+    Integer line = matcher.matches() ? lines.get(matcher.group(1)) : null;
     if (line == null) {
-      return wrong;
+      return violation;
     }
     String prefix = "(line " + line + ") ";
-    if (!place.group(2).equals("name") || !place.group(1).startsWith("clusters")) {
-      return new Violation(place.group(2), prefix + wrong.reason());
+    if (!matcher.group(2).equals("name") || !matcher.group(1).startsWith("clusters")) {
+      return new Violation(matcher.group(2), prefix + violation.reason());
     }
     List<Integer> indexes =
         Pattern.compile("\\d+")
-            .matcher(place.group(1))
+            .matcher(matcher.group(1))
             .results()
             .map(it -> Integer.valueOf(it.group()))
             .toList();
     ClusterForm cluster = Objects.requireNonNull(inventory.clusters()).get(indexes.getFirst());
     return indexes.size() == 1
-        ? new Violation("cluster", prefix + "'" + cluster.name() + "' " + wrong.reason())
+        ? new Violation("cluster", prefix + "'" + cluster.name() + "' " + violation.reason())
         : new Violation(
             "node",
             prefix
                 + "'"
                 + Objects.requireNonNull(cluster.nodes()).get(indexes.getLast()).name()
                 + "' "
-                + wrong.reason());
+                + violation.reason());
   }
 
   /**
@@ -207,36 +208,36 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
    *
    * @throws InvalidInputException with each gap in the row of a new node
    */
-  public InventoryForm mergeInto(InventoryForm known) {
-    Map<String, ClusterForm> clusters = by(ClusterForm::name, known.clusters());
-    Map<String, RegionForm> regions = by(RegionForm::code, known.regions());
-    List<Violation> wrong =
+  public InventoryForm mergeInto(InventoryForm existing) {
+    Map<String, ClusterForm> clusters = indexBy(ClusterForm::name, existing.clusters());
+    Map<String, RegionForm> regions = indexBy(RegionForm::code, existing.regions());
+    List<Violation> violations =
         gaps.stream()
             .filter(gap -> {
-              ClusterForm cluster = clusters.getOrDefault(gap.cluster(), NO_CLUSTER);
-              return !by(NodeForm::name, cluster.nodes()).containsKey(gap.node());
+              ClusterForm cluster = clusters.getOrDefault(gap.cluster(), EMPTY_CLUSTER);
+              return !indexBy(NodeForm::name, cluster.nodes()).containsKey(gap.node());
             })
             .map(Gap::violation)
             .toList();
-    InvalidInputException.throwIfAny(wrong);
+    InvalidInputException.throwIfAny(violations);
     return new InventoryForm(
         inventory.regions() == null
             ? null
             : inventory.regions().stream()
-                .map(region -> keeping(regions.get(region.code() + ""), region))
+                .map(region -> merge(regions.get(region.code() + ""), region))
                 .toList(),
         requireNonNullElse(inventory.clusters(), List.<ClusterForm>of()).stream()
-            .map(cluster -> keeping(clusters.get(cluster.name() + ""), cluster))
+            .map(cluster -> merge(clusters.get(cluster.name() + ""), cluster))
             .toList());
   }
 
-  private static <T> Map<String, T> by(
-      Function<T, @Nullable String> name, @Nullable List<T> known) {
-    return requireNonNullElse(known, List.<T>of()).stream()
+  private static <T> Map<String, T> indexBy(
+      Function<T, @Nullable String> name, @Nullable List<T> existing) {
+    return requireNonNullElse(existing, List.<T>of()).stream()
         .collect(Collectors.toMap(it -> name.apply(it) + "", Function.identity()));
   }
 
-  private static RegionForm keeping(@Nullable RegionForm before, RegionForm region) {
+  private static RegionForm merge(@Nullable RegionForm before, RegionForm region) {
     return before == null
         ? region
         : new RegionForm(
@@ -248,57 +249,57 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
             before.tags());
   }
 
-  private static ClusterForm keeping(@Nullable ClusterForm known, ClusterForm cluster) {
-    ClusterForm before = requireNonNullElse(known, NO_CLUSTER);
-    Map<String, NodeForm> nodes = by(NodeForm::name, before.nodes());
+  private static ClusterForm merge(@Nullable ClusterForm existing, ClusterForm cluster) {
+    ClusterForm before = requireNonNullElse(existing, EMPTY_CLUSTER);
+    Map<String, NodeForm> nodes = indexBy(NodeForm::name, before.nodes());
     return new ClusterForm(
         cluster.name(),
         before.policy(),
         null,
         before.tags(),
         requireNonNullElse(cluster.nodes(), List.<NodeForm>of()).stream()
-            .map(node -> keeping(nodes.get(node.name() + ""), node))
+            .map(node -> merge(nodes.get(node.name() + ""), node))
             .toList());
   }
 
-  private static NodeForm keeping(@Nullable NodeForm known, NodeForm node) {
-    NodeForm before = requireNonNullElse(known, NO_NODE);
-    boolean signsIn = node.password() != null || node.passwordReference() != null;
+  private static NodeForm merge(@Nullable NodeForm existing, NodeForm node) {
+    NodeForm before = requireNonNullElse(existing, EMPTY_NODE);
+    boolean hasPassword = node.password() != null || node.passwordReference() != null;
     return new NodeForm(
         node.name(),
-        other(node.region(), before.region()),
-        other(node.role(), before.role()),
-        other(node.host(), other(before.host(), node.name())),
-        other(node.port(), before.port()),
-        other(node.replicationHost(), before.replicationHost()),
-        other(node.replicationPort(), before.replicationPort()),
-        other(node.promotion(), before.promotion()),
-        other(node.priority(), before.priority()),
+        orPrevious(node.region(), before.region()),
+        orPrevious(node.role(), before.role()),
+        orPrevious(node.host(), orPrevious(before.host(), node.name())),
+        orPrevious(node.port(), before.port()),
+        orPrevious(node.replicationHost(), before.replicationHost()),
+        orPrevious(node.replicationPort(), before.replicationPort()),
+        orPrevious(node.promotion(), before.promotion()),
+        orPrevious(node.priority(), before.priority()),
         node.maintenance(),
-        other(node.database(), before.database()),
-        other(node.user(), before.user()),
+        orPrevious(node.database(), before.database()),
+        orPrevious(node.user(), before.user()),
         node.password(),
-        signsIn ? node.passwordReference() : before.passwordReference(),
-        signsIn ? null : before.passwordStored());
+        hasPassword ? node.passwordReference() : before.passwordReference(),
+        hasPassword ? null : before.passwordStored());
   }
 
-  private static <T> @Nullable T other(@Nullable T said, @Nullable T before) {
-    return said == null ? before : said;
+  private static <T> @Nullable T orPrevious(@Nullable T value, @Nullable T before) {
+    return value == null ? before : value;
   }
 
-  private static Optional<Sheet> sheet(String text) {
+  private static Optional<Sheet> parseSheet(String text) {
     String lines = text.replaceAll("\r\n?", "\n");
     return SEPARATORS
         .chars()
-        .mapToObj(separator -> CsvRow.of(lines, (char) separator))
-        .flatMap(rows -> headed(rows).stream())
+        .mapToObj(separator -> CsvRow.parse(lines, (char) separator))
+        .flatMap(rows -> findHeader(rows).stream())
         .findFirst();
   }
 
-  private static Optional<Sheet> headed(List<CsvRow> rows) {
-    for (int i = 0; i < Math.min(rows.size(), LONGEST_TITLE); i++) {
+  private static Optional<Sheet> findHeader(List<CsvRow> rows) {
+    for (int i = 0; i < Math.min(rows.size(), MAX_HEADER_ROW); i++) {
       List<Optional<ServerListColumn>> headers =
-          rows.get(i).cells().stream().map(ServerListColumn::of).toList();
+          rows.get(i).cells().stream().map(ServerListColumn::fromHeader).toList();
       if (headers.contains(Optional.of(ServerListColumn.CLUSTER))
           && (headers.contains(Optional.of(ServerListColumn.HOST))
               || headers.contains(Optional.of(ServerListColumn.NODE)))) {
@@ -307,32 +308,32 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
         while (!row.isWiderThan(width - 1)) {
           width--;
         }
-        return Optional.of(new Sheet(columns(row), width, rows.subList(i + 1, rows.size())));
+        return Optional.of(new Sheet(parseColumns(row), width, rows.subList(i + 1, rows.size())));
       }
     }
     return Optional.empty();
   }
 
   /** One that is not known may be a word for something that would be left out unseen. */
-  private static Map<ServerListColumn, Integer> columns(CsvRow headers) {
+  private static Map<ServerListColumn, Integer> parseColumns(CsvRow headers) {
     Map<ServerListColumn, Integer> columns = new EnumMap<>(ServerListColumn.class);
-    List<Violation> wrong = new ArrayList<>();
+    List<Violation> violations = new ArrayList<>();
     for (int i = 0; i < headers.cells().size(); i++) {
       String header = headers.cell(i);
-      ServerListColumn column = ServerListColumn.of(header).orElse(null);
+      ServerListColumn column = ServerListColumn.fromHeader(header).orElse(null);
       String line = "(line " + headers.line() + ") ";
       if (column == null && !header.isEmpty()) {
-        wrong.add(
+        violations.add(
             new Violation(
                 header,
-                line + "is not a known column; valid columns: " + ServerListColumn.known()));
+                line + "is not a known column; valid columns: " + ServerListColumn.listNames()));
       } else if (column != null
           && columns.putIfAbsent(column, i) != null
           && column != ServerListColumn.REMARK) {
-        wrong.add(new Violation(header, line + "duplicates another column"));
+        violations.add(new Violation(header, line + "duplicates another column"));
       }
     }
-    InvalidInputException.throwIfAny(wrong);
+    InvalidInputException.throwIfAny(violations);
     return columns;
   }
 
@@ -340,8 +341,8 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
   private record Cells(CsvRow row, Map<ServerListColumn, Integer> columns, List<Violation> wrong) {
 
     private @Nullable String text(ServerListColumn column) {
-      Integer place = columns.get(column);
-      String text = place == null ? "" : row.cell(place);
+      Integer index = columns.get(column);
+      String text = index == null ? "" : row.cell(index);
       return text.isEmpty() ? null : text;
     }
 
@@ -349,12 +350,12 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
     private @Nullable String name(ServerListColumn column) {
       String text = text(column);
       if (text == null && column == ServerListColumn.CLUSTER) {
-        wrong(column, "is missing");
+        addViolation(column, "is missing");
       }
       return text == null ? null : text.toLowerCase(Locale.ROOT);
     }
 
-    private void wrong(ServerListColumn column, String reason) {
+    private void addViolation(ServerListColumn column, String reason) {
       wrong.add(violation(column, reason));
     }
 
@@ -364,70 +365,73 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
     }
 
     /**
-     * @param above the last values of the rows before, whatever their clusters; takes this one's
+     * @param previousValues the last values of the rows before, whatever their clusters; takes this
+     *     one's
      */
-    private Optional<Violation> gap(
-        ServerListColumn column, @Nullable Object own, Map<ServerListColumn, Object> above) {
-      if (own != null) {
-        above.put(column, own);
+    private Optional<Violation> findGap(
+        ServerListColumn column,
+        @Nullable Object value,
+        Map<ServerListColumn, Object> previousValues) {
+      if (value != null) {
+        previousValues.put(column, value);
       }
-      Object last = above.get(column);
-      return text(column) != null || Objects.equals(last, USUAL.get(column))
+      Object last = previousValues.get(column);
+      return text(column) != null || Objects.equals(last, DEFAULTS.get(column))
           ? Optional.empty()
           : Optional.of(
               violation(
                   column,
                   "is empty below %s. Fill in every cell, including merged cells; the default is %s"
-                      .formatted(last, USUAL.get(column))));
+                      .formatted(last, DEFAULTS.get(column))));
     }
 
     /** As spreadsheets show whole numbers: 5432, 5,432 or 5432.00. */
-    private @Nullable Integer number(ServerListColumn column) {
+    private @Nullable Integer parseInteger(ServerListColumn column) {
       String text = text(column);
       if (text == null) {
         return null;
       }
-      String plain =
+      String normalized =
           text.replaceFirst("^(-?\\d{1,3})[.,'\u2019 \u00A0\u202F](\\d{3})(?:[.,]0+)?$", "$1$2")
               .replaceFirst("[.,]0+$", "");
-      if (plain.matches("-?\\d{1,9}")) {
-        return Integer.valueOf(plain);
+      if (normalized.matches("-?\\d{1,9}")) {
+        return Integer.valueOf(normalized);
       }
-      wrong(column, "must be a whole number, was " + text);
+      addViolation(column, "must be a whole number, was " + text);
       return null;
     }
 
     /** With a decimal comma, a decimal point or an exponent: degrees have no thousands. */
-    private @Nullable Double degrees(ServerListColumn column) {
+    private @Nullable Double parseDegrees(ServerListColumn column) {
       String text = text(column);
       if (text == null) {
         return null;
       }
-      String plain = text.replace(',', '.').replace('\u2212', '-');
-      if (plain.matches("[-+]?\\d{1,3}(\\.\\d+)?([eE][-+]?\\d{1,2})?")) {
-        return Double.valueOf(plain);
+      String normalized = text.replace(',', '.').replace('\u2212', '-');
+      if (normalized.matches("[-+]?\\d{1,3}(\\.\\d+)?([eE][-+]?\\d{1,2})?")) {
+        return Double.valueOf(normalized);
       }
-      wrong(column, "must be degrees such as 50.11, was " + text);
+      addViolation(column, "must be degrees such as 50.11, was " + text);
       return null;
     }
 
-    private @Nullable Boolean truth(ServerListColumn column) {
+    private @Nullable Boolean parseBoolean(ServerListColumn column) {
       String text = text(column);
-      Boolean truth = text == null ? null : TRUTHS.get(text.toLowerCase(Locale.ROOT));
-      if (text != null && truth == null) {
-        wrong(column, "must be yes or no, was " + text);
+      Boolean value = text == null ? null : BOOLEANS.get(text.toLowerCase(Locale.ROOT));
+      if (text != null && value == null) {
+        addViolation(column, "must be yes or no, was " + text);
       }
-      return truth;
+      return value;
     }
 
     private @Nullable String role() {
       String role = name(ServerListColumn.ROLE);
-      return role == null ? null : ROLES.getOrDefault(role, role);
+      return role == null ? null : ROLE_ALIASES.getOrDefault(role, role);
     }
 
     private Optional<RegionForm> region() {
-      Double latitude = degrees(ServerListColumn.LATITUDE);
-      Double longitude = degrees(ServerListColumn.LONGITUDE);
+      Double latitude = parseDegrees(ServerListColumn.LATITUDE);
+      Double longitude = parseDegrees(ServerListColumn.LONGITUDE);
       return latitude == null && longitude == null
           ? Optional.empty()
           : Optional.of(
@@ -439,36 +443,38 @@ public record CsvServerList(InventoryForm inventory, List<Gap> gaps, Map<String,
      * treated as a host.
      */
     private NodeForm node() {
-      String named = name(ServerListColumn.NODE);
-      boolean isHost = named != null && named.matches(".*[.:].*");
+      String givenName = name(ServerListColumn.NODE);
+      boolean isHost = givenName != null && givenName.matches(".*[.:].*");
       String host =
-          text(ServerListColumn.HOST) == null && isHost ? named : text(ServerListColumn.HOST);
-      String called = named == null ? host : named;
-      if (called == null) {
-        wrong(ServerListColumn.HOST, "is missing");
+          text(ServerListColumn.HOST) == null && isHost ? givenName : text(ServerListColumn.HOST);
+      String nameOrHost = givenName == null ? host : givenName;
+      if (nameOrHost == null) {
+        addViolation(ServerListColumn.HOST, "is missing");
       } else if (host != null && host.matches("\\d+")) {
-        wrong(
+        addViolation(
             ServerListColumn.HOST,
             "is not a valid address, was "
                 + host
                 + ". The spreadsheet may have converted it to a number. Format the column"
                 + " as text and enter the addresses again");
-      } else if ((named == null || isHost) && called.matches("[0-9.]+|.*:.*")) {
-        wrong(
+      } else if ((givenName == null || isHost) && nameOrHost.matches("[0-9.]+|.*:.*")) {
+        addViolation(
             ServerListColumn.NODE,
-            "is missing: " + called + " is an IP address, so no node name can be derived from it");
+            "is missing: "
+                + nameOrHost
+                + " is an IP address, so no node name can be derived from it");
       }
       return new NodeForm(
-          called == null ? null : called.toLowerCase(Locale.ROOT).split("\\.", 2)[0],
+          nameOrHost == null ? null : nameOrHost.toLowerCase(Locale.ROOT).split("\\.", 2)[0],
           name(ServerListColumn.REGION),
           role(),
           host,
-          number(ServerListColumn.PORT),
+          parseInteger(ServerListColumn.PORT),
           text(ServerListColumn.REPLICATION_HOST),
-          number(ServerListColumn.REPLICATION_PORT),
+          parseInteger(ServerListColumn.REPLICATION_PORT),
           name(ServerListColumn.PROMOTION),
-          number(ServerListColumn.PRIORITY),
-          truth(ServerListColumn.MAINTENANCE),
+          parseInteger(ServerListColumn.PRIORITY),
+          parseBoolean(ServerListColumn.MAINTENANCE),
           text(ServerListColumn.DATABASE),
           text(ServerListColumn.USER),
           text(ServerListColumn.PASSWORD),

@@ -19,14 +19,14 @@ public class CsvServerListReader implements MessageBodyReader<CsvServerList> {
 
   @Override
   public boolean isReadable(
-      Class<?> type, Type generic, Annotation[] annotations, MediaType mediaType) {
+      Class<?> type, Type genericType, Annotation[] annotations, MediaType mediaType) {
     return type == CsvServerList.class;
   }
 
   @Override
   public CsvServerList readFrom(
       Class<CsvServerList> type,
-      Type generic,
+      Type genericType,
       Annotation[] annotations,
       MediaType mediaType,
       MultivaluedMap<String, String> headers,

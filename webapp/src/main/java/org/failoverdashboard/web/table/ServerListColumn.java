@@ -30,28 +30,28 @@ enum ServerListColumn {
   REMARK("remarks", "comment", "comments", "note", "notes", "description", "owner", "contact");
 
   /** Each between commas. */
-  private final String words;
+  private final String aliases;
 
-  ServerListColumn(String... others) {
-    words =
-        Stream.concat(Stream.of(name()), Stream.of(others))
-            .map(ServerListColumn::plain)
+  ServerListColumn(String... otherNames) {
+    aliases =
+        Stream.concat(Stream.of(name()), Stream.of(otherNames))
+            .map(ServerListColumn::normalize)
             .collect(Collectors.joining(",", ",", ","));
   }
 
-  static Optional<ServerListColumn> of(String header) {
-    String word = "," + plain(header) + ",";
-    return Stream.of(values()).filter(column -> column.words.contains(word)).findFirst();
+  static Optional<ServerListColumn> fromHeader(String header) {
+    String token = "," + normalize(header) + ",";
+    return Stream.of(values()).filter(column -> column.aliases.contains(token)).findFirst();
   }
 
   /** Without regard to case, accents, blanks, dashes and underscores. */
-  private static String plain(String text) {
+  private static String normalize(String text) {
     return Normalizer.normalize(text, Normalizer.Form.NFD)
         .toLowerCase(Locale.ROOT)
         .replaceAll("[^\\p{L}\\p{N}]", "");
   }
 
-  static String known() {
+  static String listNames() {
     return Stream.of(values())
         .map(column -> column.name().toLowerCase(Locale.ROOT))
         .collect(Collectors.joining(", "));

@@ -23,10 +23,10 @@ final class EventWebhook implements EventSubscriptions.Subscriber {
   private static final Logger LOG = System.getLogger(EventWebhook.class.getName());
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int OK = 200;
-  private static final int REDIRECTED = 300;
+  private static final int MIN_REDIRECT_STATUS = 300;
 
   /** Bad request, too large, cannot be processed: sent again, it would be refused again. */
-  private static final Set<Integer> REFUSED = Set.of(400, 413, 422);
+  private static final Set<Integer> REJECTED_STATUSES = Set.of(400, 413, 422);
 
   private final OutboundHttp outbound;
   private final BoundedHttpClient http;
@@ -54,8 +54,8 @@ final class EventWebhook implements EventSubscriptions.Subscriber {
   @Override
   public boolean accept(RecordedEvent event) {
     try {
-      int status = http.sendDiscardingBody(request(event)).statusCode();
-      if (REFUSED.contains(status)) {
+      int status = http.sendDiscardingBody(buildRequest(event)).statusCode();
+      if (REJECTED_STATUSES.contains(status)) {
         LOG.log(
             Level.ERROR,
             "The webhook rejected event {0} ({1}) with status {2}. The event is"
@@ -65,16 +65,16 @@ final class EventWebhook implements EventSubscriptions.Subscriber {
             status);
         return true;
       }
-      return status >= OK && status < REDIRECTED || later("HTTP status " + status);
+      return status >= OK && status < MIN_REDIRECT_STATUS || logRetry("HTTP status " + status);
     } catch (IOException e) {
-      return later(e.toString());
+      return logRetry(e.toString());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
     }
   }
 
-  private HttpRequest request(RecordedEvent event) throws JsonProcessingException {
+  private HttpRequest buildRequest(RecordedEvent event) throws JsonProcessingException {
     HttpRequest.Builder request =
         outbound
             .request(address)
@@ -89,8 +89,8 @@ final class EventWebhook implements EventSubscriptions.Subscriber {
     return request.build();
   }
 
-  private static boolean later(String why) {
-    LOG.log(Level.WARNING, "Webhook delivery failed and will be retried: {0}", why);
+  private static boolean logRetry(String reason) {
+    LOG.log(Level.WARNING, "Webhook delivery failed and will be retried: {0}", reason);
     return false;
   }
 }

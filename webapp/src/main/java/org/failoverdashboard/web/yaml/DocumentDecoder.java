@@ -18,8 +18,8 @@ import org.failoverdashboard.common.errors.InvalidInputException;
  * or without. What is neither is refused with its line, since a guess could change a password.
  */
 public final class DocumentDecoder {
-  private static final char MARK = '\uFEFF';
-  private static final Pattern FENCE = Pattern.compile("(?m)^[ \\t]*```[ \\t\\w]*$");
+  private static final char BYTE_ORDER_MARK = '\uFEFF';
+  private static final Pattern CODE_FENCE_PATTERN = Pattern.compile("(?m)^[ \\t]*```[ \\t\\w]*$");
 
   private DocumentDecoder() {}
 
@@ -28,7 +28,7 @@ public final class DocumentDecoder {
    */
   public static String of(byte[] document) {
     CharsetDecoder decoder =
-        encoding(document)
+        detectEncoding(document)
             .newDecoder()
             .onMalformedInput(CodingErrorAction.REPORT)
             .onUnmappableCharacter(CodingErrorAction.REPORT);
@@ -36,30 +36,32 @@ public final class DocumentDecoder {
     CoderResult end = decoder.decode(ByteBuffer.wrap(document), text, true);
     text.flip();
     if (end.isError()) {
-      long line = text.toString().lines().count() + (endsLine(text) ? 1 : 0);
+      long line = text.toString().lines().count() + (endsWithNewline(text) ? 1 : 0);
       throw new InvalidInputException(
           "",
           "(line "
               + Math.max(1, line)
               + ") contains a character that is not valid UTF-8; save the document as UTF-8");
     }
-    boolean marked = !text.isEmpty() && text.charAt(0) == MARK;
-    return unfenced(text.subSequence(marked ? 1 : 0, text.length()).toString());
+    boolean hasBom = !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK;
+    return unfenced(text.subSequence(hasBom ? 1 : 0, text.length()).toString());
   }
 
   /**
    * Without the marks around a block of code, from where it was copied; lines keep their numbers.
    */
   public static String unfenced(String text) {
-    return text.stripLeading().startsWith("```") ? FENCE.matcher(text).replaceAll("") : text;
+    return text.stripLeading().startsWith("```")
+        ? CODE_FENCE_PATTERN.matcher(text).replaceAll("")
+        : text;
   }
 
-  private static boolean endsLine(CharSequence text) {
+  private static boolean endsWithNewline(CharSequence text) {
     return !text.isEmpty() && text.charAt(text.length() - 1) == '\n';
   }
 
   /** The first character of any inventory is one of ASCII: half of it is zero in UTF-16. */
-  private static Charset encoding(byte[] document) {
+  private static Charset detectEncoding(byte[] document) {
     int first = document.length < 2 ? 1 : document[0] & 0xFF;
     int second = document.length < 2 ? 1 : document[1] & 0xFF;
     if ((first == 0xFF && second == 0xFE) || (first != 0 && second == 0)) {

@@ -26,10 +26,10 @@ import org.yaml.snakeyaml.LoaderOptions;
 
 /** Reads and writes the inventory as YAML. Aliases are rejected to prevent expansion attacks. */
 public final class InventoryYaml {
-  private static final int DEEPEST = 20;
+  private static final int MAX_NESTING_DEPTH = 20;
 
   private static final YAMLMapper YAML =
-      YAMLMapper.builder(factory())
+      YAMLMapper.builder(createFactory())
           .serializationInclusion(JsonInclude.Include.NON_NULL)
           .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
           .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
@@ -41,9 +41,9 @@ public final class InventoryYaml {
 
   private InventoryYaml() {}
 
-  private static YAMLFactory factory() {
+  private static YAMLFactory createFactory() {
     LoaderOptions limits = new LoaderOptions();
-    limits.setNestingDepthLimit(DEEPEST);
+    limits.setNestingDepthLimit(MAX_NESTING_DEPTH);
     limits.setAllowDuplicateKeys(false);
     return YAMLFactory.builder()
         .loaderOptions(limits)
@@ -67,27 +67,28 @@ public final class InventoryYaml {
             "", "The document is empty. Check that you chose the right file.");
       }
       return READER.readValue(text);
-    } catch (UnrecognizedPropertyException unknown) {
+    } catch (UnrecognizedPropertyException unknownProperty) {
       // Where a no-break space follows the colon, the value belongs to the key.
-      int line = unknown.getLocation().getLineNr();
-      refuse(Whitespace.unseen("\n".repeat(line - 1) + unknown.getPropertyName()));
-      throw unknown;
-    } catch (MismatchedInputException misunderstood) {
-      throw misunderstood;
-    } catch (JsonProcessingException unreadable) {
-      refuse(Whitespace.unseen(text));
-      throw unreadable;
+      int line = unknownProperty.getLocation().getLineNr();
+      rejectIfPresent(
+          Whitespace.findInvisibleError("\n".repeat(line - 1) + unknownProperty.getPropertyName()));
+      throw unknownProperty;
+    } catch (MismatchedInputException mismatch) {
+      throw mismatch;
+    } catch (JsonProcessingException parseError) {
+      rejectIfPresent(Whitespace.findInvisibleError(text));
+      throw parseError;
     }
   }
 
-  private static void refuse(Optional<String> reason) {
-    reason.ifPresent(said -> {
-      throw new InvalidInputException("", said);
+  private static void rejectIfPresent(Optional<String> reason) {
+    reason.ifPresent(message -> {
+      throw new InvalidInputException("", message);
     });
   }
 
-  static byte[] write(ConfigurationDocument form) throws JsonProcessingException {
-    return WRITER.writeValueAsBytes(form);
+  static byte[] write(ConfigurationDocument document) throws JsonProcessingException {
+    return WRITER.writeValueAsBytes(document);
   }
 
   /**
@@ -95,7 +96,7 @@ public final class InventoryYaml {
    * quotes that would become part of a password.
    */
   private static boolean isEmpty(String document) throws IOException {
-    int[] characters = document.codePoints().toArray();
+    int[] codePoints = document.codePoints().toArray();
     boolean empty = true;
     try (YAMLParser parser = YAML.getFactory().createParser(document)) {
       for (var token = parser.nextToken(); token != null; token = parser.nextToken()) {
@@ -110,8 +111,8 @@ public final class InventoryYaml {
         }
         if (token == JsonToken.VALUE_STRING
             && "password".equals(parser.currentName())
-            && Whitespace.isInQuotes(parser.getText())
-            && characters[(int) parser.currentTokenLocation().getCharOffset()]
+            && Whitespace.hasSmartQuotes(parser.getText())
+            && codePoints[(int) parser.currentTokenLocation().getCharOffset()]
                 == parser.getText().codePointAt(0)) {
           int line = parser.currentTokenLocation().getLineNr();
           throw new InvalidInputException(
@@ -134,11 +135,11 @@ public final class InventoryYaml {
    */
   private static final class Quoting extends StringQuotingChecker.Default {
     private static final long serialVersionUID = 1;
-    private static final Pattern NUMBER = Pattern.compile("[-+]?(\\..*|[0-9].*:.*)");
+    private static final Pattern NUMBER_PATTERN = Pattern.compile("[-+]?(\\..*|[0-9].*:.*)");
 
     @Override
     public boolean needToQuoteValue(String value) {
-      return super.needToQuoteValue(value) || NUMBER.matcher(value).matches();
+      return super.needToQuoteValue(value) || NUMBER_PATTERN.matcher(value).matches();
     }
   }
 
@@ -147,46 +148,47 @@ public final class InventoryYaml {
    * and 6.1). They are replaced only at the start of a line and after a key, never inside a value.
    */
   private static final class Whitespace {
-    private static final char NO_BREAK = '\u00A0';
-    private static final Pattern STRUCTURE =
+    private static final char NO_BREAK_SPACE = '\u00A0';
+    private static final Pattern STRUCTURE_PATTERN =
         Pattern.compile("^[\\t \u00A0]*(?:-[\\t \u00A0]+)*(?:[A-Za-z_]+:[\\t \u00A0]+)?");
-    private static final Pattern MIXED = Pattern.compile("^(?: +\\t|\\t+ )[\\t ]*[^\\s#]");
+    private static final Pattern MIXED_INDENT_PATTERN =
+        Pattern.compile("^(?: +\\t|\\t+ )[\\t ]*[^\\s#]");
 
-    private static final Pattern QUOTED =
+    private static final Pattern SMART_QUOTES_PATTERN =
         Pattern.compile("(?s)[\u2018-\u201F\u00AB].*[\u2018-\u201F\u00BB]");
 
     private Whitespace() {}
 
     static String normalize(String text) {
-      if (text.indexOf('\t') < 0 && text.indexOf(NO_BREAK) < 0) {
+      if (text.indexOf('\t') < 0 && text.indexOf(NO_BREAK_SPACE) < 0) {
         return text;
       }
-      StringBuilder mended = new StringBuilder();
+      StringBuilder normalized = new StringBuilder();
       for (String line : text.split("(?<=\n)", -1)) {
-        Matcher structure = STRUCTURE.matcher(line);
+        Matcher structure = STRUCTURE_PATTERN.matcher(line);
         int end = structure.find() ? structure.end() : 0;
-        String blanks = line.substring(0, end).replace(NO_BREAK, ' ');
-        mended.append(blanks.startsWith("\t") ? blanks.replace("\t", "  ") : blanks);
-        mended.append(line, end, line.length());
+        String prefix = line.substring(0, end).replace(NO_BREAK_SPACE, ' ');
+        normalized.append(prefix.startsWith("\t") ? prefix.replace("\t", "  ") : prefix);
+        normalized.append(line, end, line.length());
       }
-      return mended.toString();
+      return normalized.toString();
     }
 
     /** As a word processor makes them of straight ones, in English, German or French. */
-    static boolean isInQuotes(String value) {
-      return QUOTED.matcher(value).matches();
+    static boolean hasSmartQuotes(String value) {
+      return SMART_QUOTES_PATTERN.matcher(value).matches();
     }
 
     /** Names what an eye does not see in a document that cannot be read. */
-    static Optional<String> unseen(String text) {
+    static Optional<String> findInvisibleError(String text) {
       List<String> lines = text.lines().toList();
       for (int i = 0; i < lines.size(); i++) {
         String line = lines.get(i);
-        if (MIXED.matcher(line).find()) {
+        if (MIXED_INDENT_PATTERN.matcher(line).find()) {
           return Optional.of(
               "(line " + (i + 1) + ") is indented by tabs and spaces; use only spaces");
         }
-        if (line.indexOf(NO_BREAK) >= 0) {
+        if (line.indexOf(NO_BREAK_SPACE) >= 0) {
           return Optional.of(
               "(line " + (i + 1) + ") contains a no-break space; use an ordinary space instead");
         }

@@ -23,14 +23,14 @@ public class YamlProvider
 
   @Override
   public boolean isReadable(
-      Class<?> type, Type generic, Annotation[] annotations, MediaType mediaType) {
+      Class<?> type, Type genericType, Annotation[] annotations, MediaType mediaType) {
     return type == ConfigurationDocument.class;
   }
 
   @Override
   public ConfigurationDocument readFrom(
       Class<ConfigurationDocument> type,
-      Type generic,
+      Type genericType,
       Annotation[] annotations,
       MediaType mediaType,
       MultivaluedMap<String, String> headers,
@@ -41,20 +41,20 @@ public class YamlProvider
 
   @Override
   public boolean isWriteable(
-      Class<?> type, Type generic, Annotation[] annotations, MediaType mediaType) {
+      Class<?> type, Type genericType, Annotation[] annotations, MediaType mediaType) {
     return type == ConfigurationDocument.class;
   }
 
   @Override
   public void writeTo(
-      ConfigurationDocument form,
+      ConfigurationDocument document,
       Class<?> type,
-      Type generic,
+      Type genericType,
       Annotation[] annotations,
       MediaType mediaType,
       MultivaluedMap<String, Object> headers,
       OutputStream body)
       throws IOException {
-    body.write(InventoryYaml.write(form));
+    body.write(InventoryYaml.write(document));
   }
 }

@@ -21,10 +21,10 @@ class AccessDocumentTest {
 
   @Test
   void theDocumentMatchesThePermissionTable() throws IOException {
-    String[] around =
+    String[] surroundingText =
         Files.readString(DOCUMENT)
             .split("(?s)(?<=<!-- generated: permissions -->).*?(?=<!-- end generated -->)", 2);
-    String expected = around[0] + "\n\n" + tables() + "\n" + around[1];
+    String expected = surroundingText[0] + "\n\n" + renderTables() + "\n" + surroundingText[1];
     if (Boolean.getBoolean("docs.write")) {
       Files.writeString(DOCUMENT, expected);
     }
@@ -33,13 +33,13 @@ class AccessDocumentTest {
         .isEqualTo(expected);
   }
 
-  private static String tables() {
+  private static String renderTables() {
     return Arrays.stream(EntryPointType.values())
-        .map(AccessDocumentTest::table)
+        .map(AccessDocumentTest::renderTable)
         .collect(Collectors.joining("\n"));
   }
 
-  private static String table(EntryPointType entryPointType) {
+  private static String renderTable(EntryPointType entryPointType) {
     String title =
         switch (entryPointType) {
           case REST -> "REST, below `/api/v1`";
@@ -52,11 +52,11 @@ class AccessDocumentTest {
                 "### " + title + "\n", "| Operation | Roles | Per-cluster role |", "|---|---|---|"),
             PermissionTable.all().stream()
                 .filter(row -> row.way() == entryPointType)
-                .map(AccessDocumentTest::row))
+                .map(AccessDocumentTest::renderRow))
         .collect(Collectors.joining("\n", "", "\n"));
   }
 
-  private static String name(AccessRule row) {
+  private static String formatName(AccessRule row) {
     if (row.way() != EntryPointType.REST) {
       return row.name();
     }
@@ -64,7 +64,7 @@ class AccessDocumentTest {
     return row.name().substring(0, path) + PathAliases.toStandard(row.name().substring(path));
   }
 
-  private static String reach(AccessRule row) {
+  private static String formatScope(AccessRule row) {
     return switch (row.reach()) {
       case INSTALLATION -> "";
       case CLUSTER -> "yes";
@@ -72,14 +72,15 @@ class AccessDocumentTest {
     };
   }
 
-  private static String row(AccessRule row) {
-    List<String> allowed =
+  private static String renderRow(AccessRule row) {
+    List<String> allowedRoles =
         Arrays.stream(Role.values())
             .filter(row.may()::contains)
             .map(role -> role.name().toLowerCase(Locale.ROOT))
             .toList();
-    String roles = allowed.size() == Role.values().length ? "all" : String.join(", ", allowed);
+    String roles =
+        allowedRoles.size() == Role.values().length ? "all" : String.join(", ", allowedRoles);
     return "| `%s` | %s | %s |"
-        .formatted(name(row), row.self() ? "own account" : roles, reach(row));
+        .formatted(formatName(row), row.self() ? "own account" : roles, formatScope(row));
   }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Nobody gets a right without a trace, whatever is killed between the right and its event. */
 final class AccessEventsIT {
-  private static final String KILL =
+  private static final String KILL_TRIGGER_SQL =
       """
       create function kill_between() returns trigger language plpgsql as
         $$ begin perform pg_terminate_backend(pg_backend_pid()); return new; end $$;
@@ -20,31 +20,32 @@ final class AccessEventsIT {
         execute function kill_between()\
       """;
 
-  private final DashboardServer dashboardServer = RunningSystem.get().program().program();
+  private final DashboardServer dashboardServer = RunningSystem.get().dashboard().program();
   private final Visitor admin = new Staff(dashboardServer).admin();
 
   @BeforeEach
-  void killBetween() {
-    Programs.control(dashboardServer).execute(KILL);
+  void installKillTrigger() {
+    Programs.controlDatabase(dashboardServer).execute(KILL_TRIGGER_SQL);
   }
 
   @AfterEach
-  void killNoMore() {
-    Programs.control(dashboardServer).execute("drop function if exists kill_between() cascade");
+  void dropKillTrigger() {
+    Programs.controlDatabase(dashboardServer)
+        .execute("drop function if exists kill_between() cascade");
   }
 
   @Test
-  void aPersonIsThereWithTheEventOrNotAtAll() throws Exception {
-    String person =
+  void userAndAuditEventAreStoredAtomically() throws Exception {
+    String userJson =
         "{\"name\":\"traceless\",\"password\":\"a long one for somebody\",\"grants\":[\"admin\"]}";
 
-    assertThat(admin.rest("POST", "/people", person).statusCode()).isGreaterThanOrEqualTo(500);
+    assertThat(admin.rest("POST", "/people", userJson).statusCode()).isGreaterThanOrEqualTo(500);
 
     assertThat(admin.rest("GET", "/people", "").body()).doesNotContain("traceless");
   }
 
   @Test
-  void aKeyIsThereWithTheEventOrNotAtAll() throws Exception {
+  void keyAndAuditEventAreStoredAtomically() throws Exception {
     String key = "{\"name\":\"traceless\",\"grants\":[\"viewer\"],\"expires_in_days\":1}";
 
     assertThat(admin.rest("POST", "/keys", key).statusCode()).isGreaterThanOrEqualTo(500);

@@ -29,7 +29,7 @@ final class AttacksIT {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final int SERVER_ERROR = 500;
 
-  private final DashboardServer dashboardServer = RunningSystem.get().program().program();
+  private final DashboardServer dashboardServer = RunningSystem.get().dashboard().program();
   private final Visitor admin = new Staff(dashboardServer).admin();
 
   @ParameterizedTest
@@ -40,7 +40,7 @@ final class AttacksIT {
         "{\"alg\":\"RS256\"}",
         "{\"alg\":\"HS512\",\"kid\":\"../../dev/null\"}"
       })
-  void aTokenThatSomebodyElseMadeIsNoIdentity(String header) throws Exception {
+  void rejectsForgedToken(String header) throws Exception {
     String claims =
         "{\"iss\":\"failover-dashboard\",\"aud\":\"failover-dashboard\",\"sub\":\"admin\","
             + "\"stamp\":0,\"exp\":4102444800}";
@@ -55,9 +55,9 @@ final class AttacksIT {
 
   /** Everybody can read the public key: it must not do as a secret. */
   @Test
-  void aTokenSignedWithWhatIsPublishedIsNoIdentity() throws Exception {
-    String published = Visitor.nobody(dashboardServer.uri()).page("/.well-known/jwks.json").body();
-    var key = new JsonWebKeySet(published).getJsonWebKeys().getFirst();
+  void rejectsTokenSignedWithPublicKey() throws Exception {
+    String jwks = Visitor.anonymous(dashboardServer.uri()).page("/.well-known/jwks.json").body();
+    var key = new JsonWebKeySet(jwks).getJsonWebKeys().getFirst();
     JsonWebSignature token = new JsonWebSignature();
     token.setAlgorithmHeaderValue("HS256");
     token.setKeyIdHeaderValue(key.getKeyId());
@@ -84,28 +84,29 @@ final class AttacksIT {
         "/jakarta.faces.resource/web.xml.xhtml?ln=../WEB-INF",
         "/jakarta.faces.resource/..%2f..%2fetc%2fpasswd.xhtml"
       })
-  void nobodyReadsWhatIsNotForThem(String path) throws Exception {
-    HttpResponse<String> answer = Visitor.nobody(dashboardServer.uri()).page(path);
+  void internalFilesAreNotServed(String path) throws Exception {
+    HttpResponse<String> response = Visitor.anonymous(dashboardServer.uri()).page(path);
 
-    assertThat(answer.statusCode()).isNotEqualTo(200).isLessThan(SERVER_ERROR);
-    assertThat(answer.body()).doesNotContain("<web-app", "root:x:", "\"clusters\"");
+    assertThat(response.statusCode()).isNotEqualTo(200).isLessThan(SERVER_ERROR);
+    assertThat(response.body()).doesNotContain("<web-app", "root:x:", "\"clusters\"");
   }
 
   @Test
-  void documentsThatGrowAreRefused() throws Exception {
-    String bomb =
+  void rejectsExpandingAndOversizedDocuments() throws Exception {
+    String yamlBomb =
         """
         a: &a [x, x, x, x, x, x, x, x, x]
         b: &b [*a, *a, *a, *a, *a, *a, *a, *a, *a]
         regions: [*b, *b, *b, *b, *b, *b, *b, *b, *b]
         """;
 
-    assertThat(imported("application/yaml", bomb)).isEqualTo(400);
-    assertThat(imported("application/yaml", "regions: " + "[".repeat(20_000))).isEqualTo(400);
-    assertThat(imported("application/json", "{\"regions\":" + "[".repeat(20_000))).isEqualTo(400);
-    assertThat(imported("application/yaml", "regions: !!java.net.URL [\"http://127.0.0.1\"]"))
+    assertThat(importDocument("application/yaml", yamlBomb)).isEqualTo(400);
+    assertThat(importDocument("application/yaml", "regions: " + "[".repeat(20_000))).isEqualTo(400);
+    assertThat(importDocument("application/json", "{\"regions\":" + "[".repeat(20_000)))
         .isEqualTo(400);
-    assertThat(imported("application/json", "{\"regions\": \"" + "x".repeat(2 << 20) + "\"}"))
+    assertThat(importDocument("application/yaml", "regions: !!java.net.URL [\"http://127.0.0.1\"]"))
+        .isEqualTo(400);
+    assertThat(importDocument("application/json", "{\"regions\": \"" + "x".repeat(2 << 20) + "\"}"))
         .isEqualTo(413);
   }
 
@@ -121,43 +122,45 @@ final class AttacksIT {
         "/assets/main.js",
         "/jakarta.faces.resource/main.js.xhtml"
       })
-  void noRoomIsMadeForWhatAStrangerAnnounces(String path) throws Exception {
-    assertThat(announced("POST", path, "Content-Length: 134217728")).isEqualTo(413);
-    assertThat(announced("post", path, "Content-Length: 70000")).isEqualTo(413);
-    assertThat(announced("POST", path, "Transfer-Encoding: chunked")).isEqualTo(411);
-    assertThat(announced("POST", path, "Content-Length: 9", "Content-Encoding: gzip"))
+  void rejectsLargeAnonymousFormsBeforeReading(String path) throws Exception {
+    assertThat(sendHeadersOnly("POST", path, "Content-Length: 134217728")).isEqualTo(413);
+    assertThat(sendHeadersOnly("post", path, "Content-Length: 70000")).isEqualTo(413);
+    assertThat(sendHeadersOnly("POST", path, "Transfer-Encoding: chunked")).isEqualTo(411);
+    assertThat(sendHeadersOnly("POST", path, "Content-Length: 9", "Content-Encoding: gzip"))
         .isEqualTo(415);
   }
 
   @Test
-  void whoIsSignedInSendsLargerFormsAndNoneWithoutAnEnd() throws Exception {
-    String who = "Authorization: " + admin.authorization();
+  void authenticatedFormsMayBeLargerButNeedALength() throws Exception {
+    String authHeader = "Authorization: " + admin.authorization();
     String page = "/inventory/import";
 
-    assertThat(announced("POST", page, who, "Content-Length: 134217728")).isEqualTo(413);
-    assertThat(announced("POST", page, who, "Transfer-Encoding: chunked")).isEqualTo(411);
-    FacesForm form = FacesForm.of(admin.page(page).body());
-    HttpResponse<String> taken =
-        admin.send(form.with("form:document", "#".repeat(900_000)).pressed("preview"));
-    assertThat(taken.statusCode()).isEqualTo(200);
+    assertThat(sendHeadersOnly("POST", page, authHeader, "Content-Length: 134217728"))
+        .isEqualTo(413);
+    assertThat(sendHeadersOnly("POST", page, authHeader, "Transfer-Encoding: chunked"))
+        .isEqualTo(411);
+    FacesForm form = FacesForm.parse(admin.page(page).body());
+    HttpResponse<String> accepted =
+        admin.send(form.withField("form:document", "#".repeat(900_000)).press("preview"));
+    assertThat(accepted.statusCode()).isEqualTo(200);
   }
 
   /** What is answered to a form of which nothing but its headers is sent. */
-  private int announced(String method, String path, String... headers) throws IOException {
+  private int sendHeadersOnly(String method, String path, String... headers) throws IOException {
     try (RawConnection connection = new RawConnection(dashboardServer.uri())) {
       return connection
-          .say(method + " " + path + " HTTP/1.1", "Host: localhost", "Accept: text/html")
-          .say("Content-Type: application/x-www-form-urlencoded")
-          .say(headers)
-          .say("")
-          .status();
+          .send(method + " " + path + " HTTP/1.1", "Host: localhost", "Accept: text/html")
+          .send("Content-Type: application/x-www-form-urlencoded")
+          .send(headers)
+          .send("")
+          .readStatus();
     }
   }
 
   /** Liberty by itself believes what proxies of WebSphere's kind say of the program's name. */
   @Test
-  void nobodyTellsTheProgramAnotherName() throws Exception {
-    HttpResponse<String> answer =
+  void redirectsIgnoreSpoofedHostHeaders() throws Exception {
+    HttpResponse<String> response =
         HTTP.send(
             HttpRequest.newBuilder(dashboardServer.uri().resolve("/incidents"))
                 .header("$WSSN", "elsewhere.example.com")
@@ -166,12 +169,12 @@ final class AttacksIT {
                 .build(),
             BodyHandlers.ofString());
 
-    assertThat(answer.headers().firstValue("Location").orElseThrow())
+    assertThat(response.headers().firstValue("Location").orElseThrow())
         .contains("/login.xhtml")
         .doesNotContain("elsewhere.example.com");
   }
 
-  private int imported(String type, String document) throws Exception {
+  private int importDocument(String type, String document) throws Exception {
     HttpRequest request =
         HttpRequest.newBuilder(
                 URI.create(dashboardServer.uri() + "/api/v1/inventory/import?dry_run=true"))
@@ -193,26 +196,26 @@ final class AttacksIT {
         "/clusters/%00",
         "/clusters/orders/nodes/%0d%0aSet-Cookie:%20a=b"
       })
-  void whatIsNoNameFindsNothing(String path) throws Exception {
-    HttpResponse<String> answer = admin.rest("GET", path, "");
+  void maliciousNamesLeakNoErrors(String path) throws Exception {
+    HttpResponse<String> response = admin.rest("GET", path, "");
 
-    assertThat(answer.statusCode()).as(answer.body()).isLessThan(SERVER_ERROR);
-    assertThat(answer.headers().firstValue("Set-Cookie")).isEmpty();
-    assertThat(answer.body()).doesNotContain("syntax error", "org.postgresql", "Exception");
+    assertThat(response.statusCode()).as(response.body()).isLessThan(SERVER_ERROR);
+    assertThat(response.headers().firstValue("Set-Cookie")).isEmpty();
+    assertThat(response.body()).doesNotContain("syntax error", "org.postgresql", "Exception");
   }
 
   @Test
-  void theAddressAfterSigningInIsOneOfOurs() throws Exception {
-    HttpResponse<String> answer =
-        Visitor.nobody(dashboardServer.uri())
+  void signInRedirectsOnlyToLocalPaths() throws Exception {
+    HttpResponse<String> response =
+        Visitor.anonymous(dashboardServer.uri())
             .page("/login.xhtml?next=%2F%2Felsewhere.example%2F%0d%0aSet-Cookie:%20a=b");
 
-    assertThat(answer.body()).doesNotContain("elsewhere.example");
-    assertThat(answer.headers().map().toString()).doesNotContain("a=b");
+    assertThat(response.body()).doesNotContain("elsewhere.example");
+    assertThat(response.headers().map().toString()).doesNotContain("a=b");
   }
 
   @Test
-  void aPageOfAnotherSiteOpensNoWebSocket() {
+  void rejectsCrossOriginWebSocket() {
     assertThatThrownBy(() ->
             HTTP.newWebSocketBuilder()
                 .header("Authorization", Objects.requireNonNull(admin.authorization()))

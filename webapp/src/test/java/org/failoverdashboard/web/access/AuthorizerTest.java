@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 
 class AuthorizerTest {
   @Test
-  void everyCellOfTheTableIsAsItSays() {
+  void decisionsMatchThePermissionTable() {
     for (AccessRule row : PermissionTable.all()) {
       for (Role role : Role.values()) {
-        AccessDecision verdict = verdict(row, null, RoleGrant.everywhere(role));
+        AccessDecision decision = decide(row, null, RoleGrant.everywhere(role));
 
-        assertThat(verdict == AccessDecision.ALLOWED)
+        assertThat(decision == AccessDecision.ALLOWED)
             .as(row.name() + " by " + role)
             .isEqualTo(row.self() || row.may().contains(role));
       }
@@ -29,66 +29,73 @@ class AuthorizerTest {
   }
 
   @Test
-  void aRoleOnOneClusterCountsThereAlone() {
+  void clusterRoleAppliesOnlyToThatCluster() {
     for (AccessRule row : PermissionTable.all()) {
       for (Role role : row.may()) {
-        RoleGrant there = new RoleGrant(role, "orders");
+        RoleGrant clusterGrant = new RoleGrant(role, "orders");
 
         switch (row.reach()) {
-          case INSTALLATION -> assertVerdicts(row, there, DENIED, DENIED, DENIED);
-          case CLUSTER -> assertVerdicts(row, there, ALLOWED, HIDDEN, DENIED);
-          case PART -> assertVerdicts(row, there, ALLOWED, ALLOWED, ALLOWED);
+          case INSTALLATION -> assertDecisions(row, clusterGrant, DENIED, DENIED, DENIED);
+          case CLUSTER -> assertDecisions(row, clusterGrant, ALLOWED, HIDDEN, DENIED);
+          case PART -> assertDecisions(row, clusterGrant, ALLOWED, ALLOWED, ALLOWED);
         }
       }
     }
   }
 
-  private static void assertVerdicts(
+  private static void assertDecisions(
       AccessRule row,
-      RoleGrant there,
-      AccessDecision onIt,
-      AccessDecision onAnother,
-      AccessDecision onNone) {
-    assertThat(verdict(row, "orders", there)).as(row.name() + " on its cluster").isEqualTo(onIt);
-    assertThat(verdict(row, "catalog", there)).as(row.name() + " on another").isEqualTo(onAnother);
-    assertThat(verdict(row, null, there)).as(row.name() + " on none").isEqualTo(onNone);
+      RoleGrant clusterGrant,
+      AccessDecision onGrantedCluster,
+      AccessDecision onOtherCluster,
+      AccessDecision withoutCluster) {
+    assertThat(decide(row, "orders", clusterGrant))
+        .as(row.name() + " on its cluster")
+        .isEqualTo(onGrantedCluster);
+    assertThat(decide(row, "catalog", clusterGrant))
+        .as(row.name() + " on another")
+        .isEqualTo(onOtherCluster);
+    assertThat(decide(row, null, clusterGrant))
+        .as(row.name() + " on none")
+        .isEqualTo(withoutCluster);
   }
 
   @Test
-  void aClusterThatIsSeenIsNotHiddenWhereTheRoleIsNotEnough() {
-    AccessRule drill = PermissionTable.rest("POST", "/clusters/{name}/drill").orElseThrow();
+  void insufficientRoleDoesNotHideVisibleCluster() {
+    AccessRule drillRule = PermissionTable.rest("POST", "/clusters/{name}/drill").orElseThrow();
 
-    assertThat(verdict(drill, "orders", new RoleGrant(Role.VIEWER, "orders"))).isEqualTo(DENIED);
-    assertThat(verdict(drill, "catalog", new RoleGrant(Role.VIEWER, "orders"))).isEqualTo(HIDDEN);
-    assertThat(verdict(drill, "catalog", RoleGrant.everywhere(Role.VIEWER))).isEqualTo(DENIED);
+    assertThat(decide(drillRule, "orders", new RoleGrant(Role.VIEWER, "orders"))).isEqualTo(DENIED);
+    assertThat(decide(drillRule, "catalog", new RoleGrant(Role.VIEWER, "orders")))
+        .isEqualTo(HIDDEN);
+    assertThat(decide(drillRule, "catalog", RoleGrant.everywhere(Role.VIEWER))).isEqualTo(DENIED);
   }
 
   @Test
-  void whoHasNoRightsMayDoNothingButWhatConcernsThemselves() {
+  void userWithoutGrantsHasOnlySelfService() {
     assertThat(PermissionTable.all())
-        .allMatch(row -> (verdict(row, "orders") == AccessDecision.ALLOWED) == row.self());
+        .allMatch(row -> (decide(row, "orders") == AccessDecision.ALLOWED) == row.self());
   }
 
   @Test
-  void aPasswordThatSomebodyElseChoseComesFirst() {
-    Identity fresh = Identity.person("new", List.of(RoleGrant.everywhere(Role.ADMIN)), true, 0);
+  void temporaryPasswordMustBeChangedFirst() {
+    Identity newUser = Identity.person("new", List.of(RoleGrant.everywhere(Role.ADMIN)), true, 0);
 
     assertThat(PermissionTable.all())
         .allMatch(row ->
-            Authorizer.decide(fresh, Optional.of(row), null)
+            Authorizer.decide(newUser, Optional.of(row), null)
                 == (row.self() ? AccessDecision.ALLOWED : AccessDecision.CHANGE_PASSWORD_FIRST));
   }
 
   @Test
-  void whatHasNoRowIsAllowedToNobody() {
+  void deniesEntryPointWithoutRule() {
     Identity admin = Identity.person("admin", List.of(RoleGrant.everywhere(Role.ADMIN)), false, 0);
 
     assertThat(Authorizer.decide(admin, Optional.empty(), null)).isEqualTo(AccessDecision.UNKNOWN);
   }
 
-  private static AccessDecision verdict(
+  private static AccessDecision decide(
       AccessRule row, @Nullable String cluster, RoleGrant... grants) {
-    Identity who = Identity.person("jane", List.of(grants), false, 0);
-    return Authorizer.decide(who, Optional.of(row), cluster);
+    Identity identity = Identity.person("jane", List.of(grants), false, 0);
+    return Authorizer.decide(identity, Optional.of(row), cluster);
   }
 }

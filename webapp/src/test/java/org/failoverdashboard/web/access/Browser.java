@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 
 /** Somebody with cookies, as a browser keeps them, but without a browser. */
 public final class Browser {
-  static final String ACCESS = "failover_token";
-  static final String REFRESH = "failover_refresh";
+  static final String ACCESS_COOKIE = "failover_token";
+  static final String REFRESH_COOKIE = "failover_refresh";
 
   private final CookieManager cookies = new CookieManager(null, CookiePolicy.ACCEPT_ALL);
 
@@ -25,19 +25,20 @@ public final class Browser {
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).cookieHandler(cookies).build();
 
-  private final URI base;
+  private final URI baseUri;
 
-  public Browser(URI base) {
-    this.base = base;
+  public Browser(URI baseUri) {
+    this.baseUri = baseUri;
   }
 
   public HttpResponse<String> get(String path) throws IOException, InterruptedException {
-    return http.send(HttpRequest.newBuilder(base.resolve(path)).build(), BodyHandlers.ofString());
+    return http.send(
+        HttpRequest.newBuilder(baseUri.resolve(path)).build(), BodyHandlers.ofString());
   }
 
   HttpResponse<String> delete(String path) throws IOException, InterruptedException {
     return http.send(
-        HttpRequest.newBuilder(base.resolve(path))
+        HttpRequest.newBuilder(baseUri.resolve(path))
             .header("X-Requested-With", "test")
             .DELETE()
             .build(),
@@ -45,23 +46,24 @@ public final class Browser {
   }
 
   /** Sent at once, answered some time. */
-  CompletableFuture<HttpResponse<String>> asks(String path) {
+  CompletableFuture<HttpResponse<String>> fetchAsync(String path) {
     return http.sendAsync(
-        HttpRequest.newBuilder(base.resolve(path)).build(), BodyHandlers.ofString());
+        HttpRequest.newBuilder(baseUri.resolve(path)).build(), BodyHandlers.ofString());
   }
 
   public HttpResponse<String> signIn(String name, String password)
       throws IOException, InterruptedException {
-    FacesForm form = FacesForm.of(get("/login.xhtml").body());
-    return send(form.with("form:user", name).with("form:password", password).pressed("enter"));
+    FacesForm form = FacesForm.parse(get("/login.xhtml").body());
+    return send(
+        form.withField("form:user", name).withField("form:password", password).press("enter"));
   }
 
   HttpResponse<String> send(FacesForm form) throws IOException, InterruptedException {
     return http.send(
-        HttpRequest.newBuilder(base.resolve(form.path()))
+        HttpRequest.newBuilder(baseUri.resolve(form.path()))
             .header("Content-Type", "application/x-www-form-urlencoded")
             .header("Sec-Fetch-Site", "same-origin")
-            .POST(BodyPublishers.ofString(form.encoded()))
+            .POST(BodyPublishers.ofString(form.encode()))
             .build(),
         BodyHandlers.ofString());
   }
@@ -71,15 +73,15 @@ public final class Browser {
         new Visitor.Listening(
             new CompletableFuture<>(), new CompletableFuture<>(), new StringBuffer());
     http.newWebSocketBuilder()
-        .header("Origin", base.toString())
-        .buildAsync(URI.create(base.toString().replace("http", "ws") + "/ws/v1/live"), listening)
+        .header("Origin", baseUri.toString())
+        .buildAsync(URI.create(baseUri.toString().replace("http", "ws") + "/ws/v1/live"), listening)
         .get(20, TimeUnit.SECONDS);
     return listening;
   }
 
   /** Whether it has a session's cookie. */
   public boolean isSignedIn() {
-    return !cookie(ACCESS).isEmpty();
+    return !cookie(ACCESS_COOKIE).isEmpty();
   }
 
   /** Empty when there is none. */
@@ -91,21 +93,21 @@ public final class Browser {
         .orElse("");
   }
 
-  void forget(String name) {
+  void removeCookie(String name) {
     for (HttpCookie cookie : List.copyOf(cookies.getCookieStore().getCookies())) {
       if (cookie.getName().equals(name)) {
-        cookies.getCookieStore().remove(base, cookie);
+        cookies.getCookieStore().remove(baseUri, cookie);
       }
     }
   }
 
   /** Somebody else who has that cookie and nothing more. */
-  Browser thief(String name) {
-    Browser thief = new Browser(base);
-    HttpCookie stolen = new HttpCookie(name, cookie(name));
-    stolen.setPath("/");
-    stolen.setVersion(0);
-    thief.cookies.getCookieStore().add(base, stolen);
+  Browser withStolenCookie(String name) {
+    Browser thief = new Browser(baseUri);
+    HttpCookie stolenCookie = new HttpCookie(name, cookie(name));
+    stolenCookie.setPath("/");
+    stolenCookie.setVersion(0);
+    thief.cookies.getCookieStore().add(baseUri, stolenCookie);
     return thief;
   }
 }

@@ -30,13 +30,13 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("slow")
 final class DatabaseAwayIT {
   private static final int UNAVAILABLE = 503;
-  private static final String PROBLEM = "urn:failover:problem:control-database-unavailable";
-  private static final String PERSON =
+  private static final String PROBLEM_TYPE = "urn:failover:problem:control-database-unavailable";
+  private static final String USER_JSON =
       "{\"name\":\"away.new\",\"password\":\"a long one for somebody\",\"grants\":[\"viewer\"]}";
-  private static final String KEY = "{\"name\":\"away-key\",\"grants\":[\"viewer\"]}";
-  private static final String REGION =
+  private static final String KEY_JSON = "{\"name\":\"away-key\",\"grants\":[\"viewer\"]}";
+  private static final String REGION_JSON =
       "{\"code\":\"away-2\",\"name\":\"Away\",\"latitude\":1,\"longitude\":1}";
-  private static final String INVENTORY =
+  private static final String INVENTORY_JSON =
       """
       {"regions":[{"code":"away-region","name":"Away","latitude":1,"longitude":1}],
        "clusters":[{"name":"away","paused":true,"nodes":[{"name":"away-1",
@@ -53,26 +53,26 @@ final class DatabaseAwayIT {
 
   private DashboardServer start() {
     return DashboardServer.start(
-        Programs.fresh(system.directory("database-away"), Map.of()), system.time());
+        Programs.freshSettings(system.directory("database-away"), Map.of()), system.time());
   }
 
   @BeforeAll
-  void someoneIsSignedIn() throws Exception {
+  void signInUser() throws Exception {
     dashboardServer.awaitReady();
-    HttpResponse<String> stored =
-        admin.rest("POST", "/inventory/import?dry_run=false&check=false", INVENTORY);
-    assertThat(stored.statusCode()).as(stored.body()).isEqualTo(200);
-    staff.employ("away.jane", "viewer");
-    jane.signIn("away.jane", Staff.OWN);
+    HttpResponse<String> importResponse =
+        admin.rest("POST", "/inventory/import?dry_run=false&check=false", INVENTORY_JSON);
+    assertThat(importResponse.statusCode()).as(importResponse.body()).isEqualTo(200);
+    staff.createUser("away.jane", "viewer");
+    jane.signIn("away.jane", Staff.PASSWORD);
   }
 
   @AfterAll
-  void end() {
+  void killServer() {
     dashboardServer.kill();
   }
 
   @AfterEach
-  void theDatabaseComesBackAndAllIsWell() throws Exception {
+  void restoreDatabase() throws Exception {
     if (database.isRunning()) {
       database.resume();
     } else {
@@ -80,35 +80,36 @@ final class DatabaseAwayIT {
     }
     system.await(
         "the program to work again",
-        () -> !isAway() && writes() ? Optional.of("") : Optional.empty());
+        () -> !isOutageReported() && canWrite() ? Optional.of("") : Optional.empty());
   }
 
   @Test
-  void whoIsSignedInSeesTheDashboardAndOthersSignIn() throws Exception {
-    stop();
+  void dashboardAndSignInWorkDuringOutage() throws Exception {
+    stopDatabase();
 
-    seesTheDashboard(jane);
-    Browser another = new Browser(dashboardServer.uri());
-    another.signIn("away.jane", Staff.OWN);
-    seesTheDashboard(another);
-    Browser stranger = new Browser(dashboardServer.uri());
-    assertThat(stranger.signIn("away.jane", "wrong and long enough").statusCode()).isEqualTo(200);
-    assertThat(stranger.get("/api/v1/me").statusCode()).isEqualTo(401);
+    assertSeesDashboard(jane);
+    Browser secondBrowser = new Browser(dashboardServer.uri());
+    secondBrowser.signIn("away.jane", Staff.PASSWORD);
+    assertSeesDashboard(secondBrowser);
+    Browser unknownUser = new Browser(dashboardServer.uri());
+    assertThat(unknownUser.signIn("away.jane", "wrong and long enough").statusCode())
+        .isEqualTo(200);
+    assertThat(unknownUser.get("/api/v1/me").statusCode()).isEqualTo(401);
     assertThat(jane.listen().first().get(20, TimeUnit.SECONDS)).contains("snapshot");
   }
 
   @Test
-  void noOperationOfRestIsAnsweredAsAMistakeOfTheProgram() throws Exception {
-    stop();
+  void noRestOperationReturnsInternalError() throws Exception {
+    stopDatabase();
 
     SoftAssertions softly = new SoftAssertions();
     for (AccessRule row : PermissionTable.all()) {
       if (row.way() == EntryPointType.REST) {
         String[] parts = row.name().split(" ", -1);
-        HttpResponse<String> answer = admin.rest(parts[0], there(parts[1]), "{}");
+        HttpResponse<String> response = admin.rest(parts[0], fillPath(parts[1]), "{}");
         softly
-            .assertThat(answer.statusCode())
-            .as(row.name() + answer.body())
+            .assertThat(response.statusCode())
+            .as(row.name() + response.body())
             .matches(status -> status < 500 || status == UNAVAILABLE);
       }
     }
@@ -116,55 +117,55 @@ final class DatabaseAwayIT {
   }
 
   @Test
-  void noPageIsAnsweredAsAMistakeOfTheProgram() throws Exception {
-    stop();
+  void noPageReturnsInternalError() throws Exception {
+    stopDatabase();
 
     SoftAssertions softly = new SoftAssertions();
     for (AccessRule row : PermissionTable.all()) {
       if (row.way() == EntryPointType.PAGE) {
-        String path = there(row.name().replace("/**", "/openapi.json"));
-        HttpResponse<String> answer = admin.page(path);
+        String path = fillPath(row.name().replace("/**", "/openapi.json"));
+        HttpResponse<String> response = admin.page(path);
         softly
-            .assertThat(answer.statusCode())
-            .as(path + answer.body())
+            .assertThat(response.statusCode())
+            .as(path + response.body())
             .matches(status -> status < 500 || status == UNAVAILABLE);
       }
     }
     softly.assertAll();
-    unavailable(admin.page("/inventory/regions/away-region"));
+    assertUnavailable(admin.page("/inventory/regions/away-region"));
   }
 
   @Test
-  void whatCannotBeWrittenIsAProblemThatSaysSo() throws Exception {
-    stop();
+  void writesReturnDatabaseUnavailableProblem() throws Exception {
+    stopDatabase();
 
-    unavailable(admin.rest("POST", "/people", PERSON));
-    unavailable(admin.rest("PUT", "/people/away.jane", "{\"disabled\":true}"));
-    unavailable(admin.rest("DELETE", "/people/away.jane", ""));
-    unavailable(admin.rest("POST", "/keys", KEY));
-    unavailable(admin.rest("POST", "/regions", REGION));
-    unavailable(admin.rest("GET", "/events", ""));
-    unavailable(admin.rest("GET", "/audit", ""));
-    unavailable(
+    assertUnavailable(admin.rest("POST", "/people", USER_JSON));
+    assertUnavailable(admin.rest("PUT", "/people/away.jane", "{\"disabled\":true}"));
+    assertUnavailable(admin.rest("DELETE", "/people/away.jane", ""));
+    assertUnavailable(admin.rest("POST", "/keys", KEY_JSON));
+    assertUnavailable(admin.rest("POST", "/regions", REGION_JSON));
+    assertUnavailable(admin.rest("GET", "/events", ""));
+    assertUnavailable(admin.rest("GET", "/audit", ""));
+    assertUnavailable(
         admin.rest(
             "POST", "/clusters/away/pause", "{\"reason\":\"to try what happens without it\"}"));
   }
 
   @Test
-  void aFormThatCannotBeStoredIsShownAgainWithTheReason() throws Exception {
+  void unsavedFormIsRedisplayedWithReason() throws Exception {
     FacesForm form =
-        FacesForm.of(admin.page("/access/people/new").body())
-            .with("form:name", "away.form")
-            .with("form:password", "a long one for somebody")
-            .with("form:grants", "viewer")
-            .pressed("save");
-    stop();
+        FacesForm.parse(admin.page("/access/people/new").body())
+            .withField("form:name", "away.form")
+            .withField("form:password", "a long one for somebody")
+            .withField("form:grants", "viewer")
+            .press("save");
+    stopDatabase();
 
-    HttpResponse<String> answer = admin.browse(form);
+    HttpResponse<String> response = admin.sendAsBrowser(form);
 
-    assertThat(answer.statusCode()).isEqualTo(200);
-    assertThat(answer.body()).containsIgnoringCase("control database");
-    assertThat(answer.body()).contains("away.form");
+    assertThat(response.statusCode()).isEqualTo(200);
+    assertThat(response.body()).containsIgnoringCase("control database");
+    assertThat(response.body()).contains("away.form");
   }
 
   /**
@@ -172,14 +173,14 @@ final class DatabaseAwayIT {
    * standby: those sessions stay, whoever has the address since.
    */
   @Test
-  void sessionsWithAServerThatBecameAStandbyAreGivenUp() throws Exception {
+  void dropsSessionsWhenDatabaseBecomesStandby() throws Exception {
     execute("alter database failover set default_transaction_read_only = on");
     execute("select pg_terminate_backend(pid) from pg_stat_activity where datname = 'failover'");
-    system.await("it to write no more", () -> writes() ? Optional.empty() : Optional.of(""));
+    system.await("it to write no more", () -> canWrite() ? Optional.empty() : Optional.of(""));
 
     execute("alter database failover reset default_transaction_read_only");
 
-    system.await("it to write again", () -> writes() ? Optional.of("") : Optional.empty());
+    system.await("it to write again", () -> canWrite() ? Optional.of("") : Optional.empty());
   }
 
   private void execute(String sql) {
@@ -188,13 +189,13 @@ final class DatabaseAwayIT {
 
   /** Its host is there and does not answer: nobody waits for long. */
   @Test
-  void aSilentOneKeepsNobodyFromTheDashboard() throws Exception {
+  void dashboardWorksWhileDatabaseHangs() throws Exception {
     database.pause();
-    awaitAway();
+    awaitOutage();
 
-    seesTheDashboard(jane);
-    unavailable(admin.rest("POST", "/people", PERSON));
-    unavailable(admin.rest("GET", "/events", ""));
+    assertSeesDashboard(jane);
+    assertUnavailable(admin.rest("POST", "/people", USER_JSON));
+    assertUnavailable(admin.rest("GET", "/events", ""));
   }
 
   /**
@@ -202,51 +203,51 @@ final class DatabaseAwayIT {
    * observers together, for what they share.
    */
   @Test
-  void whoAnswersFromMemoryStaysStarted() throws Exception {
-    stop();
+  void staysLiveWhileServingFromMemory() throws Exception {
+    stopDatabase();
 
     assertThat(jane.get("/health/ready").statusCode()).isEqualTo(UNAVAILABLE);
     assertThat(jane.get("/health/started").statusCode()).isEqualTo(200);
     assertThat(jane.get("/health/live").statusCode()).isEqualTo(200);
   }
 
-  private void stop() throws Exception {
+  private void stopDatabase() throws Exception {
     database.stop(StopMode.FAST);
-    awaitAway();
+    awaitOutage();
   }
 
-  private void awaitAway() throws Exception {
-    system.await("it to be noticed", () -> isAway() ? Optional.of("") : Optional.empty());
+  private void awaitOutage() throws Exception {
+    system.await("it to be noticed", () -> isOutageReported() ? Optional.of("") : Optional.empty());
   }
 
-  private boolean isAway() throws Exception {
+  private boolean isOutageReported() throws Exception {
     return admin.rest("GET", "/status", "").body().contains("\"control_database\"");
   }
 
   /** Whether a person can be made: connections of the pool from before may be tried yet. */
-  private boolean writes() throws Exception {
+  private boolean canWrite() throws Exception {
     try {
-      staff.hire("away.after", "viewer");
+      staff.createWithTemporaryPassword("away.after", "viewer");
       return true;
-    } catch (AssertionError notYet) {
+    } catch (AssertionError failure) {
       return false;
     }
   }
 
-  private static void seesTheDashboard(Browser who) throws Exception {
-    assertThat(who.get("/").body()).contains("away.jane");
-    assertThat(who.get("/api/v1/me").body()).contains("away.jane");
-    assertThat(who.get("/api/v1/clusters/away/status").statusCode()).isEqualTo(200);
+  private static void assertSeesDashboard(Browser browser) throws Exception {
+    assertThat(browser.get("/").body()).contains("away.jane");
+    assertThat(browser.get("/api/v1/me").body()).contains("away.jane");
+    assertThat(browser.get("/api/v1/clusters/away/status").statusCode()).isEqualTo(200);
   }
 
-  private static void unavailable(HttpResponse<String> answer) {
-    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(UNAVAILABLE);
-    assertThat(answer.body()).contains(PROBLEM);
-    assertThat(answer.headers().firstValue("Retry-After")).isPresent();
+  private static void assertUnavailable(HttpResponse<String> response) {
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(UNAVAILABLE);
+    assertThat(response.body()).contains(PROBLEM_TYPE);
+    assertThat(response.headers().firstValue("Retry-After")).isPresent();
   }
 
   /** With the names of what is there. */
-  private static String there(String path) {
+  private static String fillPath(String path) {
     return path.replace("/clusters/{}", "/clusters/away")
         .replace("/nodes/{}", "/nodes/away-1")
         .replace("/regions/{}", "/regions/away-region")

@@ -24,40 +24,40 @@ import org.junit.jupiter.api.Test;
 final class EveryCellIT {
   private static final int UNAUTHENTICATED = 401;
   private static final int FORBIDDEN = 403;
-  private static final String SIGN_IN = "signInPage.enter";
-  private static final String FORGED = "cell.forged";
+  private static final String SIGN_IN_ACTION = "signInPage.enter";
+  private static final String FORGED_NAME = "cell.forged";
 
-  private static final Map<Role, Visitor> people = new EnumMap<>(Role.class);
+  private static final Map<Role, Visitor> usersByRole = new EnumMap<>(Role.class);
   private static Staff staff;
-  private static Visitor nobody;
-  private static Visitor powerless;
+  private static Visitor anonymous;
+  private static Visitor userWithoutRoles;
 
   @BeforeAll
-  static void everyRole() throws Exception {
-    DashboardServer dashboardServer = RunningSystem.get().program().program();
+  static void createUserPerRole() throws Exception {
+    DashboardServer dashboardServer = RunningSystem.get().dashboard().program();
     staff = new Staff(dashboardServer);
-    nobody = Visitor.nobody(dashboardServer.uri());
+    anonymous = Visitor.anonymous(dashboardServer.uri());
     for (Role role : Role.values()) {
-      people.put(role, staff.employ("cell." + role.word(), role.word()));
+      usersByRole.put(role, staff.createUser("cell." + role.word(), role.word()));
     }
-    powerless = staff.employ("cell.none");
+    userWithoutRoles = staff.createUser("cell.none");
   }
 
   @Test
   void restAllowsExactlyTheListedRoles() throws Exception {
     SoftAssertions softly = new SoftAssertions();
-    for (AccessRule row : rows(EntryPointType.REST)) {
-      softly.assertThat(rest(nobody, row)).as(row.name()).isEqualTo(UNAUTHENTICATED);
+    for (AccessRule row : rulesFor(EntryPointType.REST)) {
+      softly.assertThat(restStatus(anonymous, row)).as(row.name()).isEqualTo(UNAUTHENTICATED);
       softly
-          .assertThat(rest(powerless, row) == FORBIDDEN)
+          .assertThat(restStatus(userWithoutRoles, row) == FORBIDDEN)
           .as(row.name() + " without a role")
           .isEqualTo(!row.self());
       for (Role role : Role.values()) {
-        boolean may = row.self() || row.may().contains(role);
+        boolean allowed = row.self() || row.may().contains(role);
         softly
-            .assertThat(rest(person(role), row))
+            .assertThat(restStatus(userWithRole(role), row))
             .as(row.name() + " by " + role)
-            .matches(status -> status != UNAUTHENTICATED && may == (status != FORBIDDEN));
+            .matches(status -> status != UNAUTHENTICATED && allowed == (status != FORBIDDEN));
       }
     }
     softly.assertAll();
@@ -66,19 +66,19 @@ final class EveryCellIT {
   @Test
   void pagesAllowExactlyTheListedRoles() throws Exception {
     SoftAssertions softly = new SoftAssertions();
-    for (AccessRule row : rows(EntryPointType.PAGE)) {
+    for (AccessRule row : rulesFor(EntryPointType.PAGE)) {
       String path = row.name().replace("/**", "/openapi.json").replace("{}", "new");
-      softly.assertThat(nobody.page(path).statusCode()).as(path).isIn(302, UNAUTHENTICATED);
+      softly.assertThat(anonymous.page(path).statusCode()).as(path).isIn(302, UNAUTHENTICATED);
       softly
-          .assertThat(powerless.page(path).statusCode() == FORBIDDEN)
+          .assertThat(userWithoutRoles.page(path).statusCode() == FORBIDDEN)
           .as(path + " without a role")
           .isEqualTo(!row.self());
       for (Role role : Role.values()) {
-        boolean may = row.self() || row.may().contains(role);
+        boolean allowed = row.self() || row.may().contains(role);
         softly
-            .assertThat(person(role).page(path).statusCode())
+            .assertThat(userWithRole(role).page(path).statusCode())
             .as(path + " by " + role)
-            .matches(status -> status != UNAUTHENTICATED && may == (status != FORBIDDEN));
+            .matches(status -> status != UNAUTHENTICATED && allowed == (status != FORBIDDEN));
       }
     }
     softly.assertAll();
@@ -90,46 +90,49 @@ final class EveryCellIT {
    */
   @Test
   void formsRejectUnlistedRoles() throws Exception {
-    Map<String, String> addresses = addresses();
+    Map<String, String> addresses = formPagePaths();
     SoftAssertions softly = new SoftAssertions();
-    for (FormButton button : FormButton.all()) {
-      if (button.action().equals(SIGN_IN)) {
+    for (FormButton button : FormButton.findAll()) {
+      if (button.action().equals(SIGN_IN_ACTION)) {
         continue;
       }
       String page =
-          person(Role.ADMIN).page(Objects.requireNonNull(addresses.get(button.file()))).body();
-      softly.assertThat(button.standsOn(page)).as("an administrator sees " + button).isTrue();
-      FacesForm form = button.pressed(page).with("form:name", FORGED).with("form:grants", "admin");
-      softly.assertThat(nobody.send(form).statusCode()).as(button + " by nobody").isEqualTo(302);
-      for (Visitor other : others(button)) {
-        HttpResponse<String> answer = other.send(form);
-        boolean refused = answer.statusCode() == FORBIDDEN || !button.standsOn(answer.body());
+          userWithRole(Role.ADMIN)
+              .page(Objects.requireNonNull(addresses.get(button.file())))
+              .body();
+      softly.assertThat(button.isOnPage(page)).as("an administrator sees " + button).isTrue();
+      FacesForm form =
+          button.press(page).withField("form:name", FORGED_NAME).withField("form:grants", "admin");
+      softly.assertThat(anonymous.send(form).statusCode()).as(button + " by nobody").isEqualTo(302);
+      for (Visitor other : unauthorizedUsers(button)) {
+        HttpResponse<String> response = other.send(form);
+        boolean refused = response.statusCode() == FORBIDDEN || !button.isOnPage(response.body());
         softly.assertThat(refused).as(button + " by " + other.name()).isTrue();
       }
     }
     softly.assertAll();
-    for (String all : List.of("/inventory", "/people", "/keys")) {
-      assertThat(staff.admin().rest("GET", all, "").body()).doesNotContain(FORGED);
+    for (String listPath : List.of("/inventory", "/people", "/keys")) {
+      assertThat(staff.admin().rest("GET", listPath, "").body()).doesNotContain(FORGED_NAME);
     }
   }
 
   /** Who may not press it. */
-  private static List<Visitor> others(FormButton button) {
+  private static List<Visitor> unauthorizedUsers(FormButton button) {
     AccessRule row =
         PermissionTable.action(button.action())
             .orElseThrow(() -> new AssertionError("The table has no row for " + button));
     return Stream.concat(
-            Stream.of(powerless),
+            Stream.of(userWithoutRoles),
             Stream.of(Role.values())
                 .filter(role -> !row.may().contains(role))
-                .map(EveryCellIT::person))
+                .map(EveryCellIT::userWithRole))
         .filter(_ -> !row.self())
         .toList();
   }
 
   /** Where each page with a form is found, about something that exists. */
-  private static Map<String, String> addresses() throws Exception {
-    String report = reportWithFollowUp();
+  private static Map<String, String> formPagePaths() throws Exception {
+    String report = createReportWithFollowUp();
     String cluster = "/inventory/clusters/catalog";
     return Map.ofEntries(
         Map.entry("account.xhtml", "/account"),
@@ -151,18 +154,18 @@ final class EveryCellIT {
   }
 
   /** Only where there is one it can be said to be done. */
-  private static String reportWithFollowUp() throws Exception {
-    String incident = "/incidents/" + RunningSystem.get().anIncident();
+  private static String createReportWithFollowUp() throws Exception {
+    String incident = "/incidents/" + RunningSystem.get().ensureIncident();
     staff.admin().rest("POST", incident + "/follow-ups", "{\"what\":\"Look again\"}");
     return RunningSystem.get()
         .await(
             "the follow-up",
             () ->
                 Optional.of(incident + "/report")
-                    .filter(page -> read(page).contains("name=\"form:done\"")));
+                    .filter(page -> fetchPage(page).contains("name=\"form:done\"")));
   }
 
-  private static String read(String page) {
+  private static String fetchPage(String page) {
     try {
       return staff.admin().page(page).body();
     } catch (IOException | InterruptedException e) {
@@ -173,15 +176,17 @@ final class EveryCellIT {
   @Test
   void theWebSocketAllowsExactlyTheListedRoles() throws Exception {
     for (Role role : Role.values()) {
-      assertThat(person(role).listen().first().get(20, TimeUnit.SECONDS)).contains("snapshot");
+      assertThat(userWithRole(role).listen().first().get(20, TimeUnit.SECONDS))
+          .contains("snapshot");
     }
-    assertThatThrownBy(powerless::listen).hasMessageContaining("WebSocketHandshakeException");
-    assertThatThrownBy(nobody::listen).hasMessageContaining("WebSocketHandshakeException");
+    assertThatThrownBy(userWithoutRoles::listen)
+        .hasMessageContaining("WebSocketHandshakeException");
+    assertThatThrownBy(anonymous::listen).hasMessageContaining("WebSocketHandshakeException");
   }
 
   @Test
   void aClusterRoleAppliesOnlyToThatCluster() throws Exception {
-    Visitor operator = staff.employ("cell.orders", "operator:orders");
+    Visitor operator = staff.createUser("cell.orders", "operator:orders");
 
     assertThat(status(operator, "POST", "/clusters/orders/pause")).isEqualTo(400);
     assertThat(status(operator, "POST", "/clusters/catalog/pause")).isEqualTo(404);
@@ -191,27 +196,27 @@ final class EveryCellIT {
     assertThat(status(operator, "PUT", "/clusters/orders/policy")).isEqualTo(FORBIDDEN);
     assertThat(status(operator, "POST", "/clusters/orders%2Fx/pause")).isNotEqualTo(200);
     // Whoever declares a server says where secrets are sent.
-    Visitor admin = staff.employ("cell.orders.admin", "admin:orders");
+    Visitor admin = staff.createUser("cell.orders.admin", "admin:orders");
     assertThat(status(admin, "PUT", "/clusters/orders/policy")).isNotEqualTo(FORBIDDEN);
     assertThat(status(admin, "POST", "/clusters/orders/nodes")).isEqualTo(FORBIDDEN);
   }
 
   @Test
   void aTemporaryPasswordMustBeChangedFirst() throws Exception {
-    Visitor fresh = staff.hire("cell.fresh", "admin");
+    Visitor newUser = staff.createWithTemporaryPassword("cell.fresh", "admin");
 
-    assertThat(fresh.rest("GET", "/status", "").body()).contains("password-must-be-changed");
-    assertThat(fresh.page("/").headers().firstValue("Location"))
+    assertThat(newUser.rest("GET", "/status", "").body()).contains("password-must-be-changed");
+    assertThat(newUser.page("/").headers().firstValue("Location"))
         .get()
         .asString()
         .endsWith("/account");
-    assertThat(fresh.rest("GET", "/me", "").body()).contains("\"must_change_password\":true");
-    assertThat(status(staff.employ("cell.fresh", "admin"), "GET", "/status")).isEqualTo(200);
+    assertThat(newUser.rest("GET", "/me", "").body()).contains("\"must_change_password\":true");
+    assertThat(status(staff.createUser("cell.fresh", "admin"), "GET", "/status")).isEqualTo(200);
   }
 
   @Test
   void aUserWhoLosesPermissionsIsDisconnectedWithinFiveSeconds() throws Exception {
-    Visitor viewer = staff.employ("cell.leaves", "viewer");
+    Visitor viewer = staff.createUser("cell.leaves", "viewer");
     Visitor.Listening listening = viewer.listen();
     assertThat(listening.first().get(20, TimeUnit.SECONDS)).contains("snapshot");
 
@@ -223,15 +228,15 @@ final class EveryCellIT {
 
   @Test
   void denialsAreAudited() throws Exception {
-    status(person(Role.VIEWER), "POST", "/clusters/orders/drill");
+    status(userWithRole(Role.VIEWER), "POST", "/clusters/orders/drill");
 
     String events =
         RunningSystem.get()
             .await(
                 "the event",
                 () -> {
-                  String found = staff.events(100);
-                  return found.contains("drill") ? Optional.of(found) : Optional.empty();
+                  String auditLog = staff.events(100);
+                  return auditLog.contains("drill") ? Optional.of(auditLog) : Optional.empty();
                 });
 
     assertThat(events).contains("cell.viewer may not POST /clusters/{name}/drill");
@@ -243,21 +248,21 @@ final class EveryCellIT {
         .contains("is defined in the configuration");
   }
 
-  private static Visitor person(Role role) {
-    return Objects.requireNonNull(people.get(role));
+  private static Visitor userWithRole(Role role) {
+    return Objects.requireNonNull(usersByRole.get(role));
   }
 
-  private static int rest(Visitor who, AccessRule row) throws Exception {
+  private static int restStatus(Visitor visitor, AccessRule row) throws Exception {
     String[] parts = row.name().split(" ", -1);
     String path = parts[1].replace("{}", "no-such");
-    return who.rest(parts[0], path, "{}").statusCode();
+    return visitor.rest(parts[0], path, "{}").statusCode();
   }
 
-  private static int status(Visitor who, String method, String path) throws Exception {
-    return who.rest(method, path, "{}").statusCode();
+  private static int status(Visitor visitor, String method, String path) throws Exception {
+    return visitor.rest(method, path, "{}").statusCode();
   }
 
-  private static Iterable<AccessRule> rows(EntryPointType entryPointType) {
+  private static Iterable<AccessRule> rulesFor(EntryPointType entryPointType) {
     return PermissionTable.all().stream().filter(row -> row.way() == entryPointType).toList();
   }
 }

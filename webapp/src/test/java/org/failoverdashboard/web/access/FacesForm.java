@@ -19,53 +19,54 @@ import org.jsoup.nodes.FormElement;
  * @param fields what stands in it, and what Faces hid there
  */
 record FacesForm(String path, Map<String, String> fields) {
-  static final String NONCE = "primefaces.nonce";
+  static final String NONCE_FIELD = "primefaces.nonce";
   static final String VIEW_STATE = "jakarta.faces.ViewState";
 
   /** A script adds it when the form is sent. */
-  private static final Pattern SENT_NONCE = Pattern.compile("PrimeFaces.csp.init\\('([^']*)'\\)");
+  private static final Pattern NONCE_PATTERN =
+      Pattern.compile("PrimeFaces.csp.init\\('([^']*)'\\)");
 
-  static FacesForm of(String page) {
-    return of(page, "form");
+  static FacesForm parse(String page) {
+    return parse(page, "form");
   }
 
-  static FacesForm of(String page, String id) {
+  static FacesForm parse(String page, String id) {
     FormElement form = Jsoup.parse(page).expectForm("form#" + id);
-    Matcher nonce = SENT_NONCE.matcher(page);
+    Matcher nonce = NONCE_PATTERN.matcher(page);
     if (!nonce.find()) {
       throw new AssertionError("the page has no nonce");
     }
-    Map<String, String> fields = new HashMap<>(Map.of(NONCE, nonce.group(1)));
+    Map<String, String> fields = new HashMap<>(Map.of(NONCE_FIELD, nonce.group(1)));
     for (KeyVal field : form.formData()) {
       fields.put(field.key(), field.value());
     }
     return new FacesForm(form.attr("action"), fields);
   }
 
-  FacesForm with(String field, String value) {
-    Map<String, String> changed = new HashMap<>(fields);
-    changed.put(field, value);
-    return new FacesForm(path, changed);
+  FacesForm withField(String field, String value) {
+    Map<String, String> newFields = new HashMap<>(fields);
+    newFields.put(field, value);
+    return new FacesForm(path, newFields);
   }
 
-  FacesForm without(String field) {
+  FacesForm withoutField(String field) {
     Map<String, String> left = new HashMap<>(fields);
     left.remove(field);
     return new FacesForm(path, left);
   }
 
   /** As it is sent when that button is pressed. */
-  FacesForm pressed(String button) {
-    return with("form:" + button, "");
+  FacesForm press(String button) {
+    return withField("form:" + button, "");
   }
 
-  String encoded() {
+  String encode() {
     return fields.entrySet().stream()
-        .map(field -> encoded(field.getKey()) + "=" + encoded(field.getValue()))
+        .map(field -> encode(field.getKey()) + "=" + encode(field.getValue()))
         .collect(Collectors.joining("&"));
   }
 
-  private static String encoded(String text) {
+  private static String encode(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8);
   }
 }

@@ -16,31 +16,32 @@ import java.util.stream.Stream;
  * @param action what it calls: {@code nodePage.save}
  */
 record FormButton(String file, String name, String action) {
-  private static final Path PAGES = Path.of("src", "main", "webapp");
-  private static final Pattern BUTTON =
+  private static final Path PAGES_DIRECTORY = Path.of("src", "main", "webapp");
+  private static final Pattern BUTTON_PATTERN =
       Pattern.compile("<[hp]:command\\w+ id=\"(\\w+)\"[^>]*\\saction=\"#\\{([^}]*)}\"");
-  private static final Pattern FORM = Pattern.compile("<h:form id=\"(\\w+)\"");
+  private static final Pattern FORM_PATTERN = Pattern.compile("<h:form id=\"(\\w+)\"");
 
   /** All there are, as they are written and whether or not anybody is shown them. */
-  static List<FormButton> all() {
-    try (Stream<Path> files = Files.walk(PAGES)) {
+  static List<FormButton> findAll() {
+    try (Stream<Path> files = Files.walk(PAGES_DIRECTORY)) {
       return files
           .filter(file -> file.toString().endsWith(".xhtml"))
-          .flatMap(FormButton::on)
+          .flatMap(FormButton::findIn)
           .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private static Stream<FormButton> on(Path file) {
+  private static Stream<FormButton> findIn(Path file) {
     String page = read(file);
-    String form = FORM.matcher(page).results().map(found -> found.group(1)).findFirst().orElse("");
-    String name = PAGES.relativize(file).toString();
-    return BUTTON
+    String formId =
+        FORM_PATTERN.matcher(page).results().map(match -> match.group(1)).findFirst().orElse("");
+    String name = PAGES_DIRECTORY.relativize(file).toString();
+    return BUTTON_PATTERN
         .matcher(page)
         .results()
-        .map(found -> new FormButton(name, form + ":" + found.group(1), found.group(2)));
+        .map(match -> new FormButton(name, formId + ":" + match.group(1), match.group(2)));
   }
 
   private static String read(Path file) {
@@ -52,12 +53,12 @@ record FormButton(String file, String name, String action) {
   }
 
   /** The form as it is sent when this is pressed. */
-  FacesForm pressed(String page) {
-    return FacesForm.of(page, name.substring(0, name.indexOf(':'))).with(name, "");
+  FacesForm press(String page) {
+    return FacesForm.parse(page, name.substring(0, name.indexOf(':'))).withField(name, "");
   }
 
   /** Whether a page has it. */
-  boolean standsOn(String page) {
+  boolean isOnPage(String page) {
     return page.contains("name=\"" + name + "\"");
   }
 }

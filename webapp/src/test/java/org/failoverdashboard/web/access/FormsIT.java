@@ -16,31 +16,33 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests unauthorized and incomplete form submissions. */
 final class FormsIT {
   private static final JsonMapper JSON = new JsonMapper();
-  private static final String NODE = "/clusters/catalog/nodes/catalog-us-west-2";
-  private static final String PAGE = "/inventory" + NODE;
+  private static final String NODE_PATH = "/clusters/catalog/nodes/catalog-us-west-2";
+  private static final String PAGE_PATH = "/inventory" + NODE_PATH;
 
-  private final DashboardServer dashboardServer = RunningSystem.get().program().program();
+  private final DashboardServer dashboardServer = RunningSystem.get().dashboard().program();
   private final Staff staff = new Staff(dashboardServer);
   private final Visitor admin = staff.admin();
 
   @Test
   void anUnauthorizedSubmissionHasNoEffect() throws Exception {
     int before = priority();
-    FacesForm form = form().with("form:priority", Integer.toString(before + 7)).pressed("save");
+    FacesForm form =
+        loadForm().withField("form:priority", Integer.toString(before + 7)).press("save");
 
     for (String grant : new String[] {"viewer", "auditor", "operator"}) {
-      HttpResponse<String> refused = staff.employ("form.page", grant).send(form);
-      assertThat(refused.statusCode()).as(grant).isEqualTo(403);
+      HttpResponse<String> response = staff.createUser("form.page", grant).send(form);
+      assertThat(response.statusCode()).as(grant).isEqualTo(403);
       assertThat(priority()).as(grant).isEqualTo(before);
     }
     // Who may see another cluster only does not learn that there is this one.
-    assertThat(staff.employ("form.page", "admin:orders").send(form).statusCode()).isEqualTo(404);
+    assertThat(staff.createUser("form.page", "admin:orders").send(form).statusCode())
+        .isEqualTo(404);
     assertThat(priority()).isEqualTo(before);
     // The page is theirs, and deleting the node; saving it, with another address, is not.
-    HttpResponse<String> refused = staff.employ("form.action", "admin:catalog").send(form);
-    assertThat(refused.statusCode()).isEqualTo(403);
-    assertThat(refused.body()).contains("urn:failover:problem:forbidden");
-    assertThat(refused.headers().firstValue("X-Content-Type-Options")).contains("nosniff");
+    HttpResponse<String> response = staff.createUser("form.action", "admin:catalog").send(form);
+    assertThat(response.statusCode()).isEqualTo(403);
+    assertThat(response.body()).contains("urn:failover:problem:forbidden");
+    assertThat(response.headers().firstValue("X-Content-Type-Options")).contains("nosniff");
     assertThat(priority()).isEqualTo(before);
   }
 
@@ -48,28 +50,28 @@ final class FormsIT {
   void anAuthorizedSubmissionSucceeds() throws Exception {
     int before = priority();
 
-    assertThat(admin.send(form().with("form:priority", "7").pressed("save")).statusCode())
+    assertThat(admin.send(loadForm().withField("form:priority", "7").press("save")).statusCode())
         .isEqualTo(302);
     assertThat(priority()).isEqualTo(7);
 
-    admin.send(form().with("form:priority", Integer.toString(before)).pressed("save"));
+    admin.send(loadForm().withField("form:priority", Integer.toString(before)).press("save"));
     assertThat(priority()).isEqualTo(before);
   }
 
   @Test
   void clusterAdminCannotDeclareServers() throws Exception {
     String before = admin.rest("GET", "/clusters/catalog", "").body();
-    Visitor clusterAdmin = staff.employ("form.action", "admin:catalog");
+    Visitor clusterAdmin = staff.createUser("form.action", "admin:catalog");
     for (String path : new String[] {"clients?edit=pooler", "clients?edit=dns", "standby"}) {
       FacesForm form =
-          FacesForm.of(admin.page("/inventory/clusters/catalog/" + path).body())
-              .with("form:host", "127.0.0.1")
-              .with("form:port", Integer.toString(PortAllocator.shared().next()))
-              .with("form:user", "app")
-              .with("form:password", "app")
-              .with("form:databases", "app")
-              .pressed("save")
-              .pressed("add");
+          FacesForm.parse(admin.page("/inventory/clusters/catalog/" + path).body())
+              .withField("form:host", "127.0.0.1")
+              .withField("form:port", Integer.toString(PortAllocator.shared().next()))
+              .withField("form:user", "app")
+              .withField("form:password", "app")
+              .withField("form:databases", "app")
+              .press("save")
+              .press("add");
       assertThat(clusterAdmin.send(form).body()).as(path).contains("Only an admin of the whole");
     }
     assertThat(admin.rest("GET", "/clusters/catalog", "").body()).isEqualTo(before);
@@ -77,59 +79,63 @@ final class FormsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "bm9uc2Vuc2U=", "%%%"})
-  void aFormWithoutANonceIsRefusedAndNothingIsDone(String nonce) throws Exception {
+  void formWithoutNonceIsRejectedWithoutEffect(String nonce) throws Exception {
     int before = priority();
-    FacesForm form = form().with("form:priority", "9").pressed("save");
+    FacesForm form = loadForm().withField("form:priority", "9").press("save");
 
-    HttpResponse<String> refused =
+    HttpResponse<String> response =
         admin.send(
-            nonce.isEmpty() ? form.without(FacesForm.NONCE) : form.with(FacesForm.NONCE, nonce));
+            nonce.isEmpty()
+                ? form.withoutField(FacesForm.NONCE_FIELD)
+                : form.withField(FacesForm.NONCE_FIELD, nonce));
 
-    assertThat(refused.statusCode()).as(refused.body()).isEqualTo(400);
-    assertThat(refused.body()).contains("urn:failover:problem:not-our-form");
-    assertThat(refused.headers().firstValue("X-Content-Type-Options")).contains("nosniff");
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(400);
+    assertThat(response.body()).contains("urn:failover:problem:not-our-form");
+    assertThat(response.headers().firstValue("X-Content-Type-Options")).contains("nosniff");
     assertThat(priority()).isEqualTo(before);
   }
 
   @Test
   void aRejectedSubmissionShowsAnErrorPage() throws Exception {
-    FacesForm form = form().with("form:priority", "9").pressed("save");
+    FacesForm form = loadForm().withField("form:priority", "9").press("save");
 
-    HttpResponse<String> refused = admin.browse(form.without(FacesForm.NONCE));
+    HttpResponse<String> response = admin.sendAsBrowser(form.withoutField(FacesForm.NONCE_FIELD));
 
-    assertThat(refused.statusCode()).isEqualTo(400);
-    assertThat(refused.headers().firstValue("Content-Type").orElse("")).startsWith("text/html");
-    assertThat(refused.body())
-        .contains("Invalid form submission", "Nothing was changed", "href=\"" + PAGE + "\"");
+    assertThat(response.statusCode()).isEqualTo(400);
+    assertThat(response.headers().firstValue("Content-Type").orElse("")).startsWith("text/html");
+    assertThat(response.body())
+        .contains("Invalid form submission", "Nothing was changed", "href=\"" + PAGE_PATH + "\"");
   }
 
   @Test
   void aSubmissionWithAnExpiredTokenRedirectsToSignIn() throws Exception {
-    FacesForm form = form().with("form:priority", "9").pressed("save");
+    FacesForm form = loadForm().withField("form:priority", "9").press("save");
 
-    HttpResponse<String> asked = Visitor.nobody(dashboardServer.uri()).browse(form);
+    HttpResponse<String> response = Visitor.anonymous(dashboardServer.uri()).sendAsBrowser(form);
 
-    assertThat(asked.statusCode()).isEqualTo(302);
-    assertThat(asked.headers().firstValue("Location").orElse(""))
-        .endsWith("/login.xhtml?next=" + URLEncoder.encode(PAGE, StandardCharsets.UTF_8));
+    assertThat(response.statusCode()).isEqualTo(302);
+    assertThat(response.headers().firstValue("Location").orElse(""))
+        .endsWith("/login.xhtml?next=" + URLEncoder.encode(PAGE_PATH, StandardCharsets.UTF_8));
   }
 
   @Test
   void signInRejectsAMissingNonceOrForgedViewState() throws Exception {
-    Visitor nobody = Visitor.nobody(dashboardServer.uri());
-    FacesForm login = FacesForm.of(nobody.page("/login.xhtml").body()).pressed("enter");
-    assertThat(nobody.send(login.without(FacesForm.NONCE)).statusCode()).isEqualTo(400);
-    assertThat(nobody.page("/login.xhtml?jakarta.faces.ViewState=x").statusCode()).isEqualTo(400);
+    Visitor anonymous = Visitor.anonymous(dashboardServer.uri());
+    FacesForm login = FacesForm.parse(anonymous.page("/login.xhtml").body()).press("enter");
+    assertThat(anonymous.send(login.withoutField(FacesForm.NONCE_FIELD)).statusCode())
+        .isEqualTo(400);
+    assertThat(anonymous.page("/login.xhtml?jakarta.faces.ViewState=x").statusCode())
+        .isEqualTo(400);
 
-    FacesForm forged = form().with(FacesForm.VIEW_STATE, "bm9uc2Vuc2U=").pressed("save");
-    assertThat(admin.send(forged).statusCode()).isEqualTo(400);
+    FacesForm forgedForm = loadForm().withField(FacesForm.VIEW_STATE, "bm9uc2Vuc2U=").press("save");
+    assertThat(admin.send(forgedForm).statusCode()).isEqualTo(400);
   }
 
-  private FacesForm form() throws Exception {
-    return FacesForm.of(admin.page(PAGE).body()).without("form:check");
+  private FacesForm loadForm() throws Exception {
+    return FacesForm.parse(admin.page(PAGE_PATH).body()).withoutField("form:check");
   }
 
   private int priority() throws Exception {
-    return JSON.readTree(admin.rest("GET", NODE, "").body()).path("priority").asInt();
+    return JSON.readTree(admin.rest("GET", NODE_PATH, "").body()).path("priority").asInt();
   }
 }

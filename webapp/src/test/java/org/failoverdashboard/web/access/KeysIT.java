@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Test;
 final class KeysIT {
   private static final JsonMapper JSON = new JsonMapper();
 
-  private final DashboardServer dashboardServer = RunningSystem.get().program().program();
+  private final DashboardServer dashboardServer = RunningSystem.get().dashboard().program();
   private final Visitor admin = new Staff(dashboardServer).admin();
   private String id = "";
   private String secret = "";
 
   @BeforeEach
-  void make() throws Exception {
-    JsonNode made =
+  void createKey() throws Exception {
+    JsonNode createdKey =
         JSON.readTree(
             admin
                 .rest(
@@ -32,19 +32,19 @@ final class KeysIT {
                     "{\"name\":\"pipeline\",\"grants\":[\"viewer\",\"operator:orders\"],"
                         + "\"expires_in_days\":1}")
                 .body());
-    id = made.path("key").path("id").asText();
-    secret = made.path("secret").asText();
+    id = createdKey.path("key").path("id").asText();
+    secret = createdKey.path("secret").asText();
     assertThat(secret).startsWith("fdk_");
   }
 
   @AfterEach
-  void end() throws Exception {
+  void deleteKey() throws Exception {
     admin.rest("DELETE", "/keys/" + id, "");
   }
 
   @Test
-  void aProgramDoesWhatItsKeyMayAndNothingElse() throws Exception {
-    Visitor pipeline = by(secret);
+  void apiKeyHasOnlyItsGrantedPermissions() throws Exception {
+    Visitor pipeline = visitorWithKey(secret);
 
     assertThat(pipeline.rest("GET", "/me", "").body())
         .contains("\"kind\":\"key\"", "\"name\":\"pipeline\"");
@@ -56,36 +56,37 @@ final class KeysIT {
   }
 
   @Test
-  void onlyTheBeginningOfASecretIsEverShownAgain() throws Exception {
-    String listed = admin.rest("GET", "/keys", "").body();
+  void listShowsOnlyTheSecretPrefix() throws Exception {
+    String keyList = admin.rest("GET", "/keys", "").body();
     String events = admin.rest("GET", "/events?stream=access&limit=200", "").body();
 
-    assertThat(listed).contains(secret.substring(0, secret.indexOf('.'))).doesNotContain(secret);
+    assertThat(keyList).contains(secret.substring(0, secret.indexOf('.'))).doesNotContain(secret);
     assertThat(events).doesNotContain(secret);
-    assertThat(listed).doesNotContain("hash");
+    assertThat(keyList).doesNotContain("hash");
   }
 
   @Test
-  void anotherSecretReplacesTheFirst() throws Exception {
-    HttpResponse<String> rotated =
+  void rotationReplacesTheSecret() throws Exception {
+    HttpResponse<String> rotation =
         admin.rest("POST", "/keys/" + id + "/rotate", "{\"overlap_minutes\":10}");
-    String second = JSON.readTree(rotated.body()).path("secret").asText();
-    assertThat(status(by(secret), "GET", "/me")).isEqualTo(200);
-    assertThat(status(by(second), "GET", "/me")).isEqualTo(200);
+    String second = JSON.readTree(rotation.body()).path("secret").asText();
+    assertThat(status(visitorWithKey(secret), "GET", "/me")).isEqualTo(200);
+    assertThat(status(visitorWithKey(second), "GET", "/me")).isEqualTo(200);
 
     admin.rest("POST", "/keys/" + id + "/rotate", "{}");
 
-    assertThat(status(by(secret), "GET", "/me")).isEqualTo(401);
-    assertThat(status(by(second), "GET", "/me")).isEqualTo(401);
+    assertThat(status(visitorWithKey(secret), "GET", "/me")).isEqualTo(401);
+    assertThat(status(visitorWithKey(second), "GET", "/me")).isEqualTo(401);
   }
 
   @Test
-  void aWebSocketEndsWithTheSecretThatOpenedIt() throws Exception {
-    Visitor.Listening listening = by(secret).listen();
+  void webSocketClosesWhenItsSecretIsRevoked() throws Exception {
+    Visitor.Listening listening = visitorWithKey(secret).listen();
     assertThat(listening.first().get(20, TimeUnit.SECONDS)).contains("snapshot");
-    HttpResponse<String> rotated =
+    HttpResponse<String> rotation =
         admin.rest("POST", "/keys/" + id + "/rotate", "{\"overlap_minutes\":10}");
-    Visitor.Listening second = by(JSON.readTree(rotated.body()).path("secret").asText()).listen();
+    Visitor.Listening second =
+        visitorWithKey(JSON.readTree(rotation.body()).path("secret").asText()).listen();
     assertThat(second.first().get(20, TimeUnit.SECONDS)).contains("snapshot");
 
     admin.rest("POST", "/keys/" + id + "/rotate", "{\"overlap_minutes\":10}");
@@ -95,31 +96,31 @@ final class KeysIT {
   }
 
   @Test
-  void whatWasEndedCountsNoMore() throws Exception {
+  void revokedKeyIsRejected() throws Exception {
     assertThat(admin.rest("DELETE", "/keys/" + id, "").statusCode()).isEqualTo(204);
 
-    assertThat(status(by(secret), "GET", "/me")).isEqualTo(401);
+    assertThat(status(visitorWithKey(secret), "GET", "/me")).isEqualTo(401);
     assertThat(admin.rest("DELETE", "/keys/" + id, "").statusCode()).isEqualTo(404);
   }
 
   @Test
-  void whatIsWrongWithAKeyIsSaidAtOnce() throws Exception {
-    HttpResponse<String> refused =
+  void reportsAllKeyValidationErrors() throws Exception {
+    HttpResponse<String> response =
         admin.rest(
             "POST",
             "/keys",
             "{\"name\":\"Not One\",\"grants\":[\"boss\"],\"expires_in_days\":1000}");
 
-    assertThat(refused.statusCode()).isEqualTo(400);
-    assertThat(refused.body()).contains("\"name\"", "\"grants[0]\"", "\"expires_in_days\"");
+    assertThat(response.statusCode()).isEqualTo(400);
+    assertThat(response.body()).contains("\"name\"", "\"grants[0]\"", "\"expires_in_days\"");
     assertThat(status(admin, "DELETE", "/keys/nonsense")).isEqualTo(400);
   }
 
-  private Visitor by(String key) {
+  private Visitor visitorWithKey(String key) {
     return new Visitor("key", dashboardServer.uri(), "Bearer " + key);
   }
 
-  private static int status(Visitor who, String method, String path) throws Exception {
-    return who.rest(method, path, "{}").statusCode();
+  private static int status(Visitor visitor, String method, String path) throws Exception {
+    return visitor.rest(method, path, "{}").statusCode();
   }
 }

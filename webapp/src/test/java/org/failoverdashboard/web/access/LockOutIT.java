@@ -18,56 +18,59 @@ final class LockOutIT {
   private static final int GUESSES = 12;
   private static final JsonMapper JSON = new JsonMapper();
 
-  private final DashboardServer dashboardServer = RunningSystem.get().program().program();
+  private final DashboardServer dashboardServer = RunningSystem.get().dashboard().program();
   private final Staff staff = new Staff(dashboardServer);
 
   @Test
-  void whoGuessesWaitsLongerAndLongerWhetherOrNotTheNameIsSomebodys() throws Exception {
-    Visitor known = staff.employ("guessed.one", "viewer");
-    assertThat(known.rest("GET", "/me", "").statusCode()).isEqualTo(200);
+  void lockoutGrowsForKnownAndUnknownNames() throws Exception {
+    Visitor existingUser = staff.createUser("guessed.one", "viewer");
+    assertThat(existingUser.rest("GET", "/me", "").statusCode()).isEqualTo(200);
 
-    assertThat(guess("guessed.one")).startsWith(401).contains(429);
-    HttpResponse<String> refused = known.rest("GET", "/me", "");
-    assertThat(refused.statusCode()).isEqualTo(429);
-    assertThat(refused.headers().firstValueAsLong("Retry-After")).isPresent();
-    assertThat(refused.body()).contains("too-many-requests");
-    assertThat(guess("guessed.nobody")).startsWith(401).contains(429);
+    assertThat(guessPasswords("guessed.one")).startsWith(401).contains(429);
+    HttpResponse<String> response = existingUser.rest("GET", "/me", "");
+    assertThat(response.statusCode()).isEqualTo(429);
+    assertThat(response.headers().firstValueAsLong("Retry-After")).isPresent();
+    assertThat(response.body()).contains("too-many-requests");
+    assertThat(guessPasswords("guessed.nobody")).startsWith(401).contains(429);
     assertThat(staff.admin().rest("GET", "/me", "").statusCode()).isEqualTo(200);
   }
 
   @Test
-  void whoTookOverASessionGuessesThePasswordNoFaster() throws Exception {
-    Visitor thief = staff.employ("guessed.session", "viewer").signedIn(Staff.OWN);
+  void passwordChangeAttemptsAreThrottled() throws Exception {
+    Visitor thief = staff.createUser("guessed.session", "viewer").signIn(Staff.PASSWORD);
 
-    List<Integer> answers = new ArrayList<>();
+    List<Integer> statuses = new ArrayList<>();
     for (int i = 0; i < GUESSES; i++) {
-      answers.add(changed(thief, "wrong " + i).statusCode());
+      statuses.add(changePassword(thief, "wrong " + i).statusCode());
     }
 
-    assertThat(answers).startsWith(400).contains(429);
-    HttpResponse<String> refused = changed(thief, Staff.OWN);
-    assertThat(refused.statusCode()).isEqualTo(429);
-    assertThat(refused.headers().firstValueAsLong("Retry-After")).isPresent();
-    assertThat(refused.body()).contains("too-many-requests");
+    assertThat(statuses).startsWith(400).contains(429);
+    HttpResponse<String> response = changePassword(thief, Staff.PASSWORD);
+    assertThat(response.statusCode()).isEqualTo(429);
+    assertThat(response.headers().firstValueAsLong("Retry-After")).isPresent();
+    assertThat(response.body()).contains("too-many-requests");
     assertThat(thief.rest("GET", "/me", "").statusCode()).isEqualTo(200);
-    assertThat(remembered("guessed.session")).contains("\"type\":\"access.password.wrong\"");
+    assertThat(awaitWrongPasswordEvents("guessed.session"))
+        .contains("\"type\":\"access.password.wrong\"");
   }
 
-  private static HttpResponse<String> changed(Visitor who, String old) throws Exception {
-    return who.rest(
+  private static HttpResponse<String> changePassword(Visitor visitor, String oldPassword)
+      throws Exception {
+    return visitor.rest(
         "POST",
         "/me/password",
-        "{\"old_password\":\"%s\",\"password\":\"chosen by somebody else 3\"}".formatted(old));
+        "{\"old_password\":\"%s\",\"password\":\"chosen by somebody else 3\"}"
+            .formatted(oldPassword));
   }
 
   @Test
-  void aWrongPasswordOfSomebodyIsRememberedWithNameAndAddress() throws Exception {
-    staff.employ("guessed.once", "viewer");
-    Visitor guesser = Visitor.of("guessed.once", "wrong", dashboardServer.uri());
+  void wrongPasswordIsAuditedWithNameAndAddress() throws Exception {
+    staff.createUser("guessed.once", "viewer");
+    Visitor guesser = Visitor.withPassword("guessed.once", "wrong", dashboardServer.uri());
 
     assertThat(guesser.rest("GET", "/me", "").body()).contains("Wrong name or password");
 
-    assertThat(remembered("guessed.once"))
+    assertThat(awaitWrongPasswordEvents("guessed.once"))
         .contains(
             "\"type\":\"access.password.wrong\"",
             "Wrong name or password from 127.0.0.1",
@@ -75,19 +78,19 @@ final class LockOutIT {
   }
 
   /** What is told of wrong passwords of that name; waits until there is something. */
-  private String remembered(String name) {
+  private String awaitWrongPasswordEvents(String name) {
     return RunningSystem.get()
         .await(
             "the event",
             () -> {
-              List<String> told = new ArrayList<>();
+              List<String> messages = new ArrayList<>();
               for (JsonNode event : events().path("items")) {
-                boolean wrong = event.path("type").asText().equals("access.password.wrong");
-                if (wrong && event.path("actor").path("name").asText().equals(name)) {
-                  told.add(event.toString());
+                boolean wrongPassword = event.path("type").asText().equals("access.password.wrong");
+                if (wrongPassword && event.path("actor").path("name").asText().equals(name)) {
+                  messages.add(event.toString());
                 }
               }
-              return told.isEmpty() ? Optional.empty() : Optional.of(told.getFirst());
+              return messages.isEmpty() ? Optional.empty() : Optional.of(messages.getFirst());
             });
   }
 
@@ -100,8 +103,8 @@ final class LockOutIT {
   }
 
   @Test
-  void aWrongPasswordIsRememberedWithoutANameThatNobodyHas() throws Exception {
-    guess("my secret typed into the wrong field");
+  void wrongPasswordAuditOmitsUnknownName() throws Exception {
+    guessPasswords("my secret typed into the wrong field");
 
     String events = staff.admin().rest("GET", "/events?stream=access&limit=200", "").body();
 
@@ -109,12 +112,12 @@ final class LockOutIT {
   }
 
   /** What was answered to each guess, as fast as they can be sent. */
-  private List<Integer> guess(String name) throws Exception {
-    List<Integer> answers = new ArrayList<>();
+  private List<Integer> guessPasswords(String name) throws Exception {
+    List<Integer> statuses = new ArrayList<>();
     for (int i = 0; i < GUESSES; i++) {
-      Visitor guessing = Visitor.of(name, "wrong " + i, dashboardServer.uri());
-      answers.add(guessing.rest("GET", "/me", "").statusCode());
+      Visitor guesser = Visitor.withPassword(name, "wrong " + i, dashboardServer.uri());
+      statuses.add(guesser.rest("GET", "/me", "").statusCode());
     }
-    return answers;
+    return statuses;
   }
 }

@@ -22,118 +22,122 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("slow")
 final class MicroProfileJwtIT {
   private static final JsonMapper JSON = new JsonMapper();
-  private static final String SEEN = "seen";
-  private static final String OPERATED = "operated";
+  private static final String VIEWER_PATH = "seen";
+  private static final String OPERATOR_PATH = "operated";
 
   private final RunningSystem system = RunningSystem.get();
-  private final DashboardServer dashboardServer = system.program().program();
+  private final DashboardServer dashboardServer = system.dashboard().program();
   private final Staff staff = new Staff(dashboardServer);
   private final OtherServer other;
 
   MicroProfileJwtIT() throws IOException {
-    other = OtherServer.start(system, keys());
+    other = OtherServer.start(system, jwksUri());
   }
 
   @AfterAll
-  void end() {
+  void stopServer() {
     other.close();
   }
 
   @Test
-  void whoHasTheRoleIsLetInUnderTheirNameAndWhoHasNotIsRefused() throws Exception {
-    String viewer = token("jwt.vera", "viewer");
-    String operator = token("jwt.olaf", "operator:orders");
+  void otherServerAuthorizesByTokenRole() throws Exception {
+    String viewerToken = createUserToken("jwt.vera", "viewer");
+    String operatorToken = createUserToken("jwt.olaf", "operator:orders");
 
-    var seen = other.get(OtherServer.OURS, SEEN, viewer);
-    assertThat(seen.statusCode()).as(seen.body()).isEqualTo(200);
-    assertThat(seen.body()).startsWith("jwt.vera by ").doesNotContain("null");
-    assertThat(status(OPERATED, viewer)).isEqualTo(403);
+    var response = other.get(OtherServer.SAME_AUDIENCE_APP, VIEWER_PATH, viewerToken);
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    assertThat(response.body()).startsWith("jwt.vera by ").doesNotContain("null");
+    assertThat(status(OPERATOR_PATH, viewerToken)).isEqualTo(403);
 
-    assertThat(other.get(OtherServer.OURS, OPERATED, operator).body())
+    assertThat(other.get(OtherServer.SAME_AUDIENCE_APP, OPERATOR_PATH, operatorToken).body())
         .isEqualTo("jwt.olaf in [operator:orders]");
-    assertThat(status(SEEN, operator)).isEqualTo(403);
-    assertThat(status(SEEN, "")).isEqualTo(401);
+    assertThat(status(VIEWER_PATH, operatorToken)).isEqualTo(403);
+    assertThat(status(VIEWER_PATH, "")).isEqualTo(401);
   }
 
   @Test
-  void whoHasToChangeThePasswordFirstHasNoRoleElsewhereEither() throws Exception {
-    staff.hire("jwt.nina", "viewer");
+  void temporaryPasswordTokenHasNoRoles() throws Exception {
+    staff.createWithTemporaryPassword("jwt.nina", "viewer");
 
-    assertThat(status(SEEN, signedIn("jwt.nina", Staff.GIVEN))).isEqualTo(403);
+    assertThat(status(VIEWER_PATH, signInForToken("jwt.nina", Staff.TEMPORARY_PASSWORD)))
+        .isEqualTo(403);
   }
 
   @Test
-  void aTokenThatWasChangedIsRefused() throws Exception {
-    String token = token("jwt.vera", "viewer");
-    assertThat(status(SEEN, token)).isEqualTo(200);
+  void rejectsTamperedToken() throws Exception {
+    String token = createUserToken("jwt.vera", "viewer");
+    assertThat(status(VIEWER_PATH, token)).isEqualTo(200);
 
-    assertThat(status(OPERATED, promoted(token))).isEqualTo(401);
+    assertThat(status(OPERATOR_PATH, withForgedRole(token))).isEqualTo(401);
   }
 
   /** First at who must refuse it: Liberty remembers a token that any application verified. */
   @Test
-  void aTokenIsRefusedWhereAnotherAudienceIsWanted() throws Exception {
-    String token = token("jwt.vera", "viewer");
+  void rejectsTokenForAnotherAudience() throws Exception {
+    String token = createUserToken("jwt.vera", "viewer");
 
-    assertThat(other.get(OtherServer.THEIRS, SEEN, token).statusCode()).isEqualTo(401);
-    assertThat(status(SEEN, token)).isEqualTo(200);
+    assertThat(other.get(OtherServer.OTHER_AUDIENCE_APP, VIEWER_PATH, token).statusCode())
+        .isEqualTo(401);
+    assertThat(status(VIEWER_PATH, token)).isEqualTo(200);
   }
 
   @Test
-  void aKeyThatCameLaterIsFetched() throws Exception {
-    String before = token("jwt.vera", "viewer");
-    assertThat(status(SEEN, before)).isEqualTo(200);
+  void fetchesRotatedSigningKey() throws Exception {
+    String before = createUserToken("jwt.vera", "viewer");
+    assertThat(status(VIEWER_PATH, before)).isEqualTo(200);
 
-    rotate();
+    rotateKey();
     String after =
-        system.await("a token of the next key", () -> signedByAnother("jwt.vera", before));
+        system.await("a token of the next key", () -> tokenFromNewKey("jwt.vera", before));
 
-    assertThat(status(SEEN, after)).isEqualTo(200);
-    assertThat(status(SEEN, before)).isEqualTo(200);
+    assertThat(status(VIEWER_PATH, after)).isEqualTo(200);
+    assertThat(status(VIEWER_PATH, before)).isEqualTo(200);
   }
 
   private int status(String path, String token) throws IOException {
-    return other.get(OtherServer.OURS, path, token).statusCode();
+    return other.get(OtherServer.SAME_AUDIENCE_APP, path, token).statusCode();
   }
 
-  private String token(String name, String grant) throws IOException, InterruptedException {
-    staff.employ(name, grant);
-    return signedIn(name, Staff.OWN);
+  private String createUserToken(String name, String grant)
+      throws IOException, InterruptedException {
+    staff.createUser(name, grant);
+    return signInForToken(name, Staff.PASSWORD);
   }
 
-  private String signedIn(String name, String password) throws IOException, InterruptedException {
+  private String signInForToken(String name, String password)
+      throws IOException, InterruptedException {
     Browser browser = new Browser(dashboardServer.uri());
     browser.signIn(name, password);
     assertThat(browser.isSignedIn()).isTrue();
-    return browser.cookie(Browser.ACCESS);
+    return browser.cookie(Browser.ACCESS_COOKIE);
   }
 
   /** That token with the role that its owner would like to have. */
-  private static String promoted(String token) throws IOException {
+  private static String withForgedRole(String token) throws IOException {
     String[] parts = token.split("\\.");
     ObjectNode claims = (ObjectNode) JSON.readTree(Base64.getUrlDecoder().decode(parts[1]));
     claims.putArray("groups").add("operator:orders");
-    String changed =
+    String forgedPayload =
         Base64.getUrlEncoder().withoutPadding().encodeToString(JSON.writeValueAsBytes(claims));
-    return parts[0] + "." + changed + "." + parts[2];
+    return parts[0] + "." + forgedPayload + "." + parts[2];
   }
 
   /** As if a day had passed: the next key is made, published, and signs. */
-  private void rotate() throws Exception {
-    String before = published();
-    control(
+  private void rotateKey() throws Exception {
+    String before = fetchJwks();
+    updateOneRow(
         """
         update signing_key set signs_from = signs_from - interval '2 days'
          where signs_from = (select max(signs_from) from signing_key)\
         """);
-    system.await("the next key", () -> Optional.of(published()).filter(now -> !now.equals(before)));
-    control(
+    system.await("the next key", () -> Optional.of(fetchJwks()).filter(now -> !now.equals(before)));
+    updateOneRow(
         "update signing_key set signs_from = now() - interval '1 second' where signs_from > now()");
   }
 
-  private Optional<String> signedByAnother(String name, String before)
+  private Optional<String> tokenFromNewKey(String name, String before)
       throws IOException, InterruptedException {
-    return Optional.of(signedIn(name, Staff.OWN))
+    return Optional.of(signInForToken(name, Staff.PASSWORD))
         .filter(token -> !header(token).equals(header(before)));
   }
 
@@ -141,15 +145,15 @@ final class MicroProfileJwtIT {
     return token.substring(0, token.indexOf('.'));
   }
 
-  private String published() throws IOException, InterruptedException {
-    return new Browser(dashboardServer.uri()).get(keys().getPath()).body();
+  private String fetchJwks() throws IOException, InterruptedException {
+    return new Browser(dashboardServer.uri()).get(jwksUri().getPath()).body();
   }
 
-  private URI keys() {
+  private URI jwksUri() {
     return dashboardServer.uri().resolve("/.well-known/jwks.json");
   }
 
-  private void control(String change) {
-    assertThat(Programs.control(dashboardServer).update(change)).isEqualTo(1);
+  private void updateOneRow(String sql) {
+    assertThat(Programs.controlDatabase(dashboardServer).update(sql)).isEqualTo(1);
   }
 }

@@ -23,11 +23,11 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class OneClusterIT {
   /** Names of the other cluster, of its nodes, of where they stand, and what was said of it. */
-  private static final String[] OTHERS = {
+  private static final String[] HIDDEN_TEXTS = {
     "catalog", "eu-west-1", "us-west-2", "Nobody else is to read this"
   };
 
-  private static final String WHY = "{\"reason\":\"Nobody else is to read this\"}";
+  private static final String REASON_JSON = "{\"reason\":\"Nobody else is to read this\"}";
   private static final Pattern ID = Pattern.compile("\"id\":\"([0-9a-f-]{36})\"");
 
   private static Visitor admin;
@@ -35,65 +35,65 @@ final class OneClusterIT {
   private static Visitor auditor;
   private static Visitor operator;
   private static Visitor.Listening listening;
-  private static Visitor.Listening listeningToAll;
+  private static Visitor.Listening adminSocket;
   private static String operation;
   private static String incident;
 
   @BeforeAll
-  static void muchHappensToAnotherCluster() throws Exception {
-    Staff staff = new Staff(RunningSystem.get().program().program());
+  static void generateEventsOnOtherCluster() throws Exception {
+    Staff staff = new Staff(RunningSystem.get().dashboard().program());
     admin = staff.admin();
-    viewer = staff.employ("part.viewer", "viewer:orders");
-    auditor = staff.employ("part.auditor", "auditor:orders");
-    operator = staff.employ("part.operator", "operator:orders");
+    viewer = staff.createUser("part.viewer", "viewer:orders");
+    auditor = staff.createUser("part.auditor", "auditor:orders");
+    operator = staff.createUser("part.operator", "operator:orders");
     listening = viewer.listen();
-    listeningToAll = admin.listen();
+    adminSocket = admin.listen();
     assertThat(listening.first().get(20, TimeUnit.SECONDS)).contains("snapshot", "orders");
-    for (String what : List.of("pause", "resume")) {
-      assertThat(post("/clusters/catalog/" + what, WHY)).isBetween(200, 204);
-      assertThat(post("/clusters/orders/" + what, "{\"reason\":\"Seen by all\"}"))
+    for (String action : List.of("pause", "resume")) {
+      assertThat(post("/clusters/catalog/" + action, REASON_JSON)).isBetween(200, 204);
+      assertThat(post("/clusters/orders/" + action, "{\"reason\":\"Seen by all\"}"))
           .isBetween(200, 204);
     }
-    operation = id(admin.rest("POST", "/clusters/catalog/switchover", WHY).body());
+    operation = extractId(admin.rest("POST", "/clusters/catalog/switchover", REASON_JSON).body());
     RunningSystem.get()
-        .until(
+        .awaitCondition(
             "the switchover",
             () ->
                 admin.rest("GET", "/operations/" + operation, "").body().contains("\"COMPLETED\""));
     RunningSystem.get()
-        .until(
+        .awaitCondition(
             "the end of the incident",
             () -> admin.rest("GET", "/incidents?limit=1", "").body().contains("\"RESOLVED\""));
-    incident = id(admin.rest("GET", "/incidents?limit=1", "").body());
+    incident = extractId(admin.rest("GET", "/incidents?limit=1", "").body());
   }
 
   @Test
-  void allThatRestAnswersWithIsOfThatCluster() throws Exception {
+  void restResponsesContainOnlyTheGrantedCluster() throws Exception {
     SoftAssertions softly = new SoftAssertions();
-    for (AccessRule row : parts(EntryPointType.REST)) {
+    for (AccessRule row : filteredRules(EntryPointType.REST)) {
       String path = row.name().substring("GET ".length());
-      var answer = who(row).rest("GET", path, "");
+      var response = visitorFor(row).rest("GET", path, "");
 
-      softly.assertThat(answer.statusCode()).as(row.name()).isEqualTo(200);
-      softly.assertThat(answer.body()).as(row.name()).doesNotContain(OTHERS);
+      softly.assertThat(response.statusCode()).as(row.name()).isEqualTo(200);
+      softly.assertThat(response.body()).as(row.name()).doesNotContain(HIDDEN_TEXTS);
     }
     softly.assertAll();
     assertThat(viewer.rest("GET", "/clusters", "").body()).contains("orders");
     assertThat(viewer.rest("GET", "/regions", "").body()).contains("eu-central-1");
     assertThat(viewer.rest("GET", "/events", "").body()).contains("Seen by all");
     assertThat(auditor.rest("GET", "/audit", "").body()).contains("Seen by all");
-    Visitor both =
-        new Staff(RunningSystem.get().program().program())
-            .employ("part.both", "auditor:orders", "viewer:catalog");
-    assertThat(both.rest("GET", "/audit", "").body())
+    Visitor twoClusterUser =
+        new Staff(RunningSystem.get().dashboard().program())
+            .createUser("part.both", "auditor:orders", "viewer:catalog");
+    assertThat(twoClusterUser.rest("GET", "/audit", "").body())
         .contains("Seen by all")
-        .doesNotContain(OTHERS);
+        .doesNotContain(HIDDEN_TEXTS);
     assertThat(viewer.rest("GET", "/status?as_of=" + RunningSystem.get().time().now(), "").body())
-        .doesNotContain(OTHERS);
+        .doesNotContain(HIDDEN_TEXTS);
   }
 
   @Test
-  void whatIsOfAnotherIsNotThere() throws Exception {
+  void otherClustersAppearNotToExist() throws Exception {
     for (String path :
         List.of(
             "/clusters/catalog",
@@ -107,38 +107,40 @@ final class OneClusterIT {
             "/events?stream=cluster:catalog",
             "/events?stream=view:catalog",
             "/events?stream=region:eu-west-1")) {
-      var there = viewer.rest("GET", path, "");
-      var nowhere =
+      var hiddenResponse = viewer.rest("GET", path, "");
+      var missingResponse =
           viewer.rest(
               "GET", path.replace("catalog", "no-such").replace("eu-west-1", "no-such"), "");
 
       assertThat(admin.rest("GET", path, "").statusCode()).as(path).isEqualTo(200);
-      assertThat(there.statusCode()).as(path).isEqualTo(404);
-      assertThat(there.body().replace("catalog", "no-such").replace("eu-west-1", "no-such"))
-          .isEqualTo(nowhere.body());
+      assertThat(hiddenResponse.statusCode()).as(path).isEqualTo(404);
+      assertThat(
+              hiddenResponse.body().replace("catalog", "no-such").replace("eu-west-1", "no-such"))
+          .isEqualTo(missingResponse.body());
     }
-    String order = "{\"reason\":\"Seen by all\",\"dry_run\":true,\"target\":\"%s\"}";
-    String switchover = "/clusters/orders/switchover";
-    assertThat(operator.rest("POST", switchover, order.formatted("catalog")).body())
+    String requestJson = "{\"reason\":\"Seen by all\",\"dry_run\":true,\"target\":\"%s\"}";
+    String switchoverPath = "/clusters/orders/switchover";
+    assertThat(operator.rest("POST", switchoverPath, requestJson.formatted("catalog")).body())
         .contains("is not a node of orders")
-        .isEqualTo(operator.rest("POST", switchover, order.formatted("no-such")).body());
+        .isEqualTo(operator.rest("POST", switchoverPath, requestJson.formatted("no-such")).body());
     assertThat(viewer.rest("GET", "/events?stream=access", "").body())
         .isEqualTo(
             viewer.rest("GET", "/events?stream=no-such", "").body().replace("no-such", "access"));
-    for (String none : List.of("cluster:no-such", "%00")) {
-      assertThat(admin.rest("GET", "/events?stream=" + none, "").statusCode()).isEqualTo(404);
+    for (String unknownStream : List.of("cluster:no-such", "%00")) {
+      assertThat(admin.rest("GET", "/events?stream=" + unknownStream, "").statusCode())
+          .isEqualTo(404);
     }
   }
 
   @Test
-  void pagesShowNothingOfAnother() throws Exception {
+  void pagesHideOtherClusters() throws Exception {
     SoftAssertions softly = new SoftAssertions();
-    for (AccessRule row : parts(EntryPointType.PAGE)) {
-      var answer = who(row).page(row.name().replace("/**", "/openapi.json"));
-      softly.assertThat(answer.statusCode()).as(row.name()).isNotEqualTo(403);
-      boolean documents = row.name().contains("openapi") || row.name().contains("webjars");
-      if (!documents) {
-        softly.assertThat(answer.body()).as(row.name()).doesNotContain(OTHERS);
+    for (AccessRule row : filteredRules(EntryPointType.PAGE)) {
+      var response = visitorFor(row).page(row.name().replace("/**", "/openapi.json"));
+      softly.assertThat(response.statusCode()).as(row.name()).isNotEqualTo(403);
+      boolean apiDocs = row.name().contains("openapi") || row.name().contains("webjars");
+      if (!apiDocs) {
+        softly.assertThat(response.body()).as(row.name()).doesNotContain(HIDDEN_TEXTS);
       }
     }
     softly.assertAll();
@@ -150,39 +152,39 @@ final class OneClusterIT {
   }
 
   @Test
-  void notAByteOfAnotherIsPushed() throws Exception {
+  void webSocketPushesNothingOfOtherClusters() throws Exception {
     RunningSystem.get()
-        .until(
+        .awaitCondition(
             "the same event at both",
             () ->
                 listening.all().indexOf("Seen by all") > 0
-                    && listeningToAll.all().indexOf("\"RESOLVED\"") > 0);
+                    && adminSocket.all().indexOf("\"RESOLVED\"") > 0);
 
-    assertThat(listeningToAll.all().toString()).contains(OTHERS);
-    assertThat(listening.all().toString()).doesNotContain(OTHERS);
+    assertThat(adminSocket.all().toString()).contains(HIDDEN_TEXTS);
+    assertThat(listening.all().toString()).doesNotContain(HIDDEN_TEXTS);
   }
 
   @Test
-  void whoMaySeeMoreIsToldMoreAtOnce() throws Exception {
-    Staff staff = new Staff(RunningSystem.get().program().program());
-    Visitor grows = staff.employ("part.grows", "viewer:orders");
-    Visitor.Listening before = grows.listen();
+  void newGrantsApplyToOpenWebSocket() throws Exception {
+    Staff staff = new Staff(RunningSystem.get().dashboard().program());
+    Visitor user = staff.createUser("part.grows", "viewer:orders");
+    Visitor.Listening before = user.listen();
     assertThat(before.first().get(20, TimeUnit.SECONDS)).doesNotContain("catalog");
 
     admin.rest("PUT", "/people/part.grows", "{\"grants\":[\"viewer:orders\",\"viewer:catalog\"]}");
 
     assertThat(before.closed().get(5, TimeUnit.SECONDS)).isEqualTo(1008);
-    assertThat(grows.listen().first().get(20, TimeUnit.SECONDS)).contains("catalog", "orders");
+    assertThat(user.listen().first().get(20, TimeUnit.SECONDS)).contains("catalog", "orders");
   }
 
-  private static Visitor who(AccessRule row) {
+  private static Visitor visitorFor(AccessRule row) {
     if (row.may().contains(Role.VIEWER)) {
       return viewer;
     }
     return row.may().contains(Role.AUDITOR) ? auditor : operator;
   }
 
-  private static List<AccessRule> parts(EntryPointType entryPointType) {
+  private static List<AccessRule> filteredRules(EntryPointType entryPointType) {
     return PermissionTable.all().stream()
         .filter(row ->
             row.way() == entryPointType
@@ -195,9 +197,9 @@ final class OneClusterIT {
     return admin.rest("POST", path, body).statusCode();
   }
 
-  private static String id(String body) {
-    Matcher found = ID.matcher(body);
-    assertThat(found.find()).as(body).isTrue();
-    return found.group(1);
+  private static String extractId(String body) {
+    Matcher matcher = ID.matcher(body);
+    assertThat(matcher.find()).as(body).isTrue();
+    return matcher.group(1);
   }
 }

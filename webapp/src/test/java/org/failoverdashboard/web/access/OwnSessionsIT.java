@@ -18,123 +18,129 @@ import org.junit.jupiter.api.Test;
 /** Tests listing and revoking one's own sessions, and the idle timeout. */
 @Tag("slow")
 final class OwnSessionsIT {
-  private static final String ME = "/api/v1/me";
-  private static final String SESSIONS = "/api/v1/me/sessions";
+  private static final String ME_PATH = "/api/v1/me";
+  private static final String SESSIONS_PATH = "/api/v1/me/sessions";
   private static final JsonMapper JSON = new JsonMapper();
 
-  private final DashboardServer dashboardServer = RunningSystem.get().program().program();
+  private final DashboardServer dashboardServer = RunningSystem.get().dashboard().program();
   private final Staff staff = new Staff(dashboardServer);
-  private final Browser here = new Browser(dashboardServer.uri());
-  private final Browser elsewhere = new Browser(dashboardServer.uri());
+  private final Browser currentBrowser = new Browser(dashboardServer.uri());
+  private final Browser otherBrowser = new Browser(dashboardServer.uri());
 
   @BeforeEach
   void signIn() throws Exception {
-    staff.employ("own.jane", "viewer");
-    elsewhere.signIn("own.jane", Staff.OWN);
-    here.signIn("own.jane", Staff.OWN);
+    staff.createUser("own.jane", "viewer");
+    otherBrowser.signIn("own.jane", Staff.PASSWORD);
+    currentBrowser.signIn("own.jane", Staff.PASSWORD);
   }
 
   @Test
   void aUserListsSessionsAndRevokesOne() throws Exception {
-    JsonNode seen = sessions(here);
-    assertThat(seen.findValuesAsText("browser")).containsOnly("Java-http-client").hasSize(2);
-    assertThat(seen.findValuesAsText("address")).containsOnly("127.0.0.1");
-    assertThat(seen.findValuesAsText("current")).containsExactly("true", "false");
-    assertThat(seen.findValuesAsText("begun_at")).doesNotContain("null");
-    String other = seen.get(1).get("id").asText();
-    Visitor.Listening listening = elsewhere.listen();
+    JsonNode sessionList = sessions(currentBrowser);
+    assertThat(sessionList.findValuesAsText("browser")).containsOnly("Java-http-client").hasSize(2);
+    assertThat(sessionList.findValuesAsText("address")).containsOnly("127.0.0.1");
+    assertThat(sessionList.findValuesAsText("current")).containsExactly("true", "false");
+    assertThat(sessionList.findValuesAsText("begun_at")).doesNotContain("null");
+    String other = sessionList.get(1).get("id").asText();
+    Visitor.Listening listening = otherBrowser.listen();
     assertThat(listening.first().get(20, TimeUnit.SECONDS)).contains("snapshot");
 
-    assertThat(here.delete(SESSIONS + "/" + other).statusCode()).isEqualTo(204);
+    assertThat(currentBrowser.delete(SESSIONS_PATH + "/" + other).statusCode()).isEqualTo(204);
 
     assertThat(listening.closed().get(5, TimeUnit.SECONDS)).isEqualTo(1008);
-    assertThat(elsewhere.get(ME).statusCode()).isEqualTo(401);
-    assertThat(sessions(here)).hasSize(1);
-    assertThat(here.delete(SESSIONS + "/" + other).statusCode()).isEqualTo(404);
-    assertThat(here.delete(SESSIONS + "/nonsense").statusCode()).isEqualTo(400);
-    told("own.jane ended one of their sessions");
+    assertThat(otherBrowser.get(ME_PATH).statusCode()).isEqualTo(401);
+    assertThat(sessions(currentBrowser)).hasSize(1);
+    assertThat(currentBrowser.delete(SESSIONS_PATH + "/" + other).statusCode()).isEqualTo(404);
+    assertThat(currentBrowser.delete(SESSIONS_PATH + "/nonsense").statusCode()).isEqualTo(400);
+    awaitEvent("own.jane ended one of their sessions");
   }
 
   @Test
   void sessionsOfOtherUsersAreInaccessible() throws Exception {
-    String janes = sessions(here).get(0).get("id").asText();
-    staff.employ("own.john", "admin");
+    String janeSessionId = sessions(currentBrowser).get(0).get("id").asText();
+    staff.createUser("own.john", "admin");
     Browser john = new Browser(dashboardServer.uri());
-    john.signIn("own.john", Staff.OWN);
+    john.signIn("own.john", Staff.PASSWORD);
 
     assertThat(sessions(john)).hasSize(1);
-    assertThat(john.delete(SESSIONS + "/" + janes).statusCode()).isEqualTo(404);
+    assertThat(john.delete(SESSIONS_PATH + "/" + janeSessionId).statusCode()).isEqualTo(404);
 
-    assertThat(here.get(ME).statusCode()).isEqualTo(200);
+    assertThat(currentBrowser.get(ME_PATH).statusCode()).isEqualTo(200);
   }
 
   @Test
   void theAccountPageListsAndRevokesSessions() throws Exception {
-    String other = sessions(here).get(1).get("id").asText();
-    String page = here.get("/account").body();
+    String other = sessions(currentBrowser).get(1).get("id").asText();
+    String page = currentBrowser.get("/account").body();
     assertThat(page).contains("Java-http-client (current)", "127.0.0.1", "Expires");
 
-    here.send(FacesForm.of(page, "form").with("form:session", other).pressed("end"));
+    currentBrowser.send(
+        FacesForm.parse(page, "form").withField("form:session", other).press("end"));
 
-    assertThat(elsewhere.get(ME).statusCode()).isEqualTo(401);
-    assertThat(here.get(ME).statusCode()).isEqualTo(200);
+    assertThat(otherBrowser.get(ME_PATH).statusCode()).isEqualTo(401);
+    assertThat(currentBrowser.get(ME_PATH).statusCode()).isEqualTo(200);
   }
 
   @Test
-  void theAdministratorOfTheConfigurationSeesTheirsToo() throws Exception {
+  void configuredAdministratorManagesOwnSessions() throws Exception {
     Browser admin = new Browser(dashboardServer.uri());
     admin.signIn("admin", dashboardServer.adminPassword());
 
     String id = sessions(admin).get(0).get("id").asText();
-    assertThat(admin.delete(SESSIONS + "/" + id).statusCode()).isEqualTo(204);
+    assertThat(admin.delete(SESSIONS_PATH + "/" + id).statusCode()).isEqualTo(204);
 
-    assertThat(admin.get(ME).statusCode()).isEqualTo(401);
+    assertThat(admin.get(ME_PATH).statusCode()).isEqualTo(401);
   }
 
   @Test
   void anIdleSessionIsNotRenewed() throws Exception {
-    usedLast(elsewhere, "131 minutes");
-    elsewhere.forget(Browser.ACCESS);
+    backdateLastUse(otherBrowser, "131 minutes");
+    otherBrowser.removeCookie(Browser.ACCESS_COOKIE);
 
-    assertThat(elsewhere.get(ME).statusCode()).isEqualTo(401);
+    assertThat(otherBrowser.get(ME_PATH).statusCode()).isEqualTo(401);
 
-    assertThat(here.get(ME).statusCode()).isEqualTo(200);
+    assertThat(currentBrowser.get(ME_PATH).statusCode()).isEqualTo(200);
   }
 
   @Test
   void anIdleSessionEndsUnlessAPageIsOpen() throws Exception {
-    Visitor.Listening watched = here.listen();
-    assertThat(watched.first().get(20, TimeUnit.SECONDS)).contains("snapshot");
-    usedLast(here, "119 minutes");
-    usedLast(elsewhere, "131 minutes");
+    Visitor.Listening openSocket = currentBrowser.listen();
+    assertThat(openSocket.first().get(20, TimeUnit.SECONDS)).contains("snapshot");
+    backdateLastUse(currentBrowser, "119 minutes");
+    backdateLastUse(otherBrowser, "131 minutes");
 
-    RunningSystem.get().until("the end of what nobody uses", () -> out(elsewhere));
-    RunningSystem.get().until("that the open page was kept as use", this::usedNow);
+    RunningSystem.get()
+        .awaitCondition("the end of what nobody uses", () -> isSignedOut(otherBrowser));
+    RunningSystem.get().awaitCondition("that the open page was kept as use", this::wasUsedRecently);
 
-    assertThat(watched.closed()).isNotDone();
-    here.forget(Browser.ACCESS);
-    assertThat(here.get(ME).statusCode()).isEqualTo(200);
+    assertThat(openSocket.closed()).isNotDone();
+    currentBrowser.removeCookie(Browser.ACCESS_COOKIE);
+    assertThat(currentBrowser.get(ME_PATH).statusCode()).isEqualTo(200);
   }
 
   /** Whether not even the access token counts any more. */
-  private static boolean out(Browser browser) throws IOException, InterruptedException {
-    return browser.get(ME).statusCode() == 401;
+  private static boolean isSignedOut(Browser browser) throws IOException, InterruptedException {
+    return browser.get(ME_PATH).statusCode() == 401;
   }
 
-  private boolean usedNow() {
-    String recent =
+  private boolean wasUsedRecently() {
+    String sql =
         "select used_at > now() - interval '5 minutes' from person_session where id = '%s'";
-    return Programs.control(dashboardServer).holds(recent.formatted(id(here)));
+    return Programs.controlDatabase(dashboardServer)
+        .holds(sql.formatted(currentSessionId(currentBrowser)));
   }
 
-  private void usedLast(Browser browser, String ago) {
-    String earlier =
+  private void backdateLastUse(Browser browser, String interval) {
+    String sql =
         "update person_session set used_at = now() - cast(? as interval)"
             + " where id = cast(? as uuid)";
-    assertThat(Programs.control(dashboardServer).update(earlier, ago, id(browser))).isEqualTo(1);
+    assertThat(
+            Programs.controlDatabase(dashboardServer)
+                .update(sql, interval, currentSessionId(browser)))
+        .isEqualTo(1);
   }
 
-  private static String id(Browser browser) {
+  private static String currentSessionId(Browser browser) {
     for (JsonNode session : sessions(browser)) {
       if (session.get("current").asBoolean()) {
         return session.get("id").asText();
@@ -145,18 +151,18 @@ final class OwnSessionsIT {
 
   private static JsonNode sessions(Browser browser) {
     try {
-      HttpResponse<String> answer = browser.get(SESSIONS);
-      assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-      return JSON.readTree(answer.body()).get("items");
+      HttpResponse<String> response = browser.get(SESSIONS_PATH);
+      assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+      return JSON.readTree(response.body()).get("items");
     } catch (IOException | InterruptedException e) {
       throw new AssertionError(e);
     }
   }
 
-  private void told(String words) {
+  private void awaitEvent(String text) {
     RunningSystem.get()
         .await(
             "the event",
-            () -> Optional.of(staff.events(200)).filter(events -> events.contains(words)));
+            () -> Optional.of(staff.events(200)).filter(events -> events.contains(text)));
   }
 }

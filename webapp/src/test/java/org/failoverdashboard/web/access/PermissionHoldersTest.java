@@ -14,38 +14,38 @@ class PermissionHoldersTest {
   private static final Instant NOON = Instant.parse("2026-05-04T12:00:00Z");
 
   @Test
-  void onlyWhoIsThereAndHasTheRightStillMaySwitchAClusterOver() {
-    List<User> people =
+  void onlyActiveAuthorizedUsersMaySwitchOver() {
+    List<User> users =
         List.of(
-            person("ann", "operator:orders", false),
-            person("bob", "viewer", false),
-            person("eve", "admin", true));
+            user("ann", "operator:orders", false),
+            user("bob", "viewer", false),
+            user("eve", "admin", true));
 
-    assertThat(may(Actor.person("ann"), "orders", people)).isTrue();
-    assertThat(may(Actor.person("ann"), "billing", people)).isFalse();
-    assertThat(may(Actor.person("bob"), "orders", people)).isFalse();
-    assertThat(may(Actor.person("eve"), "orders", people)).as("disabled").isFalse();
-    assertThat(may(Actor.person("tom"), "orders", people)).as("gone").isFalse();
+    assertThat(canSwitchOver(Actor.person("ann"), "orders", users)).isTrue();
+    assertThat(canSwitchOver(Actor.person("ann"), "billing", users)).isFalse();
+    assertThat(canSwitchOver(Actor.person("bob"), "orders", users)).isFalse();
+    assertThat(canSwitchOver(Actor.person("eve"), "orders", users)).as("disabled").isFalse();
+    assertThat(canSwitchOver(Actor.person("tom"), "orders", users)).as("gone").isFalse();
   }
 
   @Test
-  void aKeyMayUntilItExpiresAndNoPersonOfItsName() {
-    assertThat(may(new Actor("key", "deploy"), "orders", List.of())).isTrue();
-    assertThat(may(new Actor("key", "old"), "orders", List.of())).isFalse();
-    assertThat(may(Actor.person("deploy"), "orders", List.of())).isFalse();
+  void keyIsAuthorizedUntilExpiryButNotSameNamedUser() {
+    assertThat(canSwitchOver(new Actor("key", "deploy"), "orders", List.of())).isTrue();
+    assertThat(canSwitchOver(new Actor("key", "old"), "orders", List.of())).isFalse();
+    assertThat(canSwitchOver(Actor.person("deploy"), "orders", List.of())).isFalse();
   }
 
-  private static boolean may(Actor who, String cluster, List<User> people) {
+  private static boolean canSwitchOver(Actor actor, String cluster, List<User> users) {
     List<ApiKey> keys = List.of(key("deploy", NOON.plusSeconds(1)), key("old", NOON));
-    return PermissionHolders.mayAct(who, cluster, people, keys, NOON);
+    return PermissionHolders.canOperate(actor, cluster, users, keys, NOON);
   }
 
-  private static User person(String name, String grant, boolean disabled) {
+  private static User user(String name, String grant, boolean disabled) {
     return new User(name, List.of(grant), false, disabled, false, null, null, null, null);
   }
 
-  private static ApiKey key(String name, Instant until) {
+  private static ApiKey key(String name, Instant expiresAt) {
     return new ApiKey(
-        new UUID(0, 1), name, "fdk_", List.of("operator"), Instant.EPOCH, "ann", until, null);
+        new UUID(0, 1), name, "fdk_", List.of("operator"), Instant.EPOCH, "ann", expiresAt, null);
   }
 }

@@ -29,16 +29,16 @@ import org.junit.jupiter.api.Test;
 /** Every entry point has a row in the permission table, and every row has an entry point. */
 final class PermissionTableTest {
   /** Matches the method expressions that a form calls. */
-  private static final Pattern ACTION =
+  private static final Pattern ACTION_PATTERN =
       Pattern.compile("(?i)(?:action|listener|method)\\s*=\\s*[\"'][#$]\\{([^}]*)}[\"']");
 
   /** Tags that would call a method other than a button's action. */
-  private static final Pattern UNGUARDED =
+  private static final Pattern UNGUARDED_PATTERN =
       Pattern.compile(
           "<(?:f|p):(?:ajax|event|viewAction|actionListener|valueChangeListener|poll)\\b");
 
   /** The public paths; web.xml opens no others. */
-  private static final List<String> OPEN =
+  private static final List<String> PUBLIC_PATHS =
       List.of(
           "/lb/",
           "/.well-known/jwks.json",
@@ -47,9 +47,9 @@ final class PermissionTableTest {
           "/oidc/back-channel-logout");
 
   /** The error page. Only the container dispatches to it; a direct request is denied. */
-  private static final String AFTER_ERRORS = "/failed";
+  private static final String ERROR_PATH = "/failed";
 
-  private static final String SIGN_IN = "signInPage.enter";
+  private static final String SIGN_IN_ACTION = "signInPage.enter";
 
   private static final List<JavaClass> CLASSES =
       List.copyOf(
@@ -58,46 +58,52 @@ final class PermissionTableTest {
               .importPackages("org.failoverdashboard"));
 
   @Test
-  void everyRestOperationHasARow() {
+  void everyRestOperationHasARule() {
     Set<String> resources =
         classes(type -> type.isAnnotatedWith(Path.class)).stream()
-            .flatMap(type -> Stream.of(type.getDeclaredMethods()).flatMap(m -> names(type, m)))
+            .flatMap(type ->
+                Stream.of(type.getDeclaredMethods())
+                    .flatMap(method -> entryPointNames(type, method)))
             .collect(Collectors.toCollection(TreeSet::new));
 
-    assertThat(names(EntryPointType.REST)).hasSizeGreaterThan(40).isEqualTo(resources);
+    assertThat(entryPointNames(EntryPointType.REST)).hasSizeGreaterThan(40).isEqualTo(resources);
   }
 
-  private static Stream<String> names(Class<?> type, Method method) {
-    String template = RestAuthorizationFilter.template(type, method).replaceAll("\\{[^}]*}", "{}");
-    return RestAuthorizationFilter.methods(method).map(verb -> verb + " " + template);
+  private static Stream<String> entryPointNames(Class<?> type, Method method) {
+    String template =
+        RestAuthorizationFilter.pathTemplate(type, method).replaceAll("\\{[^}]*}", "{}");
+    return RestAuthorizationFilter.httpMethods(method).map(verb -> verb + " " + template);
   }
 
   @Test
-  void everyFormsActionHasARow() throws IOException {
+  void everyFormActionHasARule() throws IOException {
     Set<String> actions = new TreeSet<>();
     for (String page : pages()) {
-      ACTION
+      ACTION_PATTERN
           .matcher(page)
           .results()
-          .map((MatchResult found) -> found.group(1))
+          .map((MatchResult match) -> match.group(1))
           .filter(expression -> !expression.startsWith("request."))
           .forEach(actions::add);
     }
-    actions.remove(SIGN_IN);
+    actions.remove(SIGN_IN_ACTION);
 
-    assertThat(names(EntryPointType.ACTION)).isEqualTo(actions);
+    assertThat(entryPointNames(EntryPointType.ACTION)).isEqualTo(actions);
   }
 
   /** Only button actions are authorized, so pages must not call methods in any other way. */
   @Test
   void onlyButtonsCallMethods() throws IOException {
-    assertThat(pages()).hasSizeGreaterThan(20).noneMatch(page -> UNGUARDED.matcher(page).find());
+    assertThat(pages())
+        .hasSizeGreaterThan(20)
+        .noneMatch(page -> UNGUARDED_PATTERN.matcher(page).find());
   }
 
   private static List<String> pages() throws IOException {
     List<String> pages = new ArrayList<>();
     try (Stream<java.nio.file.Path> files = Files.walk(java.nio.file.Path.of("src/main/webapp"))) {
-      for (java.nio.file.Path file : files.filter(f -> f.toString().endsWith(".xhtml")).toList()) {
+      for (java.nio.file.Path file :
+          files.filter(path -> path.toString().endsWith(".xhtml")).toList()) {
         pages.add(Files.readString(file));
       }
     }
@@ -105,12 +111,12 @@ final class PermissionTableTest {
   }
 
   @Test
-  void everyServletHasARow() {
+  void everyServletHasARule() {
     List<String> patterns =
         classes(type -> type.isAnnotatedWith(WebServlet.class)).stream()
             .flatMap(type -> patterns(type.getAnnotation(WebServlet.class)))
-            .filter(pattern -> OPEN.stream().noneMatch(pattern::startsWith))
-            .filter(pattern -> !pattern.equals(AFTER_ERRORS))
+            .filter(pattern -> PUBLIC_PATHS.stream().noneMatch(pattern::startsWith))
+            .filter(pattern -> !pattern.equals(ERROR_PATH))
             .toList();
 
     assertThat(patterns)
@@ -120,7 +126,7 @@ final class PermissionTableTest {
 
   /** A new endpoint must be added here. */
   @Test
-  void theOneWebSocketHasARow() {
+  void liveWebSocketHasARule() {
     assertThat(classes(type -> type.isAssignableTo(Endpoint.class)))
         .containsExactly(LiveEndpoint.class);
     assertThat(classes(type -> type.isAnnotatedWith(ServerEndpoint.class))).isEmpty();
@@ -133,7 +139,7 @@ final class PermissionTableTest {
 
   @Test
   void unlistedEntryPointsHaveNoRule() {
-    assertThat(PermissionTable.page(AFTER_ERRORS)).isEmpty();
+    assertThat(PermissionTable.page(ERROR_PATH)).isEmpty();
     assertThat(PermissionTable.page("/inventory-node.xhtml")).isEmpty();
     assertThat(PermissionTable.page("/clusters/orders/more")).isEmpty();
     assertThat(PermissionTable.page("/clusters/")).isEmpty();
@@ -146,24 +152,26 @@ final class PermissionTableTest {
 
   @Test
   void findsTheClusterNameInAPagePath() {
-    assertThat(cluster("/clusters/orders")).isEqualTo("orders");
-    assertThat(cluster("/inventory/clusters/orders/nodes/new")).isEqualTo("orders");
-    assertThat(cluster("/inventory/clusters/new")).isEqualTo("");
-    assertThat(cluster("/regions/orders")).isEqualTo("");
+    assertThat(clusterInPath("/clusters/orders")).isEqualTo("orders");
+    assertThat(clusterInPath("/inventory/clusters/orders/nodes/new")).isEqualTo("orders");
+    assertThat(clusterInPath("/inventory/clusters/new")).isEqualTo("");
+    assertThat(clusterInPath("/regions/orders")).isEqualTo("");
   }
 
-  private static String cluster(String path) {
-    return PermissionTable.page(path).flatMap(row -> PermissionTable.cluster(row, path)).orElse("");
+  private static String clusterInPath(String path) {
+    return PermissionTable.page(path)
+        .flatMap(row -> PermissionTable.clusterName(row, path))
+        .orElse("");
   }
 
-  private static Set<String> names(EntryPointType entryPointType) {
+  private static Set<String> entryPointNames(EntryPointType entryPointType) {
     return PermissionTable.all().stream()
         .filter(row -> row.way() == entryPointType)
         .map(AccessRule::name)
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private static List<Class<?>> classes(Predicate<JavaClass> wanted) {
-    return CLASSES.stream().filter(wanted).<Class<?>>map(JavaClass::reflect).toList();
+  private static List<Class<?>> classes(Predicate<JavaClass> filter) {
+    return CLASSES.stream().filter(filter).<Class<?>>map(JavaClass::reflect).toList();
   }
 }

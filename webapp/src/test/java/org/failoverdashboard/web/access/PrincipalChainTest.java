@@ -10,27 +10,36 @@ import org.junit.jupiter.api.Test;
 
 class PrincipalChainTest {
   @Test
-  void whoeverMadeAKeyStandsBehindWhatItDoes() {
-    assertThat(PrincipalChain.behind("deploy", List.of(key("deploy", "ann"), key("other", "bob"))))
+  void chainIncludesTheKeyCreator() {
+    assertThat(
+            PrincipalChain.principalsBehind(
+                "deploy", List.of(key("deploy", "ann"), key("other", "bob"))))
         .containsExactlyInAnyOrder("deploy", "ann");
   }
 
   @Test
-  void alsoWhereTheKeyWasMadeByAnotherKey() {
-    List<ApiKey> all = List.of(key("deploy", "maker"), key("maker", "ann"), key("ann", "maker"));
+  void chainFollowsKeysCreatedByKeys() {
+    List<ApiKey> keys = List.of(key("deploy", "maker"), key("maker", "ann"), key("ann", "maker"));
 
-    assertThat(PrincipalChain.behind("deploy", all))
+    assertThat(PrincipalChain.principalsBehind("deploy", keys))
         .containsExactlyInAnyOrder("deploy", "maker", "ann");
   }
 
   @Test
-  void aKeyThatIsGoneStandsForItself() {
-    assertThat(PrincipalChain.behind("gone", List.of())).containsExactly("gone");
+  void deletedKeyIsItsOwnPrincipal() {
+    assertThat(PrincipalChain.principalsBehind("gone", List.of())).containsExactly("gone");
   }
 
   private static ApiKey key(String name, String createdBy) {
-    Instant then = Instant.EPOCH;
+    Instant createdAt = Instant.EPOCH;
     return new ApiKey(
-        new UUID(0, 1), name, "fdk_", List.of(), then, createdBy, then.plusSeconds(1), null);
+        new UUID(0, 1),
+        name,
+        "fdk_",
+        List.of(),
+        createdAt,
+        createdBy,
+        createdAt.plusSeconds(1),
+        null);
   }
 }

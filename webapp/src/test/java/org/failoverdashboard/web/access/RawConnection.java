@@ -13,26 +13,26 @@ final class RawConnection implements AutoCloseable {
 
   private final Socket socket;
 
-  RawConnection(URI program) throws IOException {
-    socket = new Socket(program.getHost(), program.getPort());
+  RawConnection(URI serverUri) throws IOException {
+    socket = new Socket(serverUri.getHost(), serverUri.getPort());
     socket.setSoTimeout(TIMEOUT_MS);
   }
 
   /** Lines are ended as HTTP wants it; an empty one ends the headers. */
-  RawConnection say(String... lines) throws IOException {
-    return say((String.join("\r\n", lines) + "\r\n").getBytes(StandardCharsets.UTF_8));
+  RawConnection send(String... lines) throws IOException {
+    return send((String.join("\r\n", lines) + "\r\n").getBytes(StandardCharsets.UTF_8));
   }
 
   /**
    * @throws IOException when the program takes no more
    */
-  RawConnection say(byte[] bytes) throws IOException {
+  RawConnection send(byte[] bytes) throws IOException {
     socket.getOutputStream().write(bytes);
     return this;
   }
 
   /** The status of the answer; its first line where that is none. */
-  int status() throws IOException {
+  int readStatus() throws IOException {
     String line =
         new BufferedReader(
                 new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1))

@@ -23,56 +23,57 @@ import org.junit.jupiter.api.Test;
 /** The program ended, its secret key replaced, and started again: who was signed in still is. */
 @Tag("long")
 final class ReplacedKeyIT {
-  private static final String OF_NODE = "node-secret-4715-kept";
-  private static final String NODE =
+  private static final String NODE_PASSWORD = "node-secret-4715-kept";
+  private static final String INVENTORY_JSON =
       """
       {"regions":[{"code":"kept-region","name":"Kept","latitude":1,"longitude":1}],
        "clusters":[{"name":"kept","paused":true,"nodes":[{"name":"kept-1",
          "region":"kept-region","role":"primary","host":"127.0.0.1","port":1,
          "user":"nobody","password":"%s"}]}]}
       """
-          .formatted(OF_NODE);
+          .formatted(NODE_PASSWORD);
 
   private final RunningSystem system = RunningSystem.get();
   private final Path directory = system.directory("replaced-key");
-  private final DashboardServerSettings settings = Programs.keepingData(directory, Map.of());
+  private final DashboardServerSettings settings =
+      Programs.settingsKeepingData(directory, Map.of());
 
   @Test
-  void nobodyIsSignedOutAndEveryPasswordIsStillKnown() throws Exception {
+  void keyRotationKeepsSessionsAndPasswords() throws Exception {
     DashboardServer before = DashboardServer.start(settings, system.time());
     Browser jane = new Browser(before.uri());
-    Browser away = new Browser(before.uri());
+    Browser idleBrowser = new Browser(before.uri());
     try {
       before.awaitReady();
       Staff staff = new Staff(before);
-      staff.employ("kept.jane", "viewer");
-      jane.signIn("kept.jane", Staff.OWN);
-      away.signIn("kept.jane", Staff.OWN);
-      HttpResponse<String> stored =
-          staff.admin().rest("POST", "/inventory/import?dry_run=false&check=false", NODE);
-      assertThat(stored.statusCode()).as(stored.body()).isEqualTo(200);
+      staff.createUser("kept.jane", "viewer");
+      jane.signIn("kept.jane", Staff.PASSWORD);
+      idleBrowser.signIn("kept.jane", Staff.PASSWORD);
+      HttpResponse<String> importResponse =
+          staff.admin().rest("POST", "/inventory/import?dry_run=false&check=false", INVENTORY_JSON);
+      assertThat(importResponse.statusCode()).as(importResponse.body()).isEqualTo(200);
     } finally {
       before.close();
     }
 
-    InstallationSecrets secrets = replaced();
+    InstallationSecrets secrets = rotateKey();
 
     DashboardServer after = DashboardServer.start(settings, system.time());
     try {
       after.awaitReady();
       assertThat(jane.get("/api/v1/me").body()).contains("kept.jane");
-      away.forget(Browser.ACCESS);
-      assertThat(away.get("/api/v1/me").body()).contains("kept.jane");
-      away.forget(Browser.ACCESS);
-      assertThat(away.get("/api/v1/me").body()).contains("kept.jane");
+      idleBrowser.removeCookie(Browser.ACCESS_COOKIE);
+      assertThat(idleBrowser.get("/api/v1/me").body()).contains("kept.jane");
+      idleBrowser.removeCookie(Browser.ACCESS_COOKIE);
+      assertThat(idleBrowser.get("/api/v1/me").body()).contains("kept.jane");
     } finally {
       after.kill();
     }
-    assertThat(passwordUnder(secrets.secretKey())).isEqualTo(OF_NODE);
+    assertThat(decryptPassword(secrets.secretKey())).isEqualTo(NODE_PASSWORD);
   }
 
   /** As {@code ./failover rotate-key} does it. */
-  private InstallationSecrets replaced() throws SQLException {
+  private InstallationSecrets rotateKey() throws SQLException {
     InstallationSecrets secrets = InstallationSecrets.withNewKey(directory);
     String previous = String.valueOf(secrets.previousKey());
     try (ControlDatabaseHandle control = ControlDatabaseHandle.open(settings, system.time())) {
@@ -82,7 +83,7 @@ final class ReplacedKeyIT {
     return secrets;
   }
 
-  private String passwordUnder(String key) throws SQLException {
+  private String decryptPassword(String key) throws SQLException {
     try (ControlDatabaseHandle control = ControlDatabaseHandle.open(settings, system.time());
         Connection connection = control.dataSource().getConnection();
         Statement statement = connection.createStatement();

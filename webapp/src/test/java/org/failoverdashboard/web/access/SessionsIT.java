@@ -22,30 +22,31 @@ import org.junit.jupiter.api.Test;
 
 /** Sessions at the running program, as browsers and as thieves of cookies see them. */
 final class SessionsIT {
-  private static final String ME = "/api/v1/me";
-  private static final int AT_ONCE = 8;
+  private static final String ME_PATH = "/api/v1/me";
+  private static final int CONCURRENT_REQUESTS = 8;
 
-  private final DashboardServer dashboardServer = RunningSystem.get().program().program();
+  private final DashboardServer dashboardServer = RunningSystem.get().dashboard().program();
   private final Staff staff = new Staff(dashboardServer);
   private final Browser browser = new Browser(dashboardServer.uri());
 
   @BeforeEach
   void signIn() throws Exception {
-    staff.employ("session.jane", "viewer");
-    HttpResponse<String> answer = browser.signIn("session.jane", Staff.OWN);
-    assertThat(answer.headers().allValues("Set-Cookie"))
+    staff.createUser("session.jane", "viewer");
+    HttpResponse<String> response = browser.signIn("session.jane", Staff.PASSWORD);
+    assertThat(response.headers().allValues("Set-Cookie"))
         .hasSize(2)
         .allSatisfy(cookie ->
             assertThat(cookie).contains("HttpOnly", "SameSite=Strict", "Path=/", "Expires="));
   }
 
   @Test
-  void whoSignedInAndFromWhereIsRemembered() {
-    assertThat(told("access.session.begun")).contains("session.jane signed in from 127.0.0.1");
+  void signInIsAuditedWithUserAndAddress() {
+    assertThat(awaitEvent("access.session.begun"))
+        .contains("session.jane signed in from 127.0.0.1");
   }
 
   @Test
-  void anybodyCanVerifyATokenByThePublishedKeys() throws Exception {
+  void tokenIsVerifiableWithPublishedKeys() throws Exception {
     String keys = new Browser(dashboardServer.uri()).get("/.well-known/jwks.json").body();
 
     var claims =
@@ -57,7 +58,7 @@ final class SessionsIT {
             .setExpectedAudience("failover-dashboard")
             .setRequireExpirationTime()
             .build()
-            .processToClaims(browser.cookie(Browser.ACCESS));
+            .processToClaims(browser.cookie(Browser.ACCESS_COOKIE));
 
     assertThat(claims.getSubject()).isEqualTo("session.jane");
     assertThat(claims.getExpirationTime().getValue() - claims.getIssuedAt().getValue())
@@ -66,115 +67,115 @@ final class SessionsIT {
   }
 
   @Test
-  void requestsAtTheMomentOfRenewalAllGoThroughWithTheSameNextToken() throws Exception {
-    String before = browser.cookie(Browser.REFRESH);
-    browser.forget(Browser.ACCESS);
+  void concurrentRenewalsGetTheSameNextToken() throws Exception {
+    String before = browser.cookie(Browser.REFRESH_COOKIE);
+    browser.removeCookie(Browser.ACCESS_COOKIE);
 
-    List<CompletableFuture<HttpResponse<String>>> answers =
-        IntStream.range(0, AT_ONCE).mapToObj(_ -> browser.asks(ME)).toList();
+    List<CompletableFuture<HttpResponse<String>>> responses =
+        IntStream.range(0, CONCURRENT_REQUESTS).mapToObj(_ -> browser.fetchAsync(ME_PATH)).toList();
 
-    for (CompletableFuture<HttpResponse<String>> answer : answers) {
-      assertThat(answer.get(20, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
+    for (CompletableFuture<HttpResponse<String>> response : responses) {
+      assertThat(response.get(20, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
     }
-    assertThat(browser.cookie(Browser.REFRESH)).isNotEmpty().isNotEqualTo(before);
-    assertThat(browser.get(ME).statusCode()).isEqualTo(200);
-    assertThat(refreshTokens()).isEqualTo(2);
+    assertThat(browser.cookie(Browser.REFRESH_COOKIE)).isNotEmpty().isNotEqualTo(before);
+    assertThat(browser.get(ME_PATH).statusCode()).isEqualTo(200);
+    assertThat(countRefreshTokens()).isEqualTo(2);
   }
 
   @Test
-  void aStolenRefreshTokenThatComesAgainEndsTheSessionAndIsTold() throws Exception {
-    Browser thief = browser.thief(Browser.REFRESH);
-    browser.forget(Browser.ACCESS);
-    assertThat(browser.get(ME).statusCode()).isEqualTo(200);
-    usedLongAgo();
+  void refreshTokenReuseRevokesSessionAndIsAudited() throws Exception {
+    Browser thief = browser.withStolenCookie(Browser.REFRESH_COOKIE);
+    browser.removeCookie(Browser.ACCESS_COOKIE);
+    assertThat(browser.get(ME_PATH).statusCode()).isEqualTo(200);
+    backdateTokenUse();
 
-    assertThat(thief.get(ME).statusCode()).isEqualTo(401);
+    assertThat(thief.get(ME_PATH).statusCode()).isEqualTo(401);
 
-    assertThat(browser.get(ME).statusCode()).isEqualTo(401);
-    browser.forget(Browser.ACCESS);
-    assertThat(browser.get(ME).statusCode()).isEqualTo(401);
-    assertThat(told("access.session.replayed")).contains("session.jane", "127.0.0.1");
+    assertThat(browser.get(ME_PATH).statusCode()).isEqualTo(401);
+    browser.removeCookie(Browser.ACCESS_COOKIE);
+    assertThat(browser.get(ME_PATH).statusCode()).isEqualTo(401);
+    assertThat(awaitEvent("access.session.replayed")).contains("session.jane", "127.0.0.1");
   }
 
   @Test
-  void whoeverStealsATokenFirstIsFoundOutByTheOwner() throws Exception {
-    Browser thief = browser.thief(Browser.REFRESH);
-    assertThat(thief.get(ME).statusCode()).isEqualTo(200);
-    usedLongAgo();
-    browser.forget(Browser.ACCESS);
+  void ownerRenewalDetectsStolenRefreshToken() throws Exception {
+    Browser thief = browser.withStolenCookie(Browser.REFRESH_COOKIE);
+    assertThat(thief.get(ME_PATH).statusCode()).isEqualTo(200);
+    backdateTokenUse();
+    browser.removeCookie(Browser.ACCESS_COOKIE);
 
-    assertThat(browser.get(ME).statusCode()).isEqualTo(401);
+    assertThat(browser.get(ME_PATH).statusCode()).isEqualTo(401);
 
-    assertThat(thief.get(ME).statusCode()).isEqualTo(401);
+    assertThat(thief.get(ME_PATH).statusCode()).isEqualTo(401);
   }
 
   @Test
-  void whoSignsOutIsOutWithEveryCopyOfTheCookies() throws Exception {
-    Browser access = browser.thief(Browser.ACCESS);
-    Browser refresh = browser.thief(Browser.REFRESH);
-    assertThat(access.get(ME).statusCode()).isEqualTo(200);
+  void signOutInvalidatesCopiedCookies() throws Exception {
+    Browser accessCopy = browser.withStolenCookie(Browser.ACCESS_COOKIE);
+    Browser refreshCopy = browser.withStolenCookie(Browser.REFRESH_COOKIE);
+    assertThat(accessCopy.get(ME_PATH).statusCode()).isEqualTo(200);
     Visitor.Listening listening = browser.listen();
     assertThat(listening.first().get(20, TimeUnit.SECONDS)).contains("snapshot");
-    Browser elsewhere = new Browser(dashboardServer.uri());
-    elsewhere.signIn("session.jane", Staff.OWN);
+    Browser otherBrowser = new Browser(dashboardServer.uri());
+    otherBrowser.signIn("session.jane", Staff.PASSWORD);
 
     String page = browser.get("/account").body();
-    browser.send(FacesForm.of(page, "session").with("session:leave", ""));
+    browser.send(FacesForm.parse(page, "session").withField("session:leave", ""));
 
-    assertThat(browser.cookie(Browser.REFRESH)).isEmpty();
-    assertThat(access.get(ME).statusCode()).isEqualTo(401);
-    assertThat(refresh.get(ME).statusCode()).isEqualTo(401);
+    assertThat(browser.cookie(Browser.REFRESH_COOKIE)).isEmpty();
+    assertThat(accessCopy.get(ME_PATH).statusCode()).isEqualTo(401);
+    assertThat(refreshCopy.get(ME_PATH).statusCode()).isEqualTo(401);
     assertThat(listening.closed().get(5, TimeUnit.SECONDS)).isEqualTo(1008);
-    assertThat(elsewhere.get(ME).statusCode()).isEqualTo(200);
+    assertThat(otherBrowser.get(ME_PATH).statusCode()).isEqualTo(200);
   }
 
   @Test
-  void whoSignsOutEverywhereIsOutEverywhere() throws Exception {
-    Browser refresh = browser.thief(Browser.REFRESH);
+  void signOutEverywhereEndsAllSessions() throws Exception {
+    Browser refreshCopy = browser.withStolenCookie(Browser.REFRESH_COOKIE);
 
     staff.admin().rest("POST", "/people/session.jane/sign-out", "");
 
-    assertThat(browser.get(ME).statusCode()).isEqualTo(401);
-    assertThat(refresh.get(ME).statusCode()).isEqualTo(401);
+    assertThat(browser.get(ME_PATH).statusCode()).isEqualTo(401);
+    assertThat(refreshCopy.get(ME_PATH).statusCode()).isEqualTo(401);
   }
 
   @Test
-  void aWebSocketsHandshakeRenewsASessionToo() throws Exception {
-    String before = browser.cookie(Browser.REFRESH);
-    browser.forget(Browser.ACCESS);
+  void webSocketHandshakeRenewsSession() throws Exception {
+    String before = browser.cookie(Browser.REFRESH_COOKIE);
+    browser.removeCookie(Browser.ACCESS_COOKIE);
 
     Visitor.Listening listening = browser.listen();
 
     assertThat(listening.first().get(20, TimeUnit.SECONDS)).contains("snapshot");
-    assertThat(browser.cookie(Browser.REFRESH)).isNotEmpty().isNotEqualTo(before);
-    assertThat(browser.get(ME).statusCode()).isEqualTo(200);
+    assertThat(browser.cookie(Browser.REFRESH_COOKIE)).isNotEmpty().isNotEqualTo(before);
+    assertThat(browser.get(ME_PATH).statusCode()).isEqualTo(200);
   }
 
   @Test
-  void refreshTokensAndKeysAreNotStoredAsTheyAre() throws Exception {
-    SqlClient control = Programs.control(dashboardServer);
+  void refreshTokensAndKeysAreNotStoredInPlaintext() throws Exception {
+    SqlClient control = Programs.controlDatabase(dashboardServer);
     assertThat(control.number("select count(*) from refresh_token where hash like '%.%'")).isZero();
     assertThat(control.number("select count(*) from signing_key")).isPositive();
   }
 
   /** As if it had been a minute ago that the tokens of this person were used. */
-  private void usedLongAgo() {
-    Programs.control(dashboardServer)
+  private void backdateTokenUse() {
+    Programs.controlDatabase(dashboardServer)
         .update(
             "update refresh_token set used_at = used_at - interval '1 minute'"
                 + " where session in (select id from person_session where person = ?)",
             "session.jane");
   }
 
-  private long refreshTokens() {
-    return Programs.control(dashboardServer)
+  private long countRefreshTokens() {
+    return Programs.controlDatabase(dashboardServer)
         .number(
             "select count(*) from refresh_token where session ="
                 + " (select id from person_session where person = 'session.jane'"
                 + " order by ends_at desc limit 1)");
   }
 
-  private String told(String type) {
+  private String awaitEvent(String type) {
     return RunningSystem.get()
         .await(
             "the event",

@@ -21,40 +21,41 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Connections that send their request as slowly as they can (slow loris). */
 @Tag("slow")
 final class SlowSendersIT {
-  private static final int MANY = 1_000;
+  private static final int CONNECTIONS = 1_000;
   private static final int ROUNDS = 5;
-  private static final String HEADERS = "GET /api/v1/me HTTP/1.1\r\nHost: localhost\r\nX-Slow: ";
-  private static final String UNKNOWN =
+  private static final String PARTIAL_HEADERS =
+      "GET /api/v1/me HTTP/1.1\r\nHost: localhost\r\nX-Slow: ";
+  private static final String PARTIAL_ANONYMOUS_POST =
       "POST /api/v1/people HTTP/1.1\r\nHost: localhost\r\n"
           + "Content-Type: application/json\r\nContent-Length: 10000\r\n\r\n";
-  private static final String BODY = form("/login.xhtml");
+  private static final String PARTIAL_FORM = partialForm("/login.xhtml");
 
   /** Of one address. */
-  private static final int AWAITED = 6;
+  private static final int MAX_PENDING_FORMS = 6;
 
   private final RunningSystem system = RunningSystem.get();
-  private final Visitor admin = new Staff(system.program().program()).admin();
-  private final List<SocketChannel> slow = new ArrayList<>();
+  private final Visitor admin = new Staff(system.dashboard().program()).admin();
+  private final List<SocketChannel> slowClients = new ArrayList<>();
 
   @AfterEach
-  void end() throws IOException {
-    for (SocketChannel channel : slow) {
+  void closeConnections() throws IOException {
+    for (SocketChannel channel : slowClients) {
       channel.close();
     }
   }
 
   @Test
-  void othersAreAnsweredBesideAThousandWhoNeverEndTheirHeaders() throws Exception {
-    open(MANY, HEADERS);
+  void staysResponsiveWithUnfinishedHeaders() throws Exception {
+    openConnections(CONNECTIONS, PARTIAL_HEADERS);
 
-    othersAreAnswered();
+    assertResponsive();
   }
 
   @Test
-  void othersAreAnsweredBesideManyWhoNeverEndTheirForms() throws Exception {
-    open(MANY / 10, BODY);
+  void staysResponsiveWithUnfinishedForms() throws Exception {
+    openConnections(CONNECTIONS / 10, PARTIAL_FORM);
 
-    othersAreAnswered();
+    assertResponsive();
   }
 
   /**
@@ -62,23 +63,24 @@ final class SlowSendersIT {
    */
   @ParameterizedTest
   @ValueSource(strings = {"/login.xhtml", "/.well-known/jwks.json", "/oidc/sign-in"})
-  void onlyFewAreWaitedForWhereverTheySendTheirForms(String path) throws Exception {
-    int many = 5 * AWAITED;
-    open(many, form(path));
+  void limitsPendingFormsOnEveryPath(String path) throws Exception {
+    int connections = 5 * MAX_PENDING_FORMS;
+    openConnections(connections, partialForm(path));
 
-    system.until(
+    system.awaitCondition(
         "the refusal of all but a few",
         () -> {
-          slow.removeIf(SlowSendersIT::isRefused);
-          return slow.size() <= AWAITED;
+          slowClients.removeIf(SlowSendersIT::isRefused);
+          return slowClients.size() <= MAX_PENDING_FORMS;
         });
   }
 
   private static boolean isRefused(SocketChannel channel) {
-    ByteBuffer told = ByteBuffer.allocate(4_096);
+    ByteBuffer buffer = ByteBuffer.allocate(4_096);
     try {
-      int count = channel.read(told);
-      boolean refused = count > 0 && new String(told.array(), 0, count, US_ASCII).contains(" 429 ");
+      int count = channel.read(buffer);
+      boolean refused =
+          count > 0 && new String(buffer.array(), 0, count, US_ASCII).contains(" 429 ");
       if (refused) {
         close(channel);
       }
@@ -88,31 +90,31 @@ final class SlowSendersIT {
     }
   }
 
-  private static String form(String path) {
+  private static String partialForm(String path) {
     return "POST %s HTTP/1.1\r\nHost: localhost\r\nAccept: text/html\r\n".formatted(path)
         + "Content-Type: application/x-www-form-urlencoded\r\nContent-Length: 10000\r\n\r\n";
   }
 
   @Test
-  void othersAreAnsweredBesideManyWhoAreUnknownAndNeverEndTheirDocuments() throws Exception {
-    open(MANY / 10, UNKNOWN);
+  void staysResponsiveWithUnfinishedAnonymousBodies() throws Exception {
+    openConnections(CONNECTIONS / 10, PARTIAL_ANONYMOUS_POST);
 
-    othersAreAnswered();
+    assertResponsive();
   }
 
   @Test
-  void whoSendsNothingMoreIsCutOff() throws Exception {
-    open(MANY / 10, HEADERS);
-    open(MANY / 10, BODY);
+  void disconnectsStalledClients() throws Exception {
+    openConnections(CONNECTIONS / 10, PARTIAL_HEADERS);
+    openConnections(CONNECTIONS / 10, PARTIAL_FORM);
 
-    system.until(
+    system.awaitCondition(
         "the end of those who send nothing more",
-        () -> slow.stream().allMatch(SlowSendersIT::isCutOff));
+        () -> slowClients.stream().allMatch(SlowSendersIT::isDisconnected));
   }
 
-  private void othersAreAnswered() throws Exception {
+  private void assertResponsive() throws Exception {
     for (int round = 0; round < ROUNDS; round++) {
-      slow.stream().filter(SocketChannel::isOpen).forEach(SlowSendersIT::sendOneByte);
+      slowClients.stream().filter(SocketChannel::isOpen).forEach(SlowSendersIT::sendOneByte);
       assertThat(admin.rest("GET", "/me", "").statusCode()).isEqualTo(200);
       assertThat(admin.page("/login.xhtml").statusCode()).isEqualTo(200);
     }
@@ -122,29 +124,29 @@ final class SlowSendersIT {
   private static void sendOneByte(SocketChannel channel) {
     try {
       channel.write(ByteBuffer.wrap(new byte[] {'a'}));
-    } catch (IOException cutOff) {
+    } catch (IOException disconnected) {
       close(channel);
     }
   }
 
-  private void open(int count, String begun) throws IOException {
-    URI program = system.program().program().uri();
+  private void openConnections(int count, String partialRequest) throws IOException {
+    URI serverUri = system.dashboard().program().uri();
     for (int i = 0; i < count; i++) {
       SocketChannel channel =
-          SocketChannel.open(new InetSocketAddress(program.getHost(), program.getPort()));
-      slow.add(channel);
-      channel.write(ByteBuffer.wrap(begun.getBytes(US_ASCII)));
+          SocketChannel.open(new InetSocketAddress(serverUri.getHost(), serverUri.getPort()));
+      slowClients.add(channel);
+      channel.write(ByteBuffer.wrap(partialRequest.getBytes(US_ASCII)));
       channel.configureBlocking(false);
     }
   }
 
   /** What it is told before that does not matter. */
-  private static boolean isCutOff(SocketChannel channel) {
-    ByteBuffer told = ByteBuffer.allocate(4_096);
+  private static boolean isDisconnected(SocketChannel channel) {
+    ByteBuffer buffer = ByteBuffer.allocate(4_096);
     try {
-      int count = channel.isOpen() ? channel.read(told) : -1;
+      int count = channel.isOpen() ? channel.read(buffer) : -1;
       while (count > 0) {
-        count = channel.read(told.clear());
+        count = channel.read(buffer.clear());
       }
       if (count < 0) {
         channel.close();

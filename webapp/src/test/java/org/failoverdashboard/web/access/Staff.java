@@ -10,15 +10,15 @@ import org.failoverdashboard.embedded.DashboardServer;
 
 /** Makes people at the running program, as its administrator does. */
 final class Staff {
-  static final String GIVEN = "given by somebody else 1";
-  static final String OWN = "chosen by myself 2 alone";
+  static final String TEMPORARY_PASSWORD = "given by somebody else 1";
+  static final String PASSWORD = "chosen by myself 2 alone";
 
   private final Visitor admin;
-  private final URI base;
+  private final URI baseUri;
 
   Staff(DashboardServer dashboardServer) {
-    base = dashboardServer.uri();
-    admin = Visitor.of("admin", dashboardServer.adminPassword(), base);
+    baseUri = dashboardServer.uri();
+    admin = Visitor.withPassword("admin", dashboardServer.adminPassword(), baseUri);
   }
 
   Visitor admin() {
@@ -35,28 +35,31 @@ final class Staff {
   }
 
   /** Somebody who has to change the password yet. */
-  Visitor hire(String name, String... grants) throws IOException, InterruptedException {
+  Visitor createWithTemporaryPassword(String name, String... grants)
+      throws IOException, InterruptedException {
     admin.rest("DELETE", "/people/" + name, "");
-    String rights =
+    String grantsJson =
         Arrays.stream(grants).map(grant -> '"' + grant + '"').collect(Collectors.joining(","));
-    var created =
+    var response =
         admin.rest(
             "POST",
             "/people",
-            "{\"name\":\"%s\",\"password\":\"%s\",\"grants\":[%s]}".formatted(name, GIVEN, rights));
-    assertThat(created.statusCode()).as(created.body()).isEqualTo(201);
-    return Visitor.of(name, GIVEN, base);
+            "{\"name\":\"%s\",\"password\":\"%s\",\"grants\":[%s]}"
+                .formatted(name, TEMPORARY_PASSWORD, grantsJson));
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(201);
+    return Visitor.withPassword(name, TEMPORARY_PASSWORD, baseUri);
   }
 
   /** Somebody who has changed it. */
-  Visitor employ(String name, String... grants) throws IOException, InterruptedException {
-    Visitor fresh = hire(name, grants);
-    var changed =
-        fresh.rest(
+  Visitor createUser(String name, String... grants) throws IOException, InterruptedException {
+    Visitor newUser = createWithTemporaryPassword(name, grants);
+    var response =
+        newUser.rest(
             "POST",
             "/me/password",
-            "{\"old_password\":\"%s\",\"password\":\"%s\"}".formatted(GIVEN, OWN));
-    assertThat(changed.statusCode()).as(changed.body()).isEqualTo(204);
-    return Visitor.of(name, OWN, base);
+            "{\"old_password\":\"%s\",\"password\":\"%s\"}"
+                .formatted(TEMPORARY_PASSWORD, PASSWORD));
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(204);
+    return Visitor.withPassword(name, PASSWORD, baseUri);
   }
 }

@@ -22,18 +22,18 @@ import org.jspecify.annotations.Nullable;
 record Visitor(String name, URI base, @Nullable String authorization) {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-  static Visitor nobody(URI base) {
-    return new Visitor("nobody", base, null);
+  static Visitor anonymous(URI baseUri) {
+    return new Visitor("nobody", baseUri, null);
   }
 
-  static Visitor of(String name, String password, URI base) {
-    return new Visitor(name, base, Programs.basic(name, password));
+  static Visitor withPassword(String name, String password, URI baseUri) {
+    return new Visitor(name, baseUri, Programs.basicAuth(name, password));
   }
 
   /** With a body in JSON, unless the method has none. */
   HttpResponse<String> rest(String method, String path, String json)
       throws IOException, InterruptedException {
-    HttpRequest.Builder request = to("/api/v1" + path);
+    HttpRequest.Builder request = requestTo("/api/v1" + path);
     if (method.equals("GET") || method.equals("DELETE")) {
       request.method(method, BodyPublishers.noBody());
     } else {
@@ -47,7 +47,7 @@ record Visitor(String name, URI base, @Nullable String authorization) {
   /** The status of the answer. */
   int put(String path, String version, String json) throws IOException, InterruptedException {
     HttpRequest request =
-        to("/api/v1" + path)
+        requestTo("/api/v1" + path)
             .header("If-Match", version)
             .header("Content-Type", "application/json")
             .PUT(BodyPublishers.ofString(json))
@@ -57,42 +57,43 @@ record Visitor(String name, URI base, @Nullable String authorization) {
 
   /** The status of the answer. */
   int delete(String path, String version) throws IOException, InterruptedException {
-    HttpRequest request = to("/api/v1" + path).header("If-Match", version).DELETE().build();
+    HttpRequest request = requestTo("/api/v1" + path).header("If-Match", version).DELETE().build();
     return HTTP.send(request, BodyHandlers.discarding()).statusCode();
   }
 
   HttpResponse<String> page(String path) throws IOException, InterruptedException {
-    return HTTP.send(to(path).build(), BodyHandlers.ofString());
+    return HTTP.send(requestTo(path).build(), BodyHandlers.ofString());
   }
 
   HttpResponse<String> send(FacesForm form) throws IOException, InterruptedException {
-    return HTTP.send(sending(form).build(), BodyHandlers.ofString());
+    return HTTP.send(formRequest(form).build(), BodyHandlers.ofString());
   }
 
   /** As a browser sends it that shows the answer. */
-  HttpResponse<String> browse(FacesForm form) throws IOException, InterruptedException {
+  HttpResponse<String> sendAsBrowser(FacesForm form) throws IOException, InterruptedException {
     return HTTP.send(
-        sending(form).header("Accept", "text/html,*/*;q=0.8").build(), BodyHandlers.ofString());
+        formRequest(form).header("Accept", "text/html,*/*;q=0.8").build(), BodyHandlers.ofString());
   }
 
-  private HttpRequest.Builder sending(FacesForm form) {
-    return to(form.path())
+  private HttpRequest.Builder formRequest(FacesForm form) {
+    return requestTo(form.path())
         .header("Content-Type", "application/x-www-form-urlencoded")
-        .POST(BodyPublishers.ofString(form.encoded()));
+        .POST(BodyPublishers.ofString(form.encode()));
   }
 
   /** This visitor with the token that the sign-in page gives. */
-  Visitor signedIn(String password) throws IOException, InterruptedException {
-    Visitor nobody = nobody(base);
-    FacesForm form = FacesForm.of(nobody.page("/login.xhtml").body());
-    HttpResponse<String> answer =
-        nobody.send(form.with("form:user", name).with("form:password", password).pressed("enter"));
-    String cookie = answer.headers().firstValue("Set-Cookie").orElseThrow();
+  Visitor signIn(String password) throws IOException, InterruptedException {
+    Visitor anonymous = anonymous(base);
+    FacesForm form = FacesForm.parse(anonymous.page("/login.xhtml").body());
+    HttpResponse<String> response =
+        anonymous.send(
+            form.withField("form:user", name).withField("form:password", password).press("enter"));
+    String cookie = response.headers().firstValue("Set-Cookie").orElseThrow();
     String token = cookie.substring(cookie.indexOf('=') + 1, cookie.indexOf(';'));
     return new Visitor(name, base, "Bearer " + token);
   }
 
-  private HttpRequest.Builder to(String path) {
+  private HttpRequest.Builder requestTo(String path) {
     HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + path));
     return authorization == null ? request : request.header("Authorization", authorization);
   }

@@ -19,43 +19,45 @@ import org.junit.jupiter.api.Test;
 final class WebSocketAttacksIT {
   private static final int UNFINISHED_TEXT = 0x01;
   private static final int UNFINISHED_BINARY = 0x02;
-  private static final int CONTINUED = 0x00;
-  private static final int WHOLE_TEXT = 0x81;
-  private static final int PIECE = 64 << 10;
-  private static final int MOST = 8 << 20;
+  private static final int CONTINUATION = 0x00;
+  private static final int FINAL_TEXT = 0x81;
+  private static final int CHUNK_BYTES = 64 << 10;
+  private static final int MAX_BYTES = 8 << 20;
 
-  private final DashboardServer dashboardServer = RunningSystem.get().program().program();
+  private final DashboardServer dashboardServer = RunningSystem.get().dashboard().program();
   private final Visitor viewer;
 
   WebSocketAttacksIT() throws Exception {
-    viewer = new Staff(dashboardServer).employ("talkative", "viewer");
+    viewer = new Staff(dashboardServer).createUser("talkative", "viewer");
   }
 
   @Test
-  void whoSaysAWordIsCutOff() {
-    assertThatThrownBy(() -> saysForEver(frame(WHOLE_TEXT, 5), frame(WHOLE_TEXT, 5)))
+  void disconnectsClientThatSendsText() {
+    assertThatThrownBy(() -> sendUntilClosed(frame(FINAL_TEXT, 5), frame(FINAL_TEXT, 5)))
         .isInstanceOf(IOException.class);
   }
 
   @Test
-  void aFrameThatNeverEndsIsNotKept() {
+  void rejectsEndlessFrame() {
     byte[] header =
-        ByteBuffer.allocate(14).put((byte) WHOLE_TEXT).put((byte) 0xFF).putLong(1L << 40).array();
+        ByteBuffer.allocate(14).put((byte) FINAL_TEXT).put((byte) 0xFF).putLong(1L << 40).array();
 
-    assertThatThrownBy(() -> saysForEver(header, new byte[PIECE])).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> sendUntilClosed(header, new byte[CHUNK_BYTES]))
+        .isInstanceOf(IOException.class);
   }
 
   @Test
-  void aMessageThatNeverEndsIsNotKept() {
-    assertThatThrownBy(() -> saysForEver(frame(UNFINISHED_TEXT, 100), frame(CONTINUED, 100)))
+  void rejectsEndlessMessage() {
+    assertThatThrownBy(() -> sendUntilClosed(frame(UNFINISHED_TEXT, 100), frame(CONTINUATION, 100)))
         .isInstanceOf(IOException.class);
-    assertThatThrownBy(() -> saysForEver(frame(UNFINISHED_BINARY, 100), frame(CONTINUED, 100)))
+    assertThatThrownBy(
+            () -> sendUntilClosed(frame(UNFINISHED_BINARY, 100), frame(CONTINUATION, 100)))
         .isInstanceOf(IOException.class);
   }
 
   /** Each would cost the program more than its sender. */
   @Test
-  void aMessageOfNothingIsNotWaitedForEither() throws Exception {
+  void rejectsEndlessMessageOfEmptyFrames() throws Exception {
     var listening =
         new Visitor.Listening(
             new CompletableFuture<>(), new CompletableFuture<>(), new StringBuffer());
@@ -73,21 +75,21 @@ final class WebSocketAttacksIT {
   }
 
   /** Until the program takes no more, which it has to say by then. */
-  private void saysForEver(byte[] first, byte[] then) throws IOException {
-    ByteBuffer many = ByteBuffer.allocate(PIECE);
-    while (many.remaining() >= then.length) {
-      many.put(then);
+  private void sendUntilClosed(byte[] first, byte[] repeated) throws IOException {
+    ByteBuffer buffer = ByteBuffer.allocate(CHUNK_BYTES);
+    while (buffer.remaining() >= repeated.length) {
+      buffer.put(repeated);
     }
-    byte[] piece = Arrays.copyOf(many.array(), many.position());
+    byte[] chunk = Arrays.copyOf(buffer.array(), buffer.position());
     try (RawConnection connection = new RawConnection(dashboardServer.uri())) {
       connection
-          .say("GET /ws/v1/live HTTP/1.1", "Host: localhost", "Upgrade: websocket")
-          .say("Connection: Upgrade", "Authorization: " + viewer.authorization())
-          .say("Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==", "Sec-WebSocket-Version: 13", "");
-      assertThat(connection.status()).isEqualTo(101);
-      connection.say(first);
-      for (int said = 0; said < MOST; said += piece.length) {
-        connection.say(piece);
+          .send("GET /ws/v1/live HTTP/1.1", "Host: localhost", "Upgrade: websocket")
+          .send("Connection: Upgrade", "Authorization: " + viewer.authorization())
+          .send("Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==", "Sec-WebSocket-Version: 13", "");
+      assertThat(connection.readStatus()).isEqualTo(101);
+      connection.send(first);
+      for (int sentBytes = 0; sentBytes < MAX_BYTES; sentBytes += chunk.length) {
+        connection.send(chunk);
       }
     }
   }

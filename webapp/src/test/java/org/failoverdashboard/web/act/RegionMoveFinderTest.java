@@ -24,47 +24,47 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.junit.jupiter.api.Test;
 
 class RegionMoveFinderTest {
-  private static final Instant AT = Instant.parse("2026-11-24T12:00:00Z");
-  private static final RegionMove EMPTIED = order(Kind.EVACUATE);
-  private static final RegionMove HOME = order(Kind.RETURN);
-  private static final Incident ONE = failover("ledger", 0);
-  private static final Incident OTHER = failover("shop", 10);
+  private static final Instant START = Instant.parse("2026-11-24T12:00:00Z");
+  private static final RegionMove EVACUATION = regionMove(Kind.EVACUATE);
+  private static final RegionMove FAILBACK = regionMove(Kind.RETURN);
+  private static final Incident LEDGER_INCIDENT = failover("ledger", 0);
+  private static final Incident SHOP_INCIDENT = failover("shop", 10);
 
-  private final List<String> asked = new ArrayList<>();
+  private final List<String> calls = new ArrayList<>();
   private final RegionMoveFinder regionMoveFinder =
       new RegionMoveFinder(
           fake(
               RegionMoveService.class,
-              Map.of("moves", List.of(HOME, EMPTIED), "move", Optional.empty())),
+              Map.of("moves", List.of(FAILBACK, EVACUATION), "move", Optional.empty())),
           fake(
               IncidentService.class,
               Map.of(
-                  "recent", List.of(OTHER, ONE),
-                  "page", List.of(OTHER, ONE),
-                  "incident", Optional.of(ONE))),
+                  "recent", List.of(SHOP_INCIDENT, LEDGER_INCIDENT),
+                  "page", List.of(SHOP_INCIDENT, LEDGER_INCIDENT),
+                  "incident", Optional.of(LEDGER_INCIDENT))),
           fake(Inventory.class, Map.of("regions", List.of(), "clusters", List.of())),
-          fake(Time.class, Map.of("now", AT.plusSeconds(9))));
+          fake(Time.class, Map.of("now", START.plusSeconds(9))));
 
   @Test
-  void lossesStandAmongOrdersForNobodyWhoDidNotAskForThem() {
-    assertThat(regionMoveFinder.newest(null)).containsExactly(HOME, EMPTIED);
-    assertThat(regionMoveFinder.newest("EVACUATE")).containsExactly(EMPTIED);
-    assertThat(regionMoveFinder.newest("LOSS"))
+  void listsRegionLossesOnlyWhenRequested() {
+    assertThat(regionMoveFinder.listNewest(null)).containsExactly(FAILBACK, EVACUATION);
+    assertThat(regionMoveFinder.listNewest("EVACUATE")).containsExactly(EVACUATION);
+    assertThat(regionMoveFinder.listNewest("LOSS"))
         .extracting(RegionMove::kind)
         .containsExactly(Kind.LOSS);
-    assertThatThrownBy(() -> regionMoveFinder.newest("loss"))
+    assertThatThrownBy(() -> regionMoveFinder.listNewest("loss"))
         .isInstanceOf(InvalidInputException.class)
         .hasMessageContaining("must be EVACUATE, RETURN or LOSS, or be left out, was loss");
   }
 
   @Test
-  void aLossIsToldFromTheIncidentsThatWereReadForIt() {
-    assertThat(regionMoveFinder.find(OTHER.id()).orElseThrow().outages()).hasSize(2);
+  void buildsRegionLossFromLoadedIncidents() {
+    assertThat(regionMoveFinder.find(SHOP_INCIDENT.id()).orElseThrow().outages()).hasSize(2);
 
-    assertThat(asked).containsOnlyOnce("incident").containsOnlyOnce("page");
+    assertThat(calls).containsOnlyOnce("incident").containsOnlyOnce("page");
   }
 
-  private static RegionMove order(Kind kind) {
+  private static RegionMove regionMove(Kind kind) {
     return new RegionMove(
         new UUID(0, kind.ordinal()),
         kind,
@@ -73,27 +73,27 @@ class RegionMoveFinderTest {
         List.of("eu-1"),
         "new racks",
         Actor.rule("test"),
-        AT,
+        START,
         Progress.DONE,
         false,
         false,
-        AT,
+        START,
         List.of());
   }
 
-  private <T> T fake(Class<T> type, Map<String, Object> answers) {
+  private <T> T fake(Class<T> type, Map<String, Object> returnValues) {
     return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
             (_, method, _) -> {
-              asked.add(method.getName());
-              return answers.get(method.getName());
+              calls.add(method.getName());
+              return returnValues.get(method.getName());
             }));
   }
 
-  private static Incident failover(String cluster, long afterMs) {
-    Instant start = AT.plusMillis(afterMs);
+  private static Incident failover(String cluster, long offsetMs) {
+    Instant start = START.plusMillis(offsetMs);
     Instant end = start.plusMillis(900);
     return new Incident(
         new UUID(start.toEpochMilli() << 16, 0),

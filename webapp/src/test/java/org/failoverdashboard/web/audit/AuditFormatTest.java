@@ -21,7 +21,7 @@ class AuditFormatTest {
   private final ObjectMapper json = new JsonMapperProducer().mapper();
 
   @Test
-  void aLineOfCsvQuotesWhatItMustAndDisarmsFormulas() throws JsonProcessingException {
+  void csvLineQuotesCellsAndEscapesFormulas() throws JsonProcessingException {
     assertThat(AuditFormat.CSV.line(event("=1+1, \"said\" she\nand left"), json))
         .isEqualTo(
             "2026-11-24T03:14:07Z,7,person,ann,cluster:orders,cluster.paused,"
@@ -29,7 +29,7 @@ class AuditFormatTest {
   }
 
   @Test
-  void aLineOfJsonIsTheEventAsRestTellsIt() throws JsonProcessingException {
+  void jsonLineMatchesRestRepresentation() throws JsonProcessingException {
     String line = AuditFormat.JSONL.line(event("two\nlines"), json);
 
     assertThat(line).endsWith("\n");
@@ -44,8 +44,8 @@ class AuditFormatTest {
     assertThatThrownBy(() -> filter.query(VisibleClusters.EVERYTHING))
         .isInstanceOfSatisfying(
             InvalidInputException.class,
-            wrong ->
-                assertThat(wrong.violations())
+            failure ->
+                assertThat(failure.violations())
                     .extracting(Violation::field)
                     .containsExactly("actor", "from", "to", "text"));
     assertThatThrownBy(() ->
@@ -55,7 +55,7 @@ class AuditFormatTest {
   }
 
   @Test
-  void emptyFiltersLookForEverything() {
+  void emptyFiltersMatchEverything() {
     assertThat(new AuditFilter("", " ", "", null, "").query(VisibleClusters.EVERYTHING))
         .isEqualTo(AuditQuery.ALL);
     assertThat(

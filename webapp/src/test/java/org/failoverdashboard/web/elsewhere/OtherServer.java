@@ -28,11 +28,11 @@ import org.jboss.shrinkwrap.api.spec.WebArchive;
  * {@code theirs} for another one. Tokens are verified by MicroProfile JWT alone.
  */
 public final class OtherServer implements AutoCloseable {
-  public static final String OURS = "ours";
-  public static final String THEIRS = "theirs";
+  public static final String SAME_AUDIENCE_APP = "ours";
+  public static final String OTHER_AUDIENCE_APP = "theirs";
 
   private static final String NAME = "elsewhere";
-  private static final String CONFIGURATION =
+  private static final String SERVER_XML =
       """
       <server>
         <featureManager>
@@ -46,7 +46,7 @@ public final class OtherServer implements AutoCloseable {
         <webApplication location="theirs.war" contextRoot="/theirs"/>
       </server>
       """;
-  private static final String VERIFYING =
+  private static final String JWT_PROPERTIES =
       """
       mp.jwt.verify.issuer=failover-dashboard
       mp.jwt.verify.audiences=%s
@@ -55,18 +55,21 @@ public final class OtherServer implements AutoCloseable {
       """;
 
   /** One question must not outlast the wait for the server to come up. */
-  private static final Duration ANSWER = Duration.ofSeconds(10);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
   private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(ANSWER).build();
+      HttpClient.newBuilder()
+          .version(HttpClient.Version.HTTP_1_1)
+          .connectTimeout(RESPONSE_TIMEOUT)
+          .build();
   private final Path directory;
   private final ChildProcess process;
-  private final URI base;
+  private final URI baseUri;
 
-  private OtherServer(Path directory, ChildProcess process, URI base) {
+  private OtherServer(Path directory, ChildProcess process, URI baseUri) {
     this.directory = directory;
     this.process = process;
-    this.base = base;
+    this.baseUri = baseUri;
   }
 
   /**
@@ -78,18 +81,18 @@ public final class OtherServer implements AutoCloseable {
     Path directory = system.directory(NAME);
     Path apps = Files.createDirectories(directory.resolve("servers").resolve(NAME).resolve("apps"));
     int port = PortAllocator.shared().next();
-    Files.writeString(apps.resolveSibling("server.xml"), CONFIGURATION.formatted(port));
-    deploy(apps.resolve("ours.war"), VERIFYING.formatted("failover-dashboard", keys));
-    deploy(apps.resolve("theirs.war"), VERIFYING.formatted("another-program", keys));
-    URI base = URI.create("http://127.0.0.1:" + port);
-    OtherServer server = new OtherServer(directory, launch(directory), base);
+    Files.writeString(apps.resolveSibling("server.xml"), SERVER_XML.formatted(port));
+    deploy(apps.resolve("ours.war"), JWT_PROPERTIES.formatted("failover-dashboard", keys));
+    deploy(apps.resolve("theirs.war"), JWT_PROPERTIES.formatted("another-program", keys));
+    URI baseUri = URI.create("http://127.0.0.1:" + port);
+    OtherServer server = new OtherServer(directory, launch(directory), baseUri);
     try {
-      system.await("the other server's applications", server::asksWho);
+      system.await("the other server's applications", server::checkAuthRequired);
       return server;
-    } catch (AssertionError late) {
-      String said = server.process.logTail();
+    } catch (AssertionError timeout) {
+      String logTail = server.process.logTail();
       server.close();
-      throw new AssertionError(said, late);
+      throw new AssertionError(logTail, timeout);
     }
   }
 
@@ -103,17 +106,17 @@ public final class OtherServer implements AutoCloseable {
 
   /** As the program's own server is started, see {@code LibertyServer}. */
   private static ChildProcess launch(Path directory) throws IOException {
-    Path home = Programs.REPOSITORY.resolve("webapp/target/wlp");
+    Path libertyHome = Programs.REPOSITORY.resolve("webapp/target/wlp");
     List<String> command =
         List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-javaagent:" + home.resolve("bin/tools/ws-javaagent.jar"),
+            "-javaagent:" + libertyHome.resolve("bin/tools/ws-javaagent.jar"),
             "-Djdk.attach.allowAttachSelf=true",
-            "@" + home.resolve("lib/platform/java/java24.options"),
+            "@" + libertyHome.resolve("lib/platform/java/java24.options"),
             "-XX:TieredStopAtLevel=1",
             "-Xmx256m",
             "-jar",
-            home.resolve("bin/tools/ws-server.jar").toString(),
+            libertyHome.resolve("bin/tools/ws-server.jar").toString(),
             NAME);
     Map<String, String> environment =
         Map.of(
@@ -127,18 +130,19 @@ public final class OtherServer implements AutoCloseable {
         directory.resolve("liberty.log"));
   }
 
-  private Optional<OtherServer> asksWho() {
-    boolean both = asksWho(OURS) && asksWho(THEIRS);
-    return both ? Optional.of(this) : Optional.empty();
+  private Optional<OtherServer> checkAuthRequired() {
+    boolean bothReady =
+        checkAuthRequired(SAME_AUDIENCE_APP) && checkAuthRequired(OTHER_AUDIENCE_APP);
+    return bothReady ? Optional.of(this) : Optional.empty();
   }
 
   /** By a token: before its security has come up it asks for a password. */
-  private boolean asksWho(String application) {
+  private boolean checkAuthRequired(String application) {
     try {
-      HttpResponse<String> answer = get(application, "seen", "");
-      return answer.statusCode() == 401
-          && answer.headers().firstValue("WWW-Authenticate").orElse("").startsWith("Bearer");
-    } catch (IOException notYet) {
+      HttpResponse<String> response = get(application, "seen", "");
+      return response.statusCode() == 401
+          && response.headers().firstValue("WWW-Authenticate").orElse("").startsWith("Bearer");
+    } catch (IOException notReady) {
       return false;
     }
   }
@@ -147,7 +151,8 @@ public final class OtherServer implements AutoCloseable {
   public HttpResponse<String> get(String application, String path, String token)
       throws IOException {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(base.resolve("/" + application + "/" + path)).timeout(ANSWER);
+        HttpRequest.newBuilder(baseUri.resolve("/" + application + "/" + path))
+            .timeout(RESPONSE_TIMEOUT);
     if (!token.isEmpty()) {
       request.header("Authorization", "Bearer " + token);
     }

@@ -22,15 +22,15 @@ final class EventSamples {
 
   private EventSamples() {}
 
-  static EventSamples read() {
+  static EventSamples load() {
     Path folder = Programs.REPOSITORY.resolve("modules/history/src/test/resources");
     EventSamples samples = new EventSamples();
     try {
       for (String file : List.of("events-v1.jsonl", "event-samples-v1.jsonl")) {
         for (String line : Files.readAllLines(folder.resolve(file))) {
           if (!line.isBlank()) {
-            JsonNode read = JSON.readTree(line);
-            samples.add(read.has("content") ? read.path("content") : read);
+            JsonNode event = JSON.readTree(line);
+            samples.add(event.has("content") ? event.path("content") : event);
           }
         }
       }
@@ -59,16 +59,16 @@ final class EventSamples {
   }
 
   /** Fields that no sample has, with a plus, and fields that all samples have, with a minus. */
-  Set<String> differences(String type, int version, Set<String> found) {
-    List<Set<String>> known = fields.getOrDefault(key(type, version), List.of());
+  Set<String> differences(String type, int version, Set<String> actualFields) {
+    List<Set<String>> samples = fields.getOrDefault(key(type, version), List.of());
     Set<String> differences = new TreeSet<>();
-    found.stream()
-        .filter(name -> known.stream().noneMatch(sample -> sample.contains(name)))
+    actualFields.stream()
+        .filter(name -> samples.stream().noneMatch(sample -> sample.contains(name)))
         .forEach(name -> differences.add("+" + name));
-    known.stream()
+    samples.stream()
         .flatMap(Set::stream)
-        .filter(name -> known.stream().allMatch(sample -> sample.contains(name)))
-        .filter(name -> !found.contains(name))
+        .filter(name -> samples.stream().allMatch(sample -> sample.contains(name)))
+        .filter(name -> !actualFields.contains(name))
         .forEach(name -> differences.add("-" + name));
     return differences;
   }

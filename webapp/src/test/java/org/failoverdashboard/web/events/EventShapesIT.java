@@ -26,18 +26,18 @@ import org.junit.jupiter.api.Test;
 @Order(Integer.MAX_VALUE - 1)
 class EventShapesIT {
   private final RunningSystem system = RunningSystem.get();
-  private final EventSamples samples = EventSamples.read();
+  private final EventSamples samples = EventSamples.load();
 
   @Test
-  void everyRecordedEventLooksLikeASample() throws SQLException {
-    DashboardClient client = DashboardClient.of(system.program().program());
-    for (String deed : List.of("pause", "resume")) {
-      client.send("POST", "/api/v1/clusters/catalog/" + deed, "{\"reason\": \"shapes\"}");
+  void everyRecordedEventMatchesASample() throws SQLException {
+    DashboardClient client = DashboardClient.of(system.dashboard().program());
+    for (String action : List.of("pause", "resume")) {
+      client.send("POST", "/api/v1/clusters/catalog/" + action, "{\"reason\": \"shapes\"}");
     }
-    system.await("the last of them", () -> recorded("cluster.resumed"));
+    system.await("the last of them", () -> findRecordedType("cluster.resumed"));
 
-    List<String> unlike = new ArrayList<>();
-    Set<String> seen = new TreeSet<>();
+    List<String> mismatches = new ArrayList<>();
+    Set<String> recordedTypes = new TreeSet<>();
     try (Connection connection = connect();
         Statement statement = connection.createStatement();
         ResultSet rows =
@@ -51,25 +51,26 @@ class EventShapesIT {
         int version = rows.getInt("schema_version");
         Set<String> fields = Set.of((String[]) rows.getArray("fields").getArray());
         Set<String> differences = samples.differences(type, version, fields);
-        seen.add(type);
+        recordedTypes.add(type);
         if (!samples.has(type, version) || !differences.isEmpty()) {
-          unlike.add(type + ", version " + version + ": " + fields + " " + differences);
+          mismatches.add(type + ", version " + version + ": " + fields + " " + differences);
         }
       }
     }
-    assertThat(unlike)
+    assertThat(mismatches)
         .as("a payload with other fields is another version: see EventSchemas")
         .isEmpty();
-    assertThat(seen).contains("inventory.region_created", "cluster.paused", "cluster.view_changed");
+    assertThat(recordedTypes)
+        .contains("inventory.region_created", "cluster.paused", "cluster.view_changed");
   }
 
-  private Optional<String> recorded(String type) {
+  private Optional<String> findRecordedType(String type) {
     String query = "select type from event where type = '" + type + "' limit 1";
     return new SqlClient(this::connect).texts(query).stream().findFirst();
   }
 
   private Connection connect() throws SQLException {
-    PostgresServer database = Objects.requireNonNull(system.program().program().database());
+    PostgresServer database = Objects.requireNonNull(system.dashboard().program().database());
     return database.connect("failover");
   }
 }

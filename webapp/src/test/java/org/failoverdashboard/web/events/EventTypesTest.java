@@ -25,13 +25,13 @@ import org.junit.jupiter.api.Test;
  * like a type among its constants; the few that are put together are listed here.
  */
 class EventTypesTest {
-  private static final Pattern TYPE =
+  private static final Pattern TYPE_PATTERN =
       Pattern.compile(
           "(access|alert|cluster|failover|fleet|history|incident|inventory|node|operation|order"
               + "|simulation|system)(\\.[a-z]+)?\\.[a-z]+([_-][a-z]+)*");
 
   /** What looks like one and is a setting, a logger, a file or a column. */
-  private static final Pattern NONE =
+  private static final Pattern NON_EVENT_PATTERN =
       Pattern.compile(
           "failover\\.(observer|repository|events|.*\\..*)|.*\\.(xhtml|md|java|id|name)|system\\.exit");
 
@@ -48,18 +48,22 @@ class EventTypesTest {
 
   @Test
   void everyTypeThatCanBeWrittenHasASample() throws IOException {
-    Set<String> written = puttogether();
+    Set<String> writableTypes = composedTypes();
     for (String module : MODULES) {
-      written.addAll(constants(Path.of("modules").resolve(module)));
+      writableTypes.addAll(typeConstants(Path.of("modules").resolve(module)));
     }
-    written.addAll(constants(Path.of("webapp")));
+    writableTypes.addAll(typeConstants(Path.of("webapp")));
 
-    assertThat(written).hasSizeGreaterThan(60).contains("cluster.considered", "access.denied");
-    written.removeAll(EventSamples.read().types());
-    assertThat(written).as("add samples to event-samples-v1.jsonl of the module history").isEmpty();
+    assertThat(writableTypes)
+        .hasSizeGreaterThan(60)
+        .contains("cluster.considered", "access.denied");
+    writableTypes.removeAll(EventSamples.load().types());
+    assertThat(writableTypes)
+        .as("add samples to event-samples-v1.jsonl of the module history")
+        .isEmpty();
   }
 
-  private static Set<String> puttogether() {
+  private static Set<String> composedTypes() {
     Set<String> types = new TreeSet<>();
     for (IncidentPhase phase : IncidentPhase.values()) {
       types.add("incident." + phase.name().toLowerCase(Locale.ROOT));
@@ -75,19 +79,21 @@ class EventTypesTest {
     return types;
   }
 
-  private static Set<String> constants(Path module) throws IOException {
-    Set<String> found = new TreeSet<>();
+  private static Set<String> typeConstants(Path module) throws IOException {
+    Set<String> types = new TreeSet<>();
     Path classes = Programs.REPOSITORY.resolve(module).resolve("target/classes");
     try (Stream<Path> files = Files.walk(classes)) {
-      for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
+      for (Path file :
+          files.filter(classFile -> classFile.toString().endsWith(".class")).toList()) {
         for (PoolEntry entry : ClassFile.of().parse(file).constantPool()) {
           if (entry instanceof StringEntry string) {
-            found.add(string.stringValue());
+            types.add(string.stringValue());
           }
         }
       }
     }
-    found.removeIf(text -> !TYPE.matcher(text).matches() || NONE.matcher(text).matches());
-    return found;
+    types.removeIf(
+        text -> !TYPE_PATTERN.matcher(text).matches() || NON_EVENT_PATTERN.matcher(text).matches());
+    return types;
   }
 }

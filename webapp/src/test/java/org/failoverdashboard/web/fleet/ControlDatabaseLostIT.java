@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 @Tag("fault")
 final class ControlDatabaseLostIT extends FleetTestBase {
-  private static final Duration LONG_ENOUGH = Duration.ofSeconds(5);
-  private static final Duration SLOW = Duration.ofMillis(1_500);
+  private static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(5);
+  private static final Duration SLOW_LATENCY = Duration.ofMillis(1_500);
 
   @AfterEach
   @Override
@@ -31,85 +31,87 @@ final class ControlDatabaseLostIT extends FleetTestBase {
     if (!fleet.database().server().isRunning()) {
       fleet.database().startAgain();
     }
-    fleet.database().readOnly(false);
-    slow(Duration.ZERO);
+    fleet.database().setReadOnly(false);
+    setDatabaseLatency(Duration.ZERO);
     fleet.heal();
   }
 
   @Test
-  void downThenReadOnlyThenSlowNothingIsDoneAndItResumesByItself() throws SQLException {
-    LabNode killed = fleet.orders().primary().orElseThrow();
-    List<String> failovers = fleet.database().failovers(InstanceFleet.ORDERS);
-    try (LabWriter writer = fleet.writer()) {
-      fleet.database().readOnly(true);
+  void failoverWaitsUntilControlDatabaseRecovers() throws SQLException {
+    LabNode oldPrimary = fleet.orders().primary().orElseThrow();
+    List<String> failovers = fleet.database().failoverStates(InstanceFleet.ORDERS);
+    try (LabWriter writer = fleet.startWriter()) {
+      fleet.database().setReadOnly(true);
       fleet.database().stop();
       awaitDegraded();
-      Map<String, String> upstreams = upstreams(killed);
-      killed.server().killHost();
-      nothingIsDone("down", killed, upstreams);
+      Map<String, String> upstreams = upstreams(oldPrimary);
+      oldPrimary.server().killHost();
+      assertNoFailover("down", oldPrimary, upstreams);
 
       fleet.database().startAgain();
-      nothingIsDone("read-only", killed, upstreams);
+      assertNoFailover("read-only", oldPrimary, upstreams);
       fleet
-          .observers()
+          .instances()
           .forEach(it ->
               Eventually.keepsHolding(
                   it + " to say so all the time",
                   Duration.ofSeconds(2),
-                  () -> it.degraded("control_database")));
+                  () -> it.isDegraded("control_database")));
 
-      slow(SLOW);
-      fleet.database().readOnly(false);
-      nothingIsDone("slow", killed, upstreams);
+      setDatabaseLatency(SLOW_LATENCY);
+      fleet.database().setReadOnly(false);
+      assertNoFailover("slow", oldPrimary, upstreams);
 
-      slow(Duration.ZERO);
-      LabNode promoted = fleet.awaitNewPrimary(killed);
-      fleet.awaitWritesOn(writer, promoted);
-      assertThat(writer.lostRows(promoted)).isEmpty();
-      assertThat(fleet.database().failovers(InstanceFleet.ORDERS)).hasSize(failovers.size() + 1);
+      setDatabaseLatency(Duration.ZERO);
+      LabNode newPrimary = fleet.awaitNewPrimary(oldPrimary);
+      fleet.awaitWritesOn(writer, newPrimary);
+      assertThat(writer.lostRows(newPrimary)).isEmpty();
+      assertThat(fleet.database().failoverStates(InstanceFleet.ORDERS))
+          .hasSize(failovers.size() + 1);
       fleet
-          .observers()
+          .instances()
           .forEach(it ->
               Eventually.holds(
                   it + " to say that all is well with the control database",
-                  () -> !it.degraded("control_database")));
+                  () -> !it.isDegraded("control_database")));
     }
   }
 
   private void awaitDegraded() {
-    for (FleetInstance observer : fleet.observers()) {
+    for (FleetInstance instance : fleet.instances()) {
       Eventually.holds(
-          observer + " to say that the control database is gone",
-          () -> observer.degraded("control_database"));
+          instance + " to say that the control database is gone",
+          () -> instance.isDegraded("control_database"));
     }
   }
 
   /** No standby was touched, and every observer goes on showing the dead primary. */
-  private void nothingIsDone(String how, LabNode killed, Map<String, String> upstreams) {
-    for (FleetInstance observer : fleet.observers()) {
+  private void assertNoFailover(
+      String condition, LabNode oldPrimary, Map<String, String> upstreams) {
+    for (FleetInstance instance : fleet.instances()) {
       Eventually.holds(
-          observer + " to show a dead primary while the control database is " + how,
-          () -> observer.says(InstanceFleet.ORDERS, "PRIMARY_DEAD"));
+          instance + " to show a dead primary while the control database is " + condition,
+          () -> instance.hasDiagnosis(InstanceFleet.ORDERS, "PRIMARY_DEAD"));
     }
     Eventually.keepsHolding(
-        "nobody is touched while the control database is " + how,
-        LONG_ENOUGH,
+        "nobody is touched while the control database is " + condition,
+        OBSERVATION_PERIOD,
         () ->
             fleet.orders().nodes().stream().noneMatch(LabNode::isPrimary)
-                && upstreams(killed).equals(upstreams)
-                && fleet.observers().stream()
-                    .allMatch(it -> it.says(InstanceFleet.ORDERS, "PRIMARY_DEAD")));
+                && upstreams(oldPrimary).equals(upstreams)
+                && fleet.instances().stream()
+                    .allMatch(it -> it.hasDiagnosis(InstanceFleet.ORDERS, "PRIMARY_DEAD")));
   }
 
-  private void slow(Duration oneWay) {
-    fleet.observers().forEach(it -> it.network().toDatabase().latency(oneWay));
+  private void setDatabaseLatency(Duration latency) {
+    fleet.instances().forEach(it -> it.network().databaseProxy().latency(latency));
   }
 
   /** What every standby would stream from. */
-  private Map<String, String> upstreams(LabNode dead) {
+  private Map<String, String> upstreams(LabNode deadPrimary) {
     Map<String, String> upstreams = new TreeMap<>();
     for (LabNode node : fleet.orders().nodes()) {
-      if (!node.equals(dead)) {
+      if (!node.equals(deadPrimary)) {
         upstreams.put(node.name(), upstream(node));
       }
     }

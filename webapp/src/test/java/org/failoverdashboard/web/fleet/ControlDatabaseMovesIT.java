@@ -32,57 +32,60 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Tag("fault")
 final class ControlDatabaseMovesIT {
-  private static final String OLD = "127.0.201.1";
-  private static final String NEW = "127.0.202.1";
-  private static final Duration START = Duration.ofMinutes(4);
+  private static final String OLD_ADDRESS = "127.0.201.1";
+  private static final String NEW_ADDRESS = "127.0.202.1";
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(4);
 
   /** Far less than the ten minutes for which the pool keeps a session. */
-  private static final Duration SOON = Duration.ofSeconds(40);
+  private static final Duration SWITCH_TIMEOUT = Duration.ofSeconds(40);
 
-  private static final String SESSIONS =
+  private static final String SESSIONS_SQL =
       "select pid from pg_stat_activity where application_name = 'failover-dashboard'";
 
   @TempDir private Path directory;
   private final Time time = new SystemTime();
 
   @Test
-  void theObserverLeavesTheOldServerAndLeadsOnTheNewOne() throws IOException {
+  void instanceFollowsControlDatabaseToNewServer() throws IOException {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
     InstallationSecrets secrets = InstallationSecrets.in(directory);
     int port = PortAllocator.shared().next();
-    try (FleetControlDatabase old = FleetControlDatabase.start(directory, secrets, time);
-        FleetControlDatabase standby = old.standby(directory.resolve("standby"), time);
-        FaultProxy _ = at(OLD, port, old);
-        FaultProxy _ = at(NEW, port, standby);
-        LibertyServer observer = observer(old, secrets, port)) {
-      nameLeadsTo(OLD);
-      observer.start();
-      Eventually.holds("it has its tables", START, () -> hasLease(old) && hasLease(standby));
-      Eventually.holds("it leads", START, () -> old.leader().isPresent());
+    try (FleetControlDatabase oldDatabase = FleetControlDatabase.start(directory, secrets, time);
+        FleetControlDatabase standby =
+            oldDatabase.startStandby(directory.resolve("standby"), time);
+        FaultProxy _ = proxyAt(OLD_ADDRESS, port, oldDatabase);
+        FaultProxy _ = proxyAt(NEW_ADDRESS, port, standby);
+        LibertyServer instance = createInstance(oldDatabase, secrets, port)) {
+      pointHostNameAt(OLD_ADDRESS);
+      instance.start();
+      Eventually.holds(
+          "it has its tables", START_TIMEOUT, () -> hasLease(oldDatabase) && hasLease(standby));
+      Eventually.holds("it leads", START_TIMEOUT, () -> oldDatabase.leader().isPresent());
 
-      assertThat(standby.rows("select pg_promote()")).containsExactly("t");
+      assertThat(standby.queryColumn("select pg_promote()")).containsExactly("t");
       Eventually.holds("the copied lease has run out", () -> standby.leader().isEmpty());
-      assertThat(old.leader()).as("while the name leads there").contains("one");
-      nameLeadsTo(NEW);
+      assertThat(oldDatabase.leader()).as("while the name leads there").contains("one");
+      pointHostNameAt(NEW_ADDRESS);
 
-      Eventually.holds("it leads on the new server", SOON, () -> standby.leader().isPresent());
+      Eventually.holds(
+          "it leads on the new server", SWITCH_TIMEOUT, () -> standby.leader().isPresent());
       Eventually.holds(
           "it has left the old one",
-          SOON,
-          () -> old.leader().isEmpty() && old.rows(SESSIONS).isEmpty());
-      assertThat(observer.log()).content().containsOnlyOnce("The control database has failed over");
+          SWITCH_TIMEOUT,
+          () -> oldDatabase.leader().isEmpty() && oldDatabase.queryColumn(SESSIONS_SQL).isEmpty());
+      assertThat(instance.log()).content().containsOnlyOnce("The control database has failed over");
     }
   }
 
   private static boolean hasLease(FleetControlDatabase database) {
-    return !database.rows("select 1 from pg_tables where tablename = 'lease'").isEmpty();
+    return !database.queryColumn("select 1 from pg_tables where tablename = 'lease'").isEmpty();
   }
 
-  private FaultProxy at(String address, int port, FleetControlDatabase database) {
+  private FaultProxy proxyAt(String address, int port, FleetControlDatabase database) {
     return FaultProxy.forClientsAt(new HostPort(address, port), database.server().address(), time);
   }
 
-  private void nameLeadsTo(String address) throws IOException {
+  private void pointHostNameAt(String address) throws IOException {
     Files.write(
         directory.resolve("hosts"),
         List.of(
@@ -91,7 +94,7 @@ final class ControlDatabaseMovesIT {
   }
 
   /** Without a Redis, which no decision reads. */
-  private LibertyServer observer(
+  private LibertyServer createInstance(
       FleetControlDatabase database, InstallationSecrets secrets, int port) {
     Map<String, String> environment = new HashMap<>(database.environment());
     environment.put("FAILOVER_OBSERVER", "one");
@@ -101,16 +104,16 @@ final class ControlDatabaseMovesIT {
     environment.put("FAILOVER_DB_PORT", Integer.toString(port));
     environment.put("FAILOVER_REDIS_URL", "redis://127.0.0.1:" + PortAllocator.shared().next());
     PortAllocator ports = PortAllocator.shared();
-    LibertySettings build =
+    LibertySettings buildSettings =
         LibertySettings.ofBuild(
             Programs.REPOSITORY, directory.resolve("one"), ports.next(), ports.next());
     return new LibertyServer(
         new LibertySettings(
-            build.home(),
-            build.userDirectory(),
-            build.outputDirectory(),
-            build.httpPort(),
-            build.httpsPort(),
+            buildSettings.home(),
+            buildSettings.userDirectory(),
+            buildSettings.outputDirectory(),
+            buildSettings.httpPort(),
+            buildSettings.httpsPort(),
             environment,
             List.of(
                 "-XX:TieredStopAtLevel=1",

@@ -9,21 +9,22 @@ import java.sql.Statement;
  * earlier steps have completed by then.
  */
 final class FleetBreakpoint implements AutoCloseable {
-  private static final int LOCK = 4_711;
+  private static final int LOCK_ID = 4_711;
 
   private final FleetControlDatabase database;
-  private final Connection holding;
+  private final Connection lockConnection;
   private final String table;
 
-  private FleetBreakpoint(FleetControlDatabase database, Connection holding, String table) {
+  private FleetBreakpoint(FleetControlDatabase database, Connection lockConnection, String table) {
     this.database = database;
-    this.holding = holding;
+    this.lockConnection = lockConnection;
     this.table = table;
   }
 
   /** Before the intent of a step is recorded by that observer. */
-  static FleetBreakpoint beforeStep(FleetControlDatabase database, String step, String observer) {
-    String condition = "new.step = '%s' and new.observer = '%s'".formatted(step, observer);
+  static FleetBreakpoint beforeStep(
+      FleetControlDatabase database, String step, String instanceName) {
+    String condition = "new.step = '%s' and new.observer = '%s'".formatted(step, instanceName);
     return before(database, "failover_step", condition);
   }
 
@@ -50,33 +51,33 @@ final class FleetBreakpoint implements AutoCloseable {
         create trigger gate before insert or update on %s for each row
           when (%s) execute function wait_at_gate();
         """
-            .formatted(LOCK, table, condition));
+            .formatted(LOCK_ID, table, condition));
     try {
-      Connection holding = database.server().connect(FleetControlDatabase.NAME);
-      try (Statement statement = holding.createStatement()) {
-        statement.execute("select pg_advisory_lock(" + LOCK + ")");
+      Connection lockConnection = database.server().connect(FleetControlDatabase.NAME);
+      try (Statement statement = lockConnection.createStatement()) {
+        statement.execute("select pg_advisory_lock(" + LOCK_ID + ")");
       }
-      return new FleetBreakpoint(database, holding, table);
+      return new FleetBreakpoint(database, lockConnection, table);
     } catch (SQLException e) {
       throw new AssertionError("the gate does not close", e);
     }
   }
 
   /** Whether somebody waits. */
-  boolean held() {
+  boolean isHit() {
     return !database
-        .rows(
+        .queryColumn(
             "select pid from pg_locks where locktype = 'advisory' and objid = "
-                + LOCK
+                + LOCK_ID
                 + " and not granted")
         .isEmpty();
   }
 
   /** The waiting record is never made, as if the observer had died just before it. */
-  void turnBack() {
-    database.rows(
+  void abortWaiter() {
+    database.queryColumn(
         "select pg_terminate_backend(pid) from pg_locks where locktype = 'advisory' and objid = "
-            + LOCK
+            + LOCK_ID
             + " and not granted");
     close();
   }
@@ -85,8 +86,8 @@ final class FleetBreakpoint implements AutoCloseable {
   @Override
   public void close() {
     try {
-      if (!holding.isClosed()) {
-        holding.close();
+      if (!lockConnection.isClosed()) {
+        lockConnection.close();
         database.execute(FleetControlDatabase.NAME, "drop trigger if exists gate on " + table);
       }
     } catch (SQLException e) {

@@ -48,7 +48,7 @@ final class FleetControlDatabase implements AutoCloseable {
   }
 
   /** Starts a copy that streams from this one, which is stopped for a moment. */
-  FleetControlDatabase standby(Path data, Time time) throws IOException {
+  FleetControlDatabase startStandby(Path data, Time time) throws IOException {
     server.stop(StopMode.FAST);
     Path from = server.dataDirectory();
     try (Stream<Path> files = Files.walk(from)) {
@@ -85,14 +85,15 @@ final class FleetControlDatabase implements AutoCloseable {
 
   /** The name of the observer whose lease has not run out; empty when nobody leads. */
   Optional<String> leader() {
-    return rows("select split_part(holder, '/', 1) from lease where expires_at > clock_timestamp()")
+    return queryColumn(
+            "select split_part(holder, '/', 1) from lease where expires_at > clock_timestamp()")
         .stream()
         .findFirst();
   }
 
   /** The state of every failover of the cluster, by term. */
-  List<String> failovers(String cluster) {
-    return rows(
+  List<String> failoverStates(String cluster) {
+    return queryColumn(
         """
         select failover.state from failover join cluster on cluster.id = failover.cluster_id
         where cluster.name = '%s' order by failover.term
@@ -102,22 +103,23 @@ final class FleetControlDatabase implements AutoCloseable {
 
   long term(String cluster) {
     return Long.parseLong(
-        rows("select term from cluster where name = '" + cluster + "'").getFirst());
+        queryColumn("select term from cluster where name = '" + cluster + "'").getFirst());
   }
 
   /** The name of the published primary. */
   String primary(String cluster) {
-    return rows("""
-    select node.name from cluster join node on node.id = cluster.primary_node
-    where cluster.name = '%s'
-    """
-            .formatted(cluster))
+    return queryColumn(
+            """
+            select node.name from cluster join node on node.id = cluster.primary_node
+            where cluster.name = '%s'
+            """
+                .formatted(cluster))
         .getFirst();
   }
 
   /** The nodes that any observer ever intended to promote in the newest failover. */
-  List<String> promotionsOfNewest(String cluster) {
-    return rows(
+  List<String> latestPromotionTargets(String cluster) {
+    return queryColumn(
         """
         select node.name from failover_step join node on node.id = failover_step.node_id
         where step = 'PROMOTE' and failover_id =
@@ -127,13 +129,13 @@ final class FleetControlDatabase implements AutoCloseable {
             .formatted(cluster));
   }
 
-  void readOnly(boolean on) {
-    execute(NAME, "alter system set default_transaction_read_only = " + on);
+  void setReadOnly(boolean enabled) {
+    execute(NAME, "alter system set default_transaction_read_only = " + enabled);
     execute(NAME, "select pg_reload_conf()");
   }
 
   /** The first column of every row. */
-  List<String> rows(String sql) {
+  List<String> queryColumn(String sql) {
     return SqlClient.on(server, NAME).texts(sql);
   }
 

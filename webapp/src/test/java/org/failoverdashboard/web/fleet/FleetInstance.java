@@ -26,7 +26,7 @@ import org.failoverdashboard.web.page.Chromium;
 
 /** One instance of the test fleet, with its own Liberty server and network links. */
 final class FleetInstance implements AutoCloseable {
-  private static final List<String> SMALL_AND_QUICK =
+  private static final List<String> JVM_OPTIONS =
       List.of("-XX:TieredStopAtLevel=1", "-Xms128m", "-Xmx384m");
 
   private final String name;
@@ -39,53 +39,56 @@ final class FleetInstance implements AutoCloseable {
 
   /**
    * @param directory of the fleet; the observer's own is below it
-   * @param shared the part of the environment that is the same for every observer
+   * @param sharedEnvironment the part of the environment that is the same for every observer
    */
   FleetInstance(
       String name,
       FleetNetwork network,
       Path repository,
       Path directory,
-      Map<String, String> shared,
+      Map<String, String> sharedEnvironment,
       InstallationSecrets secrets,
       Time time) {
     this.name = name;
     this.network = network;
-    Path own = directory.resolve(name);
-    LibertySettings build =
+    Path instanceDirectory = directory.resolve(name);
+    LibertySettings buildSettings =
         LibertySettings.ofBuild(
-            repository, own, PortAllocator.shared().next(), PortAllocator.shared().next());
+            repository,
+            instanceDirectory,
+            PortAllocator.shared().next(),
+            PortAllocator.shared().next());
     Path hosts = directory.resolve(name + ".hosts");
     network.writeHosts(hosts);
-    Map<String, String> environment = new HashMap<>(shared);
+    Map<String, String> environment = new HashMap<>(sharedEnvironment);
     environment.put("FAILOVER_OBSERVER", name);
     environment.put("FAILOVER_AGENT_PORT", Integer.toString(agentPort));
     // Earlier releases cannot get past an unresponsive host.
     String firstHost =
         repository.equals(Programs.REPOSITORY) ? network.unresponsiveHost() + "," : "";
-    environment.put("FAILOVER_DB_HOST", firstHost + network.toDatabase().address().host());
-    environment.put("FAILOVER_DB_PORT", Integer.toString(network.toDatabase().address().port()));
+    environment.put("FAILOVER_DB_HOST", firstHost + network.databaseProxy().address().host());
+    environment.put("FAILOVER_DB_PORT", Integer.toString(network.databaseProxy().address().port()));
     environment.put(
         "FAILOVER_REDIS_URL",
-        "redis://:" + secrets.redisPassword() + "@" + network.toRedis().address());
-    environment.put("FAILOVER_REJOIN_COMMAND", RejoinScript.install(directory, own));
+        "redis://:" + secrets.redisPassword() + "@" + network.redisProxy().address());
+    environment.put("FAILOVER_REJOIN_COMMAND", RejoinScript.install(directory, instanceDirectory));
     this.liberty =
         new LibertyServer(
             new LibertySettings(
-                build.home(),
-                build.userDirectory(),
-                own,
-                build.httpPort(),
-                build.httpsPort(),
+                buildSettings.home(),
+                buildSettings.userDirectory(),
+                instanceDirectory,
+                buildSettings.httpPort(),
+                buildSettings.httpsPort(),
                 environment,
-                optionsWith(hosts)),
+                jvmOptions(hosts)),
             time);
     this.adminPassword = secrets.adminPassword();
     this.client = DashboardClient.of(liberty.uri(), secrets.adminPassword());
   }
 
-  private List<String> optionsWith(Path hosts) {
-    List<String> options = new ArrayList<>(SMALL_AND_QUICK);
+  private List<String> jvmOptions(Path hosts) {
+    List<String> options = new ArrayList<>(JVM_OPTIONS);
     options.add("-Djdk.net.hosts.file=" + hosts);
     options.add(
         "-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,address=127.0.0.1:" + debugPort);
@@ -117,8 +120,8 @@ final class FleetInstance implements AutoCloseable {
   }
 
   /** Opens an address of it as somebody who has to sign in first. */
-  Page open(Chromium chromium, String path) {
-    Page page = chromium.page(liberty.uri().toString(), BrowserProfile.LIGHT);
+  Page openPage(Chromium chromium, String path) {
+    Page page = chromium.newPage(liberty.uri().toString(), BrowserProfile.LIGHT);
     page.navigate(path);
     page.getByLabel("Username").fill("admin");
     page.getByLabel("Password").fill(adminPassword);
@@ -133,18 +136,18 @@ final class FleetInstance implements AutoCloseable {
   }
 
   /** The entry of the observer of that name among those that this one shows; missing if none. */
-  JsonNode shows(String observer) {
-    for (JsonNode shown : get("/api/v1/observers")) {
-      if (shown.path("name").asText().equals(observer)) {
-        return shown;
+  JsonNode instanceEntry(String instanceName) {
+    for (JsonNode entry : get("/api/v1/observers")) {
+      if (entry.path("name").asText().equals(instanceName)) {
+        return entry;
       }
     }
     return MissingNode.getInstance();
   }
 
   /** From now on that is wrong with this observer's way to the node, and with no other's. */
-  void fault(LabNode node, LinkFault fault) {
-    network.fault(node, fault);
+  void injectFault(LabNode node, LinkFault fault) {
+    network.injectFault(node, fault);
   }
 
   /** What this observer shows of the cluster; a missing node when it does not answer. */
@@ -156,14 +159,14 @@ final class FleetInstance implements AutoCloseable {
     return status(cluster).path("diagnosis").path("kind").asText();
   }
 
-  boolean says(String cluster, String diagnosis) {
+  boolean hasDiagnosis(String cluster, String diagnosis) {
     return diagnosis(cluster).equals(diagnosis);
   }
 
   /** Whether it says that this part of it does not work now. */
-  boolean degraded(String part) {
-    for (JsonNode degraded : get("/api/v1/status").path("degraded")) {
-      if (degraded.path("part").asText().equals(part)) {
+  boolean isDegraded(String part) {
+    for (JsonNode entry : get("/api/v1/status").path("degraded")) {
+      if (entry.path("part").asText().equals(part)) {
         return true;
       }
     }
@@ -174,7 +177,7 @@ final class FleetInstance implements AutoCloseable {
   JsonNode get(String path) {
     try {
       return client.get(path);
-    } catch (LabException noAnswer) {
+    } catch (LabException noResponse) {
       return MissingNode.getInstance();
     }
   }

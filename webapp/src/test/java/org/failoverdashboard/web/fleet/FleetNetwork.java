@@ -22,10 +22,10 @@ import org.failoverdashboard.lab.network.LinkFault;
  */
 final class FleetNetwork implements AutoCloseable {
   private final String address;
-  private final Map<String, FaultProxy> nodes = new LinkedHashMap<>();
+  private final Map<String, FaultProxy> nodeProxies = new LinkedHashMap<>();
   private final FaultProxy database;
   private final FaultProxy redis;
-  private final FaultProxy unresponsive;
+  private final FaultProxy unresponsiveProxy;
 
   /**
    * @param number of the observer; names its loopback address
@@ -34,13 +34,14 @@ final class FleetNetwork implements AutoCloseable {
       int number, List<LabCluster> clusters, HostPort database, HostPort redis, Time time) {
     this.address = "127.0." + number + ".1";
     this.database = FaultProxy.forClients(database, time);
-    this.unresponsive = FaultProxy.forClients(database, time);
-    unresponsive.fault(LinkFault.SILENT);
+    this.unresponsiveProxy = FaultProxy.forClients(database, time);
+    unresponsiveProxy.fault(LinkFault.SILENT);
     this.redis = FaultProxy.forClients(redis, time);
     for (LabCluster cluster : clusters) {
       for (LabNode node : cluster.nodes()) {
-        HostPort at = new HostPort(address, node.address().port());
-        nodes.put(node.name(), FaultProxy.forClientsAt(at, node.server().address(), time));
+        HostPort proxyAddress = new HostPort(address, node.address().port());
+        nodeProxies.put(
+            node.name(), FaultProxy.forClientsAt(proxyAddress, node.server().address(), time));
       }
     }
   }
@@ -54,7 +55,7 @@ final class FleetNetwork implements AutoCloseable {
   void writeHosts(Path file) {
     List<String> lines = new ArrayList<>();
     lines.add("127.0.0.1 localhost");
-    nodes.keySet().forEach(node -> lines.add(address + " " + hostOf(node)));
+    nodeProxies.keySet().forEach(node -> lines.add(address + " " + hostOf(node)));
     try {
       lines.add("127.0.0.1 " + InetAddress.getLocalHost().getHostName());
       Files.write(file, lines);
@@ -64,46 +65,46 @@ final class FleetNetwork implements AutoCloseable {
   }
 
   /** The way to that node. */
-  FaultProxy to(LabNode node) {
-    FaultProxy proxy = nodes.get(node.name());
+  FaultProxy proxyTo(LabNode node) {
+    FaultProxy proxy = nodeProxies.get(node.name());
     if (proxy == null) {
       throw new IllegalArgumentException("no way leads to " + node.name());
     }
     return proxy;
   }
 
-  FaultProxy toDatabase() {
+  FaultProxy databaseProxy() {
     return database;
   }
 
   /** A control database host that accepts connections and never responds. */
   HostPort unresponsiveHost() {
-    return unresponsive.address();
+    return unresponsiveProxy.address();
   }
 
-  FaultProxy toRedis() {
+  FaultProxy redisProxy() {
     return redis;
   }
 
   void heal() {
-    all().forEach(FaultProxy::heal);
+    allProxies().forEach(FaultProxy::heal);
   }
 
   /** Something is wrong with every way to that node from here. */
-  void fault(LabNode node, LinkFault fault) {
-    to(node).fault(fault);
+  void injectFault(LabNode node, LinkFault fault) {
+    proxyTo(node).fault(fault);
   }
 
   @Override
   public void close() {
-    all().forEach(FaultProxy::close);
-    unresponsive.close();
+    allProxies().forEach(FaultProxy::close);
+    unresponsiveProxy.close();
   }
 
-  private List<FaultProxy> all() {
-    List<FaultProxy> all = new ArrayList<>(nodes.values());
-    all.add(database);
-    all.add(redis);
-    return all;
+  private List<FaultProxy> allProxies() {
+    List<FaultProxy> proxies = new ArrayList<>(nodeProxies.values());
+    proxies.add(database);
+    proxies.add(redis);
+    return proxies;
   }
 }

@@ -42,7 +42,7 @@ final class InstanceFleet implements AutoCloseable {
   private static final int FIRST_NETWORK = 101;
 
   /** Three at once on two cores. */
-  private static final Duration START_LIMIT = Duration.ofMinutes(10);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
 
   private final Path directory = TempDirectories.passable("failover-fleet");
   private final Time time = new SystemTime();
@@ -53,15 +53,16 @@ final class InstanceFleet implements AutoCloseable {
   private final LabCluster orders;
   private final LabControlServer control;
   private final KeyStoreFile keyStore;
-  private final List<FleetInstance> observers = new ArrayList<>();
-  private final Thread shutdownHook = new Thread(this::end);
-  private int networks = FIRST_NETWORK;
+  private final List<FleetInstance> instances = new ArrayList<>();
+  private final Thread shutdownHook = new Thread(this::shutDown);
+  private int nextNetwork = FIRST_NETWORK;
 
   /**
-   * @param build what its observers run, as {@link Programs#REPOSITORY} has it, or a release
+   * @param buildDirectory what its observers run, as {@link Programs#REPOSITORY} has it, or a
+   *     release
    */
-  InstanceFleet(Path build) {
-    keyStore = KeyStoreFile.make(directory.resolve("key.p12"), secrets.redisPassword());
+  InstanceFleet(Path buildDirectory) {
+    keyStore = KeyStoreFile.create(directory.resolve("key.p12"), secrets.redisPassword());
     redis =
         new RedisServer(
             new RedisSettings(
@@ -78,12 +79,12 @@ final class InstanceFleet implements AutoCloseable {
             time);
     control = LabControlServer.start(new Lab(List.of(orders), time), directory, time);
     Runtime.getRuntime().addShutdownHook(shutdownHook);
-    add("one", build);
-    add("two", build);
-    add("three", build);
-    observers.forEach(observer -> observer.liberty().awaitReady(START_LIMIT));
-    observers.getFirst().client().postYaml("/api/v1/inventory/import?dry_run=false", inventory());
-    awaitWhole();
+    add("one", buildDirectory);
+    add("two", buildDirectory);
+    add("three", buildDirectory);
+    instances.forEach(instance -> instance.liberty().awaitReady(START_TIMEOUT));
+    instances.getFirst().client().postYaml("/api/v1/inventory/import?dry_run=false", inventory());
+    awaitHealthy();
   }
 
   /** Holds the one there is; initialised when the first test asks. */
@@ -117,19 +118,19 @@ final class InstanceFleet implements AutoCloseable {
   }
 
   /** How many views of a cluster by an observer Redis holds. */
-  long viewsInRedis() {
+  long countRedisViews() {
     String keys =
         new RedisCommands(redis.port(), secrets.redisPassword()).run("KEYS failover:view:*");
     return keys.lines().filter(line -> line.startsWith("failover:view:")).count();
   }
 
-  List<FleetInstance> observers() {
-    return List.copyOf(observers);
+  List<FleetInstance> instances() {
+    return List.copyOf(instances);
   }
 
   /** All but those. */
-  List<FleetInstance> observersBut(FleetInstance... those) {
-    return observers.stream().filter(observer -> !List.of(those).contains(observer)).toList();
+  List<FleetInstance> instancesExcept(FleetInstance... excluded) {
+    return instances.stream().filter(instance -> !List.of(excluded).contains(instance)).toList();
   }
 
   /** Starts one more, with a network of its own; nobody else is told. It comes up by itself. */
@@ -137,79 +138,81 @@ final class InstanceFleet implements AutoCloseable {
     return add(name, Programs.REPOSITORY);
   }
 
-  private FleetInstance add(String name, Path build) {
-    Map<String, String> shared = new HashMap<>(database.environment());
-    shared.put("FAILOVER_ADMIN_PASSWORD", secrets.adminPassword());
-    shared.put("FAILOVER_SECRET_KEY", secrets.secretKey());
-    shared.putAll(keyStore.environment());
+  private FleetInstance add(String name, Path buildDirectory) {
+    Map<String, String> sharedEnvironment = new HashMap<>(database.environment());
+    sharedEnvironment.put("FAILOVER_ADMIN_PASSWORD", secrets.adminPassword());
+    sharedEnvironment.put("FAILOVER_SECRET_KEY", secrets.secretKey());
+    sharedEnvironment.putAll(keyStore.environment());
     FleetNetwork network =
         new FleetNetwork(
-            networks++,
+            nextNetwork++,
             List.of(orders),
             database.server().address(),
             new HostPort("127.0.0.1", redis.port()),
             time);
-    FleetInstance observer =
-        new FleetInstance(name, network, build, directory, shared, secrets, time);
-    observers.add(observer);
-    observer.liberty().start();
-    return observer;
+    FleetInstance instance =
+        new FleetInstance(
+            name, network, buildDirectory, directory, sharedEnvironment, secrets, time);
+    instances.add(instance);
+    instance.liberty().start();
+    return instance;
   }
 
   /** Ends that one for good. */
-  void remove(FleetInstance observer) {
-    observers.remove(observer);
-    observer.close();
+  void remove(FleetInstance instance) {
+    instances.remove(instance);
+    instance.close();
   }
 
   /** The observer that leads; waits until one does. */
-  FleetInstance leader() {
-    return Eventually.value("a leader", Eventually.TIMEOUT, this::leading);
+  FleetInstance awaitLeader() {
+    return Eventually.value("a leader", Eventually.TIMEOUT, this::currentLeader);
   }
 
-  private Optional<FleetInstance> leading() {
+  private Optional<FleetInstance> currentLeader() {
     return database
         .leader()
-        .flatMap(name -> observers.stream().filter(it -> it.name().equals(name)).findFirst());
+        .flatMap(name -> instances.stream().filter(it -> it.name().equals(name)).findFirst());
   }
 
   /** Waits until every observer runs, sees a healthy cluster, and one of them leads. */
-  void awaitWhole() {
-    observers.stream()
-        .filter(observer -> !observer.liberty().isRunning())
-        .forEach(observer -> observer.liberty().start());
-    observers.forEach(observer -> observer.liberty().awaitReady(START_LIMIT));
+  void awaitHealthy() {
+    instances.stream()
+        .filter(instance -> !instance.liberty().isRunning())
+        .forEach(instance -> instance.liberty().start());
+    instances.forEach(instance -> instance.liberty().awaitReady(START_TIMEOUT));
     // What they say may be of the time before a switchover that has just ended.
     Eventually.holds(
         "the old primary to rejoin",
         () -> orders.nodes().stream().filter(LabNode::isPrimary).count() == 1);
-    for (FleetInstance observer : observers) {
+    for (FleetInstance instance : instances) {
       Eventually.holds(
-          observer + " to say that " + ORDERS + " is healthy",
-          () -> observer.says(ORDERS, "HEALTHY") && !observer.degraded("control_database"));
+          instance + " to say that " + ORDERS + " is healthy",
+          () ->
+              instance.hasDiagnosis(ORDERS, "HEALTHY") && !instance.isDegraded("control_database"));
     }
-    leader();
+    awaitLeader();
   }
 
   /** A client that commits about every 10 ms, and has committed once; close it. */
-  LabWriter writer() {
+  LabWriter startWriter() {
     LabWriter writer = LabWriter.start(orders, Duration.ofMillis(10), Duration.ofSeconds(2), time);
     Eventually.holds("the first commit", () -> writer.latest().isPresent());
     return writer;
   }
 
   /** Waits until the newest failover is completed, and another node than that is published. */
-  LabNode awaitNewPrimary(LabNode old) {
-    return awaitNewPrimary(old, Eventually.TIMEOUT);
+  LabNode awaitNewPrimary(LabNode oldPrimary) {
+    return awaitNewPrimary(oldPrimary, Eventually.TIMEOUT);
   }
 
-  LabNode awaitNewPrimary(LabNode old, Duration limit) {
+  LabNode awaitNewPrimary(LabNode oldPrimary, Duration limit) {
     Eventually.holds(
         "the end of the failover",
         limit,
         () ->
-            !database.primary(ORDERS).equals(old.name())
-                && database.failovers(ORDERS).getLast().equals("COMPLETED"));
+            !database.primary(ORDERS).equals(oldPrimary.name())
+                && database.failoverStates(ORDERS).getLast().equals("COMPLETED"));
     return orders.node(database.primary(ORDERS));
   }
 
@@ -220,8 +223,8 @@ final class InstanceFleet implements AutoCloseable {
   }
 
   /** Waits until every observer that runs shows that node as the primary. */
-  void awaitShownByAll(LabNode primary) {
-    observers.stream()
+  void awaitPrimaryOnAllInstances(LabNode primary) {
+    instances.stream()
         .filter(it -> it.liberty().isRunning())
         .forEach(it ->
             Eventually.holds(
@@ -231,8 +234,8 @@ final class InstanceFleet implements AutoCloseable {
 
   /** Ends every fault, and waits until all is as it was. */
   void heal() {
-    observers.forEach(observer -> observer.network().heal());
-    awaitWhole();
+    instances.forEach(instance -> instance.network().heal());
+    awaitHealthy();
   }
 
   /** The lab's own, with hosts by names that each observer resolves in its own way. */
@@ -257,11 +260,11 @@ final class InstanceFleet implements AutoCloseable {
   @Override
   public void close() {
     Runtime.getRuntime().removeShutdownHook(shutdownHook);
-    end();
+    shutDown();
   }
 
-  private void end() {
-    observers.forEach(FleetInstance::close);
+  private void shutDown() {
+    instances.forEach(FleetInstance::close);
     control.close();
     orders.close();
     redis.close();

@@ -9,11 +9,11 @@ import java.util.Map;
 /** One certificate for all observers, so that not each of them spends its start on making one. */
 record KeyStoreFile(Path file, String password) {
 
-  static KeyStoreFile make(Path file, String password) {
-    String tool = Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
+  static KeyStoreFile create(Path file, String password) {
+    String keytoolPath = Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
     ProcessBuilder keytool =
         new ProcessBuilder(
-                tool,
+                keytoolPath,
                 "-genkeypair",
                 "-alias",
                 "default",
@@ -30,9 +30,9 @@ record KeyStoreFile(Path file, String password) {
             .redirectErrorStream(true)
             .redirectOutput(Redirect.DISCARD);
     try {
-      int exit = keytool.start().waitFor();
-      if (exit != 0) {
-        throw new AssertionError("keytool ended with " + exit);
+      int exitCode = keytool.start().waitFor();
+      if (exitCode != 0) {
+        throw new AssertionError("keytool ended with " + exitCode);
       }
       return new KeyStoreFile(file, password);
     } catch (IOException e) {

@@ -16,54 +16,55 @@ import org.junit.jupiter.api.Test;
 @Tag("fault")
 final class LeaderDiesIT extends FleetTestBase {
   /** The lease runs out after six seconds; then the others look for it every second and a half. */
-  private static final Duration TAKEN_OVER_WITHIN = Duration.ofSeconds(20);
+  private static final Duration TAKEOVER_TIMEOUT = Duration.ofSeconds(20);
 
   @Test
-  void afterTheStandbysWereCut() throws SQLException {
-    dies(leader -> FleetBreakpoint.beforeStep(fleet.database(), "PROMOTE", leader.name()));
+  void failoverCompletesWhenLeaderDiesAfterDetach() throws SQLException {
+    killLeaderAt(leader -> FleetBreakpoint.beforeStep(fleet.database(), "PROMOTE", leader.name()));
   }
 
   @Test
-  void afterThePromotionBeforeItIsPublished() throws SQLException {
-    dies(_ -> FleetBreakpoint.beforePublishing(fleet.database()));
-  }
-
-  @Test
-  @Tag("long")
-  void beforeAnythingWasDone() throws SQLException {
-    dies(leader -> FleetBreakpoint.beforeStep(fleet.database(), "CUT", leader.name()));
+  void failoverCompletesWhenLeaderDiesBeforePublishing() throws SQLException {
+    killLeaderAt(_ -> FleetBreakpoint.beforePublishing(fleet.database()));
   }
 
   @Test
   @Tag("long")
-  void beforeTheEndIsRecorded() throws SQLException {
-    dies(_ -> FleetBreakpoint.beforeCompletion(fleet.database()));
+  void failoverCompletesWhenLeaderDiesBeforeFirstStep() throws SQLException {
+    killLeaderAt(leader -> FleetBreakpoint.beforeStep(fleet.database(), "CUT", leader.name()));
   }
 
-  private void dies(Function<FleetInstance, FleetBreakpoint> middle) throws SQLException {
+  @Test
+  @Tag("long")
+  void failoverCompletesWhenLeaderDiesBeforeRecordingCompletion() throws SQLException {
+    killLeaderAt(_ -> FleetBreakpoint.beforeCompletion(fleet.database()));
+  }
+
+  private void killLeaderAt(Function<FleetInstance, FleetBreakpoint> breakpointFactory)
+      throws SQLException {
     long term = fleet.database().term(InstanceFleet.ORDERS);
-    FleetInstance leader = fleet.leader();
-    LabNode killed = fleet.orders().primary().orElseThrow();
-    try (LabWriter writer = fleet.writer();
-        FleetBreakpoint fleetBreakpoint = middle.apply(leader)) {
-      killed.server().killHost();
-      Eventually.holds("the leader in the middle of a failover", fleetBreakpoint::held);
+    FleetInstance leader = fleet.awaitLeader();
+    LabNode oldPrimary = fleet.orders().primary().orElseThrow();
+    try (LabWriter writer = fleet.startWriter();
+        FleetBreakpoint fleetBreakpoint = breakpointFactory.apply(leader)) {
+      oldPrimary.server().killHost();
+      Eventually.holds("the leader in the middle of a failover", fleetBreakpoint::isHit);
       leader.liberty().kill();
-      fleetBreakpoint.turnBack();
+      fleetBreakpoint.abortWaiter();
 
-      LabNode promoted = fleet.awaitNewPrimary(killed, TAKEN_OVER_WITHIN);
-      fleet.awaitWritesOn(writer, promoted);
+      LabNode newPrimary = fleet.awaitNewPrimary(oldPrimary, TAKEOVER_TIMEOUT);
+      fleet.awaitWritesOn(writer, newPrimary);
 
       assertThat(fleet.database().term(InstanceFleet.ORDERS)).isEqualTo(term + 1);
-      assertThat(fleet.database().promotionsOfNewest(InstanceFleet.ORDERS))
-          .containsExactly(promoted.name());
-      assertThat(writer.lostRows(promoted)).isEmpty();
-      assertThat(fleet.leader()).isNotEqualTo(leader);
-      fleet.awaitShownByAll(promoted);
-      for (FleetInstance other : fleet.observersBut(leader)) {
+      assertThat(fleet.database().latestPromotionTargets(InstanceFleet.ORDERS))
+          .containsExactly(newPrimary.name());
+      assertThat(writer.lostRows(newPrimary)).isEmpty();
+      assertThat(fleet.awaitLeader()).isNotEqualTo(leader);
+      fleet.awaitPrimaryOnAllInstances(newPrimary);
+      for (FleetInstance other : fleet.instancesExcept(leader)) {
         Eventually.holds(
             other + " to show that " + leader + " is lost",
-            () -> other.shows(leader.name()).path("lost").asBoolean());
+            () -> other.instanceEntry(leader.name()).path("lost").asBoolean());
       }
     }
   }

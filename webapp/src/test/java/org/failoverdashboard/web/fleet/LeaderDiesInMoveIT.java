@@ -21,81 +21,82 @@ import org.junit.jupiter.api.Test;
 @Tag("fault")
 final class LeaderDiesInMoveIT extends FleetTestBase {
   /** Until a killed observer runs again, or an old primary was copied, on a busy machine. */
-  private static final Duration LIMIT = Duration.ofMinutes(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private final Chromium chromium = new Chromium();
   private String region = "";
 
   @BeforeEach
-  void begin() {
-    PlaywrightAssertions.setDefaultAssertionTimeout(LIMIT.toMillis());
+  void setUp() {
+    PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT.toMillis());
     region = fleet.orders().primary().orElseThrow().region();
   }
 
   @AfterEach
   @Override
   void leaveWhole() {
-    holdWhatIsOrdered(false);
+    setNewMovesPaused(false);
     chromium.close();
     fleet.heal();
-    Answer back =
+    Answer failbackResponse =
         fleet
-            .leader()
+            .awaitLeader()
             .client()
             .send("POST", "/api/v1/regions/" + region + "/return", "{\"reason\": \"it is over\"}");
-    if (back.status() < 300) {
-      String move = "/api/v1/moves/" + back.body().path("move").path("id").asText();
+    if (failbackResponse.status() < 300) {
+      String movePath = "/api/v1/moves/" + failbackResponse.body().path("move").path("id").asText();
       Eventually.holds(
           "the way home",
-          LIMIT,
-          () -> fleet.leader().get(move).path("move").path("ended_at").isTextual());
+          TIMEOUT,
+          () -> fleet.awaitLeader().get(movePath).path("move").path("ended_at").isTextual());
     }
   }
 
   @Test
-  void itsPageGoesOnAtAnyObserver() {
-    FleetInstance leader = fleet.leader();
-    Page atLeader = leader.open(chromium, "/regions/" + region);
+  void movePageContinuesOnAnotherInstance() {
+    FleetInstance leader = fleet.awaitLeader();
+    Page leaderPage = leader.openPage(chromium, "/regions/" + region);
     // The leader is held in the middle for a moment only: nothing moves before both pages are
     // there.
-    holdWhatIsOrdered(true);
-    atLeader.locator("[data-do=evacuate]").click();
-    Locator dialog = atLeader.locator("dialog[data-order=evacuate]");
+    setNewMovesPaused(true);
+    leaderPage.locator("[data-do=evacuate]").click();
+    Locator dialog = leaderPage.locator("dialog[data-order=evacuate]");
     dialog.locator("[name=reason]").fill("new racks");
     dialog.locator("[type=submit]").click();
-    atLeader.waitForURL("**/moves/*");
-    assertThat(atLeader.locator("#badges")).containsText("Paused");
-    holdWhatIsOrdered(false);
-    String move = atLeader.url().substring(atLeader.url().indexOf("/moves/"));
-    Page page = fleet.observersBut(leader).getFirst().open(chromium, move);
-    atLeader.evaluate("window.neverLeft = true");
+    leaderPage.waitForURL("**/moves/*");
+    assertThat(leaderPage.locator("#badges")).containsText("Paused");
+    setNewMovesPaused(false);
+    String movePath = leaderPage.url().substring(leaderPage.url().indexOf("/moves/"));
+    Page page = fleet.instancesExcept(leader).getFirst().openPage(chromium, movePath);
+    leaderPage.evaluate("window.neverLeft = true");
     page.evaluate("window.neverLeft = true");
 
     try (FleetBreakpoint fleetBreakpoint = FleetBreakpoint.beforePublishing(fleet.database())) {
       page.locator("[data-do=go-on]").click();
-      Eventually.holds("the leader in the middle of the switchover", LIMIT, fleetBreakpoint::held);
+      Eventually.holds(
+          "the leader in the middle of the switchover", TIMEOUT, fleetBreakpoint::isHit);
 
       leader.liberty().kill();
-      fleetBreakpoint.turnBack();
+      fleetBreakpoint.abortWaiter();
     }
 
     assertDone(page);
     leader.liberty().start();
-    assertDone(atLeader);
+    assertDone(leaderPage);
   }
 
-  private void holdWhatIsOrdered(boolean held) {
+  private void setNewMovesPaused(boolean paused) {
     fleet
         .database()
         .execute(
-            FleetControlDatabase.NAME, "alter table region_move alter held set default " + held);
+            FleetControlDatabase.NAME, "alter table region_move alter held set default " + paused);
   }
 
   private static void assertDone(Page page) {
     assertThat(page.locator("#badges")).containsText("Completed");
-    Locator orders = page.locator("#clusters tr[data-cluster=" + InstanceFleet.ORDERS + "]");
-    assertThat(orders).hasAttribute("data-state", "MOVED");
-    assertThat(orders.locator("[data-label='Outage']")).containsText(Pattern.compile("\\d m?s"));
+    Locator ordersRow = page.locator("#clusters tr[data-cluster=" + InstanceFleet.ORDERS + "]");
+    assertThat(ordersRow).hasAttribute("data-state", "MOVED");
+    assertThat(ordersRow.locator("[data-label='Outage']")).containsText(Pattern.compile("\\d m?s"));
     assertThat(page.evaluate("window.neverLeft")).as("without a reload").isEqualTo(true);
   }
 }

@@ -20,72 +20,72 @@ import org.junit.jupiter.api.Test;
 @Tag("fault")
 final class LeaderFreezesIT extends FleetTestBase {
   private static final Duration LONGER_THAN_THE_LEASE = Duration.ofSeconds(10);
-  private static final Duration WATCHED_AFTERWARDS = Duration.ofSeconds(5);
+  private static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(5);
 
   @Test
-  void beforeThePromotionLongerThanTheLease() throws SQLException {
-    freezes("PROMOTE", LONGER_THAN_THE_LEASE);
+  void survivesLeaderFreezePastLeaseBeforePromotion() throws SQLException {
+    freezeLeaderDuringFailover("PROMOTE", LONGER_THAN_THE_LEASE);
   }
 
   @Test
   @Tag("long")
-  void beforeThePromotionForHalfAMinute() throws SQLException {
-    freezes("PROMOTE", Duration.ofSeconds(30));
+  void survivesLongLeaderFreezeBeforePromotion() throws SQLException {
+    freezeLeaderDuringFailover("PROMOTE", Duration.ofSeconds(30));
   }
 
   @Test
   @Tag("long")
-  void beforeTheCutForHalfAMinute() throws SQLException {
-    freezes("CUT", Duration.ofSeconds(30));
+  void survivesLongLeaderFreezeBeforeDetach() throws SQLException {
+    freezeLeaderDuringFailover("CUT", Duration.ofSeconds(30));
   }
 
-  private void freezes(String before, Duration howLong) throws SQLException {
+  private void freezeLeaderDuringFailover(String before, Duration duration) throws SQLException {
     long term = fleet.database().term(InstanceFleet.ORDERS);
-    FleetInstance leader = fleet.leader();
-    LabNode killed = fleet.orders().primary().orElseThrow();
-    try (LabWriter writer = fleet.writer()) {
-      long frozen = freezeAt(before, leader, killed);
-      LabNode promoted = fleet.awaitNewPrimary(killed);
-      fleet.awaitWritesOn(writer, promoted);
-      FleetInstance leadsNow = fleet.leader();
-      assertThat(leadsNow).isNotEqualTo(leader);
-      Eventually.holds("the pause", () -> fleet.time().nanoTime() - frozen > howLong.toNanos());
-      List<String> records = records();
+    FleetInstance leader = fleet.awaitLeader();
+    LabNode oldPrimary = fleet.orders().primary().orElseThrow();
+    try (LabWriter writer = fleet.startWriter()) {
+      long frozenAt = freezeAt(before, leader, oldPrimary);
+      LabNode newPrimary = fleet.awaitNewPrimary(oldPrimary);
+      fleet.awaitWritesOn(writer, newPrimary);
+      FleetInstance newLeader = fleet.awaitLeader();
+      assertThat(newLeader).isNotEqualTo(leader);
+      Eventually.holds("the pause", () -> fleet.time().nanoTime() - frozenAt > duration.toNanos());
+      List<String> records = failoverRecords();
 
       leader.liberty().resume();
 
       Eventually.keepsHolding(
           "it acts on nothing stale",
-          WATCHED_AFTERWARDS,
+          OBSERVATION_PERIOD,
           () ->
-              records().equals(records)
+              failoverRecords().equals(records)
                   && fleet.database().leader().filter(leader.name()::equals).isEmpty()
-                  && primaries().equals(List.of(promoted.name())));
+                  && primaries().equals(List.of(newPrimary.name())));
       assertThat(fleet.database().term(InstanceFleet.ORDERS)).isEqualTo(term + 1);
-      assertThat(fleet.database().promotionsOfNewest(InstanceFleet.ORDERS))
-          .containsExactly(promoted.name());
-      assertThat(writer.lostRows(promoted)).isEmpty();
-      fleet.awaitShownByAll(promoted);
+      assertThat(fleet.database().latestPromotionTargets(InstanceFleet.ORDERS))
+          .containsExactly(newPrimary.name());
+      assertThat(writer.lostRows(newPrimary)).isEmpty();
+      fleet.awaitPrimaryOnAllInstances(newPrimary);
     } finally {
       leader.liberty().resume();
     }
   }
 
-  private long freezeAt(String step, FleetInstance leader, LabNode killed) {
+  private long freezeAt(String step, FleetInstance leader, LabNode oldPrimary) {
     try (FleetBreakpoint fleetBreakpoint =
         FleetBreakpoint.beforeStep(fleet.database(), step, leader.name())) {
-      killed.server().killHost();
-      Eventually.holds("the leader in the middle of a failover", fleetBreakpoint::held);
+      oldPrimary.server().killHost();
+      Eventually.holds("the leader in the middle of a failover", fleetBreakpoint::isHit);
       leader.liberty().pause();
       return fleet.time().nanoTime();
     }
   }
 
   /** Everything that an observer records of failovers. */
-  private List<String> records() {
+  private List<String> failoverRecords() {
     return fleet
         .database()
-        .rows(
+        .queryColumn(
             """
             select failover.state || failover.term || coalesce(failover.new_primary::text, '')
                    || coalesce(step || failover_step.node_id || observer || token, '')

@@ -16,33 +16,35 @@ import org.junit.jupiter.api.Test;
 @Tag("fault")
 final class ObserversComeAndGoIT extends FleetTestBase {
   /** Far below the six seconds after which a lease runs out by itself. */
-  private static final Duration AT_ONCE = Duration.ofSeconds(4);
+  private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(4);
 
   @Test
-  void aLeaderThatIsStoppedInOrderHandsOverAtOnce() {
-    FleetInstance leader = fleet.leader();
-    List<FleetInstance> others = fleet.observersBut(leader);
+  void gracefullyStoppedLeaderHandsOverImmediately() {
+    FleetInstance leader = fleet.awaitLeader();
+    List<FleetInstance> followers = fleet.instancesExcept(leader);
 
     leader.liberty().stop();
-    long stopped = fleet.time().nanoTime();
+    long stoppedAt = fleet.time().nanoTime();
     Eventually.holds(
         "another leader",
-        AT_ONCE,
+        HANDOVER_TIMEOUT,
         () -> fleet.database().leader().filter(it -> !it.equals(leader.name())).isPresent());
 
-    assertThat(Duration.ofNanos(fleet.time().nanoTime() - stopped)).isLessThan(AT_ONCE);
-    for (FleetInstance other : others) {
+    assertThat(Duration.ofNanos(fleet.time().nanoTime() - stoppedAt)).isLessThan(HANDOVER_TIMEOUT);
+    for (FleetInstance other : followers) {
       Eventually.holds(
           other + " to show who leads and who left",
-          () -> leads(other, fleet.leader()) && other.shows(leader.name()).isMissingNode());
+          () ->
+              reportsLeader(other, fleet.awaitLeader())
+                  && other.instanceEntry(leader.name()).isMissingNode());
     }
   }
 
   /** Its target's link is silent, and nobody else can lead, as where it is the only observer. */
   @Test
-  void aLeaderThatIsStoppedInTheMiddleOfASwitchoverEndsItFirst() {
-    FleetInstance leader = fleet.leader();
-    FleetInstance other = fleet.observersBut(leader).getFirst();
+  void stoppingLeaderFinishesRunningSwitchover() {
+    FleetInstance leader = fleet.awaitLeader();
+    FleetInstance other = fleet.instancesExcept(leader).getFirst();
     LabNode primary = fleet.orders().primary().orElseThrow();
     String target =
         fleet.orders().nodes().stream()
@@ -50,53 +52,56 @@ final class ObserversComeAndGoIT extends FleetTestBase {
             .filter(it -> !it.equals(primary.name()))
             .findFirst()
             .orElseThrow();
-    fleet.observersBut(leader).forEach(it -> it.network().toDatabase().fault(LinkFault.CUT));
+    fleet.instancesExcept(leader).forEach(it -> it.network().databaseProxy().fault(LinkFault.CUT));
     try (FleetBreakpoint fleetBreakpoint =
         FleetBreakpoint.beforeStep(fleet.database(), "QUIESCE", leader.name())) {
-      String order = "{\"target\": \"%s\", \"reason\": \"to see\"}".formatted(target);
-      leader.client().send("POST", "/api/v1/clusters/orders/switchover", order);
-      Eventually.holds("the leader about to take the writers away", fleetBreakpoint::held);
+      String requestJson = "{\"target\": \"%s\", \"reason\": \"to see\"}".formatted(target);
+      leader.client().send("POST", "/api/v1/clusters/orders/switchover", requestJson);
+      Eventually.holds("the leader about to take the writers away", fleetBreakpoint::isHit);
       primary.replicationProxy().fault(target, LinkFault.SILENT);
     }
-    Eventually.holds("nobody to write", () -> other.says(InstanceFleet.ORDERS, "NO_PRIMARY"));
+    Eventually.holds(
+        "nobody to write", () -> other.hasDiagnosis(InstanceFleet.ORDERS, "NO_PRIMARY"));
 
     leader.liberty().stop();
 
-    assertThat(fleet.database().failovers(InstanceFleet.ORDERS).getLast()).isEqualTo("ABANDONED");
-    Eventually.holds("writes as before", () -> other.says(InstanceFleet.ORDERS, "HEALTHY"));
+    assertThat(fleet.database().failoverStates(InstanceFleet.ORDERS).getLast())
+        .isEqualTo("ABANDONED");
+    Eventually.holds("writes as before", () -> other.hasDiagnosis(InstanceFleet.ORDERS, "HEALTHY"));
     primary.replicationProxy().heal();
   }
 
   @Test
-  void aFourthObserverVotesAndLeadsWithoutAnybodysBeingToldOfIt() {
+  void fourthInstanceVotesAndLeadsWithoutReconfiguration() {
     FleetInstance fourth = fleet.add("four");
     try {
-      fleet.awaitWhole();
-      for (FleetInstance observer : fleet.observers()) {
-        Eventually.holds(observer + " to show the fourth", () -> sees(observer.shows("four")));
+      fleet.awaitHealthy();
+      for (FleetInstance instance : fleet.instances()) {
+        Eventually.holds(
+            instance + " to show the fourth", () -> seesCluster(instance.instanceEntry("four")));
       }
       // Only the fourth and one other are left to see the primary die: both votes are needed.
-      LabNode killed = fleet.orders().primary().orElseThrow();
-      FleetInstance leader = fleet.leader();
-      FleetInstance another =
-          leader.equals(fourth) ? fleet.observersBut(fourth).getFirst() : leader;
-      fleet.observersBut(another, fourth).forEach(it -> it.liberty().kill());
+      LabNode oldPrimary = fleet.orders().primary().orElseThrow();
+      FleetInstance leader = fleet.awaitLeader();
+      FleetInstance otherInstance =
+          leader.equals(fourth) ? fleet.instancesExcept(fourth).getFirst() : leader;
+      fleet.instancesExcept(otherInstance, fourth).forEach(it -> it.liberty().kill());
       Eventually.holds("a leader", () -> fleet.database().leader().isPresent());
 
-      killed.server().killHost();
+      oldPrimary.server().killHost();
 
-      fleet.awaitNewPrimary(killed);
+      fleet.awaitNewPrimary(oldPrimary);
     } finally {
       fleet.remove(fourth);
     }
   }
 
-  private static boolean leads(FleetInstance asked, FleetInstance leader) {
-    return asked.shows(leader.name()).path("leads").asBoolean();
+  private static boolean reportsLeader(FleetInstance instance, FleetInstance leader) {
+    return instance.instanceEntry(leader.name()).path("leads").asBoolean();
   }
 
-  private static boolean sees(JsonNode shown) {
-    return !shown.path("lost").asBoolean()
-        && shown.path("sees").path(0).path("diagnosis").asText().equals("HEALTHY");
+  private static boolean seesCluster(JsonNode entry) {
+    return !entry.path("lost").asBoolean()
+        && entry.path("sees").path(0).path("diagnosis").asText().equals("HEALTHY");
   }
 }

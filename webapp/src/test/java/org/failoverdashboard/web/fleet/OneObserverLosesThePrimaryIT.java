@@ -15,60 +15,65 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 @Tag("fault")
 final class OneObserverLosesThePrimaryIT extends FleetTestBase {
-  private static final Duration LONG_ENOUGH = Duration.ofSeconds(6);
+  private static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(6);
 
   private final LabNode primary = fleet.orders().primary().orElseThrow();
-  private final List<String> failovers = fleet.database().failovers(InstanceFleet.ORDERS);
+  private final List<String> failovers = fleet.database().failoverStates(InstanceFleet.ORDERS);
   private final long term = fleet.database().term(InstanceFleet.ORDERS);
 
   @AfterEach
   @Override
   void leaveWhole() {
-    assertThat(fleet.database().failovers(InstanceFleet.ORDERS)).isEqualTo(failovers);
+    assertThat(fleet.database().failoverStates(InstanceFleet.ORDERS)).isEqualTo(failovers);
     assertThat(fleet.database().term(InstanceFleet.ORDERS)).isEqualTo(term);
     fleet.heal();
   }
 
   @Test
-  void theLeaderAloneLosesItInSilence() {
-    loses(fleet.leader(), LinkFault.SILENT);
+  void noFailoverWhenOnlyLeaderLinkIsSilent() {
+    isolateFromPrimary(fleet.awaitLeader(), LinkFault.SILENT);
   }
 
   @Test
-  void theLeaderAloneIsCutOffFromIt() {
-    loses(fleet.leader(), LinkFault.CUT);
+  void noFailoverWhenOnlyLeaderLinkIsCut() {
+    isolateFromPrimary(fleet.awaitLeader(), LinkFault.CUT);
   }
 
   @Test
-  void onlyTheObserversLoseIt() {
-    fleet.observers().forEach(observer -> observer.fault(primary, LinkFault.SILENT));
+  void noFailoverWhenOnlyInstancesLoseThePrimary() {
+    fleet.instances().forEach(instance -> instance.injectFault(primary, LinkFault.SILENT));
 
-    for (FleetInstance observer : fleet.observers()) {
+    for (FleetInstance instance : fleet.instances()) {
       Eventually.holds(
-          observer + " to say that it is unreachable",
-          () -> observer.says(InstanceFleet.ORDERS, "PRIMARY_UNREACHABLE"));
+          instance + " to say that it is unreachable",
+          () -> instance.hasDiagnosis(InstanceFleet.ORDERS, "PRIMARY_UNREACHABLE"));
     }
     Eventually.keepsHolding(
         "no failover",
-        LONG_ENOUGH,
-        () -> fleet.database().failovers(InstanceFleet.ORDERS).equals(failovers));
+        OBSERVATION_PERIOD,
+        () -> fleet.database().failoverStates(InstanceFleet.ORDERS).equals(failovers));
     assertThat(
-            fleet.leader().status(InstanceFleet.ORDERS).path("diagnosis").path("evidence").asText())
+            fleet
+                .awaitLeader()
+                .status(InstanceFleet.ORDERS)
+                .path("diagnosis")
+                .path("evidence")
+                .asText())
         .contains("still replicating to");
   }
 
-  private void loses(FleetInstance one, LinkFault fault) {
-    one.fault(primary, fault);
+  private void isolateFromPrimary(FleetInstance instance, LinkFault fault) {
+    instance.injectFault(primary, fault);
 
     Eventually.holds(
-        one + " to say that it is unreachable",
-        () -> one.says(InstanceFleet.ORDERS, "PRIMARY_UNREACHABLE"));
+        instance + " to say that it is unreachable",
+        () -> instance.hasDiagnosis(InstanceFleet.ORDERS, "PRIMARY_UNREACHABLE"));
     Eventually.keepsHolding(
         "no failover, and the others see nothing",
-        LONG_ENOUGH,
+        OBSERVATION_PERIOD,
         () ->
-            fleet.database().failovers(InstanceFleet.ORDERS).equals(failovers)
-                && fleet.observersBut(one).stream()
-                    .allMatch(other -> other.says(InstanceFleet.ORDERS, "HEALTHY")));
+            fleet.database().failoverStates(InstanceFleet.ORDERS).equals(failovers)
+                && fleet.instancesExcept(instance).stream()
+                    .allMatch(other -> other.hasDiagnosis(InstanceFleet.ORDERS, "HEALTHY")));
   }
 }

@@ -17,52 +17,52 @@ public final class PushRecorder implements WebSocket.Listener, AutoCloseable {
 
   private final HttpClient http = HttpClient.newHttpClient();
   private final List<JsonNode> messages = new CopyOnWriteArrayList<>();
-  private final StringBuilder parts = new StringBuilder();
+  private final StringBuilder buffer = new StringBuilder();
   private final WebSocket socket;
 
-  public PushRecorder(URI program, String adminPassword) {
-    URI live = URI.create("ws://" + program.getAuthority() + "/ws/v1/live");
+  public PushRecorder(URI serverUri, String adminPassword) {
+    URI socketUri = URI.create("ws://" + serverUri.getAuthority() + "/ws/v1/live");
     this.socket =
         http.newWebSocketBuilder()
-            .header("Authorization", Programs.basic("admin", adminPassword))
-            .buildAsync(live, this)
+            .header("Authorization", Programs.basicAuth("admin", adminPassword))
+            .buildAsync(socketUri, this)
             .join();
   }
 
   /** All messages of that type so far. */
-  public List<JsonNode> of(String type) {
+  public List<JsonNode> messagesOfType(String type) {
     return messages.stream().filter(it -> it.path("type").asText().equals(type)).toList();
   }
 
   /** The diagnosis of every pushed state of a cluster. */
   List<String> diagnoses() {
-    return of("cluster").stream()
+    return messagesOfType("cluster").stream()
         .map(it -> it.path("cluster").path("diagnosis").path("kind").asText())
         .toList();
   }
 
   /** Whether some message says that the observer makes that of a cluster. */
-  boolean told(String observer, String diagnosis) {
-    return of("sees").stream()
-        .filter(it -> it.path("observer").asText().equals(observer))
+  boolean hasDiagnosisFrom(String instanceName, String diagnosis) {
+    return messagesOfType("sees").stream()
+        .filter(it -> it.path("observer").asText().equals(instanceName))
         .anyMatch(it -> it.path("sees").path("diagnosis").asText().equals(diagnosis));
   }
 
   @Override
   public CompletionStage<?> onText(WebSocket from, CharSequence data, boolean last) {
-    parts.append(data);
+    buffer.append(data);
     if (last) {
       try {
-        JsonNode frame = JSON.readTree(parts.toString());
+        JsonNode frame = JSON.readTree(buffer.toString());
         if (frame.isArray()) {
           frame.forEach(messages::add);
         } else {
           messages.add(frame);
         }
       } catch (JsonProcessingException e) {
-        throw new AssertionError("pushed what is no JSON: " + parts, e);
+        throw new AssertionError("pushed what is no JSON: " + buffer, e);
       } finally {
-        parts.setLength(0);
+        buffer.setLength(0);
       }
     }
     return WebSocket.Listener.super.onText(from, data, last);

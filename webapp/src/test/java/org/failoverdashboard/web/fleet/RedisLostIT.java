@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 @Tag("fault")
 final class RedisLostIT extends FleetTestBase {
-  private static final Duration SLOW = Duration.ofSeconds(2);
+  private static final Duration SLOW_LATENCY = Duration.ofSeconds(2);
 
   @AfterEach
   @Override
@@ -25,66 +25,67 @@ final class RedisLostIT extends FleetTestBase {
     if (fleet.redis().pid().isEmpty()) {
       fleet.redis().start();
     }
-    fleet.observers().forEach(it -> it.network().toRedis().latency(Duration.ZERO));
+    fleet.instances().forEach(it -> it.network().redisProxy().latency(Duration.ZERO));
     fleet.heal();
     awaitSharing();
   }
 
   @Test
-  void downAFailoverIsDecidedAndPushedAsEver() throws SQLException {
+  void failsOverAndPushesWhileRedisIsDown() throws SQLException {
     fleet.redis().kill();
-    failsOverAndPushes();
+    assertFailsOverAndPushes();
   }
 
   @Test
   @Tag("long")
-  void slowAFailoverIsDecidedAndPushedAsEver() throws SQLException {
-    fleet.observers().forEach(it -> it.network().toRedis().latency(SLOW));
-    failsOverAndPushes();
+  void failsOverAndPushesWhileRedisIsSlow() throws SQLException {
+    fleet.instances().forEach(it -> it.network().redisProxy().latency(SLOW_LATENCY));
+    assertFailsOverAndPushes();
   }
 
   @Test
-  void flushedItFillsAgainByItself() {
+  void redisRefillsAfterFlush() {
     fleet.flushRedis();
 
-    Eventually.holds("Redis to hold what every observer sees", () -> fleet.viewsInRedis() == 3);
+    Eventually.holds("Redis to hold what every observer sees", () -> fleet.countRedisViews() == 3);
     awaitSharing();
   }
 
-  private void failsOverAndPushes() throws SQLException {
-    LabNode killed = fleet.orders().primary().orElseThrow();
+  private void assertFailsOverAndPushes() throws SQLException {
+    LabNode oldPrimary = fleet.orders().primary().orElseThrow();
     List<PushRecorder> browsers = new ArrayList<>();
-    try (LabWriter writer = fleet.writer()) {
-      for (FleetInstance observer : fleet.observers()) {
-        browsers.add(observer.listen());
-        Eventually.holds(observer + " to say so", () -> observer.degraded("redis"));
+    try (LabWriter writer = fleet.startWriter()) {
+      for (FleetInstance instance : fleet.instances()) {
+        browsers.add(instance.listen());
+        Eventually.holds(instance + " to say so", () -> instance.isDegraded("redis"));
       }
-      killed.server().killHost();
-      LabNode promoted = fleet.awaitNewPrimary(killed);
-      fleet.awaitWritesOn(writer, promoted);
+      oldPrimary.server().killHost();
+      LabNode newPrimary = fleet.awaitNewPrimary(oldPrimary);
+      fleet.awaitWritesOn(writer, newPrimary);
 
-      assertThat(writer.lostRows(promoted)).isEmpty();
+      assertThat(writer.lostRows(newPrimary)).isEmpty();
       for (PushRecorder browser : browsers) {
-        Eventually.holds("the new primary pushed", () -> pushes(browser, promoted));
-        Eventually.holds("the incident pushed", () -> !browser.of("incident").isEmpty());
+        Eventually.holds("the new primary pushed", () -> receivedPrimary(browser, newPrimary));
+        Eventually.holds(
+            "the incident pushed", () -> !browser.messagesOfType("incident").isEmpty());
       }
     } finally {
       browsers.forEach(PushRecorder::close);
     }
   }
 
-  private static boolean pushes(PushRecorder browser, LabNode primary) {
-    return browser.of("cluster").stream()
+  private static boolean receivedPrimary(PushRecorder browser, LabNode primary) {
+    return browser.messagesOfType("cluster").stream()
         .anyMatch(it -> it.path("cluster").path("primary").asText().equals(primary.name()));
   }
 
   /** Waits until every observer hears from every other again. */
   private void awaitSharing() {
-    for (FleetInstance observer : fleet.observers()) {
-      for (FleetInstance other : fleet.observers()) {
+    for (FleetInstance instance : fleet.instances()) {
+      for (FleetInstance other : fleet.instances()) {
         Eventually.holds(
-            observer + " to show what " + other + " sees",
-            () -> !observer.shows(other.name()).path("sees").isEmpty());
+            instance + " to show what " + other + " sees",
+            () -> !instance.instanceEntry(other.name()).path("sees").isEmpty());
       }
     }
   }

@@ -40,45 +40,45 @@ final class StalledInstanceIT {
 
   @Test
   void leaderProbesAndFailsOverWhileItsCarrierThreadsArePinned() throws Exception {
-    FleetInstance leader = fleet.leader();
-    try (ThreadSuspender agent = new ThreadSuspender(leader, HaproxyAgent.class, "serve");
-        LabWriter writer = fleet.writer()) {
+    FleetInstance leader = fleet.awaitLeader();
+    try (ThreadSuspender suspender = new ThreadSuspender(leader, HaproxyAgent.class, "serve");
+        LabWriter writer = fleet.startWriter()) {
       for (int i = 0; i < 2 * Runtime.getRuntime().availableProcessors(); i++) {
-        assertThat(agentListens(leader)).isTrue();
-        agent.awaitThread();
+        assertThat(isAgentListening(leader)).isTrue();
+        suspender.awaitThread();
       }
-      LabNode killed = fleet.orders().primary().orElseThrow();
+      LabNode oldPrimary = fleet.orders().primary().orElseThrow();
 
-      killed.server().killHost();
+      oldPrimary.server().killHost();
 
-      LabNode promoted = fleet.awaitNewPrimary(killed);
-      fleet.awaitWritesOn(writer, promoted);
-      fleet.awaitShownByAll(promoted);
-      assertThat(writer.lostRows(promoted)).isEmpty();
-      assertThat(fleet.leader()).isEqualTo(leader);
-      assertThat(health(leader, "live")).isEqualTo(200);
+      LabNode newPrimary = fleet.awaitNewPrimary(oldPrimary);
+      fleet.awaitWritesOn(writer, newPrimary);
+      fleet.awaitPrimaryOnAllInstances(newPrimary);
+      assertThat(writer.lostRows(newPrimary)).isEmpty();
+      assertThat(fleet.awaitLeader()).isEqualTo(leader);
+      assertThat(healthStatus(leader, "live")).isEqualTo(200);
     }
   }
 
   @Test
   void watchdogRestartsTheStalledLeaderButNotAnIsolatedInstance() throws Exception {
-    FleetInstance stalled = fleet.leader();
-    FleetInstance isolated = fleet.observersBut(stalled).getFirst();
-    FleetInstance healthy = fleet.observersBut(stalled).getLast();
+    FleetInstance stalled = fleet.awaitLeader();
+    FleetInstance isolated = fleet.instancesExcept(stalled).getFirst();
+    FleetInstance healthy = fleet.instancesExcept(stalled).getLast();
     long stalledPid = stalled.liberty().pid();
-    isolated.network().toDatabase().fault(LinkFault.SILENT);
-    fleet.orders().nodes().forEach(node -> isolated.fault(node, LinkFault.SILENT));
+    isolated.network().databaseProxy().fault(LinkFault.SILENT);
+    fleet.orders().nodes().forEach(node -> isolated.injectFault(node, LinkFault.SILENT));
     // As ./failover start does.
     Thread.ofPlatform().daemon().start(stalled.liberty()::awaitEnd);
 
     try (var _ = new ThreadSuspender(stalled, NodeMonitor.class, "probe")) {
       Eventually.holds(
-          "liveness to fail", Duration.ofSeconds(30), () -> health(stalled, "live") == 503);
+          "liveness to fail", Duration.ofSeconds(30), () -> healthStatus(stalled, "live") == 503);
 
-      assertThat(health(stalled, "started")).isEqualTo(503);
-      assertThat(health(stalled, "ready")).isEqualTo(503);
-      Eventually.holds("the agent port to close", () -> !agentListens(stalled));
-      Eventually.holds("a new leader", () -> fleet.leader().equals(healthy));
+      assertThat(healthStatus(stalled, "started")).isEqualTo(503);
+      assertThat(healthStatus(stalled, "ready")).isEqualTo(503);
+      Eventually.holds("the agent port to close", () -> !isAgentListening(stalled));
+      Eventually.holds("a new leader", () -> fleet.awaitLeader().equals(healthy));
       assertThat(stalled.liberty().pid()).as("it resigned before its exit").isEqualTo(stalledPid);
       Eventually.holds("the restart", Eventually.STARTUP_TIMEOUT, stalled.liberty()::isReady);
     }
@@ -94,10 +94,10 @@ final class StalledInstanceIT {
                 .get("/api/v1/alerts")
                 .toString()
                 .contains(stalled + " stalled: probing stopped"));
-    assertThat(health(isolated, "live")).isEqualTo(200);
+    assertThat(healthStatus(isolated, "live")).isEqualTo(200);
   }
 
-  private static int health(FleetInstance instance, String endpoint)
+  private static int healthStatus(FleetInstance instance, String endpoint)
       throws IOException, InterruptedException {
     try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
       HttpRequest request =
@@ -106,7 +106,7 @@ final class StalledInstanceIT {
     }
   }
 
-  private static boolean agentListens(FleetInstance instance) {
+  private static boolean isAgentListening(FleetInstance instance) {
     try (var _ = new Socket(InetAddress.getLoopbackAddress(), instance.agentPort())) {
       return true;
     } catch (IOException refused) {

@@ -22,7 +22,7 @@ final class ThreadSuspender implements AutoCloseable {
       throws IOException, IllegalConnectorArgumentsException {
     AttachingConnector connector =
         Bootstrap.virtualMachineManager().attachingConnectors().stream()
-            .filter(each -> each.name().equals("com.sun.jdi.SocketAttach"))
+            .filter(candidate -> candidate.name().equals("com.sun.jdi.SocketAttach"))
             .findFirst()
             .orElseThrow();
     var arguments = connector.defaultArguments();

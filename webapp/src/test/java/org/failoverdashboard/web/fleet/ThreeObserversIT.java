@@ -19,82 +19,92 @@ import org.junit.jupiter.api.Test;
 final class ThreeObserversIT extends FleetTestBase {
 
   @Test
-  void startingAtOnceTheyMadeTheTablesOnce() {
-    List<String> made = fleet.database().rows("select version from flyway_schema_history");
+  void concurrentStartMigratesSchemaOnce() {
+    List<String> versions =
+        fleet.database().queryColumn("select version from flyway_schema_history");
 
-    assertThat(made).isNotEmpty().doesNotHaveDuplicates();
-    assertThat(fleet.database().rows("select version from flyway_schema_history where not success"))
+    assertThat(versions).isNotEmpty().doesNotHaveDuplicates();
+    assertThat(
+            fleet
+                .database()
+                .queryColumn("select version from flyway_schema_history where not success"))
         .isEmpty();
   }
 
   @Test
-  void everyOneShowsAllThreeWhoOfThemLeadsAndWhatTheySee() {
-    for (FleetInstance observer : fleet.observers()) {
-      Eventually.holds(observer + " to show all", () -> showsAll(observer));
+  void everyInstanceShowsAllInstancesAndTheLeader() {
+    for (FleetInstance instance : fleet.instances()) {
+      Eventually.holds(instance + " to show all", () -> showsAllInstances(instance));
       // One that another test started and killed is shown as lost for some minutes.
-      List<JsonNode> shown =
-          observer.get("/api/v1/observers").valueStream().filter(this::isOfThree).toList();
+      List<JsonNode> entries =
+          instance.get("/api/v1/observers").valueStream().filter(this::isFleetMember).toList();
 
-      assertThat(shown).extracting(it -> it.path("name").asText()).startsWith(observer.name());
-      assertThat(shown).filteredOn(it -> it.path("leads").asBoolean()).hasSize(1);
-      assertThat(shown).filteredOn(it -> it.path("here").asBoolean()).hasSize(1);
-      assertThat(shown).noneMatch(it -> it.path("lost").asBoolean());
-      assertThat(shown).allMatch(it -> it.path("age_ms").asLong() < 10_000);
+      assertThat(entries).extracting(it -> it.path("name").asText()).startsWith(instance.name());
+      assertThat(entries).filteredOn(it -> it.path("leads").asBoolean()).hasSize(1);
+      assertThat(entries).filteredOn(it -> it.path("here").asBoolean()).hasSize(1);
+      assertThat(entries).noneMatch(it -> it.path("lost").asBoolean());
+      assertThat(entries).allMatch(it -> it.path("age_ms").asLong() < 10_000);
     }
   }
 
-  private boolean isOfThree(JsonNode shown) {
-    return fleet.observers().stream().anyMatch(it -> it.name().equals(shown.path("name").asText()));
+  private boolean isFleetMember(JsonNode entry) {
+    return fleet.instances().stream().anyMatch(it -> it.name().equals(entry.path("name").asText()));
   }
 
-  private boolean showsAll(FleetInstance observer) {
-    return fleet.observers().stream()
-        .map(it -> observer.shows(it.name()).path("sees").path(0))
+  private boolean showsAllInstances(FleetInstance instance) {
+    return fleet.instances().stream()
+        .map(it -> instance.instanceEntry(it.name()).path("sees").path(0))
         .allMatch(it ->
             it.path("cluster").asText().equals(InstanceFleet.ORDERS)
                 && it.path("diagnosis").asText().equals("HEALTHY"));
   }
 
   @Test
-  void whatOneSeesIsPushedByTheOthersAndNothingFlaps() {
+  void instanceViewsArePushedWithoutFlapping() {
     LabNode primary = fleet.orders().primary().orElseThrow();
-    FleetInstance one = fleet.observersBut(fleet.leader()).getFirst();
-    FleetInstance other = fleet.leader();
+    FleetInstance follower = fleet.instancesExcept(fleet.awaitLeader()).getFirst();
+    FleetInstance other = fleet.awaitLeader();
     try (PushRecorder pushRecorder = other.listen()) {
-      Eventually.holds("the snapshot", () -> !pushRecorder.of("snapshot").isEmpty());
+      Eventually.holds("the snapshot", () -> !pushRecorder.messagesOfType("snapshot").isEmpty());
 
-      one.fault(primary, LinkFault.SILENT);
+      follower.injectFault(primary, LinkFault.SILENT);
       Eventually.holds(
-          "what " + one + " sees", () -> pushRecorder.told(one.name(), "PRIMARY_UNREACHABLE"));
-      int told = pushRecorder.of("observers").size() + pushRecorder.of("sees").size();
+          "what " + follower + " sees",
+          () -> pushRecorder.hasDiagnosisFrom(follower.name(), "PRIMARY_UNREACHABLE"));
+      int pushCount =
+          pushRecorder.messagesOfType("observers").size()
+              + pushRecorder.messagesOfType("sees").size();
       Eventually.keepsHolding(
           "the other's own view stays",
           Duration.ofSeconds(5),
           () -> pushRecorder.diagnoses().stream().allMatch("HEALTHY"::equals));
 
-      int toldThen = pushRecorder.of("observers").size() + pushRecorder.of("sees").size();
-      assertThat(toldThen - told).as("messages in 5 s").isLessThan(5);
-      JsonNode unusable = other.shows(one.name()).path("sees").path(0).path("unusable").path(0);
-      assertThat(unusable.path("node").asText()).isEqualTo(primary.name());
-      assertThat(unusable.path("kind").asText()).isEqualTo("TIMED_OUT");
+      int laterPushCount =
+          pushRecorder.messagesOfType("observers").size()
+              + pushRecorder.messagesOfType("sees").size();
+      assertThat(laterPushCount - pushCount).as("messages in 5 s").isLessThan(5);
+      JsonNode unusableNodes =
+          other.instanceEntry(follower.name()).path("sees").path(0).path("unusable").path(0);
+      assertThat(unusableNodes.path("node").asText()).isEqualTo(primary.name());
+      assertThat(unusableNodes.path("kind").asText()).isEqualTo("TIMED_OUT");
     }
   }
 
   @Test
   void aKilledPrimaryIsReplacedOnceAndNoRowIsLost() throws SQLException {
     long term = fleet.database().term(InstanceFleet.ORDERS);
-    LabNode killed = fleet.orders().primary().orElseThrow();
-    try (LabWriter writer = fleet.writer()) {
-      killed.server().killHost();
+    LabNode oldPrimary = fleet.orders().primary().orElseThrow();
+    try (LabWriter writer = fleet.startWriter()) {
+      oldPrimary.server().killHost();
 
-      LabNode promoted = fleet.awaitNewPrimary(killed);
-      fleet.awaitWritesOn(writer, promoted);
+      LabNode newPrimary = fleet.awaitNewPrimary(oldPrimary);
+      fleet.awaitWritesOn(writer, newPrimary);
 
-      assertThat(writer.lostRows(promoted)).isEmpty();
+      assertThat(writer.lostRows(newPrimary)).isEmpty();
       assertThat(fleet.database().term(InstanceFleet.ORDERS)).isEqualTo(term + 1);
-      assertThat(fleet.database().promotionsOfNewest(InstanceFleet.ORDERS))
-          .containsExactly(promoted.name());
-      fleet.awaitShownByAll(promoted);
+      assertThat(fleet.database().latestPromotionTargets(InstanceFleet.ORDERS))
+          .containsExactly(newPrimary.name());
+      fleet.awaitPrimaryOnAllInstances(newPrimary);
     }
   }
 }

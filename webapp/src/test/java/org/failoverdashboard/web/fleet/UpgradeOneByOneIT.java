@@ -23,30 +23,30 @@ import org.junit.jupiter.api.Timeout;
 @Tag("fault")
 final class UpgradeOneByOneIT {
   /** The release before, unpacked, or a checkout of it that was built. */
-  private static final Path EARLIER = Programs.REPOSITORY.resolve("target/earlier");
+  private static final Path PREVIOUS_BUILD = Programs.REPOSITORY.resolve("target/earlier");
 
   /** The first to be upgraded changes the tables while the others fail over. */
   @Test
-  void aPrimaryThatDiesMeanwhileIsReplaced() throws SQLException {
+  void failsOverDuringRollingUpgrade() throws SQLException {
     assertTrue(
-        Files.isDirectory(EARLIER),
-        "No upgrade one by one is tried: the release before is not in " + EARLIER);
-    InstanceFleet fleet = new InstanceFleet(EARLIER);
-    try (LabWriter writer = fleet.writer()) {
-      for (FleetInstance earlier : fleet.observers()) {
-        earlier.liberty().stop();
-        fleet.remove(earlier);
-        fleet.add(earlier.name());
-        LabNode killed = fleet.orders().primary().orElseThrow();
-        killed.server().killHost();
+        Files.isDirectory(PREVIOUS_BUILD),
+        "No upgrade one by one is tried: the release before is not in " + PREVIOUS_BUILD);
+    InstanceFleet fleet = new InstanceFleet(PREVIOUS_BUILD);
+    try (LabWriter writer = fleet.startWriter()) {
+      for (FleetInstance oldInstance : fleet.instances()) {
+        oldInstance.liberty().stop();
+        fleet.remove(oldInstance);
+        fleet.add(oldInstance.name());
+        LabNode oldPrimary = fleet.orders().primary().orElseThrow();
+        oldPrimary.server().killHost();
 
-        LabNode promoted = fleet.awaitNewPrimary(killed);
-        fleet.awaitWritesOn(writer, promoted);
-        assertThat(fleet.database().promotionsOfNewest(InstanceFleet.ORDERS))
-            .containsExactly(promoted.name());
-        assertThat(writer.lostRows(promoted)).isEmpty();
-        fleet.awaitWhole();
-        fleet.awaitShownByAll(promoted);
+        LabNode newPrimary = fleet.awaitNewPrimary(oldPrimary);
+        fleet.awaitWritesOn(writer, newPrimary);
+        assertThat(fleet.database().latestPromotionTargets(InstanceFleet.ORDERS))
+            .containsExactly(newPrimary.name());
+        assertThat(writer.lostRows(newPrimary)).isEmpty();
+        fleet.awaitHealthy();
+        fleet.awaitPrimaryOnAllInstances(newPrimary);
       }
     }
   }

@@ -11,20 +11,20 @@ final class Chance {
     random = new Random(seed);
   }
 
-  boolean oneIn(int times) {
-    return random.nextInt(times) == 0;
+  boolean oneIn(int odds) {
+    return random.nextInt(odds) == 0;
   }
 
   /** From 0 on, below the bound. */
-  int below(int bound) {
+  int nextInt(int bound) {
     return random.nextInt(bound);
   }
 
-  long any() {
+  long nextLong() {
     return random.nextLong();
   }
 
-  <T> T of(List<T> some) {
-    return some.get(random.nextInt(some.size()));
+  <T> T pick(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
   }
 }

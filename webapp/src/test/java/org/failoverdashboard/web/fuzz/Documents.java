@@ -10,8 +10,8 @@ import java.util.Map;
 /** Makes documents that more or less follow a schema (OpenAPI 3.1), and breaks some of them. */
 final class Documents {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
-  private static final int DEEPEST = 6;
-  private static final int TOO_DEEP = 2_000;
+  private static final int MAX_DEPTH = 6;
+  private static final int EXCESSIVE_DEPTH = 2_000;
 
   private final JsonNode openApi;
   private final Chance chance;
@@ -24,13 +24,13 @@ final class Documents {
   }
 
   /** As it is sent; not always JSON. */
-  String of(JsonNode schema) {
-    String text = node("", schema, 0).toString();
-    return switch (chance.below(24)) {
-      case 0 -> text.substring(0, chance.below(text.length() + 1));
+  String generate(JsonNode schema) {
+    String text = randomNode("", schema, 0).toString();
+    return switch (chance.nextInt(24)) {
+      case 0 -> text.substring(0, chance.nextInt(text.length() + 1));
       case 1 -> text + text;
-      case 2 -> "[".repeat(TOO_DEEP);
-      case 3 -> "{\"a\":".repeat(TOO_DEEP);
+      case 2 -> "[".repeat(EXCESSIVE_DEPTH);
+      case 3 -> "{\"a\":".repeat(EXCESSIVE_DEPTH);
       case 4 -> values.text("");
       case 5 -> text.replace(':', ',');
       case 6 -> "";
@@ -38,51 +38,54 @@ final class Documents {
     };
   }
 
-  private JsonNode node(String name, JsonNode given, int depth) {
-    JsonNode schema = resolved(given);
-    if (depth > DEEPEST || values.isOdd(16)) {
-      return odd(name);
+  private JsonNode randomNode(String name, JsonNode schemaOrRef, int depth) {
+    JsonNode schema = resolve(schemaOrRef);
+    if (depth > MAX_DEPTH || values.shouldBeInvalid(16)) {
+      return wrongTypeValue(name);
     }
     return switch (type(schema)) {
-      case "object" -> object(schema, depth);
-      case "array" -> array(name, schema, depth);
+      case "object" -> randomObject(schema, depth);
+      case "array" -> randomArray(name, schema, depth);
       case "integer" -> JSON.numberNode(values.number());
       case "number" -> JSON.numberNode(values.number() / 1e3);
       case "boolean" -> JSON.booleanNode(chance.oneIn(2));
-      default -> JSON.textNode(value(name, schema));
+      default -> JSON.textNode(randomValue(name, schema));
     };
   }
 
-  private String value(String name, JsonNode schema) {
-    List<String> words = schema.path("enum").valueStream().map(JsonNode::asText).toList();
-    return words.isEmpty() || values.isOdd(4) ? values.text(name) : chance.of(words);
+  private String randomValue(String name, JsonNode schema) {
+    List<String> enumValues = schema.path("enum").valueStream().map(JsonNode::asText).toList();
+    return enumValues.isEmpty() || values.shouldBeInvalid(4)
+        ? values.text(name)
+        : chance.pick(enumValues);
   }
 
-  private ObjectNode object(JsonNode schema, int depth) {
+  private ObjectNode randomObject(JsonNode schema, int depth) {
     ObjectNode object = JSON.objectNode();
     for (Map.Entry<String, JsonNode> property : schema.path("properties").properties()) {
-      if (!values.isOdd(5)) {
-        object.set(property.getKey(), node(property.getKey(), property.getValue(), depth + 1));
+      if (!values.shouldBeInvalid(5)) {
+        object.set(
+            property.getKey(), randomNode(property.getKey(), property.getValue(), depth + 1));
       }
     }
-    if (values.isOdd(12)) {
-      object.set(values.text(""), odd(""));
+    if (values.shouldBeInvalid(12)) {
+      object.set(values.text(""), wrongTypeValue(""));
     }
     return object;
   }
 
-  private ArrayNode array(String name, JsonNode schema, int depth) {
+  private ArrayNode randomArray(String name, JsonNode schema, int depth) {
     ArrayNode array = JSON.arrayNode();
-    int length = chance.below(4);
+    int length = chance.nextInt(4);
     for (int i = 0; i < length; i++) {
-      array.add(node(name, schema.path("items"), depth + 1));
+      array.add(randomNode(name, schema.path("items"), depth + 1));
     }
     return array;
   }
 
   /** Of another type than what is wanted there. */
-  private JsonNode odd(String name) {
-    return switch (chance.below(7)) {
+  private JsonNode wrongTypeValue(String name) {
+    return switch (chance.nextInt(7)) {
       case 0 -> JSON.nullNode();
       case 1 -> JSON.numberNode(values.number());
       case 2 -> JSON.booleanNode(true);
@@ -93,11 +96,11 @@ final class Documents {
     };
   }
 
-  private JsonNode resolved(JsonNode schema) {
+  private JsonNode resolve(JsonNode schema) {
     String reference = schema.path("$ref").asText();
     if (reference.isEmpty()) {
-      JsonNode any = schema.path("anyOf").path(0);
-      return any.isMissingNode() ? schema : resolved(any);
+      JsonNode firstAlternative = schema.path("anyOf").path(0);
+      return firstAlternative.isMissingNode() ? schema : resolve(firstAlternative);
     }
     return openApi.at(reference.substring(1));
   }

@@ -30,25 +30,26 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 final class FuzzIT {
-  private static final int AT_ONCE = 4;
-  private static final int SHOWN = 25;
-  private static final int BODY_SHOWN = 400;
+  private static final int CONCURRENCY = 4;
+  private static final int MAX_REPORTED = 25;
+  private static final int MAX_BODY_CHARS = 400;
   private static final int SERVER_ERROR = 500;
   private static final int UNAVAILABLE = 503;
 
   /** It is there all the time: what it will not store is a mistake of whoever sent it. */
-  private static final String DATABASE_AWAY = "urn:failover:problem:control-database-unavailable";
+  private static final String DATABASE_UNAVAILABLE =
+      "urn:failover:problem:control-database-unavailable";
 
-  private static final Pattern INSIDE =
+  private static final Pattern INTERNALS_PATTERN =
       Pattern.compile(
           "\\tat |Exception\\b|org\\.failoverdashboard\\.|java\\.lang|SRVE\\d|CWWK|jakarta\\.(?!faces)|"
               + "org\\.postgresql|ERROR: ");
 
   private final FuzzedInstallation installation =
-      new FuzzedInstallation(RunningSystem.get().program().program());
+      new FuzzedInstallation(RunningSystem.get().dashboard().program());
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private final URI base = RunningSystem.get().program().program().uri();
+  private final URI baseUri = RunningSystem.get().dashboard().program().uri();
   private String authorization = "";
 
   @BeforeEach
@@ -62,51 +63,53 @@ final class FuzzIT {
   }
 
   @Test
-  void nothingThatChanceMakesUpBreaksTheProgram() throws Exception {
+  void randomRequestsCauseNoServerErrors() throws Exception {
     fuzz(Long.getLong("failover.fuzz.seed", 1), 3_000);
   }
 
   @Test
   @Tag("long")
-  void norDoesMoreOfIt() throws Exception {
+  void longFuzzRunCausesNoServerErrors() throws Exception {
     fuzz(Long.getLong("failover.fuzz.seed", 2), 50_000);
   }
 
   private void fuzz(long seed, int count) throws Exception {
     JsonNode openApi = new JsonMapper().readTree(installation.openApi());
     Requests requests = new Requests(openApi, seed);
-    assertThat(requests.described()).isGreaterThan(60);
-    List<String> wrong = new ArrayList<>();
-    List<Future<Optional<String>>> answers = new ArrayList<>();
-    try (ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE)) {
+    assertThat(requests.operationCount()).isGreaterThan(60);
+    List<String> failures = new ArrayList<>();
+    List<Future<Optional<String>>> results = new ArrayList<>();
+    try (ExecutorService threads = Executors.newFixedThreadPool(CONCURRENCY)) {
       for (int i = 0; i < count; i++) {
         Sent sent = requests.next();
-        answers.add(threads.submit(() -> wrong(sent)));
+        results.add(threads.submit(() -> sendAndCheck(sent)));
       }
     }
-    for (Future<Optional<String>> answer : answers) {
-      answer.resultNow().ifPresent(wrong::add);
+    for (Future<Optional<String>> result : results) {
+      result.resultNow().ifPresent(failures::add);
     }
-    wrong.sort(Comparator.reverseOrder());
-    assertThat(wrong.stream().limit(SHOWN).toList())
-        .as("of %d requests with -Dfailover.fuzz.seed=%d %d", count, seed, wrong.size())
+    failures.sort(Comparator.reverseOrder());
+    assertThat(failures.stream().limit(MAX_REPORTED).toList())
+        .as("of %d requests with -Dfailover.fuzz.seed=%d %d", count, seed, failures.size())
         .isEmpty();
   }
 
   /** What is wrong with the answer; empty for nothing. */
-  private Optional<String> wrong(Sent sent) {
+  private Optional<String> sendAndCheck(Sent sent) {
     try {
-      HttpResponse<String> answer =
-          http.send(sent.to(base, authorization), BodyHandlers.ofString());
+      HttpResponse<String> response =
+          http.send(sent.toHttpRequest(baseUri, authorization), BodyHandlers.ofString());
       boolean unavailable =
-          answer.statusCode() == UNAVAILABLE
+          response.statusCode() == UNAVAILABLE
               && sent.unavailable()
-              && !answer.body().contains(DATABASE_AWAY);
-      boolean broke = answer.statusCode() >= SERVER_ERROR && !unavailable;
-      boolean shows = answer.statusCode() >= 400 && INSIDE.matcher(answer.body()).find();
-      boolean split = answer.headers().allValues("Set-Cookie").contains("a=b");
-      return broke || shows || split
-          ? Optional.of(answer.statusCode() + " to " + sent + "\n  -> " + shortened(answer.body()))
+              && !response.body().contains(DATABASE_UNAVAILABLE);
+      boolean serverError = response.statusCode() >= SERVER_ERROR && !unavailable;
+      boolean leaksInternals =
+          response.statusCode() >= 400 && INTERNALS_PATTERN.matcher(response.body()).find();
+      boolean headerInjected = response.headers().allValues("Set-Cookie").contains("a=b");
+      return serverError || leaksInternals || headerInjected
+          ? Optional.of(
+              response.statusCode() + " to " + sent + "\n  -> " + excerpt(response.body()))
           : Optional.empty();
     } catch (IOException e) {
       return Optional.of("nothing to " + sent + "\n  -> " + e);
@@ -117,9 +120,9 @@ final class FuzzIT {
   }
 
   /** From a little before what it shows of the inside. */
-  private static String shortened(String body) {
-    Matcher inside = INSIDE.matcher(body);
-    int from = inside.find() ? Math.max(0, inside.start() - 100) : 0;
-    return body.substring(from, Math.min(body.length(), from + BODY_SHOWN));
+  private static String excerpt(String body) {
+    Matcher matcher = INTERNALS_PATTERN.matcher(body);
+    int from = matcher.find() ? Math.max(0, matcher.start() - 100) : 0;
+    return body.substring(from, Math.min(body.length(), from + MAX_BODY_CHARS));
   }
 }

@@ -20,7 +20,7 @@ import org.failoverdashboard.web.Programs;
 /** Gives chance something of its own to change, and takes away what it made of it. */
 final class FuzzedInstallation {
   private static final JsonMapper JSON = new JsonMapper();
-  private static final String OWN =
+  private static final String INVENTORY_JSON =
       """
       {"regions":[{"code":"fuzz-region","name":"Fuzz","latitude":1,"longitude":1}],
        "clusters":[{"name":"fuzz","paused":true,"nodes":[{"name":"fuzz-1","region":"fuzz-region",
@@ -28,14 +28,14 @@ final class FuzzedInstallation {
       """;
 
   private final HttpClient http = HttpClient.newHttpClient();
-  private final URI base;
-  private final String administrator;
+  private final URI baseUri;
+  private final String adminAuth;
   private final Set<String> before = new HashSet<>();
   private String key = "";
 
   FuzzedInstallation(DashboardServer dashboardServer) {
-    base = dashboardServer.uri();
-    administrator = Programs.basic("admin", dashboardServer.adminPassword());
+    baseUri = dashboardServer.uri();
+    adminAuth = Programs.basicAuth("admin", dashboardServer.adminPassword());
   }
 
   String openApi() throws IOException, InterruptedException {
@@ -44,20 +44,20 @@ final class FuzzedInstallation {
 
   /** The secret of a key that may do everything. */
   String prepare() throws IOException, InterruptedException {
-    before.addAll(names());
-    HttpResponse<String> own =
-        send("POST", "/api/v1/inventory/import?dry_run=false&check=false", OWN);
-    assertThat(own.statusCode()).as(own.body()).isEqualTo(200);
-    JsonNode made =
+    before.addAll(resourcePaths());
+    HttpResponse<String> importResponse =
+        send("POST", "/api/v1/inventory/import?dry_run=false&check=false", INVENTORY_JSON);
+    assertThat(importResponse.statusCode()).as(importResponse.body()).isEqualTo(200);
+    JsonNode createdKey =
         JSON.readTree(
             send("POST", "/api/v1/keys", "{\"name\":\"fuzzer\",\"grants\":[\"admin\"]}").body());
-    key = made.path("key").path("id").asText();
-    return made.path("secret").asText();
+    key = createdKey.path("key").path("id").asText();
+    return createdKey.path("secret").asText();
   }
 
   void cleanUp() throws IOException, InterruptedException {
     send("DELETE", "/api/v1/simulations", "");
-    for (String path : names()) {
+    for (String path : resourcePaths()) {
       if (!before.contains(path)) {
         send("DELETE", path, "");
       }
@@ -66,16 +66,16 @@ final class FuzzedInstallation {
   }
 
   /** Clusters before regions, which cannot go before them. */
-  private Set<String> names() throws IOException, InterruptedException {
+  private Set<String> resourcePaths() throws IOException, InterruptedException {
     Set<String> names = new LinkedHashSet<>();
-    add(names, "/api/v1/clusters", "name");
-    add(names, "/api/v1/regions", "code");
-    add(names, "/api/v1/people", "name");
-    add(names, "/api/v1/keys", "id");
+    collectPaths(names, "/api/v1/clusters", "name");
+    collectPaths(names, "/api/v1/regions", "code");
+    collectPaths(names, "/api/v1/people", "name");
+    collectPaths(names, "/api/v1/keys", "id");
     return names;
   }
 
-  private void add(Set<String> names, String list, String field)
+  private void collectPaths(Set<String> names, String list, String field)
       throws IOException, InterruptedException {
     for (JsonNode item :
         JSON.readTree(send("GET", list + "?limit=1000", "").body()).path("items")) {
@@ -86,8 +86,8 @@ final class FuzzedInstallation {
   private HttpResponse<String> send(String method, String path, String json)
       throws IOException, InterruptedException {
     return http.send(
-        HttpRequest.newBuilder(base.resolve(path))
-            .header("Authorization", administrator)
+        HttpRequest.newBuilder(baseUri.resolve(path))
+            .header("Authorization", adminAuth)
             .header("Content-Type", "application/json")
             .header("If-Match", method.equals("DELETE") ? version(path) : "*")
             .method(
@@ -98,8 +98,8 @@ final class FuzzedInstallation {
 
   private String version(String path) throws IOException, InterruptedException {
     return http.send(
-            HttpRequest.newBuilder(base.resolve(path))
-                .header("Authorization", administrator)
+            HttpRequest.newBuilder(baseUri.resolve(path))
+                .header("Authorization", adminAuth)
                 .build(),
             BodyHandlers.discarding())
         .headers()

@@ -14,13 +14,13 @@ import java.util.Map;
  */
 record Sent(
     String method, String target, Map<String, String> headers, String body, boolean unavailable) {
-  private static final Duration HANGS = Duration.ofSeconds(30);
-  private static final int SHOWN = 600;
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final int MAX_DISPLAY_LENGTH = 600;
 
-  HttpRequest to(URI base, String authorization) {
+  HttpRequest toHttpRequest(URI baseUri, String authorization) {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(base + target))
-            .timeout(HANGS)
+        HttpRequest.newBuilder(URI.create(baseUri + target))
+            .timeout(TIMEOUT)
             .header("Authorization", authorization)
             .method(
                 method, body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
@@ -30,7 +30,9 @@ record Sent(
 
   @Override
   public String toString() {
-    String whole = method + " " + target + " " + headers + " " + body;
-    return whole.length() > SHOWN ? whole.substring(0, SHOWN) + "..." : whole;
+    String description = method + " " + target + " " + headers + " " + body;
+    return description.length() > MAX_DISPLAY_LENGTH
+        ? description.substring(0, MAX_DISPLAY_LENGTH) + "..."
+        : description;
   }
 }

@@ -6,7 +6,7 @@ import java.util.Map;
 /** What is put where a value is wanted: sometimes what may be right, often what breaks programs. */
 final class Values {
   /** Only of what the fuzzer made itself, so that nothing else of the installation is changed. */
-  private static final Map<String, List<String>> PLAUSIBLE =
+  private static final Map<String, List<String>> PLAUSIBLE_VALUES =
       Map.ofEntries(
           Map.entry("cluster", List.of("fuzz", "fuzz-2")),
           Map.entry("name", List.of("fuzz", "fuzz-2", "fuzz-1")),
@@ -29,7 +29,7 @@ final class Values {
           Map.entry("follow_up", List.of("0194f7a0-0000-7000-8000-000000000000")),
           Map.entry("kind", List.of("node", "region", "cluster", "link")));
 
-  private static final List<String> NASTY =
+  private static final List<String> HOSTILE_STRINGS =
       List.of(
           "",
           " ",
@@ -66,7 +66,7 @@ final class Values {
           "x".repeat(300),
           "x".repeat(5_000));
 
-  private static final List<Long> NUMBERS =
+  private static final List<Long> BOUNDARY_NUMBERS =
       List.of(
           0L,
           1L,
@@ -91,15 +91,15 @@ final class Values {
    * @param name of what it is for
    */
   String text(String name) {
-    List<String> plausible = PLAUSIBLE.getOrDefault(name, List.of("fuzz"));
-    return chance.oneIn(3) ? chance.of(NASTY) : chance.of(plausible);
+    List<String> candidates = PLAUSIBLE_VALUES.getOrDefault(name, List.of("fuzz"));
+    return chance.oneIn(3) ? chance.pick(HOSTILE_STRINGS) : chance.pick(candidates);
   }
 
   long number() {
-    return chance.oneIn(10) ? chance.any() : chance.of(NUMBERS);
+    return chance.oneIn(10) ? chance.nextLong() : chance.pick(BOUNDARY_NUMBERS);
   }
 
-  boolean isOdd(int oneIn) {
-    return chance.oneIn(oneIn);
+  boolean shouldBeInvalid(int odds) {
+    return chance.oneIn(odds);
   }
 }

@@ -27,22 +27,22 @@ class CertificateFilesTest {
   private CertificateFiles files;
 
   @BeforeAll
-  void sign(@TempDir Path temporary) {
-    directory = temporary;
+  void signCertificates(@TempDir Path tempDirectory) {
+    directory = tempDirectory;
     CertificateAuthority authority = CertificateAuthority.in(directory.resolve("authority"));
     first = authority.sign("first", "dns:localhost");
     second = authority.sign("second", "dns:localhost");
   }
 
   @BeforeEach
-  void show(@TempDir Path stored) throws IOException {
-    lay(first.certificates(), "shown.pem");
-    lay(first.key(), "shown.key");
+  void installFirstCertificate(@TempDir Path storeDirectory) throws IOException {
+    install(first.certificates(), "shown.pem");
+    install(first.key(), "shown.key");
     files =
         new CertificateFiles(
             directory.resolve("shown.pem"),
             directory.resolve("shown.key"),
-            stored.resolve("made/key.p12"),
+            storeDirectory.resolve("made/key.p12"),
             "a password");
   }
 
@@ -51,8 +51,8 @@ class CertificateFilesTest {
     assertThat(files.updateKeyStore()).isTrue();
     assertThat(files.updateKeyStore()).as("nothing changed").isFalse();
 
-    lay(second.certificates(), "shown.pem");
-    lay(second.key(), "shown.key");
+    install(second.certificates(), "shown.pem");
+    install(second.key(), "shown.key");
 
     assertThat(files.updateKeyStore()).isTrue();
     assertThat(files.updateKeyStore()).isFalse();
@@ -68,7 +68,7 @@ class CertificateFilesTest {
   }
 
   @Test
-  void aKeyStoreThatWasReplacedCanBeShownAgain() throws IOException {
+  void touchUpdatesKeyStoreModificationTime() throws IOException {
     files.updateKeyStore();
     var before = Files.getLastModifiedTime(files.store());
 
@@ -84,23 +84,24 @@ class CertificateFilesTest {
    */
   @ParameterizedTest
   @ValueSource(strings = {"ec", "rsa"})
-  void whatOpensslWritesIsTaken(String kind) throws Exception {
-    Path given = Path.of("src/test/resources/https");
-    lay(given.resolve(kind + ".pem"), "shown.pem");
-    lay(given.resolve(kind + ".key"), "shown.key");
+  void acceptsOpensslKeyFormats(String kind) throws Exception {
+    Path fixtures = Path.of("src/test/resources/https");
+    install(fixtures.resolve(kind + ".pem"), "shown.pem");
+    install(fixtures.resolve(kind + ".key"), "shown.key");
 
     assertThat(files.updateKeyStore()).isTrue();
 
-    KeyStore shown = KeyStore.getInstance(files.store().toFile(), "a password".toCharArray());
-    assertThat(shown.getCertificateChain("default"))
-        .extracting(each -> ((X509Certificate) each).getSubjectX500Principal().getName())
+    KeyStore keyStore = KeyStore.getInstance(files.store().toFile(), "a password".toCharArray());
+    assertThat(keyStore.getCertificateChain("default"))
+        .extracting(
+            certificate -> ((X509Certificate) certificate).getSubjectX500Principal().getName())
         .containsExactly("CN=" + kind + ".example.com", "CN=Authority");
 
-    String both =
-        Files.readString(given.resolve(kind + ".key"))
-            + Files.readString(given.resolve(kind + ".pem"));
-    Files.writeString(directory.resolve("shown.pem"), both);
-    Files.writeString(directory.resolve("shown.key"), both);
+    String combinedPem =
+        Files.readString(fixtures.resolve(kind + ".key"))
+            + Files.readString(fixtures.resolve(kind + ".pem"));
+    Files.writeString(directory.resolve("shown.pem"), combinedPem);
+    Files.writeString(directory.resolve("shown.key"), combinedPem);
     assertThat(files.updateKeyStore()).as("the same in one file").isFalse();
   }
 
@@ -109,25 +110,25 @@ class CertificateFilesTest {
     files.updateKeyStore();
     byte[] before = Files.readAllBytes(files.store());
 
-    lay(second.certificates(), "shown.pem");
-    refused("does not match any certificate");
-    lay(second.key(), "shown.pem");
-    refused("PEM certificate");
+    install(second.certificates(), "shown.pem");
+    assertRejected("does not match any certificate");
+    install(second.key(), "shown.pem");
+    assertRejected("PEM certificate");
     Files.delete(directory.resolve("shown.pem"));
-    refused("shown.pem cannot be read");
+    assertRejected("shown.pem cannot be read");
     Files.writeString(directory.resolve("shown.key"), "-----BEGIN RSA PRIVATE KEY-----\n");
-    refused("openssl pkcs8 -topk8");
+    assertRejected("openssl pkcs8 -topk8");
 
     assertThat(Files.readAllBytes(files.store())).isEqualTo(before);
   }
 
-  private void refused(String why) {
+  private void assertRejected(String reason) {
     assertThatThrownBy(files::updateKeyStore)
         .isInstanceOf(IOException.class)
-        .hasMessageContaining(why);
+        .hasMessageContaining(reason);
   }
 
-  private void lay(Path file, String name) throws IOException {
+  private void install(Path file, String name) throws IOException {
     Files.copy(file, directory.resolve(name), StandardCopyOption.REPLACE_EXISTING);
   }
 }

@@ -34,13 +34,13 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 final class EncryptedIT {
-  private static final byte HANDSHAKE = 22;
+  private static final byte HANDSHAKE_RECORD = 22;
 
   /**
    * The rest of a greeting (RFC 5246, 7.4.1.2), after the version: two cipher suites for the
    * certificate that is shown, a curve and a way to sign, so that only the version is wrong.
    */
-  private static final String GREETING =
+  private static final String CLIENT_HELLO_BODY =
       "00".repeat(32)
           + "00"
           + "0004c02bc009"
@@ -55,43 +55,42 @@ final class EncryptedIT {
   void start() throws Exception {
     installation = new EncryptedInstallation();
     // Until the program has come so far, Liberty shows one that it made itself.
-    Eventually.holds("the certificate of the files", () -> ready() == 200);
+    Eventually.holds("the certificate of the files", () -> readinessStatus() == 200);
   }
 
   @AfterAll
-  void end() {
+  void stop() {
     installation.close();
   }
 
   /** It says that it is ready only with the control database and Redis, which take nothing else. */
   @Test
   void controlDatabaseAndRedisAreReachedOverTls() throws Exception {
-    assertThat(over("/health/ready").body()).contains("\"name\":\"redis\",\"status\":\"UP\"");
-    assertThat(installation.connections(true)).isPositive();
-    assertThat(installation.connections(false)).isZero();
+    assertThat(httpsGet("/health/ready").body()).contains("\"name\":\"redis\",\"status\":\"UP\"");
+    assertThat(installation.countConnections(true)).isPositive();
+    assertThat(installation.countConnections(false)).isZero();
   }
 
   @Test
-  void aControlDatabaseThatShowsAnotherHostsCertificateIsNoneUntilItIsRightAgain()
-      throws Exception {
+  void rejectsControlDatabaseUntilCertificateMatchesHost() throws Exception {
     CertificateAuthority authority = installation.authority();
     installation.database().enableTls(authority.sign("other-host", "dns:db.example.com"));
-    endConnections();
+    terminateConnections();
     try {
-      Eventually.holds("the control database is away", () -> ready() == 503);
-      assertThat(over("/health/ready").body()).contains("control_database");
+      Eventually.holds("the control database is away", () -> readinessStatus() == 503);
+      assertThat(httpsGet("/health/ready").body()).contains("control_database");
     } finally {
       installation
           .database()
           .enableTls(authority.sign("right-again", "dns:localhost", "ip:127.0.0.1"));
     }
 
-    Eventually.holds("the control database is back", () -> ready() == 200);
+    Eventually.holds("the control database is back", () -> readinessStatus() == 200);
   }
 
   @Test
-  void browsersAreToldToComeOverTlsAlone() throws Exception {
-    HttpResponse<String> page = over("/login.xhtml");
+  void sendsStrictTransportSecurityHeader() throws Exception {
+    HttpResponse<String> page = httpsGet("/login.xhtml");
 
     assertThat(page.statusCode()).isEqualTo(200);
     assertThat(page.headers().firstValue("Strict-Transport-Security")).contains("max-age=31536000");
@@ -100,62 +99,62 @@ final class EncryptedIT {
 
   @Test
   void declinesHttp2() throws Exception {
-    assertThat(over("/login.xhtml").version()).isEqualTo(HttpClient.Version.HTTP_1_1);
+    assertThat(httpsGet("/login.xhtml").version()).isEqualTo(HttpClient.Version.HTTP_1_1);
   }
 
   @Test
   void olderVersionsOfTlsAreRefused() throws Exception {
-    assertThat(greeted("0303")).as("TLS 1.2").containsExactly(HANDSHAKE);
-    assertThat(greeted("0302"))
+    assertThat(sendClientHello("0303")).as("TLS 1.2").containsExactly(HANDSHAKE_RECORD);
+    assertThat(sendClientHello("0302"))
         .as("TLS 1.1: an alert, or the end")
-        .isNotEqualTo(new byte[] {HANDSHAKE});
+        .isNotEqualTo(new byte[] {HANDSHAKE_RECORD});
   }
 
   /** The first byte of what is answered to a greeting of that version; empty at the end. */
-  private byte[] greeted(String version) throws IOException {
-    try (Socket socket = new Socket("127.0.0.1", installation.program().httpsPort());
-        InputStream answer = socket.getInputStream()) {
+  private byte[] sendClientHello(String version) throws IOException {
+    try (Socket socket = new Socket("127.0.0.1", installation.server().httpsPort());
+        InputStream response = socket.getInputStream()) {
       socket.setSoTimeout(20_000);
-      String greeting = "1603010041" + "0100003d" + version + GREETING;
-      socket.getOutputStream().write(HexFormat.of().parseHex(greeting));
-      return answer.readNBytes(1);
+      String clientHello = "1603010041" + "0100003d" + version + CLIENT_HELLO_BODY;
+      socket.getOutputStream().write(HexFormat.of().parseHex(clientHello));
+      return response.readNBytes(1);
     }
   }
 
   /** Another address than 127.0.0.1 stands for that of another machine. */
   @Test
-  void inTheClearNobodyElseThanThisMachineIsAnswered() throws Exception {
-    int plain = installation.program().uri().getPort();
+  void plainHttpIsServedOnlyOnLoopback() throws Exception {
+    int httpPort = installation.server().uri().getPort();
 
-    assertThatThrownBy(() -> new Socket("127.0.0.2", plain).close())
+    assertThatThrownBy(() -> new Socket("127.0.0.2", httpPort).close())
         .isInstanceOf(ConnectException.class);
-    new Socket("127.0.0.2", installation.program().httpsPort()).close();
+    new Socket("127.0.0.2", installation.server().httpsPort()).close();
   }
 
   @Test
-  void anotherCertificateInTheFilesIsShownToNewConnectionsWithoutARestart() throws Exception {
-    long pid = installation.program().liberty().pid();
+  void reloadsCertificateWithoutRestart() throws Exception {
+    long pid = installation.server().liberty().pid();
     CertificateAuthority authority = installation.authority();
     ServerCertificate next = authority.sign("second", "dns:localhost", "ip:127.0.0.1");
 
-    installation.lay(next);
+    installation.installCertificate(next);
 
-    Eventually.holds("the next certificate", () -> shown().contains("CN=second"));
-    assertThat(over("/login.xhtml").statusCode()).isEqualTo(200);
-    assertThat(installation.program().liberty().pid()).isEqualTo(pid);
+    Eventually.holds("the next certificate", () -> servedSubject().contains("CN=second"));
+    assertThat(httpsGet("/login.xhtml").statusCode()).isEqualTo(200);
+    assertThat(installation.server().liberty().pid()).isEqualTo(pid);
   }
 
-  private void endConnections() {
+  private void terminateConnections() {
     SqlClient.on(installation.database(), "postgres")
         .execute(
             "select pg_terminate_backend(pid) from pg_stat_activity where datname = 'failover'");
   }
 
   /** The status by which it says so; 0 while it shows a certificate that does not count. */
-  private int ready() {
+  private int readinessStatus() {
     try {
-      return over("/health/ready").statusCode();
-    } catch (SSLException shownAnother) {
+      return httpsGet("/health/ready").statusCode();
+    } catch (SSLException untrusted) {
       return 0;
     } catch (IOException | GeneralSecurityException | InterruptedException e) {
       throw new AssertionError(e);
@@ -163,9 +162,9 @@ final class EncryptedIT {
   }
 
   /** Whose certificate a new connection shows. */
-  private String shown() {
+  private String servedSubject() {
     try {
-      SSLSession session = over("/health/live").sslSession().orElseThrow();
+      SSLSession session = httpsGet("/health/live").sslSession().orElseThrow();
       return ((X509Certificate) session.getPeerCertificates()[0])
           .getSubjectX500Principal()
           .getName();
@@ -175,15 +174,15 @@ final class EncryptedIT {
   }
 
   /** By a connection of its own, trusting the authority of the certificate alone. */
-  private HttpResponse<String> over(String path)
+  private HttpResponse<String> httpsGet(String path)
       throws IOException, GeneralSecurityException, InterruptedException {
-    SSLContext trusting = SSLContext.getInstance("TLS");
-    trusting.init(
+    SSLContext sslContext = SSLContext.getInstance("TLS");
+    sslContext.init(
         null,
         TrustedCertificates.of(Optional.of(installation.authority().file())).getTrustManagers(),
         null);
-    try (HttpClient client = HttpClient.newBuilder().sslContext(trusting).build()) {
-      URI uri = URI.create("https://127.0.0.1:" + installation.program().httpsPort()).resolve(path);
+    try (HttpClient client = HttpClient.newBuilder().sslContext(sslContext).build()) {
+      URI uri = URI.create("https://127.0.0.1:" + installation.server().httpsPort()).resolve(path);
       return client.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
     }
   }

@@ -41,39 +41,39 @@ final class EncryptedInstallation implements AutoCloseable {
   EncryptedInstallation() throws IOException, SQLException {
     directory = Files.createTempDirectory("failover-tls");
     authority = CertificateAuthority.in(directory.resolve("authority"));
-    ServerCertificate shown = authority.sign("servers", "dns:localhost", "ip:127.0.0.1");
-    database = database(shown);
+    ServerCertificate certificate = authority.sign("servers", "dns:localhost", "ip:127.0.0.1");
+    database = database(certificate);
     int tlsPort = PortAllocator.shared().next();
-    redis = redis(shown, tlsPort);
-    lay(authority.sign("first", "dns:localhost", "ip:127.0.0.1"));
+    redis = startRedis(certificate, tlsPort);
+    installCertificate(authority.sign("first", "dns:localhost", "ip:127.0.0.1"));
     dashboardServer = DashboardServer.start(settings(tlsPort), time);
     try {
       dashboardServer.awaitReady();
-    } catch (RuntimeException failed) {
+    } catch (RuntimeException failure) {
       close();
-      throw failed;
+      throw failure;
     }
   }
 
-  private PostgresServer database(ServerCertificate shown) throws SQLException {
+  private PostgresServer database(ServerCertificate certificate) throws SQLException {
     PostgresServer server =
         new PostgresServer(
             PostgresSettings.of(
                 "control", directory.resolve("data"), PortAllocator.shared().next(), PASSWORD),
             time);
     server.start();
-    server.enableTls(shown);
+    server.enableTls(certificate);
     SqlClient.on(server, "postgres").execute("create database failover");
     return server;
   }
 
   /** It answers in the clear, too, by which its start is seen. */
-  private RedisServer redis(ServerCertificate shown, int tlsPort) {
+  private RedisServer startRedis(ServerCertificate certificate, int tlsPort) {
     List<String> tls =
         List.of(
             "tls-port " + tlsPort,
-            "tls-cert-file " + shown.certificates(),
-            "tls-key-file " + shown.key(),
+            "tls-cert-file " + certificate.certificates(),
+            "tls-key-file " + certificate.key(),
             "tls-ca-cert-file " + authority.file(),
             "tls-auth-clients no");
     RedisServer server =
@@ -92,18 +92,18 @@ final class EncryptedInstallation implements AutoCloseable {
 
   private DashboardServerSettings settings(int redisPort) {
     Map<String, String> environment = new HashMap<>();
-    String trusted = authority.file().toString();
+    String caFile = authority.file().toString();
     environment.put("FAILOVER_DB_HOST", "localhost");
     environment.put("FAILOVER_DB_PORT", Integer.toString(database.port()));
     environment.put("FAILOVER_DB_USER", "postgres");
     environment.put("FAILOVER_DB_PASSWORD", PASSWORD);
     environment.put("FAILOVER_DB_TLS", "verify-full");
-    environment.put("FAILOVER_DB_CA_FILE", trusted);
+    environment.put("FAILOVER_DB_CA_FILE", caFile);
     environment.put("FAILOVER_REDIS_URL", "rediss://:s3cret@localhost:" + redisPort);
-    environment.put("FAILOVER_REDIS_CA_FILE", trusted);
+    environment.put("FAILOVER_REDIS_CA_FILE", caFile);
     environment.put("FAILOVER_HTTPS_CERTIFICATE_FILE", file("shown.pem").toString());
     environment.put("FAILOVER_HTTPS_KEY_FILE", file("shown.key").toString());
-    return Programs.fresh(directory.resolve("program"), environment);
+    return Programs.freshSettings(directory.resolve("program"), environment);
   }
 
   private Path file(String name) {
@@ -111,9 +111,9 @@ final class EncryptedInstallation implements AutoCloseable {
   }
 
   /** Puts another certificate where the program was told to find one. */
-  void lay(ServerCertificate shown) throws IOException {
-    Files.copy(shown.key(), file("shown.key"), StandardCopyOption.REPLACE_EXISTING);
-    Files.copy(shown.certificates(), file("shown.pem"), StandardCopyOption.REPLACE_EXISTING);
+  void installCertificate(ServerCertificate certificate) throws IOException {
+    Files.copy(certificate.key(), file("shown.key"), StandardCopyOption.REPLACE_EXISTING);
+    Files.copy(certificate.certificates(), file("shown.pem"), StandardCopyOption.REPLACE_EXISTING);
   }
 
   CertificateAuthority authority() {
@@ -124,7 +124,7 @@ final class EncryptedInstallation implements AutoCloseable {
     return database;
   }
 
-  DashboardServer program() {
+  DashboardServer server() {
     return dashboardServer;
   }
 
@@ -133,7 +133,7 @@ final class EncryptedInstallation implements AutoCloseable {
   }
 
   /** How many connections of the program the control database has, encrypted or not. */
-  long connections(boolean encrypted) {
+  long countConnections(boolean encrypted) {
     return SqlClient.on(database, "postgres")
         .number(
             "select count(*) from pg_stat_ssl join pg_stat_activity using (pid)"

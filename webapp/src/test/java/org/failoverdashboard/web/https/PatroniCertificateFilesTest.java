@@ -23,28 +23,30 @@ class PatroniCertificateFilesTest {
   @Test
   void loadsARenewalOnceBothFilesAreReplaced() throws IOException {
     CertificateAuthority authority = CertificateAuthority.in(directory);
-    ServerCertificate used = authority.sign("first", "dns:localhost");
+    ServerCertificate original = authority.sign("first", "dns:localhost");
     ServerCertificate renewed = authority.sign("second", "dns:localhost");
     PatroniCertificateFiles files =
         new PatroniCertificateFiles(
-            Optional.of(used.certificates().toString()), Optional.of(used.key().toString()), time);
+            Optional.of(original.certificates().toString()),
+            Optional.of(original.key().toString()),
+            time);
     Certificate first = files.current().orElseThrow().getCertificate();
 
-    Files.write(used.key(), Files.readAllBytes(renewed.key()));
+    Files.write(original.key(), Files.readAllBytes(renewed.key()));
     time.sleep(Duration.ofSeconds(5));
     assertThat(files.current().orElseThrow().getCertificate()).isEqualTo(first);
 
-    Files.write(used.certificates(), Files.readAllBytes(renewed.certificates()));
+    Files.write(original.certificates(), Files.readAllBytes(renewed.certificates()));
     time.sleep(Duration.ofSeconds(5));
     assertThat(files.current().orElseThrow().getCertificate()).isNotEqualTo(first);
   }
 
   @Test
   void namesTheSettingsIfTheKeyIsMissing() throws IOException {
-    Path empty = Files.createFile(directory.resolve("client.pem"));
+    Path emptyFile = Files.createFile(directory.resolve("client.pem"));
 
     assertThatThrownBy(
-            new PatroniCertificateFiles(Optional.of(empty.toString()), Optional.empty(), time)
+            new PatroniCertificateFiles(Optional.of(emptyFile.toString()), Optional.empty(), time)
                 ::current)
         .hasMessageContainingAll(
             "FAILOVER_PATRONI_KEY_FILE", "client.pem contains no unencrypted PEM key");

@@ -55,14 +55,15 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(ArquillianExtension.class)
 @Tag("slow")
 class ContainerIT {
-  private static final InventoryEditor.Options WRITE = new InventoryEditor.Options(false, false);
-  private static final int EDITS = 400;
+  private static final InventoryEditor.Options WRITE_OPTIONS =
+      new InventoryEditor.Options(false, false);
+  private static final int EDIT_COUNT = 400;
   private static final Actor EDITOR = Actor.person("editor");
 
   @Inject private Inventory inventory;
   @Inject private InventoryEditor editor;
   @Inject private LiveClusterViews live;
-  @Inject private MonitoringService monitors;
+  @Inject private MonitoringService monitoring;
   @Inject private ControlDatabase control;
   @Inject private IdentityResolver identityResolver;
   @Inject private SessionService sessionService;
@@ -79,7 +80,7 @@ class ContainerIT {
   private DataSource database;
 
   @Resource(lookup = "jdbc/control", shareable = false)
-  private DataSource unshared;
+  private DataSource unsharedDataSource;
 
   @Resource(lookup = "java:comp/UserTransaction")
   private UserTransaction transaction;
@@ -94,7 +95,7 @@ class ContainerIT {
 
   @Deployment
   static WebArchive program() {
-    return TestArchive.of(
+    return TestArchive.create(
         ContainerIT.class,
         RandomEdits.class,
         Sql.class,
@@ -105,14 +106,14 @@ class ContainerIT {
   }
 
   @BeforeEach
-  void theControlDatabaseIsReady() {
+  void awaitControlDatabase() {
     Eventually.holds("the control database", control::migrated);
   }
 
   @Test
   void beansOfEveryModuleAreInjected() {
-    assertThat(monitors.instanceName()).isEqualTo("inside");
-    assertThat(monitors.all()).isEmpty();
+    assertThat(monitoring.instanceName()).isEqualTo("inside");
+    assertThat(monitoring.all()).isEmpty();
     assertThat(live.clusters()).isEmpty();
     assertThat(inventory.clusters()).isEmpty();
   }
@@ -121,44 +122,44 @@ class ContainerIT {
   void aTimerReloadsTheInventory() {
     sql().execute("insert into region values ('timed', 'Timed', 1, 2, 'timed')");
 
-    Eventually.holds("the region in memory", () -> codes().contains("timed"));
+    Eventually.holds("the region in memory", () -> regionCodes().contains("timed"));
   }
 
   @Test
-  void aTimerKeepsTheLease() {
-    String expires = "select extract(epoch from expires_at)::text from lease";
-    Eventually.holds("the lease", () -> !sql().texts(expires).isEmpty());
-    List<String> before = sql().texts(expires);
+  void timerRenewsTheLease() {
+    String expirySql = "select extract(epoch from expires_at)::text from lease";
+    Eventually.holds("the lease", () -> !sql().queryStrings(expirySql).isEmpty());
+    List<String> before = sql().queryStrings(expirySql);
 
-    Eventually.holds("a longer lease", () -> !sql().texts(expires).equals(before));
+    Eventually.holds("a longer lease", () -> !sql().queryStrings(expirySql).equals(before));
 
-    assertThat(sql().texts("select token::text from lease")).containsExactly("1");
+    assertThat(sql().queryStrings("select token::text from lease")).containsExactly("1");
   }
 
   @Test
-  void anEditIsWrittenAndKnownAtOnce() {
-    editor.edit(new InventoryEdit.CreateRegion(region("written")), WRITE, EDITOR);
+  void editIsStoredAndVisibleImmediately() {
+    editor.edit(new InventoryEdit.CreateRegion(region("written")), WRITE_OPTIONS, EDITOR);
 
-    assertThat(stored("region", "code")).contains("written");
-    assertThat(codes()).contains("written");
+    assertThat(storedValues("region", "code")).contains("written");
+    assertThat(regionCodes()).contains("written");
   }
 
   @Test
   void anEditAndItsEventsAreOneTransaction() {
-    editor.edit(new InventoryEdit.CreateRegion(region("told")), WRITE, EDITOR);
+    editor.edit(new InventoryEdit.CreateRegion(region("told")), WRITE_OPTIONS, EDITOR);
     assertThat(
             sql()
-                .texts(
+                .queryStrings(
                     "select type from event join region on region.xmin = event.xmin"
                         + " where code = 'told' and stream = 'region:told'"))
         .containsExactly("inventory.region_created");
 
     sql().execute("alter table event add constraint never check (stream <> 'region:untold')");
-    assertThatThrownBy(
-            () -> editor.edit(new InventoryEdit.CreateRegion(region("untold")), WRITE, EDITOR))
+    assertThatThrownBy(() ->
+            editor.edit(new InventoryEdit.CreateRegion(region("untold")), WRITE_OPTIONS, EDITOR))
         .isInstanceOf(RuntimeException.class);
     sql().execute("alter table event drop constraint never");
-    assertThat(stored("region", "code")).doesNotContain("untold");
+    assertThat(storedValues("region", "code")).doesNotContain("untold");
   }
 
   @Test
@@ -166,67 +167,71 @@ class ContainerIT {
     List<Future<?>> edits = new ArrayList<>();
     try (ExecutorService editors = Executors.newThreadPerTaskExecutor(threads)) {
       for (int i = 0; i < 40; i++) {
-        RegionForm named = new RegionForm("raced", "name " + i, 1.0, 2.0, null, null);
-        InventoryForm form = new InventoryForm(List.of(named), null);
+        RegionForm renamedRegion = new RegionForm("raced", "name " + i, 1.0, 2.0, null, null);
+        InventoryForm form = new InventoryForm(List.of(renamedRegion), null);
         edits.add(
             editors.submit(
-                () -> editor.edit(new InventoryEdit.Import(form, false), WRITE, EDITOR)));
+                () -> editor.edit(new InventoryEdit.Import(form, false), WRITE_OPTIONS, EDITOR)));
       }
     }
     for (Future<?> edit : edits) {
       edit.get();
     }
 
-    assertThat(told("id::text")).hasSize(40);
+    assertThat(eventValues("id::text")).hasSize(40);
     String name =
         "jsonb_path_query_first(payload, '$.changes[*] ? (@.field == \"name\").%s') #>> '{}'";
-    List<String> from = told(name.formatted("from"));
-    List<String> to = told(name.formatted("to"));
+    List<String> from = eventValues(name.formatted("from"));
+    List<String> to = eventValues(name.formatted("to"));
     assertThat(from.subList(1, from.size())).isEqualTo(to.subList(0, to.size() - 1));
-    assertThat(sql().texts("select name from region where code = 'raced'"))
+    assertThat(sql().queryStrings("select name from region where code = 'raced'"))
         .containsExactly(to.getLast());
   }
 
   /** Other tests want an empty inventory, so there is none before and after. */
   @Test
-  void whateverWasEditedReplayingTheEventsGivesTheTablesByteForByte() throws Exception {
-    InventoryEdit clear = new InventoryEdit.Import(new InventoryForm(List.of(), List.of()), true);
-    editor.edit(clear, WRITE, EDITOR);
+  void replayingEventsReproducesTablesAfterRandomEdits() throws Exception {
+    InventoryEdit clearInventory =
+        new InventoryEdit.Import(new InventoryForm(List.of(), List.of()), true);
+    editor.edit(clearInventory, WRITE_OPTIONS, EDITOR);
     long seed = Long.getLong("history.seed", 1);
 
-    int done = new RandomEdits(editor, seed).make(EDITS);
+    int appliedCount = new RandomEdits(editor, seed).applyEdits(EDIT_COUNT);
 
-    InventoryVerification proof = StandaloneHistory.verifyInventory(unshared);
-    assertThat(proof.told()).as("-Dhistory.seed=" + seed).isEqualTo(proof.stored());
-    assertThat(done).as("edits that were done, of seed " + seed).isGreaterThan(EDITS / 4);
-    editor.edit(clear, WRITE, EDITOR);
-    assertThat(StandaloneHistory.verifyInventory(unshared).told()).isEqualTo("{}");
+    InventoryVerification verification = StandaloneHistory.verifyInventory(unsharedDataSource);
+    assertThat(verification.told()).as("-Dhistory.seed=" + seed).isEqualTo(verification.stored());
+    assertThat(appliedCount)
+        .as("edits that were done, of seed " + seed)
+        .isGreaterThan(EDIT_COUNT / 4);
+    editor.edit(clearInventory, WRITE_OPTIONS, EDITOR);
+    assertThat(StandaloneHistory.verifyInventory(unsharedDataSource).told()).isEqualTo("{}");
     Eventually.holds(
-        "nothing to watch", () -> monitors.all().isEmpty() && live.clusters().isEmpty());
+        "nothing to watch", () -> monitoring.all().isEmpty() && live.clusters().isEmpty());
   }
 
   @Test
-  void anEditThatFailsHalfWayLeavesNothing() {
+  void failedEditIsRolledBack() {
     sql().execute("alter table node add constraint never check (name <> 'refused')");
     InventoryForm form =
         new InventoryForm(List.of(region("half")), List.of(cluster("half", "half", "refused")));
 
-    assertThatThrownBy(() -> editor.edit(new InventoryEdit.Import(form, false), WRITE, EDITOR))
+    assertThatThrownBy(
+            () -> editor.edit(new InventoryEdit.Import(form, false), WRITE_OPTIONS, EDITOR))
         .isInstanceOf(RuntimeException.class);
 
-    assertThat(stored("region", "code")).doesNotContain("half");
-    assertThat(stored("cluster", "name")).doesNotContain("half");
-    assertThat(codes()).doesNotContain("half");
+    assertThat(storedValues("region", "code")).doesNotContain("half");
+    assertThat(storedValues("cluster", "name")).doesNotContain("half");
+    assertThat(regionCodes()).doesNotContain("half");
     sql().execute("alter table node drop constraint never");
   }
 
   @Test
-  void anEditJoinsTheTransactionThatIsThere() throws Exception {
+  void editJoinsTheActiveTransaction() throws Exception {
     transaction.begin();
-    editor.edit(new InventoryEdit.CreateRegion(region("undone")), WRITE, EDITOR);
+    editor.edit(new InventoryEdit.CreateRegion(region("undone")), WRITE_OPTIONS, EDITOR);
     transaction.rollback();
 
-    assertThat(stored("region", "code")).doesNotContain("undone");
+    assertThat(storedValues("region", "code")).doesNotContain("undone");
   }
 
   @Test
@@ -248,11 +253,11 @@ class ContainerIT {
     Visitor client = new Visitor(port);
     TokenFactory tokens = signIn();
     String token = tokens.signedWith(signingKeys.signer());
-    assertThat(client.me(token).body()).contains("\"name\":\"admin\"");
+    assertThat(client.requestIdentity(token).body()).contains("\"name\":\"admin\"");
 
     sessionService.end(tokens.session().id());
 
-    assertThat(client.me(token).statusCode()).isEqualTo(401);
+    assertThat(client.requestIdentity(token).statusCode()).isEqualTo(401);
   }
 
   /** Only the mpJwt configuration limits a token's age, and cookies do not pass through it. */
@@ -263,13 +268,14 @@ class ContainerIT {
     String token =
         signIn().signedWith(signingKeys.signer(), claims -> claims.setClaim("iat", anHourAgo));
 
-    var response = client.me(token);
+    var response = client.requestIdentity(token);
 
     assertThat(response.statusCode()).isEqualTo(401);
     assertThat(response.body()).contains("unauthenticated");
     assertThat(response.headers().allValues("WWW-Authenticate"))
         .contains("Bearer realm=\"failover-dashboard\"");
-    assertThat(client.me("Cookie", "failover_token=" + token).statusCode()).isEqualTo(200);
+    assertThat(client.requestIdentity("Cookie", "failover_token=" + token).statusCode())
+        .isEqualTo(200);
   }
 
   @Test
@@ -277,15 +283,16 @@ class ContainerIT {
     JwtConsumer mpJwt = JwtConsumer.create("defaultMpJwt");
     TokenFactory tokens = signIn();
     TokenSigningKey key = signingKeys.signer();
-    String valid = tokens.signedWith(key);
+    String validToken = tokens.signedWith(key);
 
-    assertThat(mpJwt.createJwt(valid).getClaims().getSubject()).isEqualTo("admin");
-    for (String invalid :
+    assertThat(mpJwt.createJwt(validToken).getClaims().getSubject()).isEqualTo("admin");
+    for (String invalidToken :
         List.of(
-            valid.substring(0, valid.length() - 8) + "AAAAAAAA",
+            validToken.substring(0, validToken.length() - 8) + "AAAAAAAA",
             tokens.signedWith(key, claims -> claims.setIssuer("other")),
             tokens.signedWith(key, claims -> claims.setAudience("other")))) {
-      assertThatThrownBy(() -> mpJwt.createJwt(invalid)).isInstanceOf(InvalidTokenException.class);
+      assertThatThrownBy(() -> mpJwt.createJwt(invalidToken))
+          .isInstanceOf(InvalidTokenException.class);
     }
   }
 
@@ -294,26 +301,27 @@ class ContainerIT {
     Visitor client = new Visitor(port);
     TokenFactory tokens = signIn();
     Eventually.holds("a shared key", () -> signingKeys.signer().signsFrom().isAfter(Instant.EPOCH));
-    TokenSigningKey old = signingKeys.signer();
-    String oldToken = tokens.signedWith(old);
-    assertThat(client.me(oldToken).statusCode()).isEqualTo(200);
+    TokenSigningKey oldKey = signingKeys.signer();
+    String oldToken = tokens.signedWith(oldKey);
+    assertThat(client.requestIdentity(oldToken).statusCode()).isEqualTo(200);
 
     sql().execute("update signing_key set signs_from = signs_from - interval '1 day'");
     Supplier<Optional<TokenSigningKey>> next =
         () ->
             signingKeys.accepted().stream()
-                .filter(key -> key.signsFrom().isAfter(old.signsFrom()))
+                .filter(key -> key.signsFrom().isAfter(oldKey.signsFrom()))
                 .findAny();
     Eventually.holds("the next key", () -> next.get().isPresent());
     keyPreloader.preload();
     // More requests than Liberty has threads, so none would be left to serve a missing key.
-    assertThat(client.burst(tokens.signedWith(next.get().orElseThrow()), 100)).containsOnly(200);
-    assertThat(client.me(tokens.signedWith(old)).statusCode()).isEqualTo(200);
+    assertThat(client.sendBurst(tokens.signedWith(next.get().orElseThrow()), 100))
+        .containsOnly(200);
+    assertThat(client.requestIdentity(tokens.signedWith(oldKey)).statusCode()).isEqualTo(200);
 
     sql().execute("update signing_key set signs_from = signs_from - interval '1 hour'");
     Eventually.holds(
-        "the old key to retire", () -> signingKeys.accepted(old.id().toString()).isEmpty());
-    assertThat(client.me(oldToken).statusCode()).isEqualTo(401);
+        "the old key to retire", () -> signingKeys.accepted(oldKey.id().toString()).isEmpty());
+    assertThat(client.requestIdentity(oldToken).statusCode()).isEqualTo(401);
   }
 
   @Test
@@ -321,7 +329,8 @@ class ContainerIT {
     var key =
         apiKeyService.create(new ApiKeyForm("pipeline", List.of("viewer"), null, null), EDITOR);
 
-    assertThat(new Visitor(port).me(key.secret()).body()).contains("\"name\":\"pipeline\"");
+    assertThat(new Visitor(port).requestIdentity(key.secret()).body())
+        .contains("\"name\":\"pipeline\"");
   }
 
   private TokenFactory signIn() {
@@ -330,18 +339,19 @@ class ContainerIT {
         sessionService.begin(admin, new SessionClient("127.0.0.1", "test")).session(), time.now());
   }
 
-  private List<String> codes() {
+  private List<String> regionCodes() {
     return inventory.regions().stream().map(Region::code).toList();
   }
 
-  private List<String> stored(String table, String column) {
-    return sql().texts("select " + column + " from " + table);
+  private List<String> storedValues(String table, String column) {
+    return sql().queryStrings("select " + column + " from " + table);
   }
 
   /** Of each event of the region that many edited, in the order of the store. */
-  private List<String> told(String what) {
+  private List<String> eventValues(String expression) {
     return sql()
-        .texts("select " + what + " from event where stream = 'region:raced' order by position");
+        .queryStrings(
+            "select " + expression + " from event where stream = 'region:raced' order by position");
   }
 
   private static RegionForm region(String code) {

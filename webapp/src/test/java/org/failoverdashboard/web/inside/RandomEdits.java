@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Whatever people may want changed in a small inventory, sensible or not. */
 final class RandomEdits {
-  private static final InventoryEditor.Options WRITE = new InventoryEditor.Options(false, false);
-  private static final int KINDS = 15;
+  private static final InventoryEditor.Options WRITE_OPTIONS =
+      new InventoryEditor.Options(false, false);
+  private static final int EDIT_KINDS = 15;
 
   private final InventoryEditor editor;
   private final SplittableRandom random;
@@ -32,38 +33,47 @@ final class RandomEdits {
   }
 
   /** Makes so many, each by somebody else; returns how many were not refused. */
-  int make(int count) {
+  int applyEdits(int count) {
     return (int)
-        IntStream.range(0, count).filter(i -> isDone(next(), Actor.person("person-" + i))).count();
+        IntStream.range(0, count)
+            .filter(i -> tryApply(nextEdit(), Actor.person("person-" + i)))
+            .count();
   }
 
-  private boolean isDone(InventoryEdit edit, Actor actor) {
+  private boolean tryApply(InventoryEdit edit, Actor actor) {
     try {
-      return !editor.edit(edit, WRITE, actor).isEmpty();
-    } catch (InvalidInputException | InventoryConflictException | NotInInventoryException no) {
+      return !editor.edit(edit, WRITE_OPTIONS, actor).isEmpty();
+    } catch (InvalidInputException
+        | InventoryConflictException
+        | NotInInventoryException rejected) {
       return false;
     }
   }
 
-  private InventoryEdit next() {
+  private InventoryEdit nextEdit() {
     String cluster = "c" + random.nextInt(3);
     String node = "n" + random.nextInt(4);
     String region = "r" + random.nextInt(4);
-    return switch (random.nextInt(KINDS)) {
+    return switch (random.nextInt(EDIT_KINDS)) {
       case 0 -> new InventoryEdit.CreateRegion(region(region));
       case 1 -> new InventoryEdit.ReplaceRegion(region, versionOfRegion(region), region(region));
       case 2 -> new InventoryEdit.DeleteRegion(region, versionOfRegion(region));
       case 3, 4 -> new InventoryEdit.CreateCluster(cluster(cluster, nodes(cluster)));
-      case 5 -> new InventoryEdit.ReplaceCluster(cluster, version(cluster), cluster(cluster, null));
+      case 5 ->
+          new InventoryEdit.ReplaceCluster(
+              cluster, versionOfCluster(cluster), cluster(cluster, null));
       case 6 ->
           random.nextInt(4) == 0
-              ? new InventoryEdit.DeleteCluster(cluster, version(cluster))
-              : new InventoryEdit.DeleteNode(cluster, node, version(cluster));
+              ? new InventoryEdit.DeleteCluster(cluster, versionOfCluster(cluster))
+              : new InventoryEdit.DeleteNode(cluster, node, versionOfCluster(cluster));
       case 7 -> new InventoryEdit.CreateNode(cluster, node(cluster, node));
-      case 8 -> new InventoryEdit.ReplaceNode(cluster, node, version(cluster), node(cluster, node));
-      case 9 -> new InventoryEdit.ReplacePolicy(cluster, version(cluster), policy());
-      case 10, 11 -> new InventoryEdit.Pause(cluster, random.nextBoolean(), word());
-      case 12, 13 -> new InventoryEdit.Maintenance(cluster, node, random.nextBoolean(), word());
+      case 8 ->
+          new InventoryEdit.ReplaceNode(
+              cluster, node, versionOfCluster(cluster), node(cluster, node));
+      case 9 -> new InventoryEdit.ReplacePolicy(cluster, versionOfCluster(cluster), policy());
+      case 10, 11 -> new InventoryEdit.Pause(cluster, random.nextBoolean(), randomText());
+      case 12, 13 ->
+          new InventoryEdit.Maintenance(cluster, node, random.nextBoolean(), randomText());
       default -> new InventoryEdit.Import(document(cluster), random.nextInt(5) == 0);
     };
   }
@@ -75,15 +85,15 @@ final class RandomEdits {
 
   private long versionOfRegion(String code) {
     return editor.regions().stream()
-        .filter(known -> code.equals(known.form().code()))
+        .filter(versioned -> code.equals(versioned.form().code()))
         .mapToLong(VersionedForm::version)
         .findFirst()
         .orElse(0);
   }
 
-  private long version(String cluster) {
+  private long versionOfCluster(String cluster) {
     return editor.clusters().stream()
-        .filter(known -> cluster.equals(known.form().name()))
+        .filter(versioned -> cluster.equals(versioned.form().name()))
         .mapToLong(VersionedForm::version)
         .findFirst()
         .orElse(0);
@@ -92,7 +102,8 @@ final class RandomEdits {
   private RegionForm region(String code) {
     double latitude = random.nextDouble(-90, 90);
     double longitude = random.nextInt(-180, 180);
-    return new RegionForm(code, word(), latitude, longitude, perhaps(word()), tags());
+    return new RegionForm(
+        code, randomText(), latitude, longitude, randomlyNull(randomText()), tags());
   }
 
   private ClusterForm cluster(String name, @Nullable List<NodeForm> nodes) {
@@ -100,7 +111,8 @@ final class RandomEdits {
   }
 
   private PolicyForm policy() {
-    return PolicyForm.fastest(random.nextLong(1L << 40), perhaps(random.nextLong(90_000)), null);
+    return PolicyForm.fastest(
+        random.nextLong(1L << 40), randomlyNull(random.nextLong(90_000)), null);
   }
 
   private List<NodeForm> nodes(String cluster) {
@@ -109,22 +121,22 @@ final class RandomEdits {
 
   private NodeForm node(String cluster, String name) {
     String host = "127.0.2." + (10 * (1 + cluster.charAt(1) - '0') + name.charAt(1) - '0');
-    boolean stored = random.nextBoolean();
+    boolean storedPassword = random.nextBoolean();
     return new NodeForm(
         name,
         "r" + random.nextInt(4),
         name.equals("n0") ? "primary" : "standby",
         host,
-        perhaps(5433),
-        perhaps("replication.example.com"),
-        perhaps(6432),
-        perhaps("never"),
-        perhaps(random.nextInt(100)),
-        perhaps(true),
-        perhaps("orders"),
-        word().replace(' ', '-'),
-        stored ? word() : null,
-        stored ? null : "env:PASSWORD_" + random.nextInt(3),
+        randomlyNull(5433),
+        randomlyNull("replication.example.com"),
+        randomlyNull(6432),
+        randomlyNull("never"),
+        randomlyNull(random.nextInt(100)),
+        randomlyNull(true),
+        randomlyNull("orders"),
+        randomText().replace(' ', '-'),
+        storedPassword ? randomText() : null,
+        storedPassword ? null : "env:PASSWORD_" + random.nextInt(3),
         null);
   }
 
@@ -132,11 +144,11 @@ final class RandomEdits {
     return Stream.of("emea", "team:shop", "tier-1").filter(_ -> random.nextBoolean()).toList();
   }
 
-  private <T> @Nullable T perhaps(T value) {
+  private <T> @Nullable T randomlyNull(T value) {
     return random.nextBoolean() ? value : null;
   }
 
-  private String word() {
+  private String randomText() {
     return List.of("a new disk", "\u00e4\"\\\u2192", "' or 1=1", "quiet").get(random.nextInt(4));
   }
 }

@@ -16,24 +16,25 @@ import org.failoverdashboard.embedded.RedisServer;
  */
 record ServerFiles(Path directory) {
   /** Where the build put Liberty and the program. */
-  static Path build() {
+  static Path buildDirectory() {
     return Path.of(System.getProperty("failover.repository", ".."))
         .resolve("webapp/target")
         .toAbsolutePath()
         .normalize();
   }
 
-  static Path program() {
-    return build().resolve("usr/servers/failover");
+  static Path serverDirectory() {
+    return buildDirectory().resolve("usr/servers/failover");
   }
 
-  void write(PostgresServer database, RedisServer redis, int http, int https) throws IOException {
+  void write(PostgresServer database, RedisServer redis, int httpPort, int httpsPort)
+      throws IOException {
     copy("liberty-config");
     copy("lib");
-    Files.writeString(directory.resolve("server.xml"), configuration());
+    Files.writeString(directory.resolve("server.xml"), serverXml());
     Files.writeString(
         directory.resolve("variables.xml"),
-        variables(
+        variablesXml(
             Map.ofEntries(
                 Map.entry("failover.db.host", "127.0.0.1"),
                 Map.entry("failover.db.port", Integer.toString(database.port())),
@@ -41,8 +42,8 @@ record ServerFiles(Path directory) {
                 Map.entry("failover.db.user", "postgres"),
                 Map.entry("failover.db.password", TestServer.PASSWORD),
                 Map.entry("failover.redis.url", redis.url()),
-                Map.entry("failover.http.port", Integer.toString(http)),
-                Map.entry("failover.https.port", Integer.toString(https)),
+                Map.entry("failover.http.port", Integer.toString(httpPort)),
+                Map.entry("failover.https.port", Integer.toString(httpsPort)),
                 Map.entry("failover.observer", "inside"),
                 Map.entry("failover.admin.password", TestServer.PASSWORD),
                 Map.entry(
@@ -50,8 +51,8 @@ record ServerFiles(Path directory) {
   }
 
   /** The variables come last: so they go before the defaults. */
-  private static String configuration() throws IOException {
-    return Files.readString(program().resolve("server.xml"))
+  private static String serverXml() throws IOException {
+    return Files.readString(serverDirectory().resolve("server.xml"))
         .replaceFirst("(?s)<application id=.*</application>", "")
         .replaceFirst("<config updateTrigger=.*/>", "")
         .replaceFirst("<applicationMonitor .*/>", "<applicationMonitor updateTrigger=\"mbean\"/>")
@@ -59,7 +60,7 @@ record ServerFiles(Path directory) {
         .replaceFirst("<cdi ", "<include location=\"variables.xml\"/>\n  <cdi ");
   }
 
-  private static String variables(Map<String, String> values) {
+  private static String variablesXml(Map<String, String> values) {
     return values.entrySet().stream()
         .map(entry ->
             "  <variable name=\"%s\" value=\"%s\"/>\n".formatted(entry.getKey(), entry.getValue()))
@@ -68,7 +69,7 @@ record ServerFiles(Path directory) {
 
   private void copy(String name) throws IOException {
     Path target = Files.createDirectories(directory.resolve(name));
-    try (Stream<Path> files = Files.list(program().resolve(name))) {
+    try (Stream<Path> files = Files.list(serverDirectory().resolve(name))) {
       for (Path file : files.toList()) {
         Files.copy(file, target.resolve(file.getFileName()));
       }

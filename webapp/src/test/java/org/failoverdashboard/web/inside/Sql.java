@@ -20,15 +20,15 @@ record Sql(DataSource database) {
   }
 
   /** The first column of every row. */
-  List<String> texts(String query) {
+  List<String> queryStrings(String query) {
     try (Connection connection = database.getConnection();
         Statement sql = connection.createStatement();
         ResultSet rows = sql.executeQuery(query)) {
-      List<String> texts = new ArrayList<>();
+      List<String> values = new ArrayList<>();
       while (rows.next()) {
-        texts.add(rows.getString(1));
+        values.add(rows.getString(1));
       }
-      return texts;
+      return values;
     } catch (SQLException e) {
       throw new IllegalStateException(e);
     }

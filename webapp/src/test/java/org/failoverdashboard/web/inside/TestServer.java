@@ -38,27 +38,28 @@ public final class TestServer implements LoadableExtension {
     Path directory = TempDirectories.passable("failover-inside");
     PostgresServer database =
         new PostgresServer(
-            PostgresSettings.of("control", directory.resolve("control"), port(), PASSWORD), time);
+            PostgresSettings.of("control", directory.resolve("control"), nextPort(), PASSWORD),
+            time);
     RedisServer redis =
         new RedisServer(
-            new RedisSettings(directory.resolve("redis"), port(), PASSWORD, false), time);
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> end(database, redis, directory)));
+            new RedisSettings(directory.resolve("redis"), nextPort(), PASSWORD, false), time);
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(database, redis, directory)));
     database.start();
     redis.start();
 
-    int port = port();
+    int port = nextPort();
     Path user = directory.resolve("usr");
-    new ServerFiles(user.resolve("servers/inside")).write(database, redis, port, port());
-    System.setProperty("inside.liberty", ServerFiles.build().resolve("wlp").toString());
+    new ServerFiles(user.resolve("servers/inside")).write(database, redis, port, nextPort());
+    System.setProperty("inside.liberty", ServerFiles.buildDirectory().resolve("wlp").toString());
     System.setProperty("inside.user", user.toString());
     System.setProperty("inside.http.port", Integer.toString(port));
   }
 
-  private static int port() {
+  private static int nextPort() {
     return PortAllocator.shared().next();
   }
 
-  private static void end(PostgresServer database, RedisServer redis, Path directory) {
+  private static void shutDown(PostgresServer database, RedisServer redis, Path directory) {
     redis.close();
     database.close();
     TempDirectories.delete(directory);

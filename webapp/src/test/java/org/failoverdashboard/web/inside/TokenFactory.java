@@ -15,7 +15,7 @@ record TokenFactory(Session session, Instant now) {
     return signedWith(key, _ -> {});
   }
 
-  String signedWith(TokenSigningKey key, Consumer<JwtClaims> change) throws JoseException {
+  String signedWith(TokenSigningKey key, Consumer<JwtClaims> customizer) throws JoseException {
     JwtClaims claims = new JwtClaims();
     claims.setIssuer("failover-dashboard");
     claims.setAudience("failover-dashboard");
@@ -29,7 +29,7 @@ record TokenFactory(Session session, Instant now) {
     claims.setClaim("renewal", "digest");
     claims.setClaim("iat", now.getEpochSecond());
     claims.setClaim("exp", now.getEpochSecond() + 600);
-    change.accept(claims);
+    customizer.accept(claims);
     JsonWebSignature signature = new JsonWebSignature();
     signature.setAlgorithmHeaderValue("ES256");
     signature.setKeyIdHeaderValue(key.id().toString());

@@ -22,7 +22,7 @@ record Visitor(int port) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path));
     if (password != null) {
-      request.header("Authorization", basic(password));
+      request.header("Authorization", basicAuth(password));
     }
     try (HttpClient http = HttpClient.newHttpClient()) {
       return http.send(request.build(), BodyHandlers.discarding()).statusCode();
@@ -30,11 +30,12 @@ record Visitor(int port) {
   }
 
   /** Requests the caller's own identity with a bearer token or an API key. */
-  HttpResponse<String> me(String bearer) throws IOException, InterruptedException {
-    return me("Authorization", "Bearer " + bearer);
+  HttpResponse<String> requestIdentity(String bearer) throws IOException, InterruptedException {
+    return requestIdentity("Authorization", "Bearer " + bearer);
   }
 
-  HttpResponse<String> me(String header, String value) throws IOException, InterruptedException {
+  HttpResponse<String> requestIdentity(String header, String value)
+      throws IOException, InterruptedException {
     URI uri = URI.create("http://127.0.0.1:" + port + "/api/v1/me");
     try (HttpClient http = HttpClient.newHttpClient()) {
       return http.send(
@@ -43,7 +44,7 @@ record Visitor(int port) {
   }
 
   /** Sends concurrent requests with a bearer token and returns their status codes. */
-  List<Integer> burst(String bearer, int count) {
+  List<Integer> sendBurst(String bearer, int count) {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/api/v1/me"))
             .header("Authorization", "Bearer " + bearer)
@@ -63,7 +64,7 @@ record Visitor(int port) {
     try (HttpClient http = HttpClient.newHttpClient()) {
       WebSocket socket =
           http.newWebSocketBuilder()
-              .header("Authorization", basic(password))
+              .header("Authorization", basicAuth(password))
               .buildAsync(URI.create("ws://127.0.0.1:" + port + path), new First(first))
               .get(10, TimeUnit.SECONDS);
       try {
@@ -74,9 +75,9 @@ record Visitor(int port) {
     }
   }
 
-  private static String basic(String password) {
-    byte[] pair = ("admin:" + password).getBytes(StandardCharsets.UTF_8);
-    return "Basic " + Base64.getEncoder().encodeToString(pair);
+  private static String basicAuth(String password) {
+    byte[] credentials = ("admin:" + password).getBytes(StandardCharsets.UTF_8);
+    return "Basic " + Base64.getEncoder().encodeToString(credentials);
   }
 
   /** Keeps the beginning of the first message. */

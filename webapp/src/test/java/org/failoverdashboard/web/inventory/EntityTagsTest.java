@@ -21,11 +21,11 @@ class EntityTagsTest {
   }
 
   @Test
-  void noTagIsNotTheSameAsAnUnreadableOne() {
+  void distinguishesMissingFromMalformedTag() {
     assertThatThrownBy(() -> EntityTags.parseIfMatch(null))
         .isInstanceOf(VersionRequiredException.class);
-    for (String unreadable : List.of("seven", "\"7\", seven", "7-", ",")) {
-      assertThatThrownBy(() -> EntityTags.parseIfMatch(unreadable))
+    for (String malformed : List.of("seven", "\"7\", seven", "7-", ",")) {
+      assertThatThrownBy(() -> EntityTags.parseIfMatch(malformed))
           .isInstanceOf(InvalidInputException.class);
     }
   }

@@ -1,7 +1,7 @@
 package org.failoverdashboard.web.lb;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.failoverdashboard.web.Clusters.orders;
+import static org.failoverdashboard.web.Clusters.ordersCluster;
 import static org.failoverdashboard.web.Clusters.primary;
 import static org.failoverdashboard.web.Clusters.standby;
 
@@ -20,22 +20,22 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class HaproxyAgentTest {
-  private static final String NODE = "/lb/v1/clusters/orders/nodes/orders-";
+  private static final String NODE_PATH_PREFIX = "/lb/v1/clusters/orders/nodes/orders-";
 
   @Test
-  void thePrimaryIsUpForWritesAndNobodyElse() {
-    ClusterView cluster = orders(3, primary(), standby(2, NodeState.STREAMING));
+  void onlyThePrimaryIsUpForWrites() {
+    ClusterView cluster = ordersCluster(3, primary(), standby(2, NodeState.STREAMING));
 
-    assertThat(answer(cluster, "1/primary")).contains("up");
-    assertThat(answer(cluster, "2/primary")).contains("down");
-    assertThat(answer(cluster, "2/replica")).contains("up");
-    assertThat(answer(cluster, "2/replica?max_lag=10s")).contains("up");
+    assertThat(queryAgent(cluster, "1/primary")).contains("up");
+    assertThat(queryAgent(cluster, "2/primary")).contains("down");
+    assertThat(queryAgent(cluster, "2/replica")).contains("up");
+    assertThat(queryAgent(cluster, "2/replica?max_lag=10s")).contains("up");
   }
 
   /** It was switched away from, and HAProxy knows the nodes of both clusters. */
   @Test
   void aStandbyOfAClusterThatFollowsAnotherOneIsDown() {
-    ClusterView one = orders(3, standby(1, NodeState.STREAMING));
+    ClusterView one = ordersCluster(3, standby(1, NodeState.STREAMING));
     ClusterView cluster =
         new ClusterView(
             one.id(),
@@ -48,7 +48,7 @@ class HaproxyAgentTest {
             one.nodes(),
             one.since());
 
-    assertThat(answer(cluster, "1/primary")).contains("down");
+    assertThat(queryAgent(cluster, "1/primary")).contains("down");
   }
 
   /** Its clients stay until another node has taken its place. */
@@ -56,46 +56,53 @@ class HaproxyAgentTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"PRIMARY", "MAINTENANCE"})
-  void nothingIsSaidOfAPublishedPrimaryThatIsNotSeenWell(NodeState state) {
-    var unsure = Clusters.node(1, "primary", state, 1_000, null, null);
+  void noReplyWhenPublishedPrimaryStateIsUncertain(NodeState state) {
+    var uncertainPrimary = Clusters.node(1, "primary", state, 1_000, null, null);
 
-    assertThat(answer(orders(3, unsure, standby(2, NodeState.STREAMING)), "1/primary")).isEmpty();
+    assertThat(
+            queryAgent(
+                ordersCluster(3, uncertainPrimary, standby(2, NodeState.STREAMING)), "1/primary"))
+        .isEmpty();
   }
 
   /** Else the old primary, which returns and takes writes, would get clients beside the new one. */
   @ParameterizedTest
   @EnumSource(names = {"DOWN", "STRAY", "STREAMING"})
-  void aPublishedPrimaryWhosePlaceIsTakenIsDown(NodeState state) {
+  void replacedPublishedPrimaryIsDown(NodeState state) {
     ClusterView before =
-        orders(
-            3, Clusters.node(1, "primary", state, 1_000, null, null), promoted(NodeState.PRIMARY));
-    ClusterView cluster = with(before, Clusters.id(2), null);
+        ordersCluster(
+            3,
+            Clusters.node(1, "primary", state, 1_000, null, null),
+            promotedNode(NodeState.PRIMARY));
+    ClusterView cluster = withSuccessorAndClaimant(before, Clusters.nodeId(2), null);
 
-    assertThat(answer(cluster, "2/primary")).contains("up");
-    assertThat(answer(cluster, "1/primary")).contains("down");
+    assertThat(queryAgent(cluster, "2/primary")).contains("up");
+    assertThat(queryAgent(cluster, "1/primary")).contains("down");
   }
 
   /** Somebody promoted the other one while the program was lost with the primary's region. */
   @Test
-  void nothingIsSaidOfTwoOfWhichNobodyKnowsWhoCounts() {
-    ClusterView before = orders(3, primary(), promoted(NodeState.STRAY));
-    ClusterView cluster = with(before, null, Clusters.id(2));
+  void noReplyWhenTwoPrimariesAreAmbiguous() {
+    ClusterView before = ordersCluster(3, primary(), promotedNode(NodeState.STRAY));
+    ClusterView cluster = withSuccessorAndClaimant(before, null, Clusters.nodeId(2));
 
-    assertThat(answer(cluster, "1/primary")).isEmpty();
-    assertThat(answer(cluster, "2/primary")).isEmpty();
+    assertThat(queryAgent(cluster, "1/primary")).isEmpty();
+    assertThat(queryAgent(cluster, "2/primary")).isEmpty();
   }
 
   /** As after a start with records that are older than the servers: it may be the primary. */
   @ParameterizedTest
   @EnumSource(names = {"STRAY", "UNKNOWN", "STALE", "REJECTING", "STARTING", "MAINTENANCE"})
-  void nothingIsSaidOfWhoeverMayTakeWritesWhileThePublishedPrimaryIsNotSeenTo(NodeState state) {
-    var gone = Clusters.node(1, "primary", NodeState.DOWN, 1_000, null, null);
+  void noReplyForPossiblePrimaryWhilePublishedOneIsDown(NodeState state) {
+    var downPrimary = Clusters.node(1, "primary", NodeState.DOWN, 1_000, null, null);
 
-    assertThat(answer(orders(3, gone, promoted(state)), "2/primary")).isEmpty();
-    assertThat(answer(orders(3, primary(), promoted(state)), "2/primary")).contains("down");
+    assertThat(queryAgent(ordersCluster(3, downPrimary, promotedNode(state)), "2/primary"))
+        .isEmpty();
+    assertThat(queryAgent(ordersCluster(3, primary(), promotedNode(state)), "2/primary"))
+        .contains("down");
   }
 
-  private static ClusterView with(
+  private static ClusterView withSuccessorAndClaimant(
       ClusterView it, @Nullable NodeId successor, @Nullable NodeId claimant) {
     return new ClusterView(
         it.id(),
@@ -111,34 +118,35 @@ class HaproxyAgentTest {
         claimant);
   }
 
-  private static NodeView promoted(NodeState state) {
+  private static NodeView promotedNode(NodeState state) {
     return Clusters.node(2, "primary", state, 2_000, null, null);
   }
 
   /** Its readers may well be served: it may refuse this program alone. */
   @ParameterizedTest
   @EnumSource(names = {"UNKNOWN", "STALE", "REJECTING"})
-  void nothingIsSaidOfAStandbyThatWasNotSeen(NodeState state) {
-    assertThat(answer(orders(3, primary(), standby(2, state)), "2/replica")).isEmpty();
+  void noReplyForUnobservedStandby(NodeState state) {
+    assertThat(queryAgent(ordersCluster(3, primary(), standby(2, state)), "2/replica")).isEmpty();
   }
 
   /** Nobody knows how far it lags before the primary was seen, as after a start. */
   @Test
-  void nothingIsSaidOfALagThatIsNotKnown() {
-    var streaming = Clusters.node(2, "standby", NodeState.STREAMING, 1_000, null, null);
-    ClusterView cluster = orders(3, primary(), streaming);
+  void noReplyForUnknownLag() {
+    var standbyView = Clusters.node(2, "standby", NodeState.STREAMING, 1_000, null, null);
+    ClusterView cluster = ordersCluster(3, primary(), standbyView);
 
-    assertThat(answer(cluster, "2/replica?max_lag=10s")).isEmpty();
-    assertThat(answer(cluster, "2/replica")).contains("up");
+    assertThat(queryAgent(cluster, "2/replica?max_lag=10s")).isEmpty();
+    assertThat(queryAgent(cluster, "2/replica")).contains("up");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "9/primary", "1/secondary", "2/replica?max_lag=soon", "1"})
-  void nothingIsSaidToWhatIsNoQuestion(String question) {
-    assertThat(answer(orders(3, primary(), standby(2, NodeState.STREAMING)), question)).isEmpty();
+  void noReplyToMalformedRequest(String request) {
+    assertThat(queryAgent(ordersCluster(3, primary(), standby(2, NodeState.STREAMING)), request))
+        .isEmpty();
   }
 
-  private static Optional<String> answer(ClusterView cluster, String question) {
+  private static Optional<String> queryAgent(ClusterView cluster, String request) {
     LiveClusterViews live =
         new LiveClusterViews() {
           @Override
@@ -148,9 +156,10 @@ class HaproxyAgentTest {
 
           @Override
           public Optional<ClusterView> cluster(String name) {
-            return clusters().stream().filter(each -> each.name().equals(name)).findFirst();
+            return clusters().stream().filter(view -> view.name().equals(name)).findFirst();
           }
         };
-    return HaproxyAgent.answer(live, question.isEmpty() ? "" : NODE + question, _ -> {});
+    return HaproxyAgent.buildResponse(
+        live, request.isEmpty() ? "" : NODE_PATH_PREFIX + request, _ -> {});
   }
 }

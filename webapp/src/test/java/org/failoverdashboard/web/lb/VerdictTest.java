@@ -1,7 +1,7 @@
 package org.failoverdashboard.web.lb;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.failoverdashboard.web.Clusters.orders;
+import static org.failoverdashboard.web.Clusters.ordersCluster;
 import static org.failoverdashboard.web.Clusters.primary;
 import static org.failoverdashboard.web.Clusters.standby;
 
@@ -22,39 +22,41 @@ import org.junit.jupiter.params.provider.ValueSource;
 class VerdictTest {
   @Test
   void thePublishedPrimaryTakesWrites() {
-    assertThat(usable(orders(3, primary()), primary(), TrafficType.PRIMARY)).isTrue();
+    assertThat(isUsable(ordersCluster(3, primary()), primary(), TrafficType.PRIMARY)).isTrue();
   }
 
   @Test
-  void anotherNodeThatSaysItIsPrimaryGetsNoWrites() {
+  void unpublishedPrimaryGetsNoWrites() {
     NodeView impostor = Clusters.node(2, "primary", NodeState.PRIMARY, 1_000, null, null);
-    ClusterView cluster = orders(3, primary(), impostor);
+    ClusterView cluster = ordersCluster(3, primary(), impostor);
 
-    assertThat(cluster.nodes().stream().filter(node -> usable(cluster, node, TrafficType.PRIMARY)))
+    assertThat(
+            cluster.nodes().stream().filter(node -> isUsable(cluster, node, TrafficType.PRIMARY)))
         .extracting(NodeView::name)
         .containsExactly("orders-1");
   }
 
   /** While the cluster is paused, or the control database is away. */
   @Test
-  void whoeverTookThePublishedPrimarysPlaceGetsItsWrites() {
-    NodeView promoted = Clusters.node(2, "primary", NodeState.PRIMARY, 1_000, null, null);
-    ClusterView seen = orders(3, primary(), promoted);
+  void successorOfPublishedPrimaryGetsWrites() {
+    NodeView successor = Clusters.node(2, "primary", NodeState.PRIMARY, 1_000, null, null);
+    ClusterView observed = ordersCluster(3, primary(), successor);
     ClusterView cluster =
         new ClusterView(
-            seen.id(),
-            seen.name(),
-            seen.term(),
-            seen.primary(),
-            seen.diagnosis(),
+            observed.id(),
+            observed.name(),
+            observed.term(),
+            observed.primary(),
+            observed.diagnosis(),
             true,
-            seen.tags(),
-            seen.nodes(),
-            seen.since(),
-            promoted.id(),
+            observed.tags(),
+            observed.nodes(),
+            observed.since(),
+            successor.id(),
             null);
 
-    assertThat(cluster.nodes().stream().filter(node -> usable(cluster, node, TrafficType.PRIMARY)))
+    assertThat(
+            cluster.nodes().stream().filter(node -> isUsable(cluster, node, TrafficType.PRIMARY)))
         .extracting(NodeView::name)
         .containsExactly("orders-2");
   }
@@ -66,84 +68,84 @@ class VerdictTest {
   void thePublishedPrimaryInAnyOtherStateGetsNoWrites(NodeState state) {
     NodeView primary = Clusters.node(1, "primary", state, 1_000, null, null);
 
-    assertThat(usable(orders(3, primary), primary, TrafficType.PRIMARY)).isFalse();
+    assertThat(isUsable(ordersCluster(3, primary), primary, TrafficType.PRIMARY)).isFalse();
   }
 
   /** Nobody else takes them. */
   @Test
   void aPrimaryInMaintenanceKeepsItsWrites() {
     NodeView primary = Clusters.node(1, "primary", NodeState.MAINTENANCE, 1_000, null, null);
-    NodeView old = Clusters.node(2, "primary", NodeState.MAINTENANCE, 1_000, null, null);
-    ClusterView cluster = orders(3, primary, old);
+    NodeView oldPrimary = Clusters.node(2, "primary", NodeState.MAINTENANCE, 1_000, null, null);
+    ClusterView cluster = ordersCluster(3, primary, oldPrimary);
 
-    assertThat(usable(cluster, primary, TrafficType.PRIMARY)).isTrue();
-    assertThat(usable(cluster, old, TrafficType.PRIMARY)).isFalse();
+    assertThat(isUsable(cluster, primary, TrafficType.PRIMARY)).isTrue();
+    assertThat(isUsable(cluster, oldPrimary, TrafficType.PRIMARY)).isFalse();
   }
 
   @Test
   void readsGoToAStreamingStandbyAndNotToThePrimary() {
-    ClusterView cluster = orders(3, primary(), standby(2, NodeState.STREAMING));
+    ClusterView cluster = ordersCluster(3, primary(), standby(2, NodeState.STREAMING));
 
-    assertThat(usable(cluster, cluster.nodes().get(1), TrafficType.REPLICA)).isTrue();
-    assertThat(usable(cluster, primary(), TrafficType.REPLICA)).isFalse();
+    assertThat(isUsable(cluster, cluster.nodes().get(1), TrafficType.REPLICA)).isTrue();
+    assertThat(isUsable(cluster, primary(), TrafficType.REPLICA)).isFalse();
   }
 
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"PRIMARY", "STREAMING", "LAGGING"})
-  void aNodeThatDoesNotStreamIsGoodForNothing(NodeState state) {
+  void nonStreamingNodeGetsNoTraffic(NodeState state) {
     NodeView node = standby(2, state);
-    ClusterView cluster = orders(3, primary(), node);
+    ClusterView cluster = ordersCluster(3, primary(), node);
 
-    assertThat(usable(cluster, node, TrafficType.REPLICA)).isFalse();
-    assertThat(usable(cluster, node, TrafficType.ANY)).isFalse();
+    assertThat(isUsable(cluster, node, TrafficType.REPLICA)).isFalse();
+    assertThat(isUsable(cluster, node, TrafficType.ANY)).isFalse();
   }
 
   @Test
-  void anyTakesThePrimaryAndStandbys() {
-    ClusterView cluster = orders(3, primary(), standby(2, NodeState.LAGGING));
+  void anyTrafficAcceptsPrimaryAndStandbys() {
+    ClusterView cluster = ordersCluster(3, primary(), standby(2, NodeState.LAGGING));
 
-    assertThat(cluster.nodes()).allMatch(node -> usable(cluster, node, TrafficType.ANY));
+    assertThat(cluster.nodes()).allMatch(node -> isUsable(cluster, node, TrafficType.ANY));
   }
 
   @Test
-  void aStandbyBeyondTheLagAskedForIsRefused() {
+  void rejectsStandbyBeyondMaxLag() {
     NodeView node = standby(2, 4_096L, Duration.ofMillis(600));
 
-    assertThat(within(node, "500ms")).isFalse();
-    assertThat(within(node, "600ms")).isTrue();
-    assertThat(within(node, "4095B")).isFalse();
-    assertThat(within(node, "4kB")).isTrue();
+    assertThat(isWithinLag(node, "500ms")).isFalse();
+    assertThat(isWithinLag(node, "600ms")).isTrue();
+    assertThat(isWithinLag(node, "4095B")).isFalse();
+    assertThat(isWithinLag(node, "4kB")).isTrue();
   }
 
   @Test
-  void anUnknownLagIsWithinNoLimit() {
+  void unknownLagExceedsEveryLimit() {
     NodeView node = standby(2, null, null);
 
-    assertThat(within(node, "1h")).isFalse();
-    assertThat(within(node, "1GB")).isFalse();
+    assertThat(isWithinLag(node, "1h")).isFalse();
+    assertThat(isWithinLag(node, "1GB")).isFalse();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"-1s", "10", "s", "", "1.5s", "10 parsecs", "9999999999999MB", "1e3ms"})
-  void whatIsNoLagIsNotRead(String text) {
+  void rejectsMalformedMaxLag(String text) {
     assertThat(MaxLag.parse(text)).isEmpty();
   }
 
   @Test
-  void moreBytesThanANumberHoldsIsNoLimit() {
+  void overflowingByteLimitMeansUnlimited() {
     assertThat(MaxLag.parse("999999999999GB"))
         .isEqualTo(Optional.of(new MaxLag.OfBytes(Long.MAX_VALUE)));
   }
 
-  private static boolean within(NodeView node, String lag) {
+  private static boolean isWithinLag(NodeView node, String lag) {
     return RoutingDecision.of(
-            orders(3, primary(), node), node, TrafficType.REPLICA, MaxLag.parse(lag).get())
+            ordersCluster(3, primary(), node), node, TrafficType.REPLICA, MaxLag.parse(lag).get())
         .usable();
   }
 
-  private static boolean usable(ClusterView cluster, NodeView node, TrafficType trafficType) {
+  private static boolean isUsable(ClusterView cluster, NodeView node, TrafficType trafficType) {
     return RoutingDecision.of(cluster, node, trafficType, null).usable();
   }
 }

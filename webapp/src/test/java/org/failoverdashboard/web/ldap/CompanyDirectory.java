@@ -43,14 +43,14 @@ public final class CompanyDirectory implements AutoCloseable {
   public static final String PASSWORD = "directory secret 1";
 
   /** The company of docs/operations/authentication.md, which has nobody yet. */
-  static final String DOCUMENTED = "dc=example,dc=com";
+  static final String DOCUMENTED_BASE_DN = "dc=example,dc=com";
 
-  private static final HostPort AWAY = new HostPort("localhost", 1);
-  static final String LOOKUP = "cn=lookup,dc=company";
+  private static final HostPort UNREACHABLE = new HostPort("localhost", 1);
+  static final String LOOKUP_DN = "cn=lookup,dc=company";
   static final String LOOKUP_PASSWORD = "lookup password 1";
 
-  private static final String PLAIN = "plain";
-  private static final String TLS = "tls";
+  private static final String PLAIN_LISTENER = "plain";
+  private static final String TLS_LISTENER = "tls";
 
   private final InMemoryDirectoryServer server;
   private final Habits habits;
@@ -64,28 +64,28 @@ public final class CompanyDirectory implements AutoCloseable {
   public static CompanyDirectory start() {
     try {
       int port = PortAllocator.shared().next();
-      return start(InMemoryListenerConfig.createLDAPConfig(PLAIN, loopback(), port, null));
-    } catch (LDAPException failed) {
-      throw new AssertionError(failed);
+      return start(InMemoryListenerConfig.createLDAPConfig(PLAIN_LISTENER, loopback(), port, null));
+    } catch (LDAPException failure) {
+      throw new AssertionError(failure);
     }
   }
 
   /** Which shows that certificate. */
-  static CompanyDirectory start(ServerCertificate shown) {
+  static CompanyDirectory start(ServerCertificate certificate) {
     try {
       SSLUtil tls =
           new SSLUtil(
               new KeyStoreKeyManager(
-                  shown.store().toFile(), CertificateAuthority.PASSWORD.toCharArray()),
+                  certificate.store().toFile(), CertificateAuthority.PASSWORD.toCharArray()),
               null);
       PortAllocator ports = PortAllocator.shared();
       return start(
           InMemoryListenerConfig.createLDAPConfig(
-              PLAIN, loopback(), ports.next(), tls.createSSLSocketFactory()),
+              PLAIN_LISTENER, loopback(), ports.next(), tls.createSSLSocketFactory()),
           InMemoryListenerConfig.createLDAPSConfig(
-              TLS, loopback(), ports.next(), tls.createSSLServerSocketFactory(), null));
-    } catch (GeneralSecurityException | LDAPException failed) {
-      throw new AssertionError(failed);
+              TLS_LISTENER, loopback(), ports.next(), tls.createSSLServerSocketFactory(), null));
+    } catch (GeneralSecurityException | LDAPException failure) {
+      throw new AssertionError(failure);
     }
   }
 
@@ -97,51 +97,51 @@ public final class CompanyDirectory implements AutoCloseable {
     Habits habits = new Habits();
     try {
       InMemoryDirectoryServerConfig config =
-          new InMemoryDirectoryServerConfig("dc=company", DOCUMENTED);
+          new InMemoryDirectoryServerConfig("dc=company", DOCUMENTED_BASE_DN);
       config.setSchema(null);
       config.setGenerateOperationalAttributes(false);
-      config.addAdditionalBindCredentials(LOOKUP, LOOKUP_PASSWORD);
+      config.addAdditionalBindCredentials(LOOKUP_DN, LOOKUP_PASSWORD);
       config.addAdditionalBindCredentials(
-          "cn=Failover Dashboard,ou=Service Accounts," + DOCUMENTED, LOOKUP_PASSWORD);
+          "cn=Failover Dashboard,ou=Service Accounts," + DOCUMENTED_BASE_DN, LOOKUP_PASSWORD);
       config.setAuthenticationRequiredOperationTypes(OperationType.SEARCH);
       config.setListenerConfigs(listeners);
       config.addInMemoryOperationInterceptor(habits);
       InMemoryDirectoryServer server = new InMemoryDirectoryServer(config);
-      fill(server);
+      populate(server);
       server.startListening();
       return new CompanyDirectory(server, habits);
-    } catch (LDIFException failed) {
-      throw new AssertionError(failed);
+    } catch (LDIFException failure) {
+      throw new AssertionError(failure);
     }
   }
 
-  private static void fill(InMemoryDirectoryServer server) throws LDAPException, LDIFException {
+  private static void populate(InMemoryDirectoryServer server) throws LDAPException, LDIFException {
     server.add("dn: dc=company", "objectClass: domain", "dc: company");
     server.add("dn: ou=people,dc=company", "objectClass: organizationalUnit", "ou: people");
-    person(server, "lena", "4711", "ldap-dba");
-    person(server, "lars", "4712", "ldap-cleaners");
-    person(server, "admin", "4713", "ldap-dba");
-    person(server, "moved", "4714", "ldap-dba");
-    person(server, "guessed", "4715", "ldap-dba");
-    person(server, "away", "4716", "ldap-dba");
-    person(server, "moving", "4717", "ldap-dba");
-    person(server, "unwanted", "4718", "ldap-dba");
-    person(server, "twice", "4719", "ldap-dba");
-    person(server, "namesake", "4720", "ldap-dba");
-    person(server, "late", "4721", "ldap-dba");
-    person(server, "pat o'brien", "4722", "ldap-dba");
+    addUser(server, "lena", "4711", "ldap-dba");
+    addUser(server, "lars", "4712", "ldap-cleaners");
+    addUser(server, "admin", "4713", "ldap-dba");
+    addUser(server, "moved", "4714", "ldap-dba");
+    addUser(server, "guessed", "4715", "ldap-dba");
+    addUser(server, "away", "4716", "ldap-dba");
+    addUser(server, "moving", "4717", "ldap-dba");
+    addUser(server, "unwanted", "4718", "ldap-dba");
+    addUser(server, "twice", "4719", "ldap-dba");
+    addUser(server, "namesake", "4720", "ldap-dba");
+    addUser(server, "late", "4721", "ldap-dba");
+    addUser(server, "pat o'brien", "4722", "ldap-dba");
     server.add("dn: ou=groups,dc=company", "objectClass: organizationalUnit", "ou: groups");
   }
 
   void add(String... ldif) {
     try {
       server.add(ldif);
-    } catch (LDAPException | LDIFException failed) {
-      throw new AssertionError(failed);
+    } catch (LDAPException | LDIFException failure) {
+      throw new AssertionError(failure);
     }
   }
 
-  private static void person(InMemoryDirectoryServer server, String uid, String id, String group)
+  private static void addUser(InMemoryDirectoryServer server, String uid, String id, String group)
       throws LDAPException, LDIFException {
     server.add(
         "dn: uid=" + uid + ",ou=people,dc=company",
@@ -154,17 +154,17 @@ public final class CompanyDirectory implements AutoCloseable {
 
   /** What the server in this JVM does not do by itself. */
   private static final class Habits extends InMemoryOperationInterceptor {
-    private final List<String> asked = new CopyOnWriteArrayList<>();
-    private final Map<String, LDAPResult> refused = new ConcurrentHashMap<>();
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final Map<String, LDAPResult> refusals = new ConcurrentHashMap<>();
 
     @Override
     public void processSimpleBindRequest(InMemoryInterceptedSimpleBindRequest request) {
-      asked.add("BIND");
+      requests.add("BIND");
     }
 
     @Override
     public void processSimpleBindResult(InMemoryInterceptedSimpleBindResult result) {
-      LDAPResult refusal = refused.get(result.getRequest().getBindDN());
+      LDAPResult refusal = refusals.get(result.getRequest().getBindDN());
       if (refusal != null && result.getResult().getResultCode().equals(ResultCode.SUCCESS)) {
         result.setResult(new BindResult(refusal));
       }
@@ -172,7 +172,7 @@ public final class CompanyDirectory implements AutoCloseable {
 
     @Override
     public void processSearchRequest(InMemoryInterceptedSearchRequest request) {
-      asked.add("SEARCH");
+      requests.add("SEARCH");
     }
 
     /** Active Directory tells of groups in groups only whoever asks for the very entry. */
@@ -187,22 +187,23 @@ public final class CompanyDirectory implements AutoCloseable {
   }
 
   /** What was asked since this was called last. */
-  List<String> asked() {
-    List<String> all = List.copyOf(habits.asked);
-    habits.asked.clear();
-    return all;
+  List<String> drainRequests() {
+    List<String> requests = List.copyOf(habits.requests);
+    habits.requests.clear();
+    return requests;
   }
 
   /** Answers so to whoever shows the right password of that entry. */
-  void refuse(String dn, ResultCode code, String why, Control... controls) {
-    habits.refused.put(dn, new LDAPResult(0, code, why, null, new String[0], controls));
+  void refuseBind(String dn, ResultCode code, String reason, Control... controls) {
+    habits.refusals.put(dn, new LDAPResult(0, code, reason, null, new String[0], controls));
   }
 
   /** What makes the program know it. */
   public Map<String, String> environment() {
     Map<String, String> environment = new HashMap<>();
-    environment.put("FAILOVER_LDAP_URL", "ldap://localhost:" + server.getListenPort(PLAIN));
-    environment.put("FAILOVER_LDAP_BIND_DN", LOOKUP);
+    environment.put(
+        "FAILOVER_LDAP_URL", "ldap://localhost:" + server.getListenPort(PLAIN_LISTENER));
+    environment.put("FAILOVER_LDAP_BIND_DN", LOOKUP_DN);
     environment.put("FAILOVER_LDAP_BIND_PASSWORD", LOOKUP_PASSWORD);
     environment.put("FAILOVER_LDAP_PEOPLE", "ou=people,dc=company");
     environment.put("FAILOVER_LDAP_LABEL", "directory");
@@ -211,10 +212,10 @@ public final class CompanyDirectory implements AutoCloseable {
   }
 
   /** The settings for this directory over TLS from the beginning, trusting that authority. */
-  Map<String, String> environment(CertificateAuthority trusted) {
+  Map<String, String> environment(CertificateAuthority authority) {
     Map<String, String> environment = environment();
-    environment.put("FAILOVER_LDAP_URL", "ldaps://localhost:" + server.getListenPort(TLS));
-    environment.put("FAILOVER_LDAP_CA_FILE", trusted.file().toString());
+    environment.put("FAILOVER_LDAP_URL", "ldaps://localhost:" + server.getListenPort(TLS_LISTENER));
+    environment.put("FAILOVER_LDAP_CA_FILE", authority.file().toString());
     return environment;
   }
 
@@ -223,22 +224,22 @@ public final class CompanyDirectory implements AutoCloseable {
   }
 
   LdapSettings settings(LdapTlsMode ldapTlsMode) {
-    return settings(AWAY, ldapTlsMode, LOOKUP_PASSWORD);
+    return settings(UNREACHABLE, ldapTlsMode, LOOKUP_PASSWORD);
   }
 
   /**
    * @param first server, which is asked before this one
    */
   LdapSettings settings(HostPort first, LdapTlsMode ldapTlsMode, String lookupPassword) {
-    int port = server.getListenPort(ldapTlsMode == LdapTlsMode.TLS ? TLS : PLAIN);
+    int port = server.getListenPort(ldapTlsMode == LdapTlsMode.TLS ? TLS_LISTENER : PLAIN_LISTENER);
     return new LdapSettings(
         List.of(first, new HostPort("localhost", port)),
         ldapTlsMode,
-        Optional.of(LOOKUP),
+        Optional.of(LOOKUP_DN),
         lookupPassword,
         "ou=people,dc=company",
         "(uid={0})",
-        List.of("entryUUID", LdapDirectory.GUID),
+        List.of("entryUUID", LdapDirectory.GUID_ATTRIBUTE),
         "memberOf",
         Optional.of("ou=groups,dc=company"),
         "directory",
@@ -248,28 +249,28 @@ public final class CompanyDirectory implements AutoCloseable {
   }
 
   /** Puts somebody into another group, and out of all others. */
-  void move(String uid, String group) {
+  void moveToGroup(String uid, String group) {
     try {
       server.modify(
           "dn: uid=" + uid + ",ou=people,dc=company",
           "changetype: modify",
           "replace: memberOf",
           "memberOf: cn=" + group + ",ou=groups,dc=company");
-    } catch (LDAPException | LDIFException failed) {
-      throw new AssertionError(failed);
+    } catch (LDAPException | LDIFException failure) {
+      throw new AssertionError(failure);
     }
   }
 
-  /** Nobody is answered until it is {@link #back}. */
-  void away() {
+  /** Nobody is answered until it is {@link #resumeListening}. */
+  void stopListening() {
     server.shutDown(true);
   }
 
-  void back() {
+  void resumeListening() {
     try {
       server.startListening();
-    } catch (LDAPException failed) {
-      throw new AssertionError(failed);
+    } catch (LDAPException failure) {
+      throw new AssertionError(failure);
     }
   }
 

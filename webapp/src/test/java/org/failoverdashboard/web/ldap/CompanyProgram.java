@@ -15,45 +15,45 @@ import org.failoverdashboard.web.access.Browser;
 /** The program in a real Liberty, which asks a real LDAP server over TLS. */
 final class CompanyProgram implements AutoCloseable {
   private final DashboardServer dashboardServer;
-  private final CompanyDirectory people;
+  private final CompanyDirectory ldap;
   private final Path directory;
 
-  private CompanyProgram(DashboardServer dashboardServer, CompanyDirectory people, Path directory) {
+  private CompanyProgram(DashboardServer dashboardServer, CompanyDirectory ldap, Path directory) {
     this.dashboardServer = dashboardServer;
-    this.people = people;
+    this.ldap = ldap;
     this.directory = directory;
   }
 
   static CompanyProgram start() throws IOException {
     Path directory = Files.createTempDirectory("failover-ldap");
     CertificateAuthority authority = CertificateAuthority.in(directory.resolve("authority"));
-    CompanyDirectory people = CompanyDirectory.start(authority.sign("directory", "dns:localhost"));
-    Map<String, String> environment = people.environment(authority);
+    CompanyDirectory ldap = CompanyDirectory.start(authority.sign("directory", "dns:localhost"));
+    Map<String, String> environment = ldap.environment(authority);
     environment.put("FAILOVER_LDAP_ROLES", "ldap-dba=operator; ldap-team=operator:ordesr");
     environment.put("FAILOVER_UNREAD_SETTINGS", "Unknown setting FAILOVER_NODE_TLS");
     return new CompanyProgram(
-        started(directory.resolve("program"), environment), people, directory);
+        startServer(directory.resolve("program"), environment), ldap, directory);
   }
 
   /** The program alone, which answers. */
-  static DashboardServer started(Path directory, Map<String, String> environment) {
-    DashboardServerSettings settings = Programs.fresh(directory, environment);
+  static DashboardServer startServer(Path directory, Map<String, String> environment) {
+    DashboardServerSettings settings = Programs.freshSettings(directory, environment);
     DashboardServer dashboardServer = DashboardServer.start(settings, new SystemTime());
     try {
       dashboardServer.awaitReady();
       return dashboardServer;
-    } catch (RuntimeException failed) {
+    } catch (RuntimeException failure) {
       dashboardServer.kill();
-      throw failed;
+      throw failure;
     }
   }
 
-  DashboardServer program() {
+  DashboardServer server() {
     return dashboardServer;
   }
 
-  CompanyDirectory people() {
-    return people;
+  CompanyDirectory ldap() {
+    return ldap;
   }
 
   Browser browser() {
@@ -63,7 +63,7 @@ final class CompanyProgram implements AutoCloseable {
   @Override
   public void close() {
     dashboardServer.kill();
-    people.close();
+    ldap.close();
     TempDirectories.delete(directory);
   }
 }

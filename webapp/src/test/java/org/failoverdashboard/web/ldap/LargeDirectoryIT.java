@@ -31,14 +31,14 @@ final class LargeDirectoryIT {
   private static final JsonMapper JSON = new JsonMapper();
   private static final String PASSWORD = "directory secret 1";
 
-  private static final int PEOPLE = 5_000;
-  private static final int TEAMS = 1_250;
-  private static final int DEPARTMENTS = 200;
+  private static final int USER_COUNT = 5_000;
+  private static final int TEAM_COUNT = 1_250;
+  private static final int DEPARTMENT_COUNT = 200;
   private static final List<String> DIVISIONS = divisions();
 
-  private static final int FIRST = 20;
-  private static final int MEASURED = 200;
-  private static final Duration BOUND = Duration.ofMillis(300);
+  private static final int WARMUP_COUNT = 20;
+  private static final int SAMPLE_COUNT = 200;
+  private static final Duration MAX_LATENCY = Duration.ofMillis(300);
 
   /** Two of fifty have rights. */
   private static List<String> divisions() {
@@ -50,44 +50,45 @@ final class LargeDirectoryIT {
   }
 
   @Test
-  void everybodyHasTheRightsOfTheDivisionAtOnce(@TempDir Path directory) throws Exception {
-    try (OpenLdap people = OpenLdap.start(directory, entries())) {
+  void nestedGroupGrantsResolveQuickly(@TempDir Path directory) throws Exception {
+    try (OpenLdap ldap = OpenLdap.start(directory, buildLdif())) {
       DashboardServer dashboardServer =
-          CompanyProgram.started(directory.resolve("program"), people.environment());
+          CompanyProgram.startServer(directory.resolve("program"), ldap.environment());
       try {
-        measure(dashboardServer);
+        measureSignIns(dashboardServer);
       } finally {
         dashboardServer.kill();
       }
     }
   }
 
-  private static void measure(DashboardServer dashboardServer) throws Exception {
-    List<Long> taken = new ArrayList<>();
-    for (int person = 0; taken.size() < FIRST + MEASURED; person++) {
-      Set<String> rights = rights(person);
-      if (rights.isEmpty()) {
+  private static void measureSignIns(DashboardServer dashboardServer) throws Exception {
+    List<Long> durations = new ArrayList<>();
+    for (int user = 0; durations.size() < WARMUP_COUNT + SAMPLE_COUNT; user++) {
+      Set<String> expectedGrants = expectedGrants(user);
+      if (expectedGrants.isEmpty()) {
         continue;
       }
       Browser browser = new Browser(dashboardServer.uri());
-      long begun = System.nanoTime();
-      browser.signIn("person" + person, PASSWORD);
-      taken.add(System.nanoTime() - begun);
-      assertThat(granted(browser)).as("person" + person).isEqualTo(rights);
+      long startedAt = System.nanoTime();
+      browser.signIn("person" + user, PASSWORD);
+      durations.add(System.nanoTime() - startedAt);
+      assertThat(fetchGrants(browser)).as("person" + user).isEqualTo(expectedGrants);
     }
-    List<Long> sorted = new ArrayList<>(taken.subList(FIRST, taken.size()));
-    Collections.sort(sorted);
+    List<Long> sortedDurations = new ArrayList<>(durations.subList(WARMUP_COUNT, durations.size()));
+    Collections.sort(sortedDurations);
     OUT.printf(
         Locale.ROOT,
         "Signing in by a directory of %d people and %d groups: median %d ms, 95 %% within %d ms%n",
-        PEOPLE,
-        TEAMS + DEPARTMENTS + DIVISIONS.size(),
-        millis(sorted.get(MEASURED / 2)),
-        millis(sorted.get(MEASURED * 95 / 100)));
-    assertThat(Duration.ofNanos(sorted.get(MEASURED * 95 / 100))).isLessThanOrEqualTo(BOUND);
+        USER_COUNT,
+        TEAM_COUNT + DEPARTMENT_COUNT + DIVISIONS.size(),
+        millis(sortedDurations.get(SAMPLE_COUNT / 2)),
+        millis(sortedDurations.get(SAMPLE_COUNT * 95 / 100)));
+    assertThat(Duration.ofNanos(sortedDurations.get(SAMPLE_COUNT * 95 / 100)))
+        .isLessThanOrEqualTo(MAX_LATENCY);
   }
 
-  private static Set<String> granted(Browser browser) throws Exception {
+  private static Set<String> fetchGrants(Browser browser) throws Exception {
     Set<String> grants = new TreeSet<>();
     JSON.readTree(browser.get("/api/v1/me").body())
         .path("grants")
@@ -100,23 +101,23 @@ final class LargeDirectoryIT {
   }
 
   /** Each is in three teams. */
-  private static List<Integer> teams(int person) {
-    return List.of(person % TEAMS, (person * 7 + 3) % TEAMS, (person * 31 + 5) % TEAMS);
+  private static List<Integer> teams(int user) {
+    return List.of(user % TEAM_COUNT, (user * 7 + 3) % TEAM_COUNT, (user * 31 + 5) % TEAM_COUNT);
   }
 
-  private static Set<String> rights(int person) {
-    Set<String> rights = new TreeSet<>();
-    for (int team : teams(person)) {
-      switch (DIVISIONS.get(team % DEPARTMENTS % DIVISIONS.size())) {
-        case "dba" -> rights.add("admin");
-        case "on-call" -> rights.add("operator");
+  private static Set<String> expectedGrants(int user) {
+    Set<String> grants = new TreeSet<>();
+    for (int team : teams(user)) {
+      switch (DIVISIONS.get(team % DEPARTMENT_COUNT % DIVISIONS.size())) {
+        case "dba" -> grants.add("admin");
+        case "on-call" -> grants.add("operator");
         default -> {}
       }
     }
-    return rights;
+    return grants;
   }
 
-  private static String entries() {
+  private static String buildLdif() {
     StringBuilder ldif =
         new StringBuilder(
             """
@@ -134,9 +135,9 @@ final class LargeDirectoryIT {
 
             """);
     List<List<String>> members = new ArrayList<>();
-    IntStream.range(0, TEAMS).forEach(_ -> members.add(new ArrayList<>()));
-    for (int person = 0; person < PEOPLE; person++) {
-      String dn = "uid=person" + person + ",ou=people,dc=example,dc=com";
+    IntStream.range(0, TEAM_COUNT).forEach(_ -> members.add(new ArrayList<>()));
+    for (int user = 0; user < USER_COUNT; user++) {
+      String dn = "uid=person" + user + ",ou=people,dc=example,dc=com";
       ldif.append(
           """
           dn: %s
@@ -147,31 +148,34 @@ final class LargeDirectoryIT {
           userPassword: %s
 
           """
-              .formatted(dn, person, PASSWORD));
-      teams(person).stream().distinct().forEach(team -> members.get(team).add(dn));
+              .formatted(dn, user, PASSWORD));
+      teams(user).stream().distinct().forEach(team -> members.get(team).add(dn));
     }
-    for (int team = 0; team < TEAMS; team++) {
-      group(ldif, "team-" + team, members.get(team));
+    for (int team = 0; team < TEAM_COUNT; team++) {
+      appendGroup(ldif, "team-" + team, members.get(team));
     }
-    for (int department = 0; department < DEPARTMENTS; department++) {
-      group(ldif, "department-" + department, every(DEPARTMENTS, department, TEAMS, "team-"));
+    for (int department = 0; department < DEPARTMENT_COUNT; department++) {
+      appendGroup(
+          ldif,
+          "department-" + department,
+          memberDns(DEPARTMENT_COUNT, department, TEAM_COUNT, "team-"));
     }
     for (int division = 0; division < DIVISIONS.size(); division++) {
-      group(
+      appendGroup(
           ldif,
           DIVISIONS.get(division),
-          every(DIVISIONS.size(), division, DEPARTMENTS, "department-"));
+          memberDns(DIVISIONS.size(), division, DEPARTMENT_COUNT, "department-"));
     }
     return ldif.toString();
   }
 
-  private static List<String> every(int step, int from, int until, String name) {
+  private static List<String> memberDns(int step, int from, int until, String name) {
     return IntStream.iterate(from, i -> i < until, i -> i + step)
         .mapToObj(i -> "cn=" + name + i + ",ou=groups,dc=example,dc=com")
         .toList();
   }
 
-  private static void group(StringBuilder ldif, String name, List<String> members) {
+  private static void appendGroup(StringBuilder ldif, String name, List<String> members) {
     ldif.append("dn: cn=").append(name).append(",ou=groups,dc=example,dc=com\n");
     ldif.append("objectClass: groupOfNames\ncn: ").append(name).append('\n');
     members.forEach(member -> ldif.append("member: ").append(member).append('\n'));

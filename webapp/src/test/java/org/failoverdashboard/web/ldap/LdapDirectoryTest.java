@@ -36,9 +36,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Against a real LDAP server in this JVM. */
 final class LdapDirectoryTest {
   /** Not asked where nothing is encrypted. */
-  private static final SSLSocketFactory NOBODY = (SSLSocketFactory) SSLSocketFactory.getDefault();
+  private static final SSLSocketFactory DEFAULT_SOCKET_FACTORY =
+      (SSLSocketFactory) SSLSocketFactory.getDefault();
 
-  private static final HostPort AWAY = new HostPort("localhost", 1);
+  private static final HostPort UNREACHABLE = new HostPort("localhost", 1);
 
   private final CompanyDirectory company = CompanyDirectory.start();
   private final LdapDirectory directory = directory(company.settings());
@@ -49,8 +50,8 @@ final class LdapDirectoryTest {
   }
 
   @Test
-  void whoShowsTheRightPasswordIsFoundWithGroups() throws Exception {
-    var ldapUser = directory.byPassword("lena", CompanyDirectory.PASSWORD).orElseThrow();
+  void correctPasswordReturnsUserWithGroups() throws Exception {
+    var ldapUser = directory.authenticate("lena", CompanyDirectory.PASSWORD).orElseThrow();
 
     assertThat(ldapUser.subject()).isEqualTo("4711");
     assertThat(ldapUser.groups()).contains("cn=ldap-dba,ou=groups,dc=company", "ldap-dba");
@@ -77,7 +78,7 @@ final class LdapDirectoryTest {
         "msds-memberOfTransitive: CN=Everybody,OU=Groups,DC=company",
         "objectSid:: AQIAAAAAAAUVAAAAAQIAAA==");
 
-    var ldapUser = directory.byPassword("ann", CompanyDirectory.PASSWORD).orElseThrow();
+    var ldapUser = directory.authenticate("ann", CompanyDirectory.PASSWORD).orElseThrow();
 
     assertThat(ldapUser.subject()).isEqualTo("00112233-4455-6677-8899-aabbccddeeff");
     assertThat(ldapUser.groups())
@@ -86,8 +87,8 @@ final class LdapDirectoryTest {
   }
 
   @Test
-  void activeDirectoryIsAskedAsThePageShowsIt() throws Exception {
-    String root = CompanyDirectory.DOCUMENTED;
+  void documentedActiveDirectorySettingsWork() throws Exception {
+    String root = CompanyDirectory.DOCUMENTED_BASE_DN;
     company.add("dn: " + root, "objectClass: domain", "dc: example");
     company.add(
         "dn: cn=Ann," + root,
@@ -96,16 +97,16 @@ final class LdapDirectoryTest {
         "objectGUID:: MyIRAFVEd2aImaq7zN3u/w==",
         "memberOf: CN=DBAs,OU=Groups,DC=example,DC=com",
         "userPassword: " + CompanyDirectory.PASSWORD);
-    Map<String, String> shown = OpenLdap.shown("**Active Directory**");
-    shown.put("FAILOVER_LDAP_URL", company.environment().get("FAILOVER_LDAP_URL"));
-    assertThat(shown.remove("FAILOVER_LDAP_BIND_PASSWORD_FILE")).isNotNull();
-    shown.put("FAILOVER_LDAP_BIND_PASSWORD", CompanyDirectory.LOOKUP_PASSWORD);
+    Map<String, String> documented = OpenLdap.documentedSettings("**Active Directory**");
+    documented.put("FAILOVER_LDAP_URL", company.environment().get("FAILOVER_LDAP_URL"));
+    assertThat(documented.remove("FAILOVER_LDAP_BIND_PASSWORD_FILE")).isNotNull();
+    documented.put("FAILOVER_LDAP_BIND_PASSWORD", CompanyDirectory.LOOKUP_PASSWORD);
 
-    var read = LdapSettingsReader.read(name -> Optional.ofNullable(shown.get(name)));
+    var read = LdapSettingsReader.read(name -> Optional.ofNullable(documented.get(name)));
 
     assertThat(read.wrong()).isEmpty();
     LdapSettings settings = read.settings().orElseThrow();
-    var ldapUser = directory(settings).byPassword("ann", CompanyDirectory.PASSWORD).orElseThrow();
+    var ldapUser = directory(settings).authenticate("ann", CompanyDirectory.PASSWORD).orElseThrow();
     assertThat(ldapUser.subject()).isEqualTo("00112233-4455-6677-8899-aabbccddeeff");
     assertThat(settings.roles().grants(ldapUser.groups()))
         .containsExactly(RoleGrant.everywhere(Role.ADMIN));
@@ -117,38 +118,38 @@ final class LdapDirectoryTest {
     "objectSid, AQIAAAAAAAUVAAAAUQQAAA==, 01020000000000051500000051040000",
     "GUID, 5fDBqkHbSk+hsuXwwapB2w==, e5f0c1aa41db4a4fa1b2e5f0c1aa41db",
   })
-  void identifiersMayBeBinary(String attribute, String value, String read) throws Exception {
+  void identifiersMayBeBinary(String attribute, String value, String expected) throws Exception {
     company.add(
         "dn: cn=Ann,ou=people,dc=company",
         "objectClass: user",
         "uid: ann",
         attribute + ":: " + value,
         "userPassword: " + CompanyDirectory.PASSWORD);
-    Map<String, String> given = company.environment();
-    given.put("FAILOVER_LDAP_ID_ATTRIBUTE", attribute);
+    Map<String, String> environment = company.environment();
+    environment.put("FAILOVER_LDAP_ID_ATTRIBUTE", attribute);
     LdapSettings settings =
-        LdapSettingsReader.read(name -> Optional.ofNullable(given.get(name)))
+        LdapSettingsReader.read(name -> Optional.ofNullable(environment.get(name)))
             .settings()
             .orElseThrow();
 
-    assertThat(directory(settings).byPassword("ann", CompanyDirectory.PASSWORD))
-        .hasValueSatisfying(ldapUser -> assertThat(ldapUser.subject()).isEqualTo(read));
+    assertThat(directory(settings).authenticate("ann", CompanyDirectory.PASSWORD))
+        .hasValueSatisfying(ldapUser -> assertThat(ldapUser.subject()).isEqualTo(expected));
   }
 
   /** Where people's entries name no group, or groups are in groups. */
   @Test
   void groupsThatNameTheirMembersAreFound() throws Exception {
-    group("posix", "memberUid: lena");
-    group("direct", "member: uid=lena,ou=people,dc=company");
-    group(
+    addGroup("posix", "memberUid: lena");
+    addGroup("direct", "member: uid=lena,ou=people,dc=company");
+    addGroup(
         "second",
         "objectClass: groupOfUniqueNames",
         "uniqueMember: cn=direct,ou=groups,dc=company");
-    group("third", "member: cn=second,ou=groups,dc=company");
-    group("circle", "member: cn=third,ou=groups,dc=company", "member: cn=circle,ou=groups");
-    group("others", "member: uid=lars,ou=people,dc=company");
+    addGroup("third", "member: cn=second,ou=groups,dc=company");
+    addGroup("circle", "member: cn=third,ou=groups,dc=company", "member: cn=circle,ou=groups");
+    addGroup("others", "member: uid=lars,ou=people,dc=company");
 
-    assertThat(directory.byPassword("lena", CompanyDirectory.PASSWORD).orElseThrow().groups())
+    assertThat(directory.authenticate("lena", CompanyDirectory.PASSWORD).orElseThrow().groups())
         .contains("ldap-dba", "posix", "direct", "second", "third", "circle")
         .doesNotContain("others");
   }
@@ -162,16 +163,16 @@ final class LdapDirectoryTest {
         "uid: Eva",
         "gidNumber: 4000",
         "userPassword: " + CompanyDirectory.PASSWORD);
-    group("named", "memberUid: Eva");
-    group("primary", "objectClass: posixGroup", "gidNumber: 4000");
-    group("another", "objectClass: posixGroup", "gidNumber: 4001");
+    addGroup("named", "memberUid: Eva");
+    addGroup("primary", "objectClass: posixGroup", "gidNumber: 4000");
+    addGroup("another", "objectClass: posixGroup", "gidNumber: 4001");
 
-    assertThat(directory.byPassword("eva", CompanyDirectory.PASSWORD).orElseThrow().groups())
+    assertThat(directory.authenticate("eva", CompanyDirectory.PASSWORD).orElseThrow().groups())
         .contains("named", "primary")
         .doesNotContain("another");
   }
 
-  private void group(String name, String... members) {
+  private void addGroup(String name, String... members) {
     List<String> ldif =
         new ArrayList<>(List.of("dn: cn=" + name + ",ou=groups,dc=company", "objectClass: group"));
     ldif.add("cn: " + name);
@@ -181,27 +182,27 @@ final class LdapDirectoryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"nobody", "*", "lena)(uid=*", "le*", "\\2a", "nobody)(|(uid=lena)"})
-  void aNameThatNobodyHasIsNoWayIn(String name) throws Exception {
-    assertThat(directory.byPassword(name, CompanyDirectory.PASSWORD)).isEmpty();
+  void rejectsUnknownName(String name) throws Exception {
+    assertThat(directory.authenticate(name, CompanyDirectory.PASSWORD)).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "wrong", " "})
-  void aWrongPasswordIsNone(String password) throws Exception {
-    assertThat(directory.byPassword("lena", password)).isEmpty();
+  void rejectsWrongPassword(String password) throws Exception {
+    assertThat(directory.authenticate("lena", password)).isEmpty();
   }
 
   /** Locked, without a password, or disabled: each directory has its own word for "no". */
   @ParameterizedTest
   @ValueSource(ints = {19, 32, 48, 49, 53})
-  void whomTheDirectoryRefusesStaysOut(int code) throws Exception {
-    company.refuse("uid=lena,ou=people,dc=company", ResultCode.valueOf(code), "no");
+  void rejectsUserWhoseBindIsRefused(int code) throws Exception {
+    company.refuseBind("uid=lena,ou=people,dc=company", ResultCode.valueOf(code), "no");
 
-    assertThat(directory.byPassword("lena", CompanyDirectory.PASSWORD)).isEmpty();
+    assertThat(directory.authenticate("lena", CompanyDirectory.PASSWORD)).isEmpty();
   }
 
   @Test
-  void aNameThatSeveralHaveIsNobodys() throws Exception {
+  void rejectsAmbiguousName() throws Exception {
     for (int twin = 1; twin <= 3; twin++) {
       company.add(
           "dn: cn=" + twin + ",ou=people,dc=company",
@@ -209,84 +210,88 @@ final class LdapDirectoryTest {
           "uid: twin",
           "userPassword: " + CompanyDirectory.PASSWORD);
 
-      assertThat(directory.byPassword("twin", CompanyDirectory.PASSWORD).isPresent())
+      assertThat(directory.authenticate("twin", CompanyDirectory.PASSWORD).isPresent())
           .isEqualTo(twin == 1);
     }
   }
 
   /** People may read less than whoever looks them up. */
   @Test
-  void groupsAreLookedUpByWhoeverLooksPeopleUp() throws Exception {
-    company.asked();
-    directory.byPassword("lena", CompanyDirectory.PASSWORD);
+  void groupsAreSearchedAsTheLookupUser() throws Exception {
+    company.drainRequests();
+    directory.authenticate("lena", CompanyDirectory.PASSWORD);
 
-    assertThat(company.asked()).startsWith("BIND", "SEARCH", "BIND", "BIND", "SEARCH");
+    assertThat(company.drainRequests()).startsWith("BIND", "SEARCH", "BIND", "BIND", "SEARCH");
   }
 
   @Test
-  void aPasswordThatHasExpiredIsNotWrong() {
-    company.refuse(
+  void expiredPasswordIsReportedDistinctly() {
+    company.refuseBind(
         "uid=lena,ou=people,dc=company",
         ResultCode.INVALID_CREDENTIALS,
         "password expired!",
         new PasswordExpiredControl());
 
-    assertThatThrownBy(() -> directory.byPassword("lena", CompanyDirectory.PASSWORD))
+    assertThatThrownBy(() -> directory.authenticate("lena", CompanyDirectory.PASSWORD))
         .isInstanceOf(SignInRefusedException.class);
   }
 
   @Test
-  void aNameThatNobodyHasTakesTheSameWayAsAWrongPassword() throws Exception {
-    company.asked();
-    directory.byPassword("lena", "wrong");
-    List<String> wrong = company.asked();
-    directory.byPassword("nobody", "wrong");
+  void unknownNameSendsSameRequestsAsWrongPassword() throws Exception {
+    company.drainRequests();
+    directory.authenticate("lena", "wrong");
+    List<String> wrongPasswordRequests = company.drainRequests();
+    directory.authenticate("nobody", "wrong");
 
-    assertThat(company.asked()).isEqualTo(wrong).containsExactly("BIND", "SEARCH", "BIND");
+    assertThat(company.drainRequests())
+        .isEqualTo(wrongPasswordRequests)
+        .containsExactly("BIND", "SEARCH", "BIND");
   }
 
   @Test
-  void aDirectoryThatIsAwaySaysWhatIsWrongWithEachServer() {
+  void outageReportsTheErrorOfEachServer() {
     String second = company.settings().servers().getLast().toString();
     company.close();
 
-    assertThatThrownBy(() -> directory.byPassword("lena", CompanyDirectory.PASSWORD))
+    assertThatThrownBy(() -> directory.authenticate("lena", CompanyDirectory.PASSWORD))
         .isInstanceOf(LDAPException.class)
         .hasMessageContainingAll("localhost:1: ", "; " + second + ": ", "refused");
   }
 
   @Test
-  void peopleWaitOnceForAServerThatIsSilent() throws Exception {
-    List<Socket> waiting = new ArrayList<>();
-    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        ExecutorService people = Executors.newFixedThreadPool(4)) {
-      fill(silent, waiting);
-      LdapDirectory asked = after(new HostPort("127.0.0.1", silent.getLocalPort()));
+  void silentServerDelaysSignInsOnlyOnce() throws Exception {
+    List<Socket> backlog = new ArrayList<>();
+    try (ServerSocket silentServer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        ExecutorService executor = Executors.newFixedThreadPool(4)) {
+      fillBacklog(silentServer, backlog);
+      LdapDirectory ldap =
+          directoryWithFirstServer(new HostPort("127.0.0.1", silentServer.getLocalPort()));
       Callable<Optional<LdapDirectory.LdapUser>> signIn =
-          () -> asked.byPassword("lena", CompanyDirectory.PASSWORD);
+          () -> ldap.authenticate("lena", CompanyDirectory.PASSWORD);
 
-      for (var found :
-          people.invokeAll(Collections.nCopies(4, signIn), 5_900, TimeUnit.MILLISECONDS)) {
-        assertThat(found.get()).isPresent();
+      for (var result :
+          executor.invokeAll(Collections.nCopies(4, signIn), 5_900, TimeUnit.MILLISECONDS)) {
+        assertThat(result.get()).isPresent();
       }
-      for (var found : people.invokeAll(List.of(signIn), 2_900, TimeUnit.MILLISECONDS)) {
-        assertThat(found.get()).isPresent();
+      for (var result : executor.invokeAll(List.of(signIn), 2_900, TimeUnit.MILLISECONDS)) {
+        assertThat(result.get()).isPresent();
       }
     } finally {
-      for (Socket each : waiting) {
-        each.close();
+      for (Socket socket : backlog) {
+        socket.close();
       }
     }
   }
 
   /** Until the next one is not even refused. */
-  private static void fill(ServerSocket silent, List<Socket> waiting) throws IOException {
+  private static void fillBacklog(ServerSocket silentServer, List<Socket> backlog)
+      throws IOException {
     for (int i = 0; i < 10; i++) {
       Socket next = new Socket();
-      waiting.add(next);
+      backlog.add(next);
       try {
-        next.connect(silent.getLocalSocketAddress(), 200);
-      } catch (SocketTimeoutException full) {
+        next.connect(silentServer.getLocalSocketAddress(), 200);
+      } catch (SocketTimeoutException backlogFull) {
         return;
       }
     }
@@ -295,30 +300,31 @@ final class LdapDirectoryTest {
 
   /** It lets itself be called, and then cannot tell of people. */
   @Test
-  void aServerThatIsIllIsAskedLastFromThenOn() throws Exception {
-    try (CompanyDirectory ill = CompanyDirectory.start()) {
-      ill.refuse(CompanyDirectory.LOOKUP, ResultCode.UNAVAILABLE, "starting");
-      LdapDirectory asked = after(ill.settings().servers().getLast());
+  void failingServerIsTriedLastAfterwards() throws Exception {
+    try (CompanyDirectory failingServer = CompanyDirectory.start()) {
+      failingServer.refuseBind(CompanyDirectory.LOOKUP_DN, ResultCode.UNAVAILABLE, "starting");
+      LdapDirectory ldap = directoryWithFirstServer(failingServer.settings().servers().getLast());
 
-      assertThatThrownBy(() -> asked.byPassword("lena", CompanyDirectory.PASSWORD))
+      assertThatThrownBy(() -> ldap.authenticate("lena", CompanyDirectory.PASSWORD))
           .isInstanceOf(LDAPException.class);
-      assertThat(asked.byPassword("lena", CompanyDirectory.PASSWORD)).isPresent();
+      assertThat(ldap.authenticate("lena", CompanyDirectory.PASSWORD)).isPresent();
     }
   }
 
-  private LdapDirectory after(HostPort first) {
+  private LdapDirectory directoryWithFirstServer(HostPort first) {
     return directory(company.settings(first, LdapTlsMode.NONE, CompanyDirectory.LOOKUP_PASSWORD));
   }
 
   private static LdapDirectory directory(LdapSettings settings) {
-    return new LdapDirectory(settings, NOBODY, new SystemTime());
+    return new LdapDirectory(settings, DEFAULT_SOCKET_FACTORY, new SystemTime());
   }
 
   @Test
-  void whoLooksPeopleUpMustBeLetIn() {
-    LdapDirectory refused = directory(company.settings(AWAY, LdapTlsMode.NONE, "not the password"));
+  void lookupUserMustAuthenticate() {
+    LdapDirectory misconfigured =
+        directory(company.settings(UNREACHABLE, LdapTlsMode.NONE, "not the password"));
 
-    assertThatThrownBy(() -> refused.byPassword("lena", CompanyDirectory.PASSWORD))
+    assertThatThrownBy(() -> misconfigured.authenticate("lena", CompanyDirectory.PASSWORD))
         .isInstanceOf(LDAPException.class);
     assertThat(Optional.of(company.settings()).toString()).doesNotContain("lookup password");
   }

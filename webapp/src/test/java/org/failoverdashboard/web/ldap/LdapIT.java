@@ -34,12 +34,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 final class LdapIT {
-  private static final String ME = "/api/v1/me";
-  private static final String NO = "Incorrect username or password";
-  private static final String AWAY = "Cannot verify your credentials";
-  private static final String WAIT = "Too many failed sign-in attempts";
-  private static final String RIGHT = CompanyDirectory.PASSWORD;
-  private static final int FREE = 5;
+  private static final String ME_PATH = "/api/v1/me";
+  private static final String INVALID_MESSAGE = "Incorrect username or password";
+  private static final String OUTAGE_MESSAGE = "Cannot verify your credentials";
+  private static final String THROTTLED_MESSAGE = "Too many failed sign-in attempts";
+  private static final String CORRECT_PASSWORD = CompanyDirectory.PASSWORD;
+  private static final int FREE_ATTEMPTS = 5;
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   private CompanyProgram company;
@@ -50,15 +50,15 @@ final class LdapIT {
   }
 
   @AfterAll
-  void end() {
+  void stop() {
     company.close();
   }
 
   @Test
   void aUserGetsExactlyTheRolesOfTheirGroups() throws Exception {
-    Browser lena = signedIn("Lena ", RIGHT);
+    Browser lena = signIn("Lena ", CORRECT_PASSWORD);
 
-    assertThat(lena.get(ME).body())
+    assertThat(lena.get(ME_PATH).body())
         .contains("\"name\":\"lena~directory\"", "\"grants\":[\"operator\"]");
     assertThat(lena.get("/simulate").statusCode()).isEqualTo(200);
     assertThat(lena.get("/access").statusCode()).isEqualTo(403);
@@ -67,9 +67,9 @@ final class LdapIT {
 
   @Test
   void anLdapUserIsDistinctFromALocalUserOfTheSameName() throws Exception {
-    assertThat(signedIn("admin", RIGHT).get(ME).body())
+    assertThat(signIn("admin", CORRECT_PASSWORD).get(ME_PATH).body())
         .contains("\"name\":\"admin~directory\"", "\"grants\":[\"operator\"]");
-    assertThat(signedIn("admin", company.program().adminPassword()).get(ME).body())
+    assertThat(signIn("admin", company.server().adminPassword()).get(ME_PATH).body())
         .contains("\"name\":\"admin\"", "\"grants\":[\"admin\"]");
   }
 
@@ -79,83 +79,88 @@ final class LdapIT {
       quoteCharacter = '"',
       value = {
         "lena|wrong",
-        "nobody|" + RIGHT,
+        "nobody|" + CORRECT_PASSWORD,
         "lena|\"\"", // a directory takes it for a sign-in as nobody
-        "*|" + RIGHT,
-        "le*|" + RIGHT,
-        "lena)(uid=*|" + RIGHT,
-        "\"nobody)(|(uid=lena\"|" + RIGHT,
-        "uid=lena,ou=people,dc=company|" + RIGHT,
-        "lena~directory|" + RIGHT,
+        "*|" + CORRECT_PASSWORD,
+        "le*|" + CORRECT_PASSWORD,
+        "lena)(uid=*|" + CORRECT_PASSWORD,
+        "\"nobody)(|(uid=lena\"|" + CORRECT_PASSWORD,
+        "uid=lena,ou=people,dc=company|" + CORRECT_PASSWORD,
+        "lena~directory|" + CORRECT_PASSWORD,
       })
-  void allOthersAreAnsweredTheSame(String name, String password) throws Exception {
-    Browser somebody = company.browser();
+  void invalidCredentialsGetTheSameResponse(String name, String password) throws Exception {
+    Browser browser = company.browser();
 
-    String answer = somebody.signIn(name, password).body();
+    String responseBody = browser.signIn(name, password).body();
 
-    assertThat(answer).contains(NO).doesNotContain(AWAY);
-    assertThat(somebody.isSignedIn()).isFalse();
-    assertThat(somebody.get(ME).statusCode()).isEqualTo(401);
+    assertThat(responseBody).contains(INVALID_MESSAGE).doesNotContain(OUTAGE_MESSAGE);
+    assertThat(browser.isSignedIn()).isFalse();
+    assertThat(browser.get(ME_PATH).statusCode()).isEqualTo(401);
   }
 
   /** More often than one may be wrong. */
   @Test
   void aUserWithoutAMappedGroupSeesHowToRequestAccess() throws Exception {
-    for (int i = 0; i <= FREE; i++) {
+    for (int i = 0; i <= FREE_ATTEMPTS; i++) {
       Browser lars = company.browser();
 
-      assertThat(lars.signIn("lars", RIGHT).body())
+      assertThat(lars.signIn("lars", CORRECT_PASSWORD).body())
           .contains("None of your groups has access to Failover Dashboard. Ask admin to add you")
           .contains("Groups with access: ldap-dba (operator), ldap-team (operator:ordesr).")
-          .doesNotContain(NO);
+          .doesNotContain(INVALID_MESSAGE);
       assertThat(lars.isSignedIn()).isFalse();
     }
-    assertThat(answerTo("lars", "wrong")).contains(NO).doesNotContain("ldap-dba");
-    refused("lars", "None of the user's groups is mapped to a role");
+    assertThat(signInResponse("lars", "wrong"))
+        .contains(INVALID_MESSAGE)
+        .doesNotContain("ldap-dba");
+    awaitRejectionEvent("lars", "None of the user's groups is mapped to a role");
   }
 
   @Test
   void anLdapPasswordIsRejectedForApiAccess() throws Exception {
-    assertThat(basic("lena", RIGHT, ME).statusCode()).isEqualTo(401);
-    assertThat(basic("lena~directory", RIGHT, ME).statusCode()).isEqualTo(401);
+    assertThat(getWithBasicAuth("lena", CORRECT_PASSWORD, ME_PATH).statusCode()).isEqualTo(401);
+    assertThat(getWithBasicAuth("lena~directory", CORRECT_PASSWORD, ME_PATH).statusCode())
+        .isEqualTo(401);
   }
 
   @Test
   void failedAttemptsAreThrottledAndAudited() throws Exception {
-    for (int i = 0; i <= FREE; i++) {
-      assertThat(answerTo("guessed", "wrong " + i)).contains(NO);
+    for (int i = 0; i <= FREE_ATTEMPTS; i++) {
+      assertThat(signInResponse("guessed", "wrong " + i)).contains(INVALID_MESSAGE);
     }
 
-    assertThat(answerTo("guessed", RIGHT)).contains(WAIT);
+    assertThat(signInResponse("guessed", CORRECT_PASSWORD)).contains(THROTTLED_MESSAGE);
     Eventually.holds("the event", () -> events().contains("Wrong name or password from 127.0.0.1"));
   }
 
   @Test
   void aUserRemovedFromAllGroupsLosesAccessAtTheNextSignIn() throws Exception {
-    Browser before = signedIn("moved", RIGHT);
-    company.people().move("moved", "ldap-cleaners");
-    assertThat(before.get(ME).statusCode()).isEqualTo(200);
+    Browser before = signIn("moved", CORRECT_PASSWORD);
+    company.ldap().moveToGroup("moved", "ldap-cleaners");
+    assertThat(before.get(ME_PATH).statusCode()).isEqualTo(200);
 
-    assertThat(answerTo("moved", RIGHT)).contains("None of your groups has access");
+    assertThat(signInResponse("moved", CORRECT_PASSWORD))
+        .contains("None of your groups has access");
 
-    assertThat(before.get(ME).statusCode()).isEqualTo(401);
-    company.people().move("moved", "ldap-dba");
-    assertThat(signedIn("moved", RIGHT).get(ME).statusCode()).isEqualTo(200);
+    assertThat(before.get(ME_PATH).statusCode()).isEqualTo(401);
+    company.ldap().moveToGroup("moved", "ldap-dba");
+    assertThat(signIn("moved", CORRECT_PASSWORD).get(ME_PATH).statusCode()).isEqualTo(200);
   }
 
   /** As releases kept people of Active Directory that did not read its identifier. */
   @Test
   void aUserKeepsTheAccountWhenTheServerAddressChanges() throws Exception {
-    signedIn("moving", RIGHT);
+    signIn("moving", CORRECT_PASSWORD);
     assertThat(
-            changed(
+            executeUpdate(
                 "update person set issuer = 'ldap://10.0.0.9:389', name = 'moving~10.0.0.9',"
                     + " subject = 'uid=moving,ou=people,dc=company'"
                     + " where name = 'moving~directory'"))
         .isEqualTo(1);
 
     for (int time = 0; time < 2; time++) {
-      assertThat(signedIn("moving", RIGHT).get(ME).body()).contains("moving~10.0.0.9");
+      assertThat(signIn("moving", CORRECT_PASSWORD).get(ME_PATH).body())
+          .contains("moving~10.0.0.9");
     }
   }
 
@@ -164,68 +169,68 @@ final class LdapIT {
   void aUserStoredWithADamagedIdKeepsTheAccount() throws Exception {
     byte[] id = HexFormat.of().parseHex("e5f0c1aa41db4a4fa1b2e5f0c1aa41db");
     company
-        .people()
+        .ldap()
         .add(
             "dn: uid=binary,ou=people,dc=company",
             "objectClass: inetOrgPerson",
             "uid: binary",
             "entryUUID:: " + Base64.getEncoder().encodeToString(id),
             "memberOf: cn=ldap-dba,ou=groups,dc=company",
-            "userPassword: " + RIGHT);
-    signedIn("binary", RIGHT);
+            "userPassword: " + CORRECT_PASSWORD);
+    signIn("binary", CORRECT_PASSWORD);
     assertThat(
-            changed(
+            executeUpdate(
                 "update person set name = 'binary~before', subject = '"
                     + new String(id, StandardCharsets.UTF_8)
                     + "' where subject = 'e5f0c1aa41db4a4fa1b2e5f0c1aa41db'"))
         .isEqualTo(1);
 
     for (int time = 0; time < 2; time++) {
-      assertThat(signedIn("binary", RIGHT).get(ME).body()).contains("binary~before");
+      assertThat(signIn("binary", CORRECT_PASSWORD).get(ME_PATH).body()).contains("binary~before");
     }
   }
 
   @Test
   void aDisabledUserIsRejected() throws Exception {
-    Browser before = signedIn("unwanted", RIGHT);
+    Browser before = signIn("unwanted", CORRECT_PASSWORD);
     assertThat(rest("PUT", "/people/unwanted~directory", "{\"disabled\":true}").statusCode())
         .isEqualTo(200);
 
-    assertThat(answerTo("unwanted", RIGHT))
+    assertThat(signInResponse("unwanted", CORRECT_PASSWORD))
         .contains("Your account is disabled. Ask admin to enable");
-    assertThat(before.get(ME).statusCode()).isEqualTo(401);
-    refused("unwanted", "The account is disabled");
+    assertThat(before.get(ME_PATH).statusCode()).isEqualTo(401);
+    awaitRejectionEvent("unwanted", "The account is disabled");
   }
 
   /** In links and in addresses, too. */
   @Test
   void aNameMayContainAnApostrophe() throws Exception {
     String name = "pat o'brien~directory";
-    String encoded = "pat%20o%27brien%7Edirectory";
-    Browser pat = signedIn("Pat O'Brien", RIGHT);
-    assertThat(pat.get(ME).body()).contains("\"name\":\"" + name + "\"");
-    Browser admin = signedIn("admin", company.program().adminPassword());
+    String encodedName = "pat%20o%27brien%7Edirectory";
+    Browser pat = signIn("Pat O'Brien", CORRECT_PASSWORD);
+    assertThat(pat.get(ME_PATH).body()).contains("\"name\":\"" + name + "\"");
+    Browser admin = signIn("admin", company.server().adminPassword());
 
-    assertThat(admin.get("/access").body()).contains("href=\"/access/people/" + encoded + "\"");
-    assertThat(admin.get("/access/people/" + encoded).body()).contains("<h1>" + name + "</h1>");
+    assertThat(admin.get("/access").body()).contains("href=\"/access/people/" + encodedName + "\"");
+    assertThat(admin.get("/access/people/" + encodedName).body()).contains("<h1>" + name + "</h1>");
   }
 
   /** As FreeIPA shows everybody, below {@code cn=accounts} and {@code cn=compat}. */
   @Test
   void anAmbiguousNameIsRejectedAndLogged() throws Exception {
-    for (String below : List.of("accounts", "compat")) {
+    for (String orgUnit : List.of("accounts", "compat")) {
       company
-          .people()
+          .ldap()
           .add(
-              "dn: cn=twin " + below + ",ou=people,dc=company",
+              "dn: cn=twin " + orgUnit + ",ou=people,dc=company",
               "objectClass: posixAccount",
               "uid: twin",
               "memberOf: cn=ldap-dba,ou=groups,dc=company",
-              "userPassword: " + RIGHT);
+              "userPassword: " + CORRECT_PASSWORD);
     }
 
-    assertThat(answerTo("twin", RIGHT)).contains(NO);
-    assertThat(Files.readString(company.program().liberty().log()))
+    assertThat(signInResponse("twin", CORRECT_PASSWORD)).contains(INVALID_MESSAGE);
+    assertThat(Files.readString(company.server().liberty().log()))
         .contains(
             "FAILOVER_LDAP_FILTER finds several entries for one name below"
                 + " ou=people,dc=company; set FAILOVER_LDAP_USERS to a narrower base DN");
@@ -236,112 +241,120 @@ final class LdapIT {
   @ValueSource(strings = {"532", "773"})
   void anExpiredPasswordIsReported(String error) throws Exception {
     company
-        .people()
-        .refuse(
+        .ldap()
+        .refuseBind(
             "uid=late,ou=people,dc=company",
             ResultCode.INVALID_CREDENTIALS,
             "80090308: LdapErr: DSID-0C090447, comment: AcceptSecurityContext error, data "
                 + error
                 + ", v4563");
-    for (int i = 0; i <= FREE; i++) {
-      assertThat(answerTo("late", RIGHT))
+    for (int i = 0; i <= FREE_ATTEMPTS; i++) {
+      assertThat(signInResponse("late", CORRECT_PASSWORD))
           .contains("Your directory password has expired or must be changed.")
-          .doesNotContain(NO);
+          .doesNotContain(INVALID_MESSAGE);
     }
-    assertThat(answerTo("late", "wrong")).contains(NO);
-    refused("late", "The password in the directory has expired or must be changed");
+    assertThat(signInResponse("late", "wrong")).contains(INVALID_MESSAGE);
+    awaitRejectionEvent("late", "The password in the directory has expired or must be changed");
   }
 
   @Test
   void aNameTakenByAnEarlierAccountIsRejected() throws Exception {
-    signedIn("namesake", RIGHT);
-    assertThat(changed("update person set subject = 'other' where name = 'namesake~directory'"))
+    signIn("namesake", CORRECT_PASSWORD);
+    assertThat(
+            executeUpdate("update person set subject = 'other' where name = 'namesake~directory'"))
         .isEqualTo(1);
 
-    assertThat(answerTo("namesake", RIGHT)).contains("already has your username");
-    refused("namesake", "Another account from this identity provider already has this name");
+    assertThat(signInResponse("namesake", CORRECT_PASSWORD)).contains("already has your username");
+    awaitRejectionEvent(
+        "namesake", "Another account from this identity provider already has this name");
   }
 
   /** As releases left people that took another address for another directory. */
   @Test
   void duplicateAccountsAreDisabledAndRevokedTogether() throws Exception {
-    signedIn("twice", RIGHT);
+    signIn("twice", CORRECT_PASSWORD);
     assertThat(
-            changed(
+            executeUpdate(
                 "insert into person (id, name, password_hash, grants, created_at, issuer, subject)"
                     + " select gen_random_uuid(), 'twice~10.0.0.9', '', grants, created_at,"
                     + " 'ldaps://10.0.0.9:636', subject from person where name = 'twice~directory'"))
         .isEqualTo(1);
 
-    for (String one : List.of("twice~directory", "twice~10.0.0.9")) {
-      changed("update person set disabled = name = '" + one + "' where name like 'twice~%'");
-      assertThat(answerTo("twice", RIGHT)).as(one).contains("Your account is disabled");
+    for (String accountName : List.of("twice~directory", "twice~10.0.0.9")) {
+      executeUpdate(
+          "update person set disabled = name = '" + accountName + "' where name like 'twice~%'");
+      assertThat(signInResponse("twice", CORRECT_PASSWORD))
+          .as(accountName)
+          .contains("Your account is disabled");
     }
-    changed("update person set disabled = false where name like 'twice~%'");
-    assertThat(signedIn("twice", RIGHT).get(ME).body()).contains("twice~directory");
-    company.people().move("twice", "ldap-cleaners");
-    assertThat(answerTo("twice", RIGHT)).contains("None of your groups has access");
-    assertThat(changed("delete from person where name like 'twice~%' and grants = ''"))
+    executeUpdate("update person set disabled = false where name like 'twice~%'");
+    assertThat(signIn("twice", CORRECT_PASSWORD).get(ME_PATH).body()).contains("twice~directory");
+    company.ldap().moveToGroup("twice", "ldap-cleaners");
+    assertThat(signInResponse("twice", CORRECT_PASSWORD))
+        .contains("None of your groups has access");
+    assertThat(executeUpdate("delete from person where name like 'twice~%' and grants = ''"))
         .isEqualTo(2);
   }
 
-  private int changed(String sql) {
-    return Programs.control(company.program()).update(sql);
+  private int executeUpdate(String sql) {
+    return Programs.controlDatabase(company.server()).update(sql);
   }
 
   @Test
   void groupGrantsArePreviewedAndTyposAreReported() throws Exception {
-    Browser admin = signedIn("admin", company.program().adminPassword());
+    Browser admin = signIn("admin", company.server().adminPassword());
 
     assertThat(admin.get("/access?could=act").body())
         .contains(">ldap-dba<", "FAILOVER_LDAP_ROLES, group ldap-team: There is no cluster called");
-    assertThat(Files.readString(company.program().liberty().log()))
+    assertThat(Files.readString(company.server().liberty().log()))
         .contains("group ldap-team: There is no cluster called ordesr.")
         .contains("Unknown setting FAILOVER_NODE_TLS");
-    HttpResponse<String> created =
+    HttpResponse<String> response =
         rest(
             "POST",
             "/people",
             "{\"name\":\"typed\",\"password\":\"a long password 1\",\"grants\":[\"operator:ordesr\"]}");
-    assertThat(created.statusCode()).as(created.body()).isEqualTo(201);
-    assertThat(created.headers().firstValue("Failover-Warning"))
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(201);
+    assertThat(response.headers().firstValue("Failover-Warning"))
         .contains("There is no cluster called ordesr.");
   }
 
   @Test
   void aDirectoryOutageIsReportedAndNotCountedAsAFailure() throws Exception {
-    Browser before = signedIn("lena", RIGHT);
-    company.people().away();
+    Browser before = signIn("lena", CORRECT_PASSWORD);
+    company.ldap().stopListening();
     try {
-      for (int i = 0; i < FREE; i++) {
-        assertThat(answerTo("away", RIGHT)).contains(AWAY).doesNotContain(NO);
+      for (int i = 0; i < FREE_ATTEMPTS; i++) {
+        assertThat(signInResponse("away", CORRECT_PASSWORD))
+            .contains(OUTAGE_MESSAGE)
+            .doesNotContain(INVALID_MESSAGE);
       }
-      assertThat(before.get(ME).statusCode()).isEqualTo(200);
-      assertThat(signedIn("admin", company.program().adminPassword()).isSignedIn()).isTrue();
-      for (int i = 0; i <= FREE; i++) {
-        assertThat(answerTo("target", "guessed " + i)).contains(AWAY);
+      assertThat(before.get(ME_PATH).statusCode()).isEqualTo(200);
+      assertThat(signIn("admin", company.server().adminPassword()).isSignedIn()).isTrue();
+      for (int i = 0; i <= FREE_ATTEMPTS; i++) {
+        assertThat(signInResponse("target", "guessed " + i)).contains(OUTAGE_MESSAGE);
       }
-      assertThat(answerTo("target", "guessed")).contains(WAIT);
+      assertThat(signInResponse("target", "guessed")).contains(THROTTLED_MESSAGE);
     } finally {
-      company.people().back();
+      company.ldap().resumeListening();
     }
 
-    assertThat(signedIn("away", RIGHT).get(ME).body()).contains("away~directory");
+    assertThat(signIn("away", CORRECT_PASSWORD).get(ME_PATH).body()).contains("away~directory");
   }
 
-  private Browser signedIn(String name, String password) throws Exception {
-    Browser somebody = company.browser();
-    String answer = somebody.signIn(name, password).body();
-    assertThat(somebody.isSignedIn()).as(answer).isTrue();
-    return somebody;
+  private Browser signIn(String name, String password) throws Exception {
+    Browser browser = company.browser();
+    String responseBody = browser.signIn(name, password).body();
+    assertThat(browser.isSignedIn()).as(responseBody).isTrue();
+    return browser;
   }
 
-  private String answerTo(String name, String password) throws Exception {
+  private String signInResponse(String name, String password) throws Exception {
     return company.browser().signIn(name, password).body();
   }
 
   /** Administrators see it in the history. */
-  private void refused(String name, String why) {
+  private void awaitRejectionEvent(String name, String reason) {
     Eventually.holds(
         "the event",
         () ->
@@ -349,20 +362,20 @@ final class LdapIT {
                 .anyMatch(event ->
                     event.contains("access.provider.refused")
                         && event.contains(name + "~directory")
-                        && event.contains(why)));
+                        && event.contains(reason)));
   }
 
   private String events() {
     try {
-      return basic(
-              "admin", company.program().adminPassword(), "/api/v1/events?stream=access&limit=200")
+      return getWithBasicAuth(
+              "admin", company.server().adminPassword(), "/api/v1/events?stream=access&limit=200")
           .body();
     } catch (IOException | InterruptedException e) {
       throw new AssertionError(e);
     }
   }
 
-  private HttpResponse<String> basic(String name, String password, String path)
+  private HttpResponse<String> getWithBasicAuth(String name, String password, String path)
       throws IOException, InterruptedException {
     return HTTP.send(request(name, password, path).build(), BodyHandlers.ofString());
   }
@@ -371,7 +384,7 @@ final class LdapIT {
   private HttpResponse<String> rest(String method, String path, String json)
       throws IOException, InterruptedException {
     return HTTP.send(
-        request("admin", company.program().adminPassword(), "/api/v1" + path)
+        request("admin", company.server().adminPassword(), "/api/v1" + path)
             .header("Content-Type", "application/json")
             .method(method, BodyPublishers.ofString(json))
             .build(),
@@ -379,7 +392,7 @@ final class LdapIT {
   }
 
   private HttpRequest.Builder request(String name, String password, String path) {
-    return HttpRequest.newBuilder(company.program().uri().resolve(path))
-        .header("Authorization", Programs.basic(name, password));
+    return HttpRequest.newBuilder(company.server().uri().resolve(path))
+        .header("Authorization", Programs.basicAuth(name, password));
   }
 }

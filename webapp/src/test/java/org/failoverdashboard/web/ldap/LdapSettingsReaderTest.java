@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class LdapSettingsReaderTest {
-  private final Map<String, String> given =
+  private final Map<String, String> environment =
       new HashMap<>(
           Map.of(
               "FAILOVER_LDAP_URL", "ldaps://ldap.example.com",
@@ -20,7 +20,7 @@ final class LdapSettingsReaderTest {
               "FAILOVER_LDAP_ROLES", "cn=dba,ou=groups=admin"));
 
   @Test
-  void littleIsNeeded() {
+  void minimalSettingsSuffice() {
     LdapSettings settings = read().settings().orElseThrow();
 
     assertThat(settings.issuer()).isEqualTo("ldaps://ldap.example.com:636");
@@ -29,9 +29,9 @@ final class LdapSettingsReaderTest {
   }
 
   @Test
-  void withStartTlsAnAddressElsewhereNeedNotBeEncryptedFromTheBeginning() {
-    given.put("FAILOVER_LDAP_URL", "ldap://ldap.example.com");
-    given.put("FAILOVER_LDAP_STARTTLS", "true");
+  void startTlsAllowsPlainRemoteUrl() {
+    environment.put("FAILOVER_LDAP_URL", "ldap://ldap.example.com");
+    environment.put("FAILOVER_LDAP_STARTTLS", "true");
 
     LdapSettings settings = read().settings().orElseThrow();
 
@@ -40,9 +40,9 @@ final class LdapSettingsReaderTest {
   }
 
   @Test
-  void aDirectoryMayHaveSeveralServersAndGroupsAnySpelling() {
-    given.put("FAILOVER_LDAP_URL", "ldaps://one.example.com, ldaps://two.example.com:1636");
-    given.put("FAILOVER_LDAP_ROLES", "CN=DBA, OU=Groups=admin; On-Call=operator");
+  void acceptsSeveralServersAndAnyGroupSpelling() {
+    environment.put("FAILOVER_LDAP_URL", "ldaps://one.example.com, ldaps://two.example.com:1636");
+    environment.put("FAILOVER_LDAP_ROLES", "CN=DBA, OU=Groups=admin; On-Call=operator");
 
     LdapSettings settings = read().settings().orElseThrow();
 
@@ -54,7 +54,7 @@ final class LdapSettingsReaderTest {
 
   @Test
   void nothingIsConfiguredWithoutAnAddress() {
-    given.remove("FAILOVER_LDAP_URL");
+    environment.remove("FAILOVER_LDAP_URL");
 
     assertThat(read().settings()).isEmpty();
     assertThat(read().wrong()).isEmpty();
@@ -79,17 +79,17 @@ final class LdapSettingsReaderTest {
         "FAILOVER_LDAP_SESSION|1h|FAILOVER_LDAP_SESSION must be a duration from PT5M to PT12H, but is \"1h\"",
         "FAILOVER_LDAP_LABEL|A B|FAILOVER_LDAP_LABEL \"A B\" must be",
       })
-  void anInvalidSettingIsReportedWithAdvice(String name, String value, String told) {
-    given.remove(name);
+  void anInvalidSettingIsReportedWithAdvice(String name, String value, String advice) {
+    environment.remove(name);
     if (value != null) {
-      given.put(name, value);
+      environment.put(name, value);
     }
 
     assertThat(read().settings()).isEmpty();
-    assertThat(read().wrong()).singleElement().asString().contains(told);
+    assertThat(read().wrong()).singleElement().asString().contains(advice);
   }
 
   private LdapSettingsReader.Read read() {
-    return LdapSettingsReader.read(name -> Optional.ofNullable(given.get(name)));
+    return LdapSettingsReader.read(name -> Optional.ofNullable(environment.get(name)));
   }
 }

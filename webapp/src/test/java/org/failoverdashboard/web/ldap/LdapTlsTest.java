@@ -28,83 +28,88 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class LdapTlsTest {
   private CertificateAuthority authority;
-  private CertificateAuthority another;
+  private CertificateAuthority otherAuthority;
 
   @BeforeAll
-  void found(@TempDir Path directory) {
+  void createAuthorities(@TempDir Path directory) {
     authority = CertificateAuthority.in(directory.resolve("authority"));
-    another = CertificateAuthority.in(directory.resolve("another"));
+    otherAuthority = CertificateAuthority.in(directory.resolve("another"));
   }
 
   @ParameterizedTest
   @EnumSource(value = LdapTlsMode.class, mode = Mode.EXCLUDE, names = "NONE")
-  void whoeverShowsARightCertificateIsAsked(LdapTlsMode ldapTlsMode) throws Exception {
+  void acceptsServerWithValidCertificate(LdapTlsMode ldapTlsMode) throws Exception {
     try (CompanyDirectory company =
         CompanyDirectory.start(authority.sign("right-" + ldapTlsMode, "dns:localhost"))) {
       LdapDirectory directory = directory(company.settings(ldapTlsMode), authority);
 
-      assertThat(directory.byPassword("lena", CompanyDirectory.PASSWORD)).isPresent();
-      assertThat(directory.byPassword("lena", "wrong")).isEmpty();
+      assertThat(directory.authenticate("lena", CompanyDirectory.PASSWORD)).isPresent();
+      assertThat(directory.authenticate("lena", "wrong")).isEmpty();
     }
   }
 
   @ParameterizedTest
   @EnumSource(value = LdapTlsMode.class, mode = Mode.EXCLUDE, names = "NONE")
-  void aCertificateOfAnotherHostIsNone(LdapTlsMode ldapTlsMode) {
+  void rejectsCertificateOfAnotherHost(LdapTlsMode ldapTlsMode) {
     try (CompanyDirectory company =
         CompanyDirectory.start(authority.sign("other-" + ldapTlsMode, "dns:ldap.example.com"))) {
-      refused(company, ldapTlsMode, authority, "localhost");
+      assertRejected(company, ldapTlsMode, authority, "localhost");
     }
   }
 
   @ParameterizedTest
   @EnumSource(value = LdapTlsMode.class, mode = Mode.EXCLUDE, names = "NONE")
-  void aCertificateByAnotherAuthorityIsNone(LdapTlsMode ldapTlsMode) {
+  void rejectsCertificateFromAnotherAuthority(LdapTlsMode ldapTlsMode) {
     try (CompanyDirectory company =
         CompanyDirectory.start(authority.sign("foreign-" + ldapTlsMode, "dns:localhost"))) {
       // The LDAP SDK reports either text, depending on which of its threads runs the handshake.
-      refused(company, ldapTlsMode, another, "PKIX path|peer not authenticated");
+      assertRejected(company, ldapTlsMode, otherAuthority, "PKIX path|peer not authenticated");
     }
   }
 
   @Test
-  void aDirectoryThatRefusesStartTlsIsToldNothing() {
+  void sendsNothingWhenStartTlsIsRefused() {
     try (CompanyDirectory company = CompanyDirectory.start()) {
-      refused(company, LdapTlsMode.START_TLS, authority, "");
+      assertRejected(company, LdapTlsMode.START_TLS, authority, "");
     }
   }
 
   /** Its machine takes connections, and its program says nothing. */
   @ParameterizedTest
   @EnumSource(value = LdapTlsMode.class, mode = Mode.EXCLUDE, names = "NONE")
-  void aServerThatIsStoppedInItsTracksIsLeftForTheNext(LdapTlsMode ldapTlsMode) throws Exception {
-    try (ServerSocket stopped = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+  void skipsHungServerForTheNext(LdapTlsMode ldapTlsMode) throws Exception {
+    try (ServerSocket hungServer = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         CompanyDirectory company =
             CompanyDirectory.start(authority.sign("next-" + ldapTlsMode, "dns:localhost"))) {
-      HostPort first = new HostPort("localhost", stopped.getLocalPort());
+      HostPort first = new HostPort("localhost", hungServer.getLocalPort());
       LdapDirectory directory =
           directory(
               company.settings(first, ldapTlsMode, CompanyDirectory.LOOKUP_PASSWORD), authority);
 
       assertTimeoutPreemptively(
           Duration.ofSeconds(5),
-          () -> assertThat(directory.byPassword("lena", CompanyDirectory.PASSWORD)).isPresent());
+          () -> assertThat(directory.authenticate("lena", CompanyDirectory.PASSWORD)).isPresent());
     }
   }
 
-  private static void refused(
-      CompanyDirectory company, LdapTlsMode ldapTlsMode, CertificateAuthority trusted, String why) {
+  private static void assertRejected(
+      CompanyDirectory company,
+      LdapTlsMode ldapTlsMode,
+      CertificateAuthority trustedAuthority,
+      String reason) {
     assertThatThrownBy(() ->
-            directory(company.settings(ldapTlsMode), trusted)
-                .byPassword("lena", CompanyDirectory.PASSWORD))
+            directory(company.settings(ldapTlsMode), trustedAuthority)
+                .authenticate("lena", CompanyDirectory.PASSWORD))
         .isInstanceOf(LDAPException.class)
-        .hasMessageFindingMatch(why);
-    assertThat(company.asked()).isEmpty();
+        .hasMessageFindingMatch(reason);
+    assertThat(company.drainRequests()).isEmpty();
   }
 
-  private static LdapDirectory directory(LdapSettings settings, CertificateAuthority trusted)
-      throws IOException {
+  private static LdapDirectory directory(
+      LdapSettings settings, CertificateAuthority trustedAuthority) throws IOException {
     return new LdapDirectory(
-        settings, TlsSocketFactories.of(Optional.of(trusted.file().toString())), new SystemTime());
+        settings,
+        TlsSocketFactories.of(Optional.of(trustedAuthority.file().toString())),
+        new SystemTime());
   }
 }

@@ -25,7 +25,7 @@ import org.failoverdashboard.embedded.ProcessUser;
  */
 final class OpenLdap implements AutoCloseable {
   private static final String SLAPD = "/usr/sbin/slapd";
-  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
   private static final Path DOCUMENT = Path.of("../docs/operations/authentication.md");
 
   private static final String CONFIGURATION =
@@ -53,12 +53,12 @@ final class OpenLdap implements AutoCloseable {
 
   private final ChildProcess process;
   private final int port;
-  private final Path authority;
+  private final Path caFile;
 
-  private OpenLdap(ChildProcess process, int port, Path authority) {
+  private OpenLdap(ChildProcess process, int port, Path caFile) {
     this.process = process;
     this.port = port;
-    this.authority = authority;
+    this.caFile = caFile;
   }
 
   /**
@@ -66,19 +66,19 @@ final class OpenLdap implements AutoCloseable {
    */
   static OpenLdap start(Path directory, String ldif) throws IOException, InterruptedException {
     CertificateAuthority authority = CertificateAuthority.in(directory.resolve("authority"));
-    ServerCertificate shown = authority.sign("openldap", "dns:localhost");
+    ServerCertificate certificate = authority.sign("openldap", "dns:localhost");
     Path configuration =
         Files.writeString(
             directory.resolve("slapd.conf"),
             CONFIGURATION.formatted(
                 Files.createDirectory(directory.resolve("entries")),
                 authority.file(),
-                shown.certificates(),
+                certificate.certificates(),
                 directory.resolve("openldap.key")));
     // GnuTLS wants what Java leaves out of a key.
-    run("openssl", "ec", "-in", shown.key().toString(), "-out", directory + "/openldap.key");
-    Path entries = Files.writeString(directory.resolve("entries.ldif"), ldif);
-    run("/usr/sbin/slapadd", "-q", "-f", configuration.toString(), "-l", entries.toString());
+    run("openssl", "ec", "-in", certificate.key().toString(), "-out", directory + "/openldap.key");
+    Path entriesFile = Files.writeString(directory.resolve("entries.ldif"), ldif);
+    run("/usr/sbin/slapadd", "-q", "-f", configuration.toString(), "-l", entriesFile.toString());
     int port = PortAllocator.shared().next();
     ChildProcess process =
         ChildProcess.start(
@@ -94,22 +94,22 @@ final class OpenLdap implements AutoCloseable {
             Map.of(),
             directory,
             directory.resolve("slapd.log"));
-    OpenLdap started = new OpenLdap(process, port, authority.file());
-    started.awaitReady(new SystemTime());
-    return started;
+    OpenLdap server = new OpenLdap(process, port, authority.file());
+    server.awaitReady(new SystemTime());
+    return server;
   }
 
   private static void run(String... command) throws IOException, InterruptedException {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (process.waitFor() != 0) {
-      throw new IOException(command[0] + ": " + said);
+      throw new IOException(command[0] + ": " + output);
     }
   }
 
   private void awaitReady(Time time) throws InterruptedException {
-    long limit = time.nanoTime() + LIMIT.toNanos();
-    while (!answers()) {
+    long limit = time.nanoTime() + START_TIMEOUT.toNanos();
+    while (!isListening()) {
       if (!process.isAlive() || time.nanoTime() - limit > 0) {
         throw new AssertionError("OpenLDAP does not answer:\n" + process.logTail());
       }
@@ -117,10 +117,10 @@ final class OpenLdap implements AutoCloseable {
     }
   }
 
-  private boolean answers() {
+  private boolean isListening() {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       return socket.isConnected();
-    } catch (IOException notYet) {
+    } catch (IOException notReady) {
       return false;
     }
   }
@@ -129,14 +129,14 @@ final class OpenLdap implements AutoCloseable {
    * What docs/operations/authentication.md shows for OpenLDAP, word for word, but for the address.
    */
   Map<String, String> environment() throws IOException {
-    Map<String, String> environment = shown("**OpenLDAP**");
+    Map<String, String> environment = documentedSettings("**OpenLDAP**");
     environment.put("FAILOVER_LDAP_URL", "ldaps://localhost:" + port);
-    environment.put("FAILOVER_LDAP_CA_FILE", authority.toString());
+    environment.put("FAILOVER_LDAP_CA_FILE", caFile.toString());
     return environment;
   }
 
   /** The first settings that docs/operations/authentication.md shows after that. */
-  static Map<String, String> shown(String after) throws IOException {
+  static Map<String, String> documentedSettings(String after) throws IOException {
     String document = Files.readString(DOCUMENT);
     return document
         .substring(document.indexOf(after))

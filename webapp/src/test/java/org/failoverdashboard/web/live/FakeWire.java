@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 /** A browser that takes messages at once, or when the test says so. */
 final class FakeWire implements Wire {
   private final boolean slow;
-  final List<String> sent = new ArrayList<>();
-  private @Nullable Consumer<@Nullable Throwable> underWay;
-  private @Nullable Supplier<@Nullable WebSocketFrame> awaitsTurn;
-  private boolean inLine;
-  int closedWith;
+  final List<String> sentMessages = new ArrayList<>();
+  private @Nullable Consumer<@Nullable Throwable> pendingCallback;
+  private @Nullable Supplier<@Nullable WebSocketFrame> queuedSupplier;
+  private boolean queued;
+  int closeCode;
 
   private FakeWire(boolean slow) {
     this.slow = slow;
@@ -29,63 +29,64 @@ final class FakeWire implements Wire {
   }
 
   @Override
-  public void send(Supplier<@Nullable WebSocketFrame> next, Consumer<@Nullable Throwable> done) {
-    if (underWay != null) {
+  public void send(
+      Supplier<@Nullable WebSocketFrame> next, Consumer<@Nullable Throwable> callback) {
+    if (pendingCallback != null) {
       throw new IllegalStateException("two sends at once");
     }
-    if (inLine) {
-      awaitsTurn = next;
-      underWay = done;
+    if (queued) {
+      queuedSupplier = next;
+      pendingCallback = callback;
       return;
     }
-    take(next);
+    sendNext(next);
     if (slow) {
-      underWay = done;
+      pendingCallback = callback;
     } else {
-      done.accept(null);
+      callback.accept(null);
     }
   }
 
-  /** Others are sent to first, until {@link #itsTurn}. */
-  void standInLine() {
-    inLine = true;
+  /** Others are sent to first, until {@link #runQueuedSend}. */
+  void startQueuing() {
+    queued = true;
   }
 
   /** Takes what there is for it now, at once. */
-  void itsTurn() {
-    Supplier<@Nullable WebSocketFrame> next = awaitsTurn;
-    awaitsTurn = null;
+  void runQueuedSend() {
+    Supplier<@Nullable WebSocketFrame> next = queuedSupplier;
+    queuedSupplier = null;
     if (next != null) {
-      take(next);
-      done(null);
+      sendNext(next);
+      completeSend(null);
     }
   }
 
-  private void take(Supplier<@Nullable WebSocketFrame> next) {
+  private void sendNext(Supplier<@Nullable WebSocketFrame> next) {
     WebSocketFrame frame = next.get();
     if (frame != null) {
-      sent.add(frame.text());
+      sentMessages.add(frame.text());
     }
   }
 
   /** The send under way has ended. */
-  void done(@Nullable Throwable failure) {
-    Consumer<@Nullable Throwable> done = underWay;
-    underWay = null;
-    if (done != null) {
-      done.accept(failure);
+  void completeSend(@Nullable Throwable failure) {
+    Consumer<@Nullable Throwable> callback = pendingCallback;
+    pendingCallback = null;
+    if (callback != null) {
+      callback.accept(failure);
     }
   }
 
   /** Takes everything that waits. */
   void catchUp() {
-    while (underWay != null) {
-      done(null);
+    while (pendingCallback != null) {
+      completeSend(null);
     }
   }
 
   @Override
   public void close(int code, String reason) {
-    closedWith = code;
+    closeCode = code;
   }
 }

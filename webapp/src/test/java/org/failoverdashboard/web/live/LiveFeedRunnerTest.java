@@ -1,7 +1,7 @@
 package org.failoverdashboard.web.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.failoverdashboard.web.Clusters.orders;
+import static org.failoverdashboard.web.Clusters.ordersCluster;
 import static org.failoverdashboard.web.Clusters.primary;
 
 import java.util.List;
@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 
 class LiveFeedRunnerTest implements BrowserChannel.Listener {
   private final ManualTime time = new ManualTime();
-  private int feeds;
-  private int built;
+  private int feedCount;
+  private int buildCount;
   private final LiveFeedRunner runner =
       new LiveFeedRunner(this::newFeed, this::currentState, _ -> {});
 
@@ -25,8 +25,8 @@ class LiveFeedRunnerTest implements BrowserChannel.Listener {
   void buildsNoChangeBeforeTheFirstBrowser() {
     offerView(2);
 
-    assertThat(built).isZero();
-    assertThat(feeds).isZero();
+    assertThat(buildCount).isZero();
+    assertThat(feedCount).isZero();
   }
 
   @Test
@@ -37,9 +37,9 @@ class LiveFeedRunnerTest implements BrowserChannel.Listener {
     offerView(2);
     runner.step();
 
-    assertThat(browser.sent).hasSize(2);
-    assertThat(browser.sent.getFirst()).contains("\"snapshot\"");
-    assertThat(browser.sent.getLast()).contains("\"term\":2", "\"findings\":7");
+    assertThat(browser.sentMessages).hasSize(2);
+    assertThat(browser.sentMessages.getFirst()).contains("\"snapshot\"");
+    assertThat(browser.sentMessages.getLast()).contains("\"term\":2", "\"findings\":7");
   }
 
   @Test
@@ -50,21 +50,21 @@ class LiveFeedRunnerTest implements BrowserChannel.Listener {
   @Test
   void stopsAfterTheLastBrowserLeftAndRestartsWithASnapshot() throws InterruptedException {
     assertThat(reconnectAfter(40)).contains("\"snapshot\"", "epoch2");
-    assertThat(built).isZero();
+    assertThat(buildCount).isZero();
   }
 
   private String reconnectAfter(int seconds) throws InterruptedException {
     BrowserChannel channel = join(FakeWire.fast(), null);
-    tick(100);
+    advanceSeconds(100);
     runner.offer(() -> new Change.Left(channel));
-    tick(seconds);
+    advanceSeconds(seconds);
     offerView(2);
     FakeWire browser = FakeWire.fast();
     join(browser, new Change.Seen("epoch1", 1));
-    return String.join("", browser.sent);
+    return String.join("", browser.sentMessages);
   }
 
-  private void tick(int seconds) throws InterruptedException {
+  private void advanceSeconds(int seconds) throws InterruptedException {
     for (int i = 0; i < seconds; i++) {
       runner.offer(() -> new Change.Tick(List.of()));
     }
@@ -82,13 +82,13 @@ class LiveFeedRunnerTest implements BrowserChannel.Listener {
 
   private void offerView(long term) {
     runner.offer(() -> {
-      built++;
+      buildCount++;
       return new Change.ViewChanged(view(term));
     });
   }
 
   private UpdateThrottle.Due view(long term) {
-    return new UpdateThrottle.Due(orders(term, primary()), time.now(), time.nanoTime());
+    return new UpdateThrottle.Due(ordersCluster(term, primary()), time.now(), time.nanoTime());
   }
 
   private List<Change> currentState() {
@@ -97,12 +97,13 @@ class LiveFeedRunnerTest implements BrowserChannel.Listener {
   }
 
   private LiveFeed newFeed() {
-    feeds++;
-    DashboardState empty =
+    feedCount++;
+    DashboardState emptyState =
         new DashboardState(
             "here", List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(),
             List.of());
-    return new LiveFeed("epoch" + feeds, _ -> empty, new JsonMapperProducer().mapper(), time);
+    return new LiveFeed(
+        "epoch" + feedCount, _ -> emptyState, new JsonMapperProducer().mapper(), time);
   }
 
   @Override

@@ -1,7 +1,7 @@
 package org.failoverdashboard.web.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.failoverdashboard.web.Clusters.orders;
+import static org.failoverdashboard.web.Clusters.ordersCluster;
 import static org.failoverdashboard.web.Clusters.primary;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -38,14 +38,14 @@ class LiveFeedTest {
 
   private final ObjectMapper json = new JsonMapperProducer().mapper();
   private final ManualTime time = new ManualTime();
-  private int pictures;
-  private Duration pictureTakes = Duration.ZERO;
+  private int snapshotCount;
+  private Duration snapshotDuration = Duration.ZERO;
   private final LiveFeed feed =
       new LiveFeed(
           "epoch",
           visibleClusters -> {
-            pictures++;
-            time.pass(pictureTakes);
+            snapshotCount++;
+            time.pass(snapshotDuration);
             return new DashboardState(
                 "here", List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(),
                 List.of());
@@ -55,277 +55,280 @@ class LiveFeedTest {
 
   /** Whoever is told of the cluster later is told it too. */
   @Test
-  void readinessIsToldWithTheCluster() {
+  void readinessIsPushedWithTheCluster() {
     FakeWire browser = join(null);
     ClusterStatus.Ready readiness = new ClusterStatus.Ready(false, true, false, 2, 0);
 
-    feed.accept(new Change.ReadinessMoved(now(orders(1, primary())), readiness));
+    feed.accept(new Change.ReadinessMoved(dueNow(ordersCluster(1, primary())), readiness));
     feed.flush();
-    change(2);
+    publishTerm(2);
 
-    assertThat(read(browser, 1).at("/cluster/readiness/findings").asInt()).isEqualTo(2);
-    assertThat(read(browser, 2).at("/cluster/readiness/needs_somebody").asBoolean()).isTrue();
+    assertThat(messageAt(browser, 1).at("/cluster/readiness/findings").asInt()).isEqualTo(2);
+    assertThat(messageAt(browser, 2).at("/cluster/readiness/needs_somebody").asBoolean()).isTrue();
   }
 
   /**
    * Who tells of readiness has looked at the cluster a moment before, and others tell of it too.
    */
   @Test
-  void readinessNeverBringsBackAViewThatIsOutOfDate() {
+  void readinessNeverRestoresAStaleView() {
     FakeWire browser = join(null);
-    UpdateThrottle.Due looked = now(orders(1, primary()));
+    UpdateThrottle.Due staleView = dueNow(ordersCluster(1, primary()));
     time.pass(Duration.ofMillis(1));
-    change(2);
+    publishTerm(2);
     time.pass(Duration.ofMillis(1));
 
     feed.accept(
-        new Change.ReadinessMoved(looked, new ClusterStatus.Ready(false, true, false, 2, 0)));
+        new Change.ReadinessMoved(staleView, new ClusterStatus.Ready(false, true, false, 2, 0)));
     feed.flush();
 
-    assertThat(read(browser, 2).at("/cluster/readiness/findings").asInt()).isEqualTo(2);
-    assertThat(read(browser, 2).at("/cluster/term").asLong()).isEqualTo(2);
+    assertThat(messageAt(browser, 2).at("/cluster/readiness/findings").asInt()).isEqualTo(2);
+    assertThat(messageAt(browser, 2).at("/cluster/term").asLong()).isEqualTo(2);
   }
 
   /** The wall clock may have been set since. */
   @Test
-  void aViewIsToldWithTheMomentThatTheHistoryKeeps() {
+  void pushedViewCarriesTheHistoryTimestamp() {
     FakeWire browser = join(null);
-    Instant at = time.now().minusSeconds(7);
+    Instant timestamp = time.now().minusSeconds(7);
 
     feed.accept(
-        new Change.ViewChanged(new UpdateThrottle.Due(orders(1, primary()), at, time.nanoTime())));
+        new Change.ViewChanged(
+            new UpdateThrottle.Due(ordersCluster(1, primary()), timestamp, time.nanoTime())));
     feed.flush();
 
-    assertThat(Instant.parse(read(browser, 1).get("at").asText())).isEqualTo(at);
+    assertThat(Instant.parse(messageAt(browser, 1).get("at").asText())).isEqualTo(timestamp);
   }
 
   @Test
-  void aSnapshotIsOfTheMomentInWhichItWasBegun() {
-    Instant begun = time.now();
-    pictureTakes = Duration.ofMillis(5);
+  void snapshotCarriesItsStartTime() {
+    Instant startedAt = time.now();
+    snapshotDuration = Duration.ofMillis(5);
 
-    assertThat(Instant.parse(read(join(null), 0).get("at").asText())).isEqualTo(begun);
+    assertThat(Instant.parse(messageAt(join(null), 0).get("at").asText())).isEqualTo(startedAt);
   }
 
   @Test
   void aNewBrowserGetsASnapshotThenNumberedChanges() {
     FakeWire browser = join(null);
 
-    change(1);
-    happen(7);
+    publishTerm(1);
+    publishEvent(7);
 
-    assertThat(types(browser)).containsExactly("snapshot", "cluster", "event");
-    assertThat(read(browser, 1).get("seq").asLong()).isEqualTo(1);
-    assertThat(read(browser, 1).at("/cluster/nodes/0/name").asText()).isEqualTo("orders-1");
-    assertThat(read(browser, 1).at("/cluster/nodes/0/position").asText()).isEqualTo("0/000003E8");
+    assertThat(messageTypes(browser)).containsExactly("snapshot", "cluster", "event");
+    assertThat(messageAt(browser, 1).get("seq").asLong()).isEqualTo(1);
+    assertThat(messageAt(browser, 1).at("/cluster/nodes/0/name").asText()).isEqualTo("orders-1");
+    assertThat(messageAt(browser, 1).at("/cluster/nodes/0/position").asText())
+        .isEqualTo("0/000003E8");
   }
 
   @Test
-  void aReturningBrowserGetsWhatItMissedAndOfEachClusterTheNewest() {
-    change(1);
-    happen(7);
-    change(2);
-    change(3);
+  void reconnectingBrowserGetsMissedChangesWithNewestClusterStates() {
+    publishTerm(1);
+    publishEvent(7);
+    publishTerm(2);
+    publishTerm(3);
 
     FakeWire browser = join(new Change.Seen("epoch", 1));
 
-    assertThat(browser.sent).hasSize(1);
-    assertThat(types(browser)).containsExactly("resumed", "event", "cluster");
-    assertThat(read(browser, 2).at("/cluster/term").asLong()).isEqualTo(3);
+    assertThat(browser.sentMessages).hasSize(1);
+    assertThat(messageTypes(browser)).containsExactly("resumed", "event", "cluster");
+    assertThat(messageAt(browser, 2).at("/cluster/term").asLong()).isEqualTo(3);
   }
 
   @Test
-  void whoIsCutOffWhileItIsToldWhatItMissedIsToldTheRestOfIt() {
-    change(1);
-    happen(7);
+  void interruptedCatchUpResumesWithTheRest() {
+    publishTerm(1);
+    publishEvent(7);
 
     FakeWire browser = join(new Change.Seen("epoch", 1));
 
-    assertThat(read(browser, 0).get("seq").asLong()).isEqualTo(1);
+    assertThat(messageAt(browser, 0).get("seq").asLong()).isEqualTo(1);
   }
 
   @Test
-  void whoWasAwayWhenTheInventoryChangedGetsASnapshotWhateverItSaw() {
+  void reconnectAfterInventoryChangeAlwaysGetsASnapshot() {
     feed.accept(new Change.InventoryMoved());
-    happen(7);
+    publishEvent(7);
 
     FakeWire browser = join(new Change.Seen("epoch", 2));
 
-    assertThat(types(browser)).containsExactly("snapshot");
-    assertThat(read(browser, 0).get("epoch").asText()).isEqualTo("epoch.1");
-    assertThat(types(join(new Change.Seen("epoch.1", 2)))).containsExactly("resumed");
+    assertThat(messageTypes(browser)).containsExactly("snapshot");
+    assertThat(messageAt(browser, 0).get("epoch").asText()).isEqualTo("epoch.1");
+    assertThat(messageTypes(join(new Change.Seen("epoch.1", 2)))).containsExactly("resumed");
   }
 
   @Test
   void aBrowserFromAnotherRunGetsASnapshot() {
-    change(1);
+    publishTerm(1);
 
-    assertThat(types(join(new Change.Seen("another epoch", 1)))).containsExactly("snapshot");
-    assertThat(types(join(new Change.Seen("epoch", 99)))).containsExactly("snapshot");
+    assertThat(messageTypes(join(new Change.Seen("another epoch", 1)))).containsExactly("snapshot");
+    assertThat(messageTypes(join(new Change.Seen("epoch", 99)))).containsExactly("snapshot");
   }
 
   @Test
   void aBrowserThatMissedTooMuchGetsASnapshot() {
     for (int i = 0; i < 5_000; i++) {
-      feed.accept(sight("cluster-" + i, Diagnosis.Kind.DEGRADED));
+      feed.accept(instanceViewChange("cluster-" + i, Diagnosis.Kind.DEGRADED));
     }
     feed.flush();
 
-    assertThat(types(join(new Change.Seen("epoch", 10)))).containsExactly("snapshot");
-    assertThat(types(join(new Change.Seen("epoch", 4_999)))).containsExactly("resumed", "sees");
+    assertThat(messageTypes(join(new Change.Seen("epoch", 10)))).containsExactly("snapshot");
+    assertThat(messageTypes(join(new Change.Seen("epoch", 4_999))))
+        .containsExactly("resumed", "sees");
   }
 
   @Test
-  void aBrowserThatMissedManyEventsGetsTheNewestThatAPageShows() {
+  void browserThatMissedManyEventsGetsOnlyTheNewest() {
     for (int i = 0; i < 100; i++) {
-      happen(i);
+      publishEvent(i);
     }
 
     FakeWire browser = join(new Change.Seen("epoch", 1));
 
-    assertThat(types(browser)).hasSize(61).startsWith("resumed", "event");
-    assertThat(read(browser, 1).get("seq").asLong()).isEqualTo(41);
-    assertThat(read(browser, 60).get("seq").asLong()).isEqualTo(100);
+    assertThat(messageTypes(browser)).hasSize(61).startsWith("resumed", "event");
+    assertThat(messageAt(browser, 1).get("seq").asLong()).isEqualTo(41);
+    assertThat(messageAt(browser, 60).get("seq").asLong()).isEqualTo(100);
   }
 
   @Test
-  void aSnapshotIsWrittenOnceForAllWhoComeBetweenTwoChanges() {
+  void snapshotIsSerializedOnceBetweenChanges() {
     join(null);
     join(null);
 
-    assertThat(pictures).isEqualTo(1);
+    assertThat(snapshotCount).isEqualTo(1);
   }
 
   @Test
-  void aChangedInventoryIsToldByASnapshotToAll() {
+  void inventoryChangeSendsSnapshotToAll() {
     FakeWire browser = join(null);
 
     feed.accept(new Change.InventoryMoved());
     feed.flush();
 
-    assertThat(types(browser)).containsExactly("snapshot", "snapshot");
-    assertThat(read(browser, 1).get("seq").asLong()).isEqualTo(1);
+    assertThat(messageTypes(browser)).containsExactly("snapshot", "snapshot");
+    assertThat(messageAt(browser, 1).get("seq").asLong()).isEqualTo(1);
   }
 
   @Test
-  void everySecondSaysThatTheConnectionIsAliveOrWhatIsDegraded() {
+  void sendsHeartbeatOrDegradedStatusEverySecond() {
     FakeWire browser = join(null);
 
     tick();
     feed.accept(new Change.Tick(List.of(new Degraded("redis", "gone"))));
     feed.flush();
 
-    assertThat(types(browser)).containsExactly("snapshot", "pulse", "degraded");
+    assertThat(messageTypes(browser)).containsExactly("snapshot", "pulse", "degraded");
   }
 
   @Test
-  void whoWasToldSomethingWithinTheSecondNeedsNoPulse() {
+  void skipsHeartbeatAfterRecentMessage() {
     FakeWire browser = join(null);
-    change(1);
+    publishTerm(1);
     time.pass(Duration.ofMillis(500));
 
     tick();
 
-    assertThat(types(browser)).containsExactly("snapshot", "cluster");
+    assertThat(messageTypes(browser)).containsExactly("snapshot", "cluster");
   }
 
   @Test
-  void whatChangesTogetherGoesInOneFrame() {
+  void simultaneousChangesShareOneFrame() {
     FakeWire browser = join(null);
 
-    feed.accept(new Change.ViewChanged(now(orders(1, primary()))));
+    feed.accept(new Change.ViewChanged(dueNow(ordersCluster(1, primary()))));
     feed.accept(new Change.Happened(event(7), time.nanoTime()));
     feed.flush();
 
-    assertThat(browser.sent).hasSize(2);
-    assertThat(types(browser)).containsExactly("snapshot", "event", "cluster");
+    assertThat(browser.sentMessages).hasSize(2);
+    assertThat(messageTypes(browser)).containsExactly("snapshot", "event", "cluster");
   }
 
   @Test
-  void whoComesBetweenTwoRoundsIsToldNothingTwice() {
+  void browserJoiningBetweenFlushesGetsNoDuplicates() {
     FakeWire before = join(null);
     feed.accept(new Change.Happened(event(7), time.nanoTime()));
 
     FakeWire browser = join(null);
     feed.flush();
 
-    assertThat(types(before)).containsExactly("snapshot", "event");
-    assertThat(types(browser)).containsExactly("snapshot", "event");
-    assertThat(read(browser, 0).get("seq").asLong()).isZero();
-    assertThat(read(browser, 1).get("seq").asLong()).isEqualTo(1);
+    assertThat(messageTypes(before)).containsExactly("snapshot", "event");
+    assertThat(messageTypes(browser)).containsExactly("snapshot", "event");
+    assertThat(messageAt(browser, 0).get("seq").asLong()).isZero();
+    assertThat(messageAt(browser, 1).get("seq").asLong()).isEqualTo(1);
   }
 
   @Test
-  void whoComesWithinASecondGetsTheSameSnapshotAndWhatHappenedSince() {
+  void joinWithinASecondGetsCachedSnapshotAndLaterChanges() {
     join(null);
-    happen(7);
-    FakeWire soon = join(null);
+    publishEvent(7);
+    FakeWire earlyBrowser = join(null);
     time.pass(Duration.ofSeconds(1));
-    FakeWire late = join(null);
+    FakeWire lateBrowser = join(null);
 
-    assertThat(pictures).isEqualTo(2);
-    assertThat(types(soon)).containsExactly("snapshot", "event");
-    assertThat(types(late)).containsExactly("snapshot");
-    assertThat(read(late, 0).get("seq").asLong()).isEqualTo(1);
+    assertThat(snapshotCount).isEqualTo(2);
+    assertThat(messageTypes(earlyBrowser)).containsExactly("snapshot", "event");
+    assertThat(messageTypes(lateBrowser)).containsExactly("snapshot");
+    assertThat(messageAt(lateBrowser, 0).get("seq").asLong()).isEqualTo(1);
   }
 
   @Test
-  void aSnapshotFromBeforeTheInventoryChangedIsGivenToNobody() {
+  void inventoryChangeInvalidatesCachedSnapshot() {
     join(null);
     feed.accept(new Change.InventoryMoved());
     feed.flush();
 
     FakeWire browser = join(null);
 
-    assertThat(pictures).isEqualTo(2);
-    assertThat(read(browser, 0).get("seq").asLong()).isEqualTo(1);
+    assertThat(snapshotCount).isEqualTo(2);
+    assertThat(messageAt(browser, 0).get("seq").asLong()).isEqualTo(1);
   }
 
   @Test
-  void whereOnlyNumbersChangedOnlyNumbersAreTold() {
+  void metricOnlyChangePushesOnlyMetrics() {
     FakeWire browser = join(null);
-    change(1);
+    publishTerm(1);
 
     time.pass(Duration.ofSeconds(1));
-    feed.accept(new Change.ViewChanged(now(orders(1, at(2_000)))));
+    feed.accept(new Change.ViewChanged(dueNow(ordersCluster(1, primaryAt(2_000)))));
     feed.flush();
 
-    assertThat(types(browser)).containsExactly("snapshot", "cluster", "numbers");
-    assertThat(read(browser, 2).get("seq").asLong()).isEqualTo(1);
-    assertThat(read(browser, 2).at("/nodes/0/position").asText()).isEqualTo("0/000007D0");
-    assertThat(read(browser, 2).at("/nodes/0").has("lag_bytes")).isFalse();
+    assertThat(messageTypes(browser)).containsExactly("snapshot", "cluster", "numbers");
+    assertThat(messageAt(browser, 2).get("seq").asLong()).isEqualTo(1);
+    assertThat(messageAt(browser, 2).at("/nodes/0/position").asText()).isEqualTo("0/000007D0");
+    assertThat(messageAt(browser, 2).at("/nodes/0").has("lag_bytes")).isFalse();
   }
 
   @Test
-  void numbersThatNobodyHearsAreNotWaitedFor() {
-    change(1);
+  void metricsWithoutBrowsersScheduleNoFlush() {
+    publishTerm(1);
     time.pass(Duration.ofSeconds(1));
-    feed.accept(new Change.ViewChanged(now(orders(1, at(2_000)))));
+    feed.accept(new Change.ViewChanged(dueNow(ordersCluster(1, primaryAt(2_000)))));
     feed.flush();
     assertThat(feed.nextFlush()).isEmpty();
 
     FakeWire browser = join(null);
     time.pass(Duration.ofSeconds(1));
-    feed.accept(new Change.ViewChanged(now(orders(1, at(3_000)))));
+    feed.accept(new Change.ViewChanged(dueNow(ordersCluster(1, primaryAt(3_000)))));
     feed.flush();
 
-    assertThat(types(browser)).containsExactly("snapshot", "numbers");
+    assertThat(messageTypes(browser)).containsExactly("snapshot", "numbers");
   }
 
   @Test
-  void saysWhenTheChangeBecameKnownHoweverLateItIsWritten() {
+  void messageCarriesChangeTimeNotSendTime() {
     FakeWire browser = join(null);
-    feed.accept(new Change.ViewChanged(now(orders(1, primary()))));
-    String known = time.now().toString();
+    feed.accept(new Change.ViewChanged(dueNow(ordersCluster(1, primary()))));
+    String changedAt = time.now().toString();
     time.pass(Duration.ofMillis(30));
 
     feed.flush();
 
-    assertThat(read(browser, 1).get("at").asText()).isEqualTo(known);
+    assertThat(messageAt(browser, 1).get("at").asText()).isEqualTo(changedAt);
   }
 
   @Test
-  void aBrowserThatReadsAgainAfterTooMuchGetsTheNewestState() {
+  void overflowedBrowserGetsNewestStateWhenItResumes() {
     FakeWire wire = FakeWire.slow();
     BrowserChannel channel =
         new BrowserChannel(
@@ -333,7 +336,7 @@ class LiveFeedTest {
     feed.accept(new Change.Joined(channel, null));
     feed.flush();
     for (int i = 0; i < 4; i++) {
-      happen(i);
+      publishEvent(i);
     }
     wire.catchUp();
 
@@ -341,55 +344,55 @@ class LiveFeedTest {
     feed.accept(new Change.ReadsAgain(channel));
     feed.flush();
 
-    assertThat(types(wire)).containsExactly("snapshot", "snapshot");
-    assertThat(read(wire, 1).get("seq").asLong()).isEqualTo(4);
+    assertThat(messageTypes(wire)).containsExactly("snapshot", "snapshot");
+    assertThat(messageAt(wire, 1).get("seq").asLong()).isEqualTo(4);
   }
 
   @Test
-  void ofAnotherObserverOnlyWhatItSeesAnewIsTold() {
+  void pushesOnlyChangedViewsOfOtherInstances() {
     FakeWire browser = join(null);
 
-    feed.accept(sight(Diagnosis.Kind.HEALTHY));
-    feed.accept(sight(Diagnosis.Kind.HEALTHY));
-    feed.accept(sight(Diagnosis.Kind.DEGRADED));
+    feed.accept(instanceViewChange(Diagnosis.Kind.HEALTHY));
+    feed.accept(instanceViewChange(Diagnosis.Kind.HEALTHY));
+    feed.accept(instanceViewChange(Diagnosis.Kind.DEGRADED));
     feed.flush();
 
-    assertThat(types(browser)).containsExactly("snapshot", "sees", "sees");
-    assertThat(read(browser, 2).at("/sees/diagnosis").asText()).isEqualTo("DEGRADED");
-    assertThat(read(browser, 2).get("observer").asText()).isEqualTo("two");
+    assertThat(messageTypes(browser)).containsExactly("snapshot", "sees", "sees");
+    assertThat(messageAt(browser, 2).at("/sees/diagnosis").asText()).isEqualTo("DEGRADED");
+    assertThat(messageAt(browser, 2).get("observer").asText()).isEqualTo("two");
   }
 
-  private Change sight(Diagnosis.Kind kind) {
-    return sight("orders", kind);
+  private Change instanceViewChange(Diagnosis.Kind kind) {
+    return instanceViewChange("orders", kind);
   }
 
-  private Change sight(String cluster, Diagnosis.Kind kind) {
+  private Change instanceViewChange(String cluster, Diagnosis.Kind kind) {
     return new Change.SightMoved(
         "two", new ObserverStatus.Sees(cluster, 1, kind, "seen", List.of()), time.nanoTime());
   }
 
   @Test
-  void whoWatchesIsToldWhenItChangesAndNotBecauseTimePasses() {
+  void instanceStatusIsPushedOnChangeNotOnAging() {
     FakeWire browser = join(null);
 
-    feed.accept(observer(true, 100));
-    feed.accept(observer(true, 1_100));
-    feed.accept(observer(false, 2_100));
+    feed.accept(instanceChange(true, 100));
+    feed.accept(instanceChange(true, 1_100));
+    feed.accept(instanceChange(false, 2_100));
     feed.flush();
 
-    assertThat(types(browser)).containsExactly("snapshot", "observers", "observers");
-    assertThat(read(browser, 2).at("/observers/0/leads").asBoolean()).isFalse();
-    assertThat(read(browser, 2).at("/observers/0/age_ms").asLong()).isEqualTo(2_100);
+    assertThat(messageTypes(browser)).containsExactly("snapshot", "observers", "observers");
+    assertThat(messageAt(browser, 2).at("/observers/0/leads").asBoolean()).isFalse();
+    assertThat(messageAt(browser, 2).at("/observers/0/age_ms").asLong()).isEqualTo(2_100);
   }
 
-  private Change observer(boolean leads, long ageMs) {
+  private Change instanceChange(boolean leader, long ageMs) {
     return new Change.ObserversMoved(
-        List.of(new ObserverStatus("two", false, leads, false, time.now(), ageMs, List.of())),
+        List.of(new ObserverStatus("two", false, leader, false, time.now(), ageMs, List.of())),
         time.nanoTime());
   }
 
   @Test
-  void whoLeftIsNotSentToAnyMore() {
+  void disconnectedBrowserReceivesNothing() {
     FakeWire wire = FakeWire.fast();
     BrowserChannel channel =
         new BrowserChannel(
@@ -398,85 +401,88 @@ class LiveFeedTest {
     feed.flush();
 
     feed.accept(new Change.Left(channel));
-    change(1);
+    publishTerm(1);
 
-    assertThat(types(wire)).containsExactly("snapshot");
-    assertThat(feed.sessions()).isZero();
+    assertThat(messageTypes(wire)).containsExactly("snapshot");
+    assertThat(feed.sessionCount()).isZero();
   }
 
   @Test
-  void aBrowserHasToShowOnceAnHourThatItIsStillSignedIn() {
+  void browserMustReauthenticateHourly() {
     FakeWire browser = join(null);
 
     time.pass(Duration.ofMinutes(61));
     tick();
 
-    assertThat(browser.closedWith).isEqualTo(1013);
-    assertThat(feed.sessions()).isZero();
+    assertThat(browser.closeCode).isEqualTo(1013);
+    assertThat(feed.sessionCount()).isZero();
   }
 
   @Test
-  void whoSeesOneClusterIsToldNothingOfAnother() {
-    FakeWire all = join(null);
-    FakeWire orders = join(ONLY_ORDERS, null);
-    FakeWire catalog = join(ONLY_CATALOG, null);
+  void clusterScopedBrowserGetsNothingOfOtherClusters() {
+    FakeWire unrestricted = join(null);
+    FakeWire ordersBrowser = join(ONLY_ORDERS, null);
+    FakeWire catalogBrowser = join(ONLY_CATALOG, null);
 
-    change(1);
-    happen(7);
+    publishTerm(1);
+    publishEvent(7);
     feed.accept(new Change.Happened(event("system"), time.nanoTime()));
     feed.flush();
 
-    assertThat(types(all)).containsExactly("snapshot", "cluster", "event", "event");
-    assertThat(types(orders)).containsExactly("snapshot", "cluster", "event");
-    assertThat(types(catalog)).containsExactly("snapshot");
-    assertThat(String.join("", catalog.sent)).doesNotContain("orders");
+    assertThat(messageTypes(unrestricted)).containsExactly("snapshot", "cluster", "event", "event");
+    assertThat(messageTypes(ordersBrowser)).containsExactly("snapshot", "cluster", "event");
+    assertThat(messageTypes(catalogBrowser)).containsExactly("snapshot");
+    assertThat(String.join("", catalogBrowser.sentMessages)).doesNotContain("orders");
   }
 
   @Test
-  void whatIsToldOfAClusterIsWrittenOnceForAllWhoSeeIt() {
-    FakeWire all = join(null);
-    FakeWire orders = join(ONLY_ORDERS, null);
+  void clusterMessageIsSerializedOnceForAllViewers() {
+    FakeWire unrestricted = join(null);
+    FakeWire ordersBrowser = join(ONLY_ORDERS, null);
 
-    change(1);
+    publishTerm(1);
 
-    assertThat(orders.sent.getLast()).isSameAs(all.sent.getLast());
+    assertThat(ordersBrowser.sentMessages.getLast()).isSameAs(unrestricted.sentMessages.getLast());
   }
 
   @Test
-  void numbersAreOfClustersThatAreSeen() {
-    FakeWire orders = join(ONLY_ORDERS, null);
-    FakeWire catalog = join(ONLY_CATALOG, null);
-    change(1);
+  void metricsCoverOnlyVisibleClusters() {
+    FakeWire ordersBrowser = join(ONLY_ORDERS, null);
+    FakeWire catalogBrowser = join(ONLY_CATALOG, null);
+    publishTerm(1);
     time.pass(Duration.ofSeconds(1));
-    feed.accept(new Change.ViewChanged(now(orders(1, at(2_000)))));
+    feed.accept(new Change.ViewChanged(dueNow(ordersCluster(1, primaryAt(2_000)))));
     time.pass(Duration.ofSeconds(2));
     feed.flush();
 
-    assertThat(types(orders)).endsWith("numbers");
-    assertThat(read(orders, orders.sent.size() - 1).at("/nodes/0/position").asText())
+    assertThat(messageTypes(ordersBrowser)).endsWith("numbers");
+    assertThat(
+            messageAt(ordersBrowser, ordersBrowser.sentMessages.size() - 1)
+                .at("/nodes/0/position")
+                .asText())
         .isEqualTo("0/000007D0");
-    assertThat(String.join("", catalog.sent)).doesNotContain("0/000007D0", "orders");
+    assertThat(String.join("", catalogBrowser.sentMessages)).doesNotContain("0/000007D0", "orders");
   }
 
   @Test
-  void whoSeesAPartHearsThatTheConnectionIsAliveWhileOtherClustersChange() {
-    FakeWire catalog = join(ONLY_CATALOG, null);
+  void scopedBrowserGetsHeartbeatsWhileOtherClustersChange() {
+    FakeWire catalogBrowser = join(ONLY_CATALOG, null);
 
-    change(1);
+    publishTerm(1);
     tick();
 
-    assertThat(types(catalog)).endsWith("pulse");
+    assertThat(messageTypes(catalogBrowser)).endsWith("pulse");
   }
 
   @Test
-  void whoSeesAnotherPartThanBeforeGetsASnapshot() {
-    change(1);
-    String told = read(join(ONLY_ORDERS, null), 0).get("epoch").asText();
-    Change.Seen seen = new Change.Seen(told, 1);
+  void changedVisibilityForcesASnapshot() {
+    publishTerm(1);
+    String epoch = messageAt(join(ONLY_ORDERS, null), 0).get("epoch").asText();
+    Change.Seen seen = new Change.Seen(epoch, 1);
 
-    assertThat(types(join(ONLY_ORDERS, seen))).containsExactly("resumed");
-    assertThat(types(join(ONLY_CATALOG, seen))).containsExactly("snapshot");
-    assertThat(types(join(seen))).containsExactly("snapshot");
+    assertThat(messageTypes(join(ONLY_ORDERS, seen))).containsExactly("resumed");
+    assertThat(messageTypes(join(ONLY_CATALOG, seen))).containsExactly("snapshot");
+    assertThat(messageTypes(join(seen))).containsExactly("snapshot");
   }
 
   private FakeWire join(Change.@Nullable Seen seen) {
@@ -493,17 +499,17 @@ class LiveFeedTest {
     return wire;
   }
 
-  private void change(long term) {
+  private void publishTerm(long term) {
     time.pass(Duration.ofSeconds(1));
-    feed.accept(new Change.ViewChanged(now(orders(term, primary()))));
+    feed.accept(new Change.ViewChanged(dueNow(ordersCluster(term, primary()))));
     feed.flush();
   }
 
-  private UpdateThrottle.Due now(ClusterView view) {
+  private UpdateThrottle.Due dueNow(ClusterView view) {
     return new UpdateThrottle.Due(view, time.now(), time.nanoTime());
   }
 
-  private void happen(long number) {
+  private void publishEvent(long number) {
     feed.accept(new Change.Happened(event(number), time.nanoTime()));
     feed.flush();
   }
@@ -533,7 +539,7 @@ class LiveFeedTest {
     feed.flush();
   }
 
-  private static NodeView at(long position) {
+  private static NodeView primaryAt(long position) {
     return Clusters.node(1, "primary", NodeState.PRIMARY, position, null, null);
   }
 
@@ -546,18 +552,18 @@ class LiveFeedTest {
     public void readsAgain(BrowserChannel channel) {}
   }
 
-  private List<String> types(FakeWire wire) {
+  private List<String> messageTypes(FakeWire wire) {
     return messages(wire).stream().map(message -> message.get("type").asText()).toList();
   }
 
-  private JsonNode read(FakeWire wire, int index) {
+  private JsonNode messageAt(FakeWire wire, int index) {
     return messages(wire).get(index);
   }
 
   /** Of all frames, in their order. */
   private List<JsonNode> messages(FakeWire wire) {
     List<JsonNode> messages = new ArrayList<>();
-    for (String text : wire.sent) {
+    for (String text : wire.sentMessages) {
       JsonNode frame = parse(text);
       if (frame.isArray()) {
         frame.forEach(messages::add);
@@ -571,8 +577,8 @@ class LiveFeedTest {
   private JsonNode parse(String text) {
     try {
       return json.readTree(text);
-    } catch (JsonProcessingException broken) {
-      throw new AssertionError(text, broken);
+    } catch (JsonProcessingException malformed) {
+      throw new AssertionError(text, malformed);
     }
   }
 }

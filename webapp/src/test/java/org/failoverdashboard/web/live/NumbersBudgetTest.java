@@ -6,39 +6,39 @@ import org.failoverdashboard.web.live.UpdateThrottle.MetricsBandwidthBudget;
 import org.junit.jupiter.api.Test;
 
 class NumbersBudgetTest {
-  private static final long MS = 1_000_000;
+  private static final long NANOS_PER_MS = 1_000_000;
 
   private final MetricsBandwidthBudget budget = new MetricsBandwidthBudget();
 
   @Test
-  void aFewBrowsersGetEveryNumberTenTimesASecond() {
-    budget.sent(0);
+  void fewBrowsersGetAllMetricsTenTimesASecond() {
+    budget.markSent(0);
 
-    assertThat(budget.allows(99 * MS)).isFalse();
-    assertThat(budget.remaining(0, 3)).isEqualTo(100 * MS);
-    assertThat(budget.most(100 * MS, 3)).isGreaterThan(1_000);
+    assertThat(budget.allows(99 * NANOS_PER_MS)).isFalse();
+    assertThat(budget.remainingNanos(0, 3)).isEqualTo(100 * NANOS_PER_MS);
+    assertThat(budget.maxNodes(100 * NANOS_PER_MS, 3)).isGreaterThan(1_000);
   }
 
   @Test
-  void aThousandGetTheNumbersOfSomeNodesAtATimeAndARoundForThemOnceASecond() {
-    budget.sent(0);
+  void thousandBrowsersGetPartialMetricsOnceASecond() {
+    budget.markSent(0);
 
-    assertThat(budget.remaining(0, 1_000)).isEqualTo(1_000 * MS);
-    assertThat(budget.most(100 * MS, 1_000)).isEqualTo(10);
-    assertThat(budget.most(1_000 * MS, 1_000)).isEqualTo(100);
+    assertThat(budget.remainingNanos(0, 1_000)).isEqualTo(1_000 * NANOS_PER_MS);
+    assertThat(budget.maxNodes(100 * NANOS_PER_MS, 1_000)).isEqualTo(10);
+    assertThat(budget.maxNodes(1_000 * NANOS_PER_MS, 1_000)).isEqualTo(100);
   }
 
   @Test
-  void whatWasNotSpentIsNotSavedForLong() {
-    budget.sent(0);
+  void unusedBudgetIsCapped() {
+    budget.markSent(0);
 
-    assertThat(budget.most(60_000 * MS, 1_000)).isEqualTo(100);
+    assertThat(budget.maxNodes(60_000 * NANOS_PER_MS, 1_000)).isEqualTo(100);
   }
 
   @Test
-  void howeverManyThereAreEachRoundHasRoomForSomething() {
-    budget.sent(0);
+  void everyRoundHasBudgetRegardlessOfBrowserCount() {
+    budget.markSent(0);
 
-    assertThat(budget.most(MS, 1_000_000)).isEqualTo(1);
+    assertThat(budget.maxNodes(NANOS_PER_MS, 1_000_000)).isEqualTo(1);
   }
 }

@@ -11,39 +11,40 @@ import org.failoverdashboard.web.live.SerializedPush.Audience;
 import org.junit.jupiter.api.Test;
 
 class PackedTest {
-  private static final String LONG = "{\"name\":\"Zürich\"," + "\"a\":1,".repeat(500) + "\"b\":2}";
+  private static final String LONG_TEXT =
+      "{\"name\":\"Zürich\"," + "\"a\":1,".repeat(500) + "\"b\":2}";
 
   @Test
-  void isTheSameTextInAFractionOfTheBytes() throws DataFormatException {
-    ByteBuffer packed = WebSocketFrame.of(message(LONG)).packed().orElseThrow();
+  void compressionShrinksAndPreservesText() throws DataFormatException {
+    ByteBuffer compressed = WebSocketFrame.of(message(LONG_TEXT)).compressed().orElseThrow();
 
-    assertThat(packed.remaining()).isLessThan(LONG.length() / 10);
-    assertThat(unpacked(packed)).isEqualTo(LONG);
+    assertThat(compressed.remaining()).isLessThan(LONG_TEXT.length() / 10);
+    assertThat(decompress(compressed)).isEqualTo(LONG_TEXT);
   }
 
   @Test
-  void eachBrowserReadsItFromItsBeginning() throws DataFormatException {
-    WebSocketFrame frame = WebSocketFrame.of(message(LONG));
-    unpacked(frame.packed().orElseThrow());
+  void eachBrowserGetsAFreshBuffer() throws DataFormatException {
+    WebSocketFrame frame = WebSocketFrame.of(message(LONG_TEXT));
+    decompress(frame.compressed().orElseThrow());
 
-    assertThat(unpacked(frame.packed().orElseThrow())).isEqualTo(LONG);
+    assertThat(decompress(frame.compressed().orElseThrow())).isEqualTo(LONG_TEXT);
   }
 
   @Test
-  void whatIsShortOrGoesToOneBrowserOnlyIsNotPacked() {
-    assertThat(WebSocketFrame.of(message("{\"type\":\"pulse\"}")).packed()).isEmpty();
-    assertThat(WebSocketFrame.forOne(List.of(message(LONG))).packed()).isEmpty();
+  void shortOrSingleRecipientFramesAreNotCompressed() {
+    assertThat(WebSocketFrame.of(message("{\"type\":\"pulse\"}")).compressed()).isEmpty();
+    assertThat(WebSocketFrame.unshared(List.of(message(LONG_TEXT))).compressed()).isEmpty();
   }
 
   private static SerializedPush message(String text) {
-    return new SerializedPush("key", 1, text, 0, Audience.EVERYBODY);
+    return new SerializedPush("key", 1, text, 0, Audience.ALL_USERS);
   }
 
-  private static String unpacked(ByteBuffer packed) throws DataFormatException {
+  private static String decompress(ByteBuffer compressed) throws DataFormatException {
     Inflater inflater = new Inflater(true);
     try {
-      inflater.setInput(packed);
-      byte[] text = new byte[LONG.length() * 2];
+      inflater.setInput(compressed);
+      byte[] text = new byte[LONG_TEXT.length() * 2];
       return new String(text, 0, inflater.inflate(text), UTF_8);
     } finally {
       inflater.end();

@@ -6,46 +6,47 @@ import org.failoverdashboard.web.live.UpdateThrottle.BatchTimer;
 import org.junit.jupiter.api.Test;
 
 class RhythmTest {
-  private static final long MS = 1_000_000;
+  private static final long NANOS_PER_MS = 1_000_000;
 
   private final BatchTimer batchTimer = new BatchTimer();
 
   @Test
-  void theFirstChangeIsOfferedAtOnce() {
-    assertThat(batchTimer.remaining(-5)).isZero();
-    assertThat(batchTimer.sentSince(-5)).isFalse();
+  void firstChangeIsSentImmediately() {
+    assertThat(batchTimer.remainingNanos(-5)).isZero();
+    assertThat(batchTimer.hasSentSince(-5)).isFalse();
   }
 
   @Test
-  void itRestsForHalfOfWhatTheOfferingTook() {
-    batchTimer.sent(0, 20 * MS);
+  void pausesForHalfTheSendDuration() {
+    batchTimer.markSent(0, 20 * NANOS_PER_MS);
 
-    assertThat(batchTimer.remaining(20 * MS)).isEqualTo(10 * MS);
-    assertThat(batchTimer.remaining(30 * MS)).isZero();
-    assertThat(batchTimer.sentSince(0)).isTrue();
-    assertThat(batchTimer.sentSince(1)).isFalse();
+    assertThat(batchTimer.remainingNanos(20 * NANOS_PER_MS)).isEqualTo(10 * NANOS_PER_MS);
+    assertThat(batchTimer.remainingNanos(30 * NANOS_PER_MS)).isZero();
+    assertThat(batchTimer.hasSentSince(0)).isTrue();
+    assertThat(batchTimer.hasSentSince(1)).isFalse();
   }
 
   @Test
-  void howeverLongTheOfferingTookItRestsNoLongerThanAMoment() {
-    batchTimer.sent(0, 5_000 * MS);
+  void pauseIsCappedAfterLongSend() {
+    batchTimer.markSent(0, 5_000 * NANOS_PER_MS);
 
-    assertThat(batchTimer.remaining(5_000 * MS)).isLessThanOrEqualTo(100 * MS);
+    assertThat(batchTimer.remainingNanos(5_000 * NANOS_PER_MS))
+        .isLessThanOrEqualTo(100 * NANOS_PER_MS);
   }
 
   @Test
-  void whatFollowsWithinAMomentGoesToManyTogether() {
-    batchTimer.waits(0, 1_000);
-    batchTimer.waits(2 * MS, 1_000);
+  void rapidChangesAreBatchedForManyBrowsers() {
+    batchTimer.startBatching(0, 1_000);
+    batchTimer.startBatching(2 * NANOS_PER_MS, 1_000);
 
-    assertThat(batchTimer.remaining(2 * MS)).isBetween(1L, 2 * MS);
-    assertThat(batchTimer.remaining(4 * MS)).isZero();
+    assertThat(batchTimer.remainingNanos(2 * NANOS_PER_MS)).isBetween(1L, 2 * NANOS_PER_MS);
+    assertThat(batchTimer.remainingNanos(4 * NANOS_PER_MS)).isZero();
   }
 
   @Test
-  void fewBrowsersWaitForNothing() {
-    batchTimer.waits(0, 3);
+  void noDelayWithFewBrowsers() {
+    batchTimer.startBatching(0, 3);
 
-    assertThat(batchTimer.remaining(0)).isZero();
+    assertThat(batchTimer.remainingNanos(0)).isZero();
   }
 }

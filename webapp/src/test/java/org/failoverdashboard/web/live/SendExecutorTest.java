@@ -21,16 +21,16 @@ class SendExecutorTest {
 
   @Test
   void blockedWritesDelayNeitherQueuedNorLaterWrites() throws Exception {
-    CompletableFuture<String> browsersRead = new CompletableFuture<>();
-    List<CompletableFuture<String>> blocked =
-        Stream.generate(() -> CompletableFuture.supplyAsync(browsersRead::join, sender))
+    CompletableFuture<String> unblock = new CompletableFuture<>();
+    List<CompletableFuture<String>> blockedWrites =
+        Stream.generate(() -> CompletableFuture.supplyAsync(unblock::join, sender))
             .limit(100)
             .toList();
 
     assertThat(CompletableFuture.supplyAsync(() -> "queued", sender).get()).isEqualTo("queued");
     assertThat(CompletableFuture.supplyAsync(() -> "later", sender).get()).isEqualTo("later");
 
-    browsersRead.complete("sent");
-    assertThat(blocked).extracting(CompletableFuture::get).containsOnly("sent");
+    unblock.complete("sent");
+    assertThat(blockedWrites).extracting(CompletableFuture::get).containsOnly("sent");
   }
 }

@@ -16,35 +16,35 @@ import org.junit.jupiter.api.Test;
 class SlicesTest {
   @Test
   void anEmptyInstallationIsOneSlice() {
-    List<Slice> slices = DashboardSnapshotCache.slices(picture(0, 0));
+    List<Slice> slices = DashboardSnapshotCache.slices(dashboardState(0, 0));
 
     assertThat(slices).hasSize(1);
     assertThat(slices.getFirst().clusters()).isEmpty();
   }
 
   @Test
-  void everythingStandsInOneSliceAndInItsOrder() {
-    DashboardState whole = picture(120, 70);
+  void everyItemAppearsInOneSliceInOrder() {
+    DashboardState fullState = dashboardState(120, 70);
 
-    List<Slice> slices = DashboardSnapshotCache.slices(whole);
+    List<Slice> slices = DashboardSnapshotCache.slices(fullState);
 
     assertThat(slices).extracting(slice -> slice.clusters().size()).containsExactly(50, 50, 20);
     assertThat(slices.stream().flatMap(slice -> slice.clusters().stream()))
-        .containsExactlyElementsOf(whole.clusters());
+        .containsExactlyElementsOf(fullState.clusters());
     assertThat(slices.stream().flatMap(slice -> slice.observers().getFirst().sees().stream()))
-        .containsExactlyElementsOf(whole.observers().getFirst().sees());
+        .containsExactlyElementsOf(fullState.observers().getFirst().sees());
   }
 
   @Test
-  void whatIsLongestSaysHowManyThereAre() {
-    assertThat(DashboardSnapshotCache.slices(picture(1, 51))).hasSize(2);
-    assertThat(DashboardSnapshotCache.slices(picture(50, 50))).hasSize(1);
+  void longestListDeterminesSliceCount() {
+    assertThat(DashboardSnapshotCache.slices(dashboardState(1, 51))).hasSize(2);
+    assertThat(DashboardSnapshotCache.slices(dashboardState(50, 50))).hasSize(1);
   }
 
-  private static DashboardState picture(int clusters, int sights) {
-    ClusterStatus one = ClusterStatus.of(Clusters.orders(1, Clusters.primary()), null);
+  private static DashboardState dashboardState(int clusters, int instanceViews) {
+    ClusterStatus status = ClusterStatus.of(Clusters.ordersCluster(1, Clusters.primary()), null);
     List<ObserverStatus.Sees> sees =
-        IntStream.range(0, sights)
+        IntStream.range(0, instanceViews)
             .mapToObj(i ->
                 new ObserverStatus.Sees(
                     "cluster-" + i, i, Diagnosis.Kind.HEALTHY, "seen", List.of()))
@@ -59,11 +59,11 @@ class SlicesTest {
                     "cluster-" + i,
                     i,
                     null,
-                    one.diagnosis(),
+                    status.diagnosis(),
                     false,
                     List.of(),
-                    one.since(),
-                    one.nodes(),
+                    status.since(),
+                    status.nodes(),
                     null))
             .toList(),
         List.of(),

@@ -1,7 +1,7 @@
 package org.failoverdashboard.web.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.failoverdashboard.web.Clusters.orders;
+import static org.failoverdashboard.web.Clusters.ordersCluster;
 import static org.failoverdashboard.web.Clusters.standby;
 
 import java.time.Duration;
@@ -14,152 +14,156 @@ import org.failoverdashboard.web.Clusters;
 import org.junit.jupiter.api.Test;
 
 class UpdateThrottleTest {
-  private static final long MS = 1_000_000;
+  private static final long NANOS_PER_MS = 1_000_000;
 
   private final UpdateThrottle updateThrottle = new UpdateThrottle(Duration.ofMillis(100));
 
   @Test
-  void theFirstViewOfAClusterGoesAtOnce() {
-    changed(at(1_000), 0);
+  void firstClusterViewIsDueImmediately() {
+    recordChange(viewAtPosition(1_000), 0);
 
-    assertThat(updateThrottle.due(0))
+    assertThat(updateThrottle.takeDue(0))
         .extracting(UpdateThrottle.Due::view)
-        .containsExactly(at(1_000));
+        .containsExactly(viewAtPosition(1_000));
   }
 
   @Test
-  void numbersWaitUntilThereIsRoomAndOnlyTheNewestGo() {
-    sent(at(1_000), 0);
-    changed(at(2_000), 10 * MS);
-    changed(at(3_000), 20 * MS);
+  void metricsWaitForBudgetAndOnlyTheNewestAreSent() {
+    recordAndSend(viewAtPosition(1_000), 0);
+    recordChange(viewAtPosition(2_000), 10 * NANOS_PER_MS);
+    recordChange(viewAtPosition(3_000), 20 * NANOS_PER_MS);
 
-    assertThat(updateThrottle.due(500 * MS)).isEmpty();
-    assertThat(updateThrottle.numbersWait()).isTrue();
-    assertThat(updateThrottle.numbers(10))
+    assertThat(updateThrottle.takeDue(500 * NANOS_PER_MS)).isEmpty();
+    assertThat(updateThrottle.hasPendingNumbers()).isTrue();
+    assertThat(updateThrottle.takeNumberUpdates(10))
         .extracting(UpdateThrottle.Due::view)
-        .containsExactly(at(3_000));
-    assertThat(updateThrottle.numbersWait()).isFalse();
+        .containsExactly(viewAtPosition(3_000));
+    assertThat(updateThrottle.hasPendingNumbers()).isFalse();
   }
 
   @Test
-  void numbersThatWaitForTheLongestTimeGoFirst() {
+  void longestWaitingMetricsAreSentFirst() {
     for (int cluster = 0; cluster < 3; cluster++) {
-      sent(cluster(cluster, 1_000), 0);
-      changed(cluster(cluster, 2_000), 10 * MS);
+      recordAndSend(cluster(cluster, 1_000), 0);
+      recordChange(cluster(cluster, 2_000), 10 * NANOS_PER_MS);
     }
-    changed(cluster(0, 3_000), 20 * MS);
+    recordChange(cluster(0, 3_000), 20 * NANOS_PER_MS);
 
-    assertThat(updateThrottle.numbers(1))
+    assertThat(updateThrottle.takeNumberUpdates(1))
         .extracting(UpdateThrottle.Due::view)
         .containsExactly(cluster(0, 3_000));
-    assertThat(updateThrottle.numbers(2))
+    assertThat(updateThrottle.takeNumberUpdates(2))
         .extracting(UpdateThrottle.Due::view)
         .containsExactly(cluster(1, 2_000), cluster(2, 2_000));
   }
 
   @Test
-  void afterASnapshotOnlyWhatWaitedBeforeItGoesAgainAsAWhole() {
-    sent(cluster(0, 1_000), 0);
-    sent(cluster(1, 1_000), 0);
-    changed(down(1), 10 * MS);
+  void snapshotResendsOnlyPendingViewsInFull() {
+    recordAndSend(cluster(0, 1_000), 0);
+    recordAndSend(cluster(1, 1_000), 0);
+    recordChange(clusterWithDeadPrimary(1), 10 * NANOS_PER_MS);
 
     updateThrottle.clear();
-    changed(cluster(0, 2_000), 20 * MS);
-    changed(cluster(1, 1_000), 20 * MS);
+    recordChange(cluster(0, 2_000), 20 * NANOS_PER_MS);
+    recordChange(cluster(1, 1_000), 20 * NANOS_PER_MS);
 
-    assertThat(updateThrottle.due(20 * MS))
+    assertThat(updateThrottle.takeDue(20 * NANOS_PER_MS))
         .extracting(UpdateThrottle.Due::view)
         .containsExactly(cluster(1, 1_000));
-    assertThat(updateThrottle.numbers(10))
+    assertThat(updateThrottle.takeNumberUpdates(10))
         .extracting(UpdateThrottle.Due::view)
         .containsExactly(cluster(0, 2_000));
   }
 
   @Test
-  void wordsGoOnceInAWhileAndOnlyTheNewest() {
-    sent(saying("one"), 0);
-    changed(saying("two"), 10 * MS);
-    changed(saying("three"), 20 * MS);
+  void textChangesAreThrottledToTheNewest() {
+    recordAndSend(viewWithEvidence("one"), 0);
+    recordChange(viewWithEvidence("two"), 10 * NANOS_PER_MS);
+    recordChange(viewWithEvidence("three"), 20 * NANOS_PER_MS);
 
-    assertThat(updateThrottle.due(99 * MS)).isEmpty();
-    assertThat(updateThrottle.nextDue(20 * MS)).hasValue(80 * MS);
-    assertThat(updateThrottle.due(100 * MS))
+    assertThat(updateThrottle.takeDue(99 * NANOS_PER_MS)).isEmpty();
+    assertThat(updateThrottle.nanosUntilDue(20 * NANOS_PER_MS)).hasValue(80 * NANOS_PER_MS);
+    assertThat(updateThrottle.takeDue(100 * NANOS_PER_MS))
         .extracting(UpdateThrottle.Due::view)
-        .containsExactly(saying("three"));
-    assertThat(updateThrottle.nextDue(100 * MS)).isEmpty();
+        .containsExactly(viewWithEvidence("three"));
+    assertThat(updateThrottle.nanosUntilDue(100 * NANOS_PER_MS)).isEmpty();
   }
 
   @Test
-  void aChangeOfStateGoesAtOnceEvenWhenNumbersFollowIt() {
-    sent(at(1_000), 0);
-    ClusterView down = orders(1, Clusters.primary(), standby(2, NodeState.DOWN));
+  void stateChangeIsDueImmediatelyDespiteLaterMetrics() {
+    recordAndSend(viewAtPosition(1_000), 0);
+    ClusterView standbyDown = ordersCluster(1, Clusters.primary(), standby(2, NodeState.DOWN));
 
-    changed(down, 10 * MS);
+    recordChange(standbyDown, 10 * NANOS_PER_MS);
 
-    assertThat(updateThrottle.due(10 * MS))
+    assertThat(updateThrottle.takeDue(10 * NANOS_PER_MS))
         .extracting(UpdateThrottle.Due::view)
-        .containsExactly(down);
+        .containsExactly(standbyDown);
   }
 
   @Test
-  void aNewTermGoesAtOnce() {
-    sent(at(1_000), 0);
+  void newTermIsDueImmediately() {
+    recordAndSend(viewAtPosition(1_000), 0);
 
-    changed(orders(2, Clusters.primary(), standby(2, NodeState.STREAMING)), 10 * MS);
+    recordChange(
+        ordersCluster(2, Clusters.primary(), standby(2, NodeState.STREAMING)), 10 * NANOS_PER_MS);
 
-    assertThat(updateThrottle.due(10 * MS)).hasSize(1);
+    assertThat(updateThrottle.takeDue(10 * NANOS_PER_MS)).hasSize(1);
   }
 
   /** Both changes wait for the feed's thread while it sends what it took before them. */
   @Test
-  void aViewThatLeftLateDoesNotTakeThePlaceOfANewerOne() {
-    changed(cluster(0, 1_000), 0);
-    updateThrottle.due(30 * MS);
+  void lateViewDoesNotReplaceNewerOne() {
+    recordChange(cluster(0, 1_000), 0);
+    updateThrottle.takeDue(30 * NANOS_PER_MS);
 
-    changed(down(0), 10 * MS);
-    updateThrottle.again(due(down(0), 20 * MS));
+    recordChange(clusterWithDeadPrimary(0), 10 * NANOS_PER_MS);
+    updateThrottle.enqueueUrgent(due(clusterWithDeadPrimary(0), 20 * NANOS_PER_MS));
 
-    assertThat(updateThrottle.due(31 * MS)).containsExactly(due(down(0), 20 * MS));
+    assertThat(updateThrottle.takeDue(31 * NANOS_PER_MS))
+        .containsExactly(due(clusterWithDeadPrimary(0), 20 * NANOS_PER_MS));
   }
 
   @Test
-  void aViewThatGoesAgainIsNotDatedBeforeItWasKnown() {
-    sent(down(0), 20 * MS);
+  void resentViewIsNotBackdated() {
+    recordAndSend(clusterWithDeadPrimary(0), 20 * NANOS_PER_MS);
 
-    updateThrottle.again(due(cluster(0, 1_000), 10 * MS));
+    updateThrottle.enqueueUrgent(due(cluster(0, 1_000), 10 * NANOS_PER_MS));
 
-    assertThat(updateThrottle.due(30 * MS)).containsExactly(due(down(0), 20 * MS));
+    assertThat(updateThrottle.takeDue(30 * NANOS_PER_MS))
+        .containsExactly(due(clusterWithDeadPrimary(0), 20 * NANOS_PER_MS));
   }
 
   @Test
-  void aViewThatWentWithASnapshotIsNotFollowedByAnOlderOne() {
-    sent(cluster(0, 1_000), 0);
-    changed(down(0), 20 * MS);
+  void olderViewIsNotSentAfterSnapshot() {
+    recordAndSend(cluster(0, 1_000), 0);
+    recordChange(clusterWithDeadPrimary(0), 20 * NANOS_PER_MS);
     updateThrottle.clear();
 
-    updateThrottle.again(due(cluster(0, 1_000), 10 * MS));
+    updateThrottle.enqueueUrgent(due(cluster(0, 1_000), 10 * NANOS_PER_MS));
 
-    assertThat(updateThrottle.due(30 * MS)).containsExactly(due(down(0), 20 * MS));
+    assertThat(updateThrottle.takeDue(30 * NANOS_PER_MS))
+        .containsExactly(due(clusterWithDeadPrimary(0), 20 * NANOS_PER_MS));
   }
 
   private static ClusterView cluster(int number, long position) {
-    return orders(
+    return ordersCluster(
         new UUID(2, number),
         Diagnosis.Kind.HEALTHY,
         1,
         Clusters.node(1, "primary", NodeState.PRIMARY, position, null, null));
   }
 
-  private static ClusterView down(int number) {
-    return orders(
+  private static ClusterView clusterWithDeadPrimary(int number) {
+    return ordersCluster(
         new UUID(2, number),
         Diagnosis.Kind.PRIMARY_DEAD,
         1,
         Clusters.node(1, "primary", NodeState.DOWN, 1_000, null, null));
   }
 
-  private static ClusterView saying(String evidence) {
-    ClusterView view = at(1_000);
+  private static ClusterView viewWithEvidence(String evidence) {
+    ClusterView view = viewAtPosition(1_000);
     return new ClusterView(
         view.id(),
         view.name(),
@@ -172,22 +176,22 @@ class UpdateThrottleTest {
         view.since());
   }
 
-  private void changed(ClusterView view, long nanos) {
-    updateThrottle.changed(due(view, nanos));
+  private void recordChange(ClusterView view, long nanos) {
+    updateThrottle.enqueue(due(view, nanos));
   }
 
   private static UpdateThrottle.Due due(ClusterView view, long nanos) {
     return new UpdateThrottle.Due(view, Instant.EPOCH.plusNanos(nanos), nanos);
   }
 
-  private void sent(ClusterView view, long nanos) {
-    changed(view, nanos);
-    updateThrottle.due(nanos);
+  private void recordAndSend(ClusterView view, long nanos) {
+    recordChange(view, nanos);
+    updateThrottle.takeDue(nanos);
   }
 
   /** The cluster with its primary at that position of the log. */
-  private static ClusterView at(long position) {
-    return orders(
+  private static ClusterView viewAtPosition(long position) {
+    return ordersCluster(
         1,
         Clusters.node(1, "primary", NodeState.PRIMARY, position, null, null),
         standby(2, NodeState.STREAMING));

@@ -16,12 +16,12 @@ class DomainEventLoggerTest {
   private static DomainEvent event(
       String stream, @Nullable UUID incident, Map<String, Object> payload) {
     Instant noon = Instant.parse("2026-05-04T12:00:00Z");
-    Actor here = Actor.observer("here");
-    return new DomainEvent(ID, stream, "node.state_changed", noon, here, incident, "why", payload);
+    Actor actor = Actor.observer("here");
+    return new DomainEvent(ID, stream, "node.state_changed", noon, actor, incident, "why", payload);
   }
 
   @Test
-  void aLineLeadsToTheEventAndSaysWhatItHappenedTo() {
+  void logLineIdentifiesTheEventAndItsSubject() {
     UUID incident = new UUID(3, 4);
 
     assertThat(
@@ -36,10 +36,10 @@ class DomainEventLoggerTest {
   }
 
   @Test
-  void aReasonCannotPassForALineOfItsOwn() {
-    String forged = "new kernel\r\n[12:00] I access.person.deleted: admin\nand\u2028more";
+  void reasonCannotInjectLogLines() {
+    String forgedReason = "new kernel\r\n[12:00] I access.person.deleted: admin\nand\u2028more";
 
-    assertThat(DomainEventLogger.onOneLine(forged))
+    assertThat(DomainEventLogger.escapeLineBreaks(forgedReason))
         .isEqualTo("new kernel\\n[12:00] I access.person.deleted: admin\\nand\\nmore");
   }
 }

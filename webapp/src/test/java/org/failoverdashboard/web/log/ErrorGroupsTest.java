@@ -14,7 +14,7 @@ class ErrorGroupsTest {
 
   private final ErrorGroups groups = new ErrorGroups();
 
-  private static LogRecord line(String pattern, @Nullable Throwable thrown, int second) {
+  private static LogRecord logRecord(String pattern, @Nullable Throwable thrown, int second) {
     LogRecord line = new LogRecord(Level.SEVERE, pattern);
     line.setLoggerName("some.part");
     line.setThrown(thrown);
@@ -22,14 +22,14 @@ class ErrorGroupsTest {
     return line;
   }
 
-  private static Exception broken(String message) {
+  private static Exception nestedException(String message) {
     return new IllegalStateException("it failed", new ArithmeticException(message));
   }
 
   @Test
-  void whatHasOneCauseIsOneGroupWhateverIsSaidOfIt() {
+  void groupsByCauseRegardlessOfMessage() {
     for (int i = 0; i < 5; i++) {
-      groups.add(line("Look " + i, broken("by " + i), i), "Look " + i);
+      groups.add(logRecord("Look " + i, nestedException("by " + i), i), "Look " + i);
     }
 
     ErrorGroups.Group group = groups.all().getFirst();
@@ -43,10 +43,10 @@ class ErrorGroupsTest {
   }
 
   @Test
-  void whereNothingWasThrownThePatternTellsThemApart() {
-    groups.add(line("{0} is full", null, 0), "one is full");
-    groups.add(line("{0} is full", null, 1), "two is full");
-    groups.add(line("{0} is gone", null, 2), "two is gone");
+  void groupsByPatternWithoutException() {
+    groups.add(logRecord("{0} is full", null, 0), "one is full");
+    groups.add(logRecord("{0} is full", null, 1), "two is full");
+    groups.add(logRecord("{0} is gone", null, 2), "two is gone");
 
     assertThat(groups.all())
         .extracting(ErrorGroups.Group::message, ErrorGroups.Group::count)
@@ -54,25 +54,25 @@ class ErrorGroupsTest {
   }
 
   @Test
-  void theOneThatWasQuietForTheLongestMakesRoom() {
-    for (int i = 0; i <= ErrorGroups.MOST; i++) {
-      groups.add(line("Kind " + i, null, i), "Kind " + i);
+  void evictsLeastRecentlySeenGroup() {
+    for (int i = 0; i <= ErrorGroups.MAX_GROUPS; i++) {
+      groups.add(logRecord("Kind " + i, null, i), "Kind " + i);
     }
 
     assertThat(groups.all())
-        .hasSize(ErrorGroups.MOST)
+        .hasSize(ErrorGroups.MAX_GROUPS)
         .extracting(ErrorGroups.Group::message)
         .doesNotContain("Kind 0")
         .contains("Kind 1");
   }
 
   @Test
-  void warningsCountOnlyWithWhatWasThrown() {
-    LogRecord warning = line("Slow", null, 0);
+  void warningsCountOnlyWithException() {
+    LogRecord warning = logRecord("Slow", null, 0);
     warning.setLevel(Level.WARNING);
-    assertThat(ErrorGroups.counts(warning)).isFalse();
+    assertThat(ErrorGroups.isError(warning)).isFalse();
 
-    warning.setThrown(broken("x"));
-    assertThat(ErrorGroups.counts(warning)).isTrue();
+    warning.setThrown(nestedException("x"));
+    assertThat(ErrorGroups.isError(warning)).isTrue();
   }
 }

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class LogFieldsTest {
-  private static Map<String, String> now() {
+  private static Map<String, String> currentFields() {
     Map<String, String> fields = new HashMap<>();
     LogRecordContext.getExtensions(fields);
     fields.keySet().retainAll(Map.of("request", "", "cluster", "").keySet());
@@ -16,16 +16,18 @@ class LogFieldsTest {
   }
 
   @Test
-  void whatIsSaidInsideEndsThere() {
+  void fieldsAreClearedWhenScopeEnds() {
     LogFields.during(
         Map.of("request", "1"),
         () -> {
           LogFields.during(
               Map.of("request", "2", "cluster", "orders"),
-              () -> assertThat(now()).isEqualTo(Map.of("request", "2", "cluster", "orders")));
-          assertThat(now()).isEqualTo(Map.of("request", "1"));
+              () ->
+                  assertThat(currentFields())
+                      .isEqualTo(Map.of("request", "2", "cluster", "orders")));
+          assertThat(currentFields()).isEqualTo(Map.of("request", "1"));
         });
 
-    assertThat(now()).isEmpty();
+    assertThat(currentFields()).isEmpty();
   }
 }

@@ -26,22 +26,22 @@ import org.junit.jupiter.api.io.TempDir;
 /** Somebody has the log sent on, as docs/operations/monitoring.md says. */
 @Tag("long")
 final class TelemetryIT {
-  private static final String COLLECTOR = "http://collector:4318";
+  private static final String COLLECTOR_URL = "http://collector:4318";
 
   /** What was posted, by its path. Protocol buffers keep text as UTF-8. */
-  private final Map<String, String> taken = new ConcurrentHashMap<>();
+  private final Map<String, String> received = new ConcurrentHashMap<>();
 
   @Test
-  void messagesAndErrorsComeByOtlp(@TempDir Path directory) throws IOException {
+  void exportsMessagesAndErrorsOverOtlp(@TempDir Path directory) throws IOException {
     String document = Files.readString(Path.of("../docs/operations/monitoring.md"));
-    Path conf = Files.createDirectories(directory.resolve("conf"));
+    Path confDirectory = Files.createDirectories(directory.resolve("conf"));
     Files.writeString(
-        conf.resolve("server.xml"),
+        confDirectory.resolve("server.xml"),
         document.substring(document.indexOf("<server>"), document.indexOf("</server>"))
             + "</server>");
     HttpServer collector =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    collector.createContext("/", this::take);
+    collector.createContext("/", this::recordRequest);
     collector.start();
     Map<String, String> environment = new HashMap<>();
     document
@@ -51,18 +51,18 @@ final class TelemetryIT {
         .forEach(line -> environment.put(line[0], line[1]));
     environment.replace(
         "OTEL_EXPORTER_OTLP_ENDPOINT",
-        COLLECTOR,
+        COLLECTOR_URL,
         "http://127.0.0.1:" + collector.getAddress().getPort());
-    environment.put("FAILOVER_CONF", conf.toString());
+    environment.put("FAILOVER_CONF", confDirectory.toString());
     environment.put("FAILOVER_ALERTS_CA_FILE", "/no/such/file.pem");
     Time time = new SystemTime();
     try (DashboardServer dashboardServer =
-        DashboardServer.start(Programs.fresh(directory, environment), time)) {
+        DashboardServer.start(Programs.freshSettings(directory, environment), time)) {
       dashboardServer.awaitReady();
       Eventually.holds(
           "a message and its exception",
           () ->
-              taken
+              received
                   .getOrDefault("/v1/logs", "")
                   .matches("(?s).*FAILOVER_ALERTS_CA_FILE is ignored.*NoSuchFileException.*"));
       assertThat(
@@ -71,13 +71,13 @@ final class TelemetryIT {
     } finally {
       collector.stop(0);
     }
-    assertThat(taken).containsOnlyKeys("/v1/logs");
+    assertThat(received).containsOnlyKeys("/v1/logs");
   }
 
-  private void take(HttpExchange exchange) throws IOException {
+  private void recordRequest(HttpExchange exchange) throws IOException {
     try (exchange) {
       String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-      taken.merge(exchange.getRequestURI().getPath(), body, String::concat);
+      received.merge(exchange.getRequestURI().getPath(), body, String::concat);
       exchange.getResponseHeaders().set("Content-Type", "application/x-protobuf");
       exchange.sendResponseHeaders(200, -1);
     }

@@ -25,28 +25,30 @@ class ClusterMetricsTest {
   /** An alert on 0 would never resolve for a monitor-only cluster. */
   @Test
   void readinessFollowsTheVerdictUnlessMonitorOnly() {
-    Readiness watched = new Readiness(Instant.EPOCH, 0, null, true, List.of());
+    Readiness monitorOnly = new Readiness(Instant.EPOCH, 0, null, true, List.of());
 
     ClusterView view = cluster(NodeState.STREAMING, null);
-    assertThat(ClusterMetrics.ready(view, watched, _ -> false)).isNaN();
-    assertThat(ClusterMetrics.ready(view, Readiness.CLEAR, _ -> true)).isEqualTo(1);
-    assertThat(ClusterMetrics.ready(view, Readiness.CLEAR, _ -> false)).isZero();
+    assertThat(ClusterMetrics.readinessValue(view, monitorOnly, _ -> false)).isNaN();
+    assertThat(ClusterMetrics.readinessValue(view, Readiness.NO_FINDINGS, _ -> true)).isEqualTo(1);
+    assertThat(ClusterMetrics.readinessValue(view, Readiness.NO_FINDINGS, _ -> false)).isZero();
   }
 
   /** Rules that count what is up would wake somebody for planned work. */
   @Test
-  void whoeverSwitchesAServerOffForWorkIsAskedNoMoreWhetherItIsUp() {
+  void nodeInMaintenanceHasNoUpGauge() {
     ClusterView before = cluster(NodeState.MAINTENANCE, Duration.ofMillis(2));
-    ClusterView off = cluster(NodeState.MAINTENANCE, null);
+    ClusterView inMaintenance = cluster(NodeState.MAINTENANCE, null);
 
-    assertThat(gauges(before)).contains("failover_node_up", "failover_node_role");
-    assertThat(gauges(off)).doesNotContain("failover_node_up").contains("failover_node_role");
-    assertThat(gauges(cluster(NodeState.DOWN, null))).contains("failover_node_up");
-    assertThat(new ClusterMetrics.GaugeSource(before).covers(off)).isFalse();
-    assertThat(new ClusterMetrics.GaugeSource(off).covers(off)).isTrue();
+    assertThat(gaugeNames(before)).contains("failover_node_up", "failover_node_role");
+    assertThat(gaugeNames(inMaintenance))
+        .doesNotContain("failover_node_up")
+        .contains("failover_node_role");
+    assertThat(gaugeNames(cluster(NodeState.DOWN, null))).contains("failover_node_up");
+    assertThat(new ClusterMetrics.GaugeSource(before).hasSameSeries(inMaintenance)).isFalse();
+    assertThat(new ClusterMetrics.GaugeSource(inMaintenance).hasSameSeries(inMaintenance)).isTrue();
   }
 
-  private static Set<String> gauges(ClusterView cluster) {
+  private static Set<String> gaugeNames(ClusterView cluster) {
     Set<String> names = new HashSet<>();
     MetricRegistry registry =
         (MetricRegistry)
@@ -57,7 +59,7 @@ class ClusterMetricsTest {
                   names.add(((Metadata) arguments[0]).getName());
                   return null;
                 });
-    ClusterMetrics.ofNode(
+    ClusterMetrics.registerNodeGauges(
         registry, new ClusterMetrics.GaugeSource(cluster), cluster.nodes().getFirst());
     return names;
   }

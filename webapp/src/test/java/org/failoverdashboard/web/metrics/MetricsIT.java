@@ -43,36 +43,38 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 final class MetricsIT {
   private static final Path DOCS = Path.of("..", "docs");
-  private static final Path FILES = DOCS.resolve("metrics");
+  private static final Path METRICS_DIRECTORY = DOCS.resolve("metrics");
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /** A metric with its conditions, wherever it stands in an expression. */
-  private static final Pattern SELECTOR = Pattern.compile("\\b([a-zA-Z_]+)\\b(?:\\{([^}]*)})?");
+  private static final Pattern SELECTOR_PATTERN =
+      Pattern.compile("\\b([a-zA-Z_]+)\\b(?:\\{([^}]*)})?");
 
-  private static final Pattern MATCHER = Pattern.compile("([a-z_]+)\\s*(=~?)\\s*\"([^\"]*)\"");
+  private static final Pattern LABEL_MATCHER_PATTERN =
+      Pattern.compile("([a-z_]+)\\s*(=~?)\\s*\"([^\"]*)\"");
 
   /** What stands in an expression and is no metric: functions, lists of labels, ranges, texts. */
-  private static final Pattern OTHER =
+  private static final Pattern NON_SELECTOR_PATTERN =
       Pattern.compile(
           "\\b(?:on|ignoring)\\s*\\([^)]*\\)|\\[[^]]*]|\\b(?:and|or|unless|bool)\\b"
               + "|\\b[a-z_]+\\s*(?:\\b(?:by|without)\\s*\\([^)]*\\)\\s*)?(?=\\()");
 
   /** Those that Prometheus adds by itself, or that a scraped program does not know. */
-  private static final Set<String> OF_PROMETHEUS = Set.of("up", "ALERTS");
+  private static final Set<String> BUILT_IN_METRICS = Set.of("up", "ALERTS");
 
-  private static final Set<String> LABELS_OF_PROMETHEUS = Set.of("instance", "job");
+  private static final Set<String> BUILT_IN_LABELS = Set.of("instance", "job");
 
   private final RunningSystem system = RunningSystem.get();
 
   @Test
-  void theRulesDoWhatTheirTestsSay() throws Exception {
-    promtool("test", "rules", FILES.resolve("rules.test.yml").toString());
+  void alertRulesPassPromtoolTests() throws Exception {
+    promtool("test", "rules", METRICS_DIRECTORY.resolve("rules.test.yml").toString());
   }
 
   @Test
-  void prometheusUnderstandsEveryExpressionOfTheDashboards() throws Exception {
+  void dashboardExpressionsAreValidPromql() throws Exception {
     List<Map<String, String>> rules = new ArrayList<>();
-    for (String expression : ofDashboards()) {
+    for (String expression : dashboardExpressions()) {
       rules.add(Map.of("record", "panel" + rules.size(), "expr", expression));
     }
     Path file = system.directory("metrics").resolve("panels.yml");
@@ -84,7 +86,7 @@ final class MetricsIT {
   }
 
   @Test
-  void everyAlertLeadsToAPageThatIsThere() throws IOException {
+  void everyAlertLinksToAnExistingRunbook() throws IOException {
     List<JsonNode> rules = rules();
 
     assertThat(rules).hasSizeGreaterThan(20);
@@ -109,45 +111,47 @@ final class MetricsIT {
   }
 
   @Test
-  void whateverRulesAndDashboardsAskForIsTold() throws IOException {
-    system.anIncident();
-    List<String> asked = new ArrayList<>(ofDashboards());
-    rules().forEach(rule -> asked.add(rule.path("expr").asText()));
+  void metricsUsedByRulesAndDashboardsAreExported() throws IOException {
+    system.ensureIncident();
+    List<String> expressions = new ArrayList<>(dashboardExpressions());
+    rules().forEach(rule -> expressions.add(rule.path("expr").asText()));
     // An incident is counted once somebody can write again.
     system.await(
         "an incident among the metrics",
         () ->
-            Optional.of(told())
-                .filter(all ->
-                    all.stream().anyMatch(one -> "failover_incidents_total".equals(one.get("")))));
+            Optional.of(scrapeSamples())
+                .filter(scrape ->
+                    scrape.stream()
+                        .anyMatch(sample -> "failover_incidents_total".equals(sample.get("")))));
 
     duringLag(() -> {
-      List<Map<String, String>> told = told();
-      assertThat(asked.stream().flatMap(expression -> missing(expression, told))).isEmpty();
+      List<Map<String, String>> samples = scrapeSamples();
+      assertThat(expressions.stream().flatMap(expression -> missingSeries(expression, samples)))
+          .isEmpty();
     });
   }
 
   @Test
-  void whateverTheDocumentNamesIsToldAndTheOtherWayRound() throws IOException {
-    system.anIncident();
-    Set<String> named = new TreeSet<>();
+  void documentedAndExportedMetricsMatch() throws IOException {
+    system.ensureIncident();
+    Set<String> documented = new TreeSet<>();
     Pattern.compile("`(failover_[a-z_]+)")
         .matcher(Files.readString(DOCS.resolve("reference/metrics-and-events.md")))
         .results()
-        .map((MatchResult found) -> found.group(1))
-        .forEach(named::add);
+        .map((MatchResult match) -> match.group(1))
+        .forEach(documented::add);
     // That one comes with the first failover.
-    Set<String> told = new TreeSet<>(Set.of("failover_promotions_total"));
+    Set<String> exported = new TreeSet<>(Set.of("failover_promotions_total"));
     // These exist only during lag.
-    told.addAll(LagGauges.NAMES);
-    for (Map<String, String> one : told()) {
-      String name = one.getOrDefault("", "");
+    exported.addAll(LagGauges.METRIC_NAMES);
+    for (Map<String, String> sample : scrapeSamples()) {
+      String name = sample.getOrDefault("", "");
       if (name.startsWith("failover_")) {
-        told.add(name.replaceFirst("_seconds_(?:bucket|count|sum|max)$", "_seconds"));
+        exported.add(name.replaceFirst("_seconds_(?:bucket|count|sum|max)$", "_seconds"));
       }
     }
 
-    assertThat(named).isEqualTo(told);
+    assertThat(documented).isEqualTo(exported);
   }
 
   @Test
@@ -158,7 +162,7 @@ final class MetricsIT {
           .contains("cause=\"replay_paused\"")
           .containsPattern("failover_node_catch_up_seconds.* \\+Inf")
           .containsPattern("stage=\"replay\".* [1-9]");
-      assertThat(system.program().status(system.catalog()).findValuesAsText("cause"))
+      assertThat(system.dashboard().status(system.catalog()).findValuesAsText("cause"))
           .contains("REPLAY_PAUSED");
     });
   }
@@ -184,17 +188,17 @@ final class MetricsIT {
             "share-request-rates",
             "store-api-key-usage",
             "update-counters");
-    system.program().awaitHealthy();
+    system.dashboard().awaitHealthy();
     double start = System.currentTimeMillis() / 1_000.0;
 
-    system.until(
+    system.awaitCondition(
         "each task has succeeded again",
         () -> {
-          String metrics = scraped();
+          String metrics = scrape();
           return tasks.stream().allMatch(task -> lastSuccess(metrics, task) > start);
         });
 
-    assertThat(scraped()).as("no certificate is configured").doesNotContain("reload-certificate");
+    assertThat(scrape()).as("no certificate is configured").doesNotContain("reload-certificate");
   }
 
   private static double lastSuccess(String metrics, String task) {
@@ -208,26 +212,27 @@ final class MetricsIT {
   }
 
   private void duringLag(Runnable check) {
-    system.program().awaitHealthy();
+    system.dashboard().awaitHealthy();
     SqlClient primary = SqlClient.on(system.catalog().primary().orElseThrow());
     SqlClient standby = SqlClient.on(RunningSystem.standbyOf(system.catalog()));
     standby.execute("select pg_wal_replay_pause()");
     try {
       primary.execute("select pg_logical_emit_message(true, 'test', 'lag')");
-      system.until(
-          "the gauges exist", () -> LagGauges.NAMES.stream().allMatch(catalogSeries()::contains));
+      system.awaitCondition(
+          "the gauges exist",
+          () -> LagGauges.METRIC_NAMES.stream().allMatch(catalogSeries()::contains));
 
       check.run();
     } finally {
       standby.execute("select pg_wal_replay_resume()");
     }
-    system.until(
+    system.awaitCondition(
         "the gauges are removed",
-        () -> LagGauges.NAMES.stream().noneMatch(catalogSeries()::contains));
+        () -> LagGauges.METRIC_NAMES.stream().noneMatch(catalogSeries()::contains));
   }
 
   private String catalogSeries() {
-    return scraped()
+    return scrape()
         .lines()
         .filter(line -> line.contains("cluster=\"catalog\""))
         .collect(Collectors.joining("\n"));
@@ -237,40 +242,44 @@ final class MetricsIT {
   @Test
   @Tag("long")
   void lostPrimaryIsNotReady() {
-    system.program().awaitHealthy();
+    system.dashboard().awaitHealthy();
     LabNode primary = system.catalog().primary().orElseThrow();
     LabNode standby = RunningSystem.standbyOf(system.catalog());
-    String catalog = "(?m)^failover_cluster_ready\\{.*cluster=\"catalog\".* ";
-    String fleet = "(?m)^failover_clusters_ready\\b.* ";
-    system.until("both are ready", () -> Pattern.compile(fleet + "2").matcher(scraped()).find());
-    assertThat(scraped()).containsPattern(catalog + "1");
+    String catalogPattern = "(?m)^failover_cluster_ready\\{.*cluster=\"catalog\".* ";
+    String fleetPattern = "(?m)^failover_clusters_ready\\b.* ";
+    system.awaitCondition(
+        "both are ready", () -> Pattern.compile(fleetPattern + "2").matcher(scrape()).find());
+    assertThat(scrape()).containsPattern(catalogPattern + "1");
 
     // Without a standby to confirm the failure, no failover starts.
     standby.server().pause();
     primary.server().pause();
     try {
-      system.until(
+      system.awaitCondition(
           "the primary is suspected",
           () -> catalogStatus("/diagnosis/kind").equals("PRIMARY_SUSPECTED"));
 
-      assertThat(scraped()).containsPattern(catalog + "0").containsPattern(fleet + "1");
+      assertThat(scrape())
+          .containsPattern(catalogPattern + "0")
+          .containsPattern(fleetPattern + "1");
       assertThat(catalogStatus("/readiness/now")).isEqualTo("false");
     } finally {
       primary.server().resume();
       standby.server().resume();
-      system.program().awaitHealthy();
+      system.dashboard().awaitHealthy();
     }
-    system.until("it is ready again", () -> catalogStatus("/readiness/now").equals("true"));
+    system.awaitCondition(
+        "it is ready again", () -> catalogStatus("/readiness/now").equals("true"));
   }
 
   private String catalogStatus(String pointer) {
-    return system.program().status(system.catalog()).at(pointer).asText();
+    return system.dashboard().status(system.catalog()).at(pointer).asText();
   }
 
   @Test
   @Tag("long")
   void prometheusFindsTheExportersOfAllServers() throws Exception {
-    DashboardServer dashboardServer = system.program().program();
+    DashboardServer dashboardServer = system.dashboard().program();
     Path configuration = system.directory("metrics").resolve("prometheus.yml");
     Files.writeString(
         configuration,
@@ -285,59 +294,60 @@ final class MetricsIT {
                 dashboardServer.uri().resolve("/sd/v1/prometheus?port=9188"),
                 dashboardServer.adminPassword()));
 
-    String found = promtool("check", "service-discovery", configuration.toString(), "postgres");
+    String output = promtool("check", "service-discovery", configuration.toString(), "postgres");
 
-    assertThat(found)
+    assertThat(output)
         .contains("\"cluster\": \"orders\"", "\"node\": \"orders-us-east-1\"")
         .contains("\"region\": \"us-west-2\"", "\"role\": \"primary\"", ":9188\"");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"0", "65536", "x", "", "-1"})
-  void whatIsNoPortIsRefused(String port) {
+  void rejectsInvalidPort(String port) {
     String path = "/sd/v1/prometheus?port=" + port;
 
-    assertThat(system.program().client().send("GET", path, "").status()).isEqualTo(400);
+    assertThat(system.dashboard().client().send("GET", path, "").status()).isEqualTo(400);
   }
 
   /** The metrics and the values of labels that an expression asks for, and that no sample has. */
-  private static Stream<String> missing(String expression, List<Map<String, String>> told) {
-    return SELECTOR
-        .matcher(OTHER.matcher(expression).replaceAll(" "))
+  private static Stream<String> missingSeries(
+      String expression, List<Map<String, String>> samples) {
+    return SELECTOR_PATTERN
+        .matcher(NON_SELECTOR_PATTERN.matcher(expression).replaceAll(" "))
         .results()
-        .filter((MatchResult found) -> !OF_PROMETHEUS.contains(found.group(1)))
-        .flatMap((MatchResult found) -> asked(found).stream())
-        .filter(wanted -> told.stream().noneMatch(wanted::fits))
+        .filter((MatchResult match) -> !BUILT_IN_METRICS.contains(match.group(1)))
+        .flatMap((MatchResult match) -> requiredSeries(match).stream())
+        .filter(wanted -> samples.stream().noneMatch(wanted::matches))
         .map(wanted -> wanted + " in " + expression);
   }
 
   /** A sample that there has to be; a pattern is one of the alternatives that stand in it. */
   private record Wanted(String metric, String label, String pattern) {
-    boolean fits(Map<String, String> sample) {
+    boolean matches(Map<String, String> sample) {
       return metric.equals(sample.get("")) && sample.getOrDefault(label, "").matches(pattern);
     }
   }
 
-  private static List<Wanted> asked(MatchResult selector) {
+  private static List<Wanted> requiredSeries(MatchResult selector) {
     String metric = selector.group(1);
     List<Wanted> wanted = new ArrayList<>(List.of(new Wanted(metric, "", metric)));
-    MATCHER
+    LABEL_MATCHER_PATTERN
         .matcher(Optional.ofNullable(selector.group(2)).orElse(""))
         .results()
-        .filter((MatchResult found) -> !found.group(3).startsWith("$"))
-        .filter((MatchResult found) -> !LABELS_OF_PROMETHEUS.contains(found.group(1)))
-        .forEach((MatchResult found) -> {
-          for (String pattern : found.group(3).split("[|]", -1)) {
-            wanted.add(new Wanted(metric, found.group(1), pattern));
+        .filter((MatchResult match) -> !match.group(3).startsWith("$"))
+        .filter((MatchResult match) -> !BUILT_IN_LABELS.contains(match.group(1)))
+        .forEach((MatchResult match) -> {
+          for (String pattern : match.group(3).split("[|]", -1)) {
+            wanted.add(new Wanted(metric, match.group(1), pattern));
           }
         });
     return wanted;
   }
 
-  private static Set<String> ofDashboards() throws IOException {
+  private static Set<String> dashboardExpressions() throws IOException {
     Set<String> expressions = new HashSet<>();
     for (String name : List.of("fleet", "cluster", "program")) {
-      JSON.readTree(FILES.resolve(name + ".json").toFile())
+      JSON.readTree(METRICS_DIRECTORY.resolve(name + ".json").toFile())
           .findValues("expr")
           .forEach(expression -> expressions.add(expression.asText()));
     }
@@ -347,21 +357,21 @@ final class MetricsIT {
   private static List<JsonNode> rules() throws IOException {
     List<JsonNode> rules = new ArrayList<>();
     new YAMLMapper()
-        .readTree(FILES.resolve("rules.yml").toFile())
+        .readTree(METRICS_DIRECTORY.resolve("rules.yml").toFile())
         .path("groups")
         .forEach(group -> group.path("rules").forEach(rules::add));
     return rules;
   }
 
   /** Each sample's labels, and its name under none. */
-  private List<Map<String, String>> told() {
-    return scraped()
+  private List<Map<String, String>> scrapeSamples() {
+    return scrape()
         .lines()
         .filter(line -> !line.startsWith("#") && !line.isBlank())
         .map(line -> {
           Map<String, String> sample = new HashMap<>();
           sample.put("", line.replaceFirst("[{ ].*", ""));
-          MATCHER
+          LABEL_MATCHER_PATTERN
               .matcher(line)
               .results()
               .forEach((MatchResult label) -> sample.put(label.group(1), label.group(3)));
@@ -370,20 +380,20 @@ final class MetricsIT {
         .toList();
   }
 
-  private String scraped() {
-    DashboardServer dashboardServer = system.program().program();
+  private String scrape() {
+    DashboardServer dashboardServer = system.dashboard().program();
     try (Playwright playwright = Playwright.create()) {
-      APIRequestContext reader =
+      APIRequestContext client =
           playwright
               .request()
               .newContext(new APIRequest.NewContextOptions().setIgnoreHTTPSErrors(true));
-      return reader
+      return client
           .get(
               "https://127.0.0.1:" + dashboardServer.httpsPort() + "/metrics",
               RequestOptions.create()
                   .setHeader(
                       "Authorization",
-                      Programs.basic("metrics", dashboardServer.metricsPassword())))
+                      Programs.basicAuth("metrics", dashboardServer.metricsPassword())))
           .text();
     }
   }
@@ -392,9 +402,9 @@ final class MetricsIT {
     List<String> command = new ArrayList<>(List.of("promtool"));
     command.addAll(List.of(arguments));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
-    assertThat(process.waitFor()).as(said).isZero();
-    return said;
+    assertThat(process.waitFor()).as(output).isZero();
+    return output;
   }
 }

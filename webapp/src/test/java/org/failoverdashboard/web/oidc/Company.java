@@ -17,17 +17,17 @@ import org.failoverdashboard.web.ldap.CompanyDirectory;
 
 /** The program in a real Liberty, whose people sign in at a real Keycloak. */
 final class Company implements AutoCloseable {
-  static final String ROLES =
+  static final String ROLE_MAPPING =
       "viewers=viewer; on-call=operator; orders-team=viewer operator:orders";
 
   private final DashboardServer dashboardServer;
   private final Keycloak keycloak;
-  private final CompanyDirectory people;
+  private final CompanyDirectory ldap;
   private final Path directory;
 
   private Company(
-      DashboardServer dashboardServer, Keycloak keycloak, CompanyDirectory people, Path directory) {
-    this.people = people;
+      DashboardServer dashboardServer, Keycloak keycloak, CompanyDirectory ldap, Path directory) {
+    this.ldap = ldap;
     this.dashboardServer = dashboardServer;
     this.keycloak = keycloak;
     this.directory = directory;
@@ -37,49 +37,49 @@ final class Company implements AutoCloseable {
   static Company start() throws IOException, InterruptedException {
     Time time = new SystemTime();
     Path directory = Files.createTempDirectory("failover-oidc");
-    int http = PortAllocator.shared().next();
-    CompanyDirectory people = CompanyDirectory.start();
-    int provider = PortAllocator.shared().next();
+    int httpPort = PortAllocator.shared().next();
+    CompanyDirectory ldap = CompanyDirectory.start();
+    int providerPort = PortAllocator.shared().next();
     Keycloak keycloak =
-        Keycloak.start(URI.create("http://127.0.0.1:" + http), directory, provider, time);
+        Keycloak.start(URI.create("http://127.0.0.1:" + httpPort), directory, providerPort, time);
     try {
       DashboardServer dashboardServer =
-          program(directory, http, environment(provider, people), time);
+          server(directory, httpPort, environment(providerPort, ldap), time);
       dashboardServer.awaitReady();
       keycloak.awaitReady();
-      return new Company(dashboardServer, keycloak, people, directory);
-    } catch (RuntimeException | InterruptedException failed) {
+      return new Company(dashboardServer, keycloak, ldap, directory);
+    } catch (RuntimeException | InterruptedException failure) {
       keycloak.close();
-      throw failed;
+      throw failure;
     }
   }
 
-  private static Map<String, String> environment(int provider, CompanyDirectory people) {
+  private static Map<String, String> environment(int providerPort, CompanyDirectory ldap) {
     Map<String, String> environment = new HashMap<>();
-    environment.put("FAILOVER_OIDC_ISSUER", Keycloak.issuer(provider));
+    environment.put("FAILOVER_OIDC_ISSUER", Keycloak.issuer(providerPort));
     environment.put("FAILOVER_OIDC_CLIENT_ID", "failover-dashboard");
     environment.put("FAILOVER_OIDC_CLIENT_SECRET", "secret of the client 1");
-    environment.put("FAILOVER_OIDC_ROLES", ROLES);
+    environment.put("FAILOVER_OIDC_ROLES", ROLE_MAPPING);
     environment.put("FAILOVER_OIDC_LABEL", "company");
     environment.put("FAILOVER_PASSWORD_ITERATIONS", "1000");
-    environment.putAll(people.environment());
+    environment.putAll(ldap.environment());
     return environment;
   }
 
-  static DashboardServer program(
-      Path directory, int http, Map<String, String> environment, Time time) {
+  static DashboardServer server(
+      Path directory, int httpPort, Map<String, String> environment, Time time) {
     return DashboardServer.start(
         new DashboardServerSettings(
             Programs.REPOSITORY,
             directory.resolve("program"),
-            http,
+            httpPort,
             PortAllocator.shared().next(),
             environment,
             false),
         time);
   }
 
-  DashboardServer program() {
+  DashboardServer server() {
     return dashboardServer;
   }
 
@@ -88,23 +88,23 @@ final class Company implements AutoCloseable {
   }
 
   /** The directory of the company; an LDAP server. */
-  CompanyDirectory people() {
-    return people;
+  CompanyDirectory ldap() {
+    return ldap;
   }
 
   /** As if the time of all sessions of that person were over. */
-  void expire(String person) {
-    Programs.control(dashboardServer)
+  void expireSessions(String user) {
+    Programs.controlDatabase(dashboardServer)
         .update(
             "update person_session set ends_at = now() - interval '1 second' where person = ?",
-            person);
+            user);
   }
 
   @Override
   public void close() {
     dashboardServer.kill();
     keycloak.close();
-    people.close();
+    ldap.close();
     TempDirectories.delete(directory);
   }
 }

@@ -25,13 +25,13 @@ import org.failoverdashboard.access.api.GroupRoleMapping;
 
 /** A provider over real HTTP that says whatever a test wants it to. */
 final class FakeProvider implements AutoCloseable {
-  static final String CLIENT = "failover";
+  static final String CLIENT_ID = "failover";
 
   private final HttpServer server;
   private final List<ECKey> keys = new ArrayList<>();
 
   /** What was sent for a token. */
-  final List<String> asked = new ArrayList<>();
+  final List<String> tokenRequests = new ArrayList<>();
 
   String issuer;
   String idToken = "";
@@ -40,30 +40,31 @@ final class FakeProvider implements AutoCloseable {
   String userInfo = "";
 
   /** How it answers then. */
-  int withoutUserInfo = 403;
+  int userInfoErrorStatus = 403;
 
   int status = 200;
 
   FakeProvider() throws IOException, JOSEException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     issuer = "http://localhost:" + server.getAddress().getPort();
-    server.createContext("/.well-known/openid-configuration", this::describe);
-    server.createContext("/keys", exchange -> answer(exchange, 200, new JWKSet(keys()).toString()));
-    server.createContext("/token", this::token);
+    server.createContext("/.well-known/openid-configuration", this::serveDiscovery);
+    server.createContext(
+        "/keys", exchange -> respond(exchange, 200, new JWKSet(keys()).toString()));
+    server.createContext("/token", this::serveToken);
     server.createContext(
         "/userinfo",
-        exchange -> answer(exchange, userInfo.isEmpty() ? withoutUserInfo : 200, userInfo));
+        exchange -> respond(exchange, userInfo.isEmpty() ? userInfoErrorStatus : 200, userInfo));
     server.start();
-    rotate();
+    rotateKey();
   }
 
   private List<com.nimbusds.jose.jwk.JWK> keys() {
     return keys.stream().<com.nimbusds.jose.jwk.JWK>map(ECKey::toPublicJWK).toList();
   }
 
-  private void describe(HttpExchange exchange) throws IOException {
-    String place = place();
-    answer(
+  private void serveDiscovery(HttpExchange exchange) throws IOException {
+    String baseUrl = baseUrl();
+    respond(
         exchange,
         status,
         """
@@ -73,12 +74,12 @@ final class FakeProvider implements AutoCloseable {
          "userinfo_endpoint":"%s/userinfo",
          "id_token_signing_alg_values_supported":["HS256","ES256","none"]}
         """
-            .formatted(issuer, place, place, place, place, place));
+            .formatted(issuer, baseUrl, baseUrl, baseUrl, baseUrl, baseUrl));
   }
 
-  private void token(HttpExchange exchange) throws IOException {
-    asked.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
-    answer(
+  private void serveToken(HttpExchange exchange) throws IOException {
+    tokenRequests.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+    respond(
         exchange,
         status,
         status == 200
@@ -86,7 +87,7 @@ final class FakeProvider implements AutoCloseable {
             : "{\"error\":\"invalid_grant\",\"error_description\":\"<b>who cares</b>\"}");
   }
 
-  private static void answer(HttpExchange exchange, int status, String json) throws IOException {
+  private static void respond(HttpExchange exchange, int status, String json) throws IOException {
     byte[] body = json.getBytes(StandardCharsets.UTF_8);
     exchange.getResponseHeaders().add("Content-Type", "application/json");
     exchange.sendResponseHeaders(status, body.length);
@@ -95,28 +96,28 @@ final class FakeProvider implements AutoCloseable {
   }
 
   /** Signs with a new key from now on. */
-  ECKey rotate() throws JOSEException {
+  ECKey rotateKey() throws JOSEException {
     ECKey next = new ECKeyGenerator(Curve.P_256).keyID("key-" + keys.size()).generate();
     keys.add(next);
     return next;
   }
 
-  ECKey key() {
+  ECKey currentKey() {
     return keys.getLast();
   }
 
-  String signed(JWTClaimsSet claims) throws JOSEException {
-    return signed(claims, key());
+  String sign(JWTClaimsSet claims) throws JOSEException {
+    return sign(claims, currentKey());
   }
 
-  static String signed(JWTClaimsSet claims, ECKey key) throws JOSEException {
+  static String sign(JWTClaimsSet claims, ECKey key) throws JOSEException {
     JWSHeader header = new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(key.getKeyID()).build();
     SignedJWT token = new SignedJWT(header, claims);
     token.sign(new ECDSASigner(key));
     return token.serialize();
   }
 
-  String place() {
+  String baseUrl() {
     return "http://localhost:" + server.getAddress().getPort();
   }
 
@@ -125,16 +126,16 @@ final class FakeProvider implements AutoCloseable {
   }
 
   /**
-   * @param groups the claim that holds them
+   * @param groupsClaim the claim that holds them
    */
-  OidcSettings settings(String groups) {
+  OidcSettings settings(String groupsClaim) {
     return new OidcSettings(
-        place(),
-        CLIENT,
+        baseUrl(),
+        CLIENT_ID,
         Optional.of("secret"),
         "company",
         List.of("openid"),
-        groups,
+        groupsClaim,
         "preferred_username",
         roles(),
         Optional.empty(),
@@ -151,16 +152,16 @@ final class FakeProvider implements AutoCloseable {
   }
 
   /** As a provider says it of whoever began that journey. */
-  JWTClaimsSet.Builder claims(Map<String, Object> more) {
+  JWTClaimsSet.Builder claims(Map<String, Object> extraClaims) {
     long now = System.currentTimeMillis();
     JWTClaimsSet.Builder claims =
         new JWTClaimsSet.Builder()
             .issuer(issuer)
-            .audience(CLIENT)
+            .audience(CLIENT_ID)
             .subject("4711")
             .issueTime(new java.util.Date(now))
             .expirationTime(new java.util.Date(now + 60_000));
-    more.forEach(claims::claim);
+    extraClaims.forEach(claims::claim);
     return claims;
   }
 

@@ -32,9 +32,9 @@ import org.failoverdashboard.embedded.ProcessUser;
  */
 final class Keycloak implements AutoCloseable {
   private static final Path HOME = Path.of("target/keycloak").toAbsolutePath();
-  private static final Path BUILT = HOME.resolve("built-for-tests");
-  private static final Duration LIMIT = Duration.ofMinutes(4);
-  private static final Duration POLL = Duration.ofMillis(200);
+  private static final Path BUILD_MARKER = HOME.resolve("built-for-tests");
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(4);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   static final String ADMIN = "admin";
   static final String ADMIN_PASSWORD = "admin of the provider 1";
   private static final String REALM = "company";
@@ -44,7 +44,7 @@ final class Keycloak implements AutoCloseable {
    * As {@code bin/kc.sh} starts it, but as a child of this JVM's own, which ends with it; with the
    * quick compiler alone: it is gone before the slow one has paid off.
    */
-  private static final List<String> SERVER =
+  private static final List<String> SERVER_COMMAND =
       List.of(
           Path.of(System.getProperty("java.home"), "bin", "java").toString(),
           "-Xms128m",
@@ -77,17 +77,17 @@ final class Keycloak implements AutoCloseable {
 
   private final HttpClient http = HttpClient.newHttpClient();
   private final ChildProcess process;
-  private final URI base;
+  private final URI baseUri;
   private final Time time;
 
-  private Keycloak(ChildProcess process, URI base, Time time) {
+  private Keycloak(ChildProcess process, URI baseUri, Time time) {
     this.process = process;
-    this.base = base;
+    this.baseUri = baseUri;
     this.time = time;
   }
 
   /** Starts it; it comes up in the background, see {@link #awaitReady}. */
-  static Keycloak start(URI program, Path logs, int port, Time time)
+  static Keycloak start(URI dashboardUri, Path logDirectory, int port, Time time)
       throws IOException, InterruptedException {
     Files.createDirectories(HOME.resolve("data/import"));
     try (InputStream realm =
@@ -96,12 +96,12 @@ final class Keycloak implements AutoCloseable {
       String text = new String(realm.readAllBytes(), StandardCharsets.UTF_8);
       Files.writeString(
           HOME.resolve("data/import/company-realm.json"),
-          text.replace("@PROGRAM@", program.toString()));
+          text.replace("@PROGRAM@", dashboardUri.toString()));
     }
-    Path log = logs.resolve("keycloak.log");
+    Path log = logDirectory.resolve("keycloak.log");
     build(log, time);
-    URI base = URI.create("http://localhost:" + port);
-    List<String> command = new ArrayList<>(SERVER);
+    URI baseUri = URI.create("http://localhost:" + port);
+    List<String> command = new ArrayList<>(SERVER_COMMAND);
     command.addAll(
         List.of(
             "start",
@@ -110,18 +110,18 @@ final class Keycloak implements AutoCloseable {
             "--http-enabled=true",
             "--http-host=127.0.0.1",
             "--http-port=" + port,
-            "--hostname=" + base));
+            "--hostname=" + baseUri));
     return new Keycloak(
         ChildProcess.start(new ProcessUser.CurrentOsUser(), command, ENVIRONMENT, HOME, log),
-        base,
+        baseUri,
         time);
   }
 
   private static void build(Path log, Time time) throws IOException, InterruptedException {
-    if (Files.exists(BUILT)) {
+    if (Files.exists(BUILD_MARKER)) {
       return;
     }
-    ChildProcess building =
+    ChildProcess buildProcess =
         ChildProcess.start(
             new ProcessUser.CurrentOsUser(),
             List.of(
@@ -133,21 +133,21 @@ final class Keycloak implements AutoCloseable {
             ENVIRONMENT,
             HOME,
             log);
-    long limit = time.nanoTime() + LIMIT.toNanos();
-    while (building.isAlive()) {
+    long limit = time.nanoTime() + START_TIMEOUT.toNanos();
+    while (buildProcess.isAlive()) {
       if (time.nanoTime() - limit > 0) {
-        building.killTree();
+        buildProcess.killTree();
       }
-      time.sleep(POLL);
+      time.sleep(POLL_INTERVAL);
     }
-    if (building.exitCode() != 0) {
-      throw new IOException("Keycloak cannot be built:\n" + building.logTail());
+    if (buildProcess.exitCode() != 0) {
+      throw new IOException("Keycloak cannot be built:\n" + buildProcess.logTail());
     }
-    Files.createFile(BUILT);
+    Files.createFile(BUILD_MARKER);
   }
 
   String issuer() {
-    return issuer(base.getPort());
+    return issuer(baseUri.getPort());
   }
 
   static String issuer(int port) {
@@ -155,22 +155,22 @@ final class Keycloak implements AutoCloseable {
   }
 
   void awaitReady() throws InterruptedException {
-    long limit = time.nanoTime() + LIMIT.toNanos();
-    while (!answers()) {
+    long limit = time.nanoTime() + START_TIMEOUT.toNanos();
+    while (!isReady()) {
       if (!process.isAlive() || time.nanoTime() - limit > 0) {
         throw new AssertionError("Keycloak does not answer:\n" + process.logTail());
       }
-      time.sleep(POLL);
+      time.sleep(POLL_INTERVAL);
     }
   }
 
-  private boolean answers() throws InterruptedException {
+  private boolean isReady() throws InterruptedException {
     try {
       URI document = URI.create(issuer() + "/.well-known/openid-configuration");
       return http.send(HttpRequest.newBuilder(document).build(), BodyHandlers.discarding())
               .statusCode()
           == 200;
-    } catch (IOException notYet) {
+    } catch (IOException notReady) {
       return false;
     }
   }
@@ -180,61 +180,63 @@ final class Keycloak implements AutoCloseable {
    * for only one of them (keycloak/keycloak#27359).
    */
   void signOut(String user) throws IOException, InterruptedException {
-    for (JsonNode session : admin("GET", "/users/" + id(user) + "/sessions")) {
-      admin("DELETE", "/sessions/" + session.path("id").asText());
+    for (JsonNode session : adminRequest("GET", "/users/" + userId(user) + "/sessions")) {
+      adminRequest("DELETE", "/sessions/" + session.path("id").asText());
     }
   }
 
   /** As if nobody had registered it yet. */
-  void forgetClient(String client) throws IOException, InterruptedException {
-    String id = admin("GET", "/clients?clientId=" + client).path(0).path("id").asText();
-    admin("DELETE", "/clients/" + id);
+  void deleteClient(String client) throws IOException, InterruptedException {
+    String id = adminRequest("GET", "/clients?clientId=" + client).path(0).path("id").asText();
+    adminRequest("DELETE", "/clients/" + id);
   }
 
   /** Where its administrators register programs. */
-  URI console() {
-    return base.resolve("/admin/master/console/#/" + REALM + "/clients");
+  URI consoleUri() {
+    return baseUri.resolve("/admin/master/console/#/" + REALM + "/clients");
   }
 
-  int sessions(String user) throws IOException, InterruptedException {
-    return admin("GET", "/users/" + id(user) + "/sessions").size();
+  int sessionCount(String user) throws IOException, InterruptedException {
+    return adminRequest("GET", "/users/" + userId(user) + "/sessions").size();
   }
 
   /** From the next sign-in on. */
   void leaveGroup(String user, String group) throws IOException, InterruptedException {
-    for (JsonNode each : admin("GET", "/users/" + id(user) + "/groups")) {
-      if (each.path("name").asText().equals(group)) {
-        admin("DELETE", "/users/" + id(user) + "/groups/" + each.path("id").asText());
+    for (JsonNode membership : adminRequest("GET", "/users/" + userId(user) + "/groups")) {
+      if (membership.path("name").asText().equals(group)) {
+        adminRequest(
+            "DELETE", "/users/" + userId(user) + "/groups/" + membership.path("id").asText());
       }
     }
   }
 
-  private String id(String user) throws IOException, InterruptedException {
-    return admin("GET", "/users?exact=true&username=" + user).path(0).path("id").asText();
+  private String userId(String user) throws IOException, InterruptedException {
+    return adminRequest("GET", "/users?exact=true&username=" + user).path(0).path("id").asText();
   }
 
-  private JsonNode admin(String method, String path) throws IOException, InterruptedException {
-    HttpResponse<String> answer =
+  private JsonNode adminRequest(String method, String path)
+      throws IOException, InterruptedException {
+    HttpResponse<String> response =
         http.send(
-            HttpRequest.newBuilder(base.resolve("/admin/realms/" + REALM + path))
-                .header("Authorization", "Bearer " + token())
+            HttpRequest.newBuilder(baseUri.resolve("/admin/realms/" + REALM + path))
+                .header("Authorization", "Bearer " + adminToken())
                 .method(method, BodyPublishers.noBody())
                 .build(),
             BodyHandlers.ofString());
-    if (answer.statusCode() >= 300) {
-      throw new IOException(method + " " + path + ": " + answer.statusCode() + answer.body());
+    if (response.statusCode() >= 300) {
+      throw new IOException(method + " " + path + ": " + response.statusCode() + response.body());
     }
-    return JSON.readTree(answer.body().isEmpty() ? "{}" : answer.body());
+    return JSON.readTree(response.body().isEmpty() ? "{}" : response.body());
   }
 
-  private String token() throws IOException, InterruptedException {
+  private String adminToken() throws IOException, InterruptedException {
     String form =
         "grant_type=password&client_id=admin-cli&username="
             + ADMIN
             + "&password="
             + URLEncoder.encode(ADMIN_PASSWORD, StandardCharsets.UTF_8);
     HttpRequest request =
-        HttpRequest.newBuilder(base.resolve("/realms/master/protocol/openid-connect/token"))
+        HttpRequest.newBuilder(baseUri.resolve("/realms/master/protocol/openid-connect/token"))
             .header("Content-Type", "application/x-www-form-urlencoded")
             .POST(BodyPublishers.ofString(form))
             .build();

@@ -30,10 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class KeycloakConsoleIT {
   private static final Path DOCUMENT = Path.of("../docs/operations/authentication.md");
-  private static final String CLIENT = "failover-dashboard";
+  private static final String CLIENT_ID = "failover-dashboard";
 
   private final int port = PortAllocator.shared().next();
-  private final URI program = URI.create("http://127.0.0.1:" + port);
+  private final URI dashboardUri = URI.create("http://127.0.0.1:" + port);
 
   private final String steps = section("**Keycloak**", "Then configure Failover Dashboard:");
 
@@ -44,7 +44,7 @@ final class KeycloakConsoleIT {
   @BeforeEach
   void open() {
     chromium = new Chromium();
-    page = chromium.page(program.toString(), BrowserProfile.LIGHT);
+    page = chromium.newPage(dashboardUri.toString(), BrowserProfile.LIGHT);
   }
 
   @AfterEach
@@ -53,50 +53,53 @@ final class KeycloakConsoleIT {
   }
 
   @Test
-  void whoFollowsThePageLetsPeopleIn() throws Exception {
-    int provider = PortAllocator.shared().next();
-    try (Keycloak keycloak = Keycloak.start(program, directory, provider, new SystemTime())) {
+  void documentedKeycloakSetupAllowsSignIn() throws Exception {
+    int providerPort = PortAllocator.shared().next();
+    try (Keycloak keycloak =
+        Keycloak.start(dashboardUri, directory, providerPort, new SystemTime())) {
       keycloak.awaitReady();
-      keycloak.forgetClient(CLIENT);
-      String secret = register(keycloak.console());
-      DashboardServer started =
-          Company.program(directory, port, environment(keycloak, secret), new SystemTime());
+      keycloak.deleteClient(CLIENT_ID);
+      String secret = registerClient(keycloak.consoleUri());
+      DashboardServer server =
+          Company.server(directory, port, environment(keycloak, secret), new SystemTime());
       try {
-        started.awaitReady();
+        server.awaitReady();
         signIn();
         keycloak.signOut("otto");
-        page.navigate(program + "/account");
+        page.navigate(dashboardUri + "/account");
         assertThat(page.locator("#provider")).isVisible();
       } finally {
-        started.kill();
+        server.kill();
       }
     }
   }
 
-  private String register(URI console) {
-    page.navigate(console.toString());
+  private String registerClient(URI consoleUri) {
+    page.navigate(consoleUri.toString());
     page.locator("#username").fill(Keycloak.ADMIN);
     page.locator("#password").fill(Keycloak.ADMIN_PASSWORD);
     page.locator("#kc-login").click();
     link("Create client").click();
-    field("Client ID").fill(CLIENT);
+    field("Client ID").fill(CLIENT_ID);
     button("Next").click();
-    turn("Client authentication", true);
+    setCheckbox("Client authentication", true);
     choose("PKCE Method", "S256");
     button("Next").click();
-    field("Valid redirect URIs").fill(address("redirect URI"));
-    field("Valid post logout redirect URIs").fill(address("post-logout redirect URI"));
+    field("Valid redirect URIs").fill(documentedUrl("redirect URI"));
+    field("Valid post logout redirect URIs").fill(documentedUrl("post-logout redirect URI"));
     button("Save").click();
-    turn("Front channel logout", false);
-    field("Backchannel logout URL").fill(address("back-channel logout URI"));
+    setCheckbox("Front channel logout", false);
+    field("Backchannel logout URL").fill(documentedUrl("back-channel logout URI"));
     button("Save").click();
     tab("Client scopes").click();
-    page.getByText(CLIENT + "-dedicated").click();
+    page.getByText(CLIENT_ID + "-dedicated").click();
     button("Configure a new mapper").click();
-    page.getByText(named("Group Membership"), new Page.GetByTextOptions().setExact(true)).click();
+    page.getByText(
+            requireDocumented("Group Membership"), new Page.GetByTextOptions().setExact(true))
+        .click();
     field("Name").fill("groups");
     field("Token Claim Name").fill("groups");
-    turn("Full group path", false);
+    setCheckbox("Full group path", false);
     button("Save").click();
     page.getByText("Add mapper").first().waitFor();
     page.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName("Client details")).click();
@@ -114,57 +117,66 @@ final class KeycloakConsoleIT {
     environment.remove("FAILOVER_OIDC_CLIENT_SECRET_FILE");
     environment.put("FAILOVER_OIDC_CLIENT_SECRET", secret);
     environment.put("FAILOVER_OIDC_ISSUER", keycloak.issuer());
-    environment.put("FAILOVER_PUBLIC_URL", program.toString());
+    environment.put("FAILOVER_PUBLIC_URL", dashboardUri.toString());
     return environment;
   }
 
   private void signIn() {
     page.context().clearCookies();
-    page.navigate(program + "/account");
+    page.navigate(dashboardUri + "/account");
     page.locator("#provider").click();
     page.locator("#username").fill("otto");
     page.locator("#password").fill("company secret 1");
     page.locator("#kc-login").click();
     page.waitForURL("**/account");
-    assertThat(page.request().get(program + "/api/v1/me").text()).contains("\"operator\"");
+    assertThat(page.request().get(dashboardUri + "/api/v1/me").text()).contains("\"operator\"");
   }
 
   /** The address in the table of docs/operations/authentication.md, of this program. */
-  private String address(String what) {
+  private String documentedUrl(String label) {
     String row =
-        read().lines().filter(line -> line.startsWith("| " + what)).findFirst().orElseThrow();
-    return row.replaceFirst(".*`https://failover.example.com([^`]*)`.*", program + "$1");
+        readDocument()
+            .lines()
+            .filter(line -> line.startsWith("| " + label))
+            .findFirst()
+            .orElseThrow();
+    return row.replaceFirst(".*`https://failover.example.com([^`]*)`.*", dashboardUri + "$1");
   }
 
   /** What is clicked on has to be named by the page. */
-  private String named(String name) {
+  private String requireDocumented(String name) {
     assertThat(steps).contains("*" + name + "*");
     return name;
   }
 
   private Locator link(String name) {
-    return page.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName(named(name)));
+    return page.getByRole(
+        AriaRole.LINK, new Page.GetByRoleOptions().setName(requireDocumented(name)));
   }
 
   private Locator button(String name) {
     return page.getByRole(
-            AriaRole.BUTTON, new Page.GetByRoleOptions().setName(named(name)).setExact(true))
+            AriaRole.BUTTON,
+            new Page.GetByRoleOptions().setName(requireDocumented(name)).setExact(true))
         .first();
   }
 
   private Locator tab(String name) {
-    return page.getByRole(AriaRole.TAB, new Page.GetByRoleOptions().setName(named(name)));
+    return page.getByRole(
+        AriaRole.TAB, new Page.GetByRoleOptions().setName(requireDocumented(name)));
   }
 
   private Locator field(String name) {
     return page.getByRole(
-        AriaRole.TEXTBOX, new Page.GetByRoleOptions().setName(named(name)).setExact(true));
+        AriaRole.TEXTBOX,
+        new Page.GetByRoleOptions().setName(requireDocumented(name)).setExact(true));
   }
 
-  private void turn(String name, boolean on) {
+  private void setCheckbox(String name, boolean checked) {
     page.getByRole(
-            AriaRole.CHECKBOX, new Page.GetByRoleOptions().setName(named(name)).setExact(true))
-        .setChecked(on, new Locator.SetCheckedOptions().setForce(true));
+            AriaRole.CHECKBOX,
+            new Page.GetByRoleOptions().setName(requireDocumented(name)).setExact(true))
+        .setChecked(checked, new Locator.SetCheckedOptions().setForce(true));
   }
 
   private void choose(String name, String value) {
@@ -173,16 +185,16 @@ final class KeycloakConsoleIT {
   }
 
   private static String section(String from, String to) {
-    String document = read();
-    int begin = document.indexOf(from);
-    return document.substring(begin, document.indexOf(to, begin));
+    String document = readDocument();
+    int start = document.indexOf(from);
+    return document.substring(start, document.indexOf(to, start));
   }
 
-  private static String read() {
+  private static String readDocument() {
     try {
       return Files.readString(DOCUMENT);
-    } catch (IOException missing) {
-      throw new AssertionError(missing);
+    } catch (IOException failure) {
+      throw new AssertionError(failure);
     }
   }
 }

@@ -46,14 +46,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the code exchange with valid and invalid ID tokens. */
 final class OidcCodeExchangeTest {
-  private static final URI BACK = URI.create("http://127.0.0.1:9080/oidc/callback");
+  private static final URI CALLBACK_URI = URI.create("http://127.0.0.1:9080/oidc/callback");
 
   private static final JsonMapper JSON = new JsonMapper();
 
   private final FakeProvider fake = provider();
-  private final OidcLoginState oidcLoginState = OidcLoginState.begin("/", Instant.EPOCH);
+  private final OidcLoginState oidcLoginState = OidcLoginState.create("/", Instant.EPOCH);
   private final OidcHttpClient http = http();
-  private final List<String> lost = new ArrayList<>();
+  private final List<String> revokedSubjects = new ArrayList<>();
   private OidcProvider provider;
 
   @BeforeEach
@@ -68,54 +68,55 @@ final class OidcCodeExchangeTest {
 
   @Test
   void aValidTokenYieldsTheUser() throws Exception {
-    fake.idToken = fake.signed(good().build());
+    fake.idToken = fake.sign(validClaims().build());
 
-    var vouched = new OidcClaimMapper(fake.settings()).toUser(exchange());
+    var user = new OidcClaimMapper(fake.settings()).toUser(exchange());
 
-    assertThat(vouched.name()).isEqualTo("jane~company");
-    assertThat(vouched.subject()).isEqualTo("4711");
-    assertThat(vouched.grants()).hasSize(1);
-    assertThat(fake.asked)
+    assertThat(user.name()).isEqualTo("jane~company");
+    assertThat(user.subject()).isEqualTo("4711");
+    assertThat(user.grants()).hasSize(1);
+    assertThat(fake.tokenRequests)
         .singleElement()
         .asString()
         .contains("code=c", "code_verifier=" + oidcLoginState.verifier());
   }
 
   @Test
-  void aNewKeyOfTheProviderIsFound() throws Exception {
-    fake.idToken = fake.signed(good().build());
+  void fetchesRotatedProviderKey() throws Exception {
+    fake.idToken = fake.sign(validClaims().build());
     exchange();
-    fake.rotate();
-    fake.idToken = fake.signed(good().build());
+    fake.rotateKey();
+    fake.idToken = fake.sign(validClaims().build());
 
     assertThat(exchange().claims().getSubject().getValue()).isEqualTo("4711");
   }
 
   @Test
-  void whatTheProviderDidNotSignIsRefused() throws Exception {
+  void rejectsTokenNotSignedByProvider() throws Exception {
     var other = new ECKeyGenerator(Curve.P_256).keyID("key-0").generate();
-    refused(FakeProvider.signed(good().build(), other));
-    refused(new PlainJWT(good().build()).serialize());
-    SignedJWT confused =
+    assertRejected(FakeProvider.sign(validClaims().build(), other));
+    assertRejected(new PlainJWT(validClaims().build()).serialize());
+    SignedJWT hmacToken =
         new SignedJWT(
-            new JWSHeader.Builder(JWSAlgorithm.HS256).keyID("key-0").build(), good().build());
-    confused.sign(new MACSigner(fake.key().toECPublicKey().getEncoded()));
-    refused(confused.serialize());
-    String signed = fake.signed(good().build());
-    refused(signed.substring(0, signed.length() - 4) + "AAAA");
+            new JWSHeader.Builder(JWSAlgorithm.HS256).keyID("key-0").build(),
+            validClaims().build());
+    hmacToken.sign(new MACSigner(fake.currentKey().toECPublicKey().getEncoded()));
+    assertRejected(hmacToken.serialize());
+    String signedToken = fake.sign(validClaims().build());
+    assertRejected(signedToken.substring(0, signedToken.length() - 4) + "AAAA");
   }
 
   @Test
-  void whatWasNotMadeForThisSignInIsRefused() throws Exception {
-    refused(fake.signed(good().issuer("https://elsewhere.example.com").build()));
-    refused(fake.signed(good().audience("another client").build()));
-    refused(fake.signed(good().claim("nonce", "another").build()));
-    refused(fake.signed(good().claim("nonce", null).build()));
-    refused(fake.signed(good().expirationTime(new Date(0)).build()));
+  void rejectsTokenIssuedForAnotherSignIn() throws Exception {
+    assertRejected(fake.sign(validClaims().issuer("https://elsewhere.example.com").build()));
+    assertRejected(fake.sign(validClaims().audience("another client").build()));
+    assertRejected(fake.sign(validClaims().claim("nonce", "another").build()));
+    assertRejected(fake.sign(validClaims().claim("nonce", null).build()));
+    assertRejected(fake.sign(validClaims().expirationTime(new Date(0)).build()));
   }
 
   @Test
-  void aCodeThatTheProviderDoesNotTakeIsDenied() {
+  void codeRejectedByProviderDeniesSignIn() {
     fake.status = 400;
 
     SignInRefusedException refused =
@@ -133,14 +134,14 @@ final class OidcCodeExchangeTest {
         catchThrowableOfType(SignInRefusedException.class, this::exchange);
 
     assertThat(refused.refusal()).isEqualTo(SignInRefusal.AWAY);
-    assertThat(refused.detail()).contains(fake.place() + "/token is unavailable");
+    assertThat(refused.detail()).contains(fake.baseUrl() + "/token is unavailable");
   }
 
   @Test
   void anIssuerMismatchIsReportedWithTheDiscoveryUrl() {
     fake.issuer = "https://elsewhere.example.com";
     assertThatThrownBy(() -> OidcProvider.discover(fake.settings(), http))
-        .hasMessageContaining(fake.place() + "/.well-known/openid-configuration cannot be read")
+        .hasMessageContaining(fake.baseUrl() + "/.well-known/openid-configuration cannot be read")
         .hasMessageContaining("the reported issuer is https://elsewhere.example.com");
 
     fake.status = 404;
@@ -149,21 +150,21 @@ final class OidcCodeExchangeTest {
   }
 
   @Test
-  void whoHasNoGroupOrNoNameIsRefused() throws Exception {
-    assertThat(claimed("groups", null)).isEqualTo(SignInRefusal.NO_ROLE);
-    assertThat(claimed("groups", "cleaners")).isEqualTo(SignInRefusal.NO_ROLE);
-    assertThat(claimed("preferred_username", null)).isEqualTo(SignInRefusal.NO_NAME);
-    assertThat(claimed("preferred_username", "a<b>")).isEqualTo(SignInRefusal.NO_NAME);
-    assertThat(claimed("preferred_username", "x~y")).isEqualTo(SignInRefusal.NO_NAME);
-    assertThat(claimed("preferred_username", "x  y")).isEqualTo(SignInRefusal.NO_NAME);
-    assertThat(claimed("preferred_username", "x#y")).isEqualTo(SignInRefusal.NO_NAME);
-    assertThat(claimed("preferred_username", "x\ny")).isEqualTo(SignInRefusal.NO_NAME);
+  void rejectsUserWithoutGroupOrName() throws Exception {
+    assertThat(refusalForClaim("groups", null)).isEqualTo(SignInRefusal.NO_ROLE);
+    assertThat(refusalForClaim("groups", "cleaners")).isEqualTo(SignInRefusal.NO_ROLE);
+    assertThat(refusalForClaim("preferred_username", null)).isEqualTo(SignInRefusal.NO_NAME);
+    assertThat(refusalForClaim("preferred_username", "a<b>")).isEqualTo(SignInRefusal.NO_NAME);
+    assertThat(refusalForClaim("preferred_username", "x~y")).isEqualTo(SignInRefusal.NO_NAME);
+    assertThat(refusalForClaim("preferred_username", "x  y")).isEqualTo(SignInRefusal.NO_NAME);
+    assertThat(refusalForClaim("preferred_username", "x#y")).isEqualTo(SignInRefusal.NO_NAME);
+    assertThat(refusalForClaim("preferred_username", "x\ny")).isEqualTo(SignInRefusal.NO_NAME);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"Jane.O'Brien@example.com", "Renée van der Berg", "सीता", "jane!^_+-1"})
   void acceptsTheUsernamesThatProvidersAllow(String name) throws Exception {
-    fake.idToken = fake.signed(good().claim("preferred_username", name).build());
+    fake.idToken = fake.sign(validClaims().claim("preferred_username", name).build());
 
     assertThat(new OidcClaimMapper(fake.settings()).toUser(exchange()).name())
         .isEqualTo(name.toLowerCase(Locale.ROOT) + "~company");
@@ -185,68 +186,69 @@ final class OidcCodeExchangeTest {
           Zitadel  | {}                                        | {"profile/preferred_username":"jane","openid/urn:zitadel:iam:org:project:roles":{"dba":{"2718":"example.com"}}}
           Google   | {"email/email":"jane@example.com","openid/hd":"example.com"} | {}
           """)
-  void peopleOfEachProviderComeInAsThePageSays(String name, String token, String userInfo)
+  void documentedSettingsWorkForEachProvider(String name, String token, String userInfo)
       throws Exception {
     for (BinaryOperator<String> choice :
         List.<BinaryOperator<String>>of((first, last) -> first, (first, last) -> last)) {
-      Map<String, String> given = shown("**Keycloak", choice);
-      given.putAll(shown("- **" + name, choice));
-      given.put("FAILOVER_OIDC_ISSUER", fake.issuer);
-      given.put("FAILOVER_OIDC_CLIENT_ID", FakeProvider.CLIENT);
-      given.put("FAILOVER_SECRET_KEY", "a key");
-      var read = SettingsReader.read(setting -> Optional.ofNullable(given.get(setting)));
+      Map<String, String> environment = documentedSettings("**Keycloak", choice);
+      environment.putAll(documentedSettings("- **" + name, choice));
+      environment.put("FAILOVER_OIDC_ISSUER", fake.issuer);
+      environment.put("FAILOVER_OIDC_CLIENT_ID", FakeProvider.CLIENT_ID);
+      environment.put("FAILOVER_SECRET_KEY", "a key");
+      var read = SettingsReader.read(setting -> Optional.ofNullable(environment.get(setting)));
       assertThat(read.wrong()).isEmpty();
       OidcSettings settings = read.settings().orElseThrow();
       fake.idToken =
-          fake.signed(
-              fake.claims(told(token, settings.scopes()))
+          fake.sign(
+              fake.claims(claimsForScopes(token, settings.scopes()))
                   .claim("nonce", oidcLoginState.nonce())
                   .build());
-      Map<String, Object> more = told(userInfo, settings.scopes());
-      more.put("sub", "4711");
-      fake.userInfo = JSON.writeValueAsString(more);
+      Map<String, Object> extraClaims = claimsForScopes(userInfo, settings.scopes());
+      extraClaims.put("sub", "4711");
+      fake.userInfo = JSON.writeValueAsString(extraClaims);
 
       var verifiedIdToken =
           new OidcCodeExchange(settings, http)
-              .exchange(provider, new AuthorizationCode("c"), oidcLoginState, BACK);
+              .exchange(provider, new AuthorizationCode("c"), oidcLoginState, CALLBACK_URI);
 
       assertThat(new OidcClaimMapper(settings).toUser(verifiedIdToken).name()).startsWith("jane");
     }
   }
 
-  private static Map<String, Object> told(String claims, List<String> scopes) throws IOException {
-    Map<String, Object> told = new HashMap<>();
+  private static Map<String, Object> claimsForScopes(String claims, List<String> scopes)
+      throws IOException {
+    Map<String, Object> granted = new HashMap<>();
     JSON.readTree(claims)
         .properties()
         .forEach(claim -> {
           String[] parts = claim.getKey().split("/", 2);
           if (scopes.contains(parts[0])) {
-            told.put(parts[1], JSON.convertValue(claim.getValue(), Object.class));
+            granted.put(parts[1], JSON.convertValue(claim.getValue(), Object.class));
           }
         });
-    return told;
+    return granted;
   }
 
   /**
    * @param choice where the page offers two values for one thing
    */
-  private static Map<String, String> shown(String from, BinaryOperator<String> choice)
+  private static Map<String, String> documentedSettings(String from, BinaryOperator<String> choice)
       throws IOException {
     String page = Files.readString(Path.of("../docs/operations/authentication.md"));
-    String part = page.substring(page.indexOf(from) + 1).split("\n(- \\*\\*|#)", 2)[0];
+    String section = page.substring(page.indexOf(from) + 1).split("\n(- \\*\\*|#)", 2)[0];
     return Pattern.compile("(FAILOVER_\\w+)=([^`\n]+)")
-        .matcher(part)
+        .matcher(section)
         .results()
         .collect(
             Collectors.toMap(
-                found -> found.group(1), found -> found.group(2), choice, HashMap::new));
+                match -> match.group(1), match -> match.group(2), choice, HashMap::new));
   }
 
   /** As Authelia, GitLab and Zitadel do it. */
   @Test
   void missingClaimsAreFetchedFromUserInfo() throws Exception {
     fake.idToken =
-        fake.signed(good().claim("groups", null).claim("preferred_username", null).build());
+        fake.sign(validClaims().claim("groups", null).claim("preferred_username", null).build());
     fake.userInfo =
         "{\"sub\":\"4711\",\"preferred_username\":\"jane\",\"groups\":[\"dba\"],\"iss\":\"x\"}";
 
@@ -254,15 +256,15 @@ final class OidcCodeExchangeTest {
         .isEqualTo("jane~company");
 
     fake.userInfo = fake.userInfo.replace("4711", "somebody else");
-    assertThat(claimed("preferred_username", null)).isEqualTo(SignInRefusal.NO_NAME);
+    assertThat(refusalForClaim("preferred_username", null)).isEqualTo(SignInRefusal.NO_NAME);
   }
 
   /** Administrators have to see why. */
   @ParameterizedTest
   @ValueSource(ints = {401, 403, 404})
   void aRejectedUserInfoRequestIsReportedWithItsStatus(int status) throws Exception {
-    fake.idToken = fake.signed(good().claim("groups", null).build());
-    fake.withoutUserInfo = status;
+    fake.idToken = fake.sign(validClaims().claim("groups", null).build());
+    fake.userInfoErrorStatus = status;
     var verifiedIdToken = exchange();
 
     assertThatThrownBy(() -> new OidcClaimMapper(fake.settings()).toUser(verifiedIdToken))
@@ -276,8 +278,8 @@ final class OidcCodeExchangeTest {
   @ParameterizedTest
   @ValueSource(ints = {429, 500, 503})
   void aUserInfoServerErrorMeansUnavailable(int status) throws Exception {
-    fake.idToken = fake.signed(good().claim("groups", null).build());
-    fake.withoutUserInfo = status;
+    fake.idToken = fake.sign(validClaims().claim("groups", null).build());
+    fake.userInfoErrorStatus = status;
 
     SignInRefusedException refused =
         catchThrowableOfType(SignInRefusedException.class, this::exchange);
@@ -299,8 +301,8 @@ final class OidcCodeExchangeTest {
   void rolesMayBeTheFieldsOfAnObject() throws Exception {
     String claim = "urn:zitadel:iam:org:project:roles";
     fake.idToken =
-        fake.signed(
-            good()
+        fake.sign(
+            validClaims()
                 .claim("groups", null)
                 .claim(claim, Map.of("dba", Map.of("2718", "company.example.com")))
                 .build());
@@ -311,45 +313,48 @@ final class OidcCodeExchangeTest {
   /** As Entra ID marks it, in both ways. */
   @Test
   void aGroupOverageDoesNotRevokePermissions() throws Exception {
-    for (var marked :
+    for (var overageClaim :
         Map.of("_claim_names", Map.of("groups", "src1"), "hasgroups", true).entrySet()) {
       fake.idToken =
-          fake.signed(
-              good().claim("groups", null).claim(marked.getKey(), marked.getValue()).build());
+          fake.sign(
+              validClaims()
+                  .claim("groups", null)
+                  .claim(overageClaim.getKey(), overageClaim.getValue())
+                  .build());
 
-      assertThat(received()).isEqualTo(SignInRefusal.TOO_MANY_GROUPS);
-      assertThat(lost).isEmpty();
+      assertThat(signInRefusal()).isEqualTo(SignInRefusal.TOO_MANY_GROUPS);
+      assertThat(revokedSubjects).isEmpty();
     }
-    fake.idToken = fake.signed(good().claim("groups", null).build());
+    fake.idToken = fake.sign(validClaims().claim("groups", null).build());
 
-    assertThat(received()).isEqualTo(SignInRefusal.NO_ROLE);
-    assertThat(lost).containsExactly("4711");
+    assertThat(signInRefusal()).isEqualTo(SignInRefusal.NO_ROLE);
+    assertThat(revokedSubjects).containsExactly("4711");
   }
 
-  private SignInRefusal received() throws SignInRefusedException {
+  private SignInRefusal signInRefusal() throws SignInRefusedException {
     var verifiedIdToken = exchange();
-    ExternalUserService known =
+    ExternalUserService userService =
         new ExternalUserService() {
           @Override
-          public RegistrationResult register(ExternalUser who) {
-            throw new AssertionError(who);
+          public RegistrationResult register(ExternalUser user) {
+            throw new AssertionError(user);
           }
 
           @Override
           public void revokeAllPermissions(String issuer, String subject) {
-            lost.add(subject);
+            revokedSubjects.add(subject);
           }
         };
     return catchThrowableOfType(
             SignInRefusedException.class,
-            () -> OidcCallbackServlet.toUser(ready(), verifiedIdToken, known))
+            () -> OidcCallbackServlet.toUser(readyClient(), verifiedIdToken, userService))
         .refusal();
   }
 
   /** Groups that are left out say nothing where roles of the application give rights. */
   @Test
-  void whoLostTheRoleOfTheApplicationHasLostTheirRights() throws Exception {
-    fake.idToken = fake.signed(good().claim("groups", null).claim("hasgroups", true).build());
+  void losingTheApplicationRoleRevokesPermissions() throws Exception {
+    fake.idToken = fake.sign(validClaims().claim("groups", null).claim("hasgroups", true).build());
     var verifiedIdToken = exchange();
 
     assertThat(
@@ -362,21 +367,21 @@ final class OidcCodeExchangeTest {
 
   /** Providers and what stands before them read addresses of some thousand characters only. */
   @Test
-  void whoIsInManyGroupsSignsOutThereWithoutTheWholeToken() throws Exception {
-    String few = fake.signed(good().build());
-    String many = fake.signed(good().claim("groups", "g".repeat(3_000)).build());
+  void signOutOmitsOversizedIdToken() throws Exception {
+    String smallToken = fake.sign(validClaims().build());
+    String largeToken = fake.sign(validClaims().claim("groups", "g".repeat(3_000)).build());
 
-    assertThat(signingOut(few)).contains("id_token_hint=" + few);
-    assertThat(signingOut(many))
+    assertThat(logoutUrl(smallToken)).contains("id_token_hint=" + smallToken);
+    assertThat(logoutUrl(largeToken))
         .doesNotContain("id_token_hint")
         .contains("client_id=failover", "post_logout_redirect_uri=http%3A%2F%2F127.0.0.1");
   }
 
-  private String signingOut(String token) throws Exception {
-    return OidcSignOut.logoutUri(ready(), token, BACK).orElseThrow().toString();
+  private String logoutUrl(String token) throws Exception {
+    return OidcSignOut.logoutUri(readyClient(), token, CALLBACK_URI).orElseThrow().toString();
   }
 
-  private OidcConfiguration.OidcClient ready() {
+  private OidcConfiguration.OidcClient readyClient() {
     return new OidcConfiguration.OidcClient(
         fake.settings(),
         new OidcProvider.DiscoveryCache(() -> provider, new SystemTime()),
@@ -384,8 +389,8 @@ final class OidcCodeExchangeTest {
         new OidcClaimMapper(fake.settings()));
   }
 
-  private SignInRefusal claimed(String claim, @Nullable String value) throws Exception {
-    fake.idToken = fake.signed(good().claim(claim, value).build());
+  private SignInRefusal refusalForClaim(String claim, @Nullable String value) throws Exception {
+    fake.idToken = fake.sign(validClaims().claim(claim, value).build());
     var verifiedIdToken = exchange();
     return catchThrowableOfType(
             SignInRefusedException.class,
@@ -393,7 +398,7 @@ final class OidcCodeExchangeTest {
         .refusal();
   }
 
-  private void refused(String token) {
+  private void assertRejected(String token) {
     fake.idToken = token;
     SignInRefusedException refused =
         catchThrowableOfType(SignInRefusedException.class, this::exchange);
@@ -403,10 +408,10 @@ final class OidcCodeExchangeTest {
 
   private OidcCodeExchange.VerifiedIdToken exchange() throws SignInRefusedException {
     return new OidcCodeExchange(fake.settings(), http)
-        .exchange(provider, new AuthorizationCode("c"), oidcLoginState, BACK);
+        .exchange(provider, new AuthorizationCode("c"), oidcLoginState, CALLBACK_URI);
   }
 
-  private JWTClaimsSet.Builder good() {
+  private JWTClaimsSet.Builder validClaims() {
     return fake.claims(
         Map.of(
             "nonce",
@@ -420,16 +425,16 @@ final class OidcCodeExchangeTest {
   private static FakeProvider provider() {
     try {
       return new FakeProvider();
-    } catch (IOException | JOSEException failed) {
-      throw new AssertionError(failed);
+    } catch (IOException | JOSEException failure) {
+      throw new AssertionError(failure);
     }
   }
 
   private static OidcHttpClient http() {
     try {
-      return OidcHttpClient.trusting(Optional.empty());
-    } catch (IOException failed) {
-      throw new AssertionError(failed);
+      return OidcHttpClient.withTrustedCa(Optional.empty());
+    } catch (IOException failure) {
+      throw new AssertionError(failure);
     }
   }
 }

@@ -62,18 +62,18 @@ final class OidcConfigurationIT {
   }
 
   @AfterAll
-  void end() {
+  void stop() {
     chromium.close();
     company.close();
   }
 
   @BeforeEach
-  void open() {
-    page = chromium.page(company.program().uri().toString(), BrowserProfile.LIGHT);
+  void openPage() {
+    page = chromium.newPage(company.server().uri().toString(), BrowserProfile.LIGHT);
   }
 
   @AfterEach
-  void leave() {
+  void closePage() {
     page.context().close();
   }
 
@@ -81,27 +81,27 @@ final class OidcConfigurationIT {
   void aUserGetsExactlyTheRolesOfTheirGroups() throws Exception {
     signIn("vera", "/incidents");
 
-    JsonNode me = me();
-    assertThat(me.path("name").asText()).isEqualTo("vera~company");
-    assertThat(me.path("grants").toString()).isEqualTo("[\"viewer\",\"operator:orders\"]");
+    JsonNode profile = fetchProfile();
+    assertThat(profile.path("name").asText()).isEqualTo("vera~company");
+    assertThat(profile.path("grants").toString()).isEqualTo("[\"viewer\",\"operator:orders\"]");
     assertThat(page.navigate("/simulate").status()).isEqualTo(403);
-    remembered("access.denied", "vera~company may not open /simulate");
+    awaitEvents("access.denied", "vera~company may not open /simulate");
     assertThat(cookies())
         .filteredOn(cookie -> cookie.name.equals("failover_token"))
         .hasSize(1)
         .allSatisfy(cookie -> assertThat(cookie.sameSite.name()).isEqualTo("STRICT"));
 
     BrowserContext first = page.context();
-    open();
+    openPage();
     signIn("otto", "/simulate");
     assertThat(page.locator("h1").first()).containsText("Simulate");
-    assertThat(me().path("grants").toString()).isEqualTo("[\"operator\"]");
+    assertThat(fetchProfile().path("grants").toString()).isEqualTo("[\"operator\"]");
     first.close();
   }
 
   @Test
   void aUserWithoutAMappedGroupIsRejectedAndAudited() throws Exception {
-    begin("nora", "/");
+    startSignIn("nora", "/");
 
     assertThat(page.locator("#refusal")).containsText("None of your groups has access");
     assertThat(page.locator("#refusal"))
@@ -111,7 +111,7 @@ final class OidcConfigurationIT {
             "on-call (operator), orders-team (viewer, operator:orders), viewers (viewer)");
     assertThat(cookies()).noneMatch(cookie -> cookie.name.equals("failover_token"));
     assertThat(page.request().get("/api/v1/me").status()).isEqualTo(401);
-    remembered(
+    awaitEvents(
         "access.provider.refused",
         "None of the 1 groups is mapped to a role",
         "\"name\":\"nora~company\"");
@@ -123,8 +123,8 @@ final class OidcConfigurationIT {
   /** Names are for whom the provider vouched for. */
   @Test
   void theErrorPageHidesNamesFromAnonymousVisitors() {
-    for (String known : List.of("", "&known=", "&known=QUJD", "&known=%00")) {
-      page.navigate("/login.xhtml?refused=no-role" + known);
+    for (String query : List.of("", "&known=", "&known=QUJD", "&known=%00")) {
+      page.navigate("/login.xhtml?refused=no-role" + query);
 
       assertThat(page.locator("#refusal"))
           .containsText("Ask an administrator to add you to a group");
@@ -136,13 +136,13 @@ final class OidcConfigurationIT {
   void signOutAlsoEndsTheProviderSession() throws Exception {
     signIn("vera", "/account");
     String token = cookie("failover_token");
-    int sessions = company.keycloak().sessions("vera");
+    int sessions = company.keycloak().sessionCount("vera");
 
     page.locator("[id='session:leave']").click();
 
     page.waitForURL("**/login.xhtml**");
-    assertThat(company.keycloak().sessions("vera")).isEqualTo(sessions - 1);
-    assertThat(asked(token)).isEqualTo(401);
+    assertThat(company.keycloak().sessionCount("vera")).isEqualTo(sessions - 1);
+    assertThat(statusWithToken(token)).isEqualTo(401);
     page.locator("#provider").click();
     assertThat(page.locator("#username")).isVisible();
   }
@@ -159,22 +159,22 @@ final class OidcConfigurationIT {
     assertThat(page.locator("body.loaded")).isVisible();
     assertThat(sockets).isNotEmpty();
     String token = cookie("failover_token");
-    assertThat(asked(token)).isEqualTo(200);
+    assertThat(statusWithToken(token)).isEqualTo(200);
 
     company.keycloak().signOut("otto");
 
-    assertThat(asked(token)).isEqualTo(401);
+    assertThat(statusWithToken(token)).isEqualTo(401);
     page.waitForCondition(closed::isDone);
     page.waitForURL("**/login.xhtml?ended=over**");
-    remembered("access.session.ended", "otto~company");
+    awaitEvents("access.session.ended", "otto~company");
   }
 
   @Test
-  void anExpiredSessionIsOverAndTheProviderLetsInAgain() throws Exception {
+  void expiredSessionEndsAndProviderSignsInAgain() throws Exception {
     signIn("vera", "/account");
     // An open page would redirect by itself and interrupt the navigation below.
     page.navigate("about:blank");
-    company.expire("vera~company");
+    company.expireSessions("vera~company");
     page.context().clearCookies(new BrowserContext.ClearCookiesOptions().setName("failover_token"));
 
     page.navigate("/account");
@@ -190,46 +190,46 @@ final class OidcConfigurationIT {
     page.navigate("/oidc/callback?code=stolen&state=guessed");
     assertThat(page.locator("#refusal")).containsText("started in another browser");
 
-    depart("/");
+    authorizationUrl("/");
     page.navigate("/oidc/callback?code=stolen&state=guessed");
     assertThat(page.locator("#refusal")).containsText("started in another browser");
     assertThat(cookies()).noneMatch(cookie -> cookie.name.equals("failover_token"));
-    remembered(
+    awaitEvents(
         "access.provider.refused",
         "No sign-in was started in this browser",
         "The state parameter does not match");
   }
 
   @Test
-  void aTokenThatWasMadeForAnotherSignInIsRefused() throws Exception {
-    String to = depart("/").replaceFirst("nonce=[^&]*", "nonce=another");
+  void rejectsTokenIssuedForAnotherSignIn() throws Exception {
+    String to = authorizationUrl("/").replaceFirst("nonce=[^&]*", "nonce=another");
     page.navigate(to);
-    fillIn("vera");
+    submitProviderForm("vera");
 
     assertThat(page.locator("#refusal")).containsText("could not be verified");
     assertThat(cookies()).noneMatch(cookie -> cookie.name.equals("failover_token"));
-    remembered("access.provider.refused", "nonce");
+    awaitEvents("access.provider.refused", "nonce");
   }
 
   @Test
   void anAuthorizationCodeCannotBeReused() throws Exception {
-    List<String> back = new CopyOnWriteArrayList<>();
+    List<String> callbackUrls = new CopyOnWriteArrayList<>();
     page.onRequest(request -> {
       if (request.url().contains("/oidc/callback?")) {
-        back.add(request.url());
+        callbackUrls.add(request.url());
       }
     });
-    page.navigate(depart("/account"));
-    String journey = cookie("failover_journey");
-    fillIn("vera");
+    page.navigate(authorizationUrl("/account"));
+    String loginState = cookie("failover_journey");
+    submitProviderForm("vera");
     page.waitForURL("**/account");
 
-    HttpResponse<String> replayed = send(back.getFirst(), "failover_journey=" + journey);
+    HttpResponse<String> replayed = send(callbackUrls.getFirst(), "failover_journey=" + loginState);
 
     assertThat(replayed.headers().firstValue("Location").orElse("")).contains("refused=denied");
     assertThat(replayed.headers().allValues("Set-Cookie").toString())
         .doesNotContain("failover_token");
-    remembered(
+    awaitEvents(
         "access.provider.refused",
         "The identity provider rejected the authorization code: invalid_grant");
   }
@@ -242,37 +242,37 @@ final class OidcConfigurationIT {
                 .formatted(company.keycloak().issuer())
             + "\"events\":{\"http://schemas.openid.net/event/backchannel-logout\":{}}}";
     for (String header : List.of("{\"alg\":\"none\"}", "{\"alg\":\"HS256\"}")) {
-      String forged = base64(header) + "." + base64(claims) + "." + base64("signature");
-      assertThat(backChannel(forged)).isEqualTo(400);
+      String forgedToken = base64(header) + "." + base64(claims) + "." + base64("signature");
+      assertThat(sendBackChannelLogout(forgedToken)).isEqualTo(400);
     }
-    assertThat(backChannel("nonsense")).isEqualTo(400);
-    assertThat(me().path("name").asText()).isEqualTo("vera~company");
-    remembered("access.provider.refused", "Received an invalid logout token");
+    assertThat(sendBackChannelLogout("nonsense")).isEqualTo(400);
+    assertThat(fetchProfile().path("name").asText()).isEqualTo("vera~company");
+    awaitEvents("access.provider.refused", "Received an invalid logout token");
   }
 
   @Test
   void ldapUsersSignInWithTheForm() throws Exception {
     page.navigate("/account");
-    enter("lena", "wrong");
+    submitPassword("lena", "wrong");
     assertThat(page.locator("main")).containsText("Incorrect username or password");
-    enter("lars", CompanyDirectory.PASSWORD);
+    submitPassword("lars", CompanyDirectory.PASSWORD);
     assertThat(page.locator("#refusal")).containsText("Groups with access: ldap-dba (operator).");
-    enter("lena", CompanyDirectory.PASSWORD);
+    submitPassword("lena", CompanyDirectory.PASSWORD);
     page.waitForURL("**/account");
 
-    assertThat(me().path("name").asText()).isEqualTo("lena~directory");
-    assertThat(me().path("grants").toString()).isEqualTo("[\"operator\"]");
+    assertThat(fetchProfile().path("name").asText()).isEqualTo("lena~directory");
+    assertThat(fetchProfile().path("grants").toString()).isEqualTo("[\"operator\"]");
     assertThat(page.locator("main")).containsText("Your account is managed by ldap://localhost");
   }
 
   @Test
   void anOidcUserIsDistinctFromALocalUserOfTheSameName() throws Exception {
     page.navigate("/account");
-    enter("admin", CompanyDirectory.PASSWORD);
+    submitPassword("admin", CompanyDirectory.PASSWORD);
     page.waitForURL("**/account");
 
-    assertThat(me().path("name").asText()).isEqualTo("admin~directory");
-    assertThat(me().path("grants").toString()).isEqualTo("[\"operator\"]");
+    assertThat(fetchProfile().path("name").asText()).isEqualTo("admin~directory");
+    assertThat(fetchProfile().path("grants").toString()).isEqualTo("[\"operator\"]");
   }
 
   @Test
@@ -283,74 +283,74 @@ final class OidcConfigurationIT {
     page.navigate("about:blank");
     company.keycloak().leaveGroup("vera", "viewers");
     company.keycloak().leaveGroup("vera", "orders-team");
-    assertThat(asked(token)).isEqualTo(200);
+    assertThat(statusWithToken(token)).isEqualTo(200);
 
     page.navigate("/oidc/sign-in");
 
     assertThat(page.locator("#refusal")).containsText("None of your groups has access");
-    assertThat(asked(token)).isEqualTo(401);
+    assertThat(statusWithToken(token)).isEqualTo(401);
   }
 
   @Test
   @Order(Integer.MAX_VALUE)
   void aProviderOutageIsReportedAndPasswordsStillWork() throws Exception {
-    String state = depart("/").replaceFirst(".*[?&]state=([^&]*).*", "$1");
+    String state = authorizationUrl("/").replaceFirst(".*[?&]state=([^&]*).*", "$1");
     company.keycloak().close();
 
     page.navigate("/oidc/callback?code=any&state=" + state + "&iss=" + company.keycloak().issuer());
 
     assertThat(page.locator("#refusal")).containsText("The identity provider is unavailable");
-    enter("admin", company.program().adminPassword());
+    submitPassword("admin", company.server().adminPassword());
     assertThat(page.locator("body.loaded")).isVisible();
 
-    leave();
-    open();
-    company.people().close();
+    closePage();
+    openPage();
+    company.ldap().close();
     page.navigate("/account");
-    enter("lena", CompanyDirectory.PASSWORD);
+    submitPassword("lena", CompanyDirectory.PASSWORD);
     assertThat(page.locator("#away, [id$=away]").first())
         .containsText("Cannot verify your credentials");
   }
 
   /** Signs in at the provider, and waits until the page that was wanted is there. */
-  private void signIn(String user, String wanted) {
-    begin(user, wanted);
-    page.waitForURL(url -> URI.create(url).getPath().equals(wanted));
+  private void signIn(String user, String targetPath) {
+    startSignIn(user, targetPath);
+    page.waitForURL(url -> URI.create(url).getPath().equals(targetPath));
   }
 
-  private void begin(String user, String wanted) {
-    page.navigate(wanted);
+  private void startSignIn(String user, String targetPath) {
+    page.navigate(targetPath);
     page.locator("#provider").click();
-    fillIn(user);
+    submitProviderForm(user);
   }
 
-  private void enter(String user, String password) {
+  private void submitPassword(String user, String password) {
     page.getByLabel("Username").fill(user);
     page.getByLabel("Password").fill(password);
     page.locator("button[type=submit]").click();
   }
 
-  private void fillIn(String user) {
+  private void submitProviderForm(String user) {
     page.locator("#username").fill(user);
     page.locator("#password").fill(PASSWORD);
     page.locator("#kc-login").click();
   }
 
   /** Begins a sign-in in this browser without going; gives where it would go. */
-  private String depart(String next) {
-    APIResponse answer =
+  private String authorizationUrl(String next) {
+    APIResponse response =
         page.request()
             .get("/oidc/sign-in?next=" + next, RequestOptions.create().setMaxRedirects(0));
-    assertThat(answer.status()).isEqualTo(302);
-    return Objects.requireNonNull(answer.headers().get("location"));
+    assertThat(response.status()).isEqualTo(302);
+    return Objects.requireNonNull(response.headers().get("location"));
   }
 
-  private JsonNode me() throws IOException {
+  private JsonNode fetchProfile() throws IOException {
     return JSON.readTree(page.request().get("/api/v1/me").text());
   }
 
   private List<Cookie> cookies() {
-    return page.context().cookies(company.program().uri().resolve("/oidc").toString());
+    return page.context().cookies(company.server().uri().resolve("/oidc").toString());
   }
 
   private String cookie(String name) {
@@ -362,21 +362,21 @@ final class OidcConfigurationIT {
   }
 
   /** How somebody is answered who has nothing but a copy of that token. */
-  private int asked(String token) throws Exception {
+  private int statusWithToken(String token) throws Exception {
     return send("/api/v1/me", "failover_token=" + token).statusCode();
   }
 
   private HttpResponse<String> send(String path, String cookie) throws Exception {
     return HTTP.send(
-        HttpRequest.newBuilder(company.program().uri().resolve(path))
+        HttpRequest.newBuilder(company.server().uri().resolve(path))
             .header("Cookie", cookie)
             .build(),
         BodyHandlers.ofString());
   }
 
-  private int backChannel(String token) throws Exception {
+  private int sendBackChannelLogout(String token) throws Exception {
     return HTTP.send(
-            HttpRequest.newBuilder(company.program().uri().resolve("/oidc/back-channel-logout"))
+            HttpRequest.newBuilder(company.server().uri().resolve("/oidc/back-channel-logout"))
                 .header("Content-Type", "application/x-www-form-urlencoded")
                 .POST(BodyPublishers.ofString("logout_token=" + token))
                 .build(),
@@ -391,17 +391,18 @@ final class OidcConfigurationIT {
   }
 
   /** Waits until all of that is remembered. */
-  private void remembered(String... parts) {
-    page.waitForCondition(() -> Stream.of(parts).allMatch(events()::contains));
+  private void awaitEvents(String... texts) {
+    page.waitForCondition(() -> Stream.of(texts).allMatch(events()::contains));
   }
 
   private String events() {
     try {
-      URI all = company.program().uri().resolve("/api/v1/events?stream=access&limit=200");
+      URI eventsUri = company.server().uri().resolve("/api/v1/events?stream=access&limit=200");
       return HTTP.send(
-              HttpRequest.newBuilder(all)
+              HttpRequest.newBuilder(eventsUri)
                   .header(
-                      "Authorization", Programs.basic("admin", company.program().adminPassword()))
+                      "Authorization",
+                      Programs.basicAuth("admin", company.server().adminPassword()))
                   .build(),
               BodyHandlers.ofString())
           .body();

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class SettingsReaderTest {
-  private final Map<String, String> given =
+  private final Map<String, String> environment =
       new HashMap<>(
           Map.of(
               "FAILOVER_OIDC_ISSUER", "https://sso.example.com/realms/company",
@@ -21,7 +21,7 @@ final class SettingsReaderTest {
               "FAILOVER_SECRET_KEY", "a key"));
 
   @Test
-  void littleIsNeeded() {
+  void minimalSettingsSuffice() {
     OidcSettings settings = read().settings().orElseThrow();
 
     assertThat(read().wrong()).isEmpty();
@@ -36,7 +36,7 @@ final class SettingsReaderTest {
 
   @Test
   void nothingIsConfiguredWithoutAnIssuer() {
-    given.clear();
+    environment.clear();
 
     assertThat(read()).isEqualTo(new SettingsReader.Read(Optional.empty(), java.util.List.of()));
   }
@@ -57,40 +57,40 @@ final class SettingsReaderTest {
         "FAILOVER_PUBLIC_URL|failover.example.com|FAILOVER_PUBLIC_URL \"failover.example.com\" is no",
         "FAILOVER_SECRET_KEY||FAILOVER_SECRET_KEY is missing",
       })
-  void anInvalidSettingIsReportedWithAdvice(String name, String value, String told) {
-    given.remove(name);
+  void anInvalidSettingIsReportedWithAdvice(String name, String value, String advice) {
+    environment.remove(name);
     if (value != null) {
-      given.put(name, value);
+      environment.put(name, value);
     }
 
     assertThat(read().settings()).isEmpty();
-    assertThat(read().wrong()).singleElement().asString().contains(told);
+    assertThat(read().wrong()).singleElement().asString().contains(advice);
   }
 
   @Test
   void allErrorsAreReportedTogether() {
-    given.remove("FAILOVER_OIDC_CLIENT_ID");
-    given.put("FAILOVER_OIDC_ROLES", "dba");
+    environment.remove("FAILOVER_OIDC_CLIENT_ID");
+    environment.put("FAILOVER_OIDC_ROLES", "dba");
 
     assertThat(read().wrong()).hasSize(2);
   }
 
   @Test
-  void scopesStandBesideEachOther() {
-    given.put("FAILOVER_OIDC_SCOPES", "openid profile, groups");
+  void parsesScopeList() {
+    environment.put("FAILOVER_OIDC_SCOPES", "openid profile, groups");
 
     assertThat(read().settings().orElseThrow().scopes())
         .containsExactly("openid", "profile", "groups");
   }
 
   @Test
-  void plainHttpIsForThisVeryMachine() {
-    given.put("FAILOVER_OIDC_ISSUER", "http://localhost:8080/realms/company");
+  void plainHttpIsAllowedOnlyForLocalhost() {
+    environment.put("FAILOVER_OIDC_ISSUER", "http://localhost:8080/realms/company");
 
     assertThat(read().settings()).isPresent();
   }
 
   private SettingsReader.Read read() {
-    return SettingsReader.read(name -> Optional.ofNullable(given.get(name)));
+    return SettingsReader.read(name -> Optional.ofNullable(environment.get(name)));
   }
 }

@@ -19,17 +19,17 @@ import org.junit.jupiter.api.Test;
 final class AddStandbyIT extends BrowserTestBase {
   @Test
   void emptyHostBecomesStreamingStandby() throws IOException, InterruptedException {
-    system.program().awaitHealthy();
+    system.dashboard().awaitHealthy();
     LabNode primary = system.catalog().primary().orElseThrow();
     LabNode standby = RunningSystem.standbyOf(system.catalog());
     String path = "/clusters/catalog/nodes/" + standby.name();
-    JsonNode node = system.program().client().get("/api/v1" + path);
-    AdminRestClient admin = new AdminRestClient(system.program().program());
+    JsonNode node = system.dashboard().client().get("/api/v1" + path);
+    AdminRestClient admin = new AdminRestClient(system.dashboard().program());
     assertThat(admin.delete(path, admin.get(path).header("ETag")).status()).isEqualTo(204);
     try {
       standby.server().stop(StopMode.FAST);
       DataDirectories.clear(standby.server().dataDirectory());
-      add(node);
+      addStandby(node);
       correctPassword();
       dashboardBrowser.open("/inventory/clusters/catalog/standby?node=" + standby.name());
       rebuild();
@@ -37,24 +37,24 @@ final class AddStandbyIT extends BrowserTestBase {
       assertThat(dashboardBrowser.errors()).isEmpty();
     } finally {
       // Other tests need this node, even after a failure.
-      ObjectNode restored =
+      ObjectNode restoredNode =
           ((ObjectNode) node)
               .put("password", system.catalog().observer().password())
               .without("password_stored");
       AdminRestClient.Answer current = admin.get(path);
       system.catalog().rejoin(standby.name(), primary.name());
       if (current.status() == 200) {
-        admin.put(path, current.header("ETag"), restored.toString());
+        admin.put(path, current.header("ETag"), restoredNode.toString());
       } else {
         system
-            .program()
+            .dashboard()
             .client()
-            .send("POST", "/api/v1/clusters/catalog/nodes", restored.toString());
+            .send("POST", "/api/v1/clusters/catalog/nodes", restoredNode.toString());
       }
     }
   }
 
-  private void add(JsonNode node) {
+  private void addStandby(JsonNode node) {
     dashboardBrowser.signIn("/inventory/clusters/catalog/standby").awaitLive();
     assertThat(dashboardBrowser.field("user")).hasValue(node.path("user").asText());
     assertThat(dashboardBrowser.field("name"))
@@ -72,13 +72,13 @@ final class AddStandbyIT extends BrowserTestBase {
                 + " --standby-of catalog --region "
                 + node.path("region").asText());
     dashboardBrowser.press("add");
-    assertThat(dashboardBrowser.message("password")).isVisible();
-    dashboardBrowser.inspectEverywhere("standby-form");
+    assertThat(dashboardBrowser.fieldError("password")).isVisible();
+    dashboardBrowser.checkPageAtAllWidths("standby-form");
     dashboardBrowser.fill("password", "mistyped");
     dashboardBrowser.press("add");
     assertThat(page.locator("#rebuild")).isVisible();
     assertThat(page.getByText("Add the standby to HAProxy")).isVisible();
-    dashboardBrowser.inspectEverywhere("standby-added");
+    dashboardBrowser.checkPageAtAllWidths("standby-added");
   }
 
   private void correctPassword() {
@@ -94,14 +94,14 @@ final class AddStandbyIT extends BrowserTestBase {
     assertThat(page.locator("dialog[open]")).containsText("is replaced with a copy");
     page.locator("dialog[open] [name=reason]").fill("new standby");
     page.locator("dialog[open] [type=submit]").click();
-    system.until(
+    system.awaitCondition(
         "the end of the rebuild",
         () -> {
           JsonNode job =
-              system.program().client().get("/api/v1/clusters/catalog/jobs").at("/items/0");
+              system.dashboard().client().get("/api/v1/clusters/catalog/jobs").at("/items/0");
           return job.path("reason").asText().equals("new standby")
               && !job.path("state").asText().equals("RUNNING");
         });
-    system.program().awaitHealthy();
+    system.dashboard().awaitHealthy();
   }
 }

@@ -51,12 +51,12 @@ final class AlertsPageIT {
       """;
 
   private final RunningSystem system = RunningSystem.get();
-  private final List<String> sent = new CopyOnWriteArrayList<>();
+  private final List<String> requestBodies = new CopyOnWriteArrayList<>();
 
   /** What a failed test leaves would fail the next one. */
   @AfterEach
-  void forget() throws IOException, InterruptedException {
-    AdminRestClient adminRestClient = new AdminRestClient(system.program().program());
+  void cleanUp() throws IOException, InterruptedException {
+    AdminRestClient adminRestClient = new AdminRestClient(system.dashboard().program());
     adminRestClient.put("/alerting/routes", "0", "[]");
     adminRestClient.delete("/alerting/channels/alerts", "0");
     adminRestClient.delete("/alerting/channels/lead", "0");
@@ -68,9 +68,9 @@ final class AlertsPageIT {
     try (WebhookInbox inbox = WebhookInbox.open();
         DashboardBrowser dashboardBrowser = new DashboardBrowser(system, browserProfile)) {
       Page page = dashboardBrowser.page();
-      page.route("**/api/v1/alerts", route -> answer(route, ALERTS));
-      page.route("**/api/v1/alerts/*/acknowledge", this::take);
-      page.route("**/api/v1/alerting/silences", this::take);
+      page.route("**/api/v1/alerts", route -> respond(route, ALERTS));
+      page.route("**/api/v1/alerts/*/acknowledge", this::recordRequest);
+      page.route("**/api/v1/alerting/silences", this::recordRequest);
       dashboardBrowser.signIn("/alerts").awaitLive();
       assertThat(dashboardBrowser.find("#no-channels")).isVisible();
       page.getByText("Alert settings").press("Enter");
@@ -86,7 +86,7 @@ final class AlertsPageIT {
       dashboardBrowser.field("channel").selectOption("alerts");
       dashboardBrowser.field("test").press("Enter");
       assertThat(dashboardBrowser.find("#tried")).containsText("Test notification delivered");
-      assertThat(inbox.letters().getFirst().event().path("version").asText()).isEqualTo("4");
+      assertThat(inbox.requests().getFirst().event().path("version").asText()).isEqualTo("4");
 
       dashboardBrowser.open("/alerts").awaitLive();
       assertThat(dashboardBrowser.find("#no-channels, #form")).hasCount(0);
@@ -102,12 +102,12 @@ final class AlertsPageIT {
       assertThat(dashboardBrowser.find("#open-alerts")).hasText("3 open");
       dashboardBrowser.screenshot("alerts-open");
       assertThat(dashboardBrowser.violations()).isEmpty();
-      assertThat(dashboardBrowser.scrollsSideways()).isFalse();
+      assertThat(dashboardBrowser.scrollsHorizontally()).isFalse();
       assertThat(dashboardBrowser.find("[data-do=acknowledge]").first()).hasText("Acknowledge");
       page.waitForResponse(
           "**/acknowledge",
           () -> dashboardBrowser.find("[data-do=acknowledge]").first().press("Enter"));
-      assertThat(sent).containsExactly("{}");
+      assertThat(requestBodies).containsExactly("{}");
 
       dashboardBrowser.find("[data-alert^='observer two'] [data-do=silence]").press("Enter");
       page.keyboard().press("Tab");
@@ -115,7 +115,7 @@ final class AlertsPageIT {
       page.keyboard().press("Tab");
       page.keyboard().press("Enter");
       assertThat(dashboardBrowser.find("dialog[open]")).hasCount(0);
-      assertThat(sent.getLast())
+      assertThat(requestBodies.getLast())
           .contains("\"kinds\":[\"observer-lost\"],\"subjects\":[\"observer two\"]");
 
       dashboardBrowser.open("/settings/alerts").awaitLive();
@@ -137,7 +137,7 @@ final class AlertsPageIT {
                   + " to lead");
       dashboardBrowser.screenshot("alerts-routes");
       assertThat(dashboardBrowser.violations()).isEmpty();
-      assertThat(dashboardBrowser.scrollsSideways()).isFalse();
+      assertThat(dashboardBrowser.scrollsHorizontally()).isFalse();
 
       dashboardBrowser.fill("kind", "lag");
       dashboardBrowser.fill("cluster", "orders");
@@ -166,56 +166,56 @@ final class AlertsPageIT {
   void failingChannelShowsDeliveryError() {
     try (WebhookInbox inbox = WebhookInbox.open();
         DashboardBrowser dashboardBrowser = new DashboardBrowser(system, BrowserProfile.PHONE)) {
-      inbox.answerNext(500);
-      inbox.answerNext(500);
+      inbox.queueStatus(500);
+      inbox.queueStatus(500);
       dashboardBrowser.signIn("/settings/alerts").awaitLive();
       dashboardBrowser.fill("address", inbox.address().toString());
       dashboardBrowser.field("save").press("Enter");
       system.orders().primary().orElseThrow().server().killHost();
 
-      awaitThatItGoes(dashboardBrowser, "The receiver returned HTTP 500");
-      awaitThatItGoes(dashboardBrowser, "No delivery errors");
-      assertThat(inbox.letters()).hasSizeGreaterThan(2);
+      awaitDeliveryStatus(dashboardBrowser, "The receiver returned HTTP 500");
+      awaitDeliveryStatus(dashboardBrowser, "No delivery errors");
+      assertThat(inbox.requests()).hasSizeGreaterThan(2);
       dashboardBrowser.open("/alerts").awaitLive();
-      lookAfter(dashboardBrowser, "orders/failover");
+      handleAlert(dashboardBrowser, "orders/failover");
       dashboardBrowser.open("/settings/alerts").awaitLive();
       dashboardBrowser.field("channel").selectOption("alerts");
       dashboardBrowser.press("delete");
-      system.program().awaitHealthy();
+      system.dashboard().awaitHealthy();
     }
   }
 
   /** By the keyboard alone, and as REST has it afterwards. */
-  private void lookAfter(DashboardBrowser dashboardBrowser, String key) {
-    String alert = "[data-alert='" + key + "']";
-    dashboardBrowser.find(alert + " [data-do=acknowledge]").press("Enter");
-    assertThat(dashboardBrowser.find(alert)).containsText("You acknowledged this alert at");
-    dashboardBrowser.find(alert + " [data-do=silence]").press("Enter");
+  private void handleAlert(DashboardBrowser dashboardBrowser, String key) {
+    String alertSelector = "[data-alert='" + key + "']";
+    dashboardBrowser.find(alertSelector + " [data-do=acknowledge]").press("Enter");
+    assertThat(dashboardBrowser.find(alertSelector)).containsText("You acknowledged this alert at");
+    dashboardBrowser.find(alertSelector + " [data-do=silence]").press("Enter");
     dashboardBrowser.page().keyboard().press("Tab");
     dashboardBrowser.page().keyboard().type("a new host");
     dashboardBrowser.page().keyboard().press("Tab");
     dashboardBrowser.page().keyboard().press("Enter");
     assertThat(dashboardBrowser.find("[data-silence]")).containsText("by admin: a new host");
-    assertThat(dashboardBrowser.scrollsSideways()).isFalse();
+    assertThat(dashboardBrowser.scrollsHorizontally()).isFalse();
 
-    JsonNode known = system.program().client().get("/api/v1/alerts");
+    JsonNode alerts = system.dashboard().client().get("/api/v1/alerts");
     // It is over by itself once the old primary is back.
-    assertThat(Stream.of("open", "ended").flatMap(list -> known.path(list).valueStream()))
+    assertThat(Stream.of("open", "ended").flatMap(list -> alerts.path(list).valueStream()))
         .filteredOn(it -> it.path("key").asText().equals(key))
         .extracting(it -> it.at("/acknowledged/by").asText())
         .containsOnlyOnce("admin");
-    assertThat(known.at("/silences/0/matching/clusters/0").asText()).isEqualTo("orders");
-    assertThat(known.at("/silences/0/matching/kinds/0").asText()).isEqualTo("failover");
+    assertThat(alerts.at("/silences/0/matching/clusters/0").asText()).isEqualTo("orders");
+    assertThat(alerts.at("/silences/0/matching/kinds/0").asText()).isEqualTo("failover");
     dashboardBrowser.find("[data-do=end-silence]").press("Enter");
     assertThat(dashboardBrowser.find("[data-silence]")).hasCount(0);
   }
 
-  private void awaitThatItGoes(DashboardBrowser dashboardBrowser, String how) {
+  private void awaitDeliveryStatus(DashboardBrowser dashboardBrowser, String status) {
     Eventually.holds(
-        how,
+        status,
         () -> {
           dashboardBrowser.page().reload();
-          return dashboardBrowser.find("td[data-label='Status']").textContent().equals(how);
+          return dashboardBrowser.find("td[data-label='Status']").textContent().equals(status);
         });
   }
 
@@ -224,8 +224,8 @@ final class AlertsPageIT {
   void clusterPageShowsOnlyItsOwnAlerts(BrowserProfile browserProfile) {
     try (DashboardBrowser dashboardBrowser = new DashboardBrowser(system, browserProfile)) {
       Page page = dashboardBrowser.page();
-      page.route("**/api/v1/alerts", route -> answer(route, ALERTS));
-      page.route("**/api/v1/alerts/*/acknowledge", this::take);
+      page.route("**/api/v1/alerts", route -> respond(route, ALERTS));
+      page.route("**/api/v1/alerts/*/acknowledge", this::recordRequest);
       dashboardBrowser.signIn("/clusters/orders").awaitLive();
 
       assertThat(dashboardBrowser.find("#alerts h2")).hasText("1 open alert");
@@ -233,21 +233,21 @@ final class AlertsPageIT {
           .containsText("The primary <b>orders-1</b> is lost");
       dashboardBrowser.screenshot("alerts-cluster");
       assertThat(dashboardBrowser.violations()).isEmpty();
-      assertThat(dashboardBrowser.scrollsSideways()).isFalse();
+      assertThat(dashboardBrowser.scrollsHorizontally()).isFalse();
       page.waitForResponse(
           "**/acknowledge",
           () -> dashboardBrowser.find("[data-do=acknowledge]").first().press("Enter"));
-      assertThat(sent).containsExactly("{}");
+      assertThat(requestBodies).containsExactly("{}");
       assertThat(dashboardBrowser.errors()).isEmpty();
     }
   }
 
-  private void take(Route route) {
-    sent.add(route.request().postData());
-    answer(route, "{}");
+  private void recordRequest(Route route) {
+    requestBodies.add(route.request().postData());
+    respond(route, "{}");
   }
 
-  private static void answer(Route route, String json) {
+  private static void respond(Route route, String json) {
     route.fulfill(
         new Route.FulfillOptions().setStatus(200).setContentType("application/json").setBody(json));
   }

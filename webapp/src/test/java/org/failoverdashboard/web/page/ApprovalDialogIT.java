@@ -26,97 +26,100 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class ApprovalDialogIT extends BrowserTestBase {
   private static final String NAME = "dialog.ann";
-  private static final String GIVEN = "a given password of ann";
-  private static final String OWN = "the own password of ann";
+  private static final String TEMPORARY_PASSWORD = "a given password of ann";
+  private static final String PASSWORD = "the own password of ann";
 
   private final HttpClient http = HttpClient.newHttpClient();
 
   @Override
   void tidyUp() {
-    system.program().importInventory(it -> with(it, Programs.testPolicy()));
-    system.program().awaitHealthy();
+    system.dashboard().importInventory(it -> withPolicy(it, Programs.testPolicy()));
+    system.dashboard().awaitHealthy();
   }
 
   @Test
   void pendingRequestCanBeApprovedFromAnyPage() throws Exception {
-    system.program().importInventory(it -> with(it, fourEyes()));
-    ann();
-    LabNode dead = system.catalog().primary().orElseThrow();
-    dead.server().killHost();
-    JsonNode ordered = system.await("an order that waits", this::ordered);
+    system.dashboard().importInventory(it -> withPolicy(it, approvalPolicy()));
+    createRequester();
+    LabNode deadPrimary = system.catalog().primary().orElseThrow();
+    deadPrimary.server().killHost();
+    JsonNode ordered = system.await("an order that waits", this::requestFailover);
 
     dashboardBrowser.signIn("/clusters/catalog?do=failover").awaitLive();
     assertThat(dashboardBrowser.find("dialog[data-order=failover] .progress"))
         .containsText("Awaiting approval");
     dashboardBrowser.open("/incidents").awaitLive();
-    Locator waiting = dashboardBrowser.find("#approvals [data-approval]");
-    assertThat(waiting).containsText("Awaiting approval");
-    assertThat(waiting).containsText("requested by " + NAME);
+    Locator pendingApproval = dashboardBrowser.find("#approvals [data-approval]");
+    assertThat(pendingApproval).containsText("Awaiting approval");
+    assertThat(pendingApproval).containsText("requested by " + NAME);
     dashboardBrowser.open("/inventory").awaitLive();
-    waiting.locator("[data-do=approval]").click();
+    pendingApproval.locator("[data-do=approval]").click();
     Locator dialog = dashboardBrowser.page().locator("dialog[data-order=approval]");
     assertThat(dialog).containsText("the host burns");
     assertThat(dialog).containsText("Data at risk now");
-    Locator approve = dialog.locator("[data-do=approve]");
-    assertThat(approve).isDisabled();
+    Locator approveButton = dialog.locator("[data-do=approve]");
+    assertThat(approveButton).isDisabled();
     dialog.locator("[name=reason]").fill("I looked at the host");
-    assertThat(approve).isEnabled();
+    assertThat(approveButton).isEnabled();
     assertThat(dashboardBrowser.violations()).isEmpty();
     dashboardBrowser.screenshot("dialog-approval");
-    approve.click();
+    approveButton.click();
 
     assertThat(dialog.locator(".answered")).containsText("Approved");
-    assertThat(waiting).hasCount(0);
+    assertThat(pendingApproval).hasCount(0);
     String operation = "/api/v1/operations/" + ordered.get("id").asText();
     system.await(
         "the failover",
         () ->
-            Optional.of(system.program().client().get(operation).get("state").asText())
+            Optional.of(system.dashboard().client().get(operation).get("state").asText())
                 .filter("COMPLETED"::equals));
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
-  private void ann() throws Exception {
-    system.program().client().send("DELETE", "/api/v1/people/" + NAME, "");
-    String person =
+  private void createRequester() throws Exception {
+    system.dashboard().client().send("DELETE", "/api/v1/people/" + NAME, "");
+    String userJson =
         "{\"name\":\"%s\",\"password\":\"%s\",\"grants\":[\"operator:catalog\"]}"
-            .formatted(NAME, GIVEN);
-    assertThat(system.program().client().send("POST", "/api/v1/people", person).status())
+            .formatted(NAME, TEMPORARY_PASSWORD);
+    assertThat(system.dashboard().client().send("POST", "/api/v1/people", userJson).status())
         .isEqualTo(201);
-    String change = "{\"old_password\":\"%s\",\"password\":\"%s\"}".formatted(GIVEN, OWN);
-    assertThat(post(GIVEN, "/me/password", change).statusCode()).isEqualTo(204);
+    String passwordChange =
+        "{\"old_password\":\"%s\",\"password\":\"%s\"}".formatted(TEMPORARY_PASSWORD, PASSWORD);
+    assertThat(post(TEMPORARY_PASSWORD, "/me/password", passwordChange).statusCode())
+        .isEqualTo(204);
   }
 
   /** Empty while it is not known to be dead. */
-  private Optional<JsonNode> ordered() throws Exception {
-    String order = "{\"reason\":\"the host burns\",\"dry_run\":%s}";
+  private Optional<JsonNode> requestFailover() throws Exception {
+    String requestJson = "{\"reason\":\"the host burns\",\"dry_run\":%s}";
     String path = "/clusters/catalog/failover";
-    if (!post(OWN, path, order.formatted(true)).body().contains("\"FAIL_OVER\"")) {
+    if (!post(PASSWORD, path, requestJson.formatted(true)).body().contains("\"FAIL_OVER\"")) {
       return Optional.empty();
     }
-    JsonNode told = new ObjectMapper().readTree(post(OWN, path, order.formatted(false)).body());
-    return Optional.of(told.get("operation"));
+    JsonNode response =
+        new ObjectMapper().readTree(post(PASSWORD, path, requestJson.formatted(false)).body());
+    return Optional.of(response.get("operation"));
   }
 
   private HttpResponse<String> post(String password, String path, String json) throws Exception {
-    URI address = URI.create(system.program().program().uri() + "/api/v1" + path);
+    URI address = URI.create(system.dashboard().program().uri() + "/api/v1" + path);
     return http.send(
         HttpRequest.newBuilder(address)
-            .header("Authorization", Programs.basic(NAME, password))
+            .header("Authorization", Programs.basicAuth(NAME, password))
             .header("Content-Type", "application/json")
             .POST(BodyPublishers.ofString(json))
             .build(),
         BodyHandlers.ofString());
   }
 
-  private static PolicyForm fourEyes() {
+  private static PolicyForm approvalPolicy() {
     return Programs.testPolicy()
         .with(PolicyField.AUTOMATIC_FAILOVER, false)
         .with(PolicyField.APPROVAL_REQUIRED, true)
         .with(PolicyField.APPROVAL_MINUTES, 5);
   }
 
-  private static InventoryForm with(InventoryForm inventory, PolicyForm policy) {
+  private static InventoryForm withPolicy(InventoryForm inventory, PolicyForm policy) {
     return new InventoryForm(
         inventory.regions(),
         Optional.ofNullable(inventory.clusters()).orElseThrow().stream()

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 final class ArchiveGapPageIT {
   private final RunningSystem system = RunningSystem.get();
-  private final DashboardServer server = system.program().program();
-  private final DashboardClient client = system.program().client();
+  private final DashboardServer server = system.dashboard().program();
+  private final DashboardClient client = system.dashboard().client();
   private final SqlClient control =
       SqlClient.on(Objects.requireNonNull(server.database()), "failover");
 
@@ -35,14 +35,14 @@ final class ArchiveGapPageIT {
     storeGap();
     try (DashboardBrowser browser = new DashboardBrowser(system, BrowserProfile.LIGHT)) {
       browser.signIn("/clusters/orders").awaitLive();
-      system.until("the alert opens", this::isAlertOpen);
+      system.awaitCondition("the alert opens", this::isAlertOpen);
       assertThat(browser.find("main"))
           .containsText("000000010000000000000005 to 000000010000000000000007");
       browser.screenshot("archive-gap");
       browser.find("[data-do=dismiss-archive-gap]:visible").first().click();
       browser.find("#dismiss-archive-gap-reason").fill("took a full backup");
       browser.find("dialog[open] [type=submit]").click();
-      system.until("the alert ends", () -> !isAlertOpen());
+      system.awaitCondition("the alert ends", () -> !isAlertOpen());
       assertThat(browser.find("[data-do=dismiss-archive-gap]:visible")).hasCount(0);
     }
   }

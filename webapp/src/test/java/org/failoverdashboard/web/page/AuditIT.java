@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests audit log search and export in the browser and over REST. */
 @Tag("slow")
 final class AuditIT extends BrowserTestBase {
-  private static final DateTimeFormatter AT =
+  private static final DateTimeFormatter TIME_FORMAT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS xxx", Locale.ROOT);
 
   @Test
@@ -35,18 +35,18 @@ final class AuditIT extends BrowserTestBase {
     assertThat(dashboardBrowser.find("#audit tbody tr").first())
         .containsText("the zebrafish swims");
     assertThat(dashboardBrowser.page()).hasURL(Pattern.compile(".*text=zebra.*"));
-    Locator at = dashboardBrowser.find("#audit time").first();
-    Instant when = Instant.parse(at.getAttribute("datetime"));
-    assertThat(at.locator(".on-screen"))
-        .hasText(AT.format(when.atZone(ZoneId.of("Europe/Berlin"))));
-    assertThat(at).hasAttribute("title", new DisplayFormat().utc(when));
+    Locator timeElement = dashboardBrowser.find("#audit time").first();
+    Instant timestamp = Instant.parse(timeElement.getAttribute("datetime"));
+    assertThat(timeElement.locator(".on-screen"))
+        .hasText(TIME_FORMAT.format(timestamp.atZone(ZoneId.of("Europe/Berlin"))));
+    assertThat(timeElement).hasAttribute("title", new DisplayFormat().utc(timestamp));
     dashboardBrowser.screenshot("audit");
     assertThat(dashboardBrowser.violations()).isEmpty();
 
     dashboardBrowser.find("#from").fill("yesterday");
     dashboardBrowser.find("#filters button").click();
-    Locator wrong = dashboardBrowser.find(".field:has(#from) .ui-message-error");
-    assertThat(wrong).containsText("must be a time");
+    Locator fieldError = dashboardBrowser.find(".field:has(#from) .ui-message-error");
+    assertThat(fieldError).containsText("must be a time");
     assertThat(dashboardBrowser.find("#text")).hasValue("zebra");
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
@@ -65,7 +65,8 @@ final class AuditIT extends BrowserTestBase {
 
     String csv = client().get("/api/v1/audit/export?text=narwhal").asText();
     assertThat(csv.lines()).hasSize(3);
-    assertThat(csv.lines().findFirst()).hasValueSatisfying(h -> assertThat(h).startsWith("at,"));
+    assertThat(csv.lines().findFirst())
+        .hasValueSatisfying(header -> assertThat(header).startsWith("at,"));
     JsonNode line = client().get("/api/v1/audit/export?text=narwhal&format=jsonl");
     assertThat(line.path("reason").asText()).isEqualTo("no narwhal");
   }
@@ -87,16 +88,17 @@ final class AuditIT extends BrowserTestBase {
     assertThat(answer.body().path("errors")).isNotEmpty();
   }
 
-  private void pauseAndResume(String pause, String resume) {
-    for (List<String> order : List.of(List.of("pause", pause), List.of("resume", resume))) {
-      String path = "/api/v1/clusters/catalog/" + order.getFirst();
+  private void pauseAndResume(String pauseReason, String resumeReason) {
+    for (List<String> request :
+        List.of(List.of("pause", pauseReason), List.of("resume", resumeReason))) {
+      String path = "/api/v1/clusters/catalog/" + request.getFirst();
       int status =
-          client().send("POST", path, "{\"reason\": \"" + order.getLast() + "\"}").status();
+          client().send("POST", path, "{\"reason\": \"" + request.getLast() + "\"}").status();
       assertThat(status).isEqualTo(200);
     }
   }
 
   private DashboardClient client() {
-    return system.program().client();
+    return system.dashboard().client();
   }
 }

@@ -53,19 +53,19 @@ final class BadInputIT extends BrowserTestBase {
           /simulate                       | duration_s       | 3601             | start  | 3600
           """)
   void invalidFieldShowsErrorAndKeepsInput(
-      String path, String name, String value, String button, String said) {
+      String path, String name, String value, String button, String errorText) {
     dashboardBrowser.signIn(path).awaitLive();
     enter(name, value);
     page.locator("[id='form:" + button + "']").click();
 
     Locator message = page.locator(".field:has([id='form:" + name + "']) .ui-message-error");
-    assertThat(message).containsText(said);
-    assertThat(page).hasURL(system.program().program().uri() + path);
+    assertThat(message).containsText(errorText);
+    assertThat(page).hasURL(system.dashboard().program().uri() + path);
     if (!name.equals("password")) {
       assertThat(dashboardBrowser.field(name)).hasValue(value);
     }
     assertThat(dashboardBrowser.violations()).isEmpty();
-    assertThat(dashboardBrowser.scrollsSideways()).isFalse();
+    assertThat(dashboardBrowser.scrollsHorizontally()).isFalse();
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
@@ -93,7 +93,7 @@ final class BadInputIT extends BrowserTestBase {
       dialog.locator("[type=submit]").click();
       assertThat(dialog.locator(".field .ui-message-error")).containsText("characters");
       assertThat(dashboardBrowser.violations()).isEmpty();
-      assertThat(dashboardBrowser.scrollsSideways()).isFalse();
+      assertThat(dashboardBrowser.scrollsHorizontally()).isFalse();
       page.keyboard().press("Escape");
       assertThat(dialog).isHidden();
     }

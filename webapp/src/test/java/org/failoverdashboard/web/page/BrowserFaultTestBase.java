@@ -4,7 +4,7 @@ package org.failoverdashboard.web.page;
 abstract class BrowserFaultTestBase extends BrowserTestBase {
   @Override
   void tidyUp() {
-    system.program().awaitHealthy();
+    system.dashboard().awaitHealthy();
     system.reviewLosses();
   }
 }

@@ -20,7 +20,7 @@ public enum BrowserProfile {
     this.scheme = scheme;
   }
 
-  String word() {
+  String label() {
     return name().toLowerCase(Locale.ROOT);
   }
 }

@@ -20,7 +20,7 @@ abstract class BrowserTestBase {
   }
 
   @AfterEach
-  void leave() throws Exception {
+  void closeBrowser() throws Exception {
     dashboardBrowser.close();
     tidyUp();
   }

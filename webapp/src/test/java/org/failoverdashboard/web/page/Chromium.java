@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
  * the test thread.
  */
 public final class Chromium implements AutoCloseable {
-  private static final List<String> NAMES =
+  private static final List<String> EXECUTABLE_NAMES =
       List.of("chromium", "chromium-browser", "google-chrome");
   private static final Playwright PLAYWRIGHT = Playwright.create();
 
-  private static @Nullable Browser shared;
+  private static @Nullable Browser sharedBrowser;
 
   private final List<BrowserContext> contexts = new ArrayList<>();
 
   /** Opens a page in a new browser context, which has its own cookies, storage and cache. */
-  public Page page(String baseUrl, BrowserProfile browserProfile) {
+  public Page newPage(String baseUrl, BrowserProfile browserProfile) {
     BrowserContext context =
         browser()
             .newContext(
@@ -51,8 +51,8 @@ public final class Chromium implements AutoCloseable {
   }
 
   private static Browser browser() {
-    if (shared == null || !shared.isConnected()) {
-      shared =
+    if (sharedBrowser == null || !sharedBrowser.isConnected()) {
+      sharedBrowser =
           PLAYWRIGHT
               .chromium()
               .launch(
@@ -68,12 +68,12 @@ public final class Chromium implements AutoCloseable {
                               "--disable-component-update",
                               "--disable-sync")));
     }
-    return shared;
+    return sharedBrowser;
   }
 
   private static Path executable() {
     return Stream.of(System.getenv("PATH").split(":", -1))
-        .flatMap(directory -> NAMES.stream().map(name -> Path.of(directory, name)))
+        .flatMap(directory -> EXECUTABLE_NAMES.stream().map(name -> Path.of(directory, name)))
         .filter(Files::isExecutable)
         .findFirst()
         .orElseThrow(() -> new IllegalStateException("Install Chromium: apt-get install chromium"));

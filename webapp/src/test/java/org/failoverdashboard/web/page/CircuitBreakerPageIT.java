@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Test;
 /** Tests the circuit breaker's notice and release, with three of five clusters unreachable. */
 @Tag("long")
 final class CircuitBreakerPageIT extends BrowserTestBase {
-  private static final String IMPORT = "/api/v1/inventory/import?dry_run=false";
+  private static final String IMPORT_PATH = "/api/v1/inventory/import?dry_run=false";
 
   /** A cluster on a closed port. */
-  private static final String GONE =
+  private static final String DEAD_CLUSTER_YAML =
       """
         - name: gone-%1$d
           policy: {automatic_failover: false}
@@ -29,24 +29,24 @@ final class CircuitBreakerPageIT extends BrowserTestBase {
   /** No one place explains it. */
   private static final List<String> REGIONS = List.of("eu-west-1", "us-west-2", "ap-northeast-1");
 
-  private static final int MANY = REGIONS.size();
+  private static final int CLUSTER_COUNT = REGIONS.size();
 
-  private final DashboardClient client = system.program().client();
+  private final DashboardClient client = system.dashboard().client();
   private final String before = client.get("/api/v1/inventory").asText();
 
   @BeforeEach
   void loseAThirdOfTheFleet() {
     String clusters =
-        IntStream.rangeClosed(1, MANY)
-            .mapToObj(port -> GONE.formatted(port, REGIONS.get(port - 1)))
+        IntStream.rangeClosed(1, CLUSTER_COUNT)
+            .mapToObj(port -> DEAD_CLUSTER_YAML.formatted(port, REGIONS.get(port - 1)))
             .collect(Collectors.joining());
-    client.postYaml(IMPORT, "clusters:\n" + clusters);
+    client.postYaml(IMPORT_PATH, "clusters:\n" + clusters);
   }
 
   @Override
   void tidyUp() {
-    client.postYaml(IMPORT + "&prune=true", before);
-    system.program().awaitHealthy();
+    client.postYaml(IMPORT_PATH + "&prune=true", before);
+    system.dashboard().awaitHealthy();
   }
 
   @Test
@@ -70,8 +70,8 @@ final class CircuitBreakerPageIT extends BrowserTestBase {
     assertThat(notice).hasCount(0);
     assertThat(client.get("/api/v1/storm-brake").path("on").asBoolean()).isFalse();
 
-    assertThat(dashboardBrowser.find("#incidents .edge-failed")).hasCount(MANY);
-    client.postYaml(IMPORT + "&prune=true", before);
+    assertThat(dashboardBrowser.find("#incidents .edge-failed")).hasCount(CLUSTER_COUNT);
+    client.postYaml(IMPORT_PATH + "&prune=true", before);
     assertThat(dashboardBrowser.find("#incidents .edge-failed")).hasCount(0);
     assertThat(dashboardBrowser.errors()).isEmpty();
   }

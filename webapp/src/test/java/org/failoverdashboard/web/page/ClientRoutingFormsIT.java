@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the PgBouncer and DNS forms. */
 @Tag("slow")
 final class ClientRoutingFormsIT extends BrowserTestBase {
-  private static final String PAGE = "/inventory/clusters/catalog/clients";
+  private static final String PAGE_PATH = "/inventory/clusters/catalog/clients";
 
   @Test
   void addsEditsAndRemovesPooler() throws IOException {
@@ -25,28 +25,28 @@ final class ClientRoutingFormsIT extends BrowserTestBase {
     try (LabPgBouncer pooler =
         new LabPgBouncer(
             system.catalog().spec().directory(), system.catalog(), LabNode::replicationAddress)) {
-      dashboardBrowser.signIn(PAGE);
+      dashboardBrowser.signIn(PAGE_PATH);
       page.getByText("Add a PgBouncer").click();
       dashboardBrowser.fill("host", "127.0.0.1");
       dashboardBrowser.fill("port", String.valueOf(pooler.port()));
       dashboardBrowser.fill("user", system.catalog().writer().user());
       dashboardBrowser.fill("config_file", pooler.file("{node}").toString());
       save("password", password);
-      assertThat(dashboardBrowser.message("databases")).containsText("must list");
-      assertThat(dashboardBrowser.message("password")).containsText("enter it again");
+      assertThat(dashboardBrowser.fieldError("databases")).containsText("must list");
+      assertThat(dashboardBrowser.fieldError("password")).containsText("enter it again");
       assertThat(page.content()).doesNotContain(password);
       dashboardBrowser.fill("databases", LabPgBouncer.DATABASE);
       save("password", password);
       assertThat(page.locator("#routing"))
           .containsText("→ " + system.catalog().primary().orElseThrow().name());
-      dashboardBrowser.inspectEverywhere("client-routing");
+      dashboardBrowser.checkPageAtAllWidths("client-routing");
 
       page.getByLabel("Edit 127.0.0.1").click();
       assertThat(dashboardBrowser.field("databases")).hasValue(LabPgBouncer.DATABASE);
       assertThat(page.content()).doesNotContain(password);
       save("host", "localhost");
-      assertThat(dashboardBrowser.message("password")).containsText("must be entered again");
-      dashboardBrowser.inspectEverywhere("pooler-form");
+      assertThat(dashboardBrowser.fieldError("password")).containsText("must be entered again");
+      dashboardBrowser.checkPageAtAllWidths("pooler-form");
       save("host", "127.0.0.1");
       page.getByLabel("Edit 127.0.0.1").click();
       assertThat(cluster().at("/poolers/0/password_stored").asText()).isEqualTo("true");
@@ -64,7 +64,7 @@ final class ClientRoutingFormsIT extends BrowserTestBase {
   @Test
   void addsEditsAndRemovesDnsNames() {
     String secret = Base64.getEncoder().encodeToString(new byte[32]);
-    dashboardBrowser.signIn(PAGE);
+    dashboardBrowser.signIn(PAGE_PATH);
     page.getByText("Add DNS names").click();
     dashboardBrowser.fill("host", "127.0.0.1");
     dashboardBrowser.fill("port", String.valueOf(PortAllocator.shared().next()));
@@ -74,7 +74,7 @@ final class ClientRoutingFormsIT extends BrowserTestBase {
     dashboardBrowser.field("algorithm").selectOption("hmac-sha512");
     dashboardBrowser.fill("addresses", "catalog-us-west-2=127.0.1.2");
     save("secret", secret);
-    assertThat(dashboardBrowser.message("primary")).containsText("within the zone");
+    assertThat(dashboardBrowser.fieldError("primary")).containsText("within the zone");
     assertThat(page.content()).doesNotContain(secret);
     dashboardBrowser.fill("primary", "catalog.db.test");
     save("secret", secret);
@@ -84,7 +84,7 @@ final class ClientRoutingFormsIT extends BrowserTestBase {
     page.getByText("Edit DNS names").click();
     assertThat(dashboardBrowser.field("addresses")).hasValue("catalog-us-west-2 = 127.0.1.2");
     assertThat(page.content()).doesNotContain(secret);
-    dashboardBrowser.inspectEverywhere("dns-form");
+    dashboardBrowser.checkPageAtAllWidths("dns-form");
     save("ttl", "30");
     page.getByText("Edit DNS names").click();
     assertThat(cluster().path("dns").toString())
@@ -101,7 +101,7 @@ final class ClientRoutingFormsIT extends BrowserTestBase {
   }
 
   private JsonNode cluster() {
-    return system.program().client().get("/api/v1/clusters/catalog");
+    return system.dashboard().client().get("/api/v1/clusters/catalog");
   }
 
   /** The shared reset imports a document that omits poolers and DNS names, which keeps them. */
@@ -110,7 +110,7 @@ final class ClientRoutingFormsIT extends BrowserTestBase {
     ObjectNode cluster = (ObjectNode) cluster();
     cluster.putArray("poolers");
     cluster.putObject("dns");
-    AdminRestClient admin = new AdminRestClient(system.program().program());
+    AdminRestClient admin = new AdminRestClient(system.dashboard().program());
     String path = "/clusters/catalog";
     assertThat(admin.put(path, admin.get(path).header("ETag"), cluster.toString()).status())
         .isEqualTo(200);

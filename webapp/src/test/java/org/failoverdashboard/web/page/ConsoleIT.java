@@ -27,21 +27,21 @@ import org.junit.jupiter.api.Test;
 final class ConsoleIT {
   private static final String PASSWORD = "of the console";
   private static final double TIMEOUT_MS = Duration.ofMinutes(4).toMillis();
-  private static final String REQUESTS = "failover.limits.requests-per-second";
+  private static final String RATE_LIMIT_SETTING = "failover.limits.requests-per-second";
 
-  private static final int TOO_MANY = 429;
+  private static final int TOO_MANY_REQUESTS = 429;
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   private final RunningSystem system = RunningSystem.get();
-  private final Path own = system.directory("console").resolve("conf/server.xml");
+  private final Path serverXml = system.directory("console").resolve("conf/server.xml");
   private final int otherPort = PortAllocator.shared().next();
 
   @Test
   void savedLogLevelLimitAndPortApplyWithoutRestart() throws Exception {
     int port = PortAllocator.shared().next();
-    Files.createDirectories(own.getParent());
+    Files.createDirectories(serverXml.getParent());
     Files.writeString(
-        own,
+        serverXml,
         """
         <server>
           <variable name="failover.log.level" value="AUDIT"/>
@@ -49,17 +49,17 @@ final class ConsoleIT {
           <variable name="failover.https.port" value="%d"/>
         </server>
         """
-            .formatted(REQUESTS, port));
+            .formatted(RATE_LIMIT_SETTING, port));
     try (DashboardServer dashboardServer = start(port);
         Chromium chromium = new Chromium()) {
       dashboardServer.awaitReady();
-      Page page = chromium.page("https://127.0.0.1:" + port, BrowserProfile.LIGHT);
+      Page page = chromium.newPage("https://127.0.0.1:" + port, BrowserProfile.LIGHT);
       page.setDefaultTimeout(TIMEOUT_MS);
-      Frame editor = editor(page);
+      Frame editor = openEditor(page);
 
-      change(editor, "failover.log.level", "INFO");
-      change(editor, REQUESTS, "1");
-      change(editor, "failover.https.port", Integer.toString(otherPort));
+      setVariable(editor, "failover.log.level", "INFO");
+      setVariable(editor, RATE_LIMIT_SETTING, "1");
+      setVariable(editor, "failover.https.port", Integer.toString(otherPort));
       editor.locator("#navbarEditorButtonsSave").click();
 
       system.await(
@@ -67,18 +67,21 @@ final class ConsoleIT {
           () -> PortAllocator.isFree(otherPort) ? Optional.empty() : Optional.of(""));
       assertThat(dashboardServer.liberty().log()).content().contains(" I CWWKO0219I");
       system.await(
-          "the limit", () -> isTooMuch(dashboardServer) ? Optional.of("") : Optional.empty());
+          "the limit", () -> isRateLimited(dashboardServer) ? Optional.of("") : Optional.empty());
     }
   }
 
   /** Whether some requests at once are: strangers are counted by their address. */
-  private static boolean isTooMuch(DashboardServer dashboardServer) throws Exception {
-    HttpRequest asked = HttpRequest.newBuilder(dashboardServer.uri().resolve("/api/v1/me")).build();
-    boolean refused = false;
+  private static boolean isRateLimited(DashboardServer dashboardServer) throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(dashboardServer.uri().resolve("/api/v1/me")).build();
+    boolean throttled = false;
     for (int i = 0; i < 10; i++) {
-      refused |= HTTP.send(asked, HttpResponse.BodyHandlers.discarding()).statusCode() == TOO_MANY;
+      throttled |=
+          HTTP.send(request, HttpResponse.BodyHandlers.discarding()).statusCode()
+              == TOO_MANY_REQUESTS;
     }
-    return refused;
+    return throttled;
   }
 
   private DashboardServer start(int port) {
@@ -92,13 +95,13 @@ final class ConsoleIT {
                 "FAILOVER_ADMIN_CENTER_PASSWORD",
                 PASSWORD,
                 "FAILOVER_CONF",
-                Objects.requireNonNull(own.getParent()).toString()),
+                Objects.requireNonNull(serverXml.getParent()).toString()),
             false),
         system.time());
   }
 
   /** Of the one file that may be changed: the last of those that the configuration includes. */
-  private static Frame editor(Page page) {
+  private static Frame openEditor(Page page) {
     page.navigate("/adminCenter/");
     page.locator("input[name=j_username]").fill("admin-center");
     page.locator("input[name=j_password]").fill(PASSWORD);
@@ -114,7 +117,7 @@ final class ConsoleIT {
     return editor;
   }
 
-  private static void change(Frame editor, String variable, String value) {
+  private static void setVariable(Frame editor, String variable, String value) {
     editor.locator("#editorTree").getByText(variable).first().click();
     Locator field = editor.locator("#attribute_value");
     field.fill(value);

@@ -20,11 +20,12 @@ import org.failoverdashboard.web.system.RunningSystem;
 /** Drives the dashboard in a browser as one user. */
 final class DashboardBrowser implements AutoCloseable {
   /** What the build installed from the front end's lock file. */
-  private static final Path AXE = Path.of("target/frontend/node_modules/axe-core/axe.min.js");
+  private static final Path AXE_SCRIPT =
+      Path.of("target/frontend/node_modules/axe-core/axe.min.js");
 
   private static final Path SCREENSHOTS = Path.of("target/screenshots");
 
-  private static final String CHECK =
+  private static final String ACCESSIBILITY_SCRIPT =
       """
       async () => {
         const rules = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"];
@@ -41,13 +42,13 @@ final class DashboardBrowser implements AutoCloseable {
   private final List<String> errors = new CopyOnWriteArrayList<>();
 
   DashboardBrowser(RunningSystem system, BrowserProfile browserProfile) {
-    this(system.program().program(), browserProfile);
+    this(system.dashboard().program(), browserProfile);
   }
 
   DashboardBrowser(DashboardServer dashboardServer, BrowserProfile browserProfile) {
     this.dashboardServer = dashboardServer;
     this.browserProfile = browserProfile;
-    page = chromium.page(dashboardServer.uri().toString(), browserProfile);
+    page = chromium.newPage(dashboardServer.uri().toString(), browserProfile);
     page.onPageError(errors::add);
     page.onConsoleMessage(message -> {
       if (message.type().equals("error") && message.text().contains("Content Security")) {
@@ -70,11 +71,11 @@ final class DashboardBrowser implements AutoCloseable {
   /** Opens a path and signs in as admin. */
   DashboardBrowser signIn(String path) {
     page.navigate(path);
-    fillIn("admin", dashboardServer.adminPassword());
+    submitCredentials("admin", dashboardServer.adminPassword());
     return this;
   }
 
-  void fillIn(String user, String password) {
+  void submitCredentials(String user, String password) {
     page.getByLabel("Username").fill(user);
     page.getByLabel("Password").fill(password);
     page.locator("button[type=submit]").click();
@@ -117,7 +118,7 @@ final class DashboardBrowser implements AutoCloseable {
         assertThat(find(selector).first()).isInViewport(new IsInViewportOptions().setRatio(0.99));
       }
       Assertions.assertThat(page.evaluate("window.scrollY")).isEqualTo(0);
-      Assertions.assertThat(scrollsSideways()).as(name + " is too wide").isFalse();
+      Assertions.assertThat(scrollsHorizontally()).as(name + " is too wide").isFalse();
       for (ColorScheme scheme : List.of(ColorScheme.DARK, ColorScheme.LIGHT)) {
         page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(scheme));
         Path file =
@@ -142,18 +143,18 @@ final class DashboardBrowser implements AutoCloseable {
   }
 
   /** Presses Tab until the element has the focus, up to the given limit. */
-  void tabTo(String selector, int presses) {
-    for (int press = 0; press < presses; press++) {
+  void tabTo(String selector, int maxPresses) {
+    for (int press = 0; press < maxPresses; press++) {
       page.keyboard().press("Tab");
       if (find(selector + ":focus-visible").count() > 0) {
         return;
       }
     }
-    throw new AssertionError(selector + " is not reached by " + presses + " presses of Tab");
+    throw new AssertionError(selector + " is not reached by " + maxPresses + " presses of Tab");
   }
 
   /** What is said beside a field. */
-  Locator message(String name) {
+  Locator fieldError(String name) {
     return find(".field:has([id='form:" + name + "']) .ui-message-error");
   }
 
@@ -161,35 +162,35 @@ final class DashboardBrowser implements AutoCloseable {
   @SuppressWarnings("unchecked")
   List<String> violations() {
     try {
-      page.evaluate(Files.readString(AXE));
+      page.evaluate(Files.readString(AXE_SCRIPT));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return (List<String>) page.evaluate(CHECK);
+    return (List<String>) page.evaluate(ACCESSIBILITY_SCRIPT);
   }
 
   /** Whether the page is wider than the window. */
-  boolean scrollsSideways() {
+  boolean scrollsHorizontally() {
     return (Boolean) page.evaluate("document.documentElement.scrollWidth > window.innerWidth");
   }
 
   void screenshot(String name) {
-    Path file = SCREENSHOTS.resolve(name + "-" + browserProfile.word() + ".png");
+    Path file = SCREENSHOTS.resolve(name + "-" + browserProfile.label() + ".png");
     page.screenshot(new Page.ScreenshotOptions().setPath(file).setFullPage(true));
   }
 
   /** Takes a picture of the page, in which nothing may be amiss. */
-  void inspect(String name) {
+  void checkPage(String name) {
     screenshot(name);
     Assertions.assertThat(violations()).as(name).isEmpty();
-    Assertions.assertThat(scrollsSideways()).as(name + " is too wide").isFalse();
+    Assertions.assertThat(scrollsHorizontally()).as(name + " is too wide").isFalse();
   }
 
   /** On a desk and on a phone nothing is amiss. */
-  void inspectEverywhere(String name) {
+  void checkPageAtAllWidths(String name) {
     for (int width : new int[] {390, 1_440}) {
       page.setViewportSize(width, 900);
-      inspect(name + "-" + width);
+      checkPage(name + "-" + width);
     }
   }
 

@@ -18,29 +18,29 @@ final class DashboardIT extends BrowserFaultTestBase {
   @Test
   void primaryFailureShowsIncidentWithoutReload() {
     dashboardBrowser.signIn("/");
-    assertThat(cluster("orders")).hasAttribute("data-diagnosis", "HEALTHY");
+    assertThat(clusterRow("orders")).hasAttribute("data-diagnosis", "HEALTHY");
     page.evaluate("window.sameDocument = true");
-    Page behind = behind();
-    cluster("catalog").locator("th a").focus();
+    Page backgroundTab = openBackgroundTab();
+    clusterRow("catalog").locator("th a").focus();
 
-    LabNode killed = system.orders().primary().orElseThrow();
-    killed.server().killHost();
+    LabNode oldPrimary = system.orders().primary().orElseThrow();
+    oldPrimary.server().killHost();
 
-    assertThat(behind).hasTitle(Pattern.compile("\\(\\d+\\) Overview.*"));
-    assertThat(banner(killed)).isVisible();
+    assertThat(backgroundTab).hasTitle(Pattern.compile("\\(\\d+\\) Overview.*"));
+    assertThat(banner(oldPrimary)).isVisible();
     // Recent incidents of other tests can collapse the banner, which hides its phases.
-    assertThat(banner(killed).locator(".figures")).containsText(Pattern.compile("RTO\\s*\\d"));
-    assertThat(cluster("orders")).hasAttribute("data-diagnosis", "HEALTHY");
-    assertThat(cluster("catalog").locator("th a")).isFocused();
+    assertThat(banner(oldPrimary).locator(".figures")).containsText(Pattern.compile("RTO\\s*\\d"));
+    assertThat(clusterRow("orders")).hasAttribute("data-diagnosis", "HEALTHY");
+    assertThat(clusterRow("catalog").locator("th a")).isFocused();
     assertThat(page.evaluate("window.sameDocument")).isEqualTo(true);
-    cluster("catalog").locator("th a").blur();
+    clusterRow("catalog").locator("th a").blur();
     dashboardBrowser.screenshot("overview-incident");
 
-    banner(killed).locator("h2 a").click();
-    assertThat(dashboardBrowser.find("#headline")).containsText(killed.name() + " →");
-    Locator promoted = dashboardBrowser.find("#phases [data-phase='PROMOTED']");
-    assertThat(promoted.locator(".elapsed")).hasText(Pattern.compile("[\\d.\u202f]+ m?s"));
-    assertThat(promoted.locator(".took")).hasText(Pattern.compile("\\+[\\d.\u202f]+ m?s"));
+    banner(oldPrimary).locator("h2 a").click();
+    assertThat(dashboardBrowser.find("#headline")).containsText(oldPrimary.name() + " →");
+    Locator promotedPhase = dashboardBrowser.find("#phases [data-phase='PROMOTED']");
+    assertThat(promotedPhase.locator(".elapsed")).hasText(Pattern.compile("[\\d.\u202f]+ m?s"));
+    assertThat(promotedPhase.locator(".took")).hasText(Pattern.compile("\\+[\\d.\u202f]+ m?s"));
     assertThat(dashboardBrowser.find("#figures [data-key='RTO']")).containsText("s");
     assertThat(dashboardBrowser.find("#figures [data-key='RPO']")).containsText("0 B");
     Locator decision = dashboardBrowser.find("#decisions [data-rule='primary-dead']").first();
@@ -58,27 +58,27 @@ final class DashboardIT extends BrowserFaultTestBase {
   }
 
   /** Opens the overview as a background tab, where browsers do not render. */
-  private Page behind() {
-    Page behind = page.context().newPage();
-    behind.addInitScript("window.requestAnimationFrame = () => 0");
-    behind.navigate("/");
-    return behind;
+  private Page openBackgroundTab() {
+    Page backgroundTab = page.context().newPage();
+    backgroundTab.addInitScript("window.requestAnimationFrame = () => 0");
+    backgroundTab.navigate("/");
+    return backgroundTab;
   }
 
   @Test
   @Tag("slow")
   void clusterPageShowsNewPrimaryAndRejoinedStandby() {
     dashboardBrowser.signIn("/clusters/catalog/replication");
-    assertThat(nodes("STREAMING")).hasCount(1);
+    assertThat(nodeRows("STREAMING")).hasCount(1);
     page.evaluate("window.sameDocument = true");
 
-    LabNode killed = system.catalog().primary().orElseThrow();
-    killed.server().killHost();
+    LabNode oldPrimary = system.catalog().primary().orElseThrow();
+    oldPrimary.server().killHost();
 
-    assertThat(node(killed)).not().hasAttribute("data-state", "PRIMARY");
-    assertThat(nodes("PRIMARY")).hasCount(1);
-    assertThat(node(killed)).hasAttribute("data-state", "STREAMING");
-    assertThat(node(killed).locator("[data-label='Flushed']")).containsText("0/");
+    assertThat(nodeRow(oldPrimary)).not().hasAttribute("data-state", "PRIMARY");
+    assertThat(nodeRows("PRIMARY")).hasCount(1);
+    assertThat(nodeRow(oldPrimary)).hasAttribute("data-state", "STREAMING");
+    assertThat(nodeRow(oldPrimary).locator("[data-label='Flushed']")).containsText("0/");
     assertThat(dashboardBrowser.find("#charts canvas")).hasCount(4);
     assertThat(page.evaluate("window.sameDocument")).isEqualTo(true);
     assertThat(dashboardBrowser.errors()).isEmpty();
@@ -204,7 +204,7 @@ final class DashboardIT extends BrowserFaultTestBase {
       assertThat(page.navigate(path).status()).as(path).isEqualTo(404);
       assertThat(dashboardBrowser.find("h1")).containsText("There is no");
       dashboardBrowser.find(".missing a").click();
-      assertThat(cluster("orders")).isVisible();
+      assertThat(clusterRow("orders")).isVisible();
     }
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
@@ -221,23 +221,23 @@ final class DashboardIT extends BrowserFaultTestBase {
   void signInNeverRedirectsToAnotherSite() {
     dashboardBrowser.signIn("/login.xhtml?next=//elsewhere.example/").awaitLive();
 
-    assertThat(page.url()).isEqualTo(system.program().program().uri() + "/");
+    assertThat(page.url()).isEqualTo(system.dashboard().program().uri() + "/");
   }
 
   @Test
   void failedSignInDoesNotRevealWhetherUserExists() {
-    dashboardBrowser.open("/").fillIn("admin", "wrong");
-    String known = page.locator(".wrong").innerText();
-    dashboardBrowser.open("/").fillIn("nobody", "wrong");
+    dashboardBrowser.open("/").submitCredentials("admin", "wrong");
+    String knownUserMessage = page.locator(".wrong").innerText();
+    dashboardBrowser.open("/").submitCredentials("nobody", "wrong");
 
-    assertThat(page.locator(".wrong")).hasText(known);
+    assertThat(page.locator(".wrong")).hasText(knownUserMessage);
     assertThat(page.context().cookies()).noneMatch(cookie -> cookie.name.contains("token"));
   }
 
   @Test
   void pagesRequireSignInAfterSignOut() {
     dashboardBrowser.signIn("/");
-    assertThat(cluster("orders")).isVisible();
+    assertThat(clusterRow("orders")).isVisible();
 
     dashboardBrowser.find("[data-do=leave]").click();
     assertThat(page.locator("input[type=password]")).isVisible();
@@ -272,7 +272,7 @@ final class DashboardIT extends BrowserFaultTestBase {
     assertThat(page.locator("#stale")).containsText(Pattern.compile("([6-9]|\\d\\d) s old"));
 
     page.waitForResponse(
-        answer -> answer.url().endsWith("/clusters/orders/samples") && answer.ok(),
+        response -> response.url().endsWith("/clusters/orders/samples") && response.ok(),
         () -> page.context().setOffline(false));
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
@@ -283,26 +283,26 @@ final class DashboardIT extends BrowserFaultTestBase {
     page.route("**/clusters/orders/samples", Route::abort, new Page.RouteOptions().setTimes(1));
 
     page.waitForResponse(
-        answer -> answer.url().endsWith("/clusters/orders/samples") && answer.ok(),
+        response -> response.url().endsWith("/clusters/orders/samples") && response.ok(),
         () -> dashboardBrowser.signIn("/clusters/orders/replication"));
 
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
-  private Locator cluster(String name) {
+  private Locator clusterRow(String name) {
     return page.locator("#clusters tr[data-cluster='" + name + "']");
   }
 
-  private Locator nodes(String state) {
+  private Locator nodeRows(String state) {
     return page.locator("#nodes-table tr[data-state='" + state + "']");
   }
 
-  private Locator node(LabNode node) {
+  private Locator nodeRow(LabNode node) {
     return page.locator("#nodes-table tr[data-node='" + node.name() + "']");
   }
 
   /** The newest one that says this node was lost. */
-  private Locator banner(LabNode lost) {
-    return page.locator("article.incident:has-text('" + lost.name() + " →')").first();
+  private Locator banner(LabNode lostPrimary) {
+    return page.locator("article.incident:has-text('" + lostPrimary.name() + " →')").first();
   }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class DisplayFormatTest {
-  private static final Instant AT = Instant.parse("2026-11-24T03:14:07.123Z");
+  private static final Instant START = Instant.parse("2026-11-24T03:14:07.123Z");
 
   private final DisplayFormat displayFormat = new DisplayFormat();
 
@@ -33,37 +33,37 @@ class DisplayFormatTest {
 
   @Test
   void formatsNumbersAndTimes() {
-    assertThat(displayFormat.utc(AT)).isEqualTo("2026-11-24 03:14:07.123 UTC");
+    assertThat(displayFormat.utc(START)).isEqualTo("2026-11-24 03:14:07.123 UTC");
     assertThat(displayFormat.millis(12480.4)).isEqualTo("12.5 s");
     assertThat(displayFormat.bytes(0L)).isEqualTo("0 B");
     assertThat(displayFormat.bytes(16_794)).isEqualTo("16.4 kB");
-    assertThat(displayFormat.lasting(AT, AT.plusMillis(2_540))).isEqualTo("2.5 s");
-    assertThat(displayFormat.lasting(AT, AT.plusSeconds(200))).isEqualTo("3 min 20 s");
-    assertThat(displayFormat.lasting(AT, AT.plusSeconds(7_320))).isEqualTo("2 h 2 min");
+    assertThat(displayFormat.lasting(START, START.plusMillis(2_540))).isEqualTo("2.5 s");
+    assertThat(displayFormat.lasting(START, START.plusSeconds(200))).isEqualTo("3 min 20 s");
+    assertThat(displayFormat.lasting(START, START.plusSeconds(7_320))).isEqualTo("2 h 2 min");
     assertThat(displayFormat.constant("STREAMING_AGAIN")).isEqualTo("Streaming again");
     assertThat(displayFormat.constant(IncidentPhase.ORDERED)).isEqualTo("Requested");
-    assertThat(displayFormat.lasting(AT, null)).isEqualTo("–");
+    assertThat(displayFormat.lasting(START, null)).isEqualTo("–");
   }
 
   @Test
   void unknownLagBreaksLineAndOutageDrawsBar() {
-    Point known = point(0, 1, new Band(1, 1, 2, 2));
-    Point greatest = point(1, 1, new Band(1, 1, 4, 4));
-    Point dead = point(2, 0, null);
+    Point knownLag = point(0, 1, new Band(1, 1, 2, 2));
+    Point peakLag = point(1, 1, new Band(1, 1, 4, 4));
+    Point outage = point(2, 0, null);
     Point after = point(3, 1, new Band(0, 0, 0, 0));
 
-    LagSvg drawing = drawing(known, greatest, dead, after);
+    LagSvg svg = lagSvg(knownLag, peakLag, outage, after);
 
-    assertThat(drawing.getGreatest()).isEqualTo(4.0);
-    assertThat(drawing.getLine()).isEqualTo("M0.0 30.0L72.0 1.0M216.0 59.0");
-    assertThat(drawing.getOutages()).isEqualTo("M144.0 0.0h72.0 v60 h-72.0 z");
+    assertThat(svg.getGreatest()).isEqualTo(4.0);
+    assertThat(svg.getLine()).isEqualTo("M0.0 30.0L72.0 1.0M216.0 59.0");
+    assertThat(svg.getOutages()).isEqualTo("M144.0 0.0h72.0 v60 h-72.0 z");
   }
 
   /** Of long ago the hour alone is kept in which the whole incident lies. */
   @Test
   void singleSampleSpansWholeIncident() {
-    assertThat(drawing(point(0, 1, new Band(1, 1, 2, 2))).getLine()).isEqualTo("M0.0 1.0h720");
-    assertThat(drawing(point(0, 0, null)).getLine()).isEmpty();
+    assertThat(lagSvg(point(0, 1, new Band(1, 1, 2, 2))).getLine()).isEqualTo("M0.0 1.0h720");
+    assertThat(lagSvg(point(0, 0, null)).getLine()).isEmpty();
   }
 
   @Test
@@ -85,40 +85,40 @@ class DisplayFormatTest {
   void headlineReflectsIncidentOutcome() {
     assertThat(displayFormat.headline(incident("orders-us", 0L)))
         .isEqualTo("Failover of cluster orders: orders-eu → orders-us");
-    assertThat(displayFormat.headline(open(IncidentPhase.SUSPECTED)))
+    assertThat(displayFormat.headline(openIncident(IncidentPhase.SUSPECTED)))
         .isEqualTo(
             "Suspected failure of cluster orders: orders-eu is unavailable to this"
                 + " instance; the failure is not confirmed");
-    assertThat(displayFormat.headline(open(IncidentPhase.SUSPECTED, IncidentPhase.BLOCKED)))
+    assertThat(displayFormat.headline(openIncident(IncidentPhase.SUSPECTED, IncidentPhase.BLOCKED)))
         .isEqualTo("Outage of cluster orders: orders-eu failed and no standby was promoted");
-    assertThat(displayFormat.headline(recovered()))
+    assertThat(displayFormat.headline(recoveredIncident()))
         .isEqualTo(
             "False alarm of cluster orders: orders-eu was suspected of failure; nothing"
                 + " was changed");
   }
 
-  private static Incident recovered() {
-    return unreplaced(Incident.State.RECOVERED, AT);
+  private static Incident recoveredIncident() {
+    return incidentWithoutPromotion(Incident.State.RECOVERED, START);
   }
 
-  private static Incident open(IncidentPhase... reached) {
-    return unreplaced(Incident.State.RUNNING, null, reached);
+  private static Incident openIncident(IncidentPhase... phases) {
+    return incidentWithoutPromotion(Incident.State.RUNNING, null, phases);
   }
 
-  private static Incident unreplaced(
-      Incident.State state, @Nullable Instant endedAt, IncidentPhase... reached) {
+  private static Incident incidentWithoutPromotion(
+      Incident.State state, @Nullable Instant endedAt, IncidentPhase... phases) {
     return new Incident(
         new UUID(0, 1),
         "orders",
         Incident.Kind.FAILOVER,
         state,
-        AT,
+        START,
         endedAt,
         "orders-eu",
         null,
         null,
         null,
-        Stream.of(reached).map(phase -> new Incident.Phase(phase, AT, 1, "")).toList());
+        Stream.of(phases).map(phase -> new Incident.Phase(phase, START, 1, "")).toList());
   }
 
   private static Incident incident(@Nullable String newPrimary, @Nullable Long rpoBytes) {
@@ -132,8 +132,8 @@ class DisplayFormatTest {
         "orders",
         Incident.Kind.FAILOVER,
         Incident.State.RESOLVED,
-        AT,
-        AT,
+        START,
+        START,
         "orders-eu",
         newPrimary,
         null,
@@ -145,20 +145,20 @@ class DisplayFormatTest {
         null);
   }
 
-  private static LagSvg drawing(Point... points) {
+  private static LagSvg lagSvg(Point... points) {
     Chart chart =
         new Chart(
             new NodeId(new UUID(0, 1)),
             "a",
             SampleResolution.RAW,
-            AT,
-            AT.plus(Duration.ofSeconds(10)),
+            START,
+            START.plus(Duration.ofSeconds(10)),
             1_000,
             List.of(points));
     return new LagSvg(new NodeLag("orders-us", "us-east-1", chart));
   }
 
   private static Point point(int second, double availability, @Nullable Band lagMs) {
-    return new Point(AT.plusSeconds(second), 1, availability, null, lagMs, null, null, null);
+    return new Point(START.plusSeconds(second), 1, availability, null, lagMs, null, null, null);
   }
 }

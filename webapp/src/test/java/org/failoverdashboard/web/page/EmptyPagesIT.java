@@ -13,8 +13,8 @@ final class EmptyPagesIT extends BrowserTestBase {
   @Test
   void emptyOverviewShowsSetupChecklist() {
     dashboardBrowser.signIn("/incidents").awaitLive();
-    String nothing = nothing();
-    dashboardBrowser.page().routeWebSocket("**/ws/v1/live**", route -> route.send(nothing));
+    String emptySnapshot = emptySnapshot();
+    dashboardBrowser.page().routeWebSocket("**/ws/v1/live**", route -> route.send(emptySnapshot));
     dashboardBrowser.open("/").awaitLive();
 
     assertThat(dashboardBrowser.find("#setup li:visible")).hasCount(4);
@@ -40,8 +40,8 @@ final class EmptyPagesIT extends BrowserTestBase {
   }
 
   /** What the WebSocket says first where nothing is declared. */
-  private String nothing() {
-    JsonNode status = system.program().client().get("/api/v1/status");
+  private String emptySnapshot() {
+    JsonNode status = system.dashboard().client().get("/api/v1/status");
     ObjectNode message = status.deepCopy();
     message.put("type", "snapshot").put("epoch", "empty").put("seq", 1);
     message.put("at", system.time().now().toString());

@@ -19,21 +19,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 final class EvacuationPageIT {
   /** Maximum number of Tab presses to reach a control. */
-  private static final int TABS = 80;
+  private static final int MAX_TAB_PRESSES = 80;
 
   private final Regions regions = Regions.get();
   private final DashboardBrowser dashboardBrowser =
-      new DashboardBrowser(regions.program().program(), BrowserProfile.LIGHT);
+      new DashboardBrowser(regions.dashboard().program(), BrowserProfile.LIGHT);
   private final Page page = dashboardBrowser.page();
 
   @BeforeEach
-  void allAreAtHome() {
-    regions.allAtHome();
-    PlaywrightAssertions.setDefaultAssertionTimeout(Regions.LIMIT.toMillis());
+  void restorePrimaries() {
+    regions.restorePrimaries();
+    PlaywrightAssertions.setDefaultAssertionTimeout(Regions.TIMEOUT.toMillis());
   }
 
   @AfterEach
-  void leave() {
+  void closeBrowser() {
     dashboardBrowser.close();
   }
 
@@ -41,47 +41,47 @@ final class EvacuationPageIT {
   @CsvSource({"1440, 900", "390, 844"})
   void evacuatesAndFailsBackByKeyboard(int width, int height) {
     page.setViewportSize(width, height);
-    dashboardBrowser.signIn("/regions/" + Regions.HOME).awaitLive();
+    dashboardBrowser.signIn("/regions/" + Regions.HOME_REGION).awaitLive();
 
-    Locator dialog = press("evacuate", "new racks " + width);
+    Locator dialog = openActionDialog("evacuate", "new racks " + width);
     assertThat(dialog.locator("tr[data-cluster=shop]")).isVisible();
     assertThat(dialog.locator("tr[data-cluster=alone][data-blocked=true]"))
         .containsText("no standby to fail over to");
-    dashboardBrowser.inspect("region-empty-dialog-" + width);
+    dashboardBrowser.checkPage("region-empty-dialog-" + width);
     page.keyboard().press("Enter");
 
     page.waitForURL("**/moves/*");
-    dashboardBrowser.inspect("region-emptying-" + width);
+    dashboardBrowser.checkPage("region-emptying-" + width);
     assertThat(dashboardBrowser.find("#badges")).containsText("Incomplete");
     assertThat(dashboardBrowser.find("#when")).containsText("new racks " + width);
     assertThat(dashboardBrowser.find("#clusters tr[data-cluster=alone]"))
         .containsText("no standby to fail over to");
-    Locator shop = dashboardBrowser.find("#clusters tr[data-cluster=shop]");
-    assertThat(shop).hasAttribute("data-state", "MOVED");
-    assertThat(shop.locator("[data-label='Outage']")).containsText(Pattern.compile("\\d m?s"));
-    dashboardBrowser.inspect("region-emptied-" + width);
+    Locator shopRow = dashboardBrowser.find("#clusters tr[data-cluster=shop]");
+    assertThat(shopRow).hasAttribute("data-state", "MOVED");
+    assertThat(shopRow.locator("[data-label='Outage']")).containsText(Pattern.compile("\\d m?s"));
+    dashboardBrowser.checkPage("region-emptied-" + width);
 
-    dashboardBrowser.open("/regions/" + Regions.HOME).awaitLive();
+    dashboardBrowser.open("/regions/" + Regions.HOME_REGION).awaitLive();
     assertThat(dashboardBrowser.find("#move")).containsText("closed");
     assertThat(dashboardBrowser.find("#move"))
         .containsText("Primaries still in this region: alone");
     assertThat(dashboardBrowser.find("#actions [data-do=try-again]")).isVisible();
-    dashboardBrowser.inspect("region-closed-" + width);
-    press("return", "the racks are there");
+    dashboardBrowser.checkPage("region-closed-" + width);
+    openActionDialog("return", "the racks are there");
     page.keyboard().press("Enter");
 
     page.waitForURL("**/moves/*");
-    assertThat(dashboardBrowser.find("h1")).containsText("Fail back to " + Regions.HOME);
+    assertThat(dashboardBrowser.find("h1")).containsText("Fail back to " + Regions.HOME_REGION);
     assertThat(dashboardBrowser.find("#badges")).containsText("Completed");
-    dashboardBrowser.inspect("region-home-" + width);
+    dashboardBrowser.checkPage("region-home-" + width);
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   /** Opens the dialog, enters the reason and focuses the submit button. */
-  private Locator press(String what, String reason) {
-    tabTo("#actions [data-do=" + what + "]");
+  private Locator openActionDialog(String action, String reason) {
+    tabTo("#actions [data-do=" + action + "]");
     page.keyboard().press("Enter");
-    Locator dialog = page.locator("dialog[data-order=" + what + "]");
+    Locator dialog = page.locator("dialog[data-order=" + action + "]");
     assertThat(dialog.locator("[name=reason]")).isFocused();
     page.keyboard().type(reason);
     assertThat(dialog).containsText("would move");
@@ -93,6 +93,6 @@ final class EvacuationPageIT {
 
   private void tabTo(String selector) {
     assertThat(dashboardBrowser.find(selector)).isVisible();
-    dashboardBrowser.tabTo(selector, TABS);
+    dashboardBrowser.tabTo(selector, MAX_TAB_PRESSES);
   }
 }

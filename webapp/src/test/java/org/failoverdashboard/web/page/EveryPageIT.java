@@ -16,26 +16,26 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 final class EveryPageIT {
   /** Two rows, and one, in pixels. */
-  private static final double BAR = 100;
+  private static final double MAX_BAR_HEIGHT = 100;
 
-  private static final double ROW = 56;
+  private static final double MAX_DESKTOP_BAR_HEIGHT = 56;
 
-  private static final Map<String, String> LIVE = new LinkedHashMap<>();
+  private static final Map<String, String> LIVE_PAGES = new LinkedHashMap<>();
   private static final Map<String, String> PAGES = new LinkedHashMap<>();
 
   static {
-    LIVE.put("overview", "/");
-    LIVE.put("cluster", "/clusters/orders");
-    LIVE.put("cluster-replication", "/clusters/orders/replication");
+    LIVE_PAGES.put("overview", "/");
+    LIVE_PAGES.put("cluster", "/clusters/orders");
+    LIVE_PAGES.put("cluster-replication", "/clusters/orders/replication");
     for (String tab : List.of("readiness", "clients", "history", "settings")) {
       PAGES.put("cluster-" + tab, "/clusters/orders/" + tab);
     }
-    LIVE.put("region", "/regions/eu-central-1");
-    LIVE.put("incidents", "/incidents");
-    LIVE.put("kiosk", "/?kiosk");
-    LIVE.put("readiness", "/readiness");
-    LIVE.put("alerts", "/alerts");
-    LIVE.put("simulate", "/simulate");
+    LIVE_PAGES.put("region", "/regions/eu-central-1");
+    LIVE_PAGES.put("incidents", "/incidents");
+    LIVE_PAGES.put("kiosk", "/?kiosk");
+    LIVE_PAGES.put("readiness", "/readiness");
+    LIVE_PAGES.put("alerts", "/alerts");
+    LIVE_PAGES.put("simulate", "/simulate");
     PAGES.put("missing", "/clusters/nobody");
     PAGES.put("inventory", "/inventory");
     PAGES.put("inventory-region", "/inventory/regions/eu-central-1");
@@ -59,7 +59,7 @@ final class EveryPageIT {
   }
 
   /** States and cells that are told by less than a word and a shape. */
-  private static final String BARE =
+  private static final String UNLABELED_BADGES_SCRIPT =
       """
       () => [...document.querySelectorAll(".badge, .cell a")]
         .filter((state) => state.checkVisibility())
@@ -81,31 +81,34 @@ final class EveryPageIT {
       mode = EnumSource.Mode.EXCLUDE,
       names = {"LIGHT", "DARK"})
   void isAccessibleFitsAndRunsWithoutErrors(BrowserProfile browserProfile) {
-    system.program().awaitHealthy();
+    system.dashboard().awaitHealthy();
     try (DashboardBrowser dashboardBrowser = new DashboardBrowser(system, browserProfile)) {
       dashboardBrowser.open("/login.xhtml");
       SoftAssertions softly = new SoftAssertions();
-      check(softly, dashboardBrowser, "login");
+      checkPage(softly, dashboardBrowser, "login");
       dashboardBrowser.signIn("/");
-      LIVE.forEach((name, path) -> {
+      LIVE_PAGES.forEach((name, path) -> {
         dashboardBrowser.open(path).awaitLive();
         // Two seconds of what is live.
         dashboardBrowser.page().waitForTimeout(2_000);
-        check(softly, dashboardBrowser, name);
+        checkPage(softly, dashboardBrowser, name);
       });
       PAGES.forEach((name, path) -> {
         dashboardBrowser.open(path).awaitLive();
-        check(softly, dashboardBrowser, name);
+        checkPage(softly, dashboardBrowser, name);
       });
-      String incident = system.anIncident();
+      String incident = system.ensureIncident();
       for (String page : new String[] {"", "/report"}) {
         dashboardBrowser.open("/incidents/" + incident + page).awaitLive();
-        check(softly, dashboardBrowser, "incident" + page.replace('/', '-'));
+        checkPage(softly, dashboardBrowser, "incident" + page.replace('/', '-'));
       }
-      dashboardBrowser.open("/moves/" + system.aMove()).awaitLive();
-      check(softly, dashboardBrowser, "move");
-      dialogs(softly, dashboardBrowser);
-      softly.assertThat(barHeight(dashboardBrowser)).as("height of the bar").isLessThan(BAR);
+      dashboardBrowser.open("/moves/" + system.ensureMove()).awaitLive();
+      checkPage(softly, dashboardBrowser, "move");
+      checkDialogs(softly, dashboardBrowser);
+      softly
+          .assertThat(barHeight(dashboardBrowser))
+          .as("height of the bar")
+          .isLessThan(MAX_BAR_HEIGHT);
       softly.assertAll();
       assertThat(dashboardBrowser.errors()).isEmpty();
     }
@@ -120,21 +123,21 @@ final class EveryPageIT {
       try (DashboardBrowser dashboardBrowser = new DashboardBrowser(system, browserProfile)) {
         dashboardBrowser.page().setViewportSize(width, 900);
         dashboardBrowser.signIn("/");
-        LIVE.forEach((name, path) -> {
+        LIVE_PAGES.forEach((name, path) -> {
           dashboardBrowser.open(path).awaitLive();
-          assertThat(barHeight(dashboardBrowser)).as(name).isLessThan(ROW);
-          assertThat(dashboardBrowser.scrollsSideways()).as(name).isFalse();
+          assertThat(barHeight(dashboardBrowser)).as(name).isLessThan(MAX_DESKTOP_BAR_HEIGHT);
+          assertThat(dashboardBrowser.scrollsHorizontally()).as(name).isFalse();
           dashboardBrowser.screenshot(name + "-" + width);
         });
       }
     }
   }
 
-  private static void dialogs(SoftAssertions softly, DashboardBrowser dashboardBrowser) {
+  private static void checkDialogs(SoftAssertions softly, DashboardBrowser dashboardBrowser) {
     dashboardBrowser.open("/").awaitLive();
     for (String dialog : new String[] {"search", "display", "keys", "past"}) {
       dashboardBrowser.find("[data-do=" + dialog + "]").first().click();
-      check(softly, dashboardBrowser, "dialog-" + dialog);
+      checkPage(softly, dashboardBrowser, "dialog-" + dialog);
       dashboardBrowser.page().keyboard().press("Escape");
     }
   }
@@ -143,10 +146,14 @@ final class EveryPageIT {
     return dashboardBrowser.find(".bar").boundingBox().height;
   }
 
-  private static void check(SoftAssertions softly, DashboardBrowser dashboardBrowser, String name) {
+  private static void checkPage(
+      SoftAssertions softly, DashboardBrowser dashboardBrowser, String name) {
     dashboardBrowser.screenshot(name);
     softly.assertThat(dashboardBrowser.violations()).as(name).isEmpty();
-    softly.assertThat((List<?>) dashboardBrowser.page().evaluate(BARE)).as(name).isEmpty();
-    softly.assertThat(dashboardBrowser.scrollsSideways()).as(name + " is too wide").isFalse();
+    softly
+        .assertThat((List<?>) dashboardBrowser.page().evaluate(UNLABELED_BADGES_SCRIPT))
+        .as(name)
+        .isEmpty();
+    softly.assertThat(dashboardBrowser.scrollsHorizontally()).as(name + " is too wide").isFalse();
   }
 }

@@ -26,9 +26,9 @@ final class FakeLiveSocket {
   }
 
   void push(String message) {
-    WebSocketRoute open = socket.get();
-    if (open != null) {
-      open.send(message);
+    WebSocketRoute route = socket.get();
+    if (route != null) {
+      route.send(message);
     }
   }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class FirstScreenIT extends BrowserFaultTestBase {
   /** Keeps the page busy, and records the last render that called the node a live primary. */
-  private static final String WATCH_BUSY_PAGE =
+  private static final String WATCH_BUSY_PAGE_SCRIPT =
       """
       node => {
         window.lastLiveAsPrimary = Date.now();
@@ -85,7 +85,7 @@ final class FirstScreenIT extends BrowserFaultTestBase {
   @Test
   void failingRejoinShowsTheCommandsErrorAndOffersARetry() throws IOException {
     Path command = system.directory("").resolve("rejoin.sh");
-    String original = Files.readString(command);
+    String originalScript = Files.readString(command);
     dashboardBrowser.signIn("/clusters/orders").awaitLive();
     Files.writeString(
         command,
@@ -102,7 +102,7 @@ final class FirstScreenIT extends BrowserFaultTestBase {
       page.locator("#attention [data-do=rejoin]").click();
       assertThat(page.locator("dialog[open]")).isVisible();
     } finally {
-      Files.writeString(command, original);
+      Files.writeString(command, originalScript);
     }
   }
 
@@ -114,10 +114,10 @@ final class FirstScreenIT extends BrowserFaultTestBase {
     standby.server().stop(StopMode.FAST);
     SqlClient.on(primary).execute("create table lost as select generate_series(1, 20000)");
     String end = SqlClient.on(primary).text("select pg_current_wal_lsn()");
-    system.until(
+    system.awaitCondition(
         "the dashboard has observed the write",
         () ->
-            system.program().status(system.catalog()).findValues("position").stream()
+            system.dashboard().status(system.catalog()).findValues("position").stream()
                 .anyMatch(lsn ->
                     !lsn.isNull()
                         && SqlClient.on(primary)
@@ -138,16 +138,16 @@ final class FirstScreenIT extends BrowserFaultTestBase {
     JsonObject throttling = new JsonObject();
     throttling.addProperty("rate", 4);
     page.context().newCDPSession(page).send("Emulation.setCPUThrottlingRate", throttling);
-    page.evaluate(WATCH_BUSY_PAGE, primary.name());
+    page.evaluate(WATCH_BUSY_PAGE_SCRIPT, primary.name());
     // A backlog needs time to build up.
     page.waitForTimeout(10_000);
 
     primary.server().killHost();
-    system.until(
+    system.awaitCondition(
         "a new primary",
         () ->
             !system
-                .program()
+                .dashboard()
                 .status(system.orders())
                 .path("primary")
                 .asText()

@@ -13,12 +13,15 @@ import org.junit.jupiter.api.Test;
 final class IncidentBannersIT extends BrowserTestBase {
   private final IncidentMessageFixture messageFixture =
       new IncidentMessageFixture(
-          system.program().client().get("/api/v1/status"), system.time().now());
+          system.dashboard().client().get("/api/v1/status"), system.time().now());
 
   @Test
   void blockedIncidentsSortAboveNewerOnes() {
-    messageFixture.incidents(1, "BLOCKED").incidents(1, "RUNNING").incidents(7, "RESOLVED");
-    told();
+    messageFixture
+        .addIncidents(1, "BLOCKED")
+        .addIncidents(1, "RUNNING")
+        .addIncidents(7, "RESOLVED");
+    openWithFakeSocket();
 
     Locator banners = dashboardBrowser.find("#incidents article");
     assertThat(banners).hasCount(5);
@@ -34,8 +37,8 @@ final class IncidentBannersIT extends BrowserTestBase {
 
   @Test
   void overflowCountsBlockedIncidents() {
-    messageFixture.incidents(7, "BLOCKED").incidents(1, "RUNNING");
-    told();
+    messageFixture.addIncidents(7, "BLOCKED").addIncidents(1, "RUNNING");
+    openWithFakeSocket();
 
     assertThat(dashboardBrowser.find("#incidents > p a"))
         .hasText("and 3 more incidents, 2 of them waiting for an operator");
@@ -43,12 +46,12 @@ final class IncidentBannersIT extends BrowserTestBase {
 
   @Test
   void frozenPageAnnouncesNewIncidents() {
-    FakeLiveSocket fakeLiveSocket = told();
+    FakeLiveSocket fakeLiveSocket = openWithFakeSocket();
     dashboardBrowser.page().keyboard().press("f");
     assertThat(dashboardBrowser.find("#link")).containsText("Frozen");
 
-    fakeLiveSocket.push(messageFixture.begun("RUNNING"));
-    fakeLiveSocket.push(messageFixture.begun("BLOCKED"));
+    fakeLiveSocket.push(messageFixture.incidentMessage("RUNNING"));
+    fakeLiveSocket.push(messageFixture.incidentMessage("BLOCKED"));
 
     assertThat(dashboardBrowser.find("#begun"))
         .containsText("2 incidents started since the page was frozen.");
@@ -62,13 +65,13 @@ final class IncidentBannersIT extends BrowserTestBase {
 
   @Test
   void simulatedFaultsAreLabeledEverywhere() {
-    messageFixture.simulatedOutage();
-    told();
+    messageFixture.addSimulatedOutage();
+    openWithFakeSocket();
     String region = messageFixture.firstRegion();
 
-    Locator down = dashboardBrowser.find("#counters [data-key='Nodes down']");
-    assertThat(down).containsText("1 simulated");
-    assertThat(down).not().hasClass(Pattern.compile(".*count-failed.*"));
+    Locator downCounter = dashboardBrowser.find("#counters [data-key='Nodes down']");
+    assertThat(downCounter).containsText("1 simulated");
+    assertThat(downCounter).not().hasClass(Pattern.compile(".*count-failed.*"));
     Locator cell = dashboardBrowser.find(".cell[data-region='" + region + "']");
     assertThat(cell).hasClass(Pattern.compile(".*simulated.*"));
     assertThat(cell).containsText("simulated outage");
@@ -81,7 +84,7 @@ final class IncidentBannersIT extends BrowserTestBase {
     assertThat(dashboardBrowser.find("#badges")).containsText("Simulated outage");
   }
 
-  private FakeLiveSocket told() {
+  private FakeLiveSocket openWithFakeSocket() {
     dashboardBrowser.signIn("/account").awaitLive();
     FakeLiveSocket fakeLiveSocket = new FakeLiveSocket(dashboardBrowser, messageFixture::snapshot);
     dashboardBrowser.open("/").awaitLive();

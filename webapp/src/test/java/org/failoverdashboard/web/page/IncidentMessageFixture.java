@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Generates WebSocket messages with added incidents from a real status response. */
 final class IncidentMessageFixture {
   private final JsonNodeFactory json = JsonNodeFactory.instance;
-  private final ObjectNode picture;
+  private final ObjectNode dashboardState;
   private final ArrayNode incidents = json.arrayNode();
   private final Instant now;
   private int count;
@@ -19,52 +19,52 @@ final class IncidentMessageFixture {
    * @param status what {@code GET /api/v1/status} answers
    */
   IncidentMessageFixture(JsonNode status, Instant now) {
-    picture = status.deepCopy();
-    picture.set("incidents", incidents);
+    dashboardState = status.deepCopy();
+    dashboardState.set("incidents", incidents);
     this.now = now;
   }
 
   /** Each newer than those before it. */
-  IncidentMessageFixture incidents(int many, String state) {
-    for (int i = 0; i < many; i++) {
+  IncidentMessageFixture addIncidents(int incidentCount, String state) {
+    for (int i = 0; i < incidentCount; i++) {
       incidents.insert(0, incident(state));
     }
     return this;
   }
 
   /** An outage that is only simulated, at the first node of the first cluster. */
-  IncidentMessageFixture simulatedOutage() {
-    ObjectNode node = (ObjectNode) picture.path("clusters").get(0).path("nodes").get(0);
+  IncidentMessageFixture addSimulatedOutage() {
+    ObjectNode node = (ObjectNode) dashboardState.path("clusters").get(0).path("nodes").get(0);
     node.put("state", "DOWN").put("simulated", "outage");
     return this;
   }
 
   String firstRegion() {
-    return picture.path("clusters").get(0).path("nodes").get(0).path("region").asText();
+    return dashboardState.path("clusters").get(0).path("nodes").get(0).path("region").asText();
   }
 
   String snapshot() {
-    ObjectNode message = picture.deepCopy();
+    ObjectNode message = dashboardState.deepCopy();
     message.put("type", "snapshot").put("epoch", "trouble").put("seq", 1);
     return message.put("at", now.toString()).toString();
   }
 
   /** A new one, as it is pushed. */
-  String begun(String state) {
+  String incidentMessage(String state) {
     ObjectNode message = json.objectNode().put("type", "incident").put("seq", 2);
     message.put("at", now.toString()).set("incident", incident(state));
     return message.toString();
   }
 
   private ObjectNode incident(String state) {
-    boolean runs = state.equals("BLOCKED") || state.equals("RUNNING");
+    boolean open = state.equals("BLOCKED") || state.equals("RUNNING");
     String id = "01900000-0000-7000-8000-%012d".formatted(++count);
-    @Nullable String ended = runs ? null : now.toString();
-    ObjectNode made = json.objectNode().put("id", id).put("cluster", "cluster-" + count);
-    made.put("kind", "FAILOVER").put("state", state).put("old_primary", "node-" + count);
-    made.put("started_at", now.minusSeconds(100).toString()).put("ended_at", ended);
-    made.putNull("new_primary").putNull("rto_ms").putNull("rpo_bytes");
-    made.set("phases", json.arrayNode());
-    return made;
+    @Nullable String endedAt = open ? null : now.toString();
+    ObjectNode incident = json.objectNode().put("id", id).put("cluster", "cluster-" + count);
+    incident.put("kind", "FAILOVER").put("state", state).put("old_primary", "node-" + count);
+    incident.put("started_at", now.minusSeconds(100).toString()).put("ended_at", endedAt);
+    incident.putNull("new_primary").putNull("rto_ms").putNull("rpo_bytes");
+    incident.set("phases", json.arrayNode());
+    return incident;
   }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 final class IncidentReportIT extends BrowserFaultTestBase {
   @Test
   void reportShowsIncidentAndAcceptsNotesAndFollowUps() {
-    String id = failedOver();
+    String id = triggerFailover();
     dashboardBrowser.signIn("/incidents/" + id).awaitLive();
 
     dashboardBrowser.find(".page-head .actions a").click();
@@ -66,43 +66,43 @@ final class IncidentReportIT extends BrowserFaultTestBase {
 
   @Test
   void asynchronousFailoverStaysOpenUntilRejoinAndLossReview() {
-    system.program().awaitHealthy();
-    LabNode former = system.catalog().primary().orElseThrow();
+    system.dashboard().awaitHealthy();
+    LabNode oldPrimary = system.catalog().primary().orElseThrow();
     // The former primary cannot rejoin while the other node's replication port is unreachable.
     FaultProxy replication = RunningSystem.standbyOf(system.catalog()).replicationProxy();
     Locator badges = dashboardBrowser.find("#badges");
     String id;
     replication.fault(LinkFault.CUT);
     try {
-      former.server().killHost();
-      system.until(
+      oldPrimary.server().killHost();
+      system.awaitCondition(
           "an unreviewed loss",
-          () -> system.endedIncident(former).path("loss_unreviewed").asBoolean());
-      id = system.endedIncident(former).path("id").asText();
+          () -> system.awaitEndedIncident(oldPrimary).path("loss_unreviewed").asBoolean());
+      id = system.awaitEndedIncident(oldPrimary).path("id").asText();
       dashboardBrowser.signIn("/incidents").awaitLive();
       assertThat(dashboardBrowser.find("#list [data-id='" + id + "']"))
           .containsText(Pattern.compile("Review data loss.*Not protected yet.*Failover"));
-      inspect("incidents-open");
+      checkPage("incidents-open");
       dashboardBrowser.open("/incidents/" + id + "/report");
       assertThat(dashboardBrowser.find(".facts [data-key=kind]")).hasText("Failover");
       assertThat(dashboardBrowser.find(".facts [data-key=state]"))
           .hasText("Open: data loss not reviewed, not protected yet");
       dashboardBrowser.open("/incidents/" + id + "#loss-review").awaitLive();
       assertThat(dashboardBrowser.find("#protection")).isVisible();
-      inspect("incident-open");
+      checkPage("incident-open");
     } finally {
       replication.heal();
     }
-    system.until("protection", () -> !badges.innerText().contains("Not protected yet"));
-    assertThat(former.streamsFrom(system.catalog().primary().orElseThrow())).isTrue();
+    system.awaitCondition("protection", () -> !badges.innerText().contains("Not protected yet"));
+    assertThat(oldPrimary.streamsFrom(system.catalog().primary().orElseThrow())).isTrue();
     assertThat(badges).hasText("Review data loss");
-    system.until("the loss alert", this::hasLossAlert);
+    system.awaitCondition("the loss alert", this::hasLossAlert);
 
-    review(" ");
+    submitLossReview(" ");
     assertThat(dashboardBrowser.find("#loss-review-error")).containsText("note is required");
     dashboardBrowser.screenshot("incident-review-error");
     String note = "Restored <b>12</b> orders";
-    review(note);
+    submitLossReview(note);
     assertThat(badges).hasText("Loss reviewed");
     assertThat(dashboardBrowser.find("#loss-review")).containsText(note + "Reviewed by admin");
     assertThat(dashboardBrowser.find("#loss-review-form")).isHidden();
@@ -111,22 +111,22 @@ final class IncidentReportIT extends BrowserFaultTestBase {
     assertThat(dashboardBrowser.find("#loss-review")).containsText(note);
     assertThat(
             system
-                .program()
+                .dashboard()
                 .client()
                 .get("/api/v1/audit?actor=admin&object=catalog")
                 .findValuesAsText("reason"))
         .containsOnlyOnce(note);
-    system.until("the end of the loss alert", () -> !hasLossAlert());
+    system.awaitCondition("the end of the loss alert", () -> !hasLossAlert());
   }
 
-  private void review(String note) {
+  private void submitLossReview(String note) {
     dashboardBrowser.find("#loss-review-note").fill(note);
     dashboardBrowser.find("#loss-review-form button").click();
   }
 
   private boolean hasLossAlert() {
     return system
-        .program()
+        .dashboard()
         .client()
         .get("/api/v1/alerts")
         .path("open")
@@ -134,15 +134,15 @@ final class IncidentReportIT extends BrowserFaultTestBase {
         .contains("loss-unreviewed");
   }
 
-  private void inspect(String name) {
+  private void checkPage(String name) {
     page.setViewportSize(390, 844);
-    dashboardBrowser.inspect(name + "-390");
+    dashboardBrowser.checkPage(name + "-390");
     page.setViewportSize(1440, 900);
-    dashboardBrowser.inspect(name + "-1440");
+    dashboardBrowser.checkPage(name + "-1440");
   }
 
   private void assertRest(String id) {
-    JsonNode report = system.program().client().get("/api/v1/incidents/" + id + "/report");
+    JsonNode report = system.dashboard().client().get("/api/v1/incidents/" + id + "/report");
 
     assertThat(report.path("incident").path("id").asText()).isEqualTo(id);
     assertThat(report.path("decisions").findValuesAsText("rule")).contains("primary-dead");
@@ -160,9 +160,9 @@ final class IncidentReportIT extends BrowserFaultTestBase {
   @Test
   @Tag("long")
   void recoveredPrimaryIsReportedAsFalseAlarm() {
-    LabNode silent = system.catalog().primary().orElseThrow();
+    LabNode silentPrimary = system.catalog().primary().orElseThrow();
     dashboardBrowser.signIn("/").awaitLive();
-    silent.server().pause();
+    silentPrimary.server().pause();
     String incident;
     try {
       Locator banner =
@@ -170,16 +170,16 @@ final class IncidentReportIT extends BrowserFaultTestBase {
       incident = banner.locator("h2 a").getAttribute("href");
       dashboardBrowser.page().waitForTimeout(11_000);
     } finally {
-      silent.server().resume();
+      silentPrimary.server().resume();
     }
-    system.program().awaitHealthy();
+    system.dashboard().awaitHealthy();
     assertThat(dashboardBrowser.find("#incidents")).not().containsText("Action required");
 
     dashboardBrowser.open(incident + "/report");
     assertThat(dashboardBrowser.find("#summary-title"))
         .hasText(
             "False alarm of cluster catalog: "
-                + silent.name()
+                + silentPrimary.name()
                 + " was suspected of failure; nothing was changed");
     assertThat(dashboardBrowser.find("main"))
         .not()
@@ -190,25 +190,26 @@ final class IncidentReportIT extends BrowserFaultTestBase {
 
   @Test
   void invalidRequestReturnsProblem() {
-    String nobody = "/api/v1/incidents/00000000-0000-7000-8000-000000000000";
+    String unknownIncidentPath = "/api/v1/incidents/00000000-0000-7000-8000-000000000000";
 
-    assertThat(status("GET", nobody + "/report", "")).isEqualTo(404);
-    assertThat(status("POST", nobody + "/notes", "{\"text\": \"x\"}")).isEqualTo(404);
+    assertThat(status("GET", unknownIncidentPath + "/report", "")).isEqualTo(404);
+    assertThat(status("POST", unknownIncidentPath + "/notes", "{\"text\": \"x\"}")).isEqualTo(404);
     assertThat(status("GET", "/api/v1/incidents/7/report", "")).isEqualTo(400);
-    assertThat(status("POST", nobody + "/notes", "{\"text\": \" \"}")).isIn(400, 404);
-    assertThat(status("POST", nobody + "/notes", "null")).isEqualTo(400);
-    assertThat(status("POST", nobody + "/follow-ups", "{\"due\": \"soon\"}")).isEqualTo(400);
+    assertThat(status("POST", unknownIncidentPath + "/notes", "{\"text\": \" \"}")).isIn(400, 404);
+    assertThat(status("POST", unknownIncidentPath + "/notes", "null")).isEqualTo(400);
+    assertThat(status("POST", unknownIncidentPath + "/follow-ups", "{\"due\": \"soon\"}"))
+        .isEqualTo(400);
   }
 
   private int status(String method, String path, String body) {
-    return system.program().client().send(method, path, body).status();
+    return system.dashboard().client().send(method, path, body).status();
   }
 
-  private String failedOver() {
-    system.program().awaitHealthy();
-    LabNode killed = system.catalog().primary().orElseThrow();
-    killed.server().killHost();
-    system.program().awaitHealthy();
-    return system.endedIncident(killed).path("id").asText();
+  private String triggerFailover() {
+    system.dashboard().awaitHealthy();
+    LabNode oldPrimary = system.catalog().primary().orElseThrow();
+    oldPrimary.server().killHost();
+    system.dashboard().awaitHealthy();
+    return system.awaitEndedIncident(oldPrimary).path("id").asText();
   }
 }

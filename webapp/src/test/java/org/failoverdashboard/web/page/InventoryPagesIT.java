@@ -18,15 +18,15 @@ import org.junit.jupiter.api.Test;
 /** Tests editing the inventory in the browser. */
 @Tag("slow")
 final class InventoryPagesIT extends BrowserTestBase {
-  private static final String FOUND = "/clusters/found";
+  private static final String DISCOVERED_PATH = "/clusters/found";
 
   /** Else a test that ended early would leave two clusters that fail the same servers over. */
   @Override
   void tidyUp() throws IOException, InterruptedException {
-    AdminRestClient admin = new AdminRestClient(system.program().program());
-    AdminRestClient.Answer left = admin.get(FOUND);
+    AdminRestClient admin = new AdminRestClient(system.dashboard().program());
+    AdminRestClient.Answer left = admin.get(DISCOVERED_PATH);
     if (left.status() == 200) {
-      admin.delete(FOUND, left.header("ETag"));
+      admin.delete(DISCOVERED_PATH, left.header("ETag"));
     }
   }
 
@@ -49,7 +49,7 @@ final class InventoryPagesIT extends BrowserTestBase {
     dashboardBrowser.open("/inventory/regions/il-central-1");
     dashboardBrowser.fill("confirm", "something else");
     dashboardBrowser.press("delete");
-    assertThat(dashboardBrowser.message("confirm")).containsText("il-central-1");
+    assertThat(dashboardBrowser.fieldError("confirm")).containsText("il-central-1");
     dashboardBrowser.fill("confirm", "il-central-1");
     dashboardBrowser.press("delete");
     page.waitForURL("**/inventory");
@@ -65,14 +65,14 @@ final class InventoryPagesIT extends BrowserTestBase {
     dashboardBrowser.fill("latitude", "north");
     dashboardBrowser.fill("longitude", "east");
     dashboardBrowser.press("save");
-    assertThat(dashboardBrowser.message("latitude")).containsText("must be a number");
-    assertThat(dashboardBrowser.message("longitude")).containsText("must be a number");
+    assertThat(dashboardBrowser.fieldError("latitude")).containsText("must be a number");
+    assertThat(dashboardBrowser.fieldError("longitude")).containsText("must be a number");
 
     dashboardBrowser.fill("latitude", "91");
     dashboardBrowser.fill("longitude", "8");
     dashboardBrowser.press("save");
-    assertThat(dashboardBrowser.message("code")).containsText("already");
-    assertThat(dashboardBrowser.message("latitude")).containsText("90");
+    assertThat(dashboardBrowser.fieldError("code")).containsText("already");
+    assertThat(dashboardBrowser.fieldError("latitude")).containsText("90");
     assertThat(page.url()).endsWith("/inventory/regions/new");
     assertThat(dashboardBrowser.field("name")).hasValue("Twice");
     dashboardBrowser.screenshot("inventory-region-wrong");
@@ -86,12 +86,12 @@ final class InventoryPagesIT extends BrowserTestBase {
     dashboardBrowser.fill("probe_interval_ms", "-1");
     dashboardBrowser.press("save");
 
-    assertThat(dashboardBrowser.message("probe_interval_ms")).isVisible();
-    assertThat(dashboardBrowser.message("probe_interval_ms"))
+    assertThat(dashboardBrowser.fieldError("probe_interval_ms")).isVisible();
+    assertThat(dashboardBrowser.fieldError("probe_interval_ms"))
         .containsText("between 10 ms and 1 min");
-    assertThat(dashboardBrowser.message("max_loss_bytes")).containsText("such as 16 GB");
+    assertThat(dashboardBrowser.fieldError("max_loss_bytes")).containsText("such as 16 GB");
     assertThat(dashboardBrowser.field("max_loss_bytes")).hasValue("30 s");
-    dashboardBrowser.inspectEverywhere("policy-errors");
+    dashboardBrowser.checkPageAtAllWidths("policy-errors");
     dashboardBrowser.open("/inventory/clusters/catalog");
     assertThat(dashboardBrowser.field("probe_interval_ms")).hasValue("250 ms");
     assertThat(dashboardBrowser.field("slot_limit_bytes")).hasValue("16 GB");
@@ -101,9 +101,9 @@ final class InventoryPagesIT extends BrowserTestBase {
   void openClusterPageShowsPolicyChanges() {
     dashboardBrowser.signIn("/inventory/clusters/catalog");
     String before = dashboardBrowser.field("cool_down_ms").inputValue();
-    Page open = page.context().newPage();
-    open.navigate("/clusters/catalog/settings");
-    Locator coolDown = open.locator("#policy [data-key=cool_down_ms]");
+    Page clusterPage = page.context().newPage();
+    clusterPage.navigate("/clusters/catalog/settings");
+    Locator coolDown = clusterPage.locator("#policy [data-key=cool_down_ms]");
     assertThat(coolDown).isVisible();
 
     page.locator("summary:has-text('Safeguards')").click();
@@ -117,12 +117,12 @@ final class InventoryPagesIT extends BrowserTestBase {
     assertThat(coolDown).not().containsText("1 min 1 s");
     dashboardBrowser.open("/clusters/catalog/settings");
     assertThat(page.locator("#policy h3").first()).hasText("Failover");
-    dashboardBrowser.inspectEverywhere("policy-view");
+    dashboardBrowser.checkPageAtAllWidths("policy-view");
   }
 
   @Test
   void synchronousReplicationIsOfferedOnlyWhileItIsOff() {
-    system.program().awaitHealthy();
+    system.dashboard().awaitHealthy();
     dashboardBrowser.signIn("/inventory/clusters/orders");
     assertThat(page.locator("#synchronous-status")).containsText("Enabled");
     assertThat(page.locator("#form")).not().containsText("Enable synchronous replication");
@@ -133,7 +133,7 @@ final class InventoryPagesIT extends BrowserTestBase {
       dashboardBrowser.press("lose-nothing");
       assertThat(page.locator("#synchronous-status")).containsText("is maintained automatically");
       assertThat(dashboardBrowser.field("lose-nothing")).hasCount(0);
-      dashboardBrowser.inspectEverywhere("policy");
+      dashboardBrowser.checkPageAtAllWidths("policy");
     } finally {
       dashboardBrowser.press("wait-no-more");
       assertThat(dashboardBrowser.field("synchronous_goal")).hasValue("none");
@@ -144,20 +144,20 @@ final class InventoryPagesIT extends BrowserTestBase {
   void pauseButtonDoesNotResumeAfterConcurrentPause() {
     dashboardBrowser.signIn("/inventory/clusters/catalog");
     assertThat(dashboardBrowser.field("pause")).hasText("Pause automatic actions");
-    hold("pause");
+    postAction("pause");
     try {
       dashboardBrowser.fill("reason", "a new switch");
       dashboardBrowser.press("pause");
 
       assertThat(dashboardBrowser.field("pause")).hasText("Resume automatic actions");
     } finally {
-      hold("resume");
+      postAction("resume");
     }
   }
 
-  private void hold(String what) {
-    String path = "/api/v1/clusters/catalog/" + what;
-    var answer = system.program().client().send("POST", path, "{\"reason\": \"a new disk\"}");
+  private void postAction(String action) {
+    String path = "/api/v1/clusters/catalog/" + action;
+    var answer = system.dashboard().client().send("POST", path, "{\"reason\": \"a new disk\"}");
     assertThat(answer.status()).isEqualTo(200);
   }
 
@@ -181,7 +181,7 @@ final class InventoryPagesIT extends BrowserTestBase {
     dashboardBrowser.fill("password", "x");
     dashboardBrowser.press("save");
 
-    assertThat(dashboardBrowser.message("host")).isVisible();
+    assertThat(dashboardBrowser.fieldError("host")).isVisible();
     dashboardBrowser.open("/inventory/clusters/catalog");
     assertThat(page.getByText("catalog-nowhere")).hasCount(0);
   }
@@ -199,12 +199,12 @@ final class InventoryPagesIT extends BrowserTestBase {
     assertThat(page.getByText("Connemara")).hasCount(0);
 
     dashboardBrowser.open("/inventory/import");
-    String place = "regions:\n  - {code: qa-1, name: Doha, latitude: 25.3, longitude: 51.5}\n";
-    dashboardBrowser.fill("document", place);
+    String regionYaml = "regions:\n  - {code: qa-1, name: Doha, latitude: 25.3, longitude: 51.5}\n";
+    dashboardBrowser.fill("document", regionYaml);
     dashboardBrowser.press("write");
     assertThat(page.getByText("Applied changes")).isVisible();
     assertThat(page.locator("main table")).containsText("region qa-1");
-    dashboardBrowser.fill("document", place.replace("name: Doha, ", ""));
+    dashboardBrowser.fill("document", regionYaml.replace("name: Doha, ", ""));
     dashboardBrowser.press("preview");
     assertThat(page.locator("main")).containsText("1 omitted field is reset.");
     assertThat(page.locator("main table")).containsText("name Doha → qa-1 (reset)");
@@ -235,12 +235,12 @@ final class InventoryPagesIT extends BrowserTestBase {
     LabNode primary = system.catalog().primary().orElseThrow();
     LabNode standby =
         system.catalog().nodes().stream().filter(node -> node != primary).findFirst().orElseThrow();
-    Credentials observer = system.catalog().observer();
+    Credentials credentials = system.catalog().observer();
     dashboardBrowser.signIn("/inventory");
     page.getByText("Add a cluster").click();
     dashboardBrowser.fill("host", "127.0.0.1");
     dashboardBrowser.fill("port", String.valueOf(primary.server().port()));
-    dashboardBrowser.fill("user", observer.user());
+    dashboardBrowser.fill("user", credentials.user());
     dashboardBrowser.fill("password", "not the password");
     dashboardBrowser.field("region").selectOption("eu-west-1");
     dashboardBrowser.press("find");
@@ -249,14 +249,14 @@ final class InventoryPagesIT extends BrowserTestBase {
 
     dashboardBrowser.fill("name", "found");
     dashboardBrowser.fill("addresses", standby.name() + " = 127.0.0.1:1");
-    dashboardBrowser.fill("password", observer.password());
+    dashboardBrowser.fill("password", credentials.password());
     dashboardBrowser.press("create");
     assertThat(page.locator("main")).containsText("Some nodes were not found:");
-    assertThat(dashboardBrowser.message("incomplete"))
+    assertThat(dashboardBrowser.fieldError("incomplete"))
         .containsText("Fix the problems above, or select this option");
 
     dashboardBrowser.fill("addresses", standby.name() + " = 127.0.0.1:" + standby.server().port());
-    dashboardBrowser.fill("password", observer.password());
+    dashboardBrowser.fill("password", credentials.password());
     dashboardBrowser.fill("name", "catalog");
     dashboardBrowser.press("find");
     assertThat(page.locator("main .found")).containsText("there is a cluster catalog");
@@ -266,7 +266,7 @@ final class InventoryPagesIT extends BrowserTestBase {
     assertThat(page.locator("main .found")).not().containsText("Creating the cluster would fail");
     assertThat(page.locator("main table")).containsText(standby.name());
     dashboardBrowser.press("create");
-    page.waitForURL("**/inventory" + FOUND);
+    page.waitForURL("**/inventory" + DISCOVERED_PATH);
     assertThat(dashboardBrowser.field("automatic_failover")).not().isChecked();
     assertThat(page.locator("#readiness [data-check=automatic-failover-off]")).isVisible();
 
@@ -279,9 +279,9 @@ final class InventoryPagesIT extends BrowserTestBase {
     assertThat(export.suggestedFilename()).isEqualTo("inventory.yaml");
     assertThat(Files.readString(export.path()))
         .contains("name: found", "cool_down_ms: 61000")
-        .doesNotContain(observer.password());
+        .doesNotContain(credentials.password());
 
-    dashboardBrowser.open("/inventory" + FOUND);
+    dashboardBrowser.open("/inventory" + DISCOVERED_PATH);
     dashboardBrowser.fill("confirm", "found");
     dashboardBrowser.press("delete");
     page.waitForURL("**/inventory");

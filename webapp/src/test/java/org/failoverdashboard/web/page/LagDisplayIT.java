@@ -25,9 +25,9 @@ import org.junit.jupiter.api.Test;
 /** Tests how the pages and the CLI explain real lag, with the demo's lag warning and load. */
 @Tag("slow")
 final class LagDisplayIT extends BrowserTestBase {
-  private static final String IMPORT = "/api/v1/inventory/import?dry_run=false";
+  private static final String IMPORT_PATH = "/api/v1/inventory/import?dry_run=false";
 
-  private final DashboardClient client = system.program().client();
+  private final DashboardClient client = system.dashboard().client();
   private final String inventory = client.get("/api/v1/inventory").asText();
   private final LabNode standby = RunningSystem.standbyOf(system.catalog());
   private final LabWriter writer =
@@ -37,7 +37,7 @@ final class LagDisplayIT extends BrowserTestBase {
   @BeforeEach
   void lowerTheLagWarning() {
     client.postYaml(
-        IMPORT,
+        IMPORT_PATH,
         inventory.replaceAll(
             "lag_warning_ms: \\d+", "lag_warning_ms: " + DemoTopology.LAG_WARNING_MS));
   }
@@ -47,8 +47,8 @@ final class LagDisplayIT extends BrowserTestBase {
     writer.close();
     client.send("DELETE", "/api/v1/simulations", "");
     SqlClient.on(standby).execute("select pg_wal_replay_resume()");
-    client.postYaml(IMPORT, inventory);
-    system.program().awaitHealthy();
+    client.postYaml(IMPORT_PATH, inventory);
+    system.dashboard().awaitHealthy();
   }
 
   @Test
@@ -62,23 +62,23 @@ final class LagDisplayIT extends BrowserTestBase {
     dashboardBrowser.open("/").awaitLive();
     assertExplains("#attention [data-key=catalog]", "Lag: Network");
     dashboardBrowser.screenshot("lag-overview");
-    assertThat(cli("list")).contains("Cause: Network. Not catching up.");
-    assertThat(cli("show catalog"))
+    assertThat(runCli("list")).contains("Cause: Network. Not catching up.");
+    assertThat(runCli("show catalog"))
         .containsSubsequence("Cause:", "Network", "Stages:", "Not catching up", "Remedy:");
 
-    String samples =
+    String samplesPath =
         "/api/v1/clusters/catalog/nodes/%s/samples?stages=true&from=%s"
             .formatted(standby.name(), start);
-    system.until(
+    system.awaitCondition(
         "stored lag in the write stage",
         () ->
-            client.get(samples).findValues("write_bytes").stream()
+            client.get(samplesPath).findValues("write_bytes").stream()
                 .anyMatch(bytes -> bytes.asLong() > 1_000));
     dashboardBrowser.open("/clusters/catalog/replication").awaitLive();
     assertExplains("#lag", "Lag: Network");
     assertThat(dashboardBrowser.find("#stage-charts [data-key='" + standby.name() + "'] canvas"))
         .isVisible();
-    dashboardBrowser.inspectEverywhere("lag-replication");
+    dashboardBrowser.checkPageAtAllWidths("lag-replication");
 
     dashboardBrowser.find("[data-do=stop-all]").click();
     assertThat(dashboardBrowser.find("#lag")).isHidden();
@@ -92,10 +92,10 @@ final class LagDisplayIT extends BrowserTestBase {
     page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(ColorScheme.DARK));
     dashboardBrowser.signIn("/clusters/catalog").awaitLive();
     assertExplains("#verdict", "Lag: Paused replay");
-    dashboardBrowser.inspectEverywhere("lag-paused-summary");
+    dashboardBrowser.checkPageAtAllWidths("lag-paused-summary");
     dashboardBrowser.openTab("Replication");
     assertExplains("#lag", "Lag: Paused replay");
-    dashboardBrowser.inspectEverywhere("lag-paused-replication");
+    dashboardBrowser.checkPageAtAllWidths("lag-paused-replication");
 
     SqlClient.on(standby).execute(dashboardBrowser.find("#lag .statement code").textContent());
 
@@ -108,15 +108,15 @@ final class LagDisplayIT extends BrowserTestBase {
     simulate("outage");
     String forecast = standby.name() + " can lose the WAL it needs";
 
-    system.until(
+    system.awaitCondition(
         "a forecast",
         () ->
             !client
                 .get("/api/v1/clusters/catalog/readiness?now=true")
                 .path("wal_removal")
                 .isEmpty());
-    assertThat(cli("readiness catalog")).contains("WAL removal: " + forecast);
-    assertThat(cli("show catalog")).contains(forecast);
+    assertThat(runCli("readiness catalog")).contains("WAL removal: " + forecast);
+    assertThat(runCli("show catalog")).contains(forecast);
     dashboardBrowser.open("/clusters/catalog").awaitLive();
     assertThat(dashboardBrowser.find("#verdict")).containsText(forecast);
     dashboardBrowser.screenshot("wal-removal-summary");
@@ -139,7 +139,7 @@ final class LagDisplayIT extends BrowserTestBase {
     assertThat(element).containsText("Not catching up");
   }
 
-  private String cli(String arguments) throws IOException, InterruptedException {
+  private String runCli(String arguments) throws IOException, InterruptedException {
     JsonNode key =
         client
             .send(
@@ -149,11 +149,11 @@ final class LagDisplayIT extends BrowserTestBase {
                     .formatted(system.time().now().toEpochMilli()))
             .body();
     try {
-      return new CliExampleRunner(system.program().program().uri(), key.path("secret").asText())
+      return new CliExampleRunner(system.dashboard().program().uri(), key.path("secret").asText())
           .run("./failover " + arguments)
           .output();
     } finally {
-      new AdminRestClient(system.program().program())
+      new AdminRestClient(system.dashboard().program())
           .delete("/keys/" + key.at("/key/id").asText(), "1");
     }
   }

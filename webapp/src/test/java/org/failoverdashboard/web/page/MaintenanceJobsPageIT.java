@@ -22,8 +22,8 @@ final class MaintenanceJobsPageIT extends BrowserTestBase {
   private LabNode standby;
 
   @BeforeEach
-  void beginHealthy() {
-    system.program().awaitHealthy();
+  void awaitHealthy() {
+    system.dashboard().awaitHealthy();
     primary = system.catalog().primary().orElseThrow();
     standby = RunningSystem.standbyOf(system.catalog());
   }
@@ -31,7 +31,7 @@ final class MaintenanceJobsPageIT extends BrowserTestBase {
   @Override
   void tidyUp() {
     system.catalog().rejoin(standby.name(), primary.name());
-    system.program().awaitHealthy();
+    system.dashboard().awaitHealthy();
   }
 
   @Test
@@ -39,7 +39,7 @@ final class MaintenanceJobsPageIT extends BrowserTestBase {
     standby.server().stop(StopMode.FAST);
     removeWal();
     standby.server().start();
-    system.until(
+    system.awaitCondition(
         "the standby lacks WAL",
         () ->
             Files.readString(standby.server().settings().log(), StandardCharsets.ISO_8859_1)
@@ -57,11 +57,11 @@ final class MaintenanceJobsPageIT extends BrowserTestBase {
   @Test
   void restartsOnlyNodesWithAPendingRestart() {
     SqlClient.on(standby).execute("alter system set max_files_per_process = 999");
-    system.until(
+    system.awaitCondition(
         "the setting is pending",
         () ->
             system
-                .program()
+                .dashboard()
                 .client()
                 .get("/api/v1/clusters/catalog/versions")
                 .toString()
@@ -77,7 +77,7 @@ final class MaintenanceJobsPageIT extends BrowserTestBase {
 
     assertThat(row).not().containsText("Pending restart");
     assertThat(SqlClient.on(standby).text("show max_files_per_process")).isEqualTo("999");
-    dashboardBrowser.inspectEverywhere("maintenance-jobs");
+    dashboardBrowser.checkPageAtAllWidths("maintenance-jobs");
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
@@ -88,7 +88,7 @@ final class MaintenanceJobsPageIT extends BrowserTestBase {
     dialog.locator("[type=submit]").click();
     Locator job = page.locator("[data-job=" + kind + "]");
     assertThat(job).containsText("<b>weekly</b> work");
-    system.until(
+    system.awaitCondition(
         "the end of the job", () -> !job.locator("header").innerText().contains("Running"));
     assertThat(job).containsText("is complete");
   }
@@ -99,7 +99,7 @@ final class MaintenanceJobsPageIT extends BrowserTestBase {
       sql.execute("select pg_create_restore_point('later'), pg_switch_wal()");
     }
     String end = sql.text("select pg_current_wal_lsn()");
-    system.until(
+    system.awaitCondition(
         "the other standbys have the WAL",
         () ->
             "0"
@@ -110,7 +110,7 @@ final class MaintenanceJobsPageIT extends BrowserTestBase {
                             + "'")));
     try {
       sql.execute("alter system set wal_keep_size = 1", "select pg_reload_conf()");
-      system.until("the reload", () -> "1MB".equals(sql.text("show wal_keep_size")));
+      system.awaitCondition("the reload", () -> "1MB".equals(sql.text("show wal_keep_size")));
       sql.execute("checkpoint");
     } finally {
       sql.execute("alter system reset wal_keep_size", "select pg_reload_conf()");

@@ -12,7 +12,7 @@ final class ManyRegions {
   private static final String[] STATES = {"DOWN", "LAGGING", "STALE", "UNKNOWN", "DISCONNECTED"};
 
   private final JsonNodeFactory json = JsonNodeFactory.instance;
-  private final ObjectNode picture;
+  private final ObjectNode dashboardState;
   private final JsonNode cluster;
   private final Random random;
   private final int count;
@@ -22,7 +22,7 @@ final class ManyRegions {
    * @param status what {@code GET /api/v1/status} answers
    */
   ManyRegions(JsonNode status, int count, long seed) {
-    picture = status.deepCopy();
+    dashboardState = status.deepCopy();
     cluster = status.path("clusters").get(0);
     random = new Random(seed);
     this.count = count;
@@ -32,22 +32,22 @@ final class ManyRegions {
       regions.add(region(i));
       clusters.add(cluster(i, i % 40 == 0 ? STATES[i / 40 % STATES.length] : "PRIMARY", 0));
     }
-    picture.set("regions", regions);
-    picture.set("clusters", clusters);
+    dashboardState.set("regions", regions);
+    dashboardState.set("clusters", clusters);
   }
 
   String snapshot() {
-    ObjectNode message = picture.deepCopy();
+    ObjectNode message = dashboardState.deepCopy();
     message.put("type", "snapshot").put("epoch", "many").put("seq", seq).put("at", now());
     return message.toString();
   }
 
   /** A change of some cluster, as one is pushed. */
-  String change() {
-    return changed(cluster(random.nextInt(count), "PRIMARY", random.nextInt(1_000)));
+  String randomChange() {
+    return changeMessage(cluster(random.nextInt(count), "PRIMARY", random.nextInt(1_000)));
   }
 
-  private String changed(ObjectNode cluster) {
+  private String changeMessage(ObjectNode cluster) {
     ObjectNode message = json.objectNode();
     message.put("type", "cluster").put("seq", ++seq).put("at", now());
     message.set("cluster", cluster);
@@ -55,8 +55,8 @@ final class ManyRegions {
   }
 
   /** All that stands in the region of that number is down. */
-  String failure(int i) {
-    return changed(cluster(i, "DOWN", 0));
+  String failureMessage(int i) {
+    return changeMessage(cluster(i, "DOWN", 0));
   }
 
   private static String now() {
@@ -65,7 +65,7 @@ final class ManyRegions {
 
   private ObjectNode region(int i) {
     return json.objectNode()
-        .put("code", code(i))
+        .put("code", regionCode(i))
         .put("name", "Place " + i)
         .put("latitude", -50 + i * 37 % 115)
         .put("longitude", -170 + i * 71 % 340)
@@ -74,16 +74,16 @@ final class ManyRegions {
   }
 
   private ObjectNode cluster(int i, String state, int roundTrip) {
-    ObjectNode made = cluster.deepCopy();
-    ObjectNode node = made.path("nodes").get(0).deepCopy();
-    node.put("id", "node-" + i).put("name", "node-" + i).put("region", code(i));
+    ObjectNode copy = cluster.deepCopy();
+    ObjectNode node = copy.path("nodes").get(0).deepCopy();
+    node.put("id", "node-" + i).put("name", "node-" + i).put("region", regionCode(i));
     node.put("state", state).put("role", "primary").put("round_trip_ms", roundTrip);
-    made.put("id", "cluster-" + i).put("name", "cluster-" + i).put("primary", "node-" + i);
-    made.set("nodes", json.arrayNode().add(node));
-    return made;
+    copy.put("id", "cluster-" + i).put("name", "cluster-" + i).put("primary", "node-" + i);
+    copy.set("nodes", json.arrayNode().add(node));
+    return copy;
   }
 
-  private static String code(int i) {
+  private static String regionCode(int i) {
     return "place-" + String.format("%04d", i);
   }
 }

@@ -20,22 +20,22 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests the progress page of an evacuation of 100 clusters. */
 @Tag("long")
 final class MovePageIT {
-  private static final int CLUSTERS = 100;
+  private static final int CLUSTER_COUNT = 100;
 
   private final RunningSystem system = RunningSystem.get();
-  private final String id = system.aMove();
-  private final Instant ordered = system.time().now().minusSeconds(60);
-  private final List<String> sent = new CopyOnWriteArrayList<>();
+  private final String id = system.ensureMove();
+  private final Instant requestedAt = system.time().now().minusSeconds(60);
+  private final List<String> sentActions = new CopyOnWriteArrayList<>();
 
   @ParameterizedTest
   @EnumSource(names = {"LIGHT", "PHONE"})
   void evacuationCanBePausedResumedAndRetried(BrowserProfile browserProfile) {
     try (DashboardBrowser dashboardBrowser = new DashboardBrowser(system, browserProfile)) {
       Page page = dashboardBrowser.page();
-      page.route("**/api/v1/moves/" + id + "**", this::answer);
+      page.route("**/api/v1/moves/" + id + "**", this::respond);
       dashboardBrowser.signIn("/moves/" + id).awaitLive();
 
-      assertThat(dashboardBrowser.find("#clusters tbody tr")).hasCount(CLUSTERS);
+      assertThat(dashboardBrowser.find("#clusters tbody tr")).hasCount(CLUSTER_COUNT);
       assertThat(dashboardBrowser.find("#figures")).containsText("60 of 100");
       assertThat(row(dashboardBrowser, 1))
           .containsText("its primary failed and was replaced: it is dead");
@@ -43,19 +43,19 @@ final class MovePageIT {
       assertThat(row(dashboardBrowser, 70)).containsText("another operation is pending or running");
       assertThat(row(dashboardBrowser, 0).locator(".course .outage")).hasCount(1);
       assertThat(row(dashboardBrowser, 99).locator(".course .outage")).hasCount(0);
-      dashboardBrowser.inspect("move-of-a-hundred");
+      dashboardBrowser.checkPage("move-of-a-hundred");
 
       dashboardBrowser.find("[data-do=hold]").click();
       assertThat(dashboardBrowser.find("#badges")).containsText("Paused");
       dashboardBrowser.find("[data-do=go-on]").focus();
       page.keyboard().press("Enter");
       assertThat(dashboardBrowser.find("#badges")).containsText("In progress");
-      assertThat(sent).containsExactly("hold", "go-on");
+      assertThat(sentActions).containsExactly("hold", "go-on");
 
-      sent.add("end");
+      sentActions.add("end");
       assertThat(dashboardBrowser.find("#badges")).containsText("Incomplete");
       assertThat(dashboardBrowser.find("#figures")).containsText("Longest outage");
-      dashboardBrowser.inspect("move-of-a-hundred-ended");
+      dashboardBrowser.checkPage("move-of-a-hundred-ended");
       page.evaluate("window.print = () => { window.printed = true; }");
       dashboardBrowser.find("[data-do=print]").click();
       assertThat(page.evaluate("window.printed")).isEqualTo(true);
@@ -66,23 +66,23 @@ final class MovePageIT {
   }
 
   private static Locator row(DashboardBrowser dashboardBrowser, int number) {
-    return dashboardBrowser.find("tr[data-cluster=" + name(number) + "]");
+    return dashboardBrowser.find("tr[data-cluster=" + clusterName(number) + "]");
   }
 
-  private void answer(Route route) {
+  private void respond(Route route) {
     if (route.request().method().equals("POST")) {
       String url = route.request().url();
-      sent.add(url.substring(url.lastIndexOf('/') + 1));
+      sentActions.add(url.substring(url.lastIndexOf('/') + 1));
     }
     route.fulfill(
         new Route.FulfillOptions()
             .setStatus(200)
             .setContentType("application/json")
-            .setBody(move()));
+            .setBody(moveJson()));
   }
 
-  private String move() {
-    String last = sent.isEmpty() ? "" : sent.getLast();
+  private String moveJson() {
+    String last = sentActions.isEmpty() ? "" : sentActions.getLast();
     boolean ended = last.equals("end");
     String state = ended ? "LEFT_BEHIND" : last.equals("hold") ? "HELD" : "MOVING";
     return """
@@ -93,27 +93,27 @@ final class MovePageIT {
     """
         .formatted(
             id,
-            ordered,
+            requestedAt,
             state,
             last.equals("hold"),
-            ended ? "\"" + ordered.plusSeconds(61) + "\"" : "null",
-            each(CLUSTERS, this::cluster),
-            each(61, this::outage));
+            ended ? "\"" + requestedAt.plusSeconds(61) + "\"" : "null",
+            joinItems(CLUSTER_COUNT, this::clusterJson),
+            joinItems(61, this::outageJson));
   }
 
-  private static String each(int count, IntFunction<String> what) {
-    return IntStream.range(0, count).mapToObj(what).collect(Collectors.joining(",\n"));
+  private static String joinItems(int count, IntFunction<String> itemJson) {
+    return IntStream.range(0, count).mapToObj(itemJson).collect(Collectors.joining(",\n"));
   }
 
-  private static String name(int number) {
+  private static String clusterName(int number) {
     return "c%03d".formatted(number);
   }
 
-  private String cluster(int number) {
-    String name = name(number);
+  private String clusterJson(int number) {
+    String name = clusterName(number);
     String state =
         number == 2 ? "LEFT" : number < 61 ? "MOVED" : number < 64 ? "MOVING" : "WAITING";
-    String said =
+    String reason =
         switch (number) {
           case 1 -> "\"its primary failed and was replaced: it is dead\"";
           case 2 -> "\"c002-b has no way to its primary\"";
@@ -129,14 +129,15 @@ final class MovePageIT {
             state,
             name,
             name + (state.equals("MOVED") ? "-b" : "-a"),
-            number < 64 ? "\"" + ordered.plusSeconds(number) + "\"" : "null",
-            number < 61 ? "\"" + ordered.plusSeconds(number + 3) + "\"" : "null",
-            said,
+            number < 64 ? "\"" + requestedAt.plusSeconds(number) + "\"" : "null",
+            number < 61 ? "\"" + requestedAt.plusSeconds(number + 3) + "\"" : "null",
+            reason,
             number == 1);
   }
 
-  private String outage(int number) {
+  private String outageJson(int number) {
     return "{\"cluster\": \"%s\", \"rto_ms\": %d, \"rpo_bytes\": 0, \"writable_at\": \"%s\"}"
-        .formatted(name(number), 280 + number, ordered.plusSeconds(number).plusMillis(600));
+        .formatted(
+            clusterName(number), 280 + number, requestedAt.plusSeconds(number).plusMillis(600));
   }
 }

@@ -25,36 +25,36 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class OnCallIT extends BrowserFaultTestBase {
   /** One that ended a moment ago is shown beside it. */
-  private static final String UNENDED =
+  private static final String OPEN_INCIDENT_SELECTOR =
       "#incidents article:is([data-incident=RUNNING], [data-incident=BLOCKED])";
 
-  private static final String WITHOUT_ROOM =
+  private static final String FULL_DISK_PREVIEW =
       """
       {"outcome": "FAIL_OVER", "reason": "ordered", "would_promote": "catalog-2", "loss": "nothing",
        "loss_excluded": true, "candidates": [], "obstacles": [%s]}
       """;
 
-  private static final String NO_ROOM =
+  private static final String FULL_DISK_BLOCKER =
       """
       {"id": "no-room", "reason": "make room on its disk", "remedy": null, "lift": "no-room",
        "risk": "A standby's disk may be as full.", "acts": []}
       """;
 
-  private static final String IMPORT = "/api/v1/inventory/import?dry_run=false";
+  private static final String IMPORT_PATH = "/api/v1/inventory/import?dry_run=false";
 
   @Test
   void unresponsivePrimaryFailsOverAfterOverride() {
-    LabNode silent = system.catalog().primary().orElseThrow();
+    LabNode silentPrimary = system.catalog().primary().orElseThrow();
     dashboardBrowser.signIn("/").awaitLive();
-    silent.server().pause();
+    silentPrimary.server().pause();
     try {
-      Locator banner = dashboardBrowser.find(UNENDED + ":has-text('catalog')");
+      Locator banner = dashboardBrowser.find(OPEN_INCIDENT_SELECTOR + ":has-text('catalog')");
       assertThat(banner).containsText("Action required");
       banner.locator("[data-key=act]").click();
 
       Locator dialog = dialog("failover");
       assertThat(dialog).containsText("split brain");
-      everywhere("on-call-silent", dialog.locator("[name=override]"));
+      assertVisibleAtAllWidths("on-call-silent", dialog.locator("[name=override]"));
       dialog.locator("[name=override]").check();
       assertThat(dialog).containsText("Ready to run");
       dialog.locator("[name=confirm]").fill("catalog");
@@ -64,9 +64,10 @@ final class OnCallIT extends BrowserFaultTestBase {
       dialog.locator("a[href*='/incidents/']").click();
       assertThat(dashboardBrowser.find("#figures [data-key=RPO]"))
           .containsText(Pattern.compile("loss possible|at least"));
-      everywhere("on-call-not-proved", dashboardBrowser.find("#figures [data-key=RPO]"));
+      assertVisibleAtAllWidths(
+          "on-call-not-proved", dashboardBrowser.find("#figures [data-key=RPO]"));
     } finally {
-      silent.server().resume();
+      silentPrimary.server().resume();
     }
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
@@ -80,7 +81,7 @@ final class OnCallIT extends BrowserFaultTestBase {
     long before = downtime();
     standbys.forEach(standby -> standby.server().stop(StopMode.IMMEDIATE));
     try {
-      Locator banner = dashboardBrowser.find(UNENDED + ":has-text('orders')");
+      Locator banner = dashboardBrowser.find(OPEN_INCIDENT_SELECTOR + ":has-text('orders')");
       assertThat(banner).containsText("Action required");
       assertThat(banner).containsText("writes are stalled on " + primary.name());
       assertThat(dashboardBrowser.find("#counters [data-key='Active incidents']"))
@@ -88,7 +89,7 @@ final class OnCallIT extends BrowserFaultTestBase {
       assertThat(page).hasTitle(Pattern.compile("\\(1\\) .*"));
       assertThat(dashboardBrowser.find("#regions-wrong")).containsText(primary.region());
       assertThat(downtime()).isGreaterThan(before);
-      everywhere("on-call-stalled", banner.locator("[data-key=act]"));
+      assertVisibleAtAllWidths("on-call-stalled", banner.locator("[data-key=act]"));
       banner.locator("[data-do=take]").click();
       assertThat(banner).containsText("You acknowledged");
       String incident = banner.locator("h2 a").getAttribute("href");
@@ -99,7 +100,7 @@ final class OnCallIT extends BrowserFaultTestBase {
       Locator dialog = dialog("commit-alone");
       assertThat(dialog).containsText("are lost if it fails before a standby is streaming again");
       dialog.locator("[name=reason]").fill("shops have to sell");
-      everywhere("on-call-alone", dialog.locator("[data-do=order]"));
+      assertVisibleAtAllWidths("on-call-alone", dialog.locator("[data-do=order]"));
       dialog.locator("[data-do=order]").click();
       assertThat(dialog.locator("[data-state=COMPLETED]")).isVisible();
       assertThat(dashboardBrowser.find("#verdict [data-verdict]"))
@@ -111,19 +112,19 @@ final class OnCallIT extends BrowserFaultTestBase {
               "Write stall of cluster orders: " + primary.name() + " could not complete writes");
     } finally {
       standbys.forEach(standby -> standby.server().start());
-      waitForStandbysAgain(primary);
+      restoreSynchronousCommit(primary);
     }
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
-  private static void waitForStandbysAgain(LabNode primary) {
+  private static void restoreSynchronousCommit(LabNode primary) {
     SqlClient.on(primary).execute("alter system reset synchronous_standby_names");
     SqlClient.on(primary).execute("select pg_reload_conf()");
   }
 
   private long downtime() {
     return system
-        .program()
+        .dashboard()
         .client()
         .get("/api/v1/reliability")
         .path("clusters")
@@ -145,7 +146,7 @@ final class OnCallIT extends BrowserFaultTestBase {
       }
     }
     String last = dialog("switchover").locator("[name=target]").inputValue();
-    everywhere("on-call-switchover", dialog("switchover").locator("[data-do=order]"));
+    assertVisibleAtAllWidths("on-call-switchover", dialog("switchover").locator("[data-do=order]"));
     dialog("switchover").locator("[name=reason]").fill("new kernel");
     dialog("switchover").locator("[data-do=order]").click();
 
@@ -173,7 +174,7 @@ final class OnCallIT extends BrowserFaultTestBase {
       assertThat(dashboardBrowser.find("#attention [data-key=catalog]")).containsText("paused");
       assertThat(dashboardBrowser.find("#counters [data-key='Ready for failover']"))
           .containsText("1 of 2");
-      everywhere("on-call-not-ready", row.locator("[data-label=State] .badge"));
+      assertVisibleAtAllWidths("on-call-not-ready", row.locator("[data-label=State] .badge"));
     } finally {
       SqlClient.on(standby).execute("select pg_wal_replay_resume()");
     }
@@ -183,18 +184,18 @@ final class OnCallIT extends BrowserFaultTestBase {
 
   @Test
   void clusterWithoutStandbyCannotFailOver() {
-    DashboardClient client = system.program().client();
+    DashboardClient client = system.dashboard().client();
     String before = client.get("/api/v1/inventory").asText();
-    client.postYaml(IMPORT, system.outsideTheLab());
+    client.postYaml(IMPORT_PATH, system.externalInventory());
     try {
       dashboardBrowser.signIn("/").awaitLive();
       Locator state = dashboardBrowser.find("tr[data-cluster=far] [data-label=State]");
       assertThat(dashboardBrowser.find("tr[data-cluster=far] [data-label=Protection]"))
           .hasText("Not protected");
       assertThat(state).hasAttribute("title", "far-1 accepts writes and has no standby");
-      everywhere("on-call-alone-from-the-start", state.locator(".badge"));
+      assertVisibleAtAllWidths("on-call-alone-from-the-start", state.locator(".badge"));
     } finally {
-      client.postYaml(IMPORT + "&prune=true", before);
+      client.postYaml(IMPORT_PATH + "&prune=true", before);
     }
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
@@ -208,7 +209,7 @@ final class OnCallIT extends BrowserFaultTestBase {
     dialog("pause").locator("[type=submit]").click();
     assertThat(dialog("pause")).containsText("Choose a time in the future.");
     dialog("pause").locator("[name=lasts]").selectOption("60");
-    everywhere("on-call-pause", dialog("pause").locator("[name=lasts]"));
+    assertVisibleAtAllWidths("on-call-pause", dialog("pause").locator("[name=lasts]"));
     dialog("pause").locator("[type=submit]").click();
     assertThat(dialog("pause")).isHidden();
 
@@ -216,14 +217,14 @@ final class OnCallIT extends BrowserFaultTestBase {
     Locator notice = dashboardBrowser.find("[data-paused=orders]");
     assertThat(notice).containsText(Pattern.compile("until .*Set by admin: moving the site"));
     assertThat(dashboardBrowser.find("#counters [data-key='Clusters paused']")).containsText("1");
-    everywhere(
+    assertVisibleAtAllWidths(
         "on-call-paused",
         dashboardBrowser.find("tr[data-cluster=orders] [data-label=State] .badge"));
 
-    String soon = system.time().now().plusSeconds(5).toString();
-    String anew = "{\"reason\": \"almost done\", \"until\": \"" + soon + "\"}";
+    String expiresAt = system.time().now().plusSeconds(5).toString();
+    String renewalJson = "{\"reason\": \"almost done\", \"until\": \"" + expiresAt + "\"}";
     String path = "/api/v1/clusters/orders/pause";
-    assertThat(system.program().client().send("POST", path, anew).status()).isEqualTo(200);
+    assertThat(system.dashboard().client().send("POST", path, renewalJson).status()).isEqualTo(200);
 
     assertThat(notice).hasCount(0);
     assertThat(dashboardBrowser.find("#events"))
@@ -233,21 +234,22 @@ final class OnCallIT extends BrowserFaultTestBase {
 
   @Test
   void pausedClusterCanBeResumedFromIncidentPage() {
-    LabNode dead = system.catalog().primary().orElseThrow();
-    String why = "{\"reason\": \"moving the site\"}";
-    system.program().client().send("POST", "/api/v1/clusters/catalog/pause", why);
+    LabNode deadPrimary = system.catalog().primary().orElseThrow();
+    String reasonJson = "{\"reason\": \"moving the site\"}";
+    system.dashboard().client().send("POST", "/api/v1/clusters/catalog/pause", reasonJson);
     dashboardBrowser.signIn("/").awaitLive();
-    dead.server().killHost();
+    deadPrimary.server().killHost();
 
-    Locator banner = dashboardBrowser.find(UNENDED + ":has-text('catalog')");
+    Locator banner = dashboardBrowser.find(OPEN_INCIDENT_SELECTOR + ":has-text('catalog')");
     assertThat(banner).containsText("Action required");
     assertThat(banner.locator("[data-key=act]")).hasText("Resume automatic actions …");
     banner.locator("h2 a").click();
-    Locator present = dashboardBrowser.find("#present");
-    assertThat(present).containsText("Primary down");
-    assertThat(present.locator("[data-box='" + dead.name() + "']")).containsText("Down");
+    Locator currentStatus = dashboardBrowser.find("#present");
+    assertThat(currentStatus).containsText("Primary down");
+    assertThat(currentStatus.locator("[data-box='" + deadPrimary.name() + "']"))
+        .containsText("Down");
     assertThat(dashboardBrowser.find("#player .said")).not().containsText("Healthy");
-    everywhere("on-call-present", present.locator("[data-key=failover]"));
+    assertVisibleAtAllWidths("on-call-present", currentStatus.locator("[data-key=failover]"));
 
     dashboardBrowser.find("#acts [data-key=act]").click();
     dialog("pause").locator("[name=reason]").fill("shops have to sell");
@@ -268,16 +270,17 @@ final class OnCallIT extends BrowserFaultTestBase {
       first.server().killHost();
       assertThat(dashboardBrowser.find("#incidents article:has-text('" + first.name() + " →')"))
           .isVisible();
-      system.program().awaitHealthy();
+      system.dashboard().awaitHealthy();
       // Not before: the failover of another test would hold back the first one.
-      coolDown(Duration.ofHours(1));
+      setCoolDown(Duration.ofHours(1));
       LabNode second = system.orders().primary().orElseThrow();
       second.server().killHost();
 
       Locator banner =
-          dashboardBrowser.find(UNENDED + ":has-text('primary " + second.name() + "')");
+          dashboardBrowser.find(
+              OPEN_INCIDENT_SELECTOR + ":has-text('primary " + second.name() + "')");
       assertThat(banner).containsText("Automatic failover in");
-      everywhere("on-call-cool-down", banner.locator("[data-key=act]"));
+      assertVisibleAtAllWidths("on-call-cool-down", banner.locator("[data-key=act]"));
       banner.locator("[data-key=act]").click();
       dialog("failover").locator("[name=override][value=cool-down]").check();
       assertThat(dialog("failover")).containsText("Ready to run");
@@ -286,7 +289,7 @@ final class OnCallIT extends BrowserFaultTestBase {
       dialog("failover").locator("[data-do=order]").click();
       assertThat(dialog("failover").locator("[data-state=COMPLETED]")).isVisible();
     } finally {
-      coolDown(Duration.ZERO);
+      setCoolDown(Duration.ZERO);
     }
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
@@ -301,25 +304,27 @@ final class OnCallIT extends BrowserFaultTestBase {
                 new Route.FulfillOptions()
                     .setContentType("application/json")
                     .setBody(
-                        WITHOUT_ROOM.formatted(
-                            route.request().postData().contains("no-room") ? "" : NO_ROOM))));
+                        FULL_DISK_PREVIEW.formatted(
+                            route.request().postData().contains("no-room")
+                                ? ""
+                                : FULL_DISK_BLOCKER))));
     dashboardBrowser.signIn("/clusters/catalog?do=failover").awaitLive();
 
     Locator dialog = dialog("failover");
     assertThat(dialog).containsText("Not possible");
     assertThat(dialog).containsText("Make room on its disk");
-    everywhere("on-call-no-room", dialog.locator("[name=override]"));
+    assertVisibleAtAllWidths("on-call-no-room", dialog.locator("[name=override]"));
     dialog.locator("[name=override]").check();
     assertThat(dialog).containsText("Ready to run");
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
-  private void coolDown(Duration lasting) {
+  private void setCoolDown(Duration duration) {
     String path = "/api/v1/clusters/orders/policy";
-    DashboardClient client = system.program().client();
+    DashboardClient client = system.dashboard().client();
     Answer now = client.send("GET", path, "");
     ObjectNode policy = now.body().deepCopy();
-    policy.put("cool_down_ms", lasting.toMillis());
+    policy.put("cool_down_ms", duration.toMillis());
     assertThat(client.replace(path, now.version(), policy.toString()).status()).isEqualTo(200);
   }
 
@@ -328,15 +333,15 @@ final class OnCallIT extends BrowserFaultTestBase {
   }
 
   /** It is there at a desk and on a phone, where nothing makes the page wider than that. */
-  private void everywhere(String picture, Locator what) {
-    assertThat(what).isVisible();
-    dashboardBrowser.screenshot(picture + "-desk");
+  private void assertVisibleAtAllWidths(String screenshotName, Locator element) {
+    assertThat(element).isVisible();
+    dashboardBrowser.screenshot(screenshotName + "-desk");
     page.setViewportSize(390, 844);
     try {
-      assertThat(what).isVisible();
-      assertThat(dashboardBrowser.scrollsSideways()).isFalse();
+      assertThat(element).isVisible();
+      assertThat(dashboardBrowser.scrollsHorizontally()).isFalse();
       assertThat(dashboardBrowser.violations()).isEmpty();
-      dashboardBrowser.screenshot(picture + "-phone");
+      dashboardBrowser.screenshot(screenshotName + "-phone");
     } finally {
       page.setViewportSize(BrowserProfile.LIGHT.width, BrowserProfile.LIGHT.height);
     }

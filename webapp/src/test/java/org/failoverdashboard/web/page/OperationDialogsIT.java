@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class OperationDialogsIT extends BrowserFaultTestBase {
   /** Maximum number of Tab presses to reach a control. */
-  private static final int TABS = 60;
+  private static final int MAX_TAB_PRESSES = 60;
 
   @Test
   void switchoverShowsPreviewRequiresReasonAndShowsSteps() {
-    LabNode old = system.orders().primary().orElseThrow();
-    Locator dialog = open("switchover");
+    LabNode oldPrimary = system.orders().primary().orElseThrow();
+    Locator dialog = openDialog("switchover");
 
     assertThat(dialog).containsText("Ready to run");
     assertThat(dialog).containsText("becomes the primary");
@@ -32,11 +32,11 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
     Locator incident = dialog.locator("a[href*='/incidents/']");
     assertThat(incident).isVisible();
     assertThat(dialog.locator("[data-state=COMPLETED]")).isVisible();
-    assertThat(row(old)).hasAttribute("data-state", "STREAMING");
+    assertThat(nodeBox(oldPrimary)).hasAttribute("data-state", "STREAMING");
     dashboardBrowser.screenshot("dialog-switchover-done");
 
     incident.click();
-    assertThat(dashboardBrowser.find("#headline")).containsText(old.name() + " →");
+    assertThat(dashboardBrowser.find("#headline")).containsText(oldPrimary.name() + " →");
     assertThat(dashboardBrowser.find("#phases [data-phase='PROMOTED']")).isVisible();
     dashboardBrowser.screenshot("incident-switchover");
     assertThat(dashboardBrowser.errors()).isEmpty();
@@ -45,18 +45,18 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
   @Test
   @Tag("long")
   void switchoverRunsOnceWhenResubmittedAfterLostResponse() {
-    LabNode old = system.orders().primary().orElseThrow();
+    LabNode oldPrimary = system.orders().primary().orElseThrow();
     dashboardBrowser.signIn("/clusters/orders").awaitLive();
-    loseFirstAnswer();
+    dropFirstResponse();
 
-    dashboardBrowser.tabTo("#actions [data-do=switchover]", TABS);
+    dashboardBrowser.tabTo("#actions [data-do=switchover]", MAX_TAB_PRESSES);
     page.keyboard().press("Enter");
     Locator dialog = page.locator("dialog[data-order=switchover]");
     assertThat(dialog.locator("[name=target]")).isFocused();
-    dashboardBrowser.tabTo("dialog[open] [name=reason]", TABS);
+    dashboardBrowser.tabTo("dialog[open] [name=reason]", MAX_TAB_PRESSES);
     page.keyboard().type("no mouse at hand");
     assertThat(dialog).containsText("Ready to run");
-    dashboardBrowser.tabTo("dialog[open] [data-do=order]", TABS);
+    dashboardBrowser.tabTo("dialog[open] [data-do=order]", MAX_TAB_PRESSES);
     page.keyboard().press("Enter");
     assertThat(dialog).containsText("The request may have been received");
     page.keyboard().press("Enter");
@@ -64,20 +64,20 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
     assertThat(dialog.locator("[data-state=COMPLETED]")).isVisible();
     page.keyboard().press("Escape");
     assertThat(dialog).isHidden();
-    assertThat(row(old)).hasAttribute("data-state", "STREAMING");
-    assertThat(system.program().client().get("/api/v1/operations").findValuesAsText("reason"))
+    assertThat(nodeBox(oldPrimary)).hasAttribute("data-state", "STREAMING");
+    assertThat(system.dashboard().client().get("/api/v1/operations").findValuesAsText("reason"))
         .containsOnlyOnce("no mouse at hand");
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   /** The order is taken, and the browser does not hear of it. */
-  private void loseFirstAnswer() {
-    AtomicBoolean lost = new AtomicBoolean();
+  private void dropFirstResponse() {
+    AtomicBoolean dropped = new AtomicBoolean();
     page.route(
         "**/switchover",
         route -> {
-          boolean order = route.request().headers().containsKey("idempotency-key");
-          if (!order || lost.getAndSet(true)) {
+          boolean isSubmission = route.request().headers().containsKey("idempotency-key");
+          if (!isSubmission || dropped.getAndSet(true)) {
             route.resume();
             return;
           }
@@ -88,23 +88,23 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
 
   @Test
   void forcedFailoverShowsBlockersAndRiskAndRequiresConfirmation() {
-    String before = system.program().client().get("/api/v1/inventory").asText();
-    LabNode dead = system.catalog().primary().orElseThrow();
-    declare(before.replaceAll("automatic_failover: true", "automatic_failover: false"));
-    hold("catalog", "pause");
+    String before = system.dashboard().client().get("/api/v1/inventory").asText();
+    LabNode deadPrimary = system.catalog().primary().orElseThrow();
+    importInventory(before.replaceAll("automatic_failover: true", "automatic_failover: false"));
+    postAction("catalog", "pause");
     try {
       dashboardBrowser.signIn("/clusters/catalog").awaitLive();
-      dead.server().killHost();
+      deadPrimary.server().killHost();
       assertThat(dashboardBrowser.find("#badges")).containsText("Primary down");
       dashboardBrowser.startAction("failover");
       Locator dialog = page.locator("dialog[data-order=failover]");
       assertBlocked(dialog);
       dialog.locator("[data-do=pause]").click();
-      Locator resume = page.locator("dialog[data-order=pause]");
-      resume.locator("[name=reason]").fill("to order it by hand");
-      resume.locator("[type=submit]").click();
+      Locator resumeDialog = page.locator("dialog[data-order=pause]");
+      resumeDialog.locator("[name=reason]").fill("to order it by hand");
+      resumeDialog.locator("[type=submit]").click();
 
-      assertThat(resume).isHidden();
+      assertThat(resumeDialog).isHidden();
       assertThat(dialog).containsText("Ready to run");
       assertThat(dialog.locator(".rehearsed")).containsText("becomes the primary");
       assertThat(dialog.locator(".rehearsed")).containsText("at risk");
@@ -115,12 +115,12 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
       dashboardBrowser.screenshot("dialog-failover-done");
 
       dialog.locator("a[href*='/incidents/']").click();
-      assertThat(dashboardBrowser.find("#headline")).containsText(dead.name() + " →");
+      assertThat(dashboardBrowser.find("#headline")).containsText(deadPrimary.name() + " →");
       assertThat(dashboardBrowser.find("#decisions")).containsText("the host is gone");
       assertThat(dashboardBrowser.errors()).isEmpty();
     } finally {
-      hold("catalog", "resume");
-      declare(before);
+      postAction("catalog", "resume");
+      importInventory(before);
     }
   }
 
@@ -136,19 +136,19 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
   }
 
   /** The button, once the right cluster is named: it takes neither another name nor no reason. */
-  private static Locator confirm(Locator dialog, String wrong, String right) {
-    Locator order = dialog.locator("[data-do=order]");
+  private static Locator confirm(Locator dialog, String wrongName, String right) {
+    Locator submitButton = dialog.locator("[data-do=order]");
     dialog.locator("[name=confirm]").fill(right);
-    assertThat(order).isDisabled();
+    assertThat(submitButton).isDisabled();
     dialog.locator("[name=reason]").fill("the host is gone");
-    dialog.locator("[name=confirm]").fill(wrong);
-    assertThat(order).isDisabled();
+    dialog.locator("[name=confirm]").fill(wrongName);
+    assertThat(submitButton).isDisabled();
     dialog.locator("[name=confirm]").fill(right);
-    return order;
+    return submitButton;
   }
 
-  private void declare(String inventory) {
-    system.program().client().postYaml("/api/v1/inventory/import?dry_run=false", inventory);
+  private void importInventory(String inventory) {
+    system.dashboard().client().postYaml("/api/v1/inventory/import?dry_run=false", inventory);
   }
 
   @Test
@@ -156,13 +156,13 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
     LabNode primary = system.orders().primary().orElseThrow();
     LabNode node =
         system.orders().nodes().stream().filter(n -> n != primary).findFirst().orElseThrow();
-    Locator dialog = open("maintenance");
+    Locator dialog = openDialog("maintenance");
     dialog.locator("[name=node]").selectOption(node.name());
     dialog.locator("[name=reason]").fill("a new disk");
     assertThat(dashboardBrowser.violations()).isEmpty();
     dashboardBrowser.screenshot("dialog-maintenance");
     dialog.locator("[type=submit]").click();
-    assertThat(row(node)).hasAttribute("data-state", "MAINTENANCE");
+    assertThat(nodeBox(node)).hasAttribute("data-state", "MAINTENANCE");
     dashboardBrowser.openTab("History");
     assertThat(dashboardBrowser.find("#events")).containsText("a new disk");
     dashboardBrowser.openTab("Summary");
@@ -173,14 +173,16 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
     dialog.locator("[name=reason]").fill("done");
     dialog.locator("[type=submit]").click();
 
-    assertThat(row(node)).hasAttribute("data-state", "STREAMING");
+    assertThat(nodeBox(node)).hasAttribute("data-state", "STREAMING");
 
-    String soon = system.time().now().plusSeconds(5).toString();
-    String aWhile = "{\"on\": true, \"reason\": \"a look\", \"until\": \"" + soon + "\"}";
+    String expiresAt = system.time().now().plusSeconds(5).toString();
+    String timedRequest =
+        "{\"on\": true, \"reason\": \"a look\", \"until\": \"" + expiresAt + "\"}";
     String path = "/api/v1/clusters/orders/nodes/" + node.name() + "/maintenance";
-    assertThat(system.program().client().send("POST", path, aWhile).status()).isEqualTo(200);
-    assertThat(row(node)).hasAttribute("data-state", "MAINTENANCE");
-    assertThat(row(node)).hasAttribute("data-state", "STREAMING");
+    assertThat(system.dashboard().client().send("POST", path, timedRequest).status())
+        .isEqualTo(200);
+    assertThat(nodeBox(node)).hasAttribute("data-state", "MAINTENANCE");
+    assertThat(nodeBox(node)).hasAttribute("data-state", "STREAMING");
     dashboardBrowser.openTab("History");
     assertThat(dashboardBrowser.find("#events"))
         .containsText("the duration set by admin has expired");
@@ -189,7 +191,7 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
 
   @Test
   void failoverOfHealthyPrimaryIsDisabled() {
-    Locator dialog = open("failover");
+    Locator dialog = openDialog("failover");
 
     assertThat(dialog).containsText("Not possible");
     dialog.locator("[name=reason]").fill("to see");
@@ -212,32 +214,32 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
     assertThat(dialog).containsText("Ready to run");
     dialog.locator("[name=reason]").fill("new kernel");
 
-    work(standby, true);
+    setMaintenance(standby, true);
     try {
       assertThat(dialog).containsText("Not possible");
       assertThat(dialog.locator("[data-do=order]")).isDisabled();
     } finally {
-      work(standby, false);
+      setMaintenance(standby, false);
     }
     assertThat(dialog).containsText("Ready to run");
     assertThat(dialog.locator("[name=reason]")).hasValue("new kernel");
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
-  private void work(LabNode node, boolean on) {
+  private void setMaintenance(LabNode node, boolean enabled) {
     String path = "/api/v1/clusters/catalog/nodes/" + node.name() + "/maintenance";
-    String body = "{\"on\": " + on + ", \"reason\": \"a new disk\"}";
-    assertThat(system.program().client().send("POST", path, body).status()).isEqualTo(200);
+    String body = "{\"on\": " + enabled + ", \"reason\": \"a new disk\"}";
+    assertThat(system.dashboard().client().send("POST", path, body).status()).isEqualTo(200);
   }
 
   @Test
   void drillSwitchesOverAndBackWhenPolicyAllows() {
-    String before = system.program().client().get("/api/v1/inventory").asText();
-    LabNode home = system.orders().primary().orElseThrow();
+    String before = system.dashboard().client().get("/api/v1/inventory").asText();
+    LabNode originalPrimary = system.orders().primary().orElseThrow();
     dashboardBrowser.signIn("/clusters/orders").awaitLive();
     assertThat(dashboardBrowser.find("#actions [data-do=switchover]")).isVisible();
     assertThat(dashboardBrowser.find("#actions [data-do=drill]")).hasCount(0);
-    declare(before.replaceAll("drills_allowed: false", "drills_allowed: true"));
+    importInventory(before.replaceAll("drills_allowed: false", "drills_allowed: true"));
     try {
       dashboardBrowser.startAction("drill");
       Locator dialog = page.locator("dialog[data-order=drill]");
@@ -248,47 +250,47 @@ final class OperationDialogsIT extends BrowserFaultTestBase {
       dialog.locator("[data-do=order]").click();
 
       assertThat(dialog.locator("[data-state=COMPLETED]")).isVisible();
-      assertThat(row(home)).not().hasAttribute("data-state", "PRIMARY");
-      assertThat(row(home)).hasAttribute("data-state", "PRIMARY");
+      assertThat(nodeBox(originalPrimary)).not().hasAttribute("data-state", "PRIMARY");
+      assertThat(nodeBox(originalPrimary)).hasAttribute("data-state", "PRIMARY");
       assertThat(dashboardBrowser.errors()).isEmpty();
     } finally {
-      declare(before);
+      importInventory(before);
     }
   }
 
   @Test
   void pausesAndResumesClusterWithReason() {
-    Locator dialog = open("pause");
+    Locator dialog = openDialog("pause");
     assertThat(dashboardBrowser.violations()).isEmpty();
     dialog.locator("[name=reason]").fill("maintenance of the network");
     dialog.locator("[type=submit]").click();
     assertThat(dashboardBrowser.find("#badges")).containsText("Paused");
 
     dashboardBrowser.startAction("pause");
-    hold("orders", "resume");
+    postAction("orders", "resume");
     assertThat(dashboardBrowser.find("#badges")).not().containsText("Paused");
     assertThat(dialog.locator("[type=submit]")).hasText("Resume automatic actions");
     dialog.locator("[name=reason]").fill("done");
     dialog.locator("[type=submit]").click();
 
     assertThat(dialog).isHidden();
-    var cluster = system.program().client().get("/api/v1/clusters/orders");
+    var cluster = system.dashboard().client().get("/api/v1/clusters/orders");
     assertThat(cluster.path("paused").asBoolean()).isFalse();
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
-  private void hold(String cluster, String what) {
-    String path = "/api/v1/clusters/" + cluster + "/" + what;
-    String why = "{\"reason\": \"to order it by hand\"}";
-    var answer = system.program().client().send("POST", path, why);
+  private void postAction(String cluster, String action) {
+    String path = "/api/v1/clusters/" + cluster + "/" + action;
+    String reasonJson = "{\"reason\": \"to order it by hand\"}";
+    var answer = system.dashboard().client().send("POST", path, reasonJson);
     assertThat(answer.status()).isEqualTo(200);
   }
 
-  private Locator row(LabNode node) {
+  private Locator nodeBox(LabNode node) {
     return dashboardBrowser.find("[data-box='" + node.name() + "']");
   }
 
-  private Locator open(String kind) {
+  private Locator openDialog(String kind) {
     dashboardBrowser.signIn("/clusters/orders").awaitLive();
     dashboardBrowser.startAction(kind);
     Locator dialog = page.locator("dialog[data-order=" + kind + "]");

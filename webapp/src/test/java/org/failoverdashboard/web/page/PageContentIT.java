@@ -27,14 +27,14 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class PageContentIT extends BrowserFaultTestBase {
   /** Of {@link Chromium}'s visitors. */
-  private static final ZoneId HERE = ZoneId.of("Europe/Berlin");
+  private static final ZoneId BROWSER_ZONE = ZoneId.of("Europe/Berlin");
 
-  private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");
-  private static final int DAY_S = 86_400;
-  private static final Pattern LSN = Pattern.compile("[0-9A-F]+/[0-9A-F]+");
+  private static final DateTimeFormatter CLOCK_FORMAT = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");
+  private static final int SECONDS_PER_DAY = 86_400;
+  private static final Pattern LSN_PATTERN = Pattern.compile("[0-9A-F]+/[0-9A-F]+");
 
   /** How many pixels of the map are drawn in a colour of the style sheet, or nearly so. */
-  private static final String PIXELS =
+  private static final String COUNT_PIXELS_SCRIPT =
       """
       name => {
         const probe = document.createElement("span");
@@ -54,8 +54,8 @@ final class PageContentIT extends BrowserFaultTestBase {
       """;
 
   @BeforeEach
-  void beginHealthy() {
-    system.program().awaitHealthy();
+  void awaitHealthy() {
+    system.dashboard().awaitHealthy();
   }
 
   @Test
@@ -67,7 +67,7 @@ final class PageContentIT extends BrowserFaultTestBase {
     assertThat(dashboardBrowser.find("#events li time").first()).isVisible();
     assertThat(dashboardBrowser.find("#observers li").first()).containsText("Monitoring");
     awaitOnMap("good", true);
-    assertThat(pixels("failed")).isZero();
+    assertThat(countPixels("failed")).isZero();
 
     standby.server().pause();
     try {
@@ -81,33 +81,33 @@ final class PageContentIT extends BrowserFaultTestBase {
       assertThat(dashboardBrowser.find("#map"))
           .hasAttribute("aria-label", Pattern.compile(".*1 failed.*"));
       dashboardBrowser.screenshot("overview-down");
-      screenshotWithoutColours("overview-down-without-colours");
+      screenshotWithoutColors("overview-down-without-colours");
       assertSearchLeadsTo(standby);
       dashboardBrowser.openTab("Replication");
-      assertThat(row(standby).locator("[data-label='Last seen']"))
+      assertThat(nodeRow(standby).locator("[data-label='Last seen']"))
           .hasText(Pattern.compile("\\d+ s ago|.* min .*ago"));
     } finally {
       standby.server().resume();
     }
 
-    assertThat(row(standby)).hasAttribute("data-state", "STREAMING");
+    assertThat(nodeRow(standby)).hasAttribute("data-state", "STREAMING");
     dashboardBrowser.open("/").awaitLive();
     awaitOnMap("failed", false);
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   /** What who sees no colours at all can tell apart is told by words and shapes. */
-  private void screenshotWithoutColours(String name) {
-    see("achromatopsia");
+  private void screenshotWithoutColors(String name) {
+    emulateVision("achromatopsia");
     dashboardBrowser.screenshot(name);
-    see("none");
+    emulateVision("none");
   }
 
-  private void see(String deficiency) {
+  private void emulateVision(String deficiency) {
     CDPSession devtools = page.context().newCDPSession(page);
-    JsonObject sight = new JsonObject();
-    sight.addProperty("type", deficiency);
-    devtools.send("Emulation.setEmulatedVisionDeficiency", sight);
+    JsonObject parameters = new JsonObject();
+    parameters.addProperty("type", deficiency);
+    devtools.send("Emulation.setEmulatedVisionDeficiency", parameters);
   }
 
   /** The row is there only after the page has come: the browser has to be sent to it. */
@@ -119,7 +119,7 @@ final class PageContentIT extends BrowserFaultTestBase {
     page.keyboard().press("Enter");
     page.waitForURL("**/clusters/catalog#" + node.name());
     assertThat(dashboardBrowser.find(".box:target")).hasAttribute("data-box", node.name());
-    assertThat(box(node)).isInViewport();
+    assertThat(nodeBox(node)).isInViewport();
   }
 
   @Test
@@ -129,19 +129,20 @@ final class PageContentIT extends BrowserFaultTestBase {
         system.orders().nodes().stream().filter(n -> n != primary).findFirst().orElseThrow();
     dashboardBrowser.signIn("/clusters/orders").awaitLive();
 
-    assertThat(box(primary)).containsText(Pattern.compile("primary · timeline \\d+"));
-    assertThat(box(standby)).containsText(Pattern.compile("standby · timeline \\d+"));
+    assertThat(nodeBox(primary)).containsText(Pattern.compile("primary · timeline \\d+"));
+    assertThat(nodeBox(standby)).containsText(Pattern.compile("standby · timeline \\d+"));
     assertThat(dashboardBrowser.find(".branch:has([data-box='" + standby.name() + "']) .told"))
         .containsText("quorum");
-    assertThat(box(standby).locator(".address")).hasText(Pattern.compile(".+:\\d+"));
+    assertThat(nodeBox(standby).locator(".address")).hasText(Pattern.compile(".+:\\d+"));
 
     dashboardBrowser.openTab("Replication");
-    assertThat(row(standby).locator("[data-label='Sync']")).hasText("quorum");
-    for (String far : new String[] {"Sent", "Written", "Flushed", "Replayed"}) {
-      assertThat(row(standby).locator("[data-label='" + far + "']")).hasText(LSN);
+    assertThat(nodeRow(standby).locator("[data-label='Sync']")).hasText("quorum");
+    for (String stage : new String[] {"Sent", "Written", "Flushed", "Replayed"}) {
+      assertThat(nodeRow(standby).locator("[data-label='" + stage + "']")).hasText(LSN_PATTERN);
     }
-    assertThat(row(standby).locator("[data-label='Lag']")).hasText(Pattern.compile("[\\d.]+ .?B"));
-    assertThat(row(standby).locator("[data-label='Delay']"))
+    assertThat(nodeRow(standby).locator("[data-label='Lag']"))
+        .hasText(Pattern.compile("[\\d.]+ .?B"));
+    assertThat(nodeRow(standby).locator("[data-label='Delay']"))
         .hasText(Pattern.compile("[\\d.]+ m?s"));
 
     dashboardBrowser.openTab("Readiness");
@@ -163,30 +164,36 @@ final class PageContentIT extends BrowserFaultTestBase {
   @Test
   void chartsCombineStoredAndLiveSamples() {
     dashboardBrowser.signIn("/incidents").awaitLive();
-    Instant opened = system.time().now();
+    Instant openedAt = system.time().now();
     dashboardBrowser.open("/clusters/orders/replication").awaitLive();
     Locator plot = dashboardBrowser.find("#charts .u-over").first();
 
     long before =
-        system.await("what history tells", () -> ago(plot, opened, 0.01).filter(s -> s > 3));
-    system.await("what came since", () -> ago(plot, opened, 0.99).filter(s -> s < 0));
+        system.await(
+            "what history tells",
+            () -> legendAgeSeconds(plot, openedAt, 0.01).filter(seconds -> seconds > 3));
+    system.await(
+        "what came since",
+        () -> legendAgeSeconds(plot, openedAt, 0.99).filter(seconds -> seconds < 0));
 
     assertThat(before).isLessThan(700);
     assertThat(dashboardBrowser.find("#charts .u-legend").first()).containsText("orders-us-east-1");
   }
 
   /** How long before a moment that stands which the legend tells under the pointer, in seconds. */
-  private Optional<Long> ago(Locator plot, Instant moment, double share) {
+  private Optional<Long> legendAgeSeconds(Locator plot, Instant reference, double fraction) {
     plot.scrollIntoViewIfNeeded();
     BoundingBox box = plot.boundingBox();
-    page.mouse().move(box.x + box.width * share, box.y + box.height / 2);
-    String told = dashboardBrowser.find("#charts .u-legend .u-value").first().innerText();
-    if (!told.matches("\\d\\d:\\d\\d:\\d\\d")) {
+    page.mouse().move(box.x + box.width * fraction, box.y + box.height / 2);
+    String legendText = dashboardBrowser.find("#charts .u-legend .u-value").first().innerText();
+    if (!legendText.matches("\\d\\d:\\d\\d:\\d\\d")) {
       return Optional.empty();
     }
-    long passed =
-        LocalTime.parse(told).until(LocalTime.ofInstant(moment, HERE), ChronoUnit.SECONDS);
-    return Optional.of(Math.floorMod(passed + DAY_S / 2, DAY_S) - DAY_S / 2L);
+    long elapsed =
+        LocalTime.parse(legendText)
+            .until(LocalTime.ofInstant(reference, BROWSER_ZONE), ChronoUnit.SECONDS);
+    return Optional.of(
+        Math.floorMod(elapsed + SECONDS_PER_DAY / 2, SECONDS_PER_DAY) - SECONDS_PER_DAY / 2L);
   }
 
   @Test
@@ -194,16 +201,16 @@ final class PageContentIT extends BrowserFaultTestBase {
     LabNode primary = system.orders().primary().orElseThrow();
     dashboardBrowser.signIn("/regions/" + primary.region()).awaitLive();
 
-    assertThat(row(primary)).hasAttribute("data-state", "PRIMARY");
-    Locator orders = dashboardBrowser.find("#dark tr[data-cluster='orders']");
-    assertThat(orders).hasAttribute("data-outcome", "FAIL_OVER");
-    assertThat(orders).containsText("its primary");
-    assertThat(orders.locator("[data-label='Promoted']")).containsText("orders-");
-    assertThat(orders.locator("[data-label='Promoted']")).not().hasText(primary.name());
-    assertThat(orders.locator("[data-label='Data at risk']")).hasText("0 B");
-    assertThat(orders.locator("[data-label='Blocked by']")).hasText("nothing");
+    assertThat(nodeRow(primary)).hasAttribute("data-state", "PRIMARY");
+    Locator ordersRow = dashboardBrowser.find("#dark tr[data-cluster='orders']");
+    assertThat(ordersRow).hasAttribute("data-outcome", "FAIL_OVER");
+    assertThat(ordersRow).containsText("its primary");
+    assertThat(ordersRow.locator("[data-label='Promoted']")).containsText("orders-");
+    assertThat(ordersRow.locator("[data-label='Promoted']")).not().hasText(primary.name());
+    assertThat(ordersRow.locator("[data-label='Data at risk']")).hasText("0 B");
+    assertThat(ordersRow.locator("[data-label='Blocked by']")).hasText("nothing");
 
-    dashboardBrowser.open("/regions/" + RunningSystem.HOME).awaitLive();
+    dashboardBrowser.open("/regions/" + RunningSystem.HOME_REGION).awaitLive();
     assertThat(dashboardBrowser.find("#parts-there")).containsText("no failover would start");
     assertThat(dashboardBrowser.find("#parts-there")).containsText("Redis");
     assertThat(dashboardBrowser.find("#parts-there")).not().containsText("control database");
@@ -214,13 +221,14 @@ final class PageContentIT extends BrowserFaultTestBase {
     assertThat(region.locator("[data-label='Would need an operator']"))
         .not()
         .containsText("orders");
-    JsonNode fleet = system.program().client().get("/api/v1/readiness");
-    assertThat(fleet.path("sentence").asText())
+    JsonNode fleetReadiness = system.dashboard().client().get("/api/v1/readiness");
+    assertThat(fleetReadiness.path("sentence").asText())
         .matches("[12] of 2 clusters are ready for failover; \\d needs? attention");
-    assertThat(fleet.path("items").findValuesAsText("cluster")).contains("orders");
-    JsonNode one = system.program().client().get("/api/v1/clusters/orders/readiness");
-    assertThat(one.path("ready").asBoolean()).isTrue();
-    assertThat(one.path("findings"))
+    assertThat(fleetReadiness.path("items").findValuesAsText("cluster")).contains("orders");
+    JsonNode clusterReadiness =
+        system.dashboard().client().get("/api/v1/clusters/orders/readiness");
+    assertThat(clusterReadiness.path("ready").asBoolean()).isTrue();
+    assertThat(clusterReadiness.path("findings"))
         .allSatisfy(finding -> assertThat(finding.path("consequence").asText()).isNotEmpty());
   }
 
@@ -230,14 +238,14 @@ final class PageContentIT extends BrowserFaultTestBase {
     try (DashboardBrowser other = new DashboardBrowser(system, BrowserProfile.DARK)) {
       other.signIn("/clusters/catalog").awaitLive();
       dashboardBrowser.find("[data-do=freeze]").click();
-      pause("pause");
+      postAction("pause");
       assertThat(other.find("#badges")).containsText("Paused");
       assertThat(dashboardBrowser.find("#badges")).not().containsText("Paused");
 
       dashboardBrowser.find("[data-do=freeze]").click();
       assertThat(dashboardBrowser.find("#badges")).containsText("Paused");
     } finally {
-      pause("resume");
+      postAction("resume");
     }
     assertThat(dashboardBrowser.find("#badges")).not().containsText("Paused");
   }
@@ -247,15 +255,16 @@ final class PageContentIT extends BrowserFaultTestBase {
     dashboardBrowser.signIn("/").awaitLive();
     dashboardBrowser.find("[data-do=freeze]").click();
     Locator time = dashboardBrowser.find("#events li time").first();
-    Instant at = Instant.parse(time.getAttribute("datetime"));
+    Instant timestamp = Instant.parse(time.getAttribute("datetime"));
 
-    assertThat(time).hasText(clock(at, HERE));
+    assertThat(time).hasText(formatTime(timestamp, BROWSER_ZONE));
     assertThat(time)
-        .hasAttribute("title", Pattern.compile(".* " + clock(at, ZoneOffset.UTC) + " UTC"));
+        .hasAttribute(
+            "title", Pattern.compile(".* " + formatTime(timestamp, ZoneOffset.UTC) + " UTC"));
     dashboardBrowser.find("[data-do=display]").click();
     page.getByLabel("UTC").check();
 
-    assertThat(time).hasText(clock(at, ZoneOffset.UTC));
+    assertThat(time).hasText(formatTime(timestamp, ZoneOffset.UTC));
   }
 
   @Test
@@ -269,37 +278,38 @@ final class PageContentIT extends BrowserFaultTestBase {
     assertThat(dashboardBrowser.find(".bar button:visible")).hasCount(0);
   }
 
-  private void pause(String what) {
-    String why = "{\"reason\": \"to see who notices\"}";
-    var answer = system.program().client().send("POST", "/api/v1/clusters/catalog/" + what, why);
+  private void postAction(String action) {
+    String reasonJson = "{\"reason\": \"to see who notices\"}";
+    var answer =
+        system.dashboard().client().send("POST", "/api/v1/clusters/catalog/" + action, reasonJson);
     assertThat(answer.status()).isEqualTo(200);
   }
 
-  private static String clock(Instant at, ZoneId zone) {
-    return CLOCK.format(at.atZone(zone));
+  private static String formatTime(Instant timestamp, ZoneId zone) {
+    return CLOCK_FORMAT.format(timestamp.atZone(zone));
   }
 
   /** The map comes behind everything else on the page. */
-  private void awaitOnMap(String colour, boolean there) {
+  private void awaitOnMap(String color, boolean present) {
     assertThat(dashboardBrowser.find("#map canvas").first()).isVisible();
     system.await(
-        colour + " on the map: " + there,
-        () -> Optional.of(pixels(colour)).filter(count -> count > 0 == there));
+        color + " on the map: " + present,
+        () -> Optional.of(countPixels(color)).filter(count -> count > 0 == present));
   }
 
-  private int pixels(String colour) {
-    return (Integer) page.evaluate(PIXELS, colour);
+  private int countPixels(String color) {
+    return (Integer) page.evaluate(COUNT_PIXELS_SCRIPT, color);
   }
 
   private Locator counter(String name) {
     return dashboardBrowser.find("#counters [data-key='" + name + "']");
   }
 
-  private Locator box(LabNode node) {
+  private Locator nodeBox(LabNode node) {
     return dashboardBrowser.find("[data-box='" + node.name() + "']");
   }
 
-  private Locator row(LabNode node) {
+  private Locator nodeRow(LabNode node) {
     return dashboardBrowser.find("#nodes-table tr[data-node='" + node.name() + "']");
   }
 }

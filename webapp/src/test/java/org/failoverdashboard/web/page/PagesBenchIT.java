@@ -26,22 +26,22 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("long")
 final class PagesBenchIT {
-  private static final int COUNT = 1_000;
-  private static final int LOADS = 5;
-  private static final int MINUTES = Integer.getInteger("pages.minutes", 10);
-  private static final Path RESULT = Path.of("../target/bench/pages.json");
+  private static final int REGION_COUNT = 1_000;
+  private static final int LOAD_COUNT = 5;
+  private static final int DURATION_MINUTES = Integer.getInteger("pages.minutes", 10);
+  private static final Path RESULT_FILE = Path.of("../target/bench/pages.json");
 
-  private static final int CHANGES_A_SECOND = 100;
-  private static final int ROUNDS_A_SECOND = 10;
+  private static final int CHANGES_PER_SECOND = 100;
+  private static final int ROUNDS_PER_SECOND = 10;
 
-  private static final double USABLE_MS = 1_000;
-  private static final double FRAMES_A_SECOND = 30;
+  private static final double MAX_LOAD_MS = 1_000;
+  private static final double MIN_FPS = 30;
 
   /** A heap breathes; what stays more after ten minutes is a leak. */
-  private static final double GROWTH = 1.05;
+  private static final double MAX_HEAP_GROWTH = 1.05;
 
   /** Notes when the last cell has been drawn and the page takes input again. */
-  private static final String WATCH =
+  private static final String WATCH_LOAD_SCRIPT =
       """
       window.usable = null;
       const look = () => {
@@ -52,7 +52,7 @@ final class PagesBenchIT {
       """;
 
   /** Counts frames from now on. */
-  private static final String COUNT_FRAMES =
+  private static final String COUNT_FRAMES_SCRIPT =
       """
       () => {
         window.drawn = [performance.now()];
@@ -61,7 +61,7 @@ final class PagesBenchIT {
       }
       """;
 
-  private static final String FRAMES =
+  private static final String FRAME_STATS_SCRIPT =
       """
       () => {
         cancelAnimationFrame(window.counting);
@@ -72,7 +72,7 @@ final class PagesBenchIT {
       """;
 
   /** The page's policy forbids what {@code waitForFunction} does. */
-  private static final String ONCE_USABLE =
+  private static final String AWAIT_USABLE_SCRIPT =
       """
       async () => {
         while (window.usable === null) await new Promise(requestAnimationFrame);
@@ -82,7 +82,7 @@ final class PagesBenchIT {
 
   private final RunningSystem system = RunningSystem.get();
   private final ManyRegions many =
-      new ManyRegions(system.program().client().get("/api/v1/status"), COUNT, 20_261_125);
+      new ManyRegions(system.dashboard().client().get("/api/v1/status"), REGION_COUNT, 20_261_125);
   private final AtomicReference<@Nullable WebSocketRoute> socket = new AtomicReference<>();
 
   @Test
@@ -90,83 +90,83 @@ final class PagesBenchIT {
     try (DashboardBrowser dashboardBrowser = new DashboardBrowser(system, BrowserProfile.LIGHT)) {
       dashboardBrowser.signIn("/incidents").awaitLive();
       Page page = dashboardBrowser.page();
-      page.routeWebSocket("**/ws/v1/live**", this::open);
-      page.addInitScript(WATCH);
-      double usable = usable(page);
-      page.evaluate(COUNT_FRAMES);
-      change(page, 10);
-      Map<String, Double> frames = numbers(page.evaluate(FRAMES));
-      List<Double> heap = heap(page);
+      page.routeWebSocket("**/ws/v1/live**", this::acceptSocket);
+      page.addInitScript(WATCH_LOAD_SCRIPT);
+      double loadMs = medianLoadMs(page);
+      page.evaluate(COUNT_FRAMES_SCRIPT);
+      pushChanges(page, 10);
+      Map<String, Double> frameStats = toNumberMap(page.evaluate(FRAME_STATS_SCRIPT));
+      List<Double> heapSizes = measureHeap(page);
 
       Map<String, Object> result = new LinkedHashMap<>();
-      result.put("regions", COUNT);
-      result.put("usable_ms_median_of_" + LOADS, usable);
-      result.put("changes_a_second", CHANGES_A_SECOND);
-      result.put("frames_a_second", frames.get("persecond"));
-      result.put("frame_gap_p99_ms", frames.get("p99"));
-      result.put("frame_gap_longest_ms", frames.get("longest"));
-      result.put("minutes", MINUTES);
-      result.put("heap_mb_each_minute", heap);
-      write(result);
+      result.put("regions", REGION_COUNT);
+      result.put("usable_ms_median_of_" + LOAD_COUNT, loadMs);
+      result.put("changes_a_second", CHANGES_PER_SECOND);
+      result.put("frames_a_second", frameStats.get("persecond"));
+      result.put("frame_gap_p99_ms", frameStats.get("p99"));
+      result.put("frame_gap_longest_ms", frameStats.get("longest"));
+      result.put("minutes", DURATION_MINUTES);
+      result.put("heap_mb_each_minute", heapSizes);
+      writeResult(result);
 
-      assertThat(usable).as("usable after, in ms").isLessThanOrEqualTo(USABLE_MS);
-      assertThat(frames.get("persecond"))
-          .as("frames a second")
-          .isGreaterThanOrEqualTo(FRAMES_A_SECOND);
-      assertThat(heap.getLast()).as("heap in MB").isLessThan(heap.getFirst() * GROWTH);
+      assertThat(loadMs).as("usable after, in ms").isLessThanOrEqualTo(MAX_LOAD_MS);
+      assertThat(frameStats.get("persecond")).as("frames a second").isGreaterThanOrEqualTo(MIN_FPS);
+      assertThat(heapSizes.getLast())
+          .as("heap in MB")
+          .isLessThan(heapSizes.getFirst() * MAX_HEAP_GROWTH);
       assertThat(dashboardBrowser.errors()).isEmpty();
     }
   }
 
-  private void open(WebSocketRoute route) {
+  private void acceptSocket(WebSocketRoute route) {
     socket.set(route);
     route.send(many.snapshot());
   }
 
   /** In ms from the navigation, the median. */
-  private static double usable(Page page) {
-    List<Double> all = new ArrayList<>();
-    for (int load = 0; load < LOADS; load++) {
+  private static double medianLoadMs(Page page) {
+    List<Double> measurements = new ArrayList<>();
+    for (int load = 0; load < LOAD_COUNT; load++) {
       page.navigate("/");
-      all.add(((Number) page.evaluate(ONCE_USABLE)).doubleValue());
+      measurements.add(((Number) page.evaluate(AWAIT_USABLE_SCRIPT)).doubleValue());
     }
-    return all.stream().sorted().toList().get(LOADS / 2);
+    return measurements.stream().sorted().toList().get(LOAD_COUNT / 2);
   }
 
-  private void change(Page page, int seconds) {
-    WebSocketRoute open = socket.get();
-    for (int round = 0; round < seconds * ROUNDS_A_SECOND && open != null; round++) {
-      for (int i = 0; i < CHANGES_A_SECOND / ROUNDS_A_SECOND; i++) {
-        open.send(many.change());
+  private void pushChanges(Page page, int seconds) {
+    WebSocketRoute route = socket.get();
+    for (int round = 0; round < seconds * ROUNDS_PER_SECOND && route != null; round++) {
+      for (int i = 0; i < CHANGES_PER_SECOND / ROUNDS_PER_SECOND; i++) {
+        route.send(many.randomChange());
       }
-      page.waitForTimeout(1_000.0 / ROUNDS_A_SECOND);
+      page.waitForTimeout(1_000.0 / ROUNDS_PER_SECOND);
     }
   }
 
   /** In MB after a collection: after a first minute, and after each that follows. */
-  private List<Double> heap(Page page) {
+  private List<Double> measureHeap(Page page) {
     CDPSession devtools = page.context().newCDPSession(page);
-    List<Double> all = new ArrayList<>();
-    for (int minute = 0; minute <= MINUTES; minute++) {
-      change(page, 60);
+    List<Double> measurements = new ArrayList<>();
+    for (int minute = 0; minute <= DURATION_MINUTES; minute++) {
+      pushChanges(page, 60);
       devtools.send("HeapProfiler.collectGarbage");
-      JsonObject used = devtools.send("Runtime.getHeapUsage");
-      all.add(Math.round(used.get("usedSize").getAsDouble() / 1e4) / 100.0);
+      JsonObject heapUsage = devtools.send("Runtime.getHeapUsage");
+      measurements.add(Math.round(heapUsage.get("usedSize").getAsDouble() / 1e4) / 100.0);
     }
-    return all;
+    return measurements;
   }
 
-  private static Map<String, Double> numbers(Object evaluated) {
+  private static Map<String, Double> toNumberMap(Object scriptResult) {
     Map<String, Double> numbers = new LinkedHashMap<>();
-    ((Map<?, ?>) evaluated)
+    ((Map<?, ?>) scriptResult)
         .forEach(
             (name, value) -> numbers.put(String.valueOf(name), ((Number) value).doubleValue()));
     return numbers;
   }
 
-  private static void write(Map<String, Object> result) throws IOException {
-    Files.createDirectories(RESULT.getParent());
-    new JsonMapper().writerWithDefaultPrettyPrinter().writeValue(RESULT.toFile(), result);
+  private static void writeResult(Map<String, Object> result) throws IOException {
+    Files.createDirectories(RESULT_FILE.getParent());
+    new JsonMapper().writerWithDefaultPrettyPrinter().writeValue(RESULT_FILE.toFile(), result);
     result.forEach((name, value) -> System.out.println(name + ": " + value));
   }
 }

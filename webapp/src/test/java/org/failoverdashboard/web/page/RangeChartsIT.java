@@ -17,14 +17,14 @@ import org.junit.jupiter.api.Test;
 /** Tests time range charts at desktop and phone sizes. */
 @Tag("slow")
 final class RangeChartsIT extends BrowserTestBase {
-  private static final Pattern FIXED = Pattern.compile(".*[?&]from=.*&to=.*");
+  private static final Pattern FIXED_RANGE_PATTERN = Pattern.compile(".*[?&]from=.*&to=.*");
 
   @Test
   void timeRangeCanBeSelectedZoomedAndShared() {
-    system.anIncidentOfOrders();
+    system.ensureOrdersIncident();
     dashboardBrowser.signIn("/clusters/orders/replication").awaitLive();
     assertThat(dashboardBrowser.find("#charts")).isVisible();
-    press("Hour");
+    selectRange("Hour");
 
     assertThat(dashboardBrowser.find("#charts")).isHidden();
     assertThat(page).hasURL(Pattern.compile(".*\\?range=hour"));
@@ -34,7 +34,7 @@ final class RangeChartsIT extends BrowserTestBase {
     assertThat(dashboardBrowser.find(".since-when"))
         .containsText("The longest delay in this period was");
     assertThat(dashboardBrowser.find("#stage-charts .u-legend").first()).containsText("Replay");
-    dashboardBrowser.inspectEverywhere("over-an-hour");
+    dashboardBrowser.checkPageAtAllWidths("over-an-hour");
 
     Locator plot = dashboardBrowser.find(".range-charts .u-over").first();
     plot.scrollIntoViewIfNeeded();
@@ -43,17 +43,17 @@ final class RangeChartsIT extends BrowserTestBase {
     page.mouse().down();
     page.mouse().move(box.x + box.width * 0.99, box.y + 40);
     page.mouse().up();
-    assertThat(page).hasURL(FIXED);
-    String dragged = page.url();
+    assertThat(page).hasURL(FIXED_RANGE_PATTERN);
+    String zoomedUrl = page.url();
 
     dashboardBrowser.find(".range-charts .plot").first().focus();
     page.keyboard().press("-");
-    assertThat(page).not().hasURL(dragged);
+    assertThat(page).not().hasURL(zoomedUrl);
     page.goBack();
-    assertThat(page).hasURL(dragged);
+    assertThat(page).hasURL(zoomedUrl);
 
     try (DashboardBrowser other = new DashboardBrowser(system, BrowserProfile.DARK)) {
-      other.signIn(dragged.substring(dragged.indexOf("/clusters"))).awaitLive();
+      other.signIn(zoomedUrl.substring(zoomedUrl.indexOf("/clusters"))).awaitLive();
       assertThat(other.find(".range-charts .u-over")).hasCount(4);
       assertThat(other.find("[data-mark]")).hasCount(dashboardBrowser.find("[data-mark]").count());
       other.screenshot("over-a-stretch");
@@ -77,7 +77,7 @@ final class RangeChartsIT extends BrowserTestBase {
     assertThat(page).hasURL(Pattern.compile(".*with=catalog"));
     assertThat(dashboardBrowser.find(".range-charts .u-legend").first())
         .containsText("catalog/" + system.catalog().nodes().getFirst().name());
-    dashboardBrowser.inspectEverywhere("compared");
+    dashboardBrowser.checkPageAtAllWidths("compared");
     dashboardBrowser.find("[data-without=catalog]").click();
     assertThat(dashboardBrowser.find(".range-charts .u-legend").first())
         .not()
@@ -89,13 +89,13 @@ final class RangeChartsIT extends BrowserTestBase {
     LabNode node = system.catalog().nodes().getFirst();
     dashboardBrowser.signIn("/regions/" + node.region()).awaitLive();
     assertThat(dashboardBrowser.find(".range-charts .u-legend").first()).containsText(node.name());
-    dashboardBrowser.inspectEverywhere("region-over-time");
+    dashboardBrowser.checkPageAtAllWidths("region-over-time");
 
     dashboardBrowser
         .open("/inventory/clusters/catalog/nodes/" + node.name() + "?range=day")
         .awaitLive();
     assertThat(dashboardBrowser.find(".range-charts .u-legend").first()).containsText(node.name());
-    dashboardBrowser.inspectEverywhere("node-over-time");
+    dashboardBrowser.checkPageAtAllWidths("node-over-time");
   }
 
   @Test
@@ -112,9 +112,9 @@ final class RangeChartsIT extends BrowserTestBase {
       system.await(
           "a standby that lags",
           () -> {
-            JsonNode late =
-                system.program().client().get("/api/v1/clusters/catalog/marks").path("late");
-            return late.isEmpty() ? Optional.empty() : Optional.of(late);
+            JsonNode lagAnnotations =
+                system.dashboard().client().get("/api/v1/clusters/catalog/marks").path("late");
+            return lagAnnotations.isEmpty() ? Optional.empty() : Optional.of(lagAnnotations);
           });
       dashboardBrowser.signIn("/clusters/catalog/replication").awaitLive();
 
@@ -122,15 +122,15 @@ final class RangeChartsIT extends BrowserTestBase {
           .containsText(
               Pattern.compile(
                   standby.name() + " has been lagging since .*\\d\\d:\\d\\d .*more than"));
-      dashboardBrowser.inspectEverywhere("lags-since");
+      dashboardBrowser.checkPageAtAllWidths("lags-since");
     } finally {
       SqlClient.on(standby).execute("select pg_wal_replay_resume()");
-      system.program().awaitHealthy();
+      system.dashboard().awaitHealthy();
     }
   }
 
-  private void press(String word) {
-    dashboardBrowser.find(".ranges button:text-is('" + word + "')").click();
+  private void selectRange(String label) {
+    dashboardBrowser.find(".ranges button:text-is('" + label + "')").click();
   }
 
   private void compareWith(String name) {

@@ -13,24 +13,24 @@ import org.junit.jupiter.api.Test;
 /** Tests user management and role-dependent page content. */
 @Tag("slow")
 final class RolesInPagesIT extends BrowserTestBase {
-  private static final String GIVEN = "given by somebody else 1";
-  private static final String OWN = "chosen by myself 2 alone";
+  private static final String TEMPORARY_PASSWORD = "given by somebody else 1";
+  private static final String PASSWORD = "chosen by myself 2 alone";
 
   @Test
   void viewerHasReadOnlyAccessUntilDeleted() {
     dashboardBrowser.signIn("/access/people/new");
     dashboardBrowser.fill("name", "page.viewer");
     dashboardBrowser.fill("password", "short");
-    written("viewer, boss");
+    setGrants("viewer, boss");
     dashboardBrowser.press("save");
     assertThat(page.locator("main")).containsText("12 to 128 characters");
     assertThat(page.locator("main")).containsText("viewer, operator, admin or auditor");
-    dashboardBrowser.fill("password", GIVEN);
-    written("operator:ordesr");
+    dashboardBrowser.fill("password", TEMPORARY_PASSWORD);
+    setGrants("operator:ordesr");
     dashboardBrowser.press("save");
-    assertThat(dashboardBrowser.message("grants")).containsText("Did you mean orders?");
+    assertThat(dashboardBrowser.fieldError("grants")).containsText("Did you mean orders?");
     assertThat(page.getByLabel("Scope of role 1")).containsText("ordesr (no such cluster)");
-    dashboardBrowser.fill("password", GIVEN);
+    dashboardBrowser.fill("password", TEMPORARY_PASSWORD);
     page.getByLabel("Scope of role 1").selectOption("");
     page.locator("[aria-label='Role 1']").selectOption("viewer");
     assertThat(dashboardBrowser.violations()).isEmpty();
@@ -41,7 +41,7 @@ final class RolesInPagesIT extends BrowserTestBase {
     assertThat(dashboardBrowser.violations()).isEmpty();
 
     try (DashboardBrowser other = new DashboardBrowser(system, BrowserProfile.DARK)) {
-      seesOnly(other);
+      assertReadOnly(other);
       other.open("/clusters/orders").awaitLive();
       dashboardBrowser.open("/access/people/page.viewer");
       assertThat(dashboardBrowser.violations()).isEmpty();
@@ -50,13 +50,13 @@ final class RolesInPagesIT extends BrowserTestBase {
       page.waitForURL("**/access");
       assertThat(page.getByText("page.viewer")).hasCount(0);
 
-      isSentAwayAndBack(other);
+      assertSignedOutAndBackIn(other);
     }
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   /** The page that was open finds out by itself, says so, and is there again afterwards. */
-  private void isSentAwayAndBack(DashboardBrowser other) {
+  private void assertSignedOutAndBackIn(DashboardBrowser other) {
     other.page().waitForURL("**/login.xhtml**");
     assertThat(other.find("#ended")).containsText("Your session has expired or was revoked");
     assertThat(other.violations()).isEmpty();
@@ -64,12 +64,12 @@ final class RolesInPagesIT extends BrowserTestBase {
     other.open("/");
     assertThat(other.find("#ended")).containsText("Your session has expired or was revoked");
     other.page().goBack();
-    other.fillIn("admin", system.program().program().adminPassword());
+    other.submitCredentials("admin", system.dashboard().program().adminPassword());
     other.page().waitForURL("**/clusters/orders");
   }
 
   /** As a browser without scripts would send it. */
-  private void written(String grants) {
+  private void setGrants(String grants) {
     dashboardBrowser.field("grants").evaluate("(field, text) => { field.value = text; }", grants);
   }
 
@@ -96,53 +96,53 @@ final class RolesInPagesIT extends BrowserTestBase {
     assertThat(dashboardBrowser.violations()).isEmpty();
     dashboardBrowser.screenshot("keys-screen");
 
-    try (DashboardBrowser screen = new DashboardBrowser(system, BrowserProfile.DARK)) {
-      screen.open("/?kiosk");
-      screen.fillIn("wall", secret);
-      screen.awaitLive();
-      assertThat(screen.page().locator("#link")).containsText("Live");
-      double kept =
-          screen.page().context().cookies().stream()
+    try (DashboardBrowser wallDisplay = new DashboardBrowser(system, BrowserProfile.DARK)) {
+      wallDisplay.open("/?kiosk");
+      wallDisplay.submitCredentials("wall", secret);
+      wallDisplay.awaitLive();
+      assertThat(wallDisplay.page().locator("#link")).containsText("Live");
+      double cookieExpiry =
+          wallDisplay.page().context().cookies().stream()
               .filter(cookie -> cookie.name.equals("failover_screen"))
               .findFirst()
               .orElseThrow()
               .expires;
-      assertThat(Instant.ofEpochSecond((long) kept))
+      assertThat(Instant.ofEpochSecond((long) cookieExpiry))
           .isAfter(system.time().now().plus(Duration.ofDays(390)));
-      assertThat(screen.page().navigate("/simulate").status()).isEqualTo(403);
-      assertThat(screen.page().locator("main"))
+      assertThat(wallDisplay.page().navigate("/simulate").status()).isEqualTo(403);
+      assertThat(wallDisplay.page().locator("main"))
           .containsText(Pattern.compile("Ask .*admin.* for the role operator"));
 
       dashboardBrowser.field("key").selectOption("wall");
       dashboardBrowser.press("revoke");
-      screen.page().waitForURL("**/login.xhtml**");
-      screen.open("/?kiosk");
-      assertThat(screen.find("input[type=password]")).isVisible();
+      wallDisplay.page().waitForURL("**/login.xhtml**");
+      wallDisplay.open("/?kiosk");
+      assertThat(wallDisplay.find("input[type=password]")).isVisible();
     }
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
-  private static void seesOnly(DashboardBrowser other) {
-    Page seen = other.page();
+  private static void assertReadOnly(DashboardBrowser other) {
+    Page viewerPage = other.page();
     other.open("/");
-    other.fillIn("page.viewer", GIVEN);
-    seen.waitForURL("**/account");
+    other.submitCredentials("page.viewer", TEMPORARY_PASSWORD);
+    viewerPage.waitForURL("**/account");
     assertThat(other.violations()).isEmpty();
-    seen.locator("[id='form:old_password']").fill(GIVEN);
-    seen.locator("[id='form:password']").fill(OWN);
-    seen.locator("[id='form:again']").fill(OWN);
-    seen.locator("[id='form:change']").click();
-    seen.waitForURL("**/login.xhtml**");
-    assertThat(seen.locator("#ended")).containsText("Your password was changed");
-    other.fillIn("page.viewer", OWN);
+    viewerPage.locator("[id='form:old_password']").fill(TEMPORARY_PASSWORD);
+    viewerPage.locator("[id='form:password']").fill(PASSWORD);
+    viewerPage.locator("[id='form:again']").fill(PASSWORD);
+    viewerPage.locator("[id='form:change']").click();
+    viewerPage.waitForURL("**/login.xhtml**");
+    assertThat(viewerPage.locator("#ended")).containsText("Your password was changed");
+    other.submitCredentials("page.viewer", PASSWORD);
 
     other.open("/clusters/orders").awaitLive();
-    assertThat(seen.locator("#term")).containsText("term");
-    assertThat(seen.locator("#actions > *")).hasCount(0);
-    assertThat(seen.locator(".bar nav")).not().containsText("Simulate");
-    assertThat(seen.locator(".bar nav")).not().containsText("Access");
-    assertThat(seen.navigate("/simulate").status()).isEqualTo(403);
-    assertThat(seen.locator("h1")).containsText("Access denied");
+    assertThat(viewerPage.locator("#term")).containsText("term");
+    assertThat(viewerPage.locator("#actions > *")).hasCount(0);
+    assertThat(viewerPage.locator(".bar nav")).not().containsText("Simulate");
+    assertThat(viewerPage.locator(".bar nav")).not().containsText("Access");
+    assertThat(viewerPage.navigate("/simulate").status()).isEqualTo(403);
+    assertThat(viewerPage.locator("h1")).containsText("Access denied");
     assertThat(other.violations()).isEmpty();
     assertThat(other.errors()).isEmpty();
   }

@@ -19,13 +19,13 @@ import org.junit.jupiter.api.Test;
 /** Tests scheduling, canceling and running a scheduled switchover. */
 @Tag("slow")
 final class ScheduledSwitchoverPageIT extends BrowserTestBase {
-  private static final String OF_CATALOG = "/api/v1/clusters/catalog/appointments";
+  private static final String SCHEDULES_PATH = "/api/v1/clusters/catalog/appointments";
 
-  private final DashboardClient client = system.program().client();
+  private final DashboardClient client = system.dashboard().client();
 
   @BeforeEach
-  void beginHealthy() {
-    system.program().awaitHealthy();
+  void awaitHealthy() {
+    system.dashboard().awaitHealthy();
   }
 
   @Override
@@ -34,13 +34,13 @@ final class ScheduledSwitchoverPageIT extends BrowserTestBase {
         .get("/api/v1/appointments")
         .path("items")
         .valueStream()
-        .filter(each -> each.path("state").asText().equals("TO_COME"))
-        .forEach(each ->
+        .filter(schedule -> schedule.path("state").asText().equals("TO_COME"))
+        .forEach(schedule ->
             client.send(
                 "POST",
-                OF_CATALOG + "/" + each.path("id").asText() + "/call-off",
+                SCHEDULES_PATH + "/" + schedule.path("id").asText() + "/call-off",
                 "{\"reason\": \"the test is over\"}"));
-    system.program().awaitHealthy();
+    system.dashboard().awaitHealthy();
   }
 
   @Test
@@ -52,42 +52,44 @@ final class ScheduledSwitchoverPageIT extends BrowserTestBase {
     dialog.locator("[name=reason]").fill("a new kernel");
     dialog.locator("[type=submit]").click();
     assertThat(dialog).containsText("Choose a time in the future.");
-    dashboardBrowser.inspectEverywhere("switchover-set-dialog");
+    dashboardBrowser.checkPageAtAllWidths("switchover-set-dialog");
     dialog.locator("[name=at]").fill(LocalDate.now(ZoneOffset.UTC).plusDays(3) + "T03:04");
     dialog.locator("[type=submit]").click();
     assertThat(dialog).isHidden();
 
-    Locator shown = dashboardBrowser.find("[data-appointment=catalog]");
-    assertThat(shown)
+    Locator scheduleNotice = dashboardBrowser.find("[data-appointment=catalog]");
+    assertThat(scheduleNotice)
         .containsText(Pattern.compile("Switchover scheduled.*03:04.*admin.*a new kernel"));
     dashboardBrowser.open("/").awaitLive();
-    assertThat(shown).containsText("a new kernel");
-    dashboardBrowser.inspectEverywhere("switchover-set");
-    assertThat(client.send("POST", OF_CATALOG, at(Duration.ofHours(1))).status()).isEqualTo(409);
+    assertThat(scheduleNotice).containsText("a new kernel");
+    dashboardBrowser.checkPageAtAllWidths("switchover-set");
+    assertThat(client.send("POST", SCHEDULES_PATH, scheduleJson(Duration.ofHours(1))).status())
+        .isEqualTo(409);
 
-    shown.locator("[data-do=call-off]").click();
+    scheduleNotice.locator("[data-do=call-off]").click();
     page.locator("dialog[data-order=call-off] [name=reason]").fill("no kernel yet");
     page.locator("dialog[data-order=call-off] [type=submit]").click();
-    assertThat(shown).hasCount(0);
+    assertThat(scheduleNotice).hasCount(0);
     dashboardBrowser.open("/clusters/catalog").awaitLive();
-    assertThat(shown).containsText("Canceled by admin: no kernel yet");
+    assertThat(scheduleNotice).containsText("Canceled by admin: no kernel yet");
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
   @Test
   void scheduledSwitchoverRunsOnceWhenDue() {
     LabNode before = system.catalog().primary().orElseThrow();
-    JsonNode set = client.send("POST", OF_CATALOG, at(Duration.ofSeconds(5))).body();
-    String path = OF_CATALOG + "/" + set.path("id").asText();
+    JsonNode scheduled =
+        client.send("POST", SCHEDULES_PATH, scheduleJson(Duration.ofSeconds(5))).body();
+    String path = SCHEDULES_PATH + "/" + scheduled.path("id").asText();
 
-    JsonNode kept =
+    JsonNode triggered =
         system.await(
             "a switchover that was set",
             () ->
                 Optional.of(client.get(path))
                     .filter(now -> now.path("state").asText().equals("KEPT")));
-    String operation = "/api/v1/operations/" + kept.path("operation").asText();
-    JsonNode done =
+    String operation = "/api/v1/operations/" + triggered.path("operation").asText();
+    JsonNode finished =
         system.await(
             "its end",
             () ->
@@ -96,17 +98,18 @@ final class ScheduledSwitchoverPageIT extends BrowserTestBase {
                         now.path("state")
                             .asText()
                             .matches("COMPLETED|REFUSED|FAILED|ABANDONED|EXPIRED")));
-    assertThat(done.path("state").asText()).as(done.toString()).isEqualTo("COMPLETED");
+    assertThat(finished.path("state").asText()).as(finished.toString()).isEqualTo("COMPLETED");
 
-    assertThat(done.path("new_primary").asText()).isNotEqualTo(before.name());
+    assertThat(finished.path("new_primary").asText()).isNotEqualTo(before.name());
     assertThat(client.send("POST", path + "/call-off", "{\"reason\": \"late\"}").status())
         .isEqualTo(409);
   }
 
   @Test
   void blockerIsShownWithoutCancelingSwitchover() {
-    JsonNode set = client.send("POST", OF_CATALOG, at(Duration.ofHours(1))).body();
-    String path = OF_CATALOG + "/" + set.path("id").asText();
+    JsonNode scheduled =
+        client.send("POST", SCHEDULES_PATH, scheduleJson(Duration.ofHours(1))).body();
+    String path = SCHEDULES_PATH + "/" + scheduled.path("id").asText();
     client.send("POST", "/api/v1/clusters/catalog/pause", "{\"reason\": \"to see it\"}");
     try {
       JsonNode blocked =
@@ -124,8 +127,8 @@ final class ScheduledSwitchoverPageIT extends BrowserTestBase {
     }
   }
 
-  private String at(Duration ahead) {
+  private String scheduleJson(Duration delay) {
     return "{\"at\": \"%s\", \"reason\": \"a new kernel\"}"
-        .formatted(system.time().now().plus(ahead));
+        .formatted(system.time().now().plus(delay));
   }
 }

@@ -28,7 +28,7 @@ final class SimulateIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  private static final String IMPORT = "/api/v1/inventory/import?dry_run=false";
+  private static final String IMPORT_PATH = "/api/v1/inventory/import?dry_run=false";
 
   private final RunningSystem system = RunningSystem.get();
   private final DashboardBrowser dashboardBrowser =
@@ -36,32 +36,33 @@ final class SimulateIT {
   private final Page page = dashboardBrowser.page();
 
   @AfterEach
-  void leaveHealthy() {
+  void stopSimulations() {
     client().send("DELETE", "/api/v1/simulations", "");
     dashboardBrowser.close();
-    system.program().awaitHealthy();
+    system.dashboard().awaitHealthy();
   }
 
   @Test
   void labLagAppearsInChartAndMapUntilStopped() {
     String before = client().get("/api/v1/inventory").asText();
-    client().postYaml(IMPORT, before.replaceAll("lag_warning_ms: \\d+", "lag_warning_ms: 1000"));
+    client()
+        .postYaml(IMPORT_PATH, before.replaceAll("lag_warning_ms: \\d+", "lag_warning_ms: 1000"));
     try {
-      seeAndStopALag(standbyOf(system.catalog()));
+      simulateAndStopLag(standbyOf(system.catalog()));
     } finally {
-      client().postYaml(IMPORT, before);
+      client().postYaml(IMPORT_PATH, before);
     }
   }
 
-  private void seeAndStopALag(LabNode standby) {
+  private void simulateAndStopLag(LabNode standby) {
     dashboardBrowser.signIn("/simulate");
     simulate("lag", "node:catalog/" + standby.name(), "90", "see what a late standby looks like");
     dashboardBrowser.field("lag_ms").fill(String.valueOf(LAG_MS));
-    press();
+    clickStart();
 
-    assertThat(running()).hasCount(1);
-    assertThat(running()).hasAttribute("data-real", "true");
-    assertThat(running()).containsText("lag of 3 s on node " + standby.name());
+    assertThat(runningSimulations()).hasCount(1);
+    assertThat(runningSimulations()).hasAttribute("data-real", "true");
+    assertThat(runningSimulations()).containsText("lag of 3 s on node " + standby.name());
     assertThat(dashboardBrowser.find("#past [data-type='simulation.started']").first())
         .containsText("lag of 3");
     dashboardBrowser.screenshot("simulate-running");
@@ -85,11 +86,11 @@ final class SimulateIT {
     dashboardBrowser.open("/").awaitLive();
     assertThat(dashboardBrowser.find("#map"))
         .hasAttribute("aria-label", Pattern.compile(".*Lagging by simulated lag.*"));
-    assertThat(running()).hasCount(1);
+    assertThat(runningSimulations()).hasCount(1);
     dashboardBrowser.screenshot("overview-lag");
 
-    running().locator("[data-do=stop]").click();
-    assertThat(running()).hasCount(0);
+    runningSimulations().locator("[data-do=stop]").click();
+    assertThat(runningSimulations()).hasCount(0);
     assertThat(dashboardBrowser.find("#map"))
         .not()
         .hasAttribute("aria-label", Pattern.compile(".*simulated.*"));
@@ -120,15 +121,15 @@ final class SimulateIT {
       for (String fault : List.of("outage", "silence", "flapping", "partition")) {
         dashboardBrowser.open("/simulate").awaitLive();
         simulate(fault, target(kind, standby), "60", "to see a " + fault);
-        press();
-        assertThat(running()).hasAttribute("data-real", "true");
-        assertThat(running()).containsText(Pattern.compile("\\d+ s left"));
+        clickStart();
+        assertThat(runningSimulations()).hasAttribute("data-real", "true");
+        assertThat(runningSimulations()).containsText(Pattern.compile("\\d+ s left"));
 
         dashboardBrowser.open("/clusters/catalog/replication").awaitLive();
         assertThat(row).containsText("Simulated " + fault);
         assertThat(row).not().hasAttribute("data-state", "STREAMING");
         dashboardBrowser.find("[data-do=stop-all]").click();
-        assertThat(running()).hasCount(0);
+        assertThat(runningSimulations()).hasCount(0);
         assertThat(row).hasAttribute("data-state", "STREAMING");
         assertThat(row).not().containsText("Simulated");
       }
@@ -150,27 +151,27 @@ final class SimulateIT {
   @Test
   void faultOutsideLabIsDisplayOnly() {
     String before = client().get("/api/v1/inventory").asText();
-    client().postYaml(IMPORT, system.outsideTheLab());
+    client().postYaml(IMPORT_PATH, system.externalInventory());
     try {
       dashboardBrowser.signIn("/simulate?fault=outage&target=node:far/far-1");
       assertThat(dashboardBrowser.field("fault")).hasValue("outage");
       assertThat(dashboardBrowser.field("target")).hasValue("node:far/far-1");
       dashboardBrowser.field("reason").fill("an exercise");
-      press();
+      clickStart();
 
-      assertThat(running()).hasAttribute("data-real", "false");
-      assertThat(running()).containsText("it is only displayed and triggers no action");
+      assertThat(runningSimulations()).hasAttribute("data-real", "false");
+      assertThat(runningSimulations()).containsText("it is only displayed and triggers no action");
       dashboardBrowser.open("/clusters/far/replication").awaitLive();
       assertThat(dashboardBrowser.find("#nodes-table tr[data-node='far-1']"))
           .containsText("Simulated outage");
 
       dashboardBrowser.find("[data-do=stop-all]").click();
-      assertThat(running()).hasCount(0);
+      assertThat(runningSimulations()).hasCount(0);
       assertThat(dashboardBrowser.find("#nodes-table tr[data-node='far-1']"))
           .not()
           .containsText("Simulated outage");
     } finally {
-      client().postYaml(IMPORT + "&prune=true", before);
+      client().postYaml(IMPORT_PATH + "&prune=true", before);
     }
   }
 
@@ -180,8 +181,8 @@ final class SimulateIT {
     dashboardBrowser.field("fault").selectOption("lag");
     dashboardBrowser.field("lag_ms").fill("late");
     dashboardBrowser.field("duration_s").fill("9");
-    press();
-    assertThat(dashboardBrowser.message("lag_ms")).containsText("must be a whole number");
+    clickStart();
+    assertThat(dashboardBrowser.fieldError("lag_ms")).containsText("must be a whole number");
 
     dashboardBrowser.field("lag_ms").fill("3001");
     dashboardBrowser.field("duration_s").fill("60");
@@ -189,21 +190,22 @@ final class SimulateIT {
     dashboardBrowser
         .field("target")
         .selectOption("node:catalog/" + standbyOf(system.catalog()).name());
-    press();
-    assertThat(dashboardBrowser.message("lag_ms")).containsText("at most 3000 ms in a lab");
+    clickStart();
+    assertThat(dashboardBrowser.fieldError("lag_ms")).containsText("at most 3000 ms in a lab");
 
     dashboardBrowser.field("lag_ms").fill("70000");
     dashboardBrowser.field("duration_s").fill("0");
     dashboardBrowser.field("reason").fill(" ");
     dashboardBrowser.field("target").selectOption("");
-    press();
-    assertThat(dashboardBrowser.message("lag_ms"))
+    clickStart();
+    assertThat(dashboardBrowser.fieldError("lag_ms"))
         .containsText("between 1 and 60000 ms, was 70000");
-    assertThat(dashboardBrowser.message("duration_s")).containsText("between 1 and 3600 seconds");
-    assertThat(dashboardBrowser.message("target")).containsText("must be");
-    assertThat(dashboardBrowser.message("reason")).containsText("is required");
+    assertThat(dashboardBrowser.fieldError("duration_s"))
+        .containsText("between 1 and 3600 seconds");
+    assertThat(dashboardBrowser.fieldError("target")).containsText("must be");
+    assertThat(dashboardBrowser.fieldError("reason")).containsText("is required");
     assertThat(page.url()).endsWith("/simulate");
-    assertThat(running()).hasCount(0);
+    assertThat(runningSimulations()).hasCount(0);
     dashboardBrowser.screenshot("simulate-wrong");
     assertThat(dashboardBrowser.violations()).isEmpty();
 
@@ -216,7 +218,7 @@ final class SimulateIT {
   }
 
   private DashboardClient client() {
-    return system.program().client();
+    return system.dashboard().client();
   }
 
   private void simulate(String fault, String target, String seconds, String reason) {
@@ -226,11 +228,11 @@ final class SimulateIT {
     dashboardBrowser.field("reason").fill(reason);
   }
 
-  private void press() {
+  private void clickStart() {
     dashboardBrowser.field("start").click();
   }
 
-  private Locator running() {
+  private Locator runningSimulations() {
     return dashboardBrowser.find("[data-simulation]");
   }
 }

@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 /** Tests editing tags and filtering by them on a phone. */
 @Tag("slow")
 final class TagsIT extends BrowserTestBase {
-  private static final String IMPORT = "/api/v1/inventory/import";
+  private static final String IMPORT_PATH = "/api/v1/inventory/import";
 
-  private final DashboardClient client = system.program().client();
+  private final DashboardClient client = system.dashboard().client();
   private String before = "";
 
   TagsIT() {
@@ -25,13 +25,13 @@ final class TagsIT extends BrowserTestBase {
   }
 
   @BeforeEach
-  void remember() {
+  void saveInventory() {
     before = client.get("/api/v1/inventory").asText();
   }
 
   @Override
   void tidyUp() {
-    client.postYaml(IMPORT, before);
+    client.postYaml(IMPORT_PATH, before);
   }
 
   @Test
@@ -64,7 +64,7 @@ final class TagsIT extends BrowserTestBase {
     assertThat(dashboardBrowser.find("#filter [name=tag]")).hasValue("eu:1.0_x");
     assertThat(dashboardBrowser.find(".cell")).hasCount(1);
     assertThat(dashboardBrowser.find("#clusters tr")).hasCount(1);
-    looksGood();
+    assertAccessibleAndFits();
     dashboardBrowser.find("#filter button").click();
     assertThat(dashboardBrowser.find("#clusters tr")).hasCount(2);
     assertThat(dashboardBrowser.errors()).isEmpty();
@@ -76,11 +76,11 @@ final class TagsIT extends BrowserTestBase {
     page.evaluate("window.sameDocument = true");
     assertThat(dashboardBrowser.find("#clusters tr")).hasCount(1);
 
-    tag("catalog", "tier-1");
+    setTag("catalog", "tier-1");
     assertThat(dashboardBrowser.find("#clusters tr")).hasCount(2);
-    tag("catalog", "tier-2");
+    setTag("catalog", "tier-2");
     assertThat(dashboardBrowser.find("#clusters tr")).hasCount(1);
-    tag("orders", "tier-0");
+    setTag("orders", "tier-0");
 
     assertThat(dashboardBrowser.find("#filter-wrong"))
         .containsText("There is no tag called tier-1.");
@@ -94,7 +94,7 @@ final class TagsIT extends BrowserTestBase {
     dashboardBrowser.press("save");
     page.waitForURL("**/inventory");
     assertThat(dashboardBrowser.find(".tag:text-is('west-coast')")).isVisible();
-    looksGood();
+    assertAccessibleAndFits();
 
     dashboardBrowser.open("/incidents").awaitLive();
     page.keyboard().press("Control+k");
@@ -132,28 +132,28 @@ final class TagsIT extends BrowserTestBase {
       dashboardBrowser.open("/inventory/" + path);
       dashboardBrowser.fill("tags", "fine, Not Fine");
       dashboardBrowser.press("save");
-      assertThat(dashboardBrowser.message("tags"))
+      assertThat(dashboardBrowser.fieldError("tags"))
           .containsText("must be 1 to 40 lower-case letters");
       assertThat(dashboardBrowser.field("tags")).hasValue("fine, Not Fine");
-      looksGood();
+      assertAccessibleAndFits();
     }
     dashboardBrowser.fill("tags", "a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q");
     dashboardBrowser.press("save");
-    assertThat(dashboardBrowser.message("tags"))
+    assertThat(dashboardBrowser.fieldError("tags"))
         .containsText("must have at most 16 entries, but has 17");
     assertThat(dashboardBrowser.errors()).isEmpty();
   }
 
-  private void looksGood() {
+  private void assertAccessibleAndFits() {
     assertThat(dashboardBrowser.violations()).isEmpty();
-    assertThat(dashboardBrowser.scrollsSideways()).isFalse();
+    assertThat(dashboardBrowser.scrollsHorizontally()).isFalse();
   }
 
-  private void tag(String cluster, String tag) {
-    ObjectNode declared = (ObjectNode) client.get("/api/v1/clusters/" + cluster);
-    declared.putArray("tags").add(tag);
+  private void setTag(String cluster, String tag) {
+    ObjectNode definition = (ObjectNode) client.get("/api/v1/clusters/" + cluster);
+    definition.putArray("tags").add(tag);
     ObjectNode document = JsonNodeFactory.instance.objectNode();
-    document.putArray("clusters").add(declared);
-    assertThat(client.send("POST", IMPORT, document.toString()).status()).isEqualTo(200);
+    document.putArray("clusters").add(definition);
+    assertThat(client.send("POST", IMPORT_PATH, document.toString()).status()).isEqualTo(200);
   }
 }

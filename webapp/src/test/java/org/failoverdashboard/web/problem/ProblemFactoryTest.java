@@ -26,13 +26,13 @@ class ProblemFactoryTest {
   private static final ObjectMapper YAML =
       YAMLMapper.builder().disable(MapperFeature.ALLOW_COERCION_OF_SCALARS).build();
 
-  private static Problem of(Throwable failure) {
+  private static Problem problemFor(Throwable failure) {
     return ProblemFactory.of(failure).orElseThrow();
   }
 
   @Test
-  void eachRefusalHasItsStatusAndType() {
-    assertThat(of(new InvalidInputException("port", "is missing")))
+  void mapsEachExceptionToStatusAndType() {
+    assertThat(problemFor(new InvalidInputException("port", "is missing")))
         .isEqualTo(
             new Problem(
                 "urn:failover:problem:invalid-input",
@@ -41,17 +41,17 @@ class ProblemFactoryTest {
                 "port is missing",
                 "",
                 List.of(new Violation("port", "is missing"))));
-    assertThat(of(new NotInInventoryException("no")).status()).isEqualTo(404);
-    assertThat(of(new InventoryConflictException("name", "taken")).status()).isEqualTo(409);
-    assertThat(of(new StaleVersionException("Region a", 1, 2)).status()).isEqualTo(412);
-    assertThat(of(new VersionRequiredException()).status()).isEqualTo(428);
-    assertThat(of(new ControlDatabaseException("gone")).status()).isEqualTo(503);
-    assertThat(of(new TooManyAttemptsException(7)).status()).isEqualTo(429);
+    assertThat(problemFor(new NotInInventoryException("no")).status()).isEqualTo(404);
+    assertThat(problemFor(new InventoryConflictException("name", "taken")).status()).isEqualTo(409);
+    assertThat(problemFor(new StaleVersionException("Region a", 1, 2)).status()).isEqualTo(412);
+    assertThat(problemFor(new VersionRequiredException()).status()).isEqualTo(428);
+    assertThat(problemFor(new ControlDatabaseException("gone")).status()).isEqualTo(503);
+    assertThat(problemFor(new TooManyAttemptsException(7)).status()).isEqualTo(429);
   }
 
   @Test
-  void aLostConnectionIsTheDatabasesAndAWrongQuestionThisProgramsFault() {
-    assertThat(of(new IllegalStateException(new SQLException("gone", "08006"))).status())
+  void connectionLossIsUnavailableButSqlErrorIsInternal() {
+    assertThat(problemFor(new IllegalStateException(new SQLException("gone", "08006"))).status())
         .isEqualTo(503);
     assertThat(ProblemFactory.of(new IllegalStateException(new SQLException("no table", "42P01"))))
         .isEmpty();
@@ -60,15 +60,18 @@ class ProblemFactoryTest {
 
   /** Faces and CDI wrap what a page throws. */
   @Test
-  void thatTheDatabaseIsAwayIsFoundHoweverDeepItIsWrapped() {
-    Throwable away = new ControlDatabaseException("gone");
-    Throwable wrapped = new IllegalStateException(new IllegalStateException(away));
+  void detectsDatabaseOutageInNestedCauses() {
+    Throwable outage = new ControlDatabaseException("gone");
+    Throwable wrapped = new IllegalStateException(new IllegalStateException(outage));
 
-    assertThat(ProblemFactory.ifUnavailable(wrapped).orElseThrow().detail()).isEqualTo("gone");
-    assertThat(ProblemFactory.ifUnavailable(new IllegalStateException(new NullPointerException())))
+    assertThat(ProblemFactory.findUnavailableProblem(wrapped).orElseThrow().detail())
+        .isEqualTo("gone");
+    assertThat(
+            ProblemFactory.findUnavailableProblem(
+                new IllegalStateException(new NullPointerException())))
         .isEmpty();
     assertThat(
-            ProblemFactory.ifUnavailable(
+            ProblemFactory.findUnavailableProblem(
                 new IllegalStateException(new NotInInventoryException("no"))))
         .isEmpty();
   }
@@ -86,31 +89,32 @@ class ProblemFactoryTest {
           regions: [{latitude: north}]                 | regions[0].latitude       | must be a number
           """)
   void reportsParseErrorsWithPathAndLine(String yaml, String field, String reason) {
-    Violation violation = of(unreadable(yaml)).errors().getFirst();
+    Violation violation = problemFor(parseError(yaml)).errors().getFirst();
     assertThat(violation.field()).isEqualTo(field);
     assertThat(violation.reason()).startsWith("(line 1, column ").contains(reason);
   }
 
   @Test
-  void yamlThatWasSentAsJsonIsCalledThat() {
+  void reportsYamlSentAsJson() {
     assertThatThrownBy(() -> new JsonMapper().readTree("regions: []"))
         .satisfies(failure ->
-            assertThat(of(failure).detail()).contains("cannot be read as JSON", "Content-Type"));
+            assertThat(problemFor(failure).detail())
+                .contains("cannot be read as JSON", "Content-Type"));
   }
 
   @Test
-  void theDocumentIsNeverQuoted() {
+  void problemNeverQuotesTheDocument() {
     String secret = "clusters: [{name: a, nodes: [{port: hunter2}, {password: hunter2]";
-    assertThat(of(unreadable(secret)).toString()).doesNotContain("hunter2");
-    assertThat(of(unreadable("regions: \"hunter2")).toString()).doesNotContain("hunter2");
+    assertThat(problemFor(parseError(secret)).toString()).doesNotContain("hunter2");
+    assertThat(problemFor(parseError("regions: \"hunter2")).toString()).doesNotContain("hunter2");
   }
 
-  private static JsonProcessingException unreadable(String yaml) {
+  private static JsonProcessingException parseError(String yaml) {
     try {
       YAML.readValue(yaml, InventoryForm.class);
       throw new AssertionError("was read: " + yaml);
-    } catch (JsonProcessingException refused) {
-      return refused;
+    } catch (JsonProcessingException failure) {
+      return failure;
     } catch (IOException other) {
       throw new AssertionError(other);
     }

@@ -30,18 +30,18 @@ import org.junit.jupiter.api.TestMethodOrder;
 @Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class RegionMovesIT {
-  private static final List<String> MOVABLE = List.of("ledger", "search", "shop", "stock");
+  private static final List<String> MOVABLE_CLUSTERS = List.of("ledger", "search", "shop", "stock");
 
   private final Time time = new SystemTime();
   private final Regions regions = Regions.get();
 
   @BeforeEach
-  void allAreAtHome() {
-    regions.allAtHome();
+  void restorePrimaries() {
+    regions.restorePrimaries();
   }
 
   @Test
-  void aRegionIsEmptiedAndBroughtHomeWithoutLosingARow() throws SQLException {
+  void evacuatesAndFailsBackWithoutDataLoss() throws SQLException {
     Map<String, LabWriter> writers =
         clusters().stream()
             .collect(
@@ -53,39 +53,42 @@ final class RegionMovesIT {
     try {
       // On a busy machine a server may answer late, and be blamed for it.
       Eventually.holds(
-          "all others to do well", () -> blocked(preview()).keySet().equals(Set.of("alone")));
-      assertThat(blocked(preview()).get("alone")).contains("no standby to fail over to");
+          "all others to do well", () -> blockers(preview()).keySet().equals(Set.of("alone")));
+      assertThat(blockers(preview()).get("alone")).contains("no standby to fail over to");
 
-      JsonNode emptied = ended(order("evacuate", "new racks"), Set.of("alone"));
+      JsonNode evacuation = awaitEnd(requestMove("evacuate", "new racks"), Set.of("alone"));
 
-      assertThat(state(emptied)).as(emptied.toPrettyString()).isEqualTo("LEFT_BEHIND");
-      assertThat(states(emptied))
+      assertThat(state(evacuation)).as(evacuation.toPrettyString()).isEqualTo("LEFT_BEHIND");
+      assertThat(states(evacuation))
           .containsEntry("alone", "LEFT")
           .containsOnlyKeys("alone", "ledger", "search", "shop", "stock");
-      MOVABLE.forEach(name -> {
-        assertThat(states(emptied)).containsEntry(name, "MOVED");
-        assertThat(clusters(emptied, "primary").get(name)).isNotEqualTo(name + "-" + Regions.HOME);
+      MOVABLE_CLUSTERS.forEach(name -> {
+        assertThat(states(evacuation)).containsEntry(name, "MOVED");
+        assertThat(clusters(evacuation, "primary").get(name))
+            .isNotEqualTo(name + "-" + Regions.HOME_REGION);
         // The old primary stands there without writers until it is made a standby.
         Eventually.holds(
             name + " to have one primary, elsewhere",
-            () -> !Regions.region(cluster(name)).equals(Regions.HOME));
+            () -> !Regions.primaryRegion(cluster(name)).equals(Regions.HOME_REGION));
       });
-      assertThat(outages(emptied)).containsOnlyKeys(MOVABLE.toArray(String[]::new));
+      assertThat(outages(evacuation)).containsOnlyKeys(MOVABLE_CLUSTERS.toArray(String[]::new));
 
-      Answer again = order("evacuate", "new racks");
-      assertThat(again.status()).isEqualTo(409);
-      assertThat(again.body().path("detail").asText()).contains("already closed");
+      Answer repeatedRequest = requestMove("evacuate", "new racks");
+      assertThat(repeatedRequest.status()).isEqualTo(409);
+      assertThat(repeatedRequest.body().path("detail").asText()).contains("already closed");
 
-      JsonNode home = ended(order("return", "the racks are there"), Set.of());
+      JsonNode failback = awaitEnd(requestMove("return", "the racks are there"), Set.of());
 
-      assertThat(state(home)).as(home.toPrettyString()).isEqualTo("DONE");
-      assertThat(states(home)).containsOnlyKeys(MOVABLE.toArray(String[]::new));
-      assertThat(states(home)).doesNotContainValue("LEFT");
-      JsonNode report = regions.move(emptied.path("move").path("id").asText());
-      assertThat(states(report)).as("the report stays").isEqualTo(states(emptied));
-      assertThat(outages(home)).containsOnlyKeys(MOVABLE.toArray(String[]::new));
+      assertThat(state(failback)).as(failback.toPrettyString()).isEqualTo("DONE");
+      assertThat(states(failback)).containsOnlyKeys(MOVABLE_CLUSTERS.toArray(String[]::new));
+      assertThat(states(failback)).doesNotContainValue("LEFT");
+      JsonNode report = regions.move(evacuation.path("move").path("id").asText());
+      assertThat(states(report)).as("the report stays").isEqualTo(states(evacuation));
+      assertThat(outages(failback)).containsOnlyKeys(MOVABLE_CLUSTERS.toArray(String[]::new));
       for (LabCluster cluster : clusters()) {
-        assertThat(Regions.region(cluster)).as(cluster.name()).isEqualTo(Regions.HOME);
+        assertThat(Regions.primaryRegion(cluster))
+            .as(cluster.name())
+            .isEqualTo(Regions.HOME_REGION);
         LabNode primary = cluster.primary().orElseThrow();
         assertThat(Objects.requireNonNull(writers.get(cluster.name())).lostRows(primary))
             .as(cluster.name())
@@ -100,31 +103,33 @@ final class RegionMovesIT {
   @Test
   @Order(Integer.MAX_VALUE)
   void aLostRegionHasOneReport() {
-    Eventually.holds("all to do well", () -> blocked(preview()).keySet().equals(Set.of("alone")));
-    clusters().forEach(cluster -> atHome(cluster).server().killHost());
+    Eventually.holds("all to do well", () -> blockers(preview()).keySet().equals(Set.of("alone")));
+    clusters().forEach(cluster -> homeNode(cluster).server().killHost());
     JsonNode report;
     try {
       Eventually.holds(
           "a report of all",
-          Regions.LIMIT,
-          () -> states(loss()).size() == clusters().size() && !isOpen(loss()));
-      report = loss();
+          Regions.TIMEOUT,
+          () -> states(lossReport()).size() == clusters().size() && !isOpen(lossReport()));
+      report = lossReport();
     } finally {
-      atHome(cluster("alone")).server().start();
+      homeNode(cluster("alone")).server().start();
     }
 
-    assertThat(report.path("move").path("place").asText()).isEqualTo(Regions.HOME);
-    assertThat(left(report)).as(report.toPrettyString()).containsExactly("alone");
-    assertThat(said(report).get("alone")).isNotBlank();
-    assertThat(outages(report)).containsKeys(MOVABLE.toArray(String[]::new)).containsKey("alone");
+    assertThat(report.path("move").path("place").asText()).isEqualTo(Regions.HOME_REGION);
+    assertThat(clustersLeftBehind(report)).as(report.toPrettyString()).containsExactly("alone");
+    assertThat(messages(report).get("alone")).isNotBlank();
+    assertThat(outages(report))
+        .containsKeys(MOVABLE_CLUSTERS.toArray(String[]::new))
+        .containsKey("alone");
     assertThat(report.path("last_writable_ms").asLong()).isPositive();
   }
 
-  private static LabNode atHome(LabCluster cluster) {
-    return cluster.node(cluster.name() + "-" + Regions.HOME);
+  private static LabNode homeNode(LabCluster cluster) {
+    return cluster.node(cluster.name() + "-" + Regions.HOME_REGION);
   }
 
-  private JsonNode loss() {
+  private JsonNode lossReport() {
     return regions
         .client()
         .get("/api/v1/moves?kind=LOSS")
@@ -137,119 +142,128 @@ final class RegionMovesIT {
 
   /** The rules replace it while the move is held, or has gone on. */
   @Test
-  void aPrimaryThatIsLostBeforeItsTurnHasMovedAllTheSame() {
-    Eventually.holds("all to do well", () -> blocked(preview()).keySet().equals(Set.of("alone")));
-    String id = order("evacuate", "new racks").body().path("move").path("id").asText();
-    assertThat(tell(id, "hold").status()).isEqualTo(200);
+  void primaryLostBeforeItsTurnCountsAsMoved() {
+    Eventually.holds("all to do well", () -> blockers(preview()).keySet().equals(Set.of("alone")));
+    String id = requestMove("evacuate", "new racks").body().path("move").path("id").asText();
+    assertThat(postMoveAction(id, "hold").status()).isEqualTo(200);
     assertThat(states(regions.move(id))).containsEntry("stock", "WAITING");
-    atHome(cluster("stock")).server().killHost();
+    homeNode(cluster("stock")).server().killHost();
 
-    JsonNode ended = ended(tell(id, "go-on"), Set.of("alone"));
+    JsonNode finishedMove = awaitEnd(postMoveAction(id, "go-on"), Set.of("alone"));
 
-    assertThat(states(ended)).as(ended.toPrettyString()).containsEntry("stock", "MOVED");
-    assertThat(clusters(ended, "replaced"))
+    assertThat(states(finishedMove))
+        .as(finishedMove.toPrettyString())
+        .containsEntry("stock", "MOVED");
+    assertThat(clusters(finishedMove, "replaced"))
         .containsEntry("stock", "true")
         .containsEntry("shop", "false");
-    assertThat(said(ended).get("stock")).contains("its primary failed and was replaced");
-    assertThat(outages(ended).get("stock")).isPositive();
+    assertThat(messages(finishedMove).get("stock")).contains("its primary failed and was replaced");
+    assertThat(outages(finishedMove).get("stock")).isPositive();
   }
 
   @Test
-  void whoeverIsPausedStaysAndSaysWhyUntilItIsResumed() {
-    Eventually.holds("all to do well", () -> blocked(preview()).keySet().equals(Set.of("alone")));
-    JsonNode ended;
-    assertThat(tellSearch("pause").status()).isEqualTo(200);
+  void pausedClusterStaysWithReasonUntilResumed() {
+    Eventually.holds("all to do well", () -> blockers(preview()).keySet().equals(Set.of("alone")));
+    JsonNode finishedMove;
+    assertThat(postSearchAction("pause").status()).isEqualTo(200);
     try {
-      ended = ended(order("evacuate", "new racks"), Set.of("alone", "search"));
+      finishedMove = awaitEnd(requestMove("evacuate", "new racks"), Set.of("alone", "search"));
     } finally {
-      assertThat(tellSearch("resume").status()).isEqualTo(200);
+      assertThat(postSearchAction("resume").status()).isEqualTo(200);
     }
-    assertThat(left(ended)).as(ended.toPrettyString()).containsExactlyInAnyOrder("alone", "search");
-    assertThat(said(ended).get("search")).contains("paused");
+    assertThat(clustersLeftBehind(finishedMove))
+        .as(finishedMove.toPrettyString())
+        .containsExactlyInAnyOrder("alone", "search");
+    assertThat(messages(finishedMove).get("search")).contains("paused");
 
-    JsonNode moved = ended(tryAgain(ended.path("move").path("id").asText()), Set.of("alone"));
+    JsonNode retriedMove =
+        awaitEnd(retry(finishedMove.path("move").path("id").asText()), Set.of("alone"));
 
-    assertThat(states(moved)).as(moved.toPrettyString()).containsEntry("search", "MOVED");
+    assertThat(states(retriedMove))
+        .as(retriedMove.toPrettyString())
+        .containsEntry("search", "MOVED");
   }
 
-  private Answer tellSearch(String what) {
+  private Answer postSearchAction(String action) {
     return regions
         .client()
-        .send("POST", "/api/v1/clusters/search/" + what, "{\"reason\": \"new disks\"}");
+        .send("POST", "/api/v1/clusters/search/" + action, "{\"reason\": \"new disks\"}");
   }
 
   /** It hears nothing of the primary any more while it is waited for, and is killed then. */
   @Test
-  void aTargetThatDiesOnTheWayIsExplainedAndTheClusterIsTriedAgain() {
+  void targetFailureIsExplainedAndClusterIsRetried() {
     LabCluster stock = cluster("stock");
-    LabNode primary = stock.node("stock-" + Regions.HOME);
-    LabNode target = stock.node("stock-" + Regions.FAR);
-    Eventually.holds("it to do well", () -> !blocked(preview()).containsKey("stock"));
+    LabNode primary = stock.node("stock-" + Regions.HOME_REGION);
+    LabNode target = stock.node("stock-" + Regions.FAR_REGION);
+    Eventually.holds("it to do well", () -> !blockers(preview()).containsKey("stock"));
     try (LabWriter writer =
         LabWriter.start(stock, Duration.ofMillis(20), Duration.ofSeconds(2), time)) {
       Eventually.holds("some commits", () -> writer.acknowledged().size() > 50);
       primary.replicationProxy().fault(LinkFault.lagging(Duration.ofSeconds(4)));
-      Answer ordered = order("evacuate", "new racks");
-      String id = ordered.body().path("move").path("id").asText();
+      Answer response = requestMove("evacuate", "new racks");
+      String id = response.body().path("move").path("id").asText();
       // The others go first, each when the last one's old primary was copied.
       Eventually.holds(
           "its writers to be taken away",
-          Regions.LIMIT,
+          Regions.TIMEOUT,
           () -> isQuiesced(regions.move(id), "stock"));
       target.server().killHost();
 
-      JsonNode ended = ended(ordered);
+      JsonNode finishedMove = awaitEnd(response);
 
-      assertThat(states(ended)).as(ended.toPrettyString()).containsEntry("stock", "LEFT");
-      assertThat(said(ended).get("stock")).isNotBlank();
-      assertThat(Regions.region(stock)).isEqualTo(Regions.HOME);
+      assertThat(states(finishedMove))
+          .as(finishedMove.toPrettyString())
+          .containsEntry("stock", "LEFT");
+      assertThat(messages(finishedMove).get("stock")).isNotBlank();
+      assertThat(Regions.primaryRegion(stock)).isEqualTo(Regions.HOME_REGION);
 
       primary.replicationProxy().heal();
       stock.rejoin(target.name(), primary.name());
-      regions.program().awaitHealthy();
-      JsonNode moved = ended(tryAgain(id), Set.of("alone"));
-      assertThat(states(moved)).containsEntry("stock", "MOVED");
-      assertThat(outages(moved).get("stock"))
+      regions.dashboard().awaitHealthy();
+      JsonNode retriedMove = awaitEnd(retry(id), Set.of("alone"));
+      assertThat(states(retriedMove)).containsEntry("stock", "MOVED");
+      assertThat(outages(retriedMove).get("stock"))
           .as("the outage of the first try")
-          .isGreaterThanOrEqualTo(outages(ended).get("stock"));
+          .isGreaterThanOrEqualTo(outages(finishedMove).get("stock"));
     }
   }
 
   private List<LabCluster> clusters() {
-    return regions.program().lab().clusters();
+    return regions.dashboard().lab().clusters();
   }
 
   private LabCluster cluster(String name) {
-    return regions.program().lab().cluster(name);
+    return regions.dashboard().lab().cluster(name);
   }
 
   private JsonNode preview() {
-    return regions.order("evacuate", "{\"reason\": \"to see\", \"dry_run\": true}").body();
+    return regions.requestMove("evacuate", "{\"reason\": \"to see\", \"dry_run\": true}").body();
   }
 
-  private Answer order(String what, String reason) {
-    return regions.order(what, "{\"reason\": \"" + reason + "\"}");
+  private Answer requestMove(String action, String reason) {
+    return regions.requestMove(action, "{\"reason\": \"" + reason + "\"}");
   }
 
-  private JsonNode ended(Answer ordered) {
-    assertThat(ordered.status()).as(ordered.body().toString()).isLessThan(300);
-    String id = ordered.body().path("move").path("id").asText();
-    Eventually.holds("the end of move " + id, Regions.LIMIT, () -> !isOpen(regions.move(id)));
+  private JsonNode awaitEnd(Answer response) {
+    assertThat(response.status()).as(response.body().toString()).isLessThan(300);
+    String id = response.body().path("move").path("id").asText();
+    Eventually.holds("the end of move " + id, Regions.TIMEOUT, () -> !isOpen(regions.move(id)));
     return regions.move(id);
   }
 
   /** Where a busy machine made a server stumble, somebody tries again. */
-  private JsonNode ended(Answer ordered, Set<String> left) {
-    JsonNode ended = ended(ordered);
-    for (int tries = 0; tries < 5 && !left(ended).equals(left); tries++) {
-      ended = ended(tryAgain(ended.path("move").path("id").asText()));
+  private JsonNode awaitEnd(Answer response, Set<String> left) {
+    JsonNode finishedMove = awaitEnd(response);
+    for (int tries = 0; tries < 5 && !clustersLeftBehind(finishedMove).equals(left); tries++) {
+      finishedMove = awaitEnd(retry(finishedMove.path("move").path("id").asText()));
     }
-    return ended;
+    return finishedMove;
   }
 
-  private static Set<String> left(JsonNode move) {
+  private static Set<String> clustersLeftBehind(JsonNode move) {
     return states(move).entrySet().stream()
-        .filter(each -> each.getValue().equals("LEFT"))
+        .filter(entry -> entry.getValue().equals("LEFT"))
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
   }
@@ -258,12 +272,12 @@ final class RegionMovesIT {
     return move.path("move").path("ended_at").isNull();
   }
 
-  private Answer tryAgain(String id) {
-    return tell(id, "try-again");
+  private Answer retry(String id) {
+    return postMoveAction(id, "try-again");
   }
 
-  private Answer tell(String id, String what) {
-    return regions.client().send("POST", "/api/v1/moves/" + id + "/" + what, "");
+  private Answer postMoveAction(String id, String action) {
+    return regions.client().send("POST", "/api/v1/moves/" + id + "/" + action, "");
   }
 
   private static String state(JsonNode move) {
@@ -282,10 +296,10 @@ final class RegionMovesIT {
             .get("/api/v1/incidents/" + incident)
             .path("phases")
             .valueStream()
-            .anyMatch(reached -> reached.path("phase").asText().equals("QUIESCED"));
+            .anyMatch(phase -> phase.path("phase").asText().equals("QUIESCED"));
   }
 
-  private static Map<String, String> said(JsonNode move) {
+  private static Map<String, String> messages(JsonNode move) {
     return clusters(move, "said");
   }
 
@@ -295,25 +309,26 @@ final class RegionMovesIT {
         .valueStream()
         .collect(
             Collectors.toMap(
-                each -> each.path("cluster").asText(), each -> each.path(field).asText()));
+                item -> item.path("cluster").asText(), item -> item.path(field).asText()));
   }
 
   private static Map<String, Long> outages(JsonNode move) {
     return move.path("outages")
         .valueStream()
-        .filter(each -> each.path("rto_ms").isNumber())
+        .filter(outage -> outage.path("rto_ms").isNumber())
         .collect(
             Collectors.toMap(
-                each -> each.path("cluster").asText(), each -> each.path("rto_ms").asLong()));
+                outage -> outage.path("cluster").asText(),
+                outage -> outage.path("rto_ms").asLong()));
   }
 
-  private static Map<String, String> blocked(JsonNode preview) {
+  private static Map<String, String> blockers(JsonNode preview) {
     return preview
         .path("clusters")
         .valueStream()
-        .filter(each -> !each.path("blocked_by").isNull())
+        .filter(item -> !item.path("blocked_by").isNull())
         .collect(
             Collectors.toMap(
-                each -> each.path("cluster").asText(), each -> each.path("blocked_by").asText()));
+                item -> item.path("cluster").asText(), item -> item.path("blocked_by").asText()));
   }
 }

@@ -18,25 +18,25 @@ import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.web.Programs;
 
 /**
- * The program with five clusters whose primaries all stand in {@link #HOME}: {@code ledger},
+ * The program with five clusters whose primaries all stand in {@link #HOME_REGION}: {@code ledger},
  * synchronous over three regions, {@code search}, {@code shop} and {@code stock}, asynchronous over
  * two, and {@code alone}, which has nowhere to go. It is started once for all tests of a JVM, and
- * ends with it; a test begins with {@link #allAtHome}.
+ * ends with it; a test begins with {@link #restorePrimaries}.
  */
 public final class Regions {
-  public static final String HOME = "eu-central-1";
-  static final String NEAR = "eu-west-1";
-  static final String FAR = "us-east-1";
+  public static final String HOME_REGION = "eu-central-1";
+  static final String NEAR_REGION = "eu-west-1";
+  static final String FAR_REGION = "us-east-1";
 
   /** An old primary is copied before its cluster comes home, and the machine may be busy. */
-  public static final Duration LIMIT = Duration.ofMinutes(5);
+  public static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private final Path directory;
-  private final LabDashboard program;
+  private final LabDashboard dashboard;
 
-  private Regions(Path directory, LabDashboard program, Time time) {
+  private Regions(Path directory, LabDashboard dashboard, Time time) {
     this.directory = directory;
-    this.program = program;
+    this.dashboard = dashboard;
   }
 
   /** Holds the one there is; initialised when the first test asks. */
@@ -51,27 +51,28 @@ public final class Regions {
   private static Regions start(Time time) {
     Path directory = TempDirectories.passable("failover-regions");
     LabDashboard.Options options =
-        Programs.inLab(directory, Map.of("FAILOVER_PASSWORD_ITERATIONS", "1000"));
+        Programs.labOptions(directory, Map.of("FAILOVER_PASSWORD_ITERATIONS", "1000"));
     List<LabSpec> specs =
         List.of(
-            LabSpec.asynchronous("alone", directory.resolve("alone"), HOME),
-            LabSpec.synchronous("ledger", directory.resolve("ledger"), HOME, NEAR, FAR),
-            LabSpec.asynchronous("search", directory.resolve("search"), HOME, NEAR),
-            LabSpec.asynchronous("shop", directory.resolve("shop"), HOME, FAR),
-            LabSpec.asynchronous("stock", directory.resolve("stock"), HOME, FAR));
-    Regions started =
+            LabSpec.asynchronous("alone", directory.resolve("alone"), HOME_REGION),
+            LabSpec.synchronous(
+                "ledger", directory.resolve("ledger"), HOME_REGION, NEAR_REGION, FAR_REGION),
+            LabSpec.asynchronous("search", directory.resolve("search"), HOME_REGION, NEAR_REGION),
+            LabSpec.asynchronous("shop", directory.resolve("shop"), HOME_REGION, FAR_REGION),
+            LabSpec.asynchronous("stock", directory.resolve("stock"), HOME_REGION, FAR_REGION));
+    Regions regions =
         new Regions(
             directory, LabDashboard.start(options, specs, Programs::withoutCoolDown, time), time);
-    Runtime.getRuntime().addShutdownHook(new Thread(started::end));
-    return started;
+    Runtime.getRuntime().addShutdownHook(new Thread(regions::shutDown));
+    return regions;
   }
 
-  public LabDashboard program() {
-    return program;
+  public LabDashboard dashboard() {
+    return dashboard;
   }
 
   DashboardClient client() {
-    return program.client();
+    return dashboard.client();
   }
 
   /** What is said of a move. */
@@ -79,17 +80,17 @@ public final class Regions {
     return client().get("/api/v1/moves/" + id);
   }
 
-  static String region(LabCluster cluster) {
+  static String primaryRegion(LabCluster cluster) {
     return cluster.primary().map(LabNode::region).orElse("nowhere");
   }
 
-  Answer order(String what, String body) {
-    return client().send("POST", "/api/v1/regions/" + HOME + "/" + what, body);
+  Answer requestMove(String action, String body) {
+    return client().send("POST", "/api/v1/regions/" + HOME_REGION + "/" + action, body);
   }
 
   /** Whatever became of the test before: every server runs, and every primary is at home. */
-  public void allAtHome() {
-    for (LabCluster cluster : program.lab().clusters()) {
+  public void restorePrimaries() {
+    for (LabCluster cluster : dashboard.lab().clusters()) {
       cluster.nodes().forEach(node -> node.replicationProxy().heal());
       Eventually.holds("a primary of " + cluster.name(), () -> cluster.primary().isPresent());
       cluster.nodes().stream()
@@ -99,16 +100,17 @@ public final class Regions {
     String next = "{\"reason\": \"the next test\"}";
     Eventually.holds(
         "nobody to leave any more",
-        LIMIT,
-        () -> !order("return", next).body().path("detail").asText().contains("are leaving"));
-    for (LabCluster cluster : program.lab().clusters()) {
-      Eventually.holds(cluster.name() + " at home", LIMIT, () -> region(cluster).equals(HOME));
+        TIMEOUT,
+        () -> !requestMove("return", next).body().path("detail").asText().contains("are leaving"));
+    for (LabCluster cluster : dashboard.lab().clusters()) {
+      Eventually.holds(
+          cluster.name() + " at home", TIMEOUT, () -> primaryRegion(cluster).equals(HOME_REGION));
     }
-    program.awaitHealthy();
+    dashboard.awaitHealthy();
   }
 
-  private void end() {
-    program.close();
+  private void shutDown() {
+    dashboard.close();
     TempDirectories.delete(directory);
   }
 }

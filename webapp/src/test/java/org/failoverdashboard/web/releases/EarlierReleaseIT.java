@@ -48,7 +48,7 @@ final class EarlierReleaseIT {
     expected = release.json("expected.json");
     dashboardServer =
         DashboardServer.start(
-            Programs.keepingData(
+            Programs.settingsKeepingData(
                 directory.resolve("data"), Map.of("FAILOVER_ADMIN_PASSWORD", "compat-admin-7431")),
             new SystemTime());
     dashboardServer.awaitReady();
@@ -68,7 +68,7 @@ final class EarlierReleaseIT {
     JsonNode incidents = client.get("/api/v1/incidents?limit=100").path("items");
 
     for (JsonNode incident : expected.path("incidents")) {
-      JsonNode actual = withId(incidents, incident.path("id"));
+      JsonNode actual = findById(incidents, incident.path("id"));
       incident
           .properties()
           .forEach(field ->
@@ -88,7 +88,7 @@ final class EarlierReleaseIT {
                 .valueStream()
                 .filter(event -> event.path("position").asLong() <= last.path("position").asLong()))
         .hasSize(expected.path("events").asInt());
-    JsonNode actual = withId(events, last.path("id"));
+    JsonNode actual = findById(events, last.path("id"));
     last.properties()
         .forEach(field ->
             assertThat(actual.path(field.getKey())).as(field.getKey()).isEqualTo(field.getValue()));
@@ -96,22 +96,22 @@ final class EarlierReleaseIT {
 
   @Test
   void keepsUsersAndApiKeys() throws Exception {
-    JsonNode people = client.get("/api/v1/people").path("items");
+    JsonNode users = client.get("/api/v1/people").path("items");
     String secret = expected.path("key_secret").asText();
     JsonNode key =
         client
             .get("/api/v1/keys")
             .path("items")
             .valueStream()
-            .filter(each -> secret.startsWith(each.path("prefix").asText()))
+            .filter(item -> secret.startsWith(item.path("prefix").asText()))
             .findFirst()
             .orElseThrow();
     expected
         .at("/keys/items")
-        .forEach(stored -> assertSameFields(key, stored, "id", "grants", "expires_at"));
+        .forEach(storedKey -> assertSameFields(key, storedKey, "id", "grants", "expires_at"));
     boolean valid = Instant.parse(key.path("expires_at").asText()).isAfter(Instant.now());
 
-    assertThat(people.valueStream().map(person -> person.path("name").asText()))
+    assertThat(users.valueStream().map(user -> user.path("name").asText()))
         .containsExactlyInAnyOrderElementsOf(
             expected.path("people").valueStream().map(JsonNode::asText).toList());
     assertThat(status("clusters", secret)).isEqualTo(valid ? 200 : 401);
@@ -184,7 +184,7 @@ final class EarlierReleaseIT {
 
   @Test
   void standardAndOriginalPathsHaveTheSameResultsAndPermissions() throws Exception {
-    String viewer =
+    String viewerKey =
         client
             .send("POST", "/api/v1/keys", "{\"name\":\"aliases\",\"grants\":[\"viewer\"]}")
             .body()
@@ -195,10 +195,10 @@ final class EarlierReleaseIT {
     assertThat(client.get("/api/v1/users?limit=1").path("items")).hasSize(1);
     assertThat(client.send("POST", "/api/v1/users/lena/sign-out", "").status()).isBetween(200, 204);
     for (String path : List.of("instances", "circuit-breaker", "scheduled-switchovers")) {
-      assertThat(status(path, viewer)).as(path).isEqualTo(200);
+      assertThat(status(path, viewerKey)).as(path).isEqualTo(200);
     }
     for (String path : List.of("people", "users", "clusters/legacy/nodes/legacy-a/privileges")) {
-      assertThat(status(path, viewer)).as(path).isEqualTo(403);
+      assertThat(status(path, viewerKey)).as(path).isEqualTo(403);
     }
     assertThat(status("users", "invalid")).isEqualTo(401);
   }
@@ -219,7 +219,7 @@ final class EarlierReleaseIT {
     }
   }
 
-  private static JsonNode withId(JsonNode items, JsonNode id) {
+  private static JsonNode findById(JsonNode items, JsonNode id) {
     return items
         .valueStream()
         .filter(item -> item.path("id").equals(id))
@@ -232,8 +232,8 @@ final class EarlierReleaseIT {
     Process tar =
         new ProcessBuilder("tar", "-x", "-C", target.toString()).redirectErrorStream(true).start();
     try (InputStream file = new XZInputStream(Files.newInputStream(archive));
-        OutputStream into = tar.getOutputStream()) {
-      file.transferTo(into);
+        OutputStream tarInput = tar.getOutputStream()) {
+      file.transferTo(tarInput);
     }
     assertThat(tar.onExit().join().exitValue()).isZero();
   }

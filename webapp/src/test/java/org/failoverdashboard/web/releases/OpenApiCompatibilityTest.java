@@ -26,10 +26,10 @@ final class OpenApiCompatibilityTest {
   @ParameterizedTest
   @EnumSource
   void keepsPathsParametersFieldsAndSchemaNames(ReleaseFixture release) throws IOException {
-    JsonNode earlier = release.json("openapi.json");
+    JsonNode previousSpec = release.json("openapi.json");
 
-    assertThat(OpenApiDiff.breakingChanges(earlier, current)).isEmpty();
-    assertThat(earlier.at("/components/schemas").fieldNames())
+    assertThat(OpenApiDiff.breakingChanges(previousSpec, current)).isEmpty();
+    assertThat(previousSpec.at("/components/schemas").fieldNames())
         .toIterable()
         .isNotEmpty()
         .allMatch(current.at("/components/schemas")::has);
@@ -55,26 +55,26 @@ final class OpenApiCompatibilityTest {
 
   @Test
   void deprecatesOnlyTheOriginalNameOfAnAliasedPath() {
-    JsonNode original = current.path("paths").path("/api/v1/people").path("post");
-    JsonNode standard = current.path("paths").path("/api/v1/users").path("post");
+    JsonNode originalOperation = current.path("paths").path("/api/v1/people").path("post");
+    JsonNode standardOperation = current.path("paths").path("/api/v1/users").path("post");
 
-    assertThat(original.path("deprecated").asBoolean()).isTrue();
-    assertThat(standard.has("deprecated")).isFalse();
-    assertThat(standard.path("responses")).isEqualTo(original.path("responses"));
+    assertThat(originalOperation.path("deprecated").asBoolean()).isTrue();
+    assertThat(standardOperation.has("deprecated")).isFalse();
+    assertThat(standardOperation.path("responses")).isEqualTo(originalOperation.path("responses"));
   }
 
   @Test
   void comparisonDetectsRemovedPathsAndParameters() throws IOException {
-    JsonNode earlier = ReleaseFixture.FIRST.json("openapi.json");
-    String changed =
-        earlier
+    JsonNode previousSpec = ReleaseFixture.FIRST.json("openapi.json");
+    String modifiedSpec =
+        previousSpec
             .toString()
             .replace("\"dry_run\"", "\"dry\"")
             .replace("/api/v1/storm-brake\"", "/api/v1/brake\"");
 
-    assertThat(OpenApiDiff.breakingChanges(earlier, JSON.readTree(changed)))
+    assertThat(OpenApiDiff.breakingChanges(previousSpec, JSON.readTree(modifiedSpec)))
         .contains("get /api/v1/storm-brake is gone")
-        .anyMatch(sentence -> sentence.contains("parameter query dry_run is gone"));
+        .anyMatch(change -> change.contains("parameter query dry_run is gone"));
   }
 
   private static Set<String> names(JsonNode document) {

@@ -14,19 +14,19 @@ import java.util.Set;
  * and inputs that became required.
  */
 final class OpenApiDiff {
-  private final JsonNode earlier;
-  private final JsonNode later;
-  private final List<String> gone = new ArrayList<>();
+  private final JsonNode oldSpec;
+  private final JsonNode newSpec;
+  private final List<String> changes = new ArrayList<>();
 
-  private OpenApiDiff(JsonNode earlier, JsonNode later) {
-    this.earlier = earlier;
-    this.later = later;
+  private OpenApiDiff(JsonNode oldSpec, JsonNode newSpec) {
+    this.oldSpec = oldSpec;
+    this.newSpec = newSpec;
   }
 
   /** Returns one description per breaking change. */
-  static List<String> breakingChanges(JsonNode earlier, JsonNode later) {
-    OpenApiDiff openApiDiff = new OpenApiDiff(earlier, later);
-    earlier
+  static List<String> breakingChanges(JsonNode oldSpec, JsonNode newSpec) {
+    OpenApiDiff openApiDiff = new OpenApiDiff(oldSpec, newSpec);
+    oldSpec
         .path("paths")
         .properties()
         .forEach(path ->
@@ -34,62 +34,64 @@ final class OpenApiDiff {
                 .properties()
                 .forEach(method ->
                     openApiDiff.compare(path.getKey(), method.getKey(), method.getValue())));
-    return openApiDiff.gone;
+    return openApiDiff.changes;
   }
 
   private void compare(String path, String method, JsonNode before) {
     if (!Set.of("get", "put", "post", "delete", "patch").contains(method)) {
       return;
     }
-    String where = method + " " + path;
-    JsonNode now = later.path("paths").path(path).path(method);
+    String location = method + " " + path;
+    JsonNode now = newSpec.path("paths").path(path).path(method);
     if (now.isMissingNode()) {
-      gone.add(where + " is gone");
+      changes.add(location + " is gone");
       return;
     }
-    Map<String, Boolean> sent = parameters(before);
-    Map<String, Boolean> taken = parameters(now);
-    sent.keySet().stream()
-        .filter(name -> !taken.containsKey(name))
-        .forEach(name -> gone.add(where + ": parameter " + name + " is gone"));
-    taken.forEach((name, required) -> {
-      if (required && !sent.containsKey(name)) {
-        gone.add(where + ": parameter " + name + " became required");
+    Map<String, Boolean> oldParameters = parameters(before);
+    Map<String, Boolean> newParameters = parameters(now);
+    oldParameters.keySet().stream()
+        .filter(name -> !newParameters.containsKey(name))
+        .forEach(name -> changes.add(location + ": parameter " + name + " is gone"));
+    newParameters.forEach((name, required) -> {
+      if (required && !oldParameters.containsKey(name)) {
+        changes.add(location + ": parameter " + name + " became required");
       }
     });
-    JsonNode asked = schema(before.path("requestBody"));
-    JsonNode askedNow = schema(now.path("requestBody"));
-    missing(where + " request", fields(earlier, asked), fields(later, askedNow));
-    Set<String> required = required(later, askedNow);
-    required.removeAll(required(earlier, asked));
-    required.forEach(field -> gone.add(where + ": field " + field + " became required"));
+    JsonNode oldRequest = schema(before.path("requestBody"));
+    JsonNode newRequest = schema(now.path("requestBody"));
+    reportMissingFields(
+        location + " request", fields(oldSpec, oldRequest), fields(newSpec, newRequest));
+    Set<String> requiredFields = requiredFields(newSpec, newRequest);
+    requiredFields.removeAll(requiredFields(oldSpec, oldRequest));
+    requiredFields.forEach(
+        field -> changes.add(location + ": field " + field + " became required"));
     before
         .path("responses")
         .properties()
-        .forEach(answer -> {
-          JsonNode answerNow = now.path("responses").path(answer.getKey());
-          if (answer.getKey().startsWith("2")) {
-            missing(
-                where + " answer " + answer.getKey(),
-                fields(earlier, schema(answer.getValue())),
-                fields(later, schema(answerNow)));
+        .forEach(response -> {
+          JsonNode newResponse = now.path("responses").path(response.getKey());
+          if (response.getKey().startsWith("2")) {
+            reportMissingFields(
+                location + " answer " + response.getKey(),
+                fields(oldSpec, schema(response.getValue())),
+                fields(newSpec, schema(newResponse)));
           }
         });
   }
 
-  private void missing(String where, Set<String> before, Set<String> now) {
+  private void reportMissingFields(String location, Set<String> before, Set<String> now) {
     before.stream()
         .filter(field -> !now.contains(field))
-        .forEach(field -> gone.add(where + ": field " + field + " is gone"));
+        .forEach(field -> changes.add(location + ": field " + field + " is gone"));
   }
 
   /** Maps each parameter to whether it is required. */
   private static Map<String, Boolean> parameters(JsonNode operation) {
     Map<String, Boolean> parameters = new HashMap<>();
-    for (JsonNode each : operation.path("parameters")) {
-      if (each.has("name")) {
-        String name = each.path("in").asText() + " " + each.path("name").asText();
-        parameters.put(name, each.path("required").asBoolean());
+    for (JsonNode parameter : operation.path("parameters")) {
+      if (parameter.has("name")) {
+        String name = parameter.path("in").asText() + " " + parameter.path("name").asText();
+        parameters.put(name, parameter.path("required").asBoolean());
       }
     }
     return parameters;
@@ -103,17 +105,17 @@ final class OpenApiDiff {
         .orElse(MissingNode.getInstance());
   }
 
-  private static JsonNode resolved(JsonNode document, JsonNode schema) {
-    JsonNode at = schema;
-    while (at.has("$ref")) {
-      at = document.at(at.path("$ref").asText().substring(1));
+  private static JsonNode resolve(JsonNode document, JsonNode schema) {
+    JsonNode current = schema;
+    while (current.has("$ref")) {
+      current = document.at(current.path("$ref").asText().substring(1));
     }
-    return at;
+    return current;
   }
 
-  private static Set<String> required(JsonNode document, JsonNode schema) {
+  private static Set<String> requiredFields(JsonNode document, JsonNode schema) {
     Set<String> names = new HashSet<>();
-    resolved(document, schema).path("required").forEach(name -> names.add(name.asText()));
+    resolve(document, schema).path("required").forEach(name -> names.add(name.asText()));
     return names;
   }
 
@@ -124,30 +126,31 @@ final class OpenApiDiff {
   }
 
   /**
-   * @param above the references already followed, to stop at recursive schemas
+   * @param ancestors the references already followed, to stop at recursive schemas
    */
   private static void collect(
-      JsonNode document, JsonNode schema, String prefix, Set<String> names, Set<String> above) {
+      JsonNode document, JsonNode schema, String prefix, Set<String> names, Set<String> ancestors) {
     String reference = schema.path("$ref").asText();
-    if (above.contains(reference)) {
+    if (ancestors.contains(reference)) {
       return;
     }
-    Set<String> within = new HashSet<>(above);
+    Set<String> visited = new HashSet<>(ancestors);
     if (!reference.isEmpty()) {
-      within.add(reference);
+      visited.add(reference);
     }
-    JsonNode at = resolved(document, schema);
+    JsonNode resolved = resolve(document, schema);
     for (String group : List.of("allOf", "anyOf", "oneOf")) {
-      at.path(group).forEach(part -> collect(document, part, prefix, names, within));
+      resolved.path(group).forEach(part -> collect(document, part, prefix, names, visited));
     }
-    if (at.has("items")) {
-      collect(document, at.path("items"), prefix + "[].", names, within);
+    if (resolved.has("items")) {
+      collect(document, resolved.path("items"), prefix + "[].", names, visited);
     }
-    at.path("properties")
+    resolved
+        .path("properties")
         .properties()
         .forEach(field -> {
           names.add(prefix + field.getKey());
-          collect(document, field.getValue(), prefix + field.getKey() + ".", names, within);
+          collect(document, field.getValue(), prefix + field.getKey() + ".", names, visited);
         });
   }
 }

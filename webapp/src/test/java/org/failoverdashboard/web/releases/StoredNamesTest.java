@@ -61,31 +61,31 @@ final class StoredNamesTest {
   /** Lists names by their path from the root, because most class names are not part of the data. */
   private static void collect(Type type, String path, Set<Class<?>> parents, Set<String> names) {
     names.add(path);
-    if (type instanceof ParameterizedType generic) {
-      for (Type argument : generic.getActualTypeArguments()) {
+    if (type instanceof ParameterizedType genericType) {
+      for (Type argument : genericType.getActualTypeArguments()) {
         collect(argument, path, parents, names);
       }
     }
-    if (!(type instanceof Class<?> plain) || !parents.add(plain)) {
+    if (!(type instanceof Class<?> rawClass) || !parents.add(rawClass)) {
       return;
     }
-    if (plain.isEnum()) {
-      for (Object constant : plain.getEnumConstants()) {
+    if (rawClass.isEnum()) {
+      for (Object constant : rawClass.getEnumConstants()) {
         names.add(path + "=" + ((Enum<?>) constant).name());
       }
-    } else if (plain.isRecord()) {
-      for (RecordComponent component : plain.getRecordComponents()) {
+    } else if (rawClass.isRecord()) {
+      for (RecordComponent component : rawClass.getRecordComponents()) {
         collect(component.getGenericType(), path + "." + component.getName(), parents, names);
       }
-    } else if (plain.isAnnotationPresent(JsonSubTypes.class)) {
-      for (JsonSubTypes.Type member : plain.getAnnotation(JsonSubTypes.class).value()) {
+    } else if (rawClass.isAnnotationPresent(JsonSubTypes.class)) {
+      for (JsonSubTypes.Type member : rawClass.getAnnotation(JsonSubTypes.class).value()) {
         collect(member.value(), path + ":" + member.name(), parents, names);
       }
-    } else if (plain.isSealed()) {
-      for (Class<?> member : plain.getPermittedSubclasses()) {
+    } else if (rawClass.isSealed()) {
+      for (Class<?> member : rawClass.getPermittedSubclasses()) {
         collect(member, path + ":" + member.getSimpleName(), parents, names);
       }
     }
-    parents.remove(plain);
+    parents.remove(rawClass);
   }
 }

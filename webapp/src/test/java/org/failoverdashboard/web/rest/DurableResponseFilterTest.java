@@ -23,13 +23,13 @@ class DurableResponseFilterTest {
   private final MultivaluedHashMap<String, Object> headers = new MultivaluedHashMap<>();
   private int status = 201;
   private @Nullable Object entity;
-  private int asked;
+  private int awaitCount;
 
   @Test
-  void aChangeThatIsNotRecordedIsNotAnsweredAsDone() {
+  void nonDurableChangeIsNotReportedAsSuccess() {
     headers.putSingle("Location", "/somewhere");
 
-    answer("POST", false);
+    runFilter("POST", false);
 
     assertThat(status).isEqualTo(503);
     assertThat(entity)
@@ -39,37 +39,37 @@ class DurableResponseFilterTest {
   }
 
   @Test
-  void aChangeThatIsRecordedIsAnsweredAsItIs() {
-    answer("POST", true);
+  void durableChangeKeepsItsResponse() {
+    runFilter("POST", true);
 
     assertThat(status).isEqualTo(201);
-    assertThat(asked).isEqualTo(1);
+    assertThat(awaitCount).isEqualTo(1);
   }
 
   @Test
-  void whatChangesNothingWaitsForNothing() {
-    answer("GET", false);
+  void nonModifyingRequestsDoNotWait() {
+    runFilter("GET", false);
     status = 400;
-    answer("PUT", false);
+    runFilter("PUT", false);
 
     assertThat(status).isEqualTo(400);
-    assertThat(asked).isZero();
+    assertThat(awaitCount).isZero();
   }
 
-  private void answer(String method, boolean safe) {
-    DurableResponseFilter answers =
-        new DurableResponseFilter(new DurabilityBarrier(new Keeping(safe)));
+  private void runFilter(String method, boolean durable) {
+    DurableResponseFilter filter =
+        new DurableResponseFilter(new DurabilityBarrier(new Keeping(durable)));
     ContainerRequestContext request = request(method);
     properties.clear();
-    answers.filter(request);
-    answers.filter(request, response());
+    filter.filter(request);
+    filter.filter(request, response());
   }
 
   private final class Keeping implements EventDurability {
-    private final boolean safe;
+    private final boolean durable;
 
-    Keeping(boolean safe) {
-      this.safe = safe;
+    Keeping(boolean durable) {
+      this.durable = durable;
     }
 
     @Override
@@ -80,8 +80,8 @@ class DurableResponseFilterTest {
     @Override
     public boolean awaitDurable(long lostBefore, Duration timeout) {
       assertThat(lostBefore).isEqualTo(3);
-      asked++;
-      return safe;
+      awaitCount++;
+      return durable;
     }
   }
 
@@ -113,7 +113,7 @@ class DurableResponseFilterTest {
   }
 
   private interface Answering {
-    @Nullable Object to(String name, List<Object> values);
+    @Nullable Object invoke(String name, List<Object> values);
   }
 
   /** Of an interface of which only a few methods are called. */
@@ -122,10 +122,10 @@ class DurableResponseFilterTest {
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
-            (self, method, values) -> {
-              Object answer =
-                  answering.to(method.getName(), values == null ? List.of() : List.of(values));
-              return method.getReturnType() == void.class ? null : answer;
+            (proxy, method, values) -> {
+              Object result =
+                  answering.invoke(method.getName(), values == null ? List.of() : List.of(values));
+              return method.getReturnType() == void.class ? null : result;
             }));
   }
 }

@@ -15,7 +15,8 @@ final class LostRowsFileTest {
 
   @Test
   void csvDistinguishesNullAndEscapesFormulas() throws IOException {
-    LostRowsFile.csv(table("t", row(false, null), row(false, ""), row(true, "=A1,\"x\"")), file);
+    LostRowsFile.writeCsv(
+        table("t", row(false, null), row(false, ""), row(true, "=A1,\"x\"")), file);
 
     assertThat(file.toString().lines())
         .containsExactly(
@@ -42,8 +43,8 @@ final class LostRowsFileTest {
   }
 
   @Test
-  void nameOfAnIncompleteFileSaysSo() {
-    assertThat(LostRowsFile.name(table("a b"), "csv")).isEqualTo("lost-a_b-incomplete.csv");
+  void fileNameMarksIncompleteExport() {
+    assertThat(LostRowsFile.fileName(table("a b"), "csv")).isEqualTo("lost-a_b-incomplete.csv");
   }
 
   private static LostRows table(String name, LostRows.Row... rows) {

@@ -15,36 +15,36 @@ class PageQueryTest {
   private final PageQuery query = new PageQuery();
 
   @Test
-  void withoutACursorThePageBeginsAtTheNewest() {
-    assertThat(query.position()).isNull();
-    assertThat(query.id()).isNull();
+  void startsAtNewestWithoutCursor() {
+    assertThat(query.cursorPosition()).isNull();
+    assertThat(query.cursorId()).isNull();
     assertThat(query.limit()).isEqualTo(50);
   }
 
   @Test
-  void aCursorIsReadAsTheListWroteIt() {
+  void parsesCursorOfPreviousPage() {
     query.cursor = "17";
-    assertThat(query.position()).isEqualTo(17);
+    assertThat(query.cursorPosition()).isEqualTo(17);
 
     query.cursor = "01900000-0000-7000-8000-000000000001";
-    assertThat(query.id()).isEqualTo(UUID.fromString(query.cursor));
+    assertThat(query.cursorId()).isEqualTo(UUID.fromString(query.cursor));
   }
 
   @Test
-  void aCursorOfAnotherListIsRefusedByName() {
+  void rejectsCursorOfAnotherList() {
     query.cursor = "eu-west-1";
 
-    assertThatThrownBy(query::position)
+    assertThatThrownBy(query::cursorPosition)
         .isInstanceOf(InvalidInputException.class)
         .hasMessageStartingWith("cursor:");
-    assertThatThrownBy(query::id)
+    assertThatThrownBy(query::cursorId)
         .isInstanceOf(InvalidInputException.class)
         .hasMessageStartingWith("cursor:");
   }
 
   /** It would be answered with the newest items, as if it were the first page. */
   @Test
-  void aCursorBeyondTheEndIsRefusedByName() {
+  void rejectsCursorBeyondTheEnd() {
     query.limit = "1";
     assertThat(page().nextCursor()).isEqualTo("3");
     query.cursor = "3";
@@ -60,15 +60,15 @@ class PageQueryTest {
   private Page<Long> page() {
     return query.by(
         Long::valueOf,
-        (before, most) ->
-            Stream.of(3L, 2L, 1L).filter(it -> before == null || it < before).limit(most).toList(),
+        (before, limit) ->
+            Stream.of(3L, 2L, 1L).filter(it -> before == null || it < before).limit(limit).toList(),
         it -> it,
         it -> it);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"0", "-1", "1001", "1000000", "many", "", "1.5", "99999999999"})
-  void aLimitOutsideTheRangeIsRefusedByName(String limit) {
+  void rejectsLimitOutOfRange(String limit) {
     query.limit = limit;
 
     assertThatThrownBy(query::limit)
@@ -77,7 +77,7 @@ class PageQueryTest {
   }
 
   @Test
-  void aPageNamesItsLastItemOnlyWhenMoreFollow() {
+  void pageHasCursorOnlyWhenMoreItemsFollow() {
     assertThat(Page.of(List.of(3, 2), 2, String::valueOf).nextCursor()).isNull();
 
     Page<Integer> page = Page.of(List.of(3, 2, 1), 2, String::valueOf);

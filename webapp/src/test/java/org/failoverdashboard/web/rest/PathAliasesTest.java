@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class PathAliasesTest {
-  private static final String ROOT = "https://localhost:9443/api/v1";
+  private static final String API_ROOT = "https://localhost:9443/api/v1";
 
   @ParameterizedTest
   @CsvSource({
@@ -19,10 +19,10 @@ final class PathAliasesTest {
     "/clusters/a/scheduled-switchovers/1/cancel, /clusters/a/appointments/1/call-off",
     "/clusters/rights/nodes/privileges/privileges, /clusters/rights/nodes/privileges/rights"
   })
-  void translatesInBothDirections(String standard, String original) {
-    assertThat(rewritten(standard)).hasToString(ROOT + original);
-    assertThat(rewritten(original)).hasToString(ROOT + original);
-    assertThat(PathAliases.toStandard(original)).isEqualTo(standard);
+  void translatesInBothDirections(String standardPath, String originalPath) {
+    assertThat(rewrite(standardPath)).hasToString(API_ROOT + originalPath);
+    assertThat(rewrite(originalPath)).hasToString(API_ROOT + originalPath);
+    assertThat(PathAliases.toStandard(originalPath)).isEqualTo(standardPath);
   }
 
   @ParameterizedTest
@@ -36,10 +36,10 @@ final class PathAliasesTest {
         "/moves/a?b=/pause"
       })
   void leavesOtherPathsAndUserChosenNamesUnchanged(String path) {
-    assertThat(rewritten(path)).hasToString(ROOT + path);
+    assertThat(rewrite(path)).hasToString(API_ROOT + path);
   }
 
-  private static URI rewritten(String path) {
-    return PathAliases.toOriginal(URI.create(ROOT + "/"), URI.create(ROOT + path));
+  private static URI rewrite(String path) {
+    return PathAliases.toOriginal(URI.create(API_ROOT + "/"), URI.create(API_ROOT + path));
   }
 }

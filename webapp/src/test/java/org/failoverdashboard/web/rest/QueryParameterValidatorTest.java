@@ -13,13 +13,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class QueryParameterValidatorTest {
-  private static final Map<String, Class<?>> TAKE =
-      QueryParameterValidator.of(method(InventoryResource.class, "take"));
+  private static final Map<String, Class<?>> IMPORT_PARAMETERS =
+      QueryParameterValidator.declaredParameters(method(InventoryResource.class, "take"));
 
   @Test
-  void thoseOfAMethodAndOfItsBeansAreKnown() {
-    assertThat(TAKE).containsOnlyKeys("check", "dry_run", "prune").containsValue(boolean.class);
-    assertThat(QueryParameterValidator.of(method(EventsResource.class, "events")))
+  void findsMethodAndBeanParameters() {
+    assertThat(IMPORT_PARAMETERS)
+        .containsOnlyKeys("check", "dry_run", "prune")
+        .containsValue(boolean.class);
+    assertThat(QueryParameterValidator.declaredParameters(method(EventsResource.class, "events")))
         .containsKeys("stream", "correlation", "cursor", "limit");
   }
 
@@ -31,27 +33,32 @@ class QueryParameterValidatorTest {
     "dry_run, 1, must be true or false",
     "dry_run, '', must be true or false"
   })
-  void rejectsUnknownParametersAndInvalidBooleans(String name, String value, String said) {
-    assertThat(QueryParameterValidator.wrong(TAKE, Map.of(name, List.of(value))))
+  void rejectsUnknownParametersAndInvalidBooleans(
+      String name, String value, String expectedReason) {
+    assertThat(QueryParameterValidator.validate(IMPORT_PARAMETERS, Map.of(name, List.of(value))))
         .singleElement()
-        .satisfies(wrong -> assertThat(wrong.reason()).contains(said));
+        .satisfies(violation -> assertThat(violation.reason()).contains(expectedReason));
   }
 
   @Test
-  void whatIsMeantIsTaken() {
-    assertThat(QueryParameterValidator.wrong(TAKE, Map.of("dry_run", List.of("True")))).isEmpty();
+  void acceptsValidParameters() {
+    assertThat(
+            QueryParameterValidator.validate(IMPORT_PARAMETERS, Map.of("dry_run", List.of("True"))))
+        .isEmpty();
   }
 
   @Test
-  void whatIsNoNumberIsRefusedWhereOneIsRead() {
-    Map<String, Class<?>> known =
-        QueryParameterValidator.of(method(DiscoveryResource.class, "admission"));
+  void rejectsNonNumericValueForNumericParameter() {
+    Map<String, Class<?>> parameterTypes =
+        QueryParameterValidator.declaredParameters(method(DiscoveryResource.class, "admission"));
 
-    assertThat(QueryParameterValidator.wrong(known, Map.of("port", List.of("5433")))).isEmpty();
+    assertThat(QueryParameterValidator.validate(parameterTypes, Map.of("port", List.of("5433"))))
+        .isEmpty();
     for (String port : List.of("abc", "", "99999999999")) {
-      assertThat(QueryParameterValidator.wrong(known, Map.of("port", List.of(port))))
+      assertThat(QueryParameterValidator.validate(parameterTypes, Map.of("port", List.of(port))))
           .singleElement()
-          .satisfies(wrong -> assertThat(wrong.reason()).contains("must be a whole number"));
+          .satisfies(
+              violation -> assertThat(violation.reason()).contains("must be a whole number"));
     }
   }
 

@@ -16,55 +16,55 @@ class RangeQueryTest {
   private final RangeQuery query = new RangeQuery();
 
   @Test
-  void withoutAnythingItIsTheLastHour() {
-    assertThat(query.read(NOW)).isEqualTo(new Range(NOW.minusSeconds(3_600), NOW, 500));
+  void defaultsToTheLastHour() {
+    assertThat(query.parse(NOW)).isEqualTo(new Range(NOW.minusSeconds(3_600), NOW, 500));
   }
 
   @Test
-  void anyOffsetIsUnderstood() {
+  void acceptsAnyUtcOffset() {
     query.from = "2026-11-24T12:00:00+02:00";
     query.to = "2026-11-24T11:00:00Z";
     query.points = "5000";
 
-    assertThat(query.read(NOW))
+    assertThat(query.parse(NOW))
         .isEqualTo(new Range(NOW.minusSeconds(7_200), NOW.minusSeconds(3_600), 5_000));
   }
 
   @Test
   void aRangeThatEndsBeforeItBeginsIsRefused() {
     query.from = "2026-11-24T12:00:01Z";
-    refused("from:");
+    assertRejected("from:");
 
     query.from = "2026-11-24T12:00:00Z";
-    refused("from:");
+    assertRejected("from:");
   }
 
   @Test
   void aRangeBeyondAllHistoryIsRefused() {
     query.from = "1980-01-01T00:00:00Z";
-    refused("from:");
+    assertRejected("from:");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "yesterday", "2026-11-24", "-1000-01-01T00:00:00Z"})
-  void whatIsNoTimeIsRefused(String time) {
+  void rejectsMalformedTimestamp(String time) {
     query.from = time;
-    refused("from:");
+    assertRejected("from:");
 
     query.from = null;
     query.to = time;
-    refused("to:");
+    assertRejected("to:");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"0", "-1", "5001", "1000000", "99999999999", "many", ""})
-  void aNumberOfPointsThatCannotBeIsRefused(String points) {
+  void rejectsInvalidPointCount(String points) {
     query.points = points;
-    refused("points:");
+    assertRejected("points:");
   }
 
-  private void refused(String field) {
-    assertThatThrownBy(() -> query.read(NOW))
+  private void assertRejected(String field) {
+    assertThatThrownBy(() -> query.parse(NOW))
         .isInstanceOf(InvalidInputException.class)
         .hasMessageStartingWith(field);
   }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class AccessTokensTest {
   private static final String HMAC = "HS256";
   private static final Groups VIEWER = new Groups(List.of("viewer"));
-  private static final String COOKIE =
+  private static final String COOKIE_FORMAT =
       "failover_token=%s; Path=/; Secure; HttpOnly; SameSite=Strict; Max-Age=43200;"
           + " Expires=Tue, 01 Dec 2026 12:00:00 GMT";
 
@@ -36,19 +36,19 @@ class AccessTokensTest {
   private final AccessTokens tokens = new AccessTokens(keys, UUID::randomUUID, time);
   private final Session session =
       new Session(new UUID(0, 1), "jane", 7, time.now().plus(SessionService.MAX_LIFETIME));
-  private final AccessTokens.Payload jane = new AccessTokens.Payload(session, "digest");
-  private final String token = tokens.issue(jane, VIEWER);
+  private final AccessTokens.Payload payload = new AccessTokens.Payload(session, "digest");
+  private final String token = tokens.issue(payload, VIEWER);
 
   @Test
-  void aTokenNamesItsSessionForTenMinutes() {
-    time.pass(TokenSigningKeys.TOKEN_LIFE);
+  void tokenIdentifiesSessionForTenMinutes() {
+    time.pass(TokenSigningKeys.TOKEN_LIFETIME);
 
-    assertThat(tokens.verify(token)).contains(jane);
+    assertThat(tokens.verify(token)).contains(payload);
   }
 
   @Test
-  void aTokenIsNoGoodAfterItsEndButForSomeSecondsOfAClockThatIsLate() {
-    time.pass(TokenSigningKeys.TOKEN_LIFE.plus(TokenSigningKeys.CLOCK_SKEW).minusSeconds(1));
+  void tokenExpiresAfterClockSkewAllowance() {
+    time.pass(TokenSigningKeys.TOKEN_LIFETIME.plus(TokenSigningKeys.CLOCK_SKEW).minusSeconds(1));
     assertThat(tokens.verify(token)).isPresent();
 
     time.pass(Duration.ofSeconds(1));
@@ -57,9 +57,9 @@ class AccessTokensTest {
   }
 
   @Test
-  void noTokenIsGoodLongerThanItsSession() {
+  void tokenNeverOutlivesItsSession() {
     time.pass(SessionService.MAX_LIFETIME.minusSeconds(1));
-    String last = tokens.issue(jane, VIEWER);
+    String last = tokens.issue(payload, VIEWER);
     assertThat(tokens.verify(last)).isPresent();
     assertThat(tokens.verifyAllowingExpired(token)).isPresent();
 
@@ -70,40 +70,42 @@ class AccessTokensTest {
   }
 
   @Test
-  void othersReadNameRolesAndANumberByMicroProfileJwt() throws Exception {
-    JwtClaims claims = told(token);
+  void tokenCarriesMicroProfileJwtClaims() throws Exception {
+    JwtClaims claims = parseClaims(token);
 
     assertThat(claims.getStringClaimValue("upn")).isEqualTo("jane");
     assertThat(claims.getSubject()).isEqualTo("jane");
     assertThat(claims.getStringListClaimValue("groups")).containsExactly("viewer");
     assertThat(claims.getJwtId())
         .isNotBlank()
-        .isNotEqualTo(told(tokens.issue(jane, VIEWER)).getJwtId());
+        .isNotEqualTo(parseClaims(tokens.issue(payload, VIEWER)).getJwtId());
   }
 
   /** A name as long as a provider may send it, and more roles than fit. */
   @Test
-  void aTokenFitsIntoACookieWhateverRolesSomebodyHas() throws Exception {
-    List<String> many = IntStream.range(0, 500).mapToObj(i -> "operator:cluster-" + i).toList();
-    Session longest =
+  void tokenFitsInCookieWithManyRoles() throws Exception {
+    List<String> roles = IntStream.range(0, 500).mapToObj(i -> "operator:cluster-" + i).toList();
+    Session longestSession =
         new Session(new UUID(0, 1), "\u597d".repeat(100) + "~company", 7, session.ends());
 
-    String full = tokens.issue(new AccessTokens.Payload(longest, "x".repeat(64)), new Groups(many));
+    String largestToken =
+        tokens.issue(new AccessTokens.Payload(longestSession, "x".repeat(64)), new Groups(roles));
 
-    assertThat(COOKIE.formatted(full)).hasSizeBetween(4_000, 4_096);
-    assertThat(told(full).getStringListClaimValue("groups"))
+    assertThat(COOKIE_FORMAT.formatted(largestToken)).hasSizeBetween(4_000, 4_096);
+    assertThat(parseClaims(largestToken).getStringListClaimValue("groups"))
         .hasSizeGreaterThan(50)
-        .isEqualTo(many.subList(0, told(full).getStringListClaimValue("groups").size()));
-    assertThat(tokens.verify(full)).isPresent();
+        .isEqualTo(
+            roles.subList(0, parseClaims(largestToken).getStringListClaimValue("groups").size()));
+    assertThat(tokens.verify(largestToken)).isPresent();
   }
 
   @Test
-  void aTokenCountsUntilItsKeyIsForgotten() {
-    keys.another();
-    assertThat(tokens.verify(token)).contains(jane);
-    assertThat(tokens.verify(tokens.issue(jane, VIEWER))).contains(jane);
+  void tokenIsValidUntilItsKeyIsRemoved() {
+    keys.rotate();
+    assertThat(tokens.verify(token)).contains(payload);
+    assertThat(tokens.verify(tokens.issue(payload, VIEWER))).contains(payload);
 
-    keys.forgetOldest();
+    keys.removeOldest();
 
     assertThat(tokens.verify(token)).isEmpty();
     assertThat(tokens.verifyAllowingExpired(token)).isEmpty();
@@ -112,11 +114,11 @@ class AccessTokensTest {
   /** With another pair under the same name no signature is right: so nobody looked at it again. */
   @Test
   void theSignatureOfATokenIsVerifiedOnceAMinute() {
-    assertThat(tokens.verify(token)).contains(jane);
-    keys.exchangePair();
+    assertThat(tokens.verify(token)).contains(payload);
+    keys.replaceKeyPair();
 
     time.pass(Duration.ofSeconds(59));
-    assertThat(tokens.verify(token)).contains(jane);
+    assertThat(tokens.verify(token)).contains(payload);
     assertThat(tokens.verify(token.substring(0, token.length() - 4) + "AAAA")).isEmpty();
 
     time.pass(Duration.ofSeconds(1));
@@ -124,51 +126,57 @@ class AccessTokensTest {
   }
 
   @Test
-  void aTokenThatWasVerifiedIsRefusedOnceItHasEnded() {
-    time.pass(TokenSigningKeys.TOKEN_LIFE.plus(TokenSigningKeys.CLOCK_SKEW).minusSeconds(1));
-    assertThat(tokens.verify(token)).contains(jane);
+  void rejectsCachedTokenAfterExpiry() {
+    time.pass(TokenSigningKeys.TOKEN_LIFETIME.plus(TokenSigningKeys.CLOCK_SKEW).minusSeconds(1));
+    assertThat(tokens.verify(token)).contains(payload);
 
     time.pass(Duration.ofSeconds(1));
 
     assertThat(tokens.verify(token)).isEmpty();
-    assertThat(tokens.verifyAllowingExpired(token)).contains(jane);
+    assertThat(tokens.verifyAllowingExpired(token)).contains(payload);
     assertThat(tokens.verify(token)).isEmpty();
   }
 
   @Test
-  void anotherInstallationsTokenIsRefusedUnderAnyNameOfItsKey() {
+  void rejectsForeignTokenWithAnyKeyId() {
     assertThat(
             tokens.verify(
-                new AccessTokens(new FakeKeys(), UUID::randomUUID, time).issue(jane, VIEWER)))
+                new AccessTokens(new FakeKeys(), UUID::randomUUID, time).issue(payload, VIEWER)))
         .isEmpty();
-    Key stranger = FakeKeys.pair().getPrivate();
+    Key foreignKey = FakeKeys.generateKeyPair().getPrivate();
 
-    assertThat(tokens.verify(made("ES256", stranger, keys.signer().id().toString(), _ -> {})))
+    assertThat(
+            tokens.verify(buildToken("ES256", foreignKey, keys.signer().id().toString(), _ -> {})))
         .isEmpty();
-    assertThat(tokens.verify(made("ES256", stranger, "../../dev/null", _ -> {}))).isEmpty();
+    assertThat(tokens.verify(buildToken("ES256", foreignKey, "../../dev/null", _ -> {}))).isEmpty();
   }
 
   @Test
-  void whatOurOwnKeySignedForOthersOrWithoutAnEndIsRefused() {
-    assertThat(tokens.verify(ours(_ -> {}))).contains(jane);
+  void rejectsTokenForOtherAudienceOrWithoutExpiry() {
+    assertThat(tokens.verify(signWithOwnKey(_ -> {}))).contains(payload);
 
-    assertThat(tokens.verify(ours(claims -> claims.setAudience("elsewhere")))).isEmpty();
-    assertThat(tokens.verify(ours(claims -> claims.setIssuer("elsewhere")))).isEmpty();
-    assertThat(tokens.verify(ours(claims -> claims.unsetClaim("exp")))).isEmpty();
-    assertThat(tokens.verify(ours(claims -> claims.unsetClaim("iat")))).isEmpty();
-    assertThat(tokens.verify(ours(claims -> claims.unsetClaim("sub")))).isEmpty();
-    assertThat(tokens.verify(ours(claims -> claims.unsetClaim("sid")))).isEmpty();
-    assertThat(tokens.verify(ours(claims -> claims.setClaim("sid", "nonsense")))).isEmpty();
-    assertThat(tokens.verify(ours(claims -> claims.setClaim("stamp", "seven")))).isEmpty();
+    assertThat(tokens.verify(signWithOwnKey(claims -> claims.setAudience("elsewhere")))).isEmpty();
+    assertThat(tokens.verify(signWithOwnKey(claims -> claims.setIssuer("elsewhere")))).isEmpty();
+    assertThat(tokens.verify(signWithOwnKey(claims -> claims.unsetClaim("exp")))).isEmpty();
+    assertThat(tokens.verify(signWithOwnKey(claims -> claims.unsetClaim("iat")))).isEmpty();
+    assertThat(tokens.verify(signWithOwnKey(claims -> claims.unsetClaim("sub")))).isEmpty();
+    assertThat(tokens.verify(signWithOwnKey(claims -> claims.unsetClaim("sid")))).isEmpty();
+    assertThat(tokens.verify(signWithOwnKey(claims -> claims.setClaim("sid", "nonsense"))))
+        .isEmpty();
+    assertThat(tokens.verify(signWithOwnKey(claims -> claims.setClaim("stamp", "seven"))))
+        .isEmpty();
   }
 
   @Test
-  void aTokenOfAnInstanceWhoseClockIsFarAheadIsRefused() {
-    assertThat(tokens.verify(ours(claims -> claims.setIssuedAt(in(TokenSigningKeys.CLOCK_SKEW)))))
+  void rejectsTokenIssuedInTheFuture() {
+    assertThat(
+            tokens.verify(
+                signWithOwnKey(claims -> claims.setIssuedAt(nowPlus(TokenSigningKeys.CLOCK_SKEW)))))
         .isPresent();
     assertThat(
             tokens.verify(
-                ours(claims -> claims.setIssuedAt(in(TokenSigningKeys.CLOCK_SKEW.plusSeconds(1))))))
+                signWithOwnKey(claims ->
+                    claims.setIssuedAt(nowPlus(TokenSigningKeys.CLOCK_SKEW.plusSeconds(1))))))
         .isEmpty();
   }
 
@@ -183,48 +191,50 @@ class AccessTokensTest {
 
   /** Everybody has the public key: it must not do as a secret. */
   @Test
-  void aTokenSignedByThePublicKeyAsIfItWereASecretIsRefused() {
+  void rejectsHmacTokenSignedWithPublicKey() {
     TokenSigningKey key = keys.signer();
     Key secret = new SecretKeySpec(key.pair().getPublic().getEncoded(), "HmacSHA256");
-    Key published = new SecretKeySpec(JwksServlet.text(keys).getBytes(UTF_8), "HmacSHA256");
+    Key publicKeyAsSecret =
+        new SecretKeySpec(JwksServlet.toJson(keys).getBytes(UTF_8), "HmacSHA256");
 
-    assertThat(tokens.verify(made(HMAC, secret, key.id().toString(), _ -> {}))).isEmpty();
-    assertThat(tokens.verify(made(HMAC, published, key.id().toString(), _ -> {}))).isEmpty();
+    assertThat(tokens.verify(buildToken(HMAC, secret, key.id().toString(), _ -> {}))).isEmpty();
+    assertThat(tokens.verify(buildToken(HMAC, publicKeyAsSecret, key.id().toString(), _ -> {})))
+        .isEmpty();
   }
 
   @Test
-  void whatIsPublishedHoldsNoPrivateKey() {
-    keys.another();
+  void jwksContainsNoPrivateKey() {
+    keys.rotate();
 
-    assertThat(JwksServlet.text(keys))
+    assertThat(JwksServlet.toJson(keys))
         .contains("\"kid\":\"" + keys.signer().id() + "\"", "\"crv\":\"P-256\"", "\"ES256\"")
         .doesNotContain("\"d\"");
   }
 
   @Test
-  void nonsenseIsRefused() {
+  void rejectsMalformedTokens() {
     assertThat(tokens.verify("")).isEmpty();
     assertThat(tokens.verify("a.b.c")).isEmpty();
   }
 
-  private String ours(Consumer<JwtClaims> change) {
+  private String signWithOwnKey(Consumer<JwtClaims> customizer) {
     TokenSigningKey key = keys.signer();
-    return made("ES256", key.pair().getPrivate(), key.id().toString(), change);
+    return buildToken("ES256", key.pair().getPrivate(), key.id().toString(), customizer);
   }
 
   /** A token with the claims of ours but for what is changed. */
-  private String made(String algorithm, Key key, String id, Consumer<JwtClaims> change) {
+  private String buildToken(String algorithm, Key key, String id, Consumer<JwtClaims> customizer) {
     JwtClaims claims = new JwtClaims();
     claims.setIssuer(AccessTokens.ISSUER);
     claims.setAudience(AccessTokens.AUDIENCE);
     claims.setSubject(session.person());
-    claims.setClaim(AccessTokens.STAMP, session.stamp());
-    claims.setClaim(AccessTokens.SESSION, session.id().toString());
-    claims.setClaim(AccessTokens.SESSION_ENDS, session.ends().toEpochMilli());
-    claims.setClaim(AccessTokens.RENEWAL, "digest");
-    claims.setIssuedAt(in(Duration.ZERO));
-    claims.setExpirationTime(in(Duration.ofMinutes(1)));
-    change.accept(claims);
+    claims.setClaim(AccessTokens.STAMP_CLAIM, session.stamp());
+    claims.setClaim(AccessTokens.SESSION_CLAIM, session.id().toString());
+    claims.setClaim(AccessTokens.SESSION_EXPIRY_CLAIM, session.ends().toEpochMilli());
+    claims.setClaim(AccessTokens.RENEWAL_CLAIM, "digest");
+    claims.setIssuedAt(nowPlus(Duration.ZERO));
+    claims.setExpirationTime(nowPlus(Duration.ofMinutes(1)));
+    customizer.accept(claims);
     JsonWebSignature signature = new JsonWebSignature();
     signature.setAlgorithmHeaderValue(algorithm);
     signature.setKeyIdHeaderValue(id);
@@ -232,18 +242,18 @@ class AccessTokensTest {
     signature.setPayload(claims.toJson());
     try {
       return signature.getCompactSerialization();
-    } catch (JoseException unusable) {
-      throw new IllegalStateException(unusable);
+    } catch (JoseException failure) {
+      throw new IllegalStateException(failure);
     }
   }
 
-  private static JwtClaims told(String token) throws InvalidJwtException {
+  private static JwtClaims parseClaims(String token) throws InvalidJwtException {
     String json = new String(Base64.getUrlDecoder().decode(token.split("\\.")[1]), UTF_8);
     return JwtClaims.parse(json);
   }
 
-  private NumericDate in(Duration later) {
-    return NumericDate.fromMilliseconds(time.now().plus(later).toEpochMilli());
+  private NumericDate nowPlus(Duration offset) {
+    return NumericDate.fromMilliseconds(time.now().plus(offset).toEpochMilli());
   }
 
   private static String base64(String text) {

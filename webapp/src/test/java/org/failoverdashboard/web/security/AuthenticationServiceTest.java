@@ -23,13 +23,13 @@ import org.junit.jupiter.api.Test;
 class AuthenticationServiceTest {
   private final ManualTime time = new ManualTime();
   private final FakeKeys keys = new FakeKeys();
-  private final OnlyJane people = new OnlyJane();
-  private final FakeSessions stored = new FakeSessions(time);
+  private final OnlyJane users = new OnlyJane();
+  private final FakeSessions sessionStore = new FakeSessions(time);
   private final BrowserSessions sessions =
-      new BrowserSessions(people, stored, keys, UUID::randomUUID, time);
+      new BrowserSessions(users, sessionStore, keys, UUID::randomUUID, time);
   private final ToldRejections rejections = new ToldRejections();
   private final List<String> sentToLiberty = new ArrayList<>();
-  private final AuthenticationService authenticationService = signIn(0);
+  private final AuthenticationService authenticationService = createService(0);
 
   /** Liberty would write the damaged token to its log. */
   @Test
@@ -37,11 +37,11 @@ class AuthenticationServiceTest {
     Exchange jane = new Exchange();
     sessions.begin(OnlyJane.JANE, jane.request(), jane.response());
     String token = jane.cookie(SessionCookies.ACCESS);
-    String damaged = token.substring(0, token.length() - 8) + "AAAAAAAA";
+    String tamperedToken = token.substring(0, token.length() - 8) + "AAAAAAAA";
 
-    assertThat(answer(Exchange.bearer(damaged)))
+    assertThat(authenticate(Exchange.bearer(tamperedToken)))
         .isEqualTo(new AuthenticationResult.Unauthenticated());
-    assertThat(answer(Exchange.bearer(token)))
+    assertThat(authenticate(Exchange.bearer(token)))
         .isInstanceOf(AuthenticationResult.Authenticated.class);
     assertThat(sentToLiberty).containsExactly(token);
   }
@@ -55,12 +55,12 @@ class AuthenticationServiceTest {
             new AccessTokens(keys, UUID::randomUUID, time)
                 .issue(new AccessTokens.Payload(session, "digest"), Groups.of(OnlyJane.JANE)));
 
-    assertThat(answer(bearer))
+    assertThat(authenticate(bearer))
         .isEqualTo(new AuthenticationResult.Authenticated(OnlyJane.JANE.withSession(session)));
     time.pass(Duration.ofMinutes(11));
-    assertThat(rejections.told).isEmpty();
-    assertThat(answer(bearer)).isEqualTo(new AuthenticationResult.Unauthenticated());
-    assertThat(rejections.told).containsExactly(Rejection.Kind.INVALID_TOKEN);
+    assertThat(rejections.kinds).isEmpty();
+    assertThat(authenticate(bearer)).isEqualTo(new AuthenticationResult.Unauthenticated());
+    assertThat(rejections.kinds).containsExactly(Rejection.Kind.INVALID_TOKEN);
   }
 
   /** A browser goes on sending what was good once: that is no attempt at anything. */
@@ -68,111 +68,127 @@ class AuthenticationServiceTest {
   void aForgedCookieIsAuditedButAnExpiredOneIsNot() {
     Exchange jane = new Exchange();
     sessions.begin(OnlyJane.JANE, jane.request(), jane.response());
-    Exchange late = jane.copy();
-    late.forget("failover_refresh");
+    Exchange expired = jane.copy();
+    expired.removeCookie("failover_refresh");
     Exchange forger = new Exchange();
     SessionCookies.ACCESS.write(forger.request(), forger.response(), "a.b.c", Duration.ZERO);
 
     time.pass(Duration.ofMinutes(11));
-    assertThat(answer(late)).isEqualTo(new AuthenticationResult.Unauthenticated());
-    assertThat(rejections.told).isEmpty();
-    assertThat(answer(forger)).isEqualTo(new AuthenticationResult.Unauthenticated());
-    assertThat(rejections.told).containsExactly(Rejection.Kind.INVALID_TOKEN);
+    assertThat(authenticate(expired)).isEqualTo(new AuthenticationResult.Unauthenticated());
+    assertThat(rejections.kinds).isEmpty();
+    assertThat(authenticate(forger)).isEqualTo(new AuthenticationResult.Unauthenticated());
+    assertThat(rejections.kinds).containsExactly(Rejection.Kind.INVALID_TOKEN);
   }
 
   @Test
   void renewalsAreRateLimitedBeforeTheDatabaseQuery() {
-    AuthenticationService slow = signIn(1);
+    AuthenticationService limitedService = createService(1);
     Exchange thief = new Exchange();
     SessionCookies.REFRESH.write(thief.request(), thief.response(), "used before", Duration.ZERO);
     Exchange jane = new Exchange();
     sessions.begin(OnlyJane.JANE, jane.request(), jane.response());
     Exchange renewing = jane.copy();
-    renewing.forget("failover_token");
+    renewing.removeCookie("failover_token");
 
-    assertThat(answer(slow, thief)).isEqualTo(new AuthenticationResult.Unauthenticated());
-    assertThat(answer(slow, thief)).isEqualTo(new AuthenticationResult.Unauthenticated());
-    assertThat(answer(slow, thief)).isInstanceOf(AuthenticationResult.Throttled.class);
-    assertThat(answer(slow, renewing)).isInstanceOf(AuthenticationResult.Throttled.class);
-    assertThat(stored.asked()).isEqualTo(2);
+    assertThat(authenticate(limitedService, thief))
+        .isEqualTo(new AuthenticationResult.Unauthenticated());
+    assertThat(authenticate(limitedService, thief))
+        .isEqualTo(new AuthenticationResult.Unauthenticated());
+    assertThat(authenticate(limitedService, thief))
+        .isInstanceOf(AuthenticationResult.Throttled.class);
+    assertThat(authenticate(limitedService, renewing))
+        .isInstanceOf(AuthenticationResult.Throttled.class);
+    assertThat(sessionStore.renewalCount()).isEqualTo(2);
 
-    assertThat(answer(slow, jane)).isInstanceOf(AuthenticationResult.Authenticated.class);
+    assertThat(authenticate(limitedService, jane))
+        .isInstanceOf(AuthenticationResult.Authenticated.class);
     time.pass(Duration.ofSeconds(1));
-    assertThat(answer(slow, renewing)).isInstanceOf(AuthenticationResult.Authenticated.class);
+    assertThat(authenticate(limitedService, renewing))
+        .isInstanceOf(AuthenticationResult.Authenticated.class);
   }
 
   /** A hash takes a third of a second; a refusal takes one for every name. */
   @Test
   void aNonLocalNameIsCheckedInLdapFirst() throws SignInRefusedException {
-    List<String> asked = new ArrayList<>();
-    OnlyJane here =
+    List<String> calls = new ArrayList<>();
+    OnlyJane localUsers =
         new OnlyJane() {
           @Override
           public Optional<Identity> byPassword(String name, String password) {
-            asked.add("here");
+            calls.add("here");
             return Optional.empty();
           }
         };
-    LdapAuthenticator there =
+    LdapAuthenticator ldap =
         new LdapAuthenticator() {
           @Override
           public Optional<Identity> byPassword(String user, String password) {
-            asked.add("there");
+            calls.add("there");
             if (password.equals("while away")) {
               throw new LdapUnavailableException("ldap.example.com", new IOException("no answer"));
             }
             return Optional.of(OnlyJane.JANE).filter(_ -> user.equals("lena"));
           }
         };
-    AuthenticationService either = signIn(here, there, 0);
+    AuthenticationService service = createService(localUsers, ldap, 0);
     Exchange browser = new Exchange();
 
-    assertThat(either.signIn("lena", "right", browser.request(), browser.response()))
+    assertThat(service.signIn("lena", "right", browser.request(), browser.response()))
         .isInstanceOf(AuthenticationResult.Authenticated.class);
-    assertThat(asked).containsExactly("there");
-    asked.clear();
-    either.signIn("nobody", "any", browser.request(), browser.response());
-    assertThat(asked).containsExactly("there", "here");
-    asked.clear();
+    assertThat(calls).containsExactly("there");
+    calls.clear();
+    service.signIn("nobody", "any", browser.request(), browser.response());
+    assertThat(calls).containsExactly("there", "here");
+    calls.clear();
     assertThatThrownBy(
-            () -> either.signIn("nobody", "while away", browser.request(), browser.response()))
+            () -> service.signIn("nobody", "while away", browser.request(), browser.response()))
         .isInstanceOf(LdapUnavailableException.class);
-    assertThat(asked).containsExactly("there", "here");
-    asked.clear();
-    either.signIn("jane", "wrong", browser.request(), browser.response());
-    assertThat(asked).containsExactly("here", "there");
+    assertThat(calls).containsExactly("there", "here");
+    calls.clear();
+    service.signIn("jane", "wrong", browser.request(), browser.response());
+    assertThat(calls).containsExactly("here", "there");
   }
 
-  private AuthenticationResult answer(Exchange exchange) {
-    return answer(authenticationService, exchange);
+  private AuthenticationResult authenticate(Exchange exchange) {
+    return authenticate(authenticationService, exchange);
   }
 
-  private static AuthenticationResult answer(AuthenticationService asked, Exchange exchange) {
-    return asked.identify(exchange.request(), exchange.response());
+  private static AuthenticationResult authenticate(
+      AuthenticationService service, Exchange exchange) {
+    return service.identify(exchange.request(), exchange.response());
   }
 
-  private AuthenticationService signIn(int perSecond) {
-    return signIn(people, new LdapAuthenticator(), perSecond);
+  private AuthenticationService createService(int requestsPerSecond) {
+    return createService(users, new LdapAuthenticator(), requestsPerSecond);
   }
 
-  private AuthenticationService signIn(OnlyJane here, LdapAuthenticator there, int perSecond) {
+  private AuthenticationService createService(
+      OnlyJane localUsers, LdapAuthenticator ldap, int requestsPerSecond) {
     var verifier = new MicroProfileJwtVerifier(sentToLiberty::add, Duration.ZERO);
     return new AuthenticationService(
-        here, new CountsOfAll(), rejections, sessions, verifier, there, perSecond, true, time);
+        localUsers,
+        new CountsOfAll(),
+        rejections,
+        sessions,
+        verifier,
+        ldap,
+        requestsPerSecond,
+        true,
+        time);
   }
 
   private static final class ToldRejections extends AuthenticationEvents {
-    private final List<Rejection.Kind> told = new ArrayList<>();
+    private final List<Rejection.Kind> kinds = new ArrayList<>();
 
     @Override
     void wrongPassword(String user, String address) {}
 
     @Override
-    public void signedIn(Identity person, String address) {}
+    public void signedIn(Identity identity, String address) {}
 
     @Override
     void rejected(Rejection rejection) {
-      told.add(rejection.kind());
+      kinds.add(rejection.kind());
     }
   }
 }

@@ -26,15 +26,15 @@ class BrowserNamesTest {
         "curl/8.5.0 | curl",
         "Java-http-client/25.0.1 | Java-http-client"
       })
-  void browsersAndProgramsHaveTheNamesThatPeopleKnow(String sent, String name) {
-    assertThat(BrowserNames.name(sent)).isEqualTo(name);
+  void mapsUserAgentsToFamiliarNames(String userAgent, String name) {
+    assertThat(BrowserNames.describeUserAgent(userAgent)).isEqualTo(name);
   }
 
   @Test
-  void whoSaysNothingOrNonsenseIsUnknown() {
-    assertThat(BrowserNames.name(null)).isEqualTo("unknown");
-    assertThat(BrowserNames.name("")).isEqualTo("unknown");
-    assertThat(BrowserNames.name("<script>")).isEqualTo("unknown");
-    assertThat(BrowserNames.name("a".repeat(10_000))).isEqualTo("unknown");
+  void missingOrMalformedUserAgentIsUnknown() {
+    assertThat(BrowserNames.describeUserAgent(null)).isEqualTo("unknown");
+    assertThat(BrowserNames.describeUserAgent("")).isEqualTo("unknown");
+    assertThat(BrowserNames.describeUserAgent("<script>")).isEqualTo("unknown");
+    assertThat(BrowserNames.describeUserAgent("a".repeat(10_000))).isEqualTo("unknown");
   }
 }

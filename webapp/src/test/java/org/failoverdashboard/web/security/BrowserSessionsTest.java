@@ -14,14 +14,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class BrowserSessionsTest {
-  private static final Duration TOO_LATE =
-      TokenSigningKeys.TOKEN_LIFE.plus(TokenSigningKeys.CLOCK_SKEW);
+  private static final Duration PAST_TOKEN_EXPIRY =
+      TokenSigningKeys.TOKEN_LIFETIME.plus(TokenSigningKeys.CLOCK_SKEW);
 
   private final ManualTime time = new ManualTime();
-  private final OnlyJane people = new OnlyJane();
-  private final FakeSessions stored = new FakeSessions(time);
+  private final OnlyJane users = new OnlyJane();
+  private final FakeSessions sessionStore = new FakeSessions(time);
   private final BrowserSessions sessions =
-      new BrowserSessions(people, stored, new FakeKeys(), UUID::randomUUID, time);
+      new BrowserSessions(users, sessionStore, new FakeKeys(), UUID::randomUUID, time);
   private final Exchange browser = new Exchange();
 
   @BeforeEach
@@ -30,87 +30,89 @@ class BrowserSessionsTest {
   }
 
   @Test
-  void aSessionIsRenewedOnTheWayWhenItsTokenHasEnded() {
-    String access = browser.cookie(SessionCookies.ACCESS);
-    assertThat(asks(browser)).isPresent();
-    assertThat(browser.cookie(SessionCookies.ACCESS)).isEqualTo(access);
+  void renewsSessionWhenAccessTokenExpires() {
+    String accessToken = browser.cookie(SessionCookies.ACCESS);
+    assertThat(authenticate(browser)).isPresent();
+    assertThat(browser.cookie(SessionCookies.ACCESS)).isEqualTo(accessToken);
 
-    time.pass(TOO_LATE);
+    time.pass(PAST_TOKEN_EXPIRY);
 
-    assertThat(asks(browser).orElseThrow().until())
-        .isEqualTo(time.now().minus(TOO_LATE).plus(SessionService.MAX_LIFETIME));
-    assertThat(browser.cookie(SessionCookies.ACCESS)).isNotEqualTo(access);
+    assertThat(authenticate(browser).orElseThrow().until())
+        .isEqualTo(time.now().minus(PAST_TOKEN_EXPIRY).plus(SessionService.MAX_LIFETIME));
+    assertThat(browser.cookie(SessionCookies.ACCESS)).isNotEqualTo(accessToken);
     assertThat(browser.cookie(SessionCookies.REFRESH)).isEqualTo("refresh 2");
-    assertThat(sessions.byToken(access)).isEmpty();
+    assertThat(sessions.findUserByToken(accessToken)).isEmpty();
   }
 
   @Test
-  void aSessionGoesOnUntilItsEndAndNoLonger() {
-    for (Duration gone = Duration.ZERO;
-        gone.plus(TOO_LATE).compareTo(SessionService.MAX_LIFETIME) < 0;
-        gone = gone.plus(TOO_LATE)) {
-      assertThat(asks(browser)).isPresent();
-      time.pass(TOO_LATE);
+  void sessionLastsUntilItsExpiry() {
+    for (Duration elapsed = Duration.ZERO;
+        elapsed.plus(PAST_TOKEN_EXPIRY).compareTo(SessionService.MAX_LIFETIME) < 0;
+        elapsed = elapsed.plus(PAST_TOKEN_EXPIRY)) {
+      assertThat(authenticate(browser)).isPresent();
+      time.pass(PAST_TOKEN_EXPIRY);
     }
-    time.pass(TOO_LATE);
+    time.pass(PAST_TOKEN_EXPIRY);
 
-    assertThat(sessions.byToken(browser.cookie(SessionCookies.ACCESS))).isEmpty();
+    assertThat(sessions.findUserByToken(browser.cookie(SessionCookies.ACCESS))).isEmpty();
   }
 
   @Test
-  void whoSignsOutIsOutEvenWithACopyOfTheCookies() {
+  void signOutInvalidatesCopiedCookies() {
     Exchange thief = browser.copy();
-    Identity jane = asks(browser).orElseThrow();
+    Identity jane = authenticate(browser).orElseThrow();
 
     HttpServletRequest request = browser.request();
     RequestIdentity.attach(jane, request);
     sessions.end(request, browser.response());
 
     assertThat(browser.cookie(SessionCookies.ACCESS)).isEmpty();
-    assertThat(asks(thief)).isEmpty();
-    time.pass(TOO_LATE);
-    assertThat(asks(thief)).isEmpty();
+    assertThat(authenticate(thief)).isEmpty();
+    time.pass(PAST_TOKEN_EXPIRY);
+    assertThat(authenticate(thief)).isEmpty();
   }
 
   @Test
-  void anotherStampEndsAllSessions() {
-    people.stamp++;
+  void changedStampEndsAllSessions() {
+    users.stamp++;
 
-    assertThat(asks(browser)).isEmpty();
+    assertThat(authenticate(browser)).isEmpty();
   }
 
   @Test
-  void whileTheControlDatabaseIsAwayASessionGoesOnForWhoeverHasBothItsTokens() {
-    time.pass(TOO_LATE);
-    stored.away = true;
+  void sessionSurvivesDatabaseOutageOnlyWithBothTokens() {
+    time.pass(PAST_TOKEN_EXPIRY);
+    sessionStore.unavailable = true;
 
     Exchange onlyRefresh = browser.copy();
-    onlyRefresh.forget("failover_token");
-    assertThat(asks(onlyRefresh)).isEmpty();
+    onlyRefresh.removeCookie("failover_token");
+    assertThat(authenticate(onlyRefresh)).isEmpty();
     Exchange onlyAccess = browser.copy();
-    onlyAccess.forget("failover_refresh");
-    assertThat(asks(onlyAccess)).isEmpty();
+    onlyAccess.removeCookie("failover_refresh");
+    assertThat(authenticate(onlyAccess)).isEmpty();
 
-    assertThat(asks(browser)).isPresent();
-    assertThat(sessions.byToken(browser.cookie(SessionCookies.ACCESS))).isPresent();
+    assertThat(authenticate(browser)).isPresent();
+    assertThat(sessions.findUserByToken(browser.cookie(SessionCookies.ACCESS))).isPresent();
     assertThat(browser.cookie(SessionCookies.REFRESH)).isEqualTo("refresh 1");
   }
 
   @Test
-  void anAccessTokenIsOfNoUseWithARefreshTokenOfAnotherSession() {
+  void rejectsRefreshTokenOfAnotherSession() {
     Exchange other = new Exchange();
     sessions.begin(OnlyJane.JANE, other.request(), other.response());
-    time.pass(TOO_LATE);
-    stored.away = true;
+    time.pass(PAST_TOKEN_EXPIRY);
+    sessionStore.unavailable = true;
 
     SessionCookies.REFRESH.write(
         other.request(), other.response(), browser.cookie(SessionCookies.REFRESH), Duration.ZERO);
 
-    assertThat(asks(other)).isEmpty();
+    assertThat(authenticate(other)).isEmpty();
   }
 
-  private Optional<Identity> asks(Exchange who) {
-    HttpServletRequest request = who.request();
-    return sessions.byCookie(request).or(() -> sessions.renewed(request, who.response()));
+  private Optional<Identity> authenticate(Exchange exchange) {
+    HttpServletRequest request = exchange.request();
+    return sessions
+        .findUserByCookie(request)
+        .or(() -> sessions.renew(request, exchange.response()));
   }
 }

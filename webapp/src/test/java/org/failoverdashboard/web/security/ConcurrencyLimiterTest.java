@@ -8,7 +8,7 @@ class ConcurrencyLimiterTest {
   private final ConcurrencyLimiter concurrencyLimiter = new ConcurrencyLimiter(3, 2);
 
   @Test
-  void oneAddressDoesNotKeepAllOthersOut() {
+  void oneAddressCannotExhaustTheLimit() {
     assertThat(concurrencyLimiter.tryAcquire("10.0.0.1")).isTrue();
     assertThat(concurrencyLimiter.tryAcquire("10.0.0.1")).isTrue();
     assertThat(concurrencyLimiter.tryAcquire("10.0.0.1")).isFalse();
@@ -16,7 +16,7 @@ class ConcurrencyLimiterTest {
   }
 
   @Test
-  void noMoreThanThatAreWaitedForTogether() {
+  void enforcesTotalConcurrencyLimit() {
     concurrencyLimiter.tryAcquire("10.0.0.1");
     concurrencyLimiter.tryAcquire("10.0.0.2");
     concurrencyLimiter.tryAcquire("10.0.0.3");

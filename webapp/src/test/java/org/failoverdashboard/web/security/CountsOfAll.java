@@ -9,18 +9,19 @@ import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
 /** What all instances counted, as Redis keeps it, or nothing while it is away. */
 final class CountsOfAll implements SharedCounters {
   final Map<String, Long> counts = new HashMap<>();
-  boolean away;
+  boolean unavailable;
 
   @Override
-  public OptionalLong add(String key, Duration keptFor) {
-    return away ? OptionalLong.empty() : OptionalLong.of(counts.merge(key, 1L, Long::sum));
+  public OptionalLong add(String key, Duration ttl) {
+    return unavailable ? OptionalLong.empty() : OptionalLong.of(counts.merge(key, 1L, Long::sum));
   }
 
   @Override
-  public Map<String, Long> addAll(Map<String, Integer> more, Duration keptFor) {
+  public Map<String, Long> addAll(Map<String, Integer> increments, Duration ttl) {
     Map<String, Long> now = new HashMap<>();
-    if (!away) {
-      more.forEach((key, many) -> now.put(key, counts.merge(key, (long) many, Long::sum)));
+    if (!unavailable) {
+      increments.forEach(
+          (key, increment) -> now.put(key, counts.merge(key, (long) increment, Long::sum)));
     }
     return now;
   }

@@ -1,7 +1,7 @@
 package org.failoverdashboard.web.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.failoverdashboard.web.Programs.basic;
+import static org.failoverdashboard.web.Programs.basicAuth;
 
 import com.microsoft.playwright.APIRequest;
 import com.microsoft.playwright.APIRequestContext;
@@ -30,10 +30,10 @@ final class DashboardAuthenticationMechanismIT {
   /** The first five cost nothing, the one after it a second in which none is looked at. */
   private static final int GUESSES = 12;
 
-  private static final int LOCKED_OUT = 4;
+  private static final int MIN_LOCKOUTS = 4;
 
   private final RunningSystem system = RunningSystem.get();
-  private final DashboardServer dashboardServer = system.program().program();
+  private final DashboardServer dashboardServer = system.dashboard().program();
   private final HttpClient http = HttpClient.newHttpClient();
 
   @ParameterizedTest
@@ -52,118 +52,123 @@ final class DashboardAuthenticationMechanismIT {
         "/webjars/",
         "/nothing-here"
       })
-  void everythingElseIsRefusedWithoutAnIdentity(String path) throws Exception {
-    HttpResponse<String> answer = get(path, null);
+  void protectedPathsRequireAuthentication(String path) throws Exception {
+    HttpResponse<String> response = get(path, null);
 
-    assertThat(answer.statusCode()).isEqualTo(401);
-    assertThat(answer.headers().firstValue("Content-Type")).contains("application/problem+json");
-    assertThat(answer.body()).contains("urn:failover:problem:unauthenticated");
+    assertThat(response.statusCode()).isEqualTo(401);
+    assertThat(response.headers().firstValue("Content-Type")).contains("application/problem+json");
+    assertThat(response.body()).contains("urn:failover:problem:unauthenticated");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"/", "/index.xhtml", "/openapi/ui/", "/no-such-page.xhtml"})
-  void pagesLeadToWhereOneSignsIn(String path) throws Exception {
-    HttpResponse<String> answer = get(path, null);
+  void pagesRedirectToSignIn(String path) throws Exception {
+    HttpResponse<String> response = get(path, null);
 
-    assertThat(answer.statusCode()).isEqualTo(302);
-    assertThat(answer.headers().firstValue("Location"))
+    assertThat(response.statusCode()).isEqualTo(302);
+    assertThat(response.headers().firstValue("Location"))
         .get()
         .asString()
         .contains("/login.xhtml?next=%2F");
   }
 
   @Test
-  void metricsAreToldToWhoeverScrapesThemAndToNobodyElse() {
+  void onlyTheMetricsUserMayReadMetrics() {
     try (Playwright playwright = Playwright.create()) {
-      String told = basic("metrics", dashboardServer.metricsPassword());
+      String metricsAuth = basicAuth("metrics", dashboardServer.metricsPassword());
 
-      assertThat(metrics(playwright, told)).startsWith("200").contains("failover_probe_seconds");
-      assertThat(metrics(playwright, basic("admin", dashboardServer.adminPassword())))
+      assertThat(fetchMetrics(playwright, metricsAuth))
+          .startsWith("200")
+          .contains("failover_probe_seconds");
+      assertThat(fetchMetrics(playwright, basicAuth("admin", dashboardServer.adminPassword())))
           .startsWith("401");
-      assertThat(metrics(playwright, basic("metrics", dashboardServer.adminPassword())))
+      assertThat(fetchMetrics(playwright, basicAuth("metrics", dashboardServer.adminPassword())))
           .startsWith("401");
-      assertThat(metrics(playwright, basic("metrics", ""))).startsWith("401");
+      assertThat(fetchMetrics(playwright, basicAuth("metrics", ""))).startsWith("401");
     }
   }
 
   @Test
   void deniedAttemptsAreCountedByKind() throws Exception {
     try (Playwright playwright = Playwright.create()) {
-      double wrong = denied(playwright, "wrong_password");
-      double foreign = denied(playwright, "cross_origin");
-      double locked = denied(playwright, "locked_out");
-      double token = denied(playwright, "invalid_token");
-      assertThat(denied(playwright, "replayed_token")).isNotNegative();
+      double wrongPasswords = deniedCount(playwright, "wrong_password");
+      double crossOriginCount = deniedCount(playwright, "cross_origin");
+      double lockouts = deniedCount(playwright, "locked_out");
+      double token = deniedCount(playwright, "invalid_token");
+      assertThat(deniedCount(playwright, "replayed_token")).isNotNegative();
 
       for (int guess = 0; guess < GUESSES; guess++) {
-        get("/api/v1/status", basic("access.nobody", "a wrong password"));
+        get("/api/v1/status", basicAuth("access.nobody", "a wrong password"));
       }
       get("/api/v1/status", "Bearer a.b.c");
-      HttpRequest crossing =
+      HttpRequest crossSiteRequest =
           request("/api/v1/me/sign-out", null)
               .header("Sec-Fetch-Site", "cross-site")
               .POST(BodyPublishers.noBody())
               .build();
-      assertThat(http.send(crossing, BodyHandlers.ofString()).statusCode()).isEqualTo(403);
+      assertThat(http.send(crossSiteRequest, BodyHandlers.ofString()).statusCode()).isEqualTo(403);
 
-      assertThat(denied(playwright, "wrong_password")).isGreaterThan(wrong);
-      assertThat(denied(playwright, "cross_origin")).isGreaterThan(foreign);
-      assertThat(denied(playwright, "locked_out")).isGreaterThanOrEqualTo(locked + LOCKED_OUT);
-      assertThat(denied(playwright, "invalid_token")).isGreaterThan(token);
+      assertThat(deniedCount(playwright, "wrong_password")).isGreaterThan(wrongPasswords);
+      assertThat(deniedCount(playwright, "cross_origin")).isGreaterThan(crossOriginCount);
+      assertThat(deniedCount(playwright, "locked_out"))
+          .isGreaterThanOrEqualTo(lockouts + MIN_LOCKOUTS);
+      assertThat(deniedCount(playwright, "invalid_token")).isGreaterThan(token);
     }
-    system.until(
+    system.awaitCondition(
         "the events",
         () ->
             Stream.of("access.password.locked-out", "access.token.refused", "access.origin.foreign")
-                .allMatch(remembered()::contains));
+                .allMatch(accessEvents()::contains));
   }
 
-  private String remembered() {
+  private String accessEvents() {
     try {
       return get(
               "/api/v1/events?stream=access&limit=200",
-              basic("admin", dashboardServer.adminPassword()))
+              basicAuth("admin", dashboardServer.adminPassword()))
           .body();
     } catch (IOException | InterruptedException e) {
       throw new AssertionError(e);
     }
   }
 
-  private double denied(Playwright playwright, String kind) {
-    String told = metrics(playwright, basic("metrics", dashboardServer.metricsPassword()));
-    return told.lines()
+  private double deniedCount(Playwright playwright, String kind) {
+    String metricsText =
+        fetchMetrics(playwright, basicAuth("metrics", dashboardServer.metricsPassword()));
+    return metricsText
+        .lines()
         .filter(line -> line.startsWith("failover_access_denied_total{"))
         .filter(line -> line.contains("kind=\"" + kind + "\""))
         .map(line -> Double.valueOf(line.substring(line.lastIndexOf(' ') + 1)))
         .findFirst()
-        .orElseThrow(() -> new AssertionError("no such kind: " + told));
+        .orElseThrow(() -> new AssertionError("no such kind: " + metricsText));
   }
 
   /** The status and the text; each time as a newcomer, since Liberty remembers by a cookie. */
-  private String metrics(Playwright playwright, String identity) {
-    APIRequestContext newcomer =
+  private String fetchMetrics(Playwright playwright, String authorization) {
+    APIRequestContext freshClient =
         playwright
             .request()
             .newContext(new APIRequest.NewContextOptions().setIgnoreHTTPSErrors(true));
-    APIResponse answer =
-        newcomer.get(
+    APIResponse response =
+        freshClient.get(
             "https://127.0.0.1:" + dashboardServer.httpsPort() + "/metrics",
-            RequestOptions.create().setHeader("Authorization", identity));
-    return answer.status() + "\n" + answer.text();
+            RequestOptions.create().setHeader("Authorization", authorization));
+    return response.status() + "\n" + response.text();
   }
 
   @Test
-  void whoScrapesMetricsIsNobodyElsewhere() throws Exception {
-    String identity = basic("metrics", dashboardServer.metricsPassword());
+  void metricsUserCannotAccessTheApi() throws Exception {
+    String authorization = basicAuth("metrics", dashboardServer.metricsPassword());
 
-    assertThat(get("/api/v1/status", identity).statusCode()).isEqualTo(401);
+    assertThat(get("/api/v1/status", authorization).statusCode()).isEqualTo(401);
   }
 
   @Test
-  void metricsAreToldOnlyOverTls() throws Exception {
+  void metricsRequireTls() throws Exception {
     assertThat(get("/metrics", null).statusCode()).isEqualTo(403);
-    String identity = basic("metrics", dashboardServer.metricsPassword());
-    assertThat(get("/metrics", identity).statusCode()).isEqualTo(403);
+    String authorization = basicAuth("metrics", dashboardServer.metricsPassword());
+    assertThat(get("/metrics", authorization).statusCode()).isEqualTo(403);
   }
 
   @ParameterizedTest
@@ -176,17 +181,21 @@ final class DashboardAuthenticationMechanismIT {
         "/lb/v1/clusters/orders/nodes/orders-us-east-1/any",
         "/login.xhtml"
       })
-  void healthAndLoadBalancersNeedNoIdentity(String path) {
-    HttpResponse<String> answer =
-        system.await(path, () -> Optional.of(open(path)).filter(got -> got.statusCode() == 200));
+  void healthAndLoadBalancerEndpointsArePublic(String path) {
+    HttpResponse<String> response =
+        system.await(
+            path,
+            () ->
+                Optional.of(getAnonymously(path))
+                    .filter(candidate -> candidate.statusCode() == 200));
 
-    assertThat(answer.body()).isNotEmpty();
+    assertThat(response.body()).isNotEmpty();
   }
 
   /**
    * On a busy machine a dependency may miss its time limit once: then it is not ready, and soon is.
    */
-  private HttpResponse<String> open(String path) {
+  private HttpResponse<String> getAnonymously(String path) {
     try {
       return get(path, null);
     } catch (IOException e) {
@@ -198,24 +207,24 @@ final class DashboardAuthenticationMechanismIT {
   }
 
   @Test
-  void aWrongPasswordOrAForgedTokenIsNoIdentity() throws Exception {
-    assertThat(get("/api/v1/status", basic("admin", "wrong")).statusCode()).isEqualTo(401);
+  void rejectsWrongPasswordAndForgedToken() throws Exception {
+    assertThat(get("/api/v1/status", basicAuth("admin", "wrong")).statusCode()).isEqualTo(401);
     assertThat(get("/api/v1/status", "Bearer a.b.c").statusCode()).isEqualTo(401);
   }
 
   @Test
-  void theRightPasswordIsAnIdentity() throws Exception {
-    HttpResponse<String> answer =
-        get("/api/v1/status", basic("admin", dashboardServer.adminPassword()));
+  void correctPasswordAuthenticates() throws Exception {
+    HttpResponse<String> response =
+        get("/api/v1/status", basicAuth("admin", dashboardServer.adminPassword()));
 
-    assertThat(answer.statusCode()).isEqualTo(200);
-    assertThat(answer.headers().firstValue("X-Content-Type-Options")).contains("nosniff");
+    assertThat(response.statusCode()).isEqualTo(200);
+    assertThat(response.headers().firstValue("X-Content-Type-Options")).contains("nosniff");
   }
 
   /** Java's default client asks for the upgrade on every new connection. */
   @Test
   void aPageRequestWithAnH2cUpgradeIsServedOverHttp11() throws Exception {
-    HttpResponse<String> page = get("/", basic("admin", dashboardServer.adminPassword()));
+    HttpResponse<String> page = get("/", basicAuth("admin", dashboardServer.adminPassword()));
 
     assertThat(page.version()).isEqualTo(HttpClient.Version.HTTP_1_1);
     assertThat(page.statusCode()).isEqualTo(200);
@@ -223,26 +232,28 @@ final class DashboardAuthenticationMechanismIT {
   }
 
   @Test
-  void aPageOfAnotherSiteChangesNothing() throws Exception {
-    HttpRequest pause =
-        request("/api/v1/clusters/orders/pause", basic("admin", dashboardServer.adminPassword()))
+  void rejectsCrossOriginChange() throws Exception {
+    HttpRequest pauseRequest =
+        request(
+                "/api/v1/clusters/orders/pause",
+                basicAuth("admin", dashboardServer.adminPassword()))
             .header("Origin", "https://elsewhere.example")
             .POST(BodyPublishers.noBody())
             .build();
 
-    HttpResponse<String> answer = http.send(pause, BodyHandlers.ofString());
+    HttpResponse<String> response = http.send(pauseRequest, BodyHandlers.ofString());
 
-    assertThat(answer.statusCode()).isEqualTo(403);
-    assertThat(answer.body()).contains("urn:failover:problem:foreign-origin");
+    assertThat(response.statusCode()).isEqualTo(403);
+    assertThat(response.body()).contains("urn:failover:problem:foreign-origin");
   }
 
   @Test
-  void aLagThatIsNoneIsNamed() throws Exception {
-    HttpResponse<String> answer =
+  void reportsInvalidMaxLagField() throws Exception {
+    HttpResponse<String> response =
         get("/lb/v1/clusters/orders/nodes/orders-us-east-1/replica?max_lag=-1s", null);
 
-    assertThat(answer.statusCode()).isEqualTo(400);
-    assertThat(answer.body()).contains("\"field\":\"max_lag\"");
+    assertThat(response.statusCode()).isEqualTo(400);
+    assertThat(response.body()).contains("\"field\":\"max_lag\"");
   }
 
   @Test
@@ -250,13 +261,13 @@ final class DashboardAuthenticationMechanismIT {
     assertThat(get("/lb/v1/clusters/orders/nodes/nobody/any", null).statusCode()).isEqualTo(404);
   }
 
-  private HttpResponse<String> get(String path, @Nullable String identity)
+  private HttpResponse<String> get(String path, @Nullable String authorization)
       throws IOException, InterruptedException {
-    return http.send(request(path, identity).build(), BodyHandlers.ofString());
+    return http.send(request(path, authorization).build(), BodyHandlers.ofString());
   }
 
-  private HttpRequest.Builder request(String path, @Nullable String identity) {
+  private HttpRequest.Builder request(String path, @Nullable String authorization) {
     HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(dashboardServer.uri() + path));
-    return identity == null ? request : request.header("Authorization", identity);
+    return authorization == null ? request : request.header("Authorization", authorization);
   }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A browser's cookies, and requests and answers that know of nothing else. */
 final class Exchange {
-  private final Map<String, String> jar = new HashMap<>();
+  private final Map<String, String> cookieJar = new HashMap<>();
   private @Nullable String authorization;
 
   static Exchange bearer(String token) {
@@ -20,23 +20,23 @@ final class Exchange {
     return exchange;
   }
 
-  String cookie(SessionCookies which) {
-    return which.read(request()).orElseThrow();
+  String cookie(SessionCookies cookieType) {
+    return cookieType.read(request()).orElseThrow();
   }
 
   /** What somebody sees who copies all cookies now. */
   Exchange copy() {
     Exchange copy = new Exchange();
-    copy.jar.putAll(jar);
+    copy.cookieJar.putAll(cookieJar);
     return copy;
   }
 
-  void forget(String cookie) {
-    jar.remove(cookie);
+  void removeCookie(String cookie) {
+    cookieJar.remove(cookie);
   }
 
   HttpServletRequest request() {
-    Map<String, String> sent = Map.copyOf(jar);
+    Map<String, String> requestCookies = Map.copyOf(cookieJar);
     Map<Object, @Nullable Object> attributes = new HashMap<>();
     return proxy(
         HttpServletRequest.class,
@@ -48,8 +48,8 @@ final class Exchange {
               case "getRemoteAddr" -> "10.0.0.1";
               case "isSecure" -> true;
               case "getCookies" ->
-                  sent.entrySet().stream()
-                      .map(each -> new Cookie(each.getKey(), each.getValue()))
+                  requestCookies.entrySet().stream()
+                      .map(entry -> new Cookie(entry.getKey(), entry.getValue()))
                       .toArray(Cookie[]::new);
               default -> throw new UnsupportedOperationException(name);
             });
@@ -60,13 +60,13 @@ final class Exchange {
         HttpServletResponse.class,
         (name, first, _) -> {
           Cookie cookie = (Cookie) Objects.requireNonNull(first, name);
-          jar.put(cookie.getName(), cookie.getValue());
+          cookieJar.put(cookie.getName(), cookie.getValue());
           return null;
         });
   }
 
   private interface Called {
-    @Nullable Object called(String name, @Nullable Object first, @Nullable Object second);
+    @Nullable Object invoke(String name, @Nullable Object first, @Nullable Object second);
   }
 
   private static <T> T proxy(Class<T> type, Called called) {
@@ -75,10 +75,11 @@ final class Exchange {
             Exchange.class.getClassLoader(),
             new Class<?>[] {type},
             (proxy, method, arguments) ->
-                called.called(method.getName(), at(0, arguments), at(1, arguments))));
+                called.invoke(
+                    method.getName(), argumentAt(0, arguments), argumentAt(1, arguments))));
   }
 
-  private static @Nullable Object at(int index, Object @Nullable [] arguments) {
+  private static @Nullable Object argumentAt(int index, Object @Nullable [] arguments) {
     return arguments == null || arguments.length <= index ? null : arguments[index];
   }
 }

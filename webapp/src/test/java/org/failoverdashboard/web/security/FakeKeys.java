@@ -14,35 +14,37 @@ import org.failoverdashboard.access.api.TokenSigningKeys;
 /** Keys that change when a test says so. */
 final class FakeKeys implements TokenSigningKeys {
   private final List<TokenSigningKey> keys = new ArrayList<>();
-  private long made;
+  private long keyCount;
 
   FakeKeys() {
-    another();
+    rotate();
   }
 
   /** Signs from now on; those before count on. */
-  void another() {
-    made++;
-    keys.add(new TokenSigningKey(new UUID(0, made), pair(), Instant.EPOCH.plusSeconds(made)));
+  void rotate() {
+    keyCount++;
+    keys.add(
+        new TokenSigningKey(
+            new UUID(0, keyCount), generateKeyPair(), Instant.EPOCH.plusSeconds(keyCount)));
   }
 
-  void forgetOldest() {
+  void removeOldest() {
     keys.removeFirst();
   }
 
   /** As no real key does, the newest goes on under its name with another pair. */
-  void exchangePair() {
+  void replaceKeyPair() {
     TokenSigningKey key = keys.removeLast();
-    keys.add(new TokenSigningKey(key.id(), pair(), key.signsFrom()));
+    keys.add(new TokenSigningKey(key.id(), generateKeyPair(), key.signsFrom()));
   }
 
-  static KeyPair pair() {
+  static KeyPair generateKeyPair() {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
       generator.initialize(new ECGenParameterSpec("secp256r1"));
       return generator.generateKeyPair();
-    } catch (GeneralSecurityException missing) {
-      throw new IllegalStateException(missing);
+    } catch (GeneralSecurityException failure) {
+      throw new IllegalStateException(failure);
     }
   }
 

@@ -20,28 +20,33 @@ import org.jspecify.annotations.Nullable;
 
 /** Sessions whose refresh tokens are numbers: each is good once. */
 final class FakeSessions implements SessionService {
-  private final Map<String, Session> good = new HashMap<>();
-  private final Set<UUID> ended = new HashSet<>();
+  private final Map<String, Session> sessionsByToken = new HashMap<>();
+  private final Set<UUID> revokedIds = new HashSet<>();
   private final Time time;
-  private long made;
-  private int asked;
-  boolean away;
+  private long tokenCount;
+  private int renewalCount;
+  boolean unavailable;
 
   FakeSessions(Time time) {
     this.time = time;
   }
 
   @Override
-  public SessionRenewal.Renewed begin(Identity person, SessionClient client) {
-    UUID id = new UUID(0, made);
-    return next(new Session(id, person.name(), person.stamp(), time.now().plus(MAX_LIFETIME)));
+  public SessionRenewal.Renewed begin(Identity identity, SessionClient client) {
+    UUID id = new UUID(0, tokenCount);
+    return issueRenewal(
+        new Session(id, identity.name(), identity.stamp(), time.now().plus(MAX_LIFETIME)));
   }
 
   @Override
   public SessionRenewal.Renewed beginExternal(
-      Identity person, Duration life, @Nullable OidcSession oidcSession, SessionClient client) {
-    UUID id = new UUID(0, made);
-    return next(new Session(id, person.name(), person.stamp(), time.now().plus(life)));
+      Identity identity,
+      Duration lifetime,
+      @Nullable OidcSession oidcSession,
+      SessionClient client) {
+    UUID id = new UUID(0, tokenCount);
+    return issueRenewal(
+        new Session(id, identity.name(), identity.stamp(), time.now().plus(lifetime)));
   }
 
   @Override
@@ -54,26 +59,26 @@ final class FakeSessions implements SessionService {
     return Optional.empty();
   }
 
-  private SessionRenewal.Renewed next(Session session) {
-    made++;
-    String token = "refresh " + made;
-    good.put(token, session);
+  private SessionRenewal.Renewed issueRenewal(Session session) {
+    tokenCount++;
+    String token = "refresh " + tokenCount;
+    sessionsByToken.put(token, session);
     return new SessionRenewal.Renewed(session, token);
   }
 
   /** How often somebody came to renew one. */
-  int asked() {
-    return asked;
+  int renewalCount() {
+    return renewalCount;
   }
 
   @Override
   public SessionRenewal renew(String refreshToken, SessionClient client) {
-    asked++;
-    if (away) {
+    renewalCount++;
+    if (unavailable) {
       return new SessionRenewal.DatabaseUnavailable();
     }
-    Session session = good.remove(refreshToken);
-    return session == null ? new SessionRenewal.Refused() : next(session);
+    Session session = sessionsByToken.remove(refreshToken);
+    return session == null ? new SessionRenewal.Refused() : issueRenewal(session);
   }
 
   @Override
@@ -81,12 +86,12 @@ final class FakeSessions implements SessionService {
 
   @Override
   public void end(UUID session) {
-    ended.add(session);
-    good.values().removeIf(each -> each.id().equals(session));
+    revokedIds.add(session);
+    sessionsByToken.values().removeIf(stored -> stored.id().equals(session));
   }
 
   @Override
   public boolean isRevoked(UUID session) {
-    return ended.contains(session);
+    return revokedIds.contains(session);
   }
 }

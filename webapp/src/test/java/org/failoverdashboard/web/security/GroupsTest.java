@@ -17,25 +17,25 @@ class GroupsTest {
           new RoleGrant(Role.OPERATOR, "catalog"));
 
   @Test
-  void whatCountsEverywhereIsToldFirst() {
+  void globalRolesAreListedFirst() {
     assertThat(Groups.of(Identity.person("jane", GRANTS, false, 0)).names())
         .containsExactly("viewer", "operator:orders", "operator:catalog");
   }
 
   @Test
-  void whoHasToChangeThePasswordHasNoRoleElsewhereEither() {
+  void temporaryPasswordYieldsNoGroups() {
     assertThat(Groups.of(Identity.person("jane", GRANTS, true, 0)).names()).isEmpty();
   }
 
   @Test
-  void whatHasNoRoomIsLeftOut() {
+  void omitsGroupsThatDoNotFit() {
     Groups groups = new Groups(List.of("viewer", "operator:orders"));
     int first = "\"viewer\",".length();
-    int both = first + "\"operator:orders\",".length();
+    int twoGroupsBytes = first + "\"operator:orders\",".length();
 
-    assertThat(groups.within(both)).isEqualTo(groups);
-    assertThat(groups.within(both - 1).names()).containsExactly("viewer");
-    assertThat(groups.within(first - 1).names()).isEmpty();
-    assertThat(groups.within(-1).names()).isEmpty();
+    assertThat(groups.truncateTo(twoGroupsBytes)).isEqualTo(groups);
+    assertThat(groups.truncateTo(twoGroupsBytes - 1).names()).containsExactly("viewer");
+    assertThat(groups.truncateTo(first - 1).names()).isEmpty();
+    assertThat(groups.truncateTo(-1).names()).isEmpty();
   }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class JwtKeyPreloaderTest {
   private final FakeKeys keys = new FakeKeys();
-  private final List<String> verified = new ArrayList<>();
+  private final List<String> verifiedTokens = new ArrayList<>();
   private final JwtKeyPreloader preloader = new JwtKeyPreloader();
   private HttpServer server;
 
@@ -28,7 +28,7 @@ class JwtKeyPreloaderTest {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.start();
     preloader.keys = keys;
-    preloader.verifier = new MicroProfileJwtVerifier(verified::add, Duration.ZERO);
+    preloader.verifier = new MicroProfileJwtVerifier(verifiedTokens::add, Duration.ZERO);
     preloader.time = new SystemTime();
     preloader.host = "127.0.0.1";
     preloader.port = server.getAddress().getPort();
@@ -42,31 +42,31 @@ class JwtKeyPreloaderTest {
   @Test
   void loadsEachKeyOnceAsSoonAsItIsServed() {
     preloader.preload();
-    assertThat(verified).isEmpty();
+    assertThat(verifiedTokens).isEmpty();
 
     serveKeys();
     preloader.preload();
     preloader.preload();
-    assertThat(verified).hasSize(1);
+    assertThat(verifiedTokens).hasSize(1);
 
-    keys.another();
+    keys.rotate();
     server.removeContext(JwksServlet.PATH);
     serveKeys();
     preloader.preload();
-    assertThat(verified).hasSize(2);
+    assertThat(verifiedTokens).hasSize(2);
   }
 
   @Test
-  void itsTokenAuthenticatesNoUser() {
+  void preloadTokenAuthenticatesNoUser() {
     serveKeys();
     preloader.preload();
 
     var tokens = new AccessTokens(keys, () -> new UUID(0, 1), preloader.time);
-    assertThat(tokens.verify(verified.getFirst())).isEmpty();
+    assertThat(tokens.verify(verifiedTokens.getFirst())).isEmpty();
   }
 
   private void serveKeys() {
-    byte[] body = JwksServlet.text(keys).getBytes(StandardCharsets.UTF_8);
+    byte[] body = JwksServlet.toJson(keys).getBytes(StandardCharsets.UTF_8);
     server.createContext(
         JwksServlet.PATH,
         exchange -> {

@@ -26,67 +26,77 @@ class LoginThrottleTest {
   private final LoginThrottle loginThrottle = new LoginThrottle(redis, time);
 
   @Test
-  void theFirstFewAreFreeAndThenEachWaitsTwiceAsLong() {
-    wrong(loginThrottle, "jane", "10.0.0.1", 5);
-    assertThat(right("jane ", "10.0.0.2")).isInstanceOf(AuthenticationResult.Authenticated.class);
+  void delayDoublesAfterFreeAttempts() {
+    failAttempts(loginThrottle, "jane", "10.0.0.1", 5);
+    assertThat(attemptWithCorrectPassword("jane ", "10.0.0.2"))
+        .isInstanceOf(AuthenticationResult.Authenticated.class);
 
-    assertThat(wrong("jane", "10.0.0.1")).isInstanceOf(AuthenticationResult.Unauthenticated.class);
-    assertThat(wrong("jane", "10.0.0.1"))
+    assertThat(failAttempts("jane", "10.0.0.1"))
+        .isInstanceOf(AuthenticationResult.Unauthenticated.class);
+    assertThat(failAttempts("jane", "10.0.0.1"))
         .isEqualTo(new AuthenticationResult.Throttled(Duration.ofSeconds(1)));
     time.pass(Duration.ofSeconds(1));
-    assertThat(wrong("jane", "10.0.0.1")).isInstanceOf(AuthenticationResult.Unauthenticated.class);
-    assertThat(right("Jane ", "10.0.0.1"))
+    assertThat(failAttempts("jane", "10.0.0.1"))
+        .isInstanceOf(AuthenticationResult.Unauthenticated.class);
+    assertThat(attemptWithCorrectPassword("Jane ", "10.0.0.1"))
         .isEqualTo(new AuthenticationResult.Throttled(Duration.ofSeconds(2)));
 
     time.pass(Duration.ofSeconds(2));
-    assertThat(right("jane", "10.0.0.1")).isInstanceOf(AuthenticationResult.Authenticated.class);
+    assertThat(attemptWithCorrectPassword("jane", "10.0.0.1"))
+        .isInstanceOf(AuthenticationResult.Authenticated.class);
   }
 
   @Test
-  void noWaitIsEndlessAndAnOwnerElsewhereIsNotKeptOut() {
-    wrong(loginThrottle, "jane", "10.0.0.1", 45);
+  void delayIsCappedAndOtherAddressesAreNotLockedOut() {
+    failAttempts(loginThrottle, "jane", "10.0.0.1", 45);
 
-    assertThat(right("jane", "10.0.0.1"))
+    assertThat(attemptWithCorrectPassword("jane", "10.0.0.1"))
         .isEqualTo(new AuthenticationResult.Throttled(Duration.ofMinutes(15)));
-    assertThat(right("jane", "10.0.0.2")).isInstanceOf(AuthenticationResult.Authenticated.class);
-    assertThat(right("joan", "10.0.0.1")).isInstanceOf(AuthenticationResult.Authenticated.class);
+    assertThat(attemptWithCorrectPassword("jane", "10.0.0.2"))
+        .isInstanceOf(AuthenticationResult.Authenticated.class);
+    assertThat(attemptWithCorrectPassword("joan", "10.0.0.1"))
+        .isInstanceOf(AuthenticationResult.Authenticated.class);
   }
 
   @Test
-  void manyNamesFromOneAddressAndOneNameFromManyAddressesWaitToo() {
+  void throttlesPerAddressAndPerName() {
     for (int i = 0; i < 60; i++) {
-      wrong(loginThrottle, "name" + i, "10.0.0.1", 1);
+      failAttempts(loginThrottle, "name" + i, "10.0.0.1", 1);
     }
-    assertThat(right("another", "10.0.0.1")).isInstanceOf(AuthenticationResult.Throttled.class);
+    assertThat(attemptWithCorrectPassword("another", "10.0.0.1"))
+        .isInstanceOf(AuthenticationResult.Throttled.class);
 
     for (int i = 0; i < 110; i++) {
-      wrong(loginThrottle, "jane", "10.1.0." + i, 1);
+      failAttempts(loginThrottle, "jane", "10.1.0." + i, 1);
     }
-    assertThat(right("jane", "10.2.0.1")).isInstanceOf(AuthenticationResult.Throttled.class);
+    assertThat(attemptWithCorrectPassword("jane", "10.2.0.1"))
+        .isInstanceOf(AuthenticationResult.Throttled.class);
   }
 
   /** A directory would find the same person by each. */
   @ParameterizedTest
   @ValueSource(strings = {"jané doe", "ｊａｎｅ doe", "jane\ufe00 doe", "jane   doe", "\u200bjanedoe"})
-  void anotherSpellingHasNoGuessesOfItsOwn(String spelled) {
-    wrong(loginThrottle, "jane doe", "10.0.0.1", 6);
+  void nameVariantsShareOneCounter(String variant) {
+    failAttempts(loginThrottle, "jane doe", "10.0.0.1", 6);
 
-    assertThat(right(spelled, "10.0.0.1")).isInstanceOf(AuthenticationResult.Throttled.class);
+    assertThat(attemptWithCorrectPassword(variant, "10.0.0.1"))
+        .isInstanceOf(AuthenticationResult.Throttled.class);
   }
 
   @Test
-  void aRightOneForgivesTheWrongOnes() {
-    wrong(loginThrottle, "jane", "10.0.0.1", 5);
-    right("jane", "10.0.0.1");
-    wrong(loginThrottle, "jane", "10.0.0.1", 5);
+  void successResetsFailureCount() {
+    failAttempts(loginThrottle, "jane", "10.0.0.1", 5);
+    attemptWithCorrectPassword("jane", "10.0.0.1");
+    failAttempts(loginThrottle, "jane", "10.0.0.1", 5);
 
-    assertThat(right("jane", "10.0.0.1")).isInstanceOf(AuthenticationResult.Authenticated.class);
+    assertThat(attemptWithCorrectPassword("jane", "10.0.0.1"))
+        .isInstanceOf(AuthenticationResult.Authenticated.class);
   }
 
   @Test
-  void guessesWithOneNameFromOneAddressAreLookedAtOneAfterTheOther() throws Exception {
-    AtomicInteger atOnce = new AtomicInteger();
-    AtomicInteger looked = new AtomicInteger();
+  void serializesAttemptsForSameNameAndAddress() throws Exception {
+    AtomicInteger concurrent = new AtomicInteger();
+    AtomicInteger checkCount = new AtomicInteger();
     List<Callable<AuthenticationResult>> guesses =
         Collections.nCopies(
             40,
@@ -95,46 +105,47 @@ class LoginThrottleTest {
                     "jane",
                     "10.0.0.1",
                     () -> {
-                      looked.incrementAndGet();
-                      assertThat(atOnce.incrementAndGet()).isEqualTo(1);
+                      checkCount.incrementAndGet();
+                      assertThat(concurrent.incrementAndGet()).isEqualTo(1);
                       Thread.yield();
-                      atOnce.decrementAndGet();
+                      concurrent.decrementAndGet();
                       return Optional.empty();
                     }));
 
-    try (ExecutorService many = Executors.newFixedThreadPool(40)) {
-      for (Future<AuthenticationResult> answer : many.invokeAll(guesses)) {
-        assertThat(answer.get()).isNotInstanceOf(AuthenticationResult.Authenticated.class);
+    try (ExecutorService executor = Executors.newFixedThreadPool(40)) {
+      for (Future<AuthenticationResult> result : executor.invokeAll(guesses)) {
+        assertThat(result.get()).isNotInstanceOf(AuthenticationResult.Authenticated.class);
       }
     }
-    assertThat(looked).hasValue(6);
+    assertThat(checkCount).hasValue(6);
   }
 
   @Test
-  void ofGuessesFromOneAddressNoMoreAreLookedAtAtOnceThanAreFree() {
-    AtomicInteger looked = new AtomicInteger();
+  void concurrentChecksPerAddressAreLimitedToFreeAttempts() {
+    AtomicInteger checkCount = new AtomicInteger();
 
-    AuthenticationResult last = nested(looked, 0);
+    AuthenticationResult last = attemptNested(checkCount, 0);
 
-    assertThat(looked).hasValue(51);
+    assertThat(checkCount).hasValue(51);
     assertThat(last).isInstanceOf(AuthenticationResult.Unauthenticated.class);
-    assertThat(right("another", "10.0.0.1")).isInstanceOf(AuthenticationResult.Throttled.class);
+    assertThat(attemptWithCorrectPassword("another", "10.0.0.1"))
+        .isInstanceOf(AuthenticationResult.Throttled.class);
   }
 
   /** While each is being looked at the next one comes. */
-  private AuthenticationResult nested(AtomicInteger looked, int i) {
+  private AuthenticationResult attemptNested(AtomicInteger checkCount, int i) {
     return loginThrottle.attempt(
         "name" + i,
         "10.0.0.1",
         () -> {
-          looked.incrementAndGet();
-          nested(looked, i + 1);
+          checkCount.incrementAndGet();
+          attemptNested(checkCount, i + 1);
           return Optional.empty();
         });
   }
 
   @Test
-  void aGuessThatCouldNotBeLookedAtIsOver() {
+  void failedCheckReleasesItsAttempt() {
     for (int i = 0; i < 60; i++) {
       assertThatThrownBy(() ->
               loginThrottle.attempt(
@@ -146,64 +157,68 @@ class LoginThrottleTest {
           .hasMessage("no such algorithm");
     }
 
-    assertThat(right("jane", "10.0.0.1")).isInstanceOf(AuthenticationResult.Authenticated.class);
+    assertThat(attemptWithCorrectPassword("jane", "10.0.0.1"))
+        .isInstanceOf(AuthenticationResult.Authenticated.class);
   }
 
   @Test
-  void whileNobodyCanSayGuessingGoesOnNoFasterAndNothingOfItCountsLater() {
+  void outageAttemptsAreThrottledButNotCountedLater() {
     for (int i = 0; i < 6; i++) {
-      assertThatThrownBy(() -> unsure("jane", "10.0.0.1"))
+      assertThatThrownBy(() -> attemptDuringOutage("jane", "10.0.0.1"))
           .isInstanceOf(LdapUnavailableException.class);
     }
-    assertThat(unsure("jane", "10.0.0.1"))
+    assertThat(attemptDuringOutage("jane", "10.0.0.1"))
         .isEqualTo(new AuthenticationResult.Throttled(Duration.ofSeconds(1)));
-    assertThat(right("jane", "10.0.0.2")).isInstanceOf(AuthenticationResult.Authenticated.class);
+    assertThat(attemptWithCorrectPassword("jane", "10.0.0.2"))
+        .isInstanceOf(AuthenticationResult.Authenticated.class);
 
     time.pass(Duration.ofSeconds(1));
-    wrong(loginThrottle, "jane", "10.0.0.1", 5);
+    failAttempts(loginThrottle, "jane", "10.0.0.1", 5);
 
-    assertThat(right("jane", "10.0.0.1")).isInstanceOf(AuthenticationResult.Authenticated.class);
+    assertThat(attemptWithCorrectPassword("jane", "10.0.0.1"))
+        .isInstanceOf(AuthenticationResult.Authenticated.class);
   }
 
   @Test
-  void whatOtherInstancesCountedCountsHere() {
-    wrong(new LoginThrottle(redis, time), "jane", "10.0.0.1", 6);
-    wrong("jane", "10.0.0.1");
+  void countsFailuresFromOtherInstances() {
+    failAttempts(new LoginThrottle(redis, time), "jane", "10.0.0.1", 6);
+    failAttempts("jane", "10.0.0.1");
 
-    assertThat(right("jane", "10.0.0.1"))
+    assertThat(attemptWithCorrectPassword("jane", "10.0.0.1"))
         .isEqualTo(new AuthenticationResult.Throttled(Duration.ofSeconds(2)));
   }
 
   @Test
-  void withoutRedisItCountsByItself() {
-    redis.away = true;
-    wrong(loginThrottle, "jane", "10.0.0.1", 6);
+  void countsLocallyWithoutRedis() {
+    redis.unavailable = true;
+    failAttempts(loginThrottle, "jane", "10.0.0.1", 6);
 
-    assertThat(right("jane", "10.0.0.1")).isInstanceOf(AuthenticationResult.Throttled.class);
+    assertThat(attemptWithCorrectPassword("jane", "10.0.0.1"))
+        .isInstanceOf(AuthenticationResult.Throttled.class);
   }
 
   @Test
-  void noNameIsKept() {
-    wrong("my password", "10.0.0.1");
+  void counterKeysContainNoUsername() {
+    failAttempts("my password", "10.0.0.1");
 
     assertThat(redis.counts.keySet()).isNotEmpty().noneMatch(key -> key.contains("my password"));
   }
 
   /** So many, each as soon as it is looked at. */
-  private void wrong(LoginThrottle where, String name, String address, int many) {
-    for (int i = 0; i < many; i++) {
-      while (where.attempt(name, address, Optional::empty)
+  private void failAttempts(LoginThrottle throttle, String name, String address, int count) {
+    for (int i = 0; i < count; i++) {
+      while (throttle.attempt(name, address, Optional::empty)
           instanceof AuthenticationResult.Throttled(Duration left)) {
         time.pass(left);
       }
     }
   }
 
-  private AuthenticationResult wrong(String name, String address) {
+  private AuthenticationResult failAttempts(String name, String address) {
     return loginThrottle.attempt(name, address, Optional::empty);
   }
 
-  private AuthenticationResult unsure(String name, String address) {
+  private AuthenticationResult attemptDuringOutage(String name, String address) {
     return loginThrottle.attempt(
         name,
         address,
@@ -212,7 +227,7 @@ class LoginThrottleTest {
         });
   }
 
-  private AuthenticationResult right(String name, String address) {
+  private AuthenticationResult attemptWithCorrectPassword(String name, String address) {
     return loginThrottle.attempt(
         name, address, () -> Optional.of(Identity.person(name, List.of(), false, 0)));
   }

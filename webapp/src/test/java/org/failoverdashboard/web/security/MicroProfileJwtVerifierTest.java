@@ -14,24 +14,24 @@ import org.junit.jupiter.api.Test;
 class MicroProfileJwtVerifierTest {
   @Test
   void limitsTheThreadsThatWaitForAKeyFetch() throws InterruptedException {
-    CountDownLatch waiting = new CountDownLatch(MAX_CONCURRENT);
-    CompletableFuture<Boolean> fetch = new CompletableFuture<>();
+    CountDownLatch waitingThreads = new CountDownLatch(MAX_CONCURRENT);
+    CompletableFuture<Boolean> keyFetch = new CompletableFuture<>();
     var verifier =
         new MicroProfileJwtVerifier(
             token -> {
-              waiting.countDown();
-              return token.equals("extra") || fetch.join();
+              waitingThreads.countDown();
+              return token.equals("extra") || keyFetch.join();
             },
             Duration.ZERO);
 
     Result duringFetch;
-    try (ExecutorService requests = Executors.newVirtualThreadPerTaskExecutor()) {
+    try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int i = 0; i < MAX_CONCURRENT; i++) {
-        requests.execute(() -> verifier.verify("token"));
+        executor.execute(() -> verifier.verify("token"));
       }
-      waiting.await();
+      waitingThreads.await();
       duringFetch = verifier.verify("extra");
-      fetch.complete(true);
+      keyFetch.complete(true);
     }
 
     assertThat(duringFetch).isEqualTo(Result.BUSY);

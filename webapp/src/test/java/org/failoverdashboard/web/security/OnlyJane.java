@@ -23,7 +23,7 @@ class OnlyJane implements IdentityResolver {
   }
 
   @Override
-  public boolean isPasswordExpired(Identity who) {
+  public boolean isPasswordExpired(Identity identity) {
     return false;
   }
 
@@ -33,13 +33,13 @@ class OnlyJane implements IdentityResolver {
   }
 
   @Override
-  public Optional<Identity> current(String name, long shown) {
-    return name.equals(JANE.name()) && shown == stamp ? Optional.of(JANE) : Optional.empty();
+  public Optional<Identity> current(String name, long tokenStamp) {
+    return name.equals(JANE.name()) && tokenStamp == stamp ? Optional.of(JANE) : Optional.empty();
   }
 
   @Override
-  public Optional<Identity> revalidate(Identity who) {
-    return current(who.name(), who.stamp());
+  public Optional<Identity> revalidate(Identity identity) {
+    return current(identity.name(), identity.stamp());
   }
 
   @Override

@@ -21,16 +21,16 @@ class OpenWebSocketsTest {
       Identity.person("jane", List.of(RoleGrant.everywhere(Role.VIEWER)), false, 0);
 
   private final WebSocketAuthorizer sessions = new WebSocketAuthorizer(new StillHere(), 2);
-  private final List<CloseReason> closed = new ArrayList<>();
+  private final List<CloseReason> closeReasons = new ArrayList<>();
 
   @Test
-  void oneTooManyIsClosedAndHasRoomOnceAnotherHasLeft() {
+  void closesSocketOverLimitUntilAnotherLeaves() {
     Session first = session("first");
 
     assertThat(sessions.admit(first)).isPresent();
     assertThat(sessions.admit(session("second"))).isPresent();
     assertThat(sessions.admit(session("third"))).isEmpty();
-    assertThat(closed)
+    assertThat(closeReasons)
         .extracting(CloseReason::getCloseCode)
         .containsExactly(CloseCodes.TRY_AGAIN_LATER);
 
@@ -42,8 +42,8 @@ class OpenWebSocketsTest {
 
   private static final class StillHere extends OnlyJane {
     @Override
-    public Optional<Identity> revalidate(Identity who) {
-      return Optional.of(who);
+    public Optional<Identity> revalidate(Identity identity) {
+      return Optional.of(identity);
     }
   }
 
@@ -58,7 +58,7 @@ class OpenWebSocketsTest {
                   case "getId" -> id;
                   case "getUserPrincipal" -> principal;
                   case "close" -> {
-                    closed.add((CloseReason) arguments[0]);
+                    closeReasons.add((CloseReason) arguments[0]);
                     yield null;
                   }
                   default -> throw new UnsupportedOperationException(method.getName());

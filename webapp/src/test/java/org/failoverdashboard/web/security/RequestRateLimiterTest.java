@@ -10,25 +10,25 @@ class RequestRateLimiterTest {
   private final ManualTime time = new ManualTime();
 
   @Test
-  void twoSecondsWorthMayComeAtOnceAndThenAsManyAsTimeAllows() {
+  void allowsTwoSecondBurstThenSteadyRate() {
     RequestRateLimiter rate = new RequestRateLimiter(10, time);
 
-    assertThat(allowed(rate, "jane", 30)).isEqualTo(20);
-    assertThat(allowed(rate, "joan", 30)).isEqualTo(20);
+    assertThat(countAllowed(rate, "jane", 30)).isEqualTo(20);
+    assertThat(countAllowed(rate, "joan", 30)).isEqualTo(20);
 
     time.pass(Duration.ofSeconds(1));
-    assertThat(allowed(rate, "jane", 30)).isEqualTo(10);
+    assertThat(countAllowed(rate, "jane", 30)).isEqualTo(10);
   }
 
   @Test
-  void withoutALimitThereIsNone() {
-    assertThat(allowed(new RequestRateLimiter(0, time), "jane", 10_000)).isEqualTo(10_000);
+  void zeroLimitAllowsAllRequests() {
+    assertThat(countAllowed(new RequestRateLimiter(0, time), "jane", 10_000)).isEqualTo(10_000);
   }
 
-  private static long allowed(RequestRateLimiter rate, String who, int requests) {
+  private static long countAllowed(RequestRateLimiter rate, String caller, int requests) {
     long allowed = 0;
     for (int i = 0; i < requests; i++) {
-      allowed += rate.allows(who) ? 1 : 0;
+      allowed += rate.allows(caller) ? 1 : 0;
     }
     return allowed;
   }

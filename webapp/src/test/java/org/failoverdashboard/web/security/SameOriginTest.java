@@ -11,45 +11,49 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class SameOriginTest {
-  private static final boolean COOKIE = true;
+  private static final boolean WITH_COOKIE = true;
 
   @Test
-  void readingIsNobodysHarm() {
-    assertThat(foreign("GET", COOKIE, Map.of("Sec-Fetch-Site", "cross-site"))).isFalse();
+  void allowsCrossSiteReads() {
+    assertThat(isCrossOrigin("GET", WITH_COOKIE, Map.of("Sec-Fetch-Site", "cross-site"))).isFalse();
   }
 
   @Test
-  void anotherSitesChangeIsForeignWhateverItSays() {
-    assertThat(foreign("POST", COOKIE, Map.of("Sec-Fetch-Site", "cross-site"))).isTrue();
-    assertThat(foreign("DELETE", COOKIE, Map.of("Sec-Fetch-Site", "same-site"))).isTrue();
-    assertThat(foreign("PUT", !COOKIE, Map.of("Origin", "https://elsewhere.example"))).isTrue();
-    assertThat(foreign("POST", COOKIE, Map.of("Origin", "null"))).isTrue();
-    assertThat(foreign("POST", COOKIE, Map.of("Origin", "%%%"))).isTrue();
+  void rejectsCrossSiteWrites() {
+    assertThat(isCrossOrigin("POST", WITH_COOKIE, Map.of("Sec-Fetch-Site", "cross-site"))).isTrue();
+    assertThat(isCrossOrigin("DELETE", WITH_COOKIE, Map.of("Sec-Fetch-Site", "same-site")))
+        .isTrue();
+    assertThat(isCrossOrigin("PUT", !WITH_COOKIE, Map.of("Origin", "https://elsewhere.example")))
+        .isTrue();
+    assertThat(isCrossOrigin("POST", WITH_COOKIE, Map.of("Origin", "null"))).isTrue();
+    assertThat(isCrossOrigin("POST", WITH_COOKIE, Map.of("Origin", "%%%"))).isTrue();
   }
 
   @Test
-  void anotherSitesWebSocketIsForeignAlthoughItReads() {
+  void rejectsCrossSiteWebSocketHandshake() {
     Map<String, String> handshake =
         Map.of("Upgrade", "websocket", "Origin", "https://elsewhere.example");
 
-    assertThat(foreign("GET", COOKIE, handshake)).isTrue();
+    assertThat(isCrossOrigin("GET", WITH_COOKIE, handshake)).isTrue();
   }
 
   @Test
-  void ourOwnPagesAreNot() {
-    assertThat(foreign("POST", COOKIE, Map.of("Sec-Fetch-Site", "same-origin"))).isFalse();
-    assertThat(foreign("POST", COOKIE, Map.of("Origin", "https://here.example:9443"))).isFalse();
+  void allowsSameOriginRequests() {
+    assertThat(isCrossOrigin("POST", WITH_COOKIE, Map.of("Sec-Fetch-Site", "same-origin")))
+        .isFalse();
+    assertThat(isCrossOrigin("POST", WITH_COOKIE, Map.of("Origin", "https://here.example:9443")))
+        .isFalse();
   }
 
   @Test
-  void aScriptWithACookieSaysThatItIsOne() {
-    assertThat(foreign("POST", COOKIE, Map.of())).isTrue();
-    assertThat(foreign("POST", COOKIE, Map.of("X-Requested-With", "script"))).isFalse();
-    assertThat(foreign("POST", !COOKIE, Map.of())).isFalse();
+  void cookieAuthenticatedScriptMustSendMarkerHeader() {
+    assertThat(isCrossOrigin("POST", WITH_COOKIE, Map.of())).isTrue();
+    assertThat(isCrossOrigin("POST", WITH_COOKIE, Map.of("X-Requested-With", "script"))).isFalse();
+    assertThat(isCrossOrigin("POST", !WITH_COOKIE, Map.of())).isFalse();
   }
 
-  private static boolean foreign(String method, boolean cookie, Map<String, String> headers) {
-    return SameOrigin.foreign(request(method, headers), cookie);
+  private static boolean isCrossOrigin(String method, boolean cookie, Map<String, String> headers) {
+    return SameOrigin.crossOrigin(request(method, headers), cookie);
   }
 
   /** Knows its method and headers, and nothing else. */
@@ -58,11 +62,11 @@ class SameOriginTest {
         Proxy.newProxyInstance(
             SameOriginTest.class.getClassLoader(),
             new Class<?>[] {HttpServletRequest.class},
-            (proxy, called, arguments) ->
-                switch (called.getName()) {
+            (proxy, invokedMethod, arguments) ->
+                switch (invokedMethod.getName()) {
                   case "getMethod" -> method;
                   case "getHeader" -> header(headers, Objects.requireNonNull(arguments)[0]);
-                  default -> throw new UnsupportedOperationException(called.getName());
+                  default -> throw new UnsupportedOperationException(invokedMethod.getName());
                 });
   }
 

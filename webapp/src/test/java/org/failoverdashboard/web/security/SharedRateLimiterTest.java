@@ -7,61 +7,63 @@ import org.failoverdashboard.fixtures.ManualTime;
 import org.junit.jupiter.api.Test;
 
 class SharedRateLimiterTest {
-  private static final int A_SECOND = 100;
-  private static final int TRIED = 300;
+  private static final int RATE_PER_SECOND = 100;
+  private static final int ATTEMPTS_PER_SECOND = 300;
 
   private final ManualTime time = new ManualTime();
   private final CountsOfAll redis = new CountsOfAll();
-  private final SharedRateLimiter here = new SharedRateLimiter(A_SECOND, redis, time);
-  private final SharedRateLimiter there = new SharedRateLimiter(A_SECOND, redis, time);
+  private final SharedRateLimiter firstInstance =
+      new SharedRateLimiter(RATE_PER_SECOND, redis, time);
+  private final SharedRateLimiter secondInstance =
+      new SharedRateLimiter(RATE_PER_SECOND, redis, time);
 
   @Test
-  void whoAsksTwoInstancesIsLetInNoMoreOftenThanAtOne() {
-    seconds(5);
+  void limitIsSharedAcrossInstances() {
+    acceptedDuring(5);
 
-    assertThat(seconds(10)).isBetween(9 * A_SECOND, 11 * A_SECOND);
+    assertThat(acceptedDuring(10)).isBetween(9 * RATE_PER_SECOND, 11 * RATE_PER_SECOND);
   }
 
   @Test
-  void withoutRedisEachCountsByItself() {
-    redis.away = true;
-    seconds(5);
+  void eachInstanceCountsLocallyWithoutRedis() {
+    redis.unavailable = true;
+    acceptedDuring(5);
 
-    assertThat(seconds(10)).isEqualTo(20 * A_SECOND);
+    assertThat(acceptedDuring(10)).isEqualTo(20 * RATE_PER_SECOND);
   }
 
   @Test
-  void aChangedLimitCountsAtOnce() {
-    here.limit(10);
+  void changedLimitAppliesImmediately() {
+    firstInstance.setLimit(10);
 
     time.pass(Duration.ofMinutes(1));
-    int letIn = 0;
-    for (int i = 0; i < TRIED; i++) {
-      letIn += here.allows("jane") ? 1 : 0;
+    int accepted = 0;
+    for (int i = 0; i < ATTEMPTS_PER_SECOND; i++) {
+      accepted += firstInstance.allows("jane") ? 1 : 0;
     }
-    assertThat(letIn).isEqualTo(20);
+    assertThat(accepted).isEqualTo(20);
   }
 
   @Test
-  void whoAsksNowAndThenCostsRedisNothing() {
-    here.allows("jane");
-    here.share();
+  void infrequentCallersAreNotWrittenToRedis() {
+    firstInstance.allows("jane");
+    firstInstance.syncCounts();
 
     assertThat(redis.counts).isEmpty();
   }
 
   /** How many of as many as anybody can send were let in, in so many seconds. */
-  private int seconds(int many) {
-    int letIn = 0;
-    for (int second = 0; second < many; second++) {
+  private int acceptedDuring(int seconds) {
+    int accepted = 0;
+    for (int second = 0; second < seconds; second++) {
       time.pass(Duration.ofSeconds(1));
-      for (int i = 0; i < TRIED; i++) {
-        letIn += here.allows("jane") ? 1 : 0;
-        letIn += there.allows("jane") ? 1 : 0;
+      for (int i = 0; i < ATTEMPTS_PER_SECOND; i++) {
+        accepted += firstInstance.allows("jane") ? 1 : 0;
+        accepted += secondInstance.allows("jane") ? 1 : 0;
       }
-      here.share();
-      there.share();
+      firstInstance.syncCounts();
+      secondInstance.syncCounts();
     }
-    return letIn;
+    return accepted;
   }
 }

@@ -15,34 +15,34 @@ import org.junit.jupiter.api.Test;
 
 final class BackgroundHibernateTest {
   @Test
-  void theStartGoesOnAndWhoeverUsesTheFactoryWaitsForIt() {
-    CompletableFuture<EntityManagerFactory> made = new CompletableFuture<>();
+  void startupContinuesWhileCallersWaitForFactory() {
+    CompletableFuture<EntityManagerFactory> factoryFuture = new CompletableFuture<>();
 
-    EntityManagerFactory factory = BackgroundHibernate.begin(made::join);
+    EntityManagerFactory factory = BackgroundHibernate.createInBackground(factoryFuture::join);
     assertThat(new HashSet<>(Set.of(factory))).containsExactly(factory);
     CompletableFuture<String> name = CompletableFuture.supplyAsync(factory::getName);
     assertThat(name).isNotDone();
 
-    made.complete(answering((_, _, _) -> "control"));
+    factoryFuture.complete(fakeFactory((_, _, _) -> "control"));
     assertThat(name).succeedsWithin(Duration.ofSeconds(20)).isEqualTo("control");
   }
 
   @Test
-  void whatTheFactoryThrowsStaysWhatItIs() {
-    IllegalStateException closed = new IllegalStateException("closed");
+  void factoryExceptionsPropagateUnchanged() {
+    IllegalStateException failure = new IllegalStateException("closed");
     EntityManagerFactory factory =
-        BackgroundHibernate.begin(() ->
-            answering((_, _, _) -> {
-              throw closed;
+        BackgroundHibernate.createInBackground(() ->
+            fakeFactory((_, _, _) -> {
+              throw failure;
             }));
 
-    assertThatThrownBy(factory::createEntityManager).isSameAs(closed);
+    assertThatThrownBy(factory::createEntityManager).isSameAs(failure);
   }
 
   @Test
-  void whyThereIsNoneIsToldToEverybodyWhoNeedsIt() {
+  void creationFailureIsReportedToEveryCaller() {
     EntityManagerFactory factory =
-        BackgroundHibernate.begin(() -> {
+        BackgroundHibernate.createInBackground(() -> {
           throw new NoClassDefFoundError("an entity");
         });
 
@@ -51,11 +51,11 @@ final class BackgroundHibernateTest {
         .hasRootCauseMessage("an entity");
   }
 
-  private static EntityManagerFactory answering(InvocationHandler answers) {
+  private static EntityManagerFactory fakeFactory(InvocationHandler handler) {
     return (EntityManagerFactory)
         Proxy.newProxyInstance(
             BackgroundHibernateTest.class.getClassLoader(),
             new Class<?>[] {EntityManagerFactory.class},
-            answers);
+            handler);
   }
 }

@@ -18,14 +18,14 @@ final class ControlDatabaseSetupIT {
   @Test
   void startsWhileAnotherInstanceCreatesAPartition(@TempDir Path directory) throws Exception {
     try (ControlPostgres control = new ControlPostgres(directory);
-        ExecutorService instances = Executors.newSingleThreadExecutor();
+        ExecutorService executor = Executors.newSingleThreadExecutor();
         Connection other = control.dataSource().getConnection()) {
       control.execute("create role runtime login password 'secret'");
-      PGSimpleDataSource runtime = control.server().dataSource();
-      runtime.setUser("runtime");
+      PGSimpleDataSource runtimeDataSource = control.server().dataSource();
+      runtimeDataSource.setUser("runtime");
       Callable<Boolean> setup =
           () -> {
-            new ControlDatabaseSetup(control.dataSource(), runtime).apply(731);
+            new ControlDatabaseSetup(control.dataSource(), runtimeDataSource).apply(731);
             return true;
           };
 
@@ -36,7 +36,7 @@ final class ControlDatabaseSetupIT {
           "create table first_samples partition of sample for values from ('2020-01-01') to ('2020-01-02')");
 
       // A REVOKE would wait for this transaction, and fail when it commits.
-      assertThat(instances.submit(setup)).succeedsWithin(Eventually.TIMEOUT);
+      assertThat(executor.submit(setup)).succeedsWithin(Eventually.TIMEOUT);
     }
   }
 }

@@ -16,12 +16,12 @@ final class ControlDatabaseStateTest {
   private static final Logger LOG = Logger.getLogger(ControlDatabaseState.class.getName());
 
   private final ControlDatabaseState state = new ControlDatabaseState();
-  private final List<String> said = new ArrayList<>();
+  private final List<String> messages = new ArrayList<>();
   private final Handler listener =
       new Handler() {
         @Override
-        public void publish(LogRecord spoken) {
-          said.add(spoken.getLevel() + " " + spoken.getParameters()[1]);
+        public void publish(LogRecord logRecord) {
+          messages.add(logRecord.getLevel() + " " + logRecord.getParameters()[1]);
         }
 
         @Override
@@ -32,33 +32,33 @@ final class ControlDatabaseStateTest {
       };
 
   @BeforeEach
-  void listen() {
+  void addLogHandler() {
     LOG.addHandler(listener);
   }
 
   @AfterEach
-  void goAway() {
+  void removeLogHandler() {
     LOG.removeHandler(listener);
   }
 
   @Test
-  void everyReasonForWhichThereAreNoTablesIsToldOnce() {
-    state.waiting("no route");
-    state.failed("no rights");
-    state.failed("no rights");
-    state.failed("no room");
+  void logsEachMigrationFailureReasonOnce() {
+    state.markWaiting("no route");
+    state.markFailed("no rights");
+    state.markFailed("no rights");
+    state.markFailed("no room");
 
-    assertThat(said).containsExactly("WARNING no route", "SEVERE no rights", "SEVERE no room");
+    assertThat(messages).containsExactly("WARNING no route", "SEVERE no rights", "SEVERE no room");
   }
 
   @Test
-  void anOutageIsToldOnceWhateverEachQuestionMeets() {
-    state.ready();
-    said.clear();
+  void logsOutageOnceDespiteDifferentErrors() {
+    state.markReady();
+    messages.clear();
 
     state.reportUnavailable("no answer");
     state.reportUnavailable("connection refused");
 
-    assertThat(said).containsExactly("WARNING no answer");
+    assertThat(messages).containsExactly("WARNING no answer");
   }
 }

@@ -11,32 +11,32 @@ final class FleetSizeMarkerTest {
   @TempDir private Path directory;
 
   @Test
-  void theNextStartIsToldWhetherTheFleetIsSmall() {
-    Path told = directory.resolve("small-fleet");
+  void markerRecordsWhetherFleetIsSmall() {
+    Path marker = directory.resolve("small-fleet");
     FleetSizeMarker size = new FleetSizeMarker(directory.toString(), true);
 
-    size.counted(FleetSizeMarker.MOST_SMALL);
-    assertThat(told).exists();
-    size.counted(FleetSizeMarker.MOST_SMALL + 1);
-    assertThat(told).doesNotExist();
-    size.counted(3);
-    assertThat(told).exists();
+    size.updateMarker(FleetSizeMarker.MAX_SMALL_FLEET);
+    assertThat(marker).exists();
+    size.updateMarker(FleetSizeMarker.MAX_SMALL_FLEET + 1);
+    assertThat(marker).doesNotExist();
+    size.updateMarker(3);
+    assertThat(marker).exists();
   }
 
   @Test
-  void whatAnEarlierRunLeftIsTakenBack() {
-    new FleetSizeMarker(directory.toString(), true).counted(3);
+  void removesStaleMarkerOfEarlierRun() {
+    new FleetSizeMarker(directory.toString(), true).updateMarker(3);
 
-    new FleetSizeMarker(directory.toString(), true).counted(1_000);
+    new FleetSizeMarker(directory.toString(), true).updateMarker(1_000);
 
     assertThat(directory).isEmptyDirectory();
   }
 
   /** Whoever changed the inventory, a failover perhaps, goes on. */
   @Test
-  void aFileThatCannotBeWrittenStopsNobody() {
+  void unwritableMarkerIsIgnored() {
     FleetSizeMarker size = new FleetSizeMarker(directory.resolve("gone").toString(), true);
 
-    assertThatCode(() -> size.counted(3)).doesNotThrowAnyException();
+    assertThatCode(() -> size.updateMarker(3)).doesNotThrowAnyException();
   }
 }

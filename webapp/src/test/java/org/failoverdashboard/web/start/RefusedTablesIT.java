@@ -44,7 +44,7 @@ final class RefusedTablesIT {
   }
 
   @Test
-  void itSaysWhyAndStartsOnceItMay() throws SQLException {
+  void reportsMissingPrivilegeAndStartsOnceGranted() throws SQLException {
     int port = PortAllocator.shared().next();
     PostgresSettings settings =
         PostgresSettings.of("control", directory.resolve("control"), port, "secret");
@@ -66,7 +66,7 @@ final class RefusedTablesIT {
 
   /** An upgrade beside a backup: nobody is told of a failure, and no failover waits for long. */
   @Test
-  void itWaitsForTablesThatSomebodyReads() throws Exception {
+  void migrationWaitsForLockedTables() throws Exception {
     int port = PortAllocator.shared().next();
     PostgresSettings settings =
         PostgresSettings.of("control", directory.resolve("control"), port, "secret");
@@ -102,7 +102,7 @@ final class RefusedTablesIT {
 
   private DashboardServer start(int database) {
     return DashboardServer.start(
-        Programs.fresh(
+        Programs.freshSettings(
             directory.resolve("data"),
             Map.of(
                 "FAILOVER_DB_HOST",

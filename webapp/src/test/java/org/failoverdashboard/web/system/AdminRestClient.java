@@ -17,12 +17,12 @@ public final class AdminRestClient {
   private static final JsonMapper JSON = new JsonMapper();
 
   private final HttpClient http = HttpClient.newHttpClient();
-  private final URI base;
+  private final URI baseUri;
   private final String authorization;
 
   public AdminRestClient(DashboardServer dashboardServer) {
-    base = dashboardServer.uri();
-    authorization = Programs.basic("admin", dashboardServer.adminPassword());
+    baseUri = dashboardServer.uri();
+    authorization = Programs.basicAuth("admin", dashboardServer.adminPassword());
   }
 
   /** What came back. */
@@ -51,34 +51,34 @@ public final class AdminRestClient {
   }
 
   public Answer get(String path) throws IOException, InterruptedException {
-    return send(to(path).GET());
+    return send(requestTo(path).GET());
   }
 
   Answer post(String path, String type, String body) throws IOException, InterruptedException {
-    return send(to(path).header("Content-Type", type).POST(BodyPublishers.ofString(body)));
+    return send(requestTo(path).header("Content-Type", type).POST(BodyPublishers.ofString(body)));
   }
 
   public Answer put(String path, String version, String json)
       throws IOException, InterruptedException {
     return send(
-        to(path)
+        requestTo(path)
             .header("Content-Type", "application/json")
             .header("If-Match", version)
             .PUT(BodyPublishers.ofString(json)));
   }
 
   public Answer delete(String path, String version) throws IOException, InterruptedException {
-    return send(to(path).header("If-Match", version).DELETE());
+    return send(requestTo(path).header("If-Match", version).DELETE());
   }
 
   /** What a browser would be shown. */
   Answer page(String path) throws IOException, InterruptedException {
     return send(
-        HttpRequest.newBuilder(base.resolve(path)).header("Authorization", authorization).GET());
+        HttpRequest.newBuilder(baseUri.resolve(path)).header("Authorization", authorization).GET());
   }
 
-  HttpRequest.Builder to(String path) {
-    return HttpRequest.newBuilder(base.resolve("/api/v1" + path))
+  HttpRequest.Builder requestTo(String path) {
+    return HttpRequest.newBuilder(baseUri.resolve("/api/v1" + path))
         .header("Authorization", authorization);
   }
 

@@ -12,27 +12,28 @@ import org.junit.jupiter.api.Test;
 /** Real servers are checked, discovered and asked for their rights over REST. */
 final class AdmissionIT extends UnchangedInventory {
   @Test
-  void aServerThatCannotBeWatchedIsRefusedAtTheFieldToBlame()
-      throws IOException, InterruptedException {
-    Credentials observer = system.orders().observer();
+  void rejectsUnmonitorableServerAtTheOffendingField() throws IOException, InterruptedException {
+    Credentials credentials = system.orders().observer();
     LabNode node = system.orders().nodes().getFirst();
-    int web = system.program().program().uri().getPort();
-    assertRefused(node("db9.invalid", 5432, observer), "host", "does not resolve");
-    assertRefused(node("127.0.0.1", web, observer), "port", "not respond as a PostgreSQL server");
-    assertRefused(node("127.0.0.1", 1, observer), "port", "refused");
-    Credentials wrong = new Credentials(observer.user(), "wrong", observer.database());
+    int httpPort = system.dashboard().program().uri().getPort();
+    assertRefused(nodeJson("db9.invalid", 5432, credentials), "host", "does not resolve");
     assertRefused(
-        node("localhost", node.address().port(), wrong),
+        nodeJson("127.0.0.1", httpPort, credentials), "port", "not respond as a PostgreSQL server");
+    assertRefused(nodeJson("127.0.0.1", 1, credentials), "port", "refused");
+    Credentials wrongCredentials =
+        new Credentials(credentials.user(), "wrong", credentials.database());
+    assertRefused(
+        nodeJson("localhost", node.address().port(), wrongCredentials),
         "password",
         "password authentication failed");
-    try (FakePostgres12 old = new FakePostgres12()) {
-      assertRefused(node("127.0.0.1", old.port(), observer), "host", "PostgreSQL 12.22");
+    try (FakePostgres12 oldServer = new FakePostgres12()) {
+      assertRefused(
+          nodeJson("127.0.0.1", oldServer.port(), credentials), "host", "PostgreSQL 12.22");
     }
   }
 
   @Test
-  void noFileIsReadForAPasswordThatTheInstallationDidNotOpen()
-      throws IOException, InterruptedException {
+  void rejectsPasswordFileThatIsNotAllowed() throws IOException, InterruptedException {
     assertRefused(
         """
         {"name":"extra","region":"eu-central-1","host":"127.0.0.1","user":"u",\
@@ -44,12 +45,12 @@ final class AdmissionIT extends UnchangedInventory {
 
   private void assertRefused(String json, String field, String reason)
       throws IOException, InterruptedException {
-    AdminRestClient.Answer refused = adminRestClient.post("/clusters/orders/nodes", JSON, json);
-    assertThat(refused.status()).as(refused.text()).isEqualTo(400);
-    assertThat(refused.reason(field)).as(refused.text()).contains(reason);
+    AdminRestClient.Answer response = adminRestClient.post("/clusters/orders/nodes", JSON, json);
+    assertThat(response.status()).as(response.text()).isEqualTo(400);
+    assertThat(response.reason(field)).as(response.text()).contains(reason);
   }
 
-  private static String node(String host, int port, Credentials credentials) {
+  private static String nodeJson(String host, int port, Credentials credentials) {
     return """
     {"name":"extra","region":"eu-central-1","host":"%s","port":%d,"user":"%s","password":"%s",\
     "database":"%s"}\
@@ -59,39 +60,42 @@ final class AdmissionIT extends UnchangedInventory {
 
   @Test
   void aClusterIsDiscoveredFromAStandby() throws IOException, InterruptedException {
-    Credentials observer = system.orders().observer();
+    Credentials credentials = system.orders().observer();
     LabNode primary = system.orders().primary().orElseThrow();
     LabNode standby =
         system.orders().nodes().stream()
             .filter(node -> !node.name().equals(primary.name()))
             .findFirst()
             .orElseThrow();
-    String form =
+    String requestJson =
         """
         {"host":"127.0.0.1","port":%d,"user":"%s","password":"%s","database":"%s",\
         "region":"eu-central-1","name":"orders"}\
         """
             .formatted(
-                standby.server().port(), observer.user(), observer.password(), observer.database());
-    JsonNode found = adminRestClient.post("/clusters/discover", JSON, form).json();
-    assertThat(found.path("created").asBoolean()).isFalse();
-    assertThat(found.toString()).doesNotContain(observer.password());
+                standby.server().port(),
+                credentials.user(),
+                credentials.password(),
+                credentials.database());
+    JsonNode discovery = adminRestClient.post("/clusters/discover", JSON, requestJson).json();
+    assertThat(discovery.path("created").asBoolean()).isFalse();
+    assertThat(discovery.toString()).doesNotContain(credentials.password());
     Optional<JsonNode> main =
-        found
+        discovery
             .path("cluster")
             .path("nodes")
             .valueStream()
             .filter(node -> node.path("role").asText().equals("primary"))
             .findFirst();
-    assertThat(main).as(found.toString()).isPresent();
-    assertThat(found.toString())
+    assertThat(main).as(discovery.toString()).isPresent();
+    assertThat(discovery.toString())
         .contains(
             "\"" + standby.name() + "\"",
             "Creating the cluster would fail: there is a cluster orders");
   }
 
   @Test
-  void whatServersNeedFirstIsMadeForThem() throws IOException, InterruptedException {
+  void generatesServerSetupInstructions() throws IOException, InterruptedException {
     JsonNode admission = adminRestClient.get("/admission?host=127.0.0.1&user=watcher").json();
 
     assertThat(admission.path("hba").asText()).contains("watcher  127.0.0.1/32");
@@ -101,13 +105,14 @@ final class AdmissionIT extends UnchangedInventory {
   }
 
   @Test
-  void whatTheProgramMayDoOnAServerIsAskedOfTheServer() throws IOException, InterruptedException {
-    JsonNode rights = adminRestClient.get("/clusters/orders/nodes/orders-us-east-1/rights").json();
+  void privilegesAreQueriedFromTheServer() throws IOException, InterruptedException {
+    JsonNode privileges =
+        adminRestClient.get("/clusters/orders/nodes/orders-us-east-1/rights").json();
 
-    assertThat(rights.path("items").findValuesAsText("right"))
+    assertThat(privileges.path("items").findValuesAsText("right"))
         .contains("watch", "promote", "set-primary-conninfo", "keep-slots");
     assertThat(
-            rights
+            privileges
                 .path("items")
                 .valueStream()
                 .filter(item -> !item.path("given").asBoolean())

@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 
 /** Channels and routes in the document of the inventory. */
 final class AlertingDocumentIT {
-  private static final String IMPORT = "/inventory/import";
+  private static final String IMPORT_PATH = "/inventory/import";
   private static final String YAML = "application/yaml";
-  private static final String CHANNEL = "/alerting/channels/document";
+  private static final String CHANNEL_PATH = "/alerting/channels/document";
   private static final String DOCUMENT =
       """
       regions: [{code: nowhere, name: Nowhere, latitude: 1, longitude: 2}]
@@ -22,28 +22,30 @@ final class AlertingDocumentIT {
       """;
 
   private final AdminRestClient adminRestClient =
-      new AdminRestClient(RunningSystem.get().program().program());
+      new AdminRestClient(RunningSystem.get().dashboard().program());
 
   @AfterEach
-  void forget() throws IOException, InterruptedException {
+  void cleanUp() throws IOException, InterruptedException {
     adminRestClient.put("/alerting/routes", "0", "[]");
-    adminRestClient.delete(CHANNEL, "0");
+    adminRestClient.delete(CHANNEL_PATH, "0");
     adminRestClient.delete(
         "/regions/nowhere", adminRestClient.get("/regions/nowhere").header("ETag"));
   }
 
   @Test
-  void isTakenWithTheInventoryOrNotAtAll() throws IOException, InterruptedException {
-    AdminRestClient.Answer wrong = adminRestClient.post(IMPORT, YAML, DOCUMENT.formatted("lagg"));
-    assertThat(wrong.reason("alerting.routes[0].matching.kinds"))
+  void alertingIsImportedAtomicallyWithInventory() throws IOException, InterruptedException {
+    AdminRestClient.Answer rejected =
+        adminRestClient.post(IMPORT_PATH, YAML, DOCUMENT.formatted("lagg"));
+    assertThat(rejected.reason("alerting.routes[0].matching.kinds"))
         .startsWith("lagg is not an alert kind");
     assertThat(adminRestClient.get("/regions/nowhere").status()).isEqualTo(404);
     assertThat(adminRestClient.get("/alerting/channels").text()).doesNotContain("document");
 
     String document = DOCUMENT.formatted("lag");
-    assertThat(actions(adminRestClient.post(IMPORT, YAML, document)))
+    assertThat(actions(adminRestClient.post(IMPORT_PATH, YAML, document)))
         .containsOnly("created", "changed");
-    assertThat(actions(adminRestClient.post(IMPORT, YAML, document))).containsOnly("unchanged");
+    assertThat(actions(adminRestClient.post(IMPORT_PATH, YAML, document)))
+        .containsOnly("unchanged");
     assertThat(adminRestClient.get("/alerting/routes").json().at("/items/0/channels/0").asText())
         .isEqualTo("document");
 
@@ -53,7 +55,8 @@ final class AlertingDocumentIT {
         .as("goes into another installation, which has no such channel")
         .doesNotContain("alerting");
     assertThat(exported).doesNotContain("secret-path");
-    assertThat(actions(adminRestClient.post(IMPORT, YAML, exported))).containsOnly("unchanged");
+    assertThat(actions(adminRestClient.post(IMPORT_PATH, YAML, exported)))
+        .containsOnly("unchanged");
   }
 
   @Test
@@ -61,11 +64,11 @@ final class AlertingDocumentIT {
     String document = DOCUMENT.formatted("lag");
     actions(
         adminRestClient.post(
-            IMPORT, YAML, document.replace("address:", "secret: hunter2, address:")));
+            IMPORT_PATH, YAML, document.replace("address:", "secret: hunter2, address:")));
 
     AdminRestClient.Answer preview =
         adminRestClient.post(
-            IMPORT + "?dry_run=true", YAML, document.replace("127.0.0.1", "127.0.0.2"));
+            IMPORT_PATH + "?dry_run=true", YAML, document.replace("127.0.0.1", "127.0.0.2"));
 
     assertThat(preview.json().findParents("reset"))
         .filteredOn(it -> it.path("reset").asBoolean())

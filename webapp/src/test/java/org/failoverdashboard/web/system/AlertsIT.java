@@ -26,38 +26,38 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 final class AlertsIT {
   /** What lasts a minute is an alert, and what is gone for ten seconds is over. */
-  private static final Duration LIMIT = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   /** A phone shows no more of a message. */
-  private static final int LOCK_SCREEN = 160;
+  private static final int MAX_HEADLINE_LENGTH = 160;
 
   private final RunningSystem system = RunningSystem.get();
-  private final AdminRestClient adminRestClient = new AdminRestClient(system.program().program());
+  private final AdminRestClient adminRestClient = new AdminRestClient(system.dashboard().program());
 
   @BeforeEach
   @AfterEach
   void awaitHealthy() {
-    system.program().awaitHealthy();
+    system.dashboard().awaitHealthy();
   }
 
   @Test
-  void aLostPrimary() throws IOException, InterruptedException {
-    try (NotificationReceivers notificationReceivers = hearers("orders", "failover")) {
+  void alertsOnLostPrimary() throws IOException, InterruptedException {
+    try (NotificationReceivers notificationReceivers = createReceivers("orders", "failover")) {
       system.orders().primary().orElseThrow().server().killHost();
 
       awaitMessages(notificationReceivers, 1);
-      system.program().awaitHealthy();
-      assertHeardOnce(notificationReceivers, " as primary: ");
+      system.dashboard().awaitHealthy();
+      assertNotifiedOnce(notificationReceivers, " as primary: ");
     }
   }
 
   @Test
-  void aStandbyFarBehind() throws IOException, InterruptedException, SQLException {
+  void alertsOnLaggingStandby() throws IOException, InterruptedException, SQLException {
     LabCluster orders = system.orders();
     LabNode primary = orders.primary().orElseThrow();
     LabNode standby =
         orders.nodes().stream().filter(node -> !node.equals(primary)).findFirst().orElseThrow();
-    try (NotificationReceivers notificationReceivers = hearers("orders", "lag")) {
+    try (NotificationReceivers notificationReceivers = createReceivers("orders", "lag")) {
       SqlClient.on(standby).execute("select pg_wal_replay_pause()");
       SqlClient.on(primary)
           .execute(
@@ -66,25 +66,25 @@ final class AlertsIT {
 
       awaitMessages(notificationReceivers, 1);
       SqlClient.on(standby).execute("select pg_wal_replay_resume()");
-      assertHeardOnce(notificationReceivers, "The standby " + standby.name() + " is ");
+      assertNotifiedOnce(notificationReceivers, "The standby " + standby.name() + " is ");
     } finally {
       SqlClient.on(standby).execute("select pg_wal_replay_resume()");
     }
   }
 
   @Test
-  void aSlowPrimary() throws IOException, InterruptedException {
+  void alertsOnSlowPrimary() throws IOException, InterruptedException {
     LabNode primary = system.catalog().primary().orElseThrow();
-    try (NotificationReceivers notificationReceivers = hearers("catalog", "slow")) {
+    try (NotificationReceivers notificationReceivers = createReceivers("catalog", "slow")) {
       // Step by step: whoever takes a second all at once gives no answer, and is told as that.
-      for (int oneWay : new int[] {80, 220, 600}) {
-        primary.clientProxy().fault(LinkFault.delayed(Duration.ofMillis(oneWay)));
+      for (int latencyMs : new int[] {80, 220, 600}) {
+        primary.clientProxy().fault(LinkFault.delayed(Duration.ofMillis(latencyMs)));
         system.time().sleep(Duration.ofSeconds(4));
       }
 
       awaitMessages(notificationReceivers, 1);
       primary.clientProxy().heal();
-      assertHeardOnce(notificationReceivers, "to respond");
+      assertNotifiedOnce(notificationReceivers, "to respond");
     } finally {
       primary.clientProxy().heal();
     }
@@ -92,25 +92,27 @@ final class AlertsIT {
 
   /** From the proof that a primary is lost to the message. */
   @Test
-  void whoeverIsOnCallKnowsWithinASecond() throws IOException, InterruptedException {
-    List<Duration> took = new ArrayList<>();
+  void alertArrivesWithinASecond() throws IOException, InterruptedException {
+    List<Duration> latencies = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
-      system.program().awaitHealthy();
+      system.dashboard().awaitHealthy();
       try (NotificationReceivers notificationReceivers =
-          hearers("orders", "primary-lost\", \"failover")) {
+          createReceivers("orders", "primary-lost\", \"failover")) {
         system.orders().primary().orElseThrow().server().killHost();
-        Eventually.holds("a message", () -> !notificationReceivers.toWebhook().isEmpty());
-        took.add(Duration.between(confirmed(), notificationReceivers.toWebhook().getFirst().at()));
+        Eventually.holds("a message", () -> !notificationReceivers.webhookRequests().isEmpty());
+        latencies.add(
+            Duration.between(
+                lastConfirmedAt(), notificationReceivers.webhookRequests().getFirst().at()));
       }
     }
 
-    assertThat(took.stream().sorted().toList().get(2))
-        .as("median of %s", took)
+    assertThat(latencies.stream().sorted().toList().get(2))
+        .as("median of %s", latencies)
         .isLessThanOrEqualTo(Duration.ofSeconds(1));
   }
 
   /** When the last loss of a primary was proved. */
-  private Instant confirmed() throws IOException, InterruptedException {
+  private Instant lastConfirmedAt() throws IOException, InterruptedException {
     JsonNode last = adminRestClient.get("/incidents?limit=1").json().at("/items/0/phases");
     return last.valueStream()
         .filter(phase -> phase.path("phase").asText().equals("CONFIRMED"))
@@ -119,7 +121,7 @@ final class AlertsIT {
         .orElseThrow();
   }
 
-  private NotificationReceivers hearers(String cluster, String kind)
+  private NotificationReceivers createReceivers(String cluster, String kind)
       throws IOException, InterruptedException {
     return new NotificationReceivers(
         adminRestClient,
@@ -127,25 +129,27 @@ final class AlertsIT {
         "{\"clusters\": [\"%s\"], \"kinds\": [\"%s\"]}".formatted(cluster, kind));
   }
 
-  private void awaitMessages(NotificationReceivers notificationReceivers, int each) {
+  private void awaitMessages(NotificationReceivers notificationReceivers, int count) {
     Eventually.holds(
-        each + " messages everywhere",
-        LIMIT,
-        () -> notificationReceivers.heard().values().stream().allMatch(all -> all.size() >= each));
+        count + " messages everywhere",
+        TIMEOUT,
+        () ->
+            notificationReceivers.headlinesByChannel().values().stream()
+                .allMatch(messages -> messages.size() >= count));
   }
 
-  private void assertHeardOnce(NotificationReceivers notificationReceivers, String words) {
+  private void assertNotifiedOnce(NotificationReceivers notificationReceivers, String text) {
     awaitMessages(notificationReceivers, 2);
-    assertThat(notificationReceivers.heard())
+    assertThat(notificationReceivers.headlinesByChannel())
         .allSatisfy((channel, headlines) ->
             assertThat(headlines)
                 .as(channel)
                 .satisfiesExactly(
-                    begun ->
-                        assertThat(begun)
+                    firing ->
+                        assertThat(firing)
                             .matches("(Warning|Critical|Firing): .*")
-                            .contains(words)
-                            .hasSizeLessThan(LOCK_SCREEN),
-                    over -> assertThat(over).startsWith("Resolved: ")));
+                            .contains(text)
+                            .hasSizeLessThan(MAX_HEADLINE_LENGTH),
+                    resolved -> assertThat(resolved).startsWith("Resolved: ")));
   }
 }

@@ -27,17 +27,17 @@ class AppendOnlyProgramIT {
         "truncate event",
         "alter table event disable trigger event_append_only"
       })
-  void itsConnectionIsRefused(String change) throws SQLException {
+  void applicationUserCannotModifyEvents(String sql) throws SQLException {
     try (Connection connection = connect();
         Statement statement = connection.createStatement()) {
-      assertThatThrownBy(() -> statement.execute(change))
+      assertThatThrownBy(() -> statement.execute(sql))
           .isInstanceOfSatisfying(
               SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo("42501"));
     }
   }
 
   @Test
-  void theProgramItselfIsThatUserAndNoOther() throws SQLException {
+  void applicationConnectsOnlyAsRestrictedUser() throws SQLException {
     try (Connection connection = connect();
         Statement statement = connection.createStatement();
         ResultSet rows =
@@ -51,7 +51,7 @@ class AppendOnlyProgramIT {
   }
 
   private Connection connect() throws SQLException {
-    PostgresServer database = Objects.requireNonNull(system.program().program().database());
+    PostgresServer database = Objects.requireNonNull(system.dashboard().program().database());
     Path directory = Objects.requireNonNull(system.directory("rights").getParent());
     String password = InstallationSecrets.in(directory).passwordOf("failover");
     return database.connect("failover", "failover", password);

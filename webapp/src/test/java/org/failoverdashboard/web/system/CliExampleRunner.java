@@ -24,8 +24,8 @@ import org.failoverdashboard.common.time.SystemTime;
 /** Runs a client command from the manual against a server, and confirms its plan. */
 public record CliExampleRunner(URI server, String apiKey) {
   private static final Set<String> COMMANDS =
-      Cli.parser(ClientCommands.ALL).getSubcommands().keySet();
-  private static final Pattern WORD = Pattern.compile("\"[^\"]*\"|'[^']*'|\\S+");
+      Cli.parser(ClientCommands.ALL_COMMANDS).getSubcommands().keySet();
+  private static final Pattern ARGUMENT_PATTERN = Pattern.compile("\"[^\"]*\"|'[^']*'|\\S+");
 
   public record Result(int exitCode, String output) {}
 
@@ -39,11 +39,12 @@ public record CliExampleRunner(URI server, String apiKey) {
   /** Supports quotes, continuation lines, comments and output redirection. */
   public Result run(String example) throws IOException {
     String[] parts = example.replace("\\\n", "").replaceFirst("(?s)( #|\n).*", "").split(" > ", 2);
-    List<String> words =
-        WORD.matcher(parts[0])
+    List<String> arguments =
+        ARGUMENT_PATTERN
+            .matcher(parts[0])
             .results()
             .skip(1)
-            .map(word -> word.group().replaceAll("^[\"']|[\"']$", ""))
+            .map(match -> match.group().replaceAll("^[\"']|[\"']$", ""))
             .toList();
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     PrintStream stream = new PrintStream(output, true, UTF_8);
@@ -58,8 +59,8 @@ public record CliExampleRunner(URI server, String apiKey) {
             new SystemTime());
     int code =
         Cli.run(
-            ClientCommands.ALL,
-            words,
+            ClientCommands.ALL_COMMANDS,
+            arguments,
             terminal,
             command -> ((ClientCommand) command.userObject()).execute(environment));
     if (parts.length > 1) {

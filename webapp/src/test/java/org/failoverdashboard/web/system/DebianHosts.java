@@ -18,31 +18,31 @@ import org.failoverdashboard.common.time.Time;
 
 /** Four database hosts and one application host in separate namespaces; see debian-hosts.sh. */
 final class DebianHosts implements AutoCloseable {
-  private static final Duration LIMIT = Duration.ofMinutes(5);
-  private static final Duration POLL = Duration.ofMillis(200);
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private final Path directory;
   private final Path repository;
-  private final Process namespaces;
+  private final Process namespaceProcess;
   private final Time time = new SystemTime();
 
   /** How a command ended. */
   record Said(int status, String text) {}
 
-  private DebianHosts(Path directory, Path repository, Process namespaces) {
+  private DebianHosts(Path directory, Path repository, Process namespaceProcess) {
     this.directory = directory;
     this.repository = repository;
-    this.namespaces = namespaces;
+    this.namespaceProcess = namespaceProcess;
   }
 
-  static boolean arePossible() throws IOException {
+  static boolean isSupported() throws IOException {
     return run(List.of("unshare", "--mount", "--net", "--pid", "--fork", "true"), "").status() == 0;
   }
 
   static DebianHosts start(Path directory, Path repository) throws IOException {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
     Path hosts = Files.createDirectory(directory.resolve("hosts"));
-    Path said = directory.resolve("hosts.log");
+    Path logFile = directory.resolve("hosts.log");
     String script = Path.of("src/test/resources/debian-hosts.sh").toAbsolutePath().toString();
     List<String> command =
         List.of(
@@ -56,8 +56,11 @@ final class DebianHosts implements AutoCloseable {
             "bash",
             script,
             hosts.toString());
-    Process namespaces =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(said.toFile()).start();
+    Process namespaceProcess =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(logFile.toFile())
+            .start();
     Files.writeString(
         Files.createDirectory(directory.resolve("bin")).resolve("ssh"),
         """
@@ -69,65 +72,69 @@ final class DebianHosts implements AutoCloseable {
             .formatted(hosts));
     Files.setPosixFilePermissions(
         directory.resolve("bin/ssh"), PosixFilePermissions.fromString("rwxr-xr-x"));
-    return new DebianHosts(hosts, repository, namespaces);
+    return new DebianHosts(hosts, repository, namespaceProcess);
   }
 
   void awaitReady() throws IOException {
-    Path said = directory.resolveSibling("hosts.log");
+    Path logFile = directory.resolveSibling("hosts.log");
     await(
         "the hosts",
         () -> {
-          String text = Files.readString(said);
-          assertThat(namespaces.isAlive()).as(text).isTrue();
+          String text = Files.readString(logFile);
+          assertThat(namespaceProcess.isAlive()).as(text).isTrue();
           return text.endsWith("ready\n");
         });
   }
 
   /** Runs {@code ./failover start} with that setting, and returns when it is ready. */
   void start(String command, String setting) throws IOException {
-    Path said = directory.resolveSibling("start.log");
-    ProcessBuilder program = new ProcessBuilder(launched(command));
-    int equals = setting.indexOf('=');
-    program
+    Path logFile = directory.resolveSibling("start.log");
+    ProcessBuilder builder = new ProcessBuilder(launchCommand(command));
+    int equalsIndex = setting.indexOf('=');
+    builder
         .environment()
-        .put(setting.substring(0, equals), setting.substring(equals + 1).replace("'", ""));
-    surroundings(program.environment());
-    Process started = program.redirectErrorStream(true).redirectOutput(said.toFile()).start();
+        .put(
+            setting.substring(0, equalsIndex), setting.substring(equalsIndex + 1).replace("'", ""));
+    configureEnvironment(builder.environment());
+    Process process = builder.redirectErrorStream(true).redirectOutput(logFile.toFile()).start();
     await(
         "the program",
         () -> {
-          String text = Files.readString(said);
-          assertThat(started.isAlive()).as(text).isTrue();
+          String text = Files.readString(logFile);
+          assertThat(process.isAlive()).as(text).isTrue();
           return text.contains("is ready:") && text.contains("Ctrl-C stops");
         });
   }
 
   /** Runs another command of the program. */
-  Said failover(String command, String databasePassword) throws IOException {
-    ProcessBuilder program = new ProcessBuilder(launched(command));
-    program.environment().put("PGPASSWORD", databasePassword);
-    surroundings(program.environment());
-    return run(program, "");
+  Said runCli(String command, String databasePassword) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(launchCommand(command));
+    builder.environment().put("PGPASSWORD", databasePassword);
+    configureEnvironment(builder.environment());
+    return run(builder, "");
   }
 
   /** Runs it until it says so. */
-  void awaitSaid(String command, String databasePassword, String words) throws IOException {
-    await(words, () -> failover(command, databasePassword).text().contains(words));
+  void awaitOutput(String command, String databasePassword, String expectedText)
+      throws IOException {
+    await(expectedText, () -> runCli(command, databasePassword).text().contains(expectedText));
   }
 
-  private void surroundings(Map<String, String> environment) {
+  private void configureEnvironment(Map<String, String> environment) {
     environment.put("HOME", directory.resolveSibling("home").toString());
     environment.merge(
-        "PATH", directory.resolveSibling("bin").toString(), (path, own) -> own + ":" + path);
+        "PATH",
+        directory.resolveSibling("bin").toString(),
+        (path, binDirectory) -> binDirectory + ":" + path);
   }
 
   /** {@code ./failover} as it runs Java: itself it would build first, in the middle of a build. */
-  private List<String> launched(String command) throws IOException {
-    List<String> words = new ArrayList<>(List.of(command.split(" +")));
-    assertThat(words.removeFirst()).isEqualTo("./failover");
+  private List<String> launchCommand(String command) throws IOException {
+    List<String> arguments = new ArrayList<>(List.of(command.split(" +")));
+    assertThat(arguments.removeFirst()).isEqualTo("./failover");
     Path target = repository.resolve("modules/launcher/target");
-    List<String> all = new ArrayList<>(inside());
-    all.addAll(
+    List<String> commandLine = new ArrayList<>(namespacePrefix());
+    commandLine.addAll(
         List.of(
             ProcessHandle.current().info().command().orElseThrow(),
             "-XX:TieredStopAtLevel=1",
@@ -136,13 +143,17 @@ final class DebianHosts implements AutoCloseable {
             "-cp",
             target.resolve("classes") + ":" + target.resolve("lib") + "/*",
             "org.failoverdashboard.launcher.Main"));
-    all.addAll(words);
-    return all;
+    commandLine.addAll(arguments);
+    return commandLine;
   }
 
-  private List<String> inside() {
+  private List<String> namespacePrefix() {
     String first =
-        namespaces.children().map(child -> Long.toString(child.pid())).findFirst().orElseThrow();
+        namespaceProcess
+            .children()
+            .map(child -> Long.toString(child.pid()))
+            .findFirst()
+            .orElseThrow();
     return List.of("nsenter", "--target", first, "--mount", "--net", "--pid", "--");
   }
 
@@ -150,76 +161,82 @@ final class DebianHosts implements AutoCloseable {
   Said onApplicationHost(String command) throws IOException {
     return run(
         Stream.concat(
-                inside().stream(), Stream.of("bash", "-ec", "cd " + directory + "; " + command))
+                namespacePrefix().stream(),
+                Stream.of("bash", "-ec", "cd " + directory + "; " + command))
             .toList(),
         "");
   }
 
   /** What is pasted into psql there, as the superuser. */
-  String psql(int host, String pasted) throws IOException {
-    return successful(on(host, "runuser", "-u", "postgres", "--", "psql", "-XAt"), pasted + "\n");
+  String psql(int host, String input) throws IOException {
+    return runChecked(
+        commandOnHost(host, "runuser", "-u", "postgres", "--", "psql", "-XAt"), input + "\n");
   }
 
   /** What is typed at a shell there, as postgres. */
   void shell(int host, String command) throws IOException {
-    successful(on(host, "runuser", "-u", "postgres", "--", "bash", "-ec", command), "");
+    runChecked(commandOnHost(host, "runuser", "-u", "postgres", "--", "bash", "-ec", command), "");
   }
 
   String asRoot(int host, String command) throws IOException {
-    return successful(on(host, "bash", "-ec", command), "");
+    return runChecked(commandOnHost(host, "bash", "-ec", command), "");
   }
 
-  private List<String> on(int host, String... command) {
+  private List<String> commandOnHost(int host, String... command) {
     // Without a terminal \password reads what is pasted.
-    String enter =
+    String enterScript =
         "exec setsid --wait nsenter --target \"$(cat %s/%d.pid)\" --all -- \"$@\""
             .formatted(directory, host);
-    return Stream.of(inside().stream(), Stream.of("bash", "-c", enter, "on"), Stream.of(command))
-        .flatMap(words -> words)
+    return Stream.of(
+            namespacePrefix().stream(),
+            Stream.of("bash", "-c", enterScript, "on"),
+            Stream.of(command))
+        .flatMap(arguments -> arguments)
         .toList();
   }
 
   /** Which of them takes writes. */
   int awaitPrimary(int... candidates) throws IOException {
-    int[] found = new int[1];
+    int[] primary = new int[1];
     await(
         "a new primary",
         () -> {
           for (int host : candidates) {
             if (psql(host, "SELECT pg_is_in_recovery();").equals("f\n")) {
-              found[0] = host;
+              primary[0] = host;
               return true;
             }
           }
           return false;
         });
-    return found[0];
+    return primary[0];
   }
 
   /** Waits until it answers so; until then it may be down. */
   void awaitRow(int host, String query, String row) throws IOException {
-    List<String> asked = on(host, "runuser", "-u", "postgres", "--", "psql", "-XAt", "-c", query);
-    await(row + " by " + query, () -> run(asked, "").text().equals(row + "\n"));
+    List<String> command =
+        commandOnHost(host, "runuser", "-u", "postgres", "--", "psql", "-XAt", "-c", query);
+    await(row + " by " + query, () -> run(command, "").text().equals(row + "\n"));
   }
 
   private interface Condition {
     boolean holds() throws IOException;
   }
 
-  private void await(String what, Condition condition) throws IOException {
-    long limit = time.nanoTime() + LIMIT.toNanos();
+  private void await(String description, Condition condition) throws IOException {
+    long limit = time.nanoTime() + TIMEOUT.toNanos();
     while (!condition.holds()) {
-      assertThat(time.nanoTime()).as("waited in vain for " + what).isLessThan(limit);
+      assertThat(time.nanoTime()).as("waited in vain for " + description).isLessThan(limit);
       try {
-        time.sleep(POLL);
+        time.sleep(POLL_INTERVAL);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new AssertionError("interrupted while waiting for " + what, e);
+        throw new AssertionError("interrupted while waiting for " + description, e);
       }
     }
   }
 
-  private static String successful(List<String> command, String input) throws IOException {
+  private static String runChecked(List<String> command, String input) throws IOException {
     Said said = run(command, input);
     assertThat(said.status()).as("%s%n%s", command, said.text()).isZero();
     assertThat(said.text()).as("%s", command).doesNotContain("ERROR:", "FATAL:");
@@ -232,8 +249,8 @@ final class DebianHosts implements AutoCloseable {
 
   private static Said run(ProcessBuilder command, String input) throws IOException {
     Process process = command.redirectErrorStream(true).start();
-    try (var typed = process.getOutputStream()) {
-      typed.write(input.getBytes(UTF_8));
+    try (var stdin = process.getOutputStream()) {
+      stdin.write(input.getBytes(UTF_8));
     }
     String text = new String(process.getInputStream().readAllBytes(), UTF_8);
     return new Said(process.onExit().join().exitValue(), text);
@@ -242,9 +259,9 @@ final class DebianHosts implements AutoCloseable {
   /** By the signal that nobody can put off: it takes everything in the namespaces along. */
   @Override
   public void close() {
-    namespaces.destroyForcibly();
+    namespaceProcess.destroyForcibly();
     try {
-      namespaces.waitFor();
+      namespaceProcess.waitFor();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -37,17 +37,19 @@ import org.junit.jupiter.api.Test;
 final class DocumentExamplesIT {
   private static final Path ROOT = Path.of("..");
   private static final JsonMapper JSON = new JsonMapper();
-  private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```(\\w*)\n(.*?)^ *```$");
-  private static final Pattern SQL = Pattern.compile("(?ms)^ *```sql\n(.*?)^ *```");
-  private static final Pattern CALL = Pattern.compile("(?m)^(?=curl |\\./failover )");
+  private static final Pattern CODE_BLOCK_PATTERN =
+      Pattern.compile("(?ms)^ *```(\\w*)\n(.*?)^ *```$");
+  private static final Pattern SQL_BLOCK_PATTERN = Pattern.compile("(?ms)^ *```sql\n(.*?)^ *```");
+  private static final Pattern COMMAND_START_PATTERN =
+      Pattern.compile("(?m)^(?=curl |\\./failover )");
   private static final Pattern ID = Pattern.compile("\"id\":\"([0-9a-f-]{36})\"");
   private static final Pattern PRINTED_ID = Pattern.compile("[0-9a-f-]{36}");
 
   /** A moment in an example, and what it stands for. */
-  private static final Pattern MOMENT =
+  private static final Pattern TIMESTAMP_PATTERN =
       Pattern.compile("(as_of|from|to|at)(=|\": \")20\\d\\d-[0-9T:-]+Z");
 
-  private static final Pattern RESOURCE =
+  private static final Pattern ENDPOINT_PATTERN =
       Pattern.compile("`(GET|POST|PUT|DELETE) (/api/v1/[^`?]*)(?:\\?([^`]*))?`");
 
   /** What each command prints for the healthy cluster {@code orders}. */
@@ -79,67 +81,71 @@ final class DocumentExamplesIT {
           Map.entry("inventory", "clusters:|No changes"));
 
   private final RunningSystem system = RunningSystem.get();
-  private final AdminRestClient adminRestClient = new AdminRestClient(system.program().program());
+  private final AdminRestClient adminRestClient = new AdminRestClient(system.dashboard().program());
   private final Path directory = system.directory("examples");
 
   @Test
   void everyCurlExampleSucceeds() throws Exception {
-    system.program().awaitHealthy();
+    system.dashboard().awaitHealthy();
     // Whatever is asked about the past needs one, and some pages speak of things made elsewhere.
-    String incident = system.anIncident();
+    String incident = system.ensureIncident();
     Files.writeString(
         directory.resolve(".curlrc"), "silent\nshow-error\nwrite-out = \"\\n%{http_code}\"\n");
 
     for (String channel : List.of("pager", "chat", "lead")) {
       adminRestClient.put(
-          "/alerting/channels/" + channel, "0", "{\"address\": \"%s\"}".formatted(outside()));
+          "/alerting/channels/" + channel, "0", "{\"address\": \"%s\"}".formatted(webhookUrl()));
     }
-    List<String> refused = new ArrayList<>();
-    long calls = 0;
-    long shown = 0;
+    List<String> failures = new ArrayList<>();
+    long executedCount = 0;
+    long documentedCount = 0;
     for (Path page : pages()) {
       String text = Files.readString(page);
-      shown += text.lines().filter(line -> line.startsWith("curl ")).count();
-      for (MatchResult block : BLOCK.matcher(text).results().toList()) {
-        String answered = incident;
-        for (String call : CALL.split(block.group(2))) {
-          if (!call.startsWith("curl ")) {
+      documentedCount += text.lines().filter(line -> line.startsWith("curl ")).count();
+      for (MatchResult block : CODE_BLOCK_PATTERN.matcher(text).results().toList()) {
+        String previousId = incident;
+        for (String command : COMMAND_START_PATTERN.split(block.group(2))) {
+          if (!command.startsWith("curl ")) {
             continue;
           }
-          calls++;
-          String answer = run(here(call, incident, answered));
-          if (!answer.matches("(?s).*\n2\\d\\d")) {
-            refused.add(page + ": " + call + "-> " + answer);
+          executedCount++;
+          String response = run(adaptToLab(command, incident, previousId));
+          if (!response.matches("(?s).*\n2\\d\\d")) {
+            failures.add(page + ": " + command + "-> " + response);
           }
-          Matcher made = ID.matcher(answer);
-          answered = made.find() ? made.group(1) : answered;
+          Matcher idMatcher = ID.matcher(response);
+          previousId = idMatcher.find() ? idMatcher.group(1) : previousId;
         }
       }
     }
 
-    assertThat(refused).isEmpty();
-    assertThat(calls).as("none is left out").isEqualTo(shown).isGreaterThan(10);
+    assertThat(failures).isEmpty();
+    assertThat(executedCount).as("none is left out").isEqualTo(documentedCount).isGreaterThan(10);
   }
 
   @Test
   void everyCommandLineExampleWorks() throws Exception {
-    system.anIncidentOfOrders();
+    system.ensureOrdersIncident();
     JsonNode key =
         adminRestClient
             .post("/keys", "application/json", "{\"name\": \"manual\", \"grants\": [\"admin\"]}")
             .json();
     CliExampleRunner cli =
-        new CliExampleRunner(system.program().program().uri(), key.path("secret").asText());
+        new CliExampleRunner(system.dashboard().program().uri(), key.path("secret").asText());
     Set<String> commands = new HashSet<>();
     try {
       for (Path page : pages()) {
-        for (MatchResult block : BLOCK.matcher(Files.readString(page)).results().toList()) {
+        for (MatchResult block :
+            CODE_BLOCK_PATTERN.matcher(Files.readString(page)).results().toList()) {
           String printedId = "";
           for (String example :
-              CALL.splitAsStream(block.group(2)).filter(CliExampleRunner::isExample).toList()) {
+              COMMAND_START_PATTERN
+                  .splitAsStream(block.group(2))
+                  .filter(CliExampleRunner::isExample)
+                  .toList()) {
             String command = example.split("\\s+", 3)[1];
             commands.add(command);
-            Matcher id = PRINTED_ID.matcher(check(cli, command, example, printedId));
+            Matcher id = PRINTED_ID.matcher(runExample(cli, command, example, printedId));
             printedId = id.find() ? id.group() : printedId;
           }
         }
@@ -151,15 +157,15 @@ final class DocumentExamplesIT {
   }
 
   /** Returns the output. The word ID in the example stands for {@code id}. */
-  private String check(CliExampleRunner cli, String command, String example, String id)
+  private String runExample(CliExampleRunner cli, String command, String example, String id)
       throws IOException {
     // A node in maintenance keeps its cluster from being healthy.
     if (!command.equals("maintenance")) {
-      system.program().awaitHealthy();
+      system.dashboard().awaitHealthy();
     }
     CliExampleRunner.Result result =
         cli.run(
-            here(example, "", "")
+            adaptToLab(example, "", "")
                 .replaceAll(" ID\\b", " " + id)
                 .replace("eu-west-1", standbyRegion())
                 .replace("inventory.yaml", directory.resolve("exported.yaml").toString()));
@@ -179,10 +185,10 @@ final class DocumentExamplesIT {
   /** Imports run without connecting to their nodes; discovery uses a lab node. */
   @Test
   void everyInventoryExampleIsAccepted() throws Exception {
-    system.program().awaitHealthy();
+    system.dashboard().awaitHealthy();
     String page = Files.readString(ROOT.resolve("docs/operations/clusters.md"));
-    List<String> taken = new ArrayList<>();
-    for (MatchResult block : BLOCK.matcher(page).results().toList()) {
+    List<String> contentTypes = new ArrayList<>();
+    for (MatchResult block : CODE_BLOCK_PATTERN.matcher(page).results().toList()) {
       String text = block.group(2);
       String type =
           switch (block.group(1)) {
@@ -193,25 +199,26 @@ final class DocumentExamplesIT {
       if (!type.isEmpty()) {
         Answer answer =
             type.endsWith("json")
-                ? adminRestClient.post("/clusters/discover", type, inTheLab(text))
-                : adminRestClient.post("/inventory/import?dry_run=true", type, known(text));
+                ? adminRestClient.post("/clusters/discover", type, withLabServer(text))
+                : adminRestClient.post(
+                    "/inventory/import?dry_run=true", type, withExistingCluster(text));
         assertThat(answer.status()).as(text + answer.text()).isEqualTo(200);
-        taken.add(type);
+        contentTypes.add(type);
       }
     }
 
-    assertThat(taken)
+    assertThat(contentTypes)
         .containsExactly("application/yaml", "text/csv", "application/yaml", "application/json");
   }
 
   /** What names no servers changes a cluster that has some. */
-  private static String known(String inventory) {
+  private static String withExistingCluster(String inventory) {
     return inventory.contains("host") || inventory.contains("Host")
         ? inventory
         : inventory.replace("billing", "orders");
   }
 
-  private String inTheLab(String discovery) throws JsonProcessingException {
+  private String withLabServer(String discovery) throws JsonProcessingException {
     ObjectNode form = (ObjectNode) JSON.readTree(discovery);
     LabNode primary = system.catalog().primary().orElseThrow();
     return form.put("host", "127.0.0.1")
@@ -223,55 +230,55 @@ final class DocumentExamplesIT {
   }
 
   /**
-   * @param answered the id in the answer to the call before
+   * @param previousId the id in the answer to the call before
    */
-  private String here(String call, String incident, String answered) {
+  private String adaptToLab(String command, String incident, String previousId) {
     LabNode standby =
         system.orders().nodes().stream()
             .filter(node -> !system.orders().primary().orElseThrow().equals(node))
             .findFirst()
             .orElseThrow();
     Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-    return MOMENT
-        .matcher(call)
-        .replaceAll(moment ->
-            moment.group(1)
-                + moment.group(2)
-                + switch (moment.group(1)) {
+    return TIMESTAMP_PATTERN
+        .matcher(command)
+        .replaceAll(match ->
+            match.group(1)
+                + match.group(2)
+                + switch (match.group(1)) {
                   case "at" -> now.plus(Duration.ofDays(1));
                   case "to" -> now;
                   default -> now.minusSeconds(2);
                 })
-        .replace("admin:PASSWORD", "admin:" + system.program().program().adminPassword())
-        .replace("http://localhost:9080", system.program().program().uri().toString())
-        .replace("https://hooks.slack.com/services/…", outside())
+        .replace("admin:PASSWORD", "admin:" + system.dashboard().program().adminPassword())
+        .replace("http://localhost:9080", system.dashboard().program().uri().toString())
+        .replace("https://hooks.slack.com/services/…", webhookUrl())
         .replace("billing-iad", standby.name())
         .replace("billing", "orders")
         .replace("/incidents/ID", "/incidents/" + incident)
-        .replaceAll("(?<=[/=])(ID|FOLLOW_UP)\\b", answered);
+        .replaceAll("(?<=[/=])(ID|FOLLOW_UP)\\b", previousId);
   }
 
   /**
    * Evacuating a region without a primary leaves the shared clusters as other tests expect them.
    */
   private String standbyRegion() {
-    List<String> taken =
+    List<String> primaryRegions =
         Stream.of(system.orders(), system.catalog())
             .map(cluster -> cluster.primary().orElseThrow().region())
             .toList();
     return system.orders().nodes().stream()
         .map(LabNode::region)
-        .filter(region -> !taken.contains(region))
+        .filter(region -> !primaryRegions.contains(region))
         .findFirst()
         .orElseThrow();
   }
 
-  private String outside() {
+  private String webhookUrl() {
     return system.inbox().address().toString();
   }
 
-  private String run(String call) throws IOException {
-    ProcessBuilder curl = new ProcessBuilder("bash", "-c", call).directory(directory.toFile());
+  private String run(String command) throws IOException {
+    ProcessBuilder curl = new ProcessBuilder("bash", "-c", command).directory(directory.toFile());
     curl.environment().put("CURL_HOME", directory.toString());
     Process process = curl.redirectErrorStream(true).start();
     process.getOutputStream().close();
@@ -279,42 +286,43 @@ final class DocumentExamplesIT {
   }
 
   @AfterEach
-  void leaveNothing() throws Exception {
+  void cleanUp() throws Exception {
     for (String channel : List.of("pager", "chat", "lead", "on-call")) {
       adminRestClient.delete("/alerting/channels/" + channel, "0");
     }
     adminRestClient.put("/alerting/routes", "0", "[]");
-    String why = "{\"reason\": \"the example is over\", \"on\": false}";
+    String reasonJson = "{\"reason\": \"the example is over\", \"on\": false}";
     for (LabNode node : system.orders().nodes()) {
-      String maintenance = "/clusters/orders/nodes/" + node.name() + "/maintenance";
-      adminRestClient.post(maintenance, "application/json", why);
+      String maintenancePath = "/clusters/orders/nodes/" + node.name() + "/maintenance";
+      adminRestClient.post(maintenancePath, "application/json", reasonJson);
     }
     adminRestClient.post(
         "/clusters/orders/resume", "application/json", "{\"reason\": \"it is over\"}");
-    system.program().awaitHealthy();
+    system.dashboard().awaitHealthy();
   }
 
   /** In the control database, which has all the tables that pages speak of. Nothing of it stays. */
   @Test
   void everySqlExampleSucceeds() throws Exception {
-    int blocks = 0;
+    int blockCount = 0;
     try (Connection control =
-            Objects.requireNonNull(system.program().program().database()).connect("failover");
+            Objects.requireNonNull(system.dashboard().program().database()).connect("failover");
         Statement statement = control.createStatement()) {
       for (Path page : pages()) {
-        for (MatchResult block : SQL.matcher(Files.readString(page)).results().toList()) {
-          blocks++;
+        for (MatchResult block :
+            SQL_BLOCK_PATTERN.matcher(Files.readString(page)).results().toList()) {
+          blockCount++;
           // A database is made outside of transactions alone, and these names are taken here.
-          boolean lasting = block.group(1).contains("CREATE DATABASE");
-          control.setAutoCommit(lasting);
+          boolean createsDatabase = block.group(1).contains("CREATE DATABASE");
+          control.setAutoCommit(createsDatabase);
           try {
-            String named =
+            String script =
                 block.group(1).replaceAll("\\bfailover(?=_owner\\b| LOGIN| OWNER)", "example");
-            for (String one : named.split("(?<=;)\n", -1)) {
-              statement.execute(one);
+            for (String sql : script.split("(?<=;)\n", -1)) {
+              statement.execute(sql);
             }
           } finally {
-            if (lasting) {
+            if (createsDatabase) {
               statement.execute("DROP DATABASE example");
               statement.execute("DROP ROLE example, example_owner");
             } else {
@@ -325,47 +333,48 @@ final class DocumentExamplesIT {
       }
     }
 
-    assertThat(blocks).isGreaterThanOrEqualTo(3);
+    assertThat(blockCount).isGreaterThanOrEqualTo(3);
   }
 
   @Test
   void everyDocumentedEndpointExists() throws Exception {
     JsonNode paths =
         JSON.readTree(adminRestClient.page("/openapi/openapi.json").text()).path("paths");
-    List<String> unknown = new ArrayList<>();
-    int named = 0;
+    List<String> unknownEndpoints = new ArrayList<>();
+    int endpointCount = 0;
     for (Path page : pages()) {
-      for (MatchResult resource : RESOURCE.matcher(Files.readString(page)).results().toList()) {
-        named++;
+      for (MatchResult resource :
+          ENDPOINT_PATTERN.matcher(Files.readString(page)).results().toList()) {
+        endpointCount++;
         String method = resource.group(1).toLowerCase(Locale.ROOT);
-        List<JsonNode> known =
+        List<JsonNode> matchingPaths =
             paths.properties().stream()
-                .filter(path -> isMeant(path.getKey(), resource.group(2)))
+                .filter(path -> matchesPath(path.getKey(), resource.group(2)))
                 .map(path -> path.getValue().path(method))
                 .filter(JsonNode::isObject)
                 .toList();
-        if (known.isEmpty() || !takes(known.getFirst(), resource.group(3))) {
-          unknown.add(page + ": " + resource.group());
+        if (matchingPaths.isEmpty() || !acceptsQuery(matchingPaths.getFirst(), resource.group(3))) {
+          unknownEndpoints.add(page + ": " + resource.group());
         }
       }
     }
 
-    assertThat(unknown).isEmpty();
-    assertThat(named).isGreaterThan(30);
+    assertThat(unknownEndpoints).isEmpty();
+    assertThat(endpointCount).isGreaterThan(30);
   }
 
-  private static boolean isMeant(String path, String named) {
-    String full = path.startsWith("/api/v1") ? path : "/api/v1" + path;
-    String pattern = full.replaceAll("\\{[^}]*}", "\\\\E[^/]+\\\\Q");
-    return named.matches("\\Q" + pattern + "\\E");
+  private static boolean matchesPath(String path, String documentedPath) {
+    String fullPath = path.startsWith("/api/v1") ? path : "/api/v1" + path;
+    String pattern = fullPath.replaceAll("\\{[^}]*}", "\\\\E[^/]+\\\\Q");
+    return documentedPath.matches("\\Q" + pattern + "\\E");
   }
 
-  private static boolean takes(JsonNode operation, @Nullable String query) {
-    List<String> known = operation.path("parameters").findValuesAsText("name");
+  private static boolean acceptsQuery(JsonNode operation, @Nullable String query) {
+    List<String> parameterNames = operation.path("parameters").findValuesAsText("name");
     return query == null
         || Stream.of(query.split("&"))
-            .map(each -> each.replaceAll("=.*", ""))
-            .allMatch(known::contains);
+            .map(parameter -> parameter.replaceAll("=.*", ""))
+            .allMatch(parameterNames::contains);
   }
 
   private static List<Path> pages() throws IOException {

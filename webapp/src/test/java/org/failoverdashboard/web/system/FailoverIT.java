@@ -24,35 +24,35 @@ final class FailoverIT {
   private final RunningSystem system = RunningSystem.get();
 
   @AfterEach
-  void leaveHealthy() {
-    system.program().awaitHealthy();
+  void awaitHealthy() {
+    system.dashboard().awaitHealthy();
   }
 
   @Test
-  void aStandbyTakesOverFromAKilledPrimaryAndNoRowIsLost() throws SQLException {
+  void standbyReplacesKilledPrimaryWithoutDataLoss() throws SQLException {
     LabCluster orders = system.orders();
-    try (LabWriter writer = writer(orders)) {
-      LabNode killed = kill(orders);
+    try (LabWriter writer = startWriter(orders)) {
+      LabNode oldPrimary = killPrimary(orders);
 
-      JsonNode incident = endedIncident(killed);
-      LabNode promoted = orders.node(incident.path("new_primary").asText());
+      JsonNode incident = awaitEndedIncident(oldPrimary);
+      LabNode newPrimary = orders.node(incident.path("new_primary").asText());
 
-      system.await("writes on the new primary", () -> writesOn(writer, promoted));
-      assertThat(writer.lostRows(promoted)).isEmpty();
+      system.await("writes on the new primary", () -> writesOn(writer, newPrimary));
+      assertThat(writer.lostRows(newPrimary)).isEmpty();
       assertThat(phases(incident))
           .containsSubsequence("SUSPECTED", "CONFIRMED", "PROMOTED", "WRITABLE");
       assertThat(phases(incident)).contains("PUBLISHED", "STREAMING_AGAIN");
       assertThat(incident.path("rto_ms").isNumber()).isTrue();
       assertThat(incident.required("loss_unreviewed").asBoolean()).isFalse();
-      system.until(
+      system.awaitCondition(
           "protection",
-          () -> !system.endedIncident(killed).required("awaiting_protection").asBoolean());
+          () -> !system.awaitEndedIncident(oldPrimary).required("awaiting_protection").asBoolean());
     }
   }
 
   @Test
-  void withFewServersTheJvmIsTunedForFailoversAndTheNextStartToldSo() throws IOException {
-    LibertyServer liberty = system.program().program().liberty();
+  void smallFleetTunesJvmAndWritesMarker() throws IOException {
+    LibertyServer liberty = system.dashboard().program().liberty();
 
     assertThat(ProcessHandle.of(liberty.pid()).orElseThrow().info().commandLine().orElseThrow())
         .contains("small-fleet.options", "name-cache.security");
@@ -60,16 +60,16 @@ final class FailoverIT {
   }
 
   @Test
-  void theOldPrimaryIsBroughtBackAsAStandby() {
+  void oldPrimaryRejoinsAsStandby() {
     LabCluster orders = system.orders();
-    try (LabWriter writer = writer(orders)) {
-      LabNode killed = kill(orders);
-      JsonNode incident = endedIncident(killed);
-      LabNode promoted = orders.node(incident.path("new_primary").asText());
+    try (LabWriter writer = startWriter(orders)) {
+      LabNode oldPrimary = killPrimary(orders);
+      JsonNode incident = awaitEndedIncident(oldPrimary);
+      LabNode newPrimary = orders.node(incident.path("new_primary").asText());
 
       system.await(
-          killed.name() + " to stream from " + promoted.name(),
-          () -> Optional.of(killed).filter(node -> node.streamsFrom(promoted)));
+          oldPrimary.name() + " to stream from " + newPrimary.name(),
+          () -> Optional.of(oldPrimary).filter(node -> node.streamsFrom(newPrimary)));
       assertThat(writer.acknowledged()).isNotEmpty();
     }
   }
@@ -77,13 +77,14 @@ final class FailoverIT {
   @Test
   void everyStepOfAFailoverIsAnEvent() {
     LabCluster catalog = system.catalog();
-    try (LabWriter writer = writer(catalog)) {
-      endedIncident(kill(catalog));
+    try (LabWriter writer = startWriter(catalog)) {
+      awaitEndedIncident(killPrimary(catalog));
       assertThat(writer.latest()).isPresent();
     }
 
     List<String> types = new ArrayList<>();
-    for (JsonNode event : system.program().client().get("/api/v1/events?limit=100").path("items")) {
+    for (JsonNode event :
+        system.dashboard().client().get("/api/v1/events?limit=100").path("items")) {
       types.add(event.path("type").asText());
     }
     assertThat(types)
@@ -96,24 +97,24 @@ final class FailoverIT {
             "node.state_changed");
   }
 
-  private LabWriter writer(LabCluster cluster) {
-    system.program().awaitHealthy();
+  private LabWriter startWriter(LabCluster cluster) {
+    system.dashboard().awaitHealthy();
     LabWriter writer =
         LabWriter.start(cluster, Duration.ofMillis(10), Duration.ofSeconds(2), system.time());
     system.await("the first commit", writer::latest);
     return writer;
   }
 
-  private static LabNode kill(LabCluster cluster) {
+  private static LabNode killPrimary(LabCluster cluster) {
     LabNode primary = cluster.primary().orElseThrow();
     primary.server().killHost();
     return primary;
   }
 
   /** The newest incident of the node, once it has ended and the node is back. */
-  private JsonNode endedIncident(LabNode killed) {
-    system.program().awaitHealthy();
-    return system.endedIncident(killed);
+  private JsonNode awaitEndedIncident(LabNode oldPrimary) {
+    system.dashboard().awaitHealthy();
+    return system.awaitEndedIncident(oldPrimary);
   }
 
   private static Optional<Boolean> writesOn(LabWriter writer, LabNode node) {

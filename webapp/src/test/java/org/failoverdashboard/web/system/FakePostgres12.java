@@ -29,14 +29,14 @@ final class FakePostgres12 implements AutoCloseable {
   private void accept() {
     while (!listener.isClosed()) {
       try (Socket client = listener.accept()) {
-        greet(new DataInputStream(client.getInputStream()), client);
-      } catch (IOException gone) {
+        handleStartup(new DataInputStream(client.getInputStream()), client);
+      } catch (IOException disconnected) {
         // The next one is served, or the test is over.
       }
     }
   }
 
-  private static void greet(DataInputStream in, Socket client) throws IOException {
+  private static void handleStartup(DataInputStream in, Socket client) throws IOException {
     DataOutputStream out = new DataOutputStream(client.getOutputStream());
     int length = in.readInt();
     int code = in.readInt();
@@ -46,22 +46,24 @@ final class FakePostgres12 implements AutoCloseable {
       code = in.readInt();
     }
     in.skipNBytes(length - 8L);
-    message(out, 'R', new byte[4]);
-    setting(out, "server_version", "12.22");
-    setting(out, "server_encoding", "UTF8");
-    setting(out, "client_encoding", "UTF8");
-    setting(out, "DateStyle", "ISO, MDY");
-    setting(out, "integer_datetimes", "on");
-    setting(out, "standard_conforming_strings", "on");
-    message(out, 'Z', new byte[] {'I'});
+    writeMessage(out, 'R', new byte[4]);
+    writeParameterStatus(out, "server_version", "12.22");
+    writeParameterStatus(out, "server_encoding", "UTF8");
+    writeParameterStatus(out, "client_encoding", "UTF8");
+    writeParameterStatus(out, "DateStyle", "ISO, MDY");
+    writeParameterStatus(out, "integer_datetimes", "on");
+    writeParameterStatus(out, "standard_conforming_strings", "on");
+    writeMessage(out, 'Z', new byte[] {'I'});
     in.readAllBytes();
   }
 
-  private static void setting(DataOutputStream out, String name, String value) throws IOException {
-    message(out, 'S', (name + "\0" + value + "\0").getBytes(StandardCharsets.US_ASCII));
+  private static void writeParameterStatus(DataOutputStream out, String name, String value)
+      throws IOException {
+    writeMessage(out, 'S', (name + "\0" + value + "\0").getBytes(StandardCharsets.US_ASCII));
   }
 
-  private static void message(DataOutputStream out, char type, byte[] body) throws IOException {
+  private static void writeMessage(DataOutputStream out, char type, byte[] body)
+      throws IOException {
     out.writeByte(type);
     out.writeInt(4 + body.length);
     out.write(body);

@@ -28,47 +28,51 @@ final class FirstHourIT {
   private static final String PASSWORD = "watch-7431";
 
   /** What people do until it can be failed over: each a line at a shell, or pasted into psql. */
-  private final List<String> typed = new ArrayList<>();
+  private final List<String> typedCommands = new ArrayList<>();
 
   @TempDir private Path directory;
 
   @Test
-  void tenCommandsLeadToAClusterThatIsFailedOver() throws Exception {
-    assertTrue(DebianHosts.arePossible(), "only root may make hosts with networks of their own");
+  void tenDocumentedCommandsLeadToWorkingFailover() throws Exception {
+    assertTrue(DebianHosts.isSupported(), "only root may make hosts with networks of their own");
     try (DebianHosts hosts = DebianHosts.start(directory, Programs.REPOSITORY)) {
       hosts.awaitReady();
-      follow(hosts);
+      followGuide(hosts);
     }
   }
 
-  private void follow(DebianHosts hosts) throws IOException {
+  private void followGuide(DebianHosts hosts) throws IOException {
     String page =
         section(Files.readString(ROOT.resolve("docs/operations/clusters.md")), "Add a cluster");
-    String rejoin = Files.readString(ROOT.resolve("docs/operations/rejoin.md"));
-    prepareRejoin(hosts, rejoin);
+    String rejoinPage = Files.readString(ROOT.resolve("docs/operations/rejoin.md"));
+    prepareRejoin(hosts, rejoinPage);
 
-    hosts.start(type(shown(page, "./failover start")), shown(rejoin, "FAILOVER_REJOIN_COMMAND="));
-    type(shown(page, "read -rs PGPASSWORD"));
-    String add = shown(page, "./failover add 10.1.0.4 --region");
-    String needs = hosts.failover(type(add), PASSWORD).text();
+    hosts.start(
+        recordCommand(documentedCommand(page, "./failover start")),
+        documentedCommand(rejoinPage, "FAILOVER_REJOIN_COMMAND="));
+    recordCommand(documentedCommand(page, "read -rs PGPASSWORD"));
+    String addCommand = documentedCommand(page, "./failover add 10.1.0.4 --region");
+    String requirements = hosts.runCli(recordCommand(addCommand), PASSWORD).text();
     String sql =
-        between(needs, "on the primary, as a superuser:", "Run this in a shell on every server");
-    hosts.psql(1, type(sql.stripIndent().strip()) + "\n" + PASSWORD + "\n" + PASSWORD);
+        between(
+            requirements, "on the primary, as a superuser:", "Run this in a shell on every server");
+    hosts.psql(1, recordCommand(sql.stripIndent().strip()) + "\n" + PASSWORD + "\n" + PASSWORD);
     for (int host = 1; host <= 3; host++) {
-      hosts.shell(host, type(shown(needs, "echo 'hostssl")));
+      hosts.shell(host, recordCommand(documentedCommand(requirements, "echo 'hostssl")));
     }
-    assertThat(hosts.failover(type(add), PASSWORD).text())
+    assertThat(hosts.runCli(recordCommand(addCommand), PASSWORD).text())
         .contains(
             "billing-1", "billing-2", "billing-3", "is monitored", "Choose a data loss policy");
 
-    for (String choice : List.of("--max-loss-bytes", "--lose-nothing")) {
-      String chosen = shown(page, "./failover add 10.1.0.4 " + choice).replaceFirst(" *#.*", "");
-      hosts.failover(chosen, PASSWORD);
-      String automatic = shown(page, "./failover add 10.1.0.4 --automatic");
-      assertThat(hosts.failover(automatic, PASSWORD).text())
-          .as(choice)
+    for (String option : List.of("--max-loss-bytes", "--lose-nothing")) {
+      String chosenCommand =
+          documentedCommand(page, "./failover add 10.1.0.4 " + option).replaceFirst(" *#.*", "");
+      hosts.runCli(chosenCommand, PASSWORD);
+      String automaticCommand = documentedCommand(page, "./failover add 10.1.0.4 --automatic");
+      assertThat(hosts.runCli(automaticCommand, PASSWORD).text())
+          .as(option)
           .contains("billing could be failed over now.", "server billing-2");
-      assertThat(typed.size() + 2).as("commands with " + choice).isLessThanOrEqualTo(10);
+      assertThat(typedCommands.size() + 2).as("commands with " + option).isLessThanOrEqualTo(10);
     }
 
     hosts.psql(1, "CREATE TABLE kept AS SELECT 7431 AS it;");
@@ -83,22 +87,23 @@ final class FirstHourIT {
     hosts.psql(primary, "INSERT INTO kept VALUES (7432);");
     hosts.awaitRow(1, "SELECT max(it) FROM kept WHERE pg_is_in_recovery()", "7432");
 
-    hosts.awaitSaid(
-        shown(page, "./failover add 10.1.0.4 --automatic"),
+    hosts.awaitOutput(
+        documentedCommand(page, "./failover add 10.1.0.4 --automatic"),
         PASSWORD,
         "billing could be failed over now.");
   }
 
   /** What docs/operations/rejoin.md says to do on the database hosts. */
   private void prepareRejoin(DebianHosts hosts, String page) throws IOException {
-    String install = shown(page, "install -m 755").replaceFirst(" *#.*", "");
+    String installCommand = documentedCommand(page, "install -m 755").replaceFirst(" *#.*", "");
     hosts.psql(1, between(page, "```sql\n", "```").replace("…", PASSWORD));
     String lines = between(page, "and reload:\n\n```\n", "```");
-    String passwords = between(page, "(mode 600):\n\n```\n", "```").replace("…", PASSWORD);
+    String passwordFile = between(page, "(mode 600):\n\n```\n", "```").replace("…", PASSWORD);
     for (int host = 1; host <= 3; host++) {
       hosts.asRoot(host, "cp -r ~dba/.ssh ~postgres");
       hosts.asRoot(
-          host, "cd %s && %s".formatted(ROOT.resolve("modules/failover/src/main/bash"), install));
+          host,
+          "cd %s && %s".formatted(ROOT.resolve("modules/failover/src/main/bash"), installCommand));
       hosts.shell(
           host,
           """
@@ -108,22 +113,22 @@ final class FirstHourIT {
           %sEND
           psql -Xc 'SELECT pg_reload_conf()'\
           """
-              .formatted(lines, passwords));
+              .formatted(lines, passwordFile));
     }
   }
 
-  private String type(String command) {
-    typed.add(command);
+  private String recordCommand(String command) {
+    typedCommands.add(command);
     return command;
   }
 
   /** The command or line that begins so, as it is to be copied; for the hosts that are here. */
-  private static String shown(String text, String begin) {
-    return Pattern.compile("(?m)(?:^ *|`)(" + Pattern.quote(begin) + "[^`\n]*)")
+  private static String documentedCommand(String text, String prefix) {
+    return Pattern.compile("(?m)(?:^ *|`)(" + Pattern.quote(prefix) + "[^`\n]*)")
         .matcher(text)
         .results()
         .findFirst()
-        .orElseThrow(() -> new AssertionError("'" + begin + "' is not shown in " + text))
+        .orElseThrow(() -> new AssertionError("'" + prefix + "' is not shown in " + text))
         .group(1)
         .replaceAll("10\\.([123])\\.0\\.4", "10.77.0.$1")
         .strip();
@@ -133,11 +138,11 @@ final class FirstHourIT {
     return between(page, "\n## " + heading + "\n", "\n## ");
   }
 
-  private static String between(String text, String begin, String end) {
-    int from = text.indexOf(begin);
-    int to = text.indexOf(end, from + begin.length());
-    assertThat(from).as("'%s' in %s", begin, text).isNotNegative();
-    assertThat(to).as("'%s' after '%s' in %s", end, begin, text).isNotNegative();
-    return text.substring(from + begin.length(), to);
+  private static String between(String text, String start, String end) {
+    int from = text.indexOf(start);
+    int to = text.indexOf(end, from + start.length());
+    assertThat(from).as("'%s' in %s", start, text).isNotNegative();
+    assertThat(to).as("'%s' after '%s' in %s", end, start, text).isNotNegative();
+    return text.substring(from + start.length(), to);
   }
 }

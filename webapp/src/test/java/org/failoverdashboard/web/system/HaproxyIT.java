@@ -36,7 +36,7 @@ final class HaproxyIT {
 
   @BeforeEach
   void startHaproxy() throws IOException {
-    system.program().awaitHealthy();
+    system.dashboard().awaitHealthy();
     Path configuration = system.directory("haproxy").resolve("haproxy.cfg");
     Files.writeString(configuration, configuration());
     haproxy =
@@ -47,42 +47,42 @@ final class HaproxyIT {
   }
 
   @AfterEach
-  void endHaproxy() {
+  void stopHaproxy() {
     if (haproxy != null) {
       haproxy.destroyForcibly();
     }
-    system.program().awaitHealthy();
+    system.dashboard().awaitHealthy();
   }
 
   @Test
   void writesFollowTheNewPrimary() {
     LabNode before = orders.primary().orElseThrow();
-    assertThat(writtenThroughHaproxy()).isEqualTo(before.server().port());
+    assertThat(awaitWriteThroughHaproxy()).isEqualTo(before.server().port());
 
     before.server().killHost();
 
     int after =
         system.await(
             "a write through HAProxy on another node",
-            () -> write().filter(written -> written != before.server().port()));
+            () -> write().filter(writePort -> writePort != before.server().port()));
     assertThat(after).isEqualTo(orders.primary().orElseThrow().server().port());
   }
 
   /** Sessions to healthy databases are no business of the program's restart. */
   @Test
-  void nobodyIsCutOffWhileTheProgramIsAway() throws Exception {
-    writtenThroughHaproxy();
+  void connectionsSurviveDashboardOutage() throws Exception {
+    awaitWriteThroughHaproxy();
     try (Connection session = system.await("a session through HAProxy", this::sessionOnPrimary)) {
-      system.program().program().liberty().kill();
+      system.dashboard().program().liberty().kill();
       try {
         system.time().sleep(Duration.ofSeconds(3));
         assertThat(session.isValid(2)).isTrue();
-        writtenThroughHaproxy();
+        awaitWriteThroughHaproxy();
       } finally {
-        system.program().program().liberty().start();
-        system.program().program().awaitReady();
+        system.dashboard().program().liberty().start();
+        system.dashboard().program().awaitReady();
       }
-      system.program().awaitHealthy();
+      system.dashboard().awaitHealthy();
       assertThat(session.isValid(2)).isTrue();
     }
   }
@@ -96,7 +96,7 @@ final class HaproxyIT {
               url() + "&targetServerType=primary&hostRecheckSeconds=0",
               writer.user(),
               writer.password()));
-    } catch (SQLException notYet) {
+    } catch (SQLException notReady) {
       return Optional.empty();
     }
   }
@@ -106,7 +106,7 @@ final class HaproxyIT {
         .formatted(port, orders.writer().database());
   }
 
-  private int writtenThroughHaproxy() {
+  private int awaitWriteThroughHaproxy() {
     return system.await("a write through HAProxy", this::write);
   }
 
@@ -122,16 +122,16 @@ final class HaproxyIT {
                     + " RETURNING current_setting('port')::int")) {
       row.next();
       return Optional.of(row.getInt(1));
-    } catch (SQLException notYet) {
+    } catch (SQLException notReady) {
       return Optional.empty();
     }
   }
 
   @Test
-  void whatThePageOnObserversShowsIsUnderstood() throws Exception {
+  void documentedDashboardFrontendIsValid() throws Exception {
     String page = Files.readString(Path.of("..", "docs", "operations/load-balancing.md"));
-    String shown = block(page, "frontend dashboard");
-    assertThat(shown.lines().filter(line -> line.strip().startsWith("server ")))
+    String documentedConfig = codeBlock(page, "frontend dashboard");
+    assertThat(documentedConfig.lines().filter(line -> line.strip().startsWith("server ")))
         .as("3.3 expects the name that browsers ask for without it")
         .hasSize(3)
         .allMatch(line -> line.contains(" sni str(") && line.contains(" check-sni "));
@@ -140,8 +140,8 @@ final class HaproxyIT {
     Files.writeString(
         configuration,
         "defaults\n  mode http\n  timeout connect 1s\n  timeout client 1m\n  timeout server 1m\n"
-            + shown.replace("/etc/haproxy", directory + "")
-            + block(page, "listen agents"));
+            + documentedConfig.replace("/etc/haproxy", directory + "")
+            + codeBlock(page, "listen agents"));
 
     Process check =
         new ProcessBuilder(
@@ -156,13 +156,13 @@ final class HaproxyIT {
             .redirectErrorStream(true)
             .start();
 
-    String said = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(check.waitFor()).as(said).isZero();
+    String output = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(check.waitFor()).as(output).isZero();
   }
 
-  private static String block(String page, String begin) {
-    int at = page.indexOf(begin);
-    return page.substring(at, page.indexOf("```", at));
+  private static String codeBlock(String page, String prefix) {
+    int start = page.indexOf(prefix);
+    return page.substring(start, page.indexOf("```", start));
   }
 
   /**
@@ -171,8 +171,8 @@ final class HaproxyIT {
    * is idle.
    */
   private String configuration() throws IOException {
-    String readme = Files.readString(Path.of("../docs/getting-started/quickstart.md"));
-    List<String> lines = block(readme, "listen billing").lines().toList();
+    String quickstart = Files.readString(Path.of("../docs/getting-started/quickstart.md"));
+    List<String> lines = codeBlock(quickstart, "listen billing").lines().toList();
     assertThat(lines)
         .filteredOn(line -> line.strip().startsWith("server "))
         .as("a primary, and the two standbys that commits may wait for")

@@ -36,20 +36,20 @@ final class HaproxyRestartIT {
 
   @FunctionalInterface
   private interface Answer {
-    String to(Socket asking) throws IOException;
+    String respond(Socket connection) throws IOException;
   }
 
   @TempDir private Path directory;
   private final SystemTime time = new SystemTime();
-  private final List<ServerSocket> listening = new ArrayList<>();
+  private final List<ServerSocket> listeners = new ArrayList<>();
   private final int port = PortAllocator.shared().next();
-  private volatile String leads = "billing-2";
+  private volatile String primaryName = "billing-2";
   private @Nullable Process haproxy;
 
   @AfterEach
   void stop() throws IOException {
-    for (ServerSocket each : listening) {
-      each.close();
+    for (ServerSocket listener : listeners) {
+      listener.close();
     }
     if (haproxy != null) {
       haproxy.destroyForcibly();
@@ -57,32 +57,34 @@ final class HaproxyRestartIT {
   }
 
   @Test
-  void clientsAreStillLedToThePrimary() throws Exception {
+  void routesToPrimaryAfterHaproxyRestart() throws Exception {
     int agentPort = PortAllocator.shared().next();
-    ServerSocket program = listen(agentPort, this::role);
+    ServerSocket agent = listen(agentPort, this::agentReply);
     Path configuration = configuration(agentPort);
     start(configuration);
-    awaitOnly("billing-2");
+    awaitRouteTo("billing-2");
 
-    save();
-    program.close();
+    saveServerState();
+    agent.close();
     restart(configuration);
-    assertThat(reached()).containsExactly("billing-2");
+    assertThat(reachedServers()).containsExactly("billing-2");
 
-    leads = "billing-3";
-    listen(agentPort, this::role);
-    awaitOnly("billing-3");
+    primaryName = "billing-3";
+    listen(agentPort, this::agentReply);
+    awaitRouteTo("billing-3");
   }
 
-  private ServerSocket listen(int at, Answer answer) throws IOException {
-    ServerSocket socket = new ServerSocket(at, 50, InetAddress.getLoopbackAddress());
-    listening.add(socket);
+  private ServerSocket listen(int listenPort, Answer answer) throws IOException {
+    ServerSocket socket = new ServerSocket(listenPort, 50, InetAddress.getLoopbackAddress());
+    listeners.add(socket);
     Thread.ofVirtual()
         .start(() -> {
           while (!socket.isClosed()) {
-            try (Socket asking = socket.accept()) {
-              asking.getOutputStream().write(answer.to(asking).getBytes(StandardCharsets.US_ASCII));
-            } catch (IOException gone) {
+            try (Socket connection = socket.accept()) {
+              connection
+                  .getOutputStream()
+                  .write(answer.respond(connection).getBytes(StandardCharsets.US_ASCII));
+            } catch (IOException disconnected) {
               // Whoever asked has left, or the test is over.
             }
           }
@@ -90,29 +92,30 @@ final class HaproxyRestartIT {
     return socket;
   }
 
-  private String role(Socket asking) throws IOException {
-    BufferedReader question =
+  private String agentReply(Socket connection) throws IOException {
+    BufferedReader reader =
         new BufferedReader(
-            new InputStreamReader(asking.getInputStream(), StandardCharsets.US_ASCII));
-    String path = "/lb/v1/clusters/billing/nodes/" + leads + "/primary";
-    return path.equals(question.readLine()) ? "up\n" : "down\n";
+            new InputStreamReader(connection.getInputStream(), StandardCharsets.US_ASCII));
+    String path = "/lb/v1/clusters/billing/nodes/" + primaryName + "/primary";
+    return path.equals(reader.readLine()) ? "up\n" : "down\n";
   }
 
   /** Who answers a good many clients; empty while nobody does. */
-  private Set<String> reached() {
+  private Set<String> reachedServers() {
     Set<String> names = new TreeSet<>();
     for (int client = 0; client < 9; client++) {
       try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
         names.add(new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII));
-      } catch (IOException notYet) {
+      } catch (IOException notReady) {
         return Set.of();
       }
     }
     return names;
   }
 
-  private void awaitOnly(String server) throws InterruptedException {
-    Eventually.holds("a route to " + server, TIMEOUT, () -> reached().equals(Set.of(server)));
+  private void awaitRouteTo(String server) throws InterruptedException {
+    Eventually.holds(
+        "a route to " + server, TIMEOUT, () -> reachedServers().equals(Set.of(server)));
   }
 
   private void start(Path configuration) throws IOException {
@@ -129,17 +132,19 @@ final class HaproxyRestartIT {
       before.waitFor();
     }
     start(configuration);
-    Eventually.holds("a route", TIMEOUT, () -> !reached().isEmpty());
+    Eventually.holds("a route", TIMEOUT, () -> !reachedServers().isEmpty());
   }
 
   private ProcessBuilder shell(String command) {
-    ProcessBuilder shell = new ProcessBuilder("sh", "-ec", command).redirectErrorStream(true);
-    shell.environment().merge("PATH", directory + ":/usr/sbin", (path, ours) -> ours + ":" + path);
-    return shell;
+    ProcessBuilder builder = new ProcessBuilder("sh", "-ec", command).redirectErrorStream(true);
+    builder
+        .environment()
+        .merge("PATH", directory + ":/usr/sbin", (path, extraPath) -> extraPath + ":" + path);
+    return builder;
   }
 
   /** What cron does every minute, with a socat that can only what is needed of it here. */
-  private void save() throws Exception {
+  private void saveServerState() throws Exception {
     Path socat = directory.resolve("socat");
     Files.writeString(
         socat,
@@ -152,16 +157,16 @@ final class HaproxyRestartIT {
         print while <$to>;
         """);
     assertThat(socat.toFile().setExecutable(true)).isTrue();
-    String line = block("operations/load-balancing.md", "* * * * * root ").strip();
-    Process saved = shell(here(line.substring("* * * * * root ".length()))).start();
-    String said = new String(saved.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(saved.waitFor()).as(said).isZero();
+    String line = codeBlock("operations/load-balancing.md", "* * * * * root ").strip();
+    Process saveProcess = shell(withLocalPaths(line.substring("* * * * * root ".length()))).start();
+    String output = new String(saveProcess.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(saveProcess.waitFor()).as(output).isZero();
     assertThat(directory.resolve("servers")).content().contains("billing-2");
   }
 
   private Path configuration(int agentPort) throws IOException {
     String section =
-        block("getting-started/quickstart.md", "listen billing")
+        codeBlock("getting-started/quickstart.md", "listen billing")
             .replace("bind :5432", "bind 127.0.0.1:" + port)
             .replace("10.0.0.9", "127.0.0.1")
             .replace("9480", Integer.toString(agentPort));
@@ -171,26 +176,25 @@ final class HaproxyRestartIT {
       listen(server, client -> name);
       section = section.replace("10.%d.0.4:5432".formatted(i + 1), "127.0.0.1:" + server);
     }
-    String usual = "\n  timeout connect 1s\n  timeout client 1m\n  timeout server 1m\n";
+    String defaults = "\n  timeout connect 1s\n  timeout client 1m\n  timeout server 1m\n";
     Path configuration = directory.resolve("haproxy.cfg");
     Files.writeString(
         configuration,
-        here(block("operations/load-balancing.md", "global\n"))
-                .replace("defaults\n", "defaults" + usual)
+        withLocalPaths(codeBlock("operations/load-balancing.md", "global\n"))
+                .replace("defaults\n", "defaults" + defaults)
             + section
             + "\n");
     return configuration;
   }
 
-  private String here(String shown) {
-    return shown
-        .replace("/run/haproxy", directory + "")
-        .replace("/var/lib/haproxy", directory + "");
+  private String withLocalPaths(String text) {
+    return text.replace("/run/haproxy", directory + "").replace("/var/lib/haproxy", directory + "");
   }
 
-  private static String block(String page, String begin) throws IOException {
+  private static String codeBlock(String page, String prefix) throws IOException {
     String text = Files.readString(Path.of("..", "docs", page));
-    int at = text.indexOf("\n" + begin) < 0 ? text.indexOf(begin) : text.indexOf("\n" + begin) + 1;
-    return text.substring(at, text.indexOf("```", at));
+    int start =
+        text.indexOf("\n" + prefix) < 0 ? text.indexOf(prefix) : text.indexOf("\n" + prefix) + 1;
+    return text.substring(start, text.indexOf("```", start));
   }
 }

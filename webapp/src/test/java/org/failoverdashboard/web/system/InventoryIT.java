@@ -19,13 +19,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The inventory over REST, on the real program and its real control database. */
 final class InventoryIT extends UnchangedInventory {
   private static final String YAML = "application/yaml";
-  private static final String PLACE = "\"name\":\"Here\",\"latitude\":1,\"longitude\":2";
+  private static final String LOCATION_JSON = "\"name\":\"Here\",\"latitude\":1,\"longitude\":2";
 
   private final Time time = new SystemTime();
 
   @Test
   void importKeepsThePauseAndListsResets() throws IOException, InterruptedException {
-    String document = system.outsideTheLab();
+    String document = system.externalInventory();
     adminRestClient.post(
         "/inventory/import",
         YAML,
@@ -45,7 +45,7 @@ final class InventoryIT extends UnchangedInventory {
   }
 
   @Test
-  void exportedAndImportedAgainNothingChanges() throws IOException, InterruptedException {
+  void reimportingExportChangesNothing() throws IOException, InterruptedException {
     JsonNode changes =
         adminRestClient.post("/inventory/import?prune=true", YAML, before).json().path("changes");
     assertThat(changes).isNotEmpty();
@@ -53,7 +53,7 @@ final class InventoryIT extends UnchangedInventory {
   }
 
   @Test
-  void noAnswerHoldsAPassword() throws IOException, InterruptedException {
+  void noResponseContainsAPassword() throws IOException, InterruptedException {
     String password = system.orders().observer().password();
     assertThat(before).doesNotContain(password);
     assertThat(adminRestClient.get("/clusters").text()).doesNotContain(password);
@@ -61,26 +61,29 @@ final class InventoryIT extends UnchangedInventory {
   }
 
   @Test
-  void aRegionIsCreatedChangedAndDeletedByWhoeverSawItsVersion()
-      throws IOException, InterruptedException {
+  void regionUpdatesAndDeletesRequireCurrentVersion() throws IOException, InterruptedException {
     AdminRestClient.Answer created =
-        adminRestClient.post("/regions", JSON, "{\"code\":\"here\"," + PLACE + "}");
+        adminRestClient.post("/regions", JSON, "{\"code\":\"here\"," + LOCATION_JSON + "}");
     assertThat(created.status()).isEqualTo(201);
     assertThat(created.header("Location")).endsWith("/api/v1/regions/here");
     String first = created.header("ETag");
 
-    assertThat(adminRestClient.post("/regions", JSON, "{\"code\":\"here\"," + PLACE + "}").status())
+    assertThat(
+            adminRestClient
+                .post("/regions", JSON, "{\"code\":\"here\"," + LOCATION_JSON + "}")
+                .status())
         .isEqualTo(409);
-    assertThat(adminRestClient.send(adminRestClient.to("/regions/here").DELETE()).status())
+    assertThat(adminRestClient.send(adminRestClient.requestTo("/regions/here").DELETE()).status())
         .isEqualTo(428);
-    AdminRestClient.Answer changed =
-        adminRestClient.put("/regions/here", first, "{" + PLACE + ",\"failure_domain\":\"x\"}");
-    assertThat(changed.status()).isEqualTo(200);
-    assertThat(changed.header("ETag")).isNotEqualTo(first);
-    assertThat(adminRestClient.put("/regions/here", first, "{" + PLACE + "}").status())
+    AdminRestClient.Answer updated =
+        adminRestClient.put(
+            "/regions/here", first, "{" + LOCATION_JSON + ",\"failure_domain\":\"x\"}");
+    assertThat(updated.status()).isEqualTo(200);
+    assertThat(updated.header("ETag")).isNotEqualTo(first);
+    assertThat(adminRestClient.put("/regions/here", first, "{" + LOCATION_JSON + "}").status())
         .isEqualTo(412);
     assertThat(adminRestClient.delete("/regions/here", first).status()).isEqualTo(412);
-    assertThat(adminRestClient.delete("/regions/here", changed.header("ETag")).status())
+    assertThat(adminRestClient.delete("/regions/here", updated.header("ETag")).status())
         .isEqualTo(204);
     assertThat(adminRestClient.get("/regions/here").status()).isEqualTo(404);
     assertThat(
@@ -93,12 +96,12 @@ final class InventoryIT extends UnchangedInventory {
   }
 
   @Test
-  void whatOneRequestDidIsFoundByItsId() throws IOException, InterruptedException {
+  void eventsAreFoundByRequestId() throws IOException, InterruptedException {
     String id = "0199aaaa-bbbb-7ccc-8ddd-eeeeffff0001";
     AdminRestClient.Answer created =
         adminRestClient.send(
             adminRestClient
-                .to("/inventory/import")
+                .requestTo("/inventory/import")
                 .header("Content-Type", JSON)
                 .header("X-Request-Id", id)
                 .POST(
@@ -106,7 +109,7 @@ final class InventoryIT extends UnchangedInventory {
                         """
                         {"regions": [{"code": "here", %s}, {"code": "there", %s}]}\
                         """
-                            .formatted(PLACE, PLACE))));
+                            .formatted(LOCATION_JSON, LOCATION_JSON))));
     String other =
         adminRestClient
             .delete("/regions/here", adminRestClient.get("/regions/here").header("ETag"))
@@ -123,22 +126,25 @@ final class InventoryIT extends UnchangedInventory {
   }
 
   @Test
-  void tagsOfARegionAreGivenReadChangedAndTold() throws IOException, InterruptedException {
+  void regionTagsAreStoredUpdatedAndAudited() throws IOException, InterruptedException {
     String path = "/regions/here";
     AdminRestClient.Answer created =
         adminRestClient.post(
-            "/regions", JSON, "{\"code\":\"here\",\"tags\":[\"tier-1\",\"emea\"]," + PLACE + "}");
+            "/regions",
+            JSON,
+            "{\"code\":\"here\",\"tags\":[\"tier-1\",\"emea\"]," + LOCATION_JSON + "}");
     assertThat(created.status()).isEqualTo(201);
     assertThat(adminRestClient.get(path).json().path("tags"))
         .map(JsonNode::asText)
         .containsExactly("emea", "tier-1");
 
     String version = created.header("ETag");
-    AdminRestClient.Answer refused =
-        adminRestClient.put(path, version, "{\"tags\":[\"emea\",\"Tier 1\"]," + PLACE + "}");
-    assertThat(refused.status()).isEqualTo(400);
-    assertThat(refused.reason("tags[1]")).contains("lower-case");
-    AdminRestClient.Answer untagged = adminRestClient.put(path, version, "{" + PLACE + "}");
+    AdminRestClient.Answer response =
+        adminRestClient.put(
+            path, version, "{\"tags\":[\"emea\",\"Tier 1\"]," + LOCATION_JSON + "}");
+    assertThat(response.status()).isEqualTo(400);
+    assertThat(response.reason("tags[1]")).contains("lower-case");
+    AdminRestClient.Answer untagged = adminRestClient.put(path, version, "{" + LOCATION_JSON + "}");
     assertThat(untagged.json().path("tags")).isEmpty();
     JsonNode change =
         new ObjectMapper()
@@ -149,10 +155,10 @@ final class InventoryIT extends UnchangedInventory {
   }
 
   @Test
-  void tagsOfAClusterAreSeenAtOnceAndAsOfBefore() throws IOException, InterruptedException {
+  void clusterTagsAppearImmediatelyAndInHistory() throws IOException, InterruptedException {
     awaitTags("team:shop", "tier-2");
     ObjectNode cluster = (ObjectNode) adminRestClient.get("/clusters/catalog").json();
-    String old = time.now().toString();
+    String earlierTime = time.now().toString();
     retag(cluster, "black-friday");
     try {
       awaitTags("black-friday");
@@ -163,10 +169,11 @@ final class InventoryIT extends UnchangedInventory {
                   .status())
           .isEqualTo(200);
       assertThat(tags("/clusters/catalog")).containsExactly("black-friday");
-      system.until(
+      system.awaitCondition(
           "the tags of before in the past",
           () ->
-              tags("/clusters/catalog/status?as_of=" + old).equals(List.of("team:shop", "tier-2"))
+              tags("/clusters/catalog/status?as_of=" + earlierTime)
+                      .equals(List.of("team:shop", "tier-2"))
                   && tags("/clusters/catalog/status?as_of=" + time.now())
                       .equals(List.of("black-friday")));
     } finally {
@@ -175,21 +182,21 @@ final class InventoryIT extends UnchangedInventory {
   }
 
   private void retag(ObjectNode cluster, String... tags) throws IOException, InterruptedException {
-    ArrayNode named = cluster.putArray("tags");
-    List.of(tags).forEach(named::add);
+    ArrayNode tagArray = cluster.putArray("tags");
+    List.of(tags).forEach(tagArray::add);
     String document = "{\"clusters\":[" + cluster + "]}";
     assertThat(adminRestClient.post("/inventory/import", JSON, document).status()).isEqualTo(200);
   }
 
   private void awaitTags(String... tags) {
-    system.until(
+    system.awaitCondition(
         "the tags " + List.of(tags), () -> tags("/clusters/catalog/status").equals(List.of(tags)));
   }
 
   private List<String> tags(String path) {
     List<String> tags = new ArrayList<>();
     system
-        .program()
+        .dashboard()
         .client()
         .get("/api/v1" + path)
         .path("tags")
@@ -199,15 +206,15 @@ final class InventoryIT extends UnchangedInventory {
 
   /** As {@code ./failover add} does for {@code --regions}. */
   @Test
-  void aNodeThatWasReadIsPutIntoARegionOfACloud() throws IOException, InterruptedException {
+  void nodeCanBeMovedToCloudRegion() throws IOException, InterruptedException {
     String path = "/clusters/orders/nodes/orders-us-east-1";
     AdminRestClient.Answer node = adminRestClient.get(path);
-    String moved = node.text().replace("\"region\":\"us-east-1\"", "\"region\":\"af-south-1\"");
+    String movedJson = node.text().replace("\"region\":\"us-east-1\"", "\"region\":\"af-south-1\"");
 
-    AdminRestClient.Answer there = adminRestClient.put(path, node.header("ETag"), moved);
+    AdminRestClient.Answer response = adminRestClient.put(path, node.header("ETag"), movedJson);
 
-    assertThat(there.json().path("region").asText()).isEqualTo("af-south-1");
-    assertThat(adminRestClient.put(path, there.header("ETag"), node.text()).status())
+    assertThat(response.json().path("region").asText()).isEqualTo("af-south-1");
+    assertThat(adminRestClient.put(path, response.header("ETag"), node.text()).status())
         .isEqualTo(200);
     String region = "/regions/af-south-1";
     assertThat(adminRestClient.delete(region, adminRestClient.get(region).header("ETag")).status())
@@ -215,16 +222,16 @@ final class InventoryIT extends UnchangedInventory {
   }
 
   @Test
-  void aRegionInUseStays() throws IOException, InterruptedException {
+  void regionInUseCannotBeDeleted() throws IOException, InterruptedException {
     String version = adminRestClient.get("/regions/eu-central-1").header("ETag");
-    AdminRestClient.Answer refused = adminRestClient.delete("/regions/eu-central-1", version);
-    assertThat(refused.status()).isEqualTo(409);
-    assertThat(refused.json().path("detail").asText()).contains("used by node");
+    AdminRestClient.Answer response = adminRestClient.delete("/regions/eu-central-1", version);
+    assertThat(response.status()).isEqualTo(409);
+    assertThat(response.json().path("detail").asText()).contains("used by node");
   }
 
   @Test
   void anImportWithOneMistakeWritesNothing() throws IOException, InterruptedException {
-    String half =
+    String partlyInvalid =
         """
         regions:
           - {code: half-1, latitude: 1, longitude: 1}
@@ -235,47 +242,47 @@ final class InventoryIT extends UnchangedInventory {
               - {name: a, region: half-1, role: primary, host: a, user: u, password: p}
               - {name: b, region: mars, role: primary, host: b, user: u, password: p}
         """;
-    AdminRestClient.Answer refused = adminRestClient.post("/inventory/import", YAML, half);
-    assertThat(refused.status()).isEqualTo(400);
-    assertThat(refused.header("Content-Type")).startsWith("application/problem+json");
-    assertThat(refused.reason("clusters[0].policy.lag_warning_ms")).contains("not be negative");
-    assertThat(refused.reason("clusters[0].nodes[1].role")).contains("one primary");
+    AdminRestClient.Answer response =
+        adminRestClient.post("/inventory/import", YAML, partlyInvalid);
+    assertThat(response.status()).isEqualTo(400);
+    assertThat(response.header("Content-Type")).startsWith("application/problem+json");
+    assertThat(response.reason("clusters[0].policy.lag_warning_ms")).contains("not be negative");
+    assertThat(response.reason("clusters[0].nodes[1].role")).contains("one primary");
   }
 
   @Test
   void anUnknownKeyIsNamedWithItsLine() throws IOException, InterruptedException {
-    AdminRestClient.Answer refused =
+    AdminRestClient.Answer response =
         adminRestClient.post(
             "/inventory/import", YAML, "regions: []\nclusters:\n  - {name: a, colour: red}\n");
-    assertThat(refused.status()).isEqualTo(400);
-    assertThat(refused.reason("clusters[0].colour"))
+    assertThat(response.status()).isEqualTo(400);
+    assertThat(response.reason("clusters[0].colour"))
         .startsWith("(line 3")
         .contains("is not a known field");
   }
 
   @Test
-  void aDryRunTellsAndDoesNothing() throws IOException, InterruptedException {
-    AdminRestClient.Answer told =
+  void dryRunReportsChangesWithoutApplying() throws IOException, InterruptedException {
+    AdminRestClient.Answer preview =
         adminRestClient.post(
             "/inventory/import?dry_run=true",
             YAML,
             "regions: [{code: dry, latitude: 1, longitude: 1}]");
-    assertThat(told.json().path("changes").get(0).path("action").asText()).isEqualTo("created");
+    assertThat(preview.json().path("changes").get(0).path("action").asText()).isEqualTo("created");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"dryrun=true", "dry_run=yes", "dry_run=1", "prune=false&dry-run=true"})
-  void aDryRunThatIsMistypedDoesNothingEither(String query)
-      throws IOException, InterruptedException {
-    String wet = "regions: [{code: wet, latitude: 1, longitude: 1}]";
+  void mistypedDryRunAppliesNothing(String query) throws IOException, InterruptedException {
+    String document = "regions: [{code: wet, latitude: 1, longitude: 1}]";
 
-    assertThat(adminRestClient.post("/inventory/import?" + query, YAML, wet).status())
+    assertThat(adminRestClient.post("/inventory/import?" + query, YAML, document).status())
         .isEqualTo(400);
     assertThat(adminRestClient.get("/regions/wet").status()).isEqualTo(404);
   }
 
   @Test
-  void aListOfServersIsTakenAsASpreadsheetSavesIt() throws IOException, InterruptedException {
+  void importsSpreadsheetServerList() throws IOException, InterruptedException {
     String list =
         """
         Our servers;;;
@@ -288,8 +295,9 @@ final class InventoryIT extends UnchangedInventory {
 
     assertThat(answer.status()).as(answer.response().body()).isEqualTo(400);
     assertThat(answer.response().body()).contains("\"region\"", "(line 3) is missing");
-    String placed = list.replace("Password\n", "Password;Site\n").replace("secret", "secret;fsn1");
-    answer = adminRestClient.post("/inventory/import?dry_run=true", "text/csv", placed);
+    String withRegion =
+        list.replace("Password\n", "Password;Site\n").replace("secret", "secret;fsn1");
+    answer = adminRestClient.post("/inventory/import?dry_run=true", "text/csv", withRegion);
     assertThat(answer.status()).as(answer.response().body()).isEqualTo(200);
     assertThat(answer.response().body())
         .contains("ledger/ledger-1", "Falkenstein")
@@ -298,7 +306,7 @@ final class InventoryIT extends UnchangedInventory {
   }
 
   @Test
-  void whatIsNotOfferedIsAProblemToo() throws IOException, InterruptedException {
+  void unsupportedRequestsReturnProblems() throws IOException, InterruptedException {
     assertThat(adminRestClient.get("/nothing").header("Content-Type"))
         .startsWith("application/problem+json");
     AdminRestClient.Answer other = adminRestClient.post("/regions", "text/plain", "x");
@@ -307,11 +315,11 @@ final class InventoryIT extends UnchangedInventory {
         .contains("application/json", "application/yaml", "text/csv");
     assertThat(adminRestClient.get("/events?cursor=999999999999").status()).isEqualTo(400);
     assertThat(adminRestClient.get("/audit?cursor=9999999999999999-1").status()).isEqualTo(400);
-    assertThat(adminRestClient.send(adminRestClient.to("/regions").DELETE()).status())
+    assertThat(adminRestClient.send(adminRestClient.requestTo("/regions").DELETE()).status())
         .isEqualTo(405);
     assertThat(adminRestClient.post("/regions", JSON, "{").status()).isEqualTo(400);
     assertThat(adminRestClient.post("/regions", JSON, "").status()).isEqualTo(400);
-    String large = "#".repeat((1 << 20) + 1);
-    assertThat(adminRestClient.post("/inventory/import", YAML, large).status()).isEqualTo(413);
+    String oversized = "#".repeat((1 << 20) + 1);
+    assertThat(adminRestClient.post("/inventory/import", YAML, oversized).status()).isEqualTo(413);
   }
 }

@@ -18,40 +18,41 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A drill with a real fault: the primary of a lab's cluster is cut off on purpose. */
 @Tag("slow")
 final class LabDrillIT {
-  private static final String IMPORT = "/api/v1/inventory/import?dry_run=false";
-  private static final String DRILL = "/api/v1/clusters/orders/drill";
+  private static final String IMPORT_PATH = "/api/v1/inventory/import?dry_run=false";
+  private static final String DRILL_PATH = "/api/v1/clusters/orders/drill";
 
   private final RunningSystem system = RunningSystem.get();
-  private final DashboardClient client = system.program().client();
+  private final DashboardClient client = system.dashboard().client();
   private String inventory = "";
   private List<String> earlierIncidents = List.of();
 
   @BeforeEach
-  void begin() {
-    system.program().awaitHealthy();
+  void setUp() {
+    system.dashboard().awaitHealthy();
     inventory = client.get("/api/v1/inventory").asText();
     earlierIncidents = client.get("/api/v1/incidents?limit=5").findValuesAsText("id");
   }
 
   @AfterEach
-  void leaveHealthy() {
+  void restoreLab() {
     client.send("DELETE", "/api/v1/simulations", "");
-    client.postYaml(IMPORT + "&prune=true", inventory);
-    system.program().awaitHealthy();
+    client.postYaml(IMPORT_PATH + "&prune=true", inventory);
+    system.dashboard().awaitHealthy();
   }
 
   @Test
-  void theRulesReplaceThePrimaryAndTheIncidentIsMarkedAsADrill() {
-    client.postYaml(IMPORT, inventory.replaceAll("drills_allowed: false", "drills_allowed: true"));
+  void drillFailsOverAndMarksTheIncident() {
+    client.postYaml(
+        IMPORT_PATH, inventory.replaceAll("drills_allowed: false", "drills_allowed: true"));
     LabNode primary = system.orders().primary().orElseThrow();
 
-    Answer begun = drill("outage");
+    Answer response = drill("outage");
 
-    assertThat(begun.status()).as(begun.body().toString()).isEqualTo(202);
-    assertThat(begun.body().path("real").asBoolean()).isTrue();
-    assertThat(begun.body().path("target").asText()).isEqualTo("node:orders/" + primary.name());
+    assertThat(response.status()).as(response.body().toString()).isEqualTo(202);
+    assertThat(response.body().path("real").asBoolean()).isTrue();
+    assertThat(response.body().path("target").asText()).isEqualTo("node:orders/" + primary.name());
     assertThat(drill("outage").status()).as("another one at once").isEqualTo(409);
-    JsonNode incident = system.await("the drill's incident", () -> ended(primary));
+    JsonNode incident = system.await("the drill's incident", () -> findEndedIncident(primary));
     assertThat(incident.path("rto_ms").isNumber()).isTrue();
     assertThat(incident.path("rpo_bytes").asLong(-1)).isZero();
     assertThat(incident.path("phases").path(0).path("reason").asText())
@@ -59,18 +60,19 @@ final class LabDrillIT {
   }
 
   @Test
-  void aWholeRegionFailsAndTheRulesReplaceItsPrimary() {
+  void regionDrillFailsOverItsPrimary() {
     LabNode primary = system.orders().primary().orElseThrow();
-    assertThat(region(primary.region()).body().path("detail").asText())
+    assertThat(drillRegion(primary.region()).body().path("detail").asText())
         .contains("orders", "set drills_allowed");
-    client.postYaml(IMPORT, inventory.replaceAll("drills_allowed: false", "drills_allowed: true"));
+    client.postYaml(
+        IMPORT_PATH, inventory.replaceAll("drills_allowed: false", "drills_allowed: true"));
 
-    Answer begun = region(primary.region());
+    Answer response = drillRegion(primary.region());
 
-    assertThat(begun.status()).as(begun.body().toString()).isEqualTo(202);
-    assertThat(begun.body().path("target").asText()).isEqualTo("region:" + primary.region());
-    assertThat(region(primary.region()).status()).as("another one at once").isEqualTo(409);
-    JsonNode incident = system.await("the drill's incident", () -> ended(primary));
+    assertThat(response.status()).as(response.body().toString()).isEqualTo(202);
+    assertThat(response.body().path("target").asText()).isEqualTo("region:" + primary.region());
+    assertThat(drillRegion(primary.region()).status()).as("another one at once").isEqualTo(409);
+    JsonNode incident = system.await("the drill's incident", () -> findEndedIncident(primary));
     assertThat(incident.path("new_primary").asText())
         .startsWith("orders-")
         .isNotEqualTo(primary.name());
@@ -78,62 +80,64 @@ final class LabDrillIT {
 
   /** Whether an asynchronous primary is lost, or only silent, nobody there can tell. */
   @Test
-  void aRegionWhoseLossWouldNeedSomebodyIsLeftAlone() {
-    client.postYaml(IMPORT, inventory.replaceAll("drills_allowed: false", "drills_allowed: true"));
+  void rejectsRegionDrillNeedingManualIntervention() {
+    client.postYaml(
+        IMPORT_PATH, inventory.replaceAll("drills_allowed: false", "drills_allowed: true"));
     String code = system.catalog().primary().orElseThrow().region();
 
-    Answer refused = region(code);
+    Answer rejection = drillRegion(code);
 
-    assertThat(refused.status()).as(refused.body().toString()).isEqualTo(409);
-    assertThat(refused.body().path("detail").asText()).contains("need an operator: catalog");
+    assertThat(rejection.status()).as(rejection.body().toString()).isEqualTo(409);
+    assertThat(rejection.body().path("detail").asText()).contains("need an operator: catalog");
   }
 
   @Test
-  void noRegionOutsideALabIsMadeToFail() {
-    client.postYaml(IMPORT, system.outsideTheLab());
+  void rejectsRegionDrillOutsideLab() {
+    client.postYaml(IMPORT_PATH, system.externalInventory());
 
-    assertThat(region("me-south-1").status()).isEqualTo(400);
-    assertThat(region("nowhere").status()).isEqualTo(404);
+    assertThat(drillRegion("me-south-1").status()).isEqualTo(400);
+    assertThat(drillRegion("nowhere").status()).isEqualTo(404);
     assertThat(client.get("/api/v1/simulations").path("items")).isEmpty();
   }
 
   @Test
-  void whereNobodyWouldTakeOverNothingIsDone() {
-    client.postYaml(IMPORT, inventory.replaceAll("drills_allowed: false", "drills_allowed: true"));
-    assertThat(orders("pause").status()).isEqualTo(200);
+  void rejectsDrillWhenFailoverIsBlocked() {
+    client.postYaml(
+        IMPORT_PATH, inventory.replaceAll("drills_allowed: false", "drills_allowed: true"));
+    assertThat(postOrdersAction("pause").status()).isEqualTo(200);
     try {
-      Answer refused = drill("outage");
+      Answer rejection = drill("outage");
 
-      assertThat(refused.status()).as(refused.body().toString()).isEqualTo(409);
-      assertThat(refused.body().path("detail").asText())
+      assertThat(rejection.status()).as(rejection.body().toString()).isEqualTo(409);
+      assertThat(rejection.body().path("detail").asText())
           .contains("No standby would be promoted", "paused");
       assertThat(client.get("/api/v1/simulations").path("items")).isEmpty();
     } finally {
-      assertThat(orders("resume").status()).isEqualTo(200);
+      assertThat(postOrdersAction("resume").status()).isEqualTo(200);
     }
   }
 
   @Test
-  void noServerOutsideALabIsMadeToFail() {
-    client.postYaml(IMPORT, system.outsideTheLab());
+  void rejectsServerDrillOutsideLab() {
+    client.postYaml(IMPORT_PATH, system.externalInventory());
 
-    Answer refused =
+    Answer rejection =
         client.send(
             "POST",
             "/api/v1/clusters/far/drill",
             "{\"reason\": \"to see\", \"fault\": \"outage\"}");
 
-    assertThat(refused.status()).as(refused.body().toString()).isEqualTo(400);
-    assertThat(refused.body().toString()).contains("is available only in a lab");
+    assertThat(rejection.status()).as(rejection.body().toString()).isEqualTo(400);
+    assertThat(rejection.body().toString()).contains("is available only in a lab");
     assertThat(client.get("/api/v1/simulations").path("items")).isEmpty();
   }
 
   @Test
-  void aPolicyThatAllowsNoDrillsForbidsIt() {
-    Answer refused = drill("outage");
+  void rejectsDrillForbiddenByPolicy() {
+    Answer rejection = drill("outage");
 
-    assertThat(refused.status()).isEqualTo(409);
-    assertThat(refused.body().path("detail").asText()).contains("set drills_allowed");
+    assertThat(rejection.status()).isEqualTo(409);
+    assertThat(rejection.body().path("detail").asText()).contains("set drills_allowed");
   }
 
   @ParameterizedTest
@@ -144,24 +148,24 @@ final class LabDrillIT {
     "orders, switchover, '\"fault\": \"outage\"', 400, is valid only for drills",
     "nobody, drill, '\"fault\": \"outage\"', 404, no cluster called nobody",
   })
-  void whatNoDrillCanDoIsRefused(
-      String cluster, String order, String given, int status, String said) {
-    Answer refused =
+  void rejectsInvalidDrillRequests(
+      String cluster, String action, String fields, int status, String expectedError) {
+    Answer rejection =
         client.send(
             "POST",
-            "/api/v1/clusters/" + cluster + "/" + order,
-            "{\"reason\": \"to see\", " + given + "}");
+            "/api/v1/clusters/" + cluster + "/" + action,
+            "{\"reason\": \"to see\", " + fields + "}");
 
-    assertThat(refused.status()).as(refused.body().toString()).isEqualTo(status);
-    assertThat(refused.body().toString()).contains(said);
+    assertThat(rejection.status()).as(rejection.body().toString()).isEqualTo(status);
+    assertThat(rejection.body().toString()).contains(expectedError);
     assertThat(client.get("/api/v1/simulations").path("items")).isEmpty();
   }
 
-  private Answer orders(String what) {
-    return client.send("POST", "/api/v1/clusters/orders/" + what, "{\"reason\": \"hands off\"}");
+  private Answer postOrdersAction(String action) {
+    return client.send("POST", "/api/v1/clusters/orders/" + action, "{\"reason\": \"hands off\"}");
   }
 
-  private Answer region(String code) {
+  private Answer drillRegion(String code) {
     return client.send(
         "POST",
         "/api/v1/regions/" + code + "/drill",
@@ -169,10 +173,11 @@ final class LabDrillIT {
   }
 
   private Answer drill(String fault) {
-    return client.send("POST", DRILL, "{\"reason\": \"to see\", \"fault\": \"" + fault + "\"}");
+    return client.send(
+        "POST", DRILL_PATH, "{\"reason\": \"to see\", \"fault\": \"" + fault + "\"}");
   }
 
-  private Optional<JsonNode> ended(LabNode primary) {
+  private Optional<JsonNode> findEndedIncident(LabNode primary) {
     for (JsonNode incident : client.get("/api/v1/incidents?limit=5").path("items")) {
       if (incident.path("old_primary").asText().equals(primary.name())
           && incident.path("kind").asText().equals("DRILL")

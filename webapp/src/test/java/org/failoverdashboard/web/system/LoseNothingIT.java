@@ -18,26 +18,31 @@ import org.junit.jupiter.api.Test;
 final class LoseNothingIT extends UnchangedInventory {
   /** Of three servers whose commits wait for nobody, one standby streaming under another name. */
   @Test
-  void commitsWaitForAStandbyOnEveryServerOnceThatIsOrdered() throws Exception {
+  void enablesSynchronousCommitOnEveryServer() throws Exception {
     String path = "/clusters/orders/lose-nothing";
     LabCluster orders = system.orders();
     LabNode standby = standbyOf(orders);
     assertThat(adminRestClient.post("/clusters/catalog/lose-nothing", JSON, "{}").text())
         .contains("of the 2 required promotable standbys");
-    assertThat(adminRestClient.send(adminRestClient.to(path).GET()).json().path("summary").asText())
+    assertThat(
+            adminRestClient
+                .send(adminRestClient.requestTo(path).GET())
+                .json()
+                .path("summary")
+                .asText())
         .contains(standby.name(), "commits block");
     assertThat(adminRestClient.post(path + "?goal=zone", JSON, "{}").text())
         .contains("must be node or region");
     try {
       set(standby, "synchronous_standby_names", "chosen");
-      AdminRestClient.Answer refused = adminRestClient.post(path, JSON, "{}");
-      assertThat(refused.status()).isEqualTo(409);
-      assertThat(refused.text()).contains("= 'chosen', which was not changed");
+      AdminRestClient.Answer rejection = adminRestClient.post(path, JSON, "{}");
+      assertThat(rejection.status()).isEqualTo(409);
+      assertThat(rejection.text()).contains("= 'chosen', which was not changed");
 
       for (LabNode node : orders.nodes()) {
         set(node, "synchronous_standby_names", "");
       }
-      String upstream = shown(standby, "primary_conninfo");
+      String upstream = showSetting(standby, "primary_conninfo");
       set(standby, "primary_conninfo", upstream + " application_name=elsewhere");
       AdminRestClient.Answer answer = adminRestClient.post(path, JSON, "{}");
 
@@ -45,7 +50,7 @@ final class LoseNothingIT extends UnchangedInventory {
       String names = answer.json().path("synchronous_standby_names").asText();
       assertThat(names).startsWith("ANY 1 (").contains('"' + standby.name() + '"');
       for (LabNode node : orders.nodes()) {
-        awaitShown(
+        awaitSetting(
             node,
             "synchronous_standby_names",
             ManagedStandbyNames.of(
@@ -54,47 +59,49 @@ final class LoseNothingIT extends UnchangedInventory {
                     .filter(name -> !name.equals(node.name()))
                     .toList()));
       }
-      assertThat(shown(standby, "primary_conninfo"))
+      assertThat(showSetting(standby, "primary_conninfo"))
           .contains("application_name='" + standby.name() + "'");
 
-      AdminRestClient.Answer back = adminRestClient.send(adminRestClient.to(path).DELETE());
-      assertThat(back.text())
+      AdminRestClient.Answer disableResponse =
+          adminRestClient.send(adminRestClient.requestTo(path).DELETE());
+      assertThat(disableResponse.text())
           .contains(standby.name() + ": restored synchronous_standby_names = ''");
       for (LabNode node : orders.nodes()) {
-        awaitShown(node, "synchronous_standby_names", "");
+        awaitSetting(node, "synchronous_standby_names", "");
       }
-      assertThat(adminRestClient.send(adminRestClient.to(path).DELETE()).json().path("changes"))
+      assertThat(
+              adminRestClient.send(adminRestClient.requestTo(path).DELETE()).json().path("changes"))
           .isEmpty();
     } finally {
       for (LabNode node : orders.nodes()) {
-        alter(node, "RESET synchronous_standby_names");
+        alterSystem(node, "RESET synchronous_standby_names");
       }
-      system.program().awaitHealthy();
+      system.dashboard().awaitHealthy();
     }
   }
 
   private void set(LabNode node, String setting, String value) throws SQLException {
-    alter(node, "SET " + setting + " = '" + value.replace("'", "''") + "'");
-    awaitShown(node, setting, value);
+    alterSystem(node, "SET " + setting + " = '" + value.replace("'", "''") + "'");
+    awaitSetting(node, setting, value);
   }
 
-  private void awaitShown(LabNode node, String setting, String value) {
+  private void awaitSetting(LabNode node, String setting, String value) {
     system.await(
         setting + " = " + value + " on " + node.name(),
         () -> {
           try {
-            return Optional.of(value).filter(shown(node, setting)::equals);
-          } catch (SQLException notNow) {
+            return Optional.of(value).filter(showSetting(node, setting)::equals);
+          } catch (SQLException unavailable) {
             return Optional.empty();
           }
         });
   }
 
-  private static void alter(LabNode node, String change) {
-    SqlClient.on(node).execute("ALTER SYSTEM " + change, "SELECT pg_reload_conf()");
+  private static void alterSystem(LabNode node, String clause) {
+    SqlClient.on(node).execute("ALTER SYSTEM " + clause, "SELECT pg_reload_conf()");
   }
 
-  private static String shown(LabNode node, String setting) throws SQLException {
+  private static String showSetting(LabNode node, String setting) throws SQLException {
     try (Connection server = node.server().connect("postgres");
         Statement statement = server.createStatement();
         ResultSet row = statement.executeQuery("SHOW " + setting)) {

@@ -28,69 +28,73 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Tag("fault")
 final class LostRegionIT {
-  private static final String LOST = "eu-central-1";
-  private static final int CLUSTERS = 12;
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final String LOST_REGION = "eu-central-1";
+  private static final int CLUSTER_COUNT = 12;
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final SystemTime time = new SystemTime();
 
   /** An Alertmanager is told of each, and groups by itself. */
   @Test
-  void isOneMessageForAllItsClusters(@TempDir Path directory)
+  void regionLossSendsOneAlertForAllClusters(@TempDir Path directory)
       throws IOException, InterruptedException {
     // A server that runs as another user has to get through.
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
-    try (LabDashboard program = start(directory);
+    try (LabDashboard dashboard = start(directory);
         NotificationReceivers notificationReceivers =
             new NotificationReceivers(
-                new AdminRestClient(program.program()),
+                new AdminRestClient(dashboard.program()),
                 Files.createDirectories(directory.resolve("hearers")),
                 "{}")) {
-      links(program, proxy -> proxy.fault(LinkFault.SILENT));
+      forEachLink(dashboard, proxy -> proxy.fault(LinkFault.SILENT));
       awaitMessages(notificationReceivers, 1);
       // What else fails there would be told by now.
       time.sleep(Duration.ofSeconds(30));
-      links(program, FaultProxy::heal);
-      program.awaitHealthy();
+      forEachLink(dashboard, FaultProxy::heal);
+      dashboard.awaitHealthy();
       awaitMessages(notificationReceivers, 2);
 
-      Map<String, List<String>> heard = notificationReceivers.heard();
-      heard.remove("alertmanager");
-      assertThat(heard)
+      Map<String, List<String>> received = notificationReceivers.headlinesByChannel();
+      received.remove("alertmanager");
+      assertThat(received)
           .allSatisfy((channel, headlines) ->
               assertThat(headlines)
                   .as(channel)
                   .satisfiesExactly(
-                      begun ->
-                          assertThat(begun)
+                      firing ->
+                          assertThat(firing)
                               .startsWith("Critical: Region eu-central-1 is unavailable")
                               .contains("Affected clusters (12)", "shop-01", "shop-12"),
-                      over -> assertThat(over).startsWith("Resolved: Region eu-central-1")));
+                      resolved ->
+                          assertThat(resolved).startsWith("Resolved: Region eu-central-1")));
     }
   }
 
-  private void awaitMessages(NotificationReceivers notificationReceivers, int each) {
+  private void awaitMessages(NotificationReceivers notificationReceivers, int count) {
     Eventually.holds(
-        each + " messages everywhere",
-        LIMIT,
-        () -> notificationReceivers.heard().values().stream().allMatch(all -> all.size() >= each));
+        count + " messages everywhere",
+        TIMEOUT,
+        () ->
+            notificationReceivers.headlinesByChannel().values().stream()
+                .allMatch(messages -> messages.size() >= count));
   }
 
-  private static void links(LabDashboard program, Consumer<FaultProxy> change) {
-    program.lab().clusters().stream()
+  private static void forEachLink(LabDashboard dashboard, Consumer<FaultProxy> action) {
+    dashboard.lab().clusters().stream()
         .flatMap(cluster -> cluster.nodes().stream())
-        .filter(node -> node.region().equals(LOST))
+        .filter(node -> node.region().equals(LOST_REGION))
         .flatMap((LabNode node) -> List.of(node.clientProxy(), node.replicationProxy()).stream())
-        .forEach(change);
+        .forEach(action);
   }
 
   private LabDashboard start(Path directory) {
     LabDashboard.Options options =
-        Programs.inLab(directory, Map.of("FAILOVER_PASSWORD_ITERATIONS", "1000"));
+        Programs.labOptions(directory, Map.of("FAILOVER_PASSWORD_ITERATIONS", "1000"));
     List<LabSpec> specs =
-        IntStream.rangeClosed(1, CLUSTERS)
+        IntStream.rangeClosed(1, CLUSTER_COUNT)
             .mapToObj("shop-%02d"::formatted)
-            .map(name -> LabSpec.asynchronous(name, directory.resolve(name), LOST, "eu-west-1"))
+            .map(name ->
+                LabSpec.asynchronous(name, directory.resolve(name), LOST_REGION, "eu-west-1"))
             .toList();
     return LabDashboard.start(options, specs, UnaryOperator.identity(), time);
   }

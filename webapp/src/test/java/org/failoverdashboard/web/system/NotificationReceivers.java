@@ -23,7 +23,7 @@ import org.failoverdashboard.embedded.PortAllocator;
  */
 final class NotificationReceivers implements AutoCloseable {
   /** Where each writes the headline, which begins with what has happened. */
-  private static final Map<String, String> HEADLINES =
+  private static final Map<String, String> HEADLINE_POINTERS =
       Map.of(
           "slack", "/text",
           "teams", "/attachments/0/content/body/0/inlines/0/text",
@@ -32,7 +32,7 @@ final class NotificationReceivers implements AutoCloseable {
 
   private static final String ALERTMANAGER = "alertmanager";
   private static final String EMAIL = "email";
-  private static final String CHANNELS = "/alerting/channels/";
+  private static final String CHANNELS_PATH = "/alerting/channels/";
 
   private final AdminRestClient adminRestClient;
   private final Map<String, WebhookInbox> inboxes = new LinkedHashMap<>();
@@ -42,42 +42,44 @@ final class NotificationReceivers implements AutoCloseable {
 
   /**
    * @param directory for the Alertmanager
-   * @param matching which alerts they hear of, as REST takes it
+   * @param matchJson which alerts they hear of, as REST takes it
    */
-  NotificationReceivers(AdminRestClient adminRestClient, Path directory, String matching)
+  NotificationReceivers(AdminRestClient adminRestClient, Path directory, String matchJson)
       throws IOException, InterruptedException {
     this.adminRestClient = adminRestClient;
     mail.start();
-    for (String type : HEADLINES.keySet()) {
+    for (String type : HEADLINE_POINTERS.keySet()) {
       WebhookInbox inbox = WebhookInbox.open();
       inboxes.put(type, inbox);
-      channel(
+      createChannel(
           type,
           "{\"type\": \"%s\", \"address\": \"%s\", \"secret\": \"key\"}"
               .formatted(type, inbox.address()));
     }
-    channel(
+    createChannel(
         EMAIL,
         "{\"address\": \"smtp://127.0.0.1:%d\", \"sender\": \"me@example.com\", \"to\": [\"ann@example.com\"]}"
             .formatted(mail.getSmtp().getPort()));
     int port = PortAllocator.shared().next();
-    WebhookInbox behind = WebhookInbox.open();
-    inboxes.put(ALERTMANAGER, behind);
-    alertmanager = start(directory, port, behind);
-    channel(ALERTMANAGER, "{\"address\": \"http://127.0.0.1:%d/api/v2/alerts\"}".formatted(port));
+    WebhookInbox receiver = WebhookInbox.open();
+    inboxes.put(ALERTMANAGER, receiver);
+    alertmanager = startAlertmanager(directory, port, receiver);
+    createChannel(
+        ALERTMANAGER, "{\"address\": \"http://127.0.0.1:%d/api/v2/alerts\"}".formatted(port));
     for (JsonNode silence : adminRestClient.get("/alerting/silences").json().path("items")) {
       adminRestClient.delete("/alerting/silences/" + silence.path("id").asText(), "0");
     }
-    route(
+    setRoutes(
         """
         [{"matching": %s,
           "channels": ["slack", "teams", "pagerduty", "webhook", "alertmanager", "email"]},
          {"channels": []}]\
         """
-            .formatted(matching));
+            .formatted(matchJson));
   }
 
-  private static Process start(Path directory, int port, WebhookInbox behind) throws IOException {
+  private static Process startAlertmanager(Path directory, int port, WebhookInbox receiver)
+      throws IOException {
     Path configuration = directory.resolve("alertmanager.yml");
     Files.writeString(
         configuration,
@@ -87,7 +89,7 @@ final class NotificationReceivers implements AutoCloseable {
           - name: on-call
             webhook_configs: [{url: "%s"}]
         """
-            .formatted(behind.address()));
+            .formatted(receiver.address()));
     return new ProcessBuilder(
             "prometheus-alertmanager",
             "--config.file=" + configuration,
@@ -99,51 +101,51 @@ final class NotificationReceivers implements AutoCloseable {
         .start();
   }
 
-  private void channel(String name, String form) throws IOException, InterruptedException {
-    AdminRestClient.Answer saved = adminRestClient.put(CHANNELS + name, "0", form);
-    assertThat(saved.status()).as(saved.text()).isEqualTo(200);
-    assertThat(saved.text()).doesNotContain("key");
+  private void createChannel(String name, String json) throws IOException, InterruptedException {
+    AdminRestClient.Answer response = adminRestClient.put(CHANNELS_PATH + name, "0", json);
+    assertThat(response.status()).as(response.text()).isEqualTo(200);
+    assertThat(response.text()).doesNotContain("key");
   }
 
-  private void route(String routes) throws IOException, InterruptedException {
+  private void setRoutes(String routes) throws IOException, InterruptedException {
     AdminRestClient.Answer answer = adminRestClient.put("/alerting/routes", "0", routes);
     assertThat(answer.status()).as(answer.text()).isEqualTo(200);
   }
 
   /** What a phone would show, by channel, the first first. */
-  Map<String, List<String>> heard() {
-    Map<String, List<String>> heard = new LinkedHashMap<>();
-    HEADLINES.forEach((type, pointer) ->
-        heard.put(type, letters(type).stream().map(it -> it.at(pointer).asText()).toList()));
-    heard.put(
+  Map<String, List<String>> headlinesByChannel() {
+    Map<String, List<String>> headlines = new LinkedHashMap<>();
+    HEADLINE_POINTERS.forEach((type, pointer) ->
+        headlines.put(type, payloads(type).stream().map(it -> it.at(pointer).asText()).toList()));
+    headlines.put(
         ALERTMANAGER,
-        letters(ALERTMANAGER).stream()
+        payloads(ALERTMANAGER).stream()
             .map(it ->
                 (it.path("status").asText().equals("resolved") ? "Resolved: " : "Firing: ")
                     + it.at("/commonAnnotations/summary").asText())
             .toList());
-    heard.put(EMAIL, subjects());
-    return heard;
+    headlines.put(EMAIL, subjects());
+    return headlines;
   }
 
   /** When the first message came to the webhook. */
-  List<WebhookInbox.Letter> toWebhook() {
-    return inbox("webhook").letters();
+  List<WebhookInbox.Letter> webhookRequests() {
+    return inbox("webhook").requests();
   }
 
   private WebhookInbox inbox(String type) {
     return Objects.requireNonNull(inboxes.get(type), type);
   }
 
-  private List<JsonNode> letters(String type) {
-    return inbox(type).letters().stream().map(WebhookInbox.Letter::event).toList();
+  private List<JsonNode> payloads(String type) {
+    return inbox(type).requests().stream().map(WebhookInbox.Letter::event).toList();
   }
 
   private List<String> subjects() {
     List<String> subjects = new ArrayList<>();
     try {
-      for (MimeMessage each : mail.getReceivedMessages()) {
-        subjects.add(each.getSubject());
+      for (MimeMessage message : mail.getReceivedMessages()) {
+        subjects.add(message.getSubject());
       }
     } catch (MessagingException e) {
       throw new AssertionError(e);
@@ -153,11 +155,11 @@ final class NotificationReceivers implements AutoCloseable {
 
   @Override
   public void close() throws IOException, InterruptedException {
-    route("[]");
+    setRoutes("[]");
     for (String name : inboxes.keySet()) {
-      adminRestClient.delete(CHANNELS + name, "0");
+      adminRestClient.delete(CHANNELS_PATH + name, "0");
     }
-    adminRestClient.delete(CHANNELS + EMAIL, "0");
+    adminRestClient.delete(CHANNELS_PATH + EMAIL, "0");
     inboxes.values().forEach(WebhookInbox::close);
     alertmanager.destroyForcibly();
     mail.stop();

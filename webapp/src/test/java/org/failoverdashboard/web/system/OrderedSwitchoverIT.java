@@ -30,58 +30,59 @@ import org.postgresql.ds.PGSimpleDataSource;
 /** Orders as people send them: a switchover from outside, and what is refused. */
 final class OrderedSwitchoverIT {
   private static final String JSON = "application/json";
-  private static final String WHY = "{\"reason\": \"to try it\"}";
+  private static final String REASON_JSON = "{\"reason\": \"to try it\"}";
   private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);
 
   private final RunningSystem system = RunningSystem.get();
-  private final AdminRestClient adminRestClient = new AdminRestClient(system.program().program());
+  private final AdminRestClient adminRestClient = new AdminRestClient(system.dashboard().program());
 
   @AfterEach
-  void leaveHealthy() {
-    system.program().awaitHealthy();
+  void awaitHealthy() {
+    system.dashboard().awaitHealthy();
   }
 
   @Test
-  void aSwitchoverLosesNothingAndTheOldPrimaryComesBackAsAStandby()
+  void switchoverLosesNoDataAndOldPrimaryRejoins()
       throws IOException, InterruptedException, SQLException {
     LabCluster orders = system.orders();
-    system.program().awaitHealthy();
+    system.dashboard().awaitHealthy();
     LabNode from = orders.primary().orElseThrow();
     LabNode to = orders.nodes().stream().filter(node -> node != from).findFirst().orElseThrow();
     try (LabWriter writer =
         LabWriter.start(orders, Duration.ofMillis(5), Duration.ofSeconds(2), system.time())) {
-      system.until("some commits", () -> writer.acknowledged().size() > 100);
-      long began = system.time().nanoTime() - Duration.ofMillis(100).toNanos();
+      system.awaitCondition("some commits", () -> writer.acknowledged().size() > 100);
+      long startedAt = system.time().nanoTime() - Duration.ofMillis(100).toNanos();
 
-      AdminRestClient.Answer dry = order(to, "\"dry_run\": true");
-      AdminRestClient.Answer ordered = order(to, "\"dry_run\": false");
-      JsonNode operation = ended(ordered);
+      AdminRestClient.Answer dryRun = requestSwitchover(to, "\"dry_run\": true");
+      AdminRestClient.Answer response = requestSwitchover(to, "\"dry_run\": false");
+      JsonNode operation = awaitEnd(response);
 
-      assertThat(dry.status()).isEqualTo(200);
-      assertThat(dry.json().path("outcome").asText()).isEqualTo("SWITCH_OVER");
-      assertThat(ordered.status()).isEqualTo(202);
+      assertThat(dryRun.status()).isEqualTo(200);
+      assertThat(dryRun.json().path("outcome").asText()).isEqualTo("SWITCH_OVER");
+      assertThat(response.status()).isEqualTo(202);
       assertThat(operation.path("state").asText()).as(operation.toString()).isEqualTo("COMPLETED");
       assertThat(operation.path("new_primary").asText()).isEqualTo(to.name());
       assertThat(steps(operation))
           .contains("QUIESCE", "CUT", "PROMOTE", "PROVE", "REPOINT")
           .doesNotContain("RESTORE", "RELEASE");
-      system.until("writes on the target", () -> writesOn(writer, to));
-      CommitGap gap = writer.longestGapSince(began).orElseThrow();
+      system.awaitCondition("writes on the target", () -> isWritingTo(writer, to));
+      CommitGap gap = writer.longestGapSince(startedAt).orElseThrow();
       OUT.printf("switchover: writes were out for %.1f ms%n", gap.length().toNanos() / 1e6);
       assertThat(writer.lostRows(to)).isEmpty();
-      system.until("the old primary", () -> from.streamsFrom(to));
+      system.awaitCondition("the old primary", () -> from.streamsFrom(to));
       assertThat(writer.lostRows(to)).isEmpty();
       assertIncident(operation, from, to);
       assertOneChainOfEvents(operation);
-      system.until(
+      system.awaitCondition(
           "the webhook",
           () ->
-              system.inbox().letters().stream()
+              system.inbox().requests().stream()
                   .map(WebhookInbox.Letter::event)
                   .anyMatch(event ->
                       event.path("type").asText().equals("incident.published")
                           && event.path("incident").equals(operation.path("incident"))));
-      system.until("history to tell of the term and the primary", this::toldAsStored);
+      system.awaitCondition(
+          "history to tell of the term and the primary", this::replayMatchesInventory);
     }
   }
 
@@ -92,16 +93,17 @@ final class OrderedSwitchoverIT {
     JsonNode events =
         adminRestClient.get("/events?limit=200&correlation=" + id).json().path("items");
 
-    assertThat(first(events, "operation.ordered").path("id").asText()).isEqualTo(id);
-    assertThat(first(events, "incident.ordered").path("id").asText()).isEqualTo(incident);
-    assertThat(first(events, "incident.ordered").path("cause").asText()).isEqualTo(id);
-    assertThat(first(events, "incident.published").path("cause").asText()).isEqualTo(incident);
+    assertThat(firstOfType(events, "operation.ordered").path("id").asText()).isEqualTo(id);
+    assertThat(firstOfType(events, "incident.ordered").path("id").asText()).isEqualTo(incident);
+    assertThat(firstOfType(events, "incident.ordered").path("cause").asText()).isEqualTo(id);
+    assertThat(firstOfType(events, "incident.published").path("cause").asText())
+        .isEqualTo(incident);
     assertThat(events)
         .allSatisfy(event ->
             assertThat(List.of(id, incident)).contains(event.path("correlation").asText()));
   }
 
-  private static JsonNode first(JsonNode events, String type) {
+  private static JsonNode firstOfType(JsonNode events, String type) {
     for (JsonNode event : events) {
       if (event.path("type").asText().equals(type)) {
         return event;
@@ -111,8 +113,8 @@ final class OrderedSwitchoverIT {
   }
 
   /** Whether replaying all events gives the inventory as it is, this switchover among them. */
-  private boolean toldAsStored() throws SQLException {
-    PostgresServer server = Objects.requireNonNull(system.program().program().database());
+  private boolean replayMatchesInventory() throws SQLException {
+    PostgresServer server = Objects.requireNonNull(system.dashboard().program().database());
     PGSimpleDataSource control = new PGSimpleDataSource();
     control.setUrl(server.jdbcUrl("failover"));
     control.setUser(server.settings().superuser());
@@ -136,30 +138,31 @@ final class OrderedSwitchoverIT {
   }
 
   @Test
-  void theSameKeyWithTheSameOrderIsTheSameOperation() throws IOException, InterruptedException {
+  void sameIdempotencyKeyReturnsSameOperation() throws IOException, InterruptedException {
     String body =
         "{\"reason\": \"the same twice\", \"target\": \"%s\"}"
             .formatted(standbyOf(system.catalog()).name());
 
-    AdminRestClient.Answer first = keyed("key-7", body);
-    ended(first);
-    AdminRestClient.Answer again = keyed("key-7", body);
-    AdminRestClient.Answer other = keyed("key-7", body.replace("the same", "another one"));
+    AdminRestClient.Answer first = postWithIdempotencyKey("key-7", body);
+    awaitEnd(first);
+    AdminRestClient.Answer repeated = postWithIdempotencyKey("key-7", body);
+    AdminRestClient.Answer other =
+        postWithIdempotencyKey("key-7", body.replace("the same", "another one"));
 
     assertThat(first.status()).isEqualTo(202);
-    assertThat(again.header("Location")).isEqualTo(first.header("Location"));
+    assertThat(repeated.header("Location")).isEqualTo(first.header("Location"));
     assertThat(other.status()).isEqualTo(409);
     assertThat(other.reason("Idempotency-Key")).contains("another request");
   }
 
   @Test
-  void whatMayNotBeDoneIsRefusedWithItsReasonAndTouchesNothing()
-      throws IOException, InterruptedException {
+  void blockedSwitchoverIsRejectedWithoutEffect() throws IOException, InterruptedException {
     LabNode primary = system.catalog().primary().orElseThrow();
-    assertThat(adminRestClient.post("/clusters/catalog/pause", JSON, WHY).status()).isEqualTo(200);
+    assertThat(adminRestClient.post("/clusters/catalog/pause", JSON, REASON_JSON).status())
+        .isEqualTo(200);
     try {
       JsonNode operation =
-          ended(
+          awaitEnd(
               adminRestClient.post(
                   "/clusters/catalog/switchover", JSON, "{\"reason\": \"while paused\"}"));
 
@@ -167,7 +170,7 @@ final class OrderedSwitchoverIT {
       assertThat(operation.path("outcome").asText()).contains("paused");
       assertThat(system.catalog().primary()).contains(primary);
     } finally {
-      adminRestClient.post("/clusters/catalog/resume", JSON, WHY);
+      adminRestClient.post("/clusters/catalog/resume", JSON, REASON_JSON);
     }
   }
 
@@ -183,7 +186,7 @@ final class OrderedSwitchoverIT {
           dry_run     | {"reason": "r", "dry_run": "perhaps"}             | true or false
           when        | {"reason": "r", "when": "now"}                    | is not a known field
           """)
-  void whatCannotBeTakenIsSaidFieldByField(String field, String body, String reason)
+  void reportsValidationErrorsPerField(String field, String body, String reason)
       throws IOException, InterruptedException {
     AdminRestClient.Answer answer = adminRestClient.post("/clusters/orders/switchover", JSON, body);
 
@@ -193,7 +196,7 @@ final class OrderedSwitchoverIT {
   }
 
   @Test
-  void thePrimaryIsNoTarget() throws IOException, InterruptedException {
+  void rejectsCurrentPrimaryAsTarget() throws IOException, InterruptedException {
     String primary = system.orders().primary().orElseThrow().name();
 
     AdminRestClient.Answer answer =
@@ -213,7 +216,8 @@ final class OrderedSwitchoverIT {
     "/operations/7, 400",
     "/operations/00000000-0000-7000-8000-000000000000, 404"
   })
-  void whatIsNotThereIsAProblem(String path, int status) throws IOException, InterruptedException {
+  void unknownResourceReturnsProblem(String path, int status)
+      throws IOException, InterruptedException {
     AdminRestClient.Answer answer = adminRestClient.get(path);
 
     assertThat(answer.status()).isEqualTo(status);
@@ -221,50 +225,50 @@ final class OrderedSwitchoverIT {
   }
 
   @Test
-  void itIsToldWhatTheLossOfAPrimaryOrARegionWouldMean() throws IOException, InterruptedException {
-    system.program().awaitHealthy();
+  void explainsImpactOfPrimaryOrRegionLoss() throws IOException, InterruptedException {
+    system.dashboard().awaitHealthy();
     LabNode primary = system.orders().primary().orElseThrow();
 
-    JsonNode alone = adminRestClient.get("/clusters/orders/explain").json();
+    JsonNode explanation = adminRestClient.get("/clusters/orders/explain").json();
     JsonNode region = adminRestClient.get("/regions/" + primary.region() + "/explain").json();
 
-    assertThat(alone.path("decision").path("outcome").asText()).isEqualTo("FAIL_OVER");
-    assertThat(alone.path("decision").path("bytes_at_risk").asLong()).isZero();
-    assertThat(alone.path("decision").path("candidates")).hasSize(2);
+    assertThat(explanation.path("decision").path("outcome").asText()).isEqualTo("FAIL_OVER");
+    assertThat(explanation.path("decision").path("bytes_at_risk").asLong()).isZero();
+    assertThat(explanation.path("decision").path("candidates")).hasSize(2);
     assertThat(region.path("clusters")).as(region.toString()).isNotEmpty();
     JsonNode orders = region.path("clusters").get(0);
     assertThat(orders.path("cluster").asText()).isEqualTo("orders");
     assertThat(orders.path("loses_primary").asBoolean()).isTrue();
     assertThat(orders.path("decision").path("would_promote").asText())
-        .isEqualTo(alone.path("decision").path("would_promote").asText());
+        .isEqualTo(explanation.path("decision").path("would_promote").asText());
   }
 
-  private AdminRestClient.Answer order(LabNode target, String dryRun)
+  private AdminRestClient.Answer requestSwitchover(LabNode target, String dryRun)
       throws IOException, InterruptedException {
     String body =
         "{\"target\": \"%s\", \"reason\": \"a new kernel\", %s}".formatted(target.name(), dryRun);
     return adminRestClient.post("/clusters/orders/switchover", JSON, body);
   }
 
-  private AdminRestClient.Answer keyed(String key, String body)
+  private AdminRestClient.Answer postWithIdempotencyKey(String key, String body)
       throws IOException, InterruptedException {
     return adminRestClient.send(
         adminRestClient
-            .to("/clusters/catalog/switchover")
+            .requestTo("/clusters/catalog/switchover")
             .header("Content-Type", JSON)
             .header("Idempotency-Key", key)
             .POST(BodyPublishers.ofString(body)));
   }
 
-  private JsonNode ended(AdminRestClient.Answer ordered) throws IOException {
-    String id = ordered.json().path("operation").path("id").asText();
-    return system.await("the end of operation " + id, () -> operation(id));
+  private JsonNode awaitEnd(AdminRestClient.Answer response) throws IOException {
+    String id = response.json().path("operation").path("id").asText();
+    return system.await("the end of operation " + id, () -> finishedOperation(id));
   }
 
-  private Optional<JsonNode> operation(String id) {
-    JsonNode operation = system.program().client().get("/api/v1/operations/" + id);
-    boolean open = List.of("WAITING", "RUNNING").contains(operation.path("state").asText());
-    return open ? Optional.empty() : Optional.of(operation);
+  private Optional<JsonNode> finishedOperation(String id) {
+    JsonNode operation = system.dashboard().client().get("/api/v1/operations/" + id);
+    boolean unfinished = List.of("WAITING", "RUNNING").contains(operation.path("state").asText());
+    return unfinished ? Optional.empty() : Optional.of(operation);
   }
 
   private static List<String> steps(JsonNode operation) {
@@ -273,7 +277,7 @@ final class OrderedSwitchoverIT {
     return steps;
   }
 
-  private static boolean writesOn(LabWriter writer, LabNode node) {
+  private static boolean isWritingTo(LabWriter writer, LabNode node) {
     return writer.latest().filter(row -> row.node().equals(node.name())).isPresent();
   }
 }

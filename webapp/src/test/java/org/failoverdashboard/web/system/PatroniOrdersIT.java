@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** What people send for a cluster that Patroni decides about, which a stand-in answers for here. */
 final class PatroniOrdersIT {
   private static final String JSON = "application/json";
-  private static final String WHY = "{\"reason\": \"to try it\"}";
+  private static final String REASON_JSON = "{\"reason\": \"to try it\"}";
   private static final String CLUSTER =
       """
       {"members": [{"name": "far-1", "role": "leader", "state": "running"},
@@ -25,21 +25,21 @@ final class PatroniOrdersIT {
       """;
 
   private final RunningSystem system = RunningSystem.get();
-  private final AdminRestClient adminRestClient = new AdminRestClient(system.program().program());
+  private final AdminRestClient adminRestClient = new AdminRestClient(system.dashboard().program());
   private final HttpServer patroni =
       HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-  private final List<String> changes = new CopyOnWriteArrayList<>();
+  private final List<String> changeRequests = new CopyOnWriteArrayList<>();
   private volatile int status = 200;
 
   PatroniOrdersIT() throws IOException {}
 
   @BeforeEach
-  void declare() throws IOException, InterruptedException {
-    patroni.createContext("/", this::answer);
+  void importCluster() throws IOException, InterruptedException {
+    patroni.createContext("/", this::respond);
     patroni.start();
     String document =
         system
-            .outsideTheLab()
+            .externalInventory()
             .replace(
                 "- name: far\n",
                 "- name: far\n    patroni: http://op:s:t@{host}:%d\n"
@@ -50,17 +50,17 @@ final class PatroniOrdersIT {
   }
 
   @AfterEach
-  void forget() throws IOException, InterruptedException {
+  void deleteCluster() throws IOException, InterruptedException {
     adminRestClient.delete("/clusters/far", "*");
     adminRestClient.delete("/regions/me-south-1", "*");
     patroni.stop(0);
   }
 
-  private void answer(HttpExchange request) throws IOException {
+  private void respond(HttpExchange request) throws IOException {
     String body = new String(request.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-    boolean asked = request.getRequestMethod().equals("GET");
-    if (!asked) {
-      changes.add(
+    boolean isRead = request.getRequestMethod().equals("GET");
+    if (!isRead) {
+      changeRequests.add(
           request.getRequestHeaders().getFirst("Authorization")
               + " "
               + request.getRequestMethod()
@@ -68,25 +68,28 @@ final class PatroniOrdersIT {
               + " "
               + body);
     }
-    byte[] said = (asked ? CLUSTER : "not today").getBytes(StandardCharsets.UTF_8);
-    request.sendResponseHeaders(asked ? 200 : status, said.length);
-    request.getResponseBody().write(said);
+    byte[] responseBody = (isRead ? CLUSTER : "not today").getBytes(StandardCharsets.UTF_8);
+    request.sendResponseHeaders(isRead ? 200 : status, responseBody.length);
+    request.getResponseBody().write(responseBody);
     request.close();
   }
 
   @Test
-  void aPauseIsPatronisFirst() throws IOException, InterruptedException {
-    assertThat(adminRestClient.post("/clusters/far/pause", JSON, WHY).status()).isEqualTo(200);
-    assertThat(changes).containsExactly("Basic b3A6czp0 PATCH/config {\"pause\":true}");
+  void pauseStateChangesOnlyIfPatroniAccepts() throws IOException, InterruptedException {
+    assertThat(adminRestClient.post("/clusters/far/pause", JSON, REASON_JSON).status())
+        .isEqualTo(200);
+    assertThat(changeRequests).containsExactly("Basic b3A6czp0 PATCH/config {\"pause\":true}");
 
     status = 503;
-    AdminRestClient.Answer refused = adminRestClient.post("/clusters/far/resume", JSON, WHY);
-    assertThat(refused.status()).isEqualTo(409);
-    assertThat(refused.json().path("detail").asText()).contains("not resumed", "not today");
+    AdminRestClient.Answer rejection =
+        adminRestClient.post("/clusters/far/resume", JSON, REASON_JSON);
+    assertThat(rejection.status()).isEqualTo(409);
+    assertThat(rejection.json().path("detail").asText()).contains("not resumed", "not today");
     assertThat(adminRestClient.get("/clusters/far").json().path("paused").asBoolean()).isTrue();
 
     status = 200;
-    assertThat(adminRestClient.post("/clusters/far/resume", JSON, WHY).status()).isEqualTo(200);
+    assertThat(adminRestClient.post("/clusters/far/resume", JSON, REASON_JSON).status())
+        .isEqualTo(200);
     assertThat(adminRestClient.get("/clusters/far").json().path("paused").asBoolean()).isFalse();
   }
 
@@ -116,39 +119,41 @@ final class PatroniOrdersIT {
   }
 
   @Test
-  void aDryRunAsksWithoutEffect() throws IOException, InterruptedException {
-    String order = "{\"reason\": \"to try it\", \"dry_run\": true}";
+  void dryRunChangesNothingInPatroni() throws IOException, InterruptedException {
+    String requestJson = "{\"reason\": \"to try it\", \"dry_run\": true}";
 
-    AdminRestClient.Answer answer = adminRestClient.post("/clusters/far/switchover", JSON, order);
+    AdminRestClient.Answer answer =
+        adminRestClient.post("/clusters/far/switchover", JSON, requestJson);
 
     assertThat(answer.json().path("reason").asText())
         .as(answer.text())
         .contains("Patroni is asked to switch over from far-1");
-    assertThat(changes).isEmpty();
+    assertThat(changeRequests).isEmpty();
   }
 
   @Test
   void aClusterWithoutPatroniIsNoStandbyCluster() throws IOException, InterruptedException {
-    String order = "{\"reason\": \"to try it\", \"dry_run\": true, \"target\": \"orders\"}";
+    String requestJson = "{\"reason\": \"to try it\", \"dry_run\": true, \"target\": \"orders\"}";
 
-    AdminRestClient.Answer answer = adminRestClient.post("/clusters/far/switchover", JSON, order);
+    AdminRestClient.Answer answer =
+        adminRestClient.post("/clusters/far/switchover", JSON, requestJson);
 
     assertThat(answer.json().path("reason").asText())
         .as(answer.text())
         .contains("the Patroni API of orders is not responding");
-    assertThat(changes).isEmpty();
+    assertThat(changeRequests).isEmpty();
   }
 
   @Test
-  void itsPasswordIsShownToNobodyAndStays() throws IOException, InterruptedException {
-    String shown = adminRestClient.get("/clusters/far").json().path("patroni").asText();
-    assertThat(shown).isEqualTo("http://op@{host}:" + patroni.getAddress().getPort());
+  void patroniPasswordIsHiddenAndRetained() throws IOException, InterruptedException {
+    String patroniUrl = adminRestClient.get("/clusters/far").json().path("patroni").asText();
+    assertThat(patroniUrl).isEqualTo("http://op@{host}:" + patroni.getAddress().getPort());
     String exported = adminRestClient.get("/inventory").text();
-    assertThat(exported).contains(shown).doesNotContain("s:t");
+    assertThat(exported).contains(patroniUrl).doesNotContain("s:t");
 
     adminRestClient.post("/inventory/import", JSON, exported);
-    adminRestClient.post("/clusters/far/pause", JSON, WHY);
+    adminRestClient.post("/clusters/far/pause", JSON, REASON_JSON);
 
-    assertThat(changes).singleElement().asString().startsWith("Basic b3A6czp0 ");
+    assertThat(changeRequests).singleElement().asString().startsWith("Basic b3A6czp0 ");
   }
 }

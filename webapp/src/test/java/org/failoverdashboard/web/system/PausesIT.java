@@ -20,21 +20,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Pauses, maintenance and the storm brake over REST. */
 final class PausesIT extends UnchangedInventory {
-  private static final String WHY = "{\"reason\": \"a new kernel\"}";
+  private static final String REASON_JSON = "{\"reason\": \"a new kernel\"}";
 
   @Test
-  void pausingAClusterIsSeenAtOnce() throws IOException, InterruptedException {
-    assertThat(adminRestClient.post("/clusters/catalog/pause", JSON, WHY).status()).isEqualTo(200);
+  void pauseIsVisibleImmediately() throws IOException, InterruptedException {
+    assertThat(adminRestClient.post("/clusters/catalog/pause", JSON, REASON_JSON).status())
+        .isEqualTo(200);
     try {
       assertThat(adminRestClient.get("/clusters/catalog").json().path("paused").asBoolean())
           .isTrue();
       assertThat(adminRestClient.get("/clusters/catalog/explain").json().findValuesAsText("reason"))
           .contains("the cluster is paused by an operator (admin: a new kernel)");
     } finally {
-      assertThat(adminRestClient.post("/clusters/catalog/resume", JSON, WHY).status())
+      assertThat(adminRestClient.post("/clusters/catalog/resume", JSON, REASON_JSON).status())
           .isEqualTo(200);
     }
-    awaitTold(
+    awaitEvents(
         "cluster:catalog",
         "cluster.paused by admin: a new kernel",
         "cluster.resumed by admin: a new kernel");
@@ -42,11 +43,12 @@ final class PausesIT extends UnchangedInventory {
 
   /** As after a failover of the control database without its last second. */
   @Test
-  void aPauseThatTheControlDatabaseLostIsMadeAgain()
+  void pauseLostByControlDatabaseIsRestored()
       throws IOException, InterruptedException, SQLException {
-    assertThat(adminRestClient.post("/clusters/catalog/pause", JSON, WHY).status()).isEqualTo(200);
+    assertThat(adminRestClient.post("/clusters/catalog/pause", JSON, REASON_JSON).status())
+        .isEqualTo(200);
     try (Connection control =
-            Objects.requireNonNull(system.program().program().database()).connect("failover");
+            Objects.requireNonNull(system.dashboard().program().database()).connect("failover");
         Statement statement = control.createStatement()) {
       statement.execute(
           "update cluster set paused = false, paused_kind = null, paused_by = null,"
@@ -67,13 +69,13 @@ final class PausesIT extends UnchangedInventory {
 
       assertThat(paused).isEqualTo("admin: a new kernel");
     } finally {
-      assertThat(adminRestClient.post("/clusters/catalog/resume", JSON, WHY).status())
+      assertThat(adminRestClient.post("/clusters/catalog/resume", JSON, REASON_JSON).status())
           .isEqualTo(200);
     }
   }
 
   @Test
-  void aNodeInMaintenanceIsNoCandidateAndItIsToldWhy() throws IOException, InterruptedException {
+  void nodeInMaintenanceIsExcludedWithReason() throws IOException, InterruptedException {
     LabNode standby = standbyOf(system.orders());
     String path = "/clusters/orders/nodes/" + standby.name() + "/maintenance";
     assertThat(
@@ -89,7 +91,7 @@ final class PausesIT extends UnchangedInventory {
       assertThat(adminRestClient.post(path, JSON, "{\"on\": false, \"reason\": \"done\"}").status())
           .isEqualTo(200);
     }
-    awaitTold(
+    awaitEvents(
         "cluster:orders",
         "node.maintenance_began by admin: a new kernel",
         "node.maintenance_ended by admin: done");
@@ -102,48 +104,49 @@ final class PausesIT extends UnchangedInventory {
     "clusters/orders/nodes/any/maintenance, '{\"reason\": \"why\"}', on",
     "storm-brake/release, {}, reason"
   })
-  void whatSomebodyOrdersWantsAReason(String path, String body, String field)
+  void operationsRequireAReason(String path, String body, String field)
       throws IOException, InterruptedException {
-    AdminRestClient.Answer refused = adminRestClient.post("/" + path, JSON, body);
+    AdminRestClient.Answer rejection = adminRestClient.post("/" + path, JSON, body);
 
-    assertThat(refused.status()).isEqualTo(400);
-    assertThat(refused.reason(field)).contains("is required");
+    assertThat(rejection.status()).isEqualTo(400);
+    assertThat(rejection.reason(field)).contains("is required");
   }
 
   @Test
-  void theStormBrakeIsOffAndCannotBeTakenOff() throws IOException, InterruptedException {
+  void inactiveCircuitBreakerCannotBeReleased() throws IOException, InterruptedException {
     JsonNode breaker = adminRestClient.get("/storm-brake").json();
     assertThat(breaker.path("on").asBoolean()).isFalse();
     assertThat(breaker.path("leads").asBoolean()).isTrue();
 
-    AdminRestClient.Answer refused = adminRestClient.post("/storm-brake/release", JSON, WHY);
+    AdminRestClient.Answer rejection =
+        adminRestClient.post("/storm-brake/release", JSON, REASON_JSON);
 
-    assertThat(refused.status()).isEqualTo(409);
-    assertThat(refused.json().path("detail").asText()).contains("has not tripped");
+    assertThat(rejection.status()).isEqualTo(409);
+    assertThat(rejection.json().path("detail").asText()).contains("has not tripped");
   }
 
   /** The last of their kind: another test may have ordered the same before. */
-  private void awaitTold(String stream, String... inOrder) {
-    system.until(
-        "the events " + List.of(inOrder),
+  private void awaitEvents(String stream, String... expectedEvents) {
+    system.awaitCondition(
+        "the events " + List.of(expectedEvents),
         () -> {
-          List<String> told = told(stream);
-          List<String> wanted = List.of(inOrder);
-          told.retainAll(wanted);
-          int before = Math.max(0, told.size() - wanted.size());
-          return told.subList(before, told.size()).equals(wanted);
+          List<String> actual = eventSummaries(stream);
+          List<String> expected = List.of(expectedEvents);
+          actual.retainAll(expected);
+          int before = Math.max(0, actual.size() - expected.size());
+          return actual.subList(before, actual.size()).equals(expected);
         });
   }
 
   /** What happened to it, in its order. */
-  private List<String> told(String stream) {
-    List<String> told = new ArrayList<>();
-    JsonNode events = system.program().client().get("/api/v1/events?limit=200&stream=" + stream);
+  private List<String> eventSummaries(String stream) {
+    List<String> summaries = new ArrayList<>();
+    JsonNode events = system.dashboard().client().get("/api/v1/events?limit=200&stream=" + stream);
     for (JsonNode event : events.path("items")) {
-      String by = event.path("actor").path("name").asText();
-      told.addFirst(
-          event.path("type").asText() + " by " + by + ": " + event.path("reason").asText());
+      String actor = event.path("actor").path("name").asText();
+      summaries.addFirst(
+          event.path("type").asText() + " by " + actor + ": " + event.path("reason").asText());
     }
-    return told;
+    return summaries;
   }
 }

@@ -31,7 +31,7 @@ class ReadReplicaIT {
   private final int port = PortAllocator.shared().next();
 
   @Test
-  void reportsSayFromWhichServerTheyWereReadAndHowOldTheyAre() throws Exception {
+  void reportsShowReadSourceAndLag() throws Exception {
     DashboardServer dashboardServer = start();
     PostgresServer standby = null;
     try {
@@ -41,15 +41,15 @@ class ReadReplicaIT {
 
       standby = standby(Objects.requireNonNull(dashboardServer.database()));
       system.await(
-          "answers from the replica", () -> readFrom(adminRestClient, "replica; behind-ms="));
+          "answers from the replica", () -> readSource(adminRestClient, "replica; behind-ms="));
       assertThat(adminRestClient.get("/reliability").header(HEADER)).startsWith("replica");
       assertThat(adminRestClient.get("/regions").header(HEADER)).isEmpty();
-      assertThat(page(adminRestClient)).contains("Read from the replica, at most ");
+      assertThat(auditPage(adminRestClient)).contains("Read from the replica, at most ");
 
       standby.killHost();
       assertThat(adminRestClient.get("/audit").status()).isEqualTo(200);
-      system.await("answers from the primary", () -> readFrom(adminRestClient, "primary"));
-      assertThat(page(adminRestClient))
+      system.await("answers from the primary", () -> readSource(adminRestClient, "primary"));
+      assertThat(auditPage(adminRestClient))
           .contains("Read from the primary: the replica cannot be used");
     } finally {
       if (standby != null) {
@@ -59,10 +59,10 @@ class ReadReplicaIT {
     }
   }
 
-  private static Optional<String> readFrom(AdminRestClient adminRestClient, String which) {
+  private static Optional<String> readSource(AdminRestClient adminRestClient, String prefix) {
     try {
       return Optional.of(adminRestClient.get("/audit").header(HEADER))
-          .filter(said -> said.startsWith(which));
+          .filter(header -> header.startsWith(prefix));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
@@ -71,14 +71,14 @@ class ReadReplicaIT {
     }
   }
 
-  private static String page(AdminRestClient adminRestClient)
+  private static String auditPage(AdminRestClient adminRestClient)
       throws IOException, InterruptedException {
     return adminRestClient.page("/audit").text();
   }
 
   private DashboardServer start() {
     return DashboardServer.start(
-        Programs.fresh(
+        Programs.freshSettings(
             directory,
             Map.of(
                 "FAILOVER_REPLICA_HOST",

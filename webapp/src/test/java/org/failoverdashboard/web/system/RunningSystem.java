@@ -28,7 +28,7 @@ import org.failoverdashboard.web.Programs;
  * checks and restores it after each class.
  */
 public final class RunningSystem {
-  private static final String FAR =
+  private static final String EXTERNAL_INVENTORY =
       """
       regions:
         - {code: me-south-1, name: Bahrain, latitude: 26.07, longitude: 50.56}
@@ -39,13 +39,13 @@ public final class RunningSystem {
       """;
 
   /** Where the program runs, and Redis with it. */
-  public static final String HOME = "eu-central-1";
+  public static final String HOME_REGION = "eu-central-1";
 
-  private static final String INCIDENTS = "/api/v1/incidents?limit=10";
+  private static final String INCIDENTS_PATH = "/api/v1/incidents?limit=10";
 
   private static volatile boolean started;
 
-  private final LabDashboard program;
+  private final LabDashboard dashboard;
   private final String initialInventory;
   private final Path directory;
   private final WebhookInbox inbox;
@@ -53,8 +53,8 @@ public final class RunningSystem {
   private final Time time;
 
   private RunningSystem(
-      LabDashboard program, Path directory, WebhookInbox inbox, int agentPort, Time time) {
-    this.program = program;
+      LabDashboard dashboard, Path directory, WebhookInbox inbox, int agentPort, Time time) {
+    this.dashboard = dashboard;
     this.directory = directory;
     this.inbox = inbox;
     this.agentPort = agentPort;
@@ -74,7 +74,7 @@ public final class RunningSystem {
   /** Exports the inventory without the nodes' roles, which every failover changes. */
   String inventory() {
     try {
-      return new AdminRestClient(program.program())
+      return new AdminRestClient(dashboard.program())
           .get("/inventory")
           .text()
           .replaceAll("(?m)^ +role: .*\n", "");
@@ -92,8 +92,8 @@ public final class RunningSystem {
     return Holder.SYSTEM;
   }
 
-  public LabDashboard program() {
-    return program;
+  public LabDashboard dashboard() {
+    return dashboard;
   }
 
   /** Whom the program tells of what happens, as a system outside. */
@@ -107,11 +107,11 @@ public final class RunningSystem {
   }
 
   public LabCluster orders() {
-    return program.lab().cluster("orders");
+    return dashboard.lab().cluster("orders");
   }
 
   public LabCluster catalog() {
-    return program.lab().cluster("catalog");
+    return dashboard.lab().cluster("catalog");
   }
 
   public static LabNode standbyOf(LabCluster cluster) {
@@ -123,43 +123,43 @@ public final class RunningSystem {
    * The inventory of a cluster {@code far} that is none of the lab's: a server of it, past the
    * lab's network, as any server of the world.
    */
-  public String outsideTheLab() {
+  public String externalInventory() {
     int port = catalog().primary().orElseThrow().server().port();
-    return FAR.formatted(port, catalog().observer().password());
+    return EXTERNAL_INVENTORY.formatted(port, catalog().observer().password());
   }
 
   /** The id of any incident that has ended; where there was none so far, one is made. */
-  public String anIncident() {
-    return anIncident(_ -> true);
+  public String ensureIncident() {
+    return ensureIncident(_ -> true);
   }
 
   /** Likewise of the cluster {@code orders}: other tests may have left only those of others. */
-  public String anIncidentOfOrders() {
-    return anIncident(each -> each.path("cluster").asText().equals("orders"));
+  public String ensureOrdersIncident() {
+    return ensureIncident(incident -> incident.path("cluster").asText().equals("orders"));
   }
 
-  private String anIncident(Predicate<JsonNode> wanted) {
-    DashboardClient client = program.client();
-    if (client.get(INCIDENTS).path("items").valueStream().noneMatch(wanted)) {
-      String why = "{\"reason\": \"to have an incident\"}";
-      client.send("POST", "/api/v1/clusters/orders/switchover", why);
+  private String ensureIncident(Predicate<JsonNode> filter) {
+    DashboardClient client = dashboard.client();
+    if (client.get(INCIDENTS_PATH).path("items").valueStream().noneMatch(filter)) {
+      String reasonJson = "{\"reason\": \"to have an incident\"}";
+      client.send("POST", "/api/v1/clusters/orders/switchover", reasonJson);
     }
     return await(
         "an incident that has ended",
         () ->
             client
-                .get(INCIDENTS)
+                .get(INCIDENTS_PATH)
                 .path("items")
                 .valueStream()
-                .filter(wanted)
-                .filter(each -> !each.path("ended_at").isNull())
-                .map(each -> each.path("id").asText())
+                .filter(filter)
+                .filter(incident -> !incident.path("ended_at").isNull())
+                .map(incident -> incident.path("id").asText())
                 .findFirst());
   }
 
   /** Reviews all data loss, so that its banners and alerts do not affect later tests. */
   public void reviewLosses() {
-    DashboardClient client = program.client();
+    DashboardClient client = dashboard.client();
     for (JsonNode incident : client.get("/api/v1/incidents?limit=100").path("items")) {
       if (incident.path("loss_unreviewed").asBoolean()) {
         String path = "/api/v1/incidents/" + incident.path("id").asText() + "/loss-review";
@@ -169,16 +169,16 @@ public final class RunningSystem {
   }
 
   /** Waits until the newest incident in which that node was the primary has ended. */
-  public JsonNode endedIncident(LabNode old) {
+  public JsonNode awaitEndedIncident(LabNode oldPrimary) {
     return await(
         "the end of the incident",
         () ->
-            program
+            dashboard
                 .client()
-                .get(INCIDENTS)
+                .get(INCIDENTS_PATH)
                 .path("items")
                 .valueStream()
-                .filter(each -> each.path("old_primary").asText().equals(old.name()))
+                .filter(incident -> incident.path("old_primary").asText().equals(oldPrimary.name()))
                 .findFirst()
                 .filter(newest -> !newest.path("ended_at").isNull()));
   }
@@ -187,23 +187,23 @@ public final class RunningSystem {
    * The id of any move of a region; where there was none so far, one is emptied in which no primary
    * stands, and opened again.
    */
-  public String aMove() {
-    DashboardClient client = program.client();
+  public String ensureMove() {
+    DashboardClient client = dashboard.client();
     if (client.get("/api/v1/moves").path("items").isEmpty()) {
-      List<String> taken =
-          program.lab().clusters().stream()
+      List<String> usedRegions =
+          dashboard.lab().clusters().stream()
               .flatMap(cluster -> cluster.primary().stream())
               .map(LabNode::region)
               .toList();
       String region =
           orders().nodes().stream()
               .map(LabNode::region)
-              .filter(code -> !taken.contains(code))
+              .filter(code -> !usedRegions.contains(code))
               .findFirst()
               .orElseThrow();
-      String why = "{\"reason\": \"to have a move\"}";
-      client.send("POST", "/api/v1/regions/" + region + "/evacuate", why);
-      client.send("POST", "/api/v1/regions/" + region + "/return", why);
+      String reasonJson = "{\"reason\": \"to have a move\"}";
+      client.send("POST", "/api/v1/regions/" + region + "/evacuate", reasonJson);
+      client.send("POST", "/api/v1/regions/" + region + "/return", reasonJson);
     }
     return client.get("/api/v1/moves").path("items").path(0).path("id").asText();
   }
@@ -222,15 +222,15 @@ public final class RunningSystem {
   }
 
   /** Waits until there is what the question asks for, at most a minute. */
-  public <T, X extends Exception> T await(String what, Eventually.Query<Optional<T>, X> question)
-      throws X {
-    return Eventually.value(what, Eventually.TIMEOUT, question);
+  public <T, X extends Exception> T await(
+      String description, Eventually.Query<Optional<T>, X> query) throws X {
+    return Eventually.value(description, Eventually.TIMEOUT, query);
   }
 
   /** Waits until it holds, at most a minute. */
-  public <X extends Exception> void until(String what, Eventually.Query<Boolean, X> condition)
-      throws X {
-    Eventually.holds(what, condition);
+  public <X extends Exception> void awaitCondition(
+      String description, Eventually.Query<Boolean, X> condition) throws X {
+    Eventually.holds(description, condition);
   }
 
   private static RunningSystem start() {
@@ -239,7 +239,7 @@ public final class RunningSystem {
     WebhookInbox inbox = WebhookInbox.open();
     int agentPort = PortAllocator.shared().next();
     LabDashboard.Options options =
-        Programs.inLab(
+        Programs.labOptions(
             directory,
             Map.of(
                 "FAILOVER_WEBHOOK_URL",
@@ -249,23 +249,23 @@ public final class RunningSystem {
                 "FAILOVER_PASSWORD_ITERATIONS",
                 "1000",
                 "FAILOVER_OBSERVER_REGION",
-                HOME,
+                HOME_REGION,
                 "FAILOVER_REDIS_REGION",
-                HOME));
+                HOME_REGION));
     List<LabSpec> specs =
         List.of(
             LabSpec.synchronous(
-                "orders", directory.resolve("orders"), HOME, "us-east-1", "ap-southeast-2"),
+                "orders", directory.resolve("orders"), HOME_REGION, "us-east-1", "ap-southeast-2"),
             LabSpec.asynchronous(
                 "catalog", directory.resolve("catalog"), "eu-west-1", "us-west-2"));
-    LabDashboard program = LabDashboard.start(options, specs, Programs::withoutCoolDown, time);
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> end(program, directory)));
+    LabDashboard dashboard = LabDashboard.start(options, specs, Programs::withoutCoolDown, time);
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(dashboard, directory)));
     started = true;
-    return new RunningSystem(program, directory, inbox, agentPort, time);
+    return new RunningSystem(dashboard, directory, inbox, agentPort, time);
   }
 
-  private static void end(LabDashboard program, Path directory) {
-    program.close();
+  private static void shutDown(LabDashboard dashboard, Path directory) {
+    dashboard.close();
     TempDirectories.delete(directory);
   }
 }

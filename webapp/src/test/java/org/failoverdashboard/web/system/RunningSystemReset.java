@@ -17,12 +17,12 @@ public final class RunningSystemReset implements AfterAllCallback {
           String inventory = system.inventory();
           if (!inventory.equals(system.initialInventory())) {
             system
-                .program()
+                .dashboard()
                 .client()
                 .postYaml(
                     "/api/v1/inventory/import?dry_run=false&prune=true", system.initialInventory());
           }
-          system.program().awaitHealthy();
+          system.dashboard().awaitHealthy();
           system.reviewLosses();
           assertThat(inventory.lines())
               .as("the inventory after " + context.getDisplayName())

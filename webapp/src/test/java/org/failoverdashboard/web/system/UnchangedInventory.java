@@ -11,16 +11,16 @@ abstract class UnchangedInventory {
   static final String JSON = "application/json";
 
   final RunningSystem system = RunningSystem.get();
-  final AdminRestClient adminRestClient = new AdminRestClient(system.program().program());
+  final AdminRestClient adminRestClient = new AdminRestClient(system.dashboard().program());
   String before = "";
 
   @BeforeEach
-  void remember() throws IOException, InterruptedException {
+  void saveInventory() throws IOException, InterruptedException {
     before = adminRestClient.get("/inventory").text();
   }
 
   @AfterEach
-  void whatATestMadeIsGone() throws IOException, InterruptedException {
+  void assertInventoryUnchanged() throws IOException, InterruptedException {
     assertThat(adminRestClient.get("/inventory").text()).isEqualTo(before);
   }
 }

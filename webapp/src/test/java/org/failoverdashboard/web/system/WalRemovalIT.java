@@ -28,7 +28,7 @@ final class WalRemovalIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   /** The limit that each cluster reaches first. */
-  private static final Map<String, String> LIMITS =
+  private static final Map<String, String> LIMIT_SETTINGS =
       Map.of(
           "policy",
           "slot_limit_bytes",
@@ -57,7 +57,7 @@ final class WalRemovalIT {
             spec("slotless", "wal_keep_size", "32MB"));
     try (LabDashboard dashboard =
         LabDashboard.start(
-            Programs.inLab(directory, Map.of()), specs, Programs::withoutCoolDown, time)) {
+            Programs.labOptions(directory, Map.of()), specs, Programs::withoutCoolDown, time)) {
       DashboardClient client = dashboard.client();
       List<LabCluster> clusters = dashboard.lab().clusters();
       limitSlots(client);
@@ -85,7 +85,8 @@ final class WalRemovalIT {
 
       clusters.forEach(cluster -> writeWal(cluster, 20));
       for (LabCluster cluster : clusters) {
-        assertThat(awaitAlert(client, cluster, "wal-at-risk")).contains(LIMITS.get(cluster.name()));
+        assertThat(awaitAlert(client, cluster, "wal-at-risk"))
+            .contains(LIMIT_SETTINGS.get(cluster.name()));
         assertThat(
                 primary(cluster)
                     .number(
@@ -121,8 +122,8 @@ final class WalRemovalIT {
   private static void limitSlots(DashboardClient client) {
     String path = "/api/v1/clusters/policy/policy";
     DashboardClient.Answer policy = client.send("GET", path, "");
-    String changed = ((ObjectNode) policy.body()).put("slot_limit_bytes", 32 << 20).toString();
-    assertThat(client.replace(path, policy.version(), changed).status()).isEqualTo(200);
+    String policyJson = ((ObjectNode) policy.body()).put("slot_limit_bytes", 32 << 20).toString();
+    assertThat(client.replace(path, policy.version(), policyJson).status()).isEqualTo(200);
   }
 
   private static void useSlot(LabCluster cluster) {

@@ -33,12 +33,12 @@ public final class WebhookInbox implements AutoCloseable {
 
   private final HttpServer server;
   private final List<Letter> letters = new CopyOnWriteArrayList<>();
-  private final Queue<Integer> answers = new ConcurrentLinkedQueue<>();
+  private final Queue<Integer> queuedStatuses = new ConcurrentLinkedQueue<>();
 
   private WebhookInbox(HttpServer server) throws IOException {
     this.server = server;
     server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext("/", this::take);
+    server.createContext("/", this::recordRequest);
     server.start();
   }
 
@@ -70,27 +70,27 @@ public final class WebhookInbox implements AutoCloseable {
     return URI.create(scheme + "://127.0.0.1:" + server.getAddress().getPort() + "/events");
   }
 
-  public List<Letter> letters() {
+  public List<Letter> requests() {
     return letters;
   }
 
   /** Answers the next letter so. */
-  public void answerNext(int status) {
-    answers.add(status);
+  public void queueStatus(int status) {
+    queuedStatuses.add(status);
   }
 
-  private void take(HttpExchange exchange) throws IOException {
+  private void recordRequest(HttpExchange exchange) throws IOException {
     try (exchange) {
-      Instant at = new SystemTime().now();
+      Instant receivedAt = new SystemTime().now();
       var headers = exchange.getRequestHeaders();
       letters.add(
           new Letter(
               String.valueOf(headers.getFirst("Authorization")),
               String.valueOf(headers.getFirst("Idempotency-Key")),
               JSON.readTree(exchange.getRequestBody()),
-              at));
-      Integer told = answers.poll();
-      exchange.sendResponseHeaders(told == null ? NO_CONTENT : told, -1);
+              receivedAt));
+      Integer queuedStatus = queuedStatuses.poll();
+      exchange.sendResponseHeaders(queuedStatus == null ? NO_CONTENT : queuedStatus, -1);
     }
   }
 

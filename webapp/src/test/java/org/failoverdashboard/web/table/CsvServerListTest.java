@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CsvServerListTest {
-  private static final String PLAIN =
+  private static final String BASIC_CSV =
       """
       cluster,node,region,role,host,port,user,password
       billing,billing-fra,eu-central-1,primary,10.1.0.4,5432,failover,"a,b"
@@ -30,7 +30,7 @@ class CsvServerListTest {
     return CsvServerList.read(text).inventory();
   }
 
-  private static List<NodeForm> billing(String text) {
+  private static List<NodeForm> billingNodes(String text) {
     return Objects.requireNonNullElse(read(text).clusters(), List.<ClusterForm>of()).stream()
         .filter(cluster -> "billing".equals(cluster.name()))
         .flatMap(
@@ -40,7 +40,7 @@ class CsvServerListTest {
 
   @Test
   void eachRowIsANodeOfItsCluster() {
-    assertThat(billing(PLAIN))
+    assertThat(billingNodes(BASIC_CSV))
         .extracting(NodeForm::name, NodeForm::role, NodeForm::port, NodeForm::password)
         .containsExactly(
             tuple("billing-fra", "primary", 5432, "a,b"),
@@ -62,8 +62,8 @@ class CsvServerListTest {
             + "failover\ta,b\tbilling\tbilling-fra\teu-central-1\tprimary\t10.1.0.4\t\r\n"
             + "failover\ta,b\tbilling\u00a0\tbilling-iad\tus-east-1\t\t10.2.0.4\t5433"
       })
-  void howeverPeopleKeepTheirListItMeansTheSame(String text) {
-    List<NodeForm> nodes = billing(text);
+  void formatVariantsParseIdentically(String text) {
+    List<NodeForm> nodes = billingNodes(text);
 
     assertThat(nodes).extracting(NodeForm::name).containsExactly("billing-fra", "billing-iad");
     assertThat(nodes).extracting(NodeForm::host).containsExactly("10.1.0.4", "10.2.0.4");
@@ -75,14 +75,14 @@ class CsvServerListTest {
 
   /** Chats and web pages leave zero-width spaces, and old programs end a file with Ctrl-Z. */
   @Test
-  void whatNoEyeSeesAroundAValueIsNoPartOfIt() {
-    assertThat(billing("cluster,node,host\nbilling,fra\u200b,\u00a010.1.0.4\u200b\n\u001a"))
+  void stripsInvisibleCharactersAroundValues() {
+    assertThat(billingNodes("cluster,node,host\nbilling,fra\u200b,\u00a010.1.0.4\u200b\n\u001a"))
         .extracting(NodeForm::name, NodeForm::host)
         .containsExactly(tuple("fra", "10.1.0.4"));
   }
 
   @Test
-  void placesMayBeGivenWithADecimalComma() {
+  void coordinatesAcceptDecimalComma() {
     assertThat(read("cluster;host;region;lat;long\na;db1.example.com;fra;50,11;8,68").regions())
         .singleElement()
         .satisfies(region -> assertThat(region.latitude()).isEqualTo(50.11));
@@ -120,32 +120,32 @@ class CsvServerListTest {
         "cluster,host           | ,             | There is no server below the headers",
         "cluster,host,latitude  | a,db1,north   | (line 2) must be degrees"
       })
-  void reportsErrorsWithLineNumbers(String headers, String row, String said) {
+  void reportsErrorsWithLineNumbers(String headers, String row, String expectedMessage) {
     assertThatThrownBy(() -> read(headers + "\n" + row))
         .isInstanceOf(InvalidInputException.class)
-        .hasMessageContaining(said);
+        .hasMessageContaining(expectedMessage);
   }
 
   @Test
-  void hostsThatAreHeadedAsServersAreNamedByTheirFirstPart() {
-    assertThat(billing("cluster;Server\nbilling;DB1.example.com"))
+  void hostInServerColumnIsNamedByFirstLabel() {
+    assertThat(billingNodes("cluster;Server\nbilling;DB1.example.com"))
         .extracting(NodeForm::name, NodeForm::host)
         .containsExactly(tuple("db1", "db1.example.com"));
-    assertThat(billing("cluster;Server;IP\nbilling;db1.example.com;10.1.0.4"))
+    assertThat(billingNodes("cluster;Server;IP\nbilling;db1.example.com;10.1.0.4"))
         .extracting(NodeForm::name, NodeForm::host)
         .containsExactly(tuple("db1", "10.1.0.4"));
   }
 
   @Test
-  void headersAreKnownWithAccentsToo() {
-    assertThat(billing("Cluster;Host;Rôle;Re\u0301gion\nbilling;db1;primary;fra"))
+  void recognizesHeadersWithAccents() {
+    assertThat(billingNodes("Cluster;Host;Rôle;Re\u0301gion\nbilling;db1;primary;fra"))
         .extracting(NodeForm::role, NodeForm::region)
         .containsExactly(tuple("primary", "fra"));
   }
 
   /** Otherwise it would be read as YAML, and refused for that. */
   @Test
-  void aListWithUnknownHeadersAloneIsOneAllTheSame() {
+  void detectsServerListWithOnlyUnknownHeaders() {
     String list = "# from the wiki\nSerie;Serveur;Port\nbilling;db1;5432";
 
     assertThat(CsvServerList.isServerList(list)).isTrue();
@@ -153,7 +153,7 @@ class CsvServerListTest {
   }
 
   @Test
-  void whatTheInventoryRefusesIsNamedByItsRow() {
+  void inventoryErrorsAreReportedByRow() {
     CsvServerList table =
         CsvServerList.read("cluster,host,region,lat,lon\na,x,fra,1,2\n\nb,y,iad,3,4\na,z,fra,1,2");
 
@@ -177,13 +177,13 @@ class CsvServerListTest {
     CsvServerList table =
         CsvServerList.read(
             "cluster,host,port,database\na,x,6432,app\nb,y,,\nb,z,5432,postgres\nb,u,,");
-    InventoryForm known = CsvServerList.read("cluster,host\nb,y").inventory();
+    InventoryForm existing = CsvServerList.read("cluster,host\nb,y").inventory();
 
     assertThatThrownBy(() -> table.mergeInto(new InventoryForm(null, null)))
         .isInstanceOfSatisfying(
             InvalidInputException.class,
-            refused ->
-                assertThat(refused.violations())
+            failure ->
+                assertThat(failure.violations())
                     .extracting(Violation::field, Violation::reason)
                     .containsExactly(
                         tuple(
@@ -194,16 +194,16 @@ class CsvServerListTest {
                             "database",
                             "(line 3) is empty below app. Fill in every cell, including"
                                 + " merged cells; the default is postgres")));
-    assertThat(table.mergeInto(known).clusters()).hasSize(2);
+    assertThat(table.mergeInto(existing).clusters()).hasSize(2);
     assertThatThrownBy(() -> read("cluster,host,port\na,x,6432\na,y,abc"))
         .isInstanceOfSatisfying(
-            InvalidInputException.class, refused -> assertThat(refused.violations()).hasSize(1));
+            InvalidInputException.class, failure -> assertThat(failure.violations()).hasSize(1));
   }
 
   @Test
-  void whatAListCannotSayStaysAsItIs() {
+  void mergeKeepsSettingsMissingFromCsv() {
     PolicyForm policy = PolicyForm.fastest(7L, null, null);
-    NodeForm never =
+    NodeForm neverPromoted =
         new NodeForm(
             "billing-iad",
             "a",
@@ -221,7 +221,7 @@ class CsvServerListTest {
             "env:PW",
             null);
     ClusterForm before =
-        new ClusterForm("billing", policy, true, List.of("tier-1"), List.of(never));
+        new ClusterForm("billing", policy, true, List.of("tier-1"), List.of(neverPromoted));
     RegionForm region = new RegionForm("fra", "Frankfurt", 1.0, 2.0, "eu", List.of("old"));
 
     assertThat(
@@ -238,7 +238,7 @@ class CsvServerListTest {
         .satisfies(
             after -> assertThat(after.nodes()).extracting("host").containsExactly("b", "new"));
     assertThat(
-            CsvServerList.read(PLAIN)
+            CsvServerList.read(BASIC_CSV)
                 .mergeInto(new InventoryForm(null, List.of(before)))
                 .clusters())
         .singleElement()
@@ -259,7 +259,7 @@ class CsvServerListTest {
   }
 
   @Test
-  void yamlIsNoListOfServers() {
+  void yamlIsNotDetectedAsServerList() {
     assertThat(CsvServerList.isServerList("clusters:\n  - {name: a, nodes: [{name: b, host: c}]}"))
         .isFalse();
     assertThat(CsvServerList.isServerList("")).isFalse();
@@ -267,7 +267,7 @@ class CsvServerListTest {
 
   @Test
   void newClusterStartsWithoutAutomaticFailover() {
-    assertThat(CsvServerList.read(PLAIN).mergeInto(new InventoryForm(null, null)).clusters())
+    assertThat(CsvServerList.read(BASIC_CSV).mergeInto(new InventoryForm(null, null)).clusters())
         .extracting(it -> it.policy().automaticFailover())
         .containsExactly(false);
   }
@@ -275,7 +275,7 @@ class CsvServerListTest {
   @Test
   void invalidNameIsReportedWithItsColumnAndValue() {
     assertThatThrownBy(() ->
-            CsvServerList.read(PLAIN)
+            CsvServerList.read(BASIC_CSV)
                 .withLineNumbers(() -> {
                   throw new InvalidInputException("clusters[0].name", "is invalid");
                 }))

@@ -37,13 +37,13 @@ class EventWebhookTest {
               Map.of("evidence", "refused")));
 
   private final WebhookInbox inbox = WebhookInbox.open();
-  private final EventWebhook webhook = to(inbox, Optional.empty());
+  private final EventWebhook webhook = webhookTo(inbox, Optional.empty());
 
-  private static EventWebhook to(WebhookInbox inbox, Optional<Path> authorities) {
+  private static EventWebhook webhookTo(WebhookInbox inbox, Optional<Path> caFile) {
     return new EventWebhook(
         inbox.address(),
         "Bearer 7",
-        TrustedCertificates.sslContext(authorities, "FAILOVER_ALERTS_CA_FILE"),
+        TrustedCertificates.sslContext(caFile, "FAILOVER_ALERTS_CA_FILE"),
         OutboundHttp.DEFAULT,
         new JsonMapperProducer().mapper());
   }
@@ -54,10 +54,10 @@ class EventWebhookTest {
   }
 
   @Test
-  void anEventIsPostedAsRestShowsIt() {
+  void postsEventInRestFormat() {
     assertThat(webhook.accept(EVENT)).isTrue();
 
-    WebhookInbox.Letter letter = inbox.letters().getFirst();
+    WebhookInbox.Letter letter = inbox.requests().getFirst();
     assertThat(letter.authorization()).isEqualTo("Bearer 7");
     assertThat(letter.key()).isEqualTo(EVENT.event().id().toString());
     assertThat(letter.event().path("type").asText()).isEqualTo("incident.confirmed");
@@ -66,24 +66,26 @@ class EventWebhookTest {
 
   @ParameterizedTest
   @CsvSource({"204, true", "503, false", "404, false", "302, false", "422, true"})
-  void onlyWhatWouldBeRefusedForeverIsNotSentAgain(int answer, boolean taken) {
-    inbox.answerNext(answer);
+  void retriesUnlessRejectionIsPermanent(int status, boolean accepted) {
+    inbox.queueStatus(status);
 
-    assertThat(webhook.accept(EVENT)).isEqualTo(taken);
+    assertThat(webhook.accept(EVENT)).isEqualTo(accepted);
   }
 
   @Test
-  void whoseCertificateAnAuthorityOfTheCompanySignedIsTold(@TempDir Path directory) {
+  void deliversToServerSignedByCustomAuthority(@TempDir Path directory) {
     CertificateAuthority authority = CertificateAuthority.in(directory);
-    try (WebhookInbox safe = WebhookInbox.overTls(authority.sign("inbox", "ip:127.0.0.1"))) {
-      assertThat(to(safe, Optional.empty()).accept(EVENT)).as("signed by a stranger").isFalse();
-      assertThat(to(safe, Optional.of(authority.file())).accept(EVENT)).isTrue();
-      assertThat(safe.letters()).hasSize(1);
+    try (WebhookInbox tlsInbox = WebhookInbox.overTls(authority.sign("inbox", "ip:127.0.0.1"))) {
+      assertThat(webhookTo(tlsInbox, Optional.empty()).accept(EVENT))
+          .as("signed by a stranger")
+          .isFalse();
+      assertThat(webhookTo(tlsInbox, Optional.of(authority.file())).accept(EVENT)).isTrue();
+      assertThat(tlsInbox.requests()).hasSize(1);
     }
   }
 
   @Test
-  void whoDoesNotAnswerGetsItLater() {
+  void retriesWhenReceiverDoesNotRespond() {
     inbox.close();
 
     assertThat(webhook.accept(EVENT)).isFalse();

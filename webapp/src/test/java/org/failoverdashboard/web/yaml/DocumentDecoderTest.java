@@ -22,27 +22,27 @@ class DocumentDecoderTest {
 
   @ParameterizedTest
   @MethodSource("encodings")
-  void aDocumentIsReadAlikeHoweverItIsSaved(Charset encoding) {
+  void decodesEverySupportedEncoding(Charset encoding) {
     assertThat(DocumentDecoder.of(TEXT.getBytes(encoding))).isEqualTo(TEXT);
     assertThat(DocumentDecoder.of(("\uFEFF" + TEXT).getBytes(encoding))).isEqualTo(TEXT);
   }
 
   @Test
-  void anOldCodePageIsNotGuessed() {
+  void rejectsLegacyCodePage() {
     assertThatThrownBy(() -> DocumentDecoder.of(TEXT.getBytes(ISO_8859_1)))
         .isInstanceOf(InvalidInputException.class)
         .hasMessageContaining("(line 2) contains a character that is not valid UTF-8");
   }
 
   @Test
-  void theMarksAroundABlockOfCodeAreLeftOutAndItsLinesKeepTheirNumbers() {
+  void stripsCodeFencesAndKeepsLineNumbers() {
     assertThat(DocumentDecoder.of(("```yaml\r\n" + TEXT + "```\n").getBytes(UTF_8)))
         .isEqualTo("\r\n" + TEXT + "\n");
     assertThat(DocumentDecoder.unfenced("name: '```'\n```\n")).isEqualTo("name: '```'\n```\n");
   }
 
   @Test
-  void nothingIsAnEmptyText() {
+  void emptyInputDecodesToEmptyText() {
     assertThat(DocumentDecoder.of(new byte[0])).isEmpty();
   }
 }

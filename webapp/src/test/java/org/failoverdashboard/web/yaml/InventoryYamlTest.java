@@ -27,7 +27,7 @@ class InventoryYamlTest {
   }
 
   @Test
-  void whatIsWrittenIsReadBackTheSame() throws IOException {
+  void inventorySurvivesRoundTrip() throws IOException {
     InventoryForm form =
         new InventoryForm(
             List.of(
@@ -112,7 +112,7 @@ class InventoryYamlTest {
         "07",
         "\u201cprod\u201d"
       })
-  void whateverATagLooksLikeItIsReadBackAsText(String tag) throws IOException {
+  void tagsAlwaysRoundTripAsText(String tag) throws IOException {
     InventoryForm form =
         new InventoryForm(
             null, List.of(new ClusterForm("orders", null, null, List.of(tag, "z"), null)));
@@ -121,7 +121,7 @@ class InventoryYamlTest {
   }
 
   @Test
-  void whoIsToldStandsInTheSameDocument() throws IOException {
+  void alertingRoundTripsInTheSameDocument() throws IOException {
     AlertRoute route =
         new AlertRoute(
             new AlertScope(List.of(), List.of(), List.of("team:payments"), List.of(), List.of()),
@@ -134,16 +134,16 @@ class InventoryYamlTest {
     ConfigurationDocument document =
         new ConfigurationDocument(null, null, new AlertingForm(List.of(pager), List.of(route)));
 
-    String written = new String(InventoryYaml.write(document), UTF_8);
+    String yaml = new String(InventoryYaml.write(document), UTF_8);
 
-    assertThat(written).contains("escalate_to:", "go_on: true");
-    assertThat(InventoryYaml.read(written)).isEqualTo(document);
+    assertThat(yaml).contains("escalate_to:", "go_on: true");
+    assertThat(InventoryYaml.read(yaml)).isEqualTo(document);
   }
 
   @Test
-  void whatIsLeftOutIsNotWritten() throws IOException {
-    byte[] written = InventoryYaml.write(new ConfigurationDocument(List.of(), null, null));
-    assertThat(new String(written, UTF_8)).isEqualTo("regions: []\n");
+  void omitsAbsentSections() throws IOException {
+    byte[] yaml = InventoryYaml.write(new ConfigurationDocument(List.of(), null, null));
+    assertThat(new String(yaml, UTF_8)).isEqualTo("regions: []\n");
   }
 
   @Test
@@ -161,7 +161,7 @@ class InventoryYamlTest {
   }
 
   @Test
-  void aBombOfAliasesIsRefusedAtOnce() {
+  void rejectsAliasBombImmediately() {
     StringBuilder bomb = new StringBuilder("a0: &a0 [x]\n");
     for (int i = 1; i < 40; i++) {
       bomb.append("a%d: &a%d [*a%d, *a%d]\n".formatted(i, i, i - 1, i - 1));
@@ -171,8 +171,8 @@ class InventoryYamlTest {
 
   @Test
   void depthIsBounded() {
-    String deep = "regions: " + "[".repeat(1_000) + "]".repeat(1_000);
-    assertThatThrownBy(() -> read(deep)).isInstanceOf(JsonProcessingException.class);
+    String deepYaml = "regions: " + "[".repeat(1_000) + "]".repeat(1_000);
+    assertThatThrownBy(() -> read(deepYaml)).isInstanceOf(JsonProcessingException.class);
   }
 
   @Test
@@ -188,19 +188,19 @@ class InventoryYamlTest {
   }
 
   @Test
-  void blanksThatNoEyeTellsFromOthersAreBlanks() throws IOException {
-    InventoryForm plain =
+  void treatsTabsAndNoBreakSpacesAsSpaces() throws IOException {
+    InventoryForm expected =
         read("clusters:\n  - name: orders\n    policy:\n      max_loss_bytes: 0\n");
 
     assertThat(read("clusters:\n\t- name: orders\n\t\tpolicy:\n\t\t\tmax_loss_bytes:\t0\n"))
-        .isEqualTo(plain);
+        .isEqualTo(expected);
     assertThat(
             read(
                 "clusters:\n"
                     + "\u00a0 -\u00a0name:\u00a0orders\n"
                     + "    policy:\n"
                     + "      max_loss_bytes: 0\n"))
-        .isEqualTo(plain);
+        .isEqualTo(expected);
     assertThat(read("regions: [{code: eu, name: \"a:\u00a0b\"}]").regions())
         .singleElement()
         .satisfies(region -> assertThat(region.name()).isEqualTo("a:\u00a0b"));
@@ -217,7 +217,7 @@ class InventoryYamlTest {
         "clusters:\n  - name: a\n    nodes: [{password: \u201esecret\u201c}]\n",
         "clusters:\n  - name: a\n    nodes: [{name: \ud83d\ude00, password: \u00absecret\u00bb}]\n"
       })
-  void whatNoEyeSeesIsNamedWithItsLine(String document) {
+  void reportsInvisibleCharactersWithLineNumber(String document) {
     assertThatThrownBy(() -> read(document))
         .isInstanceOf(InvalidInputException.class)
         .hasMessageContaining("(line 3) ");

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param prefix the start of the secret, used to tell keys apart
  * @param createdBy the user or key that created it
- * @param expiresAt {@link #NEVER} for a wall display
+ * @param expiresAt {@link #NO_EXPIRY} for a wall display
  * @param usedAt the last use, to the minute; null if never used
  */
 public record ApiKey(
@@ -23,7 +23,7 @@ public record ApiKey(
     Instant expiresAt,
     @Nullable Instant usedAt) {
   /** The expiry of a key that never expires. Such a key is read-only. */
-  public static final Instant NEVER = Instant.parse("9999-12-31T23:59:59Z");
+  public static final Instant NO_EXPIRY = Instant.parse("9999-12-31T23:59:59Z");
 
   public ApiKey {
     grants = List.copyOf(grants);

@@ -14,7 +14,7 @@ import org.failoverdashboard.regions.api.errors.NotInInventoryException;
  */
 public interface ApiKeyService {
   /** The longest time that an old secret may stay valid after a rotation. */
-  Duration LONGEST_OVERLAP = Duration.ofDays(1);
+  Duration MAX_OVERLAP = Duration.ofDays(1);
 
   /** Returns all keys, sorted by name. */
   List<ApiKey> all();
@@ -22,18 +22,18 @@ public interface ApiKeyService {
   /**
    * @throws InvalidInputException naming each field that is wrong
    */
-  NewApiKey create(ApiKeyForm form, Actor by);
+  NewApiKey create(ApiKeyForm form, Actor actor);
 
   /**
    * Generates a new secret for a key.
    *
-   * @param overlap how long the current secret stays valid, up to {@link #LONGEST_OVERLAP}
+   * @param overlap how long the current secret stays valid, up to {@link #MAX_OVERLAP}
    * @throws NotInInventoryException if the key does not exist
    */
-  NewApiKey rotate(UUID id, Duration overlap, Actor by);
+  NewApiKey rotate(UUID id, Duration overlap, Actor actor);
 
   /**
    * @throws NotInInventoryException when there is no such key
    */
-  void revoke(UUID id, Actor by);
+  void revoke(UUID id, Actor actor);
 }

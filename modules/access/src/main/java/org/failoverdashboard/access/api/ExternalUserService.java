@@ -13,7 +13,7 @@ public interface ExternalUserService {
    *
    * @throws ControlDatabaseException if the control database is unavailable
    */
-  RegistrationResult register(ExternalUser who);
+  RegistrationResult register(ExternalUser user);
 
   /**
    * Removes all permissions of a user and ends all their sessions. Does nothing for an unknown

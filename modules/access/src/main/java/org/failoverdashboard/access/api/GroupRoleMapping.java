@@ -34,28 +34,28 @@ public record GroupRoleMapping(Map<String, List<RoleGrant>> byGroup) {
    * @throws BadRoleMapException naming the part that cannot be read
    */
   public static GroupRoleMapping parse(String text) throws BadRoleMapException {
-    Map<String, List<RoleGrant>> byGroup = new LinkedHashMap<>();
-    for (String part : text.split(";", -1)) {
-      if (!part.isBlank()) {
-        read(part.strip(), byGroup);
+    Map<String, List<RoleGrant>> grantsByGroup = new LinkedHashMap<>();
+    for (String entry : text.split(";", -1)) {
+      if (!entry.isBlank()) {
+        parseEntry(entry.strip(), grantsByGroup);
       }
     }
-    if (byGroup.isEmpty()) {
+    if (grantsByGroup.isEmpty()) {
       throw new BadRoleMapException("names no group; write GROUP=ROLE; GROUP=ROLE");
     }
-    return new GroupRoleMapping(byGroup);
+    return new GroupRoleMapping(grantsByGroup);
   }
 
-  private static void read(String part, Map<String, List<RoleGrant>> byGroup)
+  private static void parseEntry(String entry, Map<String, List<RoleGrant>> grantsByGroup)
       throws BadRoleMapException {
-    int equals = part.lastIndexOf('=');
-    String group = equals < 0 ? "" : part.substring(0, equals).strip();
-    String rights = part.substring(equals + 1).strip();
-    if (group.isEmpty() || rights.isEmpty()) {
-      throw new BadRoleMapException("\"" + part + "\" is not GROUP=ROLE");
+    int equalsIndex = entry.lastIndexOf('=');
+    String group = equalsIndex < 0 ? "" : entry.substring(0, equalsIndex).strip();
+    String grantsText = entry.substring(equalsIndex + 1).strip();
+    if (group.isEmpty() || grantsText.isEmpty()) {
+      throw new BadRoleMapException("\"" + entry + "\" is not GROUP=ROLE");
     }
     List<RoleGrant> grants = new ArrayList<>();
-    for (String right : rights.split("[ ,]+", -1)) {
+    for (String right : grantsText.split("[ ,]+", -1)) {
       grants.add(
           RoleGrant.parse(right)
               .orElseThrow(() ->
@@ -67,7 +67,7 @@ public record GroupRoleMapping(Map<String, List<RoleGrant>> byGroup) {
                           + " is not a valid role. Use viewer, operator, admin or"
                           + " auditor, optionally with a cluster name: operator:orders")));
     }
-    if (byGroup.putIfAbsent(group, List.copyOf(grants)) != null) {
+    if (grantsByGroup.putIfAbsent(group, List.copyOf(grants)) != null) {
       throw new BadRoleMapException("group " + group + " is named twice");
     }
   }
@@ -81,25 +81,26 @@ public record GroupRoleMapping(Map<String, List<RoleGrant>> byGroup) {
   }
 
   /** Returns a copy with normalized group names. Groups that become equal are merged. */
-  public GroupRoleMapping withNormalizedNames(UnaryOperator<String> spelling) {
-    Map<String, List<RoleGrant>> spelled = new LinkedHashMap<>();
+  public GroupRoleMapping withNormalizedNames(UnaryOperator<String> normalizer) {
+    Map<String, List<RoleGrant>> normalized = new LinkedHashMap<>();
     byGroup.forEach((group, grants) ->
-        spelled.merge(
-            spelling.apply(group),
+        normalized.merge(
+            normalizer.apply(group),
             grants,
-            (some, more) -> Stream.concat(some.stream(), more.stream()).distinct().toList()));
-    return new GroupRoleMapping(spelled);
+            (existingGrants, addedGrants) ->
+                Stream.concat(existingGrants.stream(), addedGrants.stream()).distinct().toList()));
+    return new GroupRoleMapping(normalized);
   }
 
   /** Returns the mapping in configuration syntax. */
   @Override
   public String toString() {
     return byGroup.entrySet().stream()
-        .map(GroupRoleMapping::written)
+        .map(GroupRoleMapping::formatEntry)
         .collect(Collectors.joining("; "));
   }
 
-  private static String written(Map.Entry<String, List<RoleGrant>> each) {
-    return each.getKey() + "=" + RoleGrant.formatAll(each.getValue());
+  private static String formatEntry(Map.Entry<String, List<RoleGrant>> entry) {
+    return entry.getKey() + "=" + RoleGrant.formatAll(entry.getValue());
   }
 }

@@ -39,13 +39,14 @@ public record Identity(
     return new Identity(PERSON, name, grants, mustChangePassword, stamp, null, null);
   }
 
-  public static Identity key(String name, List<RoleGrant> grants, long stamp, Instant until) {
-    return new Identity(KEY, name, grants, false, stamp, until, null);
+  public static Identity key(String name, List<RoleGrant> grants, long stamp, Instant expiresAt) {
+    return new Identity(KEY, name, grants, false, stamp, expiresAt, null);
   }
 
   /** Returns this identity bound to a session and its expiry. */
-  public Identity withSession(Session by) {
-    return new Identity(kind, name, grants, mustChangePassword, stamp, by.ends(), by.id());
+  public Identity withSession(Session session) {
+    return new Identity(
+        kind, name, grants, mustChangePassword, stamp, session.ends(), session.id());
   }
 
   /** Returns whether the credential has expired. */
@@ -55,7 +56,7 @@ public record Identity(
 
   /** Returns whether this is a wall display key, which is read-only and never expires. */
   public boolean isScreen() {
-    return kind.equals(KEY) && ApiKey.NEVER.equals(until);
+    return kind.equals(KEY) && ApiKey.NO_EXPIRY.equals(until);
   }
 
   public boolean isPerson() {

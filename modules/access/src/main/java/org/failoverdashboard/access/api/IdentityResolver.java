@@ -14,7 +14,7 @@ public interface IdentityResolver {
   boolean hasPassword(String name);
 
   /** Returns whether the user's temporary password has expired. */
-  boolean isPasswordExpired(Identity who);
+  boolean isPasswordExpired(Identity identity);
 
   /** Returns the identity of an API key, or empty if the key is unknown, expired or revoked. */
   Optional<Identity> byKey(String secret);
@@ -29,7 +29,7 @@ public interface IdentityResolver {
    * Returns the identity with current permissions, or empty if its account, session or key is no
    * longer valid.
    */
-  Optional<Identity> revalidate(Identity who);
+  Optional<Identity> revalidate(Identity identity);
 
   /** Records the time of a sign-in. A storage failure is ignored. */
   void recordSignIn(String name);

@@ -12,10 +12,10 @@ public interface OwnSessionService {
    * Returns active sessions, newest first.
    *
    * @param before return only sessions older than this one; null for the first page
-   * @param most the maximum number to return
+   * @param limit the maximum number to return
    * @throws ControlDatabaseException if the control database is unavailable
    */
-  List<OwnSession> listActive(Identity who, @Nullable UUID before, int most);
+  List<OwnSession> listActive(Identity identity, @Nullable UUID before, int limit);
 
   /**
    * Revokes a session and records an event. Other instances apply it within two seconds.
@@ -23,5 +23,5 @@ public interface OwnSessionService {
    * @throws NotInInventoryException if the user has no active session with this id
    * @throws ControlDatabaseException if the control database is unavailable
    */
-  void end(Identity who, UUID session);
+  void end(Identity identity, UUID session);
 }

@@ -19,7 +19,7 @@ public enum Role {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  static Optional<Role> of(String word) {
-    return Arrays.stream(values()).filter(role -> role.word().equals(word)).findFirst();
+  static Optional<Role> parse(String text) {
+    return Arrays.stream(values()).filter(role -> role.word().equals(text)).findFirst();
   }
 }

@@ -21,13 +21,13 @@ public record RoleGrant(Role role, @Nullable String cluster) {
 
   /** Reads {@code operator} or {@code operator:orders}; empty when it is neither. */
   public static Optional<RoleGrant> parse(String text) {
-    int colon = text.indexOf(':');
-    if (colon < 0) {
-      return Role.of(text).map(RoleGrant::everywhere);
+    int colonIndex = text.indexOf(':');
+    if (colonIndex < 0) {
+      return Role.parse(text).map(RoleGrant::everywhere);
     }
-    String cluster = text.substring(colon + 1);
+    String cluster = text.substring(colonIndex + 1);
     return CLUSTER.matcher(cluster).matches()
-        ? Role.of(text.substring(0, colon)).map(role -> new RoleGrant(role, cluster))
+        ? Role.parse(text.substring(0, colonIndex)).map(role -> new RoleGrant(role, cluster))
         : Optional.empty();
   }
 
@@ -39,8 +39,8 @@ public record RoleGrant(Role role, @Nullable String cluster) {
    * Returns whether this grant covers the cluster. A null cluster requires an installation-wide
    * grant.
    */
-  boolean appliesTo(@Nullable String where) {
-    return cluster == null || cluster.equals(where);
+  boolean appliesTo(@Nullable String clusterName) {
+    return cluster == null || cluster.equals(clusterName);
   }
 
   /** Formats grants for storage: {@code viewer operator:orders}. */
@@ -50,6 +50,6 @@ public record RoleGrant(Role role, @Nullable String cluster) {
 
   /** Parses stored grants and ignores unknown ones. */
   public static List<RoleGrant> parseAll(String text) {
-    return Stream.of(text.split(" ", -1)).flatMap(each -> parse(each).stream()).toList();
+    return Stream.of(text.split(" ", -1)).flatMap(part -> parse(part).stream()).toList();
   }
 }

@@ -20,27 +20,30 @@ public interface SessionService {
    * Concurrent browser requests carry the same token. Within this period they get the same
    * successor.
    */
-  Duration GRACE = Duration.ofSeconds(30);
+  Duration GRACE_PERIOD = Duration.ofSeconds(30);
 
   /**
    * Starts a session. If the control database is unavailable, the session is not stored and cannot
    * be renewed once the database is back.
    *
-   * @param person a user whose password has just been verified
+   * @param identity a user whose password has just been verified
    */
-  SessionRenewal.Renewed begin(Identity person, SessionClient client);
+  SessionRenewal.Renewed begin(Identity identity, SessionClient client);
 
   /**
    * Starts a session for an external user. It must be stored so that the identity provider can end
    * it.
    *
-   * @param life at most {@link #MAX_LIFETIME}; limits how long permissions removed at the provider
-   *     stay in effect
+   * @param lifetime at most {@link #MAX_LIFETIME}; limits how long permissions removed at the
+   *     provider stay in effect
    * @param oidcSession null if the provider cannot end sessions
    * @throws ControlDatabaseException if the control database is unavailable
    */
   SessionRenewal.Renewed beginExternal(
-      Identity person, Duration life, @Nullable OidcSession oidcSession, SessionClient client);
+      Identity identity,
+      Duration lifetime,
+      @Nullable OidcSession oidcSession,
+      SessionClient client);
 
   /**
    * Ends the sessions named in a provider's logout request.

@@ -10,7 +10,7 @@ import java.util.Optional;
  */
 public interface TokenSigningKeys {
   /** The maximum lifetime of an access token. */
-  Duration TOKEN_LIFE = Duration.ofMinutes(10);
+  Duration TOKEN_LIFETIME = Duration.ofMinutes(10);
 
   /** The tolerated clock difference between instances. */
   Duration CLOCK_SKEW = Duration.ofSeconds(30);

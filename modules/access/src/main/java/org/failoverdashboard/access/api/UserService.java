@@ -19,7 +19,7 @@ public interface UserService {
   /**
    * @throws InvalidInputException naming each field that is wrong
    */
-  void create(UserForm form, Actor by);
+  void create(UserForm form, Actor actor);
 
   /**
    * Updates a user and ends all their sessions.
@@ -27,13 +27,13 @@ public interface UserService {
    * @throws InvalidInputException if a field is invalid, or no administrator would remain
    * @throws NotInInventoryException if the user does not exist
    */
-  void update(String name, UserForm form, Actor by);
+  void update(String name, UserForm form, Actor actor);
 
   /**
    * @throws InvalidInputException if no administrator would remain
    * @throws NotInInventoryException if the user does not exist
    */
-  void delete(String name, Actor by);
+  void delete(String name, Actor actor);
 
   /**
    * Revokes all tokens of a user.
@@ -42,7 +42,7 @@ public interface UserService {
    *     configured password changes
    * @throws NotInInventoryException if the user does not exist
    */
-  void signOutEverywhere(String name, Actor by);
+  void signOutEverywhere(String name, Actor actor);
 
   /**
    * Changes a user's own password and ends all their sessions. The caller must have counted the old
@@ -50,5 +50,5 @@ public interface UserService {
    *
    * @throws InvalidInputException if the old password is wrong or the new one is too weak
    */
-  void changeOwnPassword(String name, String old, String wanted);
+  void changeOwnPassword(String name, String oldPassword, String newPassword);
 }

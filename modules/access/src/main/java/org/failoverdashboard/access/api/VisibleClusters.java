@@ -46,7 +46,7 @@ public record VisibleClusters(boolean everything, Set<String> clusters) {
     if (everything) {
       return "";
     }
-    String all = String.join(" ", new TreeSet<>(clusters));
-    return "~" + UUID.nameUUIDFromBytes(all.getBytes(StandardCharsets.UTF_8));
+    String clusterNames = String.join(" ", new TreeSet<>(clusters));
+    return "~" + UUID.nameUUIDFromBytes(clusterNames.getBytes(StandardCharsets.UTF_8));
   }
 }

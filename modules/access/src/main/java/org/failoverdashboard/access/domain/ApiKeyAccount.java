@@ -27,8 +27,8 @@ public record ApiKeyAccount(
    */
   public record Secret(String prefix, byte[] hash, Instant until) {
     /** Compares in constant time. */
-    boolean is(ApiKeySecret sent) {
-      return MessageDigest.isEqual(hash, sent.hash());
+    boolean matches(ApiKeySecret presentedSecret) {
+      return MessageDigest.isEqual(hash, presentedSecret.hash());
     }
 
     /** Returns a value that differs for each secret. */
@@ -38,10 +38,10 @@ public record ApiKeyAccount(
 
     @Override
     public boolean equals(@Nullable Object other) {
-      return other instanceof Secret that
-          && prefix.equals(that.prefix)
-          && MessageDigest.isEqual(hash, that.hash)
-          && until.equals(that.until);
+      return other instanceof Secret otherSecret
+          && prefix.equals(otherSecret.prefix)
+          && MessageDigest.isEqual(hash, otherSecret.hash)
+          && until.equals(otherSecret.until);
     }
 
     @Override
@@ -60,8 +60,11 @@ public record ApiKeyAccount(
   }
 
   /** Returns the key's identity, or empty if the secret does not match or has expired. */
-  public Optional<Identity> authenticate(ApiKeySecret sent, Instant now) {
-    return validSecrets(now).filter(each -> each.is(sent)).findFirst().map(this::identity);
+  public Optional<Identity> authenticate(ApiKeySecret presentedSecret, Instant now) {
+    return validSecrets(now)
+        .filter(candidate -> candidate.matches(presentedSecret))
+        .findFirst()
+        .map(this::identity);
   }
 
   /** Returns one identity for each valid secret. */
@@ -72,10 +75,10 @@ public record ApiKeyAccount(
   private Stream<Secret> validSecrets(Instant now) {
     return Stream.of(secret, previous)
         .flatMap(Stream::ofNullable)
-        .filter(each -> now.isBefore(each.until()) && now.isBefore(key.expiresAt()));
+        .filter(candidate -> now.isBefore(candidate.until()) && now.isBefore(key.expiresAt()));
   }
 
-  private Identity identity(Secret shown) {
-    return Identity.key(key.name(), grants, shown.stamp(), shown.until());
+  private Identity identity(Secret matchedSecret) {
+    return Identity.key(key.name(), grants, matchedSecret.stamp(), matchedSecret.until());
   }
 }

@@ -13,23 +13,27 @@ import org.failoverdashboard.common.secrets.Sha256;
  * @param text the complete secret
  */
 public record ApiKeySecret(String text) {
-  private static final String MARK = "fdk_";
-  private static final Pattern FORM = Pattern.compile("fdk_[A-Za-z0-9_-]{8}\\.[A-Za-z0-9_-]{43}");
+  private static final String KEY_PREFIX = "fdk_";
+  private static final Pattern KEY_PATTERN =
+      Pattern.compile("fdk_[A-Za-z0-9_-]{8}\\.[A-Za-z0-9_-]{43}");
   private static final int PREFIX_BYTES = 6;
   private static final int SECRET_BYTES = 32;
 
   public static ApiKeySecret random(SecureRandom random) {
-    return new ApiKeySecret(MARK + text(random, PREFIX_BYTES) + "." + text(random, SECRET_BYTES));
+    return new ApiKeySecret(
+        KEY_PREFIX + randomText(random, PREFIX_BYTES) + "." + randomText(random, SECRET_BYTES));
   }
 
-  private static String text(SecureRandom random, int bytes) {
-    byte[] chosen = new byte[bytes];
-    random.nextBytes(chosen);
-    return Base64.getUrlEncoder().withoutPadding().encodeToString(chosen);
+  private static String randomText(SecureRandom random, int bytes) {
+    byte[] randomBytes = new byte[bytes];
+    random.nextBytes(randomBytes);
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(randomBytes);
   }
 
   public static Optional<ApiKeySecret> parse(String text) {
-    return FORM.matcher(text).matches() ? Optional.of(new ApiKeySecret(text)) : Optional.empty();
+    return KEY_PATTERN.matcher(text).matches()
+        ? Optional.of(new ApiKeySecret(text))
+        : Optional.empty();
   }
 
   /** {@code fdk_} and eight characters. */

@@ -20,16 +20,16 @@ final class BreachedPasswords {
   static final int FINGERPRINT_BYTES = 6;
   private static final String FILE = "breached-passwords.bin";
   private static final int UNUSED_BITS = Long.SIZE - FINGERPRINT_BYTES * Byte.SIZE;
-  private static final long[] KNOWN = read();
+  private static final long[] FINGERPRINTS = loadFingerprints();
 
   private BreachedPasswords() {}
 
-  static boolean contain(String password) {
-    return Arrays.binarySearch(KNOWN, fingerprint(password)) >= 0;
+  static boolean contains(String password) {
+    return Arrays.binarySearch(FINGERPRINTS, fingerprint(password)) >= 0;
   }
 
   static int count() {
-    return KNOWN.length;
+    return FINGERPRINTS.length;
   }
 
   /** Returns the hash prefix. It is never negative, so numeric order equals byte order. */
@@ -38,20 +38,20 @@ final class BreachedPasswords {
     return ByteBuffer.wrap(hash).getLong() >>> UNUSED_BITS;
   }
 
-  private static long[] read() {
+  private static long[] loadFingerprints() {
     try (InputStream in = BreachedPasswords.class.getResourceAsStream(FILE)) {
       if (in == null) {
         throw new IllegalStateException(FILE + " is missing from the class path.");
       }
       byte[] bytes = in.readAllBytes();
-      long[] known = new long[bytes.length / FINGERPRINT_BYTES];
+      long[] fingerprints = new long[bytes.length / FINGERPRINT_BYTES];
       for (int i = 0; i < bytes.length; i++) {
-        int at = i / FINGERPRINT_BYTES;
-        known[at] = known[at] << Byte.SIZE | Byte.toUnsignedLong(bytes[i]);
+        int index = i / FINGERPRINT_BYTES;
+        fingerprints[index] = fingerprints[index] << Byte.SIZE | Byte.toUnsignedLong(bytes[i]);
       }
-      return known;
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException(unreadable);
+      return fingerprints;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 }

@@ -12,20 +12,20 @@ import org.jspecify.annotations.Nullable;
  * uncommon; there are no character class rules.
  */
 public final class PasswordRules {
-  static final int SHORTEST = 12;
-  static final int LONGEST = 128;
-  private static final int FEWEST_DIFFERENT = 5;
+  static final int MIN_LENGTH = 12;
+  static final int MAX_LENGTH = 128;
+  private static final int MIN_DISTINCT_CHARACTERS = 5;
 
-  private static final List<String> COMMON =
+  private static final List<String> COMMON_WORDS =
       List.of("password", "passwort", "qwertz", "qwerty", "123456", "letmein", "failover", "admin");
 
   private static final List<BiFunction<String, String, Optional<String>>> RULES =
       List.of(
-          PasswordRules::length,
-          PasswordRules::variety,
-          PasswordRules::name,
-          PasswordRules::common,
-          PasswordRules::breached);
+          PasswordRules::checkLength,
+          PasswordRules::checkVariety,
+          PasswordRules::checkUserName,
+          PasswordRules::checkCommonWords,
+          PasswordRules::checkBreached);
 
   private PasswordRules() {}
 
@@ -43,45 +43,45 @@ public final class PasswordRules {
         .findFirst();
   }
 
-  private static Optional<String> length(String password, String name) {
+  private static Optional<String> checkLength(String password, String name) {
     int length = password.codePointCount(0, password.length());
-    return length < SHORTEST || length > LONGEST
-        ? Optional.of("must be %d to %d characters long".formatted(SHORTEST, LONGEST))
+    return length < MIN_LENGTH || length > MAX_LENGTH
+        ? Optional.of("must be %d to %d characters long".formatted(MIN_LENGTH, MAX_LENGTH))
         : Optional.empty();
   }
 
-  private static Optional<String> variety(String password, String name) {
-    return password.codePoints().distinct().count() < FEWEST_DIFFERENT
-        ? Optional.of("must have at least " + FEWEST_DIFFERENT + " different characters")
+  private static Optional<String> checkVariety(String password, String name) {
+    return password.codePoints().distinct().count() < MIN_DISTINCT_CHARACTERS
+        ? Optional.of("must have at least " + MIN_DISTINCT_CHARACTERS + " different characters")
         : Optional.empty();
   }
 
-  private static Optional<String> name(String password, String name) {
+  private static Optional<String> checkUserName(String password, String name) {
     return !name.isEmpty() && password.toLowerCase(Locale.ROOT).contains(name)
         ? Optional.of("must not contain the name")
         : Optional.empty();
   }
 
   /** Requires enough characters in addition to a common word. */
-  private static Optional<String> common(String password, String name) {
-    String lower = password.toLowerCase(Locale.ROOT);
-    boolean found =
-        COMMON.stream()
-            .anyMatch(
-                word -> lower.contains(word) && lower.length() - word.length() < SHORTEST / 2);
-    return found
-        ? Optional.of("is too similar to the common password " + longestIn(lower))
+  private static Optional<String> checkCommonWords(String password, String name) {
+    String lowerCase = password.toLowerCase(Locale.ROOT);
+    boolean tooCommon =
+        COMMON_WORDS.stream()
+            .anyMatch(word ->
+                lowerCase.contains(word) && lowerCase.length() - word.length() < MIN_LENGTH / 2);
+    return tooCommon
+        ? Optional.of("is too similar to the common password " + findCommonWord(lowerCase))
         : Optional.empty();
   }
 
-  private static Optional<String> breached(String password, String name) {
-    return BreachedPasswords.contain(password)
+  private static Optional<String> checkBreached(String password, String name) {
+    return BreachedPasswords.contains(password)
         ? Optional.of("appears in a list of breached passwords; choose a different one")
         : Optional.empty();
   }
 
-  private static String longestIn(String password) {
-    return Stream.concat(COMMON.stream().filter(password::contains), Stream.of(""))
+  private static String findCommonWord(String password) {
+    return Stream.concat(COMMON_WORDS.stream().filter(password::contains), Stream.of(""))
         .findFirst()
         .orElse("");
   }

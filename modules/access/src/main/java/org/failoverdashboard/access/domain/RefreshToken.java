@@ -23,30 +23,32 @@ import org.failoverdashboard.access.api.SessionRenewal;
  * @param text the complete token
  */
 public record RefreshToken(String text) {
-  private static final String MAC = "HmacSHA256";
+  private static final String MAC_ALGORITHM = "HmacSHA256";
   private static final int SECRET_BYTES = 32;
   private static final int TAG_BYTES = 16;
-  private static final Pattern FORM = Pattern.compile("[A-Za-z0-9_-]{43}\\.[A-Za-z0-9_-]{22}");
+  private static final Pattern TOKEN_PATTERN =
+      Pattern.compile("[A-Za-z0-9_-]{43}\\.[A-Za-z0-9_-]{22}");
 
   public static RefreshToken first(SecureRandom random, SecretKey key) {
     byte[] secret = new byte[SECRET_BYTES];
     random.nextBytes(secret);
-    return of(base64(secret), key);
+    return fromSecret(base64(secret), key);
   }
 
   /** Parses a token; returns empty if its format or tag is invalid. */
   public static Optional<RefreshToken> parse(String text, SecretKey key) {
-    if (!FORM.matcher(text).matches()) {
+    if (!TOKEN_PATTERN.matcher(text).matches()) {
       return Optional.empty();
     }
-    RefreshToken own = of(text.substring(0, text.indexOf('.')), key);
-    boolean genuine = MessageDigest.isEqual(own.text.getBytes(US_ASCII), text.getBytes(US_ASCII));
-    return genuine ? Optional.of(own) : Optional.empty();
+    RefreshToken expected = fromSecret(text.substring(0, text.indexOf('.')), key);
+    boolean genuine =
+        MessageDigest.isEqual(expected.text.getBytes(US_ASCII), text.getBytes(US_ASCII));
+    return genuine ? Optional.of(expected) : Optional.empty();
   }
 
   /** Derives the successor. */
   public RefreshToken next(SecretKey key) {
-    return of(base64(mac("next " + text, key)), key);
+    return fromSecret(base64(mac("next " + text, key)), key);
   }
 
   /** Returns the hash that is stored. */
@@ -54,18 +56,19 @@ public record RefreshToken(String text) {
     return SessionRenewal.digest(text);
   }
 
-  private static RefreshToken of(String secret, SecretKey key) {
+  private static RefreshToken fromSecret(String secret, SecretKey key) {
     byte[] tag = Arrays.copyOf(mac("tag " + secret, key), TAG_BYTES);
     return new RefreshToken(secret + "." + base64(tag));
   }
 
   private static byte[] mac(String text, SecretKey key) {
     try {
-      Mac mac = Mac.getInstance(MAC);
+      Mac mac = Mac.getInstance(MAC_ALGORITHM);
       mac.init(key);
       return mac.doFinal(text.getBytes(US_ASCII));
-    } catch (GeneralSecurityException missing) {
-      throw new IllegalStateException("This Java runtime does not support " + MAC + ".", missing);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException(
+          "This Java runtime does not support " + MAC_ALGORITHM + ".", e);
     }
   }
 

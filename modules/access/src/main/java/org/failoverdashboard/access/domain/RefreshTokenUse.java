@@ -18,16 +18,16 @@ public enum RefreshTokenUse {
   /**
    * @param usedAt the first use; null if unused
    * @param endedAt when the session was revoked; null if it was not
-   * @param ends when the session expires
+   * @param expiresAt when the session expires
    */
   public static RefreshTokenUse of(
-      @Nullable Instant usedAt, @Nullable Instant endedAt, Instant ends, Instant now) {
-    if (endedAt != null || !now.isBefore(ends)) {
+      @Nullable Instant usedAt, @Nullable Instant endedAt, Instant expiresAt, Instant now) {
+    if (endedAt != null || !now.isBefore(expiresAt)) {
       return OVER;
     }
     if (usedAt == null) {
       return FIRST;
     }
-    return now.isAfter(usedAt.plus(SessionService.GRACE)) ? REPLAYED : AGAIN;
+    return now.isAfter(usedAt.plus(SessionService.GRACE_PERIOD)) ? REPLAYED : AGAIN;
   }
 }

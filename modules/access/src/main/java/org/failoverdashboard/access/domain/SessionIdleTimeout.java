@@ -10,13 +10,13 @@ import org.failoverdashboard.access.api.TokenSigningKeys;
  */
 public record SessionIdleTimeout(Duration length) {
   /** When a session ends unless it is used again. */
-  public Instant ends(Instant usedAt, Instant atTheLatest) {
-    Instant idle = usedAt.plus(length).plus(TokenSigningKeys.TOKEN_LIFE);
-    return idle.isBefore(atTheLatest) ? idle : atTheLatest;
+  public Instant ends(Instant usedAt, Instant maxExpiry) {
+    Instant idleExpiry = usedAt.plus(length).plus(TokenSigningKeys.TOKEN_LIFETIME);
+    return idleExpiry.isBefore(maxExpiry) ? idleExpiry : maxExpiry;
   }
 
   /** Returns the cutoff: sessions last used at or before it have timed out. */
   public Instant idleCutoff(Instant now) {
-    return now.minus(length).minus(TokenSigningKeys.TOKEN_LIFE);
+    return now.minus(length).minus(TokenSigningKeys.TOKEN_LIFETIME);
   }
 }

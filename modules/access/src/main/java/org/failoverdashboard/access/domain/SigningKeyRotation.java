@@ -16,22 +16,22 @@ import org.failoverdashboard.access.api.TokenSigningKeys;
  * it before its first token arrives. The previous key stays valid until its last token has expired.
  */
 public final class SigningKeyRotation {
-  static final Duration SIGNS = Duration.ofDays(1);
+  static final Duration SIGNING_PERIOD = Duration.ofDays(1);
 
   /** How long a key is known before it signs. */
-  static final Duration AHEAD = Duration.ofMinutes(5);
+  static final Duration LEAD_TIME = Duration.ofMinutes(5);
 
   /** How long another instance may keep signing with the previous key. */
-  private static final Duration LATE = Duration.ofMinutes(1);
+  private static final Duration MAX_SWITCH_DELAY = Duration.ofMinutes(1);
 
-  private static final Duration STILL_COUNTS =
-      TokenSigningKeys.TOKEN_LIFE.plus(TokenSigningKeys.CLOCK_SKEW).plus(LATE);
+  private static final Duration VERIFICATION_PERIOD =
+      TokenSigningKeys.TOKEN_LIFETIME.plus(TokenSigningKeys.CLOCK_SKEW).plus(MAX_SWITCH_DELAY);
 
   private SigningKeyRotation() {}
 
   /** Empty only when there is no key. */
   public static Optional<TokenSigningKey> signer(List<TokenSigningKey> keys, Instant now) {
-    List<TokenSigningKey> sorted = sorted(keys);
+    List<TokenSigningKey> sorted = sortBySigningStart(keys);
     return sorted.reversed().stream()
         .filter(key -> !key.signsFrom().isAfter(now))
         .findFirst()
@@ -40,10 +40,11 @@ public final class SigningKeyRotation {
 
   /** Returns all keys except replaced ones whose last token has expired. */
   public static List<TokenSigningKey> accepted(List<TokenSigningKey> keys, Instant now) {
-    List<TokenSigningKey> sorted = sorted(keys);
+    List<TokenSigningKey> sorted = sortBySigningStart(keys);
     return IntStream.range(0, sorted.size())
         .filter(i ->
-            i + 1 == sorted.size() || sorted.get(i + 1).signsFrom().plus(STILL_COUNTS).isAfter(now))
+            i + 1 == sorted.size()
+                || sorted.get(i + 1).signsFrom().plus(VERIFICATION_PERIOD).isAfter(now))
         .mapToObj(sorted::get)
         .toList();
   }
@@ -53,11 +54,11 @@ public final class SigningKeyRotation {
     if (keys.isEmpty()) {
       return Optional.of(now);
     }
-    Instant due = sorted(keys).getLast().signsFrom().plus(SIGNS);
-    return due.isAfter(now.plus(AHEAD)) ? Optional.empty() : Optional.of(now.plus(AHEAD));
+    Instant dueAt = sortBySigningStart(keys).getLast().signsFrom().plus(SIGNING_PERIOD);
+    return dueAt.isAfter(now.plus(LEAD_TIME)) ? Optional.empty() : Optional.of(now.plus(LEAD_TIME));
   }
 
-  private static List<TokenSigningKey> sorted(List<TokenSigningKey> keys) {
+  private static List<TokenSigningKey> sortBySigningStart(List<TokenSigningKey> keys) {
     return keys.stream()
         .sorted(Comparator.comparing(TokenSigningKey::signsFrom).thenComparing(TokenSigningKey::id))
         .toList();

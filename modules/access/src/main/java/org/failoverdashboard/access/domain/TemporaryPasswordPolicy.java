@@ -5,7 +5,7 @@ import java.time.Instant;
 
 /** The lifetime of temporary passwords set by an administrator. */
 public record TemporaryPasswordPolicy(Duration life) {
-  public Instant ends(Instant givenAt) {
-    return givenAt.plus(life);
+  public Instant ends(Instant issuedAt) {
+    return issuedAt.plus(life);
   }
 }

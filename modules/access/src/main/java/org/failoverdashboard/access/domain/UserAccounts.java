@@ -19,24 +19,26 @@ import org.jspecify.annotations.Nullable;
 public record UserAccounts(Map<String, UserAccount> byName) {
   public static final UserAccounts EMPTY = new UserAccounts(Map.of());
 
-  private static final Set<Role> CHANGES_ACCESS = Set.of(Role.ADMIN);
+  private static final Set<Role> ACCESS_ADMIN_ROLES = Set.of(Role.ADMIN);
 
   public UserAccounts {
     byName = Map.copyOf(byName);
   }
 
-  public static UserAccounts of(Collection<UserAccount> stored, @Nullable UserAccount configured) {
-    Stream<UserAccount> others =
-        stored.stream()
-            .filter(each -> configured == null || !each.name().equals(configured.name()));
+  public static UserAccounts of(
+      Collection<UserAccount> storedAccounts, @Nullable UserAccount configuredAdmin) {
+    Stream<UserAccount> otherAccounts =
+        storedAccounts.stream()
+            .filter(account ->
+                configuredAdmin == null || !account.name().equals(configuredAdmin.name()));
     return new UserAccounts(
-        Stream.concat(others, Stream.ofNullable(configured))
+        Stream.concat(otherAccounts, Stream.ofNullable(configuredAdmin))
             .collect(Collectors.toMap(UserAccount::name, Function.identity())));
   }
 
   /** These accounts and the configured one, which replaces what is stored under its name. */
-  public UserAccounts with(@Nullable UserAccount configured) {
-    return of(byName.values(), configured);
+  public UserAccounts with(@Nullable UserAccount configuredAdmin) {
+    return of(byName.values(), configuredAdmin);
   }
 
   public Optional<UserAccount> find(String name) {
@@ -45,7 +47,7 @@ public record UserAccounts(Map<String, UserAccount> byName) {
 
   public List<UserAccount> sorted() {
     return byName.values().stream()
-        .sorted((one, other) -> one.name().compareTo(other.name()))
+        .sorted((first, other) -> first.name().compareTo(other.name()))
         .toList();
   }
 
@@ -53,13 +55,14 @@ public record UserAccounts(Map<String, UserAccount> byName) {
   public AdminAvailability adminAvailability(Instant now) {
     List<UserAccount> admins =
         byName.values().stream()
-            .filter(each -> each.issuer() == null && !each.disabled() && !each.expired(now))
-            .filter(each -> each.identity().holdsAny(CHANGES_ACCESS, null))
+            .filter(
+                account -> account.issuer() == null && !account.disabled() && !account.expired(now))
+            .filter(account -> account.identity().holdsAny(ACCESS_ADMIN_ROLES, null))
             .toList();
     if (admins.isEmpty()) {
       return AdminAvailability.NONE;
     }
-    return admins.stream().anyMatch(each -> each.passwordEndsAt() == null)
+    return admins.stream().anyMatch(account -> account.passwordEndsAt() == null)
         ? AdminAvailability.LASTING
         : AdminAvailability.GIVEN;
   }
@@ -68,13 +71,13 @@ public record UserAccounts(Map<String, UserAccount> byName) {
    * Returns whether this user is the last local administrator with a password that does not expire.
    */
   public boolean isLastPermanentAdmin(String name, Instant now) {
-    UserAccounts others =
+    UserAccounts otherAccounts =
         new UserAccounts(
             byName.values().stream()
-                .filter(each -> !each.name().equals(name))
+                .filter(account -> !account.name().equals(name))
                 .collect(Collectors.toMap(UserAccount::name, Function.identity())));
     return adminAvailability(now) == AdminAvailability.LASTING
-        && others.adminAvailability(now) != AdminAvailability.LASTING;
+        && otherAccounts.adminAvailability(now) != AdminAvailability.LASTING;
   }
 
   /** How reliably a local administrator can sign in, from least to most reliable. */

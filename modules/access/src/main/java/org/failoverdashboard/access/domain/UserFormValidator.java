@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Validates a user form and reports all violations together. */
 public final class UserFormValidator {
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9._@-]{0,62}[a-z0-9])?");
-  private static final int MOST_GRANTS = 100;
+  private static final int MAX_GRANTS = 100;
 
   private final List<Violation> violations = new ArrayList<>();
 
@@ -25,34 +25,34 @@ public final class UserFormValidator {
    * @throws InvalidInputException naming each invalid field
    */
   public static void validateNew(UserForm form) {
-    UserFormValidator check = new UserFormValidator();
+    UserFormValidator validator = new UserFormValidator();
     String name = form.name() == null ? "" : form.name();
     if (!NAME.matcher(name).matches()) {
-      check.wrong(
+      validator.addViolation(
           "name",
           "must be 1 to 64 lower-case letters, digits or one of . _ @ -, and begin and end with a"
               + " letter or digit");
     }
-    check.password(form.password(), name);
-    check.read(form.grants());
-    check.end();
+    validator.validatePassword(form.password(), name);
+    validator.parseGrants(form.grants());
+    validator.throwIfInvalid();
   }
 
   /**
    * @throws InvalidInputException naming each field that is wrong
    */
   public static void validateUpdate(String name, UserForm form) {
-    UserFormValidator check = new UserFormValidator();
+    UserFormValidator validator = new UserFormValidator();
     if (form.name() != null && !form.name().equals(name)) {
-      check.wrong("name", "cannot be changed from " + name);
+      validator.addViolation("name", "cannot be changed from " + name);
     }
     if (form.password() != null) {
-      check.password(form.password(), name);
+      validator.validatePassword(form.password(), name);
     }
     if (form.grants() != null) {
-      check.read(form.grants());
+      validator.parseGrants(form.grants());
     }
-    check.end();
+    validator.throwIfInvalid();
   }
 
   /**
@@ -61,25 +61,25 @@ public final class UserFormValidator {
    * @throws InvalidInputException naming each invalid grant
    */
   public static List<RoleGrant> grants(@Nullable List<@Nullable String> texts) {
-    UserFormValidator check = new UserFormValidator();
-    List<RoleGrant> grants = check.read(texts);
-    check.end();
+    UserFormValidator validator = new UserFormValidator();
+    List<RoleGrant> grants = validator.parseGrants(texts);
+    validator.throwIfInvalid();
     return grants;
   }
 
-  private List<RoleGrant> read(@Nullable List<@Nullable String> texts) {
-    List<@Nullable String> given = texts == null ? List.of() : texts;
-    if (given.size() > MOST_GRANTS) {
-      wrong("grants", "must not be more than " + MOST_GRANTS);
+  private List<RoleGrant> parseGrants(@Nullable List<@Nullable String> texts) {
+    List<@Nullable String> grantTexts = texts == null ? List.of() : texts;
+    if (grantTexts.size() > MAX_GRANTS) {
+      addViolation("grants", "must not be more than " + MAX_GRANTS);
       return List.of();
     }
     List<RoleGrant> grants = new ArrayList<>();
-    for (int i = 0; i < given.size(); i++) {
-      String text = given.get(i);
+    for (int i = 0; i < grantTexts.size(); i++) {
+      String text = grantTexts.get(i);
       Optional<RoleGrant> grant = text == null ? Optional.empty() : RoleGrant.parse(text);
       grant.ifPresent(grants::add);
       if (grant.isEmpty()) {
-        wrong(
+        addViolation(
             "grants[" + i + "]",
             "must be viewer, operator, admin or auditor, optionally with a cluster"
                 + " name: operator:orders");
@@ -88,15 +88,15 @@ public final class UserFormValidator {
     return grants.stream().distinct().toList();
   }
 
-  private void password(@Nullable String password, String name) {
-    PasswordRules.refusal(password, name).ifPresent(reason -> wrong("password", reason));
+  private void validatePassword(@Nullable String password, String name) {
+    PasswordRules.refusal(password, name).ifPresent(reason -> addViolation("password", reason));
   }
 
-  private void wrong(String field, String reason) {
+  private void addViolation(String field, String reason) {
     violations.add(new Violation(field, reason));
   }
 
-  private void end() {
+  private void throwIfInvalid() {
     InvalidInputException.throwIfAny(violations);
   }
 }

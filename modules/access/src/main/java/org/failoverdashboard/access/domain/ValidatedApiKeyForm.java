@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record ValidatedApiKeyForm(String name, List<RoleGrant> grants, @Nullable Duration life) {
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
-  private static final int USUAL_DAYS = 90;
-  private static final int MOST_DAYS = 366;
-  private static final List<RoleGrant> SEES_ALL = List.of(RoleGrant.everywhere(Role.VIEWER));
+  private static final int DEFAULT_DAYS = 90;
+  private static final int MAX_DAYS = 366;
+  private static final List<RoleGrant> GLOBAL_VIEWER_GRANTS =
+      List.of(RoleGrant.everywhere(Role.VIEWER));
 
   public ValidatedApiKeyForm {
     grants = List.copyOf(grants);
@@ -38,41 +39,42 @@ public record ValidatedApiKeyForm(String name, List<RoleGrant> grants, @Nullable
     if (!NAME.matcher(name).matches()) {
       violations.add(new Violation("name", "must be 1 to 63 lower-case letters, digits or dashes"));
     }
-    int days = Objects.requireNonNullElse(form.expiresInDays(), USUAL_DAYS);
-    if (days < 1 || days > MOST_DAYS) {
+    int days = Objects.requireNonNullElse(form.expiresInDays(), DEFAULT_DAYS);
+    if (days < 1 || days > MAX_DAYS) {
       violations.add(
-          new Violation("expires_in_days", "must be 1 to " + MOST_DAYS + ", was " + days));
+          new Violation("expires_in_days", "must be 1 to " + MAX_DAYS + ", was " + days));
     }
     List<RoleGrant> grants = List.of();
     try {
       grants = UserFormValidator.grants(form.grants());
-    } catch (InvalidInputException wrong) {
-      violations.addAll(wrong.violations());
+    } catch (InvalidInputException e) {
+      violations.addAll(e.violations());
     }
-    boolean screen = Boolean.TRUE.equals(form.screen());
-    if (screen) {
-      violations.addAll(wrongForAScreen(form, grants));
+    boolean wallDisplay = Boolean.TRUE.equals(form.screen());
+    if (wallDisplay) {
+      violations.addAll(validateWallDisplayKey(form, grants));
     }
     InvalidInputException.throwIfAny(violations);
-    return screen
-        ? new ValidatedApiKeyForm(name, grants.isEmpty() ? SEES_ALL : grants, null)
+    return wallDisplay
+        ? new ValidatedApiKeyForm(name, grants.isEmpty() ? GLOBAL_VIEWER_GRANTS : grants, null)
         : new ValidatedApiKeyForm(name, grants, Duration.ofDays(days));
   }
 
   /** A wall display is unattended and its key never expires, so the key must be read-only. */
-  private static List<Violation> wrongForAScreen(ApiKeyForm form, List<RoleGrant> grants) {
-    List<Violation> wrong = new ArrayList<>();
+  private static List<Violation> validateWallDisplayKey(ApiKeyForm form, List<RoleGrant> grants) {
+    List<Violation> violations = new ArrayList<>();
     if (grants.stream().anyMatch(grant -> grant.role() != Role.VIEWER)) {
-      wrong.add(new Violation("grants", "must be viewer only: a wall display key is read-only"));
+      violations.add(
+          new Violation("grants", "must be viewer only: a wall display key is read-only"));
     }
     if (form.expiresInDays() != null) {
-      wrong.add(
+      violations.add(
           new Violation("expires_in_days", "must be omitted: a wall display key does not expire"));
     }
-    return wrong;
+    return violations;
   }
 
   public Instant expiresAt(Instant now) {
-    return life == null ? ApiKey.NEVER : now.plus(life);
+    return life == null ? ApiKey.NO_EXPIRY : now.plus(life);
   }
 }

@@ -52,36 +52,37 @@ class AccessBeans {
       PasswordHasher hasher,
       SessionService sessionService,
       Time time) {
-    byte[] random = new byte[KEY_BYTES];
-    new SecureRandom().nextBytes(random);
+    byte[] randomBytes = new byte[KEY_BYTES];
+    new SecureRandom().nextBytes(randomBytes);
     // Without a secret key no token outlives the process anyway.
-    byte[] secret = secretKey.map(text -> Base64.getDecoder().decode(text.strip())).orElse(random);
-    UserAccount configured =
+    byte[] secret =
+        secretKey.map(text -> Base64.getDecoder().decode(text.strip())).orElse(randomBytes);
+    UserAccount configuredAdmin =
         password
-            .filter(given -> !given.isEmpty())
-            .map(given -> ConfiguredAdmin.of(given, secret, hasher))
+            .filter(value -> !value.isEmpty())
+            .map(value -> ConfiguredAdmin.createAccount(value, secret, hasher))
             .orElse(null);
     return new AccountCache(
-        () -> UserAccounts.of(store.all(), configured),
-        new PasswordMatcher(hasher.dummyHash(), hasher::matches, random),
+        () -> UserAccounts.of(store.all(), configuredAdmin),
+        new PasswordMatcher(hasher.dummyHash(), hasher::matches, randomBytes),
         keyStore::all,
         keys,
-        name -> store.note(name, person -> person.signedIn(time.now())),
+        name -> store.note(name, person -> person.recordSignIn(time.now())),
         sessionService::isRevoked,
-        configured,
+        configuredAdmin,
         time);
   }
 
   /** Reads the settings eagerly, so that an invalid one is reported at startup. */
-  void started(
+  void onStartup(
       @Observes Startup startup,
-      TemporaryPasswordPolicy given,
+      TemporaryPasswordPolicy passwordPolicy,
       SessionIdleTimeout idle,
       PasswordHashCost cost) {
     LOG.log(
         System.Logger.Level.DEBUG,
         "Temporary passwords expire after {0}, idle sessions after {1}",
-        given.life(),
+        passwordPolicy.life(),
         idle.length());
     if (cost.isCheap()) {
       LOG.log(
@@ -89,13 +90,13 @@ class AccessBeans {
           "New passwords are hashed with only {0} iterations, so stolen hashes are"
               + " easier to crack. Set FAILOVER_PASSWORD_ITERATIONS to at least {1}.",
           Integer.toString(cost.iterations()),
-          Integer.toString(PasswordHashCost.RECOMMENDED));
+          Integer.toString(PasswordHashCost.RECOMMENDED_ITERATIONS));
     }
   }
 
-  void ready(
+  void onDatabaseReady(
       @Observes ControlDatabaseReady ready, AccountCache accountCache, InitialAdminCreator first) {
-    if (accountCache.configured() == null) {
+    if (accountCache.configuredAdmin() == null) {
       first.createIfNoUserExists();
     }
     accountCache.refresh();

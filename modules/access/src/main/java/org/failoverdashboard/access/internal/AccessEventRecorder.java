@@ -18,19 +18,22 @@ import org.hibernate.Session;
 @ApplicationScoped
 public class AccessEventRecorder {
   @PersistenceContext(unitName = "control")
-  private EntityManager entities;
+  private EntityManager entityManager;
 
   @Inject private EventStore store;
-  @Inject private Event<DomainEvent> happened;
+  @Inject private Event<DomainEvent> events;
   @Inject private IdGenerator idGenerator;
   @Inject private Time time;
 
   /** Records an event. Call it last in a transaction; listeners are notified after the commit. */
-  public void record(String type, Actor by, String reason, Map<String, Object> payload) {
+  public void record(String type, Actor actor, String reason, Map<String, Object> payload) {
     DomainEvent event =
-        new DomainEvent(idGenerator.next(), "access", type, time.now(), by, null, reason, payload);
-    entities.flush();
-    entities.unwrap(Session.class).doWork(connection -> store.append(connection, List.of(event)));
-    happened.fire(event);
+        new DomainEvent(
+            idGenerator.next(), "access", type, time.now(), actor, null, reason, payload);
+    entityManager.flush();
+    entityManager
+        .unwrap(Session.class)
+        .doWork(connection -> store.append(connection, List.of(event)));
+    events.fire(event);
   }
 }

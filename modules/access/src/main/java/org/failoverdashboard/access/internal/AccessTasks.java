@@ -28,7 +28,7 @@ class AccessTasks {
             new Step("refresh-signing-keys", signingKeys::refresh));
     List<Step> cleanUp =
         List.of(
-            new Step("store-api-key-usage", () -> apiKeyStore.used(apiKeys.takeUsed())),
+            new Step("store-api-key-usage", () -> apiKeyStore.used(apiKeys.drainUsageTimes())),
             new Step("delete-expired-sessions", sessions::cleanUp));
     return List.of(
         new PeriodicTask("refresh-access", Duration.ofSeconds(2), refresh).when(database::migrated),

@@ -23,37 +23,37 @@ final class AccountCache implements IdentityResolver {
   private final PasswordMatcher passwords;
   private final ApiKeyCache keys;
   private final Supplier<List<ApiKeyAccount>> keySource;
-  private final Consumer<String> noted;
-  private final Predicate<UUID> ended;
-  private final @Nullable UserAccount configured;
+  private final Consumer<String> signInListener;
+  private final Predicate<UUID> sessionEnded;
+  private final @Nullable UserAccount configuredAdmin;
   private final Time time;
   private volatile UserAccounts accounts;
 
   /**
    * @param source reads the users; throws if the control database is unavailable
    * @param keySource reads the API keys; throws likewise
-   * @param noted records a sign-in; may throw
-   * @param ended tests whether a session was revoked
-   * @param configured the configured administrator, or null
+   * @param signInListener records a sign-in; may throw
+   * @param sessionEnded tests whether a session was revoked
+   * @param configuredAdmin the configured administrator, or null
    */
   AccountCache(
       Supplier<UserAccounts> source,
       PasswordMatcher passwords,
       Supplier<List<ApiKeyAccount>> keySource,
       ApiKeyCache keys,
-      Consumer<String> noted,
-      Predicate<UUID> ended,
-      @Nullable UserAccount configured,
+      Consumer<String> signInListener,
+      Predicate<UUID> sessionEnded,
+      @Nullable UserAccount configuredAdmin,
       Time time) {
     this.source = source;
     this.passwords = passwords;
     this.keySource = keySource;
     this.keys = keys;
-    this.noted = noted;
-    this.ended = ended;
-    this.configured = configured;
+    this.signInListener = signInListener;
+    this.sessionEnded = sessionEnded;
+    this.configuredAdmin = configuredAdmin;
     this.time = time;
-    this.accounts = UserAccounts.EMPTY.with(configured);
+    this.accounts = UserAccounts.EMPTY.with(configuredAdmin);
   }
 
   /**
@@ -64,8 +64,8 @@ final class AccountCache implements IdentityResolver {
     try {
       accounts = source.get();
       keys.replaceAll(keySource.get());
-    } catch (RuntimeException away) {
-      LOG.log(System.Logger.Level.DEBUG, "Cannot read users from the control database", away);
+    } catch (RuntimeException e) {
+      LOG.log(System.Logger.Level.DEBUG, "Cannot read users from the control database", e);
     }
   }
 
@@ -73,32 +73,32 @@ final class AccountCache implements IdentityResolver {
     return accounts;
   }
 
-  @Nullable UserAccount configured() {
-    return configured;
+  @Nullable UserAccount configuredAdmin() {
+    return configuredAdmin;
   }
 
   @Override
   public Optional<Identity> byPassword(String name, String password) {
-    Optional<UserAccount> account = withPassword(name);
+    Optional<UserAccount> account = findLocalAccount(name);
     boolean right = passwords.verify(account, password);
-    return account.filter(found -> right && !found.disabled()).map(UserAccount::identity);
+    return account.filter(user -> right && !user.disabled()).map(UserAccount::identity);
   }
 
   @Override
   public boolean hasPassword(String name) {
-    return withPassword(name).isPresent();
+    return findLocalAccount(name).isPresent();
   }
 
-  private Optional<UserAccount> withPassword(String name) {
+  private Optional<UserAccount> findLocalAccount(String name) {
     return accounts
         .find(name.strip().toLowerCase(Locale.ROOT))
-        .filter(found -> found.issuer() == null);
+        .filter(user -> user.issuer() == null);
   }
 
   @Override
-  public boolean isPasswordExpired(Identity who) {
-    return who.isPerson()
-        && accounts.find(who.name()).filter(found -> found.expired(time.now())).isPresent();
+  public boolean isPasswordExpired(Identity identity) {
+    return identity.isPerson()
+        && accounts.find(identity.name()).filter(user -> user.expired(time.now())).isPresent();
   }
 
   @Override
@@ -115,23 +115,23 @@ final class AccountCache implements IdentityResolver {
   }
 
   @Override
-  public Optional<Identity> revalidate(Identity who) {
-    return who.isPerson()
-        ? current(who.name(), who.stamp()).filter(_ -> !over(who))
-        : keys.revalidate(who);
+  public Optional<Identity> revalidate(Identity identity) {
+    return identity.isPerson()
+        ? current(identity.name(), identity.stamp()).filter(_ -> !isExpiredOrRevoked(identity))
+        : keys.revalidate(identity);
   }
 
-  private boolean over(Identity who) {
-    UUID session = who.session();
-    return who.expiredAt(time.now()) || (session != null && ended.test(session));
+  private boolean isExpiredOrRevoked(Identity identity) {
+    UUID session = identity.session();
+    return identity.expiredAt(time.now()) || (session != null && sessionEnded.test(session));
   }
 
   @Override
   public void recordSignIn(String name) {
     try {
-      noted.accept(name);
-    } catch (RuntimeException away) {
-      LOG.log(System.Logger.Level.DEBUG, "Cannot store the sign-in time", away);
+      signInListener.accept(name);
+    } catch (RuntimeException e) {
+      LOG.log(System.Logger.Level.DEBUG, "Cannot store the sign-in time", e);
     }
   }
 }

@@ -20,7 +20,7 @@ import org.failoverdashboard.common.time.Time;
 @SingletonBean
 final class ApiKeyCache {
   private final Time time;
-  private final Map<UUID, Instant> used = new ConcurrentHashMap<>();
+  private final Map<UUID, Instant> lastUsedAt = new ConcurrentHashMap<>();
   private volatile Map<String, ApiKeyAccount> byPrefix = Map.of();
 
   @Inject
@@ -29,53 +29,55 @@ final class ApiKeyCache {
   }
 
   void replaceAll(List<ApiKeyAccount> keys) {
-    Map<String, ApiKeyAccount> known = new HashMap<>();
-    for (ApiKeyAccount each : keys) {
-      Stream.of(each.secret(), each.previous())
+    Map<String, ApiKeyAccount> accountsByPrefix = new HashMap<>();
+    for (ApiKeyAccount account : keys) {
+      Stream.of(account.secret(), account.previous())
           .flatMap(Stream::ofNullable)
-          .forEach(secret -> known.put(secret.prefix(), each));
+          .forEach(secret -> accountsByPrefix.put(secret.prefix(), account));
     }
-    byPrefix = Map.copyOf(known);
+    byPrefix = Map.copyOf(accountsByPrefix);
   }
 
   List<ApiKey> all() {
     return byPrefix.values().stream()
         .distinct()
         .map(ApiKeyAccount::key)
-        .sorted((one, other) -> one.name().compareTo(other.name()))
+        .sorted((first, other) -> first.name().compareTo(other.name()))
         .toList();
   }
 
   /** Returns the identity for a valid secret. */
   Optional<Identity> authenticate(String secret) {
     Instant now = time.now();
-    Optional<ApiKeySecret> sent = ApiKeySecret.parse(secret);
-    Optional<ApiKeyAccount> found =
-        sent.flatMap(each -> Optional.ofNullable(byPrefix.get(each.prefix())));
-    Optional<Identity> holder =
-        sent.flatMap(each -> found.flatMap(account -> account.authenticate(each, now)));
-    holder.ifPresent(_ -> used.put(found.orElseThrow().key().id(), now));
-    return holder;
+    Optional<ApiKeySecret> presentedSecret = ApiKeySecret.parse(secret);
+    Optional<ApiKeyAccount> keyAccount =
+        presentedSecret.flatMap(keySecret -> Optional.ofNullable(byPrefix.get(keySecret.prefix())));
+    Optional<Identity> identity =
+        presentedSecret.flatMap(
+            keySecret -> keyAccount.flatMap(account -> account.authenticate(keySecret, now)));
+    identity.ifPresent(_ -> lastUsedAt.put(keyAccount.orElseThrow().key().id(), now));
+    return identity;
   }
 
   /** Returns the key's identity with current permissions, if its secret is still valid. */
-  Optional<Identity> revalidate(Identity who) {
+  Optional<Identity> revalidate(Identity identity) {
     Instant now = time.now();
     return byPrefix.values().stream()
-        .flatMap(each -> each.validIdentities(now))
-        .filter(each -> each.name().equals(who.name()) && each.stamp() == who.stamp())
+        .flatMap(account -> account.validIdentities(now))
+        .filter(candidate ->
+            candidate.name().equals(identity.name()) && candidate.stamp() == identity.stamp())
         .findFirst();
   }
 
   /** Returns and clears the usage times collected since the last call. */
-  Map<UUID, Instant> takeUsed() {
-    Map<UUID, Instant> taken = new HashMap<>();
-    for (UUID id : List.copyOf(used.keySet())) {
-      Instant at = used.remove(id);
-      if (at != null) {
-        taken.put(id, at);
+  Map<UUID, Instant> drainUsageTimes() {
+    Map<UUID, Instant> usageTimes = new HashMap<>();
+    for (UUID id : List.copyOf(lastUsedAt.keySet())) {
+      Instant usedAt = lastUsedAt.remove(id);
+      if (usedAt != null) {
+        usageTimes.put(id, usedAt);
       }
     }
-    return taken;
+    return usageTimes;
   }
 }

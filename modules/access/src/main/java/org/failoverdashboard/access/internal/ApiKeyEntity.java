@@ -75,18 +75,18 @@ public class ApiKeyEntity {
   }
 
   /**
-   * @param oldUntil when the current secret expires
+   * @param oldSecretExpiry when the current secret expires
    */
-  void rotate(ApiKeySecret secret, Instant oldUntil) {
+  void rotate(ApiKeySecret secret, Instant oldSecretExpiry) {
     previousPrefix = prefix;
     previousHash = hash;
-    previousUntil = oldUntil;
+    previousUntil = oldSecretExpiry;
     prefix = secret.prefix();
     hash = secret.hash();
   }
 
   ApiKeyAccount toAccount() {
-    List<RoleGrant> granted = RoleGrant.parseAll(grants);
+    List<RoleGrant> parsedGrants = RoleGrant.parseAll(grants);
     ApiKeyAccount.Secret previous =
         previousPrefix == null || previousHash == null || previousUntil == null
             ? null
@@ -96,12 +96,12 @@ public class ApiKeyEntity {
             id,
             name,
             prefix,
-            granted.stream().map(RoleGrant::format).toList(),
+            parsedGrants.stream().map(RoleGrant::format).toList(),
             createdAt,
             createdBy,
             expiresAt,
             usedAt);
     return new ApiKeyAccount(
-        key, granted, new ApiKeyAccount.Secret(prefix, hash, expiresAt), previous, version);
+        key, parsedGrants, new ApiKeyAccount.Secret(prefix, hash, expiresAt), previous, version);
   }
 }

@@ -20,11 +20,11 @@ import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 @ApplicationScoped
 public class ApiKeyStore {
   @PersistenceContext(unitName = "control")
-  private EntityManager entities;
+  private EntityManager entityManager;
 
   @Transactional
   List<ApiKeyAccount> all() {
-    return entities
+    return entityManager
         .createQuery("select k from ApiKeyEntity k order by k.name", ApiKeyEntity.class)
         .getResultStream()
         .map(ApiKeyEntity::toAccount)
@@ -35,45 +35,47 @@ public class ApiKeyStore {
    * @throws InvalidInputException when the name is taken
    */
   @Transactional
-  ApiKeyAccount create(ApiKeyEntity key, Consumer<ApiKeyAccount> telling) {
-    boolean taken =
-        entities
+  ApiKeyAccount create(ApiKeyEntity key, Consumer<ApiKeyAccount> eventRecorder) {
+    boolean nameTaken =
+        entityManager
             .createQuery("select k from ApiKeyEntity k where k.name = :name", ApiKeyEntity.class)
             .setParameter("name", key.name())
             .getResultStream()
             .findAny()
             .isPresent();
-    if (taken) {
+    if (nameTaken) {
       throw new InvalidInputException("name", "is taken");
     }
-    entities.persist(key);
-    telling.accept(key.toAccount());
+    entityManager.persist(key);
+    eventRecorder.accept(key.toAccount());
     return key.toAccount();
   }
 
   /**
-   * @param keep modifies the row; returns false to delete it
+   * @param mutation modifies the row; returns false to delete it
    * @return the changed or deleted key
    * @throws NotInInventoryException if the key does not exist
    */
   @Transactional
-  ApiKeyAccount change(UUID id, Predicate<ApiKeyEntity> keep, Consumer<ApiKeyAccount> telling) {
+  ApiKeyAccount change(
+      UUID id, Predicate<ApiKeyEntity> mutation, Consumer<ApiKeyAccount> eventRecorder) {
     ApiKeyEntity key =
-        Optional.ofNullable(entities.find(ApiKeyEntity.class, id, LockModeType.PESSIMISTIC_WRITE))
+        Optional.ofNullable(
+                entityManager.find(ApiKeyEntity.class, id, LockModeType.PESSIMISTIC_WRITE))
             .orElseThrow(() -> new NotInInventoryException("There is no key " + id));
-    if (!keep.test(key)) {
-      entities.remove(key);
+    if (!mutation.test(key)) {
+      entityManager.remove(key);
     }
-    telling.accept(key.toAccount());
+    eventRecorder.accept(key.toAccount());
     return key.toAccount();
   }
 
   @Transactional
-  void used(Map<UUID, Instant> at) {
-    at.forEach((id, when) ->
-        entities
+  void used(Map<UUID, Instant> usageTimes) {
+    usageTimes.forEach((id, usedAt) ->
+        entityManager
             .createQuery("update ApiKeyEntity k set k.usedAt = :at where k.id = :id")
-            .setParameter("at", when)
+            .setParameter("at", usedAt)
             .setParameter("id", id)
             .executeUpdate());
   }

@@ -18,7 +18,7 @@ import org.failoverdashboard.access.domain.UserAccount;
  * other's tokens.
  */
 final class ConfiguredAdmin {
-  private static final String LABEL = "failover-dashboard configured password ";
+  private static final String HKDF_LABEL = "failover-dashboard configured password ";
 
   /** JSON's numbers are exact up to 53 bits. */
   private static final int UNUSED_BITS = Long.SIZE - 52;
@@ -28,7 +28,7 @@ final class ConfiguredAdmin {
   /**
    * @param secret the installation's secret key, 32 bytes
    */
-  static UserAccount of(String password, byte[] secret, PasswordHasher hasher) {
+  static UserAccount createAccount(String password, byte[] secret, PasswordHasher hasher) {
     return new UserAccount(
         InitialAdminCreator.NAME,
         hasher.hashOfConfigured(password),
@@ -37,7 +37,7 @@ final class ConfiguredAdmin {
         false,
         true,
         null,
-        stamp(password, secret),
+        deriveStamp(password, secret),
         null,
         null,
         null);
@@ -46,16 +46,16 @@ final class ConfiguredAdmin {
   /**
    * HKDF (RFC 5869) is keyed, so the stamp cannot be used to guess passwords without the secret.
    */
-  private static long stamp(String password, byte[] secret) {
+  private static long deriveStamp(String password, byte[] secret) {
     var parameters =
         HKDFParameterSpec.ofExtract()
             .addIKM(secret)
-            .thenExpand((LABEL + password).getBytes(UTF_8), Long.BYTES);
+            .thenExpand((HKDF_LABEL + password).getBytes(UTF_8), Long.BYTES);
     try {
-      byte[] derived = KDF.getInstance("HKDF-SHA256").deriveData(parameters);
-      return ByteBuffer.wrap(derived).getLong() >>> UNUSED_BITS;
-    } catch (GeneralSecurityException missing) {
-      throw new IllegalStateException("This Java runtime does not support HKDF-SHA256.", missing);
+      byte[] derivedBytes = KDF.getInstance("HKDF-SHA256").deriveData(parameters);
+      return ByteBuffer.wrap(derivedBytes).getLong() >>> UNUSED_BITS;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("This Java runtime does not support HKDF-SHA256.", e);
     }
   }
 }

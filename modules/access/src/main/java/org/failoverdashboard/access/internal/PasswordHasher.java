@@ -19,7 +19,7 @@ final class PasswordHasher {
   private static final String ALGORITHM = "PBKDF2WithHmacSHA512";
   private static final int SALT_BYTES = 16;
   private static final int HASH_BYTES = 32;
-  private static final int PARTS = 4;
+  private static final int PART_COUNT = 4;
 
   private final SecureRandom random = new SecureRandom();
   private final int iterations;
@@ -43,12 +43,12 @@ final class PasswordHasher {
 
   /** Returns a dummy hash that matches no password and takes the usual time to check. */
   String dummyHash() {
-    return text(iterations, randomBytes(SALT_BYTES), randomBytes(HASH_BYTES));
+    return formatHash(iterations, randomBytes(SALT_BYTES), randomBytes(HASH_BYTES));
   }
 
   private String hash(String password, int iterations) {
     byte[] salt = randomBytes(SALT_BYTES);
-    return text(iterations, salt, derive(password, salt, iterations, HASH_BYTES));
+    return formatHash(iterations, salt, derive(password, salt, iterations, HASH_BYTES));
   }
 
   private byte[] randomBytes(int count) {
@@ -57,7 +57,7 @@ final class PasswordHasher {
     return bytes;
   }
 
-  private static String text(int iterations, byte[] salt, byte[] hash) {
+  private static String formatHash(int iterations, byte[] salt, byte[] hash) {
     Base64.Encoder text = Base64.getEncoder();
     return String.join(
         ":",
@@ -68,16 +68,16 @@ final class PasswordHasher {
   }
 
   /** Takes as long whether or not it is right. */
-  boolean matches(String password, String stored) {
-    String[] parts = stored.split(":", -1);
-    if (parts.length != PARTS || !parts[0].equals(ALGORITHM)) {
+  boolean matches(String password, String storedHash) {
+    String[] parts = storedHash.split(":", -1);
+    if (parts.length != PART_COUNT || !parts[0].equals(ALGORITHM)) {
       return false;
     }
     byte[] salt = Base64.getDecoder().decode(parts[2]);
     byte[] hash = Base64.getDecoder().decode(parts[3]);
     // The JDK rejects an empty password, and no user has one.
-    String tried = password.isEmpty() ? " " : password;
-    byte[] derived = derive(tried, salt, Integer.parseInt(parts[1]), hash.length);
+    String candidate = password.isEmpty() ? " " : password;
+    byte[] derived = derive(candidate, salt, Integer.parseInt(parts[1]), hash.length);
     return MessageDigest.isEqual(hash, derived) & !password.isEmpty();
   }
 
@@ -85,9 +85,8 @@ final class PasswordHasher {
     PBEKeySpec spec = new PBEKeySpec(password.toCharArray(), salt, iterations, bytes * Byte.SIZE);
     try {
       return SecretKeyFactory.getInstance(ALGORITHM).generateSecret(spec).getEncoded();
-    } catch (GeneralSecurityException missing) {
-      throw new IllegalStateException(
-          "This Java runtime does not support " + ALGORITHM + ".", missing);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("This Java runtime does not support " + ALGORITHM + ".", e);
     } finally {
       spec.clearPassword();
     }

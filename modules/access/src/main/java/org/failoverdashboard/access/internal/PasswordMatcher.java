@@ -20,9 +20,9 @@ import org.failoverdashboard.access.domain.UserAccount;
  * The entry no longer applies once the account's hash changes.
  */
 final class PasswordMatcher {
-  private static final Duration REMEMBERED = Duration.ofMinutes(5);
-  private static final int MOST_REMEMBERED = 1_000;
-  private static final String DIGEST = "HmacSHA256";
+  private static final Duration CACHE_TTL = Duration.ofMinutes(5);
+  private static final int MAX_CACHE_SIZE = 1_000;
+  private static final String MAC_ALGORITHM = "HmacSHA256";
 
   private final BiPredicate<String, String> matches;
   private final String dummyHash;
@@ -30,7 +30,7 @@ final class PasswordMatcher {
 
   /** The hash that was matched, by the digest of name and password. */
   private final Cache<String, String> right =
-      Caffeine.newBuilder().maximumSize(MOST_REMEMBERED).expireAfterWrite(REMEMBERED).build();
+      Caffeine.newBuilder().maximumSize(MAX_CACHE_SIZE).expireAfterWrite(CACHE_TTL).build();
 
   /**
    * @param dummyHash a dummy hash of the usual cost
@@ -39,7 +39,7 @@ final class PasswordMatcher {
    */
   PasswordMatcher(String dummyHash, BiPredicate<String, String> matches, byte[] random) {
     this.matches = matches;
-    this.key = new SecretKeySpec(random, DIGEST);
+    this.key = new SecretKeySpec(random, MAC_ALGORITHM);
     this.dummyHash = dummyHash;
   }
 
@@ -62,14 +62,14 @@ final class PasswordMatcher {
 
   private String digest(String name, String password) {
     try {
-      Mac mac = Mac.getInstance(DIGEST);
+      Mac mac = Mac.getInstance(MAC_ALGORITHM);
       mac.init(key);
       mac.update(name.getBytes(StandardCharsets.UTF_8));
       mac.update((byte) 0);
       return HexFormat.of().formatHex(mac.doFinal(password.getBytes(StandardCharsets.UTF_8)));
-    } catch (GeneralSecurityException missing) {
+    } catch (GeneralSecurityException e) {
       throw new IllegalStateException(
-          "This Java runtime does not support " + DIGEST + ".", missing);
+          "This Java runtime does not support " + MAC_ALGORITHM + ".", e);
     }
   }
 }

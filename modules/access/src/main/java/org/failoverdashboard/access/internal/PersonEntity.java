@@ -64,11 +64,11 @@ public class PersonEntity {
   }
 
   /** Creates an external user, who has no password. */
-  static PersonEntity external(UUID id, ExternalUser who, Instant now) {
-    PersonEntity person = new PersonEntity(id, who.name(), "", who.grants(), now);
+  static PersonEntity createExternal(UUID id, ExternalUser user, Instant now) {
+    PersonEntity person = new PersonEntity(id, user.name(), "", user.grants(), now);
     person.mustChange = false;
-    person.issuer = who.issuer();
-    person.subject = who.subject();
+    person.issuer = user.issuer();
+    person.subject = user.subject();
     return person;
   }
 
@@ -78,9 +78,9 @@ public class PersonEntity {
   }
 
   /** Replaces the grants and returns whether they changed. */
-  boolean updateGrants(List<RoleGrant> granted) {
+  boolean updateGrants(List<RoleGrant> newGrants) {
     String before = grants;
-    assignGrants(granted);
+    assignGrants(newGrants);
     return !grants.equals(before);
   }
 
@@ -92,23 +92,23 @@ public class PersonEntity {
     return name;
   }
 
-  final void assignGrants(List<RoleGrant> granted) {
-    grants = RoleGrant.formatAll(granted);
+  final void assignGrants(List<RoleGrant> newGrants) {
+    grants = RoleGrant.formatAll(newGrants);
   }
 
-  void disabled(boolean is) {
-    disabled = is;
+  void setDisabled(boolean value) {
+    disabled = value;
   }
 
   /**
    * Sets a temporary password.
    *
-   * @param ends when it expires; null for never
+   * @param expiresAt when it expires; null for never
    */
-  void assignTemporaryPassword(String hash, @Nullable Instant ends) {
+  void assignTemporaryPassword(String hash, @Nullable Instant expiresAt) {
     passwordHash = hash;
     mustChange = true;
-    passwordEndsAt = ends;
+    passwordEndsAt = expiresAt;
   }
 
   /** Sets a password that the user chose. */
@@ -118,11 +118,11 @@ public class PersonEntity {
     passwordEndsAt = null;
   }
 
-  void endAllTokens() {
+  void revokeAllTokens() {
     stamp++;
   }
 
-  void signedIn(Instant now) {
+  void recordSignIn(Instant now) {
     signedInAt = now;
   }
 

@@ -28,7 +28,7 @@ public class StoredApiKeyService implements ApiKeyService {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   @Inject private ApiKeyStore store;
-  @Inject private ApiKeyCache ring;
+  @Inject private ApiKeyCache keyCache;
   @Inject private AccountCache accountCache;
   @Inject private ControlDatabase database;
   @Inject private AccessEventRecorder events;
@@ -37,69 +37,71 @@ public class StoredApiKeyService implements ApiKeyService {
 
   @Override
   public List<ApiKey> all() {
-    return ring.all();
+    return keyCache.all();
   }
 
   @Override
-  public NewApiKey create(ApiKeyForm form, Actor by) {
-    ValidatedApiKeyForm wanted = ValidatedApiKeyForm.of(form);
+  public NewApiKey create(ApiKeyForm form, Actor actor) {
+    ValidatedApiKeyForm validatedForm = ValidatedApiKeyForm.of(form);
     ApiKeySecret secret = ApiKeySecret.random(RANDOM);
     Instant now = time.now();
     ApiKeyEntity key =
         new ApiKeyEntity(
             idGenerator.next(),
-            wanted.name(),
+            validatedForm.name(),
             secret,
-            wanted.grants(),
+            validatedForm.grants(),
             now,
-            by.name(),
-            wanted.expiresAt(now));
-    ApiKeyAccount made =
+            actor.name(),
+            validatedForm.expiresAt(now));
+    ApiKeyAccount createdKey =
         writeAndRefresh(() ->
             store.create(
-                key, account -> recordEvent("access.key.created", by, account, " was created")));
-    return new NewApiKey(made.key(), secret.text());
+                key, account -> recordEvent("access.key.created", actor, account, " was created")));
+    return new NewApiKey(createdKey.key(), secret.text());
   }
 
   @Override
-  public NewApiKey rotate(UUID id, Duration overlap, Actor by) {
-    if (overlap.isNegative() || overlap.compareTo(LONGEST_OVERLAP) > 0) {
-      throw new InvalidInputException(
-          "overlap_minutes", "must be 0 to " + LONGEST_OVERLAP.toMinutes());
+  public NewApiKey rotate(UUID id, Duration overlap, Actor actor) {
+    if (overlap.isNegative() || overlap.compareTo(MAX_OVERLAP) > 0) {
+      throw new InvalidInputException("overlap_minutes", "must be 0 to " + MAX_OVERLAP.toMinutes());
     }
     ApiKeySecret secret = ApiKeySecret.random(RANDOM);
-    Instant oldUntil = time.now().plus(overlap);
-    ApiKeyAccount changed =
+    Instant oldSecretExpiry = time.now().plus(overlap);
+    ApiKeyAccount rotatedKey =
         writeAndRefresh(() ->
             store.change(
                 id,
                 key -> {
-                  key.rotate(secret, oldUntil);
+                  key.rotate(secret, oldSecretExpiry);
                   return true;
                 },
-                account -> recordEvent("access.key.rotated", by, account, " was rotated")));
-    return new NewApiKey(changed.key(), secret.text());
+                account -> recordEvent("access.key.rotated", actor, account, " was rotated")));
+    return new NewApiKey(rotatedKey.key(), secret.text());
   }
 
   @Override
-  public void revoke(UUID id, Actor by) {
+  public void revoke(UUID id, Actor actor) {
     writeAndRefresh(() ->
         store.change(
             id,
             _ -> false,
-            account -> recordEvent("access.key.revoked", by, account, " was revoked")));
+            account -> recordEvent("access.key.revoked", actor, account, " was revoked")));
   }
 
-  private <T> T writeAndRefresh(Supplier<T> question) {
+  private <T> T writeAndRefresh(Supplier<T> write) {
     database.requireMigrated();
-    T answer = question.get();
+    T result = write.get();
     accountCache.refresh();
-    return answer;
+    return result;
   }
 
-  private void recordEvent(String type, Actor by, ApiKeyAccount key, String what) {
+  private void recordEvent(String type, Actor actor, ApiKeyAccount key, String description) {
     String name = key.key().name();
     events.record(
-        type, by, "API key " + name + what, Map.of("key", name, "prefix", key.key().prefix()));
+        type,
+        actor,
+        "API key " + name + description,
+        Map.of("key", name, "prefix", key.key().prefix()));
   }
 }

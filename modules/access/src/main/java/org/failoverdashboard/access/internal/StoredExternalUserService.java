@@ -26,35 +26,36 @@ public class StoredExternalUserService implements ExternalUserService {
   @Inject private Time time;
 
   @Override
-  public RegistrationResult register(ExternalUser who) {
+  public RegistrationResult register(ExternalUser user) {
     database.requireMigrated();
     UserStore.ExternalRegistration externalRegistration =
-        store.register(who, idGenerator.next(), time.now(), arrived -> recordEvent(arrived, who));
+        store.register(
+            user, idGenerator.next(), time.now(), registration -> recordEvent(registration, user));
     return switch (externalRegistration.how()) {
       case NAME_TAKEN -> new RegistrationResult.NameTaken(externalRegistration.name());
       case DISABLED -> new RegistrationResult.Disabled(externalRegistration.name());
-      case FIRST, AGAIN -> welcome(externalRegistration.name());
+      case FIRST, AGAIN -> admit(externalRegistration.name());
     };
   }
 
-  private void recordEvent(UserStore.ExternalRegistration externalRegistration, ExternalUser who) {
+  private void recordEvent(UserStore.ExternalRegistration externalRegistration, ExternalUser user) {
     if (externalRegistration.how() == UserStore.ExternalRegistration.Arrived.FIRST) {
       recordEvent(
           "access.person.arrived",
           externalRegistration.name(),
           " signed in for the first time",
-          who);
+          user);
     } else if (externalRegistration.how() == UserStore.ExternalRegistration.Arrived.AGAIN
         && externalRegistration.changed()) {
       recordEvent(
           "access.person.regrouped",
           externalRegistration.name(),
           " has different permissions",
-          who);
+          user);
     }
   }
 
-  private RegistrationResult welcome(String name) {
+  private RegistrationResult admit(String name) {
     accountCache.refresh();
     return accountCache
         .accounts()
@@ -68,7 +69,7 @@ public class StoredExternalUserService implements ExternalUserService {
   @Override
   public void revokeAllPermissions(String issuer, String subject) {
     database.requireMigrated();
-    boolean lost =
+    boolean revoked =
         store.revokeAllPermissions(
             issuer,
             subject,
@@ -78,24 +79,24 @@ public class StoredExternalUserService implements ExternalUserService {
                     name,
                     " no longer has any permissions",
                     new ExternalUser(issuer, subject, name, List.of())));
-    if (lost) {
+    if (revoked) {
       accountCache.refresh();
     }
   }
 
-  private void recordEvent(String type, String name, String what, ExternalUser who) {
+  private void recordEvent(String type, String name, String description, ExternalUser user) {
     events.record(
         type,
         Actor.person(name),
-        name + what + " (identity provider: " + who.issuer() + ")",
+        name + description + " (identity provider: " + user.issuer() + ")",
         Map.of(
             "person",
             name,
             "issuer",
-            who.issuer(),
+            user.issuer(),
             "subject",
-            who.subject(),
+            user.subject(),
             "grants",
-            RoleGrant.formatAll(who.grants())));
+            RoleGrant.formatAll(user.grants())));
   }
 }

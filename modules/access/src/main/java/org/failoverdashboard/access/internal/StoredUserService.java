@@ -30,7 +30,7 @@ public class StoredUserService implements UserService {
   @Inject private UserStore store;
   @Inject private AccountCache accountCache;
   @Inject private PasswordHasher hasher;
-  @Inject private TemporaryPasswordPolicy given;
+  @Inject private TemporaryPasswordPolicy passwordPolicy;
   @Inject private ControlDatabase database;
   @Inject private AccessEventRecorder events;
   @Inject private IdGenerator idGenerator;
@@ -47,31 +47,33 @@ public class StoredUserService implements UserService {
   }
 
   @Override
-  public void create(UserForm form, Actor by) {
+  public void create(UserForm form, Actor actor) {
     UserFormValidator.validateNew(form);
     String name = String.valueOf(form.name());
-    refuseConfigured(name, "is taken by the administrator defined in the configuration");
+    rejectIfConfiguredAdmin(name, "is taken by the administrator defined in the configuration");
     String hash = hasher.hash(String.valueOf(form.password()));
     Instant now = time.now();
     PersonEntity person =
         new PersonEntity(
             idGenerator.next(), name, hash, UserFormValidator.grants(form.grants()), now);
-    person.assignTemporaryPassword(hash, given.ends(now));
+    person.assignTemporaryPassword(hash, passwordPolicy.ends(now));
     writeAndRefresh(() ->
         store.create(
             person,
-            () -> recordEvent("access.person.created", by, name + " was added as a user", name)));
+            () ->
+                recordEvent("access.person.created", actor, name + " was added as a user", name)));
   }
 
   @Override
-  public void update(String name, UserForm form, Actor by) {
+  public void update(String name, UserForm form, Actor actor) {
     UserFormValidator.validateUpdate(name, form);
-    refuseConfigured(name, "is defined in the configuration and cannot be changed here");
+    rejectIfConfiguredAdmin(name, "is defined in the configuration and cannot be changed here");
     refuseIfExternal(name, "password", form.password());
     refuseIfExternal(name, "grants", form.grants());
     Instant now = time.now();
     // An external administrator may reset the last local one's password. It must not expire.
-    Instant ends = accountCache.accounts().isLastPermanentAdmin(name, now) ? null : given.ends(now);
+    Instant expiresAt =
+        accountCache.accounts().isLastPermanentAdmin(name, now) ? null : passwordPolicy.ends(now);
     write(
         name,
         person -> {
@@ -79,64 +81,64 @@ public class StoredUserService implements UserService {
             person.assignGrants(UserFormValidator.grants(form.grants()));
           }
           if (form.password() != null) {
-            person.assignTemporaryPassword(hasher.hash(form.password()), ends);
+            person.assignTemporaryPassword(hasher.hash(form.password()), expiresAt);
           }
           if (form.disabled() != null) {
-            person.disabled(form.disabled());
+            person.setDisabled(form.disabled());
           }
-          person.endAllTokens();
+          person.revokeAllTokens();
           return true;
         },
         "access.person.changed",
-        by,
+        actor,
         "User " + name + " was updated");
   }
 
   @Override
-  public void delete(String name, Actor by) {
-    refuseConfigured(name, "is defined in the configuration and cannot be deleted");
-    write(name, _ -> false, "access.person.deleted", by, name + " was deleted");
+  public void delete(String name, Actor actor) {
+    rejectIfConfiguredAdmin(name, "is defined in the configuration and cannot be deleted");
+    write(name, _ -> false, "access.person.deleted", actor, name + " was deleted");
   }
 
   @Override
-  public void signOutEverywhere(String name, Actor by) {
-    refuseConfigured(
+  public void signOutEverywhere(String name, Actor actor) {
+    rejectIfConfiguredAdmin(
         name,
         "is defined in the configuration. To end all its sessions, change"
             + " FAILOVER_ADMIN_PASSWORD");
     write(
         name,
         person -> {
-          person.endAllTokens();
+          person.revokeAllTokens();
           return true;
         },
         "access.person.signed-out",
-        by,
+        actor,
         name + " was signed out everywhere");
   }
 
   @Override
-  public void changeOwnPassword(String name, String old, String wanted) {
-    refuseConfigured(
+  public void changeOwnPassword(String name, String oldPassword, String newPassword) {
+    rejectIfConfiguredAdmin(
         name, "is defined in the configuration; change FAILOVER_ADMIN_PASSWORD instead");
-    refuseIfExternal(name, "password", wanted);
-    PasswordRules.refusal(wanted, name)
+    refuseIfExternal(name, "password", newPassword);
+    PasswordRules.refusal(newPassword, name)
         .or(() ->
-            wanted.equals(old)
+            newPassword.equals(oldPassword)
                 ? Optional.of("must differ from the current password")
                 : Optional.empty())
         .ifPresent(reason -> {
           throw new InvalidInputException("password", reason);
         });
-    if (accountCache.byPassword(name, old).isEmpty()) {
+    if (accountCache.byPassword(name, oldPassword).isEmpty()) {
       throw new InvalidInputException("old_password", "is not your password");
     }
-    String hash = hasher.hash(wanted);
+    String hash = hasher.hash(newPassword);
     write(
         name,
         person -> {
           person.assignPermanentPassword(hash);
-          person.endAllTokens();
+          person.revokeAllTokens();
           return true;
         },
         "access.password.changed",
@@ -145,39 +147,39 @@ public class StoredUserService implements UserService {
   }
 
   private void write(
-      String name, Predicate<PersonEntity> change, String type, Actor by, String reason) {
+      String name, Predicate<PersonEntity> change, String type, Actor actor, String reason) {
     writeAndRefresh(() ->
         store.change(
             name,
             change,
-            accountCache.configured(),
+            accountCache.configuredAdmin(),
             time.now(),
-            () -> recordEvent(type, by, reason, name)));
+            () -> recordEvent(type, actor, reason, name)));
   }
 
-  private void refuseConfigured(String name, String reason) {
-    UserAccount configured = accountCache.configured();
-    if (configured != null && configured.name().equals(name)) {
+  private void rejectIfConfiguredAdmin(String name, String reason) {
+    UserAccount configuredAdmin = accountCache.configuredAdmin();
+    if (configuredAdmin != null && configuredAdmin.name().equals(name)) {
       throw new InvalidInputException("name", reason);
     }
   }
 
   /** External users have no local password and receive their permissions at each sign-in. */
-  private void refuseIfExternal(String name, String field, @Nullable Object wanted) {
+  private void refuseIfExternal(String name, String field, @Nullable Object newValue) {
     String issuer = find(name).map(User::provider).orElse(null);
-    if (wanted != null && issuer != null) {
+    if (newValue != null && issuer != null) {
       throw new InvalidInputException(
           field, "is managed by " + issuer + " and must be changed there");
     }
   }
 
-  private void writeAndRefresh(Runnable question) {
+  private void writeAndRefresh(Runnable write) {
     database.requireMigrated();
-    question.run();
+    write.run();
     accountCache.refresh();
   }
 
-  private void recordEvent(String type, Actor by, String reason, String name) {
-    events.record(type, by, reason, Map.of("person", name));
+  private void recordEvent(String type, Actor actor, String reason, String name) {
+    events.record(type, actor, reason, Map.of("person", name));
   }
 }

@@ -25,24 +25,24 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class UserStore {
   /** Must differ from all other advisory lock ids in the control database. */
-  private static final long LOCK = 0x7065_6F70_6C65L;
+  private static final long ADVISORY_LOCK_ID = 0x7065_6F70_6C65L;
 
   @PersistenceContext(unitName = "control")
-  private EntityManager entities;
+  private EntityManager entityManager;
 
   @Transactional
   List<UserAccount> all() {
-    return rows().stream().map(PersonEntity::toAccount).toList();
+    return findAllRows().stream().map(PersonEntity::toAccount).toList();
   }
 
   /** Stores the first user; returns false if any user exists. */
   @Transactional
   boolean createFirst(PersonEntity person) {
     lock();
-    if (!rows().isEmpty()) {
+    if (!findAllRows().isEmpty()) {
       return false;
     }
-    entities.persist(person);
+    entityManager.persist(person);
     return true;
   }
 
@@ -50,18 +50,18 @@ public class UserStore {
    * @throws InvalidInputException when the name is taken
    */
   @Transactional
-  void create(PersonEntity person, Runnable telling) {
+  void create(PersonEntity person, Runnable eventRecorder) {
     lock();
     if (find(person.name()).isPresent()) {
       throw new InvalidInputException("name", "is taken");
     }
-    entities.persist(person);
-    telling.run();
+    entityManager.persist(person);
+    eventRecorder.run();
   }
 
   /**
-   * @param keep modifies the row; returns false to delete it
-   * @param configured the configured administrator, or null
+   * @param mutation modifies the row; returns false to delete it
+   * @param configuredAdmin the configured administrator, or null
    * @throws NotInInventoryException if the user does not exist
    * @throws InvalidInputException if the change would remove the last local administrator, or the
    *     last one with a permanent password
@@ -69,26 +69,26 @@ public class UserStore {
   @Transactional
   void change(
       String name,
-      Predicate<PersonEntity> keep,
-      @Nullable UserAccount configured,
+      Predicate<PersonEntity> mutation,
+      @Nullable UserAccount configuredAdmin,
       Instant now,
-      Runnable telling) {
+      Runnable eventRecorder) {
     lock();
     PersonEntity person =
         find(name)
             .orElseThrow(() -> new NotInInventoryException("There is no user called " + name));
-    AdminAvailability before = UserAccounts.of(all(), configured).adminAvailability(now);
-    if (!keep.test(person)) {
-      entities.remove(person);
+    AdminAvailability before = UserAccounts.of(all(), configuredAdmin).adminAvailability(now);
+    if (!mutation.test(person)) {
+      entityManager.remove(person);
     }
-    entities.flush();
-    if (UserAccounts.of(all(), configured).adminAvailability(now).lessThan(before)) {
+    entityManager.flush();
+    if (UserAccounts.of(all(), configuredAdmin).adminAvailability(now).lessThan(before)) {
       throw new InvalidInputException(
           "grants",
           "no administrator with a permanent password would remain. First make another"
               + " user an admin and have them change their temporary password");
     }
-    telling.run();
+    eventRecorder.run();
   }
 
   /** The result of registering an external user, and whether the permissions changed. */
@@ -104,56 +104,56 @@ public class UserStore {
 
   @Transactional
   ExternalRegistration register(
-      ExternalUser who, UUID id, Instant now, Consumer<ExternalRegistration> telling) {
+      ExternalUser user, UUID id, Instant now, Consumer<ExternalRegistration> eventRecorder) {
     lock();
-    ExternalRegistration externalRegistration = register(who, id, now);
-    telling.accept(externalRegistration);
+    ExternalRegistration externalRegistration = register(user, id, now);
+    eventRecorder.accept(externalRegistration);
     return externalRegistration;
   }
 
-  private ExternalRegistration register(ExternalUser who, UUID id, Instant now) {
-    List<PersonEntity> known = findExternal(who.issuer(), who.subject());
-    if (known.isEmpty() && who.formerSubject() != null) {
-      known = findExternal(who.issuer(), who.formerSubject());
+  private ExternalRegistration register(ExternalUser user, UUID id, Instant now) {
+    List<PersonEntity> existingUsers = findExternal(user.issuer(), user.subject());
+    if (existingUsers.isEmpty() && user.formerSubject() != null) {
+      existingUsers = findExternal(user.issuer(), user.formerSubject());
     }
-    if (!known.isEmpty()) {
-      known.forEach(each -> each.updateSubject(who.subject()));
-      PersonEntity person = known.getFirst();
-      boolean changed = person.updateGrants(who.grants());
+    if (!existingUsers.isEmpty()) {
+      existingUsers.forEach(entity -> entity.updateSubject(user.subject()));
+      PersonEntity person = existingUsers.getFirst();
+      boolean changed = person.updateGrants(user.grants());
       if (person.isDisabled()) {
         return new ExternalRegistration(
             ExternalRegistration.Arrived.DISABLED, person.name(), changed);
       }
-      person.signedIn(now);
+      person.recordSignIn(now);
       return new ExternalRegistration(ExternalRegistration.Arrived.AGAIN, person.name(), changed);
     }
-    if (find(who.name()).isPresent()) {
-      return new ExternalRegistration(ExternalRegistration.Arrived.NAME_TAKEN, who.name(), false);
+    if (find(user.name()).isPresent()) {
+      return new ExternalRegistration(ExternalRegistration.Arrived.NAME_TAKEN, user.name(), false);
     }
-    PersonEntity person = PersonEntity.external(id, who, now);
-    person.signedIn(now);
-    entities.persist(person);
-    return new ExternalRegistration(ExternalRegistration.Arrived.FIRST, who.name(), true);
+    PersonEntity person = PersonEntity.createExternal(id, user, now);
+    person.recordSignIn(now);
+    entityManager.persist(person);
+    return new ExternalRegistration(ExternalRegistration.Arrived.FIRST, user.name(), true);
   }
 
   /**
    * Removes a user's permissions and revokes their tokens; returns false if there were no
    * permissions.
    *
-   * @param telling called with each local name of the user
+   * @param eventRecorder called with each local name of the user
    */
   @Transactional
-  boolean revokeAllPermissions(String issuer, String subject, Consumer<String> telling) {
+  boolean revokeAllPermissions(String issuer, String subject, Consumer<String> eventRecorder) {
     lock();
-    List<PersonEntity> lost =
+    List<PersonEntity> revokedUsers =
         findExternal(issuer, subject).stream()
             .filter(person -> person.updateGrants(List.of()))
             .toList();
-    lost.forEach(person -> {
-      person.endAllTokens();
-      telling.accept(person.name());
+    revokedUsers.forEach(person -> {
+      person.revokeAllTokens();
+      eventRecorder.accept(person.name());
     });
-    return !lost.isEmpty();
+    return !revokedUsers.isEmpty();
   }
 
   /**
@@ -162,7 +162,7 @@ public class UserStore {
    * then the most recently used.
    */
   private List<PersonEntity> findExternal(String issuer, String subject) {
-    return entities
+    return entityManager
         .createQuery(
             "select p from PersonEntity p where p.subject = :subject and (p.issuer = :issuer"
                 + " or (p.issuer like 'ldap%' and :issuer like 'ldap%'))"
@@ -175,28 +175,28 @@ public class UserStore {
 
   /** Applies a change that does not affect permissions. */
   @Transactional
-  void note(String name, Consumer<PersonEntity> what) {
-    find(name).ifPresent(what);
+  void note(String name, Consumer<PersonEntity> mutation) {
+    find(name).ifPresent(mutation);
   }
 
   private Optional<PersonEntity> find(String name) {
-    return entities
+    return entityManager
         .createQuery("select p from PersonEntity p where p.name = :name", PersonEntity.class)
         .setParameter("name", name)
         .getResultStream()
         .findFirst();
   }
 
-  private List<PersonEntity> rows() {
-    return entities
+  private List<PersonEntity> findAllRows() {
+    return entityManager
         .createQuery("select p from PersonEntity p order by p.name", PersonEntity.class)
         .getResultList();
   }
 
   private void lock() {
-    entities
+    entityManager
         .createNativeQuery("select cast(pg_advisory_xact_lock(:lock) as text)")
-        .setParameter("lock", LOCK)
+        .setParameter("lock", ADVISORY_LOCK_ID)
         .getSingleResult();
   }
 }

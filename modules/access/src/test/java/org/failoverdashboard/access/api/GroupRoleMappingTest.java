@@ -11,23 +11,24 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class GroupRoleMappingTest {
   @Test
   void combinesTheGrantsOfAllGroups() throws Exception {
-    GroupRoleMapping map =
+    GroupRoleMapping mapping =
         GroupRoleMapping.parse(" dba = admin ; on call=operator;orders=viewer operator:orders;; ");
 
-    assertThat(written(map, "on call", "orders", "unknown"))
+    assertThat(formatGrants(mapping, "on call", "orders", "unknown"))
         .containsExactly("operator", "viewer", "operator:orders");
-    assertThat(written(map, "DBA", "cleaners")).isEmpty();
+    assertThat(formatGrants(mapping, "DBA", "cleaners")).isEmpty();
   }
 
   @Test
-  void aGroupMayBeADistinguishedName() throws Exception {
-    GroupRoleMapping map = GroupRoleMapping.parse("cn=dba,ou=groups,dc=example,dc=com=admin");
+  void acceptsDistinguishedNameAsGroup() throws Exception {
+    GroupRoleMapping mapping = GroupRoleMapping.parse("cn=dba,ou=groups,dc=example,dc=com=admin");
 
-    assertThat(written(map, "cn=dba,ou=groups,dc=example,dc=com")).containsExactly("admin");
+    assertThat(formatGrants(mapping, "cn=dba,ou=groups,dc=example,dc=com"))
+        .containsExactly("admin");
   }
 
   @Test
-  void itIsWrittenAsItIsRead() throws Exception {
+  void formatsMappingInParsableForm() throws Exception {
     assertThat(GroupRoleMapping.parse("a=viewer operator:orders"))
         .hasToString("a=viewer operator:orders");
   }
@@ -47,7 +48,7 @@ final class GroupRoleMappingTest {
     assertThatThrownBy(() -> GroupRoleMapping.parse(text)).hasMessageContaining(reason);
   }
 
-  private static List<String> written(GroupRoleMapping map, String... groups) {
-    return map.grants(List.of(groups)).stream().map(RoleGrant::format).toList();
+  private static List<String> formatGrants(GroupRoleMapping mapping, String... groups) {
+    return mapping.grants(List.of(groups)).stream().map(RoleGrant::format).toList();
   }
 }

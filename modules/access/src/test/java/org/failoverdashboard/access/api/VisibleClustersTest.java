@@ -14,34 +14,36 @@ import org.failoverdashboard.common.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 class VisibleClustersTest {
-  private static final Set<Role> ALL = EnumSet.allOf(Role.class);
+  private static final Set<Role> ALL_ROLES = EnumSet.allOf(Role.class);
 
   @Test
-  void whoHasARoleOnTheWholeInstallationSeesEverything() {
-    assertThat(visible(ALL, "viewer", "operator:orders")).isEqualTo(VisibleClusters.EVERYTHING);
-    assertThat(visible(ALL, "auditor").sees("whatever")).isTrue();
+  void installationWideRoleSeesAllClusters() {
+    assertThat(visibleClusters(ALL_ROLES, "viewer", "operator:orders"))
+        .isEqualTo(VisibleClusters.EVERYTHING);
+    assertThat(visibleClusters(ALL_ROLES, "auditor").sees("whatever")).isTrue();
   }
 
   @Test
-  void whoHasRolesOnClustersSeesThese() {
-    VisibleClusters both = visible(ALL, "viewer:orders", "operator:catalog");
+  void clusterRolesSeeOnlyTheirClusters() {
+    VisibleClusters twoClusters = visibleClusters(ALL_ROLES, "viewer:orders", "operator:catalog");
 
-    assertThat(both.sees("orders")).isTrue();
-    assertThat(both.sees("catalog")).isTrue();
-    assertThat(both.sees("billing")).isFalse();
-    assertThat(both.everything()).isFalse();
+    assertThat(twoClusters.sees("orders")).isTrue();
+    assertThat(twoClusters.sees("catalog")).isTrue();
+    assertThat(twoClusters.sees("billing")).isFalse();
+    assertThat(twoClusters.everything()).isFalse();
   }
 
   @Test
-  void onlyTheRolesThatAreAskedForCount() {
-    Set<Role> audit = EnumSet.of(Role.ADMIN, Role.AUDITOR);
+  void considersOnlyRequestedRoles() {
+    Set<Role> auditRoles = EnumSet.of(Role.ADMIN, Role.AUDITOR);
 
-    assertThat(visible(audit, "viewer", "auditor:orders").clusters()).containsExactly("orders");
-    assertThat(visible(audit, "viewer").nothing()).isTrue();
+    assertThat(visibleClusters(auditRoles, "viewer", "auditor:orders").clusters())
+        .containsExactly("orders");
+    assertThat(visibleClusters(auditRoles, "viewer").nothing()).isTrue();
   }
 
   @Test
-  void whatHappenedToNoClusterIsForWhoSeesEverything() {
+  void eventsWithoutClusterRequireInstallationWideRole() {
     VisibleClusters orders = VisibleClusters.only(Set.of("orders"));
 
     assertThat(orders.sees(event("cluster:orders"))).isTrue();
@@ -53,21 +55,21 @@ class VisibleClustersTest {
   }
 
   @Test
-  void theMarkTellsPartsApartAndNamesNobody() {
-    VisibleClusters one = VisibleClusters.only(Set.of("orders", "catalog"));
+  void fingerprintDistinguishesClusterSetsWithoutRevealingNames() {
+    VisibleClusters twoClusters = VisibleClusters.only(Set.of("orders", "catalog"));
 
-    assertThat(one.fingerprint())
+    assertThat(twoClusters.fingerprint())
         .isEqualTo(VisibleClusters.only(Set.of("catalog", "orders")).fingerprint());
-    assertThat(one.fingerprint())
+    assertThat(twoClusters.fingerprint())
         .isNotEqualTo(VisibleClusters.only(Set.of("orders")).fingerprint());
-    assertThat(one.fingerprint()).doesNotContain("orders").isNotEmpty();
+    assertThat(twoClusters.fingerprint()).doesNotContain("orders").isNotEmpty();
     assertThat(VisibleClusters.EVERYTHING.fingerprint()).isEmpty();
   }
 
-  private static VisibleClusters visible(Set<Role> roles, String... grants) {
-    List<RoleGrant> held =
+  private static VisibleClusters visibleClusters(Set<Role> roles, String... grants) {
+    List<RoleGrant> roleGrants =
         Arrays.stream(grants).map(grant -> RoleGrant.parse(grant).orElseThrow()).toList();
-    return Identity.person("jane", held, false, 0).clustersWithAnyRole(roles);
+    return Identity.person("jane", roleGrants, false, 0).clustersWithAnyRole(roles);
   }
 
   private static DomainEvent event(String stream) {

@@ -16,26 +16,26 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BreachedPasswordsTest {
-  private static final String LIST = "breached.list";
+  private static final String LIST_PROPERTY = "breached.list";
   private static final Path FILE =
       Path.of("src/main/resources/org/failoverdashboard/access/domain/breached-passwords.bin");
 
   @ParameterizedTest
   @ValueSource(strings = {"1qaz2wsx3edc", "1QAZ2wsx3EDC", "qwerty123456", "sonyericsson"})
   void findsBreachedPasswordsIgnoringCase(String password) {
-    assertThat(BreachedPasswords.contain(password)).isTrue();
+    assertThat(BreachedPasswords.contains(password)).isTrue();
     assertThat(PasswordRules.refusal(password, "jane"))
         .hasValueSatisfying(reason -> assertThat(reason).contains("breached passwords"));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"correct horse battery", "given by somebody else 1", "1qaz2wsx3edcx", ""})
-  void whatIsNotAmongThemIsNotFound(String password) {
-    assertThat(BreachedPasswords.contain(password)).isFalse();
+  void doesNotFindUnlistedPasswords(String password) {
+    assertThat(BreachedPasswords.contains(password)).isFalse();
   }
 
   @Test
-  void theFileHoldsFortyThousandInOrder() throws IOException {
+  void fileContainsFortyThousandSortedFingerprints() throws IOException {
     assertThat(BreachedPasswords.count()).isGreaterThan(40_000);
     assertThat(Files.size(FILE))
         .isEqualTo((long) BreachedPasswords.count() * BreachedPasswords.FINGERPRINT_BYTES);
@@ -43,37 +43,39 @@ class BreachedPasswordsTest {
   }
 
   private static long[] fingerprints(byte[] bytes) {
-    long[] all = new long[bytes.length / BreachedPasswords.FINGERPRINT_BYTES];
-    for (int i = 0; i < all.length; i++) {
+    long[] fingerprints = new long[bytes.length / BreachedPasswords.FINGERPRINT_BYTES];
+    for (int i = 0; i < fingerprints.length; i++) {
       int from = i * BreachedPasswords.FINGERPRINT_BYTES;
-      byte[] one = Arrays.copyOfRange(bytes, from, from + BreachedPasswords.FINGERPRINT_BYTES);
-      all[i] = ByteBuffer.allocate(Long.BYTES).putShort((short) 0).put(one).getLong(0);
+      byte[] fingerprintBytes =
+          Arrays.copyOfRange(bytes, from, from + BreachedPasswords.FINGERPRINT_BYTES);
+      fingerprints[i] =
+          ByteBuffer.allocate(Long.BYTES).putShort((short) 0).put(fingerprintBytes).getLong(0);
     }
-    return all;
+    return fingerprints;
   }
 
   /** Writes the file anew from a list of passwords, one a line. */
   @Test
-  @EnabledIfSystemProperty(named = LIST, matches = ".+")
-  void theFileIsWrittenFromAList() throws IOException {
-    Path list = Path.of(Objects.requireNonNull(System.getProperty(LIST)));
+  @EnabledIfSystemProperty(named = LIST_PROPERTY, matches = ".+")
+  void generatesFileFromPasswordList() throws IOException {
+    Path list = Path.of(Objects.requireNonNull(System.getProperty(LIST_PROPERTY)));
     try (Stream<String> lines = Files.lines(list);
         var out = Files.newOutputStream(FILE)) {
       lines
-          .filter(line -> line.codePointCount(0, line.length()) >= PasswordRules.SHORTEST)
-          .filter(line -> line.codePointCount(0, line.length()) <= PasswordRules.LONGEST)
+          .filter(line -> line.codePointCount(0, line.length()) >= PasswordRules.MIN_LENGTH)
+          .filter(line -> line.codePointCount(0, line.length()) <= PasswordRules.MAX_LENGTH)
           .mapToLong(BreachedPasswords::fingerprint)
           .sorted()
           .distinct()
-          .forEach(each -> {
+          .forEach(fingerprint -> {
             try {
-              byte[] whole = ByteBuffer.allocate(Long.BYTES).putLong(each).array();
+              byte[] longBytes = ByteBuffer.allocate(Long.BYTES).putLong(fingerprint).array();
               out.write(
-                  whole,
+                  longBytes,
                   Long.BYTES - BreachedPasswords.FINGERPRINT_BYTES,
                   BreachedPasswords.FINGERPRINT_BYTES);
-            } catch (IOException full) {
-              throw new UncheckedIOException(full);
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
             }
           });
     }

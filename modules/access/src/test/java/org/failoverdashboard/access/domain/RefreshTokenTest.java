@@ -9,25 +9,25 @@ import org.junit.jupiter.api.Test;
 
 class RefreshTokenTest {
   private static final SecretKey KEY = new SecretKeySpec(new byte[32], "HmacSHA256");
-  private static final SecretKey OTHER = new SecretKeySpec(new byte[] {1}, "HmacSHA256");
+  private static final SecretKey OTHER_KEY = new SecretKeySpec(new byte[] {1}, "HmacSHA256");
 
   private final RefreshToken first = RefreshToken.first(new SecureRandom(), KEY);
 
   @Test
-  void theProgramKnowsItsOwn() {
+  void parsesOnlyTokensSignedWithSameKey() {
     assertThat(RefreshToken.parse(first.text(), KEY)).contains(first);
     assertThat(RefreshToken.parse(first.next(KEY).text(), KEY)).contains(first.next(KEY));
-    assertThat(RefreshToken.parse(first.text(), OTHER)).isEmpty();
+    assertThat(RefreshToken.parse(first.text(), OTHER_KEY)).isEmpty();
   }
 
   @Test
-  void everyInstanceGivesTheSameNextOneAndNobodyElseKnowsIt() {
+  void nextTokenIsDeterministicAndDependsOnKey() {
     assertThat(first.next(KEY)).isEqualTo(first.next(KEY)).isNotEqualTo(first);
-    assertThat(first.next(KEY)).isNotEqualTo(first.next(OTHER));
+    assertThat(first.next(KEY)).isNotEqualTo(first.next(OTHER_KEY));
   }
 
   @Test
-  void nonsenseIsNone() {
+  void rejectsMalformedTokens() {
     String text = first.text();
     assertThat(RefreshToken.parse("", KEY)).isEmpty();
     assertThat(RefreshToken.parse(text + "A", KEY)).isEmpty();
@@ -35,7 +35,7 @@ class RefreshTokenTest {
   }
 
   @Test
-  void itIsNotPrinted() {
+  void toStringAndHashDoNotRevealToken() {
     assertThat(first.toString()).doesNotContain(first.text());
     assertThat(first.hash()).doesNotContain(first.text()).hasSize(43);
   }

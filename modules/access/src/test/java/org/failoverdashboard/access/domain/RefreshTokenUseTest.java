@@ -11,17 +11,19 @@ class RefreshTokenUseTest {
   private static final Instant LATER = NOW.plusSeconds(60);
 
   @Test
-  void aTokenIsGoodOnceAndForRequestsAtTheSameTime() {
+  void tokenIsSingleUseExceptForConcurrentRequests() {
     assertThat(RefreshTokenUse.of(null, null, LATER, NOW)).isEqualTo(RefreshTokenUse.FIRST);
     assertThat(RefreshTokenUse.of(NOW, null, LATER, NOW)).isEqualTo(RefreshTokenUse.AGAIN);
-    assertThat(RefreshTokenUse.of(NOW.minus(SessionService.GRACE), null, LATER, NOW))
+    assertThat(RefreshTokenUse.of(NOW.minus(SessionService.GRACE_PERIOD), null, LATER, NOW))
         .isEqualTo(RefreshTokenUse.AGAIN);
-    assertThat(RefreshTokenUse.of(NOW.minus(SessionService.GRACE).minusMillis(1), null, LATER, NOW))
+    assertThat(
+            RefreshTokenUse.of(
+                NOW.minus(SessionService.GRACE_PERIOD).minusMillis(1), null, LATER, NOW))
         .isEqualTo(RefreshTokenUse.REPLAYED);
   }
 
   @Test
-  void nothingRenewsASessionThatIsOver() {
+  void endedSessionCannotBeRenewed() {
     assertThat(RefreshTokenUse.of(null, null, NOW, NOW)).isEqualTo(RefreshTokenUse.OVER);
     assertThat(RefreshTokenUse.of(null, NOW, LATER, NOW)).isEqualTo(RefreshTokenUse.OVER);
     assertThat(RefreshTokenUse.of(NOW.minusSeconds(900), NOW, LATER, NOW))

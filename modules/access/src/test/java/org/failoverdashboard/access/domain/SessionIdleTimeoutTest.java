@@ -20,12 +20,12 @@ class SessionIdleTimeoutTest {
   }
 
   @Test
-  void nobodyIsOutSoonerThanAfterThatTimeSinceTheirLastAccessToken() {
+  void idleTimeoutStartsWhenLastAccessTokenExpires() {
     SessionIdleTimeout idle = new SessionIdleTimeout(HOUR);
-    Instant over = NOON.plus(HOUR).plus(TokenSigningKeys.TOKEN_LIFE);
+    Instant idleExpiry = NOON.plus(HOUR).plus(TokenSigningKeys.TOKEN_LIFETIME);
 
-    assertThat(idle.ends(NOON, NOON.plus(HOUR.multipliedBy(9)))).isEqualTo(over);
+    assertThat(idle.ends(NOON, NOON.plus(HOUR.multipliedBy(9)))).isEqualTo(idleExpiry);
     assertThat(idle.ends(NOON, NOON.plus(HOUR))).isEqualTo(NOON.plus(HOUR));
-    assertThat(idle.idleCutoff(over)).isEqualTo(NOON);
+    assertThat(idle.idleCutoff(idleExpiry)).isEqualTo(NOON);
   }
 }

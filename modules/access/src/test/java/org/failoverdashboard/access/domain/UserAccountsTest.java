@@ -15,23 +15,23 @@ class UserAccountsTest {
   private static final Instant SOON = Instant.parse("2026-12-07T12:00:00Z");
 
   @Test
-  void anAdministratorWhosePasswordEndsIsNotOneToRelyOn() {
-    assertThat(admins(admin("first", null))).isEqualTo(AdminAvailability.LASTING);
-    assertThat(admins(admin("second", SOON))).isEqualTo(AdminAvailability.GIVEN);
-    assertThat(admins(admin("first", null), admin("second", SOON)))
+  void adminWithExpiringPasswordIsNotPermanent() {
+    assertThat(adminAvailability(admin("first", null))).isEqualTo(AdminAvailability.LASTING);
+    assertThat(adminAvailability(admin("second", SOON))).isEqualTo(AdminAvailability.GIVEN);
+    assertThat(adminAvailability(admin("first", null), admin("second", SOON)))
         .isEqualTo(AdminAvailability.LASTING);
   }
 
   @Test
-  void whoIsDisabledComesFromElsewhereOrMayLessIsNone() {
+  void ignoresDisabledExternalAndNonAdminUsers() {
     UserAccount first = admin("first", null);
 
-    assertThat(admins()).isEqualTo(AdminAvailability.NONE);
-    assertThat(admins(account("off", Role.ADMIN, true, null, null)))
+    assertThat(adminAvailability()).isEqualTo(AdminAvailability.NONE);
+    assertThat(adminAvailability(account("off", Role.ADMIN, true, null, null)))
         .isEqualTo(AdminAvailability.NONE);
-    assertThat(admins(account("sso", Role.ADMIN, false, "https://sso", null)))
+    assertThat(adminAvailability(account("sso", Role.ADMIN, false, "https://sso", null)))
         .isEqualTo(AdminAvailability.NONE);
-    assertThat(admins(account("vera", Role.VIEWER, false, null, null)))
+    assertThat(adminAvailability(account("vera", Role.VIEWER, false, null, null)))
         .isEqualTo(AdminAvailability.NONE);
     assertThat(UserAccounts.of(List.of(), first).adminAvailability(NOW))
         .isEqualTo(AdminAvailability.LASTING);
@@ -39,56 +39,63 @@ class UserAccountsTest {
 
   /** The first one goes only after the second has made the password their own. */
   @Test
-  void theFirstGivesWayToASecondWhoChangedThePassword() {
+  void firstAdminIsRemovableAfterSecondChangesPassword() {
     UserAccount first = admin("first", null);
-    AdminAvailability both = admins(first, admin("second", SOON));
+    AdminAvailability twoAdmins = adminAvailability(first, admin("second", SOON));
 
-    assertThat(admins(admin("second", SOON)).lessThan(both)).isTrue();
-    assertThat(admins(admin("second", null)).lessThan(both)).isFalse();
+    assertThat(adminAvailability(admin("second", SOON)).lessThan(twoAdmins)).isTrue();
+    assertThat(adminAvailability(admin("second", null)).lessThan(twoAdmins)).isFalse();
   }
 
   /** Such as where the administrator of the configuration was taken out of it. */
   @Test
-  void whereThereIsNobodyToRelyOnNothingElseIsHeldBack() {
-    UserAccount given = admin("given", SOON);
+  void allowsOtherChangesWhenNoPermanentAdminExists() {
+    UserAccount temporaryAdmin = admin("given", SOON);
     UserAccount other = admin("other", SOON);
 
-    assertThat(admins(given).lessThan(admins(given, other))).isFalse();
-    assertThat(admins().lessThan(admins())).isFalse();
-    assertThat(admins().lessThan(admins(given))).isTrue();
+    assertThat(adminAvailability(temporaryAdmin).lessThan(adminAvailability(temporaryAdmin, other)))
+        .isFalse();
+    assertThat(adminAvailability().lessThan(adminAvailability())).isFalse();
+    assertThat(adminAvailability().lessThan(adminAvailability(temporaryAdmin))).isTrue();
   }
 
   @Test
-  void whosePasswordHasExpiredIsNobodyToLeaveAlone() {
+  void adminWithExpiredPasswordDoesNotCount() {
     UserAccount expired = admin("late", NOW);
-    UserAccount given = admin("given", SOON);
+    UserAccount temporaryAdmin = admin("given", SOON);
 
-    assertThat(admins(expired)).isEqualTo(AdminAvailability.NONE);
-    assertThat(admins(expired).lessThan(admins(expired, given))).isTrue();
+    assertThat(adminAvailability(expired)).isEqualTo(AdminAvailability.NONE);
+    assertThat(adminAvailability(expired).lessThan(adminAvailability(expired, temporaryAdmin)))
+        .isTrue();
   }
 
   /** Such as when somebody who comes from elsewhere gives the last one another password. */
   @Test
-  void theLastOneWithALastingPasswordIsReliedOn() {
+  void identifiesLastAdminWithPermanentPassword() {
     UserAccount first = admin("first", null);
     UserAccount second = admin("second", null);
-    UserAccount given = admin("given", SOON);
+    UserAccount temporaryAdmin = admin("given", SOON);
 
-    assertThat(UserAccounts.of(List.of(first, given), null).isLastPermanentAdmin("first", NOW))
+    assertThat(
+            UserAccounts.of(List.of(first, temporaryAdmin), null)
+                .isLastPermanentAdmin("first", NOW))
         .isTrue();
-    assertThat(UserAccounts.of(List.of(first, given), null).isLastPermanentAdmin("given", NOW))
+    assertThat(
+            UserAccounts.of(List.of(first, temporaryAdmin), null)
+                .isLastPermanentAdmin("given", NOW))
         .isFalse();
     assertThat(UserAccounts.of(List.of(first, second), null).isLastPermanentAdmin("first", NOW))
         .isFalse();
-    assertThat(UserAccounts.of(List.of(given), null).isLastPermanentAdmin("given", NOW)).isFalse();
+    assertThat(UserAccounts.of(List.of(temporaryAdmin), null).isLastPermanentAdmin("given", NOW))
+        .isFalse();
   }
 
-  private static AdminAvailability admins(UserAccount... stored) {
-    return UserAccounts.of(List.of(stored), null).adminAvailability(NOW);
+  private static AdminAvailability adminAvailability(UserAccount... accounts) {
+    return UserAccounts.of(List.of(accounts), null).adminAvailability(NOW);
   }
 
-  private static UserAccount admin(String name, @Nullable Instant ends) {
-    return account(name, Role.ADMIN, false, null, ends);
+  private static UserAccount admin(String name, @Nullable Instant passwordExpiresAt) {
+    return account(name, Role.ADMIN, false, null, passwordExpiresAt);
   }
 
   private static UserAccount account(

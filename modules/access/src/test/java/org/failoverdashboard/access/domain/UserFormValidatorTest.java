@@ -17,53 +17,54 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class UserFormValidatorTest {
-  private static final String GOOD = "correct horse battery";
+  private static final String VALID_PASSWORD = "correct horse battery";
 
   @Test
-  void whatIsRightIsTaken() {
+  void acceptsValidForm() {
     assertThatCode(() ->
             UserFormValidator.validateNew(
-                form("jane.doe@example", GOOD, "viewer", "operator:orders")))
+                form("jane.doe@example", VALID_PASSWORD, "viewer", "operator:orders")))
         .doesNotThrowAnyException();
     assertThat(UserFormValidator.grants(List.of("viewer", "operator:orders", "viewer")))
         .containsExactly(RoleGrant.everywhere(Role.VIEWER), new RoleGrant(Role.OPERATOR, "orders"));
   }
 
   @Test
-  void allThatIsWrongIsSaidAtOnce() {
-    assertThat(wrong(form("Jane Doe", "short", "viewer", "boss", "viewer:NOT ONE", null)))
+  void reportsAllViolationsTogether() {
+    assertThat(
+            collectViolations(form("Jane Doe", "short", "viewer", "boss", "viewer:NOT ONE", null)))
         .containsExactly("name", "password", "grants[1]", "grants[2]", "grants[3]");
   }
 
   @Test
-  void aNameNeverChangesAndAPasswordMayStay() {
+  void updateRejectsRenameAndAllowsUnchangedPassword() {
     assertThatCode(
             () -> UserFormValidator.validateUpdate("jane", new UserForm(null, null, null, true)))
         .doesNotThrowAnyException();
-    InvalidInputException refused =
+    InvalidInputException exception =
         catchThrowableOfType(
             InvalidInputException.class,
             () -> UserFormValidator.validateUpdate("jane", new UserForm("joan", null, null, null)));
-    assertThat(refused.violations()).extracting(Violation::field).containsExactly("name");
+    assertThat(exception.violations()).extracting(Violation::field).containsExactly("name");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"eleven char", "aaaaaaaaaaaaaaa", "my name is jane", "Password12345"})
-  void aPasswordThatIsGuessedIsRefused(String password) {
+  void rejectsGuessablePasswords(String password) {
     assertThat(PasswordRules.refusal(password, "jane")).isPresent();
   }
 
   @Test
-  void aLongOneNeedsNoKindsOfCharacters() {
+  void longPasswordNeedsNoCharacterClasses() {
     assertThat(PasswordRules.refusal("all of it in lower case", "jane")).isEmpty();
     assertThat(PasswordRules.refusal("x".repeat(60) + "abcdefg".repeat(10), "jane")).isPresent();
   }
 
-  private static List<String> wrong(UserForm form) {
-    InvalidInputException refused =
+  private static List<String> collectViolations(UserForm form) {
+    InvalidInputException exception =
         catchThrowableOfType(
             InvalidInputException.class, () -> UserFormValidator.validateNew(form));
-    return refused.violations().stream().map(Violation::field).toList();
+    return exception.violations().stream().map(Violation::field).toList();
   }
 
   private static UserForm form(String name, String password, @Nullable String... grants) {

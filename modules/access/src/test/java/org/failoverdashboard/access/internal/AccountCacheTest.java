@@ -21,17 +21,17 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class AccountCacheTest {
-  private static final String NOBODYS = "hash that nobody has";
+  private static final String DUMMY_HASH = "hash that nobody has";
 
-  private final List<UserAccount> stored = new ArrayList<>();
-  private final List<String> compared = new ArrayList<>();
-  private final Set<UUID> ended = new HashSet<>();
-  private boolean away;
+  private final List<UserAccount> storedAccounts = new ArrayList<>();
+  private final List<String> comparedHashes = new ArrayList<>();
+  private final Set<UUID> endedSessions = new HashSet<>();
+  private boolean databaseDown;
 
   @Test
-  void onlyTheRightNameWithTheRightPasswordIsSomebody() {
-    stored.add(account("jane", "one", false, 3));
-    AccountCache accountCache = directory(null);
+  void authenticatesOnlyCorrectNameAndPassword() {
+    storedAccounts.add(account("jane", "one", false, 3));
+    AccountCache accountCache = createCache(null);
 
     assertThat(accountCache.byPassword("jane", "one")).map(Identity::name).contains("jane");
     assertThat(accountCache.byPassword(" JANE ", "one")).isPresent();
@@ -41,53 +41,53 @@ class AccountCacheTest {
   }
 
   @Test
-  void aNameThatNobodyHasCostsAsMuchAsAWrongPassword() {
-    stored.add(account("jane", "one", false, 0));
-    AccountCache accountCache = directory(null);
+  void unknownUserCostsAsMuchAsWrongPassword() {
+    storedAccounts.add(account("jane", "one", false, 0));
+    AccountCache accountCache = createCache(null);
     accountCache.byPassword("jane", "wrong");
-    int ofWrong = compared.size();
+    int wrongPasswordComparisons = comparedHashes.size();
     accountCache.byPassword("nobody", "wrong");
 
-    assertThat(compared).hasSize(2 * ofWrong);
+    assertThat(comparedHashes).hasSize(2 * wrongPasswordComparisons);
   }
 
   @Test
-  void aWrongGuessAtTheConfiguredPasswordCostsAsMuchAsAnyOther() {
+  void wrongConfiguredPasswordCostsAsMuchAsAnyOther() {
     PasswordHasher hasher = new PasswordHasher(new PasswordHashCost(1_000));
-    UserAccount admin = ConfiguredAdmin.of("one password", new byte[32], hasher);
+    UserAccount admin = ConfiguredAdmin.createAccount("one password", new byte[32], hasher);
 
-    assertThat(directory(admin).byPassword(admin.name(), "wrong")).isEmpty();
+    assertThat(createCache(admin).byPassword(admin.name(), "wrong")).isEmpty();
 
-    assertThat(compared).containsExactly(admin.hash(), NOBODYS);
+    assertThat(comparedHashes).containsExactly(admin.hash(), DUMMY_HASH);
     assertThat(hasher.dummyHash()).startsWith("PBKDF2WithHmacSHA512:1000:");
     assertThat(hasher.matches("one password", admin.hash())).isTrue();
     assertThat(hasher.matches("one password", hasher.dummyHash())).isFalse();
   }
 
   @Test
-  void aRightPasswordIsComparedOnceUntilItChanges() {
-    stored.add(account("jane", "one", false, 0));
-    AccountCache accountCache = directory(null);
+  void cachesCorrectPasswordUntilItChanges() {
+    storedAccounts.add(account("jane", "one", false, 0));
+    AccountCache accountCache = createCache(null);
     accountCache.byPassword("jane", "one");
     accountCache.byPassword("jane", "one");
-    assertThat(compared).hasSize(1);
+    assertThat(comparedHashes).hasSize(1);
 
-    stored.set(0, account("jane", "two", false, 1));
+    storedAccounts.set(0, account("jane", "two", false, 1));
     accountCache.refresh();
 
     assertThat(accountCache.byPassword("jane", "one")).isEmpty();
   }
 
   @Test
-  void whoIsDisabledOrSignedOutIsNobodyAnyMore() {
-    stored.add(account("jane", "one", false, 3));
-    AccountCache accountCache = directory(null);
+  void rejectsDisabledOrSignedOutUser() {
+    storedAccounts.add(account("jane", "one", false, 3));
+    AccountCache accountCache = createCache(null);
     assertThat(accountCache.current("jane", 3)).isPresent();
     assertThat(accountCache.current("jane", 2)).isEmpty();
     Identity jane = accountCache.byPassword("jane", "one").orElseThrow();
     assertThat(accountCache.revalidate(jane)).isPresent();
 
-    stored.set(0, account("jane", "one", true, 3));
+    storedAccounts.set(0, account("jane", "one", true, 3));
     accountCache.refresh();
 
     assertThat(accountCache.current("jane", 3)).isEmpty();
@@ -96,9 +96,9 @@ class AccountCacheTest {
   }
 
   @Test
-  void whoCameByATokenIsNobodyAnyMoreFromItsEndOn() {
-    stored.add(account("jane", "one", false, 3));
-    AccountCache accountCache = directory(null);
+  void rejectsIdentityAfterTokenExpires() {
+    storedAccounts.add(account("jane", "one", false, 3));
+    AccountCache accountCache = createCache(null);
     Identity jane = accountCache.current("jane", 3).orElseThrow();
     Instant now = new SystemTime().now();
 
@@ -108,30 +108,30 @@ class AccountCacheTest {
   }
 
   @Test
-  void whoseSessionWasEndedIsNobodyAnyMoreInThatOne() {
-    stored.add(account("jane", "one", false, 3));
-    AccountCache accountCache = directory(null);
+  void rejectsIdentityOnlyInEndedSession() {
+    storedAccounts.add(account("jane", "one", false, 3));
+    AccountCache accountCache = createCache(null);
     Identity jane = accountCache.current("jane", 3).orElseThrow();
     Instant later = new SystemTime().now().plusSeconds(60);
 
-    ended.add(session(1, later).id());
+    endedSessions.add(session(1, later).id());
 
     assertThat(accountCache.revalidate(jane.withSession(session(1, later)))).isEmpty();
     assertThat(accountCache.revalidate(jane.withSession(session(2, later)))).isPresent();
   }
 
-  private static Session session(long id, Instant ends) {
-    return new Session(new UUID(0, id), "jane", 3, ends);
+  private static Session session(long id, Instant expiresAt) {
+    return new Session(new UUID(0, id), "jane", 3, expiresAt);
   }
 
   @Test
-  void whoIsConfiguredIsThereBeforeAndWithoutTheControlDatabase() {
-    away = true;
-    AccountCache accountCache = directory(account("admin", "configured", false, 0));
+  void configuredAdminWorksWithoutControlDatabase() {
+    databaseDown = true;
+    AccountCache accountCache = createCache(account("admin", "configured", false, 0));
     assertThat(accountCache.byPassword("admin", "configured")).isPresent();
 
-    away = false;
-    stored.add(account("admin", "stored", false, 0));
+    databaseDown = false;
+    storedAccounts.add(account("admin", "stored", false, 0));
     accountCache.refresh();
 
     assertThat(accountCache.byPassword("admin", "configured")).isPresent();
@@ -139,54 +139,54 @@ class AccountCacheTest {
   }
 
   @Test
-  void anotherConfiguredPasswordEndsTheTokensOfTheOneBefore() {
+  void changingConfiguredPasswordInvalidatesTokens() {
     PasswordHasher hasher = new PasswordHasher(new PasswordHashCost(1_000));
-    UserAccount before = ConfiguredAdmin.of("one password", new byte[32], hasher);
-    UserAccount after = ConfiguredAdmin.of("two password", new byte[32], hasher);
+    UserAccount before = ConfiguredAdmin.createAccount("one password", new byte[32], hasher);
+    UserAccount after = ConfiguredAdmin.createAccount("two password", new byte[32], hasher);
 
-    assertThat(directory(before).current("admin", before.stamp())).isPresent();
-    assertThat(directory(after).current("admin", before.stamp())).isEmpty();
+    assertThat(createCache(before).current("admin", before.stamp())).isPresent();
+    assertThat(createCache(after).current("admin", before.stamp())).isEmpty();
   }
 
   @Test
-  void whatWasKnownStaysWhileTheControlDatabaseIsAway() {
-    stored.add(account("jane", "one", false, 0));
-    AccountCache accountCache = directory(null);
-    away = true;
+  void keepsCachedAccountsWhileControlDatabaseIsDown() {
+    storedAccounts.add(account("jane", "one", false, 0));
+    AccountCache accountCache = createCache(null);
+    databaseDown = true;
     accountCache.refresh();
 
     assertThat(accountCache.byPassword("jane", "one")).isPresent();
   }
 
-  private AccountCache directory(@Nullable UserAccount configured) {
+  private AccountCache createCache(@Nullable UserAccount configuredAdmin) {
     AccountCache accountCache =
         new AccountCache(
             () -> {
-              if (away) {
+              if (databaseDown) {
                 throw new IllegalStateException("away");
               }
-              return UserAccounts.of(stored, configured);
+              return UserAccounts.of(storedAccounts, configuredAdmin);
             },
             new PasswordMatcher(
-                NOBODYS,
+                DUMMY_HASH,
                 (password, hash) -> {
-                  compared.add(hash);
+                  comparedHashes.add(hash);
                   return hash.equals("hash of " + password);
                 },
                 new byte[32]),
             List::of,
             new ApiKeyCache(new SystemTime()),
             name -> {},
-            ended::contains,
-            configured,
+            endedSessions::contains,
+            configuredAdmin,
             new SystemTime());
     accountCache.refresh();
     return accountCache;
   }
 
   @Test
-  void whoIsVouchedForHasNoPassword() {
-    UserAccount vouched =
+  void externalUserHasNoPassword() {
+    UserAccount externalAccount =
         new UserAccount(
             "jane~company",
             "",
@@ -199,8 +199,8 @@ class AccountCacheTest {
             null,
             null,
             null);
-    stored.add(vouched);
-    AccountCache accountCache = directory(null);
+    storedAccounts.add(externalAccount);
+    AccountCache accountCache = createCache(null);
 
     assertThat(accountCache.byPassword("jane~company", "")).isEmpty();
     assertThat(accountCache.current("jane~company", 1)).isPresent();
@@ -209,12 +209,12 @@ class AccountCacheTest {
   }
 
   @Test
-  void aPasswordThatWasGivenExpiresAndOneOfOnesOwnDoesNot() {
+  void onlyTemporaryPasswordsExpire() {
     Instant now = new SystemTime().now();
-    stored.add(given("late", now.minusSeconds(1)));
-    stored.add(given("early", now.plusSeconds(3600)));
-    stored.add(account("jane", "one", false, 0));
-    AccountCache accountCache = directory(null);
+    storedAccounts.add(accountWithTemporaryPassword("late", now.minusSeconds(1)));
+    storedAccounts.add(accountWithTemporaryPassword("early", now.plusSeconds(3600)));
+    storedAccounts.add(account("jane", "one", false, 0));
+    AccountCache accountCache = createCache(null);
 
     assertThat(accountCache.byPassword("late", "one").map(accountCache::isPasswordExpired))
         .contains(true);
@@ -224,7 +224,8 @@ class AccountCacheTest {
         .contains(false);
   }
 
-  private static UserAccount given(String name, @Nullable Instant ends) {
+  private static UserAccount accountWithTemporaryPassword(
+      String name, @Nullable Instant expiresAt) {
     return new UserAccount(
         name,
         "hash of one",
@@ -234,7 +235,7 @@ class AccountCacheTest {
         false,
         null,
         0,
-        ends,
+        expiresAt,
         null,
         null);
   }

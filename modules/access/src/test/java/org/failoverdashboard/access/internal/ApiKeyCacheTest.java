@@ -16,82 +16,84 @@ import org.junit.jupiter.api.Test;
 
 class ApiKeyCacheTest {
   private final ManualTime time = new ManualTime();
-  private final Instant begin = time.now();
+  private final Instant start = time.now();
   private final ApiKeySecret secret = ApiKeySecret.random(new SecureRandom());
-  private final ApiKeyEntity stored =
+  private final ApiKeyEntity storedKey =
       new ApiKeyEntity(
           new UUID(0, 7),
           "deploy",
           secret,
           List.of(new RoleGrant(Role.OPERATOR, "orders")),
-          begin,
+          start,
           "admin",
-          begin.plus(Duration.ofDays(1)));
-  private final ApiKeyCache ring = new ApiKeyCache(time);
+          start.plus(Duration.ofDays(1)));
+  private final ApiKeyCache keyCache = new ApiKeyCache(time);
 
   @Test
-  void aSecretIsItsKeysUntilItExpires() {
-    ring.replaceAll(List.of(stored.toAccount()));
+  void secretAuthenticatesUntilKeyExpires() {
+    keyCache.replaceAll(List.of(storedKey.toAccount()));
 
-    assertThat(ring.authenticate(secret.text())).map(Identity::principal).contains("key:deploy");
-    assertThat(ring.authenticate(secret.text()).orElseThrow().actor().kind()).isEqualTo("key");
-    assertThat(ring.takeUsed()).containsEntry(new UUID(0, 7), begin);
-    assertThat(ring.takeUsed()).isEmpty();
+    assertThat(keyCache.authenticate(secret.text()))
+        .map(Identity::principal)
+        .contains("key:deploy");
+    assertThat(keyCache.authenticate(secret.text()).orElseThrow().actor().kind()).isEqualTo("key");
+    assertThat(keyCache.drainUsageTimes()).containsEntry(new UUID(0, 7), start);
+    assertThat(keyCache.drainUsageTimes()).isEmpty();
 
-    Identity shown = ring.authenticate(secret.text()).orElseThrow();
+    Identity identity = keyCache.authenticate(secret.text()).orElseThrow();
     time.pass(Duration.ofDays(1).minusMillis(1));
-    assertThat(ring.revalidate(shown)).isPresent();
+    assertThat(keyCache.revalidate(identity)).isPresent();
 
     time.pass(Duration.ofMillis(1));
-    assertThat(ring.authenticate(secret.text())).isEmpty();
-    assertThat(ring.revalidate(shown)).isEmpty();
+    assertThat(keyCache.authenticate(secret.text())).isEmpty();
+    assertThat(keyCache.revalidate(identity)).isEmpty();
   }
 
   @Test
-  void anotherSecretWithTheSameBeginningIsNobodys() {
-    ring.replaceAll(List.of(stored.toAccount()));
+  void rejectsDifferentSecretWithSamePrefix() {
+    keyCache.replaceAll(List.of(storedKey.toAccount()));
     String other = ApiKeySecret.random(new SecureRandom()).text();
-    String forged = secret.prefix() + other.substring(other.indexOf('.'));
+    String forgedSecret = secret.prefix() + other.substring(other.indexOf('.'));
 
-    assertThat(ring.authenticate(forged)).isEmpty();
-    assertThat(ring.authenticate(other)).isEmpty();
-    assertThat(ring.authenticate(secret.prefix())).isEmpty();
-    assertThat(ring.authenticate("")).isEmpty();
+    assertThat(keyCache.authenticate(forgedSecret)).isEmpty();
+    assertThat(keyCache.authenticate(other)).isEmpty();
+    assertThat(keyCache.authenticate(secret.prefix())).isEmpty();
+    assertThat(keyCache.authenticate("")).isEmpty();
   }
 
   @Test
-  void afterARotationTheOldSecretCountsAWhile() {
+  void oldSecretStaysValidDuringRotationOverlap() {
     ApiKeySecret second = ApiKeySecret.random(new SecureRandom());
-    stored.rotate(second, begin.plus(Duration.ofHours(1)));
-    ring.replaceAll(List.of(stored.toAccount()));
+    storedKey.rotate(second, start.plus(Duration.ofHours(1)));
+    keyCache.replaceAll(List.of(storedKey.toAccount()));
 
-    assertThat(ring.authenticate(secret.text())).isPresent();
-    assertThat(ring.authenticate(second.text())).isPresent();
-    Identity byOld = ring.authenticate(secret.text()).orElseThrow();
-    Identity byNew = ring.authenticate(second.text()).orElseThrow();
-    assertThat(ring.revalidate(byOld)).isPresent();
+    assertThat(keyCache.authenticate(secret.text())).isPresent();
+    assertThat(keyCache.authenticate(second.text())).isPresent();
+    Identity oldSecretIdentity = keyCache.authenticate(secret.text()).orElseThrow();
+    Identity newSecretIdentity = keyCache.authenticate(second.text()).orElseThrow();
+    assertThat(keyCache.revalidate(oldSecretIdentity)).isPresent();
 
     time.pass(Duration.ofHours(1));
-    assertThat(ring.authenticate(secret.text())).isEmpty();
-    assertThat(ring.authenticate(second.text())).isPresent();
-    assertThat(ring.revalidate(byOld)).isEmpty();
-    assertThat(ring.revalidate(byNew)).isPresent();
+    assertThat(keyCache.authenticate(secret.text())).isEmpty();
+    assertThat(keyCache.authenticate(second.text())).isPresent();
+    assertThat(keyCache.revalidate(oldSecretIdentity)).isEmpty();
+    assertThat(keyCache.revalidate(newSecretIdentity)).isPresent();
   }
 
   @Test
-  void whatWasRevokedIsGone() {
-    ring.replaceAll(List.of(stored.toAccount()));
-    Identity shown = ring.authenticate(secret.text()).orElseThrow();
-    ring.replaceAll(List.of());
+  void revokedKeyIsRemoved() {
+    keyCache.replaceAll(List.of(storedKey.toAccount()));
+    Identity identity = keyCache.authenticate(secret.text()).orElseThrow();
+    keyCache.replaceAll(List.of());
 
-    assertThat(ring.authenticate(secret.text())).isEmpty();
-    assertThat(ring.revalidate(shown)).isEmpty();
-    assertThat(ring.all()).isEmpty();
+    assertThat(keyCache.authenticate(secret.text())).isEmpty();
+    assertThat(keyCache.revalidate(identity)).isEmpty();
+    assertThat(keyCache.all()).isEmpty();
   }
 
   @Test
-  void neitherTheStoredNorThePrintedHoldsTheSecret() {
-    assertThat(stored.toAccount().toString()).doesNotContain(secret.text());
+  void secretIsNeitherStoredNorPrinted() {
+    assertThat(storedKey.toAccount().toString()).doesNotContain(secret.text());
     assertThat(secret.toString()).isEqualTo(secret.prefix());
   }
 }

@@ -7,28 +7,28 @@ import org.failoverdashboard.access.domain.UserAccount;
 import org.junit.jupiter.api.Test;
 
 class ConfiguredAdminTest {
-  private static final long EXACT_IN_JSON = 1L << 53;
+  private static final long MAX_EXACT_JSON_INTEGER = 1L << 53;
 
   private final PasswordHasher hasher = new PasswordHasher(new PasswordHashCost(1_000));
   private final byte[] secret = new byte[32];
 
   @Test
-  void instancesThatAreConfiguredAlikeTakeEachOthersTokens() {
-    UserAccount here = ConfiguredAdmin.of("one password", secret, hasher);
+  void identicallyConfiguredInstancesAcceptEachOthersTokens() {
+    UserAccount account = ConfiguredAdmin.createAccount("one password", secret, hasher);
 
-    assertThat(ConfiguredAdmin.of("one password", secret.clone(), hasher).stamp())
-        .isEqualTo(here.stamp())
-        .isBetween(0L, EXACT_IN_JSON);
-    assertThat(hasher.matches("one password", here.hash())).isTrue();
-    assertThat(here.configured()).isTrue();
+    assertThat(ConfiguredAdmin.createAccount("one password", secret.clone(), hasher).stamp())
+        .isEqualTo(account.stamp())
+        .isBetween(0L, MAX_EXACT_JSON_INTEGER);
+    assertThat(hasher.matches("one password", account.hash())).isTrue();
+    assertThat(account.configured()).isTrue();
   }
 
   @Test
-  void anotherPasswordOrAnotherSecretEndsEveryToken() {
+  void changedPasswordOrSecretInvalidatesAllTokens() {
     byte[] other = {1};
 
-    assertThat(ConfiguredAdmin.of("one password", secret, hasher).stamp())
-        .isNotEqualTo(ConfiguredAdmin.of("two password", secret, hasher).stamp())
-        .isNotEqualTo(ConfiguredAdmin.of("one password", other, hasher).stamp());
+    assertThat(ConfiguredAdmin.createAccount("one password", secret, hasher).stamp())
+        .isNotEqualTo(ConfiguredAdmin.createAccount("two password", secret, hasher).stamp())
+        .isNotEqualTo(ConfiguredAdmin.createAccount("one password", other, hasher).stamp());
   }
 }

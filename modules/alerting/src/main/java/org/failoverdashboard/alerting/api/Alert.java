@@ -77,7 +77,7 @@ public record Alert(
   }
 
   /** Returns the state of this alert at a time when it was open. */
-  public Alert asOf(Instant moment) {
+  public Alert asOf(Instant time) {
     return new Alert(
         id,
         subject,
@@ -88,23 +88,23 @@ public record Alert(
         region,
         tags,
         openedAt,
-        acknowledged == null || acknowledged.at().isAfter(moment) ? null : acknowledged,
+        acknowledged == null || acknowledged.at().isAfter(time) ? null : acknowledged,
         null,
         told.stream()
-            .filter(heard -> !heard.firstAt().isAfter(moment))
-            .map(heard ->
+            .filter(delivery -> !delivery.firstAt().isAfter(time))
+            .map(delivery ->
                 new DeliveryRecord(
-                    heard.channel(),
-                    heard.notice(),
-                    heard.firstAt(),
-                    heard.lastAt().isAfter(moment) ? heard.firstAt() : heard.lastAt(),
+                    delivery.channel(),
+                    delivery.notice(),
+                    delivery.firstAt(),
+                    delivery.lastAt().isAfter(time) ? delivery.firstAt() : delivery.lastAt(),
                     false,
                     false))
             .toList());
   }
 
   /** Returns a copy with the given notification records. */
-  public Alert withDeliveries(List<DeliveryRecord> others) {
+  public Alert withDeliveries(List<DeliveryRecord> newDeliveries) {
     return new Alert(
         id,
         subject,
@@ -117,7 +117,7 @@ public record Alert(
         openedAt,
         acknowledged,
         resolvedAt,
-        others);
+        newDeliveries);
   }
 
   /** Returns a copy that was resolved at the given time. */

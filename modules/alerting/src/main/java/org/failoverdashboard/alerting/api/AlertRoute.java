@@ -24,21 +24,21 @@ public record AlertRoute(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer escalateMinutes,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> escalateTo) {
   public AlertRoute {
-    channels = known(channels);
-    escalateTo = known(escalateTo);
+    channels = withoutNulls(channels);
+    escalateTo = withoutNulls(escalateTo);
   }
 
   /** Creates a route without escalation. */
   public AlertRoute(
-      @Nullable AlertScope matching,
+      @Nullable AlertScope scope,
       List<String> channels,
-      boolean goOn,
+      boolean continueMatching,
       @Nullable Integer repeatMinutes) {
-    this(matching, channels, goOn, repeatMinutes, null, List.of());
+    this(scope, channels, continueMatching, repeatMinutes, null, List.of());
   }
 
-  private static List<String> known(@Nullable List<String> given) {
-    return given == null ? List.of() : given.stream().filter(Objects::nonNull).toList();
+  private static List<String> withoutNulls(@Nullable List<String> values) {
+    return values == null ? List.of() : values.stream().filter(Objects::nonNull).toList();
   }
 
   public boolean covers(Alert alert) {

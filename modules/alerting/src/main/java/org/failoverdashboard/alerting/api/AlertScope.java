@@ -38,29 +38,29 @@ public record AlertScope(
   }
 
   public AlertScope {
-    clusters = known(clusters);
-    regions = known(regions);
-    tags = known(tags);
-    kinds = known(kinds);
-    severities = known(severities);
-    subjects = known(subjects);
+    clusters = withoutNulls(clusters);
+    regions = withoutNulls(regions);
+    tags = withoutNulls(tags);
+    kinds = withoutNulls(kinds);
+    severities = withoutNulls(severities);
+    subjects = withoutNulls(subjects);
   }
 
   /** An omitted list matches everything. */
-  private static List<String> known(@Nullable List<String> given) {
-    return given == null ? List.of() : given.stream().filter(Objects::nonNull).toList();
+  private static List<String> withoutNulls(@Nullable List<String> values) {
+    return values == null ? List.of() : values.stream().filter(Objects::nonNull).toList();
   }
 
   public boolean covers(Alert alert) {
-    return fits(clusters, alert.cluster())
-        && fits(regions, alert.region())
+    return matchesFilter(clusters, alert.cluster())
+        && matchesFilter(regions, alert.region())
         && (tags.isEmpty() || alert.tags().stream().anyMatch(tags::contains))
-        && fits(kinds, alert.kind())
-        && fits(severities, alert.severity().name())
-        && fits(subjects, alert.subject());
+        && matchesFilter(kinds, alert.kind())
+        && matchesFilter(severities, alert.severity().name())
+        && matchesFilter(subjects, alert.subject());
   }
 
-  private static boolean fits(Collection<String> wanted, @Nullable String value) {
-    return wanted.isEmpty() || (value != null && wanted.contains(value));
+  private static boolean matchesFilter(Collection<String> filter, @Nullable String value) {
+    return filter.isEmpty() || (value != null && filter.contains(value));
   }
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and acknowledges alerts, which all instances share through the control database. */
 public interface AlertService {
-  int MAX_PAGE = 500;
+  int MAX_PAGE_SIZE = 500;
 
   /** Returns the open alerts, newest first. */
   List<Alert> open();
@@ -17,9 +17,11 @@ public interface AlertService {
    * Returns the alerts that were open at the given time, newest first, with the notifications and
    * acknowledgments up to that time. Resolved alerts are retained for 90 days.
    */
-  List<Alert> openAt(Instant moment);
+  List<Alert> openAt(Instant time);
 
-  /** Returns up to {@code limit} (1 to {@link #MAX_PAGE}) alerts, most recently resolved first. */
+  /**
+   * Returns up to {@code limit} (1 to {@link #MAX_PAGE_SIZE}) alerts, most recently resolved first.
+   */
   List<Alert> resolved(int limit);
 
   /**
@@ -33,5 +35,5 @@ public interface AlertService {
    * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if the alert is
    *     resolved or this user has already acknowledged it
    */
-  Alert acknowledge(UUID id, Actor by, @Nullable String reason);
+  Alert acknowledge(UUID id, Actor actor, @Nullable String reason);
 }

@@ -11,8 +11,8 @@ import java.util.UUID;
  */
 public record AlertSilence(
     UUID id, AlertScope matching, Instant beginsAt, Instant endsAt, String by, String reason) {
-  public boolean covers(Alert alert, Instant at) {
-    return matching.covers(alert) && !at.isBefore(beginsAt) && at.isBefore(endsAt);
+  public boolean covers(Alert alert, Instant time) {
+    return matching.covers(alert) && !time.isBefore(beginsAt) && time.isBefore(endsAt);
   }
 
   public AlertSilence until(Instant end) {

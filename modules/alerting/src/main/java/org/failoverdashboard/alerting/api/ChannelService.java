@@ -22,17 +22,17 @@ public interface ChannelService {
    * Creates or updates a channel. Omitted fields keep their values unless the host changes, so that
    * a secret is never sent to another host. New recipients are notified of all open alerts.
    */
-  NotificationChannel save(String name, @Nullable ChannelForm form, Actor by);
+  NotificationChannel save(String name, @Nullable ChannelForm form, Actor actor);
 
-  void delete(String name, Actor by);
+  void delete(String name, Actor actor);
 
   /** Sends a test notification and waits for the response. */
-  ChannelTestResult test(String name, Actor by);
+  ChannelTestResult test(String name, Actor actor);
 
   List<AlertRoute> routes();
 
   /** Replaces all routes. */
-  List<AlertRoute> replaceRoutes(@Nullable List<@Nullable AlertRoute> routes, Actor by);
+  List<AlertRoute> replaceRoutes(@Nullable List<@Nullable AlertRoute> routes, Actor actor);
 
   /** Exports channels and routes in document form, without secrets. */
   AlertingForm export();
@@ -56,10 +56,10 @@ public interface ChannelService {
   /** Returns the unexpired silences, earliest expiry first. */
   List<AlertSilence> silences();
 
-  AlertSilence silence(@Nullable SilenceForm form, Actor by);
+  AlertSilence silence(@Nullable SilenceForm form, Actor actor);
 
   /** Expires a silence immediately. */
-  void endSilence(UUID id, Actor by);
+  void endSilence(UUID id, Actor actor);
 
   /**
    * A channel that an alert would notify.

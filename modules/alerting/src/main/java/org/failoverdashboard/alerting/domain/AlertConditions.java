@@ -11,7 +11,7 @@ import org.failoverdashboard.alerting.domain.AlertRule.AlertMatch;
 
 /** Durations and matchers that several groups of alert rules share. */
 final class AlertConditions {
-  static final Duration AT_ONCE = Duration.ZERO;
+  static final Duration NO_DELAY = Duration.ZERO;
 
   static final Duration ONE_MINUTE = Duration.ofMinutes(1);
   static final Duration FIVE_MINUTES = Duration.ofMinutes(5);
@@ -20,24 +20,24 @@ final class AlertConditions {
 
   private AlertConditions() {}
 
-  static Function<AlertFacts, Stream<AlertMatch>> finding(String... checks) {
-    return finding(_ -> true, checks);
+  static Function<AlertFacts, Stream<AlertMatch>> matchFindings(String... checks) {
+    return matchFindings(_ -> true, checks);
   }
 
-  static Function<AlertFacts, Stream<AlertMatch>> finding(
+  static Function<AlertFacts, Stream<AlertMatch>> matchFindings(
       Predicate<ClusterAlertFacts> applies, String... checks) {
-    return clusters(watched ->
-        Stream.ofNullable(watched.readiness())
-            .filter(_ -> applies.test(watched))
+    return matchClusters(cluster ->
+        Stream.ofNullable(cluster.readiness())
+            .filter(_ -> applies.test(cluster))
             .flatMap(it -> it.findings().stream())
             .filter(finding -> List.of(checks).contains(finding.check()))
             .findFirst()
-            .map(finding -> watched.at(finding.node(), finding.consequence())));
+            .map(finding -> cluster.createMatchForNode(finding.node(), finding.consequence())));
   }
 
-  static Function<AlertFacts, Stream<AlertMatch>> clusters(
-      Function<ClusterAlertFacts, Optional<AlertMatch>> found) {
-    return seen -> seen.clusters().stream().flatMap(watched -> found.apply(watched).stream());
+  static Function<AlertFacts, Stream<AlertMatch>> matchClusters(
+      Function<ClusterAlertFacts, Optional<AlertMatch>> matcher) {
+    return facts -> facts.clusters().stream().flatMap(cluster -> matcher.apply(cluster).stream());
   }
 
   /** Joins names, truncated to fit a phone notification. */

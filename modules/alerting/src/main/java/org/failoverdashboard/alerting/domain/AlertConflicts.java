@@ -14,7 +14,7 @@ import org.failoverdashboard.alerting.api.Alert;
  * instead.
  */
 final class AlertConflicts {
-  private static final String PAST = "Previously: ";
+  private static final String PAST_PREFIX = "Previously: ";
 
   /** Alerts that say whether and how the primary serves clients. */
   private static final Set<String> PRIMARY_STATES =
@@ -33,23 +33,23 @@ final class AlertConflicts {
           StandbyAlerts.GOAL_UNMET);
 
   private static final Set<String> STANDBY_STATES =
-      Set.of(StandbyAlerts.NO_STANDBY, StandbyAlerts.STANDBY_AWAY);
+      Set.of(StandbyAlerts.NO_STANDBY, StandbyAlerts.STANDBY_UNAVAILABLE);
 
   private AlertConflicts() {}
 
   /**
    * Returns the new summary of an alert whose condition no longer holds, if it needs one.
    *
-   * @param holds whether the condition of an alert kind holds for the same cluster
+   * @param isMatching whether the condition of an alert kind holds for the same cluster
    */
-  static Optional<String> supersededSummary(Alert alert, Predicate<String> holds) {
+  static Optional<String> supersededSummary(Alert alert, Predicate<String> isMatching) {
     boolean superseded =
         Stream.of(PRIMARY_STATES, STANDBY_STATES)
             .filter(group -> group.contains(alert.kind()))
             .flatMap(Set::stream)
-            .anyMatch(holds);
-    return superseded && !alert.summary().startsWith(PAST)
-        ? Optional.of(PAST + alert.summary())
+            .anyMatch(isMatching);
+    return superseded && !alert.summary().startsWith(PAST_PREFIX)
+        ? Optional.of(PAST_PREFIX + alert.summary())
         : Optional.empty();
   }
 }

@@ -9,43 +9,43 @@ import org.jspecify.annotations.Nullable;
  * extra evaluations use at most a fifth of the time.
  */
 public final class AlertEvaluationSchedule {
-  private static final long USUAL = Duration.ofSeconds(1).toNanos();
-  private static final int REST = 4;
+  private static final long DEFAULT_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final int PAUSE_FACTOR = 4;
 
   /**
    * Most failovers finish within this time. Extra evaluations would slow them down by competing for
    * the control database.
    */
-  private static final Duration UNDISTURBED = Duration.ofMillis(400);
+  private static final Duration QUIET_PERIOD = Duration.ofMillis(400);
 
-  private static final Duration YOUNG = Duration.ofSeconds(10);
+  private static final Duration URGENT_WINDOW = Duration.ofSeconds(10);
 
-  private @Nullable Long begunAt;
+  private @Nullable Long startedAt;
   private long endedAt;
 
   /**
    * Whether alerts should be evaluated at the faster rate.
    *
-   * @param lostAt the latest confirmed primary failure, or null
+   * @param primaryLostAt the latest confirmed primary failure, or null
    */
-  public static boolean isUrgent(@Nullable Instant lostAt, Instant now) {
-    return lostAt != null
-        && !lostAt.plus(UNDISTURBED).isAfter(now)
-        && lostAt.plus(YOUNG).isAfter(now);
+  public static boolean isUrgent(@Nullable Instant primaryLostAt, Instant now) {
+    return primaryLostAt != null
+        && !primaryLostAt.plus(QUIET_PERIOD).isAfter(now)
+        && primaryLostAt.plus(URGENT_WINDOW).isAfter(now);
   }
 
   /**
-   * @param pressing the result of {@link #isUrgent}
+   * @param urgent the result of {@link #isUrgent}
    * @param nowNanos monotonic time
    */
-  public boolean isDue(boolean pressing, long nowNanos) {
-    return begunAt == null
-        || nowNanos - begunAt >= USUAL
-        || (pressing && nowNanos - endedAt >= REST * (endedAt - begunAt));
+  public boolean isDue(boolean urgent, long nowNanos) {
+    return startedAt == null
+        || nowNanos - startedAt >= DEFAULT_INTERVAL_NANOS
+        || (urgent && nowNanos - endedAt >= PAUSE_FACTOR * (endedAt - startedAt));
   }
 
-  public void recordEvaluation(long begunNanos, long endedNanos) {
-    begunAt = begunNanos;
-    endedAt = endedNanos;
+  public void recordEvaluation(long startNanos, long endNanos) {
+    startedAt = startNanos;
+    endedAt = endNanos;
   }
 }

@@ -28,7 +28,7 @@ public final class AlertEvaluator {
   private static final Duration MAX_RESOLVE_DELAY = Duration.ofSeconds(10);
 
   /** No alert resolves this soon after startup, while incidents and probe results still load. */
-  private static final Duration SETTLING = Duration.ofSeconds(30);
+  private static final Duration WARM_UP_PERIOD = Duration.ofSeconds(30);
 
   /** For this long after an incident is assigned, its new critical alerts are acknowledged too. */
   private static final Duration ASSIGNMENT_WINDOW = Duration.ofMinutes(5);
@@ -39,68 +39,70 @@ public final class AlertEvaluator {
     }
   }
 
-  private final List<AlertRule> kinds;
-  private Map<String, Long> differingSince = Map.of();
-  private @Nullable Long begunAt;
+  private final List<AlertRule> rules;
+  private Map<String, Long> pendingSince = Map.of();
+  private @Nullable Long startedAt;
 
-  public AlertEvaluator(List<AlertRule> kinds) {
-    this.kinds = kinds;
+  public AlertEvaluator(List<AlertRule> rules) {
+    this.rules = rules;
   }
 
   /**
-   * @param open all open alerts
+   * @param openAlerts all open alerts
    * @param nowNanos monotonic time
    */
-  public List<AlertChange> evaluate(AlertFacts seen, List<Alert> open, long nowNanos) {
-    if (begunAt == null) {
-      begunAt = nowNanos;
+  public List<AlertChange> evaluate(AlertFacts facts, List<Alert> openAlerts, long nowNanos) {
+    if (startedAt == null) {
+      startedAt = nowNanos;
     }
-    boolean settled = nowNanos - begunAt >= SETTLING.toNanos();
+    boolean warmedUp = nowNanos - startedAt >= WARM_UP_PERIOD.toNanos();
     Map<String, Found> found = new LinkedHashMap<>();
-    for (AlertRule kind : kinds) {
+    for (AlertRule kind : rules) {
       kind.hits()
-          .apply(seen)
+          .apply(facts)
           .map(alertMatch -> new Found(kind, alertMatch))
           .forEach(it -> found.putIfAbsent(it.key(), it));
     }
-    Set<String> matching = Set.copyOf(found.keySet());
-    Map<String, Incident> inHand = seen.assignedIncidents();
-    Map<String, Long> differing = new HashMap<>();
+    Set<String> matchingKeys = Set.copyOf(found.keySet());
+    Map<String, Incident> assignedIncidents = facts.assignedIncidents();
+    Map<String, Long> pending = new HashMap<>();
     List<AlertChange> changes = new ArrayList<>();
-    for (Alert alert : open) {
-      acknowledgment(alert, inHand.get(alert.cluster())).ifPresent(changes::add);
-      Found lasting = found.remove(alert.key());
-      if (lasting == null) {
-        if (settled
-            && AlertRules.isKnown(alert, seen)
-            && lasted(alert.key(), resolveDelay(alert), differing, nowNanos)) {
+    for (Alert alert : openAlerts) {
+      acknowledgment(alert, assignedIncidents.get(alert.cluster())).ifPresent(changes::add);
+      Found ongoingMatch = found.remove(alert.key());
+      if (ongoingMatch == null) {
+        if (warmedUp
+            && AlertRules.hasEnoughData(alert, facts)
+            && hasLasted(alert.key(), resolveDelay(alert), pending, nowNanos)) {
           changes.add(new AlertChange.Resolved(alert));
         } else {
           AlertConflicts.supersededSummary(
-                  alert, kind -> matching.contains(alert.subject() + "/" + kind))
+                  alert, kind -> matchingKeys.contains(alert.subject() + "/" + kind))
               .ifPresent(summary -> changes.add(new AlertChange.SummaryChanged(alert, summary)));
         }
-      } else if (!lasting.hit().summary().equals(alert.summary())) {
-        changes.add(new AlertChange.SummaryChanged(alert, lasting.hit().summary()));
+      } else if (!ongoingMatch.hit().summary().equals(alert.summary())) {
+        changes.add(new AlertChange.SummaryChanged(alert, ongoingMatch.hit().summary()));
       }
     }
-    for (Found news : found.values()) {
-      if (lasted(news.key(), news.kind().steady(), differing, nowNanos)
-          || (isFoundAgain(news) && news.hit().lasts(news.kind().steady(), seen.at()))) {
+    for (Found newMatch : found.values()) {
+      if (hasLasted(newMatch.key(), newMatch.kind().steady(), pending, nowNanos)
+          || (isRepeatedMatch(newMatch)
+              && newMatch.hit().hasLasted(newMatch.kind().steady(), facts.at()))) {
         changes.add(
             new AlertChange.Opened(
-                news.kind(),
-                news.hit(),
-                holder(news.kind().id(), inHand.get(news.hit().cluster()))));
+                newMatch.kind(),
+                newMatch.hit(),
+                findAssignee(
+                    newMatch.kind().id(), assignedIncidents.get(newMatch.hit().cluster()))));
       }
     }
-    differingSince = differing;
+    pendingSince = pending;
     return changes;
   }
 
   /** The later of the incident assignment and the alert acknowledgment wins. */
   private static Optional<AlertChange> acknowledgment(Alert alert, @Nullable Incident incident) {
-    Assignee assignee = holder(alert.kind(), incident);
+    Assignee assignee = findAssignee(alert.kind(), incident);
     Alert.Acknowledged before = alert.acknowledged();
     return incident != null
             && assignee != null
@@ -123,34 +125,35 @@ public final class AlertEvaluator {
         && openedAt.isAfter(assignee.since().plus(ASSIGNMENT_WINDOW));
   }
 
-  private static @Nullable Assignee holder(String kind, @Nullable Incident incident) {
-    return incident != null && AlertRules.isOfIncident(kind) ? incident.holder() : null;
+  private static @Nullable Assignee findAssignee(String kind, @Nullable Incident incident) {
+    return incident != null && AlertRules.isIncidentKind(kind) ? incident.holder() : null;
   }
 
-  private boolean lasted(String key, Duration wanted, Map<String, Long> differing, long nowNanos) {
-    long since = differingSince.getOrDefault(key, nowNanos);
-    differing.put(key, since);
-    return nowNanos - since >= wanted.toNanos();
+  private boolean hasLasted(
+      String key, Duration minDuration, Map<String, Long> pending, long nowNanos) {
+    long startNanos = pendingSince.getOrDefault(key, nowNanos);
+    pending.put(key, startNanos);
+    return nowNanos - startNanos >= minDuration.toNanos();
   }
 
   /**
    * From the second match on, the delay counts from the start of the condition. One match is not
    * enough, because an incident that is still loading may already have ended.
    */
-  private boolean isFoundAgain(Found news) {
-    return differingSince.containsKey(news.key());
+  private boolean isRepeatedMatch(Found newMatch) {
+    return pendingSince.containsKey(newMatch.key());
   }
 
   /** Returns the resolve delay, also for alert kinds that this version does not know. */
   private Duration resolveDelay(Alert alert) {
-    return kind(alert.kind())
+    return findRule(alert.kind())
         .map(AlertRule::steady)
-        .filter(steady -> steady.compareTo(MAX_RESOLVE_DELAY) < 0)
+        .filter(delay -> delay.compareTo(MAX_RESOLVE_DELAY) < 0)
         .orElse(MAX_RESOLVE_DELAY);
   }
 
-  private Optional<AlertRule> kind(String id) {
-    return kinds.stream().filter(kind -> kind.id().equals(id)).findFirst();
+  private Optional<AlertRule> findRule(String id) {
+    return rules.stream().filter(kind -> kind.id().equals(id)).findFirst();
   }
 
   /** A change to an alert that results from an evaluation. */
@@ -161,8 +164,8 @@ public final class AlertEvaluator {
     record Opened(AlertRule kind, AlertMatch hit, @Nullable Assignee holder)
         implements AlertChange {
       /** Opens an unacknowledged alert. */
-      public Opened(AlertRule kind, AlertMatch hit) {
-        this(kind, hit, null);
+      public Opened(AlertRule kind, AlertMatch match) {
+        this(kind, match, null);
       }
     }
 

@@ -54,31 +54,34 @@ public record AlertFacts(
    * Returns recently missed switchovers that were not rescheduled. Those canceled in advance are
    * excluded, because a user did that on purpose.
    */
-  public static List<ScheduledSwitchover> calledOff(List<ScheduledSwitchover> all, Instant now) {
-    Set<String> setAgain =
-        all.stream()
-            .filter(one -> one.state() == ScheduledSwitchover.State.TO_COME)
+  public static List<ScheduledSwitchover> calledOff(
+      List<ScheduledSwitchover> switchovers, Instant now) {
+    Set<String> rescheduledClusters =
+        switchovers.stream()
+            .filter(switchover -> switchover.state() == ScheduledSwitchover.State.TO_COME)
             .map(ScheduledSwitchover::cluster)
             .collect(Collectors.toSet());
-    return all.stream()
-        .filter(one -> one.state() == ScheduledSwitchover.State.CALLED_OFF)
-        .filter(one -> wasRecentlyMissed(one, now) && !setAgain.contains(one.cluster()))
+    return switchovers.stream()
+        .filter(switchover -> switchover.state() == ScheduledSwitchover.State.CALLED_OFF)
+        .filter(switchover ->
+            wasRecentlyMissed(switchover, now)
+                && !rescheduledClusters.contains(switchover.cluster()))
         .toList();
   }
 
   /** Returns each cluster's latest incident, if it is assigned, by cluster name. */
   Map<String, Incident> assignedIncidents() {
     return clusters.stream()
-        .flatMap(watched ->
-            watched.incidents().stream().max(Comparator.comparing(Incident::startedAt)).stream())
+        .flatMap(cluster ->
+            cluster.incidents().stream().max(Comparator.comparing(Incident::startedAt)).stream())
         .filter(incident -> incident.holder() != null)
         .collect(Collectors.toMap(Incident::cluster, Function.identity()));
   }
 
-  private static boolean wasRecentlyMissed(ScheduledSwitchover one, Instant now) {
-    Instant ended = one.endedAt();
-    return ended != null
-        && !ended.isBefore(one.beginsAt())
-        && ended.plus(MISSED_ALERT_DURATION).isAfter(now);
+  private static boolean wasRecentlyMissed(ScheduledSwitchover switchover, Instant now) {
+    Instant endedAt = switchover.endedAt();
+    return endedAt != null
+        && !endedAt.isBefore(switchover.beginsAt())
+        && endedAt.plus(MISSED_ALERT_DURATION).isAfter(now);
   }
 }

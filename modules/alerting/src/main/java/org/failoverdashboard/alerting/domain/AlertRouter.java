@@ -13,7 +13,7 @@ import org.failoverdashboard.alerting.api.AlertRoute;
 
 /** Selects the channels for an alert. If no route matches, all channels are notified. */
 public record AlertRouter(List<AlertRoute> routes) {
-  private static final Duration REMINDED = Duration.ofHours(4);
+  private static final Duration DEFAULT_REMINDER_INTERVAL = Duration.ofHours(4);
 
   public AlertRouter {
     routes = List.copyOf(routes);
@@ -43,11 +43,12 @@ public record AlertRouter(List<AlertRoute> routes) {
    * never notified.
    */
   public Optional<Duration> escalationDelay(Alert alert, String channel) {
-    List<AlertRoute> fitting = matching(alert);
-    if (fitting.isEmpty() || fitting.stream().anyMatch(it -> it.channels().contains(channel))) {
+    List<AlertRoute> matchingRoutes = findMatchingRoutes(alert);
+    if (matchingRoutes.isEmpty()
+        || matchingRoutes.stream().anyMatch(it -> it.channels().contains(channel))) {
       return Optional.of(Duration.ZERO);
     }
-    return fitting.stream()
+    return matchingRoutes.stream()
         .filter(route -> route.escalateTo().contains(channel))
         .flatMap(route -> Stream.ofNullable(route.escalateMinutes()))
         .min(Comparator.naturalOrder())
@@ -56,24 +57,24 @@ public record AlertRouter(List<AlertRoute> routes) {
 
   /** Returns the reminder interval for an unacknowledged alert. */
   Duration reminderInterval(Alert alert, String channel) {
-    return matching(alert).stream()
+    return findMatchingRoutes(alert).stream()
         .filter(route -> route.channels().contains(channel) || route.escalateTo().contains(channel))
         .flatMap(route -> Stream.ofNullable(route.repeatMinutes()))
         .findFirst()
         .map(Duration::ofMinutes)
-        .orElse(REMINDED);
+        .orElse(DEFAULT_REMINDER_INTERVAL);
   }
 
-  private List<AlertRoute> matching(Alert alert) {
-    List<AlertRoute> fitting = new ArrayList<>();
+  private List<AlertRoute> findMatchingRoutes(Alert alert) {
+    List<AlertRoute> matchingRoutes = new ArrayList<>();
     for (AlertRoute route : routes) {
       if (route.covers(alert)) {
-        fitting.add(route);
+        matchingRoutes.add(route);
         if (!route.goOn()) {
           break;
         }
       }
     }
-    return fitting;
+    return matchingRoutes;
   }
 }

@@ -51,16 +51,16 @@ public record AlertRule(
     }
 
     /** Creates a match that is not about a cluster. */
-    static AlertMatch of(String subject, @Nullable String region, String summary) {
+    static AlertMatch withoutCluster(String subject, @Nullable String region, String summary) {
       return new AlertMatch(subject, null, region, List.of(), summary);
     }
 
-    AlertMatch since(@Nullable Instant began) {
-      return new AlertMatch(subject, cluster, region, tags, summary, began);
+    AlertMatch withStartTime(@Nullable Instant startedAt) {
+      return new AlertMatch(subject, cluster, region, tags, summary, startedAt);
     }
 
-    boolean lasts(Duration wanted, Instant now) {
-      return since != null && !since.plus(wanted).isAfter(now);
+    boolean hasLasted(Duration minDuration, Instant now) {
+      return since != null && !since.plus(minDuration).isAfter(now);
     }
   }
 }

@@ -1,19 +1,19 @@
 package org.failoverdashboard.alerting.domain;
 
-import static org.failoverdashboard.alerting.domain.IncidentAlerts.APPROVAL_WAITS;
+import static org.failoverdashboard.alerting.domain.IncidentAlerts.APPROVAL_PENDING;
 import static org.failoverdashboard.alerting.domain.PrimaryAlerts.NO_PRIMARY;
 import static org.failoverdashboard.alerting.domain.PrimaryAlerts.SLOW;
 import static org.failoverdashboard.alerting.domain.PrimaryAlerts.SLOWER_THAN_USUAL;
 import static org.failoverdashboard.alerting.domain.PrimaryAlerts.SLOW_COMMITS;
 import static org.failoverdashboard.alerting.domain.PrimaryAlerts.WRITES_STALLED;
-import static org.failoverdashboard.alerting.domain.ReadinessAlerts.CERTIFICATE_ENDS;
+import static org.failoverdashboard.alerting.domain.ReadinessAlerts.CERTIFICATE_EXPIRING;
 import static org.failoverdashboard.alerting.domain.ReadinessAlerts.COMMAND_FAILED;
 import static org.failoverdashboard.alerting.domain.ReadinessAlerts.NOT_READY;
 import static org.failoverdashboard.alerting.domain.RegionAlerts.regionResponds;
 import static org.failoverdashboard.alerting.domain.StandbyAlerts.LAG;
 import static org.failoverdashboard.alerting.domain.StandbyAlerts.NO_STANDBY;
-import static org.failoverdashboard.alerting.domain.StandbyAlerts.STANDBY_AWAY;
-import static org.failoverdashboard.alerting.domain.StandbyAlerts.standbyIs;
+import static org.failoverdashboard.alerting.domain.StandbyAlerts.STANDBY_UNAVAILABLE;
+import static org.failoverdashboard.alerting.domain.StandbyAlerts.summaryPrefix;
 
 import java.util.List;
 import java.util.Optional;
@@ -31,17 +31,17 @@ public final class AlertRules {
   /** One notification covers all failures in the region. */
   static final String REGION_LOST = "region-lost";
 
-  public static final String DATABASE_AWAY = "control-database-away";
+  public static final String DATABASE_UNAVAILABLE = "control-database-away";
 
   /** Sent without the grouping delay, because clients cannot write. */
-  static final Set<String> URGENT =
-      Set.of("primary-lost", "failover-refused", APPROVAL_WAITS, "failover");
+  static final Set<String> URGENT_KINDS =
+      Set.of("primary-lost", "failover-refused", APPROVAL_PENDING, "failover");
 
   /**
    * Alerts that result from a primary failure and are acknowledged with its incident. Split brain
    * is a separate problem, and an approval needs a different user.
    */
-  private static final Set<String> OF_INCIDENT =
+  private static final Set<String> INCIDENT_KINDS =
       Set.of(
           "primary-lost",
           "failover-refused",
@@ -50,19 +50,19 @@ public final class AlertRules {
           NO_PRIMARY,
           WRITES_STALLED,
           NO_STANDBY,
-          STANDBY_AWAY);
+          STANDBY_UNAVAILABLE);
 
-  public static final List<AlertRule> ROWS =
+  public static final List<AlertRule> RULES =
       Stream.of(
-              IncidentAlerts.ROWS,
-              DataLossAlerts.ROWS,
-              PrimaryAlerts.ROWS,
-              StandbyAlerts.ROWS,
-              SlotAlerts.ROWS,
-              RegionAlerts.ROWS,
-              ReadinessAlerts.ROWS,
-              ArchiveAlerts.ROWS,
-              InstanceAlerts.ROWS)
+              IncidentAlerts.RULES,
+              DataLossAlerts.RULES,
+              PrimaryAlerts.RULES,
+              StandbyAlerts.RULES,
+              SlotAlerts.RULES,
+              RegionAlerts.RULES,
+              ReadinessAlerts.RULES,
+              ArchiveAlerts.RULES,
+              InstanceAlerts.RULES)
           .flatMap(List::stream)
           .toList();
 
@@ -70,61 +70,61 @@ public final class AlertRules {
 
   /** Whether an alert belongs to an incident, so that both are acknowledged together. */
   public static boolean belongsTo(Incident incident, Alert alert) {
-    return isOfIncident(alert.kind())
+    return isIncidentKind(alert.kind())
         && incident.cluster().equals(alert.cluster())
         && !alert.openedAt().isBefore(incident.startedAt());
   }
 
-  static boolean isOfIncident(String kind) {
-    return OF_INCIDENT.contains(kind);
+  static boolean isIncidentKind(String kind) {
+    return INCIDENT_KINDS.contains(kind);
   }
 
   /** Returns the recommended action, or empty if this version does not know the kind. */
   public static Optional<String> remedy(String kind) {
-    return ROWS.stream().filter(row -> row.id().equals(kind)).map(AlertRule::remedy).findFirst();
+    return RULES.stream().filter(row -> row.id().equals(kind)).map(AlertRule::remedy).findFirst();
   }
 
   /**
    * Whether there is enough data to resolve the alert. A node may not have been probed yet, and an
    * unresponsive node has not necessarily recovered.
    */
-  static boolean isKnown(Alert alert, AlertFacts seen) {
+  static boolean hasEnoughData(Alert alert, AlertFacts facts) {
     return alert.kind().equals(REGION_LOST)
-        ? regionResponds(alert.region(), seen)
-        : seen.clusters().stream()
-            .filter(watched -> watched.view().name().equals(alert.cluster()))
-            .allMatch(watched -> isKnown(alert, watched));
+        ? regionResponds(alert.region(), facts)
+        : facts.clusters().stream()
+            .filter(cluster -> cluster.view().name().equals(alert.cluster()))
+            .allMatch(cluster -> hasEnoughData(alert, cluster));
   }
 
-  private static boolean isKnown(Alert alert, ClusterAlertFacts watched) {
+  private static boolean hasEnoughData(Alert alert, ClusterAlertFacts cluster) {
     return switch (alert.kind()) {
-      case NOT_READY -> watched.readiness() != null && !watched.view().paused();
-      case ArchiveAlerts.ARCHIVING_FAILS -> ArchiveAlerts.isArchiverKnown(watched);
-      case CERTIFICATE_ENDS,
-          ArchiveAlerts.GAP,
+      case NOT_READY -> cluster.readiness() != null && !cluster.view().paused();
+      case ArchiveAlerts.ARCHIVING_FAILS -> ArchiveAlerts.isArchiverKnown(cluster);
+      case CERTIFICATE_EXPIRING,
+          ArchiveAlerts.ARCHIVE_GAP,
           COMMAND_FAILED,
           StandbyAlerts.REJOIN_FAILED,
           StandbyAlerts.REBUILD_NEEDED ->
-          watched.readiness() != null;
+          cluster.readiness() != null;
       case NO_PRIMARY ->
-          watched.diagnosis().primaryResponds()
-              || watched.diagnosis() == Diagnosis.Kind.FOLLOWING
-              || watched.diagnosis() == Diagnosis.Kind.PRIMARY_DEAD;
-      case NO_STANDBY, STANDBY_AWAY ->
-          watched.diagnosis().primaryResponds() || watched.diagnosis() == Diagnosis.Kind.FOLLOWING;
+          cluster.diagnosis().primaryResponds()
+              || cluster.diagnosis() == Diagnosis.Kind.FOLLOWING
+              || cluster.diagnosis() == Diagnosis.Kind.PRIMARY_DEAD;
+      case NO_STANDBY, STANDBY_UNAVAILABLE ->
+          cluster.diagnosis().primaryResponds() || cluster.diagnosis() == Diagnosis.Kind.FOLLOWING;
       case WRITES_STALLED, SLOW, SLOW_COMMITS, SLOWER_THAN_USUAL ->
-          watched.diagnosis() == Diagnosis.Kind.HEALTHY
-              || watched.diagnosis() == Diagnosis.Kind.DEGRADED
-              || watched.diagnosis() == Diagnosis.Kind.FOLLOWING;
+          cluster.diagnosis() == Diagnosis.Kind.HEALTHY
+              || cluster.diagnosis() == Diagnosis.Kind.DEGRADED
+              || cluster.diagnosis() == Diagnosis.Kind.FOLLOWING;
       // An alert has no node field, so the stored summary identifies the standby.
       case LAG ->
-          watched
+          cluster
               .standbys()
-              .filter(node -> alert.summary().startsWith(standbyIs(node)))
-              .allMatch(ClusterAlertFacts::streams);
+              .filter(node -> alert.summary().startsWith(summaryPrefix(node)))
+              .allMatch(ClusterAlertFacts::isStreaming);
       case SlotAlerts.WAL_AT_RISK, SlotAlerts.WAL_LOST ->
-          SlotAlerts.isRetentionKnown(alert, watched);
-      case SlotAlerts.CONSUMERS_BLOCKED -> SlotAlerts.isPrimaryChecked(watched);
+          SlotAlerts.isRetentionKnown(alert, cluster);
+      case SlotAlerts.CONSUMERS_BLOCKED -> SlotAlerts.isPrimaryChecked(cluster);
       default -> true;
     };
   }

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates routes and silences. An unknown kind or channel would otherwise never match. */
 public final class AlertScopeValidator {
-  private static final int LONGEST = 7 * 24 * 60;
+  private static final int MAX_MINUTES = 7 * 24 * 60;
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_:.-]{1,100}");
 
   /** Such as {@code observer two}. */
-  private static final Pattern SUBJECT = Pattern.compile("[^\\p{Cntrl}]{1,200}");
+  private static final Pattern SUBJECT_PATTERN = Pattern.compile("[^\\p{Cntrl}]{1,200}");
 
   private AlertScopeValidator() {}
 
@@ -34,30 +34,30 @@ public final class AlertScopeValidator {
       throw new InvalidInputException(
           "", "The request has no body. Send a list of routes, which may be empty.");
     }
-    List<Violation> wrong = new ArrayList<>();
-    List<AlertRoute> read = new ArrayList<>();
+    List<Violation> violations = new ArrayList<>();
+    List<AlertRoute> validatedRoutes = new ArrayList<>();
     for (int i = 0; i < routes.size(); i++) {
       AlertRoute route = routes.get(i);
-      String at = "[" + i + "]";
+      String path = "[" + i + "]";
       if (route == null) {
-        wrong.add(new Violation(at, "must be a route, not null"));
+        violations.add(new Violation(path, "must be a route, not null"));
         continue;
       }
-      wrong.addAll(scope(at + ".matching.", route.matching()));
+      violations.addAll(validateScope(path + ".matching.", route.matching()));
       route.channels().stream()
           .filter(channel -> !channels.contains(channel))
           .map(channel ->
-              new Violation(at + ".channels", channel + " is not a channel; create it first"))
-          .forEach(wrong::add);
-      wrong.addAll(escalation(at, route, channels));
-      Integer repeat = route.repeatMinutes();
-      if (repeat != null && (repeat < 1 || repeat > LONGEST)) {
-        wrong.add(new Violation(at + ".repeat_minutes", "must be 1 to " + LONGEST));
+              new Violation(path + ".channels", channel + " is not a channel; create it first"))
+          .forEach(violations::add);
+      violations.addAll(validateEscalation(path, route, channels));
+      Integer repeatMinutes = route.repeatMinutes();
+      if (repeatMinutes != null && (repeatMinutes < 1 || repeatMinutes > MAX_MINUTES)) {
+        violations.add(new Violation(path + ".repeat_minutes", "must be 1 to " + MAX_MINUTES));
       }
-      read.add(route);
+      validatedRoutes.add(route);
     }
-    InvalidInputException.throwIfAny(wrong);
-    return read;
+    InvalidInputException.throwIfAny(violations);
+    return validatedRoutes;
   }
 
   /** Returns the channel names used in routes, which may include deleted channels. */
@@ -67,26 +67,28 @@ public final class AlertScopeValidator {
         .collect(Collectors.toSet());
   }
 
-  private static List<Violation> escalation(String at, AlertRoute route, Set<String> channels) {
-    List<Violation> wrong = new ArrayList<>();
+  private static List<Violation> validateEscalation(
+      String path, AlertRoute route, Set<String> channels) {
+    List<Violation> violations = new ArrayList<>();
     Integer minutes = route.escalateMinutes();
-    if (minutes != null && (minutes < 1 || minutes > LONGEST)) {
-      wrong.add(new Violation(at + ".escalate_minutes", "must be 1 to " + LONGEST));
+    if (minutes != null && (minutes < 1 || minutes > MAX_MINUTES)) {
+      violations.add(new Violation(path + ".escalate_minutes", "must be 1 to " + MAX_MINUTES));
     }
     if ((minutes == null) != route.escalateTo().isEmpty()) {
-      wrong.add(new Violation(at + ".escalate_to", "must be set together with escalate_minutes"));
+      violations.add(
+          new Violation(path + ".escalate_to", "must be set together with escalate_minutes"));
     }
     route.escalateTo().stream()
         .filter(channel -> !channels.contains(channel))
         .map(channel ->
-            new Violation(at + ".escalate_to", channel + " is not a channel; create it first"))
-        .forEach(wrong::add);
-    return wrong;
+            new Violation(path + ".escalate_to", channel + " is not a channel; create it first"))
+        .forEach(violations::add);
+    return violations;
   }
 
   /** Returns the alert rule with a user-supplied id. */
   public static AlertRule kind(@Nullable String id) {
-    return AlertRules.ROWS.stream()
+    return AlertRules.RULES.stream()
         .filter(row -> row.id().equals(id))
         .findFirst()
         .orElseThrow(() ->
@@ -99,52 +101,53 @@ public final class AlertScopeValidator {
    * @throws InvalidInputException with all violations
    */
   public static AlertScope silenced(@Nullable AlertScope scope) {
-    InvalidInputException.throwIfAny(scope("matching.", scope));
+    InvalidInputException.throwIfAny(validateScope("matching.", scope));
     return scope == null ? AlertScope.ALL : scope;
   }
 
-  private static List<Violation> scope(String at, @Nullable AlertScope scope) {
+  private static List<Violation> validateScope(String path, @Nullable AlertScope scope) {
     if (scope == null) {
       return List.of();
     }
-    Set<String> kinds = AlertRules.ROWS.stream().map(AlertRule::id).collect(Collectors.toSet());
+    Set<String> kinds = AlertRules.RULES.stream().map(AlertRule::id).collect(Collectors.toSet());
     Set<String> severities =
         Stream.of(Severity.values()).map(Severity::name).collect(Collectors.toSet());
     return Stream.of(
-            names(at + "clusters", scope.clusters()),
-            names(at + "regions", scope.regions()),
-            names(at + "tags", scope.tags()),
-            unknown(
-                at + "kinds",
+            validateNames(path + "clusters", scope.clusters()),
+            validateNames(path + "regions", scope.regions()),
+            validateNames(path + "tags", scope.tags()),
+            validateAllowedValues(
+                path + "kinds",
                 scope.kinds(),
                 kinds,
                 "is not an alert kind; see docs/operations/monitoring.md"),
-            unknown(
-                at + "severities",
+            validateAllowedValues(
+                path + "severities",
                 scope.severities(),
                 severities,
                 "is not a severity; use CRITICAL or WARNING"),
-            scope.subjects().stream().allMatch(subject -> SUBJECT.matcher(subject).matches())
+            scope.subjects().stream()
+                    .allMatch(subject -> SUBJECT_PATTERN.matcher(subject).matches())
                 ? Stream.<Violation>empty()
                 : Stream.of(
                     new Violation(
-                        at + "subjects", "must be alert subjects, such as \"region eu-west-1\"")))
-        .flatMap(found -> found)
+                        path + "subjects", "must be alert subjects, such as \"region eu-west-1\"")))
+        .flatMap(violations -> violations)
         .toList();
   }
 
   /** Checks only the syntax, because the named object may be created later. */
-  private static Stream<Violation> names(String field, List<String> given) {
-    return given.stream().anyMatch(name -> !NAME.matcher(name).matches())
+  private static Stream<Violation> validateNames(String field, List<String> values) {
+    return values.stream().anyMatch(name -> !NAME.matcher(name).matches())
         ? Stream.of(
             new Violation(field, "must be names that contain only letters, digits and - _ : ."))
         : Stream.empty();
   }
 
-  private static Stream<Violation> unknown(
-      String field, List<String> given, Set<String> known, String reason) {
-    return given.stream()
-        .filter(value -> !known.contains(value))
+  private static Stream<Violation> validateAllowedValues(
+      String field, List<String> values, Set<String> allowedValues, String reason) {
+    return values.stream()
+        .filter(value -> !allowedValues.contains(value))
         .map(value -> new Violation(field, value + " " + reason));
   }
 }

@@ -2,7 +2,7 @@ package org.failoverdashboard.alerting.domain;
 
 import static org.failoverdashboard.alerting.api.Severity.WARNING;
 import static org.failoverdashboard.alerting.domain.AlertConditions.ONE_MINUTE;
-import static org.failoverdashboard.alerting.domain.AlertConditions.finding;
+import static org.failoverdashboard.alerting.domain.AlertConditions.matchFindings;
 
 import java.time.Duration;
 import java.util.List;
@@ -11,12 +11,12 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 /** Alerts about WAL that does not reach the archive. */
 final class ArchiveAlerts {
   static final String ARCHIVING_FAILS = "archiving-fails";
-  static final String GAP = "archive-gap";
+  static final String ARCHIVE_GAP = "archive-gap";
 
   /** A former primary that is still reachable usually closes the gap within this time. */
   private static final Duration REJOIN_TIME = Duration.ofSeconds(30);
 
-  static final List<AlertRule> ROWS =
+  static final List<AlertRule> RULES =
       List.of(
           new AlertRule(
               ARCHIVING_FAILS,
@@ -25,15 +25,15 @@ final class ArchiveAlerts {
               "a server's archiver fails, hangs or is 10 minutes behind",
               "WAL is archived again",
               "WAL accumulates on the server, and backups cannot be recovered to the present. Check archive_command and the server log.",
-              finding("archiving-fails", "archiving-stalled")),
+              matchFindings("archiving-fails", "archiving-stalled")),
           new AlertRule(
-              GAP,
+              ARCHIVE_GAP,
               WARNING,
               REJOIN_TIME,
               "WAL from before a promotion may be missing from the archive",
               "the WAL is archived, or a user dismisses the gap",
               "Run the SQL from the cluster page before the primary removes the WAL. If it is already gone, take a new full backup and dismiss the gap.",
-              finding("archive-gap-permanent", "archive-gap")));
+              matchFindings("archive-gap-permanent", "archive-gap")));
 
   private ArchiveAlerts() {}
 

@@ -39,9 +39,9 @@ public record ClusterAlertFacts(
       ClusterView view,
       @Nullable Readiness readiness,
       List<Incident> incidents,
-      @Nullable LatencyBaseline usual,
-      @Nullable Duration commit) {
-    this(view, readiness, incidents, usual, commit, List.of());
+      @Nullable LatencyBaseline baseline,
+      @Nullable Duration commitLatency) {
+    this(view, readiness, incidents, baseline, commitLatency, List.of());
   }
 
   /** Creates the state without latency data. */
@@ -69,24 +69,24 @@ public record ClusterAlertFacts(
         .filter(node -> !node.id().equals(view.primary()) && node.state() != MAINTENANCE);
   }
 
-  static boolean streams(NodeView node) {
+  static boolean isStreaming(NodeView node) {
     return node.state() == STREAMING || node.state() == LAGGING;
   }
 
   /** Creates a match in the primary's region. */
-  AlertMatch hit(String summary) {
-    return hit(primary().map(NodeView::region).orElse(null), summary);
+  AlertMatch createMatch(String summary) {
+    return createMatch(primary().map(NodeView::region).orElse(null), summary);
   }
 
-  AlertMatch hit(@Nullable String region, String summary) {
+  AlertMatch createMatch(@Nullable String region, String summary) {
     return new AlertMatch(view.name(), view.name(), region, view.tags(), summary);
   }
 
   /** Creates a match in the given node's region. */
-  AlertMatch at(@Nullable String node, String summary) {
-    return hit(
+  AlertMatch createMatchForNode(@Nullable String node, String summary) {
+    return createMatch(
         view.nodes().stream()
-            .filter(each -> each.name().equals(node))
+            .filter(nodeView -> nodeView.name().equals(node))
             .map(NodeView::region)
             .findFirst()
             .orElse(null),
@@ -97,11 +97,11 @@ public record ClusterAlertFacts(
   AlertMatch diagnosisMatch() {
     String evidence = view.diagnosis().evidence();
     if (evidence.isEmpty()) {
-      return hit("The cluster is unhealthy");
+      return createMatch("The cluster is unhealthy");
     }
     String firstWord = evidence.split("[ :,']", 2)[0];
     boolean startsWithNode = view.nodes().stream().anyMatch(node -> node.name().equals(firstWord));
-    return hit(
+    return createMatch(
         startsWithNode
             ? evidence
             : Character.toUpperCase(evidence.charAt(0)) + evidence.substring(1));

@@ -1,8 +1,8 @@
 package org.failoverdashboard.alerting.domain;
 
 import static org.failoverdashboard.alerting.api.Severity.WARNING;
-import static org.failoverdashboard.alerting.domain.AlertConditions.AT_ONCE;
-import static org.failoverdashboard.alerting.domain.AlertConditions.clusters;
+import static org.failoverdashboard.alerting.domain.AlertConditions.NO_DELAY;
+import static org.failoverdashboard.alerting.domain.AlertConditions.matchClusters;
 
 import java.util.List;
 import java.util.Optional;
@@ -11,17 +11,17 @@ import org.failoverdashboard.history.api.incidents.Incident;
 
 /** Keeps an alert open until the data loss of every incident is reviewed. */
 final class DataLossAlerts {
-  static final List<AlertRule> ROWS =
+  static final List<AlertRule> RULES =
       List.of(
           new AlertRule(
               "loss-unreviewed",
               WARNING,
-              AT_ONCE,
+              NO_DELAY,
               "a failover lost acknowledged commits, or a loss cannot be ruled out",
               "a user has reviewed the loss",
               "Open the incident and check its lost transactions. Restore the data that you"
                   + " need, then select Mark as reviewed.",
-              clusters(DataLossAlerts::match)));
+              matchClusters(DataLossAlerts::match)));
 
   private DataLossAlerts() {}
 
@@ -30,13 +30,14 @@ final class DataLossAlerts {
     if (losses.isEmpty()) {
       return Optional.empty();
     }
-    Incident latest = losses.getFirst();
+    Incident latestLoss = losses.getFirst();
     String cause =
         losses.size() == 1
-            ? "The failover to " + latest.newPrimary()
+            ? "The failover to " + latestLoss.newPrimary()
             : losses.size() + " failovers";
     return Optional.of(
-        cluster.at(
-            latest.oldPrimary(), cause + " may have lost acknowledged commits. Review the loss"));
+        cluster.createMatchForNode(
+            latestLoss.oldPrimary(),
+            cause + " may have lost acknowledged commits. Review the loss"));
   }
 }

@@ -2,9 +2,9 @@ package org.failoverdashboard.alerting.domain;
 
 import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
 import static org.failoverdashboard.alerting.api.Severity.WARNING;
-import static org.failoverdashboard.alerting.domain.AlertConditions.AT_ONCE;
+import static org.failoverdashboard.alerting.domain.AlertConditions.NO_DELAY;
 import static org.failoverdashboard.alerting.domain.AlertConditions.ONE_MINUTE;
-import static org.failoverdashboard.alerting.domain.AlertConditions.clusters;
+import static org.failoverdashboard.alerting.domain.AlertConditions.matchClusters;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -31,18 +31,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Alerts about primary failures, failovers and requested operations. */
 public final class IncidentAlerts {
-  static final String APPROVAL_WAITS = "approval-waits";
+  static final String APPROVAL_PENDING = "approval-waits";
 
-  private static final DateTimeFormatter MOMENT =
+  private static final DateTimeFormatter DATE_TIME_FORMAT =
       DateTimeFormatter.ofPattern("d MMM HH:mm 'UTC'", Locale.ENGLISH).withZone(ZoneOffset.UTC);
 
-  private static final DateTimeFormatter SECOND =
+  private static final DateTimeFormatter TIME_FORMAT =
       DateTimeFormatter.ofPattern("HH:mm:ss 'UTC'", Locale.ENGLISH).withZone(ZoneOffset.UTC);
 
   /** Most failovers finish within this time and then raise only a warning. */
   private static final Duration FAILOVER_GRACE = Duration.ofMillis(500);
 
-  static final List<AlertRule> ROWS =
+  static final List<AlertRule> RULES =
       List.of(
           new AlertRule(
               "primary-lost",
@@ -52,7 +52,7 @@ public final class IncidentAlerts {
               "the cluster accepts writes again",
               "Follow the failover on the cluster page. If it is blocked, the"
                   + " failover-refused alert gives the reason.",
-              incidents(
+              matchIncidents(
                   cluster -> !hasTwoPrimaries(cluster) && !commitsResumed(cluster),
                   incident ->
                       isOpen(incident) && lostAt(incident).isPresent() && incident.rtoMs() == null,
@@ -62,12 +62,12 @@ public final class IncidentAlerts {
           new AlertRule(
               "failover-refused",
               CRITICAL,
-              AT_ONCE,
+              NO_DELAY,
               "a primary has failed and a safety rule blocks the failover",
               "a standby is promoted or the primary returns",
               "Clients cannot write. Check the reason on the cluster page. Restore the"
                   + " primary, or force a failover and accept the possible data loss.",
-              incidents(
+              matchIncidents(
                   cluster -> !isMonitorOnly(cluster) && !hasTwoPrimaries(cluster),
                   incident -> incident.state() == Incident.State.BLOCKED && !waitsBriefly(incident),
                   incident ->
@@ -82,26 +82,26 @@ public final class IncidentAlerts {
               "a standby is promoted or the primary returns",
               "Clients cannot write. Check the cluster's failover manager. For Patroni,"
                   + " run patronictl list and read the Patroni log on each host.",
-              incidents(
+              matchIncidents(
                   cluster -> isMonitorOnly(cluster) && !hasTwoPrimaries(cluster),
                   incident -> incident.state() == Incident.State.BLOCKED,
                   incident ->
                       "Primary %s has failed and the external failover manager has not promoted a standby"
                           .formatted(incident.oldPrimary()))),
           new AlertRule(
-              APPROVAL_WAITS,
+              APPROVAL_PENDING,
               CRITICAL,
-              AT_ONCE,
+              NO_DELAY,
               "a requested failover can lose data and awaits approval by a second user",
               "the request is approved, rejected or expired",
               "The failover does not start without approval. Open any dashboard page,"
                   + " review the possible data loss, and approve or reject the request before"
                   + " it expires.",
-              IncidentAlerts::unapproved),
+              IncidentAlerts::matchPendingApprovals),
           new AlertRule(
               "switchover-called-off",
               WARNING,
-              AT_ONCE,
+              NO_DELAY,
               "a scheduled switchover did not run",
               "another switchover is scheduled, or one hour has passed",
               "The cluster is unchanged. Fix the cause, then schedule the switchover"
@@ -110,18 +110,19 @@ public final class IncidentAlerts {
           new AlertRule(
               "failover",
               WARNING,
-              AT_ONCE,
+              NO_DELAY,
               "a standby was promoted after a primary failure",
               "every standby streams from the new primary",
               "Check the incident report for the cause and any data loss. Rejoin the"
                   + " former primary as a standby if it does not rejoin automatically.",
-              incidents(incident -> incident.rtoMs() != null, IncidentAlerts::failoverSummary)));
+              matchIncidents(
+                  incident -> incident.rtoMs() != null, IncidentAlerts::failoverSummary)));
 
   private IncidentAlerts() {}
 
-  private static Function<AlertFacts, Stream<AlertMatch>> incidents(
-      Predicate<Incident> wanted, Function<Incident, String> told) {
-    return incidents(any -> true, wanted, told);
+  private static Function<AlertFacts, Stream<AlertMatch>> matchIncidents(
+      Predicate<Incident> incidentFilter, Function<Incident, String> summarizer) {
+    return matchIncidents(cluster -> true, incidentFilter, summarizer);
   }
 
   /** Split brain also blocks an incident, but clients can write, and it has its own alert. */
@@ -132,90 +133,93 @@ public final class IncidentAlerts {
   /** A failover that waits for its slowest standby records the end of the outage only afterward. */
   private static boolean commitsResumed(ClusterAlertFacts cluster) {
     return cluster.diagnosis().acceptsWrites()
-        && cluster.standbys().anyMatch(ClusterAlertFacts::streams)
+        && cluster.standbys().anyMatch(ClusterAlertFacts::isStreaming)
         && cluster.incidents().stream()
             .anyMatch(it -> isOpen(it) && it.reached(IncidentPhase.AWAITING_STANDBY).isPresent());
   }
 
   /** Whether an external manager handles failover, which takes it some time. */
-  private static boolean isMonitorOnly(ClusterAlertFacts watched) {
-    Readiness readiness = watched.readiness();
+  private static boolean isMonitorOnly(ClusterAlertFacts facts) {
+    Readiness readiness = facts.readiness();
     return readiness != null && readiness.watchedOnly();
   }
 
   /** Matches failovers only, because switchovers and drills are intentional. */
-  private static Function<AlertFacts, Stream<AlertMatch>> incidents(
-      Predicate<ClusterAlertFacts> of,
-      Predicate<Incident> wanted,
-      Function<Incident, String> told) {
-    return clusters(watched ->
-        watched.incidents().stream()
-            .filter(incident -> of.test(watched))
+  private static Function<AlertFacts, Stream<AlertMatch>> matchIncidents(
+      Predicate<ClusterAlertFacts> clusterFilter,
+      Predicate<Incident> incidentFilter,
+      Function<Incident, String> summarizer) {
+    return matchClusters(facts ->
+        facts.incidents().stream()
+            .filter(incident -> clusterFilter.test(facts))
             .filter(incident -> incident.kind() == Incident.Kind.FAILOVER)
-            .filter(wanted)
+            .filter(incidentFilter)
             .findFirst()
             .map(incident ->
-                watched
-                    .at(incident.oldPrimary(), told.apply(incident))
-                    .since(lostAt(incident).orElse(null))));
+                facts
+                    .createMatchForNode(incident.oldPrimary(), summarizer.apply(incident))
+                    .withStartTime(lostAt(incident).orElse(null))));
   }
 
   /** These alerts have no region, so that a region failure does not suppress them. */
-  private static Stream<AlertMatch> unapproved(AlertFacts seen) {
-    return each(
-        seen,
-        seen.unapproved(),
+  private static Stream<AlertMatch> matchPendingApprovals(AlertFacts alertFacts) {
+    return matchPerCluster(
+        alertFacts,
+        alertFacts.unapproved(),
         Operation::cluster,
-        (watched, order) ->
-            watched.hit(
+        (facts, operation) ->
+            facts.createMatch(
                 null,
                 "%s requested a failover that can lose data. A second user must approve it%s"
-                    .formatted(order.orderedBy().name(), until(order.approval()))));
+                    .formatted(
+                        operation.orderedBy().name(),
+                        formatApprovalDeadline(operation.approval()))));
   }
 
-  private static String until(Operation.@Nullable Approval approval) {
+  private static String formatApprovalDeadline(Operation.@Nullable Approval approval) {
     return approval == null
         ? ""
-        : " by " + MOMENT.format(approval.until()) + ": " + approval.loss();
+        : " by " + DATE_TIME_FORMAT.format(approval.until()) + ": " + approval.loss();
   }
 
-  private static Stream<AlertMatch> missedSwitchovers(AlertFacts seen) {
-    return each(
-        seen,
-        seen.calledOff(),
+  private static Stream<AlertMatch> missedSwitchovers(AlertFacts alertFacts) {
+    return matchPerCluster(
+        alertFacts,
+        alertFacts.calledOff(),
         ScheduledSwitchover::cluster,
-        (watched, one) ->
-            watched.hit(
+        (facts, switchover) ->
+            facts.createMatch(
                 "The switchover scheduled for %s did not run: %s"
-                    .formatted(MOMENT.format(one.beginsAt()), one.outcome())));
+                    .formatted(
+                        DATE_TIME_FORMAT.format(switchover.beginsAt()), switchover.outcome())));
   }
 
   /** Returns at most one match per cluster. */
-  private static <T> Stream<AlertMatch> each(
-      AlertFacts seen,
-      List<T> all,
+  private static <T> Stream<AlertMatch> matchPerCluster(
+      AlertFacts alertFacts,
+      List<T> items,
       Function<T, String> cluster,
-      BiFunction<ClusterAlertFacts, T, AlertMatch> told) {
-    return seen.clusters().stream()
-        .flatMap(watched ->
-            all.stream()
-                .filter(one -> cluster.apply(one).equals(watched.view().name()))
+      BiFunction<ClusterAlertFacts, T, AlertMatch> matchFactory) {
+    return alertFacts.clusters().stream()
+        .flatMap(facts ->
+            items.stream()
+                .filter(item -> cluster.apply(item).equals(facts.view().name()))
                 .limit(1)
-                .map(one -> told.apply(watched, one)));
+                .map(item -> matchFactory.apply(facts, item)));
   }
 
-  private static String nextAction(Incident blocked) {
-    return blocked.actsAt() == null
+  private static String nextAction(Incident incident) {
+    return incident.actsAt() == null
         ? "operator action required"
-        : "automatic failover starts at " + SECOND.format(blocked.actsAt());
+        : "automatic failover starts at " + TIME_FORMAT.format(incident.actsAt());
   }
 
   /** A planned restart within the default grace period must not page an operator. */
-  private static boolean waitsBriefly(Incident blocked) {
-    Instant actsAt = blocked.actsAt();
+  private static boolean waitsBriefly(Incident incident) {
+    Instant actsAt = incident.actsAt();
     return actsAt != null
         && !actsAt.isAfter(
-            blocked.phases().getLast().at().plus(Policy.DEFAULT.shutdownGrace()).plusMillis(500));
+            incident.phases().getLast().at().plus(Policy.DEFAULT.shutdownGrace()).plusMillis(500));
   }
 
   private static boolean isOpen(Incident incident) {
@@ -234,18 +238,18 @@ public final class IncidentAlerts {
             // An instance may have crashed before it stored the start of the incident.
             Objects.requireNonNullElse(incident.oldPrimary(), "the failed node"),
             UnitFormat.time(Duration.ofMillis(Objects.requireNonNullElse(incident.rtoMs(), 0L))),
-            lost(incident));
+            describeDataLoss(incident));
   }
 
   /** The loss is a lower bound, based on the last successful probe of the former primary. */
-  private static String lost(Incident incident) {
-    Long lost = incident.rpoBytes();
-    if (lost != null && lost > 0) {
-      return "at least " + UnitFormat.bytes(lost) + " may be lost";
+  private static String describeDataLoss(Incident incident) {
+    Long lostBytes = incident.rpoBytes();
+    if (lostBytes != null && lostBytes > 0) {
+      return "at least " + UnitFormat.bytes(lostBytes) + " may be lost";
     }
     if (Boolean.FALSE.equals(incident.lossExcluded())) {
       return "data loss cannot be ruled out";
     }
-    return lost == null ? "data loss unknown" : "no data lost";
+    return lostBytes == null ? "data loss unknown" : "no data lost";
   }
 }

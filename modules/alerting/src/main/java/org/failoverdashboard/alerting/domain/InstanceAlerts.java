@@ -2,9 +2,9 @@ package org.failoverdashboard.alerting.domain;
 
 import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
 import static org.failoverdashboard.alerting.api.Severity.WARNING;
-import static org.failoverdashboard.alerting.domain.AlertConditions.AT_ONCE;
+import static org.failoverdashboard.alerting.domain.AlertConditions.NO_DELAY;
 import static org.failoverdashboard.alerting.domain.AlertConditions.ONE_MINUTE;
-import static org.failoverdashboard.alerting.domain.AlertRules.DATABASE_AWAY;
+import static org.failoverdashboard.alerting.domain.AlertRules.DATABASE_UNAVAILABLE;
 
 import java.time.Duration;
 import java.util.List;
@@ -16,29 +16,29 @@ final class InstanceAlerts {
   /** Instances send a heartbeat every second. */
   private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(30);
 
-  static final List<AlertRule> ROWS =
+  static final List<AlertRule> RULES =
       List.of(
           new AlertRule(
               "observer-lost",
               WARNING,
-              AT_ONCE,
+              NO_DELAY,
               "a Failover Dashboard instance has sent no heartbeat for 30 s",
               "the instance returns, or ten minutes have passed",
               "Fewer instances are available to confirm a failure. Check the instance's"
                   + " host and its Failover Dashboard service.",
-              seen ->
-                  seen.observers().stream()
-                      .filter(observer -> observer.age().compareTo(HEARTBEAT_TIMEOUT) > 0)
-                      .map(observer ->
-                          AlertMatch.of(
-                              "observer " + observer.name(),
+              facts ->
+                  facts.observers().stream()
+                      .filter(instance -> instance.age().compareTo(HEARTBEAT_TIMEOUT) > 0)
+                      .map(instance ->
+                          AlertMatch.withoutCluster(
+                              "observer " + instance.name(),
                               null,
                               "Failover Dashboard instance %s is unresponsive"
-                                  .formatted(observer.name())))),
+                                  .formatted(instance.name())))),
           new AlertRule(
               "instance-stalled",
               WARNING,
-              AT_ONCE,
+              NO_DELAY,
               "an instance's watchdog found that probing or supervision had stopped",
               "ten minutes have passed",
               "The instance gives up leadership and exits. Check that it has restarted, and report the"
@@ -47,7 +47,7 @@ final class InstanceAlerts {
                   facts.observers().stream()
                       .filter(instance -> instance.stallReason() != null)
                       .map(instance ->
-                          AlertMatch.of(
+                          AlertMatch.withoutCluster(
                               "observer " + instance.name(),
                               null,
                               "Failover Dashboard instance %s stalled: %s"
@@ -61,12 +61,13 @@ final class InstanceAlerts {
               "Redis is available",
               "Monitoring and failover continue, but instances no longer share live"
                   + " status. Check the Redis server and the network path to it.",
-              seen ->
-                  seen.sharing()
+              facts ->
+                  facts.sharing()
                       ? Stream.empty()
-                      : Stream.of(AlertMatch.of("fleet", null, "Redis is unavailable"))),
+                      : Stream.of(
+                          AlertMatch.withoutCluster("fleet", null, "Redis is unavailable"))),
           new AlertRule(
-              DATABASE_AWAY,
+              DATABASE_UNAVAILABLE,
               CRITICAL,
               ONE_MINUTE,
               "the control database is unavailable",
@@ -85,25 +86,25 @@ final class InstanceAlerts {
               "events are written again",
               "Events are buffered in the local journal. Check the control database's"
                   + " disk space and log.",
-              seen ->
-                  seen.storing()
+              facts ->
+                  facts.storing()
                       ? Stream.empty()
                       : Stream.of(
-                          AlertMatch.of(
+                          AlertMatch.withoutCluster(
                               "fleet", null, "History cannot be written to the control database"))),
           new AlertRule(
               "not-told",
               WARNING,
-              AT_ONCE,
+              NO_DELAY,
               "delivery to a channel fails twice in a row; the other channels are notified",
               "a retry or a test succeeds, or no notification is pending",
               "Notifications to this channel are delayed and retried automatically."
                   + " Check the error in Alert settings, fix the channel and send a test.",
-              seen ->
-                  seen.channels().stream()
+              facts ->
+                  facts.channels().stream()
                       .filter(channel -> channel.failures() > 1)
                       .map(channel ->
-                          AlertMatch.of(
+                          AlertMatch.withoutCluster(
                               "channel " + channel.name(),
                               null,
                               "Delivery to channel %s is failing. %s"

@@ -22,17 +22,17 @@ public record Notification(UUID id, Occasion occasion, List<Alert> alerts) {
     OVER
   }
 
-  private static final Comparator<Alert> URGENCY =
-      Comparator.comparing((Alert alert) -> !isRegion(alert))
+  private static final Comparator<Alert> BY_URGENCY =
+      Comparator.comparing((Alert alert) -> !isRegionAlert(alert))
           .thenComparing(Alert::severity)
           .thenComparing(Alert::openedAt)
           .thenComparing(Alert::key);
 
   public Notification {
-    alerts = alerts.stream().sorted(URGENCY).toList();
+    alerts = alerts.stream().sorted(BY_URGENCY).toList();
   }
 
-  private static boolean isRegion(Alert alert) {
+  private static boolean isRegionAlert(Alert alert) {
     return alert.kind().equals(AlertRules.REGION_LOST);
   }
 
@@ -55,7 +55,7 @@ public record Notification(UUID id, Occasion occasion, List<Alert> alerts) {
 
   /** Returns a one-line summary of the most urgent alert. */
   public String headline() {
-    String begins =
+    String prefix =
         switch (occasion) {
           case BEGUN -> severity() == Severity.CRITICAL ? "Critical: " : "Warning: ";
           case STILL_OPEN -> "Still open: ";
@@ -63,16 +63,18 @@ public record Notification(UUID id, Occasion occasion, List<Alert> alerts) {
           case OVER -> "Resolved: ";
         };
     Alert first = alerts.getFirst();
-    int more = isRegion(first) ? 0 : alerts.size() - 1;
-    return begins + sentence(first) + (more > 0 ? " (and " + more + " more)" : "");
+    int additionalCount = isRegionAlert(first) ? 0 : alerts.size() - 1;
+    return prefix
+        + formatSummary(first)
+        + (additionalCount > 0 ? " (and " + additionalCount + " more)" : "");
   }
 
   /** Returns one line per alert. */
   public List<String> lines() {
-    return alerts.stream().map(Notification::sentence).toList();
+    return alerts.stream().map(Notification::formatSummary).toList();
   }
 
-  static String sentence(Alert alert) {
+  static String formatSummary(Alert alert) {
     return alert.cluster() == null ? alert.summary() : alert.cluster() + ": " + alert.summary();
   }
 }

@@ -24,15 +24,15 @@ public record NotificationFormatter(String root) {
   private static final String NAME = "Failover Dashboard";
 
   /** The maximum number of alerts listed in a message. */
-  private static final int MOST_LINES = 20;
+  private static final int MAX_LINES = 20;
 
-  private static final int PAGERDUTY_SUMMARY = 1_024;
+  private static final int MAX_PAGERDUTY_SUMMARY_LENGTH = 1_024;
 
   /** Alertmanager's end time for an alert that is still firing. */
-  private static final String NEVER = "0001-01-01T00:00:00Z";
+  private static final String ZERO_TIMESTAMP = "0001-01-01T00:00:00Z";
 
   /** An alert expires after four missed resend intervals, as in Prometheus. */
-  private static final Duration KEPT = Duration.ofMinutes(4);
+  private static final Duration ALERT_TTL = Duration.ofMinutes(4);
 
   private static final String RED = "#c62828";
   private static final String AMBER = "#b26a00";
@@ -45,11 +45,13 @@ public record NotificationFormatter(String root) {
   public Object of(Notification notification, ChannelTarget target, String channel, Instant now) {
     return switch (target.type()) {
       case ALERTMANAGER ->
-          latestPerLabelSet(notification).stream().map(alert -> posted(alert, now)).toList();
-      case PAGERDUTY -> pagerduty(notification, target.secret());
-      case SLACK -> slack(notification);
-      case TEAMS -> teams(notification);
-      case WEBHOOK -> webhook(notification, channel);
+          latestPerLabelSet(notification).stream()
+              .map(alert -> toAlertmanagerAlert(alert, now))
+              .toList();
+      case PAGERDUTY -> buildPagerDutyEvent(notification, target.secret());
+      case SLACK -> buildSlackMessage(notification);
+      case TEAMS -> buildTeamsCard(notification);
+      case WEBHOOK -> buildWebhookBody(notification, channel);
       case EMAIL -> throw new IllegalArgumentException("Email notifications have no JSON body");
     };
   }
@@ -67,9 +69,9 @@ public record NotificationFormatter(String root) {
 
   /** Returns the alert summaries followed by the recommended actions. */
   public List<String> text(Notification notification) {
-    List<String> lines = new ArrayList<>(notification.lines().stream().limit(MOST_LINES).toList());
-    if (notification.alerts().size() > MOST_LINES) {
-      lines.add("and " + (notification.alerts().size() - MOST_LINES) + " more");
+    List<String> lines = new ArrayList<>(notification.lines().stream().limit(MAX_LINES).toList());
+    if (notification.alerts().size() > MAX_LINES) {
+      lines.add("and " + (notification.alerts().size() - MAX_LINES) + " more");
     }
     if (!notification.isOver()) {
       notification.alerts().stream()
@@ -87,42 +89,45 @@ public record NotificationFormatter(String root) {
    * could resolve a problem that has returned.
    */
   private static Collection<Alert> latestPerLabelSet(Notification notification) {
-    Comparator<Alert> recency = Comparator.comparing(Alert::isOpen).thenComparing(Alert::openedAt);
+    Comparator<Alert> byRecency =
+        Comparator.comparing(Alert::isOpen).thenComparing(Alert::openedAt);
     return notification.alerts().stream()
         .collect(
             Collectors.toMap(
                 NotificationFormatter::labels,
                 alert -> alert,
-                BinaryOperator.maxBy(recency),
+                BinaryOperator.maxBy(byRecency),
                 LinkedHashMap::new))
         .values();
   }
 
   /** Formats an alert for Alertmanager, which deduplicates by labels across instances. */
-  private Map<String, Object> posted(Alert alert, Instant now) {
-    Map<String, Object> posted = new LinkedHashMap<>();
-    posted.put("labels", labels(alert));
-    posted.put("annotations", annotations(alert));
-    posted.put("startsAt", alert.openedAt().toString());
+  private Map<String, Object> toAlertmanagerAlert(Alert alert, Instant now) {
+    Map<String, Object> payload = new LinkedHashMap<>();
+    payload.put("labels", labels(alert));
+    payload.put("annotations", annotations(alert));
+    payload.put("startsAt", alert.openedAt().toString());
     Instant end = alert.resolvedAt();
-    posted.put("endsAt", (end == null ? now.plus(KEPT) : end).toString());
-    posted.put("generatorURL", generator(alert));
-    return posted;
+    payload.put("endsAt", (end == null ? now.plus(ALERT_TTL) : end).toString());
+    payload.put("generatorURL", generatorUrl(alert));
+    return payload;
   }
 
-  private Map<String, Object> webhook(Notification notification, String channel) {
+  private Map<String, Object> buildWebhookBody(Notification notification, String channel) {
     List<Map<String, Object>> alerts =
         notification.alerts().stream()
             .map(alert -> {
-              Map<String, Object> one = new LinkedHashMap<>();
-              one.put("status", status(!alert.isOpen()));
-              one.put("labels", labels(alert));
-              one.put("annotations", annotations(alert));
-              one.put("startsAt", alert.openedAt().toString());
-              one.put("endsAt", alert.resolvedAt() == null ? NEVER : alert.resolvedAt().toString());
-              one.put("generatorURL", generator(alert));
-              one.put("fingerprint", alert.id().toString());
-              return one;
+              Map<String, Object> entry = new LinkedHashMap<>();
+              entry.put("status", status(!alert.isOpen()));
+              entry.put("labels", labels(alert));
+              entry.put("annotations", annotations(alert));
+              entry.put("startsAt", alert.openedAt().toString());
+              entry.put(
+                  "endsAt",
+                  alert.resolvedAt() == null ? ZERO_TIMESTAMP : alert.resolvedAt().toString());
+              entry.put("generatorURL", generatorUrl(alert));
+              entry.put("fingerprint", alert.id().toString());
+              return entry;
             })
             .toList();
     Map<String, Object> body = new LinkedHashMap<>();
@@ -134,15 +139,15 @@ public record NotificationFormatter(String root) {
     body.put("groupLabels", Map.of());
     body.put(
         "commonLabels",
-        common(notification.alerts().stream().map(NotificationFormatter::labels).toList()));
+        commonEntries(notification.alerts().stream().map(NotificationFormatter::labels).toList()));
     body.put("commonAnnotations", Map.of("summary", notification.headline()));
     body.put("externalURL", root);
     body.put("alerts", alerts);
     return body;
   }
 
-  private static String status(boolean over) {
-    return over ? "resolved" : "firing";
+  private static String status(boolean resolved) {
+    return resolved ? "resolved" : "firing";
   }
 
   private static Map<String, String> labels(Alert alert) {
@@ -162,25 +167,25 @@ public record NotificationFormatter(String root) {
   private static Map<String, String> annotations(Alert alert) {
     return Map.of(
         "summary",
-        Notification.sentence(alert),
+        Notification.formatSummary(alert),
         "description",
         AlertRules.remedy(alert.kind()).orElse(""));
   }
 
-  private static Map<String, String> common(List<Map<String, String>> all) {
-    Map<String, String> common = new LinkedHashMap<>(all.getFirst());
-    all.forEach(labels -> common.entrySet().retainAll(labels.entrySet()));
-    return common;
+  private static Map<String, String> commonEntries(List<Map<String, String>> labelSets) {
+    Map<String, String> commonLabels = new LinkedHashMap<>(labelSets.getFirst());
+    labelSets.forEach(labels -> commonLabels.entrySet().retainAll(labels.entrySet()));
+    return commonLabels;
   }
 
-  private String generator(Alert alert) {
+  private String generatorUrl(Alert alert) {
     return root.isEmpty()
         ? ""
         : root + (alert.cluster() == null ? "/alerts" : clusterPath(alert.cluster()));
   }
 
   /** Returns the PagerDuty Events API v2 action. */
-  private static String action(Notification notification) {
+  private static String pagerDutyAction(Notification notification) {
     return switch (notification.occasion()) {
       case BEGUN, STILL_OPEN -> "trigger";
       case IN_HAND -> "acknowledge";
@@ -188,10 +193,10 @@ public record NotificationFormatter(String root) {
     };
   }
 
-  private Map<String, Object> pagerduty(Notification notification, String key) {
+  private Map<String, Object> buildPagerDutyEvent(Notification notification, String key) {
     Map<String, Object> event = new LinkedHashMap<>();
     event.put("routing_key", key);
-    event.put("event_action", action(notification));
+    event.put("event_action", pagerDutyAction(notification));
     event.put("dedup_key", notification.id().toString());
     event.put("client", NAME);
     String link = link(notification);
@@ -199,7 +204,7 @@ public record NotificationFormatter(String root) {
       event.put("client_url", link);
     }
     Map<String, Object> payload = new LinkedHashMap<>();
-    payload.put("summary", truncate(notification.headline(), PAGERDUTY_SUMMARY));
+    payload.put("summary", truncate(notification.headline(), MAX_PAGERDUTY_SUMMARY_LENGTH));
     payload.put("source", notification.cluster().orElse(NAME));
     payload.put("severity", notification.severity().name().toLowerCase(Locale.ROOT));
     payload.put("custom_details", Map.of("alerts", text(notification)));
@@ -207,15 +212,15 @@ public record NotificationFormatter(String root) {
     return event;
   }
 
-  static String truncate(String text, int most) {
-    return text.length() <= most ? text : text.substring(0, most - 1) + "…";
+  static String truncate(String text, int maxLength) {
+    return text.length() <= maxLength ? text : text.substring(0, maxLength - 1) + "…";
   }
 
   /** Escapes angle brackets, which Slack uses for links and mentions. */
-  private Map<String, Object> slack(Notification notification) {
+  private Map<String, Object> buildSlackMessage(Notification notification) {
     String link = link(notification);
     Map<String, Object> attachment = new LinkedHashMap<>();
-    attachment.put("color", colour(notification));
+    attachment.put("color", color(notification));
     attachment.put("fallback", escaped(notification.headline()));
     attachment.put(
         "text",
@@ -241,24 +246,24 @@ public record NotificationFormatter(String root) {
     return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
   }
 
-  private static String colour(Notification notification) {
+  private static String color(Notification notification) {
     return notification.isOver()
         ? GREEN
         : notification.severity() == Severity.CRITICAL ? RED : AMBER;
   }
 
   /** Uses text runs because, unlike text blocks, they do not interpret Markdown. */
-  private Map<String, Object> teams(Notification notification) {
+  private Map<String, Object> buildTeamsCard(Notification notification) {
     Map<String, Object> card = new LinkedHashMap<>();
     card.put("$schema", "http://adaptivecards.io/schemas/adaptive-card.json");
     card.put("type", "AdaptiveCard");
     card.put("version", "1.2");
-    String tone =
+    String color =
         notification.isOver()
             ? "Good"
             : notification.severity() == Severity.CRITICAL ? "Attention" : "Warning";
     Map<String, Object> headline =
-        run(
+        richTextBlock(
             Map.of(
                 "type",
                 "TextRun",
@@ -267,13 +272,13 @@ public record NotificationFormatter(String root) {
                 "weight",
                 "Bolder",
                 "color",
-                tone));
+                color));
     card.put(
         "body",
         Stream.concat(
                 Stream.of(headline),
                 text(notification).stream()
-                    .map(line -> run(Map.of("type", "TextRun", "text", line))))
+                    .map(line -> richTextBlock(Map.of("type", "TextRun", "text", line))))
             .toList());
     String link = link(notification);
     if (!link.isEmpty()) {
@@ -288,7 +293,7 @@ public record NotificationFormatter(String root) {
         List.of(Map.of("contentType", "application/vnd.microsoft.card.adaptive", "content", card)));
   }
 
-  private static Map<String, Object> run(Map<String, Object> run) {
-    return Map.of("type", "RichTextBlock", "inlines", List.of(run));
+  private static Map<String, Object> richTextBlock(Map<String, Object> textRun) {
+    return Map.of("type", "RichTextBlock", "inlines", List.of(textRun));
   }
 }

@@ -57,14 +57,15 @@ public record NotificationPlanner(
   private static final Duration RESEND_INTERVAL = Duration.ofMinutes(1);
 
   /** Returns the user-created silences plus one for the warnings of each node in maintenance. */
-  public static List<AlertSilence> silences(List<AlertSilence> ordered, List<Cluster> clusters) {
+  public static List<AlertSilence> silences(
+      List<AlertSilence> explicitSilences, List<Cluster> clusters) {
     return Stream.concat(
-            ordered.stream(),
+            explicitSilences.stream(),
             clusters.stream()
                 .flatMap(cluster ->
                     cluster.nodes().stream()
                         .filter(Node::maintenance)
-                        .map(node -> maintenance(cluster.name(), node))))
+                        .map(node -> maintenanceSilence(cluster.name(), node))))
         .toList();
   }
 
@@ -77,18 +78,18 @@ public record NotificationPlanner(
    * The silence expires, so that forgotten maintenance does not hide warnings forever. Maintenance
    * that is declared in an inventory document has no expiry.
    */
-  private static AlertSilence maintenance(String cluster, Node node) {
-    Suspension said = node.maintainedBy();
-    Instant since = said == null ? Instant.EPOCH : said.since();
+  private static AlertSilence maintenanceSilence(String cluster, Node node) {
+    Suspension suspension = node.maintainedBy();
+    Instant since = suspension == null ? Instant.EPOCH : suspension.since();
     return new AlertSilence(
         UUID.nameUUIDFromBytes(
             (node.id().value() + " " + since).getBytes(StandardCharsets.US_ASCII)),
         new AlertScope(
             List.of(cluster), List.of(), List.of(), List.of(), List.of(Severity.WARNING.name())),
         since,
-        said == null ? Instant.MAX : since.plus(MAINTENANCE_SILENCE),
-        said == null ? "" : said.by().name(),
-        said == null ? "" : said.reason());
+        suspension == null ? Instant.MAX : since.plus(MAINTENANCE_SILENCE),
+        suspension == null ? "" : suspension.by().name(),
+        suspension == null ? "" : suspension.reason());
   }
 
   /** Returns the due notifications for a channel that has rejected none. */
@@ -97,108 +98,122 @@ public record NotificationPlanner(
   }
 
   /**
-   * @param refused maps rejected alerts to their notification ids; they are sent separately so that
-   *     they do not block other alerts
+   * @param rejectedAlerts maps rejected alerts to their notification ids; they are sent separately
+   *     so that they do not block other alerts
    */
-  public List<Notification> due(NotificationChannel channel, Map<UUID, UUID> refused) {
-    List<Alert> news =
+  public List<Notification> due(NotificationChannel channel, Map<UUID, UUID> rejectedAlerts) {
+    List<Alert> newAlerts =
         alerts.stream().filter(alert -> needsFirstNotification(alert, channel)).toList();
-    Map<UUID, List<Alert>> told = delivered(channel);
-    boolean mirror = channel.type() == ChannelType.ALERTMANAGER;
-    List<Alert> all = new ArrayList<>(news);
-    if (mirror) {
-      told.values().forEach(all::addAll);
+    Map<UUID, List<Alert>> deliveredAlerts = findDeliveredAlerts(channel);
+    boolean alertmanager = channel.type() == ChannelType.ALERTMANAGER;
+    List<Alert> allAlerts = new ArrayList<>(newAlerts);
+    if (alertmanager) {
+      deliveredAlerts.values().forEach(allAlerts::addAll);
     }
-    Map<UUID, List<Alert>> apart = new LinkedHashMap<>();
-    all.stream()
-        .filter(alert -> refused.containsKey(alert.id()))
+    Map<UUID, List<Alert>> separateGroups = new LinkedHashMap<>();
+    allAlerts.stream()
+        .filter(alert -> rejectedAlerts.containsKey(alert.id()))
         .forEach(alert ->
-            apart.computeIfAbsent(refused.get(alert.id()), _ -> new ArrayList<>()).add(alert));
-    Predicate<Alert> together = alert -> !refused.containsKey(alert.id());
-    List<Notification> due =
-        mirror
-            ? mirrored(channel, all.stream().filter(together).toList())
-            : incremental(channel, news.stream().filter(together).toList(), told, together);
-    apart.forEach((id, begun) ->
-        due.add(new Notification(id, mirror ? Occasion.STILL_OPEN : occasion(begun), begun)));
-    return due;
+            separateGroups
+                .computeIfAbsent(rejectedAlerts.get(alert.id()), _ -> new ArrayList<>())
+                .add(alert));
+    Predicate<Alert> groupable = alert -> !rejectedAlerts.containsKey(alert.id());
+    List<Notification> dueNotifications =
+        alertmanager
+            ? planFullSync(channel, allAlerts.stream().filter(groupable).toList())
+            : planIncremental(
+                channel, newAlerts.stream().filter(groupable).toList(), deliveredAlerts, groupable);
+    separateGroups.forEach((id, firingAlerts) ->
+        dueNotifications.add(
+            new Notification(
+                id, alertmanager ? Occasion.STILL_OPEN : occasion(firingAlerts), firingAlerts)));
+    return dueNotifications;
   }
 
   /**
    * Splits a rejected notification into one per alert, because a single alert may be the cause. A
    * group that was delivered before stays intact, because the receiver tracks it by id.
    */
-  public static List<Notification> split(NotificationChannel channel, Notification refused) {
-    boolean heard =
+  public static List<Notification> split(NotificationChannel channel, Notification rejected) {
+    boolean alreadyDelivered =
         channel.type() != ChannelType.ALERTMANAGER
-            && refused.alerts().stream()
+            && rejected.alerts().stream()
                 .anyMatch(alert -> alert.deliveryTo(channel.name()).isPresent());
-    return heard
-        ? List.of(refused)
-        : refused.alerts().stream()
+    return alreadyDelivered
+        ? List.of(rejected)
+        : rejected.alerts().stream()
             .map(List::of)
-            .map(alone -> new Notification(id(channel, alone), refused.occasion(), alone))
+            .map(singleAlert ->
+                new Notification(
+                    deriveNotificationId(channel, singleAlert), rejected.occasion(), singleAlert))
             .toList();
   }
 
-  private static Occasion occasion(List<Alert> begun) {
-    return begun.stream().noneMatch(Alert::isOpen) ? Occasion.OVER : Occasion.BEGUN;
+  private static Occasion occasion(List<Alert> firingAlerts) {
+    return firingAlerts.stream().noneMatch(Alert::isOpen) ? Occasion.OVER : Occasion.BEGUN;
   }
 
   /**
    * Derives an id that is stable across retries. Otherwise a lost response would leave the receiver
    * with a duplicate that never resolves.
    */
-  private static UUID id(NotificationChannel channel, List<Alert> begun) {
+  private static UUID deriveNotificationId(NotificationChannel channel, List<Alert> firingAlerts) {
     Alert oldest =
         Collections.min(
-            begun, Comparator.comparing(Alert::openedAt).thenComparing(alert -> alert.id()));
+            firingAlerts, Comparator.comparing(Alert::openedAt).thenComparing(alert -> alert.id()));
     return UUID.nameUUIDFromBytes(
         (channel.id() + " " + oldest.id()).getBytes(StandardCharsets.US_ASCII));
   }
 
-  private List<Notification> incremental(
+  private List<Notification> planIncremental(
       NotificationChannel channel,
-      List<Alert> news,
-      Map<UUID, List<Alert>> told,
-      Predicate<Alert> together) {
-    List<Notification> due = new ArrayList<>();
-    if (news.stream().anyMatch(alert -> !alert.openedAt().plus(GROUP_WINDOW).isAfter(now))
-        || (isQuiet(channel) && news.stream().anyMatch(this::isUrgent))) {
-      List<Alert> begun = withNext(channel, news, together);
-      due.add(new Notification(id(channel, begun), occasion(begun), begun));
+      List<Alert> newAlerts,
+      Map<UUID, List<Alert>> deliveredAlerts,
+      Predicate<Alert> groupable) {
+    List<Notification> dueNotifications = new ArrayList<>();
+    if (newAlerts.stream().anyMatch(alert -> !alert.openedAt().plus(GROUP_WINDOW).isAfter(now))
+        || (hasGroupWindowPassed(channel) && newAlerts.stream().anyMatch(this::isUrgent))) {
+      List<Alert> firingAlerts = withUpcomingAlerts(channel, newAlerts, groupable);
+      dueNotifications.add(
+          new Notification(
+              deriveNotificationId(channel, firingAlerts), occasion(firingAlerts), firingAlerts));
     }
-    told.forEach((notice, heard) -> next(channel, notice, heard).ifPresent(due::add));
-    return due;
+    deliveredAlerts.forEach((notificationId, groupAlerts) ->
+        planFollowUp(channel, notificationId, groupAlerts).ifPresent(dueNotifications::add));
+    return dueNotifications;
   }
 
   /** Adds alerts that are due shortly, so that escalated or suppressed groups stay together. */
-  private List<Alert> withNext(
-      NotificationChannel channel, List<Alert> news, Predicate<Alert> together) {
-    NotificationPlanner soon =
+  private List<Alert> withUpcomingAlerts(
+      NotificationChannel channel, List<Alert> newAlerts, Predicate<Alert> groupable) {
+    NotificationPlanner upcomingPlanner =
         new NotificationPlanner(alerts, routeTable, silences, doubtful, now.plus(GROUP_WINDOW));
     return alerts.stream()
-        .filter(together)
-        .filter(alert -> news.contains(alert) || soon.needsFirstNotification(alert, channel))
+        .filter(groupable)
+        .filter(alert ->
+            newAlerts.contains(alert) || upcomingPlanner.needsFirstNotification(alert, channel))
         .toList();
   }
 
-  private Optional<Notification> next(NotificationChannel channel, UUID notice, List<Alert> heard) {
-    List<Alert> open = heard.stream().filter(Alert::isOpen).toList();
-    if (open.isEmpty()) {
-      return Optional.of(new Notification(notice, Occasion.OVER, heard));
+  private Optional<Notification> planFollowUp(
+      NotificationChannel channel, UUID notificationId, List<Alert> groupAlerts) {
+    List<Alert> openAlerts = groupAlerts.stream().filter(Alert::isOpen).toList();
+    if (openAlerts.isEmpty()) {
+      return Optional.of(new Notification(notificationId, Occasion.OVER, groupAlerts));
     }
-    if (open.stream().allMatch(alert -> alert.acknowledged() != null)) {
+    if (openAlerts.stream().allMatch(alert -> alert.acknowledged() != null)) {
       // PagerDuty keeps escalating until it receives the acknowledgment.
       return channel.type() == ChannelType.PAGERDUTY
-              && !open.stream().allMatch(alert -> deliveryTo(alert, channel).inHand())
-          ? Optional.of(new Notification(notice, Occasion.IN_HAND, open))
+              && !openAlerts.stream().allMatch(alert -> deliveryTo(alert, channel).inHand())
+          ? Optional.of(new Notification(notificationId, Occasion.IN_HAND, openAlerts))
           : Optional.empty();
     }
-    List<Alert> waiting =
-        open.stream().filter(alert -> alert.acknowledged() == null && !isSilenced(alert)).toList();
-    return waiting.stream().anyMatch(alert -> isToBeReminded(alert, channel))
-        ? Optional.of(new Notification(notice, Occasion.STILL_OPEN, waiting))
+    List<Alert> unacknowledgedAlerts =
+        openAlerts.stream()
+            .filter(alert -> alert.acknowledged() == null && !isSilenced(alert))
+            .toList();
+    return unacknowledgedAlerts.stream().anyMatch(alert -> isReminderDue(alert, channel))
+        ? Optional.of(new Notification(notificationId, Occasion.STILL_OPEN, unacknowledgedAlerts))
         : Optional.empty();
   }
 
@@ -207,21 +222,21 @@ public record NotificationPlanner(
   }
 
   /** Whether the grouping window after the last delivery has passed. */
-  private boolean isQuiet(NotificationChannel channel) {
+  private boolean hasGroupWindowPassed(NotificationChannel channel) {
     Instant last = channel.toldAt();
     return last == null || !last.plus(GROUP_WINDOW).isAfter(now);
   }
 
   private boolean isUrgent(Alert alert) {
     return alert.isOpen()
-        && AlertRules.URGENT.contains(alert.kind())
+        && AlertRules.URGENT_KINDS.contains(alert.kind())
         && (alert.region() == null || !doubtful.contains(alert.region()));
   }
 
   /** Sends Alertmanager the full set of alerts, on every change and periodically. */
-  private List<Notification> mirrored(NotificationChannel channel, List<Alert> all) {
+  private List<Notification> planFullSync(NotificationChannel channel, List<Alert> allAlerts) {
     boolean due =
-        all.stream()
+        allAlerts.stream()
             .anyMatch(alert -> {
               Instant last =
                   alert.deliveryTo(channel.name()).map(Alert.DeliveryRecord::lastAt).orElse(null);
@@ -230,19 +245,23 @@ public record NotificationPlanner(
                   || (alert.resolvedAt() != null && alert.resolvedAt().isAfter(last));
             });
     return due
-        ? new ArrayList<>(List.of(new Notification(id(channel, all), Occasion.STILL_OPEN, all)))
+        ? new ArrayList<>(
+            List.of(
+                new Notification(
+                    deriveNotificationId(channel, allAlerts), Occasion.STILL_OPEN, allAlerts)))
         : new ArrayList<>();
   }
 
   /** Returns the delivered alerts whose resolution has not been sent, by notification id. */
-  private Map<UUID, List<Alert>> delivered(NotificationChannel channel) {
-    Map<UUID, List<Alert>> told = new LinkedHashMap<>();
+  private Map<UUID, List<Alert>> findDeliveredAlerts(NotificationChannel channel) {
+    Map<UUID, List<Alert>> deliveredAlerts = new LinkedHashMap<>();
     for (Alert alert : alerts) {
-      Optional<Alert.DeliveryRecord> heard =
+      Optional<Alert.DeliveryRecord> delivery =
           alert.deliveryTo(channel.name()).filter(it -> !it.over());
-      heard.ifPresent(it -> told.computeIfAbsent(it.notice(), _ -> new ArrayList<>()).add(alert));
+      delivery.ifPresent(
+          it -> deliveredAlerts.computeIfAbsent(it.notice(), _ -> new ArrayList<>()).add(alert));
     }
-    return told;
+    return deliveredAlerts;
   }
 
   private boolean needsFirstNotification(Alert alert, NotificationChannel channel) {
@@ -250,7 +269,7 @@ public record NotificationPlanner(
         && alert.acknowledged() == null
         && (alert.isOpen() || wasMissed(alert, channel))
         // An alert that resolved before its escalation delay is not escalated.
-        && routeTable.routesTo(alert, channel.name(), end(alert))
+        && routeTable.routesTo(alert, channel.name(), endTime(alert))
         && !isSilenced(alert)
         && !isSuppressed(alert, channel)
         // A failing channel is not notified of its own failure.
@@ -259,19 +278,19 @@ public record NotificationPlanner(
 
   /** Whether the alert became due for delivery but resolved before it was delivered. */
   private boolean wasMissed(Alert alert, NotificationChannel channel) {
-    Instant end = end(alert);
+    Instant end = endTime(alert);
     return alert.openedAt().isAfter(channel.createdAt())
         && !alert.openedAt().plus(GROUP_WINDOW).isAfter(end)
         && end.plus(MAX_DELIVERY_DELAY).isAfter(now);
   }
 
-  private boolean isToBeReminded(Alert alert, NotificationChannel channel) {
-    Duration pause = routeTable.reminderInterval(alert, channel.name());
-    return !deliveryTo(alert, channel).lastAt().plus(pause).isAfter(now);
+  private boolean isReminderDue(Alert alert, NotificationChannel channel) {
+    Duration interval = routeTable.reminderInterval(alert, channel.name());
+    return !deliveryTo(alert, channel).lastAt().plus(interval).isAfter(now);
   }
 
   private boolean isSilenced(Alert alert) {
-    return silences.stream().anyMatch(silence -> silence.covers(alert, end(alert)));
+    return silences.stream().anyMatch(silence -> silence.covers(alert, endTime(alert)));
   }
 
   /**
@@ -282,29 +301,29 @@ public record NotificationPlanner(
     return alert.region() != null
         && !alert.kind().equals(AlertRules.REGION_LOST)
         && alerts.stream()
-            .filter(lost -> lost.kind().equals(AlertRules.REGION_LOST))
-            .filter(lost -> alert.region().equals(lost.region()))
-            .filter(lost -> suppresses(lost, alert))
-            .anyMatch(lost ->
-                lost.deliveryTo(channel.name()).isPresent()
-                    || needsFirstNotification(lost, channel));
+            .filter(regionAlert -> regionAlert.kind().equals(AlertRules.REGION_LOST))
+            .filter(regionAlert -> alert.region().equals(regionAlert.region()))
+            .filter(regionAlert -> suppresses(regionAlert, alert))
+            .anyMatch(regionAlert ->
+                regionAlert.deliveryTo(channel.name()).isPresent()
+                    || needsFirstNotification(regionAlert, channel));
   }
 
-  private boolean suppresses(Alert lost, Alert alert) {
-    if (end(alert).isBefore(lost.openedAt())
-        || alert.openedAt().isAfter(end(lost).plus(SUPPRESSION_PERIOD))) {
+  private boolean suppresses(Alert regionAlert, Alert alert) {
+    if (endTime(alert).isBefore(regionAlert.openedAt())
+        || alert.openedAt().isAfter(endTime(regionAlert).plus(SUPPRESSION_PERIOD))) {
       return false;
     }
     if (!alert.isOpen()) {
       return true;
     }
-    return lost.isOpen()
+    return regionAlert.isOpen()
         ? alert.severity() != Severity.CRITICAL
             || alert.openedAt().plus(SUPPRESSION_PERIOD).isAfter(now)
-        : end(lost).plus(SUPPRESSION_PERIOD).isAfter(now);
+        : endTime(regionAlert).plus(SUPPRESSION_PERIOD).isAfter(now);
   }
 
-  private Instant end(Alert alert) {
+  private Instant endTime(Alert alert) {
     return alert.resolvedAt() == null ? now : alert.resolvedAt();
   }
 }

@@ -2,10 +2,10 @@ package org.failoverdashboard.alerting.domain;
 
 import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
 import static org.failoverdashboard.alerting.api.Severity.WARNING;
-import static org.failoverdashboard.alerting.domain.AlertConditions.AT_ONCE;
 import static org.failoverdashboard.alerting.domain.AlertConditions.FIVE_MINUTES;
+import static org.failoverdashboard.alerting.domain.AlertConditions.NO_DELAY;
 import static org.failoverdashboard.alerting.domain.AlertConditions.ONE_MINUTE;
-import static org.failoverdashboard.alerting.domain.AlertConditions.clusters;
+import static org.failoverdashboard.alerting.domain.AlertConditions.matchClusters;
 
 import java.time.Duration;
 import java.util.List;
@@ -30,39 +30,39 @@ final class PrimaryAlerts {
   static final String SLOWER_THAN_USUAL = "slower-than-usual";
 
   /** A probe reads only data that the server has in memory. */
-  private static final Duration LONGEST_ANSWER = Duration.ofSeconds(1);
+  private static final Duration MAX_RESPONSE_TIME = Duration.ofSeconds(1);
 
   /** A synchronous standby on the other side of an ocean confirms within 300 ms. */
-  private static final Duration LONGEST_COMMIT = Duration.ofMillis(500);
+  private static final Duration MAX_COMMIT_TIME = Duration.ofMillis(500);
 
   /** How long commits must be stalled before the stall gets its own alert. */
-  private static final Duration STALLED = Duration.ofSeconds(10);
+  private static final Duration STALL_THRESHOLD = Duration.ofSeconds(10);
 
   /** Smaller increases do not matter, however large they are relative to the baseline. */
   private static final Duration MIN_LATENCY_INCREASE = Duration.ofMillis(20);
 
   /** Includes a suspected failure: if it lasts, no standby is able to confirm it. */
-  private static final Set<Diagnosis.Kind> UNUSABLE =
+  private static final Set<Diagnosis.Kind> UNUSABLE_DIAGNOSES =
       Set.of(
           Diagnosis.Kind.NO_PRIMARY,
           Diagnosis.Kind.PRIMARY_SUSPECTED,
           Diagnosis.Kind.PRIMARY_REJECTING,
           Diagnosis.Kind.PRIMARY_UNREACHABLE);
 
-  private static final Set<Diagnosis.Kind> STALLS =
+  private static final Set<Diagnosis.Kind> STALL_DIAGNOSES =
       Set.of(Diagnosis.Kind.COMMITS_STALLED, Diagnosis.Kind.WRITES_STALLED);
 
-  static final List<AlertRule> ROWS =
+  static final List<AlertRule> RULES =
       List.of(
           new AlertRule(
               "primary-lacks-data",
               CRITICAL,
-              AT_ONCE,
+              NO_DELAY,
               "a primary was started with an empty or outdated data directory",
               "a standby is promoted, or the primary returns with its data",
               "Clients are not routed to it. Attach the right volume, or fail over. If you restored it on purpose, put its standbys in maintenance and rebuild them.",
-              clusters(watched ->
-                  Optional.of(watched)
+              matchClusters(cluster ->
+                  Optional.of(cluster)
                       .filter(it -> it.view().primaryLacksData())
                       .map(ClusterAlertFacts::diagnosisMatch))),
           new AlertRule(
@@ -72,8 +72,8 @@ final class PrimaryAlerts {
               "there is no current probe result for a cluster's primary",
               "the primary is probed again",
               "No failover can start. Check that the nodes are reachable, and look for monitoring errors in the log of this instance.",
-              clusters(watched ->
-                  Optional.of(watched)
+              matchClusters(cluster ->
+                  Optional.of(cluster)
                       .filter(it ->
                           it.diagnosis() == Diagnosis.Kind.UNKNOWN && !it.view().nodes().isEmpty())
                       .map(ClusterAlertFacts::diagnosisMatch))),
@@ -87,7 +87,7 @@ final class PrimaryAlerts {
                   + " may be starting, out of connections, or rejecting the monitoring user."
                   + " If no standby responds either, the failure cannot be confirmed and no"
                   + " automatic failover starts. Restore the primary or a standby.",
-              diagnosed(UNUSABLE::contains)),
+              matchDiagnosis(UNUSABLE_DIAGNOSES::contains)),
           new AlertRule(
               "two-primaries",
               CRITICAL,
@@ -97,17 +97,17 @@ final class PrimaryAlerts {
               "Data can diverge. Block client access to one node and select the correct"
                   + " primary on the cluster page. Recover rows written to the other node"
                   + " manually.",
-              diagnosed(Diagnosis.Kind.TWO_PRIMARIES::equals)),
+              matchDiagnosis(Diagnosis.Kind.TWO_PRIMARIES::equals)),
           new AlertRule(
               WRITES_STALLED,
               CRITICAL,
-              STALLED,
+              STALL_THRESHOLD,
               "a primary responds but commits do not complete",
               "commits complete again",
               "Clients cannot commit. If commits are waiting for a synchronous standby,"
                   + " restore it or remove it from synchronous_standby_names. Otherwise check"
                   + " the primary's disk.",
-              diagnosed(STALLS::contains)),
+              matchDiagnosis(STALL_DIAGNOSES::contains)),
           new AlertRule(
               SLOW,
               WARNING,
@@ -116,7 +116,7 @@ final class PrimaryAlerts {
               "the primary responds within 1 s",
               "Client queries may be slow too. Check the load on the primary's host and"
                   + " the network path to it.",
-              clusters(PrimaryAlerts::slow)),
+              matchClusters(PrimaryAlerts::matchSlowResponse)),
           new AlertRule(
               SLOW_COMMITS,
               WARNING,
@@ -126,7 +126,7 @@ final class PrimaryAlerts {
               "Client writes are slow. Check the primary's disk. With synchronous"
                   + " replication, also check write_lag and flush_lag in pg_stat_replication"
                   + " for a slow network or standby disk.",
-              clusters(PrimaryAlerts::slowCommits)),
+              matchClusters(PrimaryAlerts::matchSlowCommits)),
           new AlertRule(
               SLOWER_THAN_USUAL,
               WARNING,
@@ -137,73 +137,79 @@ final class PrimaryAlerts {
               "Clients may see higher latency. Compare with previous days on the"
                   + " cluster page. Common causes are a new release, a rescheduled job, other"
                   + " load on the host or a network change.",
-              clusters(PrimaryAlerts::slowerThanUsual)));
+              matchClusters(PrimaryAlerts::matchSlowerThanUsual)));
 
   private PrimaryAlerts() {}
 
-  private static Function<AlertFacts, Stream<AlertMatch>> diagnosed(
+  private static Function<AlertFacts, Stream<AlertMatch>> matchDiagnosis(
       Predicate<Diagnosis.Kind> kinds) {
-    return clusters(watched ->
-        Optional.of(watched)
+    return matchClusters(cluster ->
+        Optional.of(cluster)
             .filter(it -> kinds.test(it.diagnosis()))
             .map(ClusterAlertFacts::diagnosisMatch));
   }
 
-  private static Optional<AlertMatch> slow(ClusterAlertFacts watched) {
-    return watched
+  private static Optional<AlertMatch> matchSlowResponse(ClusterAlertFacts cluster) {
+    return cluster
         .primary()
         .map(NodeView::roundTrip)
-        .filter(roundTrip -> roundTrip.compareTo(LONGEST_ANSWER) > 0)
+        .filter(roundTrip -> roundTrip.compareTo(MAX_RESPONSE_TIME) > 0)
         .map(roundTrip ->
-            watched.hit("The primary takes %s to respond".formatted(UnitFormat.time(roundTrip))));
+            cluster.createMatch(
+                "The primary takes %s to respond".formatted(UnitFormat.time(roundTrip))));
   }
 
   /** Stalled commits count as slow until they get their own alert. */
-  private static Optional<AlertMatch> slowCommits(ClusterAlertFacts watched) {
-    Duration commit = watched.commit();
-    return commit == null || commit.compareTo(LONGEST_COMMIT) <= 0 || isStalled(watched)
+  private static Optional<AlertMatch> matchSlowCommits(ClusterAlertFacts cluster) {
+    Duration commitTime = cluster.commit();
+    return commitTime == null || commitTime.compareTo(MAX_COMMIT_TIME) <= 0 || isStalled(cluster)
         ? Optional.empty()
         : Optional.of(
-            watched.hit("Commits take more than %s".formatted(UnitFormat.time(LONGEST_COMMIT))));
+            cluster.createMatch(
+                "Commits take more than %s".formatted(UnitFormat.time(MAX_COMMIT_TIME))));
   }
 
-  private static boolean isStalled(ClusterAlertFacts watched) {
-    return STALLS.contains(watched.diagnosis())
-        && watched
+  private static boolean isStalled(ClusterAlertFacts cluster) {
+    return STALL_DIAGNOSES.contains(cluster.diagnosis())
+        && cluster
             .primary()
             .map(NodeView::lastAnswerAt)
-            .filter(answered -> !answered.isBefore(watched.view().since().plus(STALLED)))
+            .filter(lastResponseAt ->
+                !lastResponseAt.isBefore(cluster.view().since().plus(STALL_THRESHOLD)))
             .isPresent();
   }
 
   /** Omits the current latency, which would change the summary every second. */
-  private static Optional<AlertMatch> slowerThanUsual(ClusterAlertFacts watched) {
-    LatencyBaseline latencyBaseline = watched.usual();
+  private static Optional<AlertMatch> matchSlowerThanUsual(ClusterAlertFacts cluster) {
+    LatencyBaseline latencyBaseline = cluster.usual();
     if (latencyBaseline == null) {
       return Optional.empty();
     }
-    Duration answer = watched.primary().map(NodeView::roundTrip).orElse(null);
-    if (isMuchMore(answer, latencyBaseline.latency())) {
+    Duration responseTime = cluster.primary().map(NodeView::roundTrip).orElse(null);
+    if (exceedsBaseline(responseTime, latencyBaseline.latency())) {
       return Optional.of(
-          watched.hit(
+          cluster.createMatch(
               "The primary takes more than three times its usual %d ms to respond"
-                  .formatted(ms(latencyBaseline.latency()))));
+                  .formatted(toPositiveMillis(latencyBaseline.latency()))));
     }
-    Duration commit = latencyBaseline.commit();
-    return commit != null && isMuchMore(watched.commit(), commit) && !isStalled(watched)
+    Duration baselineCommitTime = latencyBaseline.commit();
+    return baselineCommitTime != null
+            && exceedsBaseline(cluster.commit(), baselineCommitTime)
+            && !isStalled(cluster)
         ? Optional.of(
-            watched.hit(
-                "Commits take more than three times their usual %d ms".formatted(ms(commit))))
+            cluster.createMatch(
+                "Commits take more than three times their usual %d ms"
+                    .formatted(toPositiveMillis(baselineCommitTime))))
         : Optional.empty();
   }
 
-  private static boolean isMuchMore(@Nullable Duration now, Duration usual) {
+  private static boolean exceedsBaseline(@Nullable Duration now, Duration baseline) {
     return now != null
-        && now.compareTo(usual.multipliedBy(3)) > 0
-        && now.minus(usual).compareTo(MIN_LATENCY_INCREASE) > 0;
+        && now.compareTo(baseline.multipliedBy(3)) > 0
+        && now.minus(baseline).compareTo(MIN_LATENCY_INCREASE) > 0;
   }
 
-  private static long ms(Duration duration) {
+  private static long toPositiveMillis(Duration duration) {
     return Math.max(1, duration.toMillis());
   }
 }

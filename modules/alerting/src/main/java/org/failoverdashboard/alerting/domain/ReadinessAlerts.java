@@ -1,10 +1,10 @@
 package org.failoverdashboard.alerting.domain;
 
 import static org.failoverdashboard.alerting.api.Severity.WARNING;
-import static org.failoverdashboard.alerting.domain.AlertConditions.AT_ONCE;
 import static org.failoverdashboard.alerting.domain.AlertConditions.FIVE_MINUTES;
-import static org.failoverdashboard.alerting.domain.AlertConditions.clusters;
-import static org.failoverdashboard.alerting.domain.AlertConditions.finding;
+import static org.failoverdashboard.alerting.domain.AlertConditions.NO_DELAY;
+import static org.failoverdashboard.alerting.domain.AlertConditions.matchClusters;
+import static org.failoverdashboard.alerting.domain.AlertConditions.matchFindings;
 import static org.failoverdashboard.alerting.domain.RegionAlerts.lostRegions;
 import static org.failoverdashboard.alerting.domain.StandbyAlerts.unavailableStandbys;
 
@@ -21,10 +21,10 @@ import org.failoverdashboard.core.api.Readiness;
 final class ReadinessAlerts {
   static final String NOT_READY = "not-ready";
   static final String COMMAND_FAILED = "command-failed";
-  static final String CERTIFICATE_ENDS = "certificate-ends";
-  private static final Duration PAUSED = Duration.ofMinutes(15);
+  static final String CERTIFICATE_EXPIRING = "certificate-ends";
+  private static final Duration PAUSED_ALERT_DELAY = Duration.ofMinutes(15);
 
-  static final List<AlertRule> ROWS =
+  static final List<AlertRule> RULES =
       List.of(
           new AlertRule(
               NOT_READY,
@@ -34,24 +34,24 @@ final class ReadinessAlerts {
               "the cluster is ready",
               "A failed primary would not be replaced automatically. The Readiness page"
                   + " lists the problems and how to fix them.",
-              ReadinessAlerts::notReady),
+              ReadinessAlerts::matchNotReady),
           new AlertRule(
-              CERTIFICATE_ENDS,
+              CERTIFICATE_EXPIRING,
               WARNING,
-              AT_ONCE,
+              NO_DELAY,
               "a node's TLS certificate expires within 30 days",
               "the certificate is replaced",
               "Clients that verify the certificate cannot connect after it expires."
                   + " Install a new certificate and reload PostgreSQL.",
-              finding(CERTIFICATE_ENDS)),
+              matchFindings(CERTIFICATE_EXPIRING)),
           new AlertRule(
               COMMAND_FAILED,
               WARNING,
-              AT_ONCE,
+              NO_DELAY,
               "the fence test command fails, or a fence command or hook failed without blocking its operation",
               "the test passes; otherwise after the next operation or one hour",
               "Fix the command. If the after-promotion hook failed, clients may still be routed to the former primary: complete its work manually. The incident page shows the output of hooks.",
-              finding(COMMAND_FAILED)),
+              matchFindings(COMMAND_FAILED)),
           new AlertRule(
               "setup-broken",
               WARNING,
@@ -59,37 +59,40 @@ final class ReadinessAlerts {
               "a host check fails, or a load balancer does not poll a promotable node",
               "the checks pass",
               "A node or its clients would stay disconnected after a failover. The cluster page shows the fix.",
-              finding(Readiness.SETUP_FAULTS.toArray(String[]::new))),
+              matchFindings(Readiness.SETUP_FAULTS.toArray(String[]::new))),
           new AlertRule(
               "paused",
               WARNING,
-              PAUSED,
+              PAUSED_ALERT_DELAY,
               "automatic failover has been paused for more than 15 minutes",
               "automatic failover is resumed",
               "A failed primary would not be replaced automatically. Resume automatic"
                   + " failover on the cluster page when the maintenance is complete.",
-              clusters(watched ->
-                  Optional.of(watched)
+              matchClusters(cluster ->
+                  Optional.of(cluster)
                       .filter(it -> it.view().paused())
-                      .map(it -> it.hit("Automatic failover is paused")))));
+                      .map(it -> it.createMatch("Automatic failover is paused")))));
 
   private ReadinessAlerts() {}
 
-  private static Stream<AlertMatch> notReady(AlertFacts seen) {
-    Set<String> lost = lostRegions(seen).map(AlertMatch::region).collect(Collectors.toSet());
-    return seen.clusters().stream().flatMap(watched -> notReady(watched, lost).stream());
+  private static Stream<AlertMatch> matchNotReady(AlertFacts facts) {
+    Set<String> lostRegions =
+        lostRegions(facts).map(AlertMatch::region).collect(Collectors.toSet());
+    return facts.clusters().stream()
+        .flatMap(cluster -> matchNotReady(cluster, lostRegions).stream());
   }
 
   /** Attributes the alert to a failed region if an unavailable standby is there. */
-  private static Optional<AlertMatch> notReady(ClusterAlertFacts watched, Set<String> lost) {
-    return Optional.ofNullable(watched.readiness())
-        .filter(it -> !it.ready() && !it.watchedOnly() && !watched.view().paused())
+  private static Optional<AlertMatch> matchNotReady(
+      ClusterAlertFacts cluster, Set<String> lostRegions) {
+    return Optional.ofNullable(cluster.readiness())
+        .filter(it -> !it.ready() && !it.watchedOnly() && !cluster.view().paused())
         .map(it -> "Not ready for failover. " + it.blockers().getFirst().consequence())
         .map(summary ->
-            unavailableStandbys(watched)
-                .filter(node -> lost.contains(node.region()))
+            unavailableStandbys(cluster)
+                .filter(node -> lostRegions.contains(node.region()))
                 .findFirst()
-                .map(node -> watched.hit(node.region(), summary))
-                .orElseGet(() -> watched.hit(summary)));
+                .map(node -> cluster.createMatch(node.region(), summary))
+                .orElseGet(() -> cluster.createMatch(summary)));
   }
 }

@@ -1,7 +1,7 @@
 package org.failoverdashboard.alerting.domain;
 
 import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
-import static org.failoverdashboard.alerting.domain.AlertConditions.AT_ONCE;
+import static org.failoverdashboard.alerting.domain.AlertConditions.NO_DELAY;
 import static org.failoverdashboard.alerting.domain.AlertConditions.abbreviate;
 import static org.failoverdashboard.alerting.domain.AlertRules.REGION_LOST;
 
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Alerts about failures that affect many clusters. */
 public final class RegionAlerts {
 
-  static final List<AlertRule> ROWS =
+  static final List<AlertRule> RULES =
       List.of(
           new AlertRule(
               REGION_LOST,
@@ -37,16 +37,16 @@ public final class RegionAlerts {
           new AlertRule(
               "storm-brake",
               CRITICAL,
-              AT_ONCE,
+              NO_DELAY,
               "so many clusters fail at once that the mass-failover circuit breaker trips",
               "the circuit breaker is released",
               "Failed primaries are not being replaced. First check the network of the"
                   + " Failover Dashboard instances. If the failures are real, release the"
                   + " circuit breaker on the overview.",
-              seen ->
-                  Stream.ofNullable(seen.storm())
+              facts ->
+                  Stream.ofNullable(facts.storm())
                       .map(massFailure ->
-                          AlertMatch.of(
+                          AlertMatch.withoutCluster(
                               "fleet",
                               null,
                               "The mass-failover circuit breaker has suspended automatic"
@@ -56,29 +56,29 @@ public final class RegionAlerts {
   private RegionAlerts() {}
 
   /** Prevents an instance that has lost contact with all regions from resolving the alert. */
-  static boolean regionResponds(@Nullable String region, AlertFacts seen) {
-    List<NodeView> there =
-        seen.clusters().stream()
-            .flatMap(watched -> watched.view().nodes().stream())
+  static boolean regionResponds(@Nullable String region, AlertFacts facts) {
+    List<NodeView> regionNodes =
+        facts.clusters().stream()
+            .flatMap(cluster -> cluster.view().nodes().stream())
             .filter(node -> node.region().equals(region))
             .toList();
-    return there.isEmpty() || !areUnresponsive(there);
+    return regionNodes.isEmpty() || !areUnresponsive(regionNodes);
   }
 
   /** Reports nothing if no region responds, because this instance is then probably isolated. */
-  static Stream<AlertMatch> lostRegions(AlertFacts seen) {
+  static Stream<AlertMatch> lostRegions(AlertFacts facts) {
     Map<String, List<NodeView>> regions =
-        regions(seen.clusters().stream().map(ClusterAlertFacts::view));
-    boolean blind = regions.values().stream().allMatch(RegionAlerts::areUnresponsive);
+        groupNodesByRegion(facts.clusters().stream().map(ClusterAlertFacts::view));
+    boolean isolated = regions.values().stream().allMatch(RegionAlerts::areUnresponsive);
     return regions.entrySet().stream()
-        .filter(region -> !blind && !seen.closed().contains(region.getKey()))
+        .filter(region -> !isolated && !facts.closed().contains(region.getKey()))
         .filter(region -> nodesInService(region).count() > 1 && areUnresponsive(region.getValue()))
-        .map(region -> lost(region.getKey(), seen));
+        .map(region -> createRegionLostMatch(region.getKey(), facts));
   }
 
   /** Returns the regions in which most nodes are unresponsive; the rest may fail shortly. */
   public static Set<String> failingRegions(List<ClusterView> clusters) {
-    return regions(clusters.stream()).entrySet().stream()
+    return groupNodesByRegion(clusters.stream()).entrySet().stream()
         .filter(region -> nodesInService(region).count() > 1)
         .filter(region ->
             nodesInService(region).filter(NodeView::unresponsive).count() * 2
@@ -87,7 +87,7 @@ public final class RegionAlerts {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  private static Map<String, List<NodeView>> regions(Stream<ClusterView> clusters) {
+  private static Map<String, List<NodeView>> groupNodesByRegion(Stream<ClusterView> clusters) {
     return clusters
         .flatMap(view -> view.nodes().stream())
         .collect(Collectors.groupingBy(NodeView::region, TreeMap::new, Collectors.toList()));
@@ -102,15 +102,15 @@ public final class RegionAlerts {
     return nodes.stream().allMatch(NodeView::unresponsive);
   }
 
-  private static AlertMatch lost(String region, AlertFacts seen) {
+  private static AlertMatch createRegionLostMatch(String region, AlertFacts facts) {
     List<String> clusters =
-        seen.clusters().stream()
+        facts.clusters().stream()
             .map(ClusterAlertFacts::view)
             .filter(view -> view.nodes().stream().anyMatch(node -> node.region().equals(region)))
             .map(ClusterView::name)
             .sorted()
             .toList();
-    return AlertMatch.of(
+    return AlertMatch.withoutCluster(
         "region " + region,
         region,
         "Region %s is unavailable. Affected clusters (%d): %s"

@@ -20,9 +20,9 @@ final class SlotAlerts {
   static final String CONSUMERS_BLOCKED = "logical-consumers-blocked";
 
   /** Spans two readiness checks, because one may run while a standby reconnects. */
-  private static final Duration TWO_CHECKS = Duration.ofSeconds(40);
+  private static final Duration TWO_CHECK_INTERVALS = Duration.ofSeconds(40);
 
-  static final List<AlertRule> ROWS =
+  static final List<AlertRule> RULES =
       List.of(
           new AlertRule(
               WAL_AT_RISK,
@@ -35,7 +35,7 @@ final class SlotAlerts {
           new AlertRule(
               WAL_LOST,
               WARNING,
-              TWO_CHECKS,
+              TWO_CHECK_INTERVALS,
               "a standby is not streaming, and its slot is missing or invalidated, or its WAL was removed",
               "the standby streams or is removed from the cluster",
               "Start the standby. If it cannot catch up from the primary or a WAL archive, rebuild it.",
@@ -43,11 +43,11 @@ final class SlotAlerts {
           new AlertRule(
               CONSUMERS_BLOCKED,
               WARNING,
-              TWO_CHECKS,
+              TWO_CHECK_INTERVALS,
               "logical consumers wait for an inactive, missing or invalidated slot in the primary's synchronized_standby_slots",
               "every listed slot advances",
               "Consumers of failover slots receive no changes, and WAL accumulates. Restore the standby, or remove its slot from the list with the SQL on the Readiness page. Consumers can then get ahead of that standby, so list it again once it streams.",
-              AlertConditions.finding(CONSUMERS_BLOCKED)));
+              AlertConditions.matchFindings(CONSUMERS_BLOCKED)));
 
   private SlotAlerts() {}
 
@@ -61,12 +61,14 @@ final class SlotAlerts {
         WalRemovalForecast.of(cluster.view(), cluster.readiness(), now).stream()
             .filter(it -> it.state() == state)
             .toList();
-    List<String> others = forecasts.stream().skip(1).map(WalRemovalForecast::node).toList();
+    List<String> otherNodes = forecasts.stream().skip(1).map(WalRemovalForecast::node).toList();
     String suffix =
-        others.isEmpty() ? "" : " Also affected: " + AlertConditions.abbreviate(others) + ".";
+        otherNodes.isEmpty()
+            ? ""
+            : " Also affected: " + AlertConditions.abbreviate(otherNodes) + ".";
     return forecasts.stream()
         .findFirst()
-        .map(first -> cluster.at(first.node(), first.summary() + suffix));
+        .map(first -> cluster.createMatchForNode(first.node(), first.summary() + suffix));
   }
 
   /** Whether the last readiness check describes the current, responding primary. */

@@ -5,8 +5,8 @@ import static org.failoverdashboard.alerting.api.Severity.WARNING;
 import static org.failoverdashboard.alerting.domain.AlertConditions.FIVE_MINUTES;
 import static org.failoverdashboard.alerting.domain.AlertConditions.ONE_MINUTE;
 import static org.failoverdashboard.alerting.domain.AlertConditions.abbreviate;
-import static org.failoverdashboard.alerting.domain.AlertConditions.clusters;
-import static org.failoverdashboard.alerting.domain.AlertConditions.finding;
+import static org.failoverdashboard.alerting.domain.AlertConditions.matchClusters;
+import static org.failoverdashboard.alerting.domain.AlertConditions.matchFindings;
 
 import java.time.Duration;
 import java.util.Comparator;
@@ -26,17 +26,17 @@ import org.failoverdashboard.monitoring.api.views.NodeView;
 final class StandbyAlerts {
   static final String GOAL_UNMET = "synchronous-goal-unmet";
   static final String NO_STANDBY = "no-standby";
-  static final String STANDBY_AWAY = "standby-away";
+  static final String STANDBY_UNAVAILABLE = "standby-away";
   static final String REJOIN_FAILED = "rejoin-failed";
   static final String REBUILD_NEEDED = "rebuild-needed";
   static final String LAG = "lag";
 
   /** Follows the alert rules of CloudNativePG, pgmonitor and postgres_exporter. */
-  private static final Duration LONGEST_LAG = Duration.ofMinutes(5);
+  private static final Duration MAX_LAG_TIME = Duration.ofMinutes(5);
 
-  private static final long MOST_LAG = 50L << 20;
+  private static final long MAX_LAG_BYTES = 50L << 20;
 
-  private static final Set<NodeState> UNAVAILABLE =
+  private static final Set<NodeState> UNAVAILABLE_STATES =
       Set.of(
           NodeState.DOWN,
           NodeState.UNREACHABLE,
@@ -44,7 +44,7 @@ final class StandbyAlerts {
           NodeState.REJECTING,
           NodeState.STARTING);
 
-  static final List<AlertRule> ROWS =
+  static final List<AlertRule> RULES =
       List.of(
           new AlertRule(
               NO_STANDBY,
@@ -54,7 +54,7 @@ final class StandbyAlerts {
               "a standby is streaming",
               "If the primary fails now, no up-to-date standby can replace it. Restore"
                   + " a standby.",
-              clusters(StandbyAlerts::noStandby)),
+              matchClusters(StandbyAlerts::matchNoStandby)),
           new AlertRule(
               GOAL_UNMET,
               CRITICAL,
@@ -63,9 +63,9 @@ final class StandbyAlerts {
               "an eligible standby has caught up",
               "New commits are not protected as the policy requires, and a failover may be refused. Restore a standby. It becomes synchronous automatically.",
               // The last readiness check may predate an outage.
-              finding(cluster -> cluster.diagnosis().acceptsWrites(), GOAL_UNMET)),
+              matchFindings(cluster -> cluster.diagnosis().acceptsWrites(), GOAL_UNMET)),
           new AlertRule(
-              STANDBY_AWAY,
+              STANDBY_UNAVAILABLE,
               WARNING,
               FIVE_MINUTES,
               "a standby outside evacuated regions is unavailable or not streaming,"
@@ -81,7 +81,7 @@ final class StandbyAlerts {
               "the rejoin command for a node fails",
               "the command succeeds, or the node is streaming or in maintenance",
               "Fix the cause on the node's host, then select Retry now on the cluster page or run failover rejoin.",
-              finding(REJOIN_FAILED)),
+              matchFindings(REJOIN_FAILED)),
           new AlertRule(
               REBUILD_NEEDED,
               WARNING,
@@ -89,7 +89,7 @@ final class StandbyAlerts {
               "a standby has diverged from the primary, or needs WAL that the primary has removed",
               "the standby is rewound or rebuilt",
               "The standby cannot catch up by itself. Save any rows that exist only there, then rebuild it.",
-              finding("standby-diverged", "wal-gone")),
+              matchFindings("standby-diverged", "wal-gone")),
           new AlertRule(
               LAG,
               WARNING,
@@ -100,53 +100,57 @@ final class StandbyAlerts {
               "The standby serves stale data and takes longer to promote. The cluster page"
                   + " shows the remedy for the cause."
                   + " Silence this alert for intentionally delayed standbys.",
-              StandbyAlerts::lagging));
+              StandbyAlerts::matchLagging));
 
   private StandbyAlerts() {}
 
-  private static Optional<AlertMatch> noStandby(ClusterAlertFacts watched) {
-    List<NodeView> standbys = watched.standbys().toList();
+  private static Optional<AlertMatch> matchNoStandby(ClusterAlertFacts cluster) {
+    List<NodeView> standbys = cluster.standbys().toList();
     boolean left =
-        watched.diagnosis().primaryResponds()
+        cluster.diagnosis().primaryResponds()
             && !standbys.isEmpty()
-            && standbys.stream().noneMatch(ClusterAlertFacts::streams);
+            && standbys.stream().noneMatch(ClusterAlertFacts::isStreaming);
     return left
         ? Optional.of(
-            watched.at(
+            cluster.createMatchForNode(
                 standbys.getFirst().name(),
-                "No standby is streaming: " + names(standbys) + " unavailable"))
+                "No standby is streaming: " + formatNames(standbys) + " unavailable"))
         : Optional.empty();
   }
 
-  private static Stream<AlertMatch> unavailableStandbyMatches(AlertFacts seen) {
-    return seen.clusters().stream()
-        .flatMap(watched -> unavailableStandbyMatch(watched, seen.closed()).stream());
+  private static Stream<AlertMatch> unavailableStandbyMatches(AlertFacts facts) {
+    return facts.clusters().stream()
+        .flatMap(cluster -> unavailableStandbyMatch(cluster, facts.closed()).stream());
   }
 
   private static Optional<AlertMatch> unavailableStandbyMatch(
-      ClusterAlertFacts watched, Set<String> closed) {
-    List<NodeView> away =
-        unavailableStandbys(watched).filter(it -> !closed.contains(it.region())).toList();
-    return !away.isEmpty() && watched.standbys().anyMatch(ClusterAlertFacts::streams)
-        ? Optional.of(watched.at(away.getFirst().name(), "Standby unavailable: " + names(away)))
+      ClusterAlertFacts cluster, Set<String> closedRegions) {
+    List<NodeView> unavailableNodes =
+        unavailableStandbys(cluster).filter(it -> !closedRegions.contains(it.region())).toList();
+    return !unavailableNodes.isEmpty()
+            && cluster.standbys().anyMatch(ClusterAlertFacts::isStreaming)
+        ? Optional.of(
+            cluster.createMatchForNode(
+                unavailableNodes.getFirst().name(),
+                "Standby unavailable: " + formatNames(unavailableNodes)))
         : Optional.empty();
   }
 
-  static Stream<NodeView> unavailableStandbys(ClusterAlertFacts watched) {
-    return watched.standbys().filter(it -> UNAVAILABLE.contains(it.state()));
+  static Stream<NodeView> unavailableStandbys(ClusterAlertFacts cluster) {
+    return cluster.standbys().filter(it -> UNAVAILABLE_STATES.contains(it.state()));
   }
 
   /** Skips evacuated regions, where restarted standbys need time to catch up. */
-  private static Stream<AlertMatch> lagging(AlertFacts seen) {
-    return seen.clusters().stream()
-        .flatMap(watched ->
-            watched
+  private static Stream<AlertMatch> matchLagging(AlertFacts facts) {
+    return facts.clusters().stream()
+        .flatMap(cluster ->
+            cluster
                 .standbys()
-                .filter(node -> isFarBehind(node) && !seen.closed().contains(node.region()))
+                .filter(node -> isFarBehind(node) && !facts.closed().contains(node.region()))
                 // An intentionally delayed standby must not hide another one.
                 .sorted(Comparator.comparing(StandbyAlerts::isDelayed))
                 .limit(1)
-                .map(node -> watched.at(node.name(), lagSummary(node))));
+                .map(node -> cluster.createMatchForNode(node.name(), lagSummary(node))));
   }
 
   private static boolean isDelayed(NodeView node) {
@@ -154,7 +158,7 @@ final class StandbyAlerts {
   }
 
   private static String lagSummary(NodeView node) {
-    String lag = standbyIs(node) + behind(node) + " behind";
+    String lag = summaryPrefix(node) + formatLag(node) + " behind";
     LagAnalysis analysis = node.lagAnalysis();
     return analysis == null
         ? lag
@@ -163,24 +167,24 @@ final class StandbyAlerts {
                 lag, analysis.cause().label(), analysis.summary(), analysis.forecast().summary());
   }
 
-  static String standbyIs(NodeView node) {
+  static String summaryPrefix(NodeView node) {
     return "The standby " + node.name() + " is ";
   }
 
   private static boolean isFarBehind(NodeView node) {
-    return ClusterAlertFacts.streams(node)
-        && ((node.lagTime() != null && node.lagTime().compareTo(LONGEST_LAG) > 0)
-            || (node.lagBytes() != null && node.lagBytes() > MOST_LAG));
+    return ClusterAlertFacts.isStreaming(node)
+        && ((node.lagTime() != null && node.lagTime().compareTo(MAX_LAG_TIME) > 0)
+            || (node.lagBytes() != null && node.lagBytes() > MAX_LAG_BYTES));
   }
 
-  private static String behind(NodeView node) {
+  private static String formatLag(NodeView node) {
     return Stream.concat(
             Stream.ofNullable(node.lagTime()).map(UnitFormat::time),
             Stream.ofNullable(node.lagBytes()).map(UnitFormat::bytes))
         .collect(Collectors.joining(", "));
   }
 
-  private static String names(List<NodeView> nodes) {
+  private static String formatNames(List<NodeView> nodes) {
     return abbreviate(nodes.stream().map(NodeView::name).toList());
   }
 }

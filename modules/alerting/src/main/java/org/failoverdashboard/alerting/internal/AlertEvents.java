@@ -10,7 +10,7 @@ import org.failoverdashboard.common.time.Time;
 
 /** Creates the history events for alerts, channels, routes and silences. */
 final class AlertEvents {
-  private static final String SYSTEM = "system";
+  private static final String SYSTEM_STREAM = "system";
 
   private final IdGenerator idGenerator;
   private final Time time;
@@ -20,12 +20,12 @@ final class AlertEvents {
     this.time = time;
   }
 
-  DomainEvent of(Alert alert, String type, Actor by, String reason) {
+  DomainEvent create(Alert alert, String type, Actor actor, String reason) {
     String cluster = alert.cluster();
     return event(
-        cluster == null ? SYSTEM : DomainEvent.clusterStream(cluster),
+        cluster == null ? SYSTEM_STREAM : DomainEvent.clusterStream(cluster),
         type,
-        by,
+        actor,
         reason,
         Map.of(
             "alert",
@@ -37,13 +37,14 @@ final class AlertEvents {
   }
 
   /** Creates an event that is not about a single alert. */
-  DomainEvent of(String type, Actor by, String reason, Map<String, Object> payload) {
-    return event(SYSTEM, type, by, reason, payload);
+  DomainEvent create(String type, Actor actor, String reason, Map<String, Object> payload) {
+    return event(SYSTEM_STREAM, type, actor, reason, payload);
   }
 
   private DomainEvent event(
-      String stream, String type, Actor by, String reason, Map<String, Object> payload) {
+      String stream, String type, Actor actor, String reason, Map<String, Object> payload) {
     return CurrentRequest.correlate(
-        new DomainEvent(idGenerator.next(), stream, type, time.now(), by, null, reason, payload));
+        new DomainEvent(
+            idGenerator.next(), stream, type, time.now(), actor, null, reason, payload));
   }
 }

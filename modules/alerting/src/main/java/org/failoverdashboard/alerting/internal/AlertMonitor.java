@@ -51,10 +51,10 @@ public class AlertMonitor {
   private static final Logger LOG = System.getLogger(AlertMonitor.class.getName());
 
   /** A failover can start and finish between two evaluations. */
-  private static final Duration LATELY = Duration.ofSeconds(20);
+  private static final Duration RECENT_WINDOW = Duration.ofSeconds(20);
 
   private LiveClusterViews live;
-  private MonitoringService monitors;
+  private MonitoringService monitoring;
   private ReadinessService readiness;
   private IncidentService incidentService;
   private ChartService chartService;
@@ -62,19 +62,19 @@ public class AlertMonitor {
   private CircuitBreakerService circuitBreaker;
   private ApprovalService approvalService;
   private SwitchoverScheduler switchoverScheduler;
-  private RegionMoveService moving;
-  private RedisHealth sharing;
-  private EventBacklog recording;
+  private RegionMoveService regionMoves;
+  private RedisHealth redisHealth;
+  private EventBacklog eventBacklog;
   private StoredAlerts alerts;
   private ChannelService channelService;
   private Time time;
-  private Map<NodeId, LatencyBaseline> usual = Map.of();
-  private @Nullable Instant usualOf;
+  private Map<NodeId, LatencyBaseline> baselines = Map.of();
+  private @Nullable Instant baselineHour;
 
   /** The time of the latest confirmed primary failure. */
-  private volatile @Nullable Instant lostAt;
+  private volatile @Nullable Instant primaryLostAt;
 
-  private final AlertEvaluator evaluator = new AlertEvaluator(AlertRules.ROWS);
+  private final AlertEvaluator evaluator = new AlertEvaluator(AlertRules.RULES);
 
   /** For the container's proxy only. */
   @SuppressWarnings("NullAway.Init")
@@ -83,50 +83,50 @@ public class AlertMonitor {
   @Inject
   AlertMonitor(
       LiveClusterViews live,
-      MonitoringService monitors,
-      ReadinessService readying,
+      MonitoringService monitoring,
+      ReadinessService readinessService,
       IncidentService incidentService,
       ChartService chartService,
       InstanceRegistry instanceRegistry,
-      CircuitBreakerService braking,
+      CircuitBreakerService circuitBreaker,
       ApprovalService approvalService,
       SwitchoverScheduler switchoverScheduler,
-      RegionMoveService moving,
-      RedisHealth sharing,
-      EventBacklog recording,
+      RegionMoveService regionMoves,
+      RedisHealth redisHealth,
+      EventBacklog eventBacklog,
       StoredAlerts alerts,
       ChannelService channelService,
       Time time) {
     this.live = live;
-    this.monitors = monitors;
-    this.readiness = readying;
+    this.monitoring = monitoring;
+    this.readiness = readinessService;
     this.incidentService = incidentService;
     this.chartService = chartService;
     this.instanceRegistry = instanceRegistry;
-    this.circuitBreaker = braking;
+    this.circuitBreaker = circuitBreaker;
     this.approvalService = approvalService;
     this.switchoverScheduler = switchoverScheduler;
-    this.moving = moving;
-    this.sharing = sharing;
-    this.recording = recording;
+    this.regionMoves = regionMoves;
+    this.redisHealth = redisHealth;
+    this.eventBacklog = eventBacklog;
     this.alerts = alerts;
     this.channelService = channelService;
     this.time = time;
   }
 
   /** Called on the thread that records events. */
-  void changed(@Observes IncidentChanged changed) {
+  void onIncidentChanged(@Observes IncidentChanged changed) {
     Incident incident = changed.incident();
-    Instant last = lostAt;
+    Instant last = primaryLostAt;
     if (incident.kind() == Incident.Kind.FAILOVER) {
       IncidentAlerts.lostAt(incident)
-          .filter(at -> last == null || at.isAfter(last))
-          .ifPresent(at -> lostAt = at);
+          .filter(timestamp -> last == null || timestamp.isAfter(last))
+          .ifPresent(timestamp -> primaryLostAt = timestamp);
     }
   }
 
   boolean isUrgent() {
-    return AlertEvaluationSchedule.isUrgent(lostAt, time.now());
+    return AlertEvaluationSchedule.isUrgent(primaryLostAt, time.now());
   }
 
   /**
@@ -135,39 +135,39 @@ public class AlertMonitor {
    *     unavailable
    */
   boolean evaluate() {
-    List<RunningInstance> all = instanceRegistry.all();
-    List<RunningInstance> leading =
-        all.stream().filter(observer -> observer.here() && observer.leads()).toList();
-    leading.forEach(me ->
-        alerts.change(
-            evaluator.evaluate(collectFacts(all), alerts.open(), time.nanoTime()),
-            Actor.observer(me.name())));
-    return !leading.isEmpty();
+    List<RunningInstance> instances = instanceRegistry.all();
+    List<RunningInstance> localLeaders =
+        instances.stream().filter(instance -> instance.here() && instance.leads()).toList();
+    localLeaders.forEach(leader ->
+        alerts.applyChanges(
+            evaluator.evaluate(collectFacts(instances), alerts.open(), time.nanoTime()),
+            Actor.observer(leader.name())));
+    return !localLeaders.isEmpty();
   }
 
   /** Loads the latency baselines once per hour, and keeps the previous ones on failure. */
-  private Map<NodeId, LatencyBaseline> usual() {
+  private Map<NodeId, LatencyBaseline> loadBaselines() {
     Instant hour = time.now().truncatedTo(ChronoUnit.HOURS);
-    if (!hour.equals(usualOf)) {
-      usualOf = hour;
+    if (!hour.equals(baselineHour)) {
+      baselineHour = hour;
       try {
-        usual = chartService.latencyBaselines(hour);
-      } catch (HistoryUnavailableException away) {
-        LOG.log(Level.DEBUG, "Could not load the latency baselines for this hour", away);
+        baselines = chartService.latencyBaselines(hour);
+      } catch (HistoryUnavailableException e) {
+        LOG.log(Level.DEBUG, "Could not load the latency baselines for this hour", e);
       }
     }
-    return usual;
+    return baselines;
   }
 
-  AlertFacts collectFacts(List<RunningInstance> all) {
-    Map<NodeId, LatencyBaseline> usual = usual();
-    Instant since = time.now().minus(LATELY);
+  AlertFacts collectFacts(List<RunningInstance> instances) {
+    Map<NodeId, LatencyBaseline> baselines = loadBaselines();
+    Instant since = time.now().minus(RECENT_WINDOW);
     List<Incident> incidents = incidentService.recent(Integer.MAX_VALUE);
     Map<String, List<Incident>> unreviewedLosses =
         incidents.stream()
             .filter(Incident::lossUnreviewed)
             .collect(Collectors.groupingBy(Incident::cluster));
-    Map<String, List<Incident>> byCluster =
+    Map<String, List<Incident>> incidentsByCluster =
         incidents.stream()
             .filter(incident -> incident.endedAt() == null || incident.endedAt().isAfter(since))
             .collect(Collectors.groupingBy(Incident::cluster));
@@ -180,24 +180,24 @@ public class AlertMonitor {
                     readiness.latest(view.id()).orElse(null),
                     isRestartingPrimary(view.id())
                         ? List.of()
-                        : byCluster.getOrDefault(view.name(), List.of()),
-                    view.primary() == null ? null : usual.get(view.primary()),
-                    monitors.commitTime(view.id(), time.nanoTime()).orElse(null),
+                        : incidentsByCluster.getOrDefault(view.name(), List.of()),
+                    view.primary() == null ? null : baselines.get(view.primary()),
+                    monitoring.commitTime(view.id(), time.nanoTime()).orElse(null),
                     unreviewedLosses.getOrDefault(view.name(), List.of())))
             .toList(),
-        all,
+        instances,
         circuitBreaker.state().storm(),
-        sharing.available(),
-        recording.status().storing(),
+        redisHealth.available(),
+        eventBacklog.status().storing(),
         channelService.all(),
         approvalService.waiting(),
         AlertFacts.calledOff(switchoverScheduler.all(), time.now()),
-        moving.closed());
+        regionMoves.closed());
   }
 
   /** A requested restart in place is no failure. The job releases a primary that stays down. */
   private boolean isRestartingPrimary(ClusterId cluster) {
-    return monitors
+    return monitoring
         .cluster(cluster)
         .flatMap(it -> it.observations().primary())
         .filter(it -> MaintenanceJob.holds(it.node()))

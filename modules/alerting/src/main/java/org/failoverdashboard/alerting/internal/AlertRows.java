@@ -15,32 +15,32 @@ import org.failoverdashboard.common.postgres.Sql;
 
 /** Reads and writes the {@code alert} table. */
 final class AlertRows {
-  static final String OPEN = "where resolved_at is null order by opened_at desc, id desc";
-  static final String OPEN_AT =
+  static final String OPEN_CLAUSE = "where resolved_at is null order by opened_at desc, id desc";
+  static final String OPEN_AT_CLAUSE =
       """
       where opened_at <= ? and (resolved_at is null or resolved_at > ?)
          order by opened_at desc, id desc\
       """;
 
-  static final String ENDED =
+  static final String RESOLVED_CLAUSE =
       "where resolved_at is not null order by resolved_at desc, id desc limit ?";
 
   /** Selects alerts that may still need a notification. */
-  static final String PENDING =
+  static final String PENDING_CLAUSE =
       """
       where resolved_at is null or resolved_at > ?
             or id in (select alert_id from alert_told where not over)
          order by opened_at, id\
       """;
 
-  private static final String DELIVERIES =
+  private static final String DELIVERIES_SQL =
       """
       select alert_id, alert_channel.name, notice, first_at, last_at, in_hand, over
         from alert_told join alert_channel on alert_channel.id = channel_id
        where alert_id = any (?) order by first_at, name\
       """;
 
-  private static final String SELECT =
+  private static final String SELECT_SQL =
       """
       select id, subject, kind, severity, summary, cluster, region, tags, opened_at,
              acknowledged_at, acknowledged_by, acknowledged_reason, resolved_at
@@ -48,7 +48,7 @@ final class AlertRows {
       """;
 
   /** On conflict, another instance has already opened the alert and recorded its event. */
-  private static final String INSERT =
+  private static final String INSERT_SQL =
       """
       insert into alert (id, subject, kind, severity, summary, cluster, region, tags, opened_at)
       values (?, ?, ?, ?, ?, ?, ?, ?, ?)
@@ -57,24 +57,26 @@ final class AlertRows {
 
   private AlertRows() {}
 
-  static List<Alert> read(Connection connection, String which, Object... arguments)
+  static List<Alert> read(Connection connection, String clause, Object... arguments)
       throws SQLException {
-    List<Alert> alerts = Sql.list(connection, SELECT + which, AlertRows::alert, arguments);
+    List<Alert> alerts =
+        Sql.list(connection, SELECT_SQL + clause, AlertRows::parseAlert, arguments);
     return alerts.isEmpty() ? alerts : readDeliveries(connection, alerts);
   }
 
   private static List<Alert> readDeliveries(Connection connection, List<Alert> alerts)
       throws SQLException {
-    Map<UUID, List<Alert.DeliveryRecord>> told = new HashMap<>();
+    Map<UUID, List<Alert.DeliveryRecord>> deliveries = new HashMap<>();
     Sql.each(
         connection,
-        DELIVERIES,
+        DELIVERIES_SQL,
         row ->
-            told.computeIfAbsent(row.getObject("alert_id", UUID.class), _ -> new ArrayList<>())
+            deliveries
+                .computeIfAbsent(row.getObject("alert_id", UUID.class), _ -> new ArrayList<>())
                 .add(readDeliveries(row)),
         connection.createArrayOf("uuid", alerts.stream().map(Alert::id).toArray()));
     return alerts.stream()
-        .map(alert -> alert.withDeliveries(told.getOrDefault(alert.id(), List.of())))
+        .map(alert -> alert.withDeliveries(deliveries.getOrDefault(alert.id(), List.of())))
         .toList();
   }
 
@@ -92,7 +94,7 @@ final class AlertRows {
   static boolean insert(Connection connection, Alert alert) throws SQLException {
     return Sql.update(
             connection,
-            INSERT,
+            INSERT_SQL,
             alert.id(),
             alert.subject(),
             alert.kind(),
@@ -105,8 +107,8 @@ final class AlertRows {
         == 1;
   }
 
-  private static Alert alert(ResultSet row) throws SQLException {
-    Instant acknowledged = Sql.instantOrNull(row, "acknowledged_at");
+  private static Alert parseAlert(ResultSet row) throws SQLException {
+    Instant acknowledgedAt = Sql.instantOrNull(row, "acknowledged_at");
     return new Alert(
         row.getObject("id", UUID.class),
         row.getString("subject"),
@@ -117,11 +119,11 @@ final class AlertRows {
         row.getString("region"),
         List.of((String[]) row.getArray("tags").getArray()),
         Sql.instant(row, "opened_at"),
-        acknowledged == null
+        acknowledgedAt == null
             ? null
             : new Alert.Acknowledged(
                 row.getString("acknowledged_by"),
-                acknowledged,
+                acknowledgedAt,
                 row.getString("acknowledged_reason")),
         Sql.instantOrNull(row, "resolved_at"),
         List.of());

@@ -11,12 +11,12 @@ import org.failoverdashboard.common.postgres.Transactions;
 /** Runs transactions on the control database, and refuses them until its schema is migrated. */
 @SingletonBean
 final class AlertTransactions {
-  private final DataSource control;
+  private final DataSource dataSource;
   private final ControlDatabase database;
 
   @Inject
-  AlertTransactions(DataSource control, ControlDatabase database) {
-    this.control = control;
+  AlertTransactions(DataSource dataSource, ControlDatabase database) {
+    this.dataSource = dataSource;
     this.database = database;
   }
 
@@ -25,6 +25,6 @@ final class AlertTransactions {
    */
   <T> T run(Transactions.Work<T, RuntimeException> work) {
     database.requireMigrated();
-    return SqlErrors.unchecked(() -> Transactions.call(control, work));
+    return SqlErrors.unchecked(() -> Transactions.call(dataSource, work));
   }
 }

@@ -42,7 +42,7 @@ class AlertingBeans {
       AlertTransactions transactions,
       ChannelRows rows,
       Inventory inventory,
-      EventStore history,
+      EventStore eventStore,
       IncidentService incidentService,
       IncidentNoteService notes,
       IdGenerator idGenerator,
@@ -51,34 +51,34 @@ class AlertingBeans {
         transactions,
         rows,
         inventory::clusters,
-        history,
-        (alert, by) ->
+        eventStore,
+        (alert, actor) ->
             incidentService.running().stream()
                 .filter(incident -> AlertRules.belongsTo(incident, alert))
-                .forEach(incident -> notes.acknowledge(incident.id(), by)),
+                .forEach(incident -> notes.acknowledge(incident.id(), actor)),
         idGenerator,
         time);
   }
 
   /**
    * @param root the public URL of the dashboard; without it, notifications contain no links
-   * @param authorities a PEM file with additional CA certificates
+   * @param caFile a PEM file with additional CA certificates
    */
   @Produces
   @Singleton
   NotificationSender sender(
       @Setting.Value(Setting.PUBLIC_URL) Optional<String> root,
-      @Setting.Value(Setting.ALERTS_CA_FILE) Optional<String> authorities,
+      @Setting.Value(Setting.ALERTS_CA_FILE) Optional<String> caFile,
       @Setting.Value(Setting.ALERTS_PROXY) Optional<String> proxy,
       @Setting.Value(Setting.ALERTS_NO_PROXY) Optional<String> noProxy,
       ObjectMapper json,
       Time time) {
-    NotificationFormatter bodies =
+    NotificationFormatter formatter =
         new NotificationFormatter(root.orElse("").replaceFirst("/+$", ""));
     SSLContext tls =
-        TrustedCertificates.sslContext(authorities.map(Path::of), "FAILOVER_ALERTS_CA_FILE");
+        TrustedCertificates.sslContext(caFile.map(Path::of), "FAILOVER_ALERTS_CA_FILE");
     return new NotificationSender(
-        bodies, json, tls, OutboundHttp.parse(proxy.orElse(""), noProxy.orElse("")), time);
+        formatter, json, tls, OutboundHttp.parse(proxy.orElse(""), noProxy.orElse("")), time);
   }
 
   @Produces
@@ -87,13 +87,13 @@ class AlertingBeans {
   StoredChannels channels(
       AlertTransactions transactions,
       ChannelRows rows,
-      NotificationSender post,
-      EventStore history,
+      NotificationSender sender,
+      EventStore eventStore,
       Inventory inventory,
       IdGenerator idGenerator,
       Time time) {
     return new StoredChannels(
-        transactions, rows, post, history, name -> inventory.cluster(name), idGenerator, time);
+        transactions, rows, sender, eventStore, name -> inventory.cluster(name), idGenerator, time);
   }
 
   @Produces
@@ -101,21 +101,21 @@ class AlertingBeans {
   NotificationDispatcher delivery(
       AlertTransactions transactions,
       ChannelRows rows,
-      NotificationSender post,
+      NotificationSender sender,
       LiveClusterViews live,
       Inventory inventory,
-      EventStore history,
-      @Setting.Value(Setting.INSTANCE) String observer,
+      EventStore eventStore,
+      @Setting.Value(Setting.INSTANCE) String instanceName,
       IdGenerator idGenerator,
       Time time) {
     return new NotificationDispatcher(
         transactions,
         rows,
-        post,
+        sender,
         live,
         inventory::clusters,
-        history,
-        Actor.observer(observer),
+        eventStore,
+        Actor.observer(instanceName),
         threads,
         idGenerator,
         time);
@@ -128,21 +128,21 @@ class AlertingBeans {
       StoredAlerts alerts,
       InstanceRegistry instanceRegistry,
       PeerViews peerViews,
-      NotificationSender post,
+      NotificationSender sender,
       IdGenerator idGenerator,
       Time time) {
     return new ControlDatabaseOutageNotifier(
-        leading -> {
-          if (!leading) {
+        leader -> {
+          if (!leader) {
             // Refreshes the cache of open alerts. The leader has just done so.
             alerts.open();
           }
-          return channels.targets(leading);
+          return channels.targets(leader);
         },
         alerts::lastKnownOpen,
         instanceRegistry,
         peerViews,
-        post,
+        sender,
         threads,
         idGenerator,
         time);

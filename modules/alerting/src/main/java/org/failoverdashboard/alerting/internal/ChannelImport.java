@@ -33,37 +33,37 @@ import org.jspecify.annotations.Nullable;
  * API.
  */
 final class ChannelImport implements ImportSection {
-  private static final String PLACE = "alerting.";
+  private static final String FIELD_PREFIX = "alerting.";
 
   /** The desired state of a channel. */
   private record Wanted(
       String name, ChannelForm sent, Optional<ChannelTarget> before, ChannelTarget target) {
-    private static List<FieldChange> reset(
-        String field, @Nullable String sent, String from, String to) {
-      return sent == null && !from.isEmpty() && !from.equals(to)
+    private static List<FieldChange> describeReset(
+        String field, @Nullable String submittedValue, String from, String to) {
+      return submittedValue == null && !from.isEmpty() && !from.equals(to)
           ? List.of(new FieldChange(field, "(hidden)", to.isEmpty() ? null : "(default)", true))
           : List.of();
     }
 
-    boolean changes() {
+    boolean hasChanges() {
       return before.filter(target::equals).isEmpty();
     }
 
-    InventoryChange change() {
+    InventoryChange toInventoryChange() {
       Action action =
-          before.isEmpty() ? Action.CREATED : changes() ? Action.CHANGED : Action.UNCHANGED;
-      String is = ChannelValidator.shown(target);
-      String was = before.map(ChannelValidator::shown).orElse(null);
+          before.isEmpty() ? Action.CREATED : hasChanges() ? Action.CHANGED : Action.UNCHANGED;
+      String newDestination = ChannelValidator.formatDestination(target);
+      String oldDestination = before.map(ChannelValidator::formatDestination).orElse(null);
       List<FieldChange> fields = new ArrayList<>();
       fields.add(
-          is.equals(was)
+          newDestination.equals(oldDestination)
               ? new FieldChange("secret", null, "(address or secret changed)")
-              : new FieldChange("address", was, is));
-      before.ifPresent(old -> {
+              : new FieldChange("address", oldDestination, newDestination));
+      before.ifPresent(oldTarget -> {
         // Omitted credentials are not carried over to another server or user.
-        fields.addAll(reset("secret", sent.secret(), old.secret(), target.secret()));
-        fields.addAll(reset("user", sent.user(), old.user(), target.user()));
-        fields.addAll(reset("sender", sent.sender(), old.sender(), target.sender()));
+        fields.addAll(describeReset("secret", sent.secret(), oldTarget.secret(), target.secret()));
+        fields.addAll(describeReset("user", sent.user(), oldTarget.user(), target.user()));
+        fields.addAll(describeReset("sender", sent.sender(), oldTarget.sender(), target.sender()));
       });
       return new InventoryChange(
           What.CHANNEL, name, action, action == Action.UNCHANGED ? List.of() : fields);
@@ -80,7 +80,7 @@ final class ChannelImport implements ImportSection {
       List<String> deleted,
       List<AlertRoute> before,
       @Nullable List<AlertRoute> routes) {
-    boolean reroutes() {
+    boolean changesRoutes() {
       return routes != null && !routes.equals(before);
     }
   }
@@ -107,9 +107,9 @@ final class ChannelImport implements ImportSection {
   @Override
   public List<InventoryChange> changes() {
     Plan plan = transactions.run(this::plan);
-    refuseForbidden(plan);
+    rejectForbiddenAddresses(plan);
     List<InventoryChange> changes = new ArrayList<>();
-    plan.channels().stream().map(Wanted::change).forEach(changes::add);
+    plan.channels().stream().map(Wanted::toInventoryChange).forEach(changes::add);
     plan.deleted().stream()
         .map(name -> new InventoryChange(What.CHANNEL, name, Action.DELETED, List.of()))
         .forEach(changes::add);
@@ -118,8 +118,8 @@ final class ChannelImport implements ImportSection {
           new InventoryChange(
               What.ROUTES,
               "of alerts",
-              plan.reroutes() ? Action.CHANGED : Action.UNCHANGED,
-              plan.reroutes()
+              plan.changesRoutes() ? Action.CHANGED : Action.UNCHANGED,
+              plan.changesRoutes()
                   ? List.of(
                       new FieldChange(
                           "routes", rows.toJson(plan.before()), rows.toJson(plan.routes())))
@@ -129,94 +129,102 @@ final class ChannelImport implements ImportSection {
   }
 
   /** Runs outside a transaction because it performs DNS lookups. */
-  private void refuseForbidden(Plan plan) {
-    List<Violation> forbidden = new ArrayList<>();
+  private void rejectForbiddenAddresses(Plan plan) {
+    List<Violation> violations = new ArrayList<>();
     for (int i = 0; i < plan.channels().size(); i++) {
-      String field = at(i) + "address";
-      NotificationSender.refusal(plan.channels().get(i).target())
+      String field = fieldPrefix(i) + "address";
+      NotificationSender.findForbiddenReason(plan.channels().get(i).target())
           .map(reason -> new Violation(field, reason))
-          .ifPresent(forbidden::add);
+          .ifPresent(violations::add);
     }
-    InvalidInputException.throwIfAny(forbidden);
+    InvalidInputException.throwIfAny(violations);
   }
 
   @Override
-  public void write(Connection connection, Actor by) throws SQLException {
+  public void write(Connection connection, Actor actor) throws SQLException {
     // Uses the same lock order as delivery: channels first, then events.
     Sql.execute(connection, "select from alert_channel order by name for update");
     Plan plan = plan(connection);
     for (Wanted wanted : plan.channels()) {
-      if (wanted.changes()) {
-        channels.save(connection, wanted.name(), wanted.target(), wanted.before(), by);
+      if (wanted.hasChanges()) {
+        channels.save(connection, wanted.name(), wanted.target(), wanted.before(), actor);
       }
     }
     for (String name : plan.deleted()) {
-      channels.delete(connection, name, by);
+      channels.delete(connection, name, actor);
     }
     List<AlertRoute> routes = plan.routes();
-    if (routes != null && plan.reroutes()) {
-      channels.route(connection, routes, by);
+    if (routes != null && plan.changesRoutes()) {
+      channels.saveRoutes(connection, routes, actor);
     }
   }
 
   private Plan plan(Connection connection) throws SQLException {
-    List<Violation> wrong = new ArrayList<>();
-    List<@Nullable NamedChannel> declared = Objects.requireNonNullElse(form.channels(), List.of());
+    List<Violation> violations = new ArrayList<>();
+    List<@Nullable NamedChannel> declaredChannels =
+        Objects.requireNonNullElse(form.channels(), List.of());
     List<Wanted> wanted = new ArrayList<>();
-    Set<String> named = new LinkedHashSet<>();
-    for (int i = 0; i < declared.size(); i++) {
-      NamedChannel channel = declared.get(i);
+    Set<String> declaredNames = new LinkedHashSet<>();
+    for (int i = 0; i < declaredChannels.size(); i++) {
+      NamedChannel channel = declaredChannels.get(i);
       try {
-        Wanted read = wanted(connection, channel);
-        if (!named.add(read.name())) {
-          wrong.add(new Violation(at(i) + "name", read.name() + " is listed more than once"));
+        Wanted desiredChannel = parseChannel(connection, channel);
+        if (!declaredNames.add(desiredChannel.name())) {
+          violations.add(
+              new Violation(
+                  fieldPrefix(i) + "name", desiredChannel.name() + " is listed more than once"));
         }
-        wanted.add(read);
-      } catch (InvalidInputException refused) {
-        wrong.addAll(below(at(i), refused));
+        wanted.add(desiredChannel);
+      } catch (InvalidInputException e) {
+        violations.addAll(prefixViolations(fieldPrefix(i), e));
       }
     }
-    Set<String> there =
-        rows.all(connection).stream()
+    Set<String> existingNames =
+        rows.findAll(connection).stream()
             .map(NotificationChannel::name)
             .collect(toCollection(LinkedHashSet::new));
-    List<String> deleted =
+    List<String> namesToDelete =
         prune && form.channels() != null
-            ? there.stream().filter(name -> !named.contains(name)).toList()
+            ? existingNames.stream().filter(name -> !declaredNames.contains(name)).toList()
             : List.of();
     List<AlertRoute> before = rows.routes(connection);
-    there.addAll(AlertScopeValidator.named(before));
-    deleted.forEach(there::remove);
-    there.addAll(named);
+    existingNames.addAll(AlertScopeValidator.named(before));
+    namesToDelete.forEach(existingNames::remove);
+    existingNames.addAll(declaredNames);
     List<AlertRoute> routes = null;
     try {
-      routes = form.routes() == null ? null : AlertScopeValidator.routes(form.routes(), there);
-    } catch (InvalidInputException refused) {
-      wrong.addAll(below(PLACE + "routes", refused));
+      routes =
+          form.routes() == null ? null : AlertScopeValidator.routes(form.routes(), existingNames);
+    } catch (InvalidInputException e) {
+      violations.addAll(prefixViolations(FIELD_PREFIX + "routes", e));
     }
-    InvalidInputException.throwIfAny(wrong);
-    return new Plan(wanted, deleted, before, routes);
+    InvalidInputException.throwIfAny(violations);
+    return new Plan(wanted, namesToDelete, before, routes);
   }
 
-  private Wanted wanted(Connection connection, @Nullable NamedChannel channel) throws SQLException {
+  private Wanted parseChannel(Connection connection, @Nullable NamedChannel channel)
+      throws SQLException {
     String name = channel == null || channel.name() == null ? "" : channel.name();
-    ChannelValidator.name(name);
-    Optional<ChannelTarget> before = channels.before(connection, name);
-    ChannelForm sent = Objects.requireNonNull(channel).form();
+    ChannelValidator.validateName(name);
+    Optional<ChannelTarget> before = channels.findStoredTarget(connection, name);
+    ChannelForm channelForm = Objects.requireNonNull(channel).form();
     return new Wanted(
         name,
-        sent,
+        channelForm,
         before,
-        ChannelValidator.read(before.map(it -> ChannelValidator.completed(sent, it)).orElse(sent)));
+        ChannelValidator.validate(
+            before
+                .map(it -> ChannelValidator.fillOmittedFields(channelForm, it))
+                .orElse(channelForm)));
   }
 
-  private static String at(int channel) {
-    return PLACE + "channels[" + channel + "].";
+  private static String fieldPrefix(int channel) {
+    return FIELD_PREFIX + "channels[" + channel + "].";
   }
 
-  private static List<Violation> below(String place, InvalidInputException refused) {
-    return refused.violations().stream()
-        .map(violation -> new Violation(place + violation.field(), violation.reason()))
+  private static List<Violation> prefixViolations(String prefix, InvalidInputException e) {
+    return e.violations().stream()
+        .map(violation -> new Violation(prefix + violation.field(), violation.reason()))
         .toList();
   }
 }

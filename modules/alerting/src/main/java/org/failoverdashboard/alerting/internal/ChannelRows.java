@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
 /** Reads and writes channels, routes, silences and delivery records in the control database. */
 @Dependent
 final class ChannelRows {
-  private static final String CHANNELS =
+  private static final String CHANNELS_SQL =
       """
       select id, name, type, shown, created_at, told_at, failures, trouble, next_try_at
         from alert_channel order by name\
       """;
 
   /** Resets the delivery status and claim, which applied to the previous address. */
-  private static final String SAVE =
+  private static final String SAVE_SQL =
       """
       insert into alert_channel (id, name, type, shown, sealed_target, created_at)
       values (?, ?, ?, ?, ?, ?)
@@ -43,7 +43,7 @@ final class ChannelRows {
             failures = 0, trouble = null, next_try_at = null, busy_until = null\
       """;
 
-  private static final String RECORD_DELIVERY =
+  private static final String RECORD_DELIVERY_SQL =
       """
       insert into alert_told (alert_id, channel_id, notice, first_at, last_at, in_hand, over)
       select alert.id, channel.id, ?, ?, ?, ?, ?
@@ -54,23 +54,23 @@ final class ChannelRows {
       """;
 
   /** Counts an undecryptable target as two failures, so that its alert opens immediately. */
-  private static final String MARK_UNREADABLE =
+  private static final String MARK_UNREADABLE_SQL =
       """
       update alert_channel set failures = greatest(failures, 2), trouble = ?, next_try_at = ?
        where id = ?\
       """;
 
-  private static final String RESET_FAILURES =
+  private static final String RESET_FAILURES_SQL =
       "update alert_channel set failures = 0, trouble = ?, next_try_at = null where id = ?";
 
-  private static final String CLEAR_DELIVERIES =
+  private static final String CLEAR_DELIVERIES_SQL =
       """
       delete from alert_told
        where channel_id = ? and alert_id in (select id from alert where resolved_at is null)\
       """;
 
   /** New recipients are not notified of alerts that have already resolved. */
-  private static final String NO_MORE =
+  private static final String CLOSE_DELIVERIES_SQL =
       "update alert_told set over = true where channel_id = ? and not over";
 
   private static final Duration ONE_MINUTE = Duration.ofMinutes(1);
@@ -84,10 +84,10 @@ final class ChannelRows {
     this.secretCipher = secretCipher;
   }
 
-  List<NotificationChannel> all(Connection connection) throws SQLException {
+  List<NotificationChannel> findAll(Connection connection) throws SQLException {
     return Sql.list(
         connection,
-        CHANNELS,
+        CHANNELS_SQL,
         row ->
             new NotificationChannel(
                 row.getObject("id", UUID.class),
@@ -102,43 +102,52 @@ final class ChannelRows {
   }
 
   Optional<NotificationChannel> find(Connection connection, String name) throws SQLException {
-    return all(connection).stream().filter(channel -> channel.name().equals(name)).findFirst();
+    return findAll(connection).stream().filter(channel -> channel.name().equals(name)).findFirst();
   }
 
   /**
    * @param id the id of the existing channel with that name, if there is one
    */
   void save(
-      Connection connection, UUID id, String name, ChannelTarget target, String shown, Instant now)
+      Connection connection,
+      UUID id,
+      String name,
+      ChannelTarget target,
+      String displayAddress,
+      Instant now)
       throws SQLException {
     Sql.update(
         connection,
-        SAVE,
+        SAVE_SQL,
         id,
         name,
         target.type().name(),
-        shown,
+        displayAddress,
         secretCipher.encrypt(id, toJson(target)),
         now);
   }
 
-  ChannelTarget target(Connection connection, UUID channel) throws SQLException {
+  ChannelTarget readTarget(Connection connection, UUID channel) throws SQLException {
     String sql = "select sealed_target from alert_channel where id = ?";
-    byte[] sealed = Sql.first(connection, sql, row -> row.getBytes(1), channel);
-    if (sealed == null) {
+    byte[] encryptedTarget = Sql.first(connection, sql, row -> row.getBytes(1), channel);
+    if (encryptedTarget == null) {
       throw new SQLException("The channel no longer exists");
     }
-    return read(secretCipher.decrypt(channel, sealed), ChannelTarget.class);
+    return fromJson(secretCipher.decrypt(channel, encryptedTarget), ChannelTarget.class);
   }
 
   /** Returns a channel's target. If it cannot be decrypted, records the error and returns empty. */
-  Optional<ChannelTarget> readable(Connection connection, NotificationChannel channel, Instant now)
-      throws SQLException {
+  Optional<ChannelTarget> readTargetOrRecordError(
+      Connection connection, NotificationChannel channel, Instant now) throws SQLException {
     try {
-      return Optional.of(target(connection, channel.id()));
-    } catch (MissingSecretException closed) {
+      return Optional.of(readTarget(connection, channel.id()));
+    } catch (MissingSecretException e) {
       Sql.update(
-          connection, MARK_UNREADABLE, unreadable(closed), now.plus(ONE_MINUTE), channel.id());
+          connection,
+          MARK_UNREADABLE_SQL,
+          decryptionErrorMessage(e),
+          now.plus(ONE_MINUTE),
+          channel.id());
       return Optional.empty();
     }
   }
@@ -147,10 +156,10 @@ final class ChannelRows {
    * Returns a channel's target, or empty if this instance cannot decrypt it. No error is recorded,
    * because other instances may have the key.
    */
-  Optional<ChannelTarget> readableHere(Connection connection, NotificationChannel channel)
+  Optional<ChannelTarget> tryReadTarget(Connection connection, NotificationChannel channel)
       throws SQLException {
     try {
-      return Optional.of(target(connection, channel.id()));
+      return Optional.of(readTarget(connection, channel.id()));
     } catch (MissingSecretException _) {
       return Optional.empty();
     }
@@ -159,21 +168,21 @@ final class ChannelRows {
   /**
    * Resets a channel's failure count.
    *
-   * @param trouble a message about rejected recipients, or null
+   * @param errorMessage a message about rejected recipients, or null
    */
-  void resetFailures(Connection connection, UUID channel, @Nullable String trouble)
+  void resetFailures(Connection connection, UUID channel, @Nullable String errorMessage)
       throws SQLException {
-    Sql.update(connection, RESET_FAILURES, trouble, channel);
+    Sql.update(connection, RESET_FAILURES_SQL, errorMessage, channel);
   }
 
   /** Clears the delivery records, so that new recipients are notified of all open alerts. */
   void clearDeliveries(Connection connection, UUID channel) throws SQLException {
-    Sql.update(connection, CLEAR_DELIVERIES, channel);
-    Sql.update(connection, NO_MORE, channel);
+    Sql.update(connection, CLEAR_DELIVERIES_SQL, channel);
+    Sql.update(connection, CLOSE_DELIVERIES_SQL, channel);
   }
 
-  private static String unreadable(MissingSecretException closed) {
-    return "The channel address cannot be decrypted: " + closed.getMessage();
+  private static String decryptionErrorMessage(MissingSecretException e) {
+    return "The channel address cannot be decrypted: " + e.getMessage();
   }
 
   void recordDelivery(
@@ -182,34 +191,34 @@ final class ChannelRows {
       Notification notification,
       Alert alert,
       Instant now,
-      boolean over)
+      boolean resolved)
       throws SQLException {
-    boolean inHand = notification.occasion() == Notification.Occasion.IN_HAND;
+    boolean acknowledged = notification.occasion() == Notification.Occasion.IN_HAND;
     Sql.update(
         connection,
-        RECORD_DELIVERY,
+        RECORD_DELIVERY_SQL,
         notification.id(),
         now,
         now,
-        inHand,
-        over,
+        acknowledged,
+        resolved,
         alert.id(),
         channel.id());
   }
 
   List<AlertRoute> routes(Connection connection) throws SQLException {
     String sql = "select content from alert_route order by place";
-    return Sql.list(connection, sql, row -> read(row.getString(1), AlertRoute.class));
+    return Sql.list(connection, sql, row -> fromJson(row.getString(1), AlertRoute.class));
   }
 
-  void route(Connection connection, List<AlertRoute> routes) throws SQLException {
+  void replaceRoutes(Connection connection, List<AlertRoute> routes) throws SQLException {
     Sql.update(connection, "delete from alert_route");
-    for (int place = 0; place < routes.size(); place++) {
+    for (int position = 0; position < routes.size(); position++) {
       Sql.update(
           connection,
           "insert into alert_route (place, content) values (?, ?::jsonb)",
-          place,
-          toJson(routes.get(place)));
+          position,
+          toJson(routes.get(position)));
     }
   }
 
@@ -224,7 +233,7 @@ final class ChannelRows {
         row ->
             new AlertSilence(
                 row.getObject("id", UUID.class),
-                read(row.getString("matching"), AlertScope.class),
+                fromJson(row.getString("matching"), AlertScope.class),
                 Sql.instant(row, "begins_at"),
                 Sql.instant(row, "ends_at"),
                 row.getString("silenced_by"),
@@ -232,7 +241,7 @@ final class ChannelRows {
         since);
   }
 
-  void silence(Connection connection, AlertSilence silence) throws SQLException {
+  void saveSilence(Connection connection, AlertSilence silence) throws SQLException {
     Sql.update(
         connection,
         """
@@ -251,15 +260,15 @@ final class ChannelRows {
   String toJson(Object value) {
     try {
       return json.writeValueAsString(value);
-    } catch (JsonProcessingException impossible) {
-      throw new IllegalStateException("Could not serialize the value as JSON", impossible);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("Could not serialize the value as JSON", e);
     }
   }
 
-  private <T> T read(String text, Class<T> type) {
+  private <T> T fromJson(String text, Class<T> type) {
     try {
       return json.readValue(text, type);
-    } catch (JsonProcessingException unknown) {
+    } catch (JsonProcessingException e) {
       // The cause is omitted because its message could quote a secret.
       throw new IllegalStateException(
           "Cannot read a stored " + type.getSimpleName() + ". It was written by a newer version.");

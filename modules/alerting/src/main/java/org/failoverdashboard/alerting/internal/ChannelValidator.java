@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Validates a channel form and converts it to a {@link ChannelTarget}. */
 final class ChannelValidator {
   /** Host name suffixes that identify the channel type. */
-  private static final Map<String, ChannelType> HOSTS =
+  private static final Map<String, ChannelType> TYPES_BY_HOST =
       Map.of(
           "hooks.slack.com", SLACK,
           "hooks.slack-gov.com", SLACK,
@@ -39,19 +39,19 @@ final class ChannelValidator {
           "events.pagerduty.com", PAGERDUTY,
           "events.eu.pagerduty.com", PAGERDUTY);
 
-  private static final String PAGERDUTY_EVENTS = "https://events.pagerduty.com/v2/enqueue";
-  private static final String ALERTS = "/api/v2/alerts";
-  private static final Set<String> MAIL = Set.of("smtp", "smtps");
-  private static final Set<String> WEB = Set.of("http", "https");
-  private static final Pattern MAILBOX = Pattern.compile("[^\\s@<>,;\"]+@[^\\s@<>,;\"]+");
+  private static final String PAGERDUTY_EVENTS_URL = "https://events.pagerduty.com/v2/enqueue";
+  private static final String ALERTMANAGER_PATH = "/api/v2/alerts";
+  private static final Set<String> MAIL_SCHEMES = Set.of("smtp", "smtps");
+  private static final Set<String> HTTP_SCHEMES = Set.of("http", "https");
+  private static final Pattern EMAIL_PATTERN = Pattern.compile("[^\\s@<>,;\"]+@[^\\s@<>,;\"]+");
   private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9_.-]{0,39}");
-  private static final int MOST_MAILBOXES = 50;
+  private static final int MAX_RECIPIENTS = 50;
 
   /** The highest character code that is valid in an HTTP header. */
-  private static final int LAST_OF_HEADER = 255;
+  private static final int MAX_HEADER_CHAR = 255;
 
   private final ChannelForm form;
-  private final List<Violation> wrong = new ArrayList<>();
+  private final List<Violation> violations = new ArrayList<>();
 
   private ChannelValidator(ChannelForm form) {
     this.form = form;
@@ -60,7 +60,7 @@ final class ChannelValidator {
   /**
    * @throws InvalidInputException if the channel name is invalid
    */
-  static void name(String name) {
+  static void validateName(String name) {
     if (!NAME.matcher(name).matches()) {
       throw new InvalidInputException(
           "name", "must be 1 to 40 lower-case letters, digits or any of - _ . such as on-call");
@@ -70,10 +70,10 @@ final class ChannelValidator {
   /**
    * @throws InvalidInputException with all violations
    */
-  static ChannelTarget read(ChannelForm form) {
-    ChannelValidator check = new ChannelValidator(form);
-    ChannelTarget target = check.target();
-    InvalidInputException.throwIfAny(check.wrong);
+  static ChannelTarget validate(ChannelForm form) {
+    ChannelValidator validator = new ChannelValidator(form);
+    ChannelTarget target = validator.parseTarget();
+    InvalidInputException.throwIfAny(validator.violations);
     return target;
   }
 
@@ -81,19 +81,20 @@ final class ChannelValidator {
    * Fills omitted fields from the stored target, but only for the same server, so that secrets
    * never reach another one. An empty string clears a field.
    */
-  static ChannelForm completed(ChannelForm form, ChannelTarget before) {
+  static ChannelForm fillOmittedFields(ChannelForm form, ChannelTarget before) {
     String type = ReasonValidator.stripped(form.type());
-    boolean stays = ReasonValidator.stripped(form.address()).isEmpty();
+    boolean addressOmitted = ReasonValidator.stripped(form.address()).isEmpty();
     if ((!type.isEmpty() && !type.equalsIgnoreCase(before.type().name()))
-        || !(stays || isSameServer(ReasonValidator.stripped(form.address()), before.address()))) {
+        || !(addressOmitted
+            || isSameServer(ReasonValidator.stripped(form.address()), before.address()))) {
       return form;
     }
     // A password belongs to its user.
     boolean sameUser =
         form.user() == null || ReasonValidator.stripped(form.user()).equals(before.user());
     return new ChannelForm(
-        stays ? before.type().name() : form.type(),
-        stays ? before.address() : form.address(),
+        addressOmitted ? before.type().name() : form.type(),
+        addressOmitted ? before.address() : form.address(),
         form.secret() == null && sameUser ? before.secret() : form.secret(),
         form.user() == null ? before.user() : form.user(),
         form.sender() == null && sameUser ? before.sender() : form.sender(),
@@ -102,65 +103,69 @@ final class ChannelValidator {
 
   private static boolean isSameServer(String address, String before) {
     try {
-      URI one = new URI(address);
+      URI uri = new URI(address);
       URI other = URI.create(before);
-      return other.getHost().equalsIgnoreCase(one.getHost())
-          && MAIL.contains(other.getScheme()) == MAIL.contains(String.valueOf(one.getScheme()));
-    } catch (URISyntaxException unreadable) {
+      return other.getHost().equalsIgnoreCase(uri.getHost())
+          && MAIL_SCHEMES.contains(other.getScheme())
+              == MAIL_SCHEMES.contains(String.valueOf(uri.getScheme()));
+    } catch (URISyntaxException e) {
       return false;
     }
   }
 
   /** Formats the destination for display. Omits the path, which is a secret for Slack and Teams. */
-  static String shown(ChannelTarget target) {
+  static String formatDestination(ChannelTarget target) {
     URI address = URI.create(target.address());
-    String place = address.getScheme() + "://" + address.getRawAuthority();
-    return target.to().isEmpty() ? place : String.join(", ", target.to()) + " via " + place;
+    String origin = address.getScheme() + "://" + address.getRawAuthority();
+    return target.to().isEmpty() ? origin : String.join(", ", target.to()) + " via " + origin;
   }
 
-  private ChannelTarget target() {
-    Optional<ChannelType> named = type();
-    String given = text("address", form.address());
+  private ChannelTarget parseTarget() {
+    Optional<ChannelType> explicitType = parseType();
+    String rawAddress = validateText("address", form.address());
     String address =
-        given.isEmpty() && named.equals(Optional.of(PAGERDUTY)) ? PAGERDUTY_EVENTS : given;
-    URI uri = uri(address);
-    ChannelType type = named.orElseGet(() -> guessed(uri));
-    Set<String> schemes = type == EMAIL ? MAIL : WEB;
-    if (!schemes.contains(String.valueOf(uri.getScheme())) && wrong.isEmpty()) {
-      wrong(
+        rawAddress.isEmpty() && explicitType.equals(Optional.of(PAGERDUTY))
+            ? PAGERDUTY_EVENTS_URL
+            : rawAddress;
+    URI uri = parseUri(address);
+    ChannelType type = explicitType.orElseGet(() -> inferType(uri));
+    Set<String> schemes = type == EMAIL ? MAIL_SCHEMES : HTTP_SCHEMES;
+    if (!schemes.contains(String.valueOf(uri.getScheme())) && violations.isEmpty()) {
+      addViolation(
           "address",
           type == EMAIL
               ? "must be a mail server, such as smtp://mail.example.com:587"
               : "must begin with https:// or http://");
     }
-    String secret = text("secret", form.secret());
+    String secret = validateText("secret", form.secret());
     if (type == PAGERDUTY && secret.isEmpty()) {
-      wrong("secret", "is required: the routing key of the service's Events API v2 integration");
+      addViolation(
+          "secret", "is required: the routing key of the service's Events API v2 integration");
     }
     if (type != PAGERDUTY
         && type != EMAIL
-        && secret.chars().anyMatch(each -> each > LAST_OF_HEADER)) {
-      wrong("secret", "contains a character that is not valid in an Authorization header");
+        && secret.chars().anyMatch(character -> character > MAX_HEADER_CHAR)) {
+      addViolation("secret", "contains a character that is not valid in an Authorization header");
     }
-    String user = text("user", form.user());
-    String sender = text("sender", form.sender());
+    String user = validateText("user", form.user());
+    String sender = validateText("sender", form.sender());
     return new ChannelTarget(
         type,
-        type == ALERTMANAGER && !address.endsWith(ALERTS)
-            ? address.replaceFirst("/+$", "") + ALERTS
+        type == ALERTMANAGER && !address.endsWith(ALERTMANAGER_PATH)
+            ? address.replaceFirst("/+$", "") + ALERTMANAGER_PATH
             : address,
         secret,
         user,
-        type == EMAIL ? mailbox("sender", sender.isEmpty() ? user : sender) : "",
-        type == EMAIL ? recipients() : List.of());
+        type == EMAIL ? validateEmailAddress("sender", sender.isEmpty() ? user : sender) : "",
+        type == EMAIL ? parseRecipients() : List.of());
   }
 
-  private Optional<ChannelType> type() {
-    String given = text("type", form.type()).toUpperCase(Locale.ROOT);
-    Optional<ChannelType> found =
-        Stream.of(ChannelType.values()).filter(type -> type.name().equals(given)).findFirst();
-    if (found.isEmpty() && !given.isEmpty()) {
-      wrong(
+  private Optional<ChannelType> parseType() {
+    String typeName = validateText("type", form.type()).toUpperCase(Locale.ROOT);
+    Optional<ChannelType> matchingType =
+        Stream.of(ChannelType.values()).filter(type -> type.name().equals(typeName)).findFirst();
+    if (matchingType.isEmpty() && !typeName.isEmpty()) {
+      addViolation(
           "type",
           "must be one of "
               + Stream.of(ChannelType.values())
@@ -168,68 +173,70 @@ final class ChannelValidator {
                   .collect(Collectors.joining(", "))
               + ", or omitted");
     }
-    return found;
+    return matchingType;
   }
 
-  private static ChannelType guessed(URI address) {
-    if (MAIL.contains(String.valueOf(address.getScheme()))) {
+  private static ChannelType inferType(URI address) {
+    if (MAIL_SCHEMES.contains(String.valueOf(address.getScheme()))) {
       return EMAIL;
     }
-    if (String.valueOf(address.getPath()).endsWith(ALERTS)) {
+    if (String.valueOf(address.getPath()).endsWith(ALERTMANAGER_PATH)) {
       return ALERTMANAGER;
     }
     String host = String.valueOf(address.getHost());
-    return HOSTS.entrySet().stream()
-        .filter(known -> host.equals(known.getKey()) || host.endsWith("." + known.getKey()))
+    return TYPES_BY_HOST.entrySet().stream()
+        .filter(entry -> host.equals(entry.getKey()) || host.endsWith("." + entry.getKey()))
         .map(Map.Entry::getValue)
         .findFirst()
         .orElse(WEBHOOK);
   }
 
-  private URI uri(String address) {
+  private URI parseUri(String address) {
     try {
       URI uri = new URI(address);
       if (address.isEmpty()) {
-        wrong(
+        addViolation(
             "address",
             "is required: the receiver's URL, such as https://hooks.slack.com/services/…");
       } else if (uri.getHost() == null) {
-        wrong("address", "must be an absolute URL, such as https://example.com/alerts");
+        addViolation("address", "must be an absolute URL, such as https://example.com/alerts");
       } else if (uri.getRawUserInfo() != null) {
-        wrong("address", "must not contain credentials; use the user and secret fields");
+        addViolation("address", "must not contain credentials; use the user and secret fields");
       }
       return uri;
-    } catch (URISyntaxException unreadable) {
+    } catch (URISyntaxException e) {
       // The parser's message quotes the address, which may contain a secret.
-      wrong("address", "is not a valid URL");
+      addViolation("address", "is not a valid URL");
       return URI.create("");
     }
   }
 
-  private List<String> recipients() {
-    List<@Nullable String> given = Objects.requireNonNullElse(form.to(), List.of());
-    if (given.isEmpty() || given.size() > MOST_MAILBOXES) {
-      wrong("to", "is required: 1 to " + MOST_MAILBOXES + " recipient addresses");
+  private List<String> parseRecipients() {
+    List<@Nullable String> addresses = Objects.requireNonNullElse(form.to(), List.of());
+    if (addresses.isEmpty() || addresses.size() > MAX_RECIPIENTS) {
+      addViolation("to", "is required: 1 to " + MAX_RECIPIENTS + " recipient addresses");
     }
-    return given.stream().map(one -> mailbox("to", text("to", one))).toList();
+    return addresses.stream()
+        .map(recipient -> validateEmailAddress("to", validateText("to", recipient)))
+        .toList();
   }
 
-  private String mailbox(String field, String text) {
-    if (!MAILBOX.matcher(text).matches()) {
-      wrong(field, "must be an address such as on-call@example.com, was \"" + text + "\"");
+  private String validateEmailAddress(String field, String text) {
+    if (!EMAIL_PATTERN.matcher(text).matches()) {
+      addViolation(field, "must be an address such as on-call@example.com, was \"" + text + "\"");
     }
     return text;
   }
 
-  private String text(String field, @Nullable String given) {
-    String text = ReasonValidator.stripped(given);
+  private String validateText(String field, @Nullable String value) {
+    String text = ReasonValidator.stripped(value);
     if (text.chars().anyMatch(Character::isISOControl)) {
-      wrong(field, ReasonValidator.CONTROL_CHARACTERS.reason());
+      addViolation(field, ReasonValidator.CONTROL_CHARACTER_VIOLATION.reason());
     }
     return text;
   }
 
-  private void wrong(String field, String reason) {
-    wrong.add(new Violation(field, reason));
+  private void addViolation(String field, String reason) {
+    violations.add(new Violation(field, reason));
   }
 }

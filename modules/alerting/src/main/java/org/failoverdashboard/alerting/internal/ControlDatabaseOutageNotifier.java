@@ -36,103 +36,105 @@ final class ControlDatabaseOutageNotifier {
   private static final Duration ONE_MINUTE = Duration.ofMinutes(1);
 
   /** How long the resolution is retried. */
-  private static final Duration LATE = Duration.ofDays(1);
+  private static final Duration MAX_RESOLUTION_DELAY = Duration.ofDays(1);
 
   /** How long other instances wait for the last leader to notify. */
   private static final Duration THREE_MINUTES = Duration.ofMinutes(3);
 
   /** Leadership can expire shortly before the outage is detected. */
-  private static final Duration LATELY = Duration.ofSeconds(15);
+  private static final Duration RECENT_WINDOW = Duration.ofSeconds(15);
 
   /** A channel that was notified of an outage but not yet of its end. */
   private record NotifiedChannel(String channel, Notification begun) {}
 
   private final Function<Boolean, Map<String, ChannelTarget>> channels;
-  private final Supplier<List<Alert>> lasting;
+  private final Supplier<List<Alert>> openAlerts;
   private final InstanceRegistry instanceRegistry;
   private final PeerViews peerViews;
-  private final NotificationSender post;
+  private final NotificationSender sender;
   private final ThreadFactory threads;
   private final IdGenerator idGenerator;
   private final Time time;
 
   /** The channels as last read from the control database. */
-  private Map<String, ChannelTarget> known = Map.of();
+  private Map<String, ChannelTarget> targets = Map.of();
 
-  private @Nullable Long readAt;
-  private @Nullable Long ledAt;
+  private @Nullable Long targetsReadAt;
+  private @Nullable Long lastLeaderAt;
 
   /** The name of the last leader instance. */
   private @Nullable String leader;
 
   private @Nullable Long unavailableSince;
-  private @Nullable Long triedAt;
+  private @Nullable Long lastAttemptAt;
   private @Nullable Notification notification;
-  private @Nullable Instant backAt;
-  private @Nullable Long endTriedAt;
+  private @Nullable Instant recoveredAt;
+  private @Nullable Long resolutionAttemptAt;
   private final Set<NotifiedChannel> notified = ConcurrentHashMap.newKeySet();
 
   /**
    * @param channels loads the targets by channel name, given whether this instance is the leader
-   * @param lasting supplies the last known open alerts
+   * @param openAlerts supplies the last known open alerts
    */
   ControlDatabaseOutageNotifier(
       Function<Boolean, Map<String, ChannelTarget>> channels,
-      Supplier<List<Alert>> lasting,
+      Supplier<List<Alert>> openAlerts,
       InstanceRegistry instanceRegistry,
       PeerViews peerViews,
-      NotificationSender post,
+      NotificationSender sender,
       ThreadFactory threads,
       IdGenerator idGenerator,
       Time time) {
     this.channels = channels;
-    this.lasting = lasting;
+    this.openAlerts = openAlerts;
     this.instanceRegistry = instanceRegistry;
     this.peerViews = peerViews;
-    this.post = post;
+    this.sender = sender;
     this.threads = threads;
     this.idGenerator = idGenerator;
     this.time = time;
   }
 
   /** Records that the control database is available. */
-  void onAvailable(boolean leading) {
+  void onAvailable(boolean isLeader) {
     if (notification != null) {
-      backAt = time.now();
-      endTriedAt = null;
+      recoveredAt = time.now();
+      resolutionAttemptAt = null;
     }
     notification = null;
     unavailableSince = null;
-    triedAt = null;
+    lastAttemptAt = null;
     sendResolution();
-    if (leading) {
-      ledAt = time.nanoTime();
+    if (isLeader) {
+      lastLeaderAt = time.nanoTime();
     }
     instanceRegistry.all().stream()
         .filter(RunningInstance::leads)
-        .forEach(observer -> leader = observer.name());
-    if (hasPassed(readAt, ONE_MINUTE)) {
-      known = channels.apply(leading);
-      readAt = time.nanoTime();
+        .forEach(instance -> leader = instance.name());
+    if (hasPassed(targetsReadAt, ONE_MINUTE)) {
+      targets = channels.apply(isLeader);
+      targetsReadAt = time.nanoTime();
     }
   }
 
   /** Retries the resolution until each channel accepts it, so that paging stops. */
   private void sendResolution() {
-    Instant end = backAt;
-    if (end == null || notified.isEmpty() || !hasPassed(endTriedAt, ONE_MINUTE)) {
+    Instant end = recoveredAt;
+    if (end == null || notified.isEmpty() || !hasPassed(resolutionAttemptAt, ONE_MINUTE)) {
       return;
     }
-    endTriedAt = time.nanoTime();
-    if (!end.plus(LATE).isAfter(time.now())) {
+    resolutionAttemptAt = time.nanoTime();
+    if (!end.plus(MAX_RESOLUTION_DELAY).isAfter(time.now())) {
       notified.clear();
     }
-    for (NotifiedChannel one : notified) {
-      List<Alert> over = one.begun().alerts().stream().map(alert -> alert.endedAt(end)).toList();
+    for (NotifiedChannel notifiedChannel : notified) {
+      List<Alert> resolvedAlerts =
+          notifiedChannel.begun().alerts().stream().map(alert -> alert.endedAt(end)).toList();
       send(
-          one.channel(),
-          new Notification(one.begun().id(), Notification.Occasion.OVER, over),
-          () -> notified.remove(one));
+          notifiedChannel.channel(),
+          new Notification(
+              notifiedChannel.begun().id(), Notification.Occasion.OVER, resolvedAlerts),
+          () -> notified.remove(notifiedChannel));
     }
   }
 
@@ -145,29 +147,35 @@ final class ControlDatabaseOutageNotifier {
     if (unavailableSince == null) {
       unavailableSince = time.nanoTime();
     }
-    boolean mine = ledAt != null && unavailableSince - ledAt < LATELY.toNanos();
-    if (!hasPassed(unavailableSince, mine ? ONE_MINUTE : THREE_MINUTES)
-        || !hasPassed(triedAt, ONE_MINUTE)
-        || (!mine && isLeaderAlive())) {
+    boolean wasLeader =
+        lastLeaderAt != null && unavailableSince - lastLeaderAt < RECENT_WINDOW.toNanos();
+    if (!hasPassed(unavailableSince, wasLeader ? ONE_MINUTE : THREE_MINUTES)
+        || !hasPassed(lastAttemptAt, ONE_MINUTE)
+        || (!wasLeader && isLeaderAlive())) {
       return;
     }
-    triedAt = time.nanoTime();
+    lastAttemptAt = time.nanoTime();
     if (notification == null) {
       String effect =
-          mine
+          wasLeader
               ? "No failover can be started. "
               : "This instance cannot reach the control database or the leader instance."
                   + " Failover may be impossible. ";
       notification =
           new Notification(
-              idGenerator.next(), Notification.Occasion.BEGUN, List.of(alert(effect + reason)));
+              idGenerator.next(),
+              Notification.Occasion.BEGUN,
+              List.of(createAlert(effect + reason)));
     }
-    Notification begun = notification;
-    known.forEach((channel, target) -> {
-      NotifiedChannel one = new NotifiedChannel(channel, begun);
-      boolean mirror = target.type() == ChannelType.ALERTMANAGER;
-      if (mirror || !notified.contains(one)) {
-        send(channel, mirror ? mirrored(begun, channel) : begun, () -> notified.add(one));
+    Notification outageNotification = notification;
+    targets.forEach((channel, target) -> {
+      NotifiedChannel notifiedChannel = new NotifiedChannel(channel, outageNotification);
+      boolean alertmanager = target.type() == ChannelType.ALERTMANAGER;
+      if (alertmanager || !notified.contains(notifiedChannel)) {
+        send(
+            channel,
+            alertmanager ? withOpenAlerts(outageNotification, channel) : outageNotification,
+            () -> notified.add(notifiedChannel));
       }
     });
   }
@@ -180,27 +188,29 @@ final class ControlDatabaseOutageNotifier {
    * Adds the other open alerts, because Alertmanager resolves alerts that are not resent and
    * regular delivery has stopped.
    */
-  private Notification mirrored(Notification begun, String channel) {
-    Stream<Alert> others =
-        lasting.get().stream()
+  private Notification withOpenAlerts(Notification outageNotification, String channel) {
+    Stream<Alert> otherAlerts =
+        openAlerts.get().stream()
             .filter(alert ->
                 alert
                     .deliveryTo(channel)
                     .filter(deliveryRecord -> !deliveryRecord.over())
                     .isPresent());
     return new Notification(
-        begun.id(), begun.occasion(), Stream.concat(begun.alerts().stream(), others).toList());
+        outageNotification.id(),
+        outageNotification.occasion(),
+        Stream.concat(outageNotification.alerts().stream(), otherAlerts).toList());
   }
 
   private boolean hasPassed(@Nullable Long since, Duration duration) {
     return since == null || time.nanoTime() - since >= duration.toNanos();
   }
 
-  private Alert alert(String summary) {
+  private Alert createAlert(String summary) {
     return new Alert(
         idGenerator.next(),
         "fleet",
-        AlertRules.DATABASE_AWAY,
+        AlertRules.DATABASE_UNAVAILABLE,
         Severity.CRITICAL,
         summary,
         null,
@@ -212,24 +222,24 @@ final class ControlDatabaseOutageNotifier {
         List.of());
   }
 
-  private void send(String channel, Notification what, Runnable taken) {
-    ChannelTarget target = known.get(channel);
+  private void send(String channel, Notification message, Runnable onAccepted) {
+    ChannelTarget target = targets.get(channel);
     if (target == null) {
       return;
     }
     threads
         .newThread(() -> {
           try {
-            if (post.send(what, target, channel) instanceof DeliveryResult.Delivered) {
-              taken.run();
+            if (sender.send(message, target, channel) instanceof DeliveryResult.Delivered) {
+              onAccepted.run();
             } else {
               LOG.log(
                   Level.WARNING,
                   "Delivery to channel {0} failed for notification: {1}",
                   channel,
-                  what.headline());
+                  message.headline());
             }
-          } catch (InterruptedException stopped) {
+          } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
           }
         })

@@ -23,12 +23,12 @@ import org.failoverdashboard.common.network.OutboundHttp;
 final class HttpSender {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration MAX_RETRY_AFTER = Duration.ofMinutes(10);
-  private static final int REDIRECTED = 300;
-  private static final int CLIENT_ERROR = 400;
-  private static final int PROXY_AUTHENTICATION = 407;
-  private static final int TIMED_OUT = 408;
-  private static final int TOO_MANY = 429;
-  private static final int SERVER_ERROR = 500;
+  private static final int HTTP_REDIRECT = 300;
+  private static final int HTTP_CLIENT_ERROR = 400;
+  private static final int HTTP_PROXY_AUTH_REQUIRED = 407;
+  private static final int HTTP_REQUEST_TIMEOUT = 408;
+  private static final int HTTP_TOO_MANY_REQUESTS = 429;
+  private static final int HTTP_SERVER_ERROR = 500;
 
   private final OutboundHttp outbound;
   private final BoundedHttpClient http;
@@ -45,20 +45,21 @@ final class HttpSender {
 
   DeliveryResult send(ChannelTarget target, Object body) throws InterruptedException {
     try {
-      return read(http.sendDiscardingBody(request(target, body)));
+      return toDeliveryResult(http.sendDiscardingBody(buildRequest(target, body)));
     } catch (HttpTimeoutException slow) {
-      return later("The receiver did not respond within " + TIMEOUT.toSeconds() + " s");
+      return retryLater("The receiver did not respond within " + TIMEOUT.toSeconds() + " s");
     } catch (JsonProcessingException | IllegalArgumentException _) {
       // Their messages would quote the address or the secret.
       return new DeliveryResult.Refused(
           "The address or secret contains a character that is not valid in an HTTP request");
     } catch (IOException failure) {
       String peer = outbound.usesProxy(URI.create(target.address())) ? "proxy" : "receiver";
-      return later(why(failure, peer));
+      return retryLater(describeFailure(failure, peer));
     }
   }
 
-  private HttpRequest request(ChannelTarget target, Object body) throws JsonProcessingException {
+  private HttpRequest buildRequest(ChannelTarget target, Object body)
+      throws JsonProcessingException {
     HttpRequest.Builder request =
         outbound
             .request(URI.create(target.address()))
@@ -72,29 +73,31 @@ final class HttpSender {
     return request.build();
   }
 
-  private static DeliveryResult read(HttpResponse<Void> answer) {
-    int status = answer.statusCode();
-    String said = "The receiver returned HTTP " + status;
-    if (status < REDIRECTED) {
-      return new DeliveryResult.Delivered(said);
+  private static DeliveryResult toDeliveryResult(HttpResponse<Void> response) {
+    int status = response.statusCode();
+    String message = "The receiver returned HTTP " + status;
+    if (status < HTTP_REDIRECT) {
+      return new DeliveryResult.Delivered(message);
     }
-    if (status == PROXY_AUTHENTICATION) {
-      return later(
+    if (status == HTTP_PROXY_AUTH_REQUIRED) {
+      return retryLater(
           "The proxy returned HTTP 407. Check the user and password in FAILOVER_ALERTS_PROXY");
     }
-    if (status == TOO_MANY || status == TIMED_OUT || status >= SERVER_ERROR) {
-      return new DeliveryResult.RetryLater(said, retryAfter(answer));
+    if (status == HTTP_TOO_MANY_REQUESTS
+        || status == HTTP_REQUEST_TIMEOUT
+        || status >= HTTP_SERVER_ERROR) {
+      return new DeliveryResult.RetryLater(message, retryAfter(response));
     }
     return new DeliveryResult.Refused(
-        status < CLIENT_ERROR
-            ? said + ". Redirects are not followed; use the final address"
-            : said + ". Check the address and the secret");
+        status < HTTP_CLIENT_ERROR
+            ? message + ". Redirects are not followed; use the final address"
+            : message + ". Check the address and the secret");
   }
 
   /** Parses a {@code Retry-After} header that is given in seconds. */
-  private static Duration retryAfter(HttpResponse<Void> answer) {
+  private static Duration retryAfter(HttpResponse<Void> response) {
     long seconds =
-        answer
+        response
             .headers()
             .firstValue("Retry-After")
             .filter(text -> text.matches("\\d{1,6}"))
@@ -103,14 +106,15 @@ final class HttpSender {
     return Duration.ofSeconds(Math.min(seconds, MAX_RETRY_AFTER.toSeconds()));
   }
 
-  private static DeliveryResult later(String why) {
-    return new DeliveryResult.RetryLater(why, Duration.ZERO);
+  private static DeliveryResult retryLater(String reason) {
+    return new DeliveryResult.RetryLater(reason, Duration.ZERO);
   }
 
-  private static String why(IOException failure, String peer) {
+  private static String describeFailure(IOException failure, String peer) {
     return switch (failure) {
-      case SSLException untrusted -> DeliveryResult.untrusted(untrusted);
-      case ConnectException unknown when unknown.getCause() instanceof UnresolvedAddressException ->
+      case SSLException sslException -> DeliveryResult.untrusted(sslException);
+      case ConnectException connectException
+          when connectException.getCause() instanceof UnresolvedAddressException ->
           "The " + peer + "'s host name could not be resolved";
       case ConnectException _ -> "Could not connect to the " + peer;
       default -> "The connection failed: " + failure.getMessage();

@@ -48,25 +48,25 @@ final class MailSender {
   private static final Duration DATA_TIMEOUT = Duration.ofMinutes(2);
 
   private static final String UTF_8 = StandardCharsets.UTF_8.name();
-  private static final String DOMAIN = "@failover-dashboard>";
+  private static final String MESSAGE_ID_SUFFIX = "@failover-dashboard>";
 
   /** A socket factory that allows changing the read timeout of its last socket. */
   private static final class TimeoutSocketFactory extends SocketFactory {
-    private final SocketFactory real;
+    private final SocketFactory delegate;
     private @Nullable Socket last;
 
-    TimeoutSocketFactory(SocketFactory real) {
-      this.real = real;
+    TimeoutSocketFactory(SocketFactory delegate) {
+      this.delegate = delegate;
     }
 
     @Override
     public Socket createSocket() throws IOException {
-      Socket socket = real.createSocket();
+      Socket socket = delegate.createSocket();
       last = socket;
       return socket;
     }
 
-    void waitFor(Duration limit) throws IOException {
+    void setReadTimeout(Duration limit) throws IOException {
       if (last != null) {
         last.setSoTimeout(Math.toIntExact(limit.toMillis()));
       }
@@ -74,24 +74,24 @@ final class MailSender {
 
     @Override
     public Socket createSocket(String host, int port) throws IOException {
-      return real.createSocket(host, port);
+      return delegate.createSocket(host, port);
     }
 
     @Override
-    public Socket createSocket(String host, int port, InetAddress from, int fromPort)
+    public Socket createSocket(String host, int port, InetAddress from, int localPort)
         throws IOException {
-      return real.createSocket(host, port, from, fromPort);
+      return delegate.createSocket(host, port, from, localPort);
     }
 
     @Override
     public Socket createSocket(InetAddress host, int port) throws IOException {
-      return real.createSocket(host, port);
+      return delegate.createSocket(host, port);
     }
 
     @Override
-    public Socket createSocket(InetAddress host, int port, InetAddress from, int fromPort)
+    public Socket createSocket(InetAddress host, int port, InetAddress from, int localPort)
         throws IOException {
-      return real.createSocket(host, port, from, fromPort);
+      return delegate.createSocket(host, port, from, localPort);
     }
   }
 
@@ -107,9 +107,10 @@ final class MailSender {
     }
 
     @Override
-    public void writeTo(OutputStream out, String[] without) throws IOException, MessagingException {
-      super.writeTo(out, without);
-      timeoutSocketFactory.waitFor(taking);
+    public void writeTo(OutputStream out, String[] ignoredHeaders)
+        throws IOException, MessagingException {
+      super.writeTo(out, ignoredHeaders);
+      timeoutSocketFactory.setReadTimeout(dataTimeout);
     }
 
     @Override
@@ -118,24 +119,24 @@ final class MailSender {
     }
   }
 
-  private final NotificationFormatter bodies;
+  private final NotificationFormatter formatter;
   private final SSLContext tls;
-  private final Duration taking;
+  private final Duration dataTimeout;
 
   /**
    * @param tls defines the trusted certificates
    */
-  MailSender(NotificationFormatter bodies, SSLContext tls) {
-    this(bodies, tls, DATA_TIMEOUT);
+  MailSender(NotificationFormatter formatter, SSLContext tls) {
+    this(formatter, tls, DATA_TIMEOUT);
   }
 
   /**
-   * @param taking the timeout for the reply to the message data
+   * @param dataTimeout the timeout for the reply to the message data
    */
-  MailSender(NotificationFormatter bodies, SSLContext tls, Duration taking) {
-    this.bodies = bodies;
+  MailSender(NotificationFormatter formatter, SSLContext tls, Duration dataTimeout) {
+    this.formatter = formatter;
     this.tls = tls;
-    this.taking = taking;
+    this.dataTimeout = dataTimeout;
   }
 
   DeliveryResult send(Notification notification, ChannelTarget target, Instant now) {
@@ -156,7 +157,7 @@ final class MailSender {
     }
     Session session = Session.getInstance(properties);
     try {
-      Message letter = message(session, timeoutSocketFactory, notification, target, now);
+      Message mail = buildMessage(session, timeoutSocketFactory, notification, target, now);
       Transport transport = session.getTransport(server.getScheme());
       try {
         transport.connect(
@@ -164,33 +165,32 @@ final class MailSender {
             server.getPort(),
             target.user().isEmpty() ? null : target.user(),
             target.secret().isEmpty() ? null : target.secret());
-        transport.sendMessage(letter, letter.getAllRecipients());
+        transport.sendMessage(mail, mail.getAllRecipients());
       } finally {
         close(transport);
       }
       return new DeliveryResult.Delivered("The mail server accepted the message");
-    } catch (AuthenticationFailedException wrong) {
+    } catch (AuthenticationFailedException e) {
       return new DeliveryResult.Refused("The mail server rejected the user name or password");
-    } catch (SendFailedException refused) {
-      if (count(refused.getValidSentAddresses()) > 0) {
+    } catch (SendFailedException e) {
+      if (count(e.getValidSentAddresses()) > 0) {
         // A retry would send duplicates to the accepted recipients.
-        String said =
-            "The mail server accepted the message, but not for " + rejectedRecipients(refused);
-        LOG.log(Level.WARNING, said);
-        return new DeliveryResult.Delivered(said, said);
+        String summary =
+            "The mail server accepted the message, but not for " + rejectedRecipients(e);
+        LOG.log(Level.WARNING, summary);
+        return new DeliveryResult.Delivered(summary, summary);
       }
-      return new DeliveryResult.Refused(
-          "The mail server rejected the message: " + firstLine(refused));
+      return new DeliveryResult.Refused("The mail server rejected the message: " + firstLine(e));
     } catch (MessagingException failure) {
       return new DeliveryResult.RetryLater(
-          untrusted(failure)
+          findSslException(failure)
               .map(DeliveryResult::untrusted)
               .orElseGet(() -> "The email could not be sent: " + firstLine(failure)),
           Duration.ZERO);
     }
   }
 
-  private static Optional<SSLException> untrusted(Throwable failure) {
+  private static Optional<SSLException> findSslException(Throwable failure) {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
         .filter(SSLException.class::isInstance)
         .map(SSLException.class::cast)
@@ -201,8 +201,8 @@ final class MailSender {
   private static void close(Transport transport) {
     try {
       transport.close();
-    } catch (MessagingException unfriendly) {
-      LOG.log(Level.DEBUG, "Could not close the SMTP connection", unfriendly);
+    } catch (MessagingException e) {
+      LOG.log(Level.DEBUG, "Could not close the SMTP connection", e);
     }
   }
 
@@ -210,8 +210,8 @@ final class MailSender {
     return addresses == null ? 0 : addresses.length;
   }
 
-  private static String rejectedRecipients(SendFailedException partly) {
-    return Stream.of(partly.getInvalidAddresses(), partly.getValidUnsentAddresses())
+  private static String rejectedRecipients(SendFailedException failure) {
+    return Stream.of(failure.getInvalidAddresses(), failure.getValidUnsentAddresses())
         .filter(Objects::nonNull)
         .flatMap(Stream::of)
         .map(Address::toString)
@@ -235,24 +235,24 @@ final class MailSender {
     return properties;
   }
 
-  private Message message(
+  private Message buildMessage(
       Session session,
       TimeoutSocketFactory timeoutSocketFactory,
       Notification notification,
       ChannelTarget target,
       Instant now)
       throws MessagingException {
-    String thread = "<" + notification.id() + DOMAIN;
+    String thread = "<" + notification.id() + MESSAGE_ID_SUFFIX;
     boolean first = notification.occasion() == Notification.Occasion.BEGUN;
     ThreadedMessage threadedMessage =
         new ThreadedMessage(
             session,
-            first ? thread : "<" + notification.id() + "." + now.toEpochMilli() + DOMAIN,
+            first ? thread : "<" + notification.id() + "." + now.toEpochMilli() + MESSAGE_ID_SUFFIX,
             timeoutSocketFactory);
     threadedMessage.setFrom(new InternetAddress(target.sender(), true));
     threadedMessage.setRecipients(
         Message.RecipientType.TO, InternetAddress.parse(String.join(",", target.to()), true));
-    threadedMessage.setSubject(oneLine(notification.headline()), UTF_8);
+    threadedMessage.setSubject(toSingleLine(notification.headline()), UTF_8);
     threadedMessage.setSentDate(Date.from(now));
     threadedMessage.setHeader("Auto-Submitted", "auto-generated");
     if (!first) {
@@ -260,29 +260,29 @@ final class MailSender {
       threadedMessage.setHeader("In-Reply-To", thread);
     }
     MimeBodyPart text = new MimeBodyPart();
-    text.setText(plain(notification), UTF_8);
-    MimeBodyPart html = new MimeBodyPart();
-    html.setText(html(notification), UTF_8, "html");
-    threadedMessage.setContent(new MimeMultipart("alternative", text, html));
+    text.setText(formatPlainText(notification), UTF_8);
+    MimeBodyPart htmlPart = new MimeBodyPart();
+    htmlPart.setText(formatHtml(notification), UTF_8, "html");
+    threadedMessage.setContent(new MimeMultipart("alternative", text, htmlPart));
     threadedMessage.saveChanges();
     return threadedMessage;
   }
 
   /** Removes line breaks to prevent header injection. */
-  static String oneLine(String text) {
+  static String toSingleLine(String text) {
     return text.replaceAll("\\p{Cntrl}+", " ").strip();
   }
 
-  private String plain(Notification notification) {
-    String link = bodies.link(notification);
-    String text = String.join("\n\n", bodies.text(notification));
+  private String formatPlainText(Notification notification) {
+    String link = formatter.link(notification);
+    String text = String.join("\n\n", formatter.text(notification));
     return link.isEmpty() ? text + "\n" : text + "\n\n" + link + "\n";
   }
 
-  private String html(Notification notification) {
-    String link = bodies.link(notification);
+  private String formatHtml(Notification notification) {
+    String link = formatter.link(notification);
     String text =
-        bodies.text(notification).stream()
+        formatter.text(notification).stream()
             .map(line -> "<p>" + NotificationFormatter.escaped(line) + "</p>")
             .collect(Collectors.joining("\n"));
     return link.isEmpty()

@@ -51,7 +51,7 @@ final class NotificationDispatcher {
    * Claims a channel, unless another attempt has changed its backoff since it was read. The claim
    * expires unless this instance renews it.
    */
-  private static final String CLAIM =
+  private static final String CLAIM_SQL =
       """
       update alert_channel set busy_until = clock_timestamp() + interval '30 s'
        where id = ? and (busy_until is null or busy_until < clock_timestamp())
@@ -59,19 +59,19 @@ final class NotificationDispatcher {
       """;
 
   /** Renews the claim, unless the channel was edited during the delivery. */
-  private static final String RENEW_CLAIM =
+  private static final String RENEW_CLAIM_SQL =
       """
       update alert_channel set busy_until = clock_timestamp() + interval '30 s'
        where id = ? and busy_until is not null\
       """;
 
-  private static final String HOLD =
+  private static final String EXTEND_CLAIM_SQL =
       """
       update alert_channel set busy_until = clock_timestamp() + interval '30 s'
        where id = ? and busy_until < clock_timestamp() + interval '20 s'\
       """;
 
-  private static final String END =
+  private static final String RELEASE_CLAIM_SQL =
       """
       update alert_channel
          set busy_until = null, told_at = coalesce(?, told_at), failures = ?, trouble = ?,
@@ -80,10 +80,10 @@ final class NotificationDispatcher {
       """;
 
   /** How long resolved alerts are resent to Alertmanager. */
-  private static final Duration ENDED = Duration.ofMinutes(5);
+  private static final Duration RESOLVED_RESEND_PERIOD = Duration.ofMinutes(5);
 
   /** Two failures open an alert. Counting more rejections would only increase the backoff. */
-  private static final int TWICE = 2;
+  private static final int FAILURE_THRESHOLD = 2;
 
   private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(1));
 
@@ -96,41 +96,41 @@ final class NotificationDispatcher {
 
   private final AlertTransactions transactions;
   private final ChannelRows rows;
-  private final NotificationSender post;
+  private final NotificationSender sender;
   private final LiveClusterViews live;
-  private final Supplier<List<Cluster>> declared;
-  private final EventStore history;
+  private final Supplier<List<Cluster>> clusterSource;
+  private final EventStore eventStore;
   private final AlertEvents events;
-  private final Actor me;
+  private final Actor instanceActor;
   private final ThreadFactory threads;
   private final Time time;
-  private final Set<UUID> underWay = ConcurrentHashMap.newKeySet();
+  private final Set<UUID> activeDeliveries = ConcurrentHashMap.newKeySet();
 
   /** Keyed by channel and notification. Not stored, so a new leader retries immediately. */
   private final Map<UUID, Map<UUID, Refusal>> refusals = new ConcurrentHashMap<>();
 
   /**
-   * @param declared supplies all clusters in the inventory
+   * @param clusterSource supplies all clusters in the inventory
    */
   NotificationDispatcher(
       AlertTransactions transactions,
       ChannelRows rows,
-      NotificationSender post,
+      NotificationSender sender,
       LiveClusterViews live,
-      Supplier<List<Cluster>> declared,
-      EventStore history,
-      Actor me,
+      Supplier<List<Cluster>> clusterSource,
+      EventStore eventStore,
+      Actor instanceActor,
       ThreadFactory threads,
       IdGenerator idGenerator,
       Time time) {
     this.transactions = transactions;
     this.rows = rows;
-    this.post = post;
+    this.sender = sender;
     this.live = live;
-    this.declared = declared;
-    this.history = history;
+    this.clusterSource = clusterSource;
+    this.eventStore = eventStore;
     this.events = new AlertEvents(idGenerator, time);
-    this.me = me;
+    this.instanceActor = instanceActor;
     this.threads = threads;
     this.time = time;
   }
@@ -139,72 +139,73 @@ final class NotificationDispatcher {
   void deliver() {
     Instant now = time.now();
     // Copied first: the row of a delivery that ends during the query would be out of date.
-    Set<UUID> busy = Set.copyOf(underWay);
+    Set<UUID> busyChannels = Set.copyOf(activeDeliveries);
     transactions
         .run(connection -> {
-          List<NotificationChannel> ready =
-              rows.all(connection).stream()
-                  .filter(channel -> !busy.contains(channel.id()) && backoffExpired(channel, now))
+          List<NotificationChannel> readyChannels =
+              rows.findAll(connection).stream()
+                  .filter(channel ->
+                      !busyChannels.contains(channel.id()) && backoffExpired(channel, now))
                   .toList();
-          if (ready.isEmpty()) {
-            return ready;
+          if (readyChannels.isEmpty()) {
+            return readyChannels;
           }
-          NotificationPlanner notificationPlanner = notices(connection, now);
-          List<NotificationChannel> due = new ArrayList<>();
-          for (NotificationChannel channel : ready) {
-            List<Notification> waiting = waiting(notificationPlanner, channel);
-            if (waiting.stream()
+          NotificationPlanner notificationPlanner = createPlanner(connection, now);
+          List<NotificationChannel> dueChannels = new ArrayList<>();
+          for (NotificationChannel channel : readyChannels) {
+            List<Notification> pending = findPendingNotifications(notificationPlanner, channel);
+            if (pending.stream()
                 .anyMatch(notification -> awaitingRetry(channel, notification, now).isEmpty())) {
-              due.add(channel);
-            } else if (waiting.isEmpty()
+              dueChannels.add(channel);
+            } else if (pending.isEmpty()
                 && channel.failures() > 0
-                && rows.readable(connection, channel, now).isPresent()) {
+                && rows.readTargetOrRecordError(connection, channel, now).isPresent()) {
               // The failed notification is no longer pending, so the error is cleared.
               rows.resetFailures(connection, channel.id(), null);
             }
           }
-          return due;
+          return dueChannels;
         })
-        .forEach(this::begin);
+        .forEach(this::startDelivery);
   }
 
   /** Renews the claims of running deliveries, so that no other instance sends duplicates. */
   void renewClaims() {
-    if (!underWay.isEmpty()) {
+    if (!activeDeliveries.isEmpty()) {
       transactions.run(connection -> {
-        int held = 0;
-        for (UUID channel : underWay) {
-          held += Sql.update(connection, HOLD, channel);
+        int renewedCount = 0;
+        for (UUID channel : activeDeliveries) {
+          renewedCount += Sql.update(connection, EXTEND_CLAIM_SQL, channel);
         }
-        return held;
+        return renewedCount;
       });
     }
   }
 
   /** Returns all pending notifications, including recently rejected ones. */
-  private List<Notification> waiting(
+  private List<Notification> findPendingNotifications(
       NotificationPlanner notificationPlanner, NotificationChannel channel) {
     if (channel.failures() == 0) {
       // The channel may have been edited or tested successfully since the rejection.
       refusals.remove(channel.id());
     }
-    Map<UUID, Refusal> refused = refused(channel);
+    Map<UUID, Refusal> channelRefusals = refusalsFor(channel);
     Map<UUID, UUID> alerts = new HashMap<>();
-    refused.forEach(
-        (notice, refusal) -> refusal.alerts().forEach(alert -> alerts.put(alert.id(), notice)));
-    List<Notification> waiting = notificationPlanner.due(channel, alerts);
-    refused.keySet().retainAll(waiting.stream().map(Notification::id).collect(toSet()));
-    return waiting;
+    channelRefusals.forEach((notificationId, refusal) ->
+        refusal.alerts().forEach(alert -> alerts.put(alert.id(), notificationId)));
+    List<Notification> pending = notificationPlanner.due(channel, alerts);
+    channelRefusals.keySet().retainAll(pending.stream().map(Notification::id).collect(toSet()));
+    return pending;
   }
 
-  private Map<UUID, Refusal> refused(NotificationChannel channel) {
+  private Map<UUID, Refusal> refusalsFor(NotificationChannel channel) {
     return refusals.computeIfAbsent(channel.id(), _ -> new ConcurrentHashMap<>());
   }
 
   /** Returns the rejection if its retry is not yet due. */
   private Optional<Refusal> awaitingRetry(
       NotificationChannel channel, Notification notification, Instant now) {
-    return Optional.ofNullable(refused(channel).get(notification.id()))
+    return Optional.ofNullable(refusalsFor(channel).get(notification.id()))
         .filter(refusal -> refusal.again().isAfter(now));
   }
 
@@ -212,35 +213,36 @@ final class NotificationDispatcher {
     return channel.nextTryAt() == null || !channel.nextTryAt().isAfter(now);
   }
 
-  private NotificationPlanner notices(Connection connection, Instant now) throws SQLException {
+  private NotificationPlanner createPlanner(Connection connection, Instant now)
+      throws SQLException {
     return new NotificationPlanner(
         // Includes older alerts, because a region failure suppresses alerts that outlast it.
         AlertRows.read(
             connection,
-            AlertRows.PENDING,
+            AlertRows.PENDING_CLAUSE,
             now.minus(NotificationPlanner.MAX_DELIVERY_DELAY.multipliedBy(2))),
         AlertRouter.among(
-            rows.all(connection).stream().map(NotificationChannel::name).collect(toSet()),
+            rows.findAll(connection).stream().map(NotificationChannel::name).collect(toSet()),
             rows.routes(connection)),
         NotificationPlanner.silences(
             rows.silences(connection, now.minus(NotificationPlanner.MAX_DELIVERY_DELAY)),
-            declared.get()),
+            clusterSource.get()),
         RegionAlerts.failingRegions(live.clusters()),
         now);
   }
 
-  private void begin(NotificationChannel channel) {
-    underWay.add(channel.id());
+  private void startDelivery(NotificationChannel channel) {
+    activeDeliveries.add(channel.id());
     Thread thread =
         threads.newThread(() -> {
           try {
             deliverTo(channel);
-          } catch (InterruptedException stopped) {
+          } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-          } catch (ControlDatabaseException away) {
-            LOG.log(Level.DEBUG, "Delivery to channel " + channel.name() + " is postponed", away);
+          } catch (ControlDatabaseException e) {
+            LOG.log(Level.DEBUG, "Delivery to channel " + channel.name() + " is postponed", e);
           } finally {
-            underWay.remove(channel.id());
+            activeDeliveries.remove(channel.id());
           }
         });
     thread.setName("alerts-" + channel.name());
@@ -248,81 +250,89 @@ final class NotificationDispatcher {
   }
 
   private void deliverTo(NotificationChannel channel) throws InterruptedException {
-    int claimed =
+    int claimedRows =
         transactions.run(connection ->
-            Sql.update(connection, CLAIM, channel.id(), channel.failures(), channel.nextTryAt()));
-    if (claimed == 0) {
+            Sql.update(
+                connection, CLAIM_SQL, channel.id(), channel.failures(), channel.nextTryAt()));
+    if (claimedRows == 0) {
       return;
     }
     // The previous claim holder may already have delivered everything.
     Instant now = time.now();
-    List<Notification> due =
-        transactions.run(connection -> waiting(notices(connection, now), channel));
-    Optional<ChannelTarget> readable =
-        transactions.run(connection -> rows.readable(connection, channel, now));
-    if (readable.isEmpty()) {
+    List<Notification> dueNotifications =
+        transactions.run(
+            connection -> findPendingNotifications(createPlanner(connection, now), channel));
+    Optional<ChannelTarget> decryptedTarget =
+        transactions.run(connection -> rows.readTargetOrRecordError(connection, channel, now));
+    if (decryptedTarget.isEmpty()) {
       return;
     }
-    ChannelTarget target = readable.get();
-    Instant toldAt = null;
+    ChannelTarget target = decryptedTarget.get();
+    Instant deliveredAt = null;
     int failures = 0;
-    String trouble = null;
-    for (Notification notification : due) {
+    String errorMessage = null;
+    for (Notification notification : dueNotifications) {
       Optional<Refusal> before = awaitingRetry(channel, notification, now);
       if (before.isPresent()) {
         failures = Math.max(failures, channel.failures());
-        trouble = before.get().why();
+        errorMessage = before.get().why();
         continue;
       }
-      switch (post.send(notification, target, channel.name())) {
-        case DeliveryResult.Delivered(_, String leftOut) -> {
-          if (!transactions.run(connection -> record(connection, channel, target, notification))) {
+      switch (sender.send(notification, target, channel.name())) {
+        case DeliveryResult.Delivered(_, String rejectedRecipients) -> {
+          if (!transactions.run(
+              connection -> recordDelivery(connection, channel, target, notification))) {
             return;
           }
-          refused(channel).remove(notification.id());
-          toldAt = time.now();
-          trouble = leftOut == null ? trouble : leftOut;
+          refusalsFor(channel).remove(notification.id());
+          deliveredAt = time.now();
+          errorMessage = rejectedRecipients == null ? errorMessage : rejectedRecipients;
         }
-        case DeliveryResult.Refused(String why) -> {
-          if (transactions.run(connection -> Sql.update(connection, RENEW_CLAIM, channel.id()))
+        case DeliveryResult.Refused(String reason) -> {
+          if (transactions.run(connection -> Sql.update(connection, RENEW_CLAIM_SQL, channel.id()))
               == 0) {
             return;
           }
-          refuse(channel, notification, why);
-          failures = Math.max(channel.failures(), Math.min(channel.failures() + 1, TWICE));
-          trouble = why;
+          recordRejection(channel, notification, reason);
+          failures =
+              Math.max(channel.failures(), Math.min(channel.failures() + 1, FAILURE_THRESHOLD));
+          errorMessage = reason;
         }
-        case DeliveryResult.RetryLater(String why, Duration wanted) -> {
+        case DeliveryResult.RetryLater(String reason, Duration retryAfter) -> {
           LOG.log(
               Level.WARNING,
               "Delivery to channel {0} failed and will be retried: {1}",
               channel.name(),
-              why);
-          Duration pause = BACKOFF.delay(channel.failures() + 1);
-          Instant again = time.now().plus(wanted.compareTo(pause) > 0 ? wanted : pause);
-          end(channel, toldAt, channel.failures() + 1, why, again);
+              reason);
+          Duration backoff = BACKOFF.delay(channel.failures() + 1);
+          Instant nextAttemptAt =
+              time.now().plus(retryAfter.compareTo(backoff) > 0 ? retryAfter : backoff);
+          releaseClaim(channel, deliveredAt, channel.failures() + 1, reason, nextAttemptAt);
           return;
         }
       }
     }
-    end(channel, toldAt, failures, trouble, null);
+    releaseClaim(channel, deliveredAt, failures, errorMessage, null);
   }
 
   /** Schedules a retry of a rejected notification. The channel may still accept others. */
-  private void refuse(NotificationChannel channel, Notification notification, String why) {
-    LOG.log(Level.WARNING, "Channel {0} rejected a notification: {1}", channel.name(), why);
-    Map<UUID, Refusal> refused = refused(channel);
+  private void recordRejection(
+      NotificationChannel channel, Notification notification, String reason) {
+    LOG.log(Level.WARNING, "Channel {0} rejected a notification: {1}", channel.name(), reason);
+    Map<UUID, Refusal> channelRefusals = refusalsFor(channel);
     Instant now = time.now();
-    List<Notification> apart = NotificationPlanner.split(channel, notification);
-    if (apart.size() > 1) {
+    List<Notification> parts = NotificationPlanner.split(channel, notification);
+    if (parts.size() > 1) {
       // Retries immediately, because none of these alerts has been sent on its own.
-      apart.forEach(one -> refused.put(one.id(), new Refusal(one.alerts(), why, 0, now)));
+      parts.forEach(
+          part -> channelRefusals.put(part.id(), new Refusal(part.alerts(), reason, 0, now)));
     } else {
-      refused.compute(
+      channelRefusals.compute(
           notification.id(),
           (_, before) -> {
-            int times = before == null ? 1 : before.times() + 1;
-            return new Refusal(notification.alerts(), why, times, now.plus(BACKOFF.delay(times)));
+            int attempts = before == null ? 1 : before.times() + 1;
+            return new Refusal(
+                notification.alerts(), reason, attempts, now.plus(BACKOFF.delay(attempts)));
           });
     }
   }
@@ -332,36 +342,37 @@ final class NotificationDispatcher {
    *
    * @return false if the channel was edited during the delivery
    */
-  private boolean record(
+  private boolean recordDelivery(
       Connection connection,
       NotificationChannel channel,
-      ChannelTarget told,
+      ChannelTarget usedTarget,
       Notification notification)
       throws SQLException {
     Instant now = time.now();
-    boolean same = Sql.update(connection, RENEW_CLAIM, channel.id()) == 1;
-    if (!same
-        && rows.readable(connection, channel, now)
-            .filter(it -> it.addsNoRecipientsTo(told))
+    boolean unchanged = Sql.update(connection, RENEW_CLAIM_SQL, channel.id()) == 1;
+    if (!unchanged
+        && rows.readTargetOrRecordError(connection, channel, now)
+            .filter(it -> it.addsNoRecipientsTo(usedTarget))
             .isEmpty()) {
       return false;
     }
-    boolean mirror = channel.type() == ChannelType.ALERTMANAGER;
+    boolean alertmanager = channel.type() == ChannelType.ALERTMANAGER;
     for (Alert alert : notification.alerts()) {
       Instant end = alert.resolvedAt();
-      boolean over = end != null && (!mirror || !end.plus(ENDED).isAfter(now));
-      rows.recordDelivery(connection, channel, notification, alert, now, over);
+      boolean resolved =
+          end != null && (!alertmanager || !end.plus(RESOLVED_RESEND_PERIOD).isAfter(now));
+      rows.recordDelivery(connection, channel, notification, alert, now, resolved);
     }
-    boolean news =
+    boolean hasNewAlerts =
         notification.alerts().stream()
             .anyMatch(alert -> alert.deliveryTo(channel.name()).isEmpty());
-    if (news || notification.isOver()) {
-      history.append(
+    if (hasNewAlerts || notification.isOver()) {
+      eventStore.append(
           connection,
           List.of(
-              events.of(
+              events.create(
                   "alert.told",
-                  me,
+                  instanceActor,
                   "Notification sent to %s: %s".formatted(channel.name(), notification.headline()),
                   Map.of(
                       "channel",
@@ -371,20 +382,27 @@ final class NotificationDispatcher {
                       "alerts",
                       notification.alerts().stream().map(Alert::key).toList()))));
     }
-    return same;
+    return unchanged;
   }
 
   /**
-   * @param toldAt null if nothing was delivered
-   * @param again the earliest retry, or null for no delay
+   * @param deliveredAt null if nothing was delivered
+   * @param nextAttemptAt the earliest retry, or null for no delay
    */
-  private void end(
+  private void releaseClaim(
       NotificationChannel channel,
-      @Nullable Instant toldAt,
+      @Nullable Instant deliveredAt,
       int failures,
-      @Nullable String trouble,
-      @Nullable Instant again) {
-    transactions.run(
-        connection -> Sql.update(connection, END, toldAt, failures, trouble, again, channel.id()));
+      @Nullable String errorMessage,
+      @Nullable Instant nextAttemptAt) {
+    transactions.run(connection ->
+        Sql.update(
+            connection,
+            RELEASE_CLAIM_SQL,
+            deliveredAt,
+            failures,
+            errorMessage,
+            nextAttemptAt,
+            channel.id()));
   }
 }

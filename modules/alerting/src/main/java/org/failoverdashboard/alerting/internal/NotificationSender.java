@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends a notification over HTTP or SMTP, depending on the channel type. */
 final class NotificationSender {
-  private final NotificationFormatter bodies;
-  private final HttpSender web;
+  private final NotificationFormatter formatter;
+  private final HttpSender httpSender;
   private final MailSender mail;
   private final Time time;
 
@@ -26,14 +26,14 @@ final class NotificationSender {
    * @param tls defines the trusted certificates
    */
   NotificationSender(
-      NotificationFormatter bodies,
+      NotificationFormatter formatter,
       ObjectMapper json,
       SSLContext tls,
       OutboundHttp outbound,
       Time time) {
-    this.bodies = bodies;
-    this.web = new HttpSender(json, tls, outbound);
-    this.mail = new MailSender(bodies, tls);
+    this.formatter = formatter;
+    this.httpSender = new HttpSender(json, tls, outbound);
+    this.mail = new MailSender(formatter, tls);
     this.time = time;
   }
 
@@ -41,7 +41,7 @@ final class NotificationSender {
    * Returns why the target's address is forbidden, if it is. Checked before every delivery, because
    * DNS records can change.
    */
-  static Optional<String> refusal(ChannelTarget target) {
+  static Optional<String> findForbiddenReason(ChannelTarget target) {
     return Optional.ofNullable(URI.create(target.address()).getHost())
         .flatMap(ForbiddenAddresses::refusal);
   }
@@ -51,13 +51,13 @@ final class NotificationSender {
    */
   DeliveryResult send(Notification notification, ChannelTarget target, String channel)
       throws InterruptedException {
-    Optional<String> refusal = refusal(target);
-    if (refusal.isPresent()) {
-      return new DeliveryResult.Refused(refusal.get());
+    Optional<String> forbiddenReason = findForbiddenReason(target);
+    if (forbiddenReason.isPresent()) {
+      return new DeliveryResult.Refused(forbiddenReason.get());
     }
     return target.type() == ChannelType.EMAIL
         ? mail.send(notification, target, time.now())
-        : web.send(target, bodies.of(notification, target, channel, time.now()));
+        : httpSender.send(target, formatter.of(notification, target, channel, time.now()));
   }
 
   /** The result of a delivery attempt. */
@@ -66,8 +66,8 @@ final class NotificationSender {
      * @param leftOut a message about rejected recipients; null if all were accepted
      */
     record Delivered(String said, @Nullable String leftOut) implements DeliveryResult {
-      Delivered(String said) {
-        this(said, null);
+      Delivered(String message) {
+        this(message, null);
       }
     }
 
@@ -79,10 +79,10 @@ final class NotificationSender {
     record RetryLater(String why, Duration wanted) implements DeliveryResult {}
 
     /** Describes a failed TLS handshake. */
-    static String untrusted(SSLException why) {
+    static String untrusted(SSLException cause) {
       return "The receiver's certificate is not trusted, or it does not support TLS. For a"
           + " private CA, set FAILOVER_ALERTS_CA_FILE. "
-          + why.getMessage();
+          + cause.getMessage();
     }
 
     /** The receiver rejected this notification but may accept others. */

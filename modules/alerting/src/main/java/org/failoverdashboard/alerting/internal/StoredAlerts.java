@@ -34,56 +34,56 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores alerts in the control database. Each change and its event share one transaction. */
 final class StoredAlerts implements AlertService {
-  private static final String UPDATE_SUMMARY = "update alert set summary = ? where id = ?";
+  private static final String UPDATE_SUMMARY_SQL = "update alert set summary = ? where id = ?";
 
-  private static final String RESOLVE =
+  private static final String RESOLVE_SQL =
       "update alert set resolved_at = ? where id = ? and resolved_at is null";
 
   /** The latest acknowledgment wins, so that an alert can be handed over. */
-  private static final String ACKNOWLEDGE =
+  private static final String ACKNOWLEDGE_SQL =
       """
       update alert set acknowledged_at = ?, acknowledged_by = ?, acknowledged_reason = ?
        where id = ? and resolved_at is null and acknowledged_by is distinct from ?\
       """;
 
   /** The events of deleted alerts remain in the history. */
-  private static final String FORGET =
+  private static final String PURGE_SQL =
       "delete from alert where resolved_at < clock_timestamp() - interval '90 days'";
 
   /** How long warnings stay silenced after maintenance ends. */
-  private static final Duration AFTERWARDS = Duration.ofMinutes(1);
+  private static final Duration SILENCE_EXTENSION = Duration.ofMinutes(1);
 
   /** How often the stored silence is extended during maintenance. */
-  private static final Duration RENEWED = Duration.ofSeconds(10);
+  private static final Duration SILENCE_RENEW_INTERVAL = Duration.ofSeconds(10);
 
   private static final String ASSIGNED_REASON = "assigned to the incident";
 
   private final AlertTransactions transactions;
   private final ChannelRows rows;
-  private final Supplier<List<Cluster>> declared;
-  private final EventStore history;
+  private final Supplier<List<Cluster>> clusterSource;
+  private final EventStore eventStore;
   private final BiConsumer<Alert, Actor> incident;
   private final AlertEvents events;
   private final IdGenerator idGenerator;
   private final Time time;
-  private volatile List<Alert> lasting = List.of();
+  private volatile List<Alert> lastKnownOpen = List.of();
 
   /**
-   * @param declared supplies all clusters in the inventory
+   * @param clusterSource supplies all clusters in the inventory
    * @param incident assigns an alert's incident to the user who acknowledged the alert
    */
   StoredAlerts(
       AlertTransactions transactions,
       ChannelRows rows,
-      Supplier<List<Cluster>> declared,
-      EventStore history,
+      Supplier<List<Cluster>> clusterSource,
+      EventStore eventStore,
       BiConsumer<Alert, Actor> incident,
       IdGenerator idGenerator,
       Time time) {
     this.transactions = transactions;
     this.rows = rows;
-    this.declared = declared;
-    this.history = history;
+    this.clusterSource = clusterSource;
+    this.eventStore = eventStore;
     this.incident = incident;
     this.events = new AlertEvents(idGenerator, time);
     this.idGenerator = idGenerator;
@@ -92,82 +92,88 @@ final class StoredAlerts implements AlertService {
 
   @Override
   public List<Alert> open() {
-    lasting = transactions.run(connection -> AlertRows.read(connection, AlertRows.OPEN));
-    return lasting;
+    lastKnownOpen =
+        transactions.run(connection -> AlertRows.read(connection, AlertRows.OPEN_CLAUSE));
+    return lastKnownOpen;
   }
 
   /** Returns the last known open alerts, for use while the control database is unavailable. */
   List<Alert> lastKnownOpen() {
-    return lasting;
+    return lastKnownOpen;
   }
 
   @Override
-  public List<Alert> openAt(Instant moment) {
+  public List<Alert> openAt(Instant instant) {
     return transactions
-        .run(connection -> AlertRows.read(connection, AlertRows.OPEN_AT, moment, moment))
+        .run(connection -> AlertRows.read(connection, AlertRows.OPEN_AT_CLAUSE, instant, instant))
         .stream()
-        .map(alert -> alert.asOf(moment))
+        .map(alert -> alert.asOf(instant))
         .toList();
   }
 
   @Override
   public List<Alert> resolved(int limit) {
-    return transactions.run(connection -> AlertRows.read(connection, AlertRows.ENDED, limit));
+    return transactions.run(
+        connection -> AlertRows.read(connection, AlertRows.RESOLVED_CLAUSE, limit));
   }
 
   @Override
-  public Alert acknowledge(UUID id, Actor by, @Nullable String reason) {
-    String why = ReasonValidator.stripped(reason);
-    if (!why.isEmpty()) {
-      ReasonValidator.required(why);
+  public Alert acknowledge(UUID id, Actor actor, @Nullable String reason) {
+    String strippedReason = ReasonValidator.stripped(reason);
+    if (!strippedReason.isEmpty()) {
+      ReasonValidator.required(strippedReason);
     }
-    Alert taken =
+    Alert acknowledgedAlert =
         transactions.run(connection -> {
-          int changed = take(connection, id, by, time.now(), why);
+          int updatedRows = markAcknowledged(connection, id, actor, time.now(), strippedReason);
           Alert alert =
               AlertRows.read(connection, "where id = ?", id).stream()
                   .findFirst()
                   .orElseThrow(() -> new NotInInventoryException("There is no alert " + id + "."));
-          if (changed == 0) {
-            throw new InventoryConflictException("", refusal(alert));
+          if (updatedRows == 0) {
+            throw new InventoryConflictException("", refusalReason(alert));
           }
-          history.append(connection, List.of(acknowledged(alert, by, why)));
+          eventStore.append(
+              connection, List.of(createAcknowledgedEvent(alert, actor, strippedReason)));
           return alert;
         });
-    incident.accept(taken, by);
-    return taken;
+    incident.accept(acknowledgedAlert, actor);
+    return acknowledgedAlert;
   }
 
-  private static int take(Connection connection, UUID id, Actor by, Instant at, String why)
+  private static int markAcknowledged(
+      Connection connection, UUID id, Actor actor, Instant acknowledgedAt, String reason)
       throws SQLException {
-    return Sql.update(connection, ACKNOWLEDGE, at, by.name(), why, id, by.name());
+    return Sql.update(
+        connection, ACKNOWLEDGE_SQL, acknowledgedAt, actor.name(), reason, id, actor.name());
   }
 
-  private DomainEvent acknowledged(Alert alert, Actor by, String why) {
-    return events.of(
+  private DomainEvent createAcknowledgedEvent(Alert alert, Actor actor, String reason) {
+    return events.create(
         alert,
         "alert.acknowledged",
-        by,
-        why.isEmpty() ? by.name() + " acknowledged the alert" : why);
+        actor,
+        reason.isEmpty() ? actor.name() + " acknowledged the alert" : reason);
   }
 
-  private static String refusal(Alert alert) {
-    Alert.Acknowledged taken = alert.acknowledged();
-    return taken == null || !alert.isOpen()
+  private static String refusalReason(Alert alert) {
+    Alert.Acknowledged acknowledgment = alert.acknowledged();
+    return acknowledgment == null || !alert.isOpen()
         ? "The alert is resolved and can no longer be acknowledged."
-        : taken.by() + " already acknowledged the alert at " + taken.at() + ".";
+        : acknowledgment.by() + " already acknowledged the alert at " + acknowledgment.at() + ".";
   }
 
   /**
-   * @param by the instance that evaluated the rules
+   * @param actor the instance that evaluated the rules
    */
-  void change(List<AlertChange> changes, Actor by) {
-    List<AlertSilence> works = NotificationPlanner.silences(List.of(), declared.get());
-    if (changes.isEmpty() && works.isEmpty()) {
+  void applyChanges(List<AlertChange> changes, Actor actor) {
+    List<AlertSilence> maintenanceSilences =
+        NotificationPlanner.silences(List.of(), clusterSource.get());
+    if (changes.isEmpty() && maintenanceSilences.isEmpty()) {
       return;
     }
     transactions.run(connection -> {
-      List<DomainEvent> told = new ArrayList<>();
+      List<DomainEvent> newEvents = new ArrayList<>();
       Instant now = time.now();
       for (AlertChange change : changes) {
         switch (change) {
@@ -187,60 +193,68 @@ final class StoredAlerts implements AlertService {
                     null,
                     List.of());
             if (AlertRows.insert(connection, alert)) {
-              told.add(events.of(alert, "alert.opened", by, alert.summary()));
+              newEvents.add(events.create(alert, "alert.opened", actor, alert.summary()));
               if (assignee != null
                   && !AlertEvaluator.needsOwnAcknowledgment(kind.severity(), now, assignee)) {
-                take(connection, alert.id(), assignee.by(), now, ASSIGNED_REASON);
-                told.add(acknowledged(alert, assignee.by(), ASSIGNED_REASON));
+                markAcknowledged(connection, alert.id(), assignee.by(), now, ASSIGNED_REASON);
+                newEvents.add(createAcknowledgedEvent(alert, assignee.by(), ASSIGNED_REASON));
               }
             }
           }
           case AlertChange.IncidentAssigned(Alert alert, var assignee) -> {
-            if (take(connection, alert.id(), assignee.by(), now, ASSIGNED_REASON) == 1) {
-              told.add(acknowledged(alert, assignee.by(), ASSIGNED_REASON));
+            if (markAcknowledged(connection, alert.id(), assignee.by(), now, ASSIGNED_REASON)
+                == 1) {
+              newEvents.add(createAcknowledgedEvent(alert, assignee.by(), ASSIGNED_REASON));
             }
           }
           case AlertChange.SummaryChanged(Alert alert, String summary) ->
-              Sql.update(connection, UPDATE_SUMMARY, summary, alert.id());
+              Sql.update(connection, UPDATE_SUMMARY_SQL, summary, alert.id());
           case AlertChange.Resolved(Alert alert) -> {
-            if (Sql.update(connection, RESOLVE, now, alert.id()) == 1) {
-              told.add(events.of(alert, "alert.resolved", by, AlertResolutions.describe(alert)));
+            if (Sql.update(connection, RESOLVE_SQL, now, alert.id()) == 1) {
+              newEvents.add(
+                  events.create(alert, "alert.resolved", actor, AlertResolutions.describe(alert)));
             }
           }
         }
       }
-      extendMaintenanceSilences(connection, works, changes, now);
+      extendMaintenanceSilences(connection, maintenanceSilences, changes, now);
       if (!changes.isEmpty()) {
-        Sql.update(connection, FORGET);
+        Sql.update(connection, PURGE_SQL);
       }
-      if (!told.isEmpty()) {
-        history.append(connection, told);
+      if (!newEvents.isEmpty()) {
+        eventStore.append(connection, newEvents);
       }
-      return told.size();
+      return newEvents.size();
     });
   }
 
   /** Extends maintenance silences, because the alerts that maintenance causes resolve after it. */
   private void extendMaintenanceSilences(
-      Connection connection, List<AlertSilence> works, List<AlertChange> changes, Instant now)
+      Connection connection,
+      List<AlertSilence> maintenanceSilences,
+      List<AlertChange> changes,
+      Instant now)
       throws SQLException {
-    if (works.isEmpty()) {
+    if (maintenanceSilences.isEmpty()) {
       return;
     }
-    List<Alert> open = AlertRows.read(connection, AlertRows.OPEN);
-    Set<UUID> fresh =
-        rows.silences(connection, now.plus(AFTERWARDS).minus(RENEWED)).stream()
+    List<Alert> openAlerts = AlertRows.read(connection, AlertRows.OPEN_CLAUSE);
+    Set<UUID> recentlyExtendedIds =
+        rows
+            .silences(connection, now.plus(SILENCE_EXTENSION).minus(SILENCE_RENEW_INTERVAL))
+            .stream()
             .map(AlertSilence::id)
             .collect(toSet());
-    for (AlertSilence work : works) {
-      boolean ends =
+    for (AlertSilence silence : maintenanceSilences) {
+      boolean alertResolved =
           changes.stream()
-              .anyMatch(
-                  it -> it instanceof AlertChange.Resolved(Alert alert) && work.covers(alert, now));
-      boolean lasts =
-          !fresh.contains(work.id()) && open.stream().anyMatch(it -> work.covers(it, now));
-      if (ends || lasts) {
-        rows.silence(connection, work.until(now.plus(AFTERWARDS)));
+              .anyMatch(it ->
+                  it instanceof AlertChange.Resolved(Alert alert) && silence.covers(alert, now));
+      boolean needsExtension =
+          !recentlyExtendedIds.contains(silence.id())
+              && openAlerts.stream().anyMatch(it -> silence.covers(it, now));
+      if (alertResolved || needsExtension) {
+        rows.saveSilence(connection, silence.until(now.plus(SILENCE_EXTENSION)));
       }
     }
   }

@@ -55,16 +55,16 @@ import org.jspecify.annotations.Nullable;
  * transaction.
  */
 final class StoredChannels implements ChannelService {
-  private static final Duration LONGEST_SILENCE = Duration.ofDays(90);
+  private static final Duration MAX_SILENCE_DURATION = Duration.ofDays(90);
 
   /** Receivers that keep a test alert open until it is explicitly resolved. */
-  private static final Set<ChannelType> ENDED_BY_HAND =
+  private static final Set<ChannelType> EXPLICIT_RESOLVE_TYPES =
       EnumSet.of(ChannelType.PAGERDUTY, ChannelType.WEBHOOK);
 
   private final AlertTransactions transactions;
   private final ChannelRows rows;
-  private final NotificationSender post;
-  private final EventStore history;
+  private final NotificationSender sender;
+  private final EventStore eventStore;
   private final Function<String, Optional<Cluster>> clusters;
   private final AlertEvents events;
   private final IdGenerator idGenerator;
@@ -73,15 +73,15 @@ final class StoredChannels implements ChannelService {
   StoredChannels(
       AlertTransactions transactions,
       ChannelRows rows,
-      NotificationSender post,
-      EventStore history,
+      NotificationSender sender,
+      EventStore eventStore,
       Function<String, Optional<Cluster>> clusters,
       IdGenerator idGenerator,
       Time time) {
     this.transactions = transactions;
     this.rows = rows;
-    this.post = post;
-    this.history = history;
+    this.sender = sender;
+    this.eventStore = eventStore;
     this.clusters = clusters;
     this.events = new AlertEvents(idGenerator, time);
     this.idGenerator = idGenerator;
@@ -90,21 +90,21 @@ final class StoredChannels implements ChannelService {
 
   @Override
   public List<NotificationChannel> all() {
-    return transactions.run(rows::all);
+    return transactions.run(rows::findAll);
   }
 
   /**
    * Returns the targets that can be decrypted, by channel name.
    *
-   * @param leading whether this instance is the leader, which records decryption errors
+   * @param leader whether this instance is the leader, which records decryption errors
    */
-  Map<String, ChannelTarget> targets(boolean leading) {
+  Map<String, ChannelTarget> targets(boolean leader) {
     return transactions.run(connection -> {
       Map<String, ChannelTarget> targets = new HashMap<>();
-      for (NotificationChannel channel : rows.all(connection)) {
-        (leading
-                ? rows.readable(connection, channel, time.now())
-                : rows.readableHere(connection, channel))
+      for (NotificationChannel channel : rows.findAll(connection)) {
+        (leader
+                ? rows.readTargetOrRecordError(connection, channel, time.now())
+                : rows.tryReadTarget(connection, channel))
             .ifPresent(target -> targets.put(channel.name(), target));
       }
       return targets;
@@ -112,19 +112,21 @@ final class StoredChannels implements ChannelService {
   }
 
   @Override
-  public NotificationChannel save(String name, @Nullable ChannelForm form, Actor by) {
-    ChannelValidator.name(name);
+  public NotificationChannel save(String name, @Nullable ChannelForm form, Actor actor) {
+    ChannelValidator.validateName(name);
     if (form == null) {
       throw new InvalidInputException("", "The request has no body. Send at least an address.");
     }
-    Optional<ChannelTarget> before = transactions.run(connection -> before(connection, name));
+    Optional<ChannelTarget> before =
+        transactions.run(connection -> findStoredTarget(connection, name));
     ChannelTarget target =
-        ChannelValidator.read(before.map(it -> ChannelValidator.completed(form, it)).orElse(form));
-    NotificationSender.refusal(target)
+        ChannelValidator.validate(
+            before.map(it -> ChannelValidator.fillOmittedFields(form, it)).orElse(form));
+    NotificationSender.findForbiddenReason(target)
         .ifPresent(reason -> {
           throw new InvalidInputException("address", reason);
         });
-    return transactions.run(connection -> save(connection, name, target, before, by));
+    return transactions.run(connection -> save(connection, name, target, before, actor));
   }
 
   NotificationChannel save(
@@ -132,71 +134,71 @@ final class StoredChannels implements ChannelService {
       String name,
       ChannelTarget target,
       Optional<ChannelTarget> before,
-      Actor by)
+      Actor actor)
       throws SQLException {
-    String shown = ChannelValidator.shown(target);
+    String displayAddress = ChannelValidator.formatDestination(target);
     UUID id = rows.find(connection, name).map(NotificationChannel::id).orElseGet(idGenerator::next);
-    rows.save(connection, id, name, target, shown, time.now());
+    rows.save(connection, id, name, target, displayAddress, time.now());
     if (before.filter(target::addsNoRecipientsTo).isEmpty()) {
       rows.clearDeliveries(connection, id);
     }
-    NotificationChannel saved = rows.find(connection, name).orElseThrow();
-    history.append(
+    NotificationChannel savedChannel = rows.find(connection, name).orElseThrow();
+    eventStore.append(
         connection,
         List.of(
-            events.of(
+            events.create(
                 "alert.channel_saved",
-                by,
+                actor,
                 "Saved notification channel " + name,
-                Map.of("channel", name, "type", target.type().name(), "shown", shown))));
-    return saved;
+                Map.of("channel", name, "type", target.type().name(), "shown", displayAddress))));
+    return savedChannel;
   }
 
-  Optional<ChannelTarget> before(Connection connection, String name) throws SQLException {
+  Optional<ChannelTarget> findStoredTarget(Connection connection, String name) throws SQLException {
     Optional<NotificationChannel> channel = rows.find(connection, name);
     return channel.isEmpty()
         ? Optional.empty()
-        : rows.readable(connection, channel.get(), time.now());
+        : rows.readTargetOrRecordError(connection, channel.get(), time.now());
   }
 
   @Override
-  public void delete(String name, Actor by) {
-    transactions.run(connection -> delete(connection, name, by));
+  public void delete(String name, Actor actor) {
+    transactions.run(connection -> delete(connection, name, actor));
   }
 
-  String delete(Connection connection, String name, Actor by) throws SQLException {
+  String delete(Connection connection, String name, Actor actor) throws SQLException {
     if (Sql.update(connection, "delete from alert_channel where name = ?", name) == 0) {
-      throw unknown(name);
+      throw channelNotFound(name);
     }
-    history.append(
+    eventStore.append(
         connection,
         List.of(
-            events.of(
+            events.create(
                 "alert.channel_deleted",
-                by,
+                actor,
                 "Notification channel " + name + " was deleted",
                 Map.of("channel", name))));
     return name;
   }
 
-  private static NotInInventoryException unknown(String channel) {
+  private static NotInInventoryException channelNotFound(String channel) {
     return new NotInInventoryException("There is no channel " + channel + ".");
   }
 
   @Override
-  public ChannelTestResult test(String name, Actor by) {
+  public ChannelTestResult test(String name, Actor actor) {
     UUID channel =
-        transactions.run(
-            connection -> rows.find(connection, name).orElseThrow(() -> unknown(name)).id());
-    ChannelTarget target = transactions.run(connection -> rows.target(connection, channel));
+        transactions.run(connection ->
+            rows.find(connection, name).orElseThrow(() -> channelNotFound(name)).id());
+    ChannelTarget target = transactions.run(connection -> rows.readTarget(connection, channel));
     Instant now = time.now();
-    Alert nothing =
+    Alert testAlert =
         new Alert(
             idGenerator.next(),
             "test",
             "test",
             Severity.WARNING,
-            "Test notification sent by %s. No action is required".formatted(by.name()),
+            "Test notification sent by %s. No action is required".formatted(actor.name()),
             null,
             null,
             List.of(),
@@ -204,31 +206,33 @@ final class StoredChannels implements ChannelService {
             null,
             null,
             List.of());
-    Notification begun =
-        new Notification(idGenerator.next(), Notification.Occasion.BEGUN, List.of(nothing));
+    Notification testNotification =
+        new Notification(idGenerator.next(), Notification.Occasion.BEGUN, List.of(testAlert));
     try {
-      DeliveryResult deliveryResult = post.send(begun, target, name);
-      if (ENDED_BY_HAND.contains(target.type())
+      DeliveryResult deliveryResult = sender.send(testNotification, target, name);
+      if (EXPLICIT_RESOLVE_TYPES.contains(target.type())
           && deliveryResult instanceof DeliveryResult.Delivered) {
-        Alert over = nothing.endedAt(time.now());
+        Alert resolvedAlert = testAlert.endedAt(time.now());
         deliveryResult =
-            post.send(
-                new Notification(begun.id(), Notification.Occasion.OVER, List.of(over)),
+            sender.send(
+                new Notification(
+                    testNotification.id(), Notification.Occasion.OVER, List.of(resolvedAlert)),
                 target,
                 name);
       }
       return switch (deliveryResult) {
-        case DeliveryResult.Delivered(String said, String leftOut) -> {
+        case DeliveryResult.Delivered(String message, String rejectedRecipients) -> {
           transactions.run(connection -> {
-            rows.resetFailures(connection, channel, leftOut);
+            rows.resetFailures(connection, channel, rejectedRecipients);
             return channel;
           });
-          yield new ChannelTestResult(true, said);
+          yield new ChannelTestResult(true, message);
         }
-        case DeliveryResult.RetryLater(String why, Duration _) -> new ChannelTestResult(false, why);
-        case DeliveryResult.Refused(String why) -> new ChannelTestResult(false, why);
+        case DeliveryResult.RetryLater(String reason, Duration _) ->
+            new ChannelTestResult(false, reason);
+        case DeliveryResult.Refused(String reason) -> new ChannelTestResult(false, reason);
       };
-    } catch (InterruptedException stopped) {
+    } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return new ChannelTestResult(false, "Failover Dashboard is shutting down.");
     }
@@ -240,38 +244,38 @@ final class StoredChannels implements ChannelService {
   }
 
   @Override
-  public List<AlertRoute> replaceRoutes(@Nullable List<@Nullable AlertRoute> routes, Actor by) {
+  public List<AlertRoute> replaceRoutes(@Nullable List<@Nullable AlertRoute> routes, Actor actor) {
     return transactions.run(connection -> {
       Set<String> names =
-          rows.all(connection).stream()
+          rows.findAll(connection).stream()
               .map(NotificationChannel::name)
               .collect(Collectors.toCollection(HashSet::new));
       names.addAll(AlertScopeValidator.named(rows.routes(connection)));
-      return route(connection, AlertScopeValidator.routes(routes, names), by);
+      return saveRoutes(connection, AlertScopeValidator.routes(routes, names), actor);
     });
   }
 
-  List<AlertRoute> route(Connection connection, List<AlertRoute> checked, Actor by)
+  List<AlertRoute> saveRoutes(Connection connection, List<AlertRoute> validatedRoutes, Actor actor)
       throws SQLException {
-    rows.route(connection, checked);
-    history.append(
+    rows.replaceRoutes(connection, validatedRoutes);
+    eventStore.append(
         connection,
         List.of(
-            events.of(
+            events.create(
                 "alert.routes_changed",
-                by,
-                "Alert routes updated (%d in total)".formatted(checked.size()),
-                Map.of("routes", checked.size()))));
-    return checked;
+                actor,
+                "Alert routes updated (%d in total)".formatted(validatedRoutes.size()),
+                Map.of("routes", validatedRoutes.size()))));
+    return validatedRoutes;
   }
 
   @Override
   public AlertingForm export() {
     return transactions.run(connection -> {
       List<@Nullable NamedChannel> named = new ArrayList<>();
-      for (NotificationChannel channel : rows.all(connection)) {
-        before(connection, channel.name())
-            .map(target -> exported(channel.name(), target))
+      for (NotificationChannel channel : rows.findAll(connection)) {
+        findStoredTarget(connection, channel.name())
+            .map(target -> exportChannel(channel.name(), target))
             .ifPresent(named::add);
       }
       List<@Nullable AlertRoute> routes = new ArrayList<>(rows.routes(connection));
@@ -280,7 +284,7 @@ final class StoredChannels implements ChannelService {
   }
 
   /** Exports the address only for email, because other addresses can contain a secret. */
-  private static NamedChannel exported(String name, ChannelTarget target) {
+  private static NamedChannel exportChannel(String name, ChannelTarget target) {
     boolean mail = target.type() == ChannelType.EMAIL;
     return new NamedChannel(
         name,
@@ -300,34 +304,36 @@ final class StoredChannels implements ChannelService {
   @Override
   public List<AlertRecipient> recipients(@Nullable String kind, @Nullable String cluster) {
     AlertRule row = AlertScopeValidator.kind(kind);
-    Optional<Cluster> about = Optional.ofNullable(cluster).map(this::known);
+    Optional<Cluster> targetCluster = Optional.ofNullable(cluster).map(this::requireCluster);
     Instant now = time.now();
     Alert alert =
         new Alert(
             idGenerator.next(),
-            about.map(Cluster::name).orElse("fleet"),
+            targetCluster.map(Cluster::name).orElse("fleet"),
             row.id(),
             row.severity(),
             row.when(),
-            about.map(Cluster::name).orElse(null),
-            about
+            targetCluster.map(Cluster::name).orElse(null),
+            targetCluster
                 .flatMap(
                     it -> it.nodes().stream().filter(n -> n.id().equals(it.primary())).findFirst())
                 .map(Node::region)
                 .orElse(null),
-            about.map(Cluster::tags).orElse(List.of()),
+            targetCluster.map(Cluster::tags).orElse(List.of()),
             now,
             null,
             null,
             List.of());
     return transactions.run(connection -> {
-      List<String> names = rows.all(connection).stream().map(NotificationChannel::name).toList();
+      List<String> names =
+          rows.findAll(connection).stream().map(NotificationChannel::name).toList();
       AlertRouter alertRouter = AlertRouter.among(Set.copyOf(names), rows.routes(connection));
-      if (row.id().equals(AlertRules.DATABASE_AWAY)) {
+      if (row.id().equals(AlertRules.DATABASE_UNAVAILABLE)) {
         // Routes cannot be read during a control database outage.
         return names.stream().map(name -> new AlertRecipient(name, 0)).toList();
       }
-      if (NotificationPlanner.silences(rows.silences(connection, now), about.stream().toList())
+      if (NotificationPlanner.silences(
+              rows.silences(connection, now), targetCluster.stream().toList())
           .stream()
           .anyMatch(silence -> silence.covers(alert, now))) {
         return List.of();
@@ -343,7 +349,7 @@ final class StoredChannels implements ChannelService {
     });
   }
 
-  private Cluster known(String cluster) {
+  private Cluster requireCluster(String cluster) {
     return clusters
         .apply(cluster)
         .orElseThrow(() -> new InvalidInputException("cluster", "is not a monitored cluster"));
@@ -357,14 +363,14 @@ final class StoredChannels implements ChannelService {
   }
 
   @Override
-  public AlertSilence silence(@Nullable SilenceForm form, Actor by) {
+  public AlertSilence silence(@Nullable SilenceForm form, Actor actor) {
     if (form == null) {
       throw new InvalidInputException("", "The request has no body. Send minutes and a reason.");
     }
     Integer minutes = form.minutes();
-    if (minutes == null || minutes < 1 || minutes > LONGEST_SILENCE.toMinutes()) {
+    if (minutes == null || minutes < 1 || minutes > MAX_SILENCE_DURATION.toMinutes()) {
       throw new InvalidInputException(
-          "minutes", "is required: a whole number from 1 to " + LONGEST_SILENCE.toMinutes());
+          "minutes", "is required: a whole number from 1 to " + MAX_SILENCE_DURATION.toMinutes());
     }
     String reason = ReasonValidator.required(form.reason());
     Instant now = time.now();
@@ -374,16 +380,16 @@ final class StoredChannels implements ChannelService {
             AlertScopeValidator.silenced(form.matching()),
             now,
             now.plus(Duration.ofMinutes(minutes)),
-            by.name(),
+            actor.name(),
             reason);
     return transactions.run(connection -> {
-      rows.silence(connection, silence);
-      history.append(
+      rows.saveSilence(connection, silence);
+      eventStore.append(
           connection,
           List.of(
-              events.of(
+              events.create(
                   "alert.silenced",
-                  by,
+                  actor,
                   reason,
                   Map.of(
                       "silence", silence.id().toString(), "until", silence.endsAt().toString()))));
@@ -392,25 +398,25 @@ final class StoredChannels implements ChannelService {
   }
 
   @Override
-  public void endSilence(UUID id, Actor by) {
+  public void endSilence(UUID id, Actor actor) {
     transactions.run(connection -> {
       Instant now = time.now();
-      int ended =
+      int updatedRows =
           Sql.update(
               connection,
               "update alert_silence set ends_at = ? where id = ? and ends_at > ?",
               now,
               id,
               now);
-      if (ended == 0) {
+      if (updatedRows == 0) {
         throw new NotInInventoryException("Silence " + id + " does not exist or has expired.");
       }
-      history.append(
+      eventStore.append(
           connection,
           List.of(
-              events.of(
+              events.create(
                   "alert.silence_ended",
-                  by,
+                  actor,
                   "The silence was ended and notifications resume",
                   Map.of("silence", id.toString()))));
       return id;

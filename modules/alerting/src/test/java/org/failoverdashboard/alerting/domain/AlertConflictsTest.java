@@ -17,30 +17,30 @@ import org.junit.jupiter.api.Test;
 class AlertConflictsTest {
   @Test
   void blockedCommitsAreNotReportedAsAcknowledged() {
-    Finding unmet =
+    Finding unmetGoal =
         new Finding(
             "synchronous-goal-unmet", Finding.Severity.WORTH_KNOWING, "orders-1", "", "", null);
     Readiness readiness =
-        new Readiness(Fleets.SINCE, 0, "orders-1", false, List.of(unmet), List.of());
+        new Readiness(Fleets.START_TIME, 0, "orders-1", false, List.of(unmetGoal), List.of());
 
     assertThat(
-            matching(
+            matchingRuleIds(
                 new ClusterAlertFacts(cluster(Kind.COMMITS_STALLED).view(), readiness, List.of())))
         .containsExactly("writes-stalled");
   }
 
   @Test
   void splitBrainIsNotReportedAsAnOutage() {
-    Incident blocked =
+    Incident blockedIncident =
         Fleets.incident("orders", Incident.State.BLOCKED, null, IncidentPhase.CONFIRMED);
 
-    assertThat(matching(Fleets.with(cluster(Kind.TWO_PRIMARIES), blocked)))
+    assertThat(matchingRuleIds(Fleets.withIncidents(cluster(Kind.TWO_PRIMARIES), blockedIncident)))
         .containsExactly("two-primaries");
   }
 
   @Test
   void outageAlertEndsWhenBlockedCommitsResume() {
-    Incident waiting =
+    Incident waitingIncident =
         Fleets.incident(
             "orders",
             Incident.State.RUNNING,
@@ -48,27 +48,33 @@ class AlertConflictsTest {
             IncidentPhase.CONFIRMED,
             IncidentPhase.AWAITING_STANDBY);
 
-    assertThat(matching(Fleets.with(cluster(Kind.COMMITS_STALLED), waiting)))
+    assertThat(
+            matchingRuleIds(Fleets.withIncidents(cluster(Kind.COMMITS_STALLED), waitingIncident)))
         .contains("primary-lost");
-    assertThat(matching(Fleets.with(cluster(Kind.DEGRADED), waiting))).isEmpty();
+    assertThat(matchingRuleIds(Fleets.withIncidents(cluster(Kind.DEGRADED), waitingIncident)))
+        .isEmpty();
   }
 
   @Test
   void supersededAlertStaysOpenAndIsMarkedAsPast() {
-    Alert slow = Fleets.alert("orders", "slow-commits", Severity.WARNING, 0);
-    AlertFacts stalled = Fleets.seen(cluster(Kind.COMMITS_STALLED));
+    Alert slowCommitsAlert = Fleets.alert("orders", "slow-commits", Severity.WARNING, 0);
+    AlertFacts stalledFacts = Fleets.facts(cluster(Kind.COMMITS_STALLED));
 
-    assertThat(new AlertEvaluator(AlertRules.ROWS).evaluate(stalled, List.of(slow), 0))
-        .containsExactly(new AlertChange.SummaryChanged(slow, "Previously: " + slow.summary()));
+    assertThat(
+            new AlertEvaluator(AlertRules.RULES)
+                .evaluate(stalledFacts, List.of(slowCommitsAlert), 0))
+        .containsExactly(
+            new AlertChange.SummaryChanged(
+                slowCommitsAlert, "Previously: " + slowCommitsAlert.summary()));
   }
 
   private static ClusterAlertFacts cluster(Kind diagnosis) {
     return Fleets.cluster("orders", diagnosis, NodeState.PRIMARY, NodeState.STREAMING);
   }
 
-  private static List<String> matching(ClusterAlertFacts cluster) {
-    return AlertRules.ROWS.stream()
-        .filter(rule -> rule.hits().apply(Fleets.seen(cluster)).findAny().isPresent())
+  private static List<String> matchingRuleIds(ClusterAlertFacts cluster) {
+    return AlertRules.RULES.stream()
+        .filter(rule -> rule.hits().apply(Fleets.facts(cluster)).findAny().isPresent())
         .map(AlertRule::id)
         .toList();
   }

@@ -16,10 +16,10 @@ class AlertDocumentTest {
 
   @Test
   void documentMatchesAlertTable() throws IOException {
-    String[] around =
+    String[] surroundingText =
         Files.readString(DOCUMENT)
             .split("(?s)(?<=<!-- generated: alerts -->).*?(?=<!-- end generated -->)", 2);
-    String expected = around[0] + "\n\n" + kinds() + "\n" + around[1];
+    String expected = surroundingText[0] + "\n\n" + renderRules() + "\n" + surroundingText[1];
     if (Boolean.getBoolean("docs.write")) {
       Files.writeString(DOCUMENT, expected);
     }
@@ -28,12 +28,14 @@ class AlertDocumentTest {
         .isEqualTo(expected);
   }
 
-  private static String kinds() {
-    return AlertRules.ROWS.stream().map(AlertDocumentTest::part).collect(Collectors.joining("\n"));
+  private static String renderRules() {
+    return AlertRules.RULES.stream()
+        .map(AlertDocumentTest::renderRule)
+        .collect(Collectors.joining("\n"));
   }
 
   /** Each alert has a heading, so that runbook URLs can link to it. */
-  private static String part(AlertRule kind) {
+  private static String renderRule(AlertRule kind) {
     return """
     ### %s
 
@@ -45,20 +47,20 @@ class AlertDocumentTest {
             kind.id(),
             kind.severity().name().toLowerCase(Locale.ROOT),
             kind.when(),
-            steady(kind.steady()),
+            formatDelay(kind.steady()),
             kind.until(),
             kind.remedy());
   }
 
-  private static String steady(Duration steady) {
-    if (steady.isZero()) {
+  private static String formatDelay(Duration delay) {
+    if (delay.isZero()) {
       return "";
     }
-    if (steady.toMillis() < 1_000) {
-      return " (after " + steady.toMillis() + " ms)";
+    if (delay.toMillis() < 1_000) {
+      return " (after " + delay.toMillis() + " ms)";
     }
-    return steady.toSeconds() < 60
-        ? " (after " + steady.toSeconds() + " s)"
-        : " (after " + steady.toMinutes() + " min)";
+    return delay.toSeconds() < 60
+        ? " (after " + delay.toSeconds() + " s)"
+        : " (after " + delay.toMinutes() + " min)";
   }
 }

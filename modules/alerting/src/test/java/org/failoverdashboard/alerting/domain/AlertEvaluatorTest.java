@@ -26,9 +26,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class AlertEvaluatorTest {
-  private final List<AlertMatch> hits = new ArrayList<>();
-  private final List<Alert> open = new ArrayList<>();
-  private final AlertEvaluator lookout =
+  private final List<AlertMatch> matches = new ArrayList<>();
+  private final List<Alert> openAlerts = new ArrayList<>();
+  private final AlertEvaluator evaluator =
       new AlertEvaluator(
           List.of(
               new AlertRule(
@@ -38,96 +38,104 @@ class AlertEvaluatorTest {
                   "",
                   "",
                   "",
-                  _ -> hits.stream())));
+                  _ -> matches.stream())));
 
   @Test
-  void whatLastsLongEnoughIsAnAlertOnce() {
-    hits.add(AlertMatch.of("orders", null, "slow"));
+  void opensOneAlertAfterConditionLastsLongEnough() {
+    matches.add(AlertMatch.withoutCluster("orders", null, "slow"));
 
-    assertThat(at(0)).isEmpty();
-    assertThat(at(59)).isEmpty();
-    assertThat(at(60)).hasSize(1).allMatch(AlertChange.Opened.class::isInstance);
-    open.add(alert("slow"));
-    assertThat(at(61)).isEmpty();
+    assertThat(evaluateAt(0)).isEmpty();
+    assertThat(evaluateAt(59)).isEmpty();
+    assertThat(evaluateAt(60)).hasSize(1).allMatch(AlertChange.Opened.class::isInstance);
+    openAlerts.add(alert("slow"));
+    assertThat(evaluateAt(61)).isEmpty();
   }
 
   @Test
-  void whatBeganAtAKnownTimeHasLastedSinceThenOnceItIsFoundAgain() {
-    Incident lost =
+  void delayCountsFromKnownStartOnSecondMatch() {
+    Incident incident =
         Fleets.incident("orders", Incident.State.RUNNING, null, IncidentPhase.CONFIRMED);
-    AlertFacts seen =
-        Fleets.seen(
-            Fleets.SINCE.plusMillis(500),
+    AlertFacts facts =
+        Fleets.facts(
+            Fleets.START_TIME.plusMillis(500),
             Set.of(),
-            Fleets.with(
+            Fleets.withIncidents(
                 Fleets.cluster(
                     "orders", Diagnosis.Kind.PRIMARY_DEAD, NodeState.DOWN, NodeState.STREAMING),
-                lost));
-    AlertEvaluator started = new AlertEvaluator(AlertRules.ROWS);
+                incident));
+    AlertEvaluator newEvaluator = new AlertEvaluator(AlertRules.RULES);
 
-    assertThat(started.evaluate(seen, List.of(), 0)).isEmpty();
-    assertThat(started.evaluate(seen, List.of(), 1)).hasSize(1);
+    assertThat(newEvaluator.evaluate(facts, List.of(), 0)).isEmpty();
+    assertThat(newEvaluator.evaluate(facts, List.of(), 1)).hasSize(1);
   }
 
   @Test
-  void whatFlickersIsNone() {
+  void flappingConditionOpensNoAlert() {
     for (int second = 0; second < 300; second += 30) {
-      hits.clear();
-      assertThat(at(second)).isEmpty();
-      hits.add(AlertMatch.of("orders", null, "slow"));
-      assertThat(at(second + 15)).isEmpty();
+      matches.clear();
+      assertThat(evaluateAt(second)).isEmpty();
+      matches.add(AlertMatch.withoutCluster("orders", null, "slow"));
+      assertThat(evaluateAt(second + 15)).isEmpty();
     }
   }
 
   @Test
-  void whatIsGoneForAWhileIsOver() {
-    open.add(alert("slow"));
+  void resolvesAlertAfterConditionStaysClear() {
+    openAlerts.add(alert("slow"));
 
-    assertThat(at(0)).isEmpty();
-    assertThat(at(30)).isEmpty();
-    hits.add(AlertMatch.of("orders", null, "slow"));
-    assertThat(at(39)).isEmpty();
-    hits.clear();
-    assertThat(at(40)).isEmpty();
-    assertThat(at(50)).containsExactly(new AlertChange.Resolved(open.getFirst()));
+    assertThat(evaluateAt(0)).isEmpty();
+    assertThat(evaluateAt(30)).isEmpty();
+    matches.add(AlertMatch.withoutCluster("orders", null, "slow"));
+    assertThat(evaluateAt(39)).isEmpty();
+    matches.clear();
+    assertThat(evaluateAt(40)).isEmpty();
+    assertThat(evaluateAt(50)).containsExactly(new AlertChange.Resolved(openAlerts.getFirst()));
   }
 
   /** Incidents are not read yet, and the alert would only begin again. */
   @Test
-  void whoeverHasJustStartedTakesNothingForOver() {
-    AlertEvaluator started = new AlertEvaluator(AlertRules.ROWS);
-    Alert refused = Fleets.alert("orders", "failover-refused", Severity.CRITICAL, 0);
+  void resolvesNothingDuringWarmUp() {
+    AlertEvaluator newEvaluator = new AlertEvaluator(AlertRules.RULES);
+    Alert refusedAlert = Fleets.alert("orders", "failover-refused", Severity.CRITICAL, 0);
 
-    assertThat(changes(started, seen(null), refused, 0)).isEmpty();
-    assertThat(changes(started, seen(null), refused, 29)).isEmpty();
-    assertThat(changes(started, seen(null), refused, 30)).hasSize(1);
+    assertThat(evaluateChanges(newEvaluator, factsWithReadiness(null), refusedAlert, 0)).isEmpty();
+    assertThat(evaluateChanges(newEvaluator, factsWithReadiness(null), refusedAlert, 29)).isEmpty();
+    assertThat(evaluateChanges(newEvaluator, factsWithReadiness(null), refusedAlert, 30))
+        .hasSize(1);
   }
 
   @Test
-  void whatWasNotAskedIsNotOver() {
-    AlertEvaluator started = new AlertEvaluator(AlertRules.ROWS);
-    Alert ends = Fleets.alert("orders", "certificate-ends", Severity.WARNING, 0);
+  void keepsAlertOpenUntilReadinessIsChecked() {
+    AlertEvaluator newEvaluator = new AlertEvaluator(AlertRules.RULES);
+    Alert certificateAlert = Fleets.alert("orders", "certificate-ends", Severity.WARNING, 0);
 
-    assertThat(changes(started, seen(null), ends, 0)).isEmpty();
-    assertThat(changes(started, seen(null), ends, 300)).isEmpty();
-    assertThat(changes(started, seen(Readiness.CLEAR), ends, 301))
-        .containsExactly(new AlertChange.Resolved(ends));
+    assertThat(evaluateChanges(newEvaluator, factsWithReadiness(null), certificateAlert, 0))
+        .isEmpty();
+    assertThat(evaluateChanges(newEvaluator, factsWithReadiness(null), certificateAlert, 300))
+        .isEmpty();
+    assertThat(
+            evaluateChanges(
+                newEvaluator, factsWithReadiness(Readiness.NO_FINDINGS), certificateAlert, 301))
+        .containsExactly(new AlertChange.Resolved(certificateAlert));
   }
 
   /** Nobody looks any more whether it would fail over by itself. */
   @Test
-  void aClusterIsNotReadyAgainBecauseItIsPaused() {
-    AlertEvaluator lookout = new AlertEvaluator(AlertRules.ROWS);
-    Alert open = Fleets.alert("orders", "not-ready", Severity.WARNING, 0);
+  void pausingClusterDoesNotResolveNotReadyAlert() {
+    AlertEvaluator evaluator = new AlertEvaluator(AlertRules.RULES);
+    Alert openAlert = Fleets.alert("orders", "not-ready", Severity.WARNING, 0);
     ClusterView orders =
         Fleets.cluster("orders", Diagnosis.Kind.HEALTHY, PRIMARY, NodeState.STREAMING).view();
-    AlertFacts paused =
-        Fleets.seen(new ClusterAlertFacts(Fleets.paused(orders), Readiness.CLEAR, List.of()));
+    AlertFacts pausedFacts =
+        Fleets.facts(
+            new ClusterAlertFacts(Fleets.pausedView(orders), Readiness.NO_FINDINGS, List.of()));
 
-    assertThat(resolved(lookout, paused, open, 0)).isEmpty();
-    assertThat(resolved(lookout, paused, open, 300)).isEmpty();
-    assertThat(resolved(lookout, seen(Readiness.CLEAR), open, 301)).isEmpty();
-    assertThat(resolved(lookout, seen(Readiness.CLEAR), open, 311)).containsExactly(open);
+    assertThat(resolvedAlerts(evaluator, pausedFacts, openAlert, 0)).isEmpty();
+    assertThat(resolvedAlerts(evaluator, pausedFacts, openAlert, 300)).isEmpty();
+    assertThat(resolvedAlerts(evaluator, factsWithReadiness(Readiness.NO_FINDINGS), openAlert, 301))
+        .isEmpty();
+    assertThat(resolvedAlerts(evaluator, factsWithReadiness(Readiness.NO_FINDINGS), openAlert, 311))
+        .containsExactly(openAlert);
   }
 
   /** A pager that is told of the end falls silent, and it has become worse. */
@@ -140,84 +148,88 @@ class AlertEvaluatorTest {
     "slow, PRIMARY_DEAD",
     "slower-than-usual, PRIMARY_SUSPECTED"
   })
-  void whatIsWrongIsNotOverWhenThePrimaryDoesNotAnswer(String kind, Diagnosis.Kind then) {
-    AlertEvaluator lookout = new AlertEvaluator(AlertRules.ROWS);
-    Alert open = Fleets.alert("orders", kind, Severity.CRITICAL, 0);
-    AlertFacts lost = Fleets.seen(Fleets.cluster("orders", then, NodeState.DOWN, NodeState.DOWN));
+  void keepsAlertOpenWhilePrimaryIsUnresponsive(String kind, Diagnosis.Kind diagnosis) {
+    AlertEvaluator evaluator = new AlertEvaluator(AlertRules.RULES);
+    Alert openAlert = Fleets.alert("orders", kind, Severity.CRITICAL, 0);
+    AlertFacts primaryDownFacts =
+        Fleets.facts(Fleets.cluster("orders", diagnosis, NodeState.DOWN, NodeState.DOWN));
 
-    assertThat(resolved(lookout, lost, open, 0)).isEmpty();
-    assertThat(resolved(lookout, lost, open, 60)).isEmpty();
-    assertThat(resolved(lookout, lost, open, 600)).isEmpty();
-    assertThat(resolved(lookout, seen(null), open, 601)).isEmpty();
-    assertThat(resolved(lookout, seen(null), open, 611)).containsExactly(open);
+    assertThat(resolvedAlerts(evaluator, primaryDownFacts, openAlert, 0)).isEmpty();
+    assertThat(resolvedAlerts(evaluator, primaryDownFacts, openAlert, 60)).isEmpty();
+    assertThat(resolvedAlerts(evaluator, primaryDownFacts, openAlert, 600)).isEmpty();
+    assertThat(resolvedAlerts(evaluator, factsWithReadiness(null), openAlert, 601)).isEmpty();
+    assertThat(resolvedAlerts(evaluator, factsWithReadiness(null), openAlert, 611))
+        .containsExactly(openAlert);
   }
 
   /** As a standby cluster does for years. */
   @ParameterizedTest
   @ValueSource(strings = {"no-primary", "no-standby", "standby-away", "slow-commits"})
-  void whatWasWrongEndsInAClusterThatFollowsAnotherOne(String kind) {
-    AlertEvaluator lookout = new AlertEvaluator(AlertRules.ROWS);
-    Alert open = Fleets.alert("orders", kind, Severity.CRITICAL, 0);
-    AlertFacts follows =
-        Fleets.seen(
+  void resolvesAlertWhenClusterFollowsAnother(String kind) {
+    AlertEvaluator evaluator = new AlertEvaluator(AlertRules.RULES);
+    Alert openAlert = Fleets.alert("orders", kind, Severity.CRITICAL, 0);
+    AlertFacts followerFacts =
+        Fleets.facts(
             Fleets.cluster(
                 "orders", Diagnosis.Kind.FOLLOWING, NodeState.STREAMING, NodeState.STREAMING));
 
-    assertThat(resolved(lookout, follows, open, 0)).isEmpty();
-    assertThat(resolved(lookout, follows, open, 31)).isEmpty();
-    assertThat(resolved(lookout, follows, open, 41)).containsExactly(open);
+    assertThat(resolvedAlerts(evaluator, followerFacts, openAlert, 0)).isEmpty();
+    assertThat(resolvedAlerts(evaluator, followerFacts, openAlert, 31)).isEmpty();
+    assertThat(resolvedAlerts(evaluator, followerFacts, openAlert, 41)).containsExactly(openAlert);
   }
 
   @Test
-  void aStandbyHasNotCaughtUpBecauseItIsGone() {
-    AlertEvaluator lookout = new AlertEvaluator(AlertRules.ROWS);
+  void keepsLagAlertOpenWhileStandbyIsDown() {
+    AlertEvaluator evaluator = new AlertEvaluator(AlertRules.RULES);
     Alert lag =
-        retold(
+        withSummary(
             Fleets.alert("orders", "lag", Severity.WARNING, 0),
             "The standby orders-2 is 7 min behind");
-    AlertFacts gone =
-        Fleets.seen(Fleets.cluster("orders", Diagnosis.Kind.DEGRADED, PRIMARY, NodeState.DOWN));
+    AlertFacts standbyDownFacts =
+        Fleets.facts(Fleets.cluster("orders", Diagnosis.Kind.DEGRADED, PRIMARY, NodeState.DOWN));
 
-    assertThat(resolved(lookout, gone, lag, 0)).isEmpty();
-    assertThat(resolved(lookout, gone, lag, 300)).isEmpty();
-    assertThat(resolved(lookout, gone, lag, 600)).isEmpty();
-    assertThat(resolved(lookout, seen(null), lag, 601)).isEmpty();
-    assertThat(resolved(lookout, seen(null), lag, 611)).containsExactly(lag);
+    assertThat(resolvedAlerts(evaluator, standbyDownFacts, lag, 0)).isEmpty();
+    assertThat(resolvedAlerts(evaluator, standbyDownFacts, lag, 300)).isEmpty();
+    assertThat(resolvedAlerts(evaluator, standbyDownFacts, lag, 600)).isEmpty();
+    assertThat(resolvedAlerts(evaluator, factsWithReadiness(null), lag, 601)).isEmpty();
+    assertThat(resolvedAlerts(evaluator, factsWithReadiness(null), lag, 611)).containsExactly(lag);
   }
 
   /** By then every region is silent to this observer: it knows less, not better. */
   @Test
-  void aLostRegionIsNotBackBecauseTheOthersAreLostToo() {
-    AlertEvaluator lookout = new AlertEvaluator(AlertRules.ROWS);
-    Alert lost = Fleets.alert("region a", AlertRules.REGION_LOST, Severity.CRITICAL, 0);
-    AlertFacts blind =
-        Fleets.seen(
+  void keepsRegionAlertOpenWhenAllRegionsAreLost() {
+    AlertEvaluator evaluator = new AlertEvaluator(AlertRules.RULES);
+    Alert regionAlert = Fleets.alert("region a", AlertRules.REGION_LOST, Severity.CRITICAL, 0);
+    AlertFacts isolatedFacts =
+        Fleets.facts(
             Fleets.cluster("orders", Diagnosis.Kind.UNKNOWN, NodeState.DOWN, NodeState.DOWN),
             Fleets.cluster("billing", Diagnosis.Kind.UNKNOWN, NodeState.DOWN, NodeState.DOWN));
 
-    assertThat(resolved(lookout, blind, lost, 0)).isEmpty();
-    assertThat(resolved(lookout, blind, lost, 300)).isEmpty();
-    assertThat(resolved(lookout, blind, lost, 600)).isEmpty();
-    assertThat(resolved(lookout, seen(null), lost, 601)).isEmpty();
-    assertThat(resolved(lookout, seen(null), lost, 611)).containsExactly(lost);
+    assertThat(resolvedAlerts(evaluator, isolatedFacts, regionAlert, 0)).isEmpty();
+    assertThat(resolvedAlerts(evaluator, isolatedFacts, regionAlert, 300)).isEmpty();
+    assertThat(resolvedAlerts(evaluator, isolatedFacts, regionAlert, 600)).isEmpty();
+    assertThat(resolvedAlerts(evaluator, factsWithReadiness(null), regionAlert, 601)).isEmpty();
+    assertThat(resolvedAlerts(evaluator, factsWithReadiness(null), regionAlert, 611))
+        .containsExactly(regionAlert);
   }
 
   @Test
-  void aLostRegionIsNotBackBecauseSomebodyWorksThere() {
-    AlertEvaluator lookout = new AlertEvaluator(AlertRules.ROWS);
-    Alert lost = Fleets.alert("region a", AlertRules.REGION_LOST, Severity.CRITICAL, 0);
-    AlertFacts worked =
-        Fleets.seen(
+  void maintenanceDoesNotResolveRegionAlert() {
+    AlertEvaluator evaluator = new AlertEvaluator(AlertRules.RULES);
+    Alert regionAlert = Fleets.alert("region a", AlertRules.REGION_LOST, Severity.CRITICAL, 0);
+    AlertFacts maintenanceFacts =
+        Fleets.facts(
             Fleets.cluster(
                 "orders",
                 Diagnosis.Kind.PRIMARY_DEAD,
-                Fleets.switchedOff("orders", 1, "a"),
+                Fleets.stoppedMaintenanceNode("orders", 1, "a"),
                 Fleets.node("orders", 2, "b", NodeState.STREAMING, null)));
 
-    assertThat(resolved(lookout, worked, lost, 0)).isEmpty();
-    assertThat(resolved(lookout, worked, lost, 300)).isEmpty();
-    assertThat(resolved(lookout, seen(null), lost, 301)).isEmpty();
-    assertThat(resolved(lookout, seen(null), lost, 311)).containsExactly(lost);
+    assertThat(resolvedAlerts(evaluator, maintenanceFacts, regionAlert, 0)).isEmpty();
+    assertThat(resolvedAlerts(evaluator, maintenanceFacts, regionAlert, 300)).isEmpty();
+    assertThat(resolvedAlerts(evaluator, factsWithReadiness(null), regionAlert, 301)).isEmpty();
+    assertThat(resolvedAlerts(evaluator, factsWithReadiness(null), regionAlert, 311))
+        .containsExactly(regionAlert);
   }
 
   /** Also what comes of it later; a second primary, and what was open before, is not theirs. */
@@ -231,32 +243,35 @@ class AlertEvaluatorTest {
     "approval-waits, 1, false",
     "standby-away, -60, false"
   })
-  void whoeverHasAnIncidentInHandLooksAfterItsAlerts(String kind, int openedAfter, boolean theirs) {
-    Assignee ann = new Assignee(Actor.person("ann"), Fleets.SINCE.plusSeconds(90));
-    AlertFacts seen = held(ann);
-    Alert open = Fleets.alert("orders", kind, Severity.CRITICAL, openedAfter);
+  void incidentAssigneeAcknowledgesItsAlerts(
+      String kind, int openedAfterSeconds, boolean acknowledged) {
+    Assignee ann = new Assignee(Actor.person("ann"), Fleets.START_TIME.plusSeconds(90));
+    AlertFacts facts = factsWithAssignee(ann);
+    Alert openAlert = Fleets.alert("orders", kind, Severity.CRITICAL, openedAfterSeconds);
 
-    List<AlertChange> changes = changes(new AlertEvaluator(AlertRules.ROWS), seen, open, 0);
+    List<AlertChange> changes =
+        evaluateChanges(new AlertEvaluator(AlertRules.RULES), facts, openAlert, 0);
 
-    assertThat(changes.contains(new AlertChange.IncidentAssigned(open, ann))).isEqualTo(theirs);
+    assertThat(changes.contains(new AlertChange.IncidentAssigned(openAlert, ann)))
+        .isEqualTo(acknowledged);
   }
 
   @Test
-  void whatAnIncidentLeadsToIsInTheSameHands() {
-    Assignee ann = new Assignee(Actor.person("ann"), Fleets.SINCE);
+  void followUpAlertsGoToIncidentAssignee() {
+    Assignee ann = new Assignee(Actor.person("ann"), Fleets.START_TIME);
 
-    assertThat(new AlertEvaluator(AlertRules.ROWS).evaluate(held(ann), List.of(), 0))
+    assertThat(new AlertEvaluator(AlertRules.RULES).evaluate(factsWithAssignee(ann), List.of(), 0))
         .filteredOn(AlertChange.Opened.class::isInstance)
         .hasSize(1)
         .allMatch(change -> ann.equals(((AlertChange.Opened) change).holder()));
   }
 
   /** A cluster whose failover waits for an operator. */
-  private static AlertFacts held(Assignee assignee) {
+  private static AlertFacts factsWithAssignee(Assignee assignee) {
     Incident incident =
         Fleets.incident("orders", Incident.State.BLOCKED, null, IncidentPhase.CONFIRMED);
-    return Fleets.seen(
-        Fleets.with(
+    return Fleets.facts(
+        Fleets.withIncidents(
             Fleets.cluster("orders", Diagnosis.Kind.PRIMARY_DEAD, NodeState.DOWN, NodeState.DOWN),
             new Incident(
                 incident.id(),
@@ -276,42 +291,43 @@ class AlertEvaluatorTest {
                 null)));
   }
 
-  private static List<Alert> resolved(
-      AlertEvaluator lookout, AlertFacts seen, Alert open, long second) {
-    return changes(lookout, seen, open, second).stream()
+  private static List<Alert> resolvedAlerts(
+      AlertEvaluator evaluator, AlertFacts facts, Alert openAlert, long second) {
+    return evaluateChanges(evaluator, facts, openAlert, second).stream()
         .filter(AlertChange.Resolved.class::isInstance)
         .map(change -> ((AlertChange.Resolved) change).alert())
         .toList();
   }
 
-  private static AlertFacts seen(@Nullable Readiness readiness) {
+  private static AlertFacts factsWithReadiness(@Nullable Readiness readiness) {
     ClusterAlertFacts orders =
         Fleets.cluster("orders", Diagnosis.Kind.HEALTHY, NodeState.PRIMARY, NodeState.STREAMING);
-    return Fleets.seen(new ClusterAlertFacts(orders.view(), readiness, List.of()));
+    return Fleets.facts(new ClusterAlertFacts(orders.view(), readiness, List.of()));
   }
 
-  private static List<AlertChange> changes(
-      AlertEvaluator lookout, AlertFacts seen, Alert open, long second) {
-    return lookout.evaluate(seen, List.of(open), Duration.ofSeconds(second).toNanos());
+  private static List<AlertChange> evaluateChanges(
+      AlertEvaluator evaluator, AlertFacts facts, Alert openAlert, long second) {
+    return evaluator.evaluate(facts, List.of(openAlert), Duration.ofSeconds(second).toNanos());
   }
 
   @Test
-  void newFiguresAreTold() {
-    open.add(alert("slow"));
-    hits.add(AlertMatch.of("orders", null, "slower"));
+  void reportsChangedSummary() {
+    openAlerts.add(alert("slow"));
+    matches.add(AlertMatch.withoutCluster("orders", null, "slower"));
 
-    assertThat(at(0)).containsExactly(new AlertChange.SummaryChanged(open.getFirst(), "slower"));
+    assertThat(evaluateAt(0))
+        .containsExactly(new AlertChange.SummaryChanged(openAlerts.getFirst(), "slower"));
   }
 
-  private List<AlertChange> at(long second) {
-    return lookout.evaluate(Fleets.seen(), open, Duration.ofSeconds(second).toNanos());
+  private List<AlertChange> evaluateAt(long second) {
+    return evaluator.evaluate(Fleets.facts(), openAlerts, Duration.ofSeconds(second).toNanos());
   }
 
   private static Alert alert(String summary) {
-    return retold(Fleets.alert("orders", "slow", Severity.WARNING, 0), summary);
+    return withSummary(Fleets.alert("orders", "slow", Severity.WARNING, 0), summary);
   }
 
-  private static Alert retold(Alert alert, String summary) {
+  private static Alert withSummary(Alert alert, String summary) {
     return new Alert(
         alert.id(),
         alert.subject(),

@@ -2,10 +2,10 @@ package org.failoverdashboard.alerting.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.alerting.domain.Fleets.cluster;
+import static org.failoverdashboard.alerting.domain.Fleets.facts;
 import static org.failoverdashboard.alerting.domain.Fleets.incident;
 import static org.failoverdashboard.alerting.domain.Fleets.node;
-import static org.failoverdashboard.alerting.domain.Fleets.seen;
-import static org.failoverdashboard.alerting.domain.Fleets.with;
+import static org.failoverdashboard.alerting.domain.Fleets.withIncidents;
 import static org.failoverdashboard.core.api.IncidentPhase.BLOCKED;
 import static org.failoverdashboard.core.api.IncidentPhase.CONFIRMED;
 import static org.failoverdashboard.core.api.IncidentPhase.SUSPECTED;
@@ -55,7 +55,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class AlertRulesTest {
-  private static final ClusterAlertFacts WELL = cluster("orders", HEALTHY, PRIMARY, STREAMING);
+  private static final ClusterAlertFacts HEALTHY_CLUSTER =
+      cluster("orders", HEALTHY, PRIMARY, STREAMING);
 
   private static final NotificationChannel PAGER =
       new NotificationChannel(
@@ -63,11 +64,11 @@ class AlertRulesTest {
           "pager",
           ChannelType.WEBHOOK,
           "https://example.com",
-          Fleets.SINCE,
+          Fleets.START_TIME,
           null,
           2,
           "The receiver returned HTTP 401",
-          Fleets.SINCE);
+          Fleets.START_TIME);
 
   /** What is seen, and what somebody has to know of it: nothing else. */
   record Case(String name, AlertFacts seen, Map<String, String> told) {
@@ -78,35 +79,42 @@ class AlertRulesTest {
   }
 
   static Stream<Case> cases() {
-    ClusterAlertFacts dead = cluster("orders", PRIMARY_DEAD, DOWN, STREAMING);
+    ClusterAlertFacts deadCluster = cluster("orders", PRIMARY_DEAD, DOWN, STREAMING);
     return Stream.of(
-        new Case("all is well", seen(WELL), Map.of()),
-        new Case("nothing is watched", seen(), Map.of()),
+        new Case("all is well", facts(HEALTHY_CLUSTER), Map.of()),
+        new Case("nothing is watched", facts(), Map.of()),
         new Case(
             "the grace period of a restart",
-            seen(with(dead, actsAt(Fleets.SINCE.plusSeconds(29)))),
+            facts(withIncidents(deadCluster, incidentActingAt(Fleets.START_TIME.plusSeconds(29)))),
             Map.of()),
         new Case(
             "the primary returned without its data",
-            seen(cluster("orders", PRIMARY_DEAD, NodeState.REJECTING, STREAMING)),
+            facts(cluster("orders", PRIMARY_DEAD, NodeState.REJECTING, STREAMING)),
             Map.of("orders/primary-lacks-data", "What was seen")),
         new Case(
             "the primary is not probed",
-            seen(cluster("orders", Diagnosis.Kind.UNKNOWN, NodeState.STALE, STREAMING)),
+            facts(cluster("orders", Diagnosis.Kind.UNKNOWN, NodeState.STALE, STREAMING)),
             Map.of("orders/not-monitored", "What was seen")),
         new Case(
             "suspected only",
-            seen(with(dead, incident("orders", Incident.State.RUNNING, null, SUSPECTED))),
+            facts(
+                withIncidents(
+                    deadCluster, incident("orders", Incident.State.RUNNING, null, SUSPECTED))),
             Map.of()),
         new Case(
             "nobody takes writes",
-            seen(with(dead, incident("orders", Incident.State.RUNNING, null, CONFIRMED))),
+            facts(
+                withIncidents(
+                    deadCluster, incident("orders", Incident.State.RUNNING, null, CONFIRMED))),
             Map.of(
                 "orders/primary-lost",
                 "Primary orders-1 has failed and the cluster does not accept writes")),
         new Case(
             "nobody may take over",
-            seen(with(dead, incident("orders", Incident.State.BLOCKED, null, CONFIRMED, BLOCKED))),
+            facts(
+                withIncidents(
+                    deadCluster,
+                    incident("orders", Incident.State.BLOCKED, null, CONFIRMED, BLOCKED))),
             Map.of(
                 "orders/primary-lost",
                 "Primary orders-1 has failed and the cluster does not accept writes",
@@ -114,33 +122,35 @@ class AlertRulesTest {
                 "Failover is blocked (operator action required): loss is not allowed")),
         new Case(
             "the program waits before it replaces it",
-            seen(with(dead, actsAt(Fleets.SINCE.plusSeconds(31)))),
+            facts(withIncidents(deadCluster, incidentActingAt(Fleets.START_TIME.plusSeconds(31)))),
             Map.of(
                 "orders/failover-refused",
                 "Failover is blocked (automatic failover starts at 03:00:31 UTC): loss is not allowed")),
         new Case(
             "another program is to replace it",
-            seen(
+            facts(
                 new ClusterAlertFacts(
-                    dead.view(),
-                    new Readiness(Fleets.SINCE, 0, null, true, List.of()),
+                    deadCluster.view(),
+                    new Readiness(Fleets.START_TIME, 0, null, true, List.of()),
                     List.of(incident("orders", Incident.State.BLOCKED, null, BLOCKED)))),
             Map.of(
                 "orders/not-replaced",
                 "Primary orders-1 has failed and the external failover manager has not promoted a standby")),
         new Case(
             "a standby took over",
-            seen(
-                with(WELL, incident("orders", Incident.State.RESOLVED, 870L, CONFIRMED, WRITABLE))),
+            facts(
+                withIncidents(
+                    HEALTHY_CLUSTER,
+                    incident("orders", Incident.State.RESOLVED, 870L, CONFIRMED, WRITABLE))),
             Map.of(
                 "orders/failover",
                 "orders-2 replaced orders-1 as primary: 870 ms without writes, no data lost")),
         new Case(
             "a standby took over that lacked something",
-            seen(
-                with(
-                    WELL,
-                    as(
+            facts(
+                withIncidents(
+                    HEALTHY_CLUSTER,
+                    withKindAndLoss(
                         Incident.Kind.FAILOVER,
                         20L << 10,
                         incident("orders", Incident.State.RESOLVED, 870L, CONFIRMED, WRITABLE)))),
@@ -149,112 +159,116 @@ class AlertRulesTest {
                 "orders-2 replaced orders-1 as primary: 870 ms without writes, at least 20.0 kB may be lost")),
         new Case(
             "a drill has taken the primary away",
-            seen(
-                with(
-                    dead,
-                    as(
+            facts(
+                withIncidents(
+                    deadCluster,
+                    withKindAndLoss(
                         Incident.Kind.DRILL,
                         null,
                         incident("orders", Incident.State.RUNNING, null, CONFIRMED)))),
             Map.of()),
         new Case(
             "a switchover took place",
-            seen(
-                with(
-                    WELL,
-                    as(
+            facts(
+                withIncidents(
+                    HEALTHY_CLUSTER,
+                    withKindAndLoss(
                         Incident.Kind.SWITCHOVER,
                         0L,
                         incident("orders", Incident.State.RESOLVED, 130L, WRITABLE)))),
             Map.of()),
         new Case(
             "nobody is left to prove that the primary is lost",
-            seen(cluster("orders", PRIMARY_SUSPECTED, DOWN, DOWN)),
+            facts(cluster("orders", PRIMARY_SUSPECTED, DOWN, DOWN)),
             Map.of("orders/no-primary", "What was seen")),
         new Case(
             "it is the copy of another cluster",
-            seen(cluster("orders", FOLLOWING, STREAMING, STREAMING)),
+            facts(cluster("orders", FOLLOWING, STREAMING, STREAMING)),
             Map.of()),
         new Case(
             "two write",
-            seen(cluster("orders", TWO_PRIMARIES, PRIMARY, PRIMARY)),
+            facts(cluster("orders", TWO_PRIMARIES, PRIMARY, PRIMARY)),
             Map.of("orders/two-primaries", "What was seen")),
         new Case(
             "writes stall",
-            seen(cluster("orders", WRITES_STALLED, PRIMARY, STREAMING)),
+            facts(cluster("orders", WRITES_STALLED, PRIMARY, STREAMING)),
             Map.of("orders/writes-stalled", "What was seen")),
         new Case(
             "the only standby is gone",
-            seen(cluster("orders", DEGRADED, PRIMARY, DOWN)),
+            facts(cluster("orders", DEGRADED, PRIMARY, DOWN)),
             Map.of("orders/no-standby", "No standby is streaming: orders-2 unavailable")),
         new Case(
             "an operator works on the only standby",
-            seen(cluster("orders", DEGRADED, PRIMARY, MAINTENANCE)),
+            facts(cluster("orders", DEGRADED, PRIMARY, MAINTENANCE)),
             Map.of()),
         new Case(
             "one of two standbys is gone",
-            seen(three(DOWN, Duration.ZERO)),
+            facts(threeNodeCluster(DOWN, Duration.ZERO)),
             Map.of("orders/standby-away", "Standby unavailable: orders-2")),
         new Case(
             "a standby is behind",
-            seen(three(STREAMING, Duration.ofHours(24))),
+            facts(threeNodeCluster(STREAMING, Duration.ofHours(24))),
             Map.of("orders/lag", "The standby orders-3 is 24 h behind")),
         new Case(
             "a standby catches up in a region that was emptied",
-            seen(Set.of("c"), three(STREAMING, Duration.ofHours(24))),
+            facts(Set.of("c"), threeNodeCluster(STREAMING, Duration.ofHours(24))),
             Map.of()),
         new Case(
             "commits would be held up, which is less than what bars one of the standbys",
-            seen(
-                found(
+            facts(
+                withFindings(
                     finding("replay-paused", Severity.FORBIDS_BOTH, "orders-2"),
                     finding("commits-would-wait", Severity.HOLDS_WRITES_UP, null))),
             Map.of("orders/not-ready", "Not ready for failover. It is commits-would-wait.")),
         new Case(
             "only one of the standbys is barred, and a certificate ends",
-            seen(
-                found(
+            facts(
+                withFindings(
                     finding("replay-paused", Severity.FORBIDS_BOTH, "orders-2"),
                     finding("certificate-ends", Severity.WORTH_KNOWING, "orders-2"))),
             Map.of("orders/certificate-ends", "It is certificate-ends.")),
         new Case(
             "a host check fails",
-            seen(found(finding("host-access", Severity.LONG_WAY_BACK, "orders-2"))),
+            facts(withFindings(finding("host-access", Severity.LONG_WAY_BACK, "orders-2"))),
             Map.of("orders/setup-broken", "It is host-access.")),
         new Case(
             "the archiver fails",
-            seen(found(finding("archiving-fails", Severity.WORTH_KNOWING, "orders-1"))),
+            facts(withFindings(finding("archiving-fails", Severity.WORTH_KNOWING, "orders-1"))),
             Map.of("orders/archiving-fails", "It is archiving-fails.")),
         new Case(
             "the archiver hangs",
-            seen(found(finding("archiving-stalled", Severity.WORTH_KNOWING, "orders-1"))),
+            facts(withFindings(finding("archiving-stalled", Severity.WORTH_KNOWING, "orders-1"))),
             Map.of("orders/archiving-fails", "It is archiving-stalled.")),
         new Case(
             "the archive may lack WAL",
-            seen(found(finding("archive-gap", Severity.WORTH_KNOWING, "orders-1"))),
+            facts(withFindings(finding("archive-gap", Severity.WORTH_KNOWING, "orders-1"))),
             Map.of("orders/archive-gap", "It is archive-gap.")),
         new Case(
             "unarchived WAL was removed",
-            seen(found(finding("archive-gap-permanent", Severity.WORTH_KNOWING, "orders-1"))),
+            facts(
+                withFindings(finding("archive-gap-permanent", Severity.WORTH_KNOWING, "orders-1"))),
             Map.of("orders/archive-gap", "It is archive-gap-permanent.")),
         new Case(
             "a hook failed",
-            seen(found(finding("command-failed", Severity.WORTH_KNOWING, null))),
+            facts(withFindings(finding("command-failed", Severity.WORTH_KNOWING, null))),
             Map.of("orders/command-failed", "It is command-failed.")),
         new Case(
             "the primary continues alone",
-            seen(found(finding("synchronous-goal-unmet", Severity.WORTH_KNOWING, "orders-1"))),
+            facts(
+                withFindings(
+                    finding("synchronous-goal-unmet", Severity.WORTH_KNOWING, "orders-1"))),
             Map.of("orders/synchronous-goal-unmet", "It is synchronous-goal-unmet.")),
         new Case(
             "automatic failover is paused",
-            seen(
-                found(
-                    new ClusterAlertFacts(Fleets.paused(WELL.view()), null, List.of()),
+            facts(
+                withFindings(
+                    new ClusterAlertFacts(
+                        Fleets.pausedView(HEALTHY_CLUSTER.view()), null, List.of()),
                     finding("paused", Severity.FORBIDS_BOTH, null))),
             Map.of("orders/paused", "Automatic failover is paused")),
         new Case(
             "a region is lost",
-            seen(
+            facts(
                 cluster("billing", DEGRADED, PRIMARY, DOWN),
                 cluster("orders", DEGRADED, PRIMARY, DOWN)),
             Map.of(
@@ -266,10 +280,10 @@ class AlertRulesTest {
                 "Region b is unavailable. Affected clusters (2): billing, orders")),
         new Case(
             "a region is lost, and on one of its servers somebody works",
-            seen(
+            facts(
                 cluster("billing", DEGRADED, PRIMARY, DOWN),
                 cluster("orders", DEGRADED, PRIMARY, DOWN),
-                worked("mail")),
+                clusterInMaintenance("mail")),
             Map.of(
                 "billing/no-standby",
                 "No standby is streaming: billing-2 unavailable",
@@ -279,32 +293,35 @@ class AlertRulesTest {
                 "Region b is unavailable. Affected clusters (3): billing, mail, orders")),
         new Case(
             "somebody works on all but one server of a region",
-            seen(cluster("billing", DEGRADED, PRIMARY, DOWN), worked("mail"), worked("orders")),
+            facts(
+                cluster("billing", DEGRADED, PRIMARY, DOWN),
+                clusterInMaintenance("mail"),
+                clusterInMaintenance("orders")),
             Map.of("billing/no-standby", "No standby is streaming: billing-2 unavailable")),
         new Case(
             "a region was emptied and switched off",
-            seen(
+            facts(
                 Set.of("b"),
-                three(DOWN, Duration.ZERO),
+                threeNodeCluster(DOWN, Duration.ZERO),
                 cluster("billing", DEGRADED, PRIMARY, DOWN)),
             Map.of("billing/no-standby", "No standby is streaming: billing-2 unavailable")),
         new Case(
             "who sees nobody knows of no region that it is lost",
-            seen(
+            facts(
                 cluster("billing", PRIMARY_DEAD, DOWN, DOWN),
                 cluster("orders", PRIMARY_DEAD, DOWN, DOWN)),
             Map.of()),
         new Case(
             "the program itself",
             new AlertFacts(
-                Fleets.SINCE,
+                Fleets.START_TIME,
                 List.of(),
                 List.of(
                     new RunningInstance(
                         "two",
                         new UUID(0, 2),
                         false,
-                        Fleets.SINCE,
+                        Fleets.START_TIME,
                         Duration.ofMinutes(1),
                         false,
                         null,
@@ -333,8 +350,8 @@ class AlertRulesTest {
   }
 
   @Test
-  void whoCouldApproveALossIsToldAtOnceWhateverRegionIsLost() {
-    Operation order =
+  void pendingApprovalNotifiesImmediatelyDespiteLostRegion() {
+    Operation operation =
         new Operation(
             new UUID(0, 3),
             "orders",
@@ -344,8 +361,8 @@ class AlertRulesTest {
             List.of("loss"),
             "shops have to sell",
             Actor.person("ann"),
-            Fleets.SINCE,
-            Fleets.SINCE,
+            Fleets.START_TIME,
+            Fleets.START_TIME,
             null,
             null,
             null,
@@ -354,21 +371,21 @@ class AlertRulesTest {
             null,
             List.of(),
             new Operation.Approval(
-                Fleets.SINCE.plusSeconds(600), 2048L, "2.0 kB may be lost", null, null, null));
-    AlertFacts seen =
+                Fleets.START_TIME.plusSeconds(600), 2048L, "2.0 kB may be lost", null, null, null));
+    AlertFacts facts =
         new AlertFacts(
-            Fleets.SINCE,
-            List.of(WELL),
+            Fleets.START_TIME,
+            List.of(HEALTHY_CLUSTER),
             List.of(),
             null,
             true,
             true,
             List.of(),
-            List.of(order),
+            List.of(operation),
             List.of(),
             Set.of());
 
-    assertThat(AlertScopeValidator.kind("approval-waits").hits().apply(seen))
+    assertThat(AlertScopeValidator.kind("approval-waits").hits().apply(facts))
         .containsExactly(
             new AlertMatch(
                 "orders",
@@ -376,44 +393,47 @@ class AlertRulesTest {
                 null,
                 List.of("team:shop"),
                 "ann requested a failover that can lose data. A second user must approve it by 20 Dec 03:10 UTC: 2.0 kB may be lost"));
-    assertThat(AlertRules.URGENT).contains("approval-waits");
+    assertThat(AlertRules.URGENT_KINDS).contains("approval-waits");
   }
 
   @Test
-  void aSwitchoverThatDidNotTakePlaceIsTold() {
-    ScheduledSwitchover missed = appointment(ScheduledSwitchover.State.CALLED_OFF, 900);
-    Instant now = Fleets.SINCE.plusSeconds(1_000);
-    AlertFacts seen =
+  void alertsOnMissedSwitchover() {
+    ScheduledSwitchover missedSwitchover =
+        scheduledSwitchover(ScheduledSwitchover.State.CALLED_OFF, 900);
+    Instant now = Fleets.START_TIME.plusSeconds(1_000);
+    AlertFacts facts =
         new AlertFacts(
-            Fleets.SINCE,
-            List.of(WELL),
+            Fleets.START_TIME,
+            List.of(HEALTHY_CLUSTER),
             List.of(),
             null,
             true,
             true,
             List.of(),
             List.of(),
-            AlertFacts.calledOff(List.of(missed), now),
+            AlertFacts.calledOff(List.of(missedSwitchover), now),
             Set.of());
 
-    assertThat(AlertScopeValidator.kind("switchover-called-off").hits().apply(seen))
+    assertThat(AlertScopeValidator.kind("switchover-called-off").hits().apply(facts))
         .extracting(AlertMatch::summary)
         .containsExactly(
             "The switchover scheduled for 20 Dec 03:00 UTC did not run: its window is over: orders-2 lags");
-    assertThat(AlertFacts.calledOff(List.of(missed), now.plusSeconds(3_600))).isEmpty();
+    assertThat(AlertFacts.calledOff(List.of(missedSwitchover), now.plusSeconds(3_600))).isEmpty();
     assertThat(
             AlertFacts.calledOff(
-                List.of(appointment(ScheduledSwitchover.State.TO_COME, null), missed), now))
+                List.of(
+                    scheduledSwitchover(ScheduledSwitchover.State.TO_COME, null), missedSwitchover),
+                now))
         .isEmpty();
     assertThat(
             AlertFacts.calledOff(
-                List.of(appointment(ScheduledSwitchover.State.CALLED_OFF, -60)), now))
+                List.of(scheduledSwitchover(ScheduledSwitchover.State.CALLED_OFF, -60)), now))
         .as("by somebody, ahead of its time")
         .isEmpty();
   }
 
-  private static ScheduledSwitchover appointment(
-      ScheduledSwitchover.State state, @Nullable Integer endedAfter) {
+  private static ScheduledSwitchover scheduledSwitchover(
+      ScheduledSwitchover.State state, @Nullable Integer endedAfterSeconds) {
     return new ScheduledSwitchover(
         new UUID(0, 4),
         "orders",
@@ -421,10 +441,10 @@ class AlertRulesTest {
         null,
         "a new kernel",
         Actor.person("ann"),
-        Fleets.SINCE.minusSeconds(3_600),
-        Fleets.SINCE,
-        Fleets.SINCE.plusSeconds(900),
-        endedAfter == null ? null : Fleets.SINCE.plusSeconds(endedAfter),
+        Fleets.START_TIME.minusSeconds(3_600),
+        Fleets.START_TIME,
+        Fleets.START_TIME.plusSeconds(900),
+        endedAfterSeconds == null ? null : Fleets.START_TIME.plusSeconds(endedAfterSeconds),
         "its window is over: orders-2 lags",
         null,
         null);
@@ -433,64 +453,69 @@ class AlertRulesTest {
   /** After the loss of its region: that message says enough. */
   @Test
   void notReadyBelongsToTheLostRegionOfAStandby() {
-    Finding barred = finding("replay-paused", Severity.FORBIDS_BOTH, null);
-    ClusterAlertFacts orders = found(cluster("orders", DEGRADED, PRIMARY, DOWN), barred);
-    ClusterAlertFacts billing = found(cluster("billing", DEGRADED, PRIMARY, DOWN), barred);
-    Function<AlertFacts, Stream<AlertMatch>> notReady =
+    Finding blockingFinding = finding("replay-paused", Severity.FORBIDS_BOTH, null);
+    ClusterAlertFacts orders =
+        withFindings(cluster("orders", DEGRADED, PRIMARY, DOWN), blockingFinding);
+    ClusterAlertFacts billing =
+        withFindings(cluster("billing", DEGRADED, PRIMARY, DOWN), blockingFinding);
+    Function<AlertFacts, Stream<AlertMatch>> notReadyMatcher =
         AlertScopeValidator.kind("not-ready").hits();
 
-    assertThat(notReady.apply(seen(orders, billing)))
+    assertThat(notReadyMatcher.apply(facts(orders, billing)))
         .extracting(AlertMatch::region)
         .containsOnly("b");
-    assertThat(notReady.apply(seen(orders, found(barred))))
+    assertThat(notReadyMatcher.apply(facts(orders, withFindings(blockingFinding))))
         .as("whoever is told of the primary's region hears of it")
         .extracting(AlertMatch::region)
         .containsOnly("a");
   }
 
-  private static Incident actsAt(Instant at) {
-    Incident blocked = incident("orders", Incident.State.BLOCKED, null, BLOCKED);
+  private static Incident incidentActingAt(Instant actsAt) {
+    Incident blockedIncident = incident("orders", Incident.State.BLOCKED, null, BLOCKED);
     return new Incident(
-        blocked.id(),
-        blocked.cluster(),
-        blocked.kind(),
-        blocked.state(),
-        blocked.startedAt(),
+        blockedIncident.id(),
+        blockedIncident.cluster(),
+        blockedIncident.kind(),
+        blockedIncident.state(),
+        blockedIncident.startedAt(),
         null,
-        blocked.oldPrimary(),
+        blockedIncident.oldPrimary(),
         null,
         null,
         null,
-        blocked.phases(),
+        blockedIncident.phases(),
         null,
-        at,
+        actsAt,
         null,
         null);
   }
 
-  private static ClusterAlertFacts found(Finding... findings) {
-    return found(WELL, findings);
+  private static ClusterAlertFacts withFindings(Finding... findings) {
+    return withFindings(HEALTHY_CLUSTER, findings);
   }
 
-  private static ClusterAlertFacts found(ClusterAlertFacts cluster, Finding... findings) {
+  private static ClusterAlertFacts withFindings(ClusterAlertFacts cluster, Finding... findings) {
     return new ClusterAlertFacts(
         cluster.view(),
-        new Readiness(Fleets.SINCE, 0, "orders-1", false, List.of(findings)),
+        new Readiness(Fleets.START_TIME, 0, "orders-1", false, List.of(findings)),
         List.of());
   }
 
   /** Its standby is switched off for that. */
-  private static ClusterAlertFacts worked(String name) {
+  private static ClusterAlertFacts clusterInMaintenance(String name) {
     return cluster(
-        name, DEGRADED, node(name, 1, "a", PRIMARY, null), Fleets.switchedOff(name, 2, "b"));
+        name,
+        DEGRADED,
+        node(name, 1, "a", PRIMARY, null),
+        Fleets.stoppedMaintenanceNode(name, 2, "b"));
   }
 
   @Test
-  void aRegionIsInDoubtOnceMostServersThatNobodyWorksOnAreSilent() {
+  void regionIsSuspectWhenMostInServiceNodesAreUnresponsive() {
     ClusterView billing = cluster("billing", DEGRADED, PRIMARY, DOWN).view();
     ClusterView orders = cluster("orders", DEGRADED, PRIMARY, DOWN).view();
-    ClusterView mail = worked("mail").view();
-    ClusterView shop = worked("shop").view();
+    ClusterView mail = clusterInMaintenance("mail").view();
+    ClusterView shop = clusterInMaintenance("shop").view();
 
     assertThat(RegionAlerts.failingRegions(List.of(billing, mail))).isEmpty();
     assertThat(RegionAlerts.failingRegions(List.of(billing, orders, mail, shop)))
@@ -501,7 +526,8 @@ class AlertRulesTest {
     return new Finding(check, severity, node, "It is " + check + ".", "Mend it.", null);
   }
 
-  private static Incident as(Incident.Kind kind, @Nullable Long lost, Incident incident) {
+  private static Incident withKindAndLoss(
+      Incident.Kind kind, @Nullable Long lostBytes, Incident incident) {
     return new Incident(
         incident.id(),
         incident.cluster(),
@@ -512,11 +538,11 @@ class AlertRulesTest {
         incident.oldPrimary(),
         incident.newPrimary(),
         incident.rtoMs(),
-        lost,
+        lostBytes,
         incident.phases());
   }
 
-  private static ClusterAlertFacts three(
+  private static ClusterAlertFacts threeNodeCluster(
       org.failoverdashboard.monitoring.api.views.NodeState second, Duration lag) {
     NodeView[] nodes = {
       node("orders", 1, "a", PRIMARY, null),
@@ -528,33 +554,34 @@ class AlertRulesTest {
 
   @ParameterizedTest
   @MethodSource("cases")
-  void whatSomebodyHasToKnowIsFound(Case one) {
-    Map<String, String> found = new TreeMap<>();
-    for (AlertRule kind : AlertRules.ROWS) {
+  void rulesProduceExpectedAlerts(Case testCase) {
+    Map<String, String> summaries = new TreeMap<>();
+    for (AlertRule kind : AlertRules.RULES) {
       kind.hits()
-          .apply(one.seen())
+          .apply(testCase.seen())
           .forEach(alertMatch ->
-              found.put(alertMatch.subject() + "/" + kind.id(), alertMatch.summary()));
+              summaries.put(alertMatch.subject() + "/" + kind.id(), alertMatch.summary()));
     }
 
-    assertThat(found).isEqualTo(one.told());
+    assertThat(summaries).isEqualTo(testCase.told());
   }
 
   @ParameterizedTest
   @CsvSource({"90, 30, false", "91, 30, true", "20, 1, false", "22, 1, true"})
-  void slowerThanUsualIsThreeTimesAsMuchAndMoreThanAnybodyMisses(
-      long now, long usual, boolean told) {
-    NodeView slow = Fleets.answering(WELL.view().nodes().getFirst(), Duration.ofMillis(now));
-    ClusterAlertFacts watched =
+  void slowerThanUsualRequiresTripleBaselineAndMinimumIncrease(
+      long now, long baselineMs, boolean alertExpected) {
+    NodeView slowNode =
+        Fleets.withRoundTrip(HEALTHY_CLUSTER.view().nodes().getFirst(), Duration.ofMillis(now));
+    ClusterAlertFacts facts =
         new ClusterAlertFacts(
-            WELL.view().with(List.of(slow)),
+            HEALTHY_CLUSTER.view().with(List.of(slowNode)),
             null,
             List.of(),
-            new LatencyBaseline(Duration.ofMillis(usual), null),
+            new LatencyBaseline(Duration.ofMillis(baselineMs), null),
             Duration.ofMillis(400));
 
-    assertThat(AlertScopeValidator.kind("slower-than-usual").hits().apply(seen(watched)).toList())
-        .hasSize(told ? 1 : 0);
+    assertThat(AlertScopeValidator.kind("slower-than-usual").hits().apply(facts(facts)).toList())
+        .hasSize(alertExpected ? 1 : 0);
   }
 
   @ParameterizedTest
@@ -565,23 +592,25 @@ class AlertRulesTest {
     "COMMITS_STALLED, 3000, 30, false",
     "HEALTHY, , 30, false"
   })
-  void slowerCommitsThanUsualAreTold(
-      Diagnosis.Kind kind, @Nullable Long now, long usual, boolean told) {
-    ClusterAlertFacts watched =
+  void alertsWhenCommitsAreSlowerThanBaseline(
+      Diagnosis.Kind kind, @Nullable Long now, long baselineMs, boolean alertExpected) {
+    ClusterAlertFacts facts =
         new ClusterAlertFacts(
-            since(Fleets.SINCE.minusSeconds(60), kind),
+            clusterDiagnosedSince(Fleets.START_TIME.minusSeconds(60), kind),
             null,
             List.of(),
-            new LatencyBaseline(Duration.ofSeconds(1), Duration.ofMillis(usual)),
+            new LatencyBaseline(Duration.ofSeconds(1), Duration.ofMillis(baselineMs)),
             now == null ? null : Duration.ofMillis(now));
 
     assertThat(
             AlertScopeValidator.kind("slower-than-usual")
                 .hits()
-                .apply(seen(watched))
+                .apply(facts(facts))
                 .map(AlertMatch::summary))
         .isEqualTo(
-            told ? List.of("Commits take more than three times their usual 30 ms") : List.of());
+            alertExpected
+                ? List.of("Commits take more than three times their usual 30 ms")
+                : List.of());
   }
 
   /** A stall is told as such once it lasts; until then it is one of many slow commits. */
@@ -592,21 +621,21 @@ class AlertRulesTest {
     "COMMITS_STALLED, 3000, 9, true",
     "COMMITS_STALLED, 3000, 10, false"
   })
-  void slowCommitsAreSlowerThanAnyOceanIsWide(
-      Diagnosis.Kind kind, long commit, int stalledSeconds, boolean told) {
-    ClusterView view = since(Fleets.SINCE.minusSeconds(stalledSeconds), kind);
-    ClusterAlertFacts watched =
-        new ClusterAlertFacts(view, null, List.of(), null, Duration.ofMillis(commit));
+  void slowCommitThresholdExceedsCrossRegionLatency(
+      Diagnosis.Kind kind, long commitMs, int stalledSeconds, boolean alertExpected) {
+    ClusterView view = clusterDiagnosedSince(Fleets.START_TIME.minusSeconds(stalledSeconds), kind);
+    ClusterAlertFacts facts =
+        new ClusterAlertFacts(view, null, List.of(), null, Duration.ofMillis(commitMs));
 
     assertThat(
             AlertScopeValidator.kind("slow-commits")
                 .hits()
-                .apply(seen(watched))
+                .apply(facts(facts))
                 .map(AlertMatch::summary))
-        .isEqualTo(told ? List.of("Commits take more than 500 ms") : List.of());
+        .isEqualTo(alertExpected ? List.of("Commits take more than 500 ms") : List.of());
   }
 
-  private static ClusterView since(Instant since, Diagnosis.Kind kind) {
+  private static ClusterView clusterDiagnosedSince(Instant since, Diagnosis.Kind kind) {
     ClusterView view = cluster("orders", kind, node("orders", 1, "a", PRIMARY, null)).view();
     return new ClusterView(
         view.id(),
@@ -622,6 +651,6 @@ class AlertRulesTest {
 
   @Test
   void idsAreUnique() {
-    assertThat(AlertRules.ROWS).extracting(AlertRule::id).doesNotHaveDuplicates();
+    assertThat(AlertRules.RULES).extracting(AlertRule::id).doesNotHaveDuplicates();
   }
 }

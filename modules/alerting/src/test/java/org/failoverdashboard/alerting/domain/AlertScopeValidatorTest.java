@@ -14,8 +14,8 @@ class AlertScopeValidatorTest {
   private static final Set<String> CHANNELS = Set.of("chat");
 
   @Test
-  void eachMistakeIsSaidWhereItStands() {
-    AlertScope wrong =
+  void reportsEachViolationWithItsField() {
+    AlertScope invalidScope =
         new AlertScope(
             List.of("a\0"),
             List.of(),
@@ -26,13 +26,13 @@ class AlertScopeValidatorTest {
     List<AlertRoute> routes =
         List.of(
             new AlertRoute(null, List.of("chat"), false, null),
-            new AlertRoute(wrong, List.of("pager"), false, 0));
+            new AlertRoute(invalidScope, List.of("pager"), false, 0));
 
     assertThatThrownBy(() -> AlertScopeValidator.routes(routes, CHANNELS))
         .isInstanceOfSatisfying(
             InvalidInputException.class,
-            refused ->
-                assertThat(refused.violations())
+            exception ->
+                assertThat(exception.violations())
                     .extracting(InvalidInputException.Violation::field)
                     .containsExactly(
                         "[1].matching.clusters",
@@ -44,7 +44,7 @@ class AlertScopeValidatorTest {
   }
 
   @Test
-  void whatIsRightStays() {
+  void keepsValidScopeUnchanged() {
     List<AlertRoute> routes = List.of(new AlertRoute(AlertScope.ALL, List.of("chat"), true, 60));
 
     assertThat(AlertScopeValidator.routes(routes, CHANNELS)).isEqualTo(routes);

@@ -15,21 +15,22 @@ class ClusterAlertFactsTest {
     "commits are blocked, Commits are blocked"
   })
   void capitalizesDiagnosisUnlessItStartsWithNodeName(String evidence, String summary) {
-    ClusterView healthy = Fleets.view("orders");
-    Diagnosis diagnosis = new Diagnosis(Diagnosis.Kind.WRITES_STALLED, healthy.primary(), evidence);
-    ClusterView stalled =
+    ClusterView healthyView = Fleets.view("orders");
+    Diagnosis diagnosis =
+        new Diagnosis(Diagnosis.Kind.WRITES_STALLED, healthyView.primary(), evidence);
+    ClusterView stalledView =
         new ClusterView(
-            healthy.id(),
+            healthyView.id(),
             "orders",
             1,
-            healthy.primary(),
+            healthyView.primary(),
             diagnosis,
             false,
             List.of(),
-            healthy.nodes(),
-            Fleets.SINCE);
+            healthyView.nodes(),
+            Fleets.START_TIME);
 
-    assertThat(new ClusterAlertFacts(stalled, null, List.of()).diagnosisMatch().summary())
+    assertThat(new ClusterAlertFacts(stalledView, null, List.of()).diagnosisMatch().summary())
         .isEqualTo(summary);
   }
 }

@@ -20,21 +20,21 @@ import org.jspecify.annotations.Nullable;
 
 /** What is seen, for tests: clusters of two nodes, {@code NAME-1} in region a and another in b. */
 public final class Fleets {
-  public static final Instant SINCE = Instant.parse("2026-12-20T03:00:00Z");
+  public static final Instant START_TIME = Instant.parse("2026-12-20T03:00:00Z");
 
   private Fleets() {}
 
-  static AlertFacts seen(ClusterAlertFacts... clusters) {
-    return seen(Set.of(), clusters);
+  static AlertFacts facts(ClusterAlertFacts... clusters) {
+    return facts(Set.of(), clusters);
   }
 
-  static AlertFacts seen(Set<String> closed, ClusterAlertFacts... clusters) {
-    return seen(SINCE, closed, clusters);
+  static AlertFacts facts(Set<String> closedRegions, ClusterAlertFacts... clusters) {
+    return facts(START_TIME, closedRegions, clusters);
   }
 
-  static AlertFacts seen(Instant at, Set<String> closed, ClusterAlertFacts... clusters) {
+  static AlertFacts facts(Instant time, Set<String> closedRegions, ClusterAlertFacts... clusters) {
     return new AlertFacts(
-        at,
+        time,
         List.of(clusters),
         List.of(),
         null,
@@ -43,7 +43,7 @@ public final class Fleets {
         List.of(),
         List.of(),
         List.of(),
-        closed);
+        closedRegions);
   }
 
   static ClusterAlertFacts cluster(
@@ -63,7 +63,7 @@ public final class Fleets {
             false,
             List.of("team:shop"),
             List.of(nodes),
-            SINCE),
+            START_TIME),
         null,
         List.of());
   }
@@ -73,7 +73,7 @@ public final class Fleets {
     return cluster(name, Diagnosis.Kind.HEALTHY, NodeState.PRIMARY, NodeState.STREAMING).view();
   }
 
-  static ClusterAlertFacts with(ClusterAlertFacts cluster, Incident... incidents) {
+  static ClusterAlertFacts withIncidents(ClusterAlertFacts cluster, Incident... incidents) {
     return new ClusterAlertFacts(cluster.view(), cluster.readiness(), List.of(incidents));
   }
 
@@ -93,12 +93,12 @@ public final class Fleets {
         null,
         lag,
         Duration.ofMillis(2),
-        SINCE,
-        SINCE,
+        START_TIME,
+        START_TIME,
         null);
   }
 
-  static ClusterView paused(ClusterView view) {
+  static ClusterView pausedView(ClusterView view) {
     return new ClusterView(
         view.id(),
         view.name(),
@@ -112,12 +112,12 @@ public final class Fleets {
   }
 
   /** Somebody works on it, and has switched it off. */
-  static NodeView switchedOff(String cluster, int number, String region) {
-    return answering(node(cluster, number, region, NodeState.MAINTENANCE, null), null);
+  static NodeView stoppedMaintenanceNode(String cluster, int number, String region) {
+    return withRoundTrip(node(cluster, number, region, NodeState.MAINTENANCE, null), null);
   }
 
   /** That node had its last probe taken so long; null when it did not answer. */
-  static NodeView answering(NodeView node, @Nullable Duration roundTrip) {
+  static NodeView withRoundTrip(NodeView node, @Nullable Duration roundTrip) {
     return new NodeView(
         node.id(),
         node.name(),
@@ -137,8 +137,9 @@ public final class Fleets {
         node.simulated());
   }
 
-  /** Opened so many seconds after {@link #SINCE}, in region a. */
-  public static Alert alert(String cluster, String kind, Severity severity, int openedAfter) {
+  /** Opened so many seconds after {@link #START_TIME}, in region a. */
+  public static Alert alert(
+      String cluster, String kind, Severity severity, int openedAfterSeconds) {
     return new Alert(
         new UUID(cluster.hashCode(), kind.hashCode()),
         cluster,
@@ -148,7 +149,7 @@ public final class Fleets {
         cluster,
         "a",
         List.of("team:shop"),
-        SINCE.plusSeconds(openedAfter),
+        START_TIME.plusSeconds(openedAfterSeconds),
         null,
         null,
         List.of());
@@ -161,14 +162,14 @@ public final class Fleets {
         cluster,
         Incident.Kind.FAILOVER,
         state,
-        SINCE,
-        state == Incident.State.RESOLVED ? SINCE : null,
+        START_TIME,
+        state == Incident.State.RESOLVED ? START_TIME : null,
         cluster + "-1",
         rtoMs == null ? null : cluster + "-2",
         rtoMs,
         rtoMs == null ? null : 0L,
         Stream.of(phases)
-            .map(phase -> new Incident.Phase(phase, SINCE, 1, "loss is not allowed"))
+            .map(phase -> new Incident.Phase(phase, START_TIME, 1, "loss is not allowed"))
             .toList());
   }
 }

@@ -17,13 +17,13 @@ class LagAlertTest {
   @Test
   void alertGivesCauseAndForecastOfTheStandbyThatIsNotDelayed() {
     AlertFacts facts =
-        Fleets.seen(
+        Fleets.facts(
             Fleets.cluster(
                 "orders",
                 Diagnosis.Kind.HEALTHY,
                 Fleets.node("orders", 1, "a", NodeState.PRIMARY, null),
-                lagging(2, LagCause.REPLAY_DELAYED),
-                lagging(3, LagCause.NETWORK)));
+                laggingNode(2, LagCause.REPLAY_DELAYED),
+                laggingNode(3, LagCause.NETWORK)));
 
     assertThat(
             AlertScopeValidator.kind("lag").hits().apply(facts).map(AlertRule.AlertMatch::summary))
@@ -31,7 +31,7 @@ class LagAlertTest {
             "The standby orders-3 is 7 min behind. Cause: Network. Evidence. Catches up in about 1 min 30 s.");
   }
 
-  private static NodeView lagging(int number, LagCause cause) {
+  private static NodeView laggingNode(int number, LagCause cause) {
     var forecast = new LagForecast(Trend.CATCHING_UP, Duration.ofSeconds(93), Duration.ZERO);
     return Fleets.node("orders", number, "b", NodeState.LAGGING, Duration.ofMinutes(7))
         .withTrends(new LagAnalysis(cause, "Evidence.", List.of(), forecast), null);

@@ -24,12 +24,13 @@ class NotificationFormatterTest {
           "orders",
           "eu-west-1",
           List.of(),
-          Fleets.SINCE,
+          Fleets.START_TIME,
           null,
           null,
           List.of());
 
-  private final NotificationFormatter bodies = new NotificationFormatter("https://db.example.com");
+  private final NotificationFormatter formatter =
+      new NotificationFormatter("https://db.example.com");
 
   /** Slack reads commands between less and greater, and nothing else in what is no mrkdwn. */
   @Test
@@ -64,26 +65,28 @@ class NotificationFormatterTest {
 
   @Test
   void resolvesPagerDutyEventWithSameDedupKey() {
-    JsonNode begun = body(ChannelType.PAGERDUTY, Occasion.BEGUN);
-    JsonNode inHand = body(ChannelType.PAGERDUTY, Occasion.IN_HAND);
-    JsonNode over = body(ChannelType.PAGERDUTY, Occasion.OVER);
+    JsonNode triggerEvent = body(ChannelType.PAGERDUTY, Occasion.BEGUN);
+    JsonNode acknowledgeEvent = body(ChannelType.PAGERDUTY, Occasion.IN_HAND);
+    JsonNode resolveEvent = body(ChannelType.PAGERDUTY, Occasion.OVER);
 
-    assertThat(begun.path("event_action").asText()).isEqualTo("trigger");
-    assertThat(begun.path("payload").path("severity").asText()).isEqualTo("warning");
-    assertThat(begun.path("payload").path("source").asText()).isEqualTo("orders");
-    assertThat(begun.path("routing_key").asText()).isEqualTo("key");
-    assertThat(inHand.path("event_action").asText()).isEqualTo("acknowledge");
-    assertThat(inHand.path("dedup_key")).isEqualTo(begun.path("dedup_key"));
-    assertThat(over.path("event_action").asText()).isEqualTo("resolve");
-    assertThat(over.path("dedup_key")).isEqualTo(begun.path("dedup_key"));
+    assertThat(triggerEvent.path("event_action").asText()).isEqualTo("trigger");
+    assertThat(triggerEvent.path("payload").path("severity").asText()).isEqualTo("warning");
+    assertThat(triggerEvent.path("payload").path("source").asText()).isEqualTo("orders");
+    assertThat(triggerEvent.path("routing_key").asText()).isEqualTo("key");
+    assertThat(acknowledgeEvent.path("event_action").asText()).isEqualTo("acknowledge");
+    assertThat(acknowledgeEvent.path("dedup_key")).isEqualTo(triggerEvent.path("dedup_key"));
+    assertThat(resolveEvent.path("event_action").asText()).isEqualTo("resolve");
+    assertThat(resolveEvent.path("dedup_key")).isEqualTo(triggerEvent.path("dedup_key"));
     assertThat(NotificationFormatter.truncate("x".repeat(2_000), 1_024)).hasSize(1_024);
   }
 
   @Test
   void headlineShowsMostUrgentAlert() {
-    Alert lost = Fleets.alert("billing", "primary-lost", Severity.CRITICAL, 9);
+    Alert primaryLostAlert = Fleets.alert("billing", "primary-lost", Severity.CRITICAL, 9);
 
-    assertThat(new Notification(new UUID(0, 7), Occasion.BEGUN, List.of(ALERT, lost)).headline())
+    assertThat(
+            new Notification(new UUID(0, 7), Occasion.BEGUN, List.of(ALERT, primaryLostAlert))
+                .headline())
         .isEqualTo("Critical: billing: It is so (and 1 more)");
   }
 
@@ -101,7 +104,7 @@ class NotificationFormatterTest {
 
   @Test
   void sendsAlertmanagerOnlyTheLatestOccurrence() {
-    Alert resolved =
+    Alert resolvedAlert =
         new Alert(
             new UUID(0, 2),
             "orders",
@@ -111,14 +114,14 @@ class NotificationFormatterTest {
             "orders",
             "eu-west-1",
             List.of(),
-            Fleets.SINCE.minusSeconds(90),
+            Fleets.START_TIME.minusSeconds(90),
             null,
-            Fleets.SINCE.minusSeconds(30),
+            Fleets.START_TIME.minusSeconds(30),
             List.of());
     Alert other = Fleets.alert("billing", "lag", Severity.WARNING, 0);
 
     for (List<Alert> alerts :
-        List.of(List.of(resolved, ALERT, other), List.of(ALERT, resolved, other))) {
+        List.of(List.of(resolvedAlert, ALERT, other), List.of(ALERT, resolvedAlert, other))) {
       JsonNode body = body(ChannelType.ALERTMANAGER, Occasion.STILL_OPEN, alerts);
 
       assertThat(body.findValuesAsText("cluster")).containsExactlyInAnyOrder("orders", "billing");
@@ -145,6 +148,7 @@ class NotificationFormatterTest {
   private JsonNode body(ChannelType type, Occasion occasion, List<Alert> alerts) {
     Notification notification = new Notification(new UUID(0, 7), occasion, alerts);
     ChannelTarget target = new ChannelTarget(type, "https://example.com", "key", "", "", List.of());
-    return new JsonMapper().valueToTree(bodies.of(notification, target, "here", Fleets.SINCE));
+    return new JsonMapper()
+        .valueToTree(formatter.of(notification, target, "here", Fleets.START_TIME));
   }
 }

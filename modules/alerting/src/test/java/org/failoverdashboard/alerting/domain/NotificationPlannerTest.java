@@ -3,7 +3,7 @@ package org.failoverdashboard.alerting.domain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
 import static org.failoverdashboard.alerting.api.Severity.WARNING;
-import static org.failoverdashboard.alerting.domain.Fleets.SINCE;
+import static org.failoverdashboard.alerting.domain.Fleets.START_TIME;
 import static org.failoverdashboard.alerting.domain.Fleets.alert;
 
 import java.time.Instant;
@@ -37,87 +37,87 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** One channel over time: what it takes is remembered as the store does. */
 class NotificationPlannerTest {
-  private static final int HOUR = 3_600;
-  private static final Alert LOST = alert("orders", "primary-lost", CRITICAL, 0);
-  private static final Alert LAG = alert("orders", "lag", WARNING, 0);
+  private static final int HOUR_SECONDS = 3_600;
+  private static final Alert PRIMARY_LOST_ALERT = alert("orders", "primary-lost", CRITICAL, 0);
+  private static final Alert LAG_ALERT = alert("orders", "lag", WARNING, 0);
 
   private final List<AlertRoute> routes = new ArrayList<>();
   private final List<AlertSilence> silences = new ArrayList<>();
 
   /** While it is in doubt whether region a is lost, nothing there is told at once. */
-  private Set<String> doubtful = Set.of("a");
+  private Set<String> suspectRegions = Set.of("a");
 
-  private @Nullable Instant toldAt;
+  private @Nullable Instant lastDeliveryAt;
   private List<Alert> alerts = new ArrayList<>();
   private ChannelType type = ChannelType.SLACK;
 
   @Test
-  void whatFailsTogetherIsToldTogetherAndOnceAndSoIsItsEnd() {
-    alerts.add(LOST);
-    assertThat(at(4)).isEmpty();
+  void groupsSimultaneousAlertsAndTheirResolution() {
+    alerts.add(PRIMARY_LOST_ALERT);
+    assertThat(deliverAt(4)).isEmpty();
     alerts.add(alert("billing", "primary-lost", CRITICAL, 4));
 
-    assertThat(at(5)).containsExactly("BEGUN orders billing");
-    assertThat(at(6)).isEmpty();
-    end(LOST, 60);
-    assertThat(at(61)).isEmpty();
-    end(alerts.getLast(), 70);
-    assertThat(at(71)).containsExactly("OVER orders billing");
-    assertThat(at(72)).isEmpty();
+    assertThat(deliverAt(5)).containsExactly("BEGUN orders billing");
+    assertThat(deliverAt(6)).isEmpty();
+    resolve(PRIMARY_LOST_ALERT, 60);
+    assertThat(deliverAt(61)).isEmpty();
+    resolve(alerts.getLast(), 70);
+    assertThat(deliverAt(71)).containsExactly("OVER orders billing");
+    assertThat(deliverAt(72)).isEmpty();
   }
 
   @Test
-  void aLostPrimaryIsToldAtOnceAndTheNextOnesTogether() {
-    doubtful = Set.of();
-    alerts.add(LAG);
-    assertThat(at(0)).isEmpty();
-    alerts.add(LOST);
-    assertThat(at(0)).containsExactly("BEGUN orders orders");
-    toldAt = SINCE;
+  void sendsFirstLostPrimaryImmediatelyAndGroupsLaterOnes() {
+    suspectRegions = Set.of();
+    alerts.add(LAG_ALERT);
+    assertThat(deliverAt(0)).isEmpty();
+    alerts.add(PRIMARY_LOST_ALERT);
+    assertThat(deliverAt(0)).containsExactly("BEGUN orders orders");
+    lastDeliveryAt = START_TIME;
     alerts.add(alert("billing", "primary-lost", CRITICAL, 1));
     alerts.add(alert("mail", "primary-lost", CRITICAL, 3));
 
-    assertThat(told(1, 4)).isEmpty();
-    assertThat(at(5)).containsExactly("BEGUN billing mail");
+    assertThat(deliverBetween(1, 4)).isEmpty();
+    assertThat(deliverAt(5)).containsExactly("BEGUN billing mail");
   }
 
   @Test
-  void whatNobodyLooksAfterIsToldToTheNext() {
+  void escalatesUnacknowledgedAlert() {
     routes.add(new AlertRoute(null, List.of("elsewhere"), false, null, 15, List.of("here")));
-    alerts.add(LOST);
-    alerts.add(LAG);
+    alerts.add(PRIMARY_LOST_ALERT);
+    alerts.add(LAG_ALERT);
     alerts.add(alert("billing", "lag", WARNING, 0));
-    acknowledge(LAG);
-    end(alerts.getLast(), 600);
+    acknowledge(LAG_ALERT);
+    resolve(alerts.getLast(), 600);
     alerts.add(alert("mail", "primary-lost", CRITICAL, 2));
     alerts.add(alert("shop", "primary-lost", CRITICAL, 4));
 
-    assertThat(told(0, 899)).isEmpty();
-    assertThat(told(900, 910)).containsExactly("BEGUN orders mail shop");
-    List.copyOf(alerts).stream().filter(Alert::isOpen).forEach(alert -> end(alert, 1_000));
-    assertThat(at(1_001)).containsExactly("OVER orders mail shop");
+    assertThat(deliverBetween(0, 899)).isEmpty();
+    assertThat(deliverBetween(900, 910)).containsExactly("BEGUN orders mail shop");
+    List.copyOf(alerts).stream().filter(Alert::isOpen).forEach(alert -> resolve(alert, 1_000));
+    assertThat(deliverAt(1_001)).containsExactly("OVER orders mail shop");
   }
 
   @Test
-  void whatIsOverAtOnceIsNoNews() {
-    alerts.add(LOST);
-    end(LOST, 3);
+  void skipsAlertThatResolvesImmediately() {
+    alerts.add(PRIMARY_LOST_ALERT);
+    resolve(PRIMARY_LOST_ALERT, 3);
 
-    assertThat(at(10)).isEmpty();
+    assertThat(deliverAt(10)).isEmpty();
   }
 
   /** The channel was away meanwhile. */
   @Test
-  void whatWasMissedIsToldLater() {
-    alerts.add(LOST);
-    end(LOST, 600);
+  void deliversMissedAlertLater() {
+    alerts.add(PRIMARY_LOST_ALERT);
+    resolve(PRIMARY_LOST_ALERT, 600);
 
-    assertThat(at(HOUR)).containsExactly("OVER orders");
-    assertThat(at(HOUR + 1)).isEmpty();
+    assertThat(deliverAt(HOUR_SECONDS)).containsExactly("OVER orders");
+    assertThat(deliverAt(HOUR_SECONDS + 1)).isEmpty();
   }
 
   @Test
-  void aRegionWithTwelveClustersIsOneMessage() {
+  void lostRegionWithTwelveClustersSendsOneMessage() {
     IntStream.range(0, 12)
         .mapToObj(i -> alert("cluster-" + i, "primary-lost", CRITICAL, 0))
         .forEach(alerts::add);
@@ -130,19 +130,19 @@ class NotificationPlannerTest {
         .mapToObj(i -> alert("cluster-" + i, "not-ready", WARNING, 280))
         .forEach(alerts::add);
 
-    assertThat(told(0, 290)).containsExactly("BEGUN region a");
+    assertThat(deliverBetween(0, 290)).containsExactly("BEGUN region a");
     List.copyOf(alerts).stream()
         .filter(alert -> !alert.subject().equals("cluster-7"))
-        .forEach(alert -> end(alert, 291));
+        .forEach(alert -> resolve(alert, 291));
 
-    assertThat(told(291, 400)).containsExactly("OVER region a");
+    assertThat(deliverBetween(291, 400)).containsExactly("OVER region a");
     // What stays critical comes through.
-    assertThat(told(401, 900)).containsExactly("BEGUN cluster-7 cluster-7 cluster-7");
+    assertThat(deliverBetween(401, 900)).containsExactly("BEGUN cluster-7 cluster-7 cluster-7");
   }
 
   /** It has no cluster, and so none of the tags by which a team gets its alerts. */
   @Test
-  void aLostRegionExplainsNothingToWhoeverDoesNotHearOfIt() {
+  void lostRegionSuppressesOnlyOnChannelsNotifiedOfIt() {
     routes.add(
         new AlertRoute(
             new AlertScope(List.of(), List.of(), List.of("team:shop"), List.of(), List.of()),
@@ -150,22 +150,22 @@ class NotificationPlannerTest {
             false,
             null));
     routes.add(new AlertRoute(null, List.of("elsewhere"), false, null));
-    alerts.add(LOST);
-    alerts.add(lostRegion());
+    alerts.add(PRIMARY_LOST_ALERT);
+    alerts.add(lostRegionAlert());
 
-    assertThat(at(5)).containsExactly("BEGUN orders");
+    assertThat(deliverAt(5)).containsExactly("BEGUN orders");
   }
 
   @Test
-  void aLostRegionThatWasOverAtOnceExplainsNothing() {
-    alerts.add(lostRegion());
-    alerts.add(LOST);
-    end(alerts.getFirst(), 3);
+  void brieflyLostRegionSuppressesNothing() {
+    alerts.add(lostRegionAlert());
+    alerts.add(PRIMARY_LOST_ALERT);
+    resolve(alerts.getFirst(), 3);
 
-    assertThat(at(5)).containsExactly("BEGUN orders");
+    assertThat(deliverAt(5)).containsExactly("BEGUN orders");
   }
 
-  private static Alert lostRegion() {
+  private static Alert lostRegionAlert() {
     return new Alert(
         new UUID(3, 3),
         "region a",
@@ -175,71 +175,71 @@ class NotificationPlannerTest {
         null,
         "a",
         List.of(),
-        SINCE,
+        START_TIME,
         null,
         null,
         List.of());
   }
 
   @Test
-  void whoeverLooksAfterItIsNotReminded() {
+  void sendsNoReminderForAcknowledgedAlert() {
     routes.add(new AlertRoute(null, List.of("here"), false, 10));
-    alerts.add(LOST);
+    alerts.add(PRIMARY_LOST_ALERT);
 
-    assertThat(told(0, 1_300))
+    assertThat(deliverBetween(0, 1_300))
         .containsExactly("BEGUN orders", "STILL_OPEN orders", "STILL_OPEN orders");
-    acknowledge(LOST);
-    assertThat(told(1_301, HOUR)).isEmpty();
-    end(LOST, HOUR);
-    assertThat(at(HOUR + 1)).containsExactly("OVER orders");
+    acknowledge(PRIMARY_LOST_ALERT);
+    assertThat(deliverBetween(1_301, HOUR_SECONDS)).isEmpty();
+    resolve(PRIMARY_LOST_ALERT, HOUR_SECONDS);
+    assertThat(deliverAt(HOUR_SECONDS + 1)).containsExactly("OVER orders");
   }
 
   @Test
-  void aPagerIsQuietOnceAllOfANoticeIsInHand() {
+  void acknowledgesPageOnceAllItsAlertsAreAcknowledged() {
     type = ChannelType.PAGERDUTY;
-    alerts.add(LOST);
+    alerts.add(PRIMARY_LOST_ALERT);
     alerts.add(alert("billing", "primary-lost", CRITICAL, 0));
-    assertThat(at(5)).hasSize(1);
-    acknowledge(LOST);
-    assertThat(at(6)).isEmpty();
+    assertThat(deliverAt(5)).hasSize(1);
+    acknowledge(PRIMARY_LOST_ALERT);
+    assertThat(deliverAt(6)).isEmpty();
     acknowledge(alerts.getLast());
 
-    assertThat(told(7, 20)).containsExactly("IN_HAND billing orders");
-    end(LOST, 21);
-    end(alerts.getLast(), 21);
-    assertThat(at(21)).containsExactly("OVER billing orders");
+    assertThat(deliverBetween(7, 20)).containsExactly("IN_HAND billing orders");
+    resolve(PRIMARY_LOST_ALERT, 21);
+    resolve(alerts.getLast(), 21);
+    assertThat(deliverAt(21)).containsExactly("OVER billing orders");
   }
 
   @Test
-  void aReminderNamesNothingThatSomebodyHasInHand() {
-    alerts.add(LOST);
+  void reminderOmitsAcknowledgedAlerts() {
+    alerts.add(PRIMARY_LOST_ALERT);
     alerts.add(alert("billing", "primary-lost", CRITICAL, 0));
-    assertThat(at(5)).containsExactly("BEGUN billing orders");
-    acknowledge(LOST);
+    assertThat(deliverAt(5)).containsExactly("BEGUN billing orders");
+    acknowledge(PRIMARY_LOST_ALERT);
 
-    assertThat(at(5 * HOUR)).containsExactly("STILL_OPEN billing");
+    assertThat(deliverAt(5 * HOUR_SECONDS)).containsExactly("STILL_OPEN billing");
   }
 
   @Test
-  void aSilenceEnds() {
+  void notifiesAfterSilenceEnds() {
     silences.add(
         new AlertSilence(
             new UUID(0, 0),
             new AlertScope(List.of("orders"), List.of(), List.of(), List.of(), List.of()),
-            SINCE,
-            SINCE.plusSeconds(100),
+            START_TIME,
+            START_TIME.plusSeconds(100),
             "ann",
             "a new disk"));
-    alerts.add(LOST);
+    alerts.add(PRIMARY_LOST_ALERT);
     alerts.add(alert("billing", "lag", WARNING, 0));
 
-    assertThat(told(0, 99)).containsExactly("BEGUN billing");
-    assertThat(at(100)).containsExactly("BEGUN orders");
+    assertThat(deliverBetween(0, 99)).containsExactly("BEGUN billing");
+    assertThat(deliverAt(100)).containsExactly("BEGUN orders");
   }
 
   @Test
-  void whoeverSilencesOneObserverHearsOfTheOthers() {
-    AlertScope one =
+  void silencingOneInstanceDoesNotSilenceOthers() {
+    AlertScope instanceScope =
         new AlertScope(
             List.of(),
             List.of(),
@@ -248,47 +248,57 @@ class NotificationPlannerTest {
             List.of(),
             List.of("observer one"));
     silences.add(
-        new AlertSilence(new UUID(0, 0), one, SINCE, SINCE.plusSeconds(HOUR), "ann", "it moves"));
+        new AlertSilence(
+            new UUID(0, 0),
+            instanceScope,
+            START_TIME,
+            START_TIME.plusSeconds(HOUR_SECONDS),
+            "ann",
+            "it moves"));
     alerts.add(alert("observer one", "observer-lost", WARNING, 0));
     alerts.add(alert("observer two", "observer-lost", WARNING, 0));
 
-    assertThat(at(5)).containsExactly("BEGUN observer two");
+    assertThat(deliverAt(5)).containsExactly("BEGUN observer two");
   }
 
   @Test
-  void maintenanceKeepsBackWhatIsNotCriticalAndTellsNothingOfItsEndLater() {
-    AlertSilence work =
-        NotificationPlanner.silences(List.of(), List.of(maintained("orders", SINCE))).getFirst();
-    silences.add(work);
-    alerts.add(LAG);
-    alerts.add(LOST);
+  void maintenanceSilencesNonCriticalAlertsAndTheirResolution() {
+    AlertSilence silence =
+        NotificationPlanner.silences(List.of(), List.of(clusterInMaintenance("orders", START_TIME)))
+            .getFirst();
+    silences.add(silence);
+    alerts.add(LAG_ALERT);
+    alerts.add(PRIMARY_LOST_ALERT);
     alerts.add(alert("orders", "slow", WARNING, 0));
 
-    assertThat(at(10)).containsExactly("BEGUN orders");
-    end(LAG, 11);
-    silences.set(0, work.until(SINCE.plusSeconds(12)));
-    assertThat(due(13))
+    assertThat(deliverAt(10)).containsExactly("BEGUN orders");
+    resolve(LAG_ALERT, 11);
+    silences.set(0, silence.until(START_TIME.plusSeconds(12)));
+    assertThat(dueNotifications(13))
         .flatExtracting(Notification::alerts)
         .extracting(Alert::kind)
         .containsExactly("slow");
   }
 
   @Test
-  void maintenanceThatNobodyEndsKeepsNothingBackForEver() {
+  void forgottenMaintenanceSilenceExpires() {
     silences.addAll(
         NotificationPlanner.silences(
-            List.of(), List.of(maintained("orders", SINCE), maintained("billing", null))));
-    alerts.add(LAG);
+            List.of(),
+            List.of(
+                clusterInMaintenance("orders", START_TIME),
+                clusterInMaintenance("billing", null))));
+    alerts.add(LAG_ALERT);
     alerts.add(alert("billing", "lag", WARNING, 0));
 
-    assertThat(at(24 * HOUR - 1)).isEmpty();
-    assertThat(at(24 * HOUR)).containsExactly("BEGUN orders");
+    assertThat(deliverAt(24 * HOUR_SECONDS - 1)).isEmpty();
+    assertThat(deliverAt(24 * HOUR_SECONDS)).containsExactly("BEGUN orders");
   }
 
   /**
    * With a node on which somebody works since then; null where that was declared without a word.
    */
-  private static Cluster maintained(String name, @Nullable Instant since) {
+  private static Cluster clusterInMaintenance(String name, @Nullable Instant since) {
     HostPort address = new HostPort("db.example.com", 5432);
     Node node =
         new Node(
@@ -316,25 +326,30 @@ class NotificationPlannerTest {
     ", , , lag, , 0",
     ", , , primary-lost, CRITICAL, 1"
   })
-  void theFirstRouteThatFitsCounts(
-      String cluster, String region, String tag, String kind, String severity, int told) {
+  void usesFirstMatchingRoute(
+      String cluster, String region, String tag, String kind, String severity, int expectedCount) {
     AlertScope scope =
-        new AlertScope(list(cluster), list(region), list(tag), list(kind), list(severity));
+        new AlertScope(
+            listOfNullable(cluster),
+            listOfNullable(region),
+            listOfNullable(tag),
+            listOfNullable(kind),
+            listOfNullable(severity));
     routes.add(new AlertRoute(scope, List.of("here"), false, null));
     routes.add(new AlertRoute(null, List.of("elsewhere"), false, null));
-    alerts.add(LOST);
+    alerts.add(PRIMARY_LOST_ALERT);
 
-    assertThat(at(5)).hasSize(told);
+    assertThat(deliverAt(5)).hasSize(expectedCount);
   }
 
   @Test
-  void aRouteMaySayGoOnAndWhatFitsNoneGoesToAll() {
-    alerts.add(LOST);
+  void routesMayContinueAndUnmatchedAlertsGoToAllChannels() {
+    alerts.add(PRIMARY_LOST_ALERT);
     routes.add(new AlertRoute(null, List.of("elsewhere"), true, null));
     routes.add(new AlertRoute(null, List.of("here"), false, null));
-    assertThat(at(5)).hasSize(1);
+    assertThat(deliverAt(5)).hasSize(1);
 
-    alerts = new ArrayList<>(List.of(LAG));
+    alerts = new ArrayList<>(List.of(LAG_ALERT));
     routes.clear();
     routes.add(
         new AlertRoute(
@@ -342,79 +357,83 @@ class NotificationPlannerTest {
             List.of("elsewhere"),
             false,
             null));
-    assertThat(at(5)).hasSize(1);
+    assertThat(deliverAt(5)).hasSize(1);
   }
 
   @Test
-  void aRouteToAChannelThatIsGoneDoesNotCount() {
-    alerts.add(LOST);
+  void ignoresRouteToDeletedChannel() {
+    alerts.add(PRIMARY_LOST_ALERT);
     routes.add(new AlertRoute(null, List.of("gone"), false, null));
-    assertThat(at(5)).hasSize(1);
+    assertThat(deliverAt(5)).hasSize(1);
 
-    alerts = new ArrayList<>(List.of(LAG));
+    alerts = new ArrayList<>(List.of(LAG_ALERT));
     routes.add(0, new AlertRoute(null, List.of(), false, null));
-    assertThat(at(5)).isEmpty();
+    assertThat(deliverAt(5)).isEmpty();
   }
 
   /** The answer to the first try may have been lost, and that one taken. */
   @Test
-  void whatIsTriedAgainIsTheSameNotice() {
-    alerts.add(LOST);
-    UUID first = due(5).getFirst().id();
+  void retryKeepsNotificationId() {
+    alerts.add(PRIMARY_LOST_ALERT);
+    UUID first = dueNotifications(5).getFirst().id();
     alerts.add(alert("billing", "primary-lost", CRITICAL, 6));
 
-    assertThat(due(20)).extracting(Notification::id).containsExactly(first);
-    end(LOST, 30);
-    end(alerts.getLast(), 30);
-    assertThat(due(31)).extracting(Notification::id).containsExactly(first);
+    assertThat(dueNotifications(20)).extracting(Notification::id).containsExactly(first);
+    resolve(PRIMARY_LOST_ALERT, 30);
+    resolve(alerts.getLast(), 30);
+    assertThat(dueNotifications(31)).extracting(Notification::id).containsExactly(first);
   }
 
   @Test
-  void whatIsRefusedGoesApartUnlessItWasHeardTogether() {
-    alerts.add(LOST);
-    alerts.add(LAG);
-    Notification begun = due(5).getFirst();
+  void splitsRejectedNotificationUnlessAlreadyDeliveredTogether() {
+    alerts.add(PRIMARY_LOST_ALERT);
+    alerts.add(LAG_ALERT);
+    Notification firingNotification = dueNotifications(5).getFirst();
 
-    assertThat(NotificationPlanner.split(here(), begun))
+    assertThat(NotificationPlanner.split(channel(), firingNotification))
         .extracting(Notification::alerts)
-        .containsExactly(List.of(LOST), List.of(LAG));
-    assertThat(NotificationPlanner.split(here(), begun))
+        .containsExactly(List.of(PRIMARY_LOST_ALERT), List.of(LAG_ALERT));
+    assertThat(NotificationPlanner.split(channel(), firingNotification))
         .extracting(Notification::id)
         .doesNotHaveDuplicates();
 
-    at(5);
-    end(LOST, 60);
-    end(LAG, 60);
-    Notification over = due(61).getFirst();
-    assertThat(NotificationPlanner.split(here(), over)).containsExactly(over);
+    deliverAt(5);
+    resolve(PRIMARY_LOST_ALERT, 60);
+    resolve(LAG_ALERT, 60);
+    Notification resolvedNotification = dueNotifications(61).getFirst();
+    assertThat(NotificationPlanner.split(channel(), resolvedNotification))
+        .containsExactly(resolvedNotification);
   }
 
   @Test
-  void anAlertmanagerHearsItAgainEachMinuteAndForAWhileThatItIsOver() {
+  void resendsOpenAndRecentlyResolvedAlertsToAlertmanager() {
     type = ChannelType.ALERTMANAGER;
-    alerts.add(LOST);
+    alerts.add(PRIMARY_LOST_ALERT);
 
-    assertThat(told(0, 119)).hasSize(2);
-    end(LOST, 130);
-    assertThat(told(130, 130)).hasSize(1);
-    assertThat(told(131, HOUR)).hasSize(5);
+    assertThat(deliverBetween(0, 119)).hasSize(2);
+    resolve(PRIMARY_LOST_ALERT, 130);
+    assertThat(deliverBetween(130, 130)).hasSize(1);
+    assertThat(deliverBetween(131, HOUR_SECONDS)).hasSize(5);
   }
 
-  private static List<String> list(String one) {
-    return Stream.ofNullable(one).toList();
+  private static List<String> listOfNullable(String value) {
+    return Stream.ofNullable(value).toList();
   }
 
-  private List<String> told(int from, int to) {
-    return IntStream.rangeClosed(from, to).boxed().flatMap(second -> at(second).stream()).toList();
+  private List<String> deliverBetween(int from, int to) {
+    return IntStream.rangeClosed(from, to)
+        .boxed()
+        .flatMap(second -> deliverAt(second).stream())
+        .toList();
   }
 
   /** What the channel is told then, and takes. */
-  private List<String> at(int second) {
-    Instant now = SINCE.plusSeconds(second);
-    List<Notification> due = due(second);
-    due.forEach(
-        notification -> notification.alerts().forEach(alert -> take(notification, alert, now)));
-    return due.stream()
+  private List<String> deliverAt(int second) {
+    Instant now = START_TIME.plusSeconds(second);
+    List<Notification> notifications = dueNotifications(second);
+    notifications.forEach(notification ->
+        notification.alerts().forEach(alert -> recordDelivery(notification, alert, now)));
+    return notifications.stream()
         .map(notification ->
             notification.alerts().stream()
                 .map(Alert::subject)
@@ -422,49 +441,62 @@ class NotificationPlannerTest {
         .toList();
   }
 
-  private List<Notification> due(int second) {
-    Instant now = SINCE.plusSeconds(second);
+  private List<Notification> dueNotifications(int second) {
+    Instant now = START_TIME.plusSeconds(second);
     return new NotificationPlanner(
             alerts.stream().filter(it -> !it.openedAt().isAfter(now)).toList(),
             AlertRouter.among(Set.of("here", "elsewhere"), routes),
             silences,
-            doubtful,
+            suspectRegions,
             now)
-        .due(here());
+        .due(channel());
   }
 
-  private NotificationChannel here() {
+  private NotificationChannel channel() {
     return new NotificationChannel(
-        new UUID(0, 0), "here", type, "", SINCE.minusSeconds(9), toldAt, 0, null, null);
+        new UUID(0, 0),
+        "here",
+        type,
+        "",
+        START_TIME.minusSeconds(9),
+        lastDeliveryAt,
+        0,
+        null,
+        null);
   }
 
-  private void take(Notification notification, Alert alert, Instant now) {
+  private void recordDelivery(Notification notification, Alert alert, Instant now) {
     Instant end = alert.resolvedAt();
-    boolean over =
+    boolean resolved =
         end != null
             && (notification.occasion() != Occasion.STILL_OPEN
                 || !end.plusSeconds(300).isAfter(now));
     Instant first = alert.deliveryTo("here").map(Alert.DeliveryRecord::firstAt).orElse(now);
-    boolean inHand = notification.occasion() == Occasion.IN_HAND;
+    boolean acknowledged = notification.occasion() == Occasion.IN_HAND;
     replace(
         alert,
         alert.withDeliveries(
             List.of(
-                new Alert.DeliveryRecord("here", notification.id(), first, now, inHand, over))));
+                new Alert.DeliveryRecord(
+                    "here", notification.id(), first, now, acknowledged, resolved))));
   }
 
-  private void end(Alert alert, int second) {
-    Alert known = known(alert);
-    replace(known, changed(known, known.acknowledged(), SINCE.plusSeconds(second)));
+  private void resolve(Alert alert, int second) {
+    Alert storedAlert = findAlert(alert);
+    replace(
+        storedAlert,
+        withState(storedAlert, storedAlert.acknowledged(), START_TIME.plusSeconds(second)));
   }
 
   private void acknowledge(Alert alert) {
-    Alert known = known(alert);
-    replace(known, changed(known, new Alert.Acknowledged("ann", SINCE, "mine"), null));
+    Alert storedAlert = findAlert(alert);
+    replace(
+        storedAlert,
+        withState(storedAlert, new Alert.Acknowledged("ann", START_TIME, "mine"), null));
   }
 
-  private static Alert changed(
-      Alert alert, Alert.@Nullable Acknowledged by, @Nullable Instant end) {
+  private static Alert withState(
+      Alert alert, Alert.@Nullable Acknowledged acknowledgment, @Nullable Instant end) {
     return new Alert(
         alert.id(),
         alert.subject(),
@@ -475,12 +507,12 @@ class NotificationPlannerTest {
         alert.region(),
         alert.tags(),
         alert.openedAt(),
-        by,
+        acknowledgment,
         end,
         alert.told());
   }
 
-  private Alert known(Alert alert) {
+  private Alert findAlert(Alert alert) {
     return alerts.stream().filter(it -> it.id().equals(alert.id())).findFirst().orElseThrow();
   }
 

@@ -58,7 +58,14 @@ class SlotAlertsTest {
   void warnsOfTheIdleTimeoutWithoutWrites() {
     StandbyRetention retention =
         new StandbyRetention(
-            "orders-2", SOURCE, false, Lsn.ZERO, null, LIMIT, Fleets.SINCE.plusSeconds(300), null);
+            "orders-2",
+            SOURCE,
+            false,
+            Lsn.ZERO,
+            null,
+            LIMIT,
+            Fleets.START_TIME.plusSeconds(300),
+            null);
 
     assertThat(alerts(facts(retention, NodeState.DOWN, 0, 0, 0)))
         .containsExactly(
@@ -90,16 +97,17 @@ class SlotAlertsTest {
             "orders",
             "a",
             List.of(),
-            Fleets.SINCE,
+            Fleets.START_TIME,
             null,
             null,
             List.of());
 
-    assertThat(AlertRules.isKnown(alert, facts(retention, NodeState.DOWN, 0, 0, 0))).isFalse();
+    assertThat(AlertRules.hasEnoughData(alert, facts(retention, NodeState.DOWN, 0, 0, 0)))
+        .isFalse();
   }
 
   private static List<String> alerts(AlertFacts facts) {
-    return SlotAlerts.ROWS.stream()
+    return SlotAlerts.RULES.stream()
         .flatMap(rule -> rule.hits().apply(facts).map(it -> rule.id() + ": " + it.summary()))
         .toList();
   }
@@ -111,10 +119,10 @@ class SlotAlertsTest {
     ClusterView view =
         Fleets.cluster("orders", Diagnosis.Kind.DEGRADED, primary, node(2, state, Lsn.ZERO)).view();
     Readiness readiness =
-        new Readiness(Fleets.SINCE, 0, "orders-1", false, List.of())
+        new Readiness(Fleets.START_TIME, 0, "orders-1", false, List.of())
             .withRetention(List.of(retention));
-    return Fleets.seen(
-        Fleets.SINCE.plusSeconds(seconds),
+    return Fleets.facts(
+        Fleets.START_TIME.plusSeconds(seconds),
         Set.of(),
         new ClusterAlertFacts(view, readiness, List.of()));
   }
@@ -135,7 +143,7 @@ class SlotAlertsTest {
         null,
         null,
         null,
-        Fleets.SINCE,
+        Fleets.START_TIME,
         null);
   }
 }

@@ -44,60 +44,61 @@ class AlertMonitorTest {
    * be over at the turn of an hour in which nobody can read what is usual.
    */
   @Test
-  void ofEachPrimaryItIsKnownHowFastItIsAndUsuallyWas() {
+  void collectsCurrentAndBaselineLatencyOfEachPrimary() {
     ClusterView orders = Fleets.view("orders");
     LatencyBaseline latencyBaseline =
         new LatencyBaseline(Duration.ofMillis(20), Duration.ofMillis(30));
-    Duration commit = Duration.ofMillis(400);
+    Duration commitTime = Duration.ofMillis(400);
     Queue<Map<?, ?>> days =
         new ArrayDeque<>(List.of(Map.of(orders.nodes().getFirst().id(), latencyBaseline)));
     ManualTime time = new ManualTime();
-    AlertMonitor watch =
+    AlertMonitor monitor =
         new AlertMonitor(
-            asked(LiveClusterViews.class, () -> List.of(orders)),
-            monitoring(commit),
-            asked(ReadinessService.class, Optional::empty),
-            asked(IncidentService.class, List::of),
-            asked(
+            stub(LiveClusterViews.class, () -> List.of(orders)),
+            stubMonitoring(commitTime),
+            stub(ReadinessService.class, Optional::empty),
+            stub(IncidentService.class, List::of),
+            stub(
                 ChartService.class,
                 () ->
                     Optional.<Object>ofNullable(days.poll())
                         .orElseThrow(() -> new HistoryUnavailableException(new SQLException()))),
             List::of,
-            asked(CircuitBreakerService.class, () -> new CircuitBreakerState("one", true, null)),
-            asked(ApprovalService.class, List::of),
-            asked(SwitchoverScheduler.class, List::of),
-            asked(RegionMoveService.class, Set::of),
+            stub(CircuitBreakerService.class, () -> new CircuitBreakerState("one", true, null)),
+            stub(ApprovalService.class, List::of),
+            stub(SwitchoverScheduler.class, List::of),
+            stub(RegionMoveService.class, Set::of),
             () -> true,
             () -> new EventBacklog.Status(true, 0, 0, 0, 0),
-            unused(time),
-            asked(ChannelService.class, List::of),
+            unusedAlertStore(time),
+            stub(ChannelService.class, List::of),
             time);
 
     for (int hour = 0; hour < 2; hour++) {
-      assertThat(watch.collectFacts(List.of()).clusters())
-          .containsExactly(new ClusterAlertFacts(orders, null, List.of(), latencyBaseline, commit));
+      assertThat(monitor.collectFacts(List.of()).clusters())
+          .containsExactly(
+              new ClusterAlertFacts(orders, null, List.of(), latencyBaseline, commitTime));
       time.pass(Duration.ofHours(1));
     }
   }
 
-  private static MonitoringService monitoring(Duration commit) {
+  private static MonitoringService stubMonitoring(Duration commitTime) {
     return (MonitoringService)
         Proxy.newProxyInstance(
             MonitoringService.class.getClassLoader(),
             new Class<?>[] {MonitoringService.class},
             (_, method, _) ->
-                method.getName().equals("commitTime") ? Optional.of(commit) : Optional.empty());
+                method.getName().equals("commitTime") ? Optional.of(commitTime) : Optional.empty());
   }
 
   /** Gives the same answer to whatever it is asked. */
-  private static <T> T asked(Class<T> type, Supplier<Object> answer) {
+  private static <T> T stub(Class<T> type, Supplier<Object> result) {
     return type.cast(
         Proxy.newProxyInstance(
-            type.getClassLoader(), new Class<?>[] {type}, (_, _, _) -> answer.get()));
+            type.getClassLoader(), new Class<?>[] {type}, (_, _, _) -> result.get()));
   }
 
-  private static StoredAlerts unused(ManualTime time) {
+  private static StoredAlerts unusedAlertStore(ManualTime time) {
     String key = Base64.getEncoder().encodeToString(new byte[32]);
     return new StoredAlerts(
         new AlertTransactions(new PGSimpleDataSource(), new ReadyDatabase()),

@@ -24,34 +24,35 @@ class ChannelValidatorTest {
     "https://example.com/hook?token=x, WEBHOOK, https://example.com",
     "https://hooks.slack.com.example.com/x, WEBHOOK, https://hooks.slack.com.example.com"
   })
-  void infersTypeFromAddress(String address, ChannelType type, String shown) {
-    ChannelTarget target = ChannelValidator.read(form(null, address, null, null));
+  void infersTypeFromAddress(String address, ChannelType type, String expectedDestination) {
+    ChannelTarget target = ChannelValidator.validate(form(null, address, null, null));
 
     assertThat(target.type()).isEqualTo(type);
     assertThat(target.address()).isEqualTo(address);
-    assertThat(ChannelValidator.shown(target)).isEqualTo(shown);
+    assertThat(ChannelValidator.formatDestination(target)).isEqualTo(expectedDestination);
   }
 
   @Test
   void readsEmailRecipients() {
     ChannelTarget target =
-        ChannelValidator.read(
+        ChannelValidator.validate(
             form(null, "smtp://mail.example.com:587", "ann@example.com", "bob@example.com"));
 
     assertThat(target.type()).isEqualTo(ChannelType.EMAIL);
     assertThat(target.sender()).isEqualTo("ann@example.com");
-    assertThat(ChannelValidator.shown(target))
+    assertThat(ChannelValidator.formatDestination(target))
         .isEqualTo("bob@example.com via smtp://mail.example.com:587");
   }
 
   @Test
   void fillsInDefaultAddresses() {
-    ChannelForm pager = new ChannelForm("pagerduty", null, "key", null, null, null);
-    ChannelForm manager = form("alertmanager", "http://alerts.example.com:9093/", null, null);
+    ChannelForm pagerDutyForm = new ChannelForm("pagerduty", null, "key", null, null, null);
+    ChannelForm alertmanagerForm =
+        form("alertmanager", "http://alerts.example.com:9093/", null, null);
 
-    assertThat(ChannelValidator.read(pager).address())
+    assertThat(ChannelValidator.validate(pagerDutyForm).address())
         .isEqualTo("https://events.pagerduty.com/v2/enqueue");
-    assertThat(ChannelValidator.read(manager).address())
+    assertThat(ChannelValidator.validate(alertmanagerForm).address())
         .isEqualTo("http://alerts.example.com:9093/api/v2/alerts");
   }
 
@@ -80,14 +81,14 @@ class ChannelValidatorTest {
       @Nullable String to,
       String field,
       String reason) {
-    assertThatThrownBy(() -> ChannelValidator.read(form(type, address, user, to)))
+    assertThatThrownBy(() -> ChannelValidator.validate(form(type, address, user, to)))
         .isInstanceOfSatisfying(
             InvalidInputException.class,
-            refused ->
-                assertThat(refused.violations())
-                    .anySatisfy(wrong -> {
-                      assertThat(wrong.field()).isEqualTo(field);
-                      assertThat(wrong.reason()).contains(reason);
+            exception ->
+                assertThat(exception.violations())
+                    .anySatisfy(violation -> {
+                      assertThat(violation.field()).isEqualTo(field);
+                      assertThat(violation.reason()).contains(reason);
                     }));
   }
 
@@ -95,16 +96,16 @@ class ChannelValidatorTest {
   @Test
   void rejectsInvalidHeaderSecretWithoutQuotingIt() {
     assertThatThrownBy(() ->
-            ChannelValidator.read(
+            ChannelValidator.validate(
                 new ChannelForm(null, "https://example.com", "Bearer €42", null, null, null)))
         .isInstanceOfSatisfying(
             InvalidInputException.class,
-            refused ->
-                assertThat(refused.violations())
+            exception ->
+                assertThat(exception.violations())
                     .singleElement()
-                    .satisfies(wrong -> {
-                      assertThat(wrong.field()).isEqualTo("secret");
-                      assertThat(wrong.reason()).doesNotContain("42");
+                    .satisfies(violation -> {
+                      assertThat(violation.field()).isEqualTo("secret");
+                      assertThat(violation.reason()).doesNotContain("42");
                     }));
   }
 
@@ -117,10 +118,10 @@ class ChannelValidatorTest {
     "http://127.0.0.1:9093/x, false",
     "http://10.1.2.3/x, false"
   })
-  void rejectsForbiddenAddresses(String address, boolean refused) {
+  void rejectsForbiddenAddresses(String address, boolean forbidden) {
     ChannelTarget target = new ChannelTarget(ChannelType.WEBHOOK, address, "", "", "", List.of());
 
-    assertThat(NotificationSender.refusal(target).isPresent()).isEqualTo(refused);
+    assertThat(NotificationSender.findForbiddenReason(target).isPresent()).isEqualTo(forbidden);
   }
 
   @Test
@@ -134,7 +135,7 @@ class ChannelValidatorTest {
             "ann@example.com",
             List.of("bob@example.com"));
 
-    assertThat(changed(before, null, null, "eve@example.com"))
+    assertThat(applyEdit(before, null, null, "eve@example.com"))
         .isEqualTo(
             new ChannelTarget(
                 ChannelType.EMAIL,
@@ -143,16 +144,17 @@ class ChannelValidatorTest {
                 "ann@example.com",
                 "ann@example.com",
                 List.of("eve@example.com")));
-    assertThat(changed(before, "smtp://mail.example.com:25", null, null).secret())
+    assertThat(applyEdit(before, "smtp://mail.example.com:25", null, null).secret())
         .isEqualTo("password");
-    assertThat(changed(before, null, "eve@example.com", null).secret()).isEmpty();
-    assertThat(changed(before, "smtp://elsewhere.example.com", "ann@example.com", "c@d").secret())
+    assertThat(applyEdit(before, null, "eve@example.com", null).secret()).isEmpty();
+    assertThat(applyEdit(before, "smtp://elsewhere.example.com", "ann@example.com", "c@d").secret())
         .isEmpty();
   }
 
-  private static ChannelTarget changed(
+  private static ChannelTarget applyEdit(
       ChannelTarget before, @Nullable String address, @Nullable String user, @Nullable String to) {
-    return ChannelValidator.read(ChannelValidator.completed(form(null, address, user, to), before));
+    return ChannelValidator.validate(
+        ChannelValidator.fillOmittedFields(form(null, address, user, to), before));
   }
 
   private static ChannelForm form(

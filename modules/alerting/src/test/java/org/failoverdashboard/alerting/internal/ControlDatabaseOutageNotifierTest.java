@@ -28,29 +28,29 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class ControlDatabaseOutageNotifierTest {
-  private static final String AWAY = "The control database does not answer.";
+  private static final String OUTAGE_REASON = "The control database does not answer.";
 
   private final Receiver receiver = new Receiver();
-  private final List<Thread> begun = new ArrayList<>();
+  private final List<Thread> senderThreads = new ArrayList<>();
   private final ManualTime time = new ManualTime();
-  private final List<Alert> lasting = new ArrayList<>();
-  private final List<PeerView> heard = new ArrayList<>();
+  private final List<Alert> openAlerts = new ArrayList<>();
+  private final List<PeerView> peerViews = new ArrayList<>();
   private ChannelType type = ChannelType.WEBHOOK;
-  private final ControlDatabaseOutageNotifier notice =
+  private final ControlDatabaseOutageNotifier notifier =
       new ControlDatabaseOutageNotifier(
           _ -> Map.of("here", new ChannelTarget(type, receiver.address(), "", "", "", List.of())),
-          () -> lasting,
-          () -> List.of(leading("two")),
-          () -> heard,
+          () -> openAlerts,
+          () -> List.of(leaderInstance("two")),
+          () -> peerViews,
           new NotificationSender(
               new NotificationFormatter(""),
               new JsonMapper(),
               TrustedCertificates.sslContext(Optional.empty(), ""),
               OutboundHttp.DEFAULT,
               time),
-          work -> {
-            Thread thread = Thread.ofVirtual().unstarted(work);
-            begun.add(thread);
+          task -> {
+            Thread thread = Thread.ofVirtual().unstarted(task);
+            senderThreads.add(thread);
             return thread;
           },
           () -> new UUID(0, time.now().getEpochSecond()),
@@ -62,43 +62,44 @@ class ControlDatabaseOutageNotifierTest {
   }
 
   @Test
-  void whoeverLedSaysSoOnceAndThatItIsBack() throws InterruptedException {
-    notice.onAvailable(true);
+  void formerLeaderReportsOutageOnceAndThenRecovery() throws InterruptedException {
+    notifier.onAvailable(true);
 
-    assertThat(awayFor(59)).isEmpty();
-    assertThat(awayFor(300)).containsExactly("firing");
-    notice.onAvailable(false);
-    assertThat(taken()).containsExactly("firing", "resolved");
-    assertThat(receiver.taken().getLast().path("alerts").path(0).path("endsAt").asText())
+    assertThat(simulateOutage(59)).isEmpty();
+    assertThat(simulateOutage(300)).containsExactly("firing");
+    notifier.onAvailable(false);
+    assertThat(receivedStatuses()).containsExactly("firing", "resolved");
+    assertThat(receiver.acceptedBodies().getLast().path("alerts").path(0).path("endsAt").asText())
         .isEqualTo(time.now().toString());
-    notice.onAvailable(false);
-    assertThat(taken()).hasSize(2);
+    notifier.onAvailable(false);
+    assertThat(receivedStatuses()).hasSize(2);
   }
 
   /** It takes for over what it does not hear of for four minutes. */
   @Test
-  void anAlertmanagerHearsOfAllThatLastsUntilItIsOver() throws InterruptedException {
+  void resendsAllOpenAlertsToAlertmanagerDuringOutage() throws InterruptedException {
     type = ChannelType.ALERTMANAGER;
-    Alert unknown = Fleets.alert("mail", "lag", Severity.WARNING, 0);
+    Alert undeliveredAlert = Fleets.alert("mail", "lag", Severity.WARNING, 0);
     DeliveryRecord deliveryRecord =
-        new DeliveryRecord("here", new UUID(0, 1), Fleets.SINCE, Fleets.SINCE, false, false);
-    lasting.add(unknown);
-    lasting.add(
+        new DeliveryRecord(
+            "here", new UUID(0, 1), Fleets.START_TIME, Fleets.START_TIME, false, false);
+    openAlerts.add(undeliveredAlert);
+    openAlerts.add(
         Fleets.alert("orders", "lag", Severity.WARNING, 0).withDeliveries(List.of(deliveryRecord)));
-    notice.onAvailable(true);
+    notifier.onAvailable(true);
 
-    assertThat(awayFor(301)).hasSize(5);
-    String later = time.now().plusSeconds(240).toString();
-    assertThat(ends()).containsExactly("fleet " + later, "orders " + later);
-    notice.onAvailable(false);
-    assertThat(taken()).hasSize(6);
-    assertThat(ends()).containsExactly("fleet " + time.now());
+    assertThat(simulateOutage(301)).hasSize(5);
+    String expectedEnd = time.now().plusSeconds(240).toString();
+    assertThat(lastEndTimes()).containsExactly("fleet " + expectedEnd, "orders " + expectedEnd);
+    notifier.onAvailable(false);
+    assertThat(receivedStatuses()).hasSize(6);
+    assertThat(lastEndTimes()).containsExactly("fleet " + time.now());
   }
 
   /** As it heard them last. */
-  private List<String> ends() {
+  private List<String> lastEndTimes() {
     return receiver
-        .taken()
+        .acceptedBodies()
         .getLast()
         .valueStream()
         .map(alert ->
@@ -107,58 +108,58 @@ class ControlDatabaseOutageNotifierTest {
   }
 
   @Test
-  void whoeverDidNotTakeItIsToldAgain() throws InterruptedException {
-    receiver.answerNext(503);
-    notice.onAvailable(true);
+  void retriesFailedOutageNotification() throws InterruptedException {
+    receiver.enqueueStatus(503);
+    notifier.onAvailable(true);
 
-    assertThat(awayFor(100)).isEmpty();
-    assertThat(awayFor(60)).containsExactly("firing");
+    assertThat(simulateOutage(100)).isEmpty();
+    assertThat(simulateOutage(60)).containsExactly("firing");
   }
 
   @Test
-  void theEndIsToldUntilItIsTaken() throws InterruptedException {
-    notice.onAvailable(true);
-    assertThat(awayFor(100)).containsExactly("firing");
-    receiver.answerNext(503);
+  void retriesResolutionUntilAccepted() throws InterruptedException {
+    notifier.onAvailable(true);
+    assertThat(simulateOutage(100)).containsExactly("firing");
+    receiver.enqueueStatus(503);
 
-    notice.onAvailable(false);
-    assertThat(taken()).containsExactly("firing");
+    notifier.onAvailable(false);
+    assertThat(receivedStatuses()).containsExactly("firing");
     time.pass(Duration.ofMinutes(1));
-    notice.onAvailable(false);
-    assertThat(taken()).containsExactly("firing", "resolved");
+    notifier.onAvailable(false);
+    assertThat(receivedStatuses()).containsExactly("firing", "resolved");
   }
 
   @Test
-  void theOthersLeaveItToWhoeverLedUnlessThatOneIsLostToo() throws InterruptedException {
-    notice.onAvailable(true);
+  void followersNotifyOnlyIfFormerLeaderIsLost() throws InterruptedException {
+    notifier.onAvailable(true);
     time.pass(Duration.ofMinutes(1));
-    notice.onAvailable(false);
-    heard.add(sight("one"));
-    heard.add(sight("two"));
+    notifier.onAvailable(false);
+    peerViews.add(peerView("one"));
+    peerViews.add(peerView("two"));
 
-    assertThat(awayFor(300)).isEmpty();
-    heard.removeLast();
-    assertThat(awayFor(1)).containsExactly("firing");
-    notice.onAvailable(false);
-    assertThat(taken()).containsExactly("firing", "resolved");
+    assertThat(simulateOutage(300)).isEmpty();
+    peerViews.removeLast();
+    assertThat(simulateOutage(1)).containsExactly("firing");
+    notifier.onAvailable(false);
+    assertThat(receivedStatuses()).containsExactly("firing", "resolved");
   }
 
   @Test
-  void whoeverNeverLedTellsLaterWithoutRedis() throws InterruptedException {
-    notice.onAvailable(false);
+  void followerNotifiesAfterDelayWithoutRedis() throws InterruptedException {
+    notifier.onAvailable(false);
 
-    assertThat(awayFor(180)).isEmpty();
-    assertThat(awayFor(120)).containsExactly("firing");
+    assertThat(simulateOutage(180)).isEmpty();
+    assertThat(simulateOutage(120)).containsExactly("firing");
   }
 
-  private static RunningInstance leading(String name) {
+  private static RunningInstance leaderInstance(String name) {
     return new RunningInstance(
-        name, new UUID(0, 2), false, Fleets.SINCE, Duration.ZERO, true, null, false, null);
+        name, new UUID(0, 2), false, Fleets.START_TIME, Duration.ZERO, true, null, false, null);
   }
 
-  private static PeerView sight(String observer) {
+  private static PeerView peerView(String instanceName) {
     return new PeerView(
-        observer,
+        instanceName,
         new ClusterId(new UUID(0, 3)),
         "orders",
         1,
@@ -168,19 +169,21 @@ class ControlDatabaseOutageNotifierTest {
         Duration.ZERO);
   }
 
-  private List<String> awayFor(int seconds) throws InterruptedException {
+  private List<String> simulateOutage(int seconds) throws InterruptedException {
     for (int i = 0; i < seconds; i++) {
       time.pass(Duration.ofSeconds(1));
-      notice.onUnavailable(AWAY);
-      taken();
+      notifier.onUnavailable(OUTAGE_REASON);
+      receivedStatuses();
     }
-    return taken();
+    return receivedStatuses();
   }
 
-  private List<String> taken() throws InterruptedException {
-    for (Thread thread : begun) {
+  private List<String> receivedStatuses() throws InterruptedException {
+    for (Thread thread : senderThreads) {
       thread.join();
     }
-    return receiver.taken().stream().map((JsonNode body) -> body.path("status").asText()).toList();
+    return receiver.acceptedBodies().stream()
+        .map((JsonNode body) -> body.path("status").asText())
+        .toList();
   }
 }

@@ -18,9 +18,9 @@ import org.failoverdashboard.embedded.PortAllocator;
  */
 final class Exim implements AutoCloseable {
   private static final String PROGRAM = "exim4";
-  private static final Duration LIMIT = Duration.ofSeconds(20);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(20);
 
-  private final int startTls = PortAllocator.shared().next();
+  private final int startTlsPort = PortAllocator.shared().next();
   private final int tls = PortAllocator.shared().next();
   private final Path certificate;
   private final Path log;
@@ -32,14 +32,15 @@ final class Exim implements AutoCloseable {
    */
   Exim(Path directory, String password) throws IOException {
     // It works as a user of its own.
-    for (Path shared : List.of(directory, Files.createDirectories(directory.resolve("spool")))) {
-      Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rwxrwxrwx"));
+    for (Path sharedDirectory :
+        List.of(directory, Files.createDirectories(directory.resolve("spool")))) {
+      Files.setPosixFilePermissions(sharedDirectory, PosixFilePermissions.fromString("rwxrwxrwx"));
     }
     certificate = directory.resolve("mail.pem");
     Path key = directory.resolve("mail.key");
-    certify(certificate, key);
-    for (Path shown : List.of(certificate, key)) {
-      Files.setPosixFilePermissions(shown, PosixFilePermissions.fromString("rw-r--r--"));
+    createCertificate(certificate, key);
+    for (Path tlsFile : List.of(certificate, key)) {
+      Files.setPosixFilePermissions(tlsFile, PosixFilePermissions.fromString("rw-r--r--"));
     }
     log = directory.resolve("mainlog");
     Path configuration = directory.resolve("exim.conf");
@@ -72,12 +73,12 @@ final class Exim implements AutoCloseable {
           server_condition = ${if and{{eq{$auth2}{alerts}}{eq{$auth3}{%6$s}}}}
           server_advertise_condition = ${if def:tls_in_cipher}
         """
-            .formatted(directory, startTls, tls, certificate, key, password));
+            .formatted(directory, startTlsPort, tls, certificate, key, password));
     process = start(configuration, directory.resolve("said"));
   }
 
   /** By openssl: Debian's Exim reads no key of this kind as Java writes it. */
-  private static void certify(Path certificate, Path key) throws IOException {
+  private static void createCertificate(Path certificate, Path key) throws IOException {
     Process openssl =
         new ProcessBuilder(
                 "openssl",
@@ -100,21 +101,21 @@ final class Exim implements AutoCloseable {
                 certificate.toString())
             .redirectErrorStream(true)
             .start();
-    String said = new String(openssl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(openssl.onExit().join().exitValue()).as(said).isZero();
+    String output = new String(openssl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(openssl.onExit().join().exitValue()).as(output).isZero();
   }
 
-  private static Process start(Path configuration, Path said) throws IOException {
+  private static Process start(Path configuration, Path outputFile) throws IOException {
     try {
       return new ProcessBuilder(PROGRAM, "-C", configuration.toString(), "-bdf")
           .redirectErrorStream(true)
-          .redirectOutput(said.toFile())
+          .redirectOutput(outputFile.toFile())
           .start();
-    } catch (IOException missing) {
+    } catch (IOException e) {
       throw new IOException(
           "This test needs Exim: apt-get install exim4-daemon-light. It takes the place of another"
               + " mail server.",
-          missing);
+          e);
     }
   }
 
@@ -124,22 +125,22 @@ final class Exim implements AutoCloseable {
   }
 
   /** Where it begins in the clear and offers TLS. */
-  String startTls() {
-    return "smtp://127.0.0.1:" + startTls;
+  String startTlsUrl() {
+    return "smtp://127.0.0.1:" + startTlsPort;
   }
 
-  String tls() {
+  String tlsUrl() {
     return "smtps://127.0.0.1:" + tls;
   }
 
   /** What it says of each mail that it took. */
-  List<String> taken() throws IOException {
+  List<String> acceptedMailLog() throws IOException {
     return Files.readAllLines(log).stream().filter(line -> line.contains(" <= ")).toList();
   }
 
   void awaitReady() throws IOException, InterruptedException {
     SystemTime time = new SystemTime();
-    long limit = time.nanoTime() + LIMIT.toNanos();
+    long limit = time.nanoTime() + START_TIMEOUT.toNanos();
     while (!Files.exists(log) || !Files.readString(log).contains("daemon started")) {
       assertThat(process.isAlive()).as("Exim runs").isTrue();
       assertThat(time.nanoTime()).as("Exim starts in time").isLessThan(limit);

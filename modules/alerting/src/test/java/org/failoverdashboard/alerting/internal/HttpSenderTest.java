@@ -31,10 +31,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class HttpSenderTest {
-  private static final String TRUSTED = "javax.net.ssl.trustStore";
+  private static final String TRUST_STORE_PROPERTY = "javax.net.ssl.trustStore";
 
   private final Receiver receiver = new Receiver();
-  private final HttpSender sending =
+  private final HttpSender sender =
       new HttpSender(
           new JsonMapper(),
           TrustedCertificates.sslContext(Optional.empty(), ""),
@@ -59,7 +59,7 @@ class HttpSenderTest {
     "503, RetryLater"
   })
   void mapsHttpStatusToDeliveryResult(int status, String kind) throws InterruptedException {
-    receiver.answerNext(status);
+    receiver.enqueueStatus(status);
 
     assertThat(send(receiver.address()).getClass().getSimpleName()).isEqualTo(kind);
   }
@@ -67,9 +67,9 @@ class HttpSenderTest {
   /** In its usual form (RFC 9110, section 10.2.3), and never for longer than ten minutes. */
   @ParameterizedTest
   @CsvSource({"120, 120", ", 0", "86400, 600", "'Sun, 20 Dec 2026 03:00:00 GMT', 0"})
-  void readsRetryAfterHeader(@Nullable String wish, int seconds) throws InterruptedException {
-    receiver.wish(wish);
-    receiver.answerNext(429);
+  void readsRetryAfterHeader(@Nullable String retryAfter, int seconds) throws InterruptedException {
+    receiver.setRetryAfter(retryAfter);
+    receiver.enqueueStatus(429);
 
     assertThat(send(receiver.address()))
         .isEqualTo(
@@ -101,27 +101,33 @@ class HttpSenderTest {
   @Test
   void trustsDefaultAndPrivateAuthorities(@TempDir Path directory)
       throws GeneralSecurityException, IOException, InterruptedException {
-    CertificateAuthority world = CertificateAuthority.in(directory.resolve("world"));
-    CertificateAuthority company = CertificateAuthority.in(directory.resolve("company"));
-    ServerCertificate ofWorld = world.sign("slack", "ip:127.0.0.1");
-    ServerCertificate ofCompany = company.sign("alertmanager", "ip:127.0.0.1");
-    String before = System.getProperty(TRUSTED, "");
-    System.setProperty(TRUSTED, known(world, directory).toString());
+    CertificateAuthority publicAuthority = CertificateAuthority.in(directory.resolve("world"));
+    CertificateAuthority privateAuthority = CertificateAuthority.in(directory.resolve("company"));
+    ServerCertificate publicCertificate = publicAuthority.sign("slack", "ip:127.0.0.1");
+    ServerCertificate privateCertificate = privateAuthority.sign("alertmanager", "ip:127.0.0.1");
+    String before = System.getProperty(TRUST_STORE_PROPERTY, "");
+    System.setProperty(
+        TRUST_STORE_PROPERTY, createTrustStore(publicAuthority, directory).toString());
     try {
-      HttpSender plain = trusting(Optional.empty());
-      HttpSender companys = trusting(Optional.of(company.file()));
+      HttpSender defaultSender = senderTrusting(Optional.empty());
+      HttpSender privateCaSender = senderTrusting(Optional.of(privateAuthority.file()));
 
-      assertThat(sent(plain, ofWorld)).isInstanceOf(DeliveryResult.Delivered.class);
-      assertThat(sent(plain, ofCompany))
+      assertThat(sendOverTls(defaultSender, publicCertificate))
+          .isInstanceOf(DeliveryResult.Delivered.class);
+      assertThat(sendOverTls(defaultSender, privateCertificate))
           .isInstanceOfSatisfying(
               DeliveryResult.RetryLater.class,
               later -> assertThat(later.why()).contains("set FAILOVER_ALERTS_CA_FILE"));
-      assertThat(sent(companys, ofWorld)).isInstanceOf(DeliveryResult.Delivered.class);
-      assertThat(sent(companys, ofCompany)).isInstanceOf(DeliveryResult.Delivered.class);
-      assertThat(sent(trusting(Optional.of(directory.resolve("missing.pem"))), ofWorld))
+      assertThat(sendOverTls(privateCaSender, publicCertificate))
+          .isInstanceOf(DeliveryResult.Delivered.class);
+      assertThat(sendOverTls(privateCaSender, privateCertificate))
+          .isInstanceOf(DeliveryResult.Delivered.class);
+      assertThat(
+              sendOverTls(
+                  senderTrusting(Optional.of(directory.resolve("missing.pem"))), publicCertificate))
           .isInstanceOf(DeliveryResult.Delivered.class);
     } finally {
-      System.setProperty(TRUSTED, before);
+      System.setProperty(TRUST_STORE_PROPERTY, before);
     }
   }
 
@@ -136,13 +142,13 @@ class HttpSenderTest {
   void usesProxyExceptForListedHosts() throws InterruptedException {
     ChannelTarget target = target(receiver.address(), "");
     try (Receiver proxy = new Receiver()) {
-      through(proxy, "").send(target, Map.of());
+      senderWithProxy(proxy, "").send(target, Map.of());
       assertThat(proxy.lastHeaders().getFirst("Proxy-Authorization"))
           .isEqualTo("Basic YW5uOnBAc3M=");
-      assertThat(receiver.taken()).isEmpty();
+      assertThat(receiver.acceptedBodies()).isEmpty();
 
-      through(proxy, "127.0.0.0/8").send(target, Map.of());
-      assertThat(receiver.taken()).hasSize(1);
+      senderWithProxy(proxy, "127.0.0.0/8").send(target, Map.of());
+      assertThat(receiver.acceptedBodies()).hasSize(1);
       assertThat(receiver.lastHeaders()).doesNotContainKey("Proxy-authorization");
     }
   }
@@ -150,20 +156,20 @@ class HttpSenderTest {
   @Test
   void retriesAfterProxyFailuresAndNamesTheProxy() throws InterruptedException {
     ChannelTarget target = target(receiver.address(), "");
-    HttpSender unreachable;
+    HttpSender unreachableSender;
     try (Receiver proxy = new Receiver()) {
-      unreachable = through(proxy, "");
-      proxy.answerNext(407);
-      assertThat(through(proxy, "").send(target, Map.of()))
+      unreachableSender = senderWithProxy(proxy, "");
+      proxy.enqueueStatus(407);
+      assertThat(senderWithProxy(proxy, "").send(target, Map.of()))
           .isInstanceOfSatisfying(
               DeliveryResult.RetryLater.class,
               later -> assertThat(later.why()).contains("FAILOVER_ALERTS_PROXY"));
     }
-    assertThat(unreachable.send(target, Map.of()))
+    assertThat(unreachableSender.send(target, Map.of()))
         .isEqualTo(new DeliveryResult.RetryLater("Could not connect to the proxy", Duration.ZERO));
   }
 
-  private static HttpSender through(Receiver proxy, String noProxy) {
+  private static HttpSender senderWithProxy(Receiver proxy, String noProxy) {
     String url = "http://ann:p%40ss@" + URI.create(proxy.address()).getAuthority();
     return new HttpSender(
         new JsonMapper(),
@@ -171,14 +177,14 @@ class HttpSenderTest {
         OutboundHttp.parse(url, noProxy));
   }
 
-  private static HttpSender trusting(Optional<Path> company) {
+  private static HttpSender senderTrusting(Optional<Path> caFile) {
     return new HttpSender(
         new JsonMapper(),
-        TrustedCertificates.sslContext(company, "a setting"),
+        TrustedCertificates.sslContext(caFile, "a setting"),
         OutboundHttp.DEFAULT);
   }
 
-  private static Path known(CertificateAuthority authority, Path directory)
+  private static Path createTrustStore(CertificateAuthority authority, Path directory)
       throws GeneralSecurityException, IOException {
     KeyStore store = KeyStore.getInstance("JKS");
     store.load(null, null);
@@ -193,10 +199,10 @@ class HttpSenderTest {
     return file;
   }
 
-  private static DeliveryResult sent(HttpSender sending, ServerCertificate shown)
+  private static DeliveryResult sendOverTls(HttpSender sender, ServerCertificate certificate)
       throws InterruptedException {
-    try (Receiver safe = Receiver.overTls(shown)) {
-      return sending.send(target(safe.address(), ""), Map.of("a", 1));
+    try (Receiver tlsReceiver = Receiver.overTls(certificate)) {
+      return sender.send(target(tlsReceiver.address(), ""), Map.of("a", 1));
     }
   }
 
@@ -205,7 +211,7 @@ class HttpSenderTest {
   }
 
   private DeliveryResult send(String address, String secret) throws InterruptedException {
-    return sending.send(target(address, secret), Map.of("a", 1));
+    return sender.send(target(address, secret), Map.of("a", 1));
   }
 
   private static ChannelTarget target(String address, String secret) {

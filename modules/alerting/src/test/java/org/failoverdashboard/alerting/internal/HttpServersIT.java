@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(120)
 class HttpServersIT {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir private Path directory;
   private final int port = PortAllocator.shared().next();
@@ -53,7 +53,7 @@ class HttpServersIT {
         """);
     ChildProcess uvicorn =
         start("uvicorn", "--http=httptools", "--lifespan=off", "--port=" + port, "hook:app");
-    Eventually.holds("Uvicorn listens", LIMIT, () -> uvicorn.logTail().contains("running on"));
+    Eventually.holds("Uvicorn listens", TIMEOUT, () -> uvicorn.logTail().contains("running on"));
 
     assertThat(send("http://127.0.0.1:" + port, "", Optional.empty())).startsWith("Delivered");
   }
@@ -65,7 +65,7 @@ class HttpServersIT {
         "Listen 127.0.0.1\nPort " + port + "\nBasicAuth ann secret\n");
     ChildProcess proxy = start("tinyproxy", "-d", "-c", "proxy.conf");
     Eventually.holds(
-        "Tinyproxy listens", LIMIT, () -> proxy.logTail().contains("Accepting connections"));
+        "Tinyproxy listens", TIMEOUT, () -> proxy.logTail().contains("Accepting connections"));
     CertificateAuthority authority = CertificateAuthority.in(directory.resolve("ca"));
 
     try (Receiver receiver = Receiver.overTls(authority.sign("receiver", "ip:127.0.0.1"))) {
@@ -84,9 +84,9 @@ class HttpServersIT {
               "http://ann:secret@127.0.0.1:" + port,
               authority.file().toString());
 
-      assertThat(sender.awaitExit(LIMIT)).isTrue();
+      assertThat(sender.awaitExit(TIMEOUT)).isTrue();
       assertThat(sender.logTail()).contains("Delivered");
-      assertThat(receiver.taken()).hasSize(1);
+      assertThat(receiver.acceptedBodies()).hasSize(1);
       assertThat(receiver.lastHeaders()).doesNotContainKey("Proxy-authorization");
     }
   }
@@ -95,11 +95,11 @@ class HttpServersIT {
     System.out.println(send(arguments[0], arguments[1], Optional.of(Path.of(arguments[2]))));
   }
 
-  private static String send(String address, String proxy, Optional<Path> authority)
+  private static String send(String address, String proxy, Optional<Path> caFile)
       throws InterruptedException {
     return new HttpSender(
             new JsonMapper(),
-            TrustedCertificates.sslContext(authority, ""),
+            TrustedCertificates.sslContext(caFile, ""),
             OutboundHttp.parse(proxy, ""))
         .send(
             new ChannelTarget(ChannelType.WEBHOOK, address, "", "", "", List.of()), Map.of("a", 1))

@@ -44,7 +44,7 @@ class MailSenderTest {
   private final SystemTime time = new SystemTime();
   private final GreenMail server =
       new GreenMail(new ServerSetup(0, "127.0.0.1", ServerSetup.PROTOCOL_SMTP));
-  private final MailSender sending =
+  private final MailSender sender =
       new MailSender(
           new NotificationFormatter("https://db.example.com"),
           TrustedCertificates.sslContext(Optional.empty(), ""));
@@ -64,22 +64,23 @@ class MailSenderTest {
     assertThat(send(Occasion.BEGUN, "")).isInstanceOf(DeliveryResult.Delivered.class);
     assertThat(send(Occasion.OVER, "")).isInstanceOf(DeliveryResult.Delivered.class);
 
-    MimeMessage begun = received("Warning");
-    assertThat(received("Resolved").getHeader("References")).containsExactly(begun.getMessageID());
-    assertThat(begun.getHeader("Auto-Submitted")).containsExactly("auto-generated");
-    assertThat(begun.getHeader("To")).containsExactly("ann@example.com, bob@example.com");
+    MimeMessage originalMail = findReceivedMail("Warning");
+    assertThat(findReceivedMail("Resolved").getHeader("References"))
+        .containsExactly(originalMail.getMessageID());
+    assertThat(originalMail.getHeader("Auto-Submitted")).containsExactly("auto-generated");
+    assertThat(originalMail.getHeader("To")).containsExactly("ann@example.com, bob@example.com");
   }
 
   /** Each of the two who get it has one; they are the same. */
-  private MimeMessage received(String begins) throws MessagingException {
-    List<MimeMessage> found = new ArrayList<>();
+  private MimeMessage findReceivedMail(String subjectPrefix) throws MessagingException {
+    List<MimeMessage> matchingMails = new ArrayList<>();
     for (MimeMessage mail : server.getReceivedMessages()) {
-      if (mail.getSubject().startsWith(begins)) {
-        found.add(mail);
+      if (mail.getSubject().startsWith(subjectPrefix)) {
+        matchingMails.add(mail);
       }
     }
-    assertThat(found).hasSize(2);
-    return found.getFirst();
+    assertThat(matchingMails).hasSize(2);
+    return matchingMails.getFirst();
   }
 
   /** An end of a line in the headline would begin a header of its own. */
@@ -112,78 +113,88 @@ class MailSenderTest {
     "nobody, ",
     "bob, 'The mail server accepted the message, but not for bob@example.com'"
   })
-  void treatsPartialAcceptanceAsDelivered(String unknown, @Nullable String leftOut)
+  void treatsPartialAcceptanceAsDelivered(
+      String unknownRecipient, @Nullable String rejectedRecipients)
       throws IOException, InterruptedException {
-    List<String> heard = new CopyOnWriteArrayList<>();
-    try (ServerSocket rude = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+    List<String> receivedLines = new CopyOnWriteArrayList<>();
+    try (ServerSocket serverSocket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Thread thread =
-          Thread.ofVirtual().start(() -> takeButNotFor(unknown, "250 taken", rude, heard));
+          Thread.ofVirtual()
+              .start(() ->
+                  serveRejectingRecipient(
+                      unknownRecipient, "250 taken", serverSocket, receivedLines));
 
-      assertThat(send(rude.getLocalPort(), Occasion.BEGUN, ""))
+      assertThat(send(serverSocket.getLocalPort(), Occasion.BEGUN, ""))
           .isEqualTo(
               new DeliveryResult.Delivered(
-                  Objects.requireNonNullElse(leftOut, "The mail server accepted the message"),
-                  leftOut));
+                  Objects.requireNonNullElse(
+                      rejectedRecipients, "The mail server accepted the message"),
+                  rejectedRecipients));
       thread.join();
     }
-    assertThat(heard).contains("RCPT TO:<ann@example.com>", "DATA", ".");
+    assertThat(receivedLines).contains("RCPT TO:<ann@example.com>", "DATA", ".");
   }
 
   /** A sender that times out too early would repeat the message. */
   @Test
   void usesSeparateTimeoutForMessageData() throws IOException {
-    MailSender hasty =
+    MailSender shortTimeoutSender =
         new MailSender(
             new NotificationFormatter(""),
             TrustedCertificates.sslContext(Optional.empty(), ""),
             Duration.ofMillis(50));
-    List<String> heard = new CopyOnWriteArrayList<>();
-    try (ServerSocket slow = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      Thread.ofVirtual().start(() -> takeButNotFor("nobody", null, slow, heard));
+    List<String> receivedLines = new CopyOnWriteArrayList<>();
+    try (ServerSocket slowServer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Thread.ofVirtual()
+          .start(() -> serveRejectingRecipient("nobody", null, slowServer, receivedLines));
 
-      DeliveryResult said =
+      DeliveryResult result =
           assertTimeout(
-              Duration.ofSeconds(8), () -> send(hasty, slow.getLocalPort(), Occasion.BEGUN, ""));
-      assertThat(said).isInstanceOf(DeliveryResult.RetryLater.class);
-      assertThat(heard).contains(".");
+              Duration.ofSeconds(8),
+              () -> send(shortTimeoutSender, slowServer.getLocalPort(), Occasion.BEGUN, ""));
+      assertThat(result).isInstanceOf(DeliveryResult.RetryLater.class);
+      assertThat(receivedLines).contains(".");
     }
   }
 
   /**
    * Answers no QUIT: it resets the connection.
    *
-   * @param taken its answer to a whole mail; null when it does not come
+   * @param dataReply its answer to a whole mail; null when it does not come
    */
-  static void takeButNotFor(
-      String unknown, @Nullable String taken, ServerSocket server, List<String> heard) {
+  static void serveRejectingRecipient(
+      String unknownRecipient,
+      @Nullable String dataReply,
+      ServerSocket server,
+      List<String> receivedLines) {
     try (Socket client = server.accept();
         BufferedReader in =
             new BufferedReader(
                 new InputStreamReader(client.getInputStream(), StandardCharsets.UTF_8))) {
       client.setSoLinger(true, 0);
-      answer(client, "220 here");
+      reply(client, "220 here");
       for (String line = in.readLine(); line != null; line = in.readLine()) {
-        heard.add(line);
+        receivedLines.add(line);
         if (line.equals("DATA")) {
-          answer(client, "354 go on");
+          reply(client, "354 go on");
         } else if (line.equals(".")) {
-          if (taken != null) {
-            answer(client, taken);
+          if (dataReply != null) {
+            reply(client, dataReply);
           }
         } else if (line.equals("QUIT")) {
           return;
-        } else if (line.contains("<" + unknown + "@")) {
-          answer(client, "550 no such mailbox");
+        } else if (line.contains("<" + unknownRecipient + "@")) {
+          reply(client, "550 no such mailbox");
         } else if (line.startsWith("EHLO") || line.startsWith("MAIL") || line.startsWith("RCPT")) {
-          answer(client, "250 yes");
+          reply(client, "250 yes");
         }
       }
-    } catch (IOException gone) {
-      throw new UncheckedIOException(gone);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
-  private static void answer(Socket client, String line) throws IOException {
+  private static void reply(Socket client, String line) throws IOException {
     client.getOutputStream().write((line + "\r\n").getBytes(StandardCharsets.UTF_8));
   }
 
@@ -192,10 +203,10 @@ class MailSenderTest {
   }
 
   private DeliveryResult send(int port, Occasion occasion, String password) {
-    return send(sending, port, occasion, password);
+    return send(sender, port, occasion, password);
   }
 
-  private DeliveryResult send(MailSender sending, int port, Occasion occasion, String password) {
+  private DeliveryResult send(MailSender sender, int port, Occasion occasion, String password) {
     Alert alert =
         new Alert(
             new UUID(0, 1),
@@ -218,7 +229,7 @@ class MailSenderTest {
             "me@example.com",
             "me@example.com",
             List.of("ann@example.com", "bob@example.com"));
-    return sending.send(
+    return sender.send(
         new Notification(new UUID(0, 7), occasion, List.of(alert)), target, time.now());
   }
 }

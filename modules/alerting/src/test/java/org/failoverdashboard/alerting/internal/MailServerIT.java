@@ -43,41 +43,45 @@ class MailServerIT {
 
   @Test
   void encryptsWithStartTlsAndImplicitTls() throws IOException {
-    Optional<Path> own = Optional.of(server.certificate());
+    Optional<Path> serverCertificate = Optional.of(server.certificate());
 
-    assertThat(send(server.startTls(), "secret", own)).isInstanceOf(DeliveryResult.Delivered.class);
-    assertThat(send(server.tls(), "secret", own)).isInstanceOf(DeliveryResult.Delivered.class);
-    assertThat(send(server.startTls(), "", own)).isInstanceOf(DeliveryResult.Delivered.class);
+    assertThat(send(server.startTlsUrl(), "secret", serverCertificate))
+        .isInstanceOf(DeliveryResult.Delivered.class);
+    assertThat(send(server.tlsUrl(), "secret", serverCertificate))
+        .isInstanceOf(DeliveryResult.Delivered.class);
+    assertThat(send(server.startTlsUrl(), "", serverCertificate))
+        .isInstanceOf(DeliveryResult.Delivered.class);
 
-    assertThat(server.taken())
+    assertThat(server.acceptedMailLog())
         .hasSize(3)
         .allSatisfy(mail ->
             assertThat(mail)
                 .contains("X=TLS1.3", "T=\"Warning: orders: far behind\"", "for ann@example.com"));
-    assertThat(server.taken().subList(0, 2)).allMatch(mail -> mail.contains("A=plain:alerts"));
+    assertThat(server.acceptedMailLog().subList(0, 2))
+        .allMatch(mail -> mail.contains("A=plain:alerts"));
   }
 
   @Test
   void sendsNothingToUntrustedServer() throws IOException {
-    int before = server.taken().size();
+    int before = server.acceptedMailLog().size();
 
-    for (String address : List.of(server.startTls(), server.tls())) {
+    for (String address : List.of(server.startTlsUrl(), server.tlsUrl())) {
       assertThat(send(address, "", Optional.empty()))
           .isInstanceOfSatisfying(
               DeliveryResult.RetryLater.class,
               later -> assertThat(later.why()).contains("FAILOVER_ALERTS_CA_FILE"));
     }
-    assertThat(server.taken()).hasSize(before);
+    assertThat(server.acceptedMailLog()).hasSize(before);
   }
 
   @Test
   void reportsWrongPassword() {
-    assertThat(send(server.tls(), "wrong", Optional.of(server.certificate())))
+    assertThat(send(server.tlsUrl(), "wrong", Optional.of(server.certificate())))
         .isEqualTo(
             new DeliveryResult.Refused("The mail server rejected the user name or password"));
   }
 
-  private DeliveryResult send(String address, String password, Optional<Path> authorities) {
+  private DeliveryResult send(String address, String password, Optional<Path> caFile) {
     Alert alert =
         new Alert(
             new UUID(0, 1),
@@ -101,7 +105,7 @@ class MailServerIT {
             "alerts@example.com",
             List.of("ann@example.com"));
     return new MailSender(
-            new NotificationFormatter(""), TrustedCertificates.sslContext(authorities, "a setting"))
+            new NotificationFormatter(""), TrustedCertificates.sslContext(caFile, "a setting"))
         .send(
             new Notification(new UUID(0, 7), Notification.Occasion.BEGUN, List.of(alert)),
             target,

@@ -75,7 +75,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class NotificationDispatcherIT {
   private static final Actor ANN = Actor.person("ann");
-  private static final LiveClusterViews NOBODY =
+  private static final LiveClusterViews NO_CLUSTERS =
       new LiveClusterViews() {
         @Override
         public List<ClusterView> clusters() {
@@ -113,10 +113,10 @@ class NotificationDispatcherIT {
 
   private final SystemTime time = new SystemTime();
   private final IdGenerator idGenerator = new UuidV7(time, new SecureRandom());
-  private final List<DomainEvent> told = Collections.synchronizedList(new ArrayList<>());
-  private final EventStore history = (_, events) -> told.addAll(events);
+  private final List<DomainEvent> recordedEvents = Collections.synchronizedList(new ArrayList<>());
+  private final EventStore eventStore = (_, events) -> recordedEvents.addAll(events);
   private final List<Receiver> receivers = new ArrayList<>();
-  private final Queue<Thread> sending = new ConcurrentLinkedQueue<>();
+  private final Queue<Thread> senderThreads = new ConcurrentLinkedQueue<>();
 
   /** Runs once, after a dispatcher has read the channels and before it claims one. */
   private final AtomicReference<Runnable> beforeClaim = new AtomicReference<>(() -> {});
@@ -124,8 +124,8 @@ class NotificationDispatcherIT {
   private ControlPostgres control;
   private StoredAlerts alerts;
   private StoredChannels channels;
-  private List<NotificationDispatcher> observers;
-  private List<Cluster> worked;
+  private List<NotificationDispatcher> dispatchers;
+  private List<Cluster> maintenanceClusters;
 
   @BeforeAll
   void startServer(@TempDir Path directory) {
@@ -135,7 +135,7 @@ class NotificationDispatcherIT {
     ChannelRows rows = new ChannelRows(json, SecretTools.cipher(key, null));
     AlertTransactions transactions =
         new AlertTransactions(control.dataSource(), new ReadyDatabase());
-    NotificationSender post =
+    NotificationSender sender =
         new NotificationSender(
             new NotificationFormatter(""),
             json,
@@ -144,37 +144,44 @@ class NotificationDispatcherIT {
             time);
     alerts =
         new StoredAlerts(
-            transactions, rows, () -> worked, history, (_, _) -> {}, idGenerator, time);
+            transactions,
+            rows,
+            () -> maintenanceClusters,
+            eventStore,
+            (_, _) -> {},
+            idGenerator,
+            time);
     channels =
         new StoredChannels(
             transactions,
             rows,
-            post,
-            history,
+            sender,
+            eventStore,
             name -> Optional.of(name).filter(ORDERS.name()::equals).map(_ -> ORDERS),
             idGenerator,
             time);
-    observers =
+    dispatchers =
         List.of(
-            observer("one", transactions, rows, post), observer("two", transactions, rows, post));
+            createDispatcher("one", transactions, rows, sender),
+            createDispatcher("two", transactions, rows, sender));
   }
 
-  private NotificationDispatcher observer(
-      String name, AlertTransactions transactions, ChannelRows rows, NotificationSender post) {
+  private NotificationDispatcher createDispatcher(
+      String name, AlertTransactions transactions, ChannelRows rows, NotificationSender sender) {
     return new NotificationDispatcher(
         transactions,
         rows,
-        post,
-        NOBODY,
+        sender,
+        NO_CLUSTERS,
         () -> {
           beforeClaim.getAndSet(() -> {}).run();
-          return worked;
+          return maintenanceClusters;
         },
-        history,
+        eventStore,
         Actor.observer(name),
-        work -> {
-          Thread thread = Thread.ofVirtual().unstarted(work);
-          sending.add(thread);
+        task -> {
+          Thread thread = Thread.ofVirtual().unstarted(task);
+          senderThreads.add(thread);
           return thread;
         },
         idGenerator,
@@ -187,10 +194,10 @@ class NotificationDispatcherIT {
   }
 
   @BeforeEach
-  void forget() throws SQLException {
+  void resetState() throws SQLException {
     control.execute("truncate alert, alert_channel, alert_route, alert_silence cascade");
-    told.clear();
-    worked = List.of();
+    recordedEvents.clear();
+    maintenanceClusters = List.of();
   }
 
   @AfterEach
@@ -201,44 +208,44 @@ class NotificationDispatcherIT {
   }
 
   private void finishSending() throws InterruptedException {
-    for (Thread thread = sending.poll(); thread != null; thread = sending.poll()) {
+    for (Thread thread = senderThreads.poll(); thread != null; thread = senderThreads.poll()) {
       thread.join();
     }
   }
 
   @Test
   void sendsOpeningAndResolutionOnceAcrossInstances() throws SQLException {
-    Receiver slack = channel("slack", ChannelType.SLACK);
-    Receiver webhook = channel("webhook", ChannelType.WEBHOOK);
-    open();
+    Receiver slack = createChannel("slack", ChannelType.SLACK);
+    Receiver webhook = createChannel("webhook", ChannelType.WEBHOOK);
+    openAlerts();
 
-    deliverUntil(() -> slack.taken().size() + webhook.taken().size() == 2);
-    alerts.change(List.of(new AlertChange.Resolved(alerts.open().getFirst())), ANN);
-    deliverUntil(() -> slack.taken().size() + webhook.taken().size() == 4);
+    deliverUntil(() -> slack.acceptedBodies().size() + webhook.acceptedBodies().size() == 2);
+    alerts.applyChanges(List.of(new AlertChange.Resolved(alerts.open().getFirst())), ANN);
+    deliverUntil(() -> slack.acceptedBodies().size() + webhook.acceptedBodies().size() == 4);
     await(() ->
         alerts.resolved(1).getFirst().told().stream().filter(Alert.DeliveryRecord::over).count()
             == 2);
-    observers.forEach(NotificationDispatcher::deliver);
+    dispatchers.forEach(NotificationDispatcher::deliver);
 
-    assertThat(slack.taken()).hasSize(2);
-    assertThat(webhook.taken())
+    assertThat(slack.acceptedBodies()).hasSize(2);
+    assertThat(webhook.acceptedBodies())
         .extracting(body -> body.path("status").asText())
         .containsExactly("firing", "resolved");
-    assertThat(told).filteredOn(event -> event.type().equals("alert.told")).hasSize(4);
+    assertThat(recordedEvents).filteredOn(event -> event.type().equals("alert.told")).hasSize(4);
   }
 
   @Test
   void hangingReceiverDoesNotBlockOthers() throws SQLException {
-    Receiver hanging = channel("a-hangs", ChannelType.WEBHOOK);
-    hanging.hang();
-    Receiver well = channel("b-does-well", ChannelType.WEBHOOK);
-    open();
+    Receiver hangingReceiver = createChannel("a-hangs", ChannelType.WEBHOOK);
+    hangingReceiver.hang();
+    Receiver healthyReceiver = createChannel("b-does-well", ChannelType.WEBHOOK);
+    openAlerts();
 
-    deliverUntil(() -> well.taken().size() == 1);
-    assertThat(hanging.taken()).isEmpty();
+    deliverUntil(() -> healthyReceiver.acceptedBodies().size() == 1);
+    assertThat(hangingReceiver.acceptedBodies()).isEmpty();
     control.execute(
         "update alert_channel set busy_until = clock_timestamp() + interval '1 s' where name like 'a%'");
-    observers.forEach(NotificationDispatcher::renewClaims);
+    dispatchers.forEach(NotificationDispatcher::renewClaims);
     control.execute(
         """
         do $$ begin
@@ -246,71 +253,73 @@ class NotificationDispatcherIT {
             'somebody else may send there';
         end $$\
         """);
-    hanging.goOn();
-    deliverUntil(() -> hanging.taken().size() == 1);
+    hangingReceiver.resume();
+    deliverUntil(() -> hangingReceiver.acceptedBodies().size() == 1);
   }
 
   @Test
   void notifiesAfterSilenceEnds() throws SQLException {
-    Receiver here = channelOfLongAgo();
-    AlertScope orders =
+    Receiver receiver = createBackdatedChannel();
+    AlertScope ordersScope =
         new AlertScope(List.of("orders"), List.of(), List.of(), List.of(), List.of());
-    UUID silence = channels.silence(new SilenceForm(orders, 60, "new disks"), ANN).id();
-    open("orders");
-    open("catalog");
+    UUID silenceId = channels.silence(new SilenceForm(ordersScope, 60, "new disks"), ANN).id();
+    openAlerts("orders");
+    openAlerts("catalog");
 
-    deliverUntil(() -> !here.taken().isEmpty());
-    assertThat(here.taken().toString()).contains("catalog").doesNotContain("orders");
+    deliverUntil(() -> !receiver.acceptedBodies().isEmpty());
+    assertThat(receiver.acceptedBodies().toString()).contains("catalog").doesNotContain("orders");
     assertThat(channels.silences()).extracting(AlertSilence::reason).containsExactly("new disks");
 
-    channels.endSilence(silence, ANN);
-    deliverUntil(() -> here.taken().size() == 2);
-    assertThat(here.taken().getLast().toString()).contains("orders").doesNotContain("catalog");
+    channels.endSilence(silenceId, ANN);
+    deliverUntil(() -> receiver.acceptedBodies().size() == 2);
+    assertThat(receiver.acceptedBodies().getLast().toString())
+        .contains("orders")
+        .doesNotContain("catalog");
     assertThat(channels.silences()).isEmpty();
-    assertThatThrownBy(() -> channels.endSilence(silence, ANN))
+    assertThatThrownBy(() -> channels.endSilence(silenceId, ANN))
         .isInstanceOf(NotInInventoryException.class);
-    assertThat(told)
+    assertThat(recordedEvents)
         .extracting(DomainEvent::type)
         .containsSubsequence("alert.silenced", "alert.silence_ended");
   }
 
   @Test
   void keepsTheBackoffOfAnAttemptThatEndedAfterTheChannelWasRead() throws Exception {
-    Receiver receiver = channelOfLongAgo();
-    receiver.answerNext(503);
-    open("orders");
-    beforeClaim.set(() -> leaderDeliversUntil(() -> known("here").failures() == 1));
+    Receiver receiver = createBackdatedChannel();
+    receiver.enqueueStatus(503);
+    openAlerts("orders");
+    beforeClaim.set(() -> leaderDeliversUntil(() -> findChannel("here").failures() == 1));
 
-    observers.getLast().deliver();
+    dispatchers.getLast().deliver();
     finishSending();
 
-    assertThat(receiver.taken()).isEmpty();
-    assertThat(known("here").failures()).isEqualTo(1);
+    assertThat(receiver.acceptedBodies()).isEmpty();
+    assertThat(findChannel("here").failures()).isEqualTo(1);
   }
 
   /** Includes alerts that were resolved in the meantime. */
   @Test
   void deliversMissedAlertsOnceAfterReceiverRecovers() throws SQLException {
-    Receiver away = channelOfLongAgo();
-    away.answerNext(503);
-    away.answerNext(503);
-    open("orders", "lag", "slow");
-    leaderDeliversUntil(() -> known("here").failures() == 1);
+    Receiver failingReceiver = createBackdatedChannel();
+    failingReceiver.enqueueStatus(503);
+    failingReceiver.enqueueStatus(503);
+    openAlerts("orders", "lag", "slow");
+    leaderDeliversUntil(() -> findChannel("here").failures() == 1);
     resolve("lag");
-    open("catalog");
-    tryNow();
-    leaderDeliversUntil(() -> known("here").failures() == 2);
-    assertThat(away.taken()).isEmpty();
+    openAlerts("catalog");
+    clearBackoff();
+    leaderDeliversUntil(() -> findChannel("here").failures() == 2);
+    assertThat(failingReceiver.acceptedBodies()).isEmpty();
 
-    tryNow();
-    leaderDeliversUntil(() -> known("here").failures() == 0);
+    clearBackoff();
+    leaderDeliversUntil(() -> findChannel("here").failures() == 0);
     resolve("slow");
     resolve("primary-lost");
     leaderDeliversUntil(
         () -> alerts.resolved(3).stream().allMatch(alert -> alert.told().getFirst().over()));
-    observers.forEach(NotificationDispatcher::deliver);
+    dispatchers.forEach(NotificationDispatcher::deliver);
 
-    assertThat(away.taken())
+    assertThat(failingReceiver.acceptedBodies())
         .flatExtracting(body -> body.path("alerts").valueStream().toList())
         .extracting(alert ->
             alert.path("labels").path("alertname").asText() + " " + alert.path("status").asText())
@@ -325,32 +334,34 @@ class NotificationDispatcherIT {
   /** That a node is not ready is over a little after the work on it, and by that alone. */
   @Test
   void dropsSilencedWarningsWhenMaintenanceEnds() throws SQLException {
-    String later = "update alert_silence set ends_at = clock_timestamp()";
-    Receiver here = channelOfLongAgo();
-    worked = List.of(ORDERS);
-    open("orders", "lag", "not-ready", "slow");
-    control.execute(later);
+    String endSilencesSql = "update alert_silence set ends_at = clock_timestamp()";
+    Receiver receiver = createBackdatedChannel();
+    maintenanceClusters = List.of(ORDERS);
+    openAlerts("orders", "lag", "not-ready", "slow");
+    control.execute(endSilencesSql);
     resolve("not-ready");
-    worked = List.of();
+    maintenanceClusters = List.of();
     resolve("lag");
-    observers.forEach(NotificationDispatcher::deliver);
+    dispatchers.forEach(NotificationDispatcher::deliver);
     assertThat(channels.silences()).isEmpty();
-    control.execute(later);
+    control.execute(endSilencesSql);
 
-    deliverUntil(() -> !here.taken().isEmpty());
-    assertThat(here.taken().toString()).contains("slow").doesNotContain("lag", "not-ready");
+    deliverUntil(() -> !receiver.acceptedBodies().isEmpty());
+    assertThat(receiver.acceptedBodies().toString())
+        .contains("slow")
+        .doesNotContain("lag", "not-ready");
   }
 
   /** They were never told: the lost region was, and its end. */
   @Test
   void keepsClusterAlertsSuppressedADayAfterRegionFailure() throws SQLException {
-    Receiver here = channelOfLongAgo();
-    open("region a", "region-lost");
-    deliverUntil(() -> here.taken().size() == 1);
-    open("orders", "lag");
+    Receiver receiver = createBackdatedChannel();
+    openAlerts("region a", "region-lost");
+    deliverUntil(() -> receiver.acceptedBodies().size() == 1);
+    openAlerts("orders", "lag");
     control.execute("update alert set region = 'a'");
     resolve("region-lost");
-    deliverUntil(() -> here.taken().size() == 2);
+    deliverUntil(() -> receiver.acceptedBodies().size() == 2);
     await(() -> alerts.resolved(1).getFirst().told().getFirst().over());
     resolve("lag");
 
@@ -359,20 +370,22 @@ class NotificationDispatcherIT {
         update alert set opened_at = opened_at - interval '25 h',
           resolved_at = resolved_at - case kind when 'lag' then interval '23 h' else '25 h' end\
         """);
-    open("catalog");
-    deliverUntil(() -> here.taken().size() == 3);
-    assertThat(here.taken().getLast().toString()).contains("catalog").doesNotContain("lag");
+    openAlerts("catalog");
+    deliverUntil(() -> receiver.acceptedBodies().size() == 3);
+    assertThat(receiver.acceptedBodies().getLast().toString())
+        .contains("catalog")
+        .doesNotContain("lag");
   }
 
   /** To which nothing is news that began before it. */
-  private Receiver channelOfLongAgo() throws SQLException {
-    Receiver here = channel("here", ChannelType.WEBHOOK);
+  private Receiver createBackdatedChannel() throws SQLException {
+    Receiver receiver = createChannel("here", ChannelType.WEBHOOK);
     control.execute("update alert_channel set created_at = created_at - interval '9 d'");
-    return here;
+    return receiver;
   }
 
   private void resolve(String kind) {
-    alerts.change(
+    alerts.applyChanges(
         alerts.open().stream()
             .filter(alert -> alert.kind().equals(kind))
             .<AlertChange>map(AlertChange.Resolved::new)
@@ -382,57 +395,61 @@ class NotificationDispatcherIT {
 
   @Test
   void reportsAndRetriesRejectedNotification() throws SQLException {
-    Receiver strict = channel("strict", ChannelType.WEBHOOK);
-    strict.answerNext(400);
-    open();
+    Receiver strictReceiver = createChannel("strict", ChannelType.WEBHOOK);
+    strictReceiver.enqueueStatus(400);
+    openAlerts();
 
-    leaderDeliversUntil(() -> known("strict").failures() == 1);
-    assertThat(known("strict").trouble()).startsWith("The receiver returned HTTP 400");
-    assertThat(known("strict").nextTryAt()).isNull();
-    leaderDeliversUntil(() -> known("strict").failures() == 0);
+    leaderDeliversUntil(() -> findChannel("strict").failures() == 1);
+    assertThat(findChannel("strict").trouble()).startsWith("The receiver returned HTTP 400");
+    assertThat(findChannel("strict").nextTryAt()).isNull();
+    leaderDeliversUntil(() -> findChannel("strict").failures() == 0);
 
-    assertThat(strict.taken()).hasSize(1);
-    assertThat(known("strict").trouble()).isNull();
+    assertThat(strictReceiver.acceptedBodies()).hasSize(1);
+    assertThat(findChannel("strict").trouble()).isNull();
   }
 
   /** Somebody cannot write meanwhile: that one notice is not to its taste is no reason to wait. */
   @ParameterizedTest
   @EnumSource(names = {"WEBHOOK", "ALERTMANAGER"})
   void rejectedNotificationDoesNotBlockOthers(ChannelType type) throws SQLException {
-    Receiver strict = channel("strict", type);
-    strict.answerNext(400);
-    open("orders");
-    leaderDeliversUntil(() -> known("strict").failures() == 1);
+    Receiver strictReceiver = createChannel("strict", type);
+    strictReceiver.enqueueStatus(400);
+    openAlerts("orders");
+    leaderDeliversUntil(() -> findChannel("strict").failures() == 1);
 
-    open("catalog");
-    Instant begun = time.now();
-    leaderDeliversUntil(() -> !strict.taken().isEmpty());
-    assertThat(time.now()).isBefore(begun.plusSeconds(4));
-    assertThat(strict.taken().getFirst().toString()).contains("catalog").doesNotContain("orders");
-    leaderDeliversUntil(() -> known("strict").toldAt() != null);
-    assertThat(known("strict").trouble()).startsWith("The receiver returned HTTP 400");
+    openAlerts("catalog");
+    Instant start = time.now();
+    leaderDeliversUntil(() -> !strictReceiver.acceptedBodies().isEmpty());
+    assertThat(time.now()).isBefore(start.plusSeconds(4));
+    assertThat(strictReceiver.acceptedBodies().getFirst().toString())
+        .contains("catalog")
+        .doesNotContain("orders");
+    leaderDeliversUntil(() -> findChannel("strict").toldAt() != null);
+    assertThat(findChannel("strict").trouble()).startsWith("The receiver returned HTTP 400");
 
-    leaderDeliversUntil(() -> strict.taken().size() == 2);
-    assertThat(strict.taken().getLast().toString()).contains("orders").doesNotContain("catalog");
+    leaderDeliversUntil(() -> strictReceiver.acceptedBodies().size() == 2);
+    assertThat(strictReceiver.acceptedBodies().getLast().toString())
+        .contains("orders")
+        .doesNotContain("catalog");
   }
 
   /** What began together is refused together, and somebody waits for the other one. */
   @ParameterizedTest
   @EnumSource(names = {"WEBHOOK", "ALERTMANAGER"})
   void rejectedKindDoesNotBlockOtherKinds(ChannelType type) throws SQLException {
-    Receiver strict = channel("strict", type);
-    strict.refuse("standby-away");
-    open("orders", "standby-away", "no-primary");
-    leaderDeliversUntil(() -> known("strict").failures() == 1);
-    assertThat(strict.taken()).isEmpty();
+    Receiver strictReceiver = createChannel("strict", type);
+    strictReceiver.rejectContaining("standby-away");
+    openAlerts("orders", "standby-away", "no-primary");
+    leaderDeliversUntil(() -> findChannel("strict").failures() == 1);
+    assertThat(strictReceiver.acceptedBodies()).isEmpty();
 
-    Instant begun = time.now();
-    leaderDeliversUntil(() -> known("strict").toldAt() != null);
+    Instant start = time.now();
+    leaderDeliversUntil(() -> findChannel("strict").toldAt() != null);
 
-    assertThat(time.now()).isBefore(begun.plusSeconds(4));
-    assertThat(strict.taken()).hasSize(1);
-    assertThat(strict.taken().getFirst().toString()).contains("no-primary");
-    assertThat(known("strict").trouble()).startsWith("The receiver returned HTTP 400");
+    assertThat(time.now()).isBefore(start.plusSeconds(4));
+    assertThat(strictReceiver.acceptedBodies()).hasSize(1);
+    assertThat(strictReceiver.acceptedBodies().getFirst().toString()).contains("no-primary");
+    assertThat(findChannel("strict").trouble()).startsWith("The receiver returned HTTP 400");
     assertThat(alerts.open())
         .filteredOn(alert -> alert.deliveryTo("strict").isPresent())
         .extracting(Alert::kind)
@@ -441,80 +458,81 @@ class NotificationDispatcherIT {
 
   @Test
   void honorsRequestedRetryDelay() throws SQLException {
-    Receiver busy = channel("busy", ChannelType.WEBHOOK);
-    busy.answerNext(503);
-    open("orders");
-    leaderDeliversUntil(() -> known("busy").failures() == 1);
-    assertThat(known("busy").nextTryAt()).isAfter(time.now());
+    Receiver busyReceiver = createChannel("busy", ChannelType.WEBHOOK);
+    busyReceiver.enqueueStatus(503);
+    openAlerts("orders");
+    leaderDeliversUntil(() -> findChannel("busy").failures() == 1);
+    assertThat(findChannel("busy").nextTryAt()).isAfter(time.now());
 
-    open("catalog");
-    observers.getFirst().deliver();
-    assertThat(busy.taken()).isEmpty();
-    tryNow();
-    leaderDeliversUntil(() -> known("busy").failures() == 0);
+    openAlerts("catalog");
+    dispatchers.getFirst().deliver();
+    assertThat(busyReceiver.acceptedBodies()).isEmpty();
+    clearBackoff();
+    leaderDeliversUntil(() -> findChannel("busy").failures() == 0);
 
-    assertThat(busy.taken()).hasSize(1);
+    assertThat(busyReceiver.acceptedBodies()).hasSize(1);
   }
 
   @Test
   void retriesImmediatelyAfterChannelEdit() throws SQLException {
-    Receiver strict = channel("strict", ChannelType.WEBHOOK);
-    strict.answerNext(400);
-    open();
-    leaderDeliversUntil(() -> known("strict").failures() == 1);
+    Receiver strictReceiver = createChannel("strict", ChannelType.WEBHOOK);
+    strictReceiver.enqueueStatus(400);
+    openAlerts();
+    leaderDeliversUntil(() -> findChannel("strict").failures() == 1);
 
     channels.save("strict", new ChannelForm(null, null, "key", null, null, null), ANN);
-    Instant begun = time.now();
-    leaderDeliversUntil(() -> !strict.taken().isEmpty());
+    Instant start = time.now();
+    leaderDeliversUntil(() -> !strictReceiver.acceptedBodies().isEmpty());
 
-    assertThat(time.now()).isBefore(begun.plusSeconds(4));
+    assertThat(time.now()).isBefore(start.plusSeconds(4));
   }
 
   /** What the last address says to a try that began before is no fault of the new one. */
   @ParameterizedTest
   @ValueSource(ints = {200, 503})
-  void discardsOldAddressResultAfterEditDuringDelivery(int answer) throws SQLException {
-    Receiver wrong = channel("here", ChannelType.WEBHOOK);
-    wrong.hang();
-    wrong.answerNext(answer);
-    open();
-    leaderDeliversUntil(() -> wrong.asked() == 1);
+  void discardsOldAddressResultAfterEditDuringDelivery(int status) throws SQLException {
+    Receiver oldReceiver = createChannel("here", ChannelType.WEBHOOK);
+    oldReceiver.hang();
+    oldReceiver.enqueueStatus(status);
+    openAlerts();
+    leaderDeliversUntil(() -> oldReceiver.requestCount() == 1);
 
-    Receiver right = channel("here", ChannelType.WEBHOOK);
-    wrong.goOn();
-    Instant begun = time.now();
-    leaderDeliversUntil(() -> known("here").toldAt() != null);
-    assertThat(time.now()).isBefore(begun.plusSeconds(4));
-    assertThat(right.taken()).hasSize(1);
-    assertThat(known("here").failures()).isZero();
+    Receiver right = createChannel("here", ChannelType.WEBHOOK);
+    oldReceiver.resume();
+    Instant start = time.now();
+    leaderDeliversUntil(() -> findChannel("here").toldAt() != null);
+    assertThat(time.now()).isBefore(start.plusSeconds(4));
+    assertThat(right.acceptedBodies()).hasSize(1);
+    assertThat(findChannel("here").failures()).isZero();
   }
 
   @Test
   void sendsNoDuplicateAfterSaveDuringDelivery() throws SQLException {
-    Receiver here = channel("here", ChannelType.WEBHOOK);
-    here.hang();
-    open();
-    leaderDeliversUntil(() -> here.asked() == 1);
+    Receiver receiver = createChannel("here", ChannelType.WEBHOOK);
+    receiver.hang();
+    openAlerts();
+    leaderDeliversUntil(() -> receiver.requestCount() == 1);
 
     channels.save("here", new ChannelForm(null, null, "key", null, null, null), ANN);
-    here.goOn();
-    leaderDeliversUntil(() -> !alerts.open().getFirst().told().isEmpty() || here.asked() > 1);
-    assertThat(here.asked()).isOne();
+    receiver.resume();
+    leaderDeliversUntil(
+        () -> !alerts.open().getFirst().told().isEmpty() || receiver.requestCount() > 1);
+    assertThat(receiver.requestCount()).isOne();
   }
 
   /** It would ring the next ones; more of the same would tell nobody anything. */
   @Test
   void sendsAcknowledgmentToPagerDutyOnce() throws InterruptedException, SQLException {
-    Receiver pager = channel("pager", ChannelType.PAGERDUTY);
-    open();
+    Receiver pager = createChannel("pager", ChannelType.PAGERDUTY);
+    openAlerts();
     leaderDeliversUntil(() -> !alerts.open().getFirst().told().isEmpty());
     alerts.acknowledge(alerts.open().getFirst().id(), ANN, null);
     leaderDeliversUntil(() -> alerts.open().getFirst().told().getFirst().inHand());
     finishSending();
-    observers.forEach(NotificationDispatcher::deliver);
+    dispatchers.forEach(NotificationDispatcher::deliver);
     finishSending();
 
-    assertThat(pager.taken())
+    assertThat(pager.acceptedBodies())
         .extracting(body -> body.path("event_action").asText())
         .containsExactly("trigger", "acknowledge");
   }
@@ -523,68 +541,71 @@ class NotificationDispatcherIT {
   void reportsRejectedMailRecipients() throws IOException, SQLException {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Thread.ofVirtual()
-          .start(() -> MailSenderTest.takeButNotFor("bob", "250 taken", server, new ArrayList<>()));
+          .start(() ->
+              MailSenderTest.serveRejectingRecipient(
+                  "bob", "250 taken", server, new ArrayList<>()));
       String address = "smtp://127.0.0.1:" + server.getLocalPort();
       List<String> to = List.of("ann@example.com", "bob@example.com");
       channels.save("mail", new ChannelForm(null, address, null, null, "me@example.com", to), ANN);
-      open();
+      openAlerts();
 
-      leaderDeliversUntil(() -> known("mail").toldAt() != null);
-      assertThat(known("mail").trouble()).endsWith("but not for bob@example.com");
-      assertThat(known("mail").failures()).isZero();
+      leaderDeliversUntil(() -> findChannel("mail").toldAt() != null);
+      assertThat(findChannel("mail").trouble()).endsWith("but not for bob@example.com");
+      assertThat(findChannel("mail").failures()).isZero();
     }
   }
 
   @Test
   void undecryptableChannelDoesNotBlockOthers() throws SQLException {
-    channel("closed", ChannelType.WEBHOOK);
-    channel("open", ChannelType.WEBHOOK);
+    createChannel("closed", ChannelType.WEBHOOK);
+    createChannel("open", ChannelType.WEBHOOK);
     control.execute(
         "update alert_channel set sealed_target = sealed_target || '\\x00' where name = 'closed'");
 
     assertThat(channels.targets(false)).containsOnlyKeys("open");
-    assertThat(known("closed").failures()).as("whoever leads may read it").isZero();
+    assertThat(findChannel("closed").failures()).as("whoever leads may read it").isZero();
     assertThat(channels.targets(true)).containsOnlyKeys("open");
-    assertThat(known("closed").trouble()).startsWith("The channel address cannot be decrypted");
-    assertThat(known("closed").failures()).isEqualTo(2);
+    assertThat(findChannel("closed").trouble())
+        .startsWith("The channel address cannot be decrypted");
+    assertThat(findChannel("closed").failures()).isEqualTo(2);
   }
 
   @Test
   void notifiesNewRecipientOfOpenAlerts() throws SQLException {
-    Receiver first = channel("here", ChannelType.WEBHOOK);
-    open();
-    deliverUntil(() -> first.taken().size() == 1);
+    Receiver first = createChannel("here", ChannelType.WEBHOOK);
+    openAlerts();
+    deliverUntil(() -> first.acceptedBodies().size() == 1);
     await(() -> !alerts.open().getFirst().told().isEmpty());
 
-    Receiver second = channel("here", ChannelType.WEBHOOK);
-    deliverUntil(() -> second.taken().size() == 1);
+    Receiver second = createChannel("here", ChannelType.WEBHOOK);
+    deliverUntil(() -> second.acceptedBodies().size() == 1);
 
     channels.save("here", new ChannelForm(null, null, "key", null, null, null), ANN);
-    assertThat(known("here").shown()).isEqualTo(second.address().replace("/alerts", ""));
+    assertThat(findChannel("here").shown()).isEqualTo(second.address().replace("/alerts", ""));
     assertThat(alerts.open().getFirst().told()).hasSize(1);
   }
 
   @Test
   void clearsFailuresWhenNothingIsPendingOrTestSucceeds() throws SQLException {
-    Receiver receiver = channel("here", ChannelType.WEBHOOK);
-    String failed =
+    Receiver receiver = createChannel("here", ChannelType.WEBHOOK);
+    String markFailedSql =
         "update alert_channel set failures = 2, trouble = 'The receiver returned HTTP 503'";
 
-    control.execute(failed);
-    observers.forEach(NotificationDispatcher::deliver);
-    assertThat(known("here").failures()).isZero();
-    assertThat(receiver.taken()).isEmpty();
+    control.execute(markFailedSql);
+    dispatchers.forEach(NotificationDispatcher::deliver);
+    assertThat(findChannel("here").failures()).isZero();
+    assertThat(receiver.acceptedBodies()).isEmpty();
 
-    control.execute(failed);
+    control.execute(markFailedSql);
     channels.test("here", ANN);
-    assertThat(known("here").failures()).isZero();
-    assertThat(known("here").trouble()).isNull();
+    assertThat(findChannel("here").failures()).isZero();
+    assertThat(findChannel("here").trouble()).isNull();
   }
 
   @Test
   void recipientPreviewConsidersMaintenanceAndBroadcastAlerts() {
-    channel("chat", ChannelType.SLACK);
-    channel("pager", ChannelType.WEBHOOK);
+    createChannel("chat", ChannelType.SLACK);
+    createChannel("pager", ChannelType.WEBHOOK);
     channels.replaceRoutes(List.of(new AlertRoute(null, List.of("pager"), false, null)), ANN);
 
     assertThat(channels.recipients("lag", null)).containsExactly(new AlertRecipient("pager", 0));
@@ -606,27 +627,27 @@ class NotificationDispatcherIT {
 
   @Test
   void testNotificationReportsResponse() {
-    Receiver receiver = channel("here", ChannelType.SLACK);
-    receiver.answerNext(404);
+    Receiver receiver = createChannel("here", ChannelType.SLACK);
+    receiver.enqueueStatus(404);
 
     assertThat(channels.test("here", ANN).taken()).isFalse();
     assertThat(channels.test("here", ANN).taken()).isTrue();
-    assertThat(receiver.taken().getFirst().path("text").asText())
+    assertThat(receiver.acceptedBodies().getFirst().path("text").asText())
         .contains("Test notification sent by ann");
   }
 
   /** Whoever keeps alerts until they are over would keep it for ever. */
   @Test
   void testNotificationResolvesItself() {
-    Receiver receiver = channel("here", ChannelType.WEBHOOK);
+    Receiver receiver = createChannel("here", ChannelType.WEBHOOK);
 
     assertThat(channels.test("here", ANN).taken()).isTrue();
-    assertThat(receiver.taken())
+    assertThat(receiver.acceptedBodies())
         .extracting(body -> body.path("alerts").path(0).path("status").asText())
         .containsExactly("firing", "resolved");
   }
 
-  private Receiver channel(String name, ChannelType type) {
+  private Receiver createChannel(String name, ChannelType type) {
     Receiver receiver = new Receiver();
     receivers.add(receiver);
     channels.save(
@@ -642,19 +663,19 @@ class NotificationDispatcherIT {
     return receiver;
   }
 
-  private void open() throws SQLException {
-    open("orders");
+  private void openAlerts() throws SQLException {
+    openAlerts("orders");
   }
 
-  private void open(String cluster) throws SQLException {
-    open(cluster, "primary-lost");
+  private void openAlerts(String cluster) throws SQLException {
+    openAlerts(cluster, "primary-lost");
   }
 
   /** So long ago that nobody waits for others to tell it with. */
-  private void open(String cluster, String... kinds) throws SQLException {
+  private void openAlerts(String cluster, String... kinds) throws SQLException {
     AlertMatch alertMatch = new AlertMatch(cluster, cluster, null, List.of(), "lost");
-    alerts.change(
-        AlertRules.ROWS.stream()
+    alerts.applyChanges(
+        AlertRules.RULES.stream()
             .filter(kind -> List.of(kinds).contains(kind.id()))
             .<AlertChange>map(kind -> new AlertChange.Opened(kind, alertMatch))
             .toList(),
@@ -662,25 +683,25 @@ class NotificationDispatcherIT {
     control.execute("update alert set opened_at = opened_at - interval '1 min'");
   }
 
-  private void tryNow() throws SQLException {
+  private void clearBackoff() throws SQLException {
     control.execute("update alert_channel set next_try_at = null");
   }
 
-  private NotificationChannel known(String name) {
+  private NotificationChannel findChannel(String name) {
     return channels.all().stream().filter(it -> it.name().equals(name)).findFirst().orElseThrow();
   }
 
-  private void deliverUntil(BooleanSupplier done) {
+  private void deliverUntil(BooleanSupplier condition) {
     await(() -> {
-      observers.forEach(NotificationDispatcher::deliver);
-      return done.getAsBoolean();
+      dispatchers.forEach(NotificationDispatcher::deliver);
+      return condition.getAsBoolean();
     });
   }
 
-  private void leaderDeliversUntil(BooleanSupplier done) {
+  private void leaderDeliversUntil(BooleanSupplier condition) {
     await(() -> {
-      observers.getFirst().deliver();
-      return done.getAsBoolean();
+      dispatchers.getFirst().deliver();
+      return condition.getAsBoolean();
     });
   }
 

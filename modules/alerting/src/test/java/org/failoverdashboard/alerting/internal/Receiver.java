@@ -30,36 +30,36 @@ import org.jspecify.annotations.Nullable;
 /** Takes what is posted to it, and answers 200 or whatever it is told to. */
 final class Receiver implements AutoCloseable {
   private static final int OK = 200;
-  private static final int REFUSED = 400;
+  private static final int BAD_REQUEST = 400;
 
   private final String scheme;
   private final HttpServer server;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-  private final List<JsonNode> taken = new CopyOnWriteArrayList<>();
-  private final Queue<Integer> answers = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger asked = new AtomicInteger();
-  private volatile @Nullable String unwanted;
-  private volatile @Nullable String wish;
+  private final List<JsonNode> acceptedBodies = new CopyOnWriteArrayList<>();
+  private final Queue<Integer> nextStatuses = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger requestCount = new AtomicInteger();
+  private volatile @Nullable String rejectedText;
+  private volatile @Nullable String retryAfter;
   private volatile Headers lastHeaders = new Headers();
-  private volatile CountDownLatch open = new CountDownLatch(0);
+  private volatile CountDownLatch responseGate = new CountDownLatch(0);
 
   Receiver() {
     this("http", HttpServer::create);
   }
 
   private interface Opening {
-    HttpServer at(InetSocketAddress address, int backlog) throws IOException;
+    HttpServer create(InetSocketAddress address, int backlog) throws IOException;
   }
 
   private Receiver(String scheme, Opening opening) {
     this.scheme = scheme;
     try {
-      server = opening.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+      server = opening.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     server.setExecutor(threads);
-    server.createContext("/", this::take);
+    server.createContext("/", this::handle);
     server.start();
   }
 
@@ -68,13 +68,13 @@ final class Receiver implements AutoCloseable {
     return new Receiver(
         "https",
         (address, backlog) -> {
-          HttpsServer safe = HttpsServer.create(address, backlog);
-          safe.setHttpsConfigurator(new HttpsConfigurator(showing(certificate)));
-          return safe;
+          HttpsServer httpsServer = HttpsServer.create(address, backlog);
+          httpsServer.setHttpsConfigurator(new HttpsConfigurator(createSslContext(certificate)));
+          return httpsServer;
         });
   }
 
-  private static SSLContext showing(ServerCertificate certificate) throws IOException {
+  private static SSLContext createSslContext(ServerCertificate certificate) throws IOException {
     char[] password = CertificateAuthority.PASSWORD.toCharArray();
     try {
       KeyManagerFactory keys =
@@ -93,67 +93,68 @@ final class Receiver implements AutoCloseable {
   }
 
   /** What it answered with success. */
-  List<JsonNode> taken() {
-    return taken;
+  List<JsonNode> acceptedBodies() {
+    return acceptedBodies;
   }
 
   /** How often somebody wanted it to take something. */
-  int asked() {
-    return asked.get();
+  int requestCount() {
+    return requestCount.get();
   }
 
   /** Asks whoever comes to leave it alone for so long: the header {@code Retry-After}. */
-  void wish(@Nullable String pause) {
-    wish = pause;
+  void setRetryAfter(@Nullable String value) {
+    retryAfter = value;
   }
 
   Headers lastHeaders() {
     return lastHeaders;
   }
 
-  void answerNext(int status) {
-    answers.add(status);
+  void enqueueStatus(int status) {
+    nextStatuses.add(status);
   }
 
   /** Answers 400 to whatever holds that. */
-  void refuse(String part) {
-    unwanted = part;
+  void rejectContaining(String text) {
+    rejectedText = text;
   }
 
-  /** Answers nobody until {@link #goOn}. */
+  /** Answers nobody until {@link #resume}. */
   void hang() {
-    open = new CountDownLatch(1);
+    responseGate = new CountDownLatch(1);
   }
 
-  void goOn() {
-    open.countDown();
+  void resume() {
+    responseGate.countDown();
   }
 
-  private void take(HttpExchange exchange) throws IOException {
+  private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
       JsonNode body = new JsonMapper().readTree(exchange.getRequestBody());
       lastHeaders = exchange.getRequestHeaders();
-      asked.incrementAndGet();
-      open.await();
-      Integer told = answers.poll();
-      String part = unwanted;
-      int wanted = part != null && body.toString().contains(part) ? REFUSED : OK;
-      int status = told == null ? wanted : told;
+      requestCount.incrementAndGet();
+      responseGate.await();
+      Integer queuedStatus = nextStatuses.poll();
+      String textToReject = rejectedText;
+      int defaultStatus =
+          textToReject != null && body.toString().contains(textToReject) ? BAD_REQUEST : OK;
+      int status = queuedStatus == null ? defaultStatus : queuedStatus;
       if (status == OK) {
-        taken.add(body);
+        acceptedBodies.add(body);
       }
-      if (wish != null) {
-        exchange.getResponseHeaders().set("Retry-After", wish);
+      if (retryAfter != null) {
+        exchange.getResponseHeaders().set("Retry-After", retryAfter);
       }
       exchange.sendResponseHeaders(status, -1);
-    } catch (InterruptedException stopped) {
+    } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
   @Override
   public void close() {
-    goOn();
+    resume();
     server.stop(0);
     threads.shutdownNow();
   }

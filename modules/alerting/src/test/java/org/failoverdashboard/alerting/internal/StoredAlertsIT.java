@@ -39,17 +39,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StoredAlertsIT {
-  private static final Actor OBSERVER = Actor.observer("one");
+  private static final Actor INSTANCE_ACTOR = Actor.observer("one");
   private static final Actor ANN = Actor.person("ann");
-  private static final AlertChange LAG =
+  private static final AlertChange LAG_OPENED =
       new AlertChange.Opened(
-          AlertRules.ROWS.stream().filter(it -> it.id().equals("lag")).findFirst().orElseThrow(),
+          AlertRules.RULES.stream().filter(it -> it.id().equals("lag")).findFirst().orElseThrow(),
           new AlertMatch("orders", "orders", "eu-west-1", List.of("team:shop"), "7 min behind"));
 
   private final SystemTime time = new SystemTime();
   private final IdGenerator idGenerator = new UuidV7(time, new SecureRandom());
-  private final List<DomainEvent> told = new ArrayList<>();
-  private final List<String> taken = new ArrayList<>();
+  private final List<DomainEvent> recordedEvents = new ArrayList<>();
+  private final List<String> assignments = new ArrayList<>();
   private ControlPostgres control;
   private StoredAlerts alerts;
 
@@ -62,8 +62,8 @@ class StoredAlertsIT {
             new AlertTransactions(control.dataSource(), new ReadyDatabase()),
             new ChannelRows(new JsonMapper(), SecretTools.cipher(key, null)),
             List::of,
-            (_, events) -> told.addAll(events),
-            (alert, by) -> taken.add(by.name() + " " + alert.key()),
+            (_, events) -> recordedEvents.addAll(events),
+            (alert, actor) -> assignments.add(actor.name() + " " + alert.key()),
             idGenerator,
             time);
   }
@@ -74,34 +74,37 @@ class StoredAlertsIT {
   }
 
   @BeforeEach
-  void forget() throws SQLException {
+  void resetState() throws SQLException {
     control.execute("truncate alert cascade");
-    told.clear();
-    taken.clear();
+    recordedEvents.clear();
+    assignments.clear();
   }
 
   @Test
   void opensAcknowledgesAndResolvesAlertOnce() {
-    alerts.change(List.of(LAG), OBSERVER);
-    alerts.change(List.of(LAG), OBSERVER);
-    Alert alert = only(alerts.open());
+    alerts.applyChanges(List.of(LAG_OPENED), INSTANCE_ACTOR);
+    alerts.applyChanges(List.of(LAG_OPENED), INSTANCE_ACTOR);
+    Alert alert = single(alerts.open());
 
-    Alert taken = alerts.acknowledge(alert.id(), ANN, "I look");
+    Alert acknowledgedAlert = alerts.acknowledge(alert.id(), ANN, "I look");
 
     assertThat(alert.key()).isEqualTo("orders/lag");
     assertThat(alert.tags()).containsExactly("team:shop");
-    assertThat(taken.acknowledged()).extracting(Alert.Acknowledged::by).isEqualTo("ann");
+    assertThat(acknowledgedAlert.acknowledged())
+        .extracting(Alert.Acknowledged::by)
+        .isEqualTo("ann");
     assertThatThrownBy(() -> alerts.acknowledge(alert.id(), ANN, "again"))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining("ann already acknowledged");
 
-    alerts.change(List.of(new AlertChange.SummaryChanged(alert, "8 min behind")), OBSERVER);
-    alerts.change(List.of(new AlertChange.Resolved(alert)), OBSERVER);
-    alerts.change(List.of(new AlertChange.Resolved(alert)), OBSERVER);
+    alerts.applyChanges(
+        List.of(new AlertChange.SummaryChanged(alert, "8 min behind")), INSTANCE_ACTOR);
+    alerts.applyChanges(List.of(new AlertChange.Resolved(alert)), INSTANCE_ACTOR);
+    alerts.applyChanges(List.of(new AlertChange.Resolved(alert)), INSTANCE_ACTOR);
 
     assertThat(alerts.open()).isEmpty();
-    assertThat(only(alerts.resolved(10)).summary()).isEqualTo("8 min behind");
-    assertThat(told)
+    assertThat(single(alerts.resolved(10)).summary()).isEqualTo("8 min behind");
+    assertThat(recordedEvents)
         .extracting(DomainEvent::type)
         .containsExactly("alert.opened", "alert.acknowledged", "alert.resolved");
     assertThatThrownBy(() -> alerts.acknowledge(alert.id(), ANN, "late"))
@@ -111,33 +114,34 @@ class StoredAlertsIT {
 
   @Test
   void anotherUserCanReplaceAcknowledgment() {
-    alerts.change(List.of(LAG), OBSERVER);
-    Alert alert = only(alerts.open());
+    alerts.applyChanges(List.of(LAG_OPENED), INSTANCE_ACTOR);
+    Alert alert = single(alerts.open());
     alerts.acknowledge(alert.id(), ANN, "I look");
 
-    Alert taken = alerts.acknowledge(alert.id(), Actor.person("bob"), "ann sleeps");
+    Alert acknowledgedAlert = alerts.acknowledge(alert.id(), Actor.person("bob"), "ann sleeps");
 
-    assertThat(taken.acknowledged())
+    assertThat(acknowledgedAlert.acknowledged())
         .extracting(Alert.Acknowledged::by, Alert.Acknowledged::reason)
         .containsExactly("bob", "ann sleeps");
-    assertThat(told.getLast().actor()).isEqualTo(Actor.person("bob"));
+    assertThat(recordedEvents.getLast().actor()).isEqualTo(Actor.person("bob"));
   }
 
   /** Who says on an incident that they have it is not asked for its alerts again, nor rung up. */
   @Test
   void acknowledgesIncidentAndAlertsTogether() {
     Assignee ann = new Assignee(ANN, time.now());
-    AlertRule lost = AlertRules.ROWS.getFirst();
+    AlertRule primaryLostRule = AlertRules.RULES.getFirst();
     AlertMatch alertMatch = new AlertMatch("orders", "orders", null, List.of(), "lost");
 
-    alerts.change(List.of(new AlertChange.Opened(lost, alertMatch, ann)), OBSERVER);
-    Alert alert = only(alerts.open());
+    alerts.applyChanges(
+        List.of(new AlertChange.Opened(primaryLostRule, alertMatch, ann)), INSTANCE_ACTOR);
+    Alert alert = single(alerts.open());
     assertThat(alert.acknowledged()).extracting(Alert.Acknowledged::by).isEqualTo("ann");
 
     Assignee bob = new Assignee(Actor.person("bob"), time.now());
-    alerts.change(List.of(new AlertChange.IncidentAssigned(alert, bob)), OBSERVER);
-    alerts.change(List.of(new AlertChange.IncidentAssigned(alert, bob)), OBSERVER);
-    assertThat(told)
+    alerts.applyChanges(List.of(new AlertChange.IncidentAssigned(alert, bob)), INSTANCE_ACTOR);
+    alerts.applyChanges(List.of(new AlertChange.IncidentAssigned(alert, bob)), INSTANCE_ACTOR);
+    assertThat(recordedEvents)
         .extracting(DomainEvent::type, event -> event.actor().name())
         .containsExactly(
             tuple("alert.opened", "one"),
@@ -145,31 +149,31 @@ class StoredAlertsIT {
             tuple("alert.acknowledged", "bob"));
 
     alerts.acknowledge(alert.id(), ANN, null);
-    assertThat(taken).containsExactly("ann orders/primary-lost");
+    assertThat(assignments).containsExactly("ann orders/primary-lost");
   }
 
   @Test
   void returnsHistoricalAlertState() {
     Instant before = time.now().minusMillis(1);
-    alerts.change(List.of(LAG), OBSERVER);
-    Alert alert = only(alerts.open());
-    Instant open = time.now();
+    alerts.applyChanges(List.of(LAG_OPENED), INSTANCE_ACTOR);
+    Alert alert = single(alerts.open());
+    Instant whileOpen = time.now();
     alerts.acknowledge(alert.id(), ANN, "I look");
-    Instant taken = time.now();
-    alerts.change(List.of(new AlertChange.Resolved(alert)), OBSERVER);
+    Instant afterAcknowledgment = time.now();
+    alerts.applyChanges(List.of(new AlertChange.Resolved(alert)), INSTANCE_ACTOR);
 
     assertThat(alerts.openAt(before)).isEmpty();
-    assertThat(only(alerts.openAt(open)).acknowledged()).isNull();
-    assertThat(only(alerts.openAt(taken)).acknowledged()).isNotNull();
-    assertThat(only(alerts.openAt(taken)).resolvedAt()).isNull();
+    assertThat(single(alerts.openAt(whileOpen)).acknowledged()).isNull();
+    assertThat(single(alerts.openAt(afterAcknowledgment)).acknowledged()).isNotNull();
+    assertThat(single(alerts.openAt(afterAcknowledgment)).resolvedAt()).isNull();
     assertThat(alerts.openAt(time.now())).isEmpty();
   }
 
   @Test
   void resolvedAlertCanOpenAgain() {
-    alerts.change(List.of(LAG), OBSERVER);
-    alerts.change(List.of(new AlertChange.Resolved(only(alerts.open()))), OBSERVER);
-    alerts.change(List.of(LAG), OBSERVER);
+    alerts.applyChanges(List.of(LAG_OPENED), INSTANCE_ACTOR);
+    alerts.applyChanges(List.of(new AlertChange.Resolved(single(alerts.open()))), INSTANCE_ACTOR);
+    alerts.applyChanges(List.of(LAG_OPENED), INSTANCE_ACTOR);
 
     assertThat(alerts.open()).hasSize(1);
     assertThat(alerts.resolved(10)).hasSize(1);
@@ -183,8 +187,8 @@ class StoredAlertsIT {
         .isInstanceOf(NotInInventoryException.class);
   }
 
-  private static Alert only(List<Alert> some) {
-    assertThat(some).hasSize(1);
-    return some.getFirst();
+  private static Alert single(List<Alert> alertList) {
+    assertThat(alertList).hasSize(1);
+    return alertList.getFirst();
   }
 }

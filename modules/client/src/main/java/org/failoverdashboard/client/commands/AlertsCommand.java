@@ -34,13 +34,13 @@ final class AlertsCommand extends ViewCommand {
   String render(JsonNode view) {
     Table table = new Table("ID", "OPENED", "SEVERITY", "STATE", "CLUSTER", "SUMMARY");
     view.path("open")
-        .forEach(
-            alert -> add(table, alert, alert.hasNonNull("acknowledged") ? "acknowledged" : "open"));
-    view.path("ended").forEach(alert -> add(table, alert, "resolved"));
+        .forEach(alert ->
+            addRow(table, alert, alert.hasNonNull("acknowledged") ? "acknowledged" : "open"));
+    view.path("ended").forEach(alert -> addRow(table, alert, "resolved"));
     return table.orElse("No open alerts.");
   }
 
-  private static void add(Table table, JsonNode alert, String state) {
+  private static void addRow(Table table, JsonNode alert, String state) {
     table.add(
         text(alert, "id"),
         timestamp(alert, "opened_at"),

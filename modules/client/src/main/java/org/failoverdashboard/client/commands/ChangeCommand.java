@@ -20,12 +20,14 @@ abstract class ChangeCommand extends ClientCommand {
   @Mixin Confirmation confirmation = new Confirmation();
 
   final String requireReason(ClientSession session) {
-    String missing = "Nothing was changed. Give a reason for the audit log with --reason.";
-    String given = reason.isBlank() ? session.terminal().ask("Reason: ", missing) : reason;
-    if (given.isBlank()) {
-      throw ClientException.usage(missing);
+    String missingReasonMessage =
+        "Nothing was changed. Give a reason for the audit log with --reason.";
+    String enteredReason =
+        reason.isBlank() ? session.terminal().ask("Reason: ", missingReasonMessage) : reason;
+    if (enteredReason.isBlank()) {
+      throw ClientException.usage(missingReasonMessage);
     }
-    return given;
+    return enteredReason;
   }
 
   /**

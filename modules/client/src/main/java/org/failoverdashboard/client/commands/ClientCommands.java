@@ -4,7 +4,7 @@ import java.util.List;
 
 /** Lists the client commands as they appear in the help. */
 public final class ClientCommands {
-  public static final List<Class<?>> ALL =
+  public static final List<Class<?>> ALL_COMMANDS =
       List.of(
           SetupCommand.class,
           ListCommand.class,

@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
     })
 final class DrillCommand extends PlannedCommand {
   /** The server allows ten minutes for the rejoin, and three more for copying logical slots. */
-  private static final Duration SWITCHBACK_LIMIT = Duration.ofMinutes(13);
+  private static final Duration SWITCHBACK_TIMEOUT = Duration.ofMinutes(13);
 
   @Parameters(paramLabel = "CLUSTER", arity = "0..1", description = "The cluster's name.")
   String cluster = "";
@@ -96,13 +96,13 @@ final class DrillCommand extends PlannedCommand {
       request.set("target", preview.get("would_promote"));
     }
     JsonNode response = submit(session, path(), request);
-    JsonNode accepted = isRegional() ? response : response.path("operation");
+    JsonNode startedOperation = isRegional() ? response : response.path("operation");
     if (follower.noWait) {
-      return follower.followNew(session, accepted, this::progress);
+      return follower.followNew(session, startedOperation, this::progress);
     }
-    ProgressFollower.announce(session, progress(accepted));
+    ProgressFollower.announce(session, progress(startedOperation));
     ObjectNode drill =
-        (ObjectNode) follower.poll(session, accepted, this::progress, Progress::needsUser);
+        (ObjectNode) follower.poll(session, startedOperation, this::progress, Progress::needsUser);
     Progress first = progress(drill);
     // An incomplete evacuation also fails back.
     if (first.status() != ExitStatus.OK && !(isRegional() && first.status() == ExitStatus.FAILED)) {
@@ -121,21 +121,24 @@ final class DrillCommand extends PlannedCommand {
   /** The server starts the switchback as a separate operation, so it must be found in the list. */
   private ExitStatus followSwitchback(ClientSession session, ObjectNode drill) {
     JsonNode first = isRegional() ? drill.path("move") : drill;
-    Instant deadline = session.time().now().plus(SWITCHBACK_LIMIT);
-    Function<JsonNode, Progress> search =
+    Instant deadline = session.time().now().plus(SWITCHBACK_TIMEOUT);
+    Function<JsonNode, Progress> searchProgress =
         page ->
             new Progress(
                 isRegional() ? "/moves" : "/operations",
                 "",
                 List.of(),
                 "",
-                successor(first, page).isMissingNode() ? ExitStatus.PENDING : ExitStatus.OK,
+                findSuccessor(first, page).isMissingNode() ? ExitStatus.PENDING : ExitStatus.OK,
                 false);
     JsonNode next =
-        successor(
+        findSuccessor(
             first,
             follower.poll(
-                session, JsonTrees.object(), search, _ -> session.time().now().isAfter(deadline)));
+                session,
+                JsonTrees.object(),
+                searchProgress,
+                _ -> session.time().now().isAfter(deadline)));
     if (next.isMissingNode() && !session.time().now().isAfter(deadline)) {
       session.printResult(drill, "The switchback has not started yet.");
       return ExitStatus.PENDING;
@@ -162,7 +165,7 @@ final class DrillCommand extends PlannedCommand {
   }
 
   /** Returns the next operation on the same cluster or region. The page lists the newest first. */
-  private JsonNode successor(JsonNode first, JsonNode page) {
+  private JsonNode findSuccessor(JsonNode first, JsonNode page) {
     String scope = isRegional() ? "place" : "cluster";
     return page.path("items")
         .valueStream()

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /** Formats the fields of API responses. A null or missing field yields an empty string. */
 final class Fields {
   /** The manual's terms for constants that the API keeps for compatibility. */
-  private static final Map<String, String> TERMS =
+  private static final Map<String, String> DISPLAY_LABELS =
       Map.of(
           "HELD",
           "paused",
@@ -36,13 +36,14 @@ final class Fields {
   /** Formats an enum constant. */
   static String label(JsonNode object, String field) {
     String constant = text(object, field);
-    return TERMS.getOrDefault(constant, constant.toLowerCase(Locale.ROOT).replace('_', ' '));
+    return DISPLAY_LABELS.getOrDefault(
+        constant, constant.toLowerCase(Locale.ROOT).replace('_', ' '));
   }
 
   /** Describes an enum constant. A newer server may send one that this client does not know. */
   static <E extends Enum<E>> String describe(
-      JsonNode object, String field, E[] known, Function<E, String> description) {
-    return Stream.of(known)
+      JsonNode object, String field, E[] constants, Function<E, String> description) {
+    return Stream.of(constants)
         .filter(constant -> constant.name().equals(text(object, field)))
         .map(description)
         .findFirst()
@@ -106,7 +107,7 @@ final class Fields {
   }
 
   /** Returns a further line of output, or nothing if the value is empty. */
-  static String line(String prefix, String value) {
+  static String optionalLine(String prefix, String value) {
     return value.isEmpty() ? "" : "\n" + prefix + value;
   }
 }

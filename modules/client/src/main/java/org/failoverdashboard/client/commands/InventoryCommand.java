@@ -59,7 +59,7 @@ final class InventoryCommand {
       this.mediaType = mediaType;
     }
 
-    static FileFormat of(Path file) {
+    static FileFormat fromExtension(Path file) {
       return switch (file.toString().toLowerCase(Locale.ROOT).replaceFirst(".*\\.", "")) {
         case "csv", "tsv" -> CSV;
         case "json" -> JSON;
@@ -102,7 +102,7 @@ final class InventoryCommand {
     protected ExitStatus run(ClientSession session) {
       byte[] document = read(session.terminal());
       JsonNode plan = send(session, document, true);
-      String differences = differences(plan);
+      String differences = formatDifferences(plan);
       if (confirmation.dryRun || differences.isEmpty()) {
         session.printResult(
             plan, differences.isEmpty() ? "No changes." : differences + "\n\nNothing was changed.");
@@ -110,7 +110,8 @@ final class InventoryCommand {
       }
       session.printMessage(differences);
       confirmation.require(session, "Apply these changes?");
-      if (!confirmation.yes && !differences(send(session, document, true)).equals(differences)) {
+      if (!confirmation.yes
+          && !formatDifferences(send(session, document, true)).equals(differences)) {
         throw new ClientException(
             ExitStatus.REFUSED,
             "The inventory changed after the plan was shown. Nothing was applied. Run the command again.");
@@ -142,11 +143,11 @@ final class InventoryCommand {
           .api()
           .post(
               "/inventory/import?dry_run=%s&prune=%s&check=%s".formatted(dryRun, prune, check),
-              (format == null ? FileFormat.of(file) : format).mediaType,
+              (format == null ? FileFormat.fromExtension(file) : format).mediaType,
               document);
     }
 
-    private static String differences(JsonNode plan) {
+    private static String formatDifferences(JsonNode plan) {
       StringJoiner lines = new StringJoiner("\n");
       for (JsonNode change : plan.path("changes")) {
         String object = text(change, "what") + " " + text(change, "name");

@@ -52,7 +52,7 @@ abstract class JobCommand extends PlannedCommand {
             .valueStream()
             .filter(this::matches)
             .findFirst()
-            .filter(newest -> states.contains(text(newest, "state")))
+            .filter(newestJob -> states.contains(text(newestJob, "state")))
             .orElseThrow(() ->
                 new ClientException(
                     ExitStatus.REFUSED,

@@ -14,25 +14,25 @@ final class LagView {
   private LagView() {}
 
   /** Returns one line, or nothing if the node has no analysis. */
-  static String brief(JsonNode node) {
+  static String formatSummary(JsonNode node) {
     JsonNode analysis = node.path("lag_analysis");
     return analysis.isObject()
         ? "%s is %s behind. Cause: %s. %s"
             .formatted(
                 text(node, "name"),
-                amount(node),
+                formatLag(node),
                 text(analysis, "label"),
                 text(analysis, "forecast"))
         : "";
   }
 
   /** Returns a block of lines, or nothing if the node has no analysis. */
-  static String details(JsonNode node) {
+  static String formatDetails(JsonNode node) {
     JsonNode analysis = node.path("lag_analysis");
     if (!analysis.isObject()) {
       return "";
     }
-    Table table = new Table("Lag:", text(node, "name") + " is " + amount(node) + " behind.");
+    Table table = new Table("Lag:", text(node, "name") + " is " + formatLag(node) + " behind.");
     table.add("Cause:", text(analysis, "label") + ". " + text(analysis, "summary"));
     if (node.hasNonNull("lag_stages")) {
       table.add(
@@ -47,14 +47,14 @@ final class LagView {
   }
 
   /** Returns one further line for each standby whose WAL can be removed. */
-  static String walRemoval(JsonNode view) {
+  static String formatWalRemoval(JsonNode view) {
     return view.path("wal_removal")
         .valueStream()
-        .map(item -> Fields.line("WAL removal: ", text(item, "summary")))
+        .map(item -> Fields.optionalLine("WAL removal: ", text(item, "summary")))
         .collect(Collectors.joining());
   }
 
-  private static String amount(JsonNode node) {
+  private static String formatLag(JsonNode node) {
     return duration(node, "lag_ms") + " (" + size(node, "lag_bytes") + ")";
   }
 }

@@ -1,7 +1,7 @@
 package org.failoverdashboard.client.commands;
 
 import static org.failoverdashboard.client.commands.Fields.label;
-import static org.failoverdashboard.client.commands.Fields.line;
+import static org.failoverdashboard.client.commands.Fields.optionalLine;
 import static org.failoverdashboard.client.commands.Fields.size;
 import static org.failoverdashboard.client.commands.Fields.text;
 
@@ -60,7 +60,10 @@ final class ListCommand extends ViewCommand {
   private boolean isSelected(JsonNode cluster) {
     return (names.isEmpty() || names.contains(text(cluster, "name")))
         && (tag == null
-            || cluster.path("tags").valueStream().anyMatch(each -> each.asText().equals(tag)));
+            || cluster
+                .path("tags")
+                .valueStream()
+                .anyMatch(tagValue -> tagValue.asText().equals(tag)));
   }
 
   @Override
@@ -102,9 +105,12 @@ final class ListCommand extends ViewCommand {
     for (JsonNode cluster : view.path("clusters")) {
       cluster
           .path("nodes")
-          .forEach(node -> output.append(line(text(cluster, "name") + ": ", LagView.brief(node))));
+          .forEach(node ->
+              output.append(
+                  optionalLine(text(cluster, "name") + ": ", LagView.formatSummary(node))));
     }
-    view.path("degraded").forEach(part -> output.append(line("Warning: ", text(part, "reason"))));
+    view.path("degraded")
+        .forEach(part -> output.append(optionalLine("Warning: ", text(part, "reason"))));
     return output.toString();
   }
 }

@@ -25,7 +25,8 @@ import picocli.CommandLine.Parameters;
     name = "lost-transactions",
     description = "Show what a failover lost, download the rows, or mark the loss as reviewed.")
 final class LostTransactionsCommand extends ChangeCommand {
-  private static final String INCIDENT_ID = "\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}";
+  private static final String INCIDENT_ID_PATTERN =
+      "\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}";
 
   @Parameters(
       paramLabel = "INCIDENT|CLUSTER",
@@ -60,9 +61,9 @@ final class LostTransactionsCommand extends ChangeCommand {
     checkOptions();
     JsonNode incident = findIncident(session.api());
     if (incident.isMissingNode()) {
-      ObjectNode empty = JsonTrees.object().putNull("incident");
-      empty.putArray("items");
-      session.printResult(empty, subject + " has had no failover.");
+      ObjectNode emptyView = JsonTrees.object().putNull("incident");
+      emptyView.putArray("items");
+      session.printResult(emptyView, subject + " has had no failover.");
       return review || table != null ? ExitStatus.REFUSED : ExitStatus.OK;
     }
     String path = ApiClient.path("incidents", text(incident, "id"));
@@ -92,14 +93,14 @@ final class LostTransactionsCommand extends ChangeCommand {
       throw ClientException.usage("--reason and --dry-run need --review.");
     }
     // A repeated command would otherwise review an earlier loss that was not displayed.
-    if (review && confirmation.yes && !subject.matches(INCIDENT_ID)) {
+    if (review && confirmation.yes && !subject.matches(INCIDENT_ID_PATTERN)) {
       throw ClientException.usage(
           "With --yes, --review needs the incident's ID instead of a cluster.");
     }
   }
 
   private JsonNode findIncident(ApiClient api) {
-    if (subject.matches(INCIDENT_ID)) {
+    if (subject.matches(INCIDENT_ID_PATTERN)) {
       return api.get(ApiClient.path("incidents", subject));
     }
     // Fails for a misspelled name.

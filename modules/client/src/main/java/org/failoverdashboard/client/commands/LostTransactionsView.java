@@ -1,8 +1,8 @@
 package org.failoverdashboard.client.commands;
 
 import static org.failoverdashboard.client.commands.Fields.label;
-import static org.failoverdashboard.client.commands.Fields.line;
 import static org.failoverdashboard.client.commands.Fields.loss;
+import static org.failoverdashboard.client.commands.Fields.optionalLine;
 import static org.failoverdashboard.client.commands.Fields.text;
 import static org.failoverdashboard.client.commands.Fields.timestamp;
 
@@ -39,11 +39,11 @@ final class LostTransactionsView {
         new StringJoiner("\n\n")
             .setEmptyValue(
                 "No report is available. It is created when rejoin.sh finds diverged WAL on the former primary.");
-    view.path("items").forEach(report -> reports.add(report(report, limit)));
+    view.path("items").forEach(report -> reports.add(renderReport(report, limit)));
     return summary + "\n\n" + reports;
   }
 
-  private static String report(JsonNode report, int limit) {
+  private static String renderReport(JsonNode report, int limit) {
     Table tables = new Table("TABLE", "INSERTS", "UPDATES", "DELETES", "SAVED ROWS", "ID");
     for (JsonNode table : report.path("tables")) {
       tables.add(
@@ -71,16 +71,16 @@ final class LostTransactionsView {
             .asText("At least " + text(report, "transaction_count") + " transactions");
     return "%s on %s after %s."
             .formatted(headline, text(report, "node"), text(report, "diverged_at"))
-        + line("Saved on its host in ", text(report, "saved/directory"))
-        + line("\n", tables.orElse(""))
-        + line("\n", transactions.orElse(""))
+        + optionalLine("Saved on its host in ", text(report, "saved/directory"))
+        + optionalLine("\n", tables.orElse(""))
+        + optionalLine("\n", transactions.orElse(""))
         + (report.path("transactions").size() > limit ? "\nRaise --limit to list more." : "")
-        + line(
+        + optionalLine(
             "",
             report
                 .path("limitations")
                 .valueStream()
-                .map(note -> line("Note: ", note.asText()))
+                .map(note -> optionalLine("Note: ", note.asText()))
                 .collect(Collectors.joining()));
   }
 }

@@ -35,20 +35,20 @@ final class MaintenanceCommand extends ChangeCommand {
 
   @Override
   protected ExitStatus run(ClientSession session) {
-    boolean on = state == OnOff.ON;
-    if (!on && until != null) {
+    boolean enabled = state == OnOff.ON;
+    if (!enabled && until != null) {
       throw ClientException.usage("--until cannot be combined with off.");
     }
     String end =
         until == null
             ? null
-            : TimeArguments.future("--until", until, session.time().now()).toString();
+            : TimeArguments.parseFutureTime("--until", until, session.time().now()).toString();
     return apply(
         session,
         ApiClient.path("clusters", cluster, "nodes", node),
         "maintenance",
-        JsonTrees.object().put("on", on).put("until", end),
-        on
+        JsonTrees.object().put("on", enabled).put("until", end),
+        enabled
             ? "put " + node + " in maintenance" + (end == null ? "" : " until " + end)
             : "end the maintenance of " + node);
   }

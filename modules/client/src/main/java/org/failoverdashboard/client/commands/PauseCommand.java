@@ -27,7 +27,7 @@ final class PauseCommand extends ChangeCommand {
     String end =
         until == null
             ? null
-            : TimeArguments.future("--until", until, session.time().now()).toString();
+            : TimeArguments.parseFutureTime("--until", until, session.time().now()).toString();
     return apply(
         session,
         ApiClient.path("clusters", cluster),

@@ -1,9 +1,9 @@
 package org.failoverdashboard.client.commands;
 
 import static org.failoverdashboard.client.commands.Fields.duration;
-import static org.failoverdashboard.client.commands.Fields.line;
 import static org.failoverdashboard.client.commands.Fields.list;
 import static org.failoverdashboard.client.commands.Fields.loss;
+import static org.failoverdashboard.client.commands.Fields.optionalLine;
 import static org.failoverdashboard.client.commands.Fields.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -36,21 +36,21 @@ record Plan(String description, boolean allowed) {
     }
     output.append(candidates.orElse("")).append('\n');
     if (decision.path("obstacles").isEmpty()) {
-      output.append(line(allowed ? "Plan: " : "Blocked: ", text(decision, "reason")));
+      output.append(optionalLine(allowed ? "Plan: " : "Blocked: ", text(decision, "reason")));
     }
     if (allowed) {
-      output.append(line("New primary: ", text(decision, "would_promote")));
+      output.append(optionalLine("New primary: ", text(decision, "would_promote")));
     }
-    output.append(line("Data loss: ", text(decision, "loss")));
+    output.append(optionalLine("Data loss: ", text(decision, "loss")));
     decision
         .path("lifted")
-        .forEach(veto -> output.append(line("Overridden: ", text(veto, "reason"))));
+        .forEach(veto -> output.append(optionalLine("Overridden: ", text(veto, "reason"))));
     for (JsonNode obstacle : decision.path("obstacles")) {
       output
-          .append(line("Blocked: ", text(obstacle, "reason")))
-          .append(line("  Fix: ", text(obstacle, "remedy")))
-          .append(line("  To proceed anyway: ", overrideOption(text(obstacle, "lift"))))
-          .append(line("  Risk: ", text(obstacle, "risk")));
+          .append(optionalLine("Blocked: ", text(obstacle, "reason")))
+          .append(optionalLine("  Fix: ", text(obstacle, "remedy")))
+          .append(optionalLine("  To proceed anyway: ", overrideOption(text(obstacle, "lift"))))
+          .append(optionalLine("  Risk: ", text(obstacle, "risk")));
     }
     return new Plan(output.toString().strip(), allowed);
   }
@@ -58,7 +58,7 @@ record Plan(String description, boolean allowed) {
   private static String overrideOption(String id) {
     return switch (id) {
       case "" -> "";
-      case SlotLossOption.OVERRIDE -> SlotLossOption.NAME;
+      case SlotLossOption.OVERRIDE_ID -> SlotLossOption.NAME;
       default -> "--override " + id;
     };
   }
@@ -81,10 +81,10 @@ record Plan(String description, boolean allowed) {
     }
     return new Plan(
         table.orElse("No primary needs to move.")
-            + line(
+            + optionalLine(
                 "Warning: no standby remains outside the closed regions for ",
                 list(preview, "without_standby"))
-            + line(
+            + optionalLine(
                 "Warning: turning the region off would block commits in ",
                 list(preview, "writes_wait")),
         true);
@@ -94,10 +94,14 @@ record Plan(String description, boolean allowed) {
     StringBuilder output = new StringBuilder();
     int number = 1;
     for (JsonNode step : preview.path("steps")) {
-      output.append(line(number++ + ". ", text(step, "description")));
+      output.append(optionalLine(number++ + ". ", text(step, "description")));
     }
-    preview.path("warnings").forEach(warning -> output.append(line("Warning: ", warning.asText())));
-    preview.path("blockers").forEach(blocker -> output.append(line("Blocked: ", blocker.asText())));
+    preview
+        .path("warnings")
+        .forEach(warning -> output.append(optionalLine("Warning: ", warning.asText())));
+    preview
+        .path("blockers")
+        .forEach(blocker -> output.append(optionalLine("Blocked: ", blocker.asText())));
     return new Plan(output.toString().strip(), preview.path("blockers").isEmpty());
   }
 }

@@ -70,9 +70,9 @@ final class PolicyCommand {
       if (changes.isEmpty()) {
         session.printResult(current, "No changes.");
       } else if (confirmation.dryRun) {
-        JsonNode changed = current.deepCopy().setAll(changes);
-        validate(changed);
-        session.printResult(changed, plan + "\n\nNothing was changed.");
+        JsonNode updatedPolicy = current.deepCopy().setAll(changes);
+        validate(updatedPolicy);
+        session.printResult(updatedPolicy, plan + "\n\nNothing was changed.");
       } else {
         session.printMessage(plan.toString());
         confirmation.require(session, "Change the policy of " + cluster + "?");

@@ -45,16 +45,16 @@ final class PolicySettings {
                 + assignment
                 + "'.");
       }
-      String given = parts[0].strip().replace('-', '_');
-      String name = fieldName(policy, given);
+      String settingName = parts[0].strip().replace('-', '_');
+      String name = fieldName(policy, settingName);
       String value = parts[1].strip();
       if (changes.has(name)) {
         throw ClientException.usage(name + " is given twice.");
       }
       // Otherwise cool_down=30 would silently mean 30 ms.
-      if (!name.equals(given) && value.matches("(?!0$)[+\\d.]+")) {
+      if (!name.equals(settingName) && value.matches("(?!0$)[+\\d.]+")) {
         throw ClientException.usage(
-            "%s needs a unit. Add one, or write %s=%s.".formatted(given, name, value));
+            "%s needs a unit. Add one, or write %s=%s.".formatted(settingName, name, value));
       }
       try {
         changes.set(name, parse(name, policy.path(name), value));
@@ -80,19 +80,19 @@ final class PolicySettings {
   }
 
   /** Also accepts a name without its unit, such as {@code cool_down}. */
-  private static String fieldName(JsonNode policy, String given) {
+  private static String fieldName(JsonNode policy, String settingName) {
     return policy
         .propertyStream()
         .map(Map.Entry::getKey)
         .filter(name ->
-            name.equals(given)
+            name.equals(settingName)
                 || (Quantity.ofField(name).isPresent()
-                    && name.replaceFirst("_[a-z]+$", "").equals(given)))
+                    && name.replaceFirst("_[a-z]+$", "").equals(settingName)))
         .findFirst()
         .orElseThrow(() ->
             ClientException.usage(
                 "Unknown setting '%s'. '%s policy show CLUSTER' lists the settings."
-                    .formatted(given, Cli.name())));
+                    .formatted(settingName, Cli.name())));
   }
 
   private static JsonNode parse(String name, JsonNode current, String value) {

@@ -3,7 +3,7 @@ package org.failoverdashboard.client.commands;
 import static org.failoverdashboard.client.commands.Fields.describe;
 import static org.failoverdashboard.client.commands.Fields.duration;
 import static org.failoverdashboard.client.commands.Fields.label;
-import static org.failoverdashboard.client.commands.Fields.line;
+import static org.failoverdashboard.client.commands.Fields.optionalLine;
 import static org.failoverdashboard.client.commands.Fields.text;
 import static org.failoverdashboard.client.commands.Fields.timestamp;
 
@@ -54,9 +54,9 @@ record Progress(
             .toList(),
         "Status: "
             + label(operation, "state")
-            + line("Result: ", text(operation, "outcome"))
+            + optionalLine("Result: ", text(operation, "outcome"))
             + (state.equals("AWAITS_APPROVAL")
-                ? line(
+                ? optionalLine(
                     "A second operator must approve it in the dashboard before ",
                     timestamp(operation, "approval/until"))
                 : ""),
@@ -88,7 +88,7 @@ record Progress(
                     label(move, "state"),
                     report.path("moved").asInt(),
                     move.path("clusters").size())
-            + line("Longest outage: ", duration(report, "longest_ms")),
+            + optionalLine("Longest outage: ", duration(report, "longest_ms")),
         switch (text(move, "state")) {
           case "DONE" -> ExitStatus.OK;
           case "MOVING", "HELD" -> ExitStatus.PENDING;
@@ -116,7 +116,7 @@ record Progress(
             "[%d/%d] %s: %s"
                     .formatted(i + 1, steps.size(), label(step, "state"), text(step, "description"))
                 + (state.equals("FAILED")
-                    ? line("", text(step, "output").indent(10).stripTrailing())
+                    ? optionalLine("", text(step, "output").indent(10).stripTrailing())
                     : ""));
       }
     }
@@ -132,7 +132,7 @@ record Progress(
         events,
         "Status: "
             + label(job, "state")
-            + line("", text(job, "detail"))
+            + optionalLine("", text(job, "detail"))
             + (text(job, "state").equals("FAILED")
                 ? "\nFix the cause and run the command with --resume, or end the job with --cancel."
                 : ""),

@@ -36,19 +36,19 @@ final class ProgressFollower {
 
   /** Follows an operation that this command has just started. */
   ExitStatus followNew(
-      ClientSession session, JsonNode accepted, Function<JsonNode, Progress> reader) {
-    Progress progress = reader.apply(accepted);
+      ClientSession session, JsonNode operation, Function<JsonNode, Progress> reader) {
+    Progress progress = reader.apply(operation);
     announce(session, progress);
-    ExitStatus status = follow(session, accepted, reader, Progress::needsUser);
+    ExitStatus status = follow(session, operation, reader, Progress::needsUser);
     return noWait && status == ExitStatus.PENDING && !progress.needsUser() ? ExitStatus.OK : status;
   }
 
-  static void announce(ClientSession session, Progress accepted) {
+  static void announce(ClientSession session, Progress progress) {
     session.printMessage(
         "\nAccepted. It continues if you disconnect. To reconnect: "
             + Cli.name()
             + " wait "
-            + accepted.waitArguments());
+            + progress.waitArguments());
   }
 
   /**
@@ -56,10 +56,10 @@ final class ProgressFollower {
    */
   ExitStatus follow(
       ClientSession session,
-      JsonNode initial,
+      JsonNode initialResponse,
       Function<JsonNode, Progress> reader,
       Predicate<Progress> stopEarly) {
-    JsonNode last = poll(session, initial, reader, stopEarly);
+    JsonNode last = poll(session, initialResponse, reader, stopEarly);
     Progress progress = reader.apply(last);
     session.printResult(last, progress.summary());
     return progress.status();
@@ -68,24 +68,24 @@ final class ProgressFollower {
   /** Like {@link #follow}, but returns the last response instead of printing it. */
   JsonNode poll(
       ClientSession session,
-      JsonNode initial,
+      JsonNode initialResponse,
       Function<JsonNode, Progress> reader,
       Predicate<Progress> stopEarly) {
-    long lastResponse = session.time().nanoTime();
-    long start = firstPollNanos == null ? lastResponse : firstPollNanos;
+    long lastResponseNanos = session.time().nanoTime();
+    long start = firstPollNanos == null ? lastResponseNanos : firstPollNanos;
     firstPollNanos = start;
     boolean connected = true;
-    Set<String> printed = Set.of();
-    JsonNode current = initial;
+    Set<String> printedLines = Set.of();
+    JsonNode current = initialResponse;
     while (true) {
       Progress progress = reader.apply(current);
       Duration elapsed = Duration.ofNanos(session.time().nanoTime() - start);
       for (String event : progress.events()) {
-        if (!printed.contains(event)) {
+        if (!printedLines.contains(event)) {
           session.printMessage("%4d s  %s".formatted(elapsed.toSeconds(), event));
         }
       }
-      printed = Set.copyOf(progress.events());
+      printedLines = Set.copyOf(progress.events());
       if (progress.status() != ExitStatus.PENDING
           || noWait
           || stopEarly.test(progress)
@@ -95,10 +95,11 @@ final class ProgressFollower {
       session.sleep(POLL_INTERVAL);
       try {
         current = session.api().get(progress.path());
-        lastResponse = session.time().nanoTime();
+        lastResponseNanos = session.time().nanoTime();
         connected = true;
       } catch (ApiException e) {
-        if (!e.isTransient() || session.time().nanoTime() - lastResponse > MAX_OUTAGE.toNanos()) {
+        if (!e.isTransient()
+            || session.time().nanoTime() - lastResponseNanos > MAX_OUTAGE.toNanos()) {
           throw new ClientException(
               ExitStatus.PENDING,
               "The result is unknown, and the operation may still be running. " + e.getMessage(),

@@ -2,7 +2,7 @@ package org.failoverdashboard.client.commands;
 
 import static org.failoverdashboard.client.commands.Fields.describe;
 import static org.failoverdashboard.client.commands.Fields.label;
-import static org.failoverdashboard.client.commands.Fields.line;
+import static org.failoverdashboard.client.commands.Fields.optionalLine;
 import static org.failoverdashboard.client.commands.Fields.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -45,10 +45,10 @@ final class ReadinessCommand extends ViewCommand {
 
   @Override
   String render(JsonNode view) {
-    return cluster == null ? summary(clusters(view)) : describeCluster(view);
+    return cluster == null ? formatSummary(clusters(view)) : describeCluster(view);
   }
 
-  private static String summary(List<JsonNode> clusters) {
+  private static String formatSummary(List<JsonNode> clusters) {
     Table table = new Table("CLUSTER", "FAILOVER", "FINDINGS", "REASON");
     for (JsonNode item : clusters) {
       table.add(
@@ -84,7 +84,7 @@ final class ReadinessCommand extends ViewCommand {
     return item.path("automatic").asBoolean() ? "automatic" : "manual";
   }
 
-  private static String coverage(JsonNode view) {
+  private static String formatCoverage(JsonNode view) {
     if (view.path("coverage").isEmpty()) {
       return "";
     }
@@ -97,17 +97,18 @@ final class ReadinessCommand extends ViewCommand {
           text(item, "data_loss"),
           text(item, "outage"),
           Fields.timestamp(item, "last_proved_at"));
-      details.append(line("  " + text(item, "failure") + ": ", text(item, "recovery") + "."));
+      details.append(
+          optionalLine("  " + text(item, "failure") + ": ", text(item, "recovery") + "."));
     }
     return "\n\n"
         + table
         + details
-        + line("Last drill or switchover: ", Fields.timestamp(view, "last_drill_at"));
+        + optionalLine("Last drill or switchover: ", Fields.timestamp(view, "last_drill_at"));
   }
 
   static String describeCluster(JsonNode view) {
-    StringBuilder output = new StringBuilder(summary(List.of(view)) + coverage(view));
-    output.append(line("", LagView.walRemoval(view)));
+    StringBuilder output = new StringBuilder(formatSummary(List.of(view)) + formatCoverage(view));
+    output.append(optionalLine("", LagView.formatWalRemoval(view)));
     for (JsonNode finding : view.path("findings")) {
       output
           .append(
@@ -117,16 +118,16 @@ final class ReadinessCommand extends ViewCommand {
                       finding.hasNonNull("node") ? " on " + text(finding, "node") : "",
                       describe(
                           finding, "severity", Finding.Severity.values(), Finding.Severity::words)))
-          .append(line("  ", text(finding, "consequence")))
-          .append(line("  Fix: ", text(finding, "remedy")))
-          .append(line("", text(finding, "statement").indent(4).stripTrailing()));
+          .append(optionalLine("  ", text(finding, "consequence")))
+          .append(optionalLine("  Fix: ", text(finding, "remedy")))
+          .append(optionalLine("", text(finding, "statement").indent(4).stripTrailing()));
     }
     for (JsonNode check : view.path("unverified")) {
       output
           .append("\n\n" + text(check, "check") + " (not verified)")
-          .append(line("  ", text(check, "consequence")))
-          .append(line("  Fix: ", text(check, "remedy")))
-          .append(line("", text(check, "statement").indent(4).stripTrailing()));
+          .append(optionalLine("  ", text(check, "consequence")))
+          .append(optionalLine("  Fix: ", text(check, "remedy")))
+          .append(optionalLine("", text(check, "statement").indent(4).stripTrailing()));
     }
     return output.toString();
   }

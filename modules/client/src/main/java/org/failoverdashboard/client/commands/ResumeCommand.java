@@ -32,7 +32,7 @@ final class ResumeCommand extends ChangeCommand {
     JsonNode preview;
     try {
       preview = session.api().get(ApiClient.path("clusters", cluster, "resume-preview"));
-    } catch (ApiException unavailable) {
+    } catch (ApiException e) {
       // An older server has no preview. The request to resume reports any other error.
       return;
     }

@@ -16,7 +16,7 @@ import org.failoverdashboard.client.setup.SetupPlan;
 
 /** Runs the jobs and the drill of {@code failover setup}, which the user has already confirmed. */
 record SetupJobs(ClientSession session) implements SetupPlan.Jobs {
-  private static final String REASON = "failover setup";
+  private static final String AUDIT_REASON = "failover setup";
 
   @Override
   public void rebuild(String cluster, String node) {
@@ -48,9 +48,10 @@ record SetupJobs(ClientSession session) implements SetupPlan.Jobs {
             .filter(it ->
                 text(it, "state").equals("RUNNING")
                     && text(it, "kind").equals(kind)
-                    && text(it, "reason").equals(REASON))
+                    && text(it, "reason").equals(AUDIT_REASON))
             .findFirst()
-            .orElseGet(() -> PlannedCommand.submit(session, path, request.put("reason", REASON)));
+            .orElseGet(
+                () -> PlannedCommand.submit(session, path, request.put("reason", AUDIT_REASON)));
     follow(job, Progress::ofJob);
   }
 
@@ -59,7 +60,8 @@ record SetupJobs(ClientSession session) implements SetupPlan.Jobs {
     String primary = text(session.api().get(path + "/status"), "primary");
     session.api().update(path + "/policy", JsonTrees.object().put("drills_allowed", true));
     follow(
-        PlannedCommand.submit(session, path + "/drill", JsonTrees.object().put("reason", REASON))
+        PlannedCommand.submit(
+                session, path + "/drill", JsonTrees.object().put("reason", AUDIT_REASON))
             .path("operation"),
         Progress::ofOperation);
     session.printMessage("Waiting for " + primary + " to rejoin, and for the switchback ...");
@@ -82,9 +84,9 @@ record SetupJobs(ClientSession session) implements SetupPlan.Jobs {
     }
   }
 
-  private void follow(JsonNode started, Function<JsonNode, Progress> reader) {
+  private void follow(JsonNode startResponse, Function<JsonNode, Progress> reader) {
     ExitStatus status =
-        new ProgressFollower().follow(session, started, reader, Progress::needsUser);
+        new ProgressFollower().follow(session, startResponse, reader, Progress::needsUser);
     if (status != ExitStatus.OK) {
       throw new ClientException(status, "The step did not complete.");
     }

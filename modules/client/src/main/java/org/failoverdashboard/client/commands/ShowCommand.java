@@ -1,7 +1,7 @@
 package org.failoverdashboard.client.commands;
 
 import static org.failoverdashboard.client.commands.Fields.label;
-import static org.failoverdashboard.client.commands.Fields.line;
+import static org.failoverdashboard.client.commands.Fields.optionalLine;
 import static org.failoverdashboard.client.commands.Fields.size;
 import static org.failoverdashboard.client.commands.Fields.text;
 import static org.failoverdashboard.client.commands.Fields.timestamp;
@@ -54,7 +54,8 @@ final class ShowCommand extends ViewCommand {
     view.set("job", currentJob(details.apply(path + "/jobs").path("items")));
     return view.set(
         "scheduled_switchover",
-        SwitchoverCommand.scheduled(details.apply("/scheduled-switchovers"), cluster).orElse(null));
+        SwitchoverCommand.findScheduled(details.apply("/scheduled-switchovers"), cluster)
+            .orElse(null));
   }
 
   /** Returns the running job, or else the newest one if it failed. */
@@ -115,18 +116,20 @@ final class ShowCommand extends ViewCommand {
           size(node, "lag_bytes"),
           text(node, "version"));
       if (!Set.of("PRIMARY", "STREAMING").contains(text(node, "state"))) {
-        notes.append(line(name + ": ", text(node, "detail")));
+        notes.append(optionalLine(name + ": ", text(node, "detail")));
       }
       notes.append(
-          line(
+          optionalLine(
               name + " has a pending restart for ",
               String.join(", ", node.path("pending_restart").findValuesAsText("name"))));
-      notes.append(line(name + " has a simulated fault: ", text(node, "simulated")));
+      notes.append(optionalLine(name + " has a simulated fault: ", text(node, "simulated")));
     }
     notes.append(
-        line("A switchover is scheduled for ", timestamp(view, "scheduled_switchover/begins_at")));
-    notes.append(line("  Blocked: ", text(view, "scheduled_switchover/obstacle")));
-    view.path("warnings").forEach(warning -> notes.append(line("Warning: ", warning.asText())));
+        optionalLine(
+            "A switchover is scheduled for ", timestamp(view, "scheduled_switchover/begins_at")));
+    notes.append(optionalLine("  Blocked: ", text(view, "scheduled_switchover/obstacle")));
+    view.path("warnings")
+        .forEach(warning -> notes.append(optionalLine("Warning: ", warning.asText())));
     Table summary =
         new Table(
             "Cluster:",
@@ -146,8 +149,10 @@ final class ShowCommand extends ViewCommand {
     if (view.hasNonNull("job")) {
       addJob(summary, view.path("job"));
     }
-    StringBuilder output = new StringBuilder(summary + "\n\n" + nodes + line("", notes.toString()));
-    view.path("nodes").forEach(node -> output.append(line("\n", LagView.details(node))));
-    return output + line("", LagView.walRemoval(view));
+    StringBuilder output =
+        new StringBuilder(summary + "\n\n" + nodes + optionalLine("", notes.toString()));
+    view.path("nodes")
+        .forEach(node -> output.append(optionalLine("\n", LagView.formatDetails(node))));
+    return output + optionalLine("", LagView.formatWalRemoval(view));
   }
 }

@@ -30,11 +30,11 @@ import picocli.CommandLine.Parameters;
     description = "List, add or end silences, which mute the notifications of alerts.",
     subcommands = {SilenceCommand.Add.class, SilenceCommand.End.class})
 final class SilenceCommand extends ViewCommand {
-  private static final String SILENCES = "/alerting/silences";
+  private static final String SILENCES_PATH = "/alerting/silences";
 
   @Override
   JsonNode fetch(ApiClient api) {
-    return api.get(SILENCES);
+    return api.get(SILENCES_PATH);
   }
 
   @Override
@@ -44,19 +44,19 @@ final class SilenceCommand extends ViewCommand {
       table.add(
           text(silence, "id"),
           timestamp(silence, "ends_at"),
-          scope(silence),
+          formatScope(silence),
           text(silence, "by"),
           text(silence, "reason"));
     }
     return table.orElse("No active silences.");
   }
 
-  private static String scope(JsonNode silence) {
-    JsonNode matching = silence.path("matching");
+  private static String formatScope(JsonNode silence) {
+    JsonNode scope = silence.path("matching");
     StringJoiner filters = new StringJoiner("; ", "alerts (", ")").setEmptyValue("all alerts");
-    matching.forEachEntry((name, values) -> {
+    scope.forEachEntry((name, values) -> {
       if (!values.isEmpty()) {
-        filters.add(name + ": " + list(matching, name));
+        filters.add(name + ": " + list(scope, name));
       }
     });
     return filters.toString();
@@ -109,19 +109,20 @@ final class SilenceCommand extends ViewCommand {
       Instant now = session.time().now();
       long minutes =
           Math.ceilDiv(
-              Duration.between(now, TimeArguments.future("--until", until, now)).toMillis(),
+              Duration.between(now, TimeArguments.parseFutureTime("--until", until, now))
+                  .toMillis(),
               60_000);
-      ObjectNode request = JsonTrees.object().put("minutes", minutes).set("matching", matching());
+      ObjectNode request = JsonTrees.object().put("minutes", minutes).set("matching", buildScope());
       // The server accepts unknown names, so a misspelled one would silence nothing.
       clusters.forEach(name -> session.api().get(ApiClient.path("clusters", name)));
       regions.forEach(code -> session.api().get(ApiClient.path("regions", code)));
       String description =
-          "silence " + scope(request) + " for " + Quantity.MINUTES.format(minutes) + ".";
+          "silence " + formatScope(request) + " for " + Quantity.MINUTES.format(minutes) + ".";
       if (confirmation.dryRun) {
         session.printResult(request, "Would " + description);
       } else {
         JsonNode silence =
-            session.api().post(SILENCES, request.put("reason", requireReason(session)));
+            session.api().post(SILENCES_PATH, request.put("reason", requireReason(session)));
         session.printResult(
             silence,
             "Done: %s\nTo end it early: %s silence end %s"
@@ -130,20 +131,20 @@ final class SilenceCommand extends ViewCommand {
       return ExitStatus.OK;
     }
 
-    private ObjectNode matching() {
-      ObjectNode matching = JsonTrees.object();
-      clusters.forEach(matching.putArray("clusters")::add);
-      regions.forEach(matching.putArray("regions")::add);
-      tags.forEach(matching.putArray("tags")::add);
-      kinds.forEach(matching.putArray("kinds")::add);
+    private ObjectNode buildScope() {
+      ObjectNode scope = JsonTrees.object();
+      clusters.forEach(scope.putArray("clusters")::add);
+      regions.forEach(scope.putArray("regions")::add);
+      tags.forEach(scope.putArray("tags")::add);
+      kinds.forEach(scope.putArray("kinds")::add);
       severities.stream()
           .map(name -> name.toUpperCase(Locale.ROOT))
-          .forEach(matching.putArray("severities")::add);
-      if (all != matching.valueStream().allMatch(JsonNode::isEmpty)) {
+          .forEach(scope.putArray("severities")::add);
+      if (all != scope.valueStream().allMatch(JsonNode::isEmpty)) {
         throw ClientException.usage(
             "Give either --all, or a cluster, --kind, --severity, --region or --tag.");
       }
-      return matching;
+      return scope;
     }
   }
 
@@ -154,7 +155,7 @@ final class SilenceCommand extends ViewCommand {
 
     @Override
     protected ExitStatus run(ClientSession session) {
-      session.api().delete(SILENCES + ApiClient.path(id));
+      session.api().delete(SILENCES_PATH + ApiClient.path(id));
       session.printResult(JsonTrees.object().put("id", id), "Done: end the silence.");
       return ExitStatus.OK;
     }

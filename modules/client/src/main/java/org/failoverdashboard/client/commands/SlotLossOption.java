@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 /** Confirms that a switchover may lose logical replication slots. */
 final class SlotLossOption {
   static final String NAME = "--allow-slot-loss";
-  static final String OVERRIDE = "logical-slot-loss";
+  static final String OVERRIDE_ID = "logical-slot-loss";
 
   @Option(
       names = NAME,
@@ -18,7 +18,7 @@ final class SlotLossOption {
   ObjectNode newRequest() {
     ObjectNode request = JsonTrees.object();
     if (allowed) {
-      request.putArray("override").add(OVERRIDE);
+      request.putArray("override").add(OVERRIDE_ID);
     }
     return request;
   }

@@ -53,7 +53,7 @@ final class SwitchoverCommand extends OperationCommand {
   }
 
   /** Finds a cluster's pending switchover in the list of scheduled ones. */
-  static Optional<JsonNode> scheduled(JsonNode list, String cluster) {
+  static Optional<JsonNode> findScheduled(JsonNode list, String cluster) {
     return list.path("items")
         .valueStream()
         .filter(
@@ -72,7 +72,8 @@ final class SwitchoverCommand extends OperationCommand {
     if (cancel) {
       return cancel(session);
     }
-    scheduledAt = at == null ? null : TimeArguments.future("--at", at, session.time().now());
+    scheduledAt =
+        at == null ? null : TimeArguments.parseFutureTime("--at", at, session.time().now());
     return super.run(session);
   }
 
@@ -80,16 +81,16 @@ final class SwitchoverCommand extends OperationCommand {
     if (at != null || target != null) {
       throw ClientException.usage("--cancel cannot be combined with --at or --target.");
     }
-    JsonNode scheduled =
-        scheduled(session.api().get("/scheduled-switchovers"), cluster)
+    JsonNode switchover =
+        findScheduled(session.api().get("/scheduled-switchovers"), cluster)
             .orElseThrow(() ->
                 new ClientException(ExitStatus.REFUSED, cluster + " has no scheduled switchover."));
     return apply(
         session,
-        ApiClient.path("clusters", cluster, "scheduled-switchovers", text(scheduled, "id")),
+        ApiClient.path("clusters", cluster, "scheduled-switchovers", text(switchover, "id")),
         "cancel",
         JsonTrees.object(),
-        "cancel the switchover at " + timestamp(scheduled, "begins_at"));
+        "cancel the switchover at " + timestamp(switchover, "begins_at"));
   }
 
   @Override

@@ -12,14 +12,14 @@ import picocli.CommandLine;
 
 /** Parses durations and times on the command line. */
 final class TimeArguments {
-  private static final Pattern DURATION = Pattern.compile("([1-9]\\d{0,5})([smhd])");
+  private static final Pattern DURATION_PATTERN = Pattern.compile("([1-9]\\d{0,5})([smhd])");
 
   private TimeArguments() {}
 
   static final class DurationConverter implements CommandLine.ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
-      if (!DURATION.matcher(text).matches()) {
+      if (!DURATION_PATTERN.matcher(text).matches()) {
         throw new CommandLine.TypeConversionException(
             "expected a duration such as 30s, 15m, 2h or 1d");
       }
@@ -31,8 +31,8 @@ final class TimeArguments {
    * Accepts a timestamp or a duration from now. The offset is required, because clusters span time
    * zones.
    */
-  static Instant future(String option, String text, Instant now) {
-    if (DURATION.matcher(text).matches()) {
+  static Instant parseFutureTime(String option, String text, Instant now) {
+    if (DURATION_PATTERN.matcher(text).matches()) {
       return now.plus(new DurationConverter().convert(text)).truncatedTo(ChronoUnit.SECONDS);
     }
     try {

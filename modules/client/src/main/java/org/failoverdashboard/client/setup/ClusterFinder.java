@@ -32,78 +32,80 @@ import org.jspecify.annotations.Nullable;
 final class ClusterFinder {
   private final OperatorSsh ssh;
   private final SetupOptions options;
-  private final List<JsonNode> registered;
+  private final List<JsonNode> registeredClusters;
   private final Map<HostPort, HostReport> reports = new HashMap<>();
 
   ClusterFinder(OperatorSsh ssh, SetupOptions options, JsonNode inventory) {
     this.ssh = ssh;
     this.options = options;
-    this.registered = inventory.path("clusters").valueStream().toList();
+    this.registeredClusters = inventory.path("clusters").valueStream().toList();
   }
 
   /**
    * @param newName asked only if the cluster is not in the inventory
    */
   ClusterLayout find(HostPort start, Supplier<String> newName) {
-    Optional<JsonNode> known = clusterOf(List.of(start));
+    Optional<JsonNode> registeredCluster = findByAddress(List.of(start));
     if (options.standbyOf != null) {
-      return withNewStandby(options.standbyOf, start, known);
+      return withNewStandby(options.standbyOf, start, registeredCluster);
     }
-    if (known.isPresent()) {
+    if (registeredCluster.isPresent()) {
       return layout(
-          known.get().path("name").asText(), known.get(), inventoryMembers(known.get(), null));
+          registeredCluster.get().path("name").asText(),
+          registeredCluster.get(),
+          inventoryMembers(registeredCluster.get(), null));
     }
-    known =
-        clusterOf(
+    registeredCluster =
+        findByAddress(
             discover("node", start).stream()
                 .flatMap(it -> Stream.of(it.address(), it.replicationAddress()))
                 .toList());
-    if (known.isEmpty()) {
+    if (registeredCluster.isEmpty()) {
       String name = newName.get();
-      if (named(name).isPresent()) {
+      if (findByName(name).isPresent()) {
         throw ClientException.usage(
             "Another cluster is already named %1$s. Choose another name, or add an empty host with --standby-of %1$s."
                 .formatted(name));
       }
       return layout(name, MissingNode.getInstance(), discover(name, start));
     }
-    String name = known.get().path("name").asText();
-    List<Member> members = inventoryMembers(known.get(), null);
+    String name = registeredCluster.get().path("name").asText();
+    List<Member> members = inventoryMembers(registeredCluster.get(), null);
     Optional<String> identity = inspect(start).server().map(ServerFacts::startedAt);
     if (members.stream()
         .noneMatch(it -> it.report().server().map(ServerFacts::startedAt).equals(identity))) {
-      members.add(member(freeName(name, start, members), start, start, false));
+      members.add(member(unusedNodeName(name, start, members), start, start, false));
     }
-    return layout(name, known.get(), members);
+    return layout(name, registeredCluster.get(), members);
   }
 
   private ClusterLayout withNewStandby(String name, HostPort address, Optional<JsonNode> owner) {
     JsonNode cluster =
-        named(name)
+        findByName(name)
             .orElseThrow(() ->
                 ClientException.usage(
                     "There is no cluster " + name + ". Set up its primary first."));
     if (owner.filter(it -> !it.equals(cluster)).isPresent()) {
-      throw refused(address + " belongs to the cluster " + owner.get().path("name").asText() + ".");
+      throw refusal(address + " belongs to the cluster " + owner.get().path("name").asText() + ".");
     }
     List<Member> members = inventoryMembers(cluster, address);
     if (owner.isEmpty()) {
       if (!isUnused(inspect(address))) {
-        throw refused(
+        throw refusal(
             address
                 + " already holds data. If it is a standby of "
                 + name
                 + ", omit --standby-of. Otherwise stop it and empty its data directory.");
       }
-      members.add(member(freeName(name, address, members), address, address, true));
+      members.add(member(unusedNodeName(name, address, members), address, address, true));
     }
     return layout(name, cluster, members);
   }
 
   private static boolean isUnused(HostReport host) {
     return host.value("empty").equals("t")
-        && host.all("standby").isEmpty()
-        && host.role(SetupAccounts.REWIND).isEmpty();
+        && host.values("standby").isEmpty()
+        && host.role(SetupAccounts.REWIND_ROLE).isEmpty();
   }
 
   private List<Member> inventoryMembers(JsonNode cluster, @Nullable HostPort newStandby) {
@@ -117,13 +119,13 @@ final class ClusterFinder {
         members.add(
             primary ? 0 : members.size(),
             member(name, address, replicationAddress(node), needsCopy));
-      } catch (ClientException unreachable) {
+      } catch (ClientException e) {
         if (!node.path("maintenance").asBoolean()) {
           throw new ClientException(
-              unreachable.status(),
-              unreachable.getMessage()
+              e.status(),
+              e.getMessage()
                   + (primary ? "" : "\nTo continue without " + name + ", put it in maintenance."),
-              unreachable);
+              e);
         }
         members.add(
             new Member(
@@ -144,11 +146,11 @@ final class ClusterFinder {
         inspect(start)
             .server()
             .orElseThrow(() ->
-                refused(
+                refusal(
                     "PostgreSQL is not running at "
                         + start
                         + ". Start it. To make it a new standby, add --standby-of CLUSTER."));
-    DiscoveredCluster found =
+    DiscoveredCluster discovered =
         ClusterDiscovery.discover(
             new DiscoveryForm(
                 name,
@@ -165,10 +167,10 @@ final class ClusterFinder {
             start,
             first,
             this::query);
-    if (!found.complete()) {
+    if (!discovered.complete()) {
       throw new ClientException(
           ExitStatus.FAILED,
-          found.notes().stream()
+          discovered.notes().stream()
               .filter(note -> !note.contains(" streams as "))
               .collect(Collectors.joining("\n"))
               .replace(
@@ -176,16 +178,16 @@ final class ClusterFinder {
                   "If the address is wrong, use --addresses "));
     }
     List<Member> members = new ArrayList<>();
-    for (NodeForm node : Objects.requireNonNull(found.cluster().nodes())) {
+    for (NodeForm node : Objects.requireNonNull(discovered.cluster().nodes())) {
       HostPort address =
           new HostPort(Objects.requireNonNull(node.host()), Objects.requireNonNull(node.port()));
-      HostPort replication =
+      HostPort replicationAddress =
           new HostPort(
               Objects.requireNonNullElse(node.replicationHost(), address.host()),
               Objects.requireNonNullElse(node.replicationPort(), address.port()));
       members.add(
           "primary".equals(node.role()) ? 0 : members.size(),
-          member(Objects.requireNonNull(node.name()), address, replication, false));
+          member(Objects.requireNonNull(node.name()), address, replicationAddress, false));
     }
     return members;
   }
@@ -205,8 +207,8 @@ final class ClusterFinder {
   private static ClusterLayout layout(String name, JsonNode inventory, List<Member> members) {
     if (inventory.hasNonNull("patroni")
         || inventory.hasNonNull("cloudnativepg")
-        || members.stream().anyMatch(it -> !it.report().all("manager").isEmpty())) {
-      throw refused(
+        || members.stream().anyMatch(it -> !it.report().values("manager").isEmpty())) {
+      throw refusal(
           "Another failover manager runs this cluster. Use 'failover add' to monitor it.");
     }
     ClusterLayout layout = new ClusterLayout(name, inventory, List.copyOf(members));
@@ -217,12 +219,12 @@ final class ClusterFinder {
             .server()
             .filter(it -> !it.inRecovery() && !layout.primary().needsCopy())
             .orElseThrow(
-                () -> refused(name + " has no running primary. Start it or fail over first."));
+                () -> refusal(name + " has no running primary. Start it or fail over first."));
     String version = layout.primary().report().value("version");
-    for (Member member : layout.reachable()) {
+    for (Member member : layout.reachableMembers()) {
       HostReport report = member.report();
       if (!report.value("version").equals(version)) {
-        throw refused(
+        throw refusal(
             "%s has PostgreSQL %s, but the primary has %s. Install that version."
                 .formatted(member.address(), report.value("version"), version));
       }
@@ -231,17 +233,17 @@ final class ClusterFinder {
               .server()
               .filter(it -> !it.systemIdentifier().equals(primary.systemIdentifier()))
               .isPresent()) {
-        throw refused(
+        throw refusal(
             member.address()
                 + " runs another database than the primary. Correct the node's address, or stop that server.");
       }
       if (!report.value("hba_error").isEmpty()) {
-        throw refused(
+        throw refusal(
             "pg_hba.conf on %s cannot be reloaded: %s. Correct it first."
                 .formatted(member.address().host(), report.value("hba_error")));
       }
-      if (report.all("host_key").isEmpty()) {
-        throw refused(
+      if (report.values("host_key").isEmpty()) {
+        throw refusal(
             "No SSH host key was found on "
                 + member.address().host()
                 + ". Check the output of 'sshd -T' there.");
@@ -250,10 +252,17 @@ final class ClusterFinder {
     return layout;
   }
 
-  private Member member(String name, HostPort address, HostPort replication, boolean needsCopy) {
+  private Member member(
+      String name, HostPort address, HostPort replicationAddress, boolean needsCopy) {
     HostReport report = inspect(address);
     return new Member(
-        name, address, replication, ipAddresses(address, replication), report, false, needsCopy);
+        name,
+        address,
+        replicationAddress,
+        ipAddresses(address, replicationAddress),
+        report,
+        false,
+        needsCopy);
   }
 
   private HostReport inspect(HostPort address) {
@@ -266,11 +275,11 @@ final class ClusterFinder {
                     new ShellScript()
                         .set("PORT", address.port())
                         .set("MONITORING_USER", options.user)
-                        .running("inspect.sh"),
+                        .render("inspect.sh"),
                     "")));
   }
 
-  private static String freeName(String cluster, HostPort address, List<Member> members) {
+  private static String unusedNodeName(String cluster, HostPort address, List<Member> members) {
     return Stream.concat(
             Stream.of(address.host().split("\\.", 2)[0])
                 .filter(it -> it.matches("[a-z][a-z0-9-]*[a-z0-9]")),
@@ -281,12 +290,14 @@ final class ClusterFinder {
         .orElseThrow();
   }
 
-  private Optional<JsonNode> named(String name) {
-    return registered.stream().filter(it -> it.path("name").asText().equals(name)).findFirst();
+  private Optional<JsonNode> findByName(String name) {
+    return registeredClusters.stream()
+        .filter(it -> it.path("name").asText().equals(name))
+        .findFirst();
   }
 
-  private Optional<JsonNode> clusterOf(List<HostPort> addresses) {
-    return registered.stream()
+  private Optional<JsonNode> findByAddress(List<HostPort> addresses) {
+    return registeredClusters.stream()
         .filter(cluster ->
             cluster
                 .path("nodes")
@@ -309,14 +320,14 @@ final class ClusterFinder {
 
   /** A name that only the database hosts can resolve is left out. */
   private static List<String> ipAddresses(HostPort... addresses) {
-    Set<String> found = new TreeSet<>();
+    Set<String> resolvedAddresses = new TreeSet<>();
     for (HostPort address : addresses) {
       try {
         Stream.of(InetAddress.getAllByName(address.host()))
             .map(InetAddress::getHostAddress)
-            .forEach(found::add);
+            .forEach(resolvedAddresses::add);
       } catch (UnknownHostException unknown) {
-        if (found.isEmpty()) {
+        if (resolvedAddresses.isEmpty()) {
           throw new ClientException(
               ExitStatus.FAILED,
               "Cannot resolve " + address.host() + " for pg_hba.conf. Use its IP address.",
@@ -324,10 +335,10 @@ final class ClusterFinder {
         }
       }
     }
-    return List.copyOf(found);
+    return List.copyOf(resolvedAddresses);
   }
 
-  private static ClientException refused(String message) {
+  private static ClientException refusal(String message) {
     return new ClientException(ExitStatus.REFUSED, message);
   }
 }

@@ -35,12 +35,12 @@ record ClusterLayout(String name, JsonNode inventory, List<Member> members) {
     return members.getFirst();
   }
 
-  List<Member> reachable() {
+  List<Member> reachableMembers() {
     return members.stream().filter(member -> !member.skipped()).toList();
   }
 
   /** Returns a node's entry in the inventory; a missing node for a new one. */
-  JsonNode entry(Member member) {
+  JsonNode inventoryEntry(Member member) {
     return inventory
         .path("nodes")
         .valueStream()
@@ -50,11 +50,11 @@ record ClusterLayout(String name, JsonNode inventory, List<Member> members) {
   }
 
   List<Member> newMembers() {
-    return members.stream().filter(member -> entry(member).isMissingNode()).toList();
+    return members.stream().filter(member -> inventoryEntry(member).isMissingNode()).toList();
   }
 
   String database() {
-    return entry(primary()).path("database").asText("postgres");
+    return inventoryEntry(primary()).path("database").asText("postgres");
   }
 
   /**

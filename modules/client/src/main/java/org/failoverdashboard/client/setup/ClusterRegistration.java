@@ -26,7 +26,7 @@ record ClusterRegistration(ClientSession session, ClusterLayout cluster) {
 
   /** Checked, because it goes into authorized_keys, where a second line would be unrestricted. */
   String publicKey() {
-    return require(
+    return requireMatch(
         session.api().get("/ssh-key").path("public_key").asText(),
         "^(ssh-ed25519 [A-Za-z0-9+/=]+ [\\w-]+)\\z",
         "a valid SSH key");
@@ -34,13 +34,13 @@ record ClusterRegistration(ClientSession session, ClusterLayout cluster) {
 
   /** Returns the address from which the responding instance reaches a node. */
   String dashboardAddress(Member member) {
-    return require(
+    return requireMatch(
         session.api().get("/admission?host=" + member.address().host()).path("hba").asText(),
         " ([0-9a-f.:]+)/\\d+ ",
         "its address for " + member.address().host());
   }
 
-  private static String require(String response, String pattern, String what) {
+  private static String requireMatch(String response, String pattern, String description) {
     return Pattern.compile(pattern)
         .matcher(response)
         .results()
@@ -49,14 +49,16 @@ record ClusterRegistration(ClientSession session, ClusterLayout cluster) {
         .orElseThrow(() ->
             new ClientException(
                 ExitStatus.FAILED,
-                "Failover Dashboard did not return " + what + ". Check its log and its network."));
+                "Failover Dashboard did not return "
+                    + description
+                    + ". Check its log and its network."));
   }
 
   void addNodes(SetupAccounts.Account monitoring, Map<String, String> regions) {
-    ObjectNode created = JsonTrees.object().put("name", cluster.name());
-    created.putObject("policy").put("automatic_failover", false).put("wal_retention_bytes", 0);
-    ArrayNode nodes = created.putArray("nodes");
-    JsonNode reference = cluster.entry(cluster.primary()).path("password_reference");
+    ObjectNode newCluster = JsonTrees.object().put("name", cluster.name());
+    newCluster.putObject("policy").put("automatic_failover", false).put("wal_retention_bytes", 0);
+    ArrayNode nodes = newCluster.putArray("nodes");
+    JsonNode reference = cluster.inventoryEntry(cluster.primary()).path("password_reference");
     for (Member member : cluster.newMembers()) {
       ObjectNode node =
           nodes
@@ -80,7 +82,7 @@ record ClusterRegistration(ClientSession session, ClusterLayout cluster) {
       }
     }
     if (cluster.inventory().isMissingNode()) {
-      retry(() -> session.api().post("/clusters", created));
+      retry(() -> session.api().post("/clusters", newCluster));
     }
   }
 
@@ -139,7 +141,7 @@ record ClusterRegistration(ClientSession session, ClusterLayout cluster) {
               try {
                 request.run();
                 return true;
-              } catch (ApiException notYet) {
+              } catch (ApiException e) {
                 return false;
               }
             });

@@ -22,7 +22,8 @@ import org.failoverdashboard.common.secrets.Sha256;
  * @param createdBySetup whether setup may change its password
  */
 record DatabaseRole(String name, String passwordHash, boolean superuser, boolean createdBySetup) {
-  private static final Pattern SCRAM = Pattern.compile("SCRAM-SHA-256\\$(\\d{1,7}):([^$]+)\\$.+");
+  private static final Pattern SCRAM_PATTERN =
+      Pattern.compile("SCRAM-SHA-256\\$(\\d{1,7}):([^$]+)\\$.+");
   private static final int ITERATIONS = 4_096;
 
   static DatabaseRole create(String name, String password, byte[] salt) {
@@ -34,13 +35,13 @@ record DatabaseRole(String name, String passwordHash, boolean superuser, boolean
   }
 
   boolean hasPassword(String password) {
-    Matcher stored = SCRAM.matcher(passwordHash);
+    Matcher scramMatcher = SCRAM_PATTERN.matcher(passwordHash);
     return passwordHash.equals(
-        stored.matches()
+        scramMatcher.matches()
             ? scram(
                 password,
-                Base64.getDecoder().decode(stored.group(2)),
-                Integer.parseInt(stored.group(1)))
+                Base64.getDecoder().decode(scramMatcher.group(2)),
+                Integer.parseInt(scramMatcher.group(1)))
             : md5(password));
   }
 
@@ -59,12 +60,12 @@ record DatabaseRole(String name, String passwordHash, boolean superuser, boolean
   private static String scram(String password, byte[] salt, int iterations) {
     try {
       char[] normalized = Normalizer.normalize(password, Normalizer.Form.NFKC).toCharArray();
-      byte[] salted =
+      byte[] saltedPassword =
           SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
               .generateSecret(new PBEKeySpec(normalized, salt, iterations, 256))
               .getEncoded();
       Mac mac = Mac.getInstance("HmacSHA256");
-      mac.init(new SecretKeySpec(salted, "HmacSHA256"));
+      mac.init(new SecretKeySpec(saltedPassword, "HmacSHA256"));
       Base64.Encoder base64 = Base64.getEncoder();
       return "SCRAM-SHA-256$%s:%s$%s:%s"
           .formatted(

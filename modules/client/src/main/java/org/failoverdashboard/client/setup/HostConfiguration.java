@@ -23,14 +23,14 @@ record HostConfiguration(
     String publicKey) {
   private static final int FIRST_VERSION_WITH_SLOT_SYNC = 17;
 
-  String script(Member member) {
+  String buildScript(Member member) {
     Optional<ConnectionString> upstream = member.report().connection("primary_conninfo");
     ShellScript script =
         new ShellScript()
             .set("PORT", member.address().port())
             .set("PUBLIC_KEY", publicKey)
-            .set("OWN_RULES", rules(member, true))
-            .set("OTHER_RULES", rules(member, false))
+            .set("OWN_RULES", hbaRules(member, true))
+            .set("OTHER_RULES", hbaRules(member, false))
             .set("PASSWORD_LINES", passwordLines())
             .set("PASSFILE", upstream.flatMap(it -> it.value("passfile")).orElse(""))
             .set("SCRIPT_SETTINGS", scriptSettings());
@@ -53,17 +53,17 @@ record HostConfiguration(
           .set(
               "NEW_STANDBY",
               member.report().server().map(ServerFacts::systemIdentifier).orElse("stopped"))
-          .set("PRIMARY_SETTINGS", String.join("\n", primary.all("copied_setting")))
-          .set("PRIMARY_RULES", String.join("\n", primary.all("hba_rule")));
+          .set("PRIMARY_SETTINGS", String.join("\n", primary.values("copied_setting")))
+          .set("PRIMARY_RULES", String.join("\n", primary.values("hba_rule")));
     }
     return script
         .set("HOST_SCRIPT", ShellScript.resource("failover-host.sh"))
         .set("REJOIN_SCRIPT", ShellScript.resource("rejoin.sh"))
-        .running("configure.sh");
+        .render("configure.sh");
   }
 
-  private String rules(Member member, boolean ownRoles) {
-    List<String> nodes =
+  private String hbaRules(Member member, boolean createdBySetup) {
+    List<String> nodeAddresses =
         cluster.members().stream().flatMap(it -> it.ipAddresses().stream()).toList();
     String database = NodeSetupScript.inFile(cluster.database());
     String replication =
@@ -75,16 +75,17 @@ record HostConfiguration(
         new ArrayList<>(
             List.of(
                 new Rule(accounts.monitoring, database, dashboardAddresses),
-                new Rule(accounts.rewind, database, nodes)));
-    accounts.replication.forEach(account -> rules.add(new Rule(account, replication, nodes)));
-    return lines(
+                new Rule(accounts.rewind, database, nodeAddresses)));
+    accounts.replicationAccounts.forEach(
+        account -> rules.add(new Rule(account, replication, nodeAddresses)));
+    return hbaLines(
         rules.stream()
-            .filter(rule -> rule.account().role().createdBySetup() == ownRoles)
-            .flatMap(rule -> rule.lines(tls)));
+            .filter(rule -> rule.account().role().createdBySetup() == createdBySetup)
+            .flatMap(rule -> rule.hbaLines(tls)));
   }
 
   private record Rule(Account account, String database, List<String> addresses) {
-    Stream<String> lines(boolean serverHasTls) {
+    Stream<String> hbaLines(boolean serverHasTls) {
       String type =
           serverHasTls && !"disable".equals(account.tls().get("sslmode")) ? "hostssl" : "host";
       return addresses.stream()
@@ -94,12 +95,12 @@ record HostConfiguration(
                   type,
                   database,
                   NodeSetupScript.inFile(account.role().name()),
-                  cidr(address),
+                  toCidr(address),
                   account.role().authenticationMethod()));
     }
   }
 
-  private static String cidr(String address) {
+  private static String toCidr(String address) {
     if (address.contains("/")) {
       return address;
     }
@@ -110,13 +111,13 @@ record HostConfiguration(
    * Each line names its server, because other clusters on the host may have roles of the same name.
    */
   private String passwordLines() {
-    List<Account> stored = new ArrayList<>(accounts.replication);
-    stored.add(accounts.rewind);
+    List<Account> storedAccounts = new ArrayList<>(accounts.replicationAccounts);
+    storedAccounts.add(accounts.rewind);
     if (accounts.monitoring.role().createdBySetup()) {
-      stored.add(accounts.monitoring);
+      storedAccounts.add(accounts.monitoring);
     }
-    return lines(
-        stored.stream()
+    return hbaLines(
+        storedAccounts.stream()
             .flatMap(account ->
                 Stream.ofNullable(account.password())
                     .flatMap(password ->
@@ -131,14 +132,14 @@ record HostConfiguration(
 
   private String scriptSettings() {
     return new ShellScript()
-        .set("REPLICATION", connection(accounts.replication.getFirst()))
-        .set("REWIND", connection(accounts.rewind) + " dbname=" + cluster.database())
+        .set("REPLICATION", connectionString(accounts.replicationAccounts.getFirst()))
+        .set("REWIND", connectionString(accounts.rewind) + " dbname=" + cluster.database())
         .set("PEERS", peers().collect(Collectors.joining(" ")))
         .set("DASHBOARD_ADDRESSES", String.join(" ", dashboardAddresses))
         .assignments();
   }
 
-  private static String connection(Account account) {
+  private static String connectionString(Account account) {
     return Stream.concat(
             Stream.of(Map.entry("user", account.role().name())), account.tls().entrySet().stream())
         .filter(it -> !it.getValue().isEmpty())
@@ -154,7 +155,7 @@ record HostConfiguration(
     return value.replaceAll("[\\\\" + characters + "]", "\\\\$0");
   }
 
-  private static String lines(Stream<String> lines) {
+  private static String hbaLines(Stream<String> lines) {
     return lines.distinct().sorted().collect(Collectors.joining("\n"));
   }
 }

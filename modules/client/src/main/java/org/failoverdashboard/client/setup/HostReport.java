@@ -22,7 +22,7 @@ final class HostReport {
     this.lines = output.lines().toList();
   }
 
-  List<String> all(String name) {
+  List<String> values(String name) {
     return lines.stream()
         .filter(line -> line.startsWith(name + "\t"))
         .map(line -> line.substring(name.length() + 1))
@@ -30,7 +30,7 @@ final class HostReport {
   }
 
   String value(String name) {
-    return all(name).stream().findFirst().orElse("");
+    return values(name).stream().findFirst().orElse("");
   }
 
   long number(String name) {
@@ -38,17 +38,15 @@ final class HostReport {
   }
 
   private Stream<String[]> rows(String name) {
-    return all(name).stream().map(row -> row.split("\t", -1));
+    return values(name).stream().map(row -> row.split("\t", -1));
   }
 
   Optional<ConnectionString> connection(String name) {
     try {
-      return all(name).stream().findFirst().map(ConnectionString::parse);
-    } catch (IllegalArgumentException invalid) {
+      return values(name).stream().findFirst().map(ConnectionString::parse);
+    } catch (IllegalArgumentException e) {
       throw new ClientException(
-          ExitStatus.FAILED,
-          "Cannot read the " + name + " of a node: " + invalid.getMessage(),
-          invalid);
+          ExitStatus.FAILED, "Cannot read the " + name + " of a node: " + e.getMessage(), e);
     }
   }
 
@@ -86,7 +84,7 @@ final class HostReport {
   Stream<String> passwords() {
     return Stream.concat(
         connection("primary_conninfo").flatMap(it -> it.value("password")).stream(),
-        all("password_line").stream()
+        values("password_line").stream()
             .map(PASSWORD_LINE::matcher)
             .filter(Matcher::matches)
             .map(line -> line.group(1).replaceAll("\\\\(.)", "$1")));

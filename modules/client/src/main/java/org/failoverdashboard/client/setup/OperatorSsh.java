@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OperatorSsh {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
-  private static final int SSH_ERROR = 255;
+  private static final int SSH_ERROR_EXIT_CODE = 255;
   private static final int MAX_OUTPUT_BYTES = 4_000_000;
 
   private record Exit(int code, String output, String errors) {}
@@ -50,16 +50,16 @@ final class OperatorSsh {
 
   /** Returns the real name of a host, which may be an alias in the SSH configuration. */
   String resolveAlias(String alias) {
-    String host = configured(alias, "hostname");
+    String host = readSshSetting(alias, "hostname");
     aliases.put(host, alias);
     return host;
   }
 
   int port(String host) {
-    return Integer.parseInt(configured(host, "port"));
+    return Integer.parseInt(readSshSetting(host, "port"));
   }
 
-  private String configured(String host, String keyword) {
+  private String readSshSetting(String host, String keyword) {
     Exit exit = execute(host, "", "-G", "--", aliases.getOrDefault(host, host));
     return exit.output()
         .lines()
@@ -73,7 +73,7 @@ final class OperatorSsh {
   String run(String host, String script, String argument) {
     String password = sudoPasswords.get(host);
     String sudo = password == null ? "sudo -n" : "sudo -k -S -p \"\"";
-    String remote =
+    String remoteCommand =
         "sh -c '[ $(id -u) = 0 ] || exec env LC_ALL=C %1$s bash -s -- %2$s; exec bash -s -- %2$s'"
             .formatted(sudo, argument);
     Exit exit =
@@ -82,7 +82,7 @@ final class OperatorSsh {
             password == null ? script : password + "\n" + script,
             "--",
             aliases.getOrDefault(host, host),
-            remote);
+            remoteCommand);
     if (exit.code() == 0) {
       return exit.output();
     }
@@ -97,7 +97,7 @@ final class OperatorSsh {
             : "";
     throw new ClientException(
         ExitStatus.FAILED,
-        exit.code() == SSH_ERROR
+        exit.code() == SSH_ERROR_EXIT_CODE
             ? "Cannot reach %1$s over SSH: %2$s\nCheck that 'ssh %1$s' works for you."
                 .formatted(host, exit.errors())
             : "Setup failed on " + host + ": " + exit.errors() + advice);
@@ -155,7 +155,7 @@ final class OperatorSsh {
   private static void send(Process process, String input) {
     try (OutputStream stream = process.getOutputStream()) {
       stream.write(input.getBytes(UTF_8));
-    } catch (IOException exited) {
+    } catch (IOException e) {
       // The exit code and the error output of ssh give the cause.
     }
   }

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * current one. The hosts' password files are all the state that a later run needs.
  */
 final class SetupAccounts {
-  static final String REWIND = "failover_rewind";
-  private static final String REPLICATOR = "failover_replicator";
+  static final String REWIND_ROLE = "failover_rewind";
+  private static final String REPLICATION_ROLE = "failover_replicator";
   private static final int FIRST_VERSION_WITH_PARAMETER_GRANTS = 15;
 
   /**
@@ -44,7 +44,7 @@ final class SetupAccounts {
   final Account rewind;
 
   /** The roles that standbys stream with. A rejoin uses the first. */
-  final List<Account> replication = new ArrayList<>();
+  final List<Account> replicationAccounts = new ArrayList<>();
 
   final List<String> warnings = new ArrayList<>();
 
@@ -54,17 +54,18 @@ final class SetupAccounts {
   private final List<String> statements = new ArrayList<>();
   private final List<String> changes = new ArrayList<>();
 
-  SetupAccounts(ClusterLayout cluster, String user, List<String> givenPasswords) {
+  SetupAccounts(ClusterLayout cluster, String user, List<String> suppliedPasswords) {
     primary = cluster.primary().report();
     passwords =
         Stream.concat(
-                givenPasswords.stream(),
+                suppliedPasswords.stream(),
                 cluster.members().stream().flatMap(it -> it.report().passwords()))
             .filter(it -> !it.isEmpty())
             .distinct()
             .toList();
     monitoring =
-        monitoringAccount(cluster, cluster.entry(cluster.primary()).path("user").asText(user));
+        monitoringAccount(
+            cluster, cluster.inventoryEntry(cluster.primary()).path("user").asText(user));
     List<ConnectionString> connections =
         Stream.of("rejoin_conninfo", "primary_conninfo")
             .flatMap(name ->
@@ -75,22 +76,24 @@ final class SetupAccounts {
         connections.isEmpty()
             ? Map.of()
             : parameters(connections.getFirst(), "sslmode", "sslrootcert");
-    if (replication.isEmpty()) {
-      replication.add(requirePassword(account(REPLICATOR, "REPLICATION", tls)));
+    if (replicationAccounts.isEmpty()) {
+      replicationAccounts.add(requirePassword(account(REPLICATION_ROLE, "REPLICATION", tls)));
     }
-    rewind = requirePassword(account(REWIND, "", tls));
+    rewind = requirePassword(account(REWIND_ROLE, "", tls));
     statements.add(
         "GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean) TO "
-            + REWIND
+            + REWIND_ROLE
             + ";");
     statements.add(
         "GRANT CONNECT ON DATABASE %s TO %s, %s;"
             .formatted(
-                identifier(cluster.database()), REWIND, identifier(monitoring.role().name())));
+                quoteIdentifier(cluster.database()),
+                REWIND_ROLE,
+                quoteIdentifier(monitoring.role().name())));
     if (primary.number("version") >= FIRST_VERSION_WITH_PARAMETER_GRANTS) {
-      statements.add("GRANT pg_checkpoint TO " + REWIND + ";");
+      statements.add("GRANT pg_checkpoint TO " + REWIND_ROLE + ";");
     }
-    changes.add("let " + REWIND + " read the data files");
+    changes.add("let " + REWIND_ROLE + " read the data files");
   }
 
   /** Returns psql input that can be run repeatedly. */
@@ -107,7 +110,7 @@ final class SetupAccounts {
     Account account =
         cluster.inventory().isMissingNode()
             ? account(name, "CONNECTION LIMIT 20", Map.of())
-            : existing(name, Map.of())
+            : findExistingAccount(name, Map.of())
                 .orElseThrow(() ->
                     new ClientException(
                         ExitStatus.REFUSED,
@@ -115,7 +118,7 @@ final class SetupAccounts {
                             + name
                             + " was not found. Create it, and grant it pg_monitor."));
     if (!cluster.newMembers().isEmpty()
-        && !cluster.entry(cluster.primary()).hasNonNull("password_reference")) {
+        && !cluster.inventoryEntry(cluster.primary()).hasNonNull("password_reference")) {
       requirePassword(account);
     }
     if (account.role().superuser()) {
@@ -128,24 +131,26 @@ final class SetupAccounts {
     }
     statements.add(
         Pattern.compile("(?m)^CREATE ROLE (\\w+) NOLOGIN;")
-            .matcher(NodeSetupScript.ROLES)
+            .matcher(NodeSetupScript.ROLES_SQL)
             .replaceAll(
                 role -> Matcher.quoteReplacement(createIfMissing(role.group(1), "NOLOGIN"))));
     statements.add(
-        "GRANT failover_act TO %1$s;\nALTER ROLE %1$s REPLICATION;".formatted(identifier(name)));
+        "GRANT failover_act TO %1$s;\nALTER ROLE %1$s REPLICATION;"
+            .formatted(quoteIdentifier(name)));
     changes.add("give " + name + " REPLICATION and the privileges of roles.sql");
     return account;
   }
 
   private void addStreamingAccount(ConnectionString connection) {
     String name = connection.value("user").orElse(primary.value("owner"));
-    if (replication.stream().noneMatch(it -> it.role().name().equals(name))) {
-      existing(name, parameters(connection, "sslmode", "sslrootcert", "sslcert", "sslkey"))
+    if (replicationAccounts.stream().noneMatch(it -> it.role().name().equals(name))) {
+      findExistingAccount(
+              name, parameters(connection, "sslmode", "sslrootcert", "sslcert", "sslkey"))
           .filter(it -> it.password() != null)
           .ifPresentOrElse(
-              replication::add,
+              replicationAccounts::add,
               () -> {
-                if (!name.equals(REPLICATOR)) {
+                if (!name.equals(REPLICATION_ROLE)) {
                   warnings.add(
                       "No host has a valid password for the replication role "
                           + name
@@ -155,7 +160,7 @@ final class SetupAccounts {
     }
   }
 
-  private Optional<Account> existing(String name, Map<String, String> tls) {
+  private Optional<Account> findExistingAccount(String name, Map<String, String> tls) {
     return primary
         .role(name)
         .map(role ->
@@ -164,17 +169,19 @@ final class SetupAccounts {
   }
 
   private Account account(String name, String attributes, Map<String, String> tls) {
-    Optional<Account> existing = existing(name, tls);
-    if (existing.filter(it -> it.password() != null || !it.role().createdBySetup()).isPresent()) {
-      return existing.get();
+    Optional<Account> existingAccount = findExistingAccount(name, tls);
+    if (existingAccount
+        .filter(it -> it.password() != null || !it.role().createdBySetup())
+        .isPresent()) {
+      return existingAccount.get();
     }
     String password = HexFormat.of().formatHex(randomBytes());
     DatabaseRole role = DatabaseRole.create(name, password, randomBytes());
     statements.add(createIfMissing(name, "LOGIN " + attributes));
     statements.add(
         "ALTER ROLE %1$s PASSWORD '%2$s';\nCOMMENT ON ROLE %1$s IS 'Created by failover setup';"
-            .formatted(identifier(name), role.passwordHash()));
-    changes.add((existing.isPresent() ? "replace the lost password of " : "create ") + name);
+            .formatted(quoteIdentifier(name), role.passwordHash()));
+    changes.add((existingAccount.isPresent() ? "replace the lost password of " : "create ") + name);
     return new Account(role, password, tls);
   }
 
@@ -202,7 +209,7 @@ final class SetupAccounts {
         .formatted(name, attributes);
   }
 
-  private static String identifier(String name) {
+  private static String quoteIdentifier(String name) {
     return '"' + name.replace("\"", "\"\"") + '"';
   }
 

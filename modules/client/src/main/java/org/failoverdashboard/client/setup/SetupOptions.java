@@ -134,13 +134,13 @@ public final class SetupOptions {
             || (parts.length > 1 && Integer.parseInt(parts[1]) > bits)) {
           throw new IllegalArgumentException(address);
         }
-      } catch (IllegalArgumentException invalid) {
+      } catch (IllegalArgumentException e) {
         throw new ClientException(
             ExitStatus.USAGE,
             "--dashboard-addresses takes IP addresses or ranges such as 10.0.0.0/24, not "
                 + address
                 + ".",
-            invalid);
+            e);
       }
     }
   }

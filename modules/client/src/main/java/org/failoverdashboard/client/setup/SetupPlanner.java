@@ -31,9 +31,9 @@ import org.failoverdashboard.regions.api.policy.Policy;
 
 /** Compares the hosts and the inventory with a protected cluster, and lists the missing steps. */
 public final class SetupPlanner {
-  private static final Pattern SERVER =
+  private static final Pattern SERVER_PATTERN =
       Pattern.compile("(?:(\\w[\\w.@-]*)@)?(\\w[\\w.-]*)(?::([1-9]\\d{0,4}))?");
-  private static final String CHANGE = "change: ";
+  private static final String CHANGE_PREFIX = "change: ";
   private static final long DEFAULT_MAX_LOSS_BYTES = 16L << 20;
 
   private final ApiClient api;
@@ -47,7 +47,7 @@ public final class SetupPlanner {
 
   /** Inspects the cluster. */
   public SetupPlanner(ClientSession session, SetupOptions options) {
-    Matcher server = SERVER.matcher(options.server);
+    Matcher server = SERVER_PATTERN.matcher(options.server);
     int port =
         server.matches()
             ? Integer.parseInt(Objects.requireNonNullElse(server.group(3), "5432"))
@@ -65,7 +65,7 @@ public final class SetupPlanner {
         new OperatorSsh(server.group(1), options.sshOptions, session.terminal().interactive());
     this.cluster =
         new ClusterFinder(ssh, options, api.get("/inventory"))
-            .find(new HostPort(ssh.resolveAlias(server.group(2)), port), questions::clusterName);
+            .find(new HostPort(ssh.resolveAlias(server.group(2)), port), questions::askClusterName);
     this.registration = new ClusterRegistration(session, cluster);
   }
 
@@ -74,16 +74,17 @@ public final class SetupPlanner {
     SetupAccounts accounts = new SetupAccounts(cluster, options.user, options.passwords());
     warnings.addAll(accounts.warnings);
     Map<String, String> regions =
-        questions.regions(cluster, api.get("/inventory").path("regions").findValuesAsText("code"));
-    Durability durability = questions.durability(cluster);
-    String dashboard = registration.dashboardAddress(cluster.primary());
+        questions.askRegions(
+            cluster, api.get("/inventory").path("regions").findValuesAsText("code"));
+    Durability durability = questions.askDurability(cluster);
+    String dashboardAddress = registration.dashboardAddress(cluster.primary());
     Map<String, String> scripts =
         planHosts(
             new HostConfiguration(
                 cluster, accounts, dashboardAddresses(), registration.publicKey()));
     if (!cluster.newMembers().isEmpty()) {
-      add(
-          "Monitor " + names(cluster.newMembers()),
+      addStep(
+          "Monitor " + formatNames(cluster.newMembers()),
           () -> registration.addNodes(accounts.monitoring, regions));
     }
     boolean firstSetup = registration.hostAccess(cluster.primary()).isEmpty();
@@ -106,17 +107,18 @@ public final class SetupPlanner {
         steps,
         warnings.stream().distinct().toList(),
         scripts,
-        dashboard);
+        dashboardAddress);
   }
 
   /** Keeps the addresses of earlier runs, which may belong to other instances. */
   private List<String> dashboardAddresses() {
-    List<String> earlier =
+    List<String> previousAddresses =
         cluster.members().stream()
-            .flatMap(it -> it.report().all("dashboard_address").stream())
+            .flatMap(it -> it.report().values("dashboard_address").stream())
             .toList();
     Stream<String> addresses =
-        (options.dashboardAddresses.isEmpty() ? earlier : options.dashboardAddresses).stream();
+        (options.dashboardAddresses.isEmpty() ? previousAddresses : options.dashboardAddresses)
+            .stream();
     return Stream.concat(addresses, cluster.members().stream().map(registration::dashboardAddress))
         .distinct()
         .sorted()
@@ -132,13 +134,13 @@ public final class SetupPlanner {
         continue;
       }
       String host = member.address().host();
-      String script = configuration.script(member);
+      String script = configuration.buildScript(member);
       scripts.put(member.name(), script);
       List<String> changes =
           ssh.run(host, script, "--dry-run")
               .lines()
-              .filter(line -> line.startsWith(CHANGE))
-              .map(line -> line.substring(CHANGE.length()))
+              .filter(line -> line.startsWith(CHANGE_PREFIX))
+              .map(line -> line.substring(CHANGE_PREFIX.length()))
               .toList();
       if (!changes.isEmpty()) {
         steps.add(
@@ -152,22 +154,24 @@ public final class SetupPlanner {
   }
 
   private void planHostAccess() {
-    Map<Member, JsonNode> changed = new LinkedHashMap<>();
-    for (Member member : cluster.reachable()) {
+    Map<Member, JsonNode> changedAccess = new LinkedHashMap<>();
+    for (Member member : cluster.reachableMembers()) {
       // The API client reads every integer as a BigInteger.
       ObjectNode access =
           JsonTrees.object()
               .put("user", member.report().value("owner"))
               .put("port", BigInteger.valueOf(ssh.port(member.address().host())));
-      member.report().all("host_key").stream().sorted().forEach(access.putArray("host_keys")::add);
+      member.report().values("host_key").stream()
+          .sorted()
+          .forEach(access.putArray("host_keys")::add);
       if (registration.hostAccess(member).filter(access::equals).isEmpty()) {
-        changed.put(member, access);
+        changedAccess.put(member, access);
       }
     }
-    if (!changed.isEmpty()) {
-      add(
-          "Record the SSH host keys of " + names(changed.keySet()),
-          () -> changed.forEach(registration::setHostAccess));
+    if (!changedAccess.isEmpty()) {
+      addStep(
+          "Record the SSH host keys of " + formatNames(changedAccess.keySet()),
+          () -> changedAccess.forEach(registration::setHostAccess));
     }
   }
 
@@ -193,12 +197,13 @@ public final class SetupPlanner {
       policy.put("wal_retention_bytes", retention);
       details.add("Retain " + UnitFormat.bytes(retention) + " of WAL on each node");
     }
-    long loss = current.path("max_loss_bytes").asLong();
-    long wantedLoss =
-        Objects.requireNonNullElse(options.maxLossBytes, loss > 0 ? loss : DEFAULT_MAX_LOSS_BYTES);
-    if (durability == Durability.ASYNC && wantedLoss != loss) {
-      policy.put("max_loss_bytes", wantedLoss);
-      details.add("Let a failover lose up to " + UnitFormat.bytes(wantedLoss) + " of WAL");
+    long currentMaxLoss = current.path("max_loss_bytes").asLong();
+    long desiredMaxLoss =
+        Objects.requireNonNullElse(
+            options.maxLossBytes, currentMaxLoss > 0 ? currentMaxLoss : DEFAULT_MAX_LOSS_BYTES);
+    if (durability == Durability.ASYNC && desiredMaxLoss != currentMaxLoss) {
+      policy.put("max_loss_bytes", desiredMaxLoss);
+      details.add("Let a failover lose up to " + UnitFormat.bytes(desiredMaxLoss) + " of WAL");
     }
     if (!details.isEmpty()) {
       steps.add(new Step("Set the policy", details, () -> registration.updatePolicy(policy)));
@@ -207,22 +212,22 @@ public final class SetupPlanner {
 
   /** Takes at most half of the free space on the fullest WAL disk. */
   private long walRetention() {
-    long wanted =
+    long desiredBytes =
         Math.max(
             Policy.DEFAULT.walRetentionBytes(),
             cluster.primary().report().number("max_wal_size") << 20);
-    long free =
-        cluster.reachable().stream()
+    long freeBytes =
+        cluster.reachableMembers().stream()
             .mapToLong(it -> it.report().number("wal_free_bytes"))
             .min()
             .orElseThrow();
-    return Math.min(wanted, (free / 2 >> 20) << 20);
+    return Math.min(desiredBytes, (freeBytes / 2 >> 20) << 20);
   }
 
   private void planJobs(SetupPlan.Jobs jobs) {
     for (Member member : cluster.members()) {
       if (member.needsCopy()) {
-        add(
+        addStep(
             "Copy the primary's data to " + member.name(),
             () -> {
               registration.awaitMonitoring();
@@ -234,19 +239,19 @@ public final class SetupPlanner {
                 + ". Compare its postgresql.conf with the primary's.");
       }
     }
-    List<Member> pending =
+    List<Member> pendingMembers =
         cluster.members().stream()
             .filter(it -> !it.needsCopy() && it.report().value("rewindable").equals("f"))
             .toList();
-    if (pending.isEmpty()) {
+    if (pendingMembers.isEmpty()) {
       return;
     }
-    if (questions.restart()) {
-      add(
+    if (questions.askRestart()) {
+      addStep(
           "Restart "
-              + names(pending)
+              + formatNames(pendingMembers)
               + ", one at a time"
-              + (pending.contains(cluster.primary())
+              + (pendingMembers.contains(cluster.primary())
                   ? "; writes stop while the primary restarts"
                   : ""),
           () -> {
@@ -256,7 +261,7 @@ public final class SetupPlanner {
     } else {
       warnings.add(
           "A failed primary needs a full copy until you restart "
-              + names(pending)
+              + formatNames(pendingMembers)
               + ". Use --restart on, or 'failover restart "
               + cluster.name()
               + " --pending-only'.");
@@ -290,25 +295,28 @@ public final class SetupPlanner {
           "Synchronous replication needs a standby, and none is streaming. Omit --durability, then add one with --standby-of.");
     }
     String goal = durability.name().toLowerCase(Locale.ROOT);
-    NoStandbyAction given = options.onNoStandby;
+    NoStandbyAction requestedAction = options.onNoStandby;
     if (goal.equals(current)
-        && (given == null || given.word().equals(policy.path("on_no_standby").asText()))) {
+        && (requestedAction == null
+            || requestedAction.word().equals(policy.path("on_no_standby").asText()))) {
       return;
     }
     NoStandbyAction action =
-        given == null && cluster.members().size() == 2 ? questions.onNoStandby() : given;
-    add(
+        requestedAction == null && cluster.members().size() == 2
+            ? questions.askNoStandbyAction()
+            : requestedAction;
+    addStep(
         "Make commits wait for a standby"
             + (durability == Durability.REGION ? " in another region, if there is one" : "")
             + (action == null ? "" : "; without one, they " + action.word()),
         () -> registration.enableSynchronousReplication(goal, action));
   }
 
-  private void add(String title, Runnable action) {
+  private void addStep(String title, Runnable action) {
     steps.add(new Step(title, List.of(), action));
   }
 
-  private static String names(Collection<Member> members) {
+  private static String formatNames(Collection<Member> members) {
     return members.stream().map(Member::name).collect(Collectors.joining(", "));
   }
 }

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes each decision from its option, or else asks the operator. */
 record SetupQuestions(SetupOptions options, Terminal terminal) {
-  String clusterName() {
-    return answer(
+  String askClusterName() {
+    return ask(
         options.name,
         "Cluster name: ",
         "--name",
@@ -29,34 +29,34 @@ record SetupQuestions(SetupOptions options, Terminal terminal) {
   }
 
   /** Returns the region of every node, by node name. */
-  Map<String, String> regions(ClusterLayout cluster, List<String> known) {
-    Map<String, String> unused = new TreeMap<>(options.regions);
+  Map<String, String> askRegions(ClusterLayout cluster, List<String> knownRegions) {
+    Map<String, String> unusedOptions = new TreeMap<>(options.regions);
     Map<String, String> regions = new HashMap<>();
-    cluster.members().forEach(member -> keys(member).forEach(unused::remove));
-    if (!unused.isEmpty()) {
+    cluster.members().forEach(member -> keys(member).forEach(unusedOptions::remove));
+    if (!unusedOptions.isEmpty()) {
       throw ClientException.usage(
           "--regions names %s, but the hosts are %s. A standby is found only while it streams."
               .formatted(
-                  String.join(", ", unused.keySet()),
+                  String.join(", ", unusedOptions.keySet()),
                   cluster.members().stream()
                       .map(it -> it.address().host())
                       .collect(Collectors.joining(", "))));
     }
     for (Member member : cluster.members()) {
-      String given =
+      String optionValue =
           keys(member)
               .flatMap(key -> Stream.ofNullable(options.regions.get(key)))
               .findFirst()
               .orElse(options.region);
       regions.put(
           member.name(),
-          cluster.entry(member).has("region")
-              ? cluster.entry(member).path("region").asText()
-              : answer(
-                  given,
+          cluster.inventoryEntry(member).has("region")
+              ? cluster.inventoryEntry(member).path("region").asText()
+              : ask(
+                  optionValue,
                   "Region of %s (%s): ".formatted(member.name(), member.address().host()),
                   "--region or --regions",
-                  code -> known.contains(code) || CloudRegions.of(code).isPresent(),
+                  code -> knownRegions.contains(code) || CloudRegions.of(code).isPresent(),
                   "Use a cloud region such as eu-central-1, or create the region under Inventory."));
     }
     return regions;
@@ -66,7 +66,7 @@ record SetupQuestions(SetupOptions options, Terminal terminal) {
     return Stream.of(member.name(), member.address().toString(), member.address().host());
   }
 
-  Durability durability(ClusterLayout cluster) {
+  Durability askDurability(ClusterLayout cluster) {
     if (options.durability != null) {
       return options.durability;
     }
@@ -88,7 +88,7 @@ record SetupQuestions(SetupOptions options, Terminal terminal) {
             "region|node|async"));
   }
 
-  NoStandbyAction onNoStandby() {
+  NoStandbyAction askNoStandbyAction() {
     return NoStandbyAction.valueOf(
         choose(
             "Should commits block or continue while the only standby is down",
@@ -96,7 +96,7 @@ record SetupQuestions(SetupOptions options, Terminal terminal) {
             "block|continue"));
   }
 
-  boolean restart() {
+  boolean askRestart() {
     return options.restart != null
         ? options.restart == OnOff.ON
         : choose(
@@ -107,7 +107,7 @@ record SetupQuestions(SetupOptions options, Terminal terminal) {
   }
 
   private String choose(String question, String option, String choices) {
-    return answer(
+    return ask(
             null,
             question + " [" + choices.replace('|', '/') + "]: ",
             option,
@@ -116,23 +116,23 @@ record SetupQuestions(SetupOptions options, Terminal terminal) {
         .toUpperCase(Locale.ROOT);
   }
 
-  private String answer(
-      @Nullable String given,
+  private String ask(
+      @Nullable String optionValue,
       String question,
       String option,
-      Predicate<String> valid,
+      Predicate<String> validator,
       String rule) {
     for (int attempt = 1; ; attempt++) {
       String answer =
-          given != null
-              ? given
+          optionValue != null
+              ? optionValue
               : terminal.ask(
                   question, question + "?\nWithout a terminal, answer with " + option + ".");
-      if (valid.test(answer)) {
+      if (validator.test(answer)) {
         return answer;
       }
       String error = "'" + answer + "' is not valid. " + rule;
-      if (given != null || attempt == 3) {
+      if (optionValue != null || attempt == 3) {
         throw ClientException.usage(error);
       }
       terminal.printError(error);

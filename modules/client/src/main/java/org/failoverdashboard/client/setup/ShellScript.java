@@ -22,7 +22,7 @@ final class ShellScript {
   /**
    * The braces make bash read everything first, so that a broken connection cannot run half of it.
    */
-  String running(String program) {
+  String render(String program) {
     return "#!/usr/bin/env bash\n{\n"
         + variables
         + resource(program).replace("\n. server.sh\n", "\n" + resource("server.sh") + "\n")

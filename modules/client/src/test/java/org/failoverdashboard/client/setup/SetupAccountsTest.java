@@ -36,11 +36,12 @@ class SetupAccountsTest {
 
   @Test
   void neverChangesThePasswordOfAnExistingRole() {
-    String existing = role("failover", "secret", false);
+    String existingRole = role("failover", "secret", false);
 
-    assertThatThrownBy(() -> accounts(List.of("wrong"), existing))
+    assertThatThrownBy(() -> accounts(List.of("wrong"), existingRole))
         .hasMessageContaining("--password-file");
-    assertThat(accounts(List.of("secret"), existing).sql()).doesNotContain("\"failover\" PASSWORD");
+    assertThat(accounts(List.of("secret"), existingRole).sql())
+        .doesNotContain("\"failover\" PASSWORD");
   }
 
   @Test
@@ -61,7 +62,7 @@ class SetupAccountsTest {
             "primary_conninfo\tuser=copier password=outdated",
             "password_line\t*:*:*:copier:a\\:b\\\\c");
 
-    assertThat(accounts.replication)
+    assertThat(accounts.replicationAccounts)
         .extracting(SetupAccounts.Account::password)
         .containsExactly("a:b\\c");
     assertThat(accounts.sql()).doesNotContain("copier");
@@ -75,8 +76,10 @@ class SetupAccountsTest {
             role("copier", "unknown", false),
             "primary_conninfo\tuser=copier sslmode=verify-full");
 
-    assertThat(accounts.replication.getFirst().role().name()).isEqualTo("failover_replicator");
-    assertThat(accounts.replication.getFirst().tls()).containsEntry("sslmode", "verify-full");
+    assertThat(accounts.replicationAccounts.getFirst().role().name())
+        .isEqualTo("failover_replicator");
+    assertThat(accounts.replicationAccounts.getFirst().tls())
+        .containsEntry("sslmode", "verify-full");
     assertThat(accounts.warnings).hasSize(1);
   }
 

@@ -11,8 +11,8 @@ public final class CurrentRequest {
 
   /** Runs a request handler with the given request id in scope. */
   public static <X extends Throwable> void runWithId(
-      UUID id, ScopedValue.CallableOp<@Nullable Void, X> answer) throws X {
-    ScopedValue.where(ID, id).call(answer);
+      UUID id, ScopedValue.CallableOp<@Nullable Void, X> action) throws X {
+    ScopedValue.where(ID, id).call(action);
   }
 
   /** Adds the current request id, if there is one, to an event. */

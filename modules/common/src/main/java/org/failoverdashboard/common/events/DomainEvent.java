@@ -36,7 +36,7 @@ public record DomainEvent(
     @JsonIgnore @Nullable UUID request) {
 
   private static final String CLUSTER = "cluster:";
-  private static final String VIEW = "view:";
+  private static final String VIEW_PREFIX = "view:";
 
   public DomainEvent {
     at = at.truncatedTo(ChronoUnit.MICROS);
@@ -48,26 +48,26 @@ public record DomainEvent(
       UUID id,
       String stream,
       String type,
-      Instant at,
+      Instant occurredAt,
       Actor actor,
       @Nullable UUID incident,
       String reason,
       Map<String, Object> payload) {
-    this(id, stream, type, at, actor, incident, reason, payload, null);
+    this(id, stream, type, occurredAt, actor, incident, reason, payload, null);
   }
 
   /** Returns this event with a request id, unless it is already correlated. */
-  public DomainEvent withRequest(@Nullable UUID thatRequest) {
+  public DomainEvent withRequest(@Nullable UUID requestId) {
     return correlation() == null
-        ? new DomainEvent(id, stream, type, at, actor, incident, reason, payload, thatRequest)
+        ? new DomainEvent(id, stream, type, at, actor, incident, reason, payload, requestId)
         : this;
   }
 
   /** Returns the id of the related operation, incident or request, or null. */
   public @Nullable UUID correlation() {
-    UUID order = operationId();
-    if (order != null) {
-      return order;
+    UUID operationId = operationId();
+    if (operationId != null) {
+      return operationId;
     }
     return incident == null ? request : incident;
   }
@@ -82,8 +82,8 @@ public record DomainEvent(
   }
 
   private @Nullable UUID operationId() {
-    boolean ordered = type.startsWith("operation.") || type.equals("incident.ordered");
-    return ordered && payload.get("operation") instanceof String operation
+    boolean hasOperation = type.startsWith("operation.") || type.equals("incident.ordered");
+    return hasOperation && payload.get("operation") instanceof String operation
         ? UUID.fromString(operation)
         : null;
   }
@@ -97,7 +97,7 @@ public record DomainEvent(
    * pushed, because live clients already have that state.
    */
   public static String viewStream(String clusterName) {
-    return VIEW + clusterName;
+    return VIEW_PREFIX + clusterName;
   }
 
   /** Returns the name of the event's cluster, if any. */
@@ -107,7 +107,7 @@ public record DomainEvent(
 
   /** Returns the name of a stream's cluster, if any. */
   public static Optional<String> clusterOf(String stream) {
-    return Stream.of(CLUSTER, VIEW)
+    return Stream.of(CLUSTER, VIEW_PREFIX)
         .filter(stream::startsWith)
         .findFirst()
         .map(kind -> stream.substring(kind.length()));
@@ -115,6 +115,6 @@ public record DomainEvent(
 
   /** Whether a stream exists only for point-in-time views. */
   public static boolean isViewStream(String stream) {
-    return stream.startsWith(VIEW);
+    return stream.startsWith(VIEW_PREFIX);
   }
 }

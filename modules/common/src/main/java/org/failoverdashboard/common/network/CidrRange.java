@@ -9,22 +9,22 @@ public record CidrRange(InetAddress begin, int bits) {
    * @throws IllegalArgumentException if the range is invalid
    */
   public static CidrRange parse(String text) {
-    int slash = text.indexOf('/');
-    InetAddress begin = InetAddress.ofLiteral(text.substring(0, slash));
-    int bits = Integer.parseInt(text.substring(slash + 1));
-    if (bits < 0 || bits > begin.getAddress().length * 8) {
+    int slashIndex = text.indexOf('/');
+    InetAddress networkAddress = InetAddress.ofLiteral(text.substring(0, slashIndex));
+    int prefixLength = Integer.parseInt(text.substring(slashIndex + 1));
+    if (prefixLength < 0 || prefixLength > networkAddress.getAddress().length * 8) {
       throw new IllegalArgumentException(text + " is not a valid CIDR range");
     }
-    return new CidrRange(begin, bits);
+    return new CidrRange(networkAddress, prefixLength);
   }
 
   /** Creates a range from an address and a netmask such as {@code 255.0.0.0}. */
-  public static CidrRange masked(String begin, String mask) {
-    int bits = 0;
-    for (byte part : InetAddress.ofLiteral(mask).getAddress()) {
-      bits += Integer.bitCount(part & 0xFF);
+  public static CidrRange masked(String address, String mask) {
+    int prefixLength = 0;
+    for (byte octet : InetAddress.ofLiteral(mask).getAddress()) {
+      prefixLength += Integer.bitCount(octet & 0xFF);
     }
-    return new CidrRange(InetAddress.ofLiteral(begin), bits);
+    return new CidrRange(InetAddress.ofLiteral(address), prefixLength);
   }
 
   /** Whether an IP literal is a loopback address. */
@@ -37,14 +37,14 @@ public record CidrRange(InetAddress begin, int bits) {
   }
 
   public boolean contains(InetAddress address) {
-    byte[] one = begin.getAddress();
+    byte[] networkBytes = begin.getAddress();
     byte[] other = address.getAddress();
-    if (one.length != other.length) {
+    if (networkBytes.length != other.length) {
       return false;
     }
     for (int bit = 0; bit < bits; bit++) {
       int mask = 0x80 >> (bit % 8);
-      if ((one[bit / 8] & mask) != (other[bit / 8] & mask)) {
+      if ((networkBytes[bit / 8] & mask) != (other[bit / 8] & mask)) {
         return false;
       }
     }

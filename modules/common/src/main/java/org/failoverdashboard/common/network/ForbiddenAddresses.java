@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  */
 public final class ForbiddenAddresses {
   /** The metadata addresses of AWS, Alibaba Cloud and Azure that are not link-local. */
-  private static final Set<InetAddress> METADATA =
+  private static final Set<InetAddress> METADATA_ADDRESSES =
       Set.of(
           InetAddress.ofLiteral("fd00:ec2::254"),
           InetAddress.ofLiteral("100.100.100.200"),
@@ -24,23 +24,23 @@ public final class ForbiddenAddresses {
   public static Optional<String> refusal(String host) {
     try {
       return refusal(host, InetAddress.getAllByName(host));
-    } catch (UnknownHostException unresolved) {
+    } catch (UnknownHostException e) {
       return Optional.empty();
     }
   }
 
   /** Returns why a host with these addresses is forbidden, or empty if it is allowed. */
   public static Optional<String> refusal(String host, InetAddress... addresses) {
-    return Stream.of(addresses).anyMatch(ForbiddenAddresses::holds)
+    return Stream.of(addresses).anyMatch(ForbiddenAddresses::isForbidden)
         ? Optional.of(
             host + ": link-local, multicast, wildcard and cloud metadata addresses are not allowed")
         : Optional.empty();
   }
 
-  private static boolean holds(InetAddress address) {
+  private static boolean isForbidden(InetAddress address) {
     return address.isLinkLocalAddress()
         || address.isMulticastAddress()
         || address.isAnyLocalAddress()
-        || METADATA.contains(address);
+        || METADATA_ADDRESSES.contains(address);
   }
 }

@@ -28,7 +28,7 @@ public final class OutboundHttp {
   /** Uses no proxy, unless the JVM is configured with one. */
   public static final OutboundHttp DEFAULT = new OutboundHttp(null, List.of());
 
-  private static final String INVALID_PROXY =
+  private static final String INVALID_PROXY_MESSAGE =
       "FAILOVER_ALERTS_PROXY must be http://HOST:PORT or http://USER:PASSWORD@HOST:PORT."
           + " Percent-encode special characters in the user and password.";
 
@@ -83,7 +83,7 @@ public final class OutboundHttp {
 
   public boolean usesProxy(URI receiver) {
     String host = String.valueOf(receiver.getHost()).toLowerCase(Locale.ROOT);
-    return proxy != null && directHosts.stream().noneMatch(direct -> direct.test(host));
+    return proxy != null && directHosts.stream().noneMatch(matcher -> matcher.test(host));
   }
 
   private static URI parseProxy(String text) {
@@ -98,7 +98,7 @@ public final class OutboundHttp {
     } catch (URISyntaxException _) {
       // Its message would quote the password.
     }
-    throw new IllegalArgumentException(INVALID_PROXY);
+    throw new IllegalArgumentException(INVALID_PROXY_MESSAGE);
   }
 
   private static Predicate<String> hostMatcher(String entry) {
@@ -110,20 +110,20 @@ public final class OutboundHttp {
       // A single IPv4 address has matched above.
       CidrRange range = CidrRange.parse(entry.contains("/") ? entry : entry + "/128");
       return host -> isInRange(host, range);
-    } catch (IllegalArgumentException invalid) {
+    } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
           "FAILOVER_ALERTS_NO_PROXY must list domains, IP addresses or CIDR ranges without ports,"
               + " but contains \""
               + entry
               + "\".",
-          invalid);
+          e);
     }
   }
 
   private static boolean isInRange(String host, CidrRange range) {
     try {
       return range.contains(host);
-    } catch (IllegalArgumentException notAnAddress) {
+    } catch (IllegalArgumentException e) {
       return false;
     }
   }
@@ -141,7 +141,7 @@ public final class OutboundHttp {
     }
 
     @Override
-    public void connectFailed(URI receiver, SocketAddress failed, IOException failure) {
+    public void connectFailed(URI receiver, SocketAddress failedAddress, IOException failure) {
       // There is no other proxy to try. The sender reports the failure.
     }
   }

@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
  */
 public record ServerTls(Mode mode, Optional<Path> authorities) {
   /** The libpq default. */
-  public static final ServerTls WHERE_OFFERED = new ServerTls(Mode.PREFER, Optional.empty());
+  public static final ServerTls PREFERRED = new ServerTls(Mode.PREFER, Optional.empty());
 
-  private static final String KNOWN_TO_JAVA = "org.postgresql.ssl.DefaultJavaSSLFactory";
+  private static final String JAVA_SSL_FACTORY = "org.postgresql.ssl.DefaultJavaSSLFactory";
 
   /** The libpq {@code sslmode}. */
   public enum Mode {
@@ -35,13 +35,13 @@ public record ServerTls(Mode mode, Optional<Path> authorities) {
     /** Also verifies the host name. */
     VERIFY_FULL("verify-full");
 
-    private final String word;
+    private final String modeName;
 
-    Mode(String word) {
-      this.word = word;
+    Mode(String modeName) {
+      this.modeName = modeName;
     }
 
-    boolean verifies() {
+    boolean verifiesCertificate() {
       return this == VERIFY_CA || this == VERIFY_FULL;
     }
   }
@@ -50,36 +50,35 @@ public record ServerTls(Mode mode, Optional<Path> authorities) {
    * @param prefix the settings prefix for error messages, such as {@code FAILOVER_NODES}
    * @throws IllegalArgumentException if the settings are invalid
    */
-  public static ServerTls of(String prefix, Optional<String> mode, Optional<String> authorities) {
-    String word = mode.map(text -> text.strip().toLowerCase(Locale.ROOT)).orElse("prefer");
-    Optional<Path> file =
-        authorities.map(String::strip).filter(text -> !text.isEmpty()).map(Path::of);
-    Mode known =
+  public static ServerTls of(String prefix, Optional<String> mode, Optional<String> caFile) {
+    String modeName = mode.map(text -> text.strip().toLowerCase(Locale.ROOT)).orElse("prefer");
+    Optional<Path> file = caFile.map(String::strip).filter(text -> !text.isEmpty()).map(Path::of);
+    Mode parsedMode =
         Arrays.stream(Mode.values())
-            .filter(one -> one.word.equals(word))
+            .filter(candidate -> candidate.modeName.equals(modeName))
             .findFirst()
-            .orElseThrow(() -> new IllegalArgumentException(unknown(prefix, word)));
-    if (file.isPresent() && !known.verifies()) {
+            .orElseThrow(() -> new IllegalArgumentException(unknownModeMessage(prefix, modeName)));
+    if (file.isPresent() && !parsedMode.verifiesCertificate()) {
       throw new IllegalArgumentException(
           "%s_CA_FILE is set, but %s_TLS=%s does not verify certificates: set %s_TLS to verify-full"
-              .formatted(prefix, prefix, word, prefix));
+              .formatted(prefix, prefix, modeName, prefix));
     }
-    return new ServerTls(known, file);
+    return new ServerTls(parsedMode, file);
   }
 
-  private static String unknown(String prefix, String word) {
-    String all =
-        Arrays.stream(Mode.values()).map(mode -> mode.word).collect(Collectors.joining(", "));
-    return "%s_TLS \"%s\" is not one of %s".formatted(prefix, word, all);
+  private static String unknownModeMessage(String prefix, String modeName) {
+    String validModes =
+        Arrays.stream(Mode.values()).map(mode -> mode.modeName).collect(Collectors.joining(", "));
+    return "%s_TLS \"%s\" is not one of %s".formatted(prefix, modeName, validModes);
   }
 
   /** Returns the JDBC driver properties. */
   public Map<String, String> properties() {
-    if (!mode.verifies()) {
-      return Map.of("sslmode", mode.word);
+    if (!mode.verifiesCertificate()) {
+      return Map.of("sslmode", mode.modeName);
     }
     return authorities
-        .map(file -> Map.of("sslmode", mode.word, "sslrootcert", file.toString()))
-        .orElse(Map.of("sslmode", mode.word, "sslfactory", KNOWN_TO_JAVA));
+        .map(file -> Map.of("sslmode", mode.modeName, "sslrootcert", file.toString()))
+        .orElse(Map.of("sslmode", mode.modeName, "sslfactory", JAVA_SSL_FACTORY));
   }
 }

@@ -30,10 +30,10 @@ public final class TrustedCertificates {
     try {
       TrustManagerFactory managers =
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      managers.init(file.isEmpty() ? null : store(file.get()));
+      managers.init(file.isEmpty() ? null : loadKeyStore(file.get()));
       return managers;
-    } catch (GeneralSecurityException unusable) {
-      throw new IOException("the file contains no usable certificate", unusable);
+    } catch (GeneralSecurityException e) {
+      throw new IOException("the file contains no usable certificate", e);
     }
   }
 
@@ -41,53 +41,54 @@ public final class TrustedCertificates {
    * Creates a TLS context for outgoing connections. Liberty's default context trusts only its own
    * certificate.
    *
-   * @param besides PEM certificates to trust in addition to the JVM's default CAs; an unreadable
-   *     file is logged and ignored
+   * @param extraCaFile PEM certificates to trust in addition to the JVM's default CAs; an
+   *     unreadable file is logged and ignored
    * @param setting identifies the file in the log
    */
-  public static SSLContext sslContext(Optional<Path> besides, String setting) {
+  public static SSLContext sslContext(Optional<Path> extraCaFile, String setting) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, managers(besides, setting), null);
+      context.init(null, createTrustManagers(extraCaFile, setting), null);
       return context;
-    } catch (IOException | GeneralSecurityException impossible) {
-      throw new IllegalStateException("Cannot load the JVM's default CA certificates", impossible);
+    } catch (IOException | GeneralSecurityException e) {
+      throw new IllegalStateException("Cannot load the JVM's default CA certificates", e);
     }
   }
 
-  private static TrustManager[] managers(Optional<Path> besides, String setting)
+  private static TrustManager[] createTrustManagers(Optional<Path> extraCaFile, String setting)
       throws IOException, GeneralSecurityException {
     TrustManagerFactory managers = of(Optional.empty());
-    TrustManager[] known = managers.getTrustManagers();
-    if (besides.isEmpty()) {
-      return known;
+    TrustManager[] defaultManagers = managers.getTrustManagers();
+    if (extraCaFile.isEmpty()) {
+      return defaultManagers;
     }
     try {
-      KeyStore all = store(besides.get());
-      for (TrustManager each : known) {
-        if (each instanceof X509TrustManager trusting) {
-          for (Certificate authority : trusting.getAcceptedIssuers()) {
-            all.setCertificateEntry("known-" + all.size(), authority);
+      KeyStore trustStore = loadKeyStore(extraCaFile.get());
+      for (TrustManager manager : defaultManagers) {
+        if (manager instanceof X509TrustManager x509Manager) {
+          for (Certificate authority : x509Manager.getAcceptedIssuers()) {
+            trustStore.setCertificateEntry("known-" + trustStore.size(), authority);
           }
         }
       }
-      managers.init(all);
+      managers.init(trustStore);
       return managers.getTrustManagers();
-    } catch (IOException | GeneralSecurityException unusable) {
+    } catch (IOException | GeneralSecurityException e) {
       LOG.log(
           Level.ERROR,
-          setting + " is ignored because the file cannot be loaded: " + besides.get(),
-          unusable);
-      return known;
+          setting + " is ignored because the file cannot be loaded: " + extraCaFile.get(),
+          e);
+      return defaultManagers;
     }
   }
 
-  private static KeyStore store(Path file) throws IOException, GeneralSecurityException {
+  private static KeyStore loadKeyStore(Path file) throws IOException, GeneralSecurityException {
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, null);
     try (InputStream in = Files.newInputStream(file)) {
-      for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-        store.setCertificateEntry("authority-" + store.size(), each);
+      for (Certificate certificate :
+          CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+        store.setCertificateEntry("authority-" + store.size(), certificate);
       }
     }
     if (store.size() == 0) {

@@ -21,7 +21,7 @@ public final class ConnectionScope {
   private static final System.Logger LOG = System.getLogger(ConnectionScope.class.getName());
   private static final ScopedValue<ConnectionScope> CURRENT = ScopedValue.newInstance();
 
-  private final IdentityHashMap<DataSource, Connection> idle = new IdentityHashMap<>();
+  private final IdentityHashMap<DataSource, Connection> idleConnections = new IdentityHashMap<>();
 
   private ConnectionScope() {}
 
@@ -41,12 +41,12 @@ public final class ConnectionScope {
     try {
       ScopedValue.where(CURRENT, scope).run(task);
     } finally {
-      scope.idle.values().forEach(ConnectionScope::release);
+      scope.idleConnections.values().forEach(ConnectionScope::release);
     }
   }
 
   private Connection borrow(DataSource pool) throws SQLException {
-    Connection connection = idle.remove(pool);
+    Connection connection = idleConnections.remove(pool);
     if (connection == null || connection.isClosed()) {
       connection = pool.getConnection();
     }
@@ -56,8 +56,8 @@ public final class ConnectionScope {
   private static void release(Connection connection) {
     try {
       connection.close();
-    } catch (SQLException broken) {
-      LOG.log(System.Logger.Level.DEBUG, "Could not close a database connection", broken);
+    } catch (SQLException e) {
+      LOG.log(System.Logger.Level.DEBUG, "Could not close a database connection", e);
     }
   }
 
@@ -101,7 +101,7 @@ public final class ConnectionScope {
         if (modified
             || !inScope
             || connection.isClosed()
-            || idle.putIfAbsent(pool, connection) != null) {
+            || idleConnections.putIfAbsent(pool, connection) != null) {
           connection.close();
         }
       }

@@ -23,13 +23,13 @@ public final class ConnectionString {
   private static final String HOST_ADDRESS = "hostaddr";
   private static final String PORT = "port";
   private static final String SERVICE = "service";
-  private static final String SESSION = "target_session_attrs";
+  private static final String TARGET_SESSION_ATTRS = "target_session_attrs";
 
   /** Values of {@code target_session_attrs} that reject a primary. */
-  private static final Set<String> STANDBYS_ONLY = Set.of("standby", "read-only");
+  private static final Set<String> STANDBY_SESSION_ATTRS = Set.of("standby", "read-only");
 
   /** The first character of a Unix socket directory or abstract socket name. */
-  private static final Set<Character> SOCKET = Set.of('/', '@');
+  private static final Set<Character> SOCKET_PREFIXES = Set.of('/', '@');
 
   private final Map<String, String> values;
 
@@ -69,8 +69,8 @@ public final class ConnectionString {
     for (String keyword : List.of(HOST, HOST_ADDRESS)) {
       String[] hosts = values.getOrDefault(keyword, "").split(",", -1);
       for (int i = 0; i < hosts.length; i++) {
-        int port = port(ports[Math.min(i, ports.length - 1)]);
-        if (!hosts[i].isBlank() && !SOCKET.contains(hosts[i].charAt(0)) && port > 0) {
+        int port = parsePort(ports[Math.min(i, ports.length - 1)]);
+        if (!hosts[i].isBlank() && !SOCKET_PREFIXES.contains(hosts[i].charAt(0)) && port > 0) {
           addresses.add(new HostPort(hosts[i], port));
         }
       }
@@ -79,7 +79,7 @@ public final class ConnectionString {
   }
 
   /** Returns 0 for an invalid port. */
-  private static int port(String text) {
+  private static int parsePort(String text) {
     String port = text.strip();
     if (port.isEmpty()) {
       return 5432;
@@ -98,18 +98,18 @@ public final class ConnectionString {
    * pqConnectOptions2}).
    */
   public ConnectionString withPrimary(HostPort primary) {
-    Map<String, String> changed = new LinkedHashMap<>(values);
-    changed.remove(HOST_ADDRESS);
-    changed.put(HOST, primary.host());
-    changed.put(PORT, Integer.toString(primary.port()));
-    if (STANDBYS_ONLY.contains(values.getOrDefault(SESSION, ""))) {
-      changed.remove(SESSION);
+    Map<String, String> updatedValues = new LinkedHashMap<>(values);
+    updatedValues.remove(HOST_ADDRESS);
+    updatedValues.put(HOST, primary.host());
+    updatedValues.put(PORT, Integer.toString(primary.port()));
+    if (STANDBY_SESSION_ATTRS.contains(values.getOrDefault(TARGET_SESSION_ATTRS, ""))) {
+      updatedValues.remove(TARGET_SESSION_ATTRS);
     }
-    if (changed.containsKey(SERVICE)) {
-      changed.put(HOST_ADDRESS, "");
-      changed.putIfAbsent(SESSION, "any");
+    if (updatedValues.containsKey(SERVICE)) {
+      updatedValues.put(HOST_ADDRESS, "");
+      updatedValues.putIfAbsent(TARGET_SESSION_ATTRS, "any");
     }
-    return new ConnectionString(changed);
+    return new ConnectionString(updatedValues);
   }
 
   /**
@@ -117,28 +117,28 @@ public final class ConnectionString {
    */
   public static String pointingTo(String text, HostPort primary) {
     try {
-      ConnectionString read = parse(text);
-      return read.addresses().contains(primary) ? text : read.withPrimary(primary).format();
-    } catch (IllegalArgumentException unreadable) {
+      ConnectionString parsed = parse(text);
+      return parsed.addresses().contains(primary) ? text : parsed.withPrimary(primary).format();
+    } catch (IllegalArgumentException e) {
       return text;
     }
   }
 
   /** Returns a copy with the given {@code application_name}. */
   public ConnectionString withApplicationName(String applicationName) {
-    Map<String, String> changed = new LinkedHashMap<>(values);
-    changed.put("application_name", applicationName);
-    return new ConnectionString(changed);
+    Map<String, String> updatedValues = new LinkedHashMap<>(values);
+    updatedValues.put("application_name", applicationName);
+    return new ConnectionString(updatedValues);
   }
 
   /** Returns the keyword/value format. */
   public String format() {
     return values.entrySet().stream()
-        .map(pair -> pair.getKey() + "='" + escaped(pair.getValue()) + "'")
+        .map(pair -> pair.getKey() + "='" + escape(pair.getValue()) + "'")
         .collect(Collectors.joining(" "));
   }
 
-  private static String escaped(String value) {
+  private static String escape(String value) {
     return value.replace("\\", "\\\\").replace("'", "\\'");
   }
 
@@ -147,17 +147,17 @@ public final class ConnectionString {
     return "ConnectionString" + values.keySet();
   }
 
-  private static IllegalArgumentException unreadable(String why, int at) {
+  private static IllegalArgumentException parseError(String reason, int position) {
     return new IllegalArgumentException(
-        "the connection string cannot be read: %s at character %d".formatted(why, at + 1));
+        "the connection string cannot be read: %s at character %d".formatted(reason, position + 1));
   }
 
   /** Parses the keyword/value format. The last value of a keyword wins. */
   private static final class Pairs {
-    private static final String BLANKS = " \t\n\u000b\f\r";
+    private static final String WHITESPACE = " \t\n\u000b\f\r";
 
     private final String text;
-    private int at;
+    private int position;
 
     Pairs(String text) {
       this.text = text;
@@ -165,70 +165,74 @@ public final class ConnectionString {
 
     Map<String, String> read() {
       Map<String, String> values = new LinkedHashMap<>();
-      skipBlanks();
-      while (at < text.length()) {
-        String keyword = keyword();
-        skipBlanks();
-        values.put(keyword, at < text.length() && text.charAt(at) == '\'' ? quoted() : plain());
-        skipBlanks();
+      skipWhitespace();
+      while (position < text.length()) {
+        String keyword = readKeyword();
+        skipWhitespace();
+        values.put(
+            keyword,
+            position < text.length() && text.charAt(position) == '\''
+                ? readQuotedValue()
+                : readUnquotedValue());
+        skipWhitespace();
       }
       return values;
     }
 
-    private String keyword() {
-      int begin = at;
-      while (at < text.length() && text.charAt(at) != '=' && !blank()) {
-        at++;
+    private String readKeyword() {
+      int start = position;
+      while (position < text.length() && text.charAt(position) != '=' && !isAtWhitespace()) {
+        position++;
       }
-      String keyword = text.substring(begin, at);
-      skipBlanks();
-      if (keyword.isEmpty() || at == text.length() || text.charAt(at) != '=') {
-        throw unreadable("no \"=\" after a keyword", begin);
+      String keyword = text.substring(start, position);
+      skipWhitespace();
+      if (keyword.isEmpty() || position == text.length() || text.charAt(position) != '=') {
+        throw parseError("no \"=\" after a keyword", start);
       }
-      at++;
+      position++;
       return keyword;
     }
 
     /** Ends at the next blank; a quote within it is a character like any other. */
-    private String plain() {
+    private String readUnquotedValue() {
       StringBuilder value = new StringBuilder();
-      while (at < text.length() && !blank()) {
-        append(value);
+      while (position < text.length() && !isAtWhitespace()) {
+        appendCharacter(value);
       }
       return value.toString();
     }
 
-    private String quoted() {
-      int begin = at++;
+    private String readQuotedValue() {
+      int start = position++;
       StringBuilder value = new StringBuilder();
-      while (at < text.length() && text.charAt(at) != '\'') {
-        append(value);
+      while (position < text.length() && text.charAt(position) != '\'') {
+        appendCharacter(value);
       }
-      if (at >= text.length()) {
-        throw unreadable("unterminated quoted value", begin);
+      if (position >= text.length()) {
+        throw parseError("unterminated quoted value", start);
       }
-      at++;
+      position++;
       return value.toString();
     }
 
     /** A backslash takes the next character as it is. */
-    private void append(StringBuilder value) {
-      if (text.charAt(at) == '\\') {
-        at++;
+    private void appendCharacter(StringBuilder value) {
+      if (text.charAt(position) == '\\') {
+        position++;
       }
-      if (at < text.length()) {
-        value.append(text.charAt(at++));
-      }
-    }
-
-    private void skipBlanks() {
-      while (at < text.length() && blank()) {
-        at++;
+      if (position < text.length()) {
+        value.append(text.charAt(position++));
       }
     }
 
-    private boolean blank() {
-      return BLANKS.indexOf(text.charAt(at)) >= 0;
+    private void skipWhitespace() {
+      while (position < text.length() && isAtWhitespace()) {
+        position++;
+      }
+    }
+
+    private boolean isAtWhitespace() {
+      return WHITESPACE.indexOf(text.charAt(position)) >= 0;
     }
   }
 
@@ -236,120 +240,120 @@ public final class ConnectionString {
   private static final class Uri {
     private final String text;
     private final Map<String, String> values = new LinkedHashMap<>();
-    private int at;
+    private int position;
 
     /**
-     * @param at where the part after the scheme begins
+     * @param position where the part after the scheme begins
      */
-    Uri(String text, int at) {
+    Uri(String text, int position) {
       this.text = text;
-      this.at = at;
+      this.position = position;
     }
 
     Map<String, String> read() {
-      user();
-      hosts();
-      if (next('/')) {
-        put("dbname", until("?"));
+      readCredentials();
+      readHosts();
+      if (consume('/')) {
+        put("dbname", readUntil("?"));
       }
-      if (next('?')) {
-        while (at < text.length()) {
-          parameter();
+      if (consume('?')) {
+        while (position < text.length()) {
+          readParameter();
         }
       }
       return values;
     }
 
     /** Credentials are present only if an {@code @} precedes the first slash. */
-    private void user() {
-      int end = at + length("@/");
+    private void readCredentials() {
+      int end = position + lengthUntil("@/");
       if (end == text.length() || text.charAt(end) != '@') {
         return;
       }
-      put("user", until(":@"));
-      if (next(':')) {
-        put("password", until("@"));
+      put("user", readUntil(":@"));
+      if (consume(':')) {
+        put("password", readUntil("@"));
       }
-      at++;
+      position++;
     }
 
-    private void hosts() {
+    private void readHosts() {
       List<String> hosts = new ArrayList<>();
       List<String> ports = new ArrayList<>();
       do {
-        hosts.add(next('[') ? bracketed() : until(":/?,"));
-        ports.add(next(':') ? until("/?,") : "");
-      } while (next(','));
+        hosts.add(consume('[') ? readBracketedAddress() : readUntil(":/?,"));
+        ports.add(consume(':') ? readUntil("/?,") : "");
+      } while (consume(','));
       put(HOST, String.join(",", hosts));
       put(PORT, String.join(",", ports));
     }
 
     /** Reads a bracketed IPv6 address. */
-    private String bracketed() {
-      int begin = at;
-      String address = until("]");
-      if (address.isEmpty() || !next(']')) {
-        throw unreadable("empty or unterminated IPv6 address", begin - 1);
+    private String readBracketedAddress() {
+      int start = position;
+      String address = readUntil("]");
+      if (address.isEmpty() || !consume(']')) {
+        throw parseError("empty or unterminated IPv6 address", start - 1);
       }
-      if (at < text.length() && ":/?,".indexOf(text.charAt(at)) < 0) {
-        throw unreadable("unexpected text after an IPv6 address", at);
+      if (position < text.length() && ":/?,".indexOf(text.charAt(position)) < 0) {
+        throw parseError("unexpected text after an IPv6 address", position);
       }
       return address;
     }
 
-    private void parameter() {
-      int begin = at;
-      String keyword = decoded(until("=&"), begin);
-      if (!next('=')) {
-        throw unreadable("no \"=\" after a keyword", begin);
+    private void readParameter() {
+      int start = position;
+      String keyword = percentDecode(readUntil("=&"), start);
+      if (!consume('=')) {
+        throw parseError("no \"=\" after a keyword", start);
       }
-      begin = at;
-      String value = until("&");
+      start = position;
+      String value = readUntil("&");
       if (value.indexOf('=') >= 0) {
-        throw unreadable("a second \"=\" in a parameter", begin);
+        throw parseError("a second \"=\" in a parameter", start);
       }
-      next('&');
+      consume('&');
       // libpq accepts ssl=true for JDBC compatibility.
       boolean ssl = keyword.equals("ssl") && value.equals("true");
-      values.put(ssl ? "sslmode" : keyword, ssl ? "require" : decoded(value, begin));
+      values.put(ssl ? "sslmode" : keyword, ssl ? "require" : percentDecode(value, start));
     }
 
-    private boolean next(char expected) {
-      boolean there = at < text.length() && text.charAt(at) == expected;
-      at += there ? 1 : 0;
-      return there;
+    private boolean consume(char expected) {
+      boolean matches = position < text.length() && text.charAt(position) == expected;
+      position += matches ? 1 : 0;
+      return matches;
     }
 
-    private String until(String ends) {
-      int begin = at;
-      at += length(ends);
-      return text.substring(begin, at);
+    private String readUntil(String delimiters) {
+      int start = position;
+      position += lengthUntil(delimiters);
+      return text.substring(start, position);
     }
 
-    private int length(String ends) {
-      int end = at;
-      while (end < text.length() && ends.indexOf(text.charAt(end)) < 0) {
+    private int lengthUntil(String delimiters) {
+      int end = position;
+      while (end < text.length() && delimiters.indexOf(text.charAt(end)) < 0) {
         end++;
       }
-      return end - at;
+      return end - position;
     }
 
     private void put(String keyword, String encoded) {
       if (!encoded.isEmpty()) {
-        values.put(keyword, decoded(encoded, at - encoded.length()));
+        values.put(keyword, percentDecode(encoded, position - encoded.length()));
       }
     }
 
     /** Percent-decodes a value and strips surrounding whitespace, as libpq 18 does. */
-    private static String decoded(String encoded, int begin) {
+    private static String percentDecode(String encoded, int start) {
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-      String part = encoded.strip();
-      for (int i = 0; i < part.length(); i++) {
-        if (part.charAt(i) == '%') {
-          bytes.write(code(part, i, begin));
+      String component = encoded.strip();
+      for (int i = 0; i < component.length(); i++) {
+        if (component.charAt(i) == '%') {
+          bytes.write(decodeByte(component, i, start));
           i += 2;
         } else {
-          int character = part.codePointAt(i);
+          int character = component.codePointAt(i);
           bytes.writeBytes(Character.toString(character).getBytes(StandardCharsets.UTF_8));
           i += Character.charCount(character) - 1;
         }
@@ -357,11 +361,14 @@ public final class ConnectionString {
       return bytes.toString(StandardCharsets.UTF_8);
     }
 
-    private static int code(String part, int percent, int begin) {
-      int high = percent + 2 < part.length() ? Character.digit(part.charAt(percent + 1), 16) : -1;
-      int low = high < 0 ? -1 : Character.digit(part.charAt(percent + 2), 16);
+    private static int decodeByte(String component, int percentIndex, int start) {
+      int high =
+          percentIndex + 2 < component.length()
+              ? Character.digit(component.charAt(percentIndex + 1), 16)
+              : -1;
+      int low = high < 0 ? -1 : Character.digit(component.charAt(percentIndex + 2), 16);
       if (low < 0 || high + low == 0) {
-        throw unreadable("invalid percent-encoding in the component", begin);
+        throw parseError("invalid percent-encoding in the component", start);
       }
       return 16 * high + low;
     }

@@ -15,17 +15,17 @@ public record Lsn(long bytes) implements Comparable<Lsn> {
    * @throws IllegalArgumentException when the text is not in that form
    */
   public static Lsn parse(String text) {
-    int slash = text.indexOf('/');
-    if (slash < 1 || slash == text.length() - 1) {
+    int slashIndex = text.indexOf('/');
+    if (slashIndex < 1 || slashIndex == text.length() - 1) {
       throw new IllegalArgumentException("not an LSN like 16/B374D848: " + text);
     }
     try {
-      long high = Integer.parseUnsignedInt(text, 0, slash, 16);
+      long high = Integer.parseUnsignedInt(text, 0, slashIndex, 16);
       long low =
-          Integer.toUnsignedLong(Integer.parseUnsignedInt(text, slash + 1, text.length(), 16));
+          Integer.toUnsignedLong(Integer.parseUnsignedInt(text, slashIndex + 1, text.length(), 16));
       return new Lsn(high << 32 | low);
-    } catch (NumberFormatException notHexadecimal) {
-      throw new IllegalArgumentException("not an LSN like 16/B374D848: " + text, notHexadecimal);
+    } catch (NumberFormatException e) {
+      throw new IllegalArgumentException("not an LSN like 16/B374D848: " + text, e);
     }
   }
 

@@ -15,17 +15,17 @@ public final class ManagedStandbyNames {
   public static final String MARKER = "failover-dashboard: managed";
 
   /** The {@code application_name} of a session that changes the list. */
-  public static final String WRITER = "failover-dashboard-sync";
+  public static final String WRITER_APPLICATION_NAME = "failover-dashboard-sync";
 
   /** Terminates all other such sessions, and counts those that have not exited yet. */
-  public static final String TERMINATE_WRITERS =
+  public static final String TERMINATE_WRITERS_SQL =
       """
       select count(pg_terminate_backend(pid)) from pg_stat_activity
       where application_name = '%s' and usename = session_user and pid <> pg_backend_pid()
       """
-          .formatted(WRITER);
+          .formatted(WRITER_APPLICATION_NAME);
 
-  private static final Pattern FORM =
+  private static final Pattern SETTING_PATTERN =
       Pattern.compile("ANY 1 \\((?:\"[^\"]+\", )*\"" + MARKER + "\"\\)");
 
   private ManagedStandbyNames() {}
@@ -37,7 +37,7 @@ public final class ManagedStandbyNames {
   }
 
   public static boolean isManaged(String setting) {
-    return FORM.matcher(setting).matches();
+    return SETTING_PATTERN.matcher(setting).matches();
   }
 
   /** Whether the value is neither a user's list nor a fence. */

@@ -15,10 +15,10 @@ import java.util.stream.Collectors;
  */
 public final class QuorumStandbyNames {
   /** With a single standby, writes would stop whenever either server is unavailable. */
-  public static final int FEWEST_STANDBYS = 2;
+  public static final int MIN_STANDBYS = 2;
 
   /** Matches the exact generated format, with a primary and at least two standbys. */
-  private static final Pattern FORM =
+  private static final Pattern SETTING_PATTERN =
       Pattern.compile("ANY 1 \\(\"([a-z0-9-]+(?:\", \"[a-z0-9-]+){2,})\"\\)");
 
   private QuorumStandbyNames() {}
@@ -31,9 +31,9 @@ public final class QuorumStandbyNames {
 
   /** Returns the listed nodes, or empty if the setting is not in the generated format. */
   public static Optional<Set<String>> nodes(String setting) {
-    Matcher form = FORM.matcher(setting);
-    return form.matches()
-        ? Optional.of(Set.copyOf(List.of(form.group(1).split("\", \"", -1))))
+    Matcher matcher = SETTING_PATTERN.matcher(setting);
+    return matcher.matches()
+        ? Optional.of(Set.copyOf(List.of(matcher.group(1).split("\", \"", -1))))
         : Optional.empty();
   }
 }

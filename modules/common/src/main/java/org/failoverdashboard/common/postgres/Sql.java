@@ -97,9 +97,9 @@ public final class Sql {
   public static <T> List<T> list(
       Connection connection, String sql, RowMapper<T> rowMapper, @Nullable Object... parameters)
       throws SQLException {
-    List<T> all = new ArrayList<>();
-    each(connection, sql, row -> all.add(rowMapper.from(row)), parameters);
-    return all;
+    List<T> results = new ArrayList<>();
+    each(connection, sql, row -> results.add(rowMapper.from(row)), parameters);
+    return results;
   }
 
   public static <T> List<T> list(
@@ -114,19 +114,19 @@ public final class Sql {
   public static <T> @Nullable T first(
       Connection connection, String sql, RowMapper<T> rowMapper, @Nullable Object... parameters)
       throws SQLException {
-    List<T> all = list(connection, sql, rowMapper, parameters);
-    return all.isEmpty() ? null : all.getFirst();
+    List<T> results = list(connection, sql, rowMapper, parameters);
+    return results.isEmpty() ? null : results.getFirst();
   }
 
   /** Returns the first row of a query that must return one. */
   public static <T> T one(
       Connection connection, String sql, RowMapper<T> rowMapper, @Nullable Object... parameters)
       throws SQLException {
-    List<T> all = list(connection, sql, rowMapper, parameters);
-    if (all.isEmpty()) {
+    List<T> results = list(connection, sql, rowMapper, parameters);
+    if (results.isEmpty()) {
       throw new SQLException("The query returned no rows: " + sql);
     }
-    return all.getFirst();
+    return results.getFirst();
   }
 
   public static <T> T one(
@@ -142,7 +142,8 @@ public final class Sql {
     for (int i = 0; i < parameters.length; i++) {
       Object parameter = parameters[i];
       statement.setObject(
-          i + 1, parameter instanceof Instant at ? at.atOffset(ZoneOffset.UTC) : parameter);
+          i + 1,
+          parameter instanceof Instant instant ? instant.atOffset(ZoneOffset.UTC) : parameter);
     }
   }
 
@@ -154,8 +155,8 @@ public final class Sql {
 
   /** Unwraps a batch failure, whose own message quotes a whole row. */
   public static SQLException withoutRows(SQLException failure) {
-    SQLException why = failure.getNextException();
-    return failure instanceof BatchUpdateException && why != null ? why : failure;
+    SQLException cause = failure.getNextException();
+    return failure instanceof BatchUpdateException && cause != null ? cause : failure;
   }
 
   /** Returns the first line of the error. Later lines can contain values. */
@@ -168,7 +169,7 @@ public final class Sql {
   }
 
   public static @Nullable Instant instantOrNull(ResultSet row, String column) throws SQLException {
-    OffsetDateTime at = row.getObject(column, OffsetDateTime.class);
-    return at == null ? null : at.toInstant();
+    OffsetDateTime timestamp = row.getObject(column, OffsetDateTime.class);
+    return timestamp == null ? null : timestamp.toInstant();
   }
 }

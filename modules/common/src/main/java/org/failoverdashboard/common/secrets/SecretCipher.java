@@ -14,5 +14,5 @@ public interface SecretCipher {
    * @throws MissingSecretException if the key or context differs, the data was modified, or no
    *     usable secret key is configured
    */
-  String decrypt(UUID context, byte[] sealed);
+  String decrypt(UUID context, byte[] ciphertext);
 }

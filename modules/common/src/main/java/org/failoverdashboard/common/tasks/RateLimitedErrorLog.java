@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * share the limit, so that an outage of the control database does not flood the log.
  */
 public final class RateLimitedErrorLog {
-  private static final Duration INTERVAL = Duration.ofMinutes(1);
+  private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
   /** The destination of the log lines. */
   @FunctionalInterface
@@ -73,7 +73,7 @@ public final class RateLimitedErrorLog {
   private synchronized long countIfDue(Key key) {
     long now = time.nanoTime();
     Logged last = logged.get(key);
-    if (last != null && now - last.atNanos() < INTERVAL.toNanos()) {
+    if (last != null && now - last.atNanos() < LOG_INTERVAL.toNanos()) {
       logged.put(key, new Logged(last.atNanos(), last.suppressed() + 1));
       return 0;
     }

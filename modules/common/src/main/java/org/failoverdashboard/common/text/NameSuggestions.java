@@ -9,23 +9,23 @@ public final class NameSuggestions {
   private NameSuggestions() {}
 
   /** Returns the name with the smallest edit distance, or empty if there are no names. */
-  public static Optional<String> nearest(String written, Stream<String> known) {
-    return known.min(Comparator.comparingInt(each -> distance(written, each)));
+  public static Optional<String> nearest(String input, Stream<String> candidates) {
+    return candidates.min(Comparator.comparingInt(candidate -> distance(input, candidate)));
   }
 
   /** Returns the Levenshtein distance. */
-  public static int distance(String one, String other) {
+  public static int distance(String first, String other) {
     int[] row = new int[other.length() + 1];
-    for (int at = 0; at < row.length; at++) {
-      row[at] = at;
+    for (int column = 0; column < row.length; column++) {
+      row[column] = column;
     }
-    for (int i = 1; i <= one.length(); i++) {
-      int corner = row[0];
+    for (int i = 1; i <= first.length(); i++) {
+      int diagonal = row[0];
       row[0] = i;
       for (int j = 1; j < row.length; j++) {
-        int changed = corner + (one.charAt(i - 1) == other.charAt(j - 1) ? 0 : 1);
-        corner = row[j];
-        row[j] = Math.min(changed, Math.min(row[j], row[j - 1]) + 1);
+        int substitutionCost = diagonal + (first.charAt(i - 1) == other.charAt(j - 1) ? 0 : 1);
+        diagonal = row[j];
+        row[j] = Math.min(substitutionCost, Math.min(row[j], row[j - 1]) + 1);
       }
     }
     return row[other.length()];

@@ -20,21 +20,21 @@ public enum Quantity {
 
   private record Unit(String symbol, long factor) {}
 
-  private static final List<Unit> SIZES =
+  private static final List<Unit> SIZE_UNITS =
       List.of(
           new Unit("B", 1),
           new Unit("kB", 1L << 10),
           new Unit("MB", 1L << 20),
           new Unit("GB", 1L << 30),
           new Unit("TB", 1L << 40));
-  private static final List<Unit> DURATIONS =
+  private static final List<Unit> DURATION_UNITS =
       List.of(
           new Unit("ms", 1),
           new Unit("s", 1_000),
           new Unit("min", 60_000),
           new Unit("h", 3_600_000),
           new Unit("d", 86_400_000));
-  private static final Pattern SYNTAX =
+  private static final Pattern QUANTITY_PATTERN =
       Pattern.compile("([+-]?\\d{1,30}(?:\\.\\d{1,30})?)\\h*([A-Za-z]*)");
 
   private final String fieldSuffix;
@@ -59,22 +59,22 @@ public enum Quantity {
    * @throws IllegalArgumentException with a reason that can follow the field name
    */
   public long parse(String text) {
-    Matcher parts = SYNTAX.matcher(text.strip());
-    if (!parts.matches()) {
+    Matcher matcher = QUANTITY_PATTERN.matcher(text.strip());
+    if (!matcher.matches()) {
       throw syntaxError();
     }
-    String symbol = parts.group(2).isEmpty() ? baseSymbol : parts.group(2);
+    String symbol = matcher.group(2).isEmpty() ? baseSymbol : matcher.group(2);
     BigDecimal[] division =
-        new BigDecimal(parts.group(1))
+        new BigDecimal(matcher.group(1))
             .multiply(BigDecimal.valueOf(factor(symbol)))
             .divideAndRemainder(BigDecimal.valueOf(factor(baseSymbol)));
     if (division[1].signum() != 0) {
-      throw new IllegalArgumentException("must be a whole number of " + plural());
+      throw new IllegalArgumentException("must be a whole number of " + pluralName());
     }
     try {
       return division[0].longValueExact();
-    } catch (ArithmeticException overflow) {
-      throw new IllegalArgumentException("must be a smaller number, such as " + example, overflow);
+    } catch (ArithmeticException e) {
+      throw new IllegalArgumentException("must be a smaller number, such as " + example, e);
     }
   }
 
@@ -90,7 +90,7 @@ public enum Quantity {
   }
 
   private List<Unit> units() {
-    return this == BYTES ? SIZES : DURATIONS;
+    return this == BYTES ? SIZE_UNITS : DURATION_UNITS;
   }
 
   private long factor(String symbol) {
@@ -105,10 +105,10 @@ public enum Quantity {
     String symbols = String.join(", ", units().stream().map(Unit::symbol).toList());
     return new IllegalArgumentException(
         "must be a number of %s, or a number with a unit (%s), such as %s"
-            .formatted(plural(), symbols, example));
+            .formatted(pluralName(), symbols, example));
   }
 
-  private String plural() {
+  private String pluralName() {
     return name().toLowerCase(Locale.ROOT);
   }
 }

@@ -7,21 +7,21 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates the reason that a user must give for an operation. */
 public final class ReasonValidator {
-  public static final Violation CONTROL_CHARACTERS =
+  public static final Violation CONTROL_CHARACTER_VIOLATION =
       new Violation("reason", "must not contain control characters");
 
-  public static final int LONGEST = 2_000;
+  public static final int MAX_LENGTH = 2_000;
 
   private ReasonValidator() {}
 
   /** Returns the violation for the {@code reason} field, if any. */
-  public static Optional<Violation> violation(@Nullable String given) {
-    String reason = stripped(given);
-    if (reason.isEmpty() || reason.length() > LONGEST) {
+  public static Optional<Violation> violation(@Nullable String input) {
+    String reason = stripped(input);
+    if (reason.isEmpty() || reason.length() > MAX_LENGTH) {
       return Optional.of(
-          new Violation("reason", "is required and must have 1 to " + LONGEST + " characters"));
+          new Violation("reason", "is required and must have 1 to " + MAX_LENGTH + " characters"));
     }
-    return cannotBeStored(reason) ? Optional.of(CONTROL_CHARACTERS) : Optional.empty();
+    return cannotBeStored(reason) ? Optional.of(CONTROL_CHARACTER_VIOLATION) : Optional.empty();
   }
 
   /**
@@ -37,16 +37,16 @@ public final class ReasonValidator {
    *
    * @throws InvalidInputException if it is missing or invalid
    */
-  public static String required(@Nullable String given) {
-    violation(given)
+  public static String required(@Nullable String input) {
+    violation(input)
         .ifPresent(violation -> {
           throw new InvalidInputException(violation.field(), violation.reason());
         });
-    return stripped(given);
+    return stripped(input);
   }
 
   /** Strips whitespace and converts null to an empty string. */
-  public static String stripped(@Nullable String given) {
-    return given == null ? "" : given.strip();
+  public static String stripped(@Nullable String input) {
+    return input == null ? "" : input.strip();
   }
 }

@@ -11,23 +11,24 @@ public final class UnitFormat {
   private UnitFormat() {}
 
   /** 143 ms, 2.5 s, 3 min 20 s, 4 h 5 min, 3 d 4 h. */
-  public static String time(Duration span) {
-    if (span.toMillis() < 1_000) {
-      return span.toMillis() + " ms";
+  public static String time(Duration duration) {
+    if (duration.toMillis() < 1_000) {
+      return duration.toMillis() + " ms";
     }
-    if (span.toMinutes() == 0) {
-      return String.format(Locale.ROOT, "%.1f s", span.toMillis() / 1e3).replace(".0 s", " s");
+    if (duration.toMinutes() == 0) {
+      return String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1e3).replace(".0 s", " s");
     }
-    if (span.toHours() == 0) {
-      return both(span.toMinutes(), "min", span.toSecondsPart(), "s");
+    if (duration.toHours() == 0) {
+      return formatTwoUnits(duration.toMinutes(), "min", duration.toSecondsPart(), "s");
     }
-    return span.toDays() < 2
-        ? both(span.toHours(), "h", span.toMinutesPart(), "min")
-        : both(span.toDays(), "d", span.toHoursPart(), "h");
+    return duration.toDays() < 2
+        ? formatTwoUnits(duration.toHours(), "h", duration.toMinutesPart(), "min")
+        : formatTwoUnits(duration.toDays(), "d", duration.toHoursPart(), "h");
   }
 
-  private static String both(long many, String unit, int rest, String smaller) {
-    return many + " " + unit + (rest == 0 ? "" : " " + rest + " " + smaller);
+  private static String formatTwoUnits(
+      long amount, String unit, int remainder, String remainderUnit) {
+    return amount + " " + unit + (remainder == 0 ? "" : " " + remainder + " " + remainderUnit);
   }
 
   /** 1 kB is 1024 bytes, as in PostgreSQL. */

@@ -45,10 +45,10 @@ public final class CarrierThreadGuard implements Runnable {
     if (hasQueue) {
       cpuNanos = carrierCpuNanos();
     }
-    int mounted = scheduler.getMountedVirtualThreadCount();
+    int mountedThreads = scheduler.getMountedVirtualThreadCount();
     if (hasQueue && hadQueue && Math.abs(cpuNanos - previousCpuNanos) < NEGLIGIBLE_CPU.toNanos()) {
-      resize(Math.clamp(2L * mounted, normalParallelism, MAX_PARALLELISM));
-    } else if (mounted < normalParallelism) {
+      resize(Math.clamp(2L * mountedThreads, normalParallelism, MAX_PARALLELISM));
+    } else if (mountedThreads < normalParallelism) {
       scheduler.setParallelism(normalParallelism);
     }
     hadQueue = hasQueue;

@@ -23,8 +23,8 @@ public final class RoundRobinBatcher {
   }
 
   /** Returns the next batch. */
-  public <T extends Object> List<T> next(Collection<T> all) {
-    return next(all, one -> one);
+  public <T extends Object> List<T> next(Collection<T> items) {
+    return next(items, item -> item);
   }
 
   /**
@@ -32,13 +32,15 @@ public final class RoundRobinBatcher {
    *
    * @param id returns an item's stable identity
    */
-  public <T extends Object> List<T> next(Collection<T> all, Function<T, Object> id) {
-    int turn = Math.floorMod(next.getAndIncrement(), count);
-    return all.stream().filter(one -> Math.floorMod(spread(id.apply(one)), count) == turn).toList();
+  public <T extends Object> List<T> next(Collection<T> items, Function<T, Object> id) {
+    int batchIndex = Math.floorMod(next.getAndIncrement(), count);
+    return items.stream()
+        .filter(item -> Math.floorMod(mixHash(id.apply(item)), count) == batchIndex)
+        .toList();
   }
 
   /** Mixes the hash, because ids created close together differ in few bits. */
-  private static int spread(Object id) {
+  private static int mixHash(Object id) {
     int hash = id.hashCode() * 0x9E37_79B1;
     return hash ^ hash >>> 16;
   }

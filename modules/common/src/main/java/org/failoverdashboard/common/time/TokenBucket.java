@@ -2,8 +2,8 @@ package org.failoverdashboard.common.time;
 
 /** A thread-safe token bucket rate limiter. */
 public final class TokenBucket {
-  private final double most;
-  private final double perNano;
+  private final double capacity;
+  private final double tokensPerNano;
   private double left;
   private long sinceNanos;
 
@@ -13,15 +13,15 @@ public final class TokenBucket {
    * @param nowNanos monotonic time
    */
   public TokenBucket(int burst, double perSecond, long nowNanos) {
-    this.most = burst;
-    this.perNano = perSecond / 1e9;
+    this.capacity = burst;
+    this.tokensPerNano = perSecond / 1e9;
     this.left = burst;
     this.sinceNanos = nowNanos;
   }
 
   /** Takes a token if one is available. */
   public synchronized boolean tryAcquire(long nowNanos) {
-    left = Math.min(most, left + Math.max(0, nowNanos - sinceNanos) * perNano);
+    left = Math.min(capacity, left + Math.max(0, nowNanos - sinceNanos) * tokensPerNano);
     sinceNanos = Math.max(sinceNanos, nowNanos);
     if (left < 1) {
       return false;

@@ -16,8 +16,8 @@ public final class UuidV7 implements IdGenerator {
   @Override
   public UUID next() {
     long version = 0x7000L | random.nextLong() & 0x0FFFL;
-    long high = time.now().toEpochMilli() << 16 | version;
-    long variant = 0x8000_0000_0000_0000L | random.nextLong() >>> 2;
-    return new UUID(high, variant);
+    long highBits = time.now().toEpochMilli() << 16 | version;
+    long lowBits = 0x8000_0000_0000_0000L | random.nextLong() >>> 2;
+    return new UUID(highBits, lowBits);
   }
 }

@@ -11,20 +11,20 @@ import org.junit.jupiter.api.Test;
 class ServerTlsTest {
   @Test
   void passesTrustSettingsToDriver() {
-    assertThat(told(Optional.of("Verify-Full "), Optional.of("/etc/ca.pem")))
+    assertThat(driverProperties(Optional.of("Verify-Full "), Optional.of("/etc/ca.pem")))
         .containsEntry("sslmode", "verify-full")
         .containsEntry("sslrootcert", "/etc/ca.pem");
-    assertThat(told(Optional.of("verify-full"), Optional.empty()))
+    assertThat(driverProperties(Optional.of("verify-full"), Optional.empty()))
         .as("without a file those that Java knows count")
         .containsEntry("sslfactory", "org.postgresql.ssl.DefaultJavaSSLFactory")
         .doesNotContainKey("sslrootcert");
-    assertThat(told(Optional.empty(), Optional.of(" "))).containsOnlyKeys("sslmode");
+    assertThat(driverProperties(Optional.empty(), Optional.of(" "))).containsOnlyKeys("sslmode");
   }
 
   @Test
   void defaultsToPrefer() {
     assertThat(ServerTls.of("FAILOVER_NODES", Optional.empty(), Optional.empty()))
-        .isEqualTo(ServerTls.WHERE_OFFERED)
+        .isEqualTo(ServerTls.PREFERRED)
         .extracting(ServerTls::mode)
         .isEqualTo(Mode.PREFER);
   }
@@ -40,7 +40,8 @@ class ServerTlsTest {
         .hasMessageContaining("set FAILOVER_NODES_TLS to verify-full");
   }
 
-  private static Map<String, String> told(Optional<String> mode, Optional<String> file) {
+  private static Map<String, String> driverProperties(
+      Optional<String> mode, Optional<String> file) {
     return ServerTls.of("FAILOVER_NODES", mode, file).properties();
   }
 }

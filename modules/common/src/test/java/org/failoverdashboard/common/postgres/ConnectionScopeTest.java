@@ -16,21 +16,21 @@ import org.junit.jupiter.api.function.Executable;
 
 class ConnectionScopeTest {
   /** Whether each connection that the pool has lent is closed. */
-  private final List<Boolean> closed = new ArrayList<>();
+  private final List<Boolean> closedFlags = new ArrayList<>();
 
   private final DataSource source =
-      ConnectionScope.wrap(fake(DataSource.class, (_, _, _) -> lend()));
+      ConnectionScope.wrap(fake(DataSource.class, (_, _, _) -> openFakeConnection()));
 
   @Test
   void reusesAConnectionOnlyWithinTheScope() throws SQLException {
     inScope(() -> {
       source.getConnection().close();
       source.getConnection().close();
-      assertThat(closed).containsExactly(false);
+      assertThat(closedFlags).containsExactly(false);
     });
     source.getConnection().close();
 
-    assertThat(closed).containsExactly(true, true);
+    assertThat(closedFlags).containsExactly(true, true);
   }
 
   @Test
@@ -41,7 +41,7 @@ class ConnectionScopeTest {
       }
     });
 
-    assertThat(closed).containsExactly(true, true);
+    assertThat(closedFlags).containsExactly(true, true);
   }
 
   @Test
@@ -50,7 +50,7 @@ class ConnectionScopeTest {
       try (Connection connection = source.getConnection()) {
         connection.setAutoCommit(false);
       }
-      assertThat(closed).containsExactly(true);
+      assertThat(closedFlags).containsExactly(true);
     });
   }
 
@@ -58,7 +58,7 @@ class ConnectionScopeTest {
   void replacesABrokenConnection() {
     inScope(() -> {
       source.getConnection().close();
-      closed.set(0, true);
+      closedFlags.set(0, true);
       try (Connection connection = source.getConnection()) {
         assertThat(connection.isClosed()).isFalse();
       }
@@ -71,22 +71,22 @@ class ConnectionScopeTest {
         .cause()
         .isInstanceOf(SQLException.class);
 
-    assertThat(closed).containsExactly(true);
+    assertThat(closedFlags).containsExactly(true);
   }
 
   private static void inScope(Executable task) {
     ConnectionScope.run(() -> assertDoesNotThrow(task));
   }
 
-  private Connection lend() {
-    int index = closed.size();
-    closed.add(false);
+  private Connection openFakeConnection() {
+    int index = closedFlags.size();
+    closedFlags.add(false);
     return fake(
         Connection.class,
         (_, method, _) ->
             switch (method.getName()) {
-              case "close" -> closed.set(index, true);
-              case "isClosed", "setAutoCommit" -> closed.get(index);
+              case "close" -> closedFlags.set(index, true);
+              case "isClosed", "setAutoCommit" -> closedFlags.get(index);
               default -> throw new SQLException("rejected");
             });
   }

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is expected is what {@code PQconninfoParse} of libpq 15 makes of the same text. */
 class ConnectionStringTest {
-  private static final HostPort THERE = new HostPort("10.0.0.9", 5433);
+  private static final HostPort NEW_PRIMARY = new HostPort("10.0.0.9", 5433);
 
   @ParameterizedTest
   @CsvSource(
@@ -47,13 +47,13 @@ class ConnectionStringTest {
           postgresql://                                 | ""
           ""                                            | ""
           """)
-  void isReadAsLibpqReadsIt(String text, String same) {
-    assertThat(ConnectionString.parse(text).format()).isEqualTo(same);
-    assertThat(ConnectionString.parse(same).format()).isEqualTo(same);
+  void parsesLikeLibpq(String text, String canonical) {
+    assertThat(ConnectionString.parse(text).format()).isEqualTo(canonical);
+    assertThat(ConnectionString.parse(canonical).format()).isEqualTo(canonical);
   }
 
   @Test
-  void whoTrustsTheCertificatesOfTheSystemChecksTheHost() {
+  void systemRootCertificatesImplyHostVerification() {
     assertThat(ConnectionString.parse("sslmode=verify-full").checksHost()).isTrue();
     assertThat(ConnectionString.parse("sslrootcert=system").checksHost()).isTrue();
     assertThat(ConnectionString.parse("sslmode=verify-ca sslrootcert=ca.pem").checksHost())
@@ -77,7 +77,7 @@ class ConnectionStringTest {
         "postgresql://a?options=secret=b",
         "postgresql://a?user=secret&&port=1"
       })
-  void whatLibpqRefusesIsRefusedWithoutBeingRepeated(String text) {
+  void rejectsInvalidStringWithoutQuotingIt(String text) {
     assertThatThrownBy(() -> ConnectionString.parse(text))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("cannot be read")
@@ -101,12 +101,12 @@ class ConnectionStringTest {
           service=up target_session_attrs=primary | service='up' target_session_attrs='primary' host='10.0.0.9' port='5433' hostaddr=''
           postgres://u:p@a,[::1]/?sslmode=require | user='u' password='p' host='10.0.0.9' port='5433' sslmode='require'
           """)
-  void towardsAPrimaryAllButTheAddressStays(String before, String after) {
-    assertThat(ConnectionString.parse(before).withPrimary(THERE).format()).isEqualTo(after);
+  void withPrimaryChangesOnlyTheAddress(String before, String after) {
+    assertThat(ConnectionString.parse(before).withPrimary(NEW_PRIMARY).format()).isEqualTo(after);
   }
 
   @Test
-  void aStandbyStreamsUnderOneName() {
+  void withApplicationNameReplacesExistingName() {
     assertThat(
             ConnectionString.parse("host=a application_name=x user=u")
                 .withApplicationName("b")
@@ -130,14 +130,14 @@ class ConnectionStringTest {
           host=a port=none                 | ""
           postgresql://[::1]:5433,c/       | ::1:5433, c:5432
           """)
-  void saysWhereItLeads(String text, String addresses) {
+  void listsTargetAddresses(String text, String addresses) {
     assertThat(ConnectionString.parse(text).addresses().stream().map(HostPort::toString))
         .isEqualTo(addresses.isEmpty() ? List.of() : List.of(addresses.split(", ")));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"host=a password=secret", "postgres://u:secret@a"})
-  void aPasswordIsNotPartOfItsText(String text) {
+  void toStringOmitsPassword(String text) {
     assertThat(ConnectionString.parse(text).toString()).doesNotContain("secret");
   }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ReasonValidatorTest {
   @Test
-  void aReasonMayHaveSeveralLines() {
+  void acceptsMultilineReason() {
     assertThat(ReasonValidator.required(" The rack moves:\r\n\tuntil noon\n"))
         .isEqualTo("The rack moves:\r\n\tuntil noon");
   }
@@ -18,8 +18,8 @@ class ReasonValidatorTest {
   /** PostgreSQL refuses NUL in a text: found by the fuzzer. */
   @ParameterizedTest
   @ValueSource(strings = {"\u0000", "until\u0000noon", "\u001b[31mred", "\u0085x"})
-  void controlCharactersAreRefusedBeforeTheDatabaseDoes(String given) {
-    assertThatThrownBy(() -> ReasonValidator.required(given))
+  void rejectsControlCharacters(String reason) {
+    assertThatThrownBy(() -> ReasonValidator.required(reason))
         .isInstanceOf(InvalidInputException.class)
         .hasMessageContaining("control characters");
   }

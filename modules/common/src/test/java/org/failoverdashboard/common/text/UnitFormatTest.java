@@ -18,13 +18,13 @@ class UnitFormatTest {
     "14700000, 4 h 5 min",
     "273600000, 3 d 4 h",
   })
-  void timeIsToldInTheUnitThatFits(long ms, String words) {
-    assertThat(UnitFormat.time(Duration.ofMillis(ms))).isEqualTo(words);
+  void formatsDurationInSuitableUnit(long ms, String expected) {
+    assertThat(UnitFormat.time(Duration.ofMillis(ms))).isEqualTo(expected);
   }
 
   @ParameterizedTest
   @CsvSource({"0, 0 B", "16794, 16.4 kB", "12582912, 12.0 MB"})
-  void soIsData(long bytes, String words) {
-    assertThat(UnitFormat.bytes(bytes)).isEqualTo(words);
+  void formatsBytesInSuitableUnit(long bytes, String expected) {
+    assertThat(UnitFormat.bytes(bytes)).isEqualTo(expected);
   }
 }

@@ -21,7 +21,7 @@ final class CarrierThreadGuardTest {
       RELEASED.join();
     }
 
-    static void use() {}
+    static void triggerInitialization() {}
   }
 
   @Test
@@ -36,7 +36,7 @@ final class CarrierThreadGuardTest {
             .startLoop(Thread.ofPlatform().factory());
     try {
       for (int i = 0; i < 20 * carriers; i++) {
-        Thread.startVirtualThread(() -> BlockedClass.use());
+        Thread.startVirtualThread(() -> BlockedClass.triggerInitialization());
       }
       Thread probe = Thread.startVirtualThread(() -> {});
       assertThat(probe.join(Duration.ofMillis(300))).as("without the guard").isFalse();

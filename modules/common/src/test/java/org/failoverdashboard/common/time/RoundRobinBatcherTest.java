@@ -8,32 +8,32 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RoundRobinBatcherTest {
-  private static final int COUNT = 20;
+  private static final int BATCH_COUNT = 20;
 
-  private final RoundRobinBatcher roundRobinBatcher = new RoundRobinBatcher(COUNT);
-  private final List<Integer> all = IntStream.range(0, 1_000).boxed().toList();
+  private final RoundRobinBatcher roundRobinBatcher = new RoundRobinBatcher(BATCH_COUNT);
+  private final List<Integer> items = IntStream.range(0, 1_000).boxed().toList();
 
   @Test
-  void eachHasOneTurn() {
-    List<Integer> had = new ArrayList<>();
-    for (int i = 0; i < COUNT; i++) {
-      had.addAll(roundRobinBatcher.next(all));
+  void returnsEachItemOncePerCycle() {
+    List<Integer> returnedItems = new ArrayList<>();
+    for (int i = 0; i < BATCH_COUNT; i++) {
+      returnedItems.addAll(roundRobinBatcher.next(items));
     }
 
-    assertThat(had).containsExactlyInAnyOrderElementsOf(all);
+    assertThat(returnedItems).containsExactlyInAnyOrderElementsOf(items);
   }
 
   @Test
-  void noTurnHasManyMoreThanAnother() {
-    for (int i = 0; i < COUNT; i++) {
-      assertThat(roundRobinBatcher.next(all)).hasSizeBetween(20, 90);
+  void batchesHaveSimilarSizes() {
+    for (int i = 0; i < BATCH_COUNT; i++) {
+      assertThat(roundRobinBatcher.next(items)).hasSizeBetween(20, 90);
     }
   }
 
   @Test
-  void whoStaysKeepsItsTurnWhateverBecomesOfTheOthers() {
-    List<Integer> first = roundRobinBatcher.next(all);
-    for (int i = 1; i < COUNT; i++) {
+  void itemKeepsItsBatchWhenOthersChange() {
+    List<Integer> first = roundRobinBatcher.next(items);
+    for (int i = 1; i < BATCH_COUNT; i++) {
       roundRobinBatcher.next(List.of());
     }
 

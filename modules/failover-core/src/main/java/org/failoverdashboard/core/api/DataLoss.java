@@ -65,9 +65,9 @@ public sealed interface DataLoss {
   default Optional<String> splitBrainRisk() {
     return switch (this) {
       case None _ -> Optional.empty();
-      case Unwaited(long _, List<String> exempt) ->
+      case Unwaited(long _, List<String> exemptions) ->
           Optional.of(
-                  ServerSettingsSql.asynchronousOwners(exempt).stream()
+                  ServerSettingsSql.asynchronousOwners(exemptions).stream()
                       .filter(owner -> !owner.startsWith("SUBSCRIPTION "))
                       .collect(Collectors.joining(", ")))
               .filter(owners -> !owners.isEmpty())
@@ -80,12 +80,12 @@ public sealed interface DataLoss {
   default String describe() {
     return switch (this) {
       case None _ -> "no acknowledged commit is lost";
-      case Unwaited(long _, List<String> exempt) when exempt.isEmpty() ->
+      case Unwaited(long _, List<String> exemptions) when exemptions.isEmpty() ->
           "no acknowledged commit is lost, unless a session opted out of synchronous commit";
-      case Unwaited(long _, List<String> exempt) ->
+      case Unwaited(long _, List<String> exemptions) ->
           "no acknowledged commit is lost, except where synchronous commit is reduced"
               + " or disabled: "
-              + String.join(", ", exempt);
+              + String.join(", ", exemptions);
       case AtRisk risk when risk.knownBytes() == 0 ->
           "an unknown amount of data is at risk: " + risk.why();
       case AtRisk risk ->

@@ -42,16 +42,16 @@ public record DecisionContext(
       boolean failoverRunning,
       Duration sinceStart,
       @Nullable Duration sinceLastFailover,
-      @Nullable MassFailure storm,
-      @Nullable ManualFailoverRequest order) {
+      @Nullable MassFailure massFailure,
+      @Nullable ManualFailoverRequest request) {
     this(
         leading,
         controlDatabaseUp,
         failoverRunning,
         sinceStart,
         sinceLastFailover,
-        storm,
-        order,
+        massFailure,
+        request,
         List.of(),
         null,
         null);
@@ -62,12 +62,12 @@ public record DecisionContext(
   }
 
   /** Returns the number of votes required: the policy's value, capped at the remaining voters. */
-  public int requiredVotes(int observers) {
-    return electors == null ? observers : Math.min(observers, electors);
+  public int requiredVotes(int instanceCount) {
+    return electors == null ? instanceCount : Math.min(instanceCount, electors);
   }
 
   /** Returns a copy with a manual failover request. */
-  public DecisionContext withRequest(ManualFailoverRequest given) {
+  public DecisionContext withRequest(ManualFailoverRequest request) {
     return new DecisionContext(
         leading,
         controlDatabaseUp,
@@ -75,7 +75,7 @@ public record DecisionContext(
         sinceStart,
         sinceLastFailover,
         storm,
-        given,
+        request,
         unfenced,
         electors,
         hooks);
@@ -127,14 +127,14 @@ public record DecisionContext(
   }
 
   /** Returns a copy with the given mass failure; null for none. */
-  public DecisionContext withMassFailure(@Nullable MassFailure supposed) {
+  public DecisionContext withMassFailure(@Nullable MassFailure massFailure) {
     return new DecisionContext(
         leading,
         controlDatabaseUp,
         failoverRunning,
         sinceStart,
         sinceLastFailover,
-        supposed,
+        massFailure,
         order,
         unfenced,
         electors,

@@ -47,11 +47,11 @@ public record DecisionSnapshot(
   /** Returns a copy in which exactly the given regions are closed to promotion. */
   public DecisionSnapshot withClosedRegions(Set<String> regions) {
     Cluster cluster = observations.cluster();
-    Cluster closing = cluster.withClosedRegions(regions);
-    return closing == cluster
+    Cluster updatedCluster = cluster.withClosedRegions(regions);
+    return updatedCluster == cluster
         ? this
         : new DecisionSnapshot(
-            observations.with(closing), diagnosis, votes, circumstances, nowNanos);
+            observations.with(updatedCluster), diagnosis, votes, circumstances, nowNanos);
   }
 
   /** Returns a copy with the given mass failure; null for none. */
@@ -90,8 +90,8 @@ public record DecisionSnapshot(
 
   /** Returns a copy in which the control database is unavailable. */
   public DecisionSnapshot ifControlDatabaseLost() {
-    DecisionContext without = circumstances.ifControlDatabaseLost();
-    return new DecisionSnapshot(observations, diagnosis, votes, without, nowNanos);
+    DecisionContext contextWithoutDatabase = circumstances.ifControlDatabaseLost();
+    return new DecisionSnapshot(observations, diagnosis, votes, contextWithoutDatabase, nowNanos);
   }
 
   /** Returns a copy in which the given time has passed. */
@@ -102,77 +102,80 @@ public record DecisionSnapshot(
 
   /** Returns a copy in which the primary has just failed and all instances agree. */
   public DecisionSnapshot ifPrimaryDied() {
-    return dead("assuming that the primary fails now");
+    return withDeadPrimary("assuming that the primary fails now");
   }
 
   /**
    * Like {@link #ifPrimaryDied}, but the host is unresponsive, so the primary may still be running.
    */
   public DecisionSnapshot ifHostLost() {
-    return left(node -> node.node().id().equals(observations.cluster().primary()))
-        .dead("assuming that the primary's host fails now");
+    return withoutNodes(node -> node.node().id().equals(observations.cluster().primary()))
+        .withDeadPrimary("assuming that the primary's host fails now");
   }
 
   /** Returns a copy in which every node of a region has just failed and all instances agree. */
   public DecisionSnapshot ifRegionLost(String region) {
-    Predicate<NodeObservations> there = seen -> seen.node().region().equals(region);
-    DecisionSnapshot without = left(there);
-    if (observations.primary().filter(there).isPresent()) {
-      return without.dead("assuming that region " + region + " fails now");
+    Predicate<NodeObservations> inRegion = node -> node.node().region().equals(region);
+    DecisionSnapshot remaining = withoutNodes(inRegion);
+    if (observations.primary().filter(inRegion).isPresent()) {
+      return remaining.withDeadPrimary("assuming that region " + region + " fails now");
     }
-    return observations.nodes().stream().anyMatch(there) ? without.degraded(region) : without;
+    return observations.nodes().stream().anyMatch(inRegion)
+        ? remaining.withStandbysLost(region)
+        : remaining;
   }
 
   /** Returns a copy in which the given nodes are lost. The diagnosis is not updated. */
-  public DecisionSnapshot without(Set<NodeId> gone) {
-    return left(seen -> gone.contains(seen.node().id()));
+  public DecisionSnapshot without(Set<NodeId> lostNodes) {
+    return withoutNodes(node -> lostNodes.contains(node.node().id()));
   }
 
-  private DecisionSnapshot left(Predicate<NodeObservations> gone) {
+  private DecisionSnapshot withoutNodes(Predicate<NodeObservations> isLost) {
     ClusterObservations left =
         new ClusterObservations(
             observations.cluster(),
             observations.nodes().stream()
-                .map(seen -> gone.test(seen) ? seen.lost(nowNanos) : seen)
+                .map(node -> isLost.test(node) ? node.lost(nowNanos) : node)
                 .toList());
     return new DecisionSnapshot(left, diagnosis, votes, circumstances, nowNanos);
   }
 
-  private DecisionSnapshot dead(String evidence) {
-    Diagnosis dead =
+  private DecisionSnapshot withDeadPrimary(String evidence) {
+    Diagnosis deadDiagnosis =
         new Diagnosis(
             Diagnosis.Kind.PRIMARY_DEAD,
             observations.cluster().primary(),
             evidence + SuccessorDetector.whyNoSuccessor(observations));
-    List<InstanceVote> agreed =
+    List<InstanceVote> agreeingVotes =
         votes.stream()
             .map(vote -> new InstanceVote(vote.observer(), Diagnosis.Kind.PRIMARY_DEAD))
             .toList();
-    return new DecisionSnapshot(observations, dead, agreed, circumstances, nowNanos);
+    return new DecisionSnapshot(
+        observations, deadDiagnosis, agreeingVotes, circumstances, nowNanos);
   }
 
   /**
    * Diagnoses the loss of a region's standbys. A healthy primary continues unless too few
    * synchronous standbys remain; any other diagnosis is kept.
    */
-  private DecisionSnapshot degraded(String region) {
+  private DecisionSnapshot withStandbysLost(String region) {
     return switch (diagnosis.kind()) {
       case HEALTHY, DEGRADED -> {
         NodeId primary = Objects.requireNonNull(observations.cluster().primary());
-        Diagnosis missing =
+        Diagnosis newDiagnosis =
             SynchronousQuorumCheck.whyPrimaryWaits(this, primary)
-                .map(lacking ->
+                .map(shortfall ->
                     new Diagnosis(
                         Diagnosis.Kind.COMMITS_STALLED,
                         primary,
                         "no write would be acknowledged without region %s: commits %s"
-                            .formatted(region, lacking)))
+                            .formatted(region, shortfall)))
                 .orElseGet(() ->
                     new Diagnosis(
                         Diagnosis.Kind.DEGRADED,
                         primary,
                         "the primary would keep running without its standbys in " + region));
-        yield new DecisionSnapshot(observations, missing, votes, circumstances, nowNanos);
+        yield new DecisionSnapshot(observations, newDiagnosis, votes, circumstances, nowNanos);
       }
       case COMMITS_STALLED,
           WRITES_STALLED,

@@ -34,14 +34,14 @@ public record Finding(
     LONG_WAY_BACK("delays rejoin"),
     WORTH_KNOWING("advice");
 
-    private final String words;
+    private final String label;
 
-    Severity(String words) {
-      this.words = words;
+    Severity(String label) {
+      this.label = label;
     }
 
     public String words() {
-      return words;
+      return label;
     }
 
     public boolean forbidsFailover() {

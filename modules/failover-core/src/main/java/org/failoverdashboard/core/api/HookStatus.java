@@ -20,7 +20,7 @@ public record HookStatus(
   public static final HookStatus NONE = new HookStatus(false, false, null, null, List.of());
 
   /** The rule ID for a promotion that the before-promotion hook refused. */
-  public static final String VETOED = "hook-vetoed";
+  public static final String VETOED_RULE = "hook-vetoed";
 
   public HookStatus {
     problems = List.copyOf(problems);

@@ -24,7 +24,7 @@ public record ManagerStatus(
     @Nullable String denial,
     FailoverManager manager,
     @Nullable ReplicaTopology topology) {
-  private static final Set<String> LEADERS = Set.of("leader", "standby_leader");
+  private static final Set<String> LEADER_ROLES = Set.of("leader", "standby_leader");
 
   /**
    * The healthy member states. Patroni 3.0 reports a streaming standby as running. Later versions
@@ -61,8 +61,8 @@ public record ManagerStatus(
       return HEALTHY_STATES.contains(state);
     }
 
-    boolean leads() {
-      return LEADERS.contains(role);
+    boolean isLeader() {
+      return LEADER_ROLES.contains(role);
     }
 
     /** Whether this is a synchronous standby. */
@@ -79,26 +79,29 @@ public record ManagerStatus(
     members = List.copyOf(members);
   }
 
-  public ManagerStatus(boolean paused, List<Member> members, @Nullable String silence) {
-    this(paused, members, silence, null);
+  public ManagerStatus(boolean paused, List<Member> members, @Nullable String unresponsiveReason) {
+    this(paused, members, unresponsiveReason, null);
   }
 
   /** Creates the state of a Patroni cluster. */
   public ManagerStatus(
-      boolean paused, List<Member> members, @Nullable String silence, @Nullable String denial) {
-    this(paused, members, silence, denial, FailoverManager.PATRONI, null);
+      boolean paused,
+      List<Member> members,
+      @Nullable String unresponsiveReason,
+      @Nullable String denialReason) {
+    this(paused, members, unresponsiveReason, denialReason, FailoverManager.PATRONI, null);
   }
 
-  public static ManagerStatus unresponsive(String why) {
-    return unresponsive(FailoverManager.PATRONI, why);
+  public static ManagerStatus unresponsive(String reason) {
+    return unresponsive(FailoverManager.PATRONI, reason);
   }
 
-  public static ManagerStatus unresponsive(FailoverManager manager, String why) {
-    return new ManagerStatus(false, List.of(), why, null, manager, null);
+  public static ManagerStatus unresponsive(FailoverManager manager, String reason) {
+    return new ManagerStatus(false, List.of(), reason, null, manager, null);
   }
 
   public Optional<Member> leader() {
-    return members.stream().filter(Member::leads).findFirst();
+    return members.stream().filter(Member::isLeader).findFirst();
   }
 
   /** Returns the inventory node of the leader. */

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reason the reason that the operator entered
  * @param target the standby to promote; null for the best candidate
- * @param lifts the ids of the guards and rules to override, from {@link #OVERRIDABLE}
+ * @param lifts the ids of the guards and rules to override, from {@link #OVERRIDABLE_GUARDS}
  */
 public record ManualFailoverRequest(
     Actor actor, String reason, @Nullable NodeId target, Set<String> lifts) {
@@ -20,7 +20,7 @@ public record ManualFailoverRequest(
    * competing primaries, a primary that accepts writes (use a switchover), a running failover, an
    * unavailable control database, a pause and maintenance.
    */
-  public static final Set<String> OVERRIDABLE =
+  public static final Set<String> OVERRIDABLE_GUARDS =
       Set.of(
           "automatic-failover-off",
           "cool-down",
@@ -36,7 +36,7 @@ public record ManualFailoverRequest(
           "silent-without-quorum");
 
   /** Guards that hold back only automatic failovers. Every manual request overrides them. */
-  private static final Set<String> AUTOMATIC_ONLY =
+  private static final Set<String> AUTOMATIC_ONLY_GUARDS =
       Set.of("automatic-failover-off", "shutdown-grace", "data-loss-delay");
 
   /**
@@ -44,15 +44,15 @@ public record ManualFailoverRequest(
    */
   public ManualFailoverRequest {
     lifts = Set.copyOf(lifts);
-    if (!OVERRIDABLE.containsAll(lifts)) {
+    if (!OVERRIDABLE_GUARDS.containsAll(lifts)) {
       throw new IllegalArgumentException(
-          "a request can override only " + OVERRIDABLE + ", not " + lifts);
+          "a request can override only " + OVERRIDABLE_GUARDS + ", not " + lifts);
     }
   }
 
   /** Whether this request overrides the given guard or rule. */
   public boolean lifts(String id) {
-    return AUTOMATIC_ONLY.contains(id) || lifts.contains(id);
+    return AUTOMATIC_ONLY_GUARDS.contains(id) || lifts.contains(id);
   }
 
   /** Whether the request is present and overrides the given guard or rule. */

@@ -39,10 +39,10 @@ public record PreFailoverTopology(
       NodeId oldPrimary,
       Lsn position,
       int timeline,
-      SynchronousCommitConfig waited,
-      boolean mayLive,
-      @Nullable ManualFailoverRequest order) {
-    this(cluster, oldPrimary, "", position, timeline, waited, mayLive, order);
+      SynchronousCommitConfig commitConfig,
+      boolean primaryMayBeAlive,
+      @Nullable ManualFailoverRequest request) {
+    this(cluster, oldPrimary, "", position, timeline, commitConfig, primaryMayBeAlive, request);
   }
 
   /** Whether a server with that system identifier may hold a copy of the primary's database. */
@@ -82,9 +82,9 @@ public record PreFailoverTopology(
   }
 
   /** Returns a copy with a new value of {@link #mayLive}. */
-  public PreFailoverTopology withMayLive(boolean lives) {
+  public PreFailoverTopology withMayLive(boolean mayBeAlive) {
     return new PreFailoverTopology(
-        cluster, oldPrimary, database, position, timeline, waited, lives, order);
+        cluster, oldPrimary, database, position, timeline, waited, mayBeAlive, order);
   }
 
   /** Returns the former primary, unless it is unknown or in maintenance. */

@@ -24,7 +24,7 @@ public record PromotionCandidate(
   }
 
   /** Returns a copy that is ineligible for the given reason, or eligible if the reason is null. */
-  public PromotionCandidate withBlocker(@Nullable String why) {
-    return new PromotionCandidate(node, position, timeline, synchronous, why, heldUpBy);
+  public PromotionCandidate withBlocker(@Nullable String reason) {
+    return new PromotionCandidate(node, position, timeline, synchronous, reason, heldUpBy);
   }
 }

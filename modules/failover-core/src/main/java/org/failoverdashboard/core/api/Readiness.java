@@ -38,23 +38,23 @@ public record Readiness(
 
   /** Creates a result without WAL retention. */
   public Readiness(
-      Instant askedAt,
-      long askedNanos,
+      Instant checkedAt,
+      long checkedNanos,
       @Nullable String primary,
-      boolean watchedOnly,
+      boolean monitorOnly,
       List<Finding> findings,
       List<Finding> unverified) {
-    this(askedAt, askedNanos, primary, watchedOnly, findings, unverified, List.of());
+    this(checkedAt, checkedNanos, primary, monitorOnly, findings, unverified, List.of());
   }
 
   /** Creates a result for which every check ran. */
   public Readiness(
-      Instant askedAt,
-      long askedNanos,
+      Instant checkedAt,
+      long checkedNanos,
       @Nullable String primary,
-      boolean watchedOnly,
+      boolean monitorOnly,
       List<Finding> findings) {
-    this(askedAt, askedNanos, primary, watchedOnly, findings, List.of());
+    this(checkedAt, checkedNanos, primary, monitorOnly, findings, List.of());
   }
 
   /** Checks whose failure leaves a node or its clients disconnected after a failover. */
@@ -71,7 +71,7 @@ public record Readiness(
    * Checks that prevent detaching a standby, so that its final WAL position is unknown. Other
    * checks only prevent its promotion.
    */
-  private static final Set<String> PREVENT_DETACH =
+  private static final Set<String> DETACH_BLOCKERS =
       Set.of(
           "password-refused",
           "not-admitted",
@@ -92,12 +92,13 @@ public record Readiness(
           "archive-gap-permanent",
           "logical-consumers-blocked");
 
-  private static final Set<String> PREVENT_REWIND =
+  private static final Set<String> REWIND_BLOCKERS =
       Set.of(
           "no-rewind", "no-rewind-from", "wal-not-retained", "wal-retention-low", "rewind-login");
 
   /** A result without findings. */
-  public static final Readiness CLEAR = new Readiness(Instant.EPOCH, 0, null, false, List.of());
+  public static final Readiness NO_FINDINGS =
+      new Readiness(Instant.EPOCH, 0, null, false, List.of());
 
   public Readiness withRetention(List<StandbyRetention> standbys) {
     return new Readiness(askedAt, askedNanos, primary, watchedOnly, findings, unverified, standbys);
@@ -138,7 +139,7 @@ public record Readiness(
 
   /** Returns whether that check prevents detaching a standby. */
   public static boolean preventsDetach(String check) {
-    return PREVENT_DETACH.contains(check);
+    return DETACH_BLOCKERS.contains(check);
   }
 
   /** Returns whether a failed primary would be replaced by one that accepts writes. */
@@ -177,7 +178,7 @@ public record Readiness(
    * Returns the finding that blocks this standby. One that cannot be detached is never promoted.
    */
   public Optional<Finding> standbyBlocker(Node standby, Predicate<Severity> it) {
-    return of(standby)
+    return findingsFor(standby)
         .filter(finding -> it.test(finding.severity()) || preventsDetach(finding.check()))
         .findFirst();
   }
@@ -187,15 +188,15 @@ public record Readiness(
     return findings.stream()
         .filter(
             it -> it.node() == null || it.node().equals(target.name()) || it.node().equals(primary))
-        .anyMatch(it -> PREVENT_REWIND.contains(it.check()));
+        .anyMatch(it -> REWIND_BLOCKERS.contains(it.check()));
   }
 
   /** Returns whether a failover could detach the standby and read its WAL position. */
   public boolean canBeDetached(Node standby) {
-    return of(standby).map(Finding::check).noneMatch(Readiness::preventsDetach);
+    return findingsFor(standby).map(Finding::check).noneMatch(Readiness::preventsDetach);
   }
 
-  private Stream<Finding> of(Node server) {
+  private Stream<Finding> findingsFor(Node server) {
     return findings.stream().filter(finding -> server.name().equals(finding.node()));
   }
 }

@@ -49,11 +49,11 @@ public record ReplicaTopology(
   /**
    * Returns the merge patch that promotes the cluster.
    *
-   * @param predecessor null only to undo the cluster's own demotion, because the operator then
+   * @param demotionToken null only to undo the cluster's own demotion, because the operator then
    *     promotes without waiting for WAL
    */
-  public Map<String, @Nullable Object> promotion(@Nullable DemotionToken predecessor) {
-    return patch(Map.of("primary", self), predecessor == null ? null : predecessor.encoded());
+  public Map<String, @Nullable Object> promotion(@Nullable DemotionToken demotionToken) {
+    return patch(Map.of("primary", self), demotionToken == null ? null : demotionToken.encoded());
   }
 
   /**

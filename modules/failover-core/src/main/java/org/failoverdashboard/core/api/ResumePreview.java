@@ -12,19 +12,20 @@ import org.failoverdashboard.core.domain.RuleTable;
  * @param summary the effect, as sentences for display
  */
 public record ResumePreview(boolean failsOver, String summary) {
-  public static ResumePreview of(DecisionSnapshot paused, Readiness readiness) {
+  public static ResumePreview of(DecisionSnapshot pausedSnapshot, Readiness readiness) {
     if (readiness.watchedOnly()) {
       return new ResumePreview(false, "Another system decides on failovers of this cluster.");
     }
-    DecisionSnapshot resumed = paused.ifLeading().ifResumed();
-    Decision decision = resumed.decide();
-    Optional<Duration> delay = RuleTable.failsOverIn(resumed, decision);
+    DecisionSnapshot resumedSnapshot = pausedSnapshot.ifLeading().ifResumed();
+    Decision decision = resumedSnapshot.decide();
+    Optional<Duration> delay = RuleTable.failsOverIn(resumedSnapshot, decision);
     if (delay.isPresent()) {
       return new ResumePreview(
           true,
           "Resuming starts a failover in %s: %s."
               .formatted(
-                  UnitFormat.time(delay.get()), resumed.after(delay.get()).decide().reason()));
+                  UnitFormat.time(delay.get()),
+                  resumedSnapshot.after(delay.get()).decide().reason()));
     }
     String effect =
         switch (decision.outcome()) {

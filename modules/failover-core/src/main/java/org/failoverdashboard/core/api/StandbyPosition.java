@@ -43,8 +43,8 @@ public record StandbyPosition(
       int timeline,
       boolean replayPaused,
       Extent extent,
-      @Nullable String heldUpBy) {
-    this(node, position, timeline, replayPaused, extent, heldUpBy, null);
+      @Nullable String replayBlocker) {
+    this(node, position, timeline, replayPaused, extent, replayBlocker, null);
   }
 
   /** Creates a complete position of a standby that can be promoted without delay. */
@@ -61,7 +61,7 @@ public record StandbyPosition(
    * Whether a promotion would be delayed. Conflicting sessions do not count: they are terminated.
    */
   public boolean staysInRecovery() {
-    return heldUpBy != null && !heldUpBy.equals(ReplayProgress.BY_SESSIONS);
+    return heldUpBy != null && !heldUpBy.equals(ReplayProgress.BLOCKED_BY_SESSIONS);
   }
 
   /**

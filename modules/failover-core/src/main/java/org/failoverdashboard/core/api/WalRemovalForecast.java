@@ -87,14 +87,14 @@ public record WalRemovalForecast(
             || standby.state() == NodeState.STREAMING
             || standby.state() == NodeState.LAGGING;
     if (!streaming && retention.loss() != null) {
-      return Optional.of(lost(retention));
+      return Optional.of(alreadyLost(retention));
     }
-    Lsn needed = streaming ? received(standby) : retention.neededFrom();
-    if (needed == null || primary.position() == null) {
+    Lsn neededLsn = streaming ? receivedLsn(standby) : retention.neededFrom();
+    if (neededLsn == null || primary.position() == null) {
       return Optional.empty();
     }
-    long backlog = primary.position().bytesAheadOf(needed);
-    if (streaming && backlog < MIN_BACKLOG_BYTES) {
+    long backlogBytes = primary.position().bytesAheadOf(neededLsn);
+    if (streaming && backlogBytes < MIN_BACKLOG_BYTES) {
       return Optional.empty();
     }
     SizeLimit size = retention.limit();
@@ -103,7 +103,7 @@ public record WalRemovalForecast(
     Long millis = null;
     if (size != null) {
       setting = size.setting();
-      bytes = Math.max(0, size.bytes() - backlog);
+      bytes = Math.max(0, size.bytes() - backlogBytes);
       millis =
           millisUntilUsed(
               bytes,
@@ -122,12 +122,13 @@ public record WalRemovalForecast(
     if (setting == null) {
       return Optional.empty();
     }
-    Duration warning =
+    Duration warningTime =
         streaming || standby.since().plus(RESTART_TIME).isAfter(now)
             ? SHORT_WARNING_TIME
             : WARNING_TIME;
     boolean atRisk =
-        (bytes != null && bytes <= backlog) || (millis != null && millis <= warning.toMillis());
+        (bytes != null && bytes <= backlogBytes)
+            || (millis != null && millis <= warningTime.toMillis());
     return Optional.of(
         new WalRemovalForecast(
             retention.node(),
@@ -141,7 +142,7 @@ public record WalRemovalForecast(
   }
 
   /** The sender's position is from the same probe as the primary's, so it has no skew. */
-  private static @Nullable Lsn received(NodeView standby) {
+  private static @Nullable Lsn receivedLsn(NodeView standby) {
     ServerState.Sender sender = standby.sender();
     return sender == null || sender.flushed().equals(Lsn.ZERO)
         ? standby.position()
@@ -175,7 +176,7 @@ public record WalRemovalForecast(
             time.truncatedTo(time.toMinutes() < 2 ? ChronoUnit.SECONDS : ChronoUnit.MINUTES));
   }
 
-  private static WalRemovalForecast lost(StandbyRetention retention) {
+  private static WalRemovalForecast alreadyLost(StandbyRetention retention) {
     StandbyRetention.WalSource source = retention.source();
     String summary =
         retention.loss() == StandbyRetention.Loss.WAL

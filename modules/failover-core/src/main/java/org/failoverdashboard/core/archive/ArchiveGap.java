@@ -31,7 +31,7 @@ public record ArchiveGap(
 
   /** Returns the part that the current primary can archive. History files are never removed. */
   public Optional<ArchiveGap> repairable() {
-    return Optional.of(withRange(start.advance(oldestRetained, false), end))
+    return Optional.of(withRange(start.advanceTo(oldestRetained, false), end))
         .filter(part -> method != BackfillMethod.NONE && !part.isEmpty());
   }
 
@@ -40,7 +40,7 @@ public record ArchiveGap(
     return method == BackfillMethod.NONE
         ? Optional.of(this)
         : Optional.of(
-                withRange(start.advance(start.segment(), true), Math.min(end, oldestRetained)))
+                withRange(start.advanceTo(start.segment(), true), Math.min(end, oldestRetained)))
             .filter(part -> !part.isEmpty());
   }
 

@@ -34,21 +34,21 @@ public record ArchiveGapRules(
       List<ArchiveGap> found,
       List<ArchiveGap> closed) {}
 
-  public Result apply(@Nullable ArchivePosition previous, List<ArchiveGap> known) {
+  public Result apply(@Nullable ArchivePosition previous, List<ArchiveGap> knownGaps) {
     ArchivePosition current = primary.position();
     if (current == null) {
-      return new Result(previous, known, List.of(), List.of());
+      return new Result(previous, knownGaps, List.of(), List.of());
     }
-    List<ArchiveGap> found =
-        previous == null ? List.of() : remaining(gapsBetween(previous, current));
+    List<ArchiveGap> newGaps =
+        previous == null ? List.of() : remainingGaps(gapsBetween(previous, current));
     return new Result(
-        primary.archives() ? current : null,
-        Stream.concat(remaining(known).stream(), found.stream()).toList(),
-        found,
-        known.stream().filter(gap -> narrow(gap).isEmpty()).toList());
+        primary.isArchiving() ? current : null,
+        Stream.concat(remainingGaps(knownGaps).stream(), newGaps.stream()).toList(),
+        newGaps,
+        knownGaps.stream().filter(gap -> narrow(gap).isEmpty()).toList());
   }
 
-  private List<ArchiveGap> remaining(List<ArchiveGap> gaps) {
+  private List<ArchiveGap> remainingGaps(List<ArchiveGap> gaps) {
     return gaps.stream().map(this::narrow).filter(gap -> !gap.isEmpty()).toList();
   }
 
@@ -56,13 +56,13 @@ public record ArchiveGapRules(
   private List<ArchiveGap> gapsBetween(ArchivePosition previous, ArchivePosition current) {
     if (!previous.systemIdentifier().equals(current.systemIdentifier())
         || previous.timeline() >= current.timeline()
-        || (primary.archives() && primary.archivesAsStandby())) {
+        || (primary.isArchiving() && primary.archivesAsStandby())) {
       return List.of();
     }
     List<ArchiveGap> gaps = new ArrayList<>();
     long first = previous.segment();
     for (Map.Entry<Integer, Long> fork :
-        forks(previous.timeline(), current.timeline()).entrySet()) {
+        forkSegments(previous.timeline(), current.timeline()).entrySet()) {
       int timeline = fork.getKey();
       if (timeline >= previous.timeline()) {
         ArchivePosition start =
@@ -80,7 +80,7 @@ public record ArchiveGapRules(
    * Returns the segment in which each timeline ended, in order. Without the history, the next
    * timeline's oldest file is an upper bound.
    */
-  private Map<Integer, Long> forks(int from, int current) {
+  private Map<Integer, Long> forkSegments(int from, int current) {
     Map<Integer, Long> forks = new TreeMap<>();
     if (history != null && history.timeline() == current) {
       history
@@ -106,7 +106,7 @@ public record ArchiveGapRules(
       start = advanceByFormerPrimary(start, server);
     }
     if (confirmation != null && confirmation.timeline() == start.timeline()) {
-      start = start.advance(gap.names().segment(confirmation.before()), true);
+      start = start.advanceTo(gap.names().segment(confirmation.before()), true);
     }
     long first = start.segment();
     long end = gap.end();
@@ -117,7 +117,8 @@ public record ArchiveGapRules(
       end--;
     }
     return new ArchiveGap(
-        start.advance(first, primary.backfilled().contains(WalFileNames.history(start.timeline()))),
+        start.advanceTo(
+            first, primary.backfilled().contains(WalFileNames.history(start.timeline()))),
         end,
         gap.names(),
         Math.max(first, primary.oldestSegments().getOrDefault(start.timeline(), end)),
@@ -127,21 +128,21 @@ public record ArchiveGapRules(
   /** A server archives its own timeline in order, beginning with the history file. */
   private static ArchivePosition advanceByFormerPrimary(
       ArchivePosition start, ArchiverState server) {
-    if (!server.archives()
+    if (!server.isArchiving()
         || !server.node().equals(start.node())
         || !server.systemIdentifier().equals(start.systemIdentifier())) {
       return start;
     }
     ArchivePosition position = server.position();
     if (position != null && position.timeline() == start.timeline()) {
-      return start.advance(position.segment(), !position.historyPending());
+      return start.advanceTo(position.segment(), !position.historyPending());
     }
     // The statistics survive the clean restart that makes it a standby.
     String last = server.lastArchived();
     return !server.archivesAsStandby()
             && WalFileNames.isSegment(last)
             && WalFileNames.timeline(last) == start.timeline()
-        ? start.advance(server.names().segment(last) + 1, true)
+        ? start.advanceTo(server.names().segment(last) + 1, true)
         : start;
   }
 }

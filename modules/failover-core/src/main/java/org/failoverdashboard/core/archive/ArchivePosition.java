@@ -9,7 +9,7 @@ package org.failoverdashboard.core.archive;
  */
 public record ArchivePosition(
     String node, String systemIdentifier, int timeline, long segment, boolean historyPending) {
-  ArchivePosition advance(long next, boolean historyArchived) {
+  ArchivePosition advanceTo(long next, boolean historyArchived) {
     return new ArchivePosition(
         node,
         systemIdentifier,

@@ -23,7 +23,7 @@ public record ArchiverState(
     String lastArchived,
     Map<Integer, Long> oldestSegments,
     Set<String> backfilled) {
-  boolean archives() {
+  boolean isArchiving() {
     return method != BackfillMethod.NONE;
   }
 }

@@ -11,7 +11,7 @@ import java.util.List;
  * into them, so the size of a .done file shows that its WAL file was archived from here.
  */
 public final class BackfillStatement {
-  private static final String FILES =
+  private static final String FILES_SQL =
       """
       SELECT name FROM pg_ls_waldir()
         WHERE {condition}
@@ -20,14 +20,14 @@ public final class BackfillStatement {
       """;
 
   /** The switch wakes the archiver. */
-  private static final String QUEUE =
+  private static final String QUEUE_SQL =
       """
       COPY ({files})
       TO PROGRAM 'cd pg_wal/archive_status && while read f; do rm -f $f.done; echo backfill >$f.ready; done';
       SELECT pg_switch_wal()\
       """;
 
-  private static final String COMMAND =
+  private static final String ARCHIVE_COMMAND_SQL =
       """
       DO $$ DECLARE file text; command text; BEGIN
       FOR file IN {files}
@@ -55,8 +55,8 @@ public final class BackfillStatement {
     if (gap.start().historyPending()) {
       conditions.add("name = '" + WalFileNames.history(gap.start().timeline()) + "'");
     }
-    return (gap.method() == BackfillMethod.QUEUE ? QUEUE : COMMAND)
-        .replace("{files}", FILES)
+    return (gap.method() == BackfillMethod.QUEUE ? QUEUE_SQL : ARCHIVE_COMMAND_SQL)
+        .replace("{files}", FILES_SQL)
         .replace("{condition}", "(" + String.join(" OR ", conditions) + ")");
   }
 }

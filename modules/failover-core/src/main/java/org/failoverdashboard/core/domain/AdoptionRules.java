@@ -32,27 +32,27 @@ public final class AdoptionRules {
   /**
    * @return ADOPT of the node that was named, or REFUSE
    */
-  public static Decision decide(DecisionSnapshot snapshot, NodeId wanted) {
-    ClusterObservations seen = snapshot.observations();
+  public static Decision decide(DecisionSnapshot snapshot, NodeId requestedNode) {
+    ClusterObservations observations = snapshot.observations();
     List<GuardVeto> vetoes =
         SwitchoverGuard.vetoes(snapshot).stream()
             .filter(veto -> GUARDS.contains(veto.guard()))
             .toList();
-    NodeObservations target = seen.node(wanted).orElse(null);
+    NodeObservations target = observations.node(requestedNode).orElse(null);
     if (!vetoes.isEmpty()) {
-      String all = vetoes.stream().map(GuardVeto::reason).collect(Collectors.joining("; "));
-      return refuse("adoption-vetoed", all, vetoes, snapshot);
+      String reasons = vetoes.stream().map(GuardVeto::reason).collect(Collectors.joining("; "));
+      return refuse("adoption-vetoed", reasons, vetoes, snapshot);
     }
-    if (target == null || !(target.acceptsWrites() || isFenced(seen, target))) {
-      return refuse("target-takes-no-writes", whyNot(target), vetoes, snapshot);
+    if (target == null || !(target.acceptsWrites() || isFenced(observations, target))) {
+      return refuse("target-takes-no-writes", refusalReason(target), vetoes, snapshot);
     }
     return new Decision(
         "adoption-ordered",
         DecisionOutcome.ADOPT,
-        target.node().name() + " is the primary" + onOneSideOnly(seen, target),
-        wanted,
+        target.node().name() + " is the primary" + describeDivergence(observations, target),
+        requestedNode,
         List.of(),
-        loss(seen, target),
+        estimateLoss(observations, target),
         vetoes,
         List.of(),
         snapshot.votes());
@@ -62,23 +62,23 @@ public final class AdoptionRules {
    * Whether the target is a fenced node that adoption may unfence: the published primary, or any
    * node if there is no primary.
    */
-  private static boolean isFenced(ClusterObservations seen, NodeObservations target) {
-    NodeId published = seen.cluster().primary();
-    boolean wanted =
-        target.node().id().equals(published)
-            || (published == null
-                && seen.nodes().stream().noneMatch(NodeObservations::acceptsWrites));
-    return wanted && target.current().filter(FencingStandbyNames::isFenced).isPresent();
+  private static boolean isFenced(ClusterObservations observations, NodeObservations target) {
+    NodeId primaryId = observations.cluster().primary();
+    boolean adoptable =
+        target.node().id().equals(primaryId)
+            || (primaryId == null
+                && observations.nodes().stream().noneMatch(NodeObservations::acceptsWrites));
+    return adoptable && target.current().filter(FencingStandbyNames::isFenced).isPresent();
   }
 
-  private static String whyNot(@Nullable NodeObservations target) {
+  private static String refusalReason(@Nullable NodeObservations target) {
     if (target == null) {
       return "this instance does not monitor that node";
     }
     String name = target.node().name();
     return target
         .current()
-        .map(state -> name + " " + whyNoWrites(state))
+        .map(state -> name + " " + notWritableReason(state))
         .orElseGet(() ->
             target
                 .failure()
@@ -86,7 +86,7 @@ public final class AdoptionRules {
                 .orElse(name + " has not been probed yet"));
   }
 
-  private static String whyNoWrites(ServerState state) {
+  private static String notWritableReason(ServerState state) {
     if (state.inRecovery()) {
       return "is a standby: request a switchover or a failover to it";
     }
@@ -96,27 +96,30 @@ public final class AdoptionRules {
   }
 
   /** Describes the data that exists only on the published primary or on other writable nodes. */
-  private static String onOneSideOnly(ClusterObservations seen, NodeObservations target) {
-    return seen.nodes().stream()
+  private static String describeDivergence(
+      ClusterObservations observations, NodeObservations target) {
+    return observations.nodes().stream()
         .filter(other -> !other.node().id().equals(target.node().id()))
         .filter(other ->
             other.acceptsWrites()
-                || other.node().id().equals(seen.cluster().primary())
-                || SuccessorDetector.externallyPromoted(seen).filter(other::equals).isPresent())
-        .map(other -> "; " + left(other, target))
+                || other.node().id().equals(observations.cluster().primary())
+                || SuccessorDetector.externallyPromoted(observations)
+                    .filter(other::equals)
+                    .isPresent())
+        .map(other -> "; " + describeDivergedNode(other, target))
         .collect(Collectors.joining());
   }
 
-  private static String left(NodeObservations other, NodeObservations target) {
+  private static String describeDivergedNode(NodeObservations other, NodeObservations target) {
     String name = other.node().name();
-    String fenced =
+    String fenceNotice =
         other.acceptsWrites()
             ? name + " also accepts writes and will be fenced: "
             : other.current().isEmpty() ? name + " has to stay stopped: " : "";
-    return fenced
+    return fenceNotice
         + other
             .lineage()
-            .flatMap(theirs -> target.lineage().flatMap(theirs::divergenceFrom))
+            .flatMap(otherLineage -> target.lineage().flatMap(otherLineage::divergenceFrom))
             .map(fork ->
                 "rows that %s wrote after %s on timeline %d exist only on that node"
                     .formatted(name, fork.at(), fork.timeline()))
@@ -127,12 +130,14 @@ public final class AdoptionRules {
   }
 
   /** Estimates the loss relative to the published primary. */
-  private static @Nullable DataLoss loss(ClusterObservations seen, NodeObservations target) {
-    return seen.primary()
+  private static @Nullable DataLoss estimateLoss(
+      ClusterObservations observations, NodeObservations target) {
+    return observations
+        .primary()
         .filter(primary -> !primary.node().id().equals(target.node().id()))
         .flatMap(NodeObservations::lastKnown)
         .map(ServerState::position)
-        .flatMap(last -> seen.fork(target).map(fork -> last.bytesAheadOf(fork.at())))
+        .flatMap(last -> observations.fork(target).map(fork -> last.bytesAheadOf(fork.at())))
         .<DataLoss>map(
             bytes -> new DataLoss.AtRisk(bytes, "some rows exist only on the published primary"))
         .orElse(null);

@@ -28,18 +28,19 @@ public final class CandidateSelector {
 
   /**
    * Returns all standbys, eligible ones first. They are ranked by WAL position, absence of recovery
-   * delays, synchronous status and {@link #preference}.
+   * delays, synchronous status and {@link #preferenceOrder}.
    *
-   * @param readings the known positions; a standby without one is ineligible
+   * @param positions the known positions; a standby without one is ineligible
    */
   public static List<PromotionCandidate> of(
-      PreFailoverTopology preFailoverTopology, Collection<StandbyPosition> readings) {
+      PreFailoverTopology preFailoverTopology, Collection<StandbyPosition> positions) {
     Map<NodeId, StandbyPosition> byNode =
-        readings.stream().collect(Collectors.toMap(read -> read.node().id(), Function.identity()));
+        positions.stream()
+            .collect(Collectors.toMap(position -> position.node().id(), Function.identity()));
     SynchronousStandbys synchronous = SynchronousStandbys.of(preFailoverTopology);
     return preFailoverTopology.standbys().stream()
         .map(node -> candidate(preFailoverTopology, synchronous, node, byNode.get(node.id())))
-        .sorted(order(preFailoverTopology.cluster().policy()))
+        .sorted(ranking(preFailoverTopology.cluster().policy()))
         .toList();
   }
 
@@ -47,24 +48,24 @@ public final class CandidateSelector {
    * Selects the standby to promote from the final positions.
    *
    * @param preFailoverTopology the cluster when the primary was last seen
-   * @param readings the positions of the detached standbys
-   * @param gone nodes that were read but can no longer be promoted
+   * @param positions the positions of the detached standbys
+   * @param excludedNodes nodes that were read but can no longer be promoted
    */
   public static Choice choose(
       PreFailoverTopology preFailoverTopology,
-      Collection<StandbyPosition> readings,
-      Set<NodeId> gone) {
+      Collection<StandbyPosition> positions,
+      Set<NodeId> excludedNodes) {
     List<PromotionCandidate> candidates =
-        of(preFailoverTopology, readings).stream()
-            .filter(candidate -> !gone.contains(candidate.node().id()))
+        of(preFailoverTopology, positions).stream()
+            .filter(candidate -> !excludedNodes.contains(candidate.node().id()))
             .toList();
     PromotionCandidate best =
         candidates.stream().filter(PromotionCandidate::eligible).findFirst().orElse(null);
     if (best == null) {
       return new Choice.Refuse("no-candidate", whyNone(candidates), candidates);
     }
-    DataLoss loss = DataLossEstimator.of(preFailoverTopology, readings, best);
-    return TimelineDivergence.competing(preFailoverTopology, readings)
+    DataLoss loss = DataLossEstimator.of(preFailoverTopology, positions, best);
+    return TimelineDivergence.competing(preFailoverTopology, positions)
         .or(() ->
             DataLossEstimator.refused(
                 loss, preFailoverTopology, preFailoverTopology.cluster().policy()))
@@ -91,7 +92,7 @@ public final class CandidateSelector {
         node,
         standbyPosition == null ? Lsn.ZERO : standbyPosition.position(),
         standbyPosition == null ? 0 : standbyPosition.timeline(),
-        synchronous.counts(node),
+        synchronous.isSynchronous(node),
         ineligibilityReason(preFailoverTopology, node, standbyPosition),
         standbyPosition == null ? null : standbyPosition.heldUpBy());
   }
@@ -106,8 +107,8 @@ public final class CandidateSelector {
     if (node.promotion() == Promotion.NEVER) {
       return "is marked never to be promoted";
     }
-    if (node.promotion() == Promotion.CLOSED && !isWanted(preFailoverTopology, node)) {
-      return closed(node);
+    if (node.promotion() == Promotion.CLOSED && !isRegionAllowed(preFailoverTopology, node)) {
+      return closedRegionReason(node);
     }
     if (standbyPosition == null) {
       return "is not available as a standby of this cluster";
@@ -117,78 +118,81 @@ public final class CandidateSelector {
     }
     if (standbyPosition.extent() == StandbyPosition.Extent.REPLAYING
         || standbyPosition.receivesFrom() != null) {
-      return whyPositionIncomplete(standbyPosition);
+      return incompletePositionReason(standbyPosition);
     }
     if (standbyPosition.timeline() != preFailoverTopology.timeline()
-        && !TimelineDivergence.chosen(preFailoverTopology)) {
+        && !TimelineDivergence.hasRequestedTarget(preFailoverTopology)) {
       return "is on timeline %d, the primary was on %d"
           .formatted(standbyPosition.timeline(), preFailoverTopology.timeline());
     }
-    return named(preFailoverTopology, node) ? null : "is not the requested target";
+    return matchesRequestedTarget(preFailoverTopology, node) ? null : "is not the requested target";
   }
 
   /**
    * A node in a closed region is eligible if the primary is still in that region, or if it is the
    * requested target.
    */
-  private static boolean isWanted(PreFailoverTopology preFailoverTopology, Node node) {
+  private static boolean isRegionAllowed(PreFailoverTopology preFailoverTopology, Node node) {
     ManualFailoverRequest failoverRequest = preFailoverTopology.order();
-    boolean ordered = failoverRequest != null && node.id().equals(failoverRequest.target());
-    return ordered
+    boolean requested = failoverRequest != null && node.id().equals(failoverRequest.target());
+    return requested
         || preFailoverTopology
             .cluster()
             .node(preFailoverTopology.oldPrimary())
-            .filter(old -> old.region().equals(node.region()))
+            .filter(oldPrimary -> oldPrimary.region().equals(node.region()))
             .isPresent();
   }
 
   /** Applies to failovers only. A switchover never targets a closed region. */
-  static String closed(Node node) {
+  static String closedRegionReason(Node node) {
     return "is in "
         + node.region()
         + ", which is closed: select it as the target, or fail back to the region";
   }
 
   /** Explains why a standby's position is not final or complete. */
-  static String whyPositionIncomplete(StandbyPosition standbyPosition) {
-    String heldUp = standbyPosition.heldUpBy() == null ? "" : ", and " + standbyPosition.heldUpBy();
+  static String incompletePositionReason(StandbyPosition standbyPosition) {
+    String replayBlockerText =
+        standbyPosition.heldUpBy() == null ? "" : ", and " + standbyPosition.heldUpBy();
     if (standbyPosition.receivesFrom() != null) {
-      return "still receives WAL from " + standbyPosition.receivesFrom() + heldUp;
+      return "still receives WAL from " + standbyPosition.receivesFrom() + replayBlockerText;
     }
     return switch (standbyPosition.extent()) {
       case WHOLE -> "was read";
       case REPLAYING ->
-          "is still replaying its local WAL, at %s%s".formatted(standbyPosition.position(), heldUp);
+          "is still replaying its local WAL, at %s%s"
+              .formatted(standbyPosition.position(), replayBlockerText);
       case LESS_THAN_BEFORE ->
           "holds WAL up to %s, but previously held more".formatted(standbyPosition.position());
     };
   }
 
-  private static boolean named(PreFailoverTopology preFailoverTopology, Node node) {
+  private static boolean matchesRequestedTarget(
+      PreFailoverTopology preFailoverTopology, Node node) {
     ManualFailoverRequest failoverRequest = preFailoverTopology.order();
     return failoverRequest == null
         || failoverRequest.target() == null
         || failoverRequest.target().equals(node.id());
   }
 
-  private static Comparator<PromotionCandidate> order(Policy policy) {
+  private static Comparator<PromotionCandidate> ranking(Policy policy) {
     return Comparator.comparing(PromotionCandidate::eligible)
         .thenComparing(PromotionCandidate::position)
         .thenComparing(candidate -> candidate.heldUpBy() == null)
         .thenComparing(PromotionCandidate::synchronous)
         .reversed()
-        .thenComparing(preference(policy))
+        .thenComparing(preferenceOrder(policy))
         .thenComparing(candidate -> candidate.node().name());
   }
 
   /** Outside of closed regions first, then by the policy's regions, then by priority. */
-  private static Comparator<PromotionCandidate> preference(Policy policy) {
-    return Comparator.comparing(CandidateSelector::isClosed)
+  private static Comparator<PromotionCandidate> preferenceOrder(Policy policy) {
+    return Comparator.comparing(CandidateSelector::isInClosedRegion)
         .thenComparingInt(candidate -> regionRank(policy, candidate.node()))
         .thenComparingInt(candidate -> -candidate.node().priority());
   }
 
-  private static boolean isClosed(PromotionCandidate candidate) {
+  private static boolean isInClosedRegion(PromotionCandidate candidate) {
     return candidate.node().promotion() == Promotion.CLOSED;
   }
 
@@ -198,21 +202,21 @@ public final class CandidateSelector {
    * @param candidates as sorted by {@link #of}
    */
   public static @Nullable String whyFirst(List<PromotionCandidate> candidates, Policy policy) {
-    List<PromotionCandidate> able =
+    List<PromotionCandidate> eligibleCandidates =
         candidates.stream().filter(PromotionCandidate::eligible).limit(2).toList();
-    if (able.size() < 2) {
+    if (eligibleCandidates.size() < 2) {
       return null;
     }
-    PromotionCandidate first = able.getFirst();
-    PromotionCandidate next = able.getLast();
+    PromotionCandidate first = eligibleCandidates.getFirst();
+    PromotionCandidate next = eligibleCandidates.getLast();
     String other = next.node().name();
-    long ahead = first.position().bytesAheadOf(next.position());
-    if (ahead > 0) {
+    long bytesAhead = first.position().bytesAheadOf(next.position());
+    if (bytesAhead > 0) {
       return "It holds %s more than %s%s."
           .formatted(
-              UnitFormat.bytes(ahead),
+              UnitFormat.bytes(bytesAhead),
               other,
-              preference(policy).compare(next, first) < 0
+              preferenceOrder(policy).compare(next, first) < 0
                   ? ", which is preferred" + failbackHint(first, next, policy)
                   : "");
     }
@@ -222,16 +226,16 @@ public final class CandidateSelector {
     if (first.synchronous() != next.synchronous()) {
       return "It is synchronous, and %s is not.".formatted(other);
     }
-    String same = "It holds as much as " + other;
-    if (isClosed(next) && !isClosed(first)) {
-      return same + ", and " + next.node().region() + " is closed.";
+    String tieMessage = "It holds as much as " + other;
+    if (isInClosedRegion(next) && !isInClosedRegion(first)) {
+      return tieMessage + ", and " + next.node().region() + " is closed.";
     }
     if (regionRank(policy, first.node()) != regionRank(policy, next.node())) {
-      return same + ", and the policy prefers " + first.node().region() + ".";
+      return tieMessage + ", and the policy prefers " + first.node().region() + ".";
     }
     return first.node().priority() == next.node().priority()
-        ? same + ", and no preference is configured: set region_order or node priorities."
-        : same + ", and has the higher priority.";
+        ? tieMessage + ", and no preference is configured: set region_order or node priorities."
+        : tieMessage + ", and has the higher priority.";
   }
 
   /**

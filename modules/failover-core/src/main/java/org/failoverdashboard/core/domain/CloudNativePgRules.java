@@ -30,10 +30,10 @@ public final class CloudNativePgRules {
 
   static Decision decide(
       DecisionSnapshot snapshot,
-      DecisionOutcome wanted,
+      DecisionOutcome requestedOutcome,
       @Nullable NodeId target,
       ManagerStatus status) {
-    if (wanted == DecisionOutcome.FAIL_OVER) {
+    if (requestedOutcome == DecisionOutcome.FAIL_OVER) {
       return refuse(
           snapshot,
           "CloudNativePG replaces a failed primary itself; to force a promotion, use kubectl cnpg promote");
@@ -47,16 +47,16 @@ public final class CloudNativePgRules {
             .map(it -> it.eligible() ? it.withBlocker(blocker(it.node(), status)) : it)
             .sorted(Comparator.comparing(it -> !it.eligible()))
             .toList();
-    Decision checked =
+    Decision decision =
         SwitchoverRules.choose(
             snapshot,
             target,
-            Readiness.CLEAR,
+            Readiness.NO_FINDINGS,
             SwitchoverGuard.vetoes(snapshot),
             List.of(),
             targets);
-    if (checked.outcome() == DecisionOutcome.REFUSE) {
-      return checked;
+    if (decision.outcome() == DecisionOutcome.REFUSE) {
+      return decision;
     }
     String reason =
         "CloudNativePG is asked to switch over from %s to %s"
@@ -64,9 +64,9 @@ public final class CloudNativePgRules {
     // No loss is predicted, because the operator stops the primary abruptly after switchoverDelay.
     return new Decision(
         RULE,
-        wanted,
+        requestedOutcome,
         reason,
-        checked.subject(),
+        decision.subject(),
         targets,
         null,
         List.of(),
@@ -113,27 +113,27 @@ public final class CloudNativePgRules {
 
   /** Returns why the operators could not complete a token handover between two clusters. */
   static Optional<String> handoverBlocker(
-      @Nullable ReplicaTopology main, @Nullable ReplicaTopology standby) {
-    if (main == null
+      @Nullable ReplicaTopology mainTopology, @Nullable ReplicaTopology standby) {
+    if (mainTopology == null
         || standby == null
-        || main.self().equals(standby.self())
-        || !standby.primary().equals(main.self())) {
+        || mainTopology.self().equals(standby.self())
+        || !standby.primary().equals(mainTopology.self())) {
       return Optional.of(
           "the clusters are not in one distributed topology; spec.replica.primary of both must name the main cluster");
     }
-    for (ReplicaTopology each : List.of(main, standby)) {
-      if (each.blocker() != null) {
-        return Optional.of(each.self() + " cannot change its role: " + each.blocker());
+    for (ReplicaTopology topology : List.of(mainTopology, standby)) {
+      if (topology.blocker() != null) {
+        return Optional.of(topology.self() + " cannot change its role: " + topology.blocker());
       }
-      if (!each.externalClusters().contains(standby.self())) {
+      if (!topology.externalClusters().contains(standby.self())) {
         return Optional.of(
-            "add %s to spec.externalClusters of %s".formatted(standby.self(), each.self()));
+            "add %s to spec.externalClusters of %s".formatted(standby.self(), topology.self()));
       }
     }
-    return main.token() == null
+    return mainTopology.token() == null
         ? Optional.empty()
         : Optional.of(
-            main.self()
+            mainTopology.self()
                 + " still has the token of an earlier demotion; wait until the operator has removed it");
   }
 

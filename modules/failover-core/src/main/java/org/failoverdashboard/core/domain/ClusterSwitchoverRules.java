@@ -38,19 +38,19 @@ public final class ClusterSwitchoverRules {
       return seen.cluster().name();
     }
 
-    private Optional<Node> leadingNode() {
+    private Optional<Node> leaderNode() {
       return says.leader(seen.cluster());
     }
 
-    private Optional<ServerState> leader() {
-      return leadingNode().flatMap(node -> seen.node(node.id())).flatMap(NodeObservations::current);
+    private Optional<ServerState> leaderState() {
+      return leaderNode().flatMap(node -> seen.node(node.id())).flatMap(NodeObservations::current);
     }
 
     /** Returns why the manager cannot change this cluster's role now. */
     private Optional<String> blocker() {
-      String obstacle = says.silence() != null ? says.silence() : says.denial();
-      if (obstacle != null && says.manager() == FailoverManager.CLOUDNATIVEPG) {
-        return Optional.of(name() + " cannot change its role: " + obstacle);
+      String managerError = says.silence() != null ? says.silence() : says.denial();
+      if (managerError != null && says.manager() == FailoverManager.CLOUDNATIVEPG) {
+        return Optional.of(name() + " cannot change its role: " + managerError);
       }
       if (says.silence() != null) {
         return Optional.of(
@@ -71,25 +71,26 @@ public final class ClusterSwitchoverRules {
    * @param snapshot of the main cluster
    * @return SWITCH_OVER without a subject, or REFUSE
    */
-  public static Decision decide(DecisionSnapshot snapshot, ManagerStatus says, Side standby) {
-    Side main = new Side(snapshot.observations(), says);
+  public static Decision decide(
+      DecisionSnapshot snapshot, ManagerStatus managerStatus, Side standby) {
+    Side mainSide = new Side(snapshot.observations(), managerStatus);
     List<GuardVeto> vetoes = PatroniRules.vetoes(snapshot);
     String why =
         vetoes.isEmpty()
-            ? Stream.of(main, standby)
+            ? Stream.of(mainSide, standby)
                 .flatMap(side -> side.blocker().stream())
                 .findFirst()
-                .or(() -> failedPrecondition(main, standby))
+                .or(() -> failedPrecondition(mainSide, standby))
                 .or(() ->
-                    says.manager() == FailoverManager.CLOUDNATIVEPG
+                    managerStatus.manager() == FailoverManager.CLOUDNATIVEPG
                         ? CloudNativePgRules.handoverBlocker(
-                            says.topology(), standby.says().topology())
+                            managerStatus.topology(), standby.says().topology())
                         : Optional.empty())
                 .orElse(null)
             : vetoes.stream().map(GuardVeto::reason).collect(joining("; "));
     String reason =
         "%s becomes the main cluster, and %s its standby cluster; no acknowledged commit is lost"
-            .formatted(standby.name(), main.name());
+            .formatted(standby.name(), mainSide.name());
     return new Decision(
         RULE,
         why == null ? DecisionOutcome.SWITCH_OVER : DecisionOutcome.REFUSE,
@@ -103,50 +104,51 @@ public final class ClusterSwitchoverRules {
   }
 
   /** Returns a decision that records the result of the switchover. */
-  public static Decision result(DecisionOutcome outcome, String words) {
+  public static Decision result(DecisionOutcome outcome, String message) {
     return new Decision(
-        RULE, outcome, words, null, List.of(), null, List.of(), List.of(), List.of());
+        RULE, outcome, message, null, List.of(), null, List.of(), List.of(), List.of());
   }
 
-  private static Optional<String> failedPrecondition(Side main, Side standby) {
-    FailoverManager manager = main.says().manager();
+  private static Optional<String> failedPrecondition(Side mainSide, Side standby) {
+    FailoverManager manager = mainSide.says().manager();
     if (manager != standby.says().manager()) {
       return Optional.of(
           "%s is not managed by %s".formatted(standby.name(), manager.displayName()));
     }
-    if (main.says().standbyCluster() || !standby.says().standbyCluster()) {
+    if (mainSide.says().standbyCluster() || !standby.says().standbyCluster()) {
       return Optional.of(
           "in %s, %s must be a main cluster and %s a standby cluster"
-              .formatted(manager.displayName(), main.name(), standby.name()));
+              .formatted(manager.displayName(), mainSide.name(), standby.name()));
     }
-    ServerState primary = main.leader().filter(state -> !state.inRecovery()).orElse(null);
-    ServerState follower = standby.leader().filter(ClusterSwitchoverRules::streams).orElse(null);
+    ServerState primary = mainSide.leaderState().filter(state -> !state.inRecovery()).orElse(null);
+    ServerState standbyLeader =
+        standby.leaderState().filter(ClusterSwitchoverRules::isStreaming).orElse(null);
     if (primary == null) {
-      return Optional.of("the leader of " + main.name() + " does not accept writes");
+      return Optional.of("the leader of " + mainSide.name() + " does not accept writes");
     }
-    if (follower == null
-        || follower.timeline() != primary.timeline()
-        || !follower.systemIdentifier().equals(primary.systemIdentifier())) {
+    if (standbyLeader == null
+        || standbyLeader.timeline() != primary.timeline()
+        || !standbyLeader.systemIdentifier().equals(primary.systemIdentifier())) {
       return Optional.of(
-          "the leader of %s is not streaming from %s".formatted(standby.name(), main.name()));
+          "the leader of %s is not streaming from %s".formatted(standby.name(), mainSide.name()));
     }
-    if (standby.leadingNode().filter(it -> it.promotion() == Promotion.ALLOWED).isEmpty()) {
+    if (standby.leaderNode().filter(it -> it.promotion() == Promotion.ALLOWED).isEmpty()) {
       return Optional.of(
           "the leader of %s is in a closed region or is excluded from promotion"
               .formatted(standby.name()));
     }
-    long behind = primary.position().bytesAheadOf(follower.replayed());
-    return behind <= SwitchoverTargets.MAX_LAG_BYTES
+    long lagBytes = primary.position().bytesAheadOf(standbyLeader.replayed());
+    return lagBytes <= SwitchoverTargets.MAX_LAG_BYTES
         ? Optional.empty()
         : Optional.of(
             "%s is %s behind, and the limit for a switchover is %s"
                 .formatted(
                     standby.name(),
-                    UnitFormat.bytes(behind),
+                    UnitFormat.bytes(lagBytes),
                     UnitFormat.bytes(SwitchoverTargets.MAX_LAG_BYTES)));
   }
 
-  private static boolean streams(ServerState state) {
+  private static boolean isStreaming(ServerState state) {
     ServerState.Receiver receiver = state.receiver();
     return state.inRecovery() && receiver != null && receiver.streaming();
   }
@@ -155,7 +157,7 @@ public final class ClusterSwitchoverRules {
   public static Optional<ServerState> follower(ClusterObservations standby, HostPort server) {
     return standby.nodes().stream()
         .flatMap(node -> node.current().stream())
-        .filter(ClusterSwitchoverRules::streams)
+        .filter(ClusterSwitchoverRules::isStreaming)
         .filter(state -> state.receiver() != null && server.equals(state.receiver().from()))
         .findFirst();
   }
@@ -167,13 +169,13 @@ public final class ClusterSwitchoverRules {
    * CheckRecoveryConsistency}). Either way, the position that it then reports is final.
    */
   public static boolean hasAllWal(
-      ClusterObservations main, NodeId leader, ClusterObservations standby) {
-    Optional<NodeObservations> old = main.node(leader);
+      ClusterObservations mainObservations, NodeId leader, ClusterObservations standby) {
+    Optional<NodeObservations> oldLeader = mainObservations.node(leader);
     ServerState end =
-        old.flatMap(NodeObservations::current).filter(ServerState::inRecovery).orElse(null);
+        oldLeader.flatMap(NodeObservations::current).filter(ServerState::inRecovery).orElse(null);
     return end != null
-        && writer(main).isEmpty()
-        && follower(standby, old.orElseThrow().node().replicationAddress())
+        && writer(mainObservations).isEmpty()
+        && follower(standby, oldLeader.orElseThrow().node().replicationAddress())
             .filter(state -> state.timeline() == end.timeline())
             .filter(state -> state.position().compareTo(end.position()) >= 0)
             .isPresent();
@@ -184,16 +186,16 @@ public final class ClusterSwitchoverRules {
    * 4.1 can release the leader key during the shutdown ({@code demote} in {@code patroni/ha.py}).
    * Another member then becomes the standby leader without leaving recovery.
    */
-  public static boolean wasLastWriter(Side main, NodeId formerPrimary) {
-    if (main.leadingNode().filter(node -> node.id().equals(formerPrimary)).isPresent()) {
+  public static boolean wasLastWriter(Side mainSide, NodeId formerPrimary) {
+    if (mainSide.leaderNode().filter(node -> node.id().equals(formerPrimary)).isPresent()) {
       return true;
     }
     ServerState end =
-        main.seen().node(formerPrimary).flatMap(NodeObservations::current).orElse(null);
+        mainSide.seen().node(formerPrimary).flatMap(NodeObservations::current).orElse(null);
     return end != null
-        && main.says().standbyCluster()
-        && main.leader().isPresent()
-        && main.seen().nodes().stream()
+        && mainSide.says().standbyCluster()
+        && mainSide.leaderState().isPresent()
+        && mainSide.seen().nodes().stream()
             .flatMap(node -> node.current().stream())
             .allMatch(state ->
                 state.inRecovery()
@@ -202,9 +204,9 @@ public final class ClusterSwitchoverRules {
   }
 
   /** Whether Patroni chose another primary before the cluster was demoted. */
-  public static boolean hasOtherPrimary(Side main, NodeId primary) {
-    return !main.says().standbyCluster()
-        && main.leadingNode().filter(node -> !node.id().equals(primary)).isPresent();
+  public static boolean hasOtherPrimary(Side mainSide, NodeId primary) {
+    return !mainSide.says().standbyCluster()
+        && mainSide.leaderNode().filter(node -> !node.id().equals(primary)).isPresent();
   }
 
   /** Returns a node that is out of recovery, even if it is read-only. */

@@ -38,12 +38,13 @@ public final class CommitAloneRules {
             .toList();
     NodeObservations primary = snapshot.observations().primary().orElse(null);
     if (!vetoes.isEmpty()) {
-      String all = vetoes.stream().map(GuardVeto::reason).collect(Collectors.joining("; "));
-      return decision("lone-commits-vetoed", DecisionOutcome.REFUSE, all, null, vetoes, snapshot);
+      String reasons = vetoes.stream().map(GuardVeto::reason).collect(Collectors.joining("; "));
+      return decision(
+          "lone-commits-vetoed", DecisionOutcome.REFUSE, reasons, null, vetoes, snapshot);
     }
     if (primary == null || snapshot.diagnosis().kind() != Kind.COMMITS_STALLED) {
-      String why = "no commits are waiting for a standby: " + snapshot.diagnosis().evidence();
-      return decision("nothing-waits", DecisionOutcome.REFUSE, why, null, vetoes, snapshot);
+      String reason = "no commits are waiting for a standby: " + snapshot.diagnosis().evidence();
+      return decision("nothing-waits", DecisionOutcome.REFUSE, reason, null, vetoes, snapshot);
     }
     String reason =
         primary.node().name()

@@ -30,69 +30,77 @@ import org.jspecify.annotations.Nullable;
  * promotion is guaranteed to lose no synchronous commit.
  */
 public final class DataLossEstimator {
-  static final String LOSS = "loss-not-allowed";
-  static final String SPLIT_BRAIN_RISK = "silent-without-quorum";
+  static final String LOSS_RULE = "loss-not-allowed";
+  static final String SPLIT_BRAIN_RULE = "silent-without-quorum";
 
   /**
    * The levels of {@code synchronous_commit} at which a commit waits until a standby has flushed it
    * (PostgreSQL manual, 19.5.1).
    */
-  private static final Set<String> ON_DISK = Set.of("on", "remote_apply");
+  private static final Set<String> DURABLE_COMMIT_LEVELS = Set.of("on", "remote_apply");
 
   private DataLossEstimator() {}
 
   /**
    * Estimates the loss of promoting the candidate.
    *
-   * @param readings the standbys' positions. One counts only if it is complete and the standby can
+   * @param positions the standbys' positions. One counts only if it is complete and the standby can
    *     confirm no more commits, which excludes standbys in maintenance: they are not detached
    */
   public static DataLoss of(
       PreFailoverTopology preFailoverTopology,
-      Collection<StandbyPosition> readings,
+      Collection<StandbyPosition> positions,
       PromotionCandidate candidate) {
     SynchronousStandbys synchronous = SynchronousStandbys.of(preFailoverTopology);
-    List<StandbyPosition> ofTimeline =
-        readings.stream()
+    List<StandbyPosition> sameTimeline =
+        positions.stream()
             .filter(standbyPosition -> standbyPosition.timeline() == preFailoverTopology.timeline())
             .toList();
-    List<StandbyPosition> counting =
-        ofTimeline.stream()
-            .filter(standbyPosition -> synchronous.counts(standbyPosition.node()))
+    List<StandbyPosition> syncPositions =
+        sameTimeline.stream()
+            .filter(standbyPosition -> synchronous.isSynchronous(standbyPosition.node()))
             .toList();
-    List<StandbyPosition> read =
-        counting.stream()
+    List<StandbyPosition> finalPositions =
+        syncPositions.stream()
             .filter(standbyPosition ->
                 standbyPosition.complete() && !standbyPosition.node().maintenance())
             .filter(standbyPosition -> !mayConfirmMore(preFailoverTopology, standbyPosition))
             .toList();
-    Lsn known = furthest(ofTimeline);
-    int w = synchronous.needed();
+    Lsn highestLsn = highestPosition(sameTimeline);
+    int requiredCount = synchronous.needed();
     int n = synchronous.possible();
-    String unknown = whyQuorumUnknown(preFailoverTopology, synchronous);
-    if (unknown != null) {
-      return atRisk(preFailoverTopology, candidate, known, unknown);
+    String unknownQuorumReason = unknownQuorumReason(preFailoverTopology, synchronous);
+    if (unknownQuorumReason != null) {
+      return atRisk(preFailoverTopology, candidate, highestLsn, unknownQuorumReason);
     }
-    if (TimelineDivergence.chosen(preFailoverTopology)) {
+    if (TimelineDivergence.hasRequestedTarget(preFailoverTopology)) {
       return atRisk(
           preFailoverTopology,
           candidate,
-          known,
+          highestLsn,
           "commits that exist only on another timeline are discarded");
     }
-    if (read.size() + w <= n) {
-      String why =
+    if (finalPositions.size() + requiredCount <= n) {
+      String reason =
           "too few WAL positions are known (synchronous standbys: %d, positions known: %d, confirmations per commit: %d)%s"
-              .formatted(n, read.size(), w, missing(synchronous, counting, read));
-      return atRisk(preFailoverTopology, candidate, known, why);
+              .formatted(
+                  n,
+                  finalPositions.size(),
+                  requiredCount,
+                  describeMissing(synchronous, syncPositions, finalPositions));
+      return atRisk(preFailoverTopology, candidate, highestLsn, reason);
     }
-    if (candidate.position().compareTo(furthest(read)) < 0) {
+    if (candidate.position().compareTo(highestPosition(finalPositions)) < 0) {
       return atRisk(
-          preFailoverTopology, candidate, known, "a standby that cannot be promoted has more WAL");
+          preFailoverTopology,
+          candidate,
+          highestLsn,
+          "a standby that cannot be promoted has more WAL");
     }
-    List<String> exempt = preFailoverTopology.waited().exempt();
+    List<String> exemptions = preFailoverTopology.waited().exempt();
     return new DataLoss.Unwaited(
-        exempt.isEmpty() ? 0 : lacking(preFailoverTopology, candidate, known), exempt);
+        exemptions.isEmpty() ? 0 : missingBytes(preFailoverTopology, candidate, highestLsn),
+        exemptions);
   }
 
   /**
@@ -112,33 +120,38 @@ public final class DataLossEstimator {
                 .anyMatch(node -> node.id().equals(preFailoverTopology.oldPrimary())));
   }
 
-  private static Lsn furthest(Collection<StandbyPosition> readings) {
-    return readings.stream()
+  private static Lsn highestPosition(Collection<StandbyPosition> positions) {
+    return positions.stream()
         .map(StandbyPosition::position)
         .max(Comparator.naturalOrder())
         .orElse(Lsn.ZERO);
   }
 
   /** Lists the synchronous standbys whose positions do not count, with reasons. */
-  private static String missing(
-      SynchronousStandbys synchronous, List<StandbyPosition> counting, List<StandbyPosition> read) {
-    String unread =
-        counting.stream()
-            .filter(standbyPosition -> !read.contains(standbyPosition))
+  private static String describeMissing(
+      SynchronousStandbys synchronous,
+      List<StandbyPosition> syncPositions,
+      List<StandbyPosition> finalPositions) {
+    String missingText =
+        syncPositions.stream()
+            .filter(standbyPosition -> !finalPositions.contains(standbyPosition))
             .map(standbyPosition ->
-                "; " + standbyPosition.node().name() + " " + whyNotRead(standbyPosition))
+                "; "
+                    + standbyPosition.node().name()
+                    + " "
+                    + unusablePositionReason(standbyPosition))
             .collect(Collectors.joining());
     return synchronous.unknown().isEmpty()
-        ? unread
-        : unread
+        ? missingText
+        : missingText
             + "; no standby has the application_name "
             + String.join(" or ", synchronous.unknown());
   }
 
-  private static String whyNotRead(StandbyPosition standbyPosition) {
+  private static String unusablePositionReason(StandbyPosition standbyPosition) {
     return standbyPosition.node().maintenance()
         ? "is in maintenance"
-        : CandidateSelector.whyPositionIncomplete(standbyPosition);
+        : CandidateSelector.incompletePositionReason(standbyPosition);
   }
 
   /**
@@ -150,15 +163,16 @@ public final class DataLossEstimator {
    */
   public static Optional<FailoverRefusal> refused(
       DataLoss loss, PreFailoverTopology preFailoverTopology, Policy policy) {
-    if (!allowed(loss, policy) && !preFailoverTopology.isOverridden(LOSS)) {
-      return Optional.of(new FailoverRefusal(LOSS, whyNotAllowed(loss, policy)));
+    if (!isAllowed(loss, policy) && !preFailoverTopology.isOverridden(LOSS_RULE)) {
+      return Optional.of(new FailoverRefusal(LOSS_RULE, whyNotAllowed(loss, policy)));
     }
-    boolean asks =
+    boolean requiresOperator =
         preFailoverTopology.mayLive() && policy.onSilenceWithoutQuorum() == FailureResponse.ALERT;
-    return asks && !preFailoverTopology.isOverridden(SPLIT_BRAIN_RISK)
+    return requiresOperator && !preFailoverTopology.isOverridden(SPLIT_BRAIN_RULE)
         ? loss.splitBrainRisk()
-            .map(why ->
-                new FailoverRefusal(SPLIT_BRAIN_RISK, splitBrainMessage(preFailoverTopology, why)))
+            .map(reason ->
+                new FailoverRefusal(
+                    SPLIT_BRAIN_RULE, splitBrainMessage(preFailoverTopology, reason)))
         : Optional.empty();
   }
 
@@ -171,11 +185,11 @@ public final class DataLossEstimator {
       return followers.stream().map(Node::name).anyMatch(eligible::contains);
     }
     SynchronousStandbys synchronous = SynchronousStandbys.of(preFailoverTopology);
-    return synchronous.among(primary.id(), followers) >= synchronous.needed();
+    return synchronous.countSynchronous(primary.id(), followers) >= synchronous.needed();
   }
 
   /** Whether the policy accepts this loss without an override. */
-  static boolean allowed(DataLoss loss, Policy policy) {
+  static boolean isAllowed(DataLoss loss, Policy policy) {
     return switch (loss) {
       case DataLoss.None _, DataLoss.Unwaited _ -> true;
       case DataLoss.AtRisk risk ->
@@ -183,13 +197,13 @@ public final class DataLossEstimator {
     };
   }
 
-  private static String splitBrainMessage(PreFailoverTopology preFailoverTopology, String why) {
+  private static String splitBrainMessage(PreFailoverTopology preFailoverTopology, String reason) {
     return "%s may still be serving clients, and detaching its standbys would not block their commits: %s; stop PostgreSQL on its host, or fail over manually and accept the risk of split brain"
-        .formatted(preFailoverTopology.oldPrimaryName(), why);
+        .formatted(preFailoverTopology.oldPrimaryName(), reason);
   }
 
   /** Returns why it is unknown which standbys have a commit; null if it is known. */
-  private static @Nullable String whyQuorumUnknown(
+  private static @Nullable String unknownQuorumReason(
       PreFailoverTopology preFailoverTopology, SynchronousStandbys synchronous) {
     String level = preFailoverTopology.waited().level();
     if (level.isEmpty()) {
@@ -202,12 +216,12 @@ public final class DataLossEstimator {
       return "the synchronous replication settings took effect only recently, and too few"
           + " standbys are known to have the earlier commits";
     }
-    if (level.equals(ServerSettingsSql.UNREAD)) {
+    if (level.equals(ServerSettingsSql.UNREADABLE_VALUE)) {
       return "the server's synchronous_commit is unknown, because the monitoring role"
           + " overrides it and cannot read the server's value; RESET it for the role, or run"
           + " docs/roles.sql";
     }
-    if (!ON_DISK.contains(level)) {
+    if (!DURABLE_COMMIT_LEVELS.contains(level)) {
       return "commits do not wait for a standby to flush them: synchronous_commit is " + level;
     }
     return synchronous.anyReceiver()
@@ -226,16 +240,16 @@ public final class DataLossEstimator {
   private static DataLoss atRisk(
       PreFailoverTopology preFailoverTopology,
       PromotionCandidate candidate,
-      Lsn known,
-      String why) {
-    return new DataLoss.AtRisk(lacking(preFailoverTopology, candidate, known), why);
+      Lsn highestLsn,
+      String reason) {
+    return new DataLoss.AtRisk(missingBytes(preFailoverTopology, candidate, highestLsn), reason);
   }
 
   /**
-   * @param known the highest position of any standby; the primary wrote at least that much
+   * @param highestLsn the highest position of any standby; the primary wrote at least that much
    */
-  private static long lacking(
-      PreFailoverTopology preFailoverTopology, PromotionCandidate candidate, Lsn known) {
-    return preFailoverTopology.position().max(known).bytesAheadOf(candidate.position());
+  private static long missingBytes(
+      PreFailoverTopology preFailoverTopology, PromotionCandidate candidate, Lsn highestLsn) {
+    return preFailoverTopology.position().max(highestLsn).bytesAheadOf(candidate.position());
   }
 }

@@ -43,8 +43,8 @@ public record DecisionFacts(
     @Nullable DataLoss loss,
     FailoverGuard.Vetoes guards,
     List<NodeObservations> writable) {
-  static final String NOT_PROVED = "not-proved";
-  static final String SEEN_BY_OTHERS = "seen-by-others";
+  static final String NOT_PROVED_RULE = "not-proved";
+  static final String SEEN_BY_OTHERS_RULE = "seen-by-others";
 
   public static DecisionFacts of(DecisionSnapshot snapshot) {
     return of(snapshot, FailoverGuard.vetoes(snapshot));
@@ -54,27 +54,28 @@ public record DecisionFacts(
   static boolean acceptsPossibleLoss(DecisionSnapshot snapshot) {
     DecisionFacts facts = of(snapshot, new FailoverGuard.Vetoes(List.of(), List.of()));
     DataLoss loss = facts.loss();
-    return loss != null && !loss.isExcluded() && facts.lossRefused().isEmpty();
+    return loss != null && !loss.isExcluded() && facts.lossRefusal().isEmpty();
   }
 
   private static DecisionFacts of(DecisionSnapshot snapshot, FailoverGuard.Vetoes guards) {
     PreFailoverTopology preFailoverTopology = electorate(snapshot).orElse(null);
-    List<NodeObservations> writable =
+    List<NodeObservations> writableNodes =
         snapshot.observations().nodes().stream()
             .filter(node -> acceptsWrites(snapshot, node))
             .toList();
     if (preFailoverTopology == null) {
-      return new DecisionFacts(snapshot, null, List.of(), null, guards, writable);
+      return new DecisionFacts(snapshot, null, List.of(), null, guards, writableNodes);
     }
-    List<StandbyPosition> readings = readings(snapshot);
-    List<PromotionCandidate> candidates = CandidateSelector.of(preFailoverTopology, readings);
+    List<StandbyPosition> positions = standbyPositions(snapshot);
+    List<PromotionCandidate> candidates = CandidateSelector.of(preFailoverTopology, positions);
     DataLoss loss =
         candidates.stream()
             .filter(PromotionCandidate::eligible)
             .findFirst()
-            .map(best -> DataLossEstimator.of(preFailoverTopology, readings, best))
+            .map(best -> DataLossEstimator.of(preFailoverTopology, positions, best))
             .orElse(null);
-    return new DecisionFacts(snapshot, preFailoverTopology, candidates, loss, guards, writable);
+    return new DecisionFacts(
+        snapshot, preFailoverTopology, candidates, loss, guards, writableNodes);
   }
 
   /**
@@ -88,11 +89,11 @@ public record DecisionFacts(
             primary
                 .lastKnown()
                 .filter(state -> !state.inRecovery())
-                .map(state -> seen(snapshot, primary.node().id(), state))
-                .orElseGet(() -> neverSeen(snapshot, primary.node().id())));
+                .map(state -> observedTopology(snapshot, primary.node().id(), state))
+                .orElseGet(() -> topologyForUnseenPrimary(snapshot, primary.node().id())));
   }
 
-  private static PreFailoverTopology seen(
+  private static PreFailoverTopology observedTopology(
       DecisionSnapshot snapshot, NodeId primary, ServerState state) {
     return new PreFailoverTopology(
         snapshot.observations().cluster(),
@@ -100,7 +101,7 @@ public record DecisionFacts(
         state.systemIdentifier(),
         state.position(),
         state.timeline(),
-        ManagedQuorumRules.guaranteed(
+        ManagedQuorumRules.guaranteedConfig(
             snapshot.observations().cluster(), state, commitConfig(snapshot, state)),
         mayLive(snapshot.observations(), snapshot.diagnosis()),
         snapshot.circumstances().order());
@@ -115,27 +116,28 @@ public record DecisionFacts(
             : SynchronousCommitConfig.RECENTLY_CHANGED,
         state.senders().stream().map(ServerState.Sender::name).toList(),
         snapshot.observations().nodes().stream()
-            .collect(Collectors.toMap(seen -> seen.node().id(), NodeObservations::receiverName)),
+            .collect(Collectors.toMap(node -> node.node().id(), NodeObservations::receiverName)),
         state.exempt() == null ? List.of() : state.exempt());
   }
 
-  private static PreFailoverTopology neverSeen(DecisionSnapshot snapshot, NodeId primary) {
-    List<StandbyPosition> readings = readings(snapshot);
+  private static PreFailoverTopology topologyForUnseenPrimary(
+      DecisionSnapshot snapshot, NodeId primary) {
+    List<StandbyPosition> positions = standbyPositions(snapshot);
     return new PreFailoverTopology(
         snapshot.observations().cluster(),
         primary,
-        database(snapshot),
-        readings.stream().map(StandbyPosition::position).max(naturalOrder()).orElse(Lsn.ZERO),
-        readings.stream().map(StandbyPosition::timeline).max(naturalOrder()).orElse(0),
+        systemIdentifier(snapshot),
+        positions.stream().map(StandbyPosition::position).max(naturalOrder()).orElse(Lsn.ZERO),
+        positions.stream().map(StandbyPosition::timeline).max(naturalOrder()).orElse(0),
         SynchronousCommitConfig.UNKNOWN,
         mayLive(snapshot.observations(), snapshot.diagnosis()),
         snapshot.circumstances().order());
   }
 
   /** Whether the primary may still be running. A host that does not respond proves nothing. */
-  public static boolean mayLive(ClusterObservations seen, Diagnosis diagnosis) {
+  public static boolean mayLive(ClusterObservations observations, Diagnosis diagnosis) {
     return diagnosis.kind() != Diagnosis.Kind.PRIMARY_DEAD
-        || seen.primary().filter(DecisionFacts::silent).isPresent();
+        || observations.primary().filter(DecisionFacts::isUnresponsive).isPresent();
   }
 
   /**
@@ -143,21 +145,21 @@ public record DecisionFacts(
    * is detached. A detached standby cannot serve as a witness.
    */
   public static boolean allWitnessesDetached(
-      ClusterObservations seen, Diagnosis diagnosis, long nowNanos) {
-    long limit = seen.cluster().policy().silenceLimit().toNanos();
-    boolean lost =
-        seen.primary().stream()
+      ClusterObservations observations, Diagnosis diagnosis, long nowNanos) {
+    long limit = observations.cluster().policy().silenceLimit().toNanos();
+    boolean lostLongEnough =
+        observations.primary().stream()
             .flatMapToLong(primary -> primary.unusableSince().stream())
-            .anyMatch(since -> nowNanos - since >= limit);
-    List<ServerState> answering =
-        seen.others().stream().flatMap(node -> node.current().stream()).toList();
-    return lost
+            .anyMatch(sinceNanos -> nowNanos - sinceNanos >= limit);
+    List<ServerState> respondingStates =
+        observations.others().stream().flatMap(node -> node.current().stream()).toList();
+    return lostLongEnough
         && diagnosis.kind() == Diagnosis.Kind.PRIMARY_SUSPECTED
-        && !answering.isEmpty()
-        && answering.stream().allMatch(state -> state.inRecovery() && !state.hasUpstream());
+        && !respondingStates.isEmpty()
+        && respondingStates.stream().allMatch(state -> state.inRecovery() && !state.hasUpstream());
   }
 
-  private static boolean silent(NodeObservations primary) {
+  private static boolean isUnresponsive(NodeObservations primary) {
     return primary.latest() == null
         || primary
             .failure()
@@ -173,7 +175,7 @@ public record DecisionFacts(
     return snapshot.observations().cluster();
   }
 
-  DecisionContext circumstances() {
+  DecisionContext context() {
     return snapshot.circumstances();
   }
 
@@ -181,8 +183,8 @@ public record DecisionFacts(
     return snapshot.diagnosis().kind();
   }
 
-  @Nullable ManualFailoverRequest order() {
-    return circumstances().order();
+  @Nullable ManualFailoverRequest manualRequest() {
+    return context().order();
   }
 
   List<GuardVeto> vetoes() {
@@ -198,13 +200,14 @@ public record DecisionFacts(
   boolean failoverRequired() {
     return switch (diagnosis()) {
       case PRIMARY_DEAD ->
-          seenBy().isEmpty() || ManualFailoverRequest.isOverridden(order(), SEEN_BY_OTHERS);
+          instancesReachingPrimary().isEmpty()
+              || ManualFailoverRequest.isOverridden(manualRequest(), SEEN_BY_OTHERS_RULE);
       case WRITES_STALLED ->
-          order() != null
+          manualRequest() != null
               || (policy().onWritesStalled() == FailureResponse.FAIL_OVER
                   && !snapshot.observations().primaryOutOfSpace());
       case PRIMARY_SUSPECTED, PRIMARY_UNREACHABLE, PRIMARY_REJECTING, NO_PRIMARY ->
-          ManualFailoverRequest.isOverridden(order(), NOT_PROVED);
+          ManualFailoverRequest.isOverridden(manualRequest(), NOT_PROVED_RULE);
       case HEALTHY, DEGRADED, COMMITS_STALLED, FOLLOWING, TWO_PRIMARIES, UNKNOWN -> false;
     };
   }
@@ -225,7 +228,7 @@ public record DecisionFacts(
   }
 
   /** Returns the instances that can reach the primary. */
-  List<String> seenBy() {
+  List<String> instancesReachingPrimary() {
     return snapshot.votes().stream()
         .filter(InstanceVote::reachesPrimary)
         .map(InstanceVote::observer)
@@ -233,30 +236,31 @@ public record DecisionFacts(
   }
 
   /** Returns the refusal caused by diverged timelines, if any. */
-  Optional<FailoverRefusal> competingHistories() {
+  Optional<FailoverRefusal> divergenceRefusal() {
     return electorate == null
         ? Optional.empty()
-        : TimelineDivergence.competing(electorate, readings(snapshot), snapshot.observations());
+        : TimelineDivergence.findDivergence(
+            electorate, standbyPositions(snapshot), snapshot.observations());
   }
 
   /** Returns the refusal caused by possible data loss, if any. */
-  Optional<FailoverRefusal> lossRefused() {
+  Optional<FailoverRefusal> lossRefusal() {
     return electorate == null || loss == null
         ? Optional.empty()
         : DataLossEstimator.refused(
             loss,
-            circumstances().hookStatus().canFence() ? electorate.withMayLive(false) : electorate,
+            context().hookStatus().canFence() ? electorate.withMayLive(false) : electorate,
             policy());
   }
 
   /** Returns the nodes other than the published primary that accept writes. */
   List<NodeObservations> unpublishedWriters() {
-    return writable.stream().filter(node -> !published(node)).toList();
+    return writable.stream().filter(node -> !isPublished(node)).toList();
   }
 
   /** Whether the published primary accepts writes. */
-  boolean primaryWrites() {
-    return writable.stream().anyMatch(this::published);
+  boolean isPrimaryWritable() {
+    return writable.stream().anyMatch(this::isPublished);
   }
 
   /** Returns the writable node that has replaced the published primary, judging by server state. */
@@ -269,7 +273,7 @@ public record DecisionFacts(
    * Whether the published primary accepts writes while the node that replaced it is unresponsive.
    */
   boolean successorIsUnresponsive() {
-    return primaryWrites()
+    return isPrimaryWritable()
         && unpublishedWriters().isEmpty()
         && SuccessorDetector.of(snapshot.observations(), diagnosis(), snapshot.nowNanos())
             .isPresent();
@@ -286,11 +290,11 @@ public record DecisionFacts(
   }
 
   /** Returns the published primary's system identifier; empty if unknown. */
-  String publishedDatabase() {
-    return database(snapshot);
+  String publishedSystemIdentifier() {
+    return systemIdentifier(snapshot);
   }
 
-  private boolean published(NodeObservations node) {
+  private boolean isPublished(NodeObservations node) {
     return node.node().id().equals(cluster().primary());
   }
 
@@ -306,20 +310,20 @@ public record DecisionFacts(
    * Returns the positions of the responding standbys that have the primary's system identifier. If
    * the primary was never observed, all standbys must have the same one.
    */
-  private static List<StandbyPosition> readings(DecisionSnapshot snapshot) {
-    String database = database(snapshot);
+  private static List<StandbyPosition> standbyPositions(DecisionSnapshot snapshot) {
+    String database = systemIdentifier(snapshot);
     return snapshot.observations().others().stream()
         .flatMap(node ->
             node
                 .current()
                 .filter(ServerState::inRecovery)
                 .filter(state -> state.systemIdentifier().equals(database))
-                .map(state -> reading(snapshot, node, state))
+                .map(state -> standbyPosition(snapshot, node, state))
                 .stream())
         .toList();
   }
 
-  static StandbyPosition reading(
+  static StandbyPosition standbyPosition(
       DecisionSnapshot snapshot, NodeObservations node, ServerState state) {
     ReplayProgress replayProgress = state.recovery();
     boolean complete = replayProgress == null || replayProgress.complete();
@@ -333,21 +337,21 @@ public record DecisionFacts(
         .checkedAgainst(snapshot.observations().expectedPosition(node));
   }
 
-  private static String database(DecisionSnapshot snapshot) {
+  private static String systemIdentifier(DecisionSnapshot snapshot) {
     return snapshot
         .observations()
         .primary()
         .flatMap(NodeObservations::lastKnown)
         .map(ServerState::systemIdentifier)
-        .orElseGet(() -> databaseOfAll(snapshot));
+        .orElseGet(() -> commonSystemIdentifier(snapshot));
   }
 
-  private static String databaseOfAll(DecisionSnapshot snapshot) {
-    List<String> all =
+  private static String commonSystemIdentifier(DecisionSnapshot snapshot) {
+    List<String> identifiers =
         snapshot.observations().others().stream()
             .flatMap(node -> node.current().map(ServerState::systemIdentifier).stream())
             .distinct()
             .toList();
-    return all.size() == 1 ? all.getFirst() : "";
+    return identifiers.size() == 1 ? identifiers.getFirst() : "";
   }
 }

@@ -13,19 +13,21 @@ final class FailoverDelays {
   private FailoverDelays() {}
 
   /** The grace period starts when the shutdown ends, because its checkpoint can take minutes. */
-  static Duration afterShutdown(DecisionSnapshot snapshot) {
+  static Duration remainingShutdownGrace(DecisionSnapshot snapshot) {
     return failedPrimary(snapshot)
         .flatMap(NodeObservations::failure)
         .map(ProbeResult.Failed::shutdownNanos)
-        .map(since -> policy(snapshot).shutdownGrace().minusNanos(snapshot.nowNanos() - since))
+        .map(sinceNanos ->
+            policy(snapshot).shutdownGrace().minusNanos(snapshot.nowNanos() - sinceNanos))
         .orElse(Duration.ZERO);
   }
 
   /** A primary that restarts loses nothing, so it is preferred to a failover that may lose data. */
-  static Duration beforeDataLoss(DecisionSnapshot snapshot) {
+  static Duration remainingDataLossDelay(DecisionSnapshot snapshot) {
     return failedPrimary(snapshot)
         .map(NodeObservations::unusableSinceNanos)
-        .map(since -> policy(snapshot).dataLossDelay().minusNanos(snapshot.nowNanos() - since))
+        .map(sinceNanos ->
+            policy(snapshot).dataLossDelay().minusNanos(snapshot.nowNanos() - sinceNanos))
         .filter(remaining -> remaining.isPositive() && DecisionFacts.acceptsPossibleLoss(snapshot))
         .orElse(Duration.ZERO);
   }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The safety checks that can block a failover even though the primary is down. */
 public enum FailoverGuard {
-  PAUSED("resume the cluster", snapshot -> paused(cluster(snapshot))),
+  PAUSED("resume the cluster", snapshot -> pauseReason(cluster(snapshot))),
 
   AUTOMATIC_FAILOVER_OFF(
       "enable automatic failover in the policy, or fail over manually",
@@ -49,27 +49,27 @@ public enum FailoverGuard {
       "fail over manually and accept possible data loss",
       snapshot ->
           snapshot.observations().primary().flatMap(NodeObservations::lastKnown).isEmpty()
-              ? whyPrimaryIsUnknown(snapshot)
+              ? unknownPrimaryReason(snapshot)
               : null),
 
   NOT_LEADING(
       "no action is needed: the leader instance performs the failover",
       snapshot ->
-          circumstances(snapshot).controlDatabaseUp() && !circumstances(snapshot).leading()
+          context(snapshot).controlDatabaseUp() && !context(snapshot).leading()
               ? "another instance is the leader"
               : null),
 
   CONTROL_DATABASE_DOWN(
       "make the control database available again",
       snapshot ->
-          circumstances(snapshot).controlDatabaseUp()
+          context(snapshot).controlDatabaseUp()
               ? null
               : "the control database is unavailable, and a failover cannot start without"
                   + " it; if you promote a standby yourself, clients are routed to it"),
 
   WARM_UP(
       "wait, or fail over manually",
-      snapshot -> policy(snapshot).warmUp().minus(circumstances(snapshot).sinceStart()),
+      snapshot -> policy(snapshot).warmUp().minus(context(snapshot).sinceStart()),
       snapshot ->
           "monitoring started less than %s ago (the policy's warm-up period)"
               .formatted(UnitFormat.time(policy(snapshot).warmUp()))),
@@ -77,8 +77,10 @@ public enum FailoverGuard {
   COOL_DOWN(
       "wait, or fail over manually",
       snapshot -> {
-        Duration since = circumstances(snapshot).sinceLastFailover();
-        return since == null ? Duration.ZERO : policy(snapshot).coolDown().minus(since);
+        Duration sinceLastFailover = context(snapshot).sinceLastFailover();
+        return sinceLastFailover == null
+            ? Duration.ZERO
+            : policy(snapshot).coolDown().minus(sinceLastFailover);
       },
       snapshot ->
           "the last failover ended less than %s ago (the policy's cool-down period)"
@@ -86,27 +88,28 @@ public enum FailoverGuard {
 
   SHUTDOWN_GRACE(
       "start the primary, wait, or fail over now",
-      FailoverDelays::afterShutdown,
+      FailoverDelays::remainingShutdownGrace,
       snapshot ->
           "the primary was shut down normally, and the policy waits %s for it to restart"
               .formatted(UnitFormat.time(policy(snapshot).shutdownGrace()))),
   DATA_LOSS_DELAY(
       "start the primary, wait, or fail over now",
-      FailoverDelays::beforeDataLoss,
+      FailoverDelays::remainingDataLossDelay,
       snapshot ->
           "a failover may lose data, so the policy waits %s for the primary to return"
               .formatted(UnitFormat.time(policy(snapshot).dataLossDelay()))),
   NOT_ENOUGH_OBSERVERS(
       "start more instances, lower observers_required in the policy, or fail over manually",
       snapshot -> {
-        long agreeing = snapshot.votes().stream().filter(vote -> agrees(snapshot, vote)).count();
-        int required = circumstances(snapshot).requiredVotes(policy(snapshot).observersRequired());
-        boolean asked =
+        long agreeingVotes =
+            snapshot.votes().stream().filter(vote -> agrees(snapshot, vote)).count();
+        int requiredVotes = context(snapshot).requiredVotes(policy(snapshot).observersRequired());
+        boolean votesRequired =
             !ManualFailoverRequest.isOverridden(
-                circumstances(snapshot).order(), DecisionFacts.NOT_PROVED);
-        return asked && agreeing < required
+                context(snapshot).order(), DecisionFacts.NOT_PROVED_RULE);
+        return votesRequired && agreeingVotes < requiredVotes
             ? "%d of %d required instances confirm that the primary has failed"
-                .formatted(agreeing, required)
+                .formatted(agreeingVotes, requiredVotes)
             : null;
       }),
 
@@ -114,7 +117,7 @@ public enum FailoverGuard {
   STORM_BRAKE(
       "release the mass-failover circuit breaker, or fail over manually",
       snapshot -> {
-        MassFailure massFailure = circumstances(snapshot).storm();
+        MassFailure massFailure = context(snapshot).storm();
         return massFailure == null ? null : massFailure.describe();
       });
 
@@ -125,7 +128,7 @@ public enum FailoverGuard {
    * The guards that can become active during a failover. The others are checked only at its start,
    * except leadership, which every write to the failover log checks.
    */
-  private static final Set<FailoverGuard> STANDING =
+  private static final Set<FailoverGuard> PERSISTENT_GUARDS =
       EnumSet.of(PAUSED, PRIMARY_IN_MAINTENANCE, STORM_BRAKE);
 
   private final String override;
@@ -161,19 +164,19 @@ public enum FailoverGuard {
 
   /** Evaluates all guards, whether or not the primary is down. */
   static Vetoes vetoes(DecisionSnapshot snapshot) {
-    ManualFailoverRequest failoverRequest = circumstances(snapshot).order();
-    Map<Boolean, List<GuardVeto>> byLifted =
+    ManualFailoverRequest failoverRequest = context(snapshot).order();
+    Map<Boolean, List<GuardVeto>> byOverridden =
         Arrays.stream(values())
             .flatMap(guard -> guard.veto(snapshot))
             .collect(
                 Collectors.partitioningBy(
                     veto -> ManualFailoverRequest.isOverridden(failoverRequest, veto.guard())));
     return new Vetoes(
-        byLifted.getOrDefault(false, List.of()), byLifted.getOrDefault(true, List.of()));
+        byOverridden.getOrDefault(false, List.of()), byOverridden.getOrDefault(true, List.of()));
   }
 
   /** Describes the cluster's pause; null if it is not paused. */
-  static @Nullable String paused(Cluster cluster) {
+  static @Nullable String pauseReason(Cluster cluster) {
     return cluster.paused()
         ? "the cluster is paused by an operator" + Suspension.describe(cluster.pausedBy())
         : null;
@@ -184,7 +187,7 @@ public enum FailoverGuard {
     return snapshot.observations().primary().map(NodeObservations::node).filter(Node::maintenance);
   }
 
-  private static String whyPrimaryIsUnknown(DecisionSnapshot snapshot) {
+  private static String unknownPrimaryReason(DecisionSnapshot snapshot) {
     return snapshot.observations().primaryDataReplaced()
         ? "the primary was upgraded or restored, and no standby has what it has written since"
         : "this instance has never reached the primary, so its replication settings are unknown";
@@ -198,15 +201,16 @@ public enum FailoverGuard {
 
   /** The vetoes that still forbid a promotion once a failover has begun. */
   public static List<GuardVeto> vetoesDuringFailover(DecisionSnapshot snapshot) {
-    return STANDING.stream().flatMap(guard -> guard.veto(snapshot)).toList();
+    return PERSISTENT_GUARDS.stream().flatMap(guard -> guard.veto(snapshot)).toList();
   }
 
   private Stream<GuardVeto> veto(DecisionSnapshot snapshot) {
-    String because = reason.apply(snapshot);
-    Long passesInMs = remaining == null ? null : Long.valueOf(remaining.apply(snapshot).toMillis());
-    return because == null
+    String vetoReason = reason.apply(snapshot);
+    Long remainingMillis =
+        remaining == null ? null : Long.valueOf(remaining.apply(snapshot).toMillis());
+    return vetoReason == null
         ? Stream.empty()
-        : Stream.of(new GuardVeto(id(), because, override, passesInMs));
+        : Stream.of(new GuardVeto(id(), vetoReason, override, remainingMillis));
   }
 
   private static Cluster cluster(DecisionSnapshot snapshot) {
@@ -217,7 +221,7 @@ public enum FailoverGuard {
     return cluster(snapshot).policy();
   }
 
-  private static DecisionContext circumstances(DecisionSnapshot snapshot) {
+  private static DecisionContext context(DecisionSnapshot snapshot) {
     return snapshot.circumstances();
   }
 }

@@ -14,16 +14,16 @@ import org.jspecify.annotations.Nullable;
  * restored without other records.
  *
  * <p>Roles and sessions cannot override this setting. They bypass the fence only by turning off
- * both {@code synchronous_commit} and read-only mode, through settings ({@link #BYPASSING_OWNERS})
- * or in a session ({@link #ASYNCHRONOUS_OWNERS}).
+ * both {@code synchronous_commit} and read-only mode, through settings ({@link
+ * #BYPASSING_OWNERS_SQL}) or in a session ({@link #ASYNCHRONOUS_OWNERS_SQL}).
  */
 public final class FencingStandbyNames {
-  private static final String MARK = "failover-dashboard: nobody, ";
+  private static final String MARKER_PREFIX = "failover-dashboard: nobody, ";
 
   /** A fence uses term 0. Earlier releases wrote {@code fenced}. */
-  private static final Pattern FORM =
+  private static final Pattern FENCE_PATTERN =
       Pattern.compile(
-          Pattern.quote(MARK)
+          Pattern.quote(MARKER_PREFIX)
               + "(?:term 0|term (\\d+)|fenced)(?:, synchronous_commit was (\\w+))?(?:, instead of (.*))?",
           Pattern.DOTALL);
 
@@ -31,7 +31,7 @@ public final class FencingStandbyNames {
    * Selects the roles and databases whose settings bypass the fence: {@code setrole} and {@code
    * setdatabase} (0 for any), {@code owner} and {@code remedy}. A switchover may lose their writes.
    */
-  public static final String BYPASSING_OWNERS =
+  public static final String BYPASSING_OWNERS_SQL =
       """
       select greatest(w.setrole, r.setrole) as setrole,
              greatest(w.setdatabase, r.setdatabase) as setdatabase,
@@ -42,26 +42,26 @@ public final class FencingStandbyNames {
       where r.name = 'default_transaction_read_only' and r.off
         and w.name = 'synchronous_commit' and w.off\
       """
-          .replace("{own}", ServerSettingsSql.OF_OWNERS);
+          .replace("{own}", ServerSettingsSql.OWNER_SETTINGS_SQL);
 
   /**
    * Selects the roles and databases with asynchronous commits, with the columns of {@link
-   * #BYPASSING_OWNERS}. Their sessions bypass the fence by switching to read-write.
+   * #BYPASSING_OWNERS_SQL}. Their sessions bypass the fence by switching to read-write.
    */
-  public static final String ASYNCHRONOUS_OWNERS =
+  public static final String ASYNCHRONOUS_OWNERS_SQL =
       """
       select setrole, setdatabase, owner,
              'ALTER ' || owner || ' RESET synchronous_commit' as remedy
       from (%s) own where name = 'synchronous_commit' and off\
       """
-          .formatted(ServerSettingsSql.OF_OWNERS);
+          .formatted(ServerSettingsSql.OWNER_SETTINGS_SQL);
 
   /**
    * Selects the enabled subscriptions: {@code datname}, {@code subname} and {@code remedy}. Their
    * workers bypass the fence, and confirmed rows are never sent again (PostgreSQL's worker.c,
    * get_flush_position).
    */
-  private static final String SUBSCRIPTIONS =
+  private static final String SUBSCRIPTIONS_SQL =
       """
       select d.datname, s.subname,
              format('ALTER SUBSCRIPTION %I DISABLE', s.subname) as remedy
@@ -74,8 +74,8 @@ public final class FencingStandbyNames {
    * through their worker names, which end with the database and subscription IDs
    * (pglogical_worker.c, {@code pglogical_worker_register}).
    */
-  public static final String EVERY_SUBSCRIPTION =
-      SUBSCRIPTIONS
+  public static final String ALL_SUBSCRIPTIONS_SQL =
+      SUBSCRIPTIONS_SQL
           + """
 
           union all
@@ -93,26 +93,27 @@ public final class FencingStandbyNames {
   /**
    * Builds the value for a switchover.
    *
-   * @param stored the value in {@code postgresql.auto.conf}, or null; if it is a fence, its
+   * @param storedNames the value in {@code postgresql.auto.conf}, or null; if it is a fence, its
    *     embedded settings are preserved
    */
-  public static String encode(@Nullable String stored, long term) {
-    return encode(stored, null, OptionalLong.of(term));
+  public static String encode(@Nullable String storedNames, long term) {
+    return encode(storedNames, null, OptionalLong.of(term));
   }
 
   /**
    * Builds the value for a switchover, or for a fence if there is no term. A fence uses term 0, so
    * that earlier releases can remove it.
    *
-   * @param commit the previous {@code synchronous_commit}, if that is replaced too
+   * @param commitLevel the previous {@code synchronous_commit}, if that is replaced too
    */
-  public static String encode(@Nullable String stored, @Nullable String commit, OptionalLong term) {
-    String before = stored == null ? "" : stored;
-    String names = isFencingValue(before) ? replaced(before) : stored;
-    String carried = replacedCommit(before);
-    String level = carried == null ? commit : carried;
+  public static String encode(
+      @Nullable String storedNames, @Nullable String commitLevel, OptionalLong term) {
+    String before = storedNames == null ? "" : storedNames;
+    String names = isFencingValue(before) ? replaced(before) : storedNames;
+    String savedLevel = replacedCommit(before);
+    String level = savedLevel == null ? commitLevel : savedLevel;
     String name =
-        MARK
+        MARKER_PREFIX
             + "term "
             + term.orElse(0)
             + (level == null ? "" : ", synchronous_commit was " + level)
@@ -122,13 +123,13 @@ public final class FencingStandbyNames {
 
   /** Whether the value is a fencing value. */
   public static boolean isFencingValue(String names) {
-    return form(names).matches();
+    return matcher(names).matches();
   }
 
   /** Whether the value belongs to the switchover of that term. */
   public static boolean belongsToTerm(String names, long term) {
-    OptionalLong its = termOf(names);
-    return its.isPresent() && its.getAsLong() == term;
+    OptionalLong encodedTerm = termOf(names);
+    return encodedTerm.isPresent() && encodedTerm.getAsLong() == term;
   }
 
   /** Whether the server is quiesced for a switchover. */
@@ -147,13 +148,13 @@ public final class FencingStandbyNames {
 
   /** Returns the switchover term in the value, if any. */
   public static OptionalLong termOf(String names) {
-    String term = part(names, 1);
+    String term = matchGroup(names, 1);
     return term == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(term));
   }
 
   /** Returns the embedded previous value, or null. */
   public static @Nullable String replaced(String names) {
-    return part(names, 3);
+    return matchGroup(names, 3);
   }
 
   /**
@@ -166,16 +167,17 @@ public final class FencingStandbyNames {
 
   /** What {@code synchronous_commit} was before it was replaced as well; null when it was not. */
   public static @Nullable String replacedCommit(String names) {
-    return part(names, 2);
+    return matchGroup(names, 2);
   }
 
-  private static @Nullable String part(String names, int group) {
-    Matcher form = form(names);
-    return form.matches() ? form.group(group) : null;
+  private static @Nullable String matchGroup(String names, int group) {
+    Matcher matcher = matcher(names);
+    return matcher.matches() ? matcher.group(group) : null;
   }
 
-  private static Matcher form(String names) {
+  private static Matcher matcher(String names) {
     boolean quoted = names.length() > 1 && names.startsWith("\"") && names.endsWith("\"");
-    return FORM.matcher(quoted ? names.substring(1, names.length() - 1).replace("\"\"", "\"") : "");
+    return FENCE_PATTERN.matcher(
+        quoted ? names.substring(1, names.length() - 1).replace("\"\"", "\"") : "");
   }
 }

@@ -20,7 +20,7 @@ public final class MaintenanceRules {
    * Settings that must be at least as high on a standby as on its primary (PostgreSQL manual,
    * 26.4.3 "Administrator's Overview").
    */
-  public static final List<String> LIMITS =
+  public static final List<String> LIMIT_SETTINGS =
       List.of(
           "max_connections",
           "max_worker_processes",
@@ -31,9 +31,10 @@ public final class MaintenanceRules {
   private MaintenanceRules() {}
 
   /** Returns why a standby is not streaming from the primary's timeline. */
-  public static Optional<String> notStreaming(ClusterObservations seen, NodeObservations standby) {
+  public static Optional<String> notStreaming(
+      ClusterObservations observations, NodeObservations standby) {
     String name = standby.node().name();
-    Optional<String> rejoinFailure = seen.rejoinFailure(standby.node());
+    Optional<String> rejoinFailure = observations.rejoinFailure(standby.node());
     if (rejoinFailure.isPresent()) {
       return Optional.of("The rejoin of " + name + " failed: " + rejoinFailure.get() + ".");
     }
@@ -45,19 +46,19 @@ public final class MaintenanceRules {
               + standby.failure().map(it -> it.kind().description()).orElse("has not been probed")
               + ".");
     }
-    if (!state.inRecovery() || seen.replaced().contains(standby.node().id())) {
+    if (!state.inRecovery() || observations.replaced().contains(standby.node().id())) {
       return Optional.of(name + " has not rejoined as a standby.");
     }
     ServerState.Receiver receiver = state.receiver();
-    boolean streams =
+    boolean streaming =
         receiver != null
             && receiver.streaming()
-            && primary(seen)
+            && primaryState(observations)
                 .filter(it ->
                     it.timeline() == receiver.timeline()
                         && it.systemIdentifier().equals(state.systemIdentifier()))
                 .isPresent();
-    return streams ? Optional.empty() : Optional.of(name + " is not streaming.");
+    return streaming ? Optional.empty() : Optional.of(name + " is not streaming.");
   }
 
   /**
@@ -65,12 +66,12 @@ public final class MaintenanceRules {
    * the primary.
    */
   public static Optional<String> notCaughtUp(
-      ClusterObservations seen, NodeObservations standby, Lsn position) {
-    return notStreaming(seen, standby)
+      ClusterObservations observations, NodeObservations standby, Lsn position) {
+    return notStreaming(observations, standby)
         .or(() -> {
-          Lsn replayed = standby.current().orElseThrow().replayed();
-          long lag = primary(seen).orElseThrow().position().bytesAheadOf(replayed);
-          return replayed.compareTo(position) >= 0 && lag <= SwitchoverTargets.MAX_LAG_BYTES
+          Lsn replayedLsn = standby.current().orElseThrow().replayed();
+          long lag = primaryState(observations).orElseThrow().position().bytesAheadOf(replayedLsn);
+          return replayedLsn.compareTo(position) >= 0 && lag <= SwitchoverTargets.MAX_LAG_BYTES
               ? Optional.empty()
               : Optional.of(standby.node().name() + " is " + UnitFormat.bytes(lag) + " behind.");
         });
@@ -87,24 +88,28 @@ public final class MaintenanceRules {
   }
 
   /** Whether the primary would have too few synchronous standbys without this one. */
-  public static boolean isNeededForQuorum(ClusterObservations seen, NodeObservations standby) {
-    SynchronousSetting setting = setting(seen);
-    List<ServerState.Sender> confirming =
-        primary(seen).stream()
+  public static boolean isNeededForQuorum(
+      ClusterObservations observations, NodeObservations standby) {
+    SynchronousSetting setting = synchronousSetting(observations);
+    List<ServerState.Sender> confirmingSenders =
+        primaryState(observations).stream()
             .flatMap(it -> it.senders().stream())
             .filter(it -> it.state().equals("streaming") && !it.syncState().equals("async"))
             .toList();
     // Standbys can share a name, so a matching sender need not be this node's.
-    boolean mayStream = standby.current().isEmpty() || SwitchoverTargets.streams(standby);
+    boolean mayStream = standby.current().isEmpty() || SwitchoverTargets.isStreaming(standby);
     return mayStream
-        && confirming.size() <= setting.needed()
-        && confirming.stream().anyMatch(it -> it.name().equalsIgnoreCase(standby.receiverName()));
+        && confirmingSenders.size() <= setting.needed()
+        && confirmingSenders.stream()
+            .anyMatch(it -> it.name().equalsIgnoreCase(standby.receiverName()));
   }
 
   /** Returns a blocker if stopping the standby would block commits until it is back. */
-  public static Optional<String> quorumBlocker(ClusterObservations seen, NodeObservations standby) {
-    return isNeededForQuorum(seen, standby)
-            && !(isManaged(seen) && seen.cluster().policy().continuesWithoutStandby())
+  public static Optional<String> quorumBlocker(
+      ClusterObservations observations, NodeObservations standby) {
+    return isNeededForQuorum(observations, standby)
+            && !(isManaged(observations)
+                && observations.cluster().policy().continuesWithoutStandby())
         ? Optional.of(
             "Stopping %s would block commits, because too few synchronous standbys would remain. Add a synchronous standby, or allow commits without one."
                 .formatted(standby.node().name()))
@@ -114,10 +119,10 @@ public final class MaintenanceRules {
   /**
    * Whether a lossless failover needs the standby's WAL position even while it is in maintenance.
    */
-  public static boolean delaysFailover(ClusterObservations seen, NodeObservations standby) {
-    return !isManaged(seen)
-        && setting(seen).needed() == 1
-        && setting(seen).counts(standby.receiverName());
+  public static boolean delaysFailover(ClusterObservations observations, NodeObservations standby) {
+    return !isManaged(observations)
+        && synchronousSetting(observations).needed() == 1
+        && synchronousSetting(observations).counts(standby.receiverName());
   }
 
   /**
@@ -125,36 +130,37 @@ public final class MaintenanceRules {
    * maintenance.
    */
   public static boolean awaitsRemovalFromQuorum(
-      ClusterObservations seen, NodeObservations standby) {
-    if (!isManaged(seen)) {
+      ClusterObservations observations, NodeObservations standby) {
+    if (!isManaged(observations)) {
       return false;
     }
-    return setting(seen).counts(standby.node().name())
-        ? seen.others().stream()
+    return synchronousSetting(observations).counts(standby.node().name())
+        ? observations.others().stream()
             .anyMatch(it ->
                 !it.node().maintenance()
-                    && SwitchoverTargets.streams(it)
-                    && setting(seen).counts(it.node().name()))
-        : primary(seen)
+                    && SwitchoverTargets.isStreaming(it)
+                    && synchronousSetting(observations).counts(it.node().name()))
+        : primaryState(observations)
             .filter(it ->
-                !it.commitsLackStandbys() && !ManagedQuorumRules.isSettled(seen.cluster(), it))
+                !it.commitsLackStandbys()
+                    && !ManagedQuorumRules.isSettled(observations.cluster(), it))
             .isPresent();
   }
 
-  private static boolean isManaged(ClusterObservations seen) {
-    return !seen.cluster().paused()
-        && seen.cluster().policy().managesSynchronousStandbys()
-        && primary(seen)
+  private static boolean isManaged(ClusterObservations observations) {
+    return !observations.cluster().paused()
+        && observations.cluster().policy().managesSynchronousStandbys()
+        && primaryState(observations)
             .filter(it -> ManagedStandbyNames.isManaged(it.synchronousStandbyNames()))
             .isPresent();
   }
 
-  private static SynchronousSetting setting(ClusterObservations seen) {
+  private static SynchronousSetting synchronousSetting(ClusterObservations observations) {
     return SynchronousSetting.of(
-        primary(seen).map(ServerState::synchronousStandbyNames).orElse(""));
+        primaryState(observations).map(ServerState::synchronousStandbyNames).orElse(""));
   }
 
-  private static Optional<ServerState> primary(ClusterObservations seen) {
-    return seen.primary().flatMap(NodeObservations::lastKnown);
+  private static Optional<ServerState> primaryState(ClusterObservations observations) {
+    return observations.primary().flatMap(NodeObservations::lastKnown);
   }
 }

@@ -27,38 +27,40 @@ public final class ManagedQuorumRules {
    * Returns the {@code synchronous_standby_names} that the primary should have.
    *
    * @param current its empty or managed setting
-   * @param available the listed standbys that still confirm WAL, and the others that have caught up
+   * @param availableNames the listed standbys that still confirm WAL, and the others that have
+   *     caught up
    */
   public static String target(
-      Cluster cluster, Node primary, String current, Set<String> available) {
+      Cluster cluster, Node primary, String current, Set<String> availableNames) {
     if (!cluster.policy().managesSynchronousStandbys()) {
       return current;
     }
-    List<String> eligible = cluster.eligibleStandbys(primary);
-    List<Node> usable =
+    List<String> eligibleNames = cluster.eligibleStandbys(primary);
+    List<Node> usableNodes =
         cluster.promotableExcept(primary).stream()
-            .filter(it -> available.contains(it.name()))
+            .filter(it -> availableNames.contains(it.name()))
             .toList();
-    List<Node> meetingGoal = usable.stream().filter(it -> eligible.contains(it.name())).toList();
+    List<Node> meetingGoal =
+        usableNodes.stream().filter(it -> eligibleNames.contains(it.name())).toList();
     if (!meetingGoal.isEmpty()) {
-      return listOf(meetingGoal);
+      return formatStandbyList(meetingGoal);
     }
     if (cluster.policy().continuesWithoutStandby()) {
-      return usable.isEmpty() ? "" : listOf(usable);
+      return usableNodes.isEmpty() ? "" : formatStandbyList(usableNodes);
     }
     // Commits that a user has released stay released until a standby can confirm them.
     if (current.isBlank()) {
       return current;
     }
-    List<String> kept = names(current).stream().filter(eligible::contains).toList();
-    return ManagedStandbyNames.of(kept.isEmpty() ? eligible : kept);
+    List<String> keptNames = parseNames(current).stream().filter(eligibleNames::contains).toList();
+    return ManagedStandbyNames.of(keptNames.isEmpty() ? eligibleNames : keptNames);
   }
 
   /** A listed standby in maintenance prevents a lossless failover, so it is the last resort. */
-  private static String listOf(List<Node> standbys) {
-    List<Node> active = standbys.stream().filter(it -> !it.maintenance()).toList();
+  private static String formatStandbyList(List<Node> standbys) {
+    List<Node> activeStandbys = standbys.stream().filter(it -> !it.maintenance()).toList();
     return ManagedStandbyNames.of(
-        (active.isEmpty() ? standbys : active).stream().map(Node::name).toList());
+        (activeStandbys.isEmpty() ? standbys : activeStandbys).stream().map(Node::name).toList());
   }
 
   /** Returns the record for the published primary in this state, if there is one. */
@@ -71,7 +73,8 @@ public final class ManagedQuorumRules {
   public static boolean isSettled(Cluster cluster, ServerState primary) {
     String setting = primary.synchronousStandbyNames();
     return recorded(cluster, primary)
-        .filter(it -> it.standbys().equals(names(setting)) && (it.settled() || setting.isBlank()))
+        .filter(
+            it -> it.standbys().equals(parseNames(setting)) && (it.settled() || setting.isBlank()))
         .isPresent();
   }
 
@@ -79,13 +82,17 @@ public final class ManagedQuorumRules {
   public static SynchronousQuorum beforeChange(
       Cluster cluster, ServerState primary, String target) {
     String current = primary.synchronousStandbyNames();
-    List<String> holders = holders(cluster, primary);
+    List<String> quorumStandbys = quorumStandbys(cluster, primary);
     boolean guaranteed =
-        !holders.isEmpty()
+        !quorumStandbys.isEmpty()
             && !current.isBlank()
             && !target.isBlank()
-            && holders.containsAll(names(current));
-    return next(cluster, primary, guaranteed ? union(holders, names(target)) : List.of(), false);
+            && quorumStandbys.containsAll(parseNames(current));
+    return nextQuorum(
+        cluster,
+        primary,
+        guaranteed ? concat(quorumStandbys, parseNames(target)) : List.of(),
+        false);
   }
 
   /**
@@ -95,11 +102,14 @@ public final class ManagedQuorumRules {
    */
   public static Optional<SynchronousQuorum> afterChange(
       Cluster cluster, ServerState primary, Lsn changedAt) {
-    List<String> listed = names(primary.synchronousStandbyNames());
+    List<String> listedNames = parseNames(primary.synchronousStandbyNames());
     boolean caughtUp =
         primary.synchronousSenders().stream()
-            .anyMatch(it -> listed.contains(it.name()) && it.flushed().compareTo(changedAt) >= 0);
-    return caughtUp ? Optional.of(next(cluster, primary, listed, true)) : Optional.empty();
+            .anyMatch(
+                it -> listedNames.contains(it.name()) && it.flushed().compareTo(changedAt) >= 0);
+    return caughtUp
+        ? Optional.of(nextQuorum(cluster, primary, listedNames, true))
+        : Optional.empty();
   }
 
   /** Returns the record for a cluster whose list is no longer managed. */
@@ -108,39 +118,40 @@ public final class ManagedQuorumRules {
   }
 
   /** Returns what a failover may assume, given that the last probe of the primary may be stale. */
-  static SynchronousCommitConfig guaranteed(
-      Cluster cluster, ServerState primary, SynchronousCommitConfig observed) {
-    boolean managed = ManagedStandbyNames.isManaged(observed.standbyNames());
+  static SynchronousCommitConfig guaranteedConfig(
+      Cluster cluster, ServerState primary, SynchronousCommitConfig observedConfig) {
+    boolean managed = ManagedStandbyNames.isManaged(observedConfig.standbyNames());
     if (!managed && recorded(cluster, primary).isEmpty()) {
-      return observed;
+      return observedConfig;
     }
-    List<String> holders = holders(cluster, primary);
-    boolean known = managed && !holders.isEmpty();
+    List<String> quorumStandbys = quorumStandbys(cluster, primary);
+    boolean quorumKnown = managed && !quorumStandbys.isEmpty();
     return new SynchronousCommitConfig(
-        known
-            ? ManagedStandbyNames.of(union(holders, names(observed.standbyNames())))
-            : observed.standbyNames(),
-        known ? observed.level() : SynchronousCommitConfig.RECENTLY_CHANGED,
-        observed.receivers(),
-        observed.names(),
-        observed.exempt());
+        quorumKnown
+            ? ManagedStandbyNames.of(
+                concat(quorumStandbys, parseNames(observedConfig.standbyNames())))
+            : observedConfig.standbyNames(),
+        quorumKnown ? observedConfig.level() : SynchronousCommitConfig.RECENTLY_CHANGED,
+        observedConfig.receivers(),
+        observedConfig.names(),
+        observedConfig.exempt());
   }
 
-  private static List<String> holders(Cluster cluster, ServerState primary) {
+  private static List<String> quorumStandbys(Cluster cluster, ServerState primary) {
     return recorded(cluster, primary).map(SynchronousQuorum::standbys).orElse(List.of());
   }
 
-  private static SynchronousQuorum next(
+  private static SynchronousQuorum nextQuorum(
       Cluster cluster, ServerState primary, List<String> standbys, boolean settled) {
     return new SynchronousQuorum(
         cluster.quorumRevision() + 1, cluster.primary(), primary.timeline(), standbys, settled);
   }
 
-  private static List<String> names(String setting) {
+  private static List<String> parseNames(String setting) {
     return SynchronousSetting.of(setting).names().stream().distinct().sorted().toList();
   }
 
-  private static List<String> union(List<String> some, List<String> others) {
-    return Stream.concat(some.stream(), others.stream()).toList();
+  private static List<String> concat(List<String> first, List<String> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
   }
 }

@@ -44,17 +44,17 @@ public final class MassFailureDetector {
    * @param explained whether a region outage has explained this failure
    */
   private record Failing(PrimaryFailure loss, long firstNanos, long lastNanos, boolean explained) {
-    Failing explain() {
+    Failing asExplained() {
       return new Failing(loss, firstNanos, lastNanos, true);
     }
   }
 
   private final Limits limits;
-  private final Map<ClusterId, Failing> lately = new HashMap<>();
-  private final Set<ClusterId> apart = new HashSet<>();
-  private @Nullable Long onSinceNanos;
-  private String picture = "";
-  private int lastWatched;
+  private final Map<ClusterId, Failing> recentFailures = new HashMap<>();
+  private final Set<ClusterId> independentFailures = new HashSet<>();
+  private @Nullable Long trippedSinceNanos;
+  private String description = "";
+  private int lastActiveCount;
 
   public MassFailureDetector(Limits limits) {
     this.limits = limits;
@@ -65,94 +65,109 @@ public final class MassFailureDetector {
    *
    * @return the mass failure, if the circuit breaker is tripped
    */
-  public synchronized Optional<MassFailure> update(RegionOutageDetector fleet, long nowNanos) {
-    Map<ClusterId, PrimaryFailure> losses = fleet.losses(nowNanos);
-    apart.retainAll(losses.keySet());
-    lately.keySet().retainAll(losses.keySet());
-    lately.values().removeIf(failing -> longAgo(failing, nowNanos));
-    if (lately.isEmpty()) {
-      onSinceNanos = null;
+  public synchronized Optional<MassFailure> update(
+      RegionOutageDetector outageDetector, long nowNanos) {
+    Map<ClusterId, PrimaryFailure> primaryFailures = outageDetector.primaryFailures(nowNanos);
+    independentFailures.retainAll(primaryFailures.keySet());
+    recentFailures.keySet().retainAll(primaryFailures.keySet());
+    recentFailures.values().removeIf(failing -> isExpired(failing, nowNanos));
+    if (recentFailures.isEmpty()) {
+      trippedSinceNanos = null;
     }
-    losses.forEach(
-        (cluster, primaryFailure) -> recordFailure(cluster, primaryFailure, fleet, nowNanos));
-    lastWatched = fleet.activeClusters().size();
-    boolean calm = !tooMany(lately.size(), lastWatched);
-    Optional<String> unexplained =
-        calm ? Optional.empty() : fleet.unexplained(lost(lately.values()), nowNanos);
-    if (!calm && unexplained.isEmpty()) {
-      lately.replaceAll((_, failing) -> failing.explain());
+    primaryFailures.forEach((cluster, primaryFailure) ->
+        recordFailure(cluster, primaryFailure, outageDetector, nowNanos));
+    lastActiveCount = outageDetector.activeClusters().size();
+    boolean belowLimit = !exceedsLimit(recentFailures.size(), lastActiveCount);
+    Optional<String> unexplainedReason =
+        belowLimit
+            ? Optional.empty()
+            : outageDetector.unexplainedReason(primaryFailures(recentFailures.values()), nowNanos);
+    if (!belowLimit && unexplainedReason.isEmpty()) {
+      recentFailures.replaceAll((_, failing) -> failing.asExplained());
     }
-    if (unexplained.isEmpty()) {
-      onSinceNanos = null;
-    } else if (onSinceNanos == null) {
-      onSinceNanos = nowNanos;
+    if (unexplainedReason.isEmpty()) {
+      trippedSinceNanos = null;
+    } else if (trippedSinceNanos == null) {
+      trippedSinceNanos = nowNanos;
     }
-    picture = unexplained.orElse("");
+    description = unexplainedReason.orElse("");
     return massFailure(nowNanos);
   }
 
   private void recordFailure(
-      ClusterId cluster, PrimaryFailure primaryFailure, RegionOutageDetector fleet, long nowNanos) {
-    Failing before = lately.get(cluster);
+      ClusterId cluster,
+      PrimaryFailure primaryFailure,
+      RegionOutageDetector outageDetector,
+      long nowNanos) {
+    Failing before = recentFailures.get(cluster);
     if (before != null && !before.loss().region().equals(primaryFailure.region())) {
       // The cluster was failed over, and its new primary has failed too.
       before = null;
     }
     long first = before == null ? nowNanos : before.firstNanos();
     boolean explained = before != null && before.explained();
-    long failing = nowNanos - first;
-    boolean apartFromOthers =
-        failing > limits.known().toNanos()
-            || (failing > limits.together().toNanos()
-                && (explained || fleet.unexplained(List.of(primaryFailure), nowNanos).isEmpty()));
-    if (onSinceNanos == null && apartFromOthers) {
-      apart.add(cluster);
+    long failingNanos = nowNanos - first;
+    boolean independent =
+        failingNanos > limits.known().toNanos()
+            || (failingNanos > limits.together().toNanos()
+                && (explained
+                    || outageDetector
+                        .unexplainedReason(List.of(primaryFailure), nowNanos)
+                        .isEmpty()));
+    if (trippedSinceNanos == null && independent) {
+      independentFailures.add(cluster);
     }
-    if (apart.contains(cluster)) {
-      lately.remove(cluster);
+    if (independentFailures.contains(cluster)) {
+      recentFailures.remove(cluster);
     } else {
-      lately.put(cluster, new Failing(primaryFailure, first, nowNanos, explained));
+      recentFailures.put(cluster, new Failing(primaryFailure, first, nowNanos, explained));
     }
   }
 
-  private boolean longAgo(Failing failing, long nowNanos) {
+  private boolean isExpired(Failing failing, long nowNanos) {
     return nowNanos - failing.lastNanos() > limits.together().toNanos();
   }
 
-  private static Collection<PrimaryFailure> lost(Collection<Failing> failing) {
+  private static Collection<PrimaryFailure> primaryFailures(Collection<Failing> failing) {
     return failing.stream().map(Failing::loss).toList();
   }
 
   /** Whether the circuit breaker is tripped, as of the last update. */
   public synchronized boolean isTripped() {
-    return onSinceNanos != null;
+    return trippedSinceNanos != null;
   }
 
   /**
    * Returns the mass failure as of the last update; empty if the circuit breaker is not tripped.
    */
   public synchronized Optional<MassFailure> massFailure(long nowNanos) {
-    return onSinceNanos == null
+    return trippedSinceNanos == null
         ? Optional.empty()
         : Optional.of(
             new MassFailure(
-                lately.size(), lastWatched, Duration.ofNanos(nowNanos - onSinceNanos), picture));
+                recentFailures.size(),
+                lastActiveCount,
+                Duration.ofNanos(nowNanos - trippedSinceNanos),
+                description));
   }
 
   /** Predicts the result for a hypothetical fleet, without changing the circuit breaker. */
-  public synchronized Optional<MassFailure> predict(RegionOutageDetector supposed, long nowNanos) {
-    Map<ClusterId, PrimaryFailure> together = new HashMap<>(supposed.losses(nowNanos));
-    together.keySet().removeAll(apart);
+  public synchronized Optional<MassFailure> predict(
+      RegionOutageDetector simulatedOutage, long nowNanos) {
+    Map<ClusterId, PrimaryFailure> concurrentFailures =
+        new HashMap<>(simulatedOutage.primaryFailures(nowNanos));
+    concurrentFailures.keySet().removeAll(independentFailures);
 
-    int watched = supposed.activeClusters().size();
-    Long since = onSinceNanos;
-    if (!tooMany(together.size(), watched)) {
+    int activeCount = simulatedOutage.activeClusters().size();
+    Long sinceNanos = trippedSinceNanos;
+    if (!exceedsLimit(concurrentFailures.size(), activeCount)) {
       return Optional.empty();
     }
-    Duration lasting = since == null ? Duration.ZERO : Duration.ofNanos(nowNanos - since);
-    return supposed
-        .unexplained(together.values(), nowNanos)
-        .map(why -> new MassFailure(together.size(), watched, lasting, why));
+    Duration duration =
+        sinceNanos == null ? Duration.ZERO : Duration.ofNanos(nowNanos - sinceNanos);
+    return simulatedOutage
+        .unexplainedReason(concurrentFailures.values(), nowNanos)
+        .map(reason -> new MassFailure(concurrentFailures.size(), activeCount, duration, reason));
   }
 
   /**
@@ -162,16 +177,16 @@ public final class MassFailureDetector {
    * @return whether it was tripped
    */
   public synchronized boolean release() {
-    if (onSinceNanos == null) {
+    if (trippedSinceNanos == null) {
       return false;
     }
-    apart.addAll(lately.keySet());
-    lately.clear();
-    onSinceNanos = null;
+    independentFailures.addAll(recentFailures.keySet());
+    recentFailures.clear();
+    trippedSinceNanos = null;
     return true;
   }
 
-  private boolean tooMany(int together, int watched) {
-    return together >= limits.atLeast() && together * limits.share() >= watched;
+  private boolean exceedsLimit(int failedCount, int activeCount) {
+    return failedCount >= limits.atLeast() && failedCount * limits.share() >= activeCount;
   }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Lists what blocks a requested operation, with the remedy, override and risk of each obstacle. */
 public final class OperationBlockers {
-  static final String NO_SPACE = "no-room";
+  static final String NO_SPACE_RULE = "no-room";
 
   /** The risk of each override, by its id. */
   static final Map<String, String> RISKS =
@@ -60,24 +60,24 @@ public final class OperationBlockers {
                   + " writes alongside the new primary (split brain), and those writes will"
                   + " be lost."),
           Map.entry(
-              NO_SPACE,
+              NO_SPACE_RULE,
               "The standby's disk may also be full, and it has no more transaction IDs"
                   + " than the primary. The new primary may then reject writes too, and you"
                   + " cannot switch back until the former primary has rejoined."),
           Map.entry(
-              TimelineDivergence.COMPETING,
+              TimelineDivergence.COMPETING_HISTORIES_RULE,
               "Each timeline may have commits that the other lacks. Commits that exist"
                   + " only on the timeline you do not choose will be lost."),
           Map.entry(
-              LogicalSlotRules.LOSS,
+              LogicalSlotRules.SLOT_LOSS_RULE,
               "The consumers of these slots stop. They miss every change until their slots are"
                   + " recreated, and may need a new initial copy."),
           Map.entry(
-              DataLossEstimator.LOSS,
+              DataLossEstimator.LOSS_RULE,
               "Commits that were acknowledged to clients may be lost. The clients are"
                   + " not notified."),
           Map.entry(
-              DataLossEstimator.SPLIT_BRAIN_RISK,
+              DataLossEstimator.SPLIT_BRAIN_RULE,
               "The former primary may keep accepting writes from clients that still"
                   + " reach it (split brain). Those writes will be lost."));
 
@@ -92,15 +92,15 @@ public final class OperationBlockers {
           "not-proved",
           "primary-suspected",
           "not-proved",
-          RuleTable.LEFT_DETACHED,
+          RuleTable.LEFT_DETACHED_RULE,
           "not-proved",
           "left-cut-in-part",
           "not-proved",
           "promoted-by-hand",
-          TimelineDivergence.COMPETING);
+          TimelineDivergence.COMPETING_HISTORIES_RULE);
 
   /** The actions to suggest when an override is unavailable or riskier. */
-  private static final Map<String, List<SuggestedAction>> ACTS =
+  private static final Map<String, List<SuggestedAction>> SUGGESTED_ACTIONS =
       Map.of(
           "paused",
           List.of(RESUME),
@@ -130,10 +130,10 @@ public final class OperationBlockers {
    * unless it would not solve the problem.
    */
   public static List<OperationBlocker> of(Decision decision) {
-    if (decision.rule().equals(RuleTable.REQUESTED_WITHOUT_SPACE)) {
+    if (decision.rule().equals(RuleTable.REQUESTED_WITHOUT_SPACE_RULE)) {
       return List.of(
-          obstacle(
-              NO_SPACE,
+          toBlocker(
+              NO_SPACE_RULE,
               "the primary is running but is out of disk space or transaction IDs, and"
                   + " its standbys hold the same data; to resume writes, free disk space or"
                   + " end whatever is blocking VACUUM",
@@ -142,30 +142,35 @@ public final class OperationBlockers {
     return switch (decision.outcome()) {
       case FAIL_OVER, SWITCH_OVER, ADOPT, RELEASE, FENCE -> List.of();
       case NOTHING, WATCH, ASK_WITNESSES, REFUSE -> {
-        boolean byVetoes = byVetoes(decision);
-        OperationBlocker rule = obstacle(decision.rule(), decision.reason(), null);
+        boolean onlyVetoes = repeatsVetoes(decision);
+        OperationBlocker rule = toBlocker(decision.rule(), decision.reason(), null);
         Stream<OperationBlocker> vetoes =
             decision.vetoes().stream()
-                .map(veto -> obstacle(veto.guard(), veto.reason(), veto.override()));
+                .map(veto -> toBlocker(veto.guard(), veto.reason(), veto.override()));
         // The guards are irrelevant if the rule cannot be overridden.
         yield Stream.concat(
-                byVetoes ? Stream.empty() : Stream.of(rule),
-                byVetoes || rule.lift() != null ? vetoes : Stream.empty())
+                onlyVetoes ? Stream.empty() : Stream.of(rule),
+                onlyVetoes || rule.lift() != null ? vetoes : Stream.empty())
             .toList();
       }
     };
   }
 
   /** Whether the rule's reason only repeats its vetoes. */
-  private static boolean byVetoes(Decision decision) {
+  private static boolean repeatsVetoes(Decision decision) {
     return !decision.vetoes().isEmpty()
         && decision.vetoes().stream().map(GuardVeto::reason).allMatch(decision.reason()::contains);
   }
 
-  private static OperationBlocker obstacle(String id, String reason, @Nullable String remedy) {
-    String lift = OVERRIDE_IDS.getOrDefault(id, id);
-    String risk = RISKS.get(lift);
+  private static OperationBlocker toBlocker(String id, String reason, @Nullable String remedy) {
+    String overrideId = OVERRIDE_IDS.getOrDefault(id, id);
+    String risk = RISKS.get(overrideId);
     return new OperationBlocker(
-        id, reason, remedy, risk == null ? null : lift, risk, ACTS.getOrDefault(id, List.of()));
+        id,
+        reason,
+        remedy,
+        risk == null ? null : overrideId,
+        risk,
+        SUGGESTED_ACTIONS.getOrDefault(id, List.of()));
   }
 }

@@ -48,34 +48,37 @@ public final class PatroniRules {
   /**
    * Decides on a request for a Patroni cluster.
    *
-   * @param wanted SWITCH_OVER or FAIL_OVER
+   * @param requestedOutcome SWITCH_OVER or FAIL_OVER
    * @param target the requested standby; null for the best candidate
    * @return the wanted outcome, with a null subject if Patroni is to choose; or REFUSE
    */
   public static Decision decide(
       DecisionSnapshot snapshot,
-      DecisionOutcome wanted,
+      DecisionOutcome requestedOutcome,
       @Nullable NodeId target,
-      ManagerStatus patroni) {
-    if (patroni.manager() == FailoverManager.CLOUDNATIVEPG) {
-      return CloudNativePgRules.decide(snapshot, wanted, target, patroni);
+      ManagerStatus status) {
+    if (status.manager() == FailoverManager.CLOUDNATIVEPG) {
+      return CloudNativePgRules.decide(snapshot, requestedOutcome, target, status);
     }
     List<GuardVeto> vetoes = vetoes(snapshot);
     if (!vetoes.isEmpty()) {
-      String all = vetoes.stream().map(GuardVeto::reason).collect(joining("; "));
-      return decision(snapshot, "vetoed", DecisionOutcome.REFUSE, all, null, vetoes);
+      String reasons = vetoes.stream().map(GuardVeto::reason).collect(joining("; "));
+      return decision(snapshot, "vetoed", DecisionOutcome.REFUSE, reasons, null, vetoes);
     }
     Cluster cluster = snapshot.observations().cluster();
-    Node named = Optional.ofNullable(target).flatMap(cluster::node).orElse(null);
-    if (named == null && wanted == DecisionOutcome.SWITCH_OVER && !allNodesPromotable(cluster)) {
-      List<PromotionCandidate> targets = SwitchoverTargets.of(snapshot, null, Readiness.CLEAR);
-      named = best(targets, patroni).orElse(null);
-      if (named == null) {
-        String why = CandidateSelector.whyNone(targets);
-        return decision(snapshot, "no-target", DecisionOutcome.REFUSE, why, null, List.of());
+    Node targetNode = Optional.ofNullable(target).flatMap(cluster::node).orElse(null);
+    if (targetNode == null
+        && requestedOutcome == DecisionOutcome.SWITCH_OVER
+        && !allNodesPromotable(cluster)) {
+      List<PromotionCandidate> targets =
+          SwitchoverTargets.rankStandbys(snapshot, null, Readiness.NO_FINDINGS);
+      targetNode = bestTarget(targets, status).orElse(null);
+      if (targetNode == null) {
+        String reason = CandidateSelector.whyNone(targets);
+        return decision(snapshot, "no-target", DecisionOutcome.REFUSE, reason, null, List.of());
       }
     }
-    return decide(snapshot, wanted, named, patroni);
+    return decide(snapshot, requestedOutcome, targetNode, status);
   }
 
   static List<GuardVeto> vetoes(DecisionSnapshot snapshot) {
@@ -86,21 +89,27 @@ public final class PatroniRules {
 
   private static Decision decide(
       DecisionSnapshot snapshot,
-      DecisionOutcome wanted,
-      @Nullable Node named,
-      ManagerStatus patroni) {
+      DecisionOutcome requestedOutcome,
+      @Nullable Node targetNode,
+      ManagerStatus status) {
     Optional<Refusal> refusal =
-        wanted == DecisionOutcome.FAIL_OVER
-            ? failover(snapshot, named, patroni)
-            : switchover(named, patroni);
-    NodeId subject = named == null ? null : named.id();
+        requestedOutcome == DecisionOutcome.FAIL_OVER
+            ? checkFailover(snapshot, targetNode, status)
+            : checkSwitchover(targetNode, status);
+    NodeId targetId = targetNode == null ? null : targetNode.id();
     return refusal
-        .or(() -> otherLeader(snapshot.observations().cluster(), patroni))
-        .or(() -> target(named, patroni))
+        .or(() -> checkLeader(snapshot.observations().cluster(), status))
+        .or(() -> checkTarget(targetNode, status))
         .map(it ->
             decision(snapshot, it.rule(), DecisionOutcome.REFUSE, it.reason(), null, List.of()))
         .orElseGet(() ->
-            decision(snapshot, RULE, wanted, asked(wanted, named, patroni), subject, List.of()));
+            decision(
+                snapshot,
+                RULE,
+                requestedOutcome,
+                describeRequest(requestedOutcome, targetNode, status),
+                targetId,
+                List.of()));
   }
 
   /**
@@ -114,14 +123,15 @@ public final class PatroniRules {
   /**
    * Prefers a target that Patroni accepts; otherwise returns the best, whose refusal is reported.
    */
-  private static Optional<Node> best(List<PromotionCandidate> targets, ManagerStatus patroni) {
+  private static Optional<Node> bestTarget(List<PromotionCandidate> targets, ManagerStatus status) {
     List<Node> eligible =
         targets.stream()
             .filter(PromotionCandidate::eligible)
             .map(PromotionCandidate::node)
             .toList();
     return eligible.stream()
-        .filter(node -> notSynchronous(node, patroni).or(() -> target(node, patroni)).isEmpty())
+        .filter(
+            node -> checkSynchronous(node, status).or(() -> checkTarget(node, status)).isEmpty())
         .findFirst()
         .or(() -> eligible.stream().findFirst());
   }
@@ -130,23 +140,23 @@ public final class PatroniRules {
    * Refuses if Patroni's leader is not the published primary. {@code POST /failover} demotes the
    * current leader, even one that Patroni has just promoted.
    */
-  private static Optional<Refusal> otherLeader(Cluster cluster, ManagerStatus patroni) {
-    if (patroni.standbyCluster()) {
+  private static Optional<Refusal> checkLeader(Cluster cluster, ManagerStatus status) {
+    if (status.standbyCluster()) {
       return Optional.of(
           new Refusal(
               "this is a standby cluster, which accepts no writes; change its leader"
                   + " with patronictl switchover"));
     }
-    Optional<Node> published = Optional.ofNullable(cluster.primary()).flatMap(cluster::node);
-    return patroni
+    Optional<Node> publishedPrimary = Optional.ofNullable(cluster.primary()).flatMap(cluster::node);
+    return status
         .leader()
-        .filter(leader -> published.flatMap(patroni::member).filter(leader::equals).isEmpty())
+        .filter(leader -> publishedPrimary.flatMap(status::member).filter(leader::equals).isEmpty())
         .map(leader ->
             new Refusal(
                 "Patroni reports %s as the leader, but %s is published as the primary; try again once %s is published"
                     .formatted(
                         leader.name(),
-                        published.map(Node::name).orElse("no node"),
+                        publishedPrimary.map(Node::name).orElse("no node"),
                         leader.name())));
   }
 
@@ -164,11 +174,11 @@ public final class PatroniRules {
   }
 
   /** Returns a copy of the decision with Patroni's result. */
-  public static Decision withResult(Decision decision, DecisionOutcome outcome, String words) {
+  public static Decision withResult(Decision decision, DecisionOutcome outcome, String message) {
     return new Decision(
         decision.rule(),
         outcome,
-        words,
+        message,
         decision.subject(),
         decision.candidates(),
         decision.loss(),
@@ -177,92 +187,99 @@ public final class PatroniRules {
         decision.votes());
   }
 
-  private static Optional<Refusal> failover(
-      DecisionSnapshot snapshot, @Nullable Node named, ManagerStatus patroni) {
+  private static Optional<Refusal> checkFailover(
+      DecisionSnapshot snapshot, @Nullable Node targetNode, ManagerStatus status) {
     if (snapshot.observations().primary().filter(NodeObservations::acceptsWrites).isPresent()) {
       return Optional.of(
           new Refusal(
               "takes-writes", "the primary accepts writes; use a switchover, which loses no data"));
     }
-    return unavailable(patroni)
+    return checkAvailable(status)
         .or(() ->
-            named == null
+            targetNode == null
                 ? Optional.of(new Refusal("Patroni requires a target node for a manual failover"))
                 : Optional.empty());
   }
 
-  private static Optional<Refusal> switchover(@Nullable Node named, ManagerStatus patroni) {
-    if (patroni.silence() == null && patroni.leader().isEmpty()) {
+  private static Optional<Refusal> checkSwitchover(
+      @Nullable Node targetNode, ManagerStatus status) {
+    if (status.silence() == null && status.leader().isEmpty()) {
       return Optional.of(
           new Refusal("primary-not-well", "Patroni reports no leader; use a failover instead"));
     }
-    return unavailable(patroni)
+    return checkAvailable(status)
         .or(() ->
-            named == null && patroni.paused()
+            targetNode == null && status.paused()
                 ? Optional.of(
                     new Refusal("Patroni is paused, so a switchover requires a target node"))
                 : Optional.empty())
-        .or(() -> notSynchronous(named, patroni));
+        .or(() -> checkSynchronous(targetNode, status));
   }
 
-  private static Optional<Refusal> unavailable(ManagerStatus patroni) {
-    return Optional.ofNullable(patroni.silence())
-        .map(why ->
-            new Refusal("Patroni manages this cluster, but its API is not responding: " + why))
+  private static Optional<Refusal> checkAvailable(ManagerStatus status) {
+    return Optional.ofNullable(status.silence())
+        .map(reason ->
+            new Refusal("Patroni manages this cluster, but its API is not responding: " + reason))
         .or(() ->
-            Optional.ofNullable(patroni.denial())
-                .map(why -> new Refusal("the Patroni API denies changes: " + why)));
+            Optional.ofNullable(status.denial())
+                .map(reason -> new Refusal("the Patroni API denies changes: " + reason)));
   }
 
   /** In synchronous mode, Patroni switches over only to a synchronous standby. */
-  private static Optional<Refusal> notSynchronous(@Nullable Node named, ManagerStatus patroni) {
-    String all =
-        patroni.members().stream()
+  private static Optional<Refusal> checkSynchronous(
+      @Nullable Node targetNode, ManagerStatus status) {
+    String synchronousNames =
+        status.members().stream()
             .filter(Member::synchronous)
             .map(Member::name)
             .collect(joining(", "));
     boolean other =
-        named != null
-            && !all.isEmpty()
-            && patroni.member(named).filter(it -> !it.synchronous()).isPresent();
+        targetNode != null
+            && !synchronousNames.isEmpty()
+            && status.member(targetNode).filter(it -> !it.synchronous()).isPresent();
     return other
-        ? Optional.of(new Refusal("Patroni switches over only to a synchronous standby: " + all))
+        ? Optional.of(
+            new Refusal("Patroni switches over only to a synchronous standby: " + synchronousNames))
         : Optional.empty();
   }
 
-  private static Optional<Refusal> target(@Nullable Node named, ManagerStatus patroni) {
-    if (named == null) {
+  private static Optional<Refusal> checkTarget(@Nullable Node targetNode, ManagerStatus status) {
+    if (targetNode == null) {
       return Optional.empty();
     }
-    Member member = patroni.member(named).orElse(null);
+    Member member = status.member(targetNode).orElse(null);
     if (member == null) {
-      String all = patroni.members().stream().map(Member::name).collect(joining(", "));
+      String memberNames = status.members().stream().map(Member::name).collect(joining(", "));
       return Optional.of(
-          new Refusal("Patroni has no member " + named.name() + "; its members are: " + all));
+          new Refusal(
+              "Patroni has no member " + targetNode.name() + "; its members are: " + memberNames));
     }
-    if (patroni.leader().filter(member::equals).isPresent()) {
-      return Optional.of(new Refusal(named.name() + " is already the Patroni leader"));
+    if (status.leader().filter(member::equals).isPresent()) {
+      return Optional.of(new Refusal(targetNode.name() + " is already the Patroni leader"));
     }
     if (member.barred()) {
       return Optional.of(
-          new Refusal(named.name() + " cannot be promoted: its Patroni tags exclude it"));
+          new Refusal(targetNode.name() + " cannot be promoted: its Patroni tags exclude it"));
     }
     return member.healthy()
         ? Optional.empty()
         : Optional.of(
             new Refusal(
-                named.name() + " cannot be promoted: its Patroni state is " + state(member)));
+                targetNode.name()
+                    + " cannot be promoted: its Patroni state is "
+                    + stateLabel(member)));
   }
 
-  private static String state(Member member) {
+  private static String stateLabel(Member member) {
     return member.state().isEmpty() ? "unknown" : member.state();
   }
 
-  private static String asked(DecisionOutcome wanted, @Nullable Node named, ManagerStatus patroni) {
-    String from = patroni.leader().map(leader -> " from " + leader.name()).orElse("");
-    String to = named == null ? "" : " to " + named.name();
+  private static String describeRequest(
+      DecisionOutcome requestedOutcome, @Nullable Node targetNode, ManagerStatus status) {
+    String from = status.leader().map(leader -> " from " + leader.name()).orElse("");
+    String to = targetNode == null ? "" : " to " + targetNode.name();
     return "Patroni is asked to "
-        + (wanted == DecisionOutcome.FAIL_OVER ? "fail over" : "switch over" + from)
+        + (requestedOutcome == DecisionOutcome.FAIL_OVER ? "fail over" : "switch over" + from)
         + to
         + " and makes the final decision";
   }
@@ -272,9 +289,9 @@ public final class PatroniRules {
       String rule,
       DecisionOutcome outcome,
       String reason,
-      @Nullable NodeId subject,
+      @Nullable NodeId targetId,
       List<GuardVeto> vetoes) {
     return new Decision(
-        rule, outcome, reason, subject, List.of(), null, vetoes, List.of(), snapshot.votes());
+        rule, outcome, reason, targetId, List.of(), null, vetoes, List.of(), snapshot.votes());
   }
 }

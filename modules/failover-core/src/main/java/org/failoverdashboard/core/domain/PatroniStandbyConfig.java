@@ -23,20 +23,21 @@ import org.jspecify.annotations.Nullable;
  */
 public record PatroniStandbyConfig(
     @Nullable String host, @Nullable String port, @Nullable String slot) {
-  private static final String KEY = "standby_cluster";
-  private static final String SLOT = "primary_slot_name";
-  private static final String SLOTS = "slots";
+  private static final String STANDBY_CLUSTER_KEY = "standby_cluster";
+  private static final String SLOT_NAME_KEY = "primary_slot_name";
+  private static final String SLOTS_KEY = "slots";
 
   /** Empty for a main cluster. */
   public static Optional<PatroniStandbyConfig> of(Map<String, Object> config) {
-    return config.get(KEY) instanceof Map<?, ?> said
+    return config.get(STANDBY_CLUSTER_KEY) instanceof Map<?, ?> said
         ? Optional.of(
-            new PatroniStandbyConfig(text(said, "host"), text(said, "port"), text(said, SLOT)))
+            new PatroniStandbyConfig(
+                textValue(said, "host"), textValue(said, "port"), textValue(said, SLOT_NAME_KEY)))
         : Optional.empty();
   }
 
-  private static @Nullable String text(Map<?, ?> said, String name) {
-    Object value = said.get(name);
+  private static @Nullable String textValue(Map<?, ?> config, String name) {
+    Object value = config.get(name);
     return value == null ? null : value.toString();
   }
 
@@ -51,16 +52,18 @@ public record PatroniStandbyConfig(
   /** Returns the configuration for the reverse direction, with the same slot name. */
   public PatroniStandbyConfig reversed(List<Node> nodes) {
     return new PatroniStandbyConfig(
-        each(nodes, HostPort::host), each(nodes, at -> String.valueOf(at.port())), slot);
+        joinAddresses(nodes, HostPort::host),
+        joinAddresses(nodes, address -> String.valueOf(address.port())),
+        slot);
   }
 
-  private static String each(List<Node> nodes, Function<HostPort, String> part) {
-    return nodes.stream().map(Node::replicationAddress).map(part).collect(joining(","));
+  private static String joinAddresses(List<Node> nodes, Function<HostPort, String> addressPart) {
+    return nodes.stream().map(Node::replicationAddress).map(addressPart).collect(joining(","));
   }
 
   /** Returns the patch that repoints a standby cluster. */
   public Map<String, @Nullable Object> redirection() {
-    return Map.of(KEY, members());
+    return Map.of(STANDBY_CLUSTER_KEY, toMap());
   }
 
   /**
@@ -68,42 +71,43 @@ public record PatroniStandbyConfig(
    * them ({@code patch_config} in {@code patroni/utils.py}).
    */
   public Map<String, @Nullable Object> demotion() {
-    Map<String, @Nullable Object> set = members();
-    set.values().removeIf(Objects::isNull);
-    return Map.of(KEY, set);
+    Map<String, @Nullable Object> values = toMap();
+    values.values().removeIf(Objects::isNull);
+    return Map.of(STANDBY_CLUSTER_KEY, values);
   }
 
-  private Map<String, @Nullable Object> members() {
-    Map<String, @Nullable Object> said = new LinkedHashMap<>();
-    said.put("host", host);
-    said.put("port", port);
-    said.put(SLOT, slot);
-    return said;
+  private Map<String, @Nullable Object> toMap() {
+    Map<String, @Nullable Object> values = new LinkedHashMap<>();
+    values.put("host", host);
+    values.put("port", port);
+    values.put(SLOT_NAME_KEY, slot);
+    return values;
   }
 
   /** Returns the patch that promotes a standby cluster and creates the slot. */
   public Map<String, @Nullable Object> promotion() {
-    Map<String, @Nullable Object> said = new HashMap<>(mainCluster());
+    Map<String, @Nullable Object> values = new HashMap<>(mainCluster());
     if (slot != null) {
-      said.put(SLOTS, Map.of(slot, Map.of("type", "physical")));
+      values.put(SLOTS_KEY, Map.of(slot, Map.of("type", "physical")));
     }
-    return said;
+    return values;
   }
 
   /** Returns the idempotent patch that makes a cluster the primary cluster. */
   public static Map<String, @Nullable Object> mainCluster() {
-    Map<String, @Nullable Object> said = new HashMap<>();
-    said.put(KEY, null);
-    return said;
+    Map<String, @Nullable Object> values = new HashMap<>();
+    values.put(STANDBY_CLUSTER_KEY, null);
+    return values;
   }
 
   /** Returns the patch that drops the unused slot, which would retain WAL indefinitely. */
   public Optional<Map<String, @Nullable Object>> release(Map<String, Object> config) {
-    if (slot == null || !(config.get(SLOTS) instanceof Map<?, ?> all && all.containsKey(slot))) {
+    if (slot == null
+        || !(config.get(SLOTS_KEY) instanceof Map<?, ?> slots && slots.containsKey(slot))) {
       return Optional.empty();
     }
-    Map<String, @Nullable Object> gone = new HashMap<>();
-    gone.put(slot, null);
-    return Optional.of(Map.of(SLOTS, gone));
+    Map<String, @Nullable Object> removals = new HashMap<>();
+    removals.put(slot, null);
+    return Optional.of(Map.of(SLOTS_KEY, removals));
   }
 }

@@ -27,15 +27,15 @@ public final class ReadinessRules {
   private ReadinessRules() {}
 
   /** Predicts the decision, taking the findings into account. */
-  public static Decision predict(DecisionSnapshot supposed, Readiness readiness) {
-    Decision decision = RuleTable.decide(checked(supposed, readiness));
+  public static Decision predict(DecisionSnapshot snapshot, Readiness readiness) {
+    Decision decision = RuleTable.decide(factsWithReadiness(snapshot, readiness));
     List<GuardVeto> vetoes = vetoes(readiness);
     return decision.outcome() == DecisionOutcome.FAIL_OVER && !vetoes.isEmpty()
-        ? refused(decision, "not-ready", reasons(vetoes), decision.candidates(), vetoes)
+        ? refuse(decision, "not-ready", joinReasons(vetoes), decision.candidates(), vetoes)
         : new Decision(
             decision.rule(),
             decision.outcome(),
-            decision.reason() + afterwards(decision, readiness),
+            decision.reason() + describeAftermath(decision, readiness),
             decision.subject(),
             decision.candidates(),
             decision.loss(),
@@ -48,42 +48,51 @@ public final class ReadinessRules {
    * Treats a standby that cannot be detached as unavailable, also for the quorum. Other blocked
    * standbys are still read, and WAL that only they hold counts as lost.
    */
-  private static DecisionFacts checked(DecisionSnapshot supposed, Readiness readiness) {
-    Set<NodeId> barred =
-        standbys(
-            supposed,
+  private static DecisionFacts factsWithReadiness(DecisionSnapshot snapshot, Readiness readiness) {
+    Set<NodeId> blockedNodes =
+        standbyIds(
+            snapshot,
             node -> readiness.standbyBlocker(node, Severity::forbidsFailover).isPresent());
-    DecisionSnapshot cut =
-        supposed.without(standbys(supposed, node -> !readiness.canBeDetached(node)));
-    Cluster cluster = cut.observations().cluster();
+    DecisionSnapshot detachableSnapshot =
+        snapshot.without(standbyIds(snapshot, node -> !readiness.canBeDetached(node)));
+    Cluster cluster = detachableSnapshot.observations().cluster();
     DecisionFacts facts =
         DecisionFacts.of(
             new DecisionSnapshot(
-                cut.observations().with(neverPromoting(cluster, barred)),
-                cut.diagnosis(),
-                cut.votes(),
-                cut.circumstances(),
-                cut.nowNanos()));
+                detachableSnapshot
+                    .observations()
+                    .with(withPromotionDisabled(cluster, blockedNodes)),
+                detachableSnapshot.diagnosis(),
+                detachableSnapshot.votes(),
+                detachableSnapshot.circumstances(),
+                detachableSnapshot.nowNanos()));
     List<PromotionCandidate> candidates =
         facts.candidates().stream()
             .map(it ->
-                barred.contains(it.node().id())
-                    ? barred(declared(it, cluster), readiness, Severity::forbidsFailover)
+                blockedNodes.contains(it.node().id())
+                    ? applyBlockers(
+                        withInventoryNode(it, cluster), readiness, Severity::forbidsFailover)
                     : it)
             .toList();
     return new DecisionFacts(
-        cut, facts.electorate(), candidates, facts.loss(), facts.guards(), facts.writable());
+        detachableSnapshot,
+        facts.electorate(),
+        candidates,
+        facts.loss(),
+        facts.guards(),
+        facts.writable());
   }
 
-  private static Cluster neverPromoting(Cluster cluster, Set<NodeId> barred) {
+  private static Cluster withPromotionDisabled(Cluster cluster, Set<NodeId> blockedNodes) {
     return cluster.with(
         cluster.nodes().stream()
-            .map(node -> barred.contains(node.id()) ? node.with(Promotion.NEVER) : node)
+            .map(node -> blockedNodes.contains(node.id()) ? node.with(Promotion.NEVER) : node)
             .toList());
   }
 
   /** That candidate with its node as the inventory has it. */
-  private static PromotionCandidate declared(PromotionCandidate candidate, Cluster cluster) {
+  private static PromotionCandidate withInventoryNode(
+      PromotionCandidate candidate, Cluster cluster) {
     return new PromotionCandidate(
         cluster.node(candidate.node().id()).orElseThrow(),
         candidate.position(),
@@ -93,10 +102,10 @@ public final class ReadinessRules {
         candidate.heldUpBy());
   }
 
-  private static Set<NodeId> standbys(DecisionSnapshot supposed, Predicate<Node> which) {
-    return supposed.observations().others().stream()
+  private static Set<NodeId> standbyIds(DecisionSnapshot snapshot, Predicate<Node> filter) {
+    return snapshot.observations().others().stream()
         .map(NodeObservations::node)
-        .filter(which)
+        .filter(filter)
         .map(Node::id)
         .collect(Collectors.toSet());
   }
@@ -107,7 +116,7 @@ public final class ReadinessRules {
       return decision;
     }
     List<GuardVeto> vetoes = vetoes(readiness);
-    return refused(decision, "watched-only", reasons(vetoes), decision.candidates(), vetoes);
+    return refuse(decision, "watched-only", joinReasons(vetoes), decision.candidates(), vetoes);
   }
 
   /**
@@ -116,17 +125,21 @@ public final class ReadinessRules {
    */
   public static Optional<Decision> adoptExternalPromotion(
       DecisionSnapshot snapshot, Decision decision) {
-    ClusterObservations seen = snapshot.observations();
-    if (!isUndecided(decision.outcome()) || seen.cluster().paused() || !isLost(snapshot)) {
+    ClusterObservations observations = snapshot.observations();
+    if (!isUndecided(decision.outcome())
+        || observations.cluster().paused()
+        || !isPrimaryLost(snapshot)) {
       return Optional.empty();
     }
-    List<NodeObservations> heirs =
-        SuccessorDetector.allExternallyPromoted(seen)
+    List<NodeObservations> promotedNodes =
+        SuccessorDetector.allExternallyPromoted(observations)
             .filter(node ->
-                node.acceptsWrites() && SuccessorDetector.promotedAfterPrimaryLoss(seen, node))
+                node.acceptsWrites()
+                    && SuccessorDetector.promotedAfterPrimaryLoss(observations, node))
             .toList();
-    return heirs.size() == 1 && SuccessorDetector.otherWritableNodes(seen).size() == 1
-        ? Optional.of(adopted(decision, heirs.getFirst().node()))
+    return promotedNodes.size() == 1
+            && SuccessorDetector.otherWritableNodes(observations).size() == 1
+        ? Optional.of(adoptionDecision(decision, promotedNodes.getFirst().node()))
         : Optional.empty();
   }
 
@@ -138,7 +151,7 @@ public final class ReadinessRules {
   }
 
   /** After the only standby is promoted, no witness remains to confirm the failure. */
-  private static boolean isLost(DecisionSnapshot snapshot) {
+  private static boolean isPrimaryLost(DecisionSnapshot snapshot) {
     return switch (snapshot.diagnosis().kind()) {
       case PRIMARY_DEAD, NO_PRIMARY -> true;
       case PRIMARY_SUSPECTED ->
@@ -162,13 +175,13 @@ public final class ReadinessRules {
     };
   }
 
-  private static Decision adopted(Decision decision, Node heir) {
+  private static Decision adoptionDecision(Decision decision, Node newPrimary) {
     return new Decision(
         "promoted-elsewhere",
         DecisionOutcome.ADOPT,
-        heir.name()
+        newPrimary.name()
             + " was promoted by the cluster's external manager and is adopted as the primary",
-        heir.id(),
+        newPrimary.id(),
         decision.candidates(),
         decision.loss(),
         decision.vetoes(),
@@ -181,7 +194,7 @@ public final class ReadinessRules {
    * be promoted at any moment.
    */
   public static Decision quiescedElsewhere(Decision release) {
-    return refused(
+    return refuse(
         release,
         "quiesced-elsewhere",
         "writes on the primary are blocked, possibly by another installation's"
@@ -190,23 +203,24 @@ public final class ReadinessRules {
         release.vetoes());
   }
 
-  private static String afterwards(Decision decision, Readiness readiness) {
+  private static String describeAftermath(Decision decision, Readiness readiness) {
     return decision.outcome() == DecisionOutcome.FAIL_OVER
         ? decision
             .bestCandidate()
-            .map(first -> afterwards(first.node(), readiness.without(LogicalSlotRules.LOSS)))
+            .map(first ->
+                describeAftermath(first.node(), readiness.without(LogicalSlotRules.SLOT_LOSS_RULE)))
             .orElse("")
         : "";
   }
 
   /** Lists the findings that would apply after this promotion, as a suffix for a reason. */
-  static String afterwards(Node promoted, Readiness readiness) {
+  static String describeAftermath(Node promotedNode, Readiness readiness) {
     return readiness.findings().stream()
-        .filter(found ->
-            promoted.name().equals(found.node())
-                || found.severity() == Severity.LONG_WAY_BACK
-                || found.severity() == Severity.HOLDS_WRITES_UP)
-        .map(found -> "; " + clause(found.consequence()))
+        .filter(finding ->
+            promotedNode.name().equals(finding.node())
+                || finding.severity() == Severity.LONG_WAY_BACK
+                || finding.severity() == Severity.HOLDS_WRITES_UP)
+        .map(finding -> "; " + stripFinalPeriod(finding.consequence()))
         .collect(Collectors.joining());
   }
 
@@ -220,35 +234,37 @@ public final class ReadinessRules {
   }
 
   /** Converts the cluster-wide findings of that severity to vetoes. */
-  static List<GuardVeto> vetoes(Readiness readiness, Predicate<Severity> forbids) {
-    return readiness.clusterBlockers(forbids).stream().map(ReadinessRules::veto).toList();
+  static List<GuardVeto> vetoes(Readiness readiness, Predicate<Severity> isBlocking) {
+    return readiness.clusterBlockers(isBlocking).stream().map(ReadinessRules::toVeto).toList();
   }
 
-  static GuardVeto veto(Finding found) {
-    return new GuardVeto(found.check(), clause(found.consequence()), found.remedy());
+  static GuardVeto toVeto(Finding finding) {
+    return new GuardVeto(
+        finding.check(), stripFinalPeriod(finding.consequence()), finding.remedy());
   }
 
   /** That candidate, unless a check bars it. */
-  static PromotionCandidate barred(
-      PromotionCandidate candidate, Readiness readiness, Predicate<Severity> forbids) {
+  static PromotionCandidate applyBlockers(
+      PromotionCandidate candidate, Readiness readiness, Predicate<Severity> isBlocking) {
     Node node = candidate.node();
     return readiness
-        .standbyBlocker(node, forbids)
-        .map(found ->
-            candidate.withBlocker(clause(found.consequence()).substring(node.name().length() + 1)))
+        .standbyBlocker(node, isBlocking)
+        .map(finding ->
+            candidate.withBlocker(
+                stripFinalPeriod(finding.consequence()).substring(node.name().length() + 1)))
         .orElse(candidate);
   }
 
   /** Removes the final period, so that the sentence can be joined with others. */
-  private static String clause(String sentence) {
+  private static String stripFinalPeriod(String sentence) {
     return sentence.substring(0, sentence.length() - 1);
   }
 
-  private static String reasons(List<GuardVeto> vetoes) {
+  private static String joinReasons(List<GuardVeto> vetoes) {
     return vetoes.stream().map(GuardVeto::reason).collect(Collectors.joining("; "));
   }
 
-  private static Decision refused(
+  private static Decision refuse(
       Decision decision,
       String rule,
       String reason,

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * some rules compare observations by identity.
  */
 public final class RecordMaps {
-  private static final String IS = "is";
-  private static final String SAME = "same";
+  private static final String TYPE_KEY = "is";
+  private static final String REFERENCE_KEY = "same";
 
   /** Cached, because reflection creates new components and accessors on every call. */
   private static final ClassValue<Shape> SHAPES =
@@ -47,21 +47,23 @@ public final class RecordMaps {
 
   private RecordMaps() {}
 
-  public static Map<String, Object> write(Record written) {
+  public static Map<String, Object> write(Record source) {
     Map<String, Object> map = new LinkedHashMap<>();
     Map<String, Object> before = new LinkedHashMap<>();
-    Shape shape = SHAPES.get(written.getClass());
+    Shape shape = SHAPES.get(source.getClass());
     for (RecordComponent component : shape.components()) {
-      Object value = value(component, written);
+      Object value = componentValue(component, source);
       if (value == null) {
         continue;
       }
-      String same = value instanceof Record ? nameOf(before, value) : null;
-      map.put(component.getName(), same == null ? plain(value) : Map.of(SAME, same));
+      String referenceName = value instanceof Record ? findNameOf(before, value) : null;
+      map.put(
+          component.getName(),
+          referenceName == null ? toPlainValue(value) : Map.of(REFERENCE_KEY, referenceName));
       before.put(component.getName(), value);
     }
     if (shape.named()) {
-      map.put(IS, written.getClass().getSimpleName());
+      map.put(TYPE_KEY, source.getClass().getSimpleName());
     }
     return map;
   }
@@ -70,10 +72,10 @@ public final class RecordMaps {
    * @throws IllegalArgumentException if the map does not describe a record of this type
    */
   public static <T extends Record> T read(Map<?, ?> map, Class<T> type) {
-    return type.cast(record(map, type));
+    return type.cast(readRecord(map, type));
   }
 
-  private static @Nullable String nameOf(Map<String, Object> before, Object value) {
+  private static @Nullable String findNameOf(Map<String, Object> before, Object value) {
     return before.entrySet().stream()
         .filter(entry -> entry.getValue() == value)
         .map(Map.Entry::getKey)
@@ -81,32 +83,33 @@ public final class RecordMaps {
         .orElse(null);
   }
 
-  private static Object plain(Object value) {
+  private static Object toPlainValue(Object value) {
     return switch (value) {
-      case Record inner -> write(inner);
-      case Collection<?> all -> all.stream().map(RecordMaps::plain).toList();
+      case Record nestedRecord -> write(nestedRecord);
+      case Collection<?> collection -> collection.stream().map(RecordMaps::toPlainValue).toList();
       case Enum<?> constant -> constant.name();
       case Duration duration -> duration.toNanos();
       case Number number -> number;
-      case Boolean truth -> truth;
-      case Instant at -> at.toString();
+      case Boolean flag -> flag;
+      case Instant instant -> instant.toString();
       case UUID id -> id.toString();
       case String text -> text;
       default -> throw new IllegalArgumentException("Unsupported value type: " + value.getClass());
     };
   }
 
-  private static Record record(Map<?, ?> map, Class<?> type) {
+  private static Record readRecord(Map<?, ?> map, Class<?> type) {
     List<RecordComponent> components = SHAPES.get(type).components();
     Map<String, @Nullable Object> values = new LinkedHashMap<>();
     for (RecordComponent component : components) {
-      Object given = map.get(component.getName());
+      Object rawValue = map.get(component.getName());
       Object value =
-          given instanceof Map<?, ?> inner && inner.get(SAME) instanceof String same
-              ? values.get(same)
-              : given == null && type == Policy.class
-                  ? value(component, Policy.FASTEST) // the snapshot predates this field
-                  : typed(given, component.getGenericType());
+          rawValue instanceof Map<?, ?> nestedMap
+                  && nestedMap.get(REFERENCE_KEY) instanceof String referenceName
+              ? values.get(referenceName)
+              : rawValue == null && type == Policy.class
+                  ? componentValue(component, Policy.FASTEST) // the snapshot predates this field
+                  : convert(rawValue, component.getGenericType());
       if (value == null && !component.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
         throw new IllegalArgumentException(type.getSimpleName() + " is missing " + component);
       }
@@ -116,27 +119,29 @@ public final class RecordMaps {
     try {
       return (Record) type.getConstructor(types).newInstance(values.values().toArray());
     } catch (ReflectiveOperationException | IllegalArgumentException | NullPointerException e) {
-      Throwable because = e instanceof InvocationTargetException ? e.getCause() : e;
-      throw new IllegalArgumentException("Invalid " + type.getSimpleName() + ": " + because, e);
+      Throwable cause = e instanceof InvocationTargetException ? e.getCause() : e;
+      throw new IllegalArgumentException("Invalid " + type.getSimpleName() + ": " + cause, e);
     }
   }
 
-  private static @Nullable Object typed(@Nullable Object given, Type type) {
-    if (type instanceof ParameterizedType collection) {
-      List<@Nullable Object> all =
-          given instanceof List<?> list
+  private static @Nullable Object convert(@Nullable Object rawValue, Type type) {
+    if (type instanceof ParameterizedType collectionType) {
+      List<@Nullable Object> elements =
+          rawValue instanceof List<?> list
               ? list.stream()
                   .<@Nullable Object>map(
-                      each -> typed(each, collection.getActualTypeArguments()[0]))
+                      element -> convert(element, collectionType.getActualTypeArguments()[0]))
                   .toList()
               : List.of();
-      return collection.getRawType() == List.class ? all : new LinkedHashSet<>(all);
+      return collectionType.getRawType() == List.class ? elements : new LinkedHashSet<>(elements);
     }
-    return given == null ? absent((Class<?>) type) : single(given, (Class<?>) type);
+    return rawValue == null
+        ? defaultValue((Class<?>) type)
+        : convertSingle(rawValue, (Class<?>) type);
   }
 
   /** Returns the value of a component that an earlier version did not write. */
-  private static @Nullable Object absent(Class<?> type) {
+  private static @Nullable Object defaultValue(Class<?> type) {
     if (type == boolean.class) {
       return false;
     }
@@ -149,23 +154,23 @@ public final class RecordMaps {
     return type == long.class ? 0L : null;
   }
 
-  private static Object single(Object given, Class<?> type) {
-    if (given instanceof Map<?, ?> map) {
-      return record(map, type.isSealed() ? permitted(map, type) : type);
+  private static Object convertSingle(Object rawValue, Class<?> type) {
+    if (rawValue instanceof Map<?, ?> map) {
+      return readRecord(map, type.isSealed() ? findSubtype(map, type) : type);
     }
     if (type.isEnum()) {
-      return constant(given, type);
+      return enumConstant(rawValue, type);
     }
-    if (given instanceof Number number) {
-      return number(number, type);
+    if (rawValue instanceof Number number) {
+      return convertNumber(number, type);
     }
     if (type == Instant.class) {
-      return Instant.parse(given.toString());
+      return Instant.parse(rawValue.toString());
     }
-    return type == UUID.class ? UUID.fromString(given.toString()) : given;
+    return type == UUID.class ? UUID.fromString(rawValue.toString()) : rawValue;
   }
 
-  private static Object number(Number number, Class<?> type) {
+  private static Object convertNumber(Number number, Class<?> type) {
     if (type == int.class || type == Integer.class) {
       return number.intValue();
     }
@@ -175,27 +180,28 @@ public final class RecordMaps {
     return type == Duration.class ? Duration.ofNanos(number.longValue()) : number.longValue();
   }
 
-  private static Class<?> permitted(Map<?, ?> map, Class<?> type) {
+  private static Class<?> findSubtype(Map<?, ?> map, Class<?> type) {
     return Arrays.stream(type.getPermittedSubclasses())
-        .filter(each -> each.getSimpleName().equals(map.get(IS)))
+        .filter(subtype -> subtype.getSimpleName().equals(map.get(TYPE_KEY)))
         .findFirst()
         .orElseThrow(() ->
-            new IllegalArgumentException("Unknown " + type.getSimpleName() + ": " + map.get(IS)));
+            new IllegalArgumentException(
+                "Unknown " + type.getSimpleName() + ": " + map.get(TYPE_KEY)));
   }
 
-  private static Object constant(Object name, Class<?> type) {
+  private static Object enumConstant(Object name, Class<?> type) {
     return Arrays.stream(type.getEnumConstants())
-        .filter(each -> ((Enum<?>) each).name().equals(name))
+        .filter(element -> ((Enum<?>) element).name().equals(name))
         .findFirst()
         .orElseThrow(
             () -> new IllegalArgumentException("Unknown " + type.getSimpleName() + ": " + name));
   }
 
-  private static @Nullable Object value(RecordComponent component, Record of) {
+  private static @Nullable Object componentValue(RecordComponent component, Record source) {
     try {
-      return component.getAccessor().invoke(of);
-    } catch (ReflectiveOperationException impossible) {
-      throw new IllegalStateException("Cannot read " + Objects.toString(component), impossible);
+      return component.getAccessor().invoke(source);
+    } catch (ReflectiveOperationException failure) {
+      throw new IllegalStateException("Cannot read " + Objects.toString(component), failure);
     }
   }
 }

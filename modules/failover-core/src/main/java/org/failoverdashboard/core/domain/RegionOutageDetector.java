@@ -49,18 +49,18 @@ import org.jspecify.annotations.Nullable;
 public record RegionOutageDetector(
     List<ClusterObserved> clusters, Map<String, String> failureDomains) {
   /** The time after a failure by which frequently probed nodes have been probed again. */
-  private static final Duration ASKED = Duration.ofMillis(500);
+  private static final Duration MIN_OBSERVATION_TIME = Duration.ofMillis(500);
 
   /** The time within which a running node responds to a due probe. */
-  private static final Duration ANSWER = Duration.ofMillis(250);
+  private static final Duration RESPONSE_GRACE = Duration.ofMillis(250);
 
   /** A node that failed up to this long before the first primary belongs to the same outage. */
-  private static final Duration TOGETHER = Duration.ofSeconds(10);
+  private static final Duration CONCURRENT_WINDOW = Duration.ofSeconds(10);
 
   /** One in this many failed primaries may be in another place. */
-  private static final int STRAYS = 10;
+  private static final int OUTLIER_DIVISOR = 10;
 
-  private static final int NAMED = 3;
+  private static final int MAX_LISTED_NAMES = 3;
 
   /**
    * The failure of a cluster's primary.
@@ -74,17 +74,18 @@ public record RegionOutageDetector(
    * Counts the nodes of a place that responded, failed, are overdue or are not yet due for a probe.
    */
   private static final class Tally {
-    private int answering;
-    private int fallen;
-    private int overdue;
-    private int unasked;
+    private int respondingCount;
+    private int failedCount;
+    private int overdueCount;
+    private int unprobedCount;
 
-    boolean dark(boolean asked) {
-      return fallen > answering || (asked && answering == 0 && overdue > 0);
+    boolean isUnreachable(boolean observedLongEnough) {
+      return failedCount > respondingCount
+          || (observedLongEnough && respondingCount == 0 && overdueCount > 0);
     }
 
-    boolean heard() {
-      return answering + fallen + overdue + unasked > 0;
+    boolean hasObservations() {
+      return respondingCount + failedCount + overdueCount + unprobedCount > 0;
     }
   }
 
@@ -95,38 +96,40 @@ public record RegionOutageDetector(
   }
 
   /** Returns a copy in which the given nodes failed and all others have been probed since. */
-  public RegionOutageDetector without(Predicate<Node> lost, long nowNanos) {
-    long at = nowNanos - TOGETHER.toNanos();
+  public RegionOutageDetector without(Predicate<Node> isLost, long nowNanos) {
+    long failedAtNanos = nowNanos - CONCURRENT_WINDOW.toNanos();
     return new RegionOutageDetector(
-        clusters.stream().map(seen -> without(seen, lost, at)).toList(), failureDomains);
+        clusters.stream().map(observed -> withoutNodes(observed, isLost, failedAtNanos)).toList(),
+        failureDomains);
   }
 
-  private static ClusterObserved without(ClusterObserved seen, Predicate<Node> lost, long at) {
-    if (seen.observations().cluster().nodes().stream().noneMatch(lost)) {
-      return seen;
+  private static ClusterObserved withoutNodes(
+      ClusterObserved observed, Predicate<Node> isLost, long failedAtNanos) {
+    if (observed.observations().cluster().nodes().stream().noneMatch(isLost)) {
+      return observed;
     }
     ClusterObservations left =
         new ClusterObservations(
-            seen.observations().cluster(),
-            seen.observations().nodes().stream()
-                .map(node -> lost.test(node.node()) ? node.lost(at) : node)
+            observed.observations().cluster(),
+            observed.observations().nodes().stream()
+                .map(node -> isLost.test(node.node()) ? node.lost(failedAtNanos) : node)
                 .toList());
     return left.primary()
         .map(NodeObservations::node)
-        .filter(lost)
+        .filter(isLost)
         .map(primary -> new Diagnosis(Kind.PRIMARY_DEAD, primary.id(), "supposed"))
-        .map(dead -> new ClusterObserved(left, dead))
-        .orElseGet(() -> new ClusterObserved(left, seen.diagnosis()));
+        .map(deadDiagnosis -> new ClusterObserved(left, deadDiagnosis))
+        .orElseGet(() -> new ClusterObserved(left, observed.diagnosis()));
   }
 
   /** Whether the region has nodes and none of them responds. */
-  public static boolean isRegionDown(@Nullable String region, List<ClusterObserved> fleet) {
-    List<NodeObservations> there =
-        fleet.stream()
-            .flatMap(seen -> seen.observations().nodes().stream())
+  public static boolean isRegionDown(@Nullable String region, List<ClusterObserved> clusters) {
+    List<NodeObservations> regionNodes =
+        clusters.stream()
+            .flatMap(observed -> observed.observations().nodes().stream())
             .filter(node -> node.node().region().equals(region))
             .toList();
-    return !there.isEmpty() && there.stream().noneMatch(RegionOutageDetector::isAlive);
+    return !regionNodes.isEmpty() && regionNodes.stream().noneMatch(RegionOutageDetector::isAlive);
   }
 
   private static boolean isAlive(NodeObservations node) {
@@ -139,37 +142,37 @@ public record RegionOutageDetector(
    * purpose must not trip the circuit breaker for other clusters.
    */
   List<ClusterObserved> activeClusters() {
-    return clusters.stream().filter(seen -> !isSuspended(seen.observations())).toList();
+    return clusters.stream().filter(observed -> !isSuspended(observed.observations())).toList();
   }
 
-  private static boolean isSuspended(ClusterObservations seen) {
-    return seen.cluster().paused()
-        || seen.primary().filter(primary -> primary.node().maintenance()).isPresent();
+  private static boolean isSuspended(ClusterObservations observations) {
+    return observations.cluster().paused()
+        || observations.primary().filter(primary -> primary.node().maintenance()).isPresent();
   }
 
-  Map<ClusterId, PrimaryFailure> losses(long nowNanos) {
-    Map<ClusterId, PrimaryFailure> losses = new HashMap<>();
-    for (ClusterObserved seen : activeClusters()) {
-      if (seen.diagnosis().kind().primaryLost()) {
-        NodeObservations primary = seen.observations().primary().orElse(null);
-        losses.put(
-            seen.observations().cluster().id(),
+  Map<ClusterId, PrimaryFailure> primaryFailures(long nowNanos) {
+    Map<ClusterId, PrimaryFailure> failures = new HashMap<>();
+    for (ClusterObserved observed : activeClusters()) {
+      if (observed.diagnosis().kind().primaryLost()) {
+        NodeObservations primary = observed.observations().primary().orElse(null);
+        failures.put(
+            observed.observations().cluster().id(),
             primary == null
                 ? new PrimaryFailure("", nowNanos)
                 : new PrimaryFailure(
                     primary.node().region(), primary.unusableSince().orElse(nowNanos)));
       }
     }
-    return losses;
+    return failures;
   }
 
   /**
    * Describes why the failures do not look like the outage of one region or failure domain; empty
    * if they do.
    */
-  Optional<String> unexplained(Collection<PrimaryFailure> together, long nowNanos) {
-    return evidenceAgainstOutage(together, region -> region, nowNanos)
-        .flatMap(region -> evidenceAgainstOutage(together, this::failureDomain, nowNanos));
+  Optional<String> unexplainedReason(Collection<PrimaryFailure> failures, long nowNanos) {
+    return evidenceAgainstOutage(failures, region -> region, nowNanos)
+        .flatMap(region -> evidenceAgainstOutage(failures, this::failureDomain, nowNanos));
   }
 
   /** Whether both regions are down and share a failure domain. */
@@ -185,112 +188,122 @@ public record RegionOutageDetector(
   }
 
   private Optional<String> evidenceAgainstOutage(
-      Collection<PrimaryFailure> together, UnaryOperator<String> placeOf, long nowNanos) {
-    Map<String, Long> lost =
-        together.stream()
+      Collection<PrimaryFailure> failures, UnaryOperator<String> locationOf, long nowNanos) {
+    Map<String, Long> failureCounts =
+        failures.stream()
             .collect(
                 groupingBy(
-                    primaryFailure -> placeOf.apply(primaryFailure.region()),
+                    primaryFailure -> locationOf.apply(primaryFailure.region()),
                     TreeMap::new,
                     counting()));
-    Map.Entry<String, Long> most =
-        lost.entrySet().stream().max(Map.Entry.comparingByValue()).orElse(null);
-    if (most == null) {
+    Map.Entry<String, Long> worstLocation =
+        failureCounts.entrySet().stream().max(Map.Entry.comparingByValue()).orElse(null);
+    if (worstLocation == null) {
       return Optional.empty();
     }
-    String place = most.getKey();
-    if ((together.size() - most.getValue()) * STRAYS > together.size()) {
-      return Optional.of("across several regions (" + names(lost) + ")");
+    String location = worstLocation.getKey();
+    if ((failures.size() - worstLocation.getValue()) * OUTLIER_DIVISOR > failures.size()) {
+      return Optional.of("across several regions (" + formatLocations(failureCounts) + ")");
     }
-    long since =
-        together.stream()
-            .filter(primaryFailure -> placeOf.apply(primaryFailure.region()).equals(place))
+    long sinceNanos =
+        failures.stream()
+            .filter(primaryFailure -> locationOf.apply(primaryFailure.region()).equals(location))
             .mapToLong(PrimaryFailure::sinceNanos)
-            .reduce((one, other) -> one - other < 0 ? one : other)
+            .reduce((first, other) -> first - other < 0 ? first : other)
             .orElse(nowNanos);
-    return Optional.ofNullable(isolationEvidence(place, placeOf, since, nowNanos))
-        .map(why -> "in " + place + ", " + why);
+    return Optional.ofNullable(isolationEvidence(location, locationOf, sinceNanos, nowNanos))
+        .map(reason -> "in " + location + ", " + reason);
   }
 
   /** Returns why this instance may be isolated; null if nothing suggests that. */
   private @Nullable String isolationEvidence(
-      String place, UnaryOperator<String> placeOf, long since, long nowNanos) {
-    Map<String, Tally> elsewhere = new LinkedHashMap<>();
-    for (ClusterObserved seen : clusters) {
-      Duration interval = seen.observations().cluster().policy().probeInterval();
-      long due = nowNanos - interval.plus(ANSWER).toNanos();
-      for (NodeObservations node : seen.observations().nodes()) {
-        String there = placeOf.apply(node.node().region());
-        if (!there.equals(place) && !node.node().maintenance()) {
-          count(elsewhere.computeIfAbsent(there, key -> new Tally()), node, since, due);
+      String location, UnaryOperator<String> locationOf, long sinceNanos, long nowNanos) {
+    Map<String, Tally> otherLocations = new LinkedHashMap<>();
+    for (ClusterObserved observed : clusters) {
+      Duration interval = observed.observations().cluster().policy().probeInterval();
+      long dueNanos = nowNanos - interval.plus(RESPONSE_GRACE).toNanos();
+      for (NodeObservations node : observed.observations().nodes()) {
+        String nodeLocation = locationOf.apply(node.node().region());
+        if (!nodeLocation.equals(location) && !node.node().maintenance()) {
+          tallyNode(
+              otherLocations.computeIfAbsent(nodeLocation, key -> new Tally()),
+              node,
+              sinceNanos,
+              dueNanos);
         }
       }
     }
-    elsewhere.values().removeIf(tally -> !tally.heard());
-    if (elsewhere.isEmpty()) {
+    otherLocations.values().removeIf(tally -> !tally.hasObservations());
+    if (otherLocations.isEmpty()) {
       return "and there is no node elsewhere to confirm a region outage";
     }
-    boolean asked = nowNanos - since >= ASKED.toNanos();
-    String dark =
-        elsewhere.entrySet().stream()
-            .filter(tally -> tally.getValue().dark(asked))
+    boolean observedLongEnough = nowNanos - sinceNanos >= MIN_OBSERVATION_TIME.toNanos();
+    String unreachableLocations =
+        otherLocations.entrySet().stream()
+            .filter(tally -> tally.getValue().isUnreachable(observedLongEnough))
             .map(Map.Entry::getKey)
             .sorted()
             .findFirst()
             .orElse(null);
-    if (dark != null) {
+    if (unreachableLocations != null) {
       return "and "
-          + dark
+          + unreachableLocations
           + " is not responding either, so this instance may have a network problem";
     }
     return clusters.stream()
-        .filter(seen -> lives(seen, place, placeOf))
+        .filter(observed -> isPrimaryAlive(observed, location, locationOf))
         .findFirst()
-        .map(seen ->
+        .map(observed ->
             "but standbys elsewhere still reach the primary of "
-                + seen.observations().cluster().name()
+                + observed.observations().cluster().name()
                 + ", so this instance may have a network problem")
         .orElse(null);
   }
 
   /**
-   * @param due a running node has responded again since this time
+   * @param dueNanos a running node has responded again since this time
    */
-  private static void count(Tally tally, NodeObservations node, long since, long due) {
+  private static void tallyNode(
+      Tally tally, NodeObservations node, long sinceNanos, long dueNanos) {
     if (node.latest() == null) {
       return;
     }
     if (!isAlive(node)) {
-      boolean together = node.unusableSince().orElse(since) - since + TOGETHER.toNanos() >= 0;
-      tally.fallen += together ? 1 : 0;
-    } else if (node.latest().atNanos() - since >= 0) {
-      tally.answering++;
-    } else if (node.latest().atNanos() - due <= 0) {
-      tally.overdue++;
+      boolean failedConcurrently =
+          node.unusableSince().orElse(sinceNanos) - sinceNanos + CONCURRENT_WINDOW.toNanos() >= 0;
+      tally.failedCount += failedConcurrently ? 1 : 0;
+    } else if (node.latest().atNanos() - sinceNanos >= 0) {
+      tally.respondingCount++;
+    } else if (node.latest().atNanos() - dueNanos <= 0) {
+      tally.overdueCount++;
     } else {
-      tally.unasked++;
+      tally.unprobedCount++;
     }
   }
 
   /** Whether a standby elsewhere heard from the primary well after this instance lost it. */
-  private static boolean lives(ClusterObserved seen, String place, UnaryOperator<String> placeOf) {
-    NodeObservations primary = seen.observations().primary().orElse(null);
-    if (seen.diagnosis().kind() != Kind.PRIMARY_UNREACHABLE
+  private static boolean isPrimaryAlive(
+      ClusterObserved observed, String location, UnaryOperator<String> locationOf) {
+    NodeObservations primary = observed.observations().primary().orElse(null);
+    if (observed.diagnosis().kind() != Kind.PRIMARY_UNREACHABLE
         || primary == null
-        || !placeOf.apply(primary.node().region()).equals(place)) {
+        || !locationOf.apply(primary.node().region()).equals(location)) {
       return false;
     }
-    long limit = seen.observations().cluster().policy().silenceLimit().toNanos();
-    long lost = primary.unusableSince().orElse(0);
+    long limit = observed.observations().cluster().policy().silenceLimit().toNanos();
+    long lostAtNanos = primary.unusableSince().orElse(0);
     return primary.unusableSince().isPresent()
-        && seen.observations().others().stream()
-            .filter(node -> !placeOf.apply(node.node().region()).equals(place))
-            .anyMatch(
-                node -> node.current().isPresent() && node.receivedMessageSince(lost + limit));
+        && observed.observations().others().stream()
+            .filter(node -> !locationOf.apply(node.node().region()).equals(location))
+            .anyMatch(node ->
+                node.current().isPresent() && node.receivedMessageSince(lostAtNanos + limit));
   }
 
-  private static String names(Map<String, Long> places) {
-    String named = places.keySet().stream().limit(NAMED).collect(Collectors.joining(", "));
-    return places.size() > NAMED ? named + " and " + (places.size() - NAMED) + " more" : named;
+  private static String formatLocations(Map<String, Long> failureCounts) {
+    String listedNames =
+        failureCounts.keySet().stream().limit(MAX_LISTED_NAMES).collect(Collectors.joining(", "));
+    return failureCounts.size() > MAX_LISTED_NAMES
+        ? listedNames + " and " + (failureCounts.size() - MAX_LISTED_NAMES) + " more"
+        : listedNames;
   }
 }

@@ -27,60 +27,63 @@ import org.jspecify.annotations.Nullable;
  */
 public record RepointCandidate(
     ClusterObservations cluster, NodeObservations standby, NodeObservations primary) {
-  private static final Set<Meaning> GONE =
+  private static final Set<Meaning> DEAD_MEANINGS =
       EnumSet.of(Meaning.DEAD_AT_ONCE, Meaning.DEAD_AFTER_SILENCE);
 
   /** Time for an upstream host to reboot, so that intended cascades are preserved. */
-  private static final Duration RESTARTED = Duration.ofMinutes(1);
+  private static final Duration RESTART_GRACE = Duration.ofMinutes(1);
 
   /** The shorter wait that applies while commits lack synchronous standbys. */
-  private static final Duration AWAITED = Duration.ofSeconds(4);
+  private static final Duration BLOCKED_COMMITS_GRACE = Duration.ofSeconds(4);
 
   /**
    * Returns the standbys that receive no WAL from a writable primary, except those in maintenance.
    */
-  public static List<RepointCandidate> disconnected(ClusterObservations seen) {
-    return standbys(seen).stream().filter(RepointCandidate::lost).toList();
+  public static List<RepointCandidate> disconnected(ClusterObservations observations) {
+    return standbys(observations).stream().filter(RepointCandidate::isDisconnected).toList();
   }
 
   /**
    * Returns the standbys that stream through another standby, by design or after a missed failover.
    */
-  public static List<RepointCandidate> cascades(ClusterObservations seen) {
-    return standbys(seen).stream()
-        .filter(
-            node -> node.isOfItsDatabase() && node.follows() && node.upstreamStandby().isPresent())
+  public static List<RepointCandidate> cascades(ClusterObservations observations) {
+    return standbys(observations).stream()
+        .filter(node ->
+            node.hasSameSystemIdentifier()
+                && node.followsPrimary()
+                && node.upstreamStandby().isPresent())
         .toList();
   }
 
   /** Returns the standbys that stream directly from the published primary. */
-  public static List<RepointCandidate> direct(ClusterObservations seen) {
-    return standbys(seen).stream()
-        .filter(node -> node.isOfItsDatabase() && node.follows() && node.isFedByPrimary())
+  public static List<RepointCandidate> direct(ClusterObservations observations) {
+    return standbys(observations).stream()
+        .filter(node ->
+            node.hasSameSystemIdentifier() && node.followsPrimary() && node.isFedByPrimary())
         .toList();
   }
 
-  private static List<RepointCandidate> standbys(ClusterObservations seen) {
-    NodeObservations primary = seen.primary().orElse(null);
-    if (primary == null || seen.cluster().paused() || !primary.acceptsWrites()) {
+  private static List<RepointCandidate> standbys(ClusterObservations observations) {
+    NodeObservations primary = observations.primary().orElse(null);
+    if (primary == null || observations.cluster().paused() || !primary.acceptsWrites()) {
       return List.of();
     }
-    return seen.others().stream()
+    return observations.others().stream()
         .filter(node -> !node.node().maintenance() && node.current().isPresent())
-        .map(node -> new RepointCandidate(seen, node, primary))
+        .map(node -> new RepointCandidate(observations, node, primary))
         .toList();
   }
 
   /** A cascading standby changes timeline together with its upstream. */
-  private boolean lost() {
-    return isOfItsDatabase() && !follows() && upstreamStandby().isEmpty();
+  private boolean isDisconnected() {
+    return hasSameSystemIdentifier() && !followsPrimary() && upstreamStandby().isEmpty();
   }
 
-  private boolean isOfItsDatabase() {
+  private boolean hasSameSystemIdentifier() {
     return state().inRecovery() && state().systemIdentifier().equals(database());
   }
 
-  private boolean follows() {
+  private boolean followsPrimary() {
     Receiver receiver = state().receiver();
     return receiver != null && receiver.streaming() && receiver.timeline() >= timeline(primary);
   }
@@ -106,13 +109,13 @@ public record RepointCandidate(
             .map(Receiver::from)
             .orElse(null);
     return cluster.others().stream()
-        .filter(relay -> !relay.node().equals(standby.node()) && relays(relay))
+        .filter(relay -> !relay.node().equals(standby.node()) && isStreamingStandby(relay))
         .filter(relay -> isAt(relay.node(), from) || cluster.sends(relay, standby))
         .map(NodeObservations::node)
         .findFirst();
   }
 
-  private static boolean relays(NodeObservations node) {
+  private static boolean isStreamingStandby(NodeObservations node) {
     return node.current()
         .filter(ServerState::inRecovery)
         .map(ServerState::receiver)
@@ -142,47 +145,50 @@ public record RepointCandidate(
   public boolean hasWrongUpstream(ConnectionString upstream, long nowNanos) {
     boolean leftBehind = state().timeline() < timeline(primary);
     if (isCascade(upstream)) {
-      return leftBehind && hasReplayedItsOwn();
+      return leftBehind && hasReplayedLocalWal();
     }
     return leftBehind
-        || named(upstream)
+        || matchingNodes(upstream)
             .anyMatch(node ->
                 isLost(node, nowNanos)
-                    || node.lastKnown().filter(known -> !known.inRecovery()).isPresent());
+                    || node.lastKnown().filter(lastState -> !lastState.inRecovery()).isPresent());
   }
 
   /** Whether its configured upstream is another streaming standby. */
   public boolean isCascade(ConnectionString upstream) {
-    return named(upstream).anyMatch(RepointCandidate::relays);
+    return matchingNodes(upstream).anyMatch(RepointCandidate::isStreamingStandby);
   }
 
   /** A standby connects only after it has replayed its local WAL. */
-  private boolean hasReplayedItsOwn() {
+  private boolean hasReplayedLocalWal() {
     ReplayProgress replayProgress = state().recovery();
     return replayProgress == null || replayProgress.complete();
   }
 
   /** Also identifies a failed upstream whose address is spelled differently in the inventory. */
-  private Stream<NodeObservations> named(ConnectionString upstream) {
-    List<HostPort> named = upstream.addresses();
+  private Stream<NodeObservations> matchingNodes(ConnectionString upstream) {
+    List<HostPort> addresses = upstream.addresses();
     boolean unchanged =
         Optional.ofNullable(standby.lastHeard())
             .map(LastWalMessage::from)
-            .filter(named::contains)
+            .filter(addresses::contains)
             .isPresent();
     return cluster.others().stream()
         .filter(node -> !node.node().equals(node()))
         .filter(node ->
-            named.stream().anyMatch(address -> isAt(node.node(), address))
+            addresses.stream().anyMatch(address -> isAt(node.node(), address))
                 || (unchanged && cluster.sentLast(node, standby)));
   }
 
-  private boolean isLost(NodeObservations feeder, long nowNanos) {
-    boolean awaited = stateOf(primary).commitsLackStandbys();
-    Duration limit = awaited ? AWAITED : RESTARTED;
-    return (awaited || !feeder.node().maintenance())
-        && feeder.failure().filter(failed -> GONE.contains(failed.kind().meaning())).isPresent()
-        && nowNanos - feeder.unusableSince().orElse(nowNanos) >= limit.toNanos();
+  private boolean isLost(NodeObservations upstreamNode, long nowNanos) {
+    boolean commitsBlocked = stateOf(primary).commitsLackStandbys();
+    Duration limit = commitsBlocked ? BLOCKED_COMMITS_GRACE : RESTART_GRACE;
+    return (commitsBlocked || !upstreamNode.node().maintenance())
+        && upstreamNode
+            .failure()
+            .filter(failed -> DEAD_MEANINGS.contains(failed.kind().meaning()))
+            .isPresent()
+        && nowNanos - upstreamNode.unusableSince().orElse(nowNanos) >= limit.toNanos();
   }
 
   /**
@@ -192,10 +198,10 @@ public record RepointCandidate(
    * {@code rescanLatestTimeLine}; walsender.c, {@code StartReplication}), but cannot distinguish
    * two timelines with the same ID.
    *
-   * @param ambiguous timeline IDs that two promotions have used
+   * @param ambiguousTimelines timeline IDs that two promotions have used
    */
-  public Optional<String> obstacle(Set<Integer> ambiguous) {
-    int own = state().timeline();
+  public Optional<String> obstacle(Set<Integer> ambiguousTimelines) {
+    int standbyTimeline = state().timeline();
     String leader = primary.node().name();
     WalLineage.Fork fork = cluster.fork(standby).orElse(null);
     if (fork != null) {
@@ -203,17 +209,18 @@ public record RepointCandidate(
           "its history diverges from that of %s on timeline %d at %s"
               .formatted(leader, fork.timeline(), fork.at()));
     }
-    if (own > timeline(primary)) {
-      return Optional.of("it is on timeline %d, which %s never was on".formatted(own, leader));
+    if (standbyTimeline > timeline(primary)) {
+      return Optional.of(
+          "it is on timeline %d, which %s never was on".formatted(standbyTimeline, leader));
     }
-    if (ambiguous.contains(own)) {
-      return Optional.of("two servers were promoted to its timeline %d".formatted(own));
+    if (ambiguousTimelines.contains(standbyTimeline)) {
+      return Optional.of("two servers were promoted to its timeline %d".formatted(standbyTimeline));
     }
-    boolean unknown = standby.lineage().isEmpty() || primary.lineage().isEmpty();
-    return unknown && own > 1 && own == timeline(primary)
+    boolean lineageUnknown = standby.lineage().isEmpty() || primary.lineage().isEmpty();
+    return lineageUnknown && standbyTimeline > 1 && standbyTimeline == timeline(primary)
         ? Optional.of(
             "cannot verify that its timeline %d matches that of %s: pg_wal/%08X.history must exist"
-                    .formatted(own, leader, own)
+                    .formatted(standbyTimeline, leader, standbyTimeline)
                 + " on both nodes, and reading it requires the REPLICATION attribute")
         : Optional.empty();
   }
@@ -222,20 +229,20 @@ public record RepointCandidate(
    * Whether it continued on the former primary's timeline past the fork. Divergence caused by
    * another promotion is left to an operator.
    */
-  public boolean hasDiverged(Set<Integer> ambiguous) {
-    int own = state().timeline();
-    return own < timeline(primary)
-        && !ambiguous.contains(own)
-        && cluster.fork(standby).filter(fork -> fork.timeline() == own).isPresent();
+  public boolean hasDiverged(Set<Integer> ambiguousTimelines) {
+    int standbyTimeline = state().timeline();
+    return standbyTimeline < timeline(primary)
+        && !ambiguousTimelines.contains(standbyTimeline)
+        && cluster.fork(standby).filter(fork -> fork.timeline() == standbyTimeline).isPresent();
   }
 
   /**
    * Whether its data can be replaced without destroying the only copy of an acknowledged commit.
    *
-   * @param whole the timelines that ended without data loss
+   * @param losslessTimelines the timelines that ended without data loss
    */
-  public boolean isSafeToRebuild(Set<Integer> whole) {
-    return whole.contains(state().timeline())
+  public boolean isSafeToRebuild(Set<Integer> losslessTimelines) {
+    return losslessTimelines.contains(state().timeline())
         || cluster.others().stream()
             .flatMap(node -> node.current().stream())
             .anyMatch(this::isHeldByOldPrimary);

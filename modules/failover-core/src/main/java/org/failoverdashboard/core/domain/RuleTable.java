@@ -1,6 +1,6 @@
 package org.failoverdashboard.core.domain;
 
-import static org.failoverdashboard.core.domain.RuleTable.Rule.row;
+import static org.failoverdashboard.core.domain.RuleTable.Rule.rule;
 
 import java.time.Duration;
 import java.util.Collections;
@@ -34,35 +34,37 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RuleTable {
   /** The rule that restores the upstream of detached standbys. */
-  public static final String LEFT_DETACHED = "left-cut";
+  public static final String LEFT_DETACHED_RULE = "left-cut";
 
   /** The rule for a manual failover of a primary that is out of disk space or transaction IDs. */
-  static final String REQUESTED_WITHOUT_SPACE = "ordered-without-room";
+  static final String REQUESTED_WITHOUT_SPACE_RULE = "ordered-without-room";
 
-  private static final String RETRIED = " (retried after one minute)";
+  private static final String RETRY_SUFFIX = " (retried after one minute)";
 
   private RuleTable() {}
 
-  static final List<Rule> ROWS =
+  static final List<Rule> RULES =
       List.of(
-          row(
+          rule(
                   "stray-primary",
                   "another node accepts writes on an earlier timeline than the"
                       + " published primary, or alongside it on the same timeline",
                   facts ->
-                      facts.unpublishedWriters().stream().anyMatch(stray -> toFence(facts, stray)),
+                      facts.unpublishedWriters().stream()
+                          .anyMatch(strayPrimary -> shouldFence(facts, strayPrimary)),
                   DecisionOutcome.FENCE,
                   "a former primary, or a node whose promotion was abandoned, has"
                       + " returned and must not accept writes")
-              .withReason(facts -> stray(facts).node().name() + " came back as a primary")
-              .withSubject(RuleTable::stray),
-          row(
+              .withReason(
+                  facts -> strayPrimaryToFence(facts).node().name() + " came back as a primary")
+              .withSubject(RuleTable::strayPrimaryToFence),
+          rule(
               "failover-running",
               "a failover of this cluster is in progress",
-              facts -> facts.circumstances().failoverRunning(),
+              facts -> facts.context().failoverRunning(),
               DecisionOutcome.WATCH,
               "only one failover runs per cluster at a time"),
-          row(
+          rule(
                   "promoted-elsewhere",
                   "another node accepts writes and has replaced the published primary:"
                       + " it continues the failed primary's WAL, or the primary or all other"
@@ -72,7 +74,7 @@ public final class RuleTable {
                   "a manual promotion is adopted, not reverted")
               .withReason(facts -> successor(facts).node().name() + " was promoted externally")
               .withSubject(RuleTable::successor),
-          row(
+          rule(
                   "promoted-while-paused",
                   "another node has replaced the published primary, and the cluster is" + " paused",
                   facts -> facts.successor().isPresent(),
@@ -83,7 +85,7 @@ public final class RuleTable {
                   successor(facts).node().name()
                       + " was promoted externally, and clients are routed to it; resume"
                       + " the cluster to publish it as the primary"),
-          row(
+          rule(
                   "successor-silent",
                   "the node that replaced the published primary is unresponsive, and"
                       + " the published primary accepts writes again",
@@ -92,28 +94,28 @@ public final class RuleTable {
                   "clients are not routed to any node, because the former primary lacks"
                       + " the newer commits; only an operator can discard them")
               .withReason(facts -> facts.snapshot().diagnosis().evidence()),
-          row(
+          rule(
                   "competing-primaries",
                   "another node accepts writes alongside the published primary, and is"
                       + " on a later timeline or must not be fenced",
                   facts ->
                       facts.writable().size() > 1
-                          && (facts.primaryWrites() || facts.cluster().primary() == null)
+                          && (facts.isPrimaryWritable() || facts.cluster().primary() == null)
                           && facts.unpublishedWriters().stream()
-                              .anyMatch(stray -> !behind(facts, stray)),
+                              .anyMatch(strayPrimary -> !isOnEarlierTimeline(facts, strayPrimary)),
                   DecisionOutcome.REFUSE,
                   "each may have commits that the other lacks, so an operator must"
                       + " choose the primary")
-              .withReason(RuleTable::competing),
-          row(
+              .withReason(RuleTable::competingPrimariesReason),
+          rule(
                   "unfenced-primary",
                   "a former primary is running alongside the published primary and"
                       + " cannot be fenced",
-                  facts -> facts.primaryWrites() && unfenced(facts).isPresent(),
+                  facts -> facts.isPrimaryWritable() && describeUnfenced(facts).isPresent(),
                   DecisionOutcome.REFUSE,
                   "writes to it reach no other node, so it must be stopped on its host")
-              .withReason(facts -> unfenced(facts).orElseThrow()),
-          row(
+              .withReason(facts -> describeUnfenced(facts).orElseThrow()),
+          rule(
                   "first-primary",
                   "the cluster has no published primary, and exactly one node accepts" + " writes",
                   facts ->
@@ -124,41 +126,41 @@ public final class RuleTable {
                   "the only writable node is the primary")
               .withReason(facts -> facts.writable().getFirst().node().name() + " accepts writes")
               .withSubject(facts -> facts.writable().getFirst()),
-          row(
+          rule(
               "promoted-by-hand",
               "a node started accepting writes after the published primary failed, but"
                   + " lacks some of its WAL",
-              facts -> promotedByHand(facts).isPresent(),
+              facts -> manuallyPromotedNode(facts).isPresent(),
               DecisionOutcome.REFUSE,
               "clients may already be using that node, so an operator must decide which"
                   + " data to keep"),
-          row(
+          rule(
                   "takes-writes",
                   "a manual failover was requested, but the primary accepts writes",
-                  facts -> facts.order() != null && facts.diagnosis().acceptsWrites(),
+                  facts -> facts.manualRequest() != null && facts.diagnosis().acceptsWrites(),
                   DecisionOutcome.REFUSE,
                   "a switchover loses no data and cannot cause split brain")
               .withReason(
                   facts -> facts.snapshot().diagnosis().evidence() + "; use a switchover instead"),
-          row(
+          rule(
               "healthy",
               "the primary accepts writes, and all standbys are streaming",
               facts -> facts.diagnosis() == Kind.HEALTHY,
               DecisionOutcome.NOTHING,
               "no action is needed"),
-          row(
+          rule(
               "degraded",
               "the primary accepts writes, but a standby is not streaming",
               facts -> facts.diagnosis() == Kind.DEGRADED,
               DecisionOutcome.WATCH,
               "a failover would not bring a standby back"),
-          row(
+          rule(
               "commits-stalled",
               "the primary responds, but its commits are waiting for synchronous standbys",
               facts -> facts.diagnosis() == Kind.COMMITS_STALLED,
               DecisionOutcome.WATCH,
               "a new primary would wait for the same standbys"),
-          row(
+          rule(
               "writes-stalled",
               "the primary responds but cannot complete writes, and either the policy"
                   + " only alerts or it is out of disk space or transaction IDs",
@@ -166,13 +168,13 @@ public final class RuleTable {
               DecisionOutcome.WATCH,
               "reads still work, so a failover must be enabled in the policy; it would"
                   + " not fix a lack of space, because the standbys hold the same data"),
-          row(
+          rule(
                   "quiesce-left",
                   "the published primary is quiesced, no switchover is in progress, and"
                       + " no other node was promoted",
                   facts ->
                       facts.diagnosedWithoutFailover(Kind.NO_PRIMARY)
-                          && quiesced(facts).isPresent()
+                          && quiescedPrimary(facts).isPresent()
                           && facts.snapshot().observations().complete()
                           && SuccessorDetector.externallyPromoted(facts.snapshot().observations())
                               .isEmpty(),
@@ -180,10 +182,10 @@ public final class RuleTable {
                   "an instance that stalled during a switchover blocked writes after"
                       + " the switchover was rolled back")
               .withReason(facts ->
-                  quiesced(facts).orElseThrow().node().name()
+                  quiescedPrimary(facts).orElseThrow().node().name()
                       + " was quiesced for a switchover that has ended")
-              .withSubject(facts -> quiesced(facts).orElseThrow()),
-          row(
+              .withSubject(facts -> quiescedPrimary(facts).orElseThrow()),
+          rule(
                   "follows-elsewhere",
                   "the cluster has no published primary, and its nodes are standbys of a server"
                       + " outside it",
@@ -192,37 +194,37 @@ public final class RuleTable {
                   "the cluster is a replica of another cluster, such as a Patroni"
                       + " standby cluster")
               .withReason(facts -> facts.snapshot().diagnosis().evidence()),
-          row(
+          rule(
               "no-primary",
               "neither the published primary nor any other node accepts writes",
               facts -> facts.diagnosedWithoutFailover(Kind.NO_PRIMARY),
               DecisionOutcome.REFUSE,
               "this is usually deliberate, so an operator must decide"),
-          row(
+          rule(
               "primary-rejecting",
               "the primary responds but rejects monitoring connections",
               facts -> facts.diagnosedWithoutFailover(Kind.PRIMARY_REJECTING),
               DecisionOutcome.WATCH,
               "a server that is starting, is out of connection slots or rejects a"
                   + " password is still running"),
-          row(
+          rule(
                   "seen-by-others",
                   "this instance cannot reach the primary, but another instance can",
                   facts ->
                       facts.diagnosis().primaryLost()
                           && !facts.failoverRequired()
-                          && !facts.seenBy().isEmpty(),
+                          && !facts.instancesReachingPrimary().isEmpty(),
                   DecisionOutcome.WATCH,
                   "the problem is this instance's connection, not the primary")
-              .withReason(RuleTable::seenByOthers),
-          row(
+              .withReason(RuleTable::seenByOthersReason),
+          rule(
               "primary-unreachable",
               "monitoring cannot reach the primary, but a standby is still streaming" + " from it",
               facts -> facts.diagnosedWithoutFailover(Kind.PRIMARY_UNREACHABLE),
               DecisionOutcome.WATCH,
               "the primary is running, and clients may still reach it"),
-          row(
-                  LEFT_DETACHED,
+          rule(
+                  LEFT_DETACHED_RULE,
                   "the primary has been unavailable for the unresponsive timeout, no failover"
                       + " is recorded, and all other nodes are standbys without an upstream",
                   facts -> facts.standbysLeftDetached() && facts.unverifiableStandbys().isEmpty(),
@@ -233,7 +235,7 @@ public final class RuleTable {
                   facts.snapshot().diagnosis().evidence()
                       + "; all standbys were left detached, so their primary_conninfo is"
                       + " being restored"),
-          row(
+          rule(
                   "left-cut-in-part",
                   "the standbys were left detached, and a node is unresponsive or in"
                       + " maintenance",
@@ -245,13 +247,13 @@ public final class RuleTable {
                       .formatted(
                           facts.snapshot().diagnosis().evidence(),
                           String.join(", ", facts.unverifiableStandbys()))),
-          row(
+          rule(
               "primary-suspected",
               "this instance cannot reach the primary, and the failure is not confirmed",
               facts -> facts.diagnosedWithoutFailover(Kind.PRIMARY_SUSPECTED),
               DecisionOutcome.ASK_WITNESSES,
               "the standbys must confirm the failure before a failover starts"),
-          row(
+          rule(
                   "vetoed",
                   "a failover is required, but a guard blocks it",
                   facts -> facts.failoverRequired() && !facts.vetoes().isEmpty(),
@@ -259,100 +261,102 @@ public final class RuleTable {
                   "each guard states how to resolve or override it")
               .withReason(facts ->
                   facts.vetoes().stream().map(GuardVeto::reason).collect(Collectors.joining("; "))),
-          row(
-                  TimelineDivergence.COMPETING,
+          rule(
+                  TimelineDivergence.COMPETING_HISTORIES_RULE,
                   "a failover is required, but a standby is on a timeline that the"
                       + " primary was never on",
-                  facts -> facts.failoverRequired() && facts.competingHistories().isPresent(),
+                  facts -> facts.failoverRequired() && facts.divergenceRefusal().isPresent(),
                   DecisionOutcome.REFUSE,
                   "each timeline may have commits that the other lacks, so an operator"
                       + " must choose one")
               .withReason(
-                  facts -> facts.competingHistories().map(FailoverRefusal::reason).orElse("")),
-          row(
+                  facts -> facts.divergenceRefusal().map(FailoverRefusal::reason).orElse("")),
+          rule(
                   "no-candidate",
                   "a failover is required, but no standby can be promoted",
                   facts -> facts.failoverRequired() && facts.loss() == null,
                   DecisionOutcome.REFUSE,
                   "a failover needs an eligible standby")
               .withReason(facts -> CandidateSelector.whyNone(facts.candidates())),
-          row(
-                  DataLossEstimator.LOSS,
+          rule(
+                  DataLossEstimator.LOSS_RULE,
                   "a failover is required, but it may lose more data than the policy allows",
-                  facts -> facts.failoverRequired() && refusedBy(facts, DataLossEstimator.LOSS),
+                  facts ->
+                      facts.failoverRequired() && isRefusedBy(facts, DataLossEstimator.LOSS_RULE),
                   DecisionOutcome.REFUSE,
                   "only an operator or the policy can accept the loss of acknowledged" + " commits")
-              .withReason(facts -> facts.lossRefused().map(FailoverRefusal::reason).orElse("")),
-          row(
-                  DataLossEstimator.SPLIT_BRAIN_RISK,
+              .withReason(facts -> facts.lossRefusal().map(FailoverRefusal::reason).orElse("")),
+          rule(
+                  DataLossEstimator.SPLIT_BRAIN_RULE,
                   "a failover is required, but the primary may still be running,"
                       + " detaching its standbys would not block all its commits, and no working fence command exists",
                   facts ->
                       facts.failoverRequired()
-                          && refusedBy(facts, DataLossEstimator.SPLIT_BRAIN_RISK),
+                          && isRefusedBy(facts, DataLossEstimator.SPLIT_BRAIN_RULE),
                   DecisionOutcome.REFUSE,
                   "it could keep acknowledging writes alongside the new primary (split" + " brain)")
               .withReason(RuleTable::splitBrainRisk),
-          row(
-                  HookStatus.VETOED,
+          rule(
+                  HookStatus.VETOED_RULE,
                   "the before-promotion hook refused a failover less than a minute ago",
                   facts ->
                       facts.failoverRequired()
-                          && facts.order() == null
-                          && facts.circumstances().hookStatus().veto() != null,
+                          && facts.manualRequest() == null
+                          && facts.context().hookStatus().veto() != null,
                   DecisionOutcome.REFUSE,
                   "the hook runs again after that minute, or at once for a manual failover")
-              .withReason(facts -> facts.circumstances().hookStatus().veto() + RETRIED),
-          row(
-                  REQUESTED_WITHOUT_SPACE,
+              .withReason(facts -> facts.context().hookStatus().veto() + RETRY_SUFFIX),
+          rule(
+                  REQUESTED_WITHOUT_SPACE_RULE,
                   "an operator requested the failover of a primary that is out of disk"
                       + " space or transaction IDs, without the no-room override",
                   facts ->
                       facts.failoverRequired()
-                          && facts.order() != null
+                          && facts.manualRequest() != null
                           && facts.diagnosis() == Kind.WRITES_STALLED
                           && facts.snapshot().observations().primaryOutOfSpace()
                           && !ManualFailoverRequest.isOverridden(
-                              facts.order(), OperationBlockers.NO_SPACE),
+                              facts.manualRequest(), OperationBlockers.NO_SPACE_RULE),
                   DecisionOutcome.FAIL_OVER,
                   "the request is executed; a dry run warns that the standbys hold the"
                       + " same data")
               .withReason(RuleTable::requestReason),
-          row(
+          rule(
                   "ordered",
                   "an operator requested the failover, and no remaining guard or rule"
                       + " blocks it",
-                  facts -> facts.failoverRequired() && facts.order() != null,
+                  facts -> facts.failoverRequired() && facts.manualRequest() != null,
                   DecisionOutcome.FAIL_OVER,
                   "the operator has accepted the risk of each override")
               .withReason(RuleTable::requestReason),
-          row(
+          rule(
                   "writes-given-up",
                   "the primary responds but cannot complete writes, and the policy"
                       + " requires a failover in that case",
                   facts -> facts.failoverRequired() && facts.diagnosis() == Kind.WRITES_STALLED,
                   DecisionOutcome.FAIL_OVER,
                   "the policy gives restoring writes priority over uninterrupted reads")
-              .withReason(RuleTable::dead),
-          row(
+              .withReason(RuleTable::deadPrimaryReason),
+          rule(
                   "primary-dead",
                   "the primary is confirmed down, and nothing blocks a failover",
                   DecisionFacts::failoverRequired,
                   DecisionOutcome.FAIL_OVER,
                   "the probe, the standbys and the required number of instances all"
                       + " confirm the failure")
-              .withReason(RuleTable::dead),
-          row(
+              .withReason(RuleTable::deadPrimaryReason),
+          rule(
                   "stray-left-alone",
                   "a node accepts writes on an earlier timeline, but it is in"
                       + " maintenance or has a different system identifier, or the cluster is"
                       + " paused",
                   facts ->
-                      facts.unpublishedWriters().stream().anyMatch(stray -> behind(facts, stray)),
+                      facts.unpublishedWriters().stream()
+                          .anyMatch(strayPrimary -> isOnEarlierTimeline(facts, strayPrimary)),
                   DecisionOutcome.REFUSE,
                   "an operator may be working on it, so it is reported but not fenced")
               .withReason(RuleTable::notFencedReason),
-          row(
+          rule(
               "unknown",
               "there are too few observations",
               facts -> true,
@@ -361,7 +365,7 @@ public final class RuleTable {
 
   /** Applies the first matching rule. Most callers use {@link DecisionSnapshot#decide}. */
   public static Decision decide(DecisionFacts facts) {
-    Rule rule = ROWS.stream().filter(row -> row.applies().test(facts)).findFirst().orElseThrow();
+    Rule rule = RULES.stream().filter(row -> row.applies().test(facts)).findFirst().orElseThrow();
     return new Decision(
         rule.id(),
         rule.outcome(),
@@ -386,7 +390,7 @@ public final class RuleTable {
         .filter(Objects::nonNull)
         .max(Comparator.naturalOrder())
         .map(last -> snapshot.after(Duration.ofMillis(last + 1)).decide())
-        .filter(later -> later.outcome() != DecisionOutcome.FAIL_OVER)
+        .filter(laterDecision -> laterDecision.outcome() != DecisionOutcome.FAIL_OVER)
         .orElse(decision);
   }
 
@@ -401,14 +405,14 @@ public final class RuleTable {
     if (remaining.isEmpty() || remaining.size() < decision.vetoes().size()) {
       return Optional.empty();
     }
-    Duration all = Duration.ofMillis(Collections.max(remaining) + 1);
-    return snapshot.after(all).decide().outcome() == DecisionOutcome.FAIL_OVER
-        ? Optional.of(all)
+    Duration longestDelay = Duration.ofMillis(Collections.max(remaining) + 1);
+    return snapshot.after(longestDelay).decide().outcome() == DecisionOutcome.FAIL_OVER
+        ? Optional.of(longestDelay)
         : Optional.empty();
   }
 
   /** Returns the published primary if it is quiesced, unless a pause or maintenance protects it. */
-  private static Optional<NodeObservations> quiesced(DecisionFacts facts) {
+  private static Optional<NodeObservations> quiescedPrimary(DecisionFacts facts) {
     return facts
         .snapshot()
         .observations()
@@ -422,27 +426,31 @@ public final class RuleTable {
   }
 
   /** Finds a manually promoted node, unless the request overrides competing timelines. */
-  private static Optional<NodeObservations> promotedByHand(DecisionFacts facts) {
+  private static Optional<NodeObservations> manuallyPromotedNode(DecisionFacts facts) {
     boolean primaryGone =
         facts.diagnosis() == Kind.PRIMARY_DEAD || facts.diagnosis() == Kind.NO_PRIMARY;
-    boolean passedOver =
-        ManualFailoverRequest.isOverridden(facts.order(), TimelineDivergence.COMPETING);
-    return primaryGone && !passedOver
+    boolean overridden =
+        ManualFailoverRequest.isOverridden(
+            facts.manualRequest(), TimelineDivergence.COMPETING_HISTORIES_RULE);
+    return primaryGone && !overridden
         ? facts.unpublishedWriters().stream()
-            .filter(stray -> ahead(facts, stray) && ofThisDatabase(facts, stray))
-            .filter(stray ->
-                SuccessorDetector.promotedAfterPrimaryLoss(facts.snapshot().observations(), stray))
+            .filter(strayPrimary ->
+                isOnLaterTimeline(facts, strayPrimary)
+                    && hasSameSystemIdentifier(facts, strayPrimary))
+            .filter(strayPrimary ->
+                SuccessorDetector.promotedAfterPrimaryLoss(
+                    facts.snapshot().observations(), strayPrimary))
             .findFirst()
         : Optional.empty();
   }
 
   /** Describes a former primary that cannot be fenced and may be accepting writes. */
-  private static Optional<String> unfenced(DecisionFacts facts) {
-    return facts.circumstances().unfenced().stream()
-        .flatMap(known ->
-            facts.snapshot().observations().node(known.node()).stream()
+  private static Optional<String> describeUnfenced(DecisionFacts facts) {
+    return facts.context().unfenced().stream()
+        .flatMap(unfencedNode ->
+            facts.snapshot().observations().node(unfencedNode.node()).stream()
                 .filter(node -> node.acceptsWrites() || SuccessorDetector.rejectsProbes(node))
-                .map(node -> unfenced(node, known.why())))
+                .map(node -> describeUnfenced(node, unfencedNode.why())))
         .findFirst()
         .or(() ->
             facts.diagnosedWithoutFailover(Kind.TWO_PRIMARIES)
@@ -451,91 +459,95 @@ public final class RuleTable {
                 : Optional.empty());
   }
 
-  private static String unfenced(NodeObservations old, String why) {
-    return old.acceptsWrites()
-        ? old.node().name()
+  private static String describeUnfenced(NodeObservations formerPrimary, String reason) {
+    return formerPrimary.acceptsWrites()
+        ? formerPrimary.node().name()
             + " accepts writes alongside the published primary and could not be fenced: "
-            + why
+            + reason
             + "; stop PostgreSQL on its host, or grant the monitoring role the ALTER"
             + " SYSTEM privilege there"
         : "former primary %s is running again but %s; it may be accepting writes (split brain)"
-                .formatted(old.node().name(), why)
+                .formatted(formerPrimary.node().name(), reason)
             + "; stop PostgreSQL on its host, or let Failover Dashboard connect and fence it";
   }
 
-  private static boolean ahead(DecisionFacts facts, NodeObservations stray) {
-    return stray.current().map(ServerState::timeline).orElse(0) > facts.publishedTimeline();
+  private static boolean isOnLaterTimeline(DecisionFacts facts, NodeObservations strayPrimary) {
+    return strayPrimary.current().map(ServerState::timeline).orElse(0) > facts.publishedTimeline();
   }
 
-  private static boolean behind(DecisionFacts facts, NodeObservations stray) {
-    return stray.current().map(ServerState::timeline).orElse(0) < facts.publishedTimeline();
+  private static boolean isOnEarlierTimeline(DecisionFacts facts, NodeObservations strayPrimary) {
+    return strayPrimary.current().map(ServerState::timeline).orElse(0) < facts.publishedTimeline();
   }
 
   /**
    * Two nodes promoted from the same timeline choose the same new timeline number. The published
    * one wins as long as it accepts writes.
    */
-  private static boolean beside(DecisionFacts facts, NodeObservations stray) {
+  private static boolean isOnSameTimeline(DecisionFacts facts, NodeObservations strayPrimary) {
     return facts.writable().size() > facts.unpublishedWriters().size()
-        && stray.current().map(ServerState::timeline).orElse(0) == facts.publishedTimeline();
+        && strayPrimary.current().map(ServerState::timeline).orElse(0) == facts.publishedTimeline();
   }
 
-  private static NodeObservations stray(DecisionFacts facts) {
+  private static NodeObservations strayPrimaryToFence(DecisionFacts facts) {
     return facts.unpublishedWriters().stream()
-        .filter(it -> toFence(facts, it))
+        .filter(it -> shouldFence(facts, it))
         .findFirst()
         .orElseThrow();
   }
 
-  private static boolean toFence(DecisionFacts facts, NodeObservations stray) {
-    return (behind(facts, stray) || beside(facts, stray)) && whyNotFenced(facts, stray) == null;
+  private static boolean shouldFence(DecisionFacts facts, NodeObservations strayPrimary) {
+    return (isOnEarlierTimeline(facts, strayPrimary) || isOnSameTimeline(facts, strayPrimary))
+        && fenceBlocker(facts, strayPrimary) == null;
   }
 
-  private static @Nullable String whyNotFenced(DecisionFacts facts, NodeObservations stray) {
+  private static @Nullable String fenceBlocker(DecisionFacts facts, NodeObservations strayPrimary) {
     if (facts.cluster().paused()) {
       return "the cluster is paused";
     }
-    if (stray.node().maintenance()) {
+    if (strayPrimary.node().maintenance()) {
       return "it is in maintenance";
     }
-    if (facts.circumstances().unfenced().stream()
-        .anyMatch(known -> known.node().equals(stray.node().id()))) {
+    if (facts.context().unfenced().stream()
+        .anyMatch(unfencedNode -> unfencedNode.node().equals(strayPrimary.node().id()))) {
       return "the server rejected the fencing attempt";
     }
-    return ofThisDatabase(facts, stray) ? null : "it has a different system identifier";
+    return hasSameSystemIdentifier(facts, strayPrimary)
+        ? null
+        : "it has a different system identifier";
   }
 
-  private static boolean ofThisDatabase(DecisionFacts facts, NodeObservations stray) {
-    return stray
+  private static boolean hasSameSystemIdentifier(
+      DecisionFacts facts, NodeObservations strayPrimary) {
+    return strayPrimary
         .current()
-        .filter(state -> state.systemIdentifier().equals(facts.publishedDatabase()))
+        .filter(state -> state.systemIdentifier().equals(facts.publishedSystemIdentifier()))
         .isPresent();
   }
 
   private static String notFencedReason(DecisionFacts facts) {
     return facts.unpublishedWriters().stream()
-        .filter(stray -> behind(facts, stray))
-        .map(stray ->
-            stray.node().name()
+        .filter(strayPrimary -> isOnEarlierTimeline(facts, strayPrimary))
+        .map(strayPrimary ->
+            strayPrimary.node().name()
                 + " came back as a primary and is not fenced: "
-                + whyNotFenced(facts, stray))
+                + fenceBlocker(facts, strayPrimary))
         .collect(Collectors.joining("; "));
   }
 
-  private static String competing(DecisionFacts facts) {
-    String beside = SuccessorDetector.whyNoSuccessor(facts.snapshot().observations());
+  private static String competingPrimariesReason(DecisionFacts facts) {
+    String noSuccessorReason = SuccessorDetector.whyNoSuccessor(facts.snapshot().observations());
     return facts.writable().stream()
         .map(node ->
             node.node().name()
                 + " on timeline "
                 + node.current().map(ServerState::timeline).orElse(0))
-        .collect(Collectors.joining(" and ", "multiple nodes accept writes: ", beside));
+        .collect(Collectors.joining(" and ", "multiple nodes accept writes: ", noSuccessorReason));
   }
 
-  private static String seenByOthers(DecisionFacts facts) {
+  private static String seenByOthersReason(DecisionFacts facts) {
     return facts.snapshot().diagnosis().evidence()
         + "; the primary still responds to instance "
-        + String.join(", ", facts.seenBy())
+        + String.join(", ", facts.instancesReachingPrimary())
         + ", so the problem is its connection to instance "
         + facts.snapshot().votes().stream()
             .filter(vote -> !vote.reachesPrimary())
@@ -544,26 +556,27 @@ public final class RuleTable {
   }
 
   private static String splitBrainRisk(DecisionFacts facts) {
-    String risk = facts.lossRefused().map(FailoverRefusal::reason).orElse("");
-    String fenceFailure = facts.circumstances().hookStatus().fenceFailure();
-    return fenceFailure == null ? risk : fenceFailure + RETRIED + "; " + risk;
+    String risk = facts.lossRefusal().map(FailoverRefusal::reason).orElse("");
+    String fenceFailure = facts.context().hookStatus().fenceFailure();
+    return fenceFailure == null ? risk : fenceFailure + RETRY_SUFFIX + "; " + risk;
   }
 
-  private static boolean refusedBy(DecisionFacts facts, String rule) {
-    return facts.lossRefused().filter(refusal -> refusal.rule().equals(rule)).isPresent();
+  private static boolean isRefusedBy(DecisionFacts facts, String rule) {
+    return facts.lossRefusal().filter(refusal -> refusal.rule().equals(rule)).isPresent();
   }
 
   private static String requestReason(DecisionFacts facts) {
-    ManualFailoverRequest failoverRequest = Objects.requireNonNull(facts.order());
+    ManualFailoverRequest failoverRequest = Objects.requireNonNull(facts.manualRequest());
     return "requested by %s: %s; %s"
-        .formatted(failoverRequest.actor().name(), failoverRequest.reason(), dead(facts));
+        .formatted(
+            failoverRequest.actor().name(), failoverRequest.reason(), deadPrimaryReason(facts));
   }
 
-  private static String dead(DecisionFacts facts) {
+  private static String deadPrimaryReason(DecisionFacts facts) {
     String next = facts.candidates().getFirst().node().name();
     DataLoss loss = facts.loss();
-    String lost = loss == null ? "" : "; " + loss.describe();
-    String barred =
+    String lossText = loss == null ? "" : "; " + loss.describe();
+    String blockedCandidatesText =
         facts.candidates().stream()
             .filter(candidate -> candidate.blockedBy() != null)
             .map(candidate -> "; " + candidate.node().name() + " " + candidate.blockedBy())
@@ -572,8 +585,8 @@ public final class RuleTable {
         + "; "
         + next
         + " is the promotion candidate"
-        + lost
-        + barred;
+        + lossText
+        + blockedCandidatesText;
   }
 
   /**
@@ -595,24 +608,24 @@ public final class RuleTable {
       Function<DecisionFacts, @Nullable NodeId> subject) {
 
     /** Creates a rule whose reason is the evidence of the diagnosis. */
-    static Rule row(
+    static Rule rule(
         String id,
         String condition,
         Predicate<DecisionFacts> applies,
         DecisionOutcome outcome,
-        String why) {
+        String rationale) {
       return new Rule(
           id,
           condition,
           applies,
           outcome,
-          why,
+          rationale,
           facts -> facts.snapshot().diagnosis().evidence(),
           facts -> null);
     }
 
-    Rule withReason(Function<DecisionFacts, String> sentence) {
-      return new Rule(id, condition, applies, outcome, why, sentence, subject);
+    Rule withReason(Function<DecisionFacts, String> reasonFunction) {
+      return new Rule(id, condition, applies, outcome, why, reasonFunction, subject);
     }
 
     Rule withSubject(Function<DecisionFacts, NodeObservations> node) {

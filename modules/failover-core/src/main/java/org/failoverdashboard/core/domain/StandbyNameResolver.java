@@ -35,9 +35,9 @@ public final class StandbyNameResolver {
             .toList();
     return Stream.of(cluster.primary(), Optional.of(server))
         .flatMap(Optional::stream)
-        .map(StandbyNameResolver::listedBy)
-        .flatMap(
-            listed -> names.stream().filter(name -> listed.contains(name.toLowerCase(Locale.ROOT))))
+        .map(StandbyNameResolver::namesListedBy)
+        .flatMap(listedNames ->
+            names.stream().filter(name -> listedNames.contains(name.toLowerCase(Locale.ROOT))))
         .findFirst()
         .orElse(node);
   }
@@ -45,7 +45,7 @@ public final class StandbyNameResolver {
   /** A node name and its {@code application_name}. */
   record Named(String node, String name) {
     /** Returns both names without their common suffix. */
-    private Named rule() {
+    private Named withoutCommonSuffix() {
       int end = 0;
       while (end < Math.min(node.length(), name.length())
           && node.charAt(node.length() - 1 - end) == name.charAt(name.length() - 1 - end)) {
@@ -61,20 +61,21 @@ public final class StandbyNameResolver {
    * hyphens (unquoted names allow no hyphens), or one that follows the pattern of the other nodes,
    * such as {@code pg2} for {@code billing-2}.
    */
-  static Stream<String> likelyNames(String node, List<Named> others) {
-    List<Named> rules = others.stream().map(Named::rule).distinct().toList();
+  static Stream<String> likelyNames(String node, List<Named> otherNodes) {
+    List<Named> namingPatterns =
+        otherNodes.stream().map(Named::withoutCommonSuffix).distinct().toList();
     return Stream.concat(
         Stream.of(node, node.replace('-', '_')),
-        rules.stream()
-            .filter(rule -> rules.size() == 1 && node.startsWith(rule.node()))
-            .filter(rule -> others.stream().noneMatch(it -> it.node().equals(rule.node())))
+        namingPatterns.stream()
+            .filter(rule -> namingPatterns.size() == 1 && node.startsWith(rule.node()))
+            .filter(rule -> otherNodes.stream().noneMatch(it -> it.node().equals(rule.node())))
             .map(rule -> rule.name() + node.substring(rule.node().length())));
   }
 
-  private static List<String> listedBy(NodeObservations server) {
+  private static List<String> namesListedBy(NodeObservations server) {
     String names = server.lastKnown().map(ServerState::synchronousStandbyNames).orElse("");
-    String meant =
+    String originalNames =
         FencingStandbyNames.isFencingValue(names) ? FencingStandbyNames.replaced(names) : names;
-    return meant == null ? List.of() : SynchronousSetting.of(meant).names();
+    return originalNames == null ? List.of() : SynchronousSetting.of(originalNames).names();
   }
 }

@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The safety checks that can block a switchover, whatever its target. */
 enum SwitchoverGuard {
-  PAUSED("resume the cluster", snapshot -> FailoverGuard.paused(snapshot.observations().cluster())),
+  PAUSED(
+      "resume the cluster",
+      snapshot -> FailoverGuard.pauseReason(snapshot.observations().cluster())),
 
   FAILOVER_RUNNING(
       "wait until it has finished",
@@ -89,7 +91,9 @@ enum SwitchoverGuard {
   }
 
   private Stream<GuardVeto> veto(DecisionSnapshot snapshot) {
-    String because = reason.apply(snapshot);
-    return because == null ? Stream.empty() : Stream.of(new GuardVeto(id(), because, override));
+    String vetoReason = reason.apply(snapshot);
+    return vetoReason == null
+        ? Stream.empty()
+        : Stream.of(new GuardVeto(id(), vetoReason, override));
   }
 }

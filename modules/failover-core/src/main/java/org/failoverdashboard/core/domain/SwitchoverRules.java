@@ -20,41 +20,41 @@ import org.jspecify.annotations.Nullable;
 /** Decides whether a requested switchover can start, and chooses its target. */
 public final class SwitchoverRules {
   /** The vetoes that a switchover or drill can override. */
-  public static final Set<String> OVERRIDABLE = Set.of(LogicalSlotRules.LOSS);
+  public static final Set<String> OVERRIDABLE_GUARDS = Set.of(LogicalSlotRules.SLOT_LOSS_RULE);
 
   private SwitchoverRules() {}
 
   /**
    * Decides on a switchover request.
    *
-   * @param wanted the requested standby; null for the best candidate
+   * @param requestedTarget the requested standby; null for the best candidate
    * @param readiness the result of the readiness checks
    * @return SWITCH_OVER with the target as its subject, or REFUSE
    */
   public static Decision decide(
-      DecisionSnapshot snapshot, @Nullable NodeId wanted, Readiness readiness) {
-    return decide(snapshot, wanted, readiness, Set.of());
+      DecisionSnapshot snapshot, @Nullable NodeId requestedTarget, Readiness readiness) {
+    return decide(snapshot, requestedTarget, readiness, Set.of());
   }
 
-  /** Decides on a switchover request with overrides from {@link #OVERRIDABLE}. */
+  /** Decides on a switchover request with overrides from {@link #OVERRIDABLE_GUARDS}. */
   public static Decision decide(
       DecisionSnapshot snapshot,
-      @Nullable NodeId wanted,
+      @Nullable NodeId requestedTarget,
       Readiness readiness,
       Collection<String> overrides) {
-    return evaluate(snapshot, wanted, readiness, vetoes(snapshot, readiness), overrides);
+    return evaluate(snapshot, requestedTarget, readiness, vetoes(snapshot, readiness), overrides);
   }
 
   /** Decides about a drill: a switchover that the policy must allow as well. */
   public static Decision drill(
-      DecisionSnapshot snapshot, @Nullable NodeId wanted, Readiness readiness) {
-    return drill(snapshot, wanted, readiness, Set.of());
+      DecisionSnapshot snapshot, @Nullable NodeId requestedTarget, Readiness readiness) {
+    return drill(snapshot, requestedTarget, readiness, Set.of());
   }
 
-  /** Decides on a drill with overrides from {@link #OVERRIDABLE}. */
+  /** Decides on a drill with overrides from {@link #OVERRIDABLE_GUARDS}. */
   public static Decision drill(
       DecisionSnapshot snapshot,
-      @Nullable NodeId wanted,
+      @Nullable NodeId requestedTarget,
       Readiness readiness,
       Collection<String> overrides) {
     List<GuardVeto> vetoes = vetoes(snapshot, readiness);
@@ -65,7 +65,7 @@ public final class SwitchoverRules {
               "the policy does not allow drills",
               "allow drills in the policy"));
     }
-    return evaluate(snapshot, wanted, readiness, vetoes, overrides);
+    return evaluate(snapshot, requestedTarget, readiness, vetoes, overrides);
   }
 
   private static List<GuardVeto> vetoes(DecisionSnapshot snapshot, Readiness readiness) {
@@ -76,51 +76,58 @@ public final class SwitchoverRules {
 
   private static Decision evaluate(
       DecisionSnapshot snapshot,
-      @Nullable NodeId wanted,
+      @Nullable NodeId requestedTarget,
       Readiness readiness,
       List<GuardVeto> vetoes,
       Collection<String> overrides) {
-    List<PromotionCandidate> targets = SwitchoverTargets.of(snapshot, wanted, readiness);
+    List<PromotionCandidate> targets =
+        SwitchoverTargets.rankStandbys(snapshot, requestedTarget, readiness);
     if (targets.stream().noneMatch(PromotionCandidate::eligible)) {
       // A standby that would lose a logical slot is the last resort.
-      targets = SwitchoverTargets.of(snapshot, wanted, readiness.without(LogicalSlotRules.LOSS));
+      targets =
+          SwitchoverTargets.rankStandbys(
+              snapshot, requestedTarget, readiness.without(LogicalSlotRules.SLOT_LOSS_RULE));
     }
 
-    return choose(snapshot, wanted, readiness, vetoes, overrides, targets);
+    return choose(snapshot, requestedTarget, readiness, vetoes, overrides, targets);
   }
 
   /** Chooses from targets that are already ranked. */
   static Decision choose(
       DecisionSnapshot snapshot,
-      @Nullable NodeId wanted,
+      @Nullable NodeId requestedTarget,
       Readiness readiness,
       List<GuardVeto> vetoes,
       Collection<String> overrides,
       List<PromotionCandidate> targets) {
-    PromotionCandidate target = target(targets, wanted);
+    PromotionCandidate target = selectTarget(targets, requestedTarget);
     if (!vetoes.isEmpty()) {
-      String all = vetoes.stream().map(GuardVeto::reason).collect(Collectors.joining("; "));
-      return refuse("switchover-vetoed", all, targets, vetoes, snapshot);
+      String reasons = vetoes.stream().map(GuardVeto::reason).collect(Collectors.joining("; "));
+      return refuse("switchover-vetoed", reasons, targets, vetoes, snapshot);
     }
     if (target == null) {
       return refuse("no-target", CandidateSelector.whyNone(targets), targets, vetoes, snapshot);
     }
     if (!target.eligible()) {
-      String why = target.node().name() + " " + target.blockedBy();
-      return refuse("target-barred", why, targets, vetoes, snapshot);
+      String reason = target.node().name() + " " + target.blockedBy();
+      return refuse("target-barred", reason, targets, vetoes, snapshot);
     }
-    List<GuardVeto> slotLoss =
+    List<GuardVeto> slotLossVetoes =
         readiness.findings().stream()
-            .filter(found ->
-                found.check().equals(LogicalSlotRules.LOSS)
-                    && target.node().name().equals(found.node()))
-            .map(ReadinessRules::veto)
+            .filter(finding ->
+                finding.check().equals(LogicalSlotRules.SLOT_LOSS_RULE)
+                    && target.node().name().equals(finding.node()))
+            .map(ReadinessRules::toVeto)
             .toList();
-    if (!slotLoss.isEmpty() && !overrides.contains(LogicalSlotRules.LOSS)) {
+    if (!slotLossVetoes.isEmpty() && !overrides.contains(LogicalSlotRules.SLOT_LOSS_RULE)) {
       return refuse(
-          LogicalSlotRules.LOSS, slotLoss.getFirst().reason(), targets, slotLoss, snapshot);
+          LogicalSlotRules.SLOT_LOSS_RULE,
+          slotLossVetoes.getFirst().reason(),
+          targets,
+          slotLossVetoes,
+          snapshot);
     }
-    Readiness relevant =
+    Readiness relevantReadiness =
         snapshot.observations().cluster().policy().preserveLogicalSlots()
             ? readiness.without("logical-slot-stays")
             : readiness;
@@ -129,19 +136,20 @@ public final class SwitchoverRules {
         DecisionOutcome.SWITCH_OVER,
         target.node().name()
             + " becomes the primary; no acknowledged commit is lost"
-            + ReadinessRules.afterwards(target.node(), relevant),
+            + ReadinessRules.describeAftermath(target.node(), relevantReadiness),
         target.node().id(),
         targets,
         new DataLoss.None(),
         vetoes,
-        slotLoss,
+        slotLossVetoes,
         snapshot.votes());
   }
 
-  private static @Nullable PromotionCandidate target(
-      List<PromotionCandidate> targets, @Nullable NodeId wanted) {
+  private static @Nullable PromotionCandidate selectTarget(
+      List<PromotionCandidate> targets, @Nullable NodeId requestedTarget) {
     return targets.stream()
-        .filter(it -> wanted == null ? it.eligible() : it.node().id().equals(wanted))
+        .filter(
+            it -> requestedTarget == null ? it.eligible() : it.node().id().equals(requestedTarget))
         .findFirst()
         .orElse(null);
   }

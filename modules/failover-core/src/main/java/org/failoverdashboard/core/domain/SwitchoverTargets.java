@@ -28,48 +28,51 @@ public final class SwitchoverTargets {
   /** The maximum lag in bytes: one default WAL segment. Writes are blocked while it is sent. */
   static final long MAX_LAG_BYTES = 16L << 20;
 
-  private static final List<BiFunction<DecisionSnapshot, NodeObservations, @Nullable String>> BARS =
-      List.of(
-          SwitchoverTargets::doesNotStream,
-          SwitchoverTargets::isTooFarBehind,
-          SwitchoverTargets::isHeldUp);
+  private static final List<BiFunction<DecisionSnapshot, NodeObservations, @Nullable String>>
+      BLOCKER_CHECKS =
+          List.of(
+              SwitchoverTargets::streamingBlocker,
+              SwitchoverTargets::lagBlocker,
+              SwitchoverTargets::replayBlocker);
 
   private SwitchoverTargets() {}
 
   /**
    * Returns the standbys in order of preference, ineligible ones last; none without a primary.
    *
-   * @param wanted the requested standby; null if any may be chosen
+   * @param requestedTarget the requested standby; null if any may be chosen
    */
-  static List<PromotionCandidate> of(
-      DecisionSnapshot snapshot, @Nullable NodeId wanted, Readiness readiness) {
-    return rank(snapshot, wanted, readiness, false);
+  static List<PromotionCandidate> rankStandbys(
+      DecisionSnapshot snapshot, @Nullable NodeId requestedTarget, Readiness readiness) {
+    return rank(snapshot, requestedTarget, readiness, false);
   }
 
   /** Ranks the standbys for a manager that restarts the former primary as a standby at once. */
   static List<PromotionCandidate> withRejoiningPrimary(
-      DecisionSnapshot snapshot, @Nullable NodeId wanted) {
-    return rank(snapshot, wanted, Readiness.CLEAR, true);
+      DecisionSnapshot snapshot, @Nullable NodeId requestedTarget) {
+    return rank(snapshot, requestedTarget, Readiness.NO_FINDINGS, true);
   }
 
   private static List<PromotionCandidate> rank(
       DecisionSnapshot snapshot,
-      @Nullable NodeId wanted,
+      @Nullable NodeId requestedTarget,
       Readiness readiness,
       boolean primaryRejoins) {
     Policy policy = snapshot.observations().cluster().policy();
     return DecisionFacts.of(snapshot).candidates().stream()
-        .map(candidate -> leaving(candidate, wanted))
-        .map(candidate -> judged(snapshot, candidate, primaryRejoins))
+        .map(candidate -> applyClosedRegionRule(candidate, requestedTarget))
+        .map(candidate -> applyBlockerChecks(snapshot, candidate, primaryRejoins))
         .map(candidate ->
             candidate.eligible()
-                ? ReadinessRules.barred(candidate, readiness, Severity::forbidsSwitchover)
+                ? ReadinessRules.applyBlockers(candidate, readiness, Severity::forbidsSwitchover)
                 : candidate)
         .map(candidate ->
-            candidate.eligible() && wanted != null && !wanted.equals(candidate.node().id())
+            candidate.eligible()
+                    && requestedTarget != null
+                    && !requestedTarget.equals(candidate.node().id())
                 ? candidate.withBlocker("is not the requested target")
                 : candidate)
-        .sorted(preference(policy))
+        .sorted(preferenceOrder(policy))
         .toList();
   }
 
@@ -82,11 +85,12 @@ public final class SwitchoverTargets {
     return snapshot
         .observations()
         .node(standby)
-        .filter(seen -> doesNotStream(snapshot, seen) == null)
-        .filter(seen -> isTooFarBehind(snapshot, seen) == null)
+        .filter(seen -> streamingBlocker(snapshot, seen) == null)
+        .filter(seen -> lagBlocker(snapshot, seen) == null)
         .filter(seen ->
-            wouldWaitForStandbys(snapshot, seen) == null
-                || snapshot.observations().others().stream().allMatch(SwitchoverTargets::streams))
+            quorumBlocker(snapshot, seen) == null
+                || snapshot.observations().others().stream()
+                    .allMatch(SwitchoverTargets::isStreaming))
         .isPresent();
   }
 
@@ -94,92 +98,94 @@ public final class SwitchoverTargets {
    * Unlike a failover, a switchover never moves the primary into a closed region, and keeps it in
    * one only for an explicit target.
    */
-  private static PromotionCandidate leaving(PromotionCandidate candidate, @Nullable NodeId wanted) {
+  private static PromotionCandidate applyClosedRegionRule(
+      PromotionCandidate candidate, @Nullable NodeId requestedTarget) {
     Node node = candidate.node();
-    boolean stays = candidate.eligible() && wanted == null && node.promotion() == Promotion.CLOSED;
-    boolean enters = CandidateSelector.closed(node).equals(candidate.blockedBy());
-    return stays || enters
+    boolean staysInClosedRegion =
+        candidate.eligible() && requestedTarget == null && node.promotion() == Promotion.CLOSED;
+    boolean entersClosedRegion =
+        CandidateSelector.closedRegionReason(node).equals(candidate.blockedBy());
+    return staysInClosedRegion || entersClosedRegion
         ? candidate.withBlocker(
             "is in region " + node.region() + ", which is closed; fail back the region first")
         : candidate;
   }
 
-  private static PromotionCandidate judged(
+  private static PromotionCandidate applyBlockerChecks(
       DecisionSnapshot snapshot, PromotionCandidate candidate, boolean primaryRejoins) {
     if (!candidate.eligible()) {
       return candidate;
     }
-    String bar =
+    String blocker =
         snapshot.observations().node(candidate.node().id()).stream()
-            .flatMap(seen ->
+            .flatMap(standby ->
                 Stream.concat(
-                    BARS.stream().map(it -> it.apply(snapshot, seen)),
-                    Stream.ofNullable(
-                        primaryRejoins ? null : wouldWaitForStandbys(snapshot, seen))))
+                    BLOCKER_CHECKS.stream().map(it -> it.apply(snapshot, standby)),
+                    Stream.ofNullable(primaryRejoins ? null : quorumBlocker(snapshot, standby))))
             .filter(Objects::nonNull)
             .findFirst()
             .orElse(null);
-    return candidate.withBlocker(bar);
+    return candidate.withBlocker(blocker);
   }
 
-  private static @Nullable String doesNotStream(
+  private static @Nullable String streamingBlocker(
       DecisionSnapshot snapshot, NodeObservations target) {
-    if (!streams(target)) {
+    if (!isStreaming(target)) {
       return "is not streaming from the primary";
     }
     return RepointCandidate.upstreamStandby(snapshot.observations(), target)
-        .map(feeder -> "streams from " + feeder.name() + ", not from the primary")
+        .map(upstream -> "streams from " + upstream.name() + ", not from the primary")
         .orElse(null);
   }
 
-  private static @Nullable String isTooFarBehind(
-      DecisionSnapshot snapshot, NodeObservations target) {
-    long behind =
-        position(snapshot.observations().primary())
+  private static @Nullable String lagBlocker(DecisionSnapshot snapshot, NodeObservations target) {
+    long lagBytes =
+        currentState(snapshot.observations().primary())
             .flatMap(primary ->
-                position(Optional.of(target))
-                    .map(own -> primary.position().bytesAheadOf(own.position())))
+                currentState(Optional.of(target))
+                    .map(targetState -> primary.position().bytesAheadOf(targetState.position())))
             .orElse(-1L);
-    if (behind < 0) {
+    if (lagBytes < 0) {
       return "has an unknown lag, because it or the primary has not responded yet";
     }
-    return behind <= MAX_LAG_BYTES
+    return lagBytes <= MAX_LAG_BYTES
         ? null
         : "is %s behind the primary, and the limit for a switchover is %s"
-            .formatted(UnitFormat.bytes(behind), UnitFormat.bytes(MAX_LAG_BYTES));
+            .formatted(UnitFormat.bytes(lagBytes), UnitFormat.bytes(MAX_LAG_BYTES));
   }
 
   /** A standby must replay all received WAL before it accepts writes. */
-  private static @Nullable String isHeldUp(DecisionSnapshot snapshot, NodeObservations target) {
-    String heldUpBy =
+  private static @Nullable String replayBlocker(
+      DecisionSnapshot snapshot, NodeObservations target) {
+    String waitReason =
         target.current().map(ServerState::recovery).map(ReplayProgress::heldUpBy).orElse(null);
-    return heldUpBy == null || heldUpBy.equals(ReplayProgress.BY_SESSIONS)
+    return waitReason == null || waitReason.equals(ReplayProgress.BLOCKED_BY_SESSIONS)
         ? null
-        : "would be slow to promote: " + heldUpBy;
+        : "would be slow to promote: " + waitReason;
   }
 
   /** The former primary does not count, because it rejoins later. */
-  private static @Nullable String wouldWaitForStandbys(
+  private static @Nullable String quorumBlocker(
       DecisionSnapshot snapshot, NodeObservations target) {
     List<Node> followers =
         snapshot.observations().others().stream()
-            .filter(SwitchoverTargets::streams)
+            .filter(SwitchoverTargets::isStreaming)
             .map(NodeObservations::node)
             .toList();
     return SynchronousQuorumCheck.whyPromotedWaits(snapshot, target.node().id(), followers)
-        .map(lacking -> lacking + ", until the former primary has rejoined")
+        .map(shortfall -> shortfall + ", until the former primary has rejoined")
         .orElse(null);
   }
 
-  static boolean streams(NodeObservations standby) {
+  static boolean isStreaming(NodeObservations standby) {
     return standby.current().map(ServerState::receiver).filter(it -> it.streaming()).isPresent();
   }
 
-  private static Optional<ServerState> position(Optional<NodeObservations> node) {
+  private static Optional<ServerState> currentState(Optional<NodeObservations> node) {
     return node.flatMap(NodeObservations::current);
   }
 
-  private static Comparator<PromotionCandidate> preference(Policy policy) {
+  private static Comparator<PromotionCandidate> preferenceOrder(Policy policy) {
     return Comparator.comparing(PromotionCandidate::eligible)
         .thenComparing(candidate -> candidate.heldUpBy() == null)
         .thenComparing(PromotionCandidate::synchronous)

@@ -26,18 +26,18 @@ public final class SynchronousQuorumCheck {
   /**
    * Explains why commits would block after the decision is executed.
    *
-   * @param supposed the cluster without the nodes that are assumed lost
+   * @param snapshot the cluster without the nodes that are assumed lost
    */
-  public static Optional<String> whyWritesWait(DecisionSnapshot supposed, Decision decision) {
-    return switch (supposed.diagnosis().kind()) {
-      case COMMITS_STALLED -> Optional.of(supposed.diagnosis().evidence());
+  public static Optional<String> whyWritesWait(DecisionSnapshot snapshot, Decision decision) {
+    return switch (snapshot.diagnosis().kind()) {
+      case COMMITS_STALLED -> Optional.of(snapshot.diagnosis().evidence());
       case PRIMARY_DEAD ->
           decision
               .bestCandidate()
               .flatMap(next ->
                   whyPromotedWaits(
-                      supposed, next.node().id(), answeringStandbys(supposed.observations())))
-              .map(lacking -> "commits " + lacking);
+                      snapshot, next.node().id(), respondingStandbys(snapshot.observations())))
+              .map(shortfall -> "commits " + shortfall);
       case HEALTHY,
           DEGRADED,
           WRITES_STALLED,
@@ -52,8 +52,8 @@ public final class SynchronousQuorumCheck {
     };
   }
 
-  private static List<Node> answeringStandbys(ClusterObservations seen) {
-    return seen.others().stream()
+  private static List<Node> respondingStandbys(ClusterObservations observations) {
+    return observations.others().stream()
         .filter(standby -> standby.current().filter(ServerState::inRecovery).isPresent())
         .map(NodeObservations::node)
         .toList();
@@ -62,22 +62,25 @@ public final class SynchronousQuorumCheck {
   /**
    * Explains why commits would block if this standby were promoted.
    *
-   * @param others the remaining standbys; those in maintenance or with delayed or paused replay do
-   *     not count
+   * @param otherStandbys the remaining standbys; those in maintenance or with delayed or paused
+   *     replay do not count
    */
   public static Optional<String> whyPromotedWaits(
-      DecisionSnapshot snapshot, NodeId promoted, Collection<Node> others) {
-    return lacking(
+      DecisionSnapshot snapshot, NodeId promotedId, Collection<Node> otherStandbys) {
+    return describeShortfall(
         snapshot,
-        promoted,
-        others.stream().filter(node -> !node.maintenance() && turnsSoon(snapshot, node)).toList());
+        promotedId,
+        otherStandbys.stream()
+            .filter(node -> !node.maintenance() && canRepointPromptly(snapshot, node))
+            .toList());
   }
 
-  private static boolean turnsSoon(DecisionSnapshot snapshot, Node standby) {
+  private static boolean canRepointPromptly(DecisionSnapshot snapshot, Node standby) {
     return snapshot
         .observations()
         .node(standby.id())
-        .flatMap(seen -> seen.current().map(state -> DecisionFacts.reading(snapshot, seen, state)))
+        .flatMap(node ->
+            node.current().map(state -> DecisionFacts.standbyPosition(snapshot, node, state)))
         .filter(standbyPosition -> !standbyPosition.canRepointPromptly())
         .isEmpty();
   }
@@ -87,27 +90,29 @@ public final class SynchronousQuorumCheck {
    * manual, 26.2.7 "Cascading Replication").
    */
   public static Optional<String> whyPrimaryWaits(DecisionSnapshot snapshot, NodeId primary) {
-    ClusterObservations seen = snapshot.observations();
-    return lacking(
+    ClusterObservations observations = snapshot.observations();
+    return describeShortfall(
         snapshot,
         primary,
-        seen.others().stream()
+        observations.others().stream()
             .filter(standby ->
-                SwitchoverTargets.streams(standby)
-                    && !seen.nameOf(standby, bearers(seen, standby))
+                SwitchoverTargets.isStreaming(standby)
+                    && !observations
+                        .nameOf(standby, standbysWithSameName(observations, standby))
                         .cascades(standby)
                         .orElse(false))
             .map(NodeObservations::node)
             .toList());
   }
 
-  private static Set<NodeObservations> bearers(ClusterObservations seen, NodeObservations standby) {
-    return seen.others().stream()
+  private static Set<NodeObservations> standbysWithSameName(
+      ClusterObservations observations, NodeObservations standby) {
+    return observations.others().stream()
         .filter(other -> other.receiverName().equalsIgnoreCase(standby.receiverName()))
         .collect(Collectors.toSet());
   }
 
-  private static Optional<String> lacking(
+  private static Optional<String> describeShortfall(
       DecisionSnapshot snapshot, NodeId leader, Collection<Node> followers) {
     ServerState state =
         snapshot.observations().node(leader).flatMap(NodeObservations::current).orElse(null);
@@ -119,7 +124,7 @@ public final class SynchronousQuorumCheck {
             FencingStandbyNames.withoutFence(state.synchronousStandbyNames()))) {
       return Optional.empty();
     }
-    SynchronousCommitConfig waited = DecisionFacts.commitConfig(snapshot, state);
+    SynchronousCommitConfig commitConfig = DecisionFacts.commitConfig(snapshot, state);
     SynchronousStandbys synchronous =
         SynchronousStandbys.of(
             new PreFailoverTopology(
@@ -128,18 +133,18 @@ public final class SynchronousQuorumCheck {
                 state.position(),
                 state.timeline(),
                 new SynchronousCommitConfig(
-                    FencingStandbyNames.withoutFence(waited.standbyNames()),
-                    waited.level(),
-                    waited.receivers(),
-                    waited.names(),
-                    waited.exempt()),
+                    FencingStandbyNames.withoutFence(commitConfig.standbyNames()),
+                    commitConfig.level(),
+                    commitConfig.receivers(),
+                    commitConfig.names(),
+                    commitConfig.exempt()),
                 false,
                 null));
-    long there = synchronous.among(leader, followers);
-    return there >= synchronous.needed()
+    long availableCount = synchronous.countSynchronous(leader, followers);
+    return availableCount >= synchronous.needed()
         ? Optional.empty()
         : Optional.of(
             "would wait for %d synchronous standbys and have %d"
-                .formatted(synchronous.needed(), there));
+                .formatted(synchronous.needed(), availableCount));
   }
 }

@@ -38,27 +38,30 @@ record SynchronousStandbys(
    * The levels of {@code synchronous_commit} that never wait for a standby (PostgreSQL manual,
    * 19.5.1).
    */
-  private static final Set<String> LOCAL = Set.of("local", "off");
+  private static final Set<String> ASYNCHRONOUS_LEVELS = Set.of("local", "off");
 
   static SynchronousStandbys of(PreFailoverTopology preFailoverTopology) {
-    SynchronousCommitConfig waited = preFailoverTopology.waited();
-    SynchronousSetting setting = SynchronousSetting.of(waited.standbyNames());
-    List<String> receivers = folded(waited.receivers());
+    SynchronousCommitConfig commitConfig = preFailoverTopology.waited();
+    SynchronousSetting setting = SynchronousSetting.of(commitConfig.standbyNames());
+    List<String> receivers = lowercaseAll(commitConfig.receivers());
     List<String> standbys =
-        folded(preFailoverTopology.standbys().stream().map(node -> waited.nameOf(node)).toList());
+        lowercaseAll(
+            preFailoverTopology.standbys().stream()
+                .map(node -> commitConfig.nameOf(node))
+                .toList());
     Set<String> members = new LinkedHashSet<>(setting.names());
-    namesOfThePrimary(preFailoverTopology)
+    primaryNames(preFailoverTopology)
         .filter(members::contains)
         .filter(name -> !receivers.contains(name) && !standbys.contains(name))
         .findFirst()
         .ifPresent(members::remove);
     return new SynchronousStandbys(
-        LOCAL.contains(waited.level()) ? 0 : setting.needed(),
+        ASYNCHRONOUS_LEVELS.contains(commitConfig.level()) ? 0 : setting.needed(),
         members.stream().mapToInt(name -> receiverCount(name, receivers, standbys)).sum(),
         Set.copyOf(members),
         members.stream().filter(name -> !standbys.contains(name)).toList(),
         setting.anyReceiver(),
-        waited);
+        commitConfig);
   }
 
   /**
@@ -66,43 +69,46 @@ record SynchronousStandbys(
    * those outside the inventory.
    */
   private static int receiverCount(String name, List<String> receivers, List<String> standbys) {
-    long seen = receivers.stream().filter(name::equals).count();
-    long known = standbys.stream().filter(name::equals).count();
-    return (int) Math.max(1, Math.max(seen, known));
+    long receiverMatches = receivers.stream().filter(name::equals).count();
+    long standbyMatches = standbys.stream().filter(name::equals).count();
+    return (int) Math.max(1, Math.max(receiverMatches, standbyMatches));
   }
 
   /**
    * All servers usually share the setting, so it also lists the primary. Its name must be guessed
    * if it was never a standby.
    */
-  private static Stream<String> namesOfThePrimary(PreFailoverTopology preFailoverTopology) {
-    SynchronousCommitConfig waited = preFailoverTopology.waited();
-    List<StandbyNameResolver.Named> others =
+  private static Stream<String> primaryNames(PreFailoverTopology preFailoverTopology) {
+    SynchronousCommitConfig commitConfig = preFailoverTopology.waited();
+    List<StandbyNameResolver.Named> standbyNames =
         preFailoverTopology.standbys().stream()
-            .map(
-                node -> new StandbyNameResolver.Named(fold(node.name()), fold(waited.nameOf(node))))
+            .map(node ->
+                new StandbyNameResolver.Named(
+                    lowercase(node.name()), lowercase(commitConfig.nameOf(node))))
             .toList();
     return preFailoverTopology.cluster().node(preFailoverTopology.oldPrimary()).stream()
         .flatMap(node ->
             Stream.concat(
-                Stream.of(fold(waited.nameOf(node))),
-                StandbyNameResolver.likelyNames(fold(node.name()), others)));
+                Stream.of(lowercase(commitConfig.nameOf(node))),
+                StandbyNameResolver.likelyNames(lowercase(node.name()), standbyNames)));
   }
 
-  boolean counts(Node node) {
-    return anyReceiver || members.contains(fold(waited.nameOf(node)));
+  boolean isSynchronous(Node node) {
+    return anyReceiver || members.contains(lowercase(waited.nameOf(node)));
   }
 
   /** Counts the followers that can confirm the given primary's commits. */
-  long among(NodeId primary, Collection<Node> followers) {
-    return followers.stream().filter(node -> !node.id().equals(primary) && counts(node)).count();
+  long countSynchronous(NodeId primary, Collection<Node> followers) {
+    return followers.stream()
+        .filter(node -> !node.id().equals(primary) && isSynchronous(node))
+        .count();
   }
 
-  private static List<String> folded(Collection<String> names) {
-    return names.stream().map(SynchronousStandbys::fold).toList();
+  private static List<String> lowercaseAll(Collection<String> names) {
+    return names.stream().map(SynchronousStandbys::lowercase).toList();
   }
 
-  private static String fold(String name) {
+  private static String lowercase(String name) {
     return name.toLowerCase(Locale.ROOT);
   }
 }

@@ -17,63 +17,66 @@ import org.failoverdashboard.monitoring.api.observations.WalLineage;
  * <p>A standby on an earlier timeline cannot be promoted, but does not block other candidates.
  */
 public final class TimelineDivergence {
-  static final String COMPETING = "competing-histories";
+  static final String COMPETING_HISTORIES_RULE = "competing-histories";
 
   private TimelineDivergence() {}
 
   /** Returns a refusal if timeline IDs conflict and no operator has chosen a history. */
   public static Optional<FailoverRefusal> competing(
-      PreFailoverTopology preFailoverTopology, Collection<StandbyPosition> readings) {
-    return chosen(preFailoverTopology)
-            || readings.stream()
-                .noneMatch(standbyPosition -> ahead(preFailoverTopology, standbyPosition))
+      PreFailoverTopology preFailoverTopology, Collection<StandbyPosition> positions) {
+    return hasRequestedTarget(preFailoverTopology)
+            || positions.stream()
+                .noneMatch(
+                    standbyPosition -> isOnLaterTimeline(preFailoverTopology, standbyPosition))
         ? Optional.empty()
-        : Optional.of(new FailoverRefusal(COMPETING, timelines(preFailoverTopology, readings)));
+        : Optional.of(
+            new FailoverRefusal(
+                COMPETING_HISTORIES_RULE, describeTimelines(preFailoverTopology, positions)));
   }
 
   /** Also uses the timeline history files to detect divergence. */
-  static Optional<FailoverRefusal> competing(
+  static Optional<FailoverRefusal> findDivergence(
       PreFailoverTopology preFailoverTopology,
-      Collection<StandbyPosition> readings,
-      ClusterObservations seen) {
-    List<StandbyPosition> competing =
-        readings.stream()
+      Collection<StandbyPosition> positions,
+      ClusterObservations observations) {
+    List<StandbyPosition> divergedPositions =
+        positions.stream()
             .filter(standbyPosition ->
-                ahead(preFailoverTopology, standbyPosition)
+                isOnLaterTimeline(preFailoverTopology, standbyPosition)
                     || (standbyPosition.timeline() == preFailoverTopology.timeline()
-                        && fork(seen, standbyPosition).isPresent()))
+                        && findFork(observations, standbyPosition).isPresent()))
             .toList();
-    if (competing.isEmpty() || chosen(preFailoverTopology)) {
+    if (divergedPositions.isEmpty() || hasRequestedTarget(preFailoverTopology)) {
       return Optional.empty();
     }
     return Optional.of(
         new FailoverRefusal(
-            COMPETING,
-            timelines(preFailoverTopology, readings)
-                + forks(preFailoverTopology, competing, seen)));
+            COMPETING_HISTORIES_RULE,
+            describeTimelines(preFailoverTopology, positions)
+                + describeForks(preFailoverTopology, divergedPositions, observations)));
   }
 
   /** An operator who names the node to promote has chosen its history. */
-  static boolean chosen(PreFailoverTopology preFailoverTopology) {
+  static boolean hasRequestedTarget(PreFailoverTopology preFailoverTopology) {
     ManualFailoverRequest failoverRequest = preFailoverTopology.order();
     return failoverRequest != null
         && failoverRequest.target() != null
-        && failoverRequest.lifts(COMPETING);
+        && failoverRequest.lifts(COMPETING_HISTORIES_RULE);
   }
 
-  private static boolean ahead(
+  private static boolean isOnLaterTimeline(
       PreFailoverTopology preFailoverTopology, StandbyPosition standbyPosition) {
     return standbyPosition.timeline() > preFailoverTopology.timeline();
   }
 
-  private static Optional<WalLineage.Fork> fork(
-      ClusterObservations seen, StandbyPosition standbyPosition) {
-    return seen.node(standbyPosition.node().id()).flatMap(seen::fork);
+  private static Optional<WalLineage.Fork> findFork(
+      ClusterObservations observations, StandbyPosition standbyPosition) {
+    return observations.node(standbyPosition.node().id()).flatMap(observations::fork);
   }
 
-  private static String timelines(
-      PreFailoverTopology preFailoverTopology, Collection<StandbyPosition> readings) {
-    return readings.stream()
+  private static String describeTimelines(
+      PreFailoverTopology preFailoverTopology, Collection<StandbyPosition> positions) {
+    return positions.stream()
         .map(standbyPosition ->
             standbyPosition.node().name() + " is on timeline " + standbyPosition.timeline())
         .sorted()
@@ -87,15 +90,15 @@ public final class TimelineDivergence {
                 ": an operator must choose which history to keep"));
   }
 
-  private static String forks(
+  private static String describeForks(
       PreFailoverTopology preFailoverTopology,
-      List<StandbyPosition> competing,
-      ClusterObservations seen) {
-    return competing.stream()
+      List<StandbyPosition> divergedPositions,
+      ClusterObservations observations) {
+    return divergedPositions.stream()
         .map(standbyPosition ->
             "; "
                 + standbyPosition.node().name()
-                + fork(seen, standbyPosition)
+                + findFork(observations, standbyPosition)
                     .map(fork ->
                         " diverges from %s on timeline %d at %s"
                             .formatted(

@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Failover {
   /** The rule ID for a failover that ends because another tool manages the cluster. */
-  public static final String MANAGED = "managed-elsewhere";
+  public static final String MANAGED_ELSEWHERE_RULE = "managed-elsewhere";
 
   /** The rule ID for a failover that ends because the former primary has returned. */
-  public static final String PRIMARY_BACK = "primary-back";
+  public static final String PRIMARY_BACK_RULE = "primary-back";
 
   /**
    * The promotion timeout while other candidates exist. A promotion normally takes milliseconds.
@@ -60,7 +60,7 @@ public final class Failover {
   private final FailoverHooks hooks;
 
   private FailoverState state = FailoverState.CLAIMED;
-  private Duration waitedForRecovery = Duration.ZERO;
+  private Duration recoveryWaitTime = Duration.ZERO;
 
   public Failover(
       FailoverClaim claim,
@@ -110,7 +110,8 @@ public final class Failover {
       NodeOperations nodeOperations,
       ParallelExecutor parallelExecutor) {
     return parallelExecutor.begin(
-        FailoverStandbys.detachable(preFailoverTopology).toList(), nodeOperations::upstream);
+        FailoverStandbys.detachableStandbys(preFailoverTopology).toList(),
+        nodeOperations::upstream);
   }
 
   /**
@@ -131,7 +132,9 @@ public final class Failover {
     return manager == null
         ? resume(FailoverProgress.NONE)
         : abandonWithoutRollback(
-            null, MANAGED, manager + " is running on the standbys and manages failover");
+            null,
+            MANAGED_ELSEWHERE_RULE,
+            manager + " is running on the standbys and manages failover");
   }
 
   /** Loads the progress of a previous attempt. */
@@ -156,15 +159,17 @@ public final class Failover {
     return resume(progress, false);
   }
 
-  private FailoverResult resume(FailoverProgress progress, boolean proved)
+  private FailoverResult resume(FailoverProgress progress, boolean provenDead)
       throws InterruptedException {
     loadProgress(progress);
     try {
-      Optional<Node> promoting =
+      Optional<Node> promotingNode =
           progress.promotingNode().flatMap(id -> topology().cluster().node(id));
-      return promoting.isPresent() ? finishPromotionOf(promoting.get()) : promoteBest(proved);
-    } catch (FailoverLogException lost) {
-      return new FailoverResult.Suspended(lost.reason());
+      return promotingNode.isPresent()
+          ? finishPromotionOf(promotingNode.get())
+          : promoteBest(provenDead);
+    } catch (FailoverLogException logFailure) {
+      return new FailoverResult.Suspended(logFailure.reason());
     } finally {
       formerPrimaryFencer.cancel();
     }
@@ -176,8 +181,8 @@ public final class Failover {
     loadProgress(progress);
     try {
       return abandon(rule, reason);
-    } catch (FailoverLogException lost) {
-      return new FailoverResult.Suspended(lost.reason());
+    } catch (FailoverLogException logFailure) {
+      return new FailoverResult.Suspended(logFailure.reason());
     }
   }
 
@@ -191,8 +196,8 @@ public final class Failover {
     try {
       reattachStandbys();
       return recordAbandoned(rule, reason);
-    } catch (FailoverLogException lost) {
-      return new FailoverResult.Suspended(lost.reason());
+    } catch (FailoverLogException logFailure) {
+      return new FailoverResult.Suspended(logFailure.reason());
     }
   }
 
@@ -201,30 +206,31 @@ public final class Failover {
    * again. A standby with a pending promotion does not stream (PostgreSQL's xlogrecovery.c, {@code
    * WaitForWALToBecomeAvailable}), so it stays fenced until it streams.
    */
-  public FailoverResult cancelPromotion(FailoverProgress progress, Node chosen)
+  public FailoverResult cancelPromotion(FailoverProgress progress, Node candidate)
       throws InterruptedException {
     loadProgress(progress);
     try {
-      if (fenceCandidate(chosen)) {
+      if (fenceCandidate(candidate)) {
         reattachStandbys();
       }
       return new FailoverResult.Suspended(
-          chosen.name()
+          candidate.name()
               + " may still have a pending promotion until it streams again. If it does"
               + " not stream soon, check its log, and rebuild it if the required WAL is"
               + " gone");
-    } catch (FailoverLogException lost) {
-      return new FailoverResult.Suspended(lost.reason());
+    } catch (FailoverLogException logFailure) {
+      return new FailoverResult.Suspended(logFailure.reason());
     }
   }
 
   /** Unfences a former candidate that streams again, then rolls back. */
-  public FailoverResult abort(FailoverProgress progress, Node heldBack, String rule, String reason)
+  public FailoverResult abort(
+      FailoverProgress progress, Node heldBackNode, String rule, String reason)
       throws InterruptedException {
     try {
-      stepAuthorizer.runStep(FailoverStep.LIFT, heldBack, () -> unfence(heldBack));
-    } catch (NodeOperationException failed) {
-      return new FailoverResult.Suspended(failed.reason());
+      stepAuthorizer.runStep(FailoverStep.LIFT, heldBackNode, () -> unfence(heldBackNode));
+    } catch (NodeOperationException failure) {
+      return new FailoverResult.Suspended(failure.reason());
     }
     return abort(progress, rule, reason);
   }
@@ -232,29 +238,29 @@ public final class Failover {
   /**
    * Abandons the failover without a rollback, because another manager has taken over.
    *
-   * @param cut a candidate with a possibly pending promotion, which is fenced first; null if there
-   *     is none
+   * @param detachedNode a candidate with a possibly pending promotion, which is fenced first; null
+   *     if there is none
    */
-  public FailoverResult abandonWithoutRollback(@Nullable Node cut, String rule, String reason)
-      throws InterruptedException {
+  public FailoverResult abandonWithoutRollback(
+      @Nullable Node detachedNode, String rule, String reason) throws InterruptedException {
     try {
-      if (cut != null && !fenceCandidate(cut)) {
+      if (detachedNode != null && !fenceCandidate(detachedNode)) {
         return new FailoverResult.Suspended(
-            cut.name() + " was selected for promotion and may have been promoted");
+            detachedNode.name() + " was selected for promotion and may have been promoted");
       }
       return recordAbandoned(rule, reason);
-    } catch (FailoverLogException lost) {
-      return new FailoverResult.Suspended(lost.reason());
+    } catch (FailoverLogException logFailure) {
+      return new FailoverResult.Suspended(logFailure.reason());
     }
   }
 
-  private FailoverResult promoteBest(boolean proved)
+  private FailoverResult promoteBest(boolean provenDead)
       throws FailoverLogException, InterruptedException {
     if (!hooks.defersSqlFence()) {
       formerPrimaryFencer.tryToFence();
     }
     detachAll();
-    return switch (standbys.selectCandidate(proved && !topology().mayLive())) {
+    return switch (standbys.selectCandidate(provenDead && !topology().mayLive())) {
       case CandidateSelector.Choice.Refuse refuse when standbys.noneExcluded() ->
           abandon(refuse.rule(), refuse.reason());
       case CandidateSelector.Choice.Refuse refuse ->
@@ -263,7 +269,7 @@ public final class Failover {
                   + "; the promoted node is unavailable: restart it, or adopt another"
                   + " node as the primary");
       case CandidateSelector.Choice.Promote promote
-          when !proved && promote.loss().splitBrainRisk().isPresent() ->
+          when !provenDead && promote.loss().splitBrainRisk().isPresent() ->
           abandon(
               "proof-lost",
               "there is no longer proof that the primary is dead; its standbys are"
@@ -278,16 +284,16 @@ public final class Failover {
 
   /** Records the intent to detach the reachable standbys, and returns them. */
   Collection<Node> prepareDetach() throws FailoverLogException, InterruptedException {
-    state = state.after(Trigger.DETACH);
+    state = state.nextState(Trigger.DETACH);
     return standbys.recordDetachIntent();
   }
 
-  FailoverResult promote(Node chosen, DataLoss loss)
+  FailoverResult promote(Node candidate, DataLoss loss)
       throws FailoverLogException, InterruptedException {
     FailoverHooks.Refusal refusal =
         hooks
             .approve(
-                chosen,
+                candidate,
                 loss,
                 () -> advisor.currentVeto(topology()).filter(_ -> standbys.noneExcluded()))
             .orElse(null);
@@ -298,7 +304,7 @@ public final class Failover {
     }
     formerPrimaryFencer.tryToFence();
     reportFencing(loss);
-    return finish(chosen, loss);
+    return finish(candidate, loss);
   }
 
   private void reportFencing(DataLoss loss) {
@@ -306,24 +312,26 @@ public final class Failover {
       report.fenced(topology().oldPrimaryName() + " was fenced by the fence command");
       return;
     }
-    List<String> exempt = topology().waited().asynchronousExemptions();
-    if (!loss.isAtRisk() && exempt.isEmpty()) {
+    List<String> exemptions = topology().waited().asynchronousExemptions();
+    if (!loss.isAtRisk() && exemptions.isEmpty()) {
       report.fenced(
           "its synchronous standbys are detached, so it cannot acknowledge synchronous commits");
       return;
     }
-    String unheld =
+    String fenceCaveat =
         loss instanceof DataLoss.AtRisk risk && !formerPrimaryFencer.isFenced()
             ? risk.why()
-            : "these do not wait for a standby: " + String.join(", ", exempt);
-    formerPrimaryFencer.proof().ifPresentOrElse(report::fenced, () -> report.notFenced(unheld));
+            : "these do not wait for a standby: " + String.join(", ", exemptions);
+    formerPrimaryFencer
+        .fencingEvidence()
+        .ifPresentOrElse(report::fenced, () -> report.notFenced(fenceCaveat));
   }
 
   /** Completes a recorded promotion. No other node may be promoted unless this one fails. */
-  private FailoverResult finishPromotionOf(Node chosen)
+  private FailoverResult finishPromotionOf(Node candidate)
       throws FailoverLogException, InterruptedException {
     formerPrimaryFencer.tryToFence();
-    return finish(chosen, null);
+    return finish(candidate, null);
   }
 
   /**
@@ -332,161 +340,172 @@ public final class Failover {
    *
    * @param loss null if a previous attempt assessed it
    */
-  FailoverResult finish(Node chosen, @Nullable DataLoss loss)
+  FailoverResult finish(Node candidate, @Nullable DataLoss loss)
       throws FailoverLogException, InterruptedException {
-    List<Node> others = standbys.followersOf(chosen);
-    Duration limit = others.isEmpty() ? timeouts.promote() : FIRST_PROMOTION_TIMEOUT;
-    state = state.after(Trigger.RECORD_PROMOTION);
+    List<Node> followers = standbys.followersOf(candidate);
+    Duration limit = followers.isEmpty() ? timeouts.promote() : FIRST_PROMOTION_TIMEOUT;
+    state = state.nextState(Trigger.RECORD_PROMOTION);
     stepAuthorizer.recordIntent(
         Map.of(
             FailoverStep.PROMOTE,
-            List.of(chosen),
+            List.of(candidate),
             FailoverStep.REPOINT,
-            others,
+            followers,
             FailoverStep.PROVE,
-            List.of(chosen)));
-    state = state.after(Trigger.PROMOTE);
+            List.of(candidate)));
+    state = state.nextState(Trigger.PROMOTE);
     if (formerPrimaryFencer.wasAttempted()) {
       // The former primary may restart before a promotion with a long replay ends.
       formerPrimaryFencer.retryFor(limit.plus(timeouts.prove()));
     }
-    ParallelExecutor.Pending<Node> following = executor.begin(others, node -> follow(node, chosen));
+    ParallelExecutor.Pending<Node> pendingRepoints =
+        executor.begin(followers, node -> repointFollower(node, candidate));
     try {
-      NodeOperations.Promoted promoted = standbys.promote(chosen, limit);
-      report.promoted(chosen, promoted, loss);
-      firstWriteCheck.verify(chosen, others.stream().filter(standbys::canFollowSoon).toList());
-      advisor.onWritable(chosen);
-      publish(chosen, loss != null && loss.isExcluded());
-      hooks.afterPromotion(chosen);
-      awaitFollowers(chosen, following, others);
-    } catch (PromotionTimeoutException late) {
-      following.cancel();
-      waitedForRecovery = waitedForRecovery.plus(limit);
-      if (waitedForRecovery.compareTo(timeouts.promote()) < 0) {
-        return replaceStuckCandidate(chosen, loss);
+      NodeOperations.Promoted promoted = standbys.promote(candidate, limit);
+      report.promoted(candidate, promoted, loss);
+      firstWriteCheck.verify(
+          candidate, followers.stream().filter(standbys::canFollowSoon).toList());
+      advisor.onWritable(candidate);
+      publish(candidate, loss != null && loss.isExcluded());
+      hooks.afterPromotion(candidate);
+      awaitFollowers(candidate, pendingRepoints, followers);
+    } catch (PromotionTimeoutException timeout) {
+      pendingRepoints.cancel();
+      recoveryWaitTime = recoveryWaitTime.plus(limit);
+      if (recoveryWaitTime.compareTo(timeouts.promote()) < 0) {
+        return replaceStuckCandidate(candidate, loss);
       }
-      return isOldPrimaryBack() && standbys.noneExcluded() && fenceCandidate(chosen)
-          ? unfenceFormerPrimary(late.reason())
-          : new FailoverResult.Suspended(late.reason());
-    } catch (NodeOperationException failed) {
-      following.cancel();
+      return isOldPrimaryBack() && standbys.noneExcluded() && fenceCandidate(candidate)
+          ? unfenceFormerPrimary(timeout.reason())
+          : new FailoverResult.Suspended(timeout.reason());
+    } catch (NodeOperationException failure) {
+      pendingRepoints.cancel();
       // A managed list differs on each node. The former primary's list therefore does not show
       // which standbys hold the commits that the promoted node may have acknowledged.
       boolean sameQuorum = !ManagedStandbyNames.isManaged(topology().waited().standbyNames());
-      return sameQuorum && advisor.isProvenDead(chosen)
-          ? next(chosen)
+      return sameQuorum && advisor.isProvenDead(candidate)
+          ? promoteNextCandidate(candidate)
           : new FailoverResult.Suspended(
               "%s; %s may have been promoted. If it is down, restart it, or keep it stopped, promote another node manually and adopt that node"
-                  .formatted(failed.reason(), chosen.name()));
+                  .formatted(failure.reason(), candidate.name()));
     } finally {
       // No repoint task may outlive this attempt: the supervisor may resume the failover at once.
-      following.cancel();
+      pendingRepoints.cancel();
     }
     failoverLog.completed(claim);
-    state = state.after(Trigger.COMPLETE);
-    return new FailoverResult.Completed(chosen);
+    state = state.nextState(Trigger.COMPLETE);
+    return new FailoverResult.Completed(candidate);
   }
 
   /** Whether the former primary returned during or before this attempt. */
   private boolean isOldPrimaryBack() {
     boolean wasDead = topology().order() == null && !topology().mayLive();
-    return formerPrimaryFencer.cameBack() || (wasDead && formerPrimaryFencer.isFenced());
+    return formerPrimaryFencer.wasFencedAfterReturn()
+        || (wasDead && formerPrimaryFencer.isFenced());
   }
 
   /**
    * Unfences the returned primary, because the candidate may be stuck indefinitely. The next
    * attempt calls {@link #cancelPromotion}.
    */
-  private FailoverResult unfenceFormerPrimary(String late)
+  private FailoverResult unfenceFormerPrimary(String timeoutReason)
       throws FailoverLogException, InterruptedException {
     formerPrimaryFencer.cancel();
-    List<Node> fenced = formerPrimaryFencer.toUnfence();
-    stepAuthorizer.recordIntent(Map.of(FailoverStep.LIFT, fenced));
+    List<Node> fencedNodes = formerPrimaryFencer.nodesToUnfence();
+    stepAuthorizer.recordIntent(Map.of(FailoverStep.LIFT, fencedNodes));
     executor
-        .begin(fenced, node -> stepAuthorizer.runStep(FailoverStep.LIFT, node, () -> unfence(node)))
+        .begin(
+            fencedNodes,
+            node -> stepAuthorizer.runStep(FailoverStep.LIFT, node, () -> unfence(node)))
         .await();
     return new FailoverResult.Suspended(
-        late + "; " + topology().oldPrimaryName() + " has returned and remains the primary");
+        timeoutReason
+            + "; "
+            + topology().oldPrimaryName()
+            + " has returned and remains the primary");
   }
 
   /**
    * Replaces a candidate that is stuck in recovery if another standby qualifies, and otherwise
    * waits again. The others may have streamed missing WAL from it in the meantime.
    */
-  private FailoverResult replaceStuckCandidate(Node late, @Nullable DataLoss loss)
+  private FailoverResult replaceStuckCandidate(Node stuckCandidate, @Nullable DataLoss loss)
       throws FailoverLogException, InterruptedException {
     detachAll();
-    CandidateSelector.Choice choice = standbys.selectReplacementFor(late);
+    CandidateSelector.Choice choice = standbys.selectReplacementFor(stuckCandidate);
     if (choice instanceof CandidateSelector.Choice.Promote next
-        && mayReplace(next, standbys.position(late))
+        && mayReplace(next, standbys.position(stuckCandidate))
         && hooks.approve(next.node(), next.loss(), Optional::empty).isEmpty()
-        && fenceCandidate(late)) {
-      standbys.exclude(late);
+        && fenceCandidate(stuckCandidate)) {
+      standbys.exclude(stuckCandidate);
       return finish(next.node(), next.loss());
     }
-    return finish(late, loss);
+    return finish(stuckCandidate, loss);
   }
 
   /**
    * A replacement must hold as much WAL, or all acknowledged commits. One that is delayed itself
    * qualifies only after {@link #ARCHIVE_FETCH_TIMEOUT}.
    *
-   * @param late the stuck candidate's position; null if unknown, in which case it may have left
-   *     recovery
+   * @param stuckPosition the stuck candidate's position; null if unknown, in which case it may have
+   *     left recovery
    */
   private boolean mayReplace(
-      CandidateSelector.Choice.Promote next, @Nullable StandbyPosition late) {
+      CandidateSelector.Choice.Promote next, @Nullable StandbyPosition stuckPosition) {
     StandbyPosition standbyPosition = standbys.position(next.node());
-    if (late == null || standbyPosition == null) {
+    if (stuckPosition == null || standbyPosition == null) {
       return false;
     }
-    boolean holdsAsMuch =
-        standbyPosition.timeline() == late.timeline()
-            && standbyPosition.position().compareTo(late.position()) >= 0;
-    boolean free =
+    boolean hasAsMuchWal =
+        standbyPosition.timeline() == stuckPosition.timeline()
+            && standbyPosition.position().compareTo(stuckPosition.position()) >= 0;
+    boolean unblocked =
         standbyPosition.heldUpBy() == null
-            || waitedForRecovery.compareTo(ARCHIVE_FETCH_TIMEOUT) >= 0;
-    return free && (!next.loss().isAtRisk() || holdsAsMuch);
+            || recoveryWaitTime.compareTo(ARCHIVE_FETCH_TIMEOUT) >= 0;
+    return unblocked && (!next.loss().isAtRisk() || hasAsMuchWal);
   }
 
   /** Fences the node, and returns whether the fence took effect before it left recovery. */
-  private boolean fenceCandidate(Node late) throws FailoverLogException, InterruptedException {
-    stepAuthorizer.recordIntent(Map.of(FailoverStep.FENCE, List.of(late)));
+  private boolean fenceCandidate(Node stuckCandidate)
+      throws FailoverLogException, InterruptedException {
+    stepAuthorizer.recordIntent(Map.of(FailoverStep.FENCE, List.of(stuckCandidate)));
     try {
       return stepAuthorizer.runStep(
-          FailoverStep.FENCE, late, () -> nodeOperations.fenceInRecovery(late));
-    } catch (NodeOperationException unknown) {
+          FailoverStep.FENCE, stuckCandidate, () -> nodeOperations.fenceInRecovery(stuckCandidate));
+    } catch (NodeOperationException failure) {
       return false;
     }
   }
 
-  private FailoverResult next(Node dead) throws FailoverLogException, InterruptedException {
-    standbys.exclude(dead);
+  private FailoverResult promoteNextCandidate(Node deadCandidate)
+      throws FailoverLogException, InterruptedException {
+    standbys.exclude(deadCandidate);
     return promoteBest(true);
   }
 
-  private void publish(Node chosen, boolean nothingLost) throws FailoverLogException {
-    report.intended(FailoverStep.PUBLISH, List.of(chosen));
-    failoverLog.publish(claim, chosen, nothingLost);
-    state = state.after(Trigger.PUBLISH);
-    report.published(chosen);
+  private void publish(Node candidate, boolean lossless) throws FailoverLogException {
+    report.intended(FailoverStep.PUBLISH, List.of(candidate));
+    failoverLog.publish(claim, candidate, lossless);
+    state = state.nextState(Trigger.PUBLISH);
+    report.published(candidate);
   }
 
   private void awaitFollowers(
-      Node chosen, ParallelExecutor.Pending<Node> following, List<Node> others)
+      Node candidate, ParallelExecutor.Pending<Node> pendingRepoints, List<Node> followers)
       throws FailoverLogException, InterruptedException {
     formerPrimaryFencer.retryFor(timeouts.follow());
-    Collection<Node> streaming = following.await().keySet();
+    Collection<Node> streamingNodes = pendingRepoints.await().keySet();
     formerPrimaryFencer.cancel();
-    formerPrimaryFencer.proof().ifPresent(report::fenced);
-    List<Node> missing = new ArrayList<>(others);
-    missing.removeAll(streaming);
-    if (firstWriteCheck.verifyAgain(chosen, streaming)) {
-      report.streamingAgain(streaming, missing);
+    formerPrimaryFencer.fencingEvidence().ifPresent(report::fenced);
+    List<Node> missingNodes = new ArrayList<>(followers);
+    missingNodes.removeAll(streamingNodes);
+    if (firstWriteCheck.verifyAgain(candidate, streamingNodes)) {
+      report.streamingAgain(streamingNodes, missingNodes);
     }
   }
 
-  private Node follow(Node node, Node primary) throws NodeOperationException, InterruptedException {
+  private Node repointFollower(Node node, Node primary)
+      throws NodeOperationException, InterruptedException {
     standbys.repoint(node, primary);
     advisor.onStreaming(node, primary);
     return node;
@@ -504,26 +523,27 @@ public final class Failover {
    */
   FailoverResult rollBack(String rule, String reason)
       throws FailoverLogException, InterruptedException {
-    state = state.after(Trigger.ROLL_BACK);
+    state = state.nextState(Trigger.ROLL_BACK);
     formerPrimaryFencer.cancel();
-    List<Node> cut = standbys.possiblyDetached();
-    List<Node> fenced = formerPrimaryFencer.toUnfence();
-    stepAuthorizer.recordIntent(Map.of(FailoverStep.RESTORE, cut, FailoverStep.LIFT, fenced));
-    int restored = standbys.restore(cut);
-    int lifted =
+    List<Node> detachedNodes = standbys.possiblyDetached();
+    List<Node> fencedNodes = formerPrimaryFencer.nodesToUnfence();
+    stepAuthorizer.recordIntent(
+        Map.of(FailoverStep.RESTORE, detachedNodes, FailoverStep.LIFT, fencedNodes));
+    int restoredCount = standbys.restore(detachedNodes);
+    int unfencedCount =
         executor
             .begin(
-                fenced,
+                fencedNodes,
                 node -> stepAuthorizer.runStep(FailoverStep.LIFT, node, () -> unfence(node)))
             .await()
             .size();
-    if (restored < standbys.possiblyDetached().size() && !rule.equals(PRIMARY_BACK)) {
+    if (restoredCount < standbys.possiblyDetached().size() && !rule.equals(PRIMARY_BACK_RULE)) {
       return new FailoverResult.Suspended(
           reason
               + "; not every standby could be reattached"
-              + standbys.errors(FailoverStep.RESTORE));
+              + standbys.describeErrors(FailoverStep.RESTORE));
     }
-    if (lifted < fenced.size()) {
+    if (unfencedCount < fencedNodes.size()) {
       return new FailoverResult.Suspended(
           reason + "; the former primary may be fenced and could not be unfenced");
     }
@@ -531,21 +551,21 @@ public final class Failover {
   }
 
   /** Reattaches standbys without recording a new intent, while this instance is the leader. */
-  void restoreUnrecorded(Collection<Node> cut) throws InterruptedException {
-    executor.begin(cut, node -> isLeader() ? standbys.restore(node) : node).await();
+  void restoreUnrecorded(Collection<Node> detachedNodes) throws InterruptedException {
+    executor.begin(detachedNodes, node -> isLeader() ? standbys.restore(node) : node).await();
   }
 
   private void reattachStandbys() throws FailoverLogException, InterruptedException {
-    state = state.after(Trigger.ROLL_BACK);
-    List<Node> detached = standbys.possiblyDetached();
-    stepAuthorizer.recordIntent(Map.of(FailoverStep.RESTORE, detached));
-    standbys.restore(detached);
+    state = state.nextState(Trigger.ROLL_BACK);
+    List<Node> detachedNodes = standbys.possiblyDetached();
+    stepAuthorizer.recordIntent(Map.of(FailoverStep.RESTORE, detachedNodes));
+    standbys.restore(detachedNodes);
   }
 
   private FailoverResult recordAbandoned(String rule, String reason)
       throws FailoverLogException, InterruptedException {
     hooks.afterFailure(rule);
-    state = state.after(Trigger.ABANDON);
+    state = state.nextState(Trigger.ABANDON);
     failoverLog.abandoned(claim, reason);
     return new FailoverResult.Abandoned(rule, reason);
   }

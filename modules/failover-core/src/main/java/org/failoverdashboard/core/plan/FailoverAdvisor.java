@@ -23,16 +23,16 @@ public interface FailoverAdvisor {
    * Whether the promotion candidate is proven dead, by the same standard of votes and witnesses as
    * the former primary. May take seconds.
    */
-  boolean isProvenDead(Node promoted) throws InterruptedException;
+  boolean isProvenDead(Node promotedNode) throws InterruptedException;
 
   /**
    * Reports that the node accepts writes. Starts a probe in the background, so that its synchronous
    * settings are known if it fails soon.
    */
-  void onWritable(Node promoted);
+  void onWritable(Node promotedNode);
 
   /** Reports that the standby streams from the promoted node and can act as its witness. */
-  void onStreaming(Node standby, Node promoted);
+  void onStreaming(Node standby, Node promotedNode);
 
   /** Whether the latest probe of the node succeeded. Performs no I/O. */
   default boolean isResponding(NodeId node) {

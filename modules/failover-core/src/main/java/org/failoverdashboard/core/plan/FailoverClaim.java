@@ -28,8 +28,8 @@ public record FailoverClaim(
 
   /** Creates a claim for a failover, which has no fixed target. */
   public FailoverClaim(
-      UUID id, UUID incident, long term, PreFailoverTopology electorate, long token) {
-    this(id, incident, term, electorate, token, null);
+      UUID id, UUID incident, long term, PreFailoverTopology topology, long token) {
+    this(id, incident, term, topology, token, null);
   }
 
   /** Returns a copy in which these nodes are in maintenance. */
@@ -47,7 +47,7 @@ public record FailoverClaim(
    * Returns a copy that states whether the former primary may be running. It may have died since a
    * switchover started.
    */
-  public FailoverClaim withPrimaryMayLive(boolean lives) {
-    return new FailoverClaim(id, incident, term, electorate.withMayLive(lives), token, target);
+  public FailoverClaim withPrimaryMayLive(boolean mayBeAlive) {
+    return new FailoverClaim(id, incident, term, electorate.withMayLive(mayBeAlive), token, target);
   }
 }

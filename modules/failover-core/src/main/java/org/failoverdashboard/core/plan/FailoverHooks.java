@@ -24,10 +24,10 @@ import org.failoverdashboard.regions.api.inventory.Node;
  */
 final class FailoverHooks {
 
-  static final String FENCE_FAILED = "fence-failed";
+  static final String FENCE_FAILED_RULE = "fence-failed";
 
   /** Renewed at each poll of a running command. */
-  private static final Duration SQL_FENCE_RETRY = Duration.ofSeconds(1);
+  private static final Duration SQL_FENCE_RETRY_INTERVAL = Duration.ofSeconds(1);
 
   /** The reason not to promote. */
   record Refusal(String rule, String reason) {}
@@ -53,7 +53,7 @@ final class FailoverHooks {
     this.sqlFence = sqlFence;
   }
 
-  boolean has(Hook hook) {
+  boolean isConfigured(Hook hook) {
     return advisor.hooks().has(hook, topology.cluster());
   }
 
@@ -64,7 +64,7 @@ final class FailoverHooks {
 
   /** A switchover never runs the fence command, even if it continues as a failover. */
   private boolean mayFence() {
-    return claim.target() == null && has(Hook.FENCE);
+    return claim.target() == null && isConfigured(Hook.FENCE);
   }
 
   /** Selection may assume a stopped primary, because {@link #approve} enforces that. */
@@ -77,7 +77,7 @@ final class FailoverHooks {
    * back, so a refused failover would stay open and block a manual one.
    */
   boolean defersSqlFence() {
-    return (has(Hook.FENCE) || has(Hook.BEFORE_PROMOTION))
+    return (isConfigured(Hook.FENCE) || isConfigured(Hook.BEFORE_PROMOTION))
         && topology.mayLive()
         && !advisor.isResponding(topology.oldPrimary());
   }
@@ -91,47 +91,47 @@ final class FailoverHooks {
   Optional<Refusal> approve(Node candidate, DataLoss loss, Supplier<Optional<GuardVeto>> guards)
       throws FailoverLogException, InterruptedException {
 
-    Supplier<Optional<Refusal>> guarded =
+    Supplier<Optional<Refusal>> guardCheck =
         () -> guards.get().map(veto -> new Refusal("vetoed", veto.reason()));
-    Optional<Refusal> refusal = guarded.get();
-    if (refusal.isEmpty() && has(Hook.BEFORE_PROMOTION)) {
-      refusal = beforePromotion(candidate).or(guarded);
+    Optional<Refusal> refusal = guardCheck.get();
+    if (refusal.isEmpty() && isConfigured(Hook.BEFORE_PROMOTION)) {
+      refusal = beforePromotion(candidate).or(guardCheck);
     }
     if (refusal.isEmpty() && mayFence() && !fenced && loss.splitBrainRisk().isPresent()) {
-      refusal = fence(candidate, loss).or(guarded);
+      refusal = runFenceCommand(candidate, loss).or(guardCheck);
     }
     return refusal;
   }
 
   Optional<Refusal> beforePromotion(Node candidate)
       throws FailoverLogException, InterruptedException {
-    if (!has(Hook.BEFORE_PROMOTION)) {
+    if (!isConfigured(Hook.BEFORE_PROMOTION)) {
       return Optional.empty();
     }
     confirmLease(candidate);
-    return run(Hook.BEFORE_PROMOTION, Hook.values("new_primary", candidate))
-        .map(error -> new Refusal(HookStatus.VETOED, error));
+    return runHook(Hook.BEFORE_PROMOTION, Hook.values("new_primary", candidate))
+        .map(error -> new Refusal(HookStatus.VETOED_RULE, error));
   }
 
   void afterPromotion(Node primary) throws FailoverLogException, InterruptedException {
-    if (has(Hook.AFTER_PROMOTION)) {
-      run(Hook.AFTER_PROMOTION, Hook.values("new_primary", primary));
+    if (isConfigured(Hook.AFTER_PROMOTION)) {
+      runHook(Hook.AFTER_PROMOTION, Hook.values("new_primary", primary));
     }
   }
 
   /** Sets an action that runs after the rollback, if an after-failure hook follows. */
-  void beforeFailureHook(Runnable action) {
+  void setBeforeFailureHook(Runnable action) {
     beforeFailureHook = action;
   }
 
   void afterFailure(String rule) throws FailoverLogException, InterruptedException {
-    if (has(Hook.AFTER_FAILURE)) {
+    if (isConfigured(Hook.AFTER_FAILURE)) {
       beforeFailureHook.run();
-      run(Hook.AFTER_FAILURE, Map.of("rule", rule));
+      runHook(Hook.AFTER_FAILURE, Map.of("rule", rule));
     }
   }
 
-  private Optional<Refusal> fence(Node candidate, DataLoss loss)
+  private Optional<Refusal> runFenceCommand(Node candidate, DataLoss loss)
       throws FailoverLogException, InterruptedException {
     confirmLease(candidate);
     Node primary = topology.fenceablePrimary().orElse(null);
@@ -139,23 +139,23 @@ final class FailoverHooks {
         primary == null
             ? Optional.of(
                 "the fence command was not run, because the primary is in maintenance or was deleted")
-            : run(Hook.FENCE, Hook.values("node", primary));
+            : runHook(Hook.FENCE, Hook.values("node", primary));
     fenced = error.isEmpty();
-    return error.flatMap(why ->
+    return error.flatMap(reason ->
         DataLossEstimator.refused(loss, topology, topology.cluster().policy())
-            .map(unfenced -> new Refusal(FENCE_FAILED, why + "; " + unfenced.reason())));
+            .map(refusal -> new Refusal(FENCE_FAILED_RULE, reason + "; " + refusal.reason())));
   }
 
   /** Renews an existing intent, because an older instance could not read a new kind of step. */
   private void confirmLease(Node candidate) throws FailoverLogException {
-    authorizer.confirm(FailoverStep.CUT, candidate);
+    authorizer.confirmIntent(FailoverStep.CUT, candidate);
   }
 
-  private Optional<String> run(Hook hook, Map<String, String> specific)
+  private Optional<String> runHook(Hook hook, Map<String, String> hookValues)
       throws FailoverLogException, InterruptedException {
-    Map<String, String> values = new HashMap<>(specific);
+    Map<String, String> values = new HashMap<>(hookValues);
     values.put("cluster", topology.cluster().name());
-    values.put("operation", operation());
+    values.put("operation", operationName());
     values.put("incident", claim.incident().toString());
     values.put("term", Long.toString(claim.term()));
     topology
@@ -190,11 +190,11 @@ final class FailoverHooks {
     if ((claim.target() == null || sqlFence.wasAttempted())
         && advisor.isResponding(topology.oldPrimary())) {
       sqlFence.tryToFence();
-      sqlFence.retryFor(SQL_FENCE_RETRY);
+      sqlFence.retryFor(SQL_FENCE_RETRY_INTERVAL);
     }
   }
 
-  private String operation() {
+  private String operationName() {
     if (claim.target() != null) {
       return "switchover";
     }

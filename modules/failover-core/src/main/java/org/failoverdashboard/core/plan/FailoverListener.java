@@ -16,10 +16,10 @@ public interface FailoverListener {
   void failed(FailoverStep step, Node node, String reason);
 
   /** The former primary provably cannot acknowledge further commits. */
-  void fenced(String how);
+  void fenced(String description);
 
   /** The fence is not proven, but the policy allows the failover to continue. */
-  void notFenced(String why);
+  void notFenced(String reason);
 
   /**
    * @param loss null if a previous attempt assessed it
@@ -30,7 +30,7 @@ public interface FailoverListener {
   void writable(Node node);
 
   /** A real write was acknowledged, and clients could already commit this long ago. */
-  default void writable(Node node, Duration ago) {
+  default void writable(Node node, Duration elapsed) {
     writable(node);
   }
 
@@ -40,5 +40,5 @@ public interface FailoverListener {
   void published(Node node);
 
   /** Reports which standbys stream from the new primary and which do not yet. */
-  void streamingAgain(Collection<Node> streaming, Collection<Node> missing);
+  void streamingAgain(Collection<Node> streamingNodes, Collection<Node> missingNodes);
 }

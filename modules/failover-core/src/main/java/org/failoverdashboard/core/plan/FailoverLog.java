@@ -44,9 +44,9 @@ public interface FailoverLog {
   /**
    * Publishes the primary of the claim's term.
    *
-   * @param nothingLost whether it provably holds all acknowledged commits
+   * @param lossless whether it provably holds all acknowledged commits
    */
-  void publish(FailoverClaim claim, Node primary, boolean nothingLost) throws FailoverLogException;
+  void publish(FailoverClaim claim, Node primary, boolean lossless) throws FailoverLogException;
 
   /** The new primary's commits wait for a synchronous standby that does not exist yet. */
   void awaitsStandby(FailoverClaim claim) throws FailoverLogException;

@@ -23,8 +23,8 @@ public record FailoverProgress(
   }
 
   public FailoverProgress(
-      @Nullable NodeId promoting, boolean fencing, Map<NodeId, String> upstreams) {
-    this(promoting, fencing, upstreams, false);
+      @Nullable NodeId promotingNode, boolean fencing, Map<NodeId, String> upstreams) {
+    this(promotingNode, fencing, upstreams, false);
   }
 
   /**

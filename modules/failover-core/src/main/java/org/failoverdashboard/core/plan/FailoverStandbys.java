@@ -43,12 +43,12 @@ final class FailoverStandbys {
   private final Map<NodeStep, String> errors = new ConcurrentHashMap<>();
 
   /** The system identifiers read during this attempt. */
-  private final Map<NodeId, String> databases = new ConcurrentHashMap<>();
+  private final Map<NodeId, String> systemIdentifiers = new ConcurrentHashMap<>();
 
-  private final Map<NodeId, StandbyPosition> readings = new ConcurrentHashMap<>();
-  private final Set<NodeId> excluded = new HashSet<>();
+  private final Map<NodeId, StandbyPosition> positions = new ConcurrentHashMap<>();
+  private final Set<NodeId> excludedNodes = new HashSet<>();
   private final Set<NodeId> followersOfExcluded = ConcurrentHashMap.newKeySet();
-  private ParallelExecutor.@Nullable Pending<NodeOperations.Upstream> asked;
+  private ParallelExecutor.@Nullable Pending<NodeOperations.Upstream> prefetchedUpstreams;
   private int promotedTimeline;
 
   FailoverStandbys(
@@ -71,7 +71,7 @@ final class FailoverStandbys {
 
   /** Uses upstreams that were queried while the claim was recorded, which saves a round trip. */
   void usePrefetched(ParallelExecutor.Pending<NodeOperations.Upstream> prefetched) {
-    asked = prefetched;
+    prefetchedUpstreams = prefetched;
   }
 
   void resumeFrom(FailoverProgress progress) {
@@ -80,20 +80,20 @@ final class FailoverStandbys {
   }
 
   /** Excludes a node whose promotion failed. Its position still counts for the loss estimate. */
-  void exclude(Node failed) {
-    excluded.add(failed.id());
+  void exclude(Node failedNode) {
+    excludedNodes.add(failedNode.id());
   }
 
   boolean noneExcluded() {
-    return excluded.isEmpty();
+    return excludedNodes.isEmpty();
   }
 
   @Nullable StandbyPosition position(Node standby) {
-    return readings.get(standby.id());
+    return positions.get(standby.id());
   }
 
   void detachAll(Collection<Node> standbys) throws InterruptedException {
-    readings.keySet().retainAll(excluded);
+    positions.keySet().retainAll(excludedNodes);
     errors.clear();
     startDetach(standbys).await();
   }
@@ -102,22 +102,22 @@ final class FailoverStandbys {
    * Selects the standby to promote. A refusal includes the error of each standby that could not be
    * detached.
    *
-   * @param primaryEnded whether the former primary's processes are known to have ended
+   * @param primaryStopped whether the former primary's processes are known to have ended
    */
-  CandidateSelector.Choice selectCandidate(boolean primaryEnded) throws InterruptedException {
+  CandidateSelector.Choice selectCandidate(boolean primaryStopped) throws InterruptedException {
     CandidateSelector.Choice choice =
-        CandidateSelector.choose(topology(), readings.values(), excluded);
+        CandidateSelector.choose(topology(), positions.values(), excludedNodes);
     if (choice instanceof CandidateSelector.Choice.Refuse refuse
-        && primaryEnded
-        && excluded.isEmpty()
+        && primaryStopped
+        && excludedNodes.isEmpty()
         && wouldHaveQuorum(refuse.candidates())) {
       pauseUndetached();
-      choice = CandidateSelector.choose(topology(), readings.values(), excluded);
+      choice = CandidateSelector.choose(topology(), positions.values(), excludedNodes);
     }
     if (choice instanceof CandidateSelector.Choice.Refuse refuse) {
       return new CandidateSelector.Choice.Refuse(
           refuse.rule(),
-          refuse.reason() + errors(FailoverStep.CUT) + errorsOfSkippedStandbys(),
+          refuse.reason() + describeErrors(FailoverStep.CUT) + errorsOfSkippedStandbys(),
           refuse.candidates());
     }
     return choice;
@@ -150,24 +150,25 @@ final class FailoverStandbys {
                     node,
                     () -> nodeOperations.pauseReplication(node, timeouts.cut())))
         .await()
-        .forEach((node, standbyPosition) -> readings.put(node.id(), standbyPosition));
+        .forEach((node, standbyPosition) -> positions.put(node.id(), standbyPosition));
   }
 
   /** Selects a candidate other than the one that is stuck in recovery. */
-  CandidateSelector.Choice selectReplacementFor(Node stuck) {
+  CandidateSelector.Choice selectReplacementFor(Node stuckCandidate) {
     // A server starts its next timeline before recovery_end_command runs, but accepts no writes
     // until that command has ended (PostgreSQL's xlog.c, StartupXLOG).
-    readings.computeIfPresent(
-        stuck.id(), (_, standbyPosition) -> standbyPosition.onTimeline(topology().timeline()));
-    Set<NodeId> skipped = new HashSet<>(excluded);
-    skipped.add(stuck.id());
-    return CandidateSelector.choose(topology(), readings.values(), skipped);
+    positions.computeIfPresent(
+        stuckCandidate.id(),
+        (_, standbyPosition) -> standbyPosition.onTimeline(topology().timeline()));
+    Set<NodeId> skippedNodes = new HashSet<>(excludedNodes);
+    skippedNodes.add(stuckCandidate.id());
+    return CandidateSelector.choose(topology(), positions.values(), skippedNodes);
   }
 
-  NodeOperations.Promoted promote(Node chosen, Duration timeout)
+  NodeOperations.Promoted promote(Node candidate, Duration timeout)
       throws NodeOperationException, InterruptedException {
     NodeOperations.Promoted promoted =
-        runStep(FailoverStep.PROMOTE, chosen, () -> nodeOperations.promote(chosen, timeout));
+        runStep(FailoverStep.PROMOTE, candidate, () -> nodeOperations.promote(candidate, timeout));
     promotedTimeline = promoted.timeline();
     return promoted;
   }
@@ -194,7 +195,7 @@ final class FailoverStandbys {
   }
 
   /** Returns the errors of a step as clauses to append to a message. */
-  String errors(FailoverStep step) {
+  String describeErrors(FailoverStep step) {
     return topology().standbys().stream()
         .flatMap(node -> Stream.ofNullable(errors.get(new NodeStep(step, node.id()))))
         .map(error -> "; failed on standby " + error)
@@ -203,16 +204,16 @@ final class FailoverStandbys {
 
   /** Queries the standbys that were left out again, to report why. */
   private String errorsOfSkippedStandbys() throws InterruptedException {
-    List<Node> skipped =
-        detachable(topology()).filter(node -> !mayBeDetached.contains(node.id())).toList();
-    return executor.begin(skipped, this::whyNotDetached).await().values().stream()
+    List<Node> skippedNodes =
+        detachableStandbys(topology()).filter(node -> !mayBeDetached.contains(node.id())).toList();
+    return executor.begin(skippedNodes, this::notDetachedReason).await().values().stream()
         .sorted()
         .map(error -> "; " + error)
         .collect(Collectors.joining());
   }
 
   /** Returns the standbys that are not in maintenance. */
-  static Stream<Node> detachable(PreFailoverTopology preFailoverTopology) {
+  static Stream<Node> detachableStandbys(PreFailoverTopology preFailoverTopology) {
     return preFailoverTopology.standbys().stream().filter(node -> !node.maintenance());
   }
 
@@ -222,24 +223,27 @@ final class FailoverStandbys {
    */
   Collection<Node> recordDetachIntent() throws FailoverLogException, InterruptedException {
     List<Node> standbys =
-        detachable(topology()).filter(node -> !excluded.contains(node.id())).toList();
-    ParallelExecutor.Pending<NodeOperations.Upstream> answers =
-        asked == null ? executor.begin(standbys, nodeOperations::upstream) : asked;
-    asked = null;
-    Map<Node, NodeOperations.Upstream> found = new LinkedHashMap<>(answers.await());
-    found.keySet().retainAll(standbys);
+        detachableStandbys(topology()).filter(node -> !excludedNodes.contains(node.id())).toList();
+    ParallelExecutor.Pending<NodeOperations.Upstream> pendingUpstreams =
+        prefetchedUpstreams == null
+            ? executor.begin(standbys, nodeOperations::upstream)
+            : prefetchedUpstreams;
+    prefetchedUpstreams = null;
+    Map<Node, NodeOperations.Upstream> upstreamsByNode =
+        new LinkedHashMap<>(pendingUpstreams.await());
+    upstreamsByNode.keySet().retainAll(standbys);
     Map<Node, String> now = new LinkedHashMap<>();
-    found.forEach((node, upstream) -> {
-      databases.put(node.id(), upstream.database());
+    upstreamsByNode.forEach((node, upstream) -> {
+      systemIdentifiers.put(node.id(), upstream.database());
       if (isForeign(node)) {
-        report.failed(FailoverStep.CUT, node, whyLeftAlone(node));
+        report.failed(FailoverStep.CUT, node, foreignNodeReason(node));
       } else {
         now.put(node, upstream.connection());
       }
     });
-    for (Map.Entry<Node, String> each : now.entrySet()) {
-      if (each.getValue().isEmpty()) {
-        each.setValue(upstreamBefore(each.getKey()));
+    for (Map.Entry<Node, String> entry : now.entrySet()) {
+      if (entry.getValue().isEmpty()) {
+        entry.setValue(previousUpstream(entry.getKey()));
       }
     }
     authorizer.record(
@@ -253,7 +257,7 @@ final class FailoverStandbys {
    * Recovers the upstream of a standby that is already detached, for example by a failover whose
    * record was lost.
    */
-  private String upstreamBefore(Node standby) throws FailoverLogException {
+  private String previousUpstream(Node standby) throws FailoverLogException {
     String before = failoverLog.lastUpstream(standby);
     return topology()
         .cluster()
@@ -265,43 +269,43 @@ final class FailoverStandbys {
 
   /** Whether the node's address now serves a different cluster. */
   private boolean isForeign(Node node) {
-    String database = databases.get(node.id());
+    String database = systemIdentifiers.get(node.id());
     return database != null && !topology().matchesSystemIdentifier(database);
   }
 
-  private String whyLeftAlone(Node stranger) {
+  private String foreignNodeReason(Node foreignNode) {
     return "%s has a different system identifier than %s and was skipped: correct its address"
-        .formatted(stranger.name(), topology().oldPrimaryName());
+        .formatted(foreignNode.name(), topology().oldPrimaryName());
   }
 
   /** Runs a step after verifying the system identifier, and remembers its error. */
   private <T> T runStep(FailoverStep step, Node node, StepAuthorizer.Effect<T> effect)
       throws NodeOperationException, InterruptedException {
     try {
-      if (!databases.containsKey(node.id()) || isForeign(node)) {
+      if (!systemIdentifiers.containsKey(node.id()) || isForeign(node)) {
         authorizer.runStep(step, node, () -> requireSameCluster(node));
       }
       return authorizer.runStep(step, node, effect);
-    } catch (NodeOperationException failed) {
-      errors.put(new NodeStep(step, node.id()), failed.reason());
-      throw failed;
+    } catch (NodeOperationException failure) {
+      errors.put(new NodeStep(step, node.id()), failure.reason());
+      throw failure;
     }
   }
 
   /** Queries a standby that {@link #recordDetachIntent} skipped, and returns the reason. */
-  String whyNotDetached(Node standby) {
+  String notDetachedReason(Node standby) {
     try {
       requireSameCluster(standby);
       return standby.name() + " did not respond";
-    } catch (NodeOperationException why) {
-      return why.reason();
+    } catch (NodeOperationException failure) {
+      return failure.reason();
     }
   }
 
   private Node requireSameCluster(Node node) throws NodeOperationException {
-    databases.put(node.id(), nodeOperations.upstream(node).database());
+    systemIdentifiers.put(node.id(), nodeOperations.upstream(node).database());
     if (isForeign(node)) {
-      throw new NodeOperationException(false, whyLeftAlone(node));
+      throw new NodeOperationException(false, foreignNodeReason(node));
     }
     return node;
   }
@@ -323,17 +327,19 @@ final class FailoverStandbys {
   }
 
   private StandbyPosition detach(Node node) throws NodeOperationException, InterruptedException {
-    StandbyPosition cut = nodeOperations.detach(node, timeouts.cut());
-    if (excluded.stream().anyMatch(dead -> streamsFrom(cut, dead))) {
+    StandbyPosition position = nodeOperations.detach(node, timeouts.cut());
+    if (excludedNodes.stream().anyMatch(excludedId -> streamsFrom(position, excludedId))) {
       throw new NodeOperationException(
-          false, "%s still receives WAL from %s".formatted(node.name(), cut.receivesFrom()));
+          false, "%s still receives WAL from %s".formatted(node.name(), position.receivesFrom()));
     }
-    boolean followedTheGone = !excluded.isEmpty() && cut.timeline() == promotedTimeline;
-    if (followedTheGone) {
+    boolean followedExcludedNode =
+        !excludedNodes.isEmpty() && position.timeline() == promotedTimeline;
+    if (followedExcludedNode) {
       followersOfExcluded.add(node.id());
     }
-    StandbyPosition standbyPosition = followedTheGone ? cut.onTimeline(topology().timeline()) : cut;
-    readings.put(node.id(), standbyPosition);
+    StandbyPosition standbyPosition =
+        followedExcludedNode ? position.onTimeline(topology().timeline()) : position;
+    positions.put(node.id(), standbyPosition);
     return standbyPosition;
   }
 
@@ -353,9 +359,9 @@ final class FailoverStandbys {
   }
 
   /** Returns the number of standbys that were reattached. */
-  int restore(List<Node> cut) throws InterruptedException {
+  int restore(List<Node> detachedNodes) throws InterruptedException {
     return executor
-        .begin(cut, node -> runStep(FailoverStep.RESTORE, node, () -> restore(node)))
+        .begin(detachedNodes, node -> runStep(FailoverStep.RESTORE, node, () -> restore(node)))
         .await()
         .size();
   }
@@ -369,12 +375,12 @@ final class FailoverStandbys {
    * Two promotions from one timeline produce the same timeline ID. A standby that followed the
    * first would mix both histories, so it stays detached.
    */
-  List<Node> followersOf(Node chosen) {
-    boolean knowsTheGone = followersOfExcluded.contains(chosen.id());
+  List<Node> followersOf(Node candidate) {
+    boolean followedExcludedNode = followersOfExcluded.contains(candidate.id());
     return topology().standbys().stream()
         .filter(node -> upstreams.containsKey(node.id()) && !isForeign(node))
-        .filter(node -> !node.equals(chosen) && !excluded.contains(node.id()))
-        .filter(node -> knowsTheGone || !followersOfExcluded.contains(node.id()))
+        .filter(node -> !node.equals(candidate) && !excludedNodes.contains(node.id()))
+        .filter(node -> followedExcludedNode || !followersOfExcluded.contains(node.id()))
         .toList();
   }
 

@@ -65,7 +65,7 @@ enum FailoverState {
   }
 
   /** Returns the next state, or throws if the table has no such transition. */
-  FailoverState after(Trigger trigger) {
+  FailoverState nextState(Trigger trigger) {
     FailoverState next = transitions().get(trigger);
     if (next == null) {
       throw new IllegalStateException(trigger + " is not allowed in failover state " + this);

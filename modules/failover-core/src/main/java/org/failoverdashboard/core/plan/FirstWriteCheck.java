@@ -47,17 +47,17 @@ final class FirstWriteCheck {
   }
 
   /**
-   * @param followers the standbys that are expected to stream soon
+   * @param standbys the standbys that are expected to stream soon
    * @throws NodeOperationException if even a local write fails
    */
-  void verify(Node primary, Collection<Node> followers)
+  void verify(Node primary, Collection<Node> standbys)
       throws NodeOperationException, FailoverLogException, InterruptedException {
-    Duration delay = delay(primary);
-    if (acknowledged(primary, followers)) {
+    Duration delay = checkDelay(primary);
+    if (isCommitAcknowledged(primary, standbys)) {
       report.writable(primary, delay);
       return;
     }
-    switch (write(primary, false)) {
+    switch (writeTestCommit(primary, false)) {
       case ACKNOWLEDGED -> report.writable(primary, delay);
       case LOCAL -> {
         awaitsStandby = true;
@@ -67,10 +67,10 @@ final class FirstWriteCheck {
   }
 
   /** Repeats the check after the standbys stream, and returns whether commits are acknowledged. */
-  boolean verifyAgain(Node primary, Collection<Node> streaming)
+  boolean verifyAgain(Node primary, Collection<Node> streamingStandbys)
       throws FailoverLogException, InterruptedException {
-    Duration delay = delay(primary);
-    if (awaitsStandby && acknowledged(primary, streaming)) {
+    Duration delay = checkDelay(primary);
+    if (awaitsStandby && isCommitAcknowledged(primary, streamingStandbys)) {
       awaitsStandby = false;
       report.writable(primary, delay);
     }
@@ -84,24 +84,24 @@ final class FirstWriteCheck {
    * Returns how much later than a client this check starts its write, for example after waiting for
    * a slow standby or a new leader instance. That time is not part of the outage.
    */
-  private Duration delay(Node primary) {
+  private Duration checkDelay(Node primary) {
     Duration delay = advisor.committingFor(primary.id());
     return delay.compareTo(NEGLIGIBLE_DELAY) > 0 ? delay : Duration.ZERO;
   }
 
-  private boolean acknowledged(Node primary, Collection<Node> followers)
+  private boolean isCommitAcknowledged(Node primary, Collection<Node> standbys)
       throws InterruptedException {
-    if (!DataLossEstimator.hasCommitQuorum(claim.electorate(), primary, followers)) {
+    if (!DataLossEstimator.hasCommitQuorum(claim.electorate(), primary, standbys)) {
       return false;
     }
     try {
-      return write(primary, true) == NodeOperations.WriteDurability.ACKNOWLEDGED;
-    } catch (NodeOperationException waitedInVain) {
+      return writeTestCommit(primary, true) == NodeOperations.WriteDurability.ACKNOWLEDGED;
+    } catch (NodeOperationException timeout) {
       return false;
     }
   }
 
-  private NodeOperations.WriteDurability write(Node primary, boolean standbys)
+  private NodeOperations.WriteDurability writeTestCommit(Node primary, boolean standbys)
       throws NodeOperationException, InterruptedException {
     return stepAuthorizer.runStep(
         FailoverStep.PROVE,

@@ -20,28 +20,28 @@ import org.jspecify.annotations.Nullable;
  */
 final class FormerPrimaryFencer {
   /** The retry interval, which limits how long a returning primary serves clients. */
-  private static final Duration BETWEEN = Duration.ofMillis(250);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
 
   /** Empty when it must not be acted on. */
   private final Optional<Node> node;
 
   /** False if some roles or databases commit without waiting for a standby. */
-  private final boolean holdsAll;
+  private final boolean allCommitsSynchronous;
 
   private final NodeOperations nodeOperations;
   private final ParallelExecutor parallelExecutor;
   private final StepAuthorizer stepAuthorizer;
   private final Time time;
-  private final AtomicReference<@Nullable String> proof = new AtomicReference<>();
+  private final AtomicReference<@Nullable String> evidence = new AtomicReference<>();
   private final AtomicBoolean mayBeFenced = new AtomicBoolean();
   private final AtomicBoolean fenced = new AtomicBoolean();
-  private final AtomicBoolean away = new AtomicBoolean();
-  private final AtomicBoolean cameBack = new AtomicBoolean();
-  private final AtomicBoolean enough = new AtomicBoolean();
-  private final AtomicBoolean watched = new AtomicBoolean();
-  private volatile long until;
+  private final AtomicBoolean unavailable = new AtomicBoolean();
+  private final AtomicBoolean fencedAfterReturn = new AtomicBoolean();
+  private final AtomicBoolean canceled = new AtomicBoolean();
+  private final AtomicBoolean retryStarted = new AtomicBoolean();
+  private volatile long deadlineNanos;
   private ParallelExecutor.@Nullable Pending<Node> attempt;
-  private ParallelExecutor.@Nullable Pending<Node> watch;
+  private ParallelExecutor.@Nullable Pending<Node> retryTask;
 
   FormerPrimaryFencer(
       PreFailoverTopology preFailoverTopology,
@@ -50,7 +50,7 @@ final class FormerPrimaryFencer {
       StepAuthorizer stepAuthorizer,
       Time time) {
     this.node = preFailoverTopology.fenceablePrimary();
-    this.holdsAll = preFailoverTopology.waited().asynchronousExemptions().isEmpty();
+    this.allCommitsSynchronous = preFailoverTopology.waited().asynchronousExemptions().isEmpty();
     this.nodeOperations = nodeOperations;
     this.parallelExecutor = parallelExecutor;
     this.stepAuthorizer = stepAuthorizer;
@@ -70,49 +70,52 @@ final class FormerPrimaryFencer {
   }
 
   /** Keeps trying to fence it for at most this long. */
-  void retryFor(Duration atMost) {
-    until = time.nanoTime() + atMost.toNanos();
-    if (!fenced.get() && !watched.getAndSet(true)) {
-      watch = parallelExecutor.begin(nodes(), this::watch);
+  void retryFor(Duration timeout) {
+    deadlineNanos = time.nanoTime() + timeout.toNanos();
+    if (!fenced.get() && !retryStarted.getAndSet(true)) {
+      retryTask = parallelExecutor.begin(nodes(), this::retryFence);
     }
   }
 
-  private Node watch(Node old) throws InterruptedException {
+  private Node retryFence(Node formerPrimary) throws InterruptedException {
     try {
-      while (!enough.get() && time.nanoTime() - until < 0) {
-        time.sleep(BETWEEN);
+      while (!canceled.get() && time.nanoTime() - deadlineNanos < 0) {
+        time.sleep(RETRY_INTERVAL);
         try {
-          return fence(old);
-        } catch (NodeOperationException stillAway) {
+          return fence(formerPrimary);
+        } catch (NodeOperationException stillUnavailable) {
           // It is tried again.
         }
       }
-      return old;
+      return formerPrimary;
     } finally {
-      watched.set(false);
+      retryStarted.set(false);
     }
   }
 
-  private Node fence(Node old) throws NodeOperationException {
-    stepAuthorizer.renew(FailoverStep.FENCE, old);
+  private Node fence(Node formerPrimary) throws NodeOperationException {
+    stepAuthorizer.renewIntent(FailoverStep.FENCE, formerPrimary);
     try {
-      int ended = nodeOperations.fence(old);
+      int terminatedSessions = nodeOperations.fence(formerPrimary);
       mayBeFenced.set(true);
       fenced.set(true);
-      cameBack.set(away.get());
-      proof.set(
-          holdsAll
-              ? old.name() + " was made read-only, " + ended + " of its sessions ended"
+      fencedAfterReturn.set(unavailable.get());
+      evidence.set(
+          allCommitsSynchronous
+              ? formerPrimary.name()
+                  + " was made read-only, "
+                  + terminatedSessions
+                  + " of its sessions ended"
               : null);
-      return old;
-    } catch (NodeOperationException failed) {
-      away.set(true);
-      if (failed.gone()) {
-        proof.compareAndSet(null, old.name() + " refuses connections");
+      return formerPrimary;
+    } catch (NodeOperationException failure) {
+      unavailable.set(true);
+      if (failure.gone()) {
+        evidence.compareAndSet(null, formerPrimary.name() + " refuses connections");
       } else {
         mayBeFenced.set(true);
       }
-      throw failed;
+      throw failure;
     }
   }
 
@@ -126,20 +129,20 @@ final class FormerPrimaryFencer {
   }
 
   /** Whether it was unavailable at first and fenced after it returned. */
-  boolean cameBack() {
-    return cameBack.get();
+  boolean wasFencedAfterReturn() {
+    return fencedAfterReturn.get();
   }
 
   /** Returns the evidence that it cannot acknowledge commits, if any. */
-  Optional<String> proof() {
-    return Optional.ofNullable(proof.get());
+  Optional<String> fencingEvidence() {
+    return Optional.ofNullable(evidence.get());
   }
 
   /** Cancels the background tasks and waits for them. */
   void cancel() throws InterruptedException {
-    enough.set(true);
-    if (watch != null) {
-      watch.cancel();
+    canceled.set(true);
+    if (retryTask != null) {
+      retryTask.cancel();
     }
     if (attempt != null) {
       attempt.cancel();
@@ -147,7 +150,7 @@ final class FormerPrimaryFencer {
   }
 
   /** Returns the nodes to unfence in a rollback. */
-  List<Node> toUnfence() {
+  List<Node> nodesToUnfence() {
     return mayBeFenced.get() ? List.copyOf(nodes()) : List.of();
   }
 

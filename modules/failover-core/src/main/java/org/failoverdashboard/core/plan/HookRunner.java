@@ -18,7 +18,10 @@ public interface HookRunner {
 
         @Override
         public Optional<String> run(
-            Hook hook, FailoverClaim claim, Map<String, String> values, BooleanSupplier proceed) {
+            Hook hook,
+            FailoverClaim claim,
+            Map<String, String> values,
+            BooleanSupplier mayProceed) {
           return Optional.of("no " + hook.label() + " is configured");
         }
       };
@@ -30,9 +33,9 @@ public interface HookRunner {
    * Runs the command and returns its error, or empty if it succeeded.
    *
    * @param values by placeholder name
-   * @param proceed polled on the calling thread; false cancels the command
+   * @param mayProceed polled on the calling thread; false cancels the command
    */
   Optional<String> run(
-      Hook hook, FailoverClaim claim, Map<String, String> values, BooleanSupplier proceed)
+      Hook hook, FailoverClaim claim, Map<String, String> values, BooleanSupplier mayProceed)
       throws InterruptedException;
 }

@@ -4,26 +4,26 @@ package org.failoverdashboard.core.plan;
 public sealed class NodeOperationException extends Exception permits PromotionTimeoutException {
   private static final long serialVersionUID = 1;
 
-  private final boolean gone;
+  private final boolean nodeDown;
   private final String reason;
 
   /**
-   * @param gone true only if the node is proven to be down
+   * @param nodeDown true only if the node is proven to be down
    */
-  public NodeOperationException(boolean gone, String message) {
+  public NodeOperationException(boolean nodeDown, String message) {
     super(message);
-    this.gone = gone;
+    this.nodeDown = nodeDown;
     this.reason = message;
   }
 
-  public NodeOperationException(boolean gone, String message, Throwable cause) {
+  public NodeOperationException(boolean nodeDown, String message, Throwable cause) {
     super(message, cause);
-    this.gone = gone;
+    this.nodeDown = nodeDown;
     this.reason = message;
   }
 
   public boolean gone() {
-    return gone;
+    return nodeDown;
   }
 
   /** Returns the message for users. */

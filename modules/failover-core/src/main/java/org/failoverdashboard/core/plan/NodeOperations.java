@@ -47,7 +47,7 @@ public interface NodeOperations {
   /**
    * Reads a detached standby again, once nothing would delay its promotion or the timeout expires.
    */
-  StandbyPosition awaitPromotable(StandbyPosition cut, Duration timeout)
+  StandbyPosition awaitPromotable(StandbyPosition detachedPosition, Duration timeout)
       throws NodeOperationException, InterruptedException;
 
   /**
@@ -143,7 +143,7 @@ public interface NodeOperations {
    *
    * @return the number of senders
    */
-  int endSenders(Node primary, Collection<String> receivers) throws NodeOperationException;
+  int endSenders(Node primary, Collection<String> receiverNames) throws NodeOperationException;
 
   /**
    * Waits until the standby has received WAL up to the position or the timeout expires, and returns
@@ -195,12 +195,13 @@ public interface NodeOperations {
    * any earlier call before it asks for authorization, so that a suspended former leader instance
    * cannot overwrite a later change.
    *
-   * @param observed the node's last state; the call fails if its role or setting has changed since
+   * @param observedState the node's last state; the call fails if its role or setting has changed
+   *     since
    * @return a position after every commit that an earlier setting acknowledged; empty on a standby,
    *     for an empty list, or if the primary has not fully applied the list yet
    */
   default Optional<Lsn> setManagedStandbys(
-      Node node, ServerState observed, String names, Authorization authorization)
+      Node node, ServerState observedState, String names, Authorization authorization)
       throws NodeOperationException, InterruptedException {
     throw new NodeOperationException(
         false, "synchronous standbys cannot be managed on " + node.name());

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * it again, which fails if it has lost the lease.
  */
 final class StepAuthorizer {
-  private static final int ATTEMPTS = 3;
+  private static final int MAX_ATTEMPTS = 3;
 
   private record Intent(FailoverStep step, NodeId node) {}
 
@@ -38,45 +38,46 @@ final class StepAuthorizer {
   private final FailoverLog failoverLog;
   private final FailoverListener report;
   private final Time time;
-  private final Duration fresh;
-  private final Map<Intent, Long> intended = new ConcurrentHashMap<>();
+  private final Duration maxIntentAge;
+  private final Map<Intent, Long> intentNanos = new ConcurrentHashMap<>();
 
   /** The error of the last write; null if it succeeded. */
-  private volatile @Nullable FailoverLogException refusal;
+  private volatile @Nullable FailoverLogException lastFailure;
 
   StepAuthorizer(
       FailoverClaim claim,
       FailoverLog failoverLog,
       FailoverListener report,
       Time time,
-      Duration fresh) {
+      Duration maxIntentAge) {
     this.claim = claim;
     this.failoverLog = failoverLog;
     this.report = report;
     this.time = time;
-    this.fresh = fresh;
+    this.maxIntentAge = maxIntentAge;
   }
 
   /** Records that these steps are about to be taken; a step on no node is left out. */
   void recordIntent(Map<FailoverStep, List<Node>> steps) throws FailoverLogException {
-    Map<FailoverStep, List<Node>> some = new EnumMap<>(FailoverStep.class);
+    Map<FailoverStep, List<Node>> nonEmptySteps = new EnumMap<>(FailoverStep.class);
     steps.forEach((step, nodes) -> {
       if (!nodes.isEmpty()) {
-        some.put(step, nodes);
+        nonEmptySteps.put(step, nodes);
       }
     });
-    recordIntent(some, () -> failoverLog.recordIntent(claim, some));
+    recordIntent(nonEmptySteps, () -> failoverLog.recordIntent(claim, nonEmptySteps));
   }
 
   /**
    * Also records the rollback steps, in case later writes fail. They are reported only when they
    * run.
    */
-  void recordIntent(Map<FailoverStep, List<Node>> steps, Map<FailoverStep, List<Node>> wayBack)
+  void recordIntent(
+      Map<FailoverStep, List<Node>> steps, Map<FailoverStep, List<Node>> rollbackSteps)
       throws FailoverLogException {
-    Map<FailoverStep, List<Node>> all = new EnumMap<>(wayBack);
-    all.putAll(steps);
-    recordIntent(steps, () -> failoverLog.recordIntent(claim, all));
+    Map<FailoverStep, List<Node>> allSteps = new EnumMap<>(rollbackSteps);
+    allSteps.putAll(steps);
+    recordIntent(steps, () -> failoverLog.recordIntent(claim, allSteps));
   }
 
   /** Records an intent with a custom write instead of {@link FailoverLog#recordIntent}. */
@@ -89,12 +90,12 @@ final class StepAuthorizer {
   /** Only records the intent. The caller reports the steps when they start. */
   void record(Map<FailoverStep, List<Node>> steps, Recording recording)
       throws FailoverLogException {
-    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       long before = time.nanoTime();
-      tryTo(recording);
-      if (time.nanoTime() - before < fresh.toNanos()) {
+      runRecording(recording);
+      if (time.nanoTime() - before < maxIntentAge.toNanos()) {
         steps.forEach((step, nodes) ->
-            nodes.forEach(node -> intended.put(new Intent(step, node.id()), before)));
+            nodes.forEach(node -> intentNanos.put(new Intent(step, node.id()), before)));
         return;
       }
     }
@@ -102,21 +103,21 @@ final class StepAuthorizer {
         UNAVAILABLE, "the control database responds too slowly to continue safely");
   }
 
-  private void tryTo(Recording recording) throws FailoverLogException {
+  private void runRecording(Recording recording) throws FailoverLogException {
     try {
       recording.record();
-      refusal = null;
-    } catch (FailoverLogException refused) {
-      refusal = refused;
-      throw refused;
+      lastFailure = null;
+    } catch (FailoverLogException failure) {
+      lastFailure = failure;
+      throw failure;
     }
   }
 
   /** Rethrows the last write error, which avoids a second timeout. */
   void requireLastRecord() throws FailoverLogException {
-    FailoverLogException refused = refusal;
-    if (refused != null) {
-      throw refused;
+    FailoverLogException failure = lastFailure;
+    if (failure != null) {
+      throw failure;
     }
   }
 
@@ -124,11 +125,11 @@ final class StepAuthorizer {
   <T> T runStep(FailoverStep step, Node node, Effect<T> effect)
       throws NodeOperationException, InterruptedException {
     try {
-      renew(step, node);
+      renewIntent(step, node);
       return effect.take();
-    } catch (NodeOperationException failed) {
-      report.failed(step, node, failed.reason());
-      throw failed;
+    } catch (NodeOperationException failure) {
+      report.failed(step, node, failure.reason());
+      throw failure;
     }
   }
 
@@ -137,22 +138,22 @@ final class StepAuthorizer {
    *
    * @throws NodeOperationException when it cannot be recorded any more: the step is not taken
    */
-  void renew(FailoverStep step, Node node) throws NodeOperationException {
-    Long recorded = intended.get(new Intent(step, node.id()));
-    if (recorded != null && time.nanoTime() - recorded < fresh.toNanos()) {
+  void renewIntent(FailoverStep step, Node node) throws NodeOperationException {
+    Long recordedNanos = intentNanos.get(new Intent(step, node.id()));
+    if (recordedNanos != null && time.nanoTime() - recordedNanos < maxIntentAge.toNanos()) {
       return;
     }
     try {
-      confirm(step, node);
-    } catch (FailoverLogException forbidden) {
-      String reason = "step skipped on " + node.name() + ": " + forbidden.reason();
-      throw new NodeOperationException(false, reason, forbidden);
+      confirmIntent(step, node);
+    } catch (FailoverLogException logFailure) {
+      String reason = "step skipped on " + node.name() + ": " + logFailure.reason();
+      throw new NodeOperationException(false, reason, logFailure);
     }
   }
 
   /** Records the intent again, to confirm that this instance still holds the lease. */
-  void confirm(FailoverStep step, Node node) throws FailoverLogException {
-    Map<FailoverStep, List<Node>> again = Map.of(step, List.of(node));
-    record(again, () -> failoverLog.recordIntent(claim, again));
+  void confirmIntent(FailoverStep step, Node node) throws FailoverLogException {
+    Map<FailoverStep, List<Node>> steps = Map.of(step, List.of(node));
+    record(steps, () -> failoverLog.recordIntent(claim, steps));
   }
 }

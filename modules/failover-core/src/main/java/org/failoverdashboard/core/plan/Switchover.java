@@ -26,17 +26,17 @@ import org.jspecify.annotations.Nullable;
  * never accept writes.
  */
 public final class Switchover {
-  private static final Duration QUIESCE = Duration.ofSeconds(3);
-  private static final Duration CATCH_UP = Duration.ofSeconds(5);
+  private static final Duration QUIESCE_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
 
   /** Longer than a fetch from the WAL archive may take (docs/concepts/failover.md). */
-  private static final Duration HELD_UP = Duration.ofSeconds(3);
+  private static final Duration BLOCKED_REPLAY_TIMEOUT = Duration.ofSeconds(3);
 
   /**
    * How often the control database is checked during a wait. An outage must be detected while this
    * instance can still release the primary ({@link FailoverLog#WRITE_TIMEOUT}).
    */
-  private static final Duration BETWEEN_RECORDS = Duration.ofMillis(500);
+  private static final Duration INTENT_RENEWAL_INTERVAL = Duration.ofMillis(500);
 
   private final FailoverClaim claim;
   private final Node primary;
@@ -98,7 +98,7 @@ public final class Switchover {
       FailoverHooks.Refusal veto =
           standbys.contains(target) ? failover.hooks().beforePromotion(target).orElse(null) : null;
       if (veto != null) {
-        return undo(veto.rule(), veto.reason());
+        return rollBack(veto.rule(), veto.reason());
       }
       failover
           .authorizer()
@@ -107,10 +107,10 @@ public final class Switchover {
               Map.of(FailoverStep.RELEASE, List.of(primary), FailoverStep.RESTORE, standbys));
       quiescing = true;
       return quiesceAndPromote(standbys);
-    } catch (FailoverLogException lost) {
+    } catch (FailoverLogException logFailure) {
       return quiescing && !failover.state().isPromotionRecorded()
-          ? releaseUnrecorded(standbys, lost.reason())
-          : new FailoverResult.Suspended(lost.reason());
+          ? releaseUnrecorded(standbys, logFailure.reason())
+          : new FailoverResult.Suspended(logFailure.reason());
     }
   }
 
@@ -118,21 +118,21 @@ public final class Switchover {
    * Completes an interrupted switchover if its promotion was recorded, and otherwise rolls it back,
    * because the request is outdated.
    *
-   * @param undoing the reason for a rollback in progress; otherwise null
+   * @param rollbackReason the reason for a rollback in progress; otherwise null
    */
-  public FailoverResult resume(FailoverProgress progress, @Nullable String undoing)
+  public FailoverResult resume(FailoverProgress progress, @Nullable String rollbackReason)
       throws InterruptedException {
     if (progress.promoting() != null) {
       return failover.resume(progress);
     }
     failover.loadProgress(progress);
     try {
-      return undo(
+      return rollBack(
           "interrupted",
           Objects.requireNonNullElse(
-              undoing, "the leader instance became unavailable during the switchover"));
-    } catch (FailoverLogException lost) {
-      return new FailoverResult.Suspended(lost.reason());
+              rollbackReason, "the leader instance became unavailable during the switchover"));
+    } catch (FailoverLogException logFailure) {
+      return new FailoverResult.Suspended(logFailure.reason());
     }
   }
 
@@ -142,28 +142,28 @@ public final class Switchover {
    */
   private FailoverResult releaseUnrecorded(List<Node> standbys, String reason)
       throws InterruptedException {
-    FailoverResult suspended = new FailoverResult.Suspended(reason, reason);
+    FailoverResult suspendedResult = new FailoverResult.Suspended(reason, reason);
     if (!released && !failover.isLeader()) {
-      return suspended;
+      return suspendedResult;
     }
-    List<Node> cut = new ArrayList<>(standbys);
+    List<Node> detachedStandbys = new ArrayList<>(standbys);
     try {
       if (failover.state() == FailoverState.RECORDING_PROMOTION) {
         failover.standbys().restore(target);
-        cut.remove(target);
+        detachedStandbys.remove(target);
         if (!failover.isLeader()) {
           // A new leader may have promoted the target while this instance was suspended.
-          return suspended;
+          return suspendedResult;
         }
       }
       if (!released) {
         releaseNow();
       }
       report.released(primary, reason);
-      failover.restoreUnrecorded(cut);
-      return suspended;
-    } catch (NodeOperationException failed) {
-      return new FailoverResult.Suspended(reason + "; " + failed.reason(), reason);
+      failover.restoreUnrecorded(detachedStandbys);
+      return suspendedResult;
+    } catch (NodeOperationException failure) {
+      return new FailoverResult.Suspended(reason + "; " + failure.reason(), reason);
     }
   }
 
@@ -171,49 +171,53 @@ public final class Switchover {
   private FailoverResult quiesceAndPromote(Collection<Node> standbys)
       throws FailoverLogException, InterruptedException {
     if (!standbys.contains(target)) {
-      return undo("target-lost", failover.standbys().whyNotDetached(target));
+      return rollBack("target-lost", failover.standbys().notDetachedReason(target));
     }
-    List<Node> others = standbys.stream().filter(node -> !node.equals(target)).toList();
-    ParallelExecutor.Pending<StandbyPosition> cutting = failover.standbys().startDetach(others);
+    List<Node> otherStandbys = standbys.stream().filter(node -> !node.equals(target)).toList();
+    ParallelExecutor.Pending<StandbyPosition> pendingDetach =
+        failover.standbys().startDetach(otherStandbys);
     Lsn end;
     try {
-      end = quiesced();
+      end = quiescePrimary();
       report.quiesced(primary, end);
-    } catch (NodeOperationException failed) {
-      cutting.await();
-      return undo("not-quiesced", failed.reason());
+    } catch (NodeOperationException failure) {
+      pendingDetach.await();
+      return rollBack("not-quiesced", failure.reason());
     }
     boolean hadConsumers;
     try {
       hadConsumers = slots.stopConsumers();
-    } catch (NodeOperationException failed) {
-      cutting.await();
-      return undo(LogicalSlotRules.LOSS, failed.reason());
+    } catch (NodeOperationException failure) {
+      pendingDetach.await();
+      return rollBack(LogicalSlotRules.SLOT_LOSS_RULE, failure.reason());
     }
-    Collection<StandbyPosition> cut = cutting.await().values();
-    return others.isEmpty() && !hadConsumers ? catchUpAndPromote(end) : readAgainAndPromote(cut);
+    Collection<StandbyPosition> detachedPositions = pendingDetach.await().values();
+    return otherStandbys.isEmpty() && !hadConsumers
+        ? catchUpAndPromote(end)
+        : rereadPositionAndPromote(detachedPositions);
   }
 
   /**
    * A quiesced primary still writes WAL. Its position is read again after the detach, so that no
    * other standby or logical consumer can be ahead of the target.
    */
-  private FailoverResult readAgainAndPromote(Collection<StandbyPosition> others)
+  private FailoverResult rereadPositionAndPromote(Collection<StandbyPosition> otherPositions)
       throws FailoverLogException, InterruptedException {
     Lsn end;
     try {
-      endReceiversLeft(others);
-      end = quiesced();
-    } catch (NodeOperationException failed) {
-      return undo("not-quiesced", failed.reason());
+      endRemainingSenders(otherPositions);
+      end = quiescePrimary();
+    } catch (NodeOperationException failure) {
+      return rollBack("not-quiesced", failure.reason());
     }
     return catchUpAndPromote(end);
   }
 
   /** A standby with blocked replay keeps receiving until the primary ends the connection. */
-  private void endReceiversLeft(Collection<StandbyPosition> cut) throws InterruptedException {
+  private void endRemainingSenders(Collection<StandbyPosition> detachedPositions)
+      throws InterruptedException {
     List<String> left =
-        cut.stream()
+        detachedPositions.stream()
             .filter(standbyPosition -> standbyPosition.receivesFrom() != null)
             .map(standbyPosition -> topology().waited().nameOf(standbyPosition.node()))
             .toList();
@@ -222,7 +226,7 @@ public final class Switchover {
         failover
             .authorizer()
             .runStep(FailoverStep.QUIESCE, primary, () -> nodeOperations.endSenders(primary, left));
-      } catch (NodeOperationException told) {
+      } catch (NodeOperationException alreadyReported) {
         // That standby may need pg_rewind then. A primary that is gone fails at the next step.
       }
     }
@@ -232,97 +236,99 @@ public final class Switchover {
       throws FailoverLogException, InterruptedException {
     try {
       catchUp(end);
-    } catch (NodeOperationException failed) {
-      report.failed(FailoverStep.QUIESCE, target, failed.reason());
-      return undo("target-behind", failed.reason());
+    } catch (NodeOperationException failure) {
+      report.failed(FailoverStep.QUIESCE, target, failure.reason());
+      return rollBack("target-behind", failure.reason());
     }
     try {
       if (shutdown != PrimaryShutdown.NONE) {
-        failover.authorizer().confirm(FailoverStep.QUIESCE, primary);
+        failover.authorizer().confirmIntent(FailoverStep.QUIESCE, primary);
         shutdown.run();
       }
-    } catch (NodeOperationException failed) {
+    } catch (NodeOperationException failure) {
       // A failing host must not prevent the switchover from it.
-      report.failed(FailoverStep.QUIESCE, primary, failed.reason());
+      report.failed(FailoverStep.QUIESCE, primary, failure.reason());
     }
     return detachAndPromote(end);
   }
 
   private void catchUp(Lsn end)
       throws NodeOperationException, FailoverLogException, InterruptedException {
-    long begun = time.nanoTime();
-    Lsn held = nodeOperations.catchUp(target, end, BETWEEN_RECORDS);
-    for (int slices = 1; held.compareTo(end) < 0; slices++) {
-      Duration waited = waited(begun, slices);
-      if (waited.compareTo(CATCH_UP) >= 0) {
+    long startNanos = time.nanoTime();
+    Lsn targetLsn = nodeOperations.catchUp(target, end, INTENT_RENEWAL_INTERVAL);
+    for (int intervals = 1; targetLsn.compareTo(end) < 0; intervals++) {
+      Duration elapsed = elapsedWait(startNanos, intervals);
+      if (elapsed.compareTo(CATCH_UP_TIMEOUT) >= 0) {
         throw new NodeOperationException(
             false,
             "%s holds WAL up to %s after %d ms, and the primary's ends at %s"
-                .formatted(target.name(), held, waited.toMillis(), end));
+                .formatted(target.name(), targetLsn, elapsed.toMillis(), end));
       }
-      failover.authorizer().confirm(FailoverStep.QUIESCE, primary);
-      held = nodeOperations.catchUp(target, end, BETWEEN_RECORDS);
+      failover.authorizer().confirmIntent(FailoverStep.QUIESCE, primary);
+      targetLsn = nodeOperations.catchUp(target, end, INTENT_RENEWAL_INTERVAL);
     }
   }
 
   /** Includes the time for recording intents, which also delays clients. */
-  private Duration waited(long begun, int slices) {
-    Duration passed = Duration.ofNanos(time.nanoTime() - begun);
-    Duration asked = BETWEEN_RECORDS.multipliedBy(slices);
-    return passed.compareTo(asked) > 0 ? passed : asked;
+  private Duration elapsedWait(long startNanos, int intervals) {
+    Duration elapsed = Duration.ofNanos(time.nanoTime() - startNanos);
+    Duration requestedWait = INTENT_RENEWAL_INTERVAL.multipliedBy(intervals);
+    return elapsed.compareTo(requestedWait) > 0 ? elapsed : requestedWait;
   }
 
-  private Lsn quiesced() throws NodeOperationException, InterruptedException {
+  private Lsn quiescePrimary() throws NodeOperationException, InterruptedException {
     return failover
         .authorizer()
         .runStep(
             FailoverStep.QUIESCE,
             primary,
-            () -> nodeOperations.quiesce(primary, claim.term(), QUIESCE));
+            () -> nodeOperations.quiesce(primary, claim.term(), QUIESCE_TIMEOUT));
   }
 
   private FailoverResult detachAndPromote(Lsn end)
       throws FailoverLogException, InterruptedException {
-    StandbyPosition held;
+    StandbyPosition position;
     try {
-      held = detachTarget();
-    } catch (NodeOperationException failed) {
-      return undo("target-lost", failed.reason());
+      position = detachTarget();
+    } catch (NodeOperationException failure) {
+      return rollBack("target-lost", failure.reason());
     }
-    String lacking = lacking(held, end);
-    if (lacking != null) {
-      return undo("target-lost", target.name() + " " + lacking);
+    String lossReason = findLossReason(position, end);
+    if (lossReason != null) {
+      return rollBack("target-lost", target.name() + " " + lossReason);
     }
-    if (held.staysInRecovery()) {
-      return undo(
-          "target-held-up", target.name() + " would not accept writes soon: " + held.heldUpBy());
+    if (position.staysInRecovery()) {
+      return rollBack(
+          "target-held-up",
+          target.name() + " would not accept writes soon: " + position.heldUpBy());
     }
     report.fenced(primary.name() + " is read-only and no longer acknowledges commits");
-    return failover.finish(target, loss());
+    return failover.finish(target, estimateDataLoss());
   }
 
   /** Some delays, such as a slow archive, become visible only after the detach. */
   private StandbyPosition detachTarget()
       throws NodeOperationException, FailoverLogException, InterruptedException {
-    StandbyPosition held = failover.standbys().detachNow(target);
-    long begun = time.nanoTime();
-    for (int slices = 0;
-        held.staysInRecovery() && waited(begun, slices).compareTo(HELD_UP) < 0;
-        slices++) {
-      failover.authorizer().confirm(FailoverStep.QUIESCE, primary);
-      held = nodeOperations.awaitPromotable(held, BETWEEN_RECORDS);
+    StandbyPosition position = failover.standbys().detachNow(target);
+    long startNanos = time.nanoTime();
+    for (int intervals = 0;
+        position.staysInRecovery()
+            && elapsedWait(startNanos, intervals).compareTo(BLOCKED_REPLAY_TIMEOUT) < 0;
+        intervals++) {
+      failover.authorizer().confirmIntent(FailoverStep.QUIESCE, primary);
+      position = nodeOperations.awaitPromotable(position, INTENT_RENEWAL_INTERVAL);
     }
-    return held;
+    return position;
   }
 
   /** Sessions with asynchronous commits can bypass the fence by turning read-only mode off. */
-  private DataLoss loss() {
-    List<String> exempt = topology().waited().exempt();
-    return exempt.isEmpty() ? new DataLoss.None() : new DataLoss.Unwaited(0, exempt);
+  private DataLoss estimateDataLoss() {
+    List<String> exemptions = topology().waited().exempt();
+    return exemptions.isEmpty() ? new DataLoss.None() : new DataLoss.Unwaited(0, exemptions);
   }
 
   /** Returns why the target may lack acknowledged commits, or null. */
-  private @Nullable String lacking(StandbyPosition standbyPosition, Lsn end) {
+  private @Nullable String findLossReason(StandbyPosition standbyPosition, Lsn end) {
     if (standbyPosition.receivesFrom() != null) {
       return "still receives WAL from %s after it was detached"
           .formatted(standbyPosition.receivesFrom());
@@ -341,7 +347,7 @@ public final class Switchover {
    * Rolls back. The rollback intent was recorded in advance, so the leader releases the primary at
    * once. If the primary has died, the switchover stays open and later continues as a failover.
    */
-  private FailoverResult undo(String rule, String reason)
+  private FailoverResult rollBack(String rule, String reason)
       throws FailoverLogException, InterruptedException {
     try {
       if (quiescing && failover.isLeader()) {
@@ -350,14 +356,14 @@ public final class Switchover {
         failover.authorizer().recordIntent(Map.of(FailoverStep.RELEASE, List.of(primary)));
         failover.authorizer().runStep(FailoverStep.RELEASE, primary, this::release);
       }
-    } catch (NodeOperationException failed) {
-      return new FailoverResult.Suspended(reason + "; " + failed.reason(), reason);
+    } catch (NodeOperationException failure) {
+      return new FailoverResult.Suspended(reason + "; " + failure.reason(), reason);
     }
     failover.authorizer().requireLastRecord();
     // The reported outage must not include the duration of the hook.
     failover
         .hooks()
-        .beforeFailureHook(() -> {
+        .setBeforeFailureHook(() -> {
           resumeClients.run();
           report.released(primary, reason);
         });
@@ -373,9 +379,9 @@ public final class Switchover {
     report.intended(FailoverStep.RELEASE, List.of(primary));
     try {
       released = release();
-    } catch (NodeOperationException failed) {
-      report.failed(FailoverStep.RELEASE, primary, failed.reason());
-      throw failed;
+    } catch (NodeOperationException failure) {
+      report.failed(FailoverStep.RELEASE, primary, failure.reason());
+      throw failure;
     }
   }
 

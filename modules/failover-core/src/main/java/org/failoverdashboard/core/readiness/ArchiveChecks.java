@@ -16,13 +16,13 @@ import org.failoverdashboard.regions.api.inventory.Node;
 
 /** Checks of the archiver, and of the gaps that promotions have left in the WAL archive. */
 final class ArchiveChecks {
-  static final List<ReadinessCheck> ROWS =
+  static final List<ReadinessCheck> CHECKS =
       List.of(
           new ReadinessCheck(
               "archiving-fails",
               WORTH_KNOWING,
               "a server's last attempt to archive WAL failed",
-              ReadinessCheck.ofAll(Kind.ARCHIVE_FAILURE),
+              ReadinessCheck.hitsOnAllServers(Kind.ARCHIVE_FAILURE),
               "{node} failed to archive WAL at {value}: WAL accumulates until the disk is full and the server stops.",
               "Check the server log for archive_command errors.",
               "SELECT * FROM pg_stat_archiver"),
@@ -30,10 +30,10 @@ final class ArchiveChecks {
               "archiving-stalled",
               WORTH_KNOWING,
               "a WAL file has waited for the archiver for 10 minutes, or for one minute without any progress",
-              facts ->
-                  facts
-                      .answered()
-                      .filter(server -> server.first(Kind.ARCHIVE_FAILURE).isEmpty())
+              context ->
+                  context
+                      .respondingServers()
+                      .filter(server -> server.firstFact(Kind.ARCHIVE_FAILURE).isEmpty())
                       .flatMap(server -> ReadinessCheck.hitsOn(server, Kind.ARCHIVE_DELAY)),
               "{node} has not archived {name}, which has been ready since {value}. WAL accumulates, and a failover would leave a gap in the archive.",
               "Check that archive_command is set, and whether it hangs, crashes or is too slow.",
@@ -42,9 +42,9 @@ final class ArchiveChecks {
               "archive-gap-permanent",
               WORTH_KNOWING,
               "WAL from before a promotion may be missing from the archive, and the primary cannot archive it",
-              facts ->
-                  gaps(
-                      facts,
+              context ->
+                  findGaps(
+                      context,
                       ArchiveGap::unrepairable,
                       gap ->
                           gap.method() == BackfillMethod.NONE
@@ -57,7 +57,7 @@ final class ArchiveChecks {
               "archive-gap",
               WORTH_KNOWING,
               "WAL from before a promotion may be missing from the archive, and the primary still has it",
-              facts -> gaps(facts, ArchiveGap::repairable, BackfillStatement::of),
+              context -> findGaps(context, ArchiveGap::repairable, BackfillStatement::of),
               "The WAL archive may lack {name}, which point-in-time recovery across the promotion needs. {node} still has this WAL.",
               "Run this SQL as a superuser on {node} before a checkpoint removes the WAL. The finding ends when the WAL is archived.",
               "{value}"));
@@ -65,13 +65,14 @@ final class ArchiveChecks {
   private ArchiveChecks() {}
 
   /** Gaps are stored, so they are reported even if the primary does not respond. */
-  private static Stream<Hit> gaps(
-      ReadinessContext facts,
-      Function<ArchiveGap, Optional<ArchiveGap>> part,
+  private static Stream<Hit> findGaps(
+      ReadinessContext context,
+      Function<ArchiveGap, Optional<ArchiveGap>> selector,
       Function<ArchiveGap, String> value) {
-    Optional<Node> primary = facts.snapshot().observations().primary().map(NodeObservations::node);
-    return facts.equipment().archiveGaps().stream()
-        .flatMap(gap -> part.apply(gap).stream())
+    Optional<Node> primary =
+        context.snapshot().observations().primary().map(NodeObservations::node);
+    return context.equipment().archiveGaps().stream()
+        .flatMap(gap -> selector.apply(gap).stream())
         .map(gap -> new Hit(primary, gap.files(), value.apply(gap)));
   }
 }

@@ -6,65 +6,65 @@ import org.failoverdashboard.core.api.Finding.Severity;
 
 /** Checks that each pooler and DNS name leads to the primary and can be switched. */
 final class ClientChecks {
-  static final List<ReadinessCheck> ROWS =
+  static final List<ReadinessCheck> CHECKS =
       List.of(
-          check(
+          createCheck(
               "pooler-misrouted",
               Severity.HOLDS_WRITES_UP,
               Cause.POOLER_MISROUTED,
               "a pooler does not lead to the primary",
               "Pooler {name} does not lead to the primary: {value}.",
               "Check its config_file for the current primary, or the health checks of the proxy behind it."),
-          check(
+          createCheck(
               "pooler-paused",
               Severity.HOLDS_WRITES_UP,
               Cause.POOLER_PAUSED,
               "a pooler stays paused",
               "Pooler {name} is holding back its clients: {value}.",
               "If it was paused manually, run RESUME on its console."),
-          check(
+          createCheck(
               "pooler-unavailable",
               Severity.FORBIDS_SWITCHOVER,
               Cause.POOLER_UNAVAILABLE,
               "a pooler's console is unavailable",
               "Pooler {name} is unavailable, so it cannot be paused or switched.",
               "Start it, correct its user and password, or remove it from the cluster. Error: {value}."),
-          check(
+          createCheck(
               "pooler-not-switchable",
               Severity.FORBIDS_SWITCHOVER,
               Cause.POOLER_NOT_SWITCHABLE,
               "a pooler lacks a declared database, admin access or a way to change its route",
               "Pooler {name} cannot be switched: {value}.",
               "Correct its configuration or its entry in the inventory."),
-          check(
+          createCheck(
               "pooler-unverified",
               Severity.WORTH_KNOWING,
               Cause.POOLER_UNVERIFIED,
               "the route through the proxy behind a pooler cannot be tested",
               "The route of pooler {name} cannot be confirmed, so a switchover resumes it after a fixed 5 s: {value}.",
               "Let the pooler's user log in to PostgreSQL through the proxy, with the same password. It needs no privileges."),
-          check(
+          createCheck(
               "pooler-session-mode",
               Severity.WORTH_KNOWING,
               Cause.POOLER_SESSION_MODE,
               "a pooler uses session pooling",
               "Pooler {name} drains only when its clients disconnect, so a switchover may be refused: {value}.",
               "Set pool_mode = transaction if the applications allow it."),
-          check(
+          createCheck(
               "pooler-auth-query",
               Severity.WORTH_KNOWING,
               Cause.POOLER_AUTH_QUERY,
               "a pooler may need a database to authenticate its console user",
               "Pooler {name} may refuse console logins during a pause or an outage: {value}.",
               "Make sure that this user is in auth_file, which cannot be checked from here. Otherwise, the pooler may not be resumed or rerouted."),
-          check(
+          createCheck(
               "dns-not-updated",
               Severity.HOLDS_WRITES_UP,
               Cause.DNS_NOT_UPDATED,
               "a DNS name is outdated, or its server rejects a test update",
               "The name {name} does not follow the primary: {value}.",
               "Check the name server, the TSIG key and the zone's update policy."),
-          check(
+          createCheck(
               "dns-ports",
               Severity.WORTH_KNOWING,
               Cause.DNS_PORTS,
@@ -75,28 +75,34 @@ final class ClientChecks {
               "load-balancer-incomplete",
               Severity.WORTH_KNOWING,
               "a load balancer polls some nodes for writes, but not a promotable one",
-              facts ->
-                  facts.equipment().clientProblems().stream()
+              context ->
+                  context.equipment().clientProblems().stream()
                       .filter(problem -> problem.cause() == Cause.LOAD_BALANCER_INCOMPLETE)
                       .map(problem ->
                           new ReadinessCheck.Hit(
-                              facts.cluster().node(problem.subject()), "", problem.detail())),
+                              context.cluster().node(problem.subject()), "", problem.detail())),
               "{node} is unknown to the load balancer at {value}, whose clients cannot write while it is the primary.",
               "Add a server line for {node} and reload the load balancer. The Clients tab of the cluster page has the HAProxy section.",
               null));
 
   private ClientChecks() {}
 
-  private static ReadinessCheck check(
-      String id, Severity severity, Cause cause, String when, String consequence, String remedy) {
+  private static ReadinessCheck createCheck(
+      String id,
+      Severity severity,
+      Cause cause,
+      String condition,
+      String consequence,
+      String remedy) {
     return new ReadinessCheck(
         id,
         severity,
-        when,
-        facts ->
-            facts.equipment().clientProblems().stream()
+        condition,
+        context ->
+            context.equipment().clientProblems().stream()
                 .filter(problem -> problem.cause() == cause)
-                .map(problem -> ReadinessCheck.Hit.everywhere(problem.subject(), problem.detail())),
+                .map(
+                    problem -> ReadinessCheck.Hit.clusterWide(problem.subject(), problem.detail())),
         consequence,
         remedy,
         null);

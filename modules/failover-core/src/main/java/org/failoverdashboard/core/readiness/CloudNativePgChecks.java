@@ -12,13 +12,13 @@ import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 
 /** Checks whether switchovers can be forwarded to CloudNativePG. */
 final class CloudNativePgChecks {
-  static final List<ReadinessCheck> ROWS =
+  static final List<ReadinessCheck> CHECKS =
       List.of(
           new ReadinessCheck(
               FailoverManager.CLOUDNATIVEPG.id(),
               FORBIDS_FAILOVER,
               "the cluster names a CloudNativePG resource",
-              facts -> status(facts).map(_ -> Hit.everywhere("", "")),
+              context -> managerStatus(context).map(_ -> Hit.clusterWide("", "")),
               "CloudNativePG handles failover for this cluster, and switchovers requested here are forwarded to it.",
               "No action is needed.",
               null),
@@ -26,13 +26,13 @@ final class CloudNativePgChecks {
               "cloudnativepg-undeclared",
               WORTH_KNOWING,
               "CloudNativePG manages the cluster, and its resource is not configured",
-              facts ->
-                  facts
+              context ->
+                  context
                       .acts()
-                      .managers()
+                      .otherManagers()
                       .filter(
-                          found -> found.name().equals(FailoverManager.CLOUDNATIVEPG.displayName()))
-                      .map(_ -> Hit.everywhere(facts.cluster().name(), "")),
+                          fact -> fact.name().equals(FailoverManager.CLOUDNATIVEPG.displayName()))
+                      .map(_ -> Hit.clusterWide(context.cluster().name(), "")),
               "A switchover cannot be requested here because the CloudNativePG resource is not configured.",
               "Set the cloudnativepg field of {name} in the inventory. See docs/operations/cloudnativepg.md.",
               null),
@@ -40,10 +40,10 @@ final class CloudNativePgChecks {
               "cloudnativepg-unavailable",
               FORBIDS_SWITCHOVER,
               "the CloudNativePG resource cannot be read or changed",
-              facts ->
-                  status(facts)
+              context ->
+                  managerStatus(context)
                       .flatMap(it -> Stream.ofNullable(it.silence()))
-                      .map(why -> Hit.everywhere("", why)),
+                      .map(reason -> Hit.clusterWide("", reason)),
               "The CloudNativePG resource is unavailable, so a switchover cannot be requested here.",
               "Check the Kubernetes connection and its permissions. Error: {value}.",
               null),
@@ -51,15 +51,18 @@ final class CloudNativePgChecks {
               "cloudnativepg-paused",
               FORBIDS_FAILOVER,
               "reconciliation of the CloudNativePG resource is disabled",
-              facts -> status(facts).filter(ManagerStatus::paused).map(_ -> Hit.everywhere("", "")),
+              context ->
+                  managerStatus(context)
+                      .filter(ManagerStatus::paused)
+                      .map(_ -> Hit.clusterWide("", "")),
               "CloudNativePG does not reconcile this cluster and will not replace a failed primary.",
               "After the maintenance, remove the annotation cnpg.io/reconciliationLoop.",
               null));
 
   private CloudNativePgChecks() {}
 
-  private static Stream<ManagerStatus> status(ReadinessContext facts) {
-    return Stream.ofNullable(facts.acts().patroni())
+  private static Stream<ManagerStatus> managerStatus(ReadinessContext context) {
+    return Stream.ofNullable(context.acts().patroni())
         .filter(it -> it.manager() == FailoverManager.CLOUDNATIVEPG);
   }
 }

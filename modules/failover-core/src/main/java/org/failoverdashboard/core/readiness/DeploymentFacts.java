@@ -25,8 +25,17 @@ public record DeploymentFacts(
     List<HostCheck> hostChecks,
     List<ArchiveGap> archiveGaps) {
 
-  public DeploymentFacts(boolean rejoins, boolean rejoinsByName, @Nullable String controlRegion) {
-    this(rejoins, rejoinsByName, rejoins, controlRegion, null, List.of(), List.of(), List.of());
+  public DeploymentFacts(
+      boolean canRejoin, boolean rejoinsWithNodeName, @Nullable String controlRegion) {
+    this(
+        canRejoin,
+        rejoinsWithNodeName,
+        canRejoin,
+        controlRegion,
+        null,
+        List.of(),
+        List.of(),
+        List.of());
   }
 
   public DeploymentFacts withClientProblems(List<ClientProblem> problems) {

@@ -11,14 +11,18 @@ public final class FindingResolutions {
    * A finding also ends when its server fails or changes its role. A fix is therefore claimed only
    * where the current readiness proves it.
    */
-  public static String describe(Finding ended, Readiness current) {
-    if (ended.check().equals("automatic-failover-off") && !current.watchedOnly()) {
+  public static String describe(Finding resolvedFinding, Readiness current) {
+    if (resolvedFinding.check().equals("automatic-failover-off") && !current.watchedOnly()) {
       return "Automatic failover is enabled.";
     }
-    if (ended.node() == null && ended.severity().forbidsFailover() && current.ready()) {
+    if (resolvedFinding.node() == null
+        && resolvedFinding.severity().forbidsFailover()
+        && current.ready()) {
       return "The cluster is ready for failover.";
     }
     return "%s no longer has the finding %s."
-        .formatted(ended.node() == null ? "The cluster" : ended.node(), ended.check());
+        .formatted(
+            resolvedFinding.node() == null ? "The cluster" : resolvedFinding.node(),
+            resolvedFinding.check());
   }
 }

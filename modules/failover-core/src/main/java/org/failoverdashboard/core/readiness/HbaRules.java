@@ -17,80 +17,87 @@ import org.failoverdashboard.regions.api.inventory.Promotion;
  */
 final class HbaRules {
   /** The most client addresses listed in one finding. */
-  private static final int SHOWN = 5;
+  private static final int MAX_LISTED = 5;
 
   private HbaRules() {}
 
   /** Finds candidates that would reject another standby. */
-  static Stream<Hit> refusals(ReadinessContext facts) {
-    return facts
+  static Stream<Hit> findRejectedStandbys(ReadinessContext context) {
+    return context
         .standbys()
         .filter(leader -> leader.node().promotion() == Promotion.ALLOWED)
         .flatMap(leader ->
-            facts
+            context
                 .standbys()
-                .filter(other -> refuses(facts, leader, other))
+                .filter(other -> rejectsStandby(context, leader, other))
                 .map(other ->
-                    Hit.on(
-                        leader, other.node().name(), String.join(", ", addresses(facts, other)))));
+                    Hit.onServer(
+                        leader,
+                        other.node().name(),
+                        String.join(", ", sourceAddresses(context, other)))));
   }
 
   /**
    * Whether one standby would not let another stream from it, by the addresses from which that one
    * streams now. Where several have its name, all of them have to be refused.
    */
-  static boolean refuses(ReadinessContext facts, ServerInspection leader, ServerInspection other) {
+  static boolean rejectsStandby(
+      ReadinessContext context, ServerInspection leader, ServerInspection other) {
     List<Fact> rules = leader.all(Kind.REPLICATION_RULE).toList();
-    List<String> from = addresses(facts, other);
+    List<String> from = sourceAddresses(context, other);
     return leader != other
         && !rules.isEmpty()
         && !from.isEmpty()
-        && from.stream().noneMatch(address -> admits(rules, address));
+        && from.stream().noneMatch(address -> acceptsAddress(rules, address));
   }
 
   /**
    * Finds candidates that would reject current clients. The finding is cluster-wide if the first
    * candidate rejects all of them.
    */
-  static Stream<Hit> clientsRefused(ReadinessContext facts) {
+  static Stream<Hit> findRejectedClients(ReadinessContext context) {
     List<String> clients =
-        facts.primary().stream()
+        context.primary().stream()
             .flatMap(it -> it.all(Kind.CLIENT))
             .map(Fact::name)
             .filter(from -> !CidrRange.isLoopback(from))
             .toList();
-    return facts
+    return context
         .standbys()
         .filter(standby -> standby.node().promotion() == Promotion.ALLOWED)
         .flatMap(standby -> {
           List<Fact> rules = standby.all(Kind.CLIENT_RULE).toList();
-          List<String> refused =
-              clients.stream().filter(from -> !rules.isEmpty() && !admits(rules, from)).toList();
+          List<String> rejectedClients =
+              clients.stream()
+                  .filter(from -> !rules.isEmpty() && !acceptsAddress(rules, from))
+                  .toList();
           boolean next =
-              facts
+              context
                   .lost()
                   .bestCandidate()
                   .filter(it -> it.node().equals(standby.node()))
                   .isPresent();
-          Optional<Node> about =
-              next && refused.size() == clients.size()
+          Optional<Node> affectedNode =
+              next && rejectedClients.size() == clients.size()
                   ? Optional.empty()
                   : Optional.of(standby.node());
-          return refused.isEmpty()
+          return rejectedClients.isEmpty()
               ? Stream.empty()
-              : Stream.of(new Hit(about, standby.node().name(), someOf(refused)));
+              : Stream.of(new Hit(affectedNode, standby.node().name(), summarize(rejectedClients)));
         });
   }
 
-  private static String someOf(List<String> all) {
-    String some = String.join(", ", all.subList(0, Math.min(all.size(), SHOWN)));
-    return all.size() <= SHOWN ? some : some + " and " + (all.size() - SHOWN) + " more";
+  private static String summarize(List<String> items) {
+    String listedItems = String.join(", ", items.subList(0, Math.min(items.size(), MAX_LISTED)));
+    return items.size() <= MAX_LISTED
+        ? listedItems
+        : listedItems + " and " + (items.size() - MAX_LISTED) + " more";
   }
 
-  private static List<String> addresses(ReadinessContext facts, ServerInspection standby) {
+  private static List<String> sourceAddresses(ReadinessContext context, ServerInspection standby) {
     List<String> names = standby.all(Kind.RECEIVER).map(Fact::name).toList();
-    return facts
-        .answered()
+    return context
+        .respondingServers()
         .flatMap(server -> server.all(Kind.SENDER))
         .filter(sender -> names.contains(sender.name()) && !sender.more().isEmpty())
         .map(Fact::more)
@@ -99,12 +106,12 @@ final class HbaRules {
   }
 
   /** A loopback address says nothing about connections between hosts, so it is accepted. */
-  private static boolean admits(List<Fact> rules, String address) {
-    Optional<Fact> first = rules.stream().filter(rule -> mayCover(rule, address)).findFirst();
-    return CidrRange.isLoopback(address) || first.filter(rule -> !rejects(rule)).isPresent();
+  private static boolean acceptsAddress(List<Fact> rules, String address) {
+    Optional<Fact> first = rules.stream().filter(rule -> mayMatch(rule, address)).findFirst();
+    return CidrRange.isLoopback(address) || first.filter(rule -> !isRejectRule(rule)).isPresent();
   }
 
-  private static boolean rejects(Fact rule) {
+  private static boolean isRejectRule(Fact rule) {
     return rule.more().isEmpty();
   }
 
@@ -112,9 +119,9 @@ final class HbaRules {
    * Only the server can resolve a host name or {@code samenet}, so such an entry is assumed to
    * allow access.
    */
-  private static boolean mayCover(Fact rule, String address) {
+  private static boolean mayMatch(Fact rule, String address) {
     if (rule.value().isEmpty()) {
-      return rule.name().equals("all") || !rejects(rule);
+      return rule.name().equals("all") || !isRejectRule(rule);
     }
     return CidrRange.masked(rule.name(), rule.value()).contains(address);
   }

@@ -13,109 +13,111 @@ import org.failoverdashboard.regions.api.inventory.Promotion;
 
 /** Turns failed tests on the hosts into findings. */
 final class HostChecks {
-  private static final String RUN_SETUP = "Run failover setup {address}";
+  private static final String RUN_SETUP_REMEDY = "Run failover setup {address}";
 
-  static final List<ReadinessCheck> ROWS =
+  static final List<ReadinessCheck> CHECKS =
       List.of(
           new ReadinessCheck(
               "host-access",
               LONG_WAY_BACK,
               "the SSH login to a host fails, or its host key has changed",
-              failed(Subject.ACCESS),
+              failedHostChecks(Subject.ACCESS),
               "{node} cannot be rejoined, restarted or rebuilt, because the SSH login fails: {value}.",
-              RUN_SETUP
+              RUN_SETUP_REMEDY
                   + " to install the key and record the host key. Check that sshd admits the PostgreSQL user from every instance.",
               null),
           new ReadinessCheck(
               "host-script",
               LONG_WAY_BACK,
               "the host script is missing, or does not find the server",
-              failed(Subject.SCRIPT),
+              failedHostChecks(Subject.SCRIPT),
               "{node} cannot be rejoined, restarted or rebuilt, because the host script fails: {value}.",
-              RUN_SETUP + " to install the script and its settings.",
+              RUN_SETUP_REMEDY + " to install the script and its settings.",
               null),
           new ReadinessCheck(
               "host-sudo",
               LONG_WAY_BACK,
               "systemd manages the server, and the sudo rule is missing",
-              failed(Subject.SUDO),
+              failedHostChecks(Subject.SUDO),
               "{node} would run outside systemd after a rejoin or restart: {value}.",
-              RUN_SETUP + " to install the sudo rule.",
+              RUN_SETUP_REMEDY + " to install the sudo rule.",
               null),
           new ReadinessCheck(
               "replication-login",
               LONG_WAY_BACK,
               "a replication login from one node to another fails",
-              failed(Subject.REPLICATION_LOGIN, Subject.STREAMING_LOGIN),
+              failedHostChecks(Subject.REPLICATION_LOGIN, Subject.STREAMING_LOGIN),
               "{node} cannot log in to {name} for replication: {value}.",
-              RUN_SETUP + ", or correct .pgpass on {node} and pg_hba.conf on {name}.",
+              RUN_SETUP_REMEDY + ", or correct .pgpass on {node} and pg_hba.conf on {name}.",
               null),
           new ReadinessCheck(
               "rewind-login",
               LONG_WAY_BACK,
               "the rewind user cannot log in to another node, or cannot read its files",
-              failed(Subject.REWIND_LOGIN),
+              failedHostChecks(Subject.REWIND_LOGIN),
               "{node} would need a full copy, because pg_rewind cannot use {name}: {value}.",
-              RUN_SETUP + ", or correct .pgpass on {node} and pg_hba.conf on {name}.",
+              RUN_SETUP_REMEDY + ", or correct .pgpass on {node} and pg_hba.conf on {name}.",
               null),
           new ReadinessCheck(
               "standbys-cannot-follow",
               HOLDS_WRITES_UP,
               "replication is synchronous, and too few standbys can log in to a promotable one",
-              HostChecks::withoutFollowers,
+              HostChecks::findCandidatesWithoutFollowers,
               "After a failover to {name}, commits would block, because {value} cannot log in there for replication.",
-              RUN_SETUP + ", or fix the replication-login findings.",
+              RUN_SETUP_REMEDY + ", or fix the replication-login findings.",
               null),
           new ReadinessCheck(
               "host-script-outdated",
               WORTH_KNOWING,
               "the host script is not that of this version",
-              failed(Subject.SCRIPT_VERSION),
+              failedHostChecks(Subject.SCRIPT_VERSION),
               "{node} has another version of the host script.",
-              RUN_SETUP + " with the same version as the server.",
+              RUN_SETUP_REMEDY + " with the same version as the server.",
               null),
           new ReadinessCheck(
               "host-space",
               WORTH_KNOWING,
               "a data, WAL or tablespace disk has under 1 GB free, or no room for a full copy",
-              failed(Subject.SPACE),
+              failedHostChecks(Subject.SPACE),
               "{node} is short of disk space: {value}.",
               "Free or add disk space. A rewind needs no room for a second copy.",
               null));
 
   private HostChecks() {}
 
-  private static Function<ReadinessContext, Stream<Hit>> failed(Subject... subjects) {
-    return facts ->
-        facts.equipment().hostChecks().stream()
+  private static Function<ReadinessContext, Stream<Hit>> failedHostChecks(Subject... subjects) {
+    return context ->
+        context.equipment().hostChecks().stream()
             .filter(check -> check.failed(subjects))
-            .map(
-                check -> new Hit(facts.cluster().node(check.node()), check.peer(), check.detail()));
+            .map(check ->
+                new Hit(context.cluster().node(check.node()), check.peer(), check.detail()));
   }
 
-  private static Stream<Hit> withoutFollowers(ReadinessContext facts) {
-    return facts
+  private static Stream<Hit> findCandidatesWithoutFollowers(ReadinessContext context) {
+    return context
         .standbys()
         .filter(candidate ->
             candidate.node().promotion() == Promotion.ALLOWED
-                && !facts.cluster().policy().continuesWithoutStandby())
+                && !context.cluster().policy().continuesWithoutStandby())
         .flatMap(candidate -> {
           String name = candidate.node().name();
-          List<String> rejected =
-              facts.equipment().hostChecks().stream()
+          List<String> rejectedNodes =
+              context.equipment().hostChecks().stream()
                   .filter(
                       check -> check.failed(Subject.STREAMING_LOGIN) && check.peer().equals(name))
                   .map(HostCheck::node)
                   .toList();
-          long followers =
-              facts.snapshot().observations().others().stream()
+          long followerCount =
+              context.snapshot().observations().others().stream()
                   .filter(other ->
-                      !other.node().name().equals(name) && !rejected.contains(other.node().name()))
+                      !other.node().name().equals(name)
+                          && !rejectedNodes.contains(other.node().name()))
                   .filter(other ->
-                      SynchronousCommitFindings.awaited(candidate).counts(other.receiverName()))
+                      SynchronousCommitFindings.synchronousSetting(candidate)
+                          .counts(other.receiverName()))
                   .count();
-          return followers < ReadinessContext.waitsFor(candidate)
-              ? rejected.stream().map(node -> Hit.everywhere(name, node))
+          return followerCount < ReadinessContext.requiredStandbyCount(candidate)
+              ? rejectedNodes.stream().map(node -> Hit.clusterWide(name, node))
               : Stream.empty();
         });
   }

@@ -1,10 +1,10 @@
 package org.failoverdashboard.core.readiness;
 
 import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
-import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD_SQL;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.hitsOn;
-import static org.failoverdashboard.core.readiness.ReadinessCheck.ofAll;
-import static org.failoverdashboard.core.readiness.ReadinessCheck.ofPrimary;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.hitsOnAllServers;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.hitsOnPrimary;
 
 import java.util.List;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
@@ -14,28 +14,28 @@ import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
 
 /** Advisory checks for archives, slots, certificates and passwords. They block nothing. */
 final class MaintenanceChecks {
-  static final List<ReadinessCheck> ROWS =
+  static final List<ReadinessCheck> CHECKS =
       List.of(
           new ReadinessCheck(
               "archive-first",
               WORTH_KNOWING,
               "a standby has a restore_command",
-              facts ->
-                  facts
+              context ->
+                  context
                       .standbys()
                       .filter(standby -> standby.setting("restore_command").equals("true"))
-                      .map(standby -> Hit.on(standby, "", "")),
+                      .map(standby -> Hit.onServer(standby, "", "")),
               "{node} runs restore_command about six times during promotion, so a slow"
                   + " archive delays a failover and can make a switchover roll back.",
               "Measure how long restore_command takes for a missing file. If it takes"
                   + " seconds, clear it before a switchover and reload (restart before"
                   + " PostgreSQL 14).",
-              "ALTER SYSTEM SET restore_command = ''" + RELOAD),
+              "ALTER SYSTEM SET restore_command = ''" + RELOAD_SQL),
           new ReadinessCheck(
               "lost-slot",
               WORTH_KNOWING,
               "a replication slot is invalidated",
-              ofAll(Kind.LOST_SLOT),
+              hitsOnAllServers(Kind.LOST_SLOT),
               "The slot {name} on {node} is invalidated ({value}): its consumer cannot"
                   + " resume streaming and may need to be rebuilt.",
               "Terminate its WAL sender, if any, and drop the slot. Given the"
@@ -48,7 +48,7 @@ final class MaintenanceChecks {
               "xmin-slot",
               WORTH_KNOWING,
               "an unused slot on a standby holds back VACUUM",
-              facts -> facts.standbys().flatMap(standby -> hitsOn(standby, Kind.XMIN_SLOT)),
+              context -> context.standbys().flatMap(standby -> hitsOn(standby, Kind.XMIN_SLOT)),
               "The unused slot {name} on {node} holds back VACUUM on the primary, which"
                   + " causes table bloat.",
               "Restart the standby that uses the slot. Drop the slot only if it is no"
@@ -59,7 +59,7 @@ final class MaintenanceChecks {
               WORTH_KNOWING,
               "an external consumer streams from the primary using a slot that a"
                   + " standby lacks",
-              StandbyFindings::otherSlotsLacking,
+              StandbyFindings::findMissingExternalSlots,
               "{node} lacks the slot {name}, used by an external consumer such as a"
                   + " backup tool, which would stop and miss WAL after a failover.",
               "Create the slot right after a failover, before the consumer reconnects,"
@@ -70,10 +70,11 @@ final class MaintenanceChecks {
               "logical-slot-stays",
               WORTH_KNOWING,
               "the primary has a logical slot that a standby does not have ready",
-              facts ->
-                  facts
+              context ->
+                  context
                       .standbys()
-                      .flatMap(standby -> StandbyFindings.logicalSlotsLacking(facts, standby)),
+                      .flatMap(
+                          standby -> StandbyFindings.findMissingLogicalSlots(context, standby)),
               "{node} lacks the logical slots {name}: after a failover, or a switchover without"
                   + " preserve_logical_slots, their consumers would stop or miss rows.",
               "On PostgreSQL 17 or later, set failover = true on the slot. On the"
@@ -87,11 +88,11 @@ final class MaintenanceChecks {
               WORTH_KNOWING,
               "a standby on 17.0 to 17.9 or 18.0 to 18.3 has sync_replication_slots on,"
                   + " and the Failover Dashboard role is not a superuser",
-              facts ->
-                  facts
+              context ->
+                  context
                       .standbys()
                       .filter(MaintenanceChecks::waitsForSlotSync)
-                      .map(standby -> Hit.on(standby, "", "")),
+                      .map(standby -> Hit.onServer(standby, "", "")),
               "{node} could take up to 15 minutes to promote if the primary hangs,"
                   + " because Failover Dashboard cannot terminate its slot sync worker.",
               "Update to 17.10 or 18.4, or make the Failover Dashboard role a superuser.",
@@ -111,13 +112,13 @@ final class MaintenanceChecks {
               "unlogged-tables",
               WORTH_KNOWING,
               "the primary has unlogged tables, which are not replicated",
-              facts ->
-                  facts.primary().stream()
+              context ->
+                  context.primary().stream()
                       .flatMap(primary -> primary.all(Kind.UNLOGGED))
-                      .flatMap(found ->
-                          facts
+                      .flatMap(fact ->
+                          context
                               .standbys()
-                              .map(standby -> Hit.on(standby, found.name(), found.value()))),
+                              .map(standby -> Hit.onServer(standby, fact.name(), fact.value()))),
               "If {node} is promoted, the unlogged tables in these databases will be"
                   + " empty: {name}.",
               "Use ALTER TABLE ... SET LOGGED on tables that must survive a failover."
@@ -127,7 +128,7 @@ final class MaintenanceChecks {
               "prepared-transaction",
               WORTH_KNOWING,
               "the primary has prepared transactions",
-              ofPrimary(Kind.PREPARED),
+              hitsOnPrimary(Kind.PREPARED),
               "{node} has prepared transactions ({name}), which keep their locks on a"
                   + " new primary until they are committed or rolled back.",
               "Roll back any abandoned ones in database {value}.",
@@ -136,7 +137,7 @@ final class MaintenanceChecks {
               "certificate-ends",
               WORTH_KNOWING,
               "a server certificate expires within 30 days",
-              ofAll(Kind.CERTIFICATE),
+              hitsOnAllServers(Kind.CERTIFICATE),
               "The certificate of {node} expires on {name}, after which standbys and"
                   + " clients that verify it cannot connect.",
               "Renew it, and reload.",
@@ -145,10 +146,10 @@ final class MaintenanceChecks {
               "password-ends",
               WORTH_KNOWING,
               "a monitoring or replication password expires within 30 days",
-              facts ->
-                  facts.primary().stream()
+              context ->
+                  context.primary().stream()
                       .flatMap(primary -> primary.all(Kind.PASSWORD_END))
-                      .map(role -> Hit.everywhere(role.name(), role.value())),
+                      .map(role -> Hit.clusterWide(role.name(), role.value())),
               "The password of {name} expires on {value}, after which monitoring or"
                   + " replication connections using it will fail.",
               "Change the password, also in the inventory, or extend its validity.",
@@ -157,23 +158,23 @@ final class MaintenanceChecks {
               "no-fsync",
               WORTH_KNOWING,
               "a server has fsync off",
-              facts ->
-                  facts
-                      .answered()
+              context ->
+                  context
+                      .respondingServers()
                       .filter(server -> server.setting("fsync").equals("off"))
-                      .map(server -> Hit.on(server, "", "")),
+                      .map(server -> Hit.onServer(server, "", "")),
               "{node} has fsync off, so a power failure can lose commits and corrupt"
                   + " its data.",
               "Enable fsync unless all data can be recreated.",
-              "ALTER SYSTEM SET fsync = on" + RELOAD));
+              "ALTER SYSTEM SET fsync = on" + RELOAD_SQL));
 
   private MaintenanceChecks() {}
 
   /** As a promotion did before 17.10 and 18.4 (slotsync.c, {@code ShutDownSlotSync}). */
   private static boolean waitsForSlotSync(ServerInspection standby) {
-    int version = standby.first(Kind.SERVER).map(Fact::value).map(Integer::valueOf).orElse(0);
+    int version = standby.firstFact(Kind.SERVER).map(Fact::value).map(Integer::valueOf).orElse(0);
     return standby.setting("sync_replication_slots").equals("on")
         && (version < 170_010 || (version >= 180_000 && version < 180_004))
-        && standby.missing(PrivilegeQueries.SUPERUSERS).findAny().isPresent();
+        && standby.missingPrivileges(PrivilegeQueries.END_SUPERUSER_SESSIONS).findAny().isPresent();
   }
 }

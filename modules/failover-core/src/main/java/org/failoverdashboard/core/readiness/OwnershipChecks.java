@@ -17,21 +17,21 @@ import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 
 /** Checks whether this installation, another one, or another tool manages the cluster. */
 final class OwnershipChecks {
-  static final String WATCHED = "watched-only";
-  static final String MANAGED = "managed-elsewhere";
-  static final String HELD = "held-elsewhere";
-  static final String TAKEN = "taken-over";
-  static final String PATRONI = "patroni";
+  static final String MONITOR_ONLY_ID = "watched-only";
+  static final String MANAGED_ELSEWHERE_ID = "managed-elsewhere";
+  static final String OWNED_ELSEWHERE_ID = "held-elsewhere";
+  static final String TAKEN_OVER_ID = "taken-over";
+  static final String PATRONI_ID = "patroni";
 
-  static final List<ReadinessCheck> ROWS =
+  static final List<ReadinessCheck> CHECKS =
       List.of(
           new ReadinessCheck(
-              WATCHED,
+              MONITOR_ONLY_ID,
               FORBIDS_BOTH,
               "the role may not promote or repoint any server",
-              facts ->
-                  facts.acts().lacksPrivileges()
-                      ? Stream.of(Hit.everywhere("", ""))
+              context ->
+                  context.acts().lacksPrivileges()
+                      ? Stream.of(Hit.clusterWide("", ""))
                       : Stream.empty(),
               "This cluster is monitored only: Failover Dashboard has no privileges to"
                   + " change it.",
@@ -40,26 +40,26 @@ final class OwnershipChecks {
                   + " Failover Dashboard role.",
               null),
           new ReadinessCheck(
-              MANAGED,
+              MANAGED_ELSEWHERE_ID,
               FORBIDS_BOTH,
               "a server shows that Patroni, repmgrd, pg_auto_failover, stolon or CloudNativePG fails"
                   + " it over",
-              facts ->
-                  facts
+              context ->
+                  context
                       .acts()
-                      .managers()
-                      .map(found ->
-                          Hit.everywhere(found.name() + " (" + found.value() + ")", found.more())),
+                      .otherManagers()
+                      .map(fact ->
+                          Hit.clusterWide(fact.name() + " (" + fact.value() + ")", fact.more())),
               "This cluster is monitored only, because it is managed by {name} and two"
                   + " failover managers can cause data loss.",
               "Keep using {value}, or stop that manager on every node. Failover"
                   + " Dashboard takes over about 30 seconds after it stops.",
               null),
           new ReadinessCheck(
-              PATRONI,
+              PATRONI_ID,
               FORBIDS_FAILOVER,
               "the cluster has a Patroni REST API address",
-              facts -> patroni(facts).map(it -> Hit.everywhere("", "")),
+              context -> patroniStatus(context).map(it -> Hit.clusterWide("", "")),
               "Patroni handles failover for this cluster, and operations requested here"
                   + " are forwarded to it.",
               "No action is needed. If you have removed Patroni, clear the cluster's"
@@ -69,12 +69,12 @@ final class OwnershipChecks {
               "patroni-undeclared",
               WORTH_KNOWING,
               "Patroni manages the cluster, and its REST API address is not configured",
-              facts ->
-                  facts
+              context ->
+                  context
                       .acts()
-                      .managers()
-                      .filter(found -> found.name().equals("Patroni"))
-                      .map(found -> Hit.everywhere(facts.cluster().name(), "")),
+                      .otherManagers()
+                      .filter(fact -> fact.name().equals("Patroni"))
+                      .map(fact -> Hit.clusterWide(context.cluster().name(), "")),
               "A switchover cannot be requested here because the Patroni REST API"
                   + " address is not configured.",
               "Set this for {name} in the inventory: patroni: https://{host}:8008. Keep"
@@ -84,10 +84,10 @@ final class OwnershipChecks {
               "patroni-silent",
               FORBIDS_SWITCHOVER,
               "Patroni responds on no node",
-              facts ->
-                  patroni(facts)
+              context ->
+                  patroniStatus(context)
                       .flatMap(it -> Stream.ofNullable(it.silence()))
-                      .map(why -> Hit.everywhere("", why)),
+                      .map(reason -> Hit.clusterWide("", reason)),
               "Patroni is not responding, so operations cannot be requested here and"
                   + " automatic failover may not work.",
               "Check that Patroni is running and that the cluster's patroni field is"
@@ -97,10 +97,10 @@ final class OwnershipChecks {
               "patroni-denied",
               FORBIDS_SWITCHOVER,
               "Patroni's HTTPS API denies changes from this instance",
-              facts ->
-                  patroni(facts)
+              context ->
+                  patroniStatus(context)
                       .flatMap(it -> Stream.ofNullable(it.denial()))
-                      .map(why -> Hit.everywhere("", why)),
+                      .map(reason -> Hit.clusterWide("", reason)),
               "Patroni denies access, so a switchover, failover or pause cannot be requested here.",
               "Correct the access settings. Error: {value}.",
               null),
@@ -108,8 +108,10 @@ final class OwnershipChecks {
               "patroni-paused",
               FORBIDS_FAILOVER,
               "Patroni is paused",
-              facts ->
-                  patroni(facts).filter(ManagerStatus::paused).map(it -> Hit.everywhere("", "")),
+              context ->
+                  patroniStatus(context)
+                      .filter(ManagerStatus::paused)
+                      .map(it -> Hit.clusterWide("", "")),
               "Patroni is paused and will not replace a failed primary.",
               "After the maintenance, resume the cluster here or with patronictl resume.",
               null),
@@ -117,11 +119,11 @@ final class OwnershipChecks {
               "patroni-not-paused",
               FORBIDS_FAILOVER,
               "the cluster is paused here, and Patroni is not",
-              facts ->
-                  patroni(facts)
+              context ->
+                  patroniStatus(context)
                       .filter(
-                          it -> facts.cluster().paused() && !it.paused() && it.silence() == null)
-                      .map(it -> Hit.everywhere("", "")),
+                          it -> context.cluster().paused() && !it.paused() && it.silence() == null)
+                      .map(it -> Hit.clusterWide("", "")),
               "This cluster is paused here but not in Patroni, so Patroni can still"
                   + " fail it over.",
               "Pause the cluster here again, which also pauses Patroni, or resume it.",
@@ -130,7 +132,7 @@ final class OwnershipChecks {
               "patroni-member",
               LONG_WAY_BACK,
               "Patroni reports that a server is not running",
-              facts -> members(facts, it -> !it.healthy()),
+              context -> findMembers(context, it -> !it.healthy()),
               "{node} is unavailable: its Patroni state is {value}.",
               "Check the Patroni log on that host. Use patronictl reinit to rebuild a"
                   + " standby.",
@@ -139,7 +141,7 @@ final class OwnershipChecks {
               "patroni-restart",
               WORTH_KNOWING,
               "Patroni says that a server has a restart pending",
-              facts -> members(facts, Member::pendingRestart),
+              context -> findMembers(context, Member::pendingRestart),
               "{node} has setting changes that require a restart.",
               "Schedule a restart, standbys first: patronictl restart --pending.",
               null),
@@ -147,28 +149,28 @@ final class OwnershipChecks {
               "pgpool",
               WORTH_KNOWING,
               "a server has a role or an extension of Pgpool-II",
-              facts ->
-                  facts.acts().servers().stream()
+              context ->
+                  context.acts().servers().stream()
                       .flatMap(server -> server.all(ServerInspection.Kind.PGPOOL))
                       .limit(1)
-                      .map(found -> Hit.everywhere(found.name(), "")),
+                      .map(fact -> Hit.clusterWide(fact.name(), "")),
               "Pgpool-II may also promote a standby, which can cause split brain: the"
                   + " cluster has {name}.",
               "Leave failover_command and follow_primary_command empty in pgpool.conf, or"
                   + " grant Failover Dashboard only failover_watch.",
               null),
           new ReadinessCheck(
-              HELD,
+              OWNED_ELSEWHERE_ID,
               FORBIDS_BOTH,
               "the servers carry the ownership marker of another installation",
-              facts ->
-                  facts.acts().foreignMarker().stream()
+              context ->
+                  context.acts().foreignMarker().stream()
                       .map(ownershipMarker ->
-                          Hit.everywhere(
+                          Hit.clusterWide(
                               ownershipMarker.installation()
                                   + ", instance "
                                   + ownershipMarker.observer(),
-                              facts.cluster().name())),
+                              context.cluster().name())),
               "This cluster is monitored only, because another installation of Failover"
                   + " Dashboard manages it: {name}.",
               "No action is needed if this is a test installation. To manage the"
@@ -176,11 +178,13 @@ final class OwnershipChecks {
                   + " other installation then only monitors it.",
               null),
           new ReadinessCheck(
-              TAKEN,
+              TAKEN_OVER_ID,
               FORBIDS_BOTH,
               "the cluster was taken over from another installation a moment ago",
-              facts ->
-                  facts.acts().title().fresh() ? Stream.of(Hit.everywhere("", "")) : Stream.empty(),
+              context ->
+                  context.acts().title().fresh()
+                      ? Stream.of(Hit.clusterWide("", ""))
+                      : Stream.empty(),
               "This cluster was just taken over and is monitored only until the"
                   + " previous installation has had time to notice.",
               "Wait 90 seconds after the takeover.",
@@ -188,17 +192,17 @@ final class OwnershipChecks {
 
   private OwnershipChecks() {}
 
-  static Stream<ManagerStatus> patroni(ReadinessContext facts) {
-    return Stream.ofNullable(facts.acts().patroni())
+  static Stream<ManagerStatus> patroniStatus(ReadinessContext context) {
+    return Stream.ofNullable(context.acts().patroni())
         .filter(it -> it.manager() == FailoverManager.PATRONI);
   }
 
-  static Stream<Hit> members(ReadinessContext facts, Predicate<Member> which) {
-    return patroni(facts)
+  static Stream<Hit> findMembers(ReadinessContext context, Predicate<Member> filter) {
+    return patroniStatus(context)
         .flatMap(it ->
-            facts.cluster().nodes().stream()
+            context.cluster().nodes().stream()
                 .flatMap(node ->
-                    it.member(node).filter(which).stream()
+                    it.member(node).filter(filter).stream()
                         .map(member -> new Hit(Optional.of(node), "", member.state()))));
   }
 }

@@ -19,17 +19,17 @@ import java.util.regex.Pattern;
 public record OwnershipMarker(
     UUID installation, UUID cluster, int taken, long term, String observer) {
   /** Sorts the effective marker last. */
-  static final Comparator<OwnershipMarker> LATEST =
+  static final Comparator<OwnershipMarker> BY_RECENCY =
       Comparator.comparingInt(OwnershipMarker::taken)
           .thenComparing(OwnershipMarker::installation)
           .thenComparingLong(OwnershipMarker::term);
 
   /** The prefix of every marker. */
-  public static final String MARK = "held by failover-dashboard ";
+  public static final String PREFIX = "held by failover-dashboard ";
 
-  private static final Pattern FORM =
+  private static final Pattern MARKER_PATTERN =
       Pattern.compile(
-          Pattern.quote(MARK)
+          Pattern.quote(PREFIX)
               + "([0-9a-f-]{36}), cluster ([0-9a-f-]{36}), taken (\\d{1,9}), term (\\d{1,18}), by (.*)");
 
   /** Returns whether both markers have the same installation and cluster. */
@@ -39,22 +39,22 @@ public record OwnershipMarker(
 
   /** Returns the text stored on the server. */
   public String text() {
-    return MARK
+    return PREFIX
         + "%s, cluster %s, taken %d, term %d, by %s"
             .formatted(installation, cluster, taken, term, observer);
   }
 
   /** Parses a marker; empty for other text or an unknown format. */
   public static Optional<OwnershipMarker> parse(String text) {
-    Matcher form = FORM.matcher(text);
-    return form.matches()
+    Matcher matcher = MARKER_PATTERN.matcher(text);
+    return matcher.matches()
         ? Optional.of(
             new OwnershipMarker(
-                UUID.fromString(form.group(1)),
-                UUID.fromString(form.group(2)),
-                Integer.parseInt(form.group(3)),
-                Long.parseLong(form.group(4)),
-                form.group(5)))
+                UUID.fromString(matcher.group(1)),
+                UUID.fromString(matcher.group(2)),
+                Integer.parseInt(matcher.group(3)),
+                Long.parseLong(matcher.group(4)),
+                matcher.group(5)))
         : Optional.empty();
   }
 }

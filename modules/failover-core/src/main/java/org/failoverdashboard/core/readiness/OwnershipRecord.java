@@ -14,8 +14,8 @@ import java.util.UUID;
 public record OwnershipRecord(
     UUID installation, int taken, boolean fresh, boolean acted, boolean acting) {
   /** Returns the record for a cluster that the installation has never changed or taken over. */
-  public static OwnershipRecord of(UUID installation) {
-    return new OwnershipRecord(installation, 0, false, false, false);
+  public static OwnershipRecord of(UUID installationId) {
+    return new OwnershipRecord(installationId, 0, false, false, false);
   }
 
   /** Returns this record as it is when an operation starts. */

@@ -31,24 +31,26 @@ public record OwnershipResolver(
    * the owner requested.
    */
   public OwnershipResolver withLastKnownOwner(Optional<OwnershipResolver> last) {
-    if (last.isEmpty() || answered().findAny().isPresent()) {
+    if (last.isEmpty() || respondingServers().findAny().isPresent()) {
       return this;
     }
     return new OwnershipResolver(
-        servers.stream().map(server -> server.and(last.get().claimsOn(server.node()))).toList(),
+        servers.stream()
+            .map(server -> server.and(last.get().ownershipClaims(server.node())))
+            .toList(),
         title,
         patroni);
   }
 
-  private List<Fact> claimsOn(Node node) {
+  private List<Fact> ownershipClaims(Node node) {
     return servers.stream()
         .filter(server -> server.node().id().equals(node.id()))
         .flatMap(server -> Stream.concat(server.all(Kind.MANAGER), server.all(Kind.HOLD)))
         .toList();
   }
 
-  private Stream<ServerInspection> answered() {
-    return servers.stream().filter(ServerInspection::answered);
+  private Stream<ServerInspection> respondingServers() {
+    return servers.stream().filter(ServerInspection::hasResponded);
   }
 
   /**
@@ -56,13 +58,14 @@ public record OwnershipResolver(
    * failover_watch}.
    */
   boolean lacksPrivileges() {
-    return answered().findAny().isPresent()
-        && answered()
-            .allMatch(server -> server.missing("promote", "set-primary-conninfo").count() == 2);
+    return respondingServers().findAny().isPresent()
+        && respondingServers()
+            .allMatch(
+                server -> server.missingPrivileges("promote", "set-primary-conninfo").count() == 2);
   }
 
   /** Returns other failover managers, unless Patroni is configured. */
-  Stream<Fact> managers() {
+  Stream<Fact> otherManagers() {
     return patroni == null
         ? servers.stream().flatMap(server -> server.all(Kind.MANAGER))
         : Stream.empty();
@@ -70,7 +73,7 @@ public record OwnershipResolver(
 
   /** Returns the effective ownership marker, if any. */
   private Optional<OwnershipMarker> effectiveMarker() {
-    return servers.stream().flatMap(OwnershipResolver::markers).max(OwnershipMarker.LATEST);
+    return servers.stream().flatMap(OwnershipResolver::markers).max(OwnershipMarker.BY_RECENCY);
   }
 
   private static Stream<OwnershipMarker> markers(ServerInspection server) {
@@ -99,7 +102,7 @@ public record OwnershipResolver(
   private boolean isManagedElsewhere() {
     return patroni != null
         || lacksPrivileges()
-        || managers().findAny().isPresent()
+        || otherManagers().findAny().isPresent()
         || foreignMarker().isPresent();
   }
 
@@ -109,11 +112,13 @@ public record OwnershipResolver(
    */
   public List<ServerInspection> idleServers() {
     boolean fenced =
-        answered()
+        respondingServers()
             .map(server -> server.setting("synchronous_standby_names"))
             .anyMatch(FencingStandbyNames::isFencingValue);
-    boolean rests = isOwnedHere() && !isMonitorOnly() && !title.acting() && !fenced;
-    return rests ? answered().filter(server -> !server.node().maintenance()).toList() : List.of();
+    boolean inactive = isOwnedHere() && !isMonitorOnly() && !title.acting() && !fenced;
+    return inactive
+        ? respondingServers().filter(server -> !server.node().maintenance()).toList()
+        : List.of();
   }
 
   /** Returns the number of the next takeover; empty if no other installation owns the cluster. */
@@ -125,33 +130,35 @@ public record OwnershipResolver(
    * Returns the marker to write on the primary; empty if it is current or not allowed. Monitoring
    * alone never claims a cluster.
    */
-  public Optional<OwnershipMarker> markerToWrite(Cluster cluster, String observer) {
+  public Optional<OwnershipMarker> markerToWrite(Cluster cluster, String instanceName) {
     // The control database may have lost a takeover. The number must not decrease, or the
     // previous owner would resume managing the cluster.
-    int taken =
+    int takeovers =
         effectiveMarker()
             .filter(ownershipMarker -> ownershipMarker.installation().equals(title.installation()))
             .map(ownershipMarker -> Math.max(ownershipMarker.taken(), title.taken()))
             .orElse(title.taken());
-    OwnershipMarker own =
+    OwnershipMarker newMarker =
         new OwnershipMarker(
-            title.installation(), cluster.id().value(), taken, cluster.term(), observer);
-    Optional<OwnershipMarker> ours = effectiveMarker().filter(own::hasSameOwner);
-    boolean stands =
-        ours.filter(ownershipMarker ->
-                ownershipMarker.taken() >= own.taken() && ownershipMarker.term() >= own.term())
+            title.installation(), cluster.id().value(), takeovers, cluster.term(), instanceName);
+    Optional<OwnershipMarker> existingMarker = effectiveMarker().filter(newMarker::hasSameOwner);
+    boolean upToDate =
+        existingMarker
+            .filter(ownershipMarker ->
+                ownershipMarker.taken() >= newMarker.taken()
+                    && ownershipMarker.term() >= newMarker.term())
             .isPresent();
-    boolean acts =
+    boolean active =
         cluster.policy().automaticFailover()
             || title.taken() > 0
             || title.acted()
-            || ours.isPresent();
-    return stands || !acts || isManagedElsewhere() ? Optional.empty() : Optional.of(own);
+            || existingMarker.isPresent();
+    return upToDate || !active || isManagedElsewhere() ? Optional.empty() : Optional.of(newMarker);
   }
 
   /** Returns all markers on a node, sorted, one per line. */
   public String markersOn(Node node) {
-    return answered()
+    return respondingServers()
         .filter(server -> server.node().id().equals(node.id()))
         .flatMap(server -> server.all(Kind.HOLD))
         .map(Fact::name)
@@ -164,17 +171,19 @@ public record OwnershipResolver(
    * that lost data. Of two with the same term, the unfenced one wins.
    */
   public Optional<ServerInspection> publishedLater(Cluster cluster) {
-    Comparator<ServerInspection> latest =
+    Comparator<ServerInspection> byRecency =
         Comparator.<ServerInspection>comparingLong(server -> termOn(server, cluster))
             .thenComparing(server ->
                 !FencingStandbyNames.isFencingValue(server.setting("synchronous_standby_names")));
-    List<ServerInspection> later =
-        answered()
+    List<ServerInspection> newerPrimaries =
+        respondingServers()
             .filter(server -> !server.inRecovery() && termOn(server, cluster) > cluster.term())
-            .sorted(latest.reversed())
+            .sorted(byRecency.reversed())
             .toList();
-    boolean two = later.size() > 1 && latest.compare(later.get(0), later.get(1)) == 0;
-    return two ? Optional.empty() : later.stream().findFirst();
+    boolean ambiguous =
+        newerPrimaries.size() > 1
+            && byRecency.compare(newerPrimaries.get(0), newerPrimaries.get(1)) == 0;
+    return ambiguous ? Optional.empty() : newerPrimaries.stream().findFirst();
   }
 
   /** Returns the term in this installation's marker on that server; 0 if there is none. */

@@ -2,9 +2,9 @@ package org.failoverdashboard.core.readiness;
 
 import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_BOTH;
 import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_FAILOVER;
-import static org.failoverdashboard.core.domain.MaintenanceRules.LIMITS;
-import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD;
-import static org.failoverdashboard.core.readiness.ReadinessCheck.ofAll;
+import static org.failoverdashboard.core.domain.MaintenanceRules.LIMIT_SETTINGS;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD_SQL;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.hitsOnAllServers;
 
 import java.util.List;
 import java.util.function.Function;
@@ -14,10 +14,10 @@ import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 
 /** Checks for conditions that prevent the promotion of a standby. */
 final class PromotionChecks {
-  private static final String LOSS = "loss-not-allowed";
+  private static final String LOSS_NOT_ALLOWED_ID = "loss-not-allowed";
 
   /** Where a recovery ends; a standby needs none (PostgreSQL manual, 19.5.6 "Recovery Target"). */
-  private static final List<String> TARGETS =
+  private static final List<String> RECOVERY_TARGET_SETTINGS =
       List.of(
           "recovery_target",
           "recovery_target_lsn",
@@ -25,15 +25,15 @@ final class PromotionChecks {
           "recovery_target_time",
           "recovery_target_xid");
 
-  static final List<ReadinessCheck> ROWS =
+  static final List<ReadinessCheck> CHECKS =
       List.of(
           new ReadinessCheck(
-              LOSS,
+              LOSS_NOT_ALLOWED_ID,
               FORBIDS_FAILOVER,
               "a promotion may lose more than the policy allows",
-              facts ->
-                  facts.lost().rule().equals(LOSS)
-                      ? Stream.of(Hit.everywhere(facts.lost().reason(), ""))
+              context ->
+                  context.lost().rule().equals(LOSS_NOT_ALLOWED_ID)
+                      ? Stream.of(Hit.clusterWide(context.lost().reason(), ""))
                       : Stream.empty(),
               "Automatic failover would be refused: {name}.",
               "Restore any unavailable standbys. Then enable synchronous replication on"
@@ -44,7 +44,7 @@ final class PromotionChecks {
               "limits-below-primary",
               FORBIDS_BOTH,
               "a standby has a lower limit than its primary",
-              facts -> facts.standbys().flatMap(standby -> lowerLimits(facts, standby)),
+              context -> context.standbys().flatMap(standby -> findLowerLimits(context, standby)),
               "{node} has a lower {name} than the primary, so it stops replaying or"
                   + " fails to start, and cannot be promoted.",
               "Raise the setting and restart {node}. Do not resume replay first: that"
@@ -54,7 +54,7 @@ final class PromotionChecks {
               "recovery-target",
               FORBIDS_BOTH,
               "a standby has a recovery target, for example after point-in-time recovery",
-              facts -> facts.standbys().flatMap(PromotionChecks::targets),
+              context -> context.standbys().flatMap(PromotionChecks::findRecoveryTargets),
               "{node} has {name} = {value}: replay stops at that target, and an earlier"
                   + " promotion shuts the server down.",
               "Clear the setting and restart {node}. Do not resume replay first: that"
@@ -64,13 +64,13 @@ final class PromotionChecks {
               "replay-paused",
               FORBIDS_BOTH,
               "WAL replay is paused on a standby",
-              facts ->
-                  facts
+              context ->
+                  context
                       .standbys()
-                      .filter(standby -> lowerLimits(facts, standby).findAny().isEmpty())
-                      .filter(standby -> targets(standby).findAny().isEmpty())
+                      .filter(standby -> findLowerLimits(context, standby).findAny().isEmpty())
+                      .filter(standby -> findRecoveryTargets(standby).findAny().isEmpty())
                       .filter(StandbyFindings::isPaused)
-                      .map(standby -> Hit.on(standby, "", "")),
+                      .map(standby -> Hit.onServer(standby, "", "")),
               "{node} has WAL replay paused and will not be promoted.",
               "Resume replay. If the log reports insufficient parameter settings, raise"
                   + " them and restart instead, because resuming would shut the server down.",
@@ -80,9 +80,10 @@ final class PromotionChecks {
               FORBIDS_BOTH,
               "replication is synchronous, and a standby lacks another standby's slot"
                   + " that can be neither created nor bypassed",
-              facts ->
+              context ->
                   StandbyFindings.missingSlots(
-                      facts, reader -> facts.synchronous() && StandbyFindings.requiresSlot(reader)),
+                      context,
+                      standby -> context.isSynchronous() && StandbyFindings.requiresSlot(standby)),
               "{node} lacks the replication slot {name}: after its promotion, the"
                   + " standby using that slot could not stream and commits would block.",
               "Allow the Failover Dashboard role to create slots, and raise"
@@ -94,7 +95,10 @@ final class PromotionChecks {
               FORBIDS_BOTH,
               "replication is synchronous, and no standby could stream from a promoted"
                   + " standby",
-              facts -> facts.synchronous() ? StandbyFindings.notFollowed(facts) : Stream.empty(),
+              context ->
+                  context.isSynchronous()
+                      ? StandbyFindings.findUnusableUpstreams(context)
+                      : Stream.empty(),
               "{node} would have no standbys after its promotion, so commits would"
                   + " block: {name}.",
               "{value}",
@@ -108,7 +112,7 @@ final class PromotionChecks {
                   + " {value}, which does not exist.",
               "Install the executable, or remove the command and reload (restart before"
                   + " PostgreSQL 14).",
-              "ALTER SYSTEM RESET restore_command" + RELOAD),
+              "ALTER SYSTEM RESET restore_command" + RELOAD_SQL),
           new ReadinessCheck(
               "end-command-missing",
               FORBIDS_BOTH,
@@ -117,16 +121,18 @@ final class PromotionChecks {
               "{node} would shut down on promotion: its recovery_end_command calls"
                   + " {value}, which does not exist.",
               "Install the executable, or remove the command and reload.",
-              "ALTER SYSTEM RESET recovery_end_command" + RELOAD),
+              "ALTER SYSTEM RESET recovery_end_command" + RELOAD_SQL),
           new ReadinessCheck(
               "no-witness",
               FORBIDS_FAILOVER,
               "standbys respond, but none receives WAL",
-              facts ->
-                  facts.primary().isPresent()
-                          && facts.standbys().findAny().isPresent()
-                          && facts.standbys().allMatch(it -> it.first(Kind.RECEIVER).isEmpty())
-                      ? Stream.of(Hit.everywhere("", ""))
+              context ->
+                  context.primary().isPresent()
+                          && context.standbys().findAny().isPresent()
+                          && context
+                              .standbys()
+                              .allMatch(it -> it.firstFact(Kind.RECEIVER).isEmpty())
+                      ? Stream.of(Hit.clusterWide("", ""))
                       : Stream.empty(),
               "No standby is streaming, so a primary failure could not be confirmed and"
                   + " no automatic failover would start.",
@@ -144,11 +150,11 @@ final class PromotionChecks {
               "refused-by-rule",
               FORBIDS_FAILOVER,
               "the rules would refuse a failover for another reason",
-              facts ->
-                  facts.refusal().stream()
-                      .filter(reason -> facts.cluster().nodes().size() > 1)
-                      .filter(reason -> !facts.lost().rule().equals(LOSS))
-                      .map(reason -> Hit.everywhere(reason, facts.lost().rule())),
+              context ->
+                  context.refusalReason().stream()
+                      .filter(reason -> context.cluster().nodes().size() > 1)
+                      .filter(reason -> !context.lost().rule().equals(LOSS_NOT_ALLOWED_ID))
+                      .map(reason -> Hit.clusterWide(reason, context.lost().rule())),
               "Automatic failover would be refused: {name}.",
               "See rule {value} in docs/reference/rules-and-checks.md.",
               null),
@@ -156,10 +162,10 @@ final class PromotionChecks {
               "automatic-failover-off",
               FORBIDS_FAILOVER,
               "automatic failover is disabled in the policy",
-              facts ->
-                  facts.cluster().policy().automaticFailover() || facts.acts().isMonitorOnly()
+              context ->
+                  context.cluster().policy().automaticFailover() || context.acts().isMonitorOnly()
                       ? Stream.empty()
-                      : Stream.of(Hit.everywhere("", "")),
+                      : Stream.of(Hit.clusterWide("", "")),
               "Automatic failover is disabled.",
               "Fix any blocking findings, then enable automatic_failover in the policy.",
               null));
@@ -167,21 +173,23 @@ final class PromotionChecks {
   private PromotionChecks() {}
 
   private static Function<ReadinessContext, Stream<Hit>> missingProgram(String command) {
-    return facts ->
-        ofAll(Kind.MISSING_PROGRAM).apply(facts).filter(hit -> hit.name().equals(command));
+    return context ->
+        hitsOnAllServers(Kind.MISSING_PROGRAM)
+            .apply(context)
+            .filter(hit -> hit.name().equals(command));
   }
 
-  private static Stream<Hit> lowerLimits(ReadinessContext facts, ServerInspection standby) {
-    return facts.primary().stream()
+  private static Stream<Hit> findLowerLimits(ReadinessContext context, ServerInspection standby) {
+    return context.primary().stream()
         .flatMap(primary ->
-            LIMITS.stream()
-                .filter(limit -> standby.number(limit) < primary.number(limit))
-                .map(limit -> Hit.on(standby, limit, primary.setting(limit))));
+            LIMIT_SETTINGS.stream()
+                .filter(limit -> standby.numericValue(limit) < primary.numericValue(limit))
+                .map(limit -> Hit.onServer(standby, limit, primary.setting(limit))));
   }
 
-  private static Stream<Hit> targets(ServerInspection standby) {
-    return TARGETS.stream()
+  private static Stream<Hit> findRecoveryTargets(ServerInspection standby) {
+    return RECOVERY_TARGET_SETTINGS.stream()
         .filter(target -> !standby.setting(target).isEmpty())
-        .map(target -> Hit.on(standby, target, standby.setting(target)));
+        .map(target -> Hit.onServer(standby, target, standby.setting(target)));
   }
 }

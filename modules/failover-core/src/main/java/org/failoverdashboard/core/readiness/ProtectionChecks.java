@@ -1,8 +1,8 @@
 package org.failoverdashboard.core.readiness;
 
 import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
-import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD;
-import static org.failoverdashboard.core.readiness.ReadinessCheck.ofPrimary;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD_SQL;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.hitsOnPrimary;
 
 import java.util.List;
 import java.util.Set;
@@ -22,20 +22,21 @@ import org.failoverdashboard.regions.api.policy.TimingProfile;
 /** Advisory checks for gaps in availability and commit durability. They block nothing. */
 final class ProtectionChecks {
   /** Where a setting comes from that is this user's or this database's, not the server's. */
-  private static final Set<String> OF_ROLE = Set.of("user", "database", "database user");
+  private static final Set<String> ROLE_SETTING_SOURCES =
+      Set.of("user", "database", "database user");
 
-  static final List<ReadinessCheck> ROWS =
+  static final List<ReadinessCheck> CHECKS =
       List.of(
           new ReadinessCheck(
               "control-database-beside",
               WORTH_KNOWING,
               "the control database's primary is in the region of the cluster's primary",
-              facts ->
-                  facts.snapshot().observations().primary().stream()
+              context ->
+                  context.snapshot().observations().primary().stream()
                       .map(primary -> primary.node().region())
-                      .filter(region -> region.equals(facts.equipment().controlRegion()))
-                      .map(
-                          region -> Hit.everywhere(region, betterControlRegion(facts.equipment()))),
+                      .filter(region -> region.equals(context.equipment().controlRegion()))
+                      .map(region ->
+                          Hit.clusterWide(region, suggestControlRegion(context.equipment()))),
               "If region {name} fails, this cluster's failover waits until the control database has a new primary."
                   + " That adds about 25 s in the three-region deployment. If the control database has no standby"
                   + " elsewhere, no automatic failover can start.{value}",
@@ -47,12 +48,12 @@ final class ProtectionChecks {
               "fastest-profile",
               WORTH_KNOWING,
               "automatic failover uses the fastest timing profile",
-              facts ->
-                  facts.cluster().policy().profile() == TimingProfile.FASTEST
-                          && facts.cluster().policy().automaticFailover()
-                          && facts.cluster().nodes().size() > 1
-                          && !facts.acts().isMonitorOnly()
-                      ? Stream.of(Hit.everywhere("", ""))
+              context ->
+                  context.cluster().policy().profile() == TimingProfile.FASTEST
+                          && context.cluster().policy().automaticFailover()
+                          && context.cluster().nodes().size() > 1
+                          && !context.acts().isMonitorOnly()
+                      ? Stream.of(Hit.clusterWide("", ""))
                       : Stream.empty(),
               "With the fastest timing profile, a restart of the primary or a short network outage can trigger a failover.",
               "Set profile to balanced in the policy. It waits for the primary to return, and still fails over at once after a crash if no data can be lost.",
@@ -62,13 +63,13 @@ final class ProtectionChecks {
               WORTH_KNOWING,
               "failback is enabled, and a standby is in a more preferred region than"
                   + " the primary",
-              facts ->
-                  facts.cluster().policy().home().equals("never")
+              context ->
+                  context.cluster().policy().home().equals("never")
                       ? Stream.empty()
-                      : facts
+                      : context
                           .standbys()
-                          .filter(it -> facts.cluster().failbackCandidates().contains(it.node()))
-                          .map(standby -> Hit.on(standby, standby.node().region(), "")),
+                          .filter(it -> context.cluster().failbackCandidates().contains(it.node()))
+                          .map(standby -> Hit.onServer(standby, standby.node().region(), "")),
               "The primary is outside the preferred region {name}, where {node} runs.",
               "Switch over to {node} when convenient. If the policy has a failback"
                   + " window, this happens automatically.",
@@ -77,7 +78,8 @@ final class ProtectionChecks {
               "witness-by-cascade",
               WORTH_KNOWING,
               "one standby streams from the primary, and all others cascade from it",
-              facts -> facts.onlyWitness().stream().map(witness -> Hit.on(witness, "", "")),
+              context ->
+                  context.onlyWitness().stream().map(witness -> Hit.onServer(witness, "", "")),
               "{node} is the only standby that can confirm a primary failure: if both"
                   + " fail together, a manual failover is required.",
               "Point a cascading standby directly at the primary, preferably one in"
@@ -88,50 +90,53 @@ final class ProtectionChecks {
               WORTH_KNOWING,
               "the commits of a standby would wait for fewer standbys than the primary's, or fewer"
                   + " could confirm them",
-              facts ->
-                  facts.primary().stream()
+              context ->
+                  context.primary().stream()
                       .flatMap(primary ->
-                          facts
+                          context
                               .standbys()
                               .flatMap(standby ->
-                                  SynchronousCommitFindings.lessProtected(facts, primary, standby)
-                                      .map(why ->
-                                          Hit.on(
+                                  SynchronousCommitFindings.describeWeakerProtection(
+                                      context, primary, standby)
+                                      .map(reason ->
+                                          Hit.onServer(
                                               standby,
-                                              why,
-                                              SynchronousCommitFindings.protection(facts, primary)))
+                                              reason,
+                                              SynchronousCommitFindings.protectionSql(
+                                                  context, primary)))
                                       .stream())),
               "If {node} is promoted, commits will be less protected: {name}.",
               "Use the same setting on all nodes and list every node in it. A server"
                   + " never waits for itself.",
-              "{value}" + RELOAD),
+              "{value}" + RELOAD_SQL),
           new ReadinessCheck(
               "waits-no-more",
               WORTH_KNOWING,
               "the primary is asynchronous, although a standby has a synchronous"
                   + " setting that enough streaming standbys satisfy",
-              facts ->
-                  facts.primary().stream()
+              context ->
+                  context.primary().stream()
                       .flatMap(primary ->
-                          SynchronousCommitFindings.synchronousCommitSuspended(facts, primary)),
+                          SynchronousCommitFindings.findSuspendedSynchronousCommit(
+                              context, primary)),
               "{node} commits asynchronously, although {name} is configured for"
                   + " synchronous replication: recent commits can be lost if {node} fails.",
               "If synchronous replication was suspended (commit-alone), enable it"
                   + " again. Enough standbys are streaming.",
-              "ALTER SYSTEM SET synchronous_standby_names = '{value}'" + RELOAD),
+              "ALTER SYSTEM SET synchronous_standby_names = '{value}'" + RELOAD_SQL),
           new ReadinessCheck(
               "less-kept-after",
               WORTH_KNOWING,
               "WAL archiving or logical decoding is enabled on the primary but not on a"
                   + " standby",
-              facts ->
-                  facts.primary().stream()
+              context ->
+                  context.primary().stream()
                       .flatMap(primary ->
-                          facts
+                          context
                               .standbys()
                               .flatMap(standby ->
                                   StandbyFindings.missingWalFeatures(primary, standby)
-                                      .map(what -> Hit.on(standby, what, "")))),
+                                      .map(description -> Hit.onServer(standby, description, "")))),
               "If {node} is promoted, {name}.",
               "Copy archive_mode, archive_command and wal_level from the primary, and"
                   + " schedule a restart.",
@@ -140,17 +145,18 @@ final class ProtectionChecks {
               "does-not-wait",
               WORTH_KNOWING,
               "commits wait for standbys, but not those of a role, a database or a subscription",
-              facts ->
-                  facts.primary().stream()
-                      .filter(primary -> facts.synchronous())
+              context ->
+                  context.primary().stream()
+                      .filter(primary -> context.isSynchronous())
                       .flatMap(primary ->
-                          facts
-                              .exempt()
+                          context
+                              .commitExemptions()
                               .map(owner ->
-                                  Hit.on(
+                                  Hit.onServer(
                                       primary,
                                       owner,
-                                      SynchronousCommitFindings.waitingAgain(owner)))),
+                                      SynchronousCommitFindings.restoreSynchronousCommitSql(
+                                          owner)))),
               "Commits of {name} on {node} do not wait for a standby to flush them, so"
                   + " a failover may lose them.",
               "If this is not intended, enable synchronous_commit for them.",
@@ -159,7 +165,7 @@ final class ProtectionChecks {
               "may-insist",
               WORTH_KNOWING,
               "a role or database turns synchronous commit off",
-              ofPrimary(Kind.LOOSE_ROLE),
+              hitsOnPrimary(Kind.LOOSE_ROLE),
               "A session with the settings of {name} can switch to read-write and keep"
                   + " writing on a fenced {node}, which makes a switchover roll back.",
               "Make sure these applications do not override"
@@ -171,7 +177,7 @@ final class ProtectionChecks {
               WORTH_KNOWING,
               "nodes were added or deleted after synchronous replication was enabled"
                   + " with lose-nothing",
-              facts -> outdatedList(facts).filter(_ -> !areTooFew(facts)),
+              context -> findOutdatedStandbyList(context).filter(_ -> !hasTooFewStandbys(context)),
               "{node} has an outdated synchronous_standby_names: {name}. A failover may"
                   + " be refused because data loss cannot be ruled out.",
               "Update every server under Synchronous replication on the cluster's inventory page,"
@@ -182,7 +188,7 @@ final class ProtectionChecks {
               WORTH_KNOWING,
               "fewer than three promotable nodes remain after synchronous replication"
                   + " was enabled with lose-nothing",
-              facts -> outdatedList(facts).filter(_ -> areTooFew(facts)),
+              context -> findOutdatedStandbyList(context).filter(_ -> hasTooFewStandbys(context)),
               "{node} has an outdated synchronous_standby_names: {name}. A failover may"
                   + " be refused because data loss cannot be ruled out, and writes block"
                   + " while no standby is available.",
@@ -195,18 +201,19 @@ final class ProtectionChecks {
               "other-name",
               WORTH_KNOWING,
               "replication is synchronous, and a standby's application_name is not listed",
-              facts ->
-                  facts
+              context ->
+                  context
                       .standbys()
-                      .filter(standby -> facts.synchronous())
-                      .filter(standby -> outdatedList(facts).findAny().isEmpty())
+                      .filter(standby -> context.isSynchronous())
+                      .filter(standby -> findOutdatedStandbyList(context).findAny().isEmpty())
                       .flatMap(standby ->
                           standby
                               .all(Kind.RECEIVER)
                               .filter(receiver ->
-                                  !SynchronousCommitFindings.mayBeWaitedFor(facts, receiver.name()))
+                                  !SynchronousCommitFindings.mayBeSynchronous(
+                                      context, receiver.name()))
                               .map(receiver ->
-                                  Hit.on(standby, receiver.name(), standby.node().name()))),
+                                  Hit.onServer(standby, receiver.name(), standby.node().name()))),
               "{node} streams as {name}, which synchronous_standby_names does not list,"
                   + " so it may lack acknowledged commits.",
               "Add that name to the setting on all nodes, or add"
@@ -216,14 +223,15 @@ final class ProtectionChecks {
               "read-only-role",
               WORTH_KNOWING,
               "the Failover Dashboard role or its database sets" + " default_transaction_read_only",
-              facts ->
-                  facts.primary().stream()
+              context ->
+                  context.primary().stream()
                       .flatMap(server ->
                           server
                               .all(Kind.SETTING)
                               .filter(fact -> fact.name().equals("default_transaction_read_only"))
-                              .filter(fact -> OF_ROLE.contains(fact.more()))
-                              .map(fact -> Hit.on(server, owner(server, fact), fact.value()))),
+                              .filter(fact -> ROLE_SETTING_SOURCES.contains(fact.more()))
+                              .map(fact ->
+                                  Hit.onServer(server, settingOwner(server, fact), fact.value()))),
               "On {node}, a role or database setting gives monitoring sessions"
                   + " default_transaction_read_only = {value}, which hides the server-wide"
                   + " value.",
@@ -234,15 +242,15 @@ final class ProtectionChecks {
               WORTH_KNOWING,
               "no synchronous quorum or fence command can fence the primary, and the policy only alerts"
                   + " when it is unresponsive",
-              facts ->
-                  facts.lost().outcome() == DecisionOutcome.FAIL_OVER
-                          && facts.primary().isPresent()
-                          && !facts.snapshot().circumstances().hookStatus().hasFence()
-                          && facts.cluster().policy().onSilenceWithoutQuorum()
+              context ->
+                  context.lost().outcome() == DecisionOutcome.FAIL_OVER
+                          && context.primary().isPresent()
+                          && !context.snapshot().circumstances().hookStatus().hasFence()
+                          && context.cluster().policy().onSilenceWithoutQuorum()
                               == FailureResponse.ALERT
-                      ? Stream.ofNullable(facts.lost().loss())
+                      ? Stream.ofNullable(context.lost().loss())
                           .flatMap(loss -> loss.splitBrainRisk().stream())
-                          .map(why -> Hit.everywhere(why, ""))
+                          .map(reason -> Hit.clusterWide(reason, ""))
                       : Stream.empty(),
               "An unresponsive primary would not be failed over automatically, because"
                   + " it may still be serving clients: {name}.",
@@ -253,9 +261,9 @@ final class ProtectionChecks {
   private ProtectionChecks() {}
 
   /** Returns the role or database that owns the setting, in ALTER syntax. */
-  private static String owner(ServerInspection server, Fact setting) {
-    String role = "ROLE " + server.first(Kind.SERVER).map(Fact::more).orElse("");
-    String database = "DATABASE " + server.first(Kind.DATABASE).map(Fact::name).orElse("");
+  private static String settingOwner(ServerInspection server, Fact setting) {
+    String role = "ROLE " + server.firstFact(Kind.SERVER).map(Fact::more).orElse("");
+    String database = "DATABASE " + server.firstFact(Kind.DATABASE).map(Fact::name).orElse("");
     return switch (setting.more()) {
       case "database" -> database;
       case "database user" -> role + " IN " + database;
@@ -264,40 +272,46 @@ final class ProtectionChecks {
   }
 
   /** Finds a generated synchronous standby list that no longer matches the nodes. */
-  private static Stream<Hit> outdatedList(ReadinessContext facts) {
-    return facts.primary().stream()
+  private static Stream<Hit> findOutdatedStandbyList(ReadinessContext context) {
+    return context.primary().stream()
         .flatMap(primary ->
-            QuorumStandbyNames.nodes(primary.setting(SynchronousCommitFindings.NAMES)).stream()
-                .flatMap(listed -> difference(listed, today(facts, primary.node())))
-                .map(what -> Hit.on(primary, what, primary.node().address().toString())));
+            QuorumStandbyNames.nodes(
+                    primary.setting(SynchronousCommitFindings.STANDBY_NAMES_SETTING))
+                .stream()
+                .flatMap(listedNames ->
+                    describeDifferences(listedNames, currentNodeNames(context, primary.node())))
+                .map(description ->
+                    Hit.onServer(primary, description, primary.node().address().toString())));
   }
 
   /** Returns whether too few nodes remain to enable synchronous replication again. */
-  private static boolean areTooFew(ReadinessContext facts) {
-    return facts.primary().stream()
+  private static boolean hasTooFewStandbys(ReadinessContext context) {
+    return context.primary().stream()
         .anyMatch(primary ->
-            today(facts, primary.node()).size() - 1 < QuorumStandbyNames.FEWEST_STANDBYS);
+            currentNodeNames(context, primary.node()).size() - 1 < QuorumStandbyNames.MIN_STANDBYS);
   }
 
   /** Returns the primary and the promotable nodes. */
-  private static Set<String> today(ReadinessContext facts, Node primary) {
-    return facts.cluster().nodes().stream()
+  private static Set<String> currentNodeNames(ReadinessContext context, Node primary) {
+    return context.cluster().nodes().stream()
         .filter(node -> node.promotion() != Promotion.NEVER || node.equals(primary))
         .map(Node::name)
         .collect(Collectors.toSet());
   }
 
-  private static Stream<String> difference(Set<String> listed, Set<String> today) {
+  private static Stream<String> describeDifferences(
+      Set<String> listedNames, Set<String> currentNames) {
     return Stream.concat(
-        without(today, listed).map(name -> name + " is not listed"),
-        without(listed, today).map(name -> name + " is listed but cannot be promoted"));
+        subtract(currentNames, listedNames).map(name -> name + " is not listed"),
+        subtract(listedNames, currentNames)
+            .map(name -> name + " is listed but cannot be promoted"));
   }
 
-  private static Stream<String> without(Set<String> all, Set<String> others) {
-    return new TreeSet<>(all).stream().filter(name -> !others.contains(name));
+  private static Stream<String> subtract(Set<String> names, Set<String> excludedNames) {
+    return new TreeSet<>(names).stream().filter(name -> !excludedNames.contains(name));
   }
 
-  private static String betterControlRegion(DeploymentFacts deployment) {
+  private static String suggestControlRegion(DeploymentFacts deployment) {
     String region = deployment.betterControlRegion();
     return region == null
         ? ""

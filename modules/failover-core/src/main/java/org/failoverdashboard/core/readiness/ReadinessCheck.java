@@ -36,25 +36,25 @@ record ReadinessCheck(
     String remedy,
     @Nullable String statement) {
 
-  static final String RELOAD = ";\nSELECT pg_reload_conf()";
+  static final String RELOAD_SQL = ";\nSELECT pg_reload_conf()";
 
   /**
    * @param node the server it is about; empty for the whole cluster
    */
   record Hit(Optional<Node> node, String name, String value) {
-    static Hit on(ServerInspection server, String name, String value) {
+    static Hit onServer(ServerInspection server, String name, String value) {
       return new Hit(Optional.of(server.node()), name, value);
     }
 
-    static Hit everywhere(String name, String value) {
+    static Hit clusterWide(String name, String value) {
       return new Hit(Optional.empty(), name, value);
     }
 
-    private String in(String text) {
-      return fill(text, name, value);
+    private String format(String text) {
+      return fillPlaceholders(text, name, value);
     }
 
-    private String fill(String text, String names, String values) {
+    private String fillPlaceholders(String text, String names, String values) {
       return text.replace("{node}", node.map(Node::name).orElse("the cluster"))
           .replace("{name}", names)
           .replace("{value}", values);
@@ -62,53 +62,54 @@ record ReadinessCheck(
   }
 
   /** One finding for each server, however much was found there. */
-  Stream<Finding> findings(ReadinessContext facts) {
+  Stream<Finding> findings(ReadinessContext context) {
     return hits
-        .apply(facts)
+        .apply(context)
         .collect(groupingBy(Hit::node, LinkedHashMap::new, toList()))
         .values()
         .stream()
-        .map(found -> finding(facts, found));
+        .map(nodeHits -> createFinding(context, nodeHits));
   }
 
-  private Finding finding(ReadinessContext facts, List<Hit> found) {
-    Hit first = found.getFirst();
-    String names = all(found, Hit::name);
-    String values = all(found, Hit::value);
+  private Finding createFinding(ReadinessContext context, List<Hit> nodeHits) {
+    Hit first = nodeHits.getFirst();
+    String names = joinDistinct(nodeHits, Hit::name);
+    String values = joinDistinct(nodeHits, Hit::value);
     return new Finding(
         id,
-        severityOf(facts, first),
+        severityOf(context, first),
         first.node().map(Node::name).orElse(null),
-        first.fill(consequence, names, values),
-        first.fill(remedy.replace("{address}", facts.address()), names, values),
+        first.fillPlaceholders(consequence, names, values),
+        first.fillPlaceholders(
+            remedy.replace("{address}", context.primaryAddress()), names, values),
         statement == null
             ? null
-            : found.stream()
-                .map(hit -> hit.in(statement))
+            : nodeHits.stream()
+                .map(hit -> hit.format(statement))
                 .distinct()
                 .collect(joining(";\n", "", ";")));
   }
 
-  private static String all(List<Hit> found, Function<Hit, String> part) {
-    return found.stream().map(part).distinct().collect(joining(", "));
+  private static String joinDistinct(List<Hit> nodeHits, Function<Hit, String> extractor) {
+    return nodeHits.stream().map(extractor).distinct().collect(joining(", "));
   }
 
   /** A failover does not need the primary, so a problem there blocks only a switchover. */
-  private Severity severityOf(ReadinessContext facts, Hit hit) {
-    boolean ofPrimary =
-        hit.node().filter(node -> node.id().equals(facts.cluster().primary())).isPresent();
-    return ofPrimary && severity == Severity.FORBIDS_BOTH ? Severity.FORBIDS_SWITCHOVER : severity;
+  private Severity severityOf(ReadinessContext context, Hit hit) {
+    boolean onPrimary =
+        hit.node().filter(node -> node.id().equals(context.cluster().primary())).isPresent();
+    return onPrimary && severity == Severity.FORBIDS_BOTH ? Severity.FORBIDS_SWITCHOVER : severity;
   }
 
-  static Function<ReadinessContext, Stream<Hit>> ofPrimary(Kind kind) {
-    return facts -> facts.primary().stream().flatMap(server -> hitsOn(server, kind));
+  static Function<ReadinessContext, Stream<Hit>> hitsOnPrimary(Kind kind) {
+    return context -> context.primary().stream().flatMap(server -> hitsOn(server, kind));
   }
 
-  static Function<ReadinessContext, Stream<Hit>> ofAll(Kind kind) {
-    return facts -> facts.answered().flatMap(server -> hitsOn(server, kind));
+  static Function<ReadinessContext, Stream<Hit>> hitsOnAllServers(Kind kind) {
+    return context -> context.respondingServers().flatMap(server -> hitsOn(server, kind));
   }
 
   static Stream<Hit> hitsOn(ServerInspection server, Kind kind) {
-    return server.all(kind).map(fact -> Hit.on(server, fact.name(), fact.value()));
+    return server.all(kind).map(fact -> Hit.onServer(server, fact.name(), fact.value()));
   }
 }

@@ -35,23 +35,23 @@ record ReadinessContext(
     OwnershipResolver acts,
     List<Finding> found) {
 
-  static ReadinessContext of(
-      DecisionSnapshot snapshot, DeploymentFacts deploymentFacts, OwnershipResolver acts) {
-    ReadinessContext all =
+  static ReadinessContext create(
+      DecisionSnapshot snapshot, DeploymentFacts deploymentFacts, OwnershipResolver ownership) {
+    ReadinessContext context =
         new ReadinessContext(
-            snapshot, ifLost(snapshot), Set.of(), deploymentFacts, acts, List.of());
-    Set<NodeId> uncuttable =
-        ReadinessTable.ROWS.stream()
+            snapshot, predictFailover(snapshot), Set.of(), deploymentFacts, ownership, List.of());
+    Set<NodeId> undetachable =
+        ReadinessTable.CHECKS.stream()
             .filter(row -> Readiness.preventsDetach(row.id()))
-            .flatMap(row -> row.hits().apply(all))
+            .flatMap(row -> row.hits().apply(context))
             .flatMap(hit -> hit.node().stream())
             .map(Node::id)
-            .filter(id -> !id.equals(all.cluster().primary()))
+            .filter(id -> !id.equals(context.cluster().primary()))
             .collect(Collectors.toSet());
-    return uncuttable.isEmpty() ? all : all.without(uncuttable);
+    return undetachable.isEmpty() ? context : context.withoutStandbys(undetachable);
   }
 
-  private static Decision ifLost(DecisionSnapshot snapshot) {
+  private static Decision predictFailover(DecisionSnapshot snapshot) {
     return snapshot.ifLeading().ifAutomatic().ifPrimaryDied().decide();
   }
 
@@ -59,16 +59,16 @@ record ReadinessContext(
    * Treats these standbys as unavailable, because their WAL position could not be read. If no
    * candidate remains, the decision is kept and the check {@code nobody-left} reports them.
    */
-  private ReadinessContext without(Set<NodeId> standbys) {
-    Decision left = ifLost(snapshot.without(standbys));
+  private ReadinessContext withoutStandbys(Set<NodeId> standbys) {
+    Decision left = predictFailover(snapshot.without(standbys));
     return new ReadinessContext(
         snapshot, left.bestCandidate().isPresent() ? left : lost, standbys, equipment, acts, found);
   }
 
   /** Adds findings for the next check to see. */
-  ReadinessContext after(List<Finding> more) {
-    List<Finding> all = Stream.concat(found.stream(), more.stream()).toList();
-    return new ReadinessContext(snapshot, lost, uncuttable, equipment, acts, all);
+  ReadinessContext withFindings(List<Finding> newFindings) {
+    List<Finding> allFindings = Stream.concat(found.stream(), newFindings.stream()).toList();
+    return new ReadinessContext(snapshot, lost, uncuttable, equipment, acts, allFindings);
   }
 
   Cluster cluster() {
@@ -76,7 +76,7 @@ record ReadinessContext(
   }
 
   /** Returns the primary's address as the command line takes it. */
-  String address() {
+  String primaryAddress() {
     return snapshot
         .observations()
         .primary()
@@ -88,17 +88,17 @@ record ReadinessContext(
     return acts.servers();
   }
 
-  Stream<ServerInspection> answered() {
-    return servers().stream().filter(ServerInspection::answered);
+  Stream<ServerInspection> respondingServers() {
+    return servers().stream().filter(ServerInspection::hasResponded);
   }
 
   Optional<ServerInspection> primary() {
-    return answered().filter(this::isPrimary).findFirst();
+    return respondingServers().filter(this::isPrimary).findFirst();
   }
 
   /** Those that answered and are standbys. */
   Stream<ServerInspection> standbys() {
-    return answered().filter(server -> !isPrimary(server) && server.inRecovery());
+    return respondingServers().filter(server -> !isPrimary(server) && server.inRecovery());
   }
 
   private boolean isPrimary(ServerInspection server) {
@@ -106,38 +106,38 @@ record ReadinessContext(
   }
 
   /** Returns how many standbys that server's commits would wait for. */
-  static int waitsFor(ServerInspection server) {
-    return SynchronousCommitFindings.waits(server)
-        ? SynchronousCommitFindings.awaited(server).needed()
+  static int requiredStandbyCount(ServerInspection server) {
+    return SynchronousCommitFindings.waitsForStandbys(server)
+        ? SynchronousCommitFindings.synchronousSetting(server).needed()
         : 0;
   }
 
-  boolean synchronous() {
-    return primary().filter(server -> waitsFor(server) > 0).isPresent();
+  boolean isSynchronous() {
+    return primary().filter(server -> requiredStandbyCount(server) > 0).isPresent();
   }
 
   /**
    * Returns the roles, databases and subscriptions whose commits do not wait for a standby's flush.
    */
-  Stream<String> exempt() {
+  Stream<String> commitExemptions() {
     return snapshot.observations().primary().flatMap(NodeObservations::lastKnown).stream()
         .flatMap(state -> Stream.ofNullable(state.exempt()))
         .flatMap(List::stream);
   }
 
   /** Returns why the rules would refuse a failover; empty if they allow or only delay it. */
-  Optional<String> refusal() {
-    return refusal(lost);
+  Optional<String> refusalReason() {
+    return refusalReason(lost);
   }
 
-  static Optional<String> refusal(Decision lost) {
-    boolean passes =
-        lost.rule().equals("failover-running")
-            || (lost.rule().equals("vetoed")
-                && lost.vetoes().stream().allMatch(veto -> veto.passesInMs() != null));
-    return lost.outcome() == DecisionOutcome.FAIL_OVER || passes
+  static Optional<String> refusalReason(Decision decision) {
+    boolean temporary =
+        decision.rule().equals("failover-running")
+            || (decision.rule().equals("vetoed")
+                && decision.vetoes().stream().allMatch(veto -> veto.passesInMs() != null));
+    return decision.outcome() == DecisionOutcome.FAIL_OVER || temporary
         ? Optional.empty()
-        : Optional.of(lost.reason());
+        : Optional.of(decision.reason());
   }
 
   /** Returns the standbys that the rules would promote. */
@@ -157,43 +157,45 @@ record ReadinessContext(
    * Returns whether it streams from another standby. Sender lists are compared too, because an
    * address can be written in several ways.
    */
-  boolean cascades(ServerInspection standby) {
-    ServerInspection.Fact receiver = standby.first(Kind.RECEIVER).orElse(null);
+  boolean isCascading(ServerInspection standby) {
+    ServerInspection.Fact receiver = standby.firstFact(Kind.RECEIVER).orElse(null);
     if (receiver == null) {
       return false;
     }
-    boolean byAddress =
+    boolean matchesAddress =
         standbys()
             .filter(other -> other != standby)
             .map(other -> other.node().replicationAddress())
             .anyMatch(address ->
                 address.host().equals(receiver.value())
                     && Integer.toString(address.port()).equals(receiver.more()));
-    return byAddress || nameOf(receiver.name()).cascades(standby).orElse(false);
+    return matchesAddress || sharedApplicationName(receiver.name()).cascades(standby).orElse(false);
   }
 
   /** Returns the only direct standby, if all others cascade from it. */
   Optional<ServerInspection> onlyWitness() {
-    List<ServerInspection> direct =
+    List<ServerInspection> directStandbys =
         standbys()
-            .filter(standby -> standby.first(Kind.RECEIVER).isPresent() && !cascades(standby))
+            .filter(
+                standby -> standby.firstFact(Kind.RECEIVER).isPresent() && !isCascading(standby))
             .toList();
-    boolean ours = primary().isPresent() && !acts.isMonitorOnly();
-    return ours && direct.size() == 1 && standbys().anyMatch(this::cascades)
-        ? Optional.of(direct.getFirst())
+    boolean managed = primary().isPresent() && !acts.isMonitorOnly();
+    return managed && directStandbys.size() == 1 && standbys().anyMatch(this::isCascading)
+        ? Optional.of(directStandbys.getFirst())
         : Optional.empty();
   }
 
-  private SharedApplicationName<ServerInspection> nameOf(String name) {
+  private SharedApplicationName<ServerInspection> sharedApplicationName(String name) {
     return new SharedApplicationName<>(
-        primary().map(server -> receivers(server, name)).orElse(0L),
-        standbys().collect(Collectors.toMap(server -> server, server -> receivers(server, name))),
+        primary().map(server -> countReceivers(server, name)).orElse(0L),
         standbys()
-            .filter(it -> it.all(Kind.RECEIVER).anyMatch(found -> found.name().equals(name)))
+            .collect(Collectors.toMap(server -> server, server -> countReceivers(server, name))),
+        standbys()
+            .filter(it -> it.all(Kind.RECEIVER).anyMatch(fact -> fact.name().equals(name)))
             .collect(Collectors.toSet()));
   }
 
-  private static long receivers(ServerInspection server, String name) {
+  private static long countReceivers(ServerInspection server, String name) {
     return server.all(Kind.SENDER).filter(sender -> sender.name().equals(name)).count();
   }
 }

@@ -17,31 +17,31 @@ import org.failoverdashboard.core.api.Readiness;
  * findings.
  */
 public final class ReadinessTable {
-  private static final Set<String> WHY_WATCHED =
+  private static final Set<String> MONITOR_ONLY_CHECK_IDS =
       Set.of(
-          OwnershipChecks.WATCHED,
-          OwnershipChecks.MANAGED,
-          OwnershipChecks.HELD,
-          OwnershipChecks.TAKEN);
+          OwnershipChecks.MONITOR_ONLY_ID,
+          OwnershipChecks.MANAGED_ELSEWHERE_ID,
+          OwnershipChecks.OWNED_ELSEWHERE_ID,
+          OwnershipChecks.TAKEN_OVER_ID);
 
-  static final List<ReadinessCheck> ROWS =
+  static final List<ReadinessCheck> CHECKS =
       Stream.of(
-              OwnershipChecks.ROWS,
-              CloudNativePgChecks.ROWS,
-              ServerAccessChecks.ROWS,
-              PromotionChecks.ROWS,
-              WriteChecks.ROWS,
-              SwitchoverChecks.ROWS,
-              ClientChecks.ROWS,
-              RecoveryChecks.ROWS,
-              HostChecks.ROWS,
-              RejoinChecks.ROWS,
-              ProtectionChecks.ROWS,
-              RegionChecks.ROWS,
-              SynchronizedSlotChecks.ROWS,
-              HookChecks.ROWS,
-              ArchiveChecks.ROWS,
-              MaintenanceChecks.ROWS)
+              OwnershipChecks.CHECKS,
+              CloudNativePgChecks.CHECKS,
+              ServerAccessChecks.CHECKS,
+              PromotionChecks.CHECKS,
+              WriteChecks.CHECKS,
+              SwitchoverChecks.CHECKS,
+              ClientChecks.CHECKS,
+              RecoveryChecks.CHECKS,
+              HostChecks.CHECKS,
+              RejoinChecks.CHECKS,
+              ProtectionChecks.CHECKS,
+              RegionChecks.CHECKS,
+              SynchronizedSlotChecks.CHECKS,
+              HookChecks.CHECKS,
+              ArchiveChecks.CHECKS,
+              MaintenanceChecks.CHECKS)
           .flatMap(List::stream)
           .toList();
 
@@ -49,48 +49,52 @@ public final class ReadinessTable {
 
   /** Returns the ids of all checks. */
   public static List<String> ids() {
-    return ROWS.stream().map(ReadinessCheck::id).toList();
+    return CHECKS.stream().map(ReadinessCheck::id).toList();
   }
 
   /**
    * Evaluates every check.
    *
    * @param snapshot the cluster's current state
-   * @param acts the inspection of every node, including failed ones
-   * @param askedAt wall-clock time of the inspection
+   * @param ownership the inspection of every node, including failed ones
+   * @param checkedAt wall-clock time of the inspection
    */
   public static Readiness of(
       DecisionSnapshot snapshot,
       DeploymentFacts deploymentFacts,
-      OwnershipResolver acts,
-      Instant askedAt) {
-    ReadinessContext facts = ReadinessContext.of(snapshot, deploymentFacts, acts);
-    for (ReadinessCheck row : ROWS) {
-      if (!facts.acts().isMonitorOnly() || ofWatched(row)) {
-        facts = facts.after(row.findings(facts).toList());
+      OwnershipResolver ownership,
+      Instant checkedAt) {
+    ReadinessContext context = ReadinessContext.create(snapshot, deploymentFacts, ownership);
+    for (ReadinessCheck row : CHECKS) {
+      if (!context.acts().isMonitorOnly() || appliesToMonitorOnly(row)) {
+        context = context.withFindings(row.findings(context).toList());
       }
     }
     return new Readiness(
-        askedAt,
+        checkedAt,
         snapshot.nowNanos(),
-        snapshot.observations().primary().map(seen -> seen.node().name()).orElse(null),
-        facts.acts().isMonitorOnly(),
-        facts.found().stream().sorted(Comparator.comparing(Finding::severity)).toList(),
-        unverified(facts));
+        snapshot
+            .observations()
+            .primary()
+            .map(observations -> observations.node().name())
+            .orElse(null),
+        context.acts().isMonitorOnly(),
+        context.found().stream().sorted(Comparator.comparing(Finding::severity)).toList(),
+        unverifiedFindings(context));
   }
 
-  private static List<Finding> unverified(ReadinessContext facts) {
-    return facts.acts().isMonitorOnly()
+  private static List<Finding> unverifiedFindings(ReadinessContext context) {
+    return context.acts().isMonitorOnly()
         ? List.of()
-        : UnverifiedChecks.ROWS.stream().flatMap(row -> row.findings(facts)).toList();
+        : UnverifiedChecks.CHECKS.stream().flatMap(row -> row.findings(context)).toList();
   }
 
   /** Returns whether the check also applies to a cluster that is only monitored. */
-  private static boolean ofWatched(ReadinessCheck row) {
-    return WHY_WATCHED.contains(row.id())
-        || row.id().startsWith(OwnershipChecks.PATRONI)
-        || CloudNativePgChecks.ROWS.contains(row)
-        || ClientChecks.ROWS.contains(row)
+  private static boolean appliesToMonitorOnly(ReadinessCheck row) {
+    return MONITOR_ONLY_CHECK_IDS.contains(row.id())
+        || row.id().startsWith(OwnershipChecks.PATRONI_ID)
+        || CloudNativePgChecks.CHECKS.contains(row)
+        || ClientChecks.CHECKS.contains(row)
         || row.severity() == WORTH_KNOWING;
   }
 }

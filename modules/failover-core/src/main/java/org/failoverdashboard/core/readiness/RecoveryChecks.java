@@ -13,13 +13,13 @@ import org.failoverdashboard.monitoring.api.observations.ServerState;
 
 /** Checks for nodes that do not return to the cluster without an operator. */
 public final class RecoveryChecks {
-  static final List<ReadinessCheck> ROWS =
+  static final List<ReadinessCheck> CHECKS =
       List.of(
           new ReadinessCheck(
               "rejoin-failed",
               LONG_WAY_BACK,
               "the last run of the rejoin command for a node failed",
-              facts -> failedRejoins(facts.snapshot().observations()),
+              context -> failedRejoins(context.snapshot().observations()),
               "{node} could not rejoin: {name}.",
               "Fix the cause on its host. The command is retried automatically, or at once on request.",
               null),
@@ -27,7 +27,7 @@ public final class RecoveryChecks {
               "standby-diverged",
               LONG_WAY_BACK,
               "a standby has WAL that the primary lacks, or the primary was upgraded or restored",
-              facts -> divergedStandbys(facts.snapshot().observations()),
+              context -> divergedStandbys(context.snapshot().observations()),
               "{node} cannot follow the primary: {name}.",
               "Save any rows that exist only there, then rebuild it. After a lossless failover, the rejoin command rewinds it automatically.",
               null),
@@ -35,7 +35,7 @@ public final class RecoveryChecks {
               "hba-invalid",
               LONG_WAY_BACK,
               "pg_hba.conf has an error that prevents a start",
-              ReadinessCheck.ofAll(Kind.HBA_ERROR),
+              ReadinessCheck.hitsOnAllServers(Kind.HBA_ERROR),
               "{node} would not start again because of an error in pg_hba.conf ({name}).",
               "Correct the file and reload.",
               "SELECT line_number, error FROM pg_hba_file_rules WHERE error IS NOT NULL"));
@@ -62,12 +62,12 @@ public final class RecoveryChecks {
   private static Stream<Hit> divergedStandbys(ClusterObservations observations) {
     return observations.others().stream()
         .flatMap(standby ->
-            divergence(observations, standby)
+            divergenceCause(observations, standby)
                 .map(cause -> new Hit(Optional.of(standby.node()), cause, ""))
                 .stream());
   }
 
-  private static Optional<String> divergence(
+  private static Optional<String> divergenceCause(
       ClusterObservations observations, NodeObservations standby) {
     ServerState state = standby.lastKnown().filter(ServerState::inRecovery).orElse(null);
     if (state == null) {

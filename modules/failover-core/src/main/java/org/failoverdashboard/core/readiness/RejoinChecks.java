@@ -1,8 +1,8 @@
 package org.failoverdashboard.core.readiness;
 
 import static org.failoverdashboard.core.api.Finding.Severity.LONG_WAY_BACK;
-import static org.failoverdashboard.core.domain.MaintenanceRules.LIMITS;
-import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD;
+import static org.failoverdashboard.core.domain.MaintenanceRules.LIMIT_SETTINGS;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD_SQL;
 
 import java.util.Comparator;
 import java.util.List;
@@ -22,20 +22,20 @@ import org.failoverdashboard.regions.api.inventory.Promotion;
 
 /** Checks that the standbys and the former primary could follow a new primary. */
 final class RejoinChecks {
-  static final List<ReadinessCheck> ROWS =
+  static final List<ReadinessCheck> CHECKS =
       List.of(
           new ReadinessCheck(
               "wal-gone",
               LONG_WAY_BACK,
               "a standby is not streaming, and the primary has removed WAL that it needs",
-              facts ->
-                  facts
+              context ->
+                  context
                       .standbys()
                       .filter(standby ->
-                          standby.first(Kind.RECEIVER).isEmpty()
+                          standby.firstFact(Kind.RECEIVER).isEmpty()
                               && !standby.setting("restore_command").equals("true"))
-                      .filter(standby -> StandbyFindings.lacksGoneWal(facts, standby))
-                      .map(standby -> Hit.on(standby, "", "")),
+                      .filter(standby -> StandbyFindings.needsRemovedWal(context, standby))
+                      .map(standby -> Hit.onServer(standby, "", "")),
               "{node} cannot catch up: the primary has removed WAL that it needs.",
               "Rebuild it from a new base backup, and use a replication slot.",
               null),
@@ -44,10 +44,11 @@ final class RejoinChecks {
               LONG_WAY_BACK,
               "a standby lacks another standby's slot that cannot be created; commits"
                   + " would not block",
-              facts ->
+              context ->
                   StandbyFindings.missingSlots(
-                      facts,
-                      reader -> !facts.synchronous() || !StandbyFindings.requiresSlot(reader)),
+                      context,
+                      standby ->
+                          !context.isSynchronous() || !StandbyFindings.requiresSlot(standby)),
               "{node} lacks the replication slot {name}: after its promotion, the"
                   + " standby using that slot would stream without a slot or not at all.",
               "Allow the Failover Dashboard role to create slots, and raise"
@@ -59,7 +60,10 @@ final class RejoinChecks {
               LONG_WAY_BACK,
               "replication is asynchronous, and no standby could stream from a promoted"
                   + " standby",
-              facts -> facts.synchronous() ? Stream.empty() : StandbyFindings.notFollowed(facts),
+              context ->
+                  context.isSynchronous()
+                      ? Stream.empty()
+                      : StandbyFindings.findUnusableUpstreams(context),
               "{node} would have no standbys after its promotion: {name}.",
               "{value}",
               null),
@@ -68,7 +72,7 @@ final class RejoinChecks {
               LONG_WAY_BACK,
               "a standby that may be promoted has no line in its pg_hba.conf for the address from"
                   + " which another one streams",
-              HbaRules::refusals,
+              HbaRules::findRejectedStandbys,
               "{node} would reject replication connections from {name} after its promotion.",
               "Copy the primary's pg_hba.conf replication entry for {value} and reload.",
               "SELECT pg_reload_conf()"),
@@ -76,7 +80,7 @@ final class RejoinChecks {
               "no-password-line",
               LONG_WAY_BACK,
               "a standby's password file has no entry for another promotable node",
-              StandbyFindings::withoutPassword,
+              StandbyFindings::findMissingPasswords,
               "{node} could not stream from {name} after a failover: its password file"
                   + " has no entry for {value}.",
               "Add an entry to the password file on {node}, or use * as host and port."
@@ -86,12 +90,12 @@ final class RejoinChecks {
               "timeline-fixed",
               LONG_WAY_BACK,
               "recovery_target_timeline of a standby is not latest",
-              facts ->
-                  facts
+              context ->
+                  context
                       .standbys()
-                      .filter(standby -> !StandbyFindings.followsPromotions(standby))
+                      .filter(standby -> !StandbyFindings.followsTimelineSwitches(standby))
                       .map(standby ->
-                          Hit.on(standby, standby.setting("recovery_target_timeline"), "")),
+                          Hit.onServer(standby, standby.setting("recovery_target_timeline"), "")),
               "{node} would never follow a new primary: its recovery_target_timeline is {name}.",
               "Set it to latest, and restart {node}.",
               "ALTER SYSTEM SET recovery_target_timeline = 'latest'"),
@@ -99,7 +103,7 @@ final class RejoinChecks {
               "limits-above-others",
               LONG_WAY_BACK,
               "a standby that may be promoted has a higher limit than another server",
-              RejoinChecks::limitsAbove,
+              RejoinChecks::findHigherLimits,
               "If a standby with a higher {name} is promoted, {node} will stop"
                   + " replaying or fail to start as a standby.",
               "Raise the setting and schedule a restart of {node}. Pause the cluster"
@@ -114,17 +118,17 @@ final class RejoinChecks {
                   + " them could stream from a new primary.",
               "Create the slot {value} on its upstream server, and set"
                   + " primary_slot_name on {node}.",
-              "ALTER SYSTEM SET primary_slot_name = '{value}'" + RELOAD),
+              "ALTER SYSTEM SET primary_slot_name = '{value}'" + RELOAD_SQL),
           new ReadinessCheck(
               "no-rewind",
               LONG_WAY_BACK,
               "the primary has neither wal_log_hints nor data checksums",
-              facts ->
-                  facts.primary().stream()
+              context ->
+                  context.primary().stream()
                       .filter(server ->
                           server.setting("wal_log_hints").equals("off")
                               && server.setting("data_checksums").equals("off"))
-                      .map(server -> Hit.on(server, copyRisk(facts), "")),
+                      .map(server -> Hit.onServer(server, describeCopyRisk(context), "")),
               "{node} would need {name}:" + " pg_rewind requires wal_log_hints or data checksums.",
               "Run failover setup {address} --restart on. Or enable wal_log_hints on {node} and on each standby, then run a rolling restart.",
               "ALTER SYSTEM SET wal_log_hints = on"),
@@ -133,21 +137,22 @@ final class RejoinChecks {
               "no-rewind-from",
               LONG_WAY_BACK,
               "a standby has full_page_writes off",
-              facts ->
-                  facts
+              context ->
+                  context
                       .standbys()
                       .filter(standby -> standby.setting("full_page_writes").equals("off"))
-                      .map(standby -> Hit.on(standby, copyRisk(facts), "")),
+                      .map(standby -> Hit.onServer(standby, describeCopyRisk(context), "")),
               "If {node} is promoted, the former primary would need {name}:"
                   + " pg_rewind requires full_page_writes on its source.",
               "Enable full_page_writes, unless base backups are quick and the file"
                   + " system prevents torn pages.",
-              "ALTER SYSTEM SET full_page_writes = on" + RELOAD),
+              "ALTER SYSTEM SET full_page_writes = on" + RELOAD_SQL),
           new ReadinessCheck(
               "wal-not-retained",
               LONG_WAY_BACK,
               "a node of a cluster with standbys has a wal_keep_size of 0",
-              facts -> retentionHits(facts, server -> server.setting("wal_keep_size").equals("0")),
+              context ->
+                  retentionHits(context, server -> server.setting("wal_keep_size").equals("0")),
               "WAL is not retained on {name}.",
               "{value}",
               null),
@@ -155,12 +160,13 @@ final class RejoinChecks {
               "wal-retention-low",
               Finding.Severity.WORTH_KNOWING,
               "a node's wal_keep_size is above 0 but below its max_wal_size",
-              facts ->
+              context ->
                   retentionHits(
-                      facts,
+                      context,
                       server ->
-                          server.number("wal_keep_size") > 0
-                              && server.number("wal_keep_size") < server.number("max_wal_size")),
+                          server.numericValue("wal_keep_size") > 0
+                              && server.numericValue("wal_keep_size")
+                                  < server.numericValue("max_wal_size")),
               "Less WAL than max_wal_size is retained on {name}.",
               "{value}",
               null),
@@ -168,10 +174,10 @@ final class RejoinChecks {
               "no-rejoin-command",
               LONG_WAY_BACK,
               "a node has neither host access nor a rejoin command",
-              facts ->
-                  facts.equipment().rejoins() || facts.cluster().nodes().size() == 1
+              context ->
+                  context.equipment().rejoins() || context.cluster().nodes().size() == 1
                       ? Stream.empty()
-                      : Stream.of(Hit.everywhere("", "")),
+                      : Stream.of(Hit.clusterWide("", "")),
               "A former primary must be rejoined as a standby manually.",
               "Run failover setup {address}, or set FAILOVER_REJOIN_COMMAND.",
               null),
@@ -180,7 +186,7 @@ final class RejoinChecks {
               LONG_WAY_BACK,
               "a node's synchronous standby name differs from its node name, and the"
                   + " rejoin command does not receive it",
-              RejoinChecks::rejoinsUncounted,
+              RejoinChecks::findUncountedRejoins,
               "After a failover, {node} would rejoin under its node name and not count"
                   + " as synchronous: commits wait for {name}.",
               "Add the application_name placeholder to FAILOVER_REJOIN_COMMAND and use"
@@ -190,44 +196,48 @@ final class RejoinChecks {
   private RejoinChecks() {}
 
   /** Says when a former primary that cannot be rewound is copied, and how large the copy is. */
-  private static String copyRisk(ReadinessContext facts) {
+  private static String describeCopyRisk(ReadinessContext context) {
     String size =
-        facts
+        context
             .primary()
-            .flatMap(it -> it.number(Kind.DATA_SIZE))
+            .flatMap(it -> it.numericValue(Kind.DATA_SIZE))
             .map(bytes -> " (about " + UnitFormat.bytes(bytes) + ")")
             .orElse("");
     return "a full copy"
         + size
-        + (facts.equipment().stopsPrimary()
+        + (context.equipment().stopsPrimary()
             ? " after a failover, or after a switchover in which rejoin.sh cannot stop it"
             : " after a failover or switchover");
   }
 
   private static Stream<Hit> retentionHits(
-      ReadinessContext facts, Predicate<ServerInspection> affected) {
-    List<ServerInspection> servers = facts.answered().filter(affected).toList();
-    if (servers.isEmpty() || facts.cluster().nodes().size() == 1 || facts.acts().isMonitorOnly()) {
+      ReadinessContext context, Predicate<ServerInspection> isAffected) {
+    List<ServerInspection> servers = context.respondingServers().filter(isAffected).toList();
+    if (servers.isEmpty()
+        || context.cluster().nodes().size() == 1
+        || context.acts().isMonitorOnly()) {
       return Stream.empty();
     }
-    String nodes =
+    String nodeNames =
         servers.stream().map(it -> it.node().name()).sorted().collect(Collectors.joining(", "));
     return Stream.of(
-        Hit.everywhere(
-            nodes + " (wal_keep_size), so a former primary may need " + copyRisk(facts),
-            retentionRemedy(facts, servers.getFirst())));
+        Hit.clusterWide(
+            nodeNames
+                + " (wal_keep_size), so a former primary may need "
+                + describeCopyRisk(context),
+            retentionRemedy(context, servers.getFirst())));
   }
 
-  private static String retentionRemedy(ReadinessContext facts, ServerInspection server) {
+  private static String retentionRemedy(ReadinessContext context, ServerInspection server) {
     String size =
         "at least "
-            + UnitFormat.bytes(server.number("max_wal_size") << 20)
+            + UnitFormat.bytes(server.numericValue("max_wal_size") << 20)
             + " if the disk has room.";
-    if (WalRetentionRules.isSetByUser(server) || !facts.acts().isOwnedHere()) {
+    if (WalRetentionRules.isSetByUser(server) || !context.acts().isOwnedHere()) {
       return "Set wal_keep_size on these nodes to " + size;
     }
     return server
-            .missing(WalRetentionRules.PRIVILEGE)
+            .missingPrivileges(WalRetentionRules.PRIVILEGE)
             .map(privilege -> "Run " + privilege.grant() + ". ")
             .findFirst()
             .orElse("")
@@ -235,50 +245,53 @@ final class RejoinChecks {
         + size;
   }
 
-  private static Stream<Hit> rejoinsUncounted(ReadinessContext facts) {
-    ClusterObservations seen = facts.snapshot().observations();
-    return !facts.equipment().rejoins() || facts.equipment().rejoinsByName()
+  private static Stream<Hit> findUncountedRejoins(ReadinessContext context) {
+    ClusterObservations observations = context.snapshot().observations();
+    return !context.equipment().rejoins() || context.equipment().rejoinsByName()
         ? Stream.empty()
-        : seen.nodes().stream()
-            .map(node -> new Hit(Optional.of(node.node()), StandbyNameResolver.of(node, seen), ""))
+        : observations.nodes().stream()
+            .map(node ->
+                new Hit(Optional.of(node.node()), StandbyNameResolver.of(node, observations), ""))
             .filter(hit -> hit.node().stream().noneMatch(it -> it.name().equals(hit.name())));
   }
 
   /** The primary's own lower ones are another matter: see limits-below-primary. */
-  private static Stream<Hit> limitsAbove(ReadinessContext facts) {
-    return LIMITS.stream()
+  private static Stream<Hit> findHigherLimits(ReadinessContext context) {
+    return LIMIT_SETTINGS.stream()
         .flatMap(limit -> {
-          long most =
-              facts
+          long maxValue =
+              context
                   .standbys()
                   .filter(it -> it.node().promotion() == Promotion.ALLOWED)
-                  .mapToLong(it -> it.number(limit))
+                  .mapToLong(it -> it.numericValue(limit))
                   .max()
                   .orElse(0);
-          long primary = facts.primary().map(it -> it.number(limit)).orElse(0L);
-          return most <= primary
+          long primary = context.primary().map(it -> it.numericValue(limit)).orElse(0L);
+          return maxValue <= primary
               ? Stream.<Hit>empty()
-              : facts
-                  .answered()
-                  .filter(server -> server.number(limit) >= primary && server.number(limit) < most)
-                  .map(server -> Hit.on(server, limit, Long.toString(most)));
+              : context
+                  .respondingServers()
+                  .filter(server ->
+                      server.numericValue(limit) >= primary
+                          && server.numericValue(limit) < maxValue)
+                  .map(server -> Hit.onServer(server, limit, Long.toString(maxValue)));
         });
   }
 
   /** A standby keeps a slot that is named after it. */
-  private static Stream<Hit> sharedSlots(ReadinessContext facts) {
-    Map<String, List<ServerInspection>> readers =
-        facts
+  private static Stream<Hit> sharedSlots(ReadinessContext context) {
+    Map<String, List<ServerInspection>> standbysBySlot =
+        context
             .standbys()
-            .filter(it -> !slot(it).isEmpty())
-            .sorted(Comparator.comparing(it -> !slot(it).equals(slotNamedAfter(it))))
-            .collect(Collectors.groupingBy(RejoinChecks::slot));
-    return readers.values().stream()
-        .flatMap(sharing -> sharing.stream().skip(1))
-        .map(reader -> Hit.on(reader, slot(reader), slotNamedAfter(reader)));
+            .filter(it -> !slotName(it).isEmpty())
+            .sorted(Comparator.comparing(it -> !slotName(it).equals(slotNamedAfter(it))))
+            .collect(Collectors.groupingBy(RejoinChecks::slotName));
+    return standbysBySlot.values().stream()
+        .flatMap(sharingStandbys -> sharingStandbys.stream().skip(1))
+        .map(standby -> Hit.onServer(standby, slotName(standby), slotNamedAfter(standby)));
   }
 
-  private static String slot(ServerInspection standby) {
+  private static String slotName(ServerInspection standby) {
     return standby.setting("primary_slot_name");
   }
 

@@ -4,7 +4,7 @@ import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_BOTH;
 import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_SWITCHOVER;
 import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
 import static org.failoverdashboard.core.readiness.ReadinessCheck.hitsOn;
-import static org.failoverdashboard.core.readiness.ReadinessCheck.ofAll;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.hitsOnAllServers;
 
 import java.util.List;
 import java.util.function.Function;
@@ -18,17 +18,17 @@ import org.failoverdashboard.core.readiness.ServerInspection.Kind;
  * server.
  */
 final class ServerAccessChecks {
-  private static final String UPSTREAM = "primary_conninfo";
+  private static final String PRIMARY_CONNINFO = "primary_conninfo";
 
-  static final List<ReadinessCheck> ROWS =
+  static final List<ReadinessCheck> CHECKS =
       List.of(
           new ReadinessCheck(
               "no-standby",
               FORBIDS_BOTH,
               "the cluster has one node",
-              facts ->
-                  facts.cluster().nodes().size() == 1
-                      ? Stream.of(Hit.everywhere("", ""))
+              context ->
+                  context.cluster().nodes().size() == 1
+                      ? Stream.of(Hit.clusterWide("", ""))
                       : Stream.empty(),
               "The cluster has no standby to fail over to.",
               "Set up a standby and add it to the cluster.",
@@ -37,7 +37,7 @@ final class ServerAccessChecks {
               "password-refused",
               FORBIDS_BOTH,
               "a server rejects the password on a new connection",
-              refused("28P01"),
+              refusedConnections("28P01"),
               "{node} rejects the password of Failover Dashboard, so it cannot be"
                   + " promoted or fenced.",
               "Update the node's password in the inventory. A standby with delayed or"
@@ -48,7 +48,7 @@ final class ServerAccessChecks {
               "not-admitted",
               FORBIDS_BOTH,
               "a server does not authorize a new connection",
-              refused("28000"),
+              refusedConnections("28000"),
               "{node} does not authorize connections from Failover Dashboard, so it"
                   + " cannot be promoted or fenced.",
               "Add an entry to its pg_hba.conf and reload. Server message: {value}.",
@@ -57,10 +57,11 @@ final class ServerAccessChecks {
               "no-sign-in",
               FORBIDS_BOTH,
               "a new connection or the inspection query fails for another reason",
-              facts ->
-                  facts.servers().stream()
-                      .filter(server -> !server.answered() && !server.refused("28P01", "28000"))
-                      .map(ServerAccessChecks::refusal),
+              context ->
+                  context.servers().stream()
+                      .filter(server ->
+                          !server.hasResponded() && !server.wasRefusedWith("28P01", "28000"))
+                      .map(ServerAccessChecks::refusalHit),
               "{node} is unavailable, so it cannot be promoted or reconfigured.",
               "Check that the server is running and reachable from Failover Dashboard."
                   + " Error: {value}.",
@@ -69,11 +70,11 @@ final class ServerAccessChecks {
               "alter-system-off",
               FORBIDS_BOTH,
               "a server has allow_alter_system off",
-              facts ->
-                  facts
-                      .answered()
+              context ->
+                  context
+                      .respondingServers()
                       .filter(server -> server.setting("allow_alter_system").equals("off"))
-                      .map(server -> Hit.on(server, "", "")),
+                      .map(server -> Hit.onServer(server, "", "")),
               "{node} has ALTER SYSTEM disabled, so it cannot be detached, repointed or"
                   + " fenced.",
               "Set allow_alter_system = on in its postgresql.conf, or in the tool that"
@@ -83,7 +84,7 @@ final class ServerAccessChecks {
               "alter-system-fails",
               FORBIDS_BOTH,
               "ALTER SYSTEM fails or hangs on a server; tested every minute by rewriting an unchanged setting",
-              ofAll(Kind.UNWRITTEN_SETTING),
+              hitsOnAllServers(Kind.UNWRITTEN_SETTING),
               "{node} cannot run ALTER SYSTEM ({name}), so it cannot be detached,"
                   + " repointed or fenced.",
               "Free disk space if the disk is full. Make the data directory and"
@@ -94,7 +95,7 @@ final class ServerAccessChecks {
               "settings-unreadable",
               FORBIDS_BOTH,
               "an error in a server's configuration files makes every reload fail",
-              ofAll(Kind.BROKEN_FILE),
+              hitsOnAllServers(Kind.BROKEN_FILE),
               "{node} cannot reload its configuration because of an error in {name}"
                   + " ({value}), so it cannot be detached, repointed or fenced.",
               "Correct that line and reload. The error would also prevent a restart.",
@@ -103,7 +104,10 @@ final class ServerAccessChecks {
               "upstream-fixed",
               FORBIDS_BOTH,
               "a standby's primary_conninfo is set on the command line",
-              facts -> facts.standbys().flatMap(standby -> fixed(standby, UPSTREAM::equals)),
+              context ->
+                  context
+                      .standbys()
+                      .flatMap(standby -> commandLineSettings(standby, PRIMARY_CONNINFO::equals)),
               "{node} has {name} on its command line, which overrides ALTER SYSTEM, so"
                   + " it cannot be detached or repointed.",
               "Remove it from the command line or container arguments, set it with"
@@ -113,13 +117,13 @@ final class ServerAccessChecks {
               "upstream-unreadable",
               FORBIDS_BOTH,
               "a standby's primary_conninfo cannot be parsed",
-              facts ->
-                  facts
+              context ->
+                  context
                       .standbys()
                       .flatMap(standby ->
                           standby
                               .all(Kind.UNREADABLE_UPSTREAM)
-                              .map(found -> Hit.on(standby, found.name(), ""))),
+                              .map(fact -> Hit.onServer(standby, fact.name(), ""))),
               "{node} cannot be detached or repointed: {name}.",
               "Write its primary_conninfo as keyword=value pairs, or as a URI.",
               null),
@@ -127,8 +131,8 @@ final class ServerAccessChecks {
               "read-only-fixed",
               FORBIDS_BOTH,
               "a standby is made read-only on the command line",
-              facts ->
-                  facts
+              context ->
+                  context
                       .standbys()
                       .flatMap(standby -> hitsOn(standby, Kind.COMMAND_LINE))
                       .filter(hit -> !hit.value().isEmpty()),
@@ -140,9 +144,10 @@ final class ServerAccessChecks {
               "fence-fixed",
               FORBIDS_SWITCHOVER,
               "a setting that fencing changes is on the primary's command line",
-              facts ->
-                  facts.primary().stream()
-                      .flatMap(server -> fixed(server, name -> !name.equals(UPSTREAM))),
+              context ->
+                  context.primary().stream()
+                      .flatMap(server ->
+                          commandLineSettings(server, name -> !name.equals(PRIMARY_CONNINFO))),
               "{node} has {name} on its command line, which overrides ALTER SYSTEM, so"
                   + " it cannot be fenced in a switchover or after a failover.",
               "Remove it from the command line or container arguments and set it with"
@@ -152,7 +157,7 @@ final class ServerAccessChecks {
               "right-to-promote",
               FORBIDS_BOTH,
               "the Failover Dashboard role lacks a privilege required for promotion",
-              missing(
+              missingPrivileges(
                   "read-settings",
                   "promote",
                   "reload",
@@ -167,7 +172,7 @@ final class ServerAccessChecks {
               "right-to-fence",
               FORBIDS_SWITCHOVER,
               "the Failover Dashboard role lacks a privilege required for fencing",
-              missing(
+              missingPrivileges(
                   "end-sessions",
                   "set-synchronous-standby-names",
                   "set-default-transaction-read-only"),
@@ -180,7 +185,8 @@ final class ServerAccessChecks {
               "right-to-see",
               WORTH_KNOWING,
               "the Failover Dashboard role lacks an optional monitoring privilege",
-              missing("watch", "read-histories", "read-access-rules", "set-wal-receiver-timeout"),
+              missingPrivileges(
+                  "watch", "read-histories", "read-access-rules", "set-wal-receiver-timeout"),
               "Monitoring is limited because the Failover Dashboard role lacks optional"
                   + " privileges: {name}.",
               "For full monitoring, grant them as a superuser on the primary, in the"
@@ -189,31 +195,32 @@ final class ServerAccessChecks {
 
   private ServerAccessChecks() {}
 
-  private static Function<ReadinessContext, Stream<Hit>> refused(String sqlState) {
-    return facts ->
-        facts.servers().stream()
-            .filter(server -> server.refused(sqlState))
-            .map(ServerAccessChecks::refusal);
+  private static Function<ReadinessContext, Stream<Hit>> refusedConnections(String sqlState) {
+    return context ->
+        context.servers().stream()
+            .filter(server -> server.wasRefusedWith(sqlState))
+            .map(ServerAccessChecks::refusalHit);
   }
 
-  private static Hit refusal(ServerInspection server) {
-    return Hit.on(
+  private static Hit refusalHit(ServerInspection server) {
+    return Hit.onServer(
         server,
         "",
         server.refusal() == null ? "" : server.refusal().message().replaceFirst("\\.$", ""));
   }
 
   /** Privileges replicate to the standbys, so a missing one is reported once for the cluster. */
-  private static Function<ReadinessContext, Stream<Hit>> missing(String... rights) {
-    return facts ->
-        facts
-            .answered()
-            .flatMap(server -> server.missing(rights))
+  private static Function<ReadinessContext, Stream<Hit>> missingPrivileges(String... privileges) {
+    return context ->
+        context
+            .respondingServers()
+            .flatMap(server -> server.missingPrivileges(privileges))
             .filter(right -> !right.grant().startsWith("allow_alter_system"))
-            .map(right -> Hit.everywhere(right.neededFor(), right.grant()));
+            .map(right -> Hit.clusterWide(right.neededFor(), right.grant()));
   }
 
-  private static Stream<Hit> fixed(ServerInspection server, Predicate<String> which) {
-    return hitsOn(server, Kind.COMMAND_LINE).filter(hit -> which.test(hit.name()));
+  private static Stream<Hit> commandLineSettings(
+      ServerInspection server, Predicate<String> filter) {
+    return hitsOn(server, Kind.COMMAND_LINE).filter(hit -> filter.test(hit.name()));
   }
 }

@@ -24,8 +24,8 @@ public record ServerInspection(
 
   /** Creates the result for a server without logical decoding. */
   public ServerInspection(
-      Node node, @Nullable Refusal refusal, List<NodePrivilege> rights, List<Fact> facts) {
-    this(node, refusal, rights, facts, LogicalSlotState.NONE);
+      Node node, @Nullable Refusal refusal, List<NodePrivilege> privileges, List<Fact> facts) {
+    this(node, refusal, privileges, facts, LogicalSlotState.NONE);
   }
 
   /**
@@ -196,12 +196,16 @@ public record ServerInspection(
   }
 
   /** This inspection with more facts. */
-  public ServerInspection and(List<Fact> more) {
+  public ServerInspection and(List<Fact> extraFacts) {
     return new ServerInspection(
-        node, refusal, rights, Stream.concat(facts.stream(), more.stream()).toList(), logicalSlots);
+        node,
+        refusal,
+        rights,
+        Stream.concat(facts.stream(), extraFacts.stream()).toList(),
+        logicalSlots);
   }
 
-  boolean answered() {
+  boolean hasResponded() {
     return refusal == null;
   }
 
@@ -210,7 +214,7 @@ public record ServerInspection(
     return refusal != null && refusal.sqlState().startsWith("08");
   }
 
-  boolean refused(String... sqlStates) {
+  boolean wasRefusedWith(String... sqlStates) {
     return refusal != null && List.of(sqlStates).contains(refusal.sqlState());
   }
 
@@ -219,7 +223,7 @@ public record ServerInspection(
     return facts.stream().filter(fact -> fact.kind() == kind);
   }
 
-  Optional<Fact> first(Kind kind) {
+  Optional<Fact> firstFact(Kind kind) {
     return all(kind).findFirst();
   }
 
@@ -230,7 +234,7 @@ public record ServerInspection(
   }
 
   public boolean inRecovery() {
-    return first(Kind.SERVER).filter(server -> server.name().equals("standby")).isPresent();
+    return firstFact(Kind.SERVER).filter(server -> server.name().equals("standby")).isPresent();
   }
 
   /**
@@ -250,20 +254,20 @@ public record ServerInspection(
   }
 
   /** A setting that is a number; 0 where there is none. */
-  long number(String name) {
+  long numericValue(String name) {
     String value = setting(name);
     return value.isEmpty() ? 0 : Long.parseLong(value);
   }
 
   /** Of a fact that is a number. */
-  Optional<Long> number(Kind kind) {
-    return first(kind).map(Fact::name).filter(text -> !text.isEmpty()).map(Long::valueOf);
+  Optional<Long> numericValue(Kind kind) {
+    return firstFact(kind).map(Fact::name).filter(text -> !text.isEmpty()).map(Long::valueOf);
   }
 
   /** Returns those of the given privileges that the role lacks. */
-  Stream<NodePrivilege> missing(String... wanted) {
+  Stream<NodePrivilege> missingPrivileges(String... required) {
     return rights.stream()
-        .filter(right -> !right.given() && List.of(wanted).contains(right.right()));
+        .filter(right -> !right.given() && List.of(required).contains(right.right()));
   }
 
   boolean hasActiveSlot(String name) {

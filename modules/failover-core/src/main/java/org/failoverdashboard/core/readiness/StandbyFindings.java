@@ -15,146 +15,151 @@ import org.failoverdashboard.regions.api.inventory.Promotion;
 
 /** Finds what standbys and subscribers would lack after a failover: slots, WAL or access. */
 final class StandbyFindings {
-  private static final Set<String> LOOPBACK = Set.of("localhost", "::1");
+  private static final Set<String> LOOPBACK_HOSTS = Set.of("localhost", "::1");
 
   private StandbyFindings() {}
 
   /** Returns whether the privilege to clear this standby's slot name is missing. */
-  static boolean requiresSlot(ServerInspection reader) {
-    return reader.missing("set-primary-slot-name").findAny().isPresent();
+  static boolean requiresSlot(ServerInspection standby) {
+    return standby.missingPrivileges("set-primary-slot-name").findAny().isPresent();
   }
 
   /**
    * Finds slots that a candidate lacks and that cannot be created automatically, each with the
    * statement that fixes it.
    */
-  static Stream<Hit> missingSlots(ReadinessContext facts, Predicate<ServerInspection> readers) {
-    return facts
+  static Stream<Hit> missingSlots(
+      ReadinessContext context, Predicate<ServerInspection> standbyFilter) {
+    return context
         .standbys()
-        .filter(holder -> holder.node().promotion() == Promotion.ALLOWED)
-        .filter(holder -> !holder.node().maintenance())
-        .filter(holder -> mayNotKeepSlots(holder) || hasNoRoomForSlots(holder))
-        .flatMap(holder ->
-            facts
+        .filter(candidate -> candidate.node().promotion() == Promotion.ALLOWED)
+        .filter(candidate -> !candidate.node().maintenance())
+        .filter(candidate -> lacksSlotPrivilege(candidate) || isAtSlotLimit(candidate))
+        .flatMap(candidate ->
+            context
                 .standbys()
-                .filter(reader -> reader != holder && readers.test(reader))
-                .map(reader -> reader.setting("primary_slot_name"))
-                .filter(slot -> !slot.isEmpty() && !has(holder, slot))
-                .map(slot -> Hit.on(holder, slot, making(holder, facts))));
+                .filter(standby -> standby != candidate && standbyFilter.test(standby))
+                .map(standby -> standby.setting("primary_slot_name"))
+                .filter(slot -> !slot.isEmpty() && !hasUsableSlot(candidate, slot))
+                .map(
+                    slot -> Hit.onServer(candidate, slot, slotCreationRemedy(candidate, context))));
   }
 
-  private static boolean mayNotKeepSlots(ServerInspection server) {
-    return server.missing("keep-slots").findAny().isPresent();
+  private static boolean lacksSlotPrivilege(ServerInspection server) {
+    return server.missingPrivileges("keep-slots").findAny().isPresent();
   }
 
-  private static boolean hasNoRoomForSlots(ServerInspection server) {
-    String most = server.setting("max_replication_slots");
-    return !most.isEmpty() && slotsOf(server) >= Long.parseLong(most);
+  private static boolean isAtSlotLimit(ServerInspection server) {
+    String maxSlots = server.setting("max_replication_slots");
+    return !maxSlots.isEmpty() && countSlots(server) >= Long.parseLong(maxSlots);
   }
 
-  private static long slotsOf(ServerInspection server) {
+  private static long countSlots(ServerInspection server) {
     return server.all(Kind.SLOT).count() + server.all(Kind.LOGICAL_SLOT).count();
   }
 
   /** The setting is read at the start only (PostgreSQL manual, 19.6.1). */
-  private static String making(ServerInspection holder, ReadinessContext facts) {
-    long room = slotsOf(holder) + facts.cluster().nodes().size();
-    return holder
-        .missing("keep-slots")
+  private static String slotCreationRemedy(ServerInspection candidate, ReadinessContext context) {
+    long requiredSlots = countSlots(candidate) + context.cluster().nodes().size();
+    return candidate
+        .missingPrivileges("keep-slots")
         .findFirst()
         .map(right -> "/* on the primary */ " + right.grant())
-        .orElse("/* then restart it */ ALTER SYSTEM SET max_replication_slots = " + room);
+        .orElse("/* then restart it */ ALTER SYSTEM SET max_replication_slots = " + requiredSlots);
   }
 
   /**
    * Returns whether the standby follows timeline switches, which requires the target {@code latest}
    * (xlogrecovery.c, {@code WaitForWALToBecomeAvailable}).
    */
-  static boolean followsPromotions(ServerInspection standby) {
+  static boolean followsTimelineSwitches(ServerInspection standby) {
     return Set.of("", "latest").contains(standby.setting("recovery_target_timeline"));
   }
 
   static boolean isPaused(ServerInspection standby) {
-    return standby.first(Kind.REPLAY).filter(replay -> replay.value().equals("paused")).isPresent();
+    return standby
+        .firstFact(Kind.REPLAY)
+        .filter(replay -> replay.value().equals("paused"))
+        .isPresent();
   }
 
   static boolean isDelayed(ServerInspection standby) {
-    return standby.number("recovery_min_apply_delay") > 0;
+    return standby.numericValue("recovery_min_apply_delay") > 0;
   }
 
   /** Reports a cluster-wide finding if every candidate is affected. */
-  static Stream<Hit> endedByCommand(ReadinessContext facts) {
-    boolean all =
-        facts
+  static Stream<Hit> findFatalCommands(ReadinessContext context) {
+    boolean allAffected =
+        context
             .standbys()
             .filter(it -> it.node().promotion() == Promotion.ALLOWED)
-            .allMatch(it -> it.first(Kind.FATAL_COMMAND).isPresent());
-    return facts
+            .allMatch(it -> it.firstFact(Kind.FATAL_COMMAND).isPresent());
+    return context
         .standbys()
         .flatMap(standby ->
             standby
                 .all(Kind.FATAL_COMMAND)
                 .map(command ->
                     new Hit(
-                        all ? Optional.empty() : Optional.of(standby.node()),
+                        allAffected ? Optional.empty() : Optional.of(standby.node()),
                         standby.node().name(),
                         command.name())));
   }
 
   /** Slots of standbys are maintained on every node; those of external consumers are not. */
-  static Stream<Hit> otherSlotsLacking(ReadinessContext facts) {
-    List<String> ofStandbys =
-        facts.servers().stream().map(it -> it.setting("primary_slot_name")).toList();
-    List<String> others =
-        facts.primary().stream()
+  static Stream<Hit> findMissingExternalSlots(ReadinessContext context) {
+    List<String> standbySlots =
+        context.servers().stream().map(it -> it.setting("primary_slot_name")).toList();
+    List<String> externalSlots =
+        context.primary().stream()
             .flatMap(primary -> primary.all(Kind.SLOT))
-            .filter(slot -> slot.more().equals("used") && !ofStandbys.contains(slot.name()))
+            .filter(slot -> slot.more().equals("used") && !standbySlots.contains(slot.name()))
             .map(Fact::name)
             .toList();
-    return facts
+    return context
         .standbys()
         .flatMap(standby ->
-            others.stream()
+            externalSlots.stream()
                 .filter(slot -> standby.all(Kind.SLOT).noneMatch(it -> it.name().equals(slot)))
-                .map(slot -> Hit.on(standby, slot, "")));
+                .map(slot -> Hit.onServer(standby, slot, "")));
   }
 
-  static Stream<Hit> collationMismatches(ReadinessContext facts) {
-    String primary = facts.primary().map(StandbyFindings::locales).orElse("");
-    return facts
+  static Stream<Hit> collationMismatches(ReadinessContext context) {
+    String primary = context.primary().map(StandbyFindings::locales).orElse("");
+    return context
         .standbys()
         .filter(standby -> !primary.isEmpty() && !locales(standby).isEmpty())
         .filter(standby -> !locales(standby).equals(primary))
-        .map(standby -> Hit.on(standby, locales(standby), primary));
+        .map(standby -> Hit.onServer(standby, locales(standby), primary));
   }
 
   private static String locales(ServerInspection server) {
-    return server.first(Kind.LOCALES).map(Fact::name).orElse("");
+    return server.firstFact(Kind.LOCALES).map(Fact::name).orElse("");
   }
 
-  static Stream<Hit> logicalSlotsLacking(ReadinessContext facts, ServerInspection standby) {
-    return facts.primary().stream()
+  static Stream<Hit> findMissingLogicalSlots(ReadinessContext context, ServerInspection standby) {
+    return context.primary().stream()
         .flatMap(primary -> primary.all(Kind.LOGICAL_SLOT))
         .filter(slot -> !LogicalSlot.isCopy(slot.name()))
         .filter(slot ->
             standby
                 .all(Kind.LOGICAL_SLOT)
-                .noneMatch(
-                    there -> there.name().equals(slot.name()) && there.more().equals("ready")))
-        .map(slot -> Hit.on(standby, slot.name(), slot.value()));
+                .noneMatch(existingSlot ->
+                    existingSlot.name().equals(slot.name()) && existingSlot.more().equals("ready")))
+        .map(slot -> Hit.onServer(standby, slot.name(), slot.value()));
   }
 
   /** A slot that retains no WAL counts only if it can be recreated. */
-  static boolean has(ServerInspection server, String slot) {
+  static boolean hasUsableSlot(ServerInspection server, String slot) {
     return server
         .all(Kind.SLOT)
-        .filter(there -> there.name().equals(slot))
-        .anyMatch(there -> there.value().isEmpty() || !mayNotKeepSlots(server));
+        .filter(existingSlot -> existingSlot.name().equals(slot))
+        .anyMatch(existingSlot -> existingSlot.value().isEmpty() || !lacksSlotPrivilege(server));
   }
 
-  static boolean lacksGoneWal(ReadinessContext facts, ServerInspection standby) {
-    long held = standby.number(Kind.POSITION).orElse(Long.MAX_VALUE);
-    return facts.primary().flatMap(it -> it.number(Kind.OLDEST_WAL)).orElse(0L) > held;
+  static boolean needsRemovedWal(ReadinessContext context, ServerInspection standby) {
+    long position = standby.numericValue(Kind.POSITION).orElse(Long.MAX_VALUE);
+    return context.primary().flatMap(it -> it.numericValue(Kind.OLDEST_WAL)).orElse(0L) > position;
   }
 
   /** Lists the WAL features that the primary has and the standby lacks. */
@@ -163,36 +168,37 @@ final class StandbyFindings {
         primary.archives() && !standby.archives()
             ? Stream.of("WAL archiving would stop, which breaks point-in-time recovery")
             : Stream.empty(),
-        decodes(primary) && !decodes(standby)
+        hasLogicalWalLevel(primary) && !hasLogicalWalLevel(standby)
             ? Stream.of(
                 "logical decoding would be unavailable, which stops subscribers and change"
                     + " data capture")
             : Stream.empty());
   }
 
-  private static boolean decodes(ServerInspection server) {
+  private static boolean hasLogicalWalLevel(ServerInspection server) {
     return server.setting("wal_level").equals("logical");
   }
 
   /** Finds standbys whose password file has no entry for another candidate. */
-  static Stream<Hit> withoutPassword(ReadinessContext facts) {
-    return facts
+  static Stream<Hit> findMissingPasswords(ReadinessContext context) {
+    return context
         .standbys()
         .flatMap(standby ->
-            facts.cluster().nodes().stream()
+            context.cluster().nodes().stream()
                 .filter(node -> !node.equals(standby.node()))
                 .filter(node -> node.promotion() == Promotion.ALLOWED)
-                .filter(node -> !findsPassword(standby, node))
-                .map(node -> Hit.on(standby, node.name(), node.replicationAddress().toString())));
+                .filter(node -> !hasPasswordFor(standby, node))
+                .map(node ->
+                    Hit.onServer(standby, node.name(), node.replicationAddress().toString())));
   }
 
   /**
    * True also where it needs none, or nothing is known. Hosts are compared as they are written
    * (fe-connect.c, {@code passwordFromFile}).
    */
-  static boolean findsPassword(ServerInspection standby, Node upstream) {
+  static boolean hasPasswordFor(ServerInspection standby, Node upstream) {
     HostPort address = upstream.replicationAddress();
-    return standby.first(Kind.PASSWORD_LINE).isEmpty()
+    return standby.firstFact(Kind.PASSWORD_LINE).isEmpty()
         || standby
             .all(Kind.PASSWORD_LINE)
             .anyMatch(line ->
@@ -201,21 +207,22 @@ final class StandbyFindings {
   }
 
   /** Finds standbys that no other standby could stream from, each with the fix. */
-  static Stream<Hit> notFollowed(ReadinessContext facts) {
-    boolean checked = facts.standbys().anyMatch(it -> it.first(Kind.CHECKS_HOST).isPresent());
-    boolean apart =
-        facts.cluster().nodes().stream()
+  static Stream<Hit> findUnusableUpstreams(ReadinessContext context) {
+    boolean verifiesHost =
+        context.standbys().anyMatch(it -> it.firstFact(Kind.CHECKS_HOST).isPresent());
+    boolean separateHosts =
+        context.cluster().nodes().stream()
             .map(node -> node.replicationAddress().host())
-            .noneMatch(host -> host.startsWith("127.") || LOOPBACK.contains(host));
-    return facts
+            .noneMatch(host -> host.startsWith("127.") || LOOPBACK_HOSTS.contains(host));
+    return context
         .standbys()
         .flatMap(standby ->
             Stream.concat(
                 standby
                     .all(Kind.OTHER_HOST)
-                    .filter(host -> checked)
+                    .filter(host -> verifiesHost)
                     .map(host ->
-                        Hit.on(
+                        Hit.onServer(
                             standby,
                             "its certificate is not valid for %s, and the standbys verify the host name"
                                 .formatted(host.name()),
@@ -223,9 +230,9 @@ final class StandbyFindings {
                                 + " replication address to a name in the certificate.")),
                 standby
                     .all(Kind.STREAMS_TO_NOBODY)
-                    .filter(it -> apart)
+                    .filter(it -> separateHosts)
                     .map(it ->
-                        Hit.on(
+                        Hit.onServer(
                             standby,
                             "its pg_hba.conf allows no replication connections from"
                                 + " other hosts",

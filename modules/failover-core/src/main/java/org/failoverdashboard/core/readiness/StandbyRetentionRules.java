@@ -38,7 +38,7 @@ public final class StandbyRetentionRules {
       Readiness previous,
       Readiness current) {
     this.observations = observations;
-    this.servers = servers.stream().filter(ServerInspection::answered).toList();
+    this.servers = servers.stream().filter(ServerInspection::hasResponded).toList();
     this.slotNames = slotNames;
     this.previous = previous;
     this.current = current;
@@ -48,7 +48,7 @@ public final class StandbyRetentionRules {
    * Returns one entry per standby. The previous ones stay if the primary could not be inspected.
    */
   public List<StandbyRetention> evaluate() {
-    return server(current.primary())
+    return findServer(current.primary())
         .map(primary -> observations.others().stream().map(it -> retention(it, primary)).toList())
         .orElse(hasSamePrimary() ? previous.retention() : List.of());
   }
@@ -56,61 +56,62 @@ public final class StandbyRetentionRules {
   private StandbyRetention retention(NodeObservations standby, ServerInspection primary) {
     String name = standby.node().name();
     String slotName = slotName(standby.node());
-    ServerInspection holder = holder(name, slotName).orElse(primary);
-    boolean archive =
-        server(name)
+    ServerInspection slotServer = findSlotServer(name, slotName).orElse(primary);
+    boolean usesArchive =
+        findServer(name)
             .map(it -> it.setting("restore_command").equals("true"))
             .or(() -> previousEntry(name).map(it -> it.source().archive()))
             .orElse(false);
     WalSource source =
-        new WalSource(holder.node().name(), slotName.isEmpty() ? null : slotName, archive);
-    boolean streaming = isStreaming(standby, holder, slotName);
+        new WalSource(slotServer.node().name(), slotName.isEmpty() ? null : slotName, usesArchive);
+    boolean streaming = isStreaming(standby, slotServer, slotName);
     Lsn position =
         standby.lastKnown().map(it -> it.position().max(standby.highestPosition())).orElse(null);
     Fact slot =
-        holder
+        slotServer
             .all(Kind.SLOT_RETENTION)
-            .filter(it -> it.name().equals(slotName) && !holder.hasInvalidatedSlot(slotName))
+            .filter(it -> it.name().equals(slotName) && !slotServer.hasInvalidatedSlot(slotName))
             .findFirst()
             .orElse(null);
     if (slot != null) {
-      Lsn restart = new Lsn(Long.parseLong(slot.value()));
+      Lsn restartLsn = new Lsn(Long.parseLong(slot.value()));
       // A slot that was recreated while its standby was disconnected starts too late to protect it.
-      boolean tooNew =
+      boolean slotAhead =
           !streaming
               && standby.current().isPresent()
               && position != null
-              && position.bytes() / segmentBytes(holder) < restart.bytes() / segmentBytes(holder);
-      if (!tooNew) {
+              && position.bytes() / segmentBytes(slotServer)
+                  < restartLsn.bytes() / segmentBytes(slotServer);
+      if (!slotAhead) {
         return new StandbyRetention(
             name,
             source,
             streaming,
-            restart,
-            receiveRate(name, restart),
-            slotLimit(holder, slotName, restart),
-            expiry(holder, slot),
+            restartLsn,
+            receiveRate(name, restartLsn),
+            slotLimit(slotServer, slotName, restartLsn),
+            expiry(slotServer, slot),
             null);
       }
     }
     Loss loss = slot == null && !slotName.isEmpty() ? Loss.SLOT : null;
-    if (position == null || archive) {
+    if (position == null || usesArchive) {
       return new StandbyRetention(name, source, streaming, position, null, null, null, loss);
     }
-    boolean removed = holder.number(Kind.OLDEST_WAL).orElse(0L) > position.bytes();
+    boolean walRemoved = slotServer.numericValue(Kind.OLDEST_WAL).orElse(0L) > position.bytes();
     return new StandbyRetention(
         name,
         source,
         streaming,
         position,
         receiveRate(name, position),
-        serverLimit(holder, "wal_keep_size", position),
+        serverLimit(slotServer, "wal_keep_size", position),
         null,
-        removed ? Loss.WAL : loss);
+        walRemoved ? Loss.WAL : loss);
   }
 
   private String slotName(Node standby) {
-    return server(standby.name())
+    return findServer(standby.name())
         .map(it -> it.setting("primary_slot_name"))
         .or(() ->
             previousEntry(standby.name())
@@ -120,23 +121,23 @@ public final class StandbyRetentionRules {
   }
 
   /** Returns the server on which the slot was last active, which is a standby in a cascade. */
-  private Optional<ServerInspection> holder(String standby, String slot) {
+  private Optional<ServerInspection> findSlotServer(String standby, String slot) {
     return servers.stream()
         .filter(it -> it.hasActiveSlot(slot))
         .findFirst()
         .or(() ->
             previousEntry(standby)
                 .filter(_ -> hasSamePrimary())
-                .flatMap(it -> server(it.source().server())));
+                .flatMap(it -> findServer(it.source().server())));
   }
 
   /** A standby that this instance cannot reach may still stream. */
-  private boolean isStreaming(NodeObservations standby, ServerInspection holder, String slot) {
+  private boolean isStreaming(NodeObservations standby, ServerInspection slotServer, String slot) {
     if (!slot.isEmpty()) {
-      return holder.hasActiveSlot(slot);
+      return slotServer.hasActiveSlot(slot);
     }
-    return server(standby.node().name())
-        .map(it -> it.first(Kind.RECEIVER).isPresent())
+    return findServer(standby.node().name())
+        .map(it -> it.firstFact(Kind.RECEIVER).isPresent())
         .orElseGet(() ->
             servers.stream()
                     .flatMap(it -> it.all(Kind.SENDER))
@@ -147,40 +148,43 @@ public final class StandbyRetentionRules {
                     .count());
   }
 
-  private @Nullable SizeLimit slotLimit(ServerInspection holder, String slot, Lsn restart) {
-    SizeLimit ofServer =
-        holder.number("max_slot_wal_keep_size") < 0
+  private @Nullable SizeLimit slotLimit(ServerInspection slotServer, String slot, Lsn restartLsn) {
+    SizeLimit serverLimit =
+        slotServer.numericValue("max_slot_wal_keep_size") < 0
             ? null
-            : serverLimit(holder, "max_slot_wal_keep_size", restart);
+            : serverLimit(slotServer, "max_slot_wal_keep_size", restartLsn);
     // A pause only postpones the drop, so the policy's limit counts then too.
-    long ofPolicy = observations.cluster().policy().slotLimitBytes();
+    long policyLimit = observations.cluster().policy().slotLimitBytes();
     boolean mayBeDropped =
-        ofPolicy > 0
-            && !holder.hasActiveSlot(slot)
+        policyLimit > 0
+            && !slotServer.hasActiveSlot(slot)
             && !current.watchedOnly()
-            && holder.missing("keep-slots").findAny().isEmpty();
-    return mayBeDropped && (ofServer == null || ofPolicy < ofServer.bytes())
-        ? new SizeLimit("slot_limit_bytes", ofPolicy)
-        : ofServer;
+            && slotServer.missingPrivileges("keep-slots").findAny().isEmpty();
+    return mayBeDropped && (serverLimit == null || policyLimit < serverLimit.bytes())
+        ? new SizeLimit("slot_limit_bytes", policyLimit)
+        : serverLimit;
   }
 
   /**
    * Counts whole segments and never less than {@code wal_keep_size}, as {@code safe_wal_size} does.
    */
   private static SizeLimit serverLimit(ServerInspection server, String setting, Lsn neededFrom) {
-    String larger =
-        server.number("wal_keep_size") > server.number(setting) ? "wal_keep_size" : setting;
-    long segment = segmentBytes(server);
-    long segments = (server.number(larger) << 20) / segment + 1;
-    return new SizeLimit(larger, segments * segment - neededFrom.bytes() % segment);
+    String limitingSetting =
+        server.numericValue("wal_keep_size") > server.numericValue(setting)
+            ? "wal_keep_size"
+            : setting;
+    long segmentSize = segmentBytes(server);
+    long segments = (server.numericValue(limitingSetting) << 20) / segmentSize + 1;
+    return new SizeLimit(
+        limitingSetting, segments * segmentSize - neededFrom.bytes() % segmentSize);
   }
 
   private static long segmentBytes(ServerInspection server) {
-    return Math.max(1, server.number("wal_segment_size"));
+    return Math.max(1, server.numericValue("wal_segment_size"));
   }
 
-  private @Nullable Instant expiry(ServerInspection holder, Fact slot) {
-    long timeoutSeconds = holder.number("idle_replication_slot_timeout");
+  private @Nullable Instant expiry(ServerInspection slotServer, Fact slot) {
+    long timeoutSeconds = slotServer.numericValue("idle_replication_slot_timeout");
     return timeoutSeconds == 0 || slot.more().isEmpty()
         ? null
         : current.askedAt().plusSeconds(timeoutSeconds - Long.parseLong(slot.more()));
@@ -207,7 +211,7 @@ public final class StandbyRetentionRules {
     return previous.retention().stream().filter(it -> it.node().equals(standby)).findFirst();
   }
 
-  private Optional<ServerInspection> server(@Nullable String name) {
+  private Optional<ServerInspection> findServer(@Nullable String name) {
     return servers.stream().filter(it -> it.node().name().equals(name)).findFirst();
   }
 }

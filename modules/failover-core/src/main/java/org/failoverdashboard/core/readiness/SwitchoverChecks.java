@@ -1,8 +1,8 @@
 package org.failoverdashboard.core.readiness;
 
 import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_SWITCHOVER;
-import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD;
-import static org.failoverdashboard.core.readiness.ReadinessCheck.ofPrimary;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD_SQL;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.hitsOnPrimary;
 
 import java.util.List;
 import java.util.Optional;
@@ -17,22 +17,22 @@ import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
 
 /** Checks for conditions that block a switchover but not a failover. */
 final class SwitchoverChecks {
-  static final List<ReadinessCheck> ROWS =
+  static final List<ReadinessCheck> CHECKS =
       List.of(
           new ReadinessCheck(
               "subscription",
               FORBIDS_SWITCHOVER,
               "the primary has an enabled subscription (built-in, pglogical or spock)",
-              facts ->
-                  facts.primary().stream()
+              context ->
+                  context.primary().stream()
                       .flatMap(server ->
                           server
                               .all(Kind.SUBSCRIPTION)
-                              .map(found ->
-                                  Hit.on(
+                              .map(fact ->
+                                  Hit.onServer(
                                       server,
-                                      found.name() + " in database " + found.value(),
-                                      found.more()))),
+                                      fact.name() + " in database " + fact.value(),
+                                      fact.more()))),
               "{node} has an enabled subscription ({name}) that would keep confirming"
                   + " rows during a switchover, and those rows would be lost.",
               "Disable the subscription before a switchover, and enable it on the new"
@@ -43,18 +43,19 @@ final class SwitchoverChecks {
               FORBIDS_SWITCHOVER,
               "a superuser is connected to the primary, and the Failover Dashboard role"
                   + " is not a superuser",
-              facts ->
-                  facts.primary().stream()
+              context ->
+                  context.primary().stream()
                       .filter(server ->
-                          server.missing(PrivilegeQueries.SUPERUSERS).findAny().isPresent())
+                          server
+                              .missingPrivileges(PrivilegeQueries.END_SUPERUSER_SESSIONS)
+                              .findAny()
+                              .isPresent())
                       .flatMap(server ->
                           server
                               .all(Kind.SUPERUSER_SESSION)
-                              .map(found ->
-                                  Hit.on(
-                                      server,
-                                      found.name() + " via " + found.value(),
-                                      found.more()))),
+                              .map(fact ->
+                                  Hit.onServer(
+                                      server, fact.name() + " via " + fact.value(), fact.more()))),
               "{node} has superuser sessions that Failover Dashboard cannot terminate:"
                   + " {name}. They could keep writing during a switchover.",
               "Terminate them as a superuser, or have those applications use a role"
@@ -64,13 +65,13 @@ final class SwitchoverChecks {
               "unheld-role",
               FORBIDS_SWITCHOVER,
               "a role or database turns off both read-only and waiting for standbys",
-              ofPrimary(Kind.UNHELD_ROLE),
+              hitsOnPrimary(Kind.UNHELD_ROLE),
               "{node} would keep accepting writes from sessions with the settings of"
                   + " {name} while fenced, and those writes would be lost.",
               "Remove the override of default_transaction_read_only or of" + " synchronous_commit.",
               "{value}"),
           new ReadinessCheck(
-              LogicalSlotRules.LOSS,
+              LogicalSlotRules.SLOT_LOSS_RULE,
               FORBIDS_SWITCHOVER,
               "the policy preserves logical slots, and a standby cannot take one over",
               SwitchoverChecks::lostLogicalSlots,
@@ -84,11 +85,11 @@ final class SwitchoverChecks {
               "no-wal",
               FORBIDS_SWITCHOVER,
               "a standby responds but receives no WAL",
-              facts ->
-                  facts
+              context ->
+                  context
                       .standbys()
-                      .filter(standby -> standby.first(Kind.RECEIVER).isEmpty())
-                      .map(standby -> Hit.on(standby, "", "")),
+                      .filter(standby -> standby.firstFact(Kind.RECEIVER).isEmpty())
+                      .map(standby -> Hit.onServer(standby, "", "")),
               "{node} receives no WAL and is falling behind.",
               "Check its log, its primary_conninfo, its slot, and whether the primary"
                   + " still has the WAL that it needs.",
@@ -97,15 +98,16 @@ final class SwitchoverChecks {
               "cascaded",
               FORBIDS_SWITCHOVER,
               "a standby streams from another standby",
-              facts ->
-                  facts
+              context ->
+                  context
                       .standbys()
-                      .filter(facts::cascades)
+                      .filter(context::isCascading)
                       .flatMap(standby ->
                           standby
                               .all(Kind.RECEIVER)
                               .map(from ->
-                                  Hit.on(standby, from.value() + " port " + from.more(), ""))),
+                                  Hit.onServer(
+                                      standby, from.value() + " port " + from.more(), ""))),
               "{node} streams from another standby, {name}, which a switchover detaches"
                   + " first, so it would not receive the final WAL.",
               "Switch over to a direct standby, or point {node} at the primary first.",
@@ -114,28 +116,30 @@ final class SwitchoverChecks {
               "delayed",
               FORBIDS_SWITCHOVER,
               "a standby replays with a delay",
-              facts ->
-                  facts
+              context ->
+                  context
                       .standbys()
                       .filter(StandbyFindings::isDelayed)
                       .map(standby ->
-                          Hit.on(
+                          Hit.onServer(
                               standby,
-                              Long.toString(standby.number("recovery_min_apply_delay") / 1000),
+                              Long.toString(
+                                  standby.numericValue("recovery_min_apply_delay") / 1000),
                               "")),
               "{node} has a replay delay of {name} seconds and must catch up before it"
                   + " can accept writes.",
               "If the delay is not intended, remove it.",
-              "ALTER SYSTEM SET recovery_min_apply_delay = 0" + RELOAD),
+              "ALTER SYSTEM SET recovery_min_apply_delay = 0" + RELOAD_SQL),
           new ReadinessCheck(
               "replay-held-up",
               FORBIDS_SWITCHOVER,
               "the replay of a standby waits for a query or for a file of the archive",
-              facts ->
-                  facts
+              context ->
+                  context
                       .standbys()
                       .flatMap(standby ->
-                          heldUp(standby).stream().map(wait -> Hit.on(standby, wait, ""))),
+                          replayWaitEvent(standby).stream()
+                              .map(waitEvent -> Hit.onServer(standby, waitEvent, ""))),
               "{node} has stalled WAL replay ({name}) and must catch up before it can"
                   + " accept writes.",
               "Terminate the conflicting query, or check restore_command.",
@@ -144,26 +148,29 @@ final class SwitchoverChecks {
 
   private SwitchoverChecks() {}
 
-  private static Stream<Hit> lostLogicalSlots(ReadinessContext facts) {
-    List<LogicalSlot> originals =
-        facts
+  private static Stream<Hit> lostLogicalSlots(ReadinessContext context) {
+    List<LogicalSlot> primarySlots =
+        context
             .primary()
-            .filter(_ -> facts.cluster().policy().preserveLogicalSlots())
+            .filter(_ -> context.cluster().policy().preserveLogicalSlots())
             .map(primary -> primary.logicalSlots().originals())
             .orElse(List.of());
-    return facts
+    return context
         .standbys()
         .filter(standby -> standby.node().promotion() != Promotion.NEVER)
         .flatMap(standby ->
-            new LogicalSlotRules(originals, standby.logicalSlots())
-                .losses().stream().map(loss -> Hit.on(standby, loss, "")));
+            new LogicalSlotRules(primarySlots, standby.logicalSlots())
+                .losses().stream().map(loss -> Hit.onServer(standby, loss, "")));
   }
 
   /**
    * What the startup process waits for while it neither replays nor waits for the next WAL
    * (PostgreSQL manual, 27.2.3 "pg_stat_activity"); empty while it gets on.
    */
-  private static Optional<String> heldUp(ServerInspection standby) {
-    return standby.first(Kind.REPLAY).filter(replay -> !replay.more().isEmpty()).map(Fact::name);
+  private static Optional<String> replayWaitEvent(ServerInspection standby) {
+    return standby
+        .firstFact(Kind.REPLAY)
+        .filter(replay -> !replay.more().isEmpty())
+        .map(Fact::name);
   }
 }

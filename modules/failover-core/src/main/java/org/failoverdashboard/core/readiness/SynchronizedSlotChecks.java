@@ -1,7 +1,7 @@
 package org.failoverdashboard.core.readiness;
 
 import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
-import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD_SQL;
 
 import java.util.List;
 import java.util.Locale;
@@ -18,53 +18,54 @@ import org.failoverdashboard.core.slots.LogicalSlot;
  * after every listed slot has confirmed it (PostgreSQL's slot.c, {@code StandbySlotsHaveCaughtup}).
  */
 final class SynchronizedSlotChecks {
-  private static final String STATEMENT =
-      "ALTER SYSTEM SET synchronized_standby_slots = '{value}'" + RELOAD;
+  private static final String SET_SLOTS_SQL =
+      "ALTER SYSTEM SET synchronized_standby_slots = '{value}'" + RELOAD_SQL;
 
   private static final String TRADE_OFF =
       " Consumers can get ahead of an unlisted standby, and keep changes that a failover to it loses.";
 
-  static final List<ReadinessCheck> ROWS =
+  static final List<ReadinessCheck> CHECKS =
       List.of(
           new ReadinessCheck(
               "logical-consumers-blocked",
               WORTH_KNOWING,
               "the primary has a failover slot, and its synchronized_standby_slots names an inactive, missing or invalidated slot",
-              facts ->
-                  facts.primary().stream()
+              context ->
+                  context.primary().stream()
                       .filter(SynchronizedSlotChecks::hasFailoverSlot)
-                      .flatMap(
-                          primary -> hits(primary, slot -> problemOnPrimary(facts, primary, slot))),
+                      .flatMap(primary ->
+                          findProblemSlots(
+                              primary, slot -> problemOnPrimary(context, primary, slot))),
               "Logical consumers of {node} are blocked: synchronized_standby_slots makes them wait for {name}.",
               "Restore the standby, or remove its slot from the list until it streams again."
                   + TRADE_OFF,
-              STATEMENT),
+              SET_SLOTS_SQL),
           new ReadinessCheck(
               "subscribers-would-wait",
               WORTH_KNOWING,
               "synchronized_standby_slots of a standby names its own slot, the primary's, or one that it lacks",
-              facts ->
-                  facts
+              context ->
+                  context
                       .standbys()
                       .flatMap(standby ->
-                          hits(
+                          findProblemSlots(
                               standby,
                               slot ->
                                   Optional.of(slot)
-                                      .filter(_ -> blocksAfterFailover(facts, standby, slot)))),
+                                      .filter(_ -> blocksAfterFailover(context, standby, slot)))),
               "If {node} is promoted, its logical subscribers may stall: synchronized_standby_slots makes them wait for {name}.",
               "List only the slots of the other standbys, and add a former primary's slot after it has rejoined."
                   + TRADE_OFF,
-              STATEMENT));
+              SET_SLOTS_SQL));
 
   private SynchronizedSlotChecks() {}
 
   /**
    * Returns a hit for each listed slot with a problem. Its value is the list without such slots.
    */
-  private static Stream<Hit> hits(
-      ServerInspection server, Function<String, Optional<String>> problem) {
-    List<String> listed =
+  private static Stream<Hit> findProblemSlots(
+      ServerInspection server, Function<String, Optional<String>> problemFinder) {
+    List<String> listedSlots =
         Stream.of(
                 server
                     .setting("synchronized_standby_slots")
@@ -72,13 +73,13 @@ final class SynchronizedSlotChecks {
                     .split("[\",\\s]+"))
             .filter(slot -> !slot.isEmpty())
             .toList();
-    String kept =
-        listed.stream()
-            .filter(slot -> problem.apply(slot).isEmpty())
+    String remainingSlots =
+        listedSlots.stream()
+            .filter(slot -> problemFinder.apply(slot).isEmpty())
             .collect(Collectors.joining(", "));
-    return listed.stream()
-        .flatMap(slot -> problem.apply(slot).stream())
-        .map(text -> Hit.on(server, text, kept));
+    return listedSlots.stream()
+        .flatMap(slot -> problemFinder.apply(slot).stream())
+        .map(text -> Hit.onServer(server, text, remainingSlots));
   }
 
   private static boolean hasFailoverSlot(ServerInspection primary) {
@@ -88,41 +89,43 @@ final class SynchronizedSlotChecks {
   }
 
   private static Optional<String> problemOnPrimary(
-      ReadinessContext facts, ServerInspection primary, String slot) {
+      ReadinessContext context, ServerInspection primary, String slot) {
     if (primary.all(Kind.SLOT).noneMatch(it -> it.name().equals(slot))) {
       return Optional.of(slot + " (missing)");
     }
     if (primary.hasInvalidatedSlot(slot)) {
       return Optional.of(slot + " (invalidated)");
     }
-    return primary.hasActiveSlot(slot) || isAdvancedAutomatically(facts, primary, slot)
+    return primary.hasActiveSlot(slot) || isAdvancedAutomatically(context, primary, slot)
         ? Optional.empty()
         : Optional.of(slot + " (inactive)");
   }
 
   /** Slot maintenance advances the primary's own slot and those of cascading standbys. */
   private static boolean isAdvancedAutomatically(
-      ReadinessContext facts, ServerInspection primary, String slot) {
+      ReadinessContext context, ServerInspection primary, String slot) {
     boolean maintained =
-        !facts.acts().isMonitorOnly()
-            && !facts.cluster().paused()
+        !context.acts().isMonitorOnly()
+            && !context.cluster().paused()
             && !primary.node().maintenance()
-            && primary.missing("keep-slots").findAny().isEmpty()
+            && primary.missingPrivileges("keep-slots").findAny().isEmpty()
             && primary.all(Kind.SLOT_RETENTION).anyMatch(it -> it.name().equals(slot));
     return maintained
-        && facts.answered().anyMatch(owner -> owns(owner, slot))
-        && (owns(primary, slot) || facts.standbys().anyMatch(it -> it.hasActiveSlot(slot)));
+        && context.respondingServers().anyMatch(owner -> ownsSlot(owner, slot))
+        && (ownsSlot(primary, slot) || context.standbys().anyMatch(it -> it.hasActiveSlot(slot)));
   }
 
   private static boolean blocksAfterFailover(
-      ReadinessContext facts, ServerInspection standby, String slot) {
+      ReadinessContext context, ServerInspection standby, String slot) {
     // pg_basebackup copies primary_slot_name, so the primary can carry a name that a standby uses.
-    boolean ofPrimary =
-        facts.primary().filter(it -> owns(it, slot) && !it.hasActiveSlot(slot)).isPresent();
-    return ofPrimary || owns(standby, slot) || !StandbyFindings.has(standby, slot);
+    boolean ownedByPrimary =
+        context.primary().filter(it -> ownsSlot(it, slot) && !it.hasActiveSlot(slot)).isPresent();
+    return ownedByPrimary
+        || ownsSlot(standby, slot)
+        || !StandbyFindings.hasUsableSlot(standby, slot);
   }
 
-  private static boolean owns(ServerInspection server, String slot) {
+  private static boolean ownsSlot(ServerInspection server, String slot) {
     return server.setting("primary_slot_name").equals(slot);
   }
 }

@@ -23,8 +23,8 @@ final class SynchronousCommitFindings {
   private static final List<String> COMMIT_LEVELS =
       List.of("off", "local", "remote_write", "on", "remote_apply");
 
-  static final String NAMES = "synchronous_standby_names";
-  private static final String COMMIT = "synchronous_commit";
+  static final String STANDBY_NAMES_SETTING = "synchronous_standby_names";
+  private static final String COMMIT_SETTING = "synchronous_commit";
 
   /**
    * Default WAL receiver names: {@code cluster_name}, which Debian sets to version and directory
@@ -34,99 +34,101 @@ final class SynchronousCommitFindings {
 
   private SynchronousCommitFindings() {}
 
-  static Stream<Hit> allCandidatesBlocked(ReadinessContext facts) {
-    List<Node> candidates = facts.candidates().map(PromotionCandidate::node).toList();
-    return !candidates.isEmpty() && candidates.stream().allMatch(facts::blocksPromotion)
+  static Stream<Hit> allCandidatesBlocked(ReadinessContext context) {
+    List<Node> candidates = context.candidates().map(PromotionCandidate::node).toList();
+    return !candidates.isEmpty() && candidates.stream().allMatch(context::blocksPromotion)
         ? Stream.of(
-            Hit.everywhere(
+            Hit.clusterWide(
                 candidates.stream().map(Node::name).collect(Collectors.joining(", ")), ""))
         : Stream.empty();
   }
 
-  static Stream<Hit> commitsWait(ServerInspection primary) {
-    String names = primary.setting(NAMES);
+  static Stream<Hit> findBlockedCommits(ServerInspection primary) {
+    String names = primary.setting(STANDBY_NAMES_SETTING);
     SynchronousSetting setting = SynchronousSetting.of(names);
-    long streaming = confirming(primary, streaming(primary));
+    long streamingCount = countConfirming(primary, streamingStandbyNames(primary));
     boolean fenced = FencingStandbyNames.isFencingValue(names);
-    return waits(primary) && !fenced && streaming < setting.needed()
+    return waitsForStandbys(primary) && !fenced && streamingCount < setting.needed()
         ? Stream.of(
-            Hit.on(
+            Hit.onServer(
                 primary,
-                "%d standby(s), with %d streaming".formatted(setting.needed(), streaming),
+                "%d standby(s), with %d streaming".formatted(setting.needed(), streamingCount),
                 ""))
         : Stream.empty();
   }
 
   /** Whether commits wait for standbys at all, where some are named. */
-  static boolean waits(ServerInspection server) {
-    return level(server) >= COMMIT_LEVELS.indexOf("remote_write");
+  static boolean waitsForStandbys(ServerInspection server) {
+    return commitLevel(server) >= COMMIT_LEVELS.indexOf("remote_write");
   }
 
   /** Returns the server's synchronous standby setting, ignoring any fence. */
-  static SynchronousSetting awaited(ServerInspection server) {
-    return SynchronousSetting.of(FencingStandbyNames.withoutFence(server.setting(NAMES)));
+  static SynchronousSetting synchronousSetting(ServerInspection server) {
+    return SynchronousSetting.of(
+        FencingStandbyNames.withoutFence(server.setting(STANDBY_NAMES_SETTING)));
   }
 
   /**
    * Counts neither the former primary nor the promoted standby itself. A refused failover is
    * reported by another check.
    */
-  static Stream<Hit> commitsWouldWait(ReadinessContext facts) {
+  static Stream<Hit> findCommitsBlockedAfterFailover(ReadinessContext context) {
     ServerInspection next =
-        facts
+        context
             .candidates()
             .map(PromotionCandidate::node)
-            .filter(node -> facts.refusal().isEmpty() && !facts.blocksPromotion(node))
+            .filter(node -> context.refusalReason().isEmpty() && !context.blocksPromotion(node))
             .findFirst()
-            .flatMap(best -> facts.standbys().filter(it -> it.node().equals(best)).findFirst())
+            .flatMap(bestCandidate ->
+                context.standbys().filter(it -> it.node().equals(bestCandidate)).findFirst())
             .orElse(null);
     if (next == null
-        || !waits(next)
-        || (isManaged(next) && facts.cluster().policy().continuesWithoutStandby())) {
+        || !waitsForStandbys(next)
+        || (isManaged(next) && context.cluster().policy().continuesWithoutStandby())) {
       return Stream.empty();
     }
-    SynchronousSetting setting = awaited(next);
+    SynchronousSetting setting = synchronousSetting(next);
     long left =
-        facts
+        context
             .standbys()
-            .filter(other -> other != next && wouldBeRepointed(facts, other))
-            .filter(other -> !HbaRules.refuses(facts, next, other))
-            .filter(other -> StandbyFindings.findsPassword(other, next.node()))
+            .filter(other -> other != next && wouldBeRepointed(context, other))
+            .filter(other -> !HbaRules.rejectsStandby(context, next, other))
+            .filter(other -> StandbyFindings.hasPasswordFor(other, next.node()))
             .flatMap(other -> other.all(Kind.RECEIVER))
             .filter(receiver -> setting.counts(receiver.name()))
             .count();
     return left < setting.needed()
         ? Stream.of(
-            Hit.everywhere(
+            Hit.clusterWide(
                 next.node().name(),
                 "%d of its standbys, and %d would be left%s"
-                    .formatted(setting.needed(), left, afterRejoinClause(facts, setting, left))))
+                    .formatted(setting.needed(), left, afterRejoinClause(context, setting, left))))
         : Stream.empty();
   }
 
   /** Returns whether the standby would stream from the new primary soon after a failover. */
-  private static boolean wouldBeRepointed(ReadinessContext facts, ServerInspection standby) {
+  private static boolean wouldBeRepointed(ReadinessContext context, ServerInspection standby) {
     return !standby.node().maintenance()
-        && !facts.uncuttable().contains(standby.node().id())
-        && StandbyFindings.followsPromotions(standby)
+        && !context.uncuttable().contains(standby.node().id())
+        && StandbyFindings.followsTimelineSwitches(standby)
         && !StandbyFindings.isPaused(standby)
         && !StandbyFindings.isDelayed(standby);
   }
 
   /** Empty where commits go on as soon as the old primary is a standby. */
   private static String afterRejoinClause(
-      ReadinessContext facts, SynchronousSetting setting, long left) {
-    long then = left + (countsOnceBack(setting, standbys(facts)) ? 1 : 0);
-    return then < setting.needed()
+      ReadinessContext context, SynchronousSetting setting, long left) {
+    long countAfterRejoin = left + (countsFormerPrimary(setting, standbyNames(context)) ? 1 : 0);
+    return countAfterRejoin < setting.needed()
         ? "; even after the former primary rejoins only %d would count, so writes would stay blocked"
-            .formatted(then)
+            .formatted(countAfterRejoin)
         : "";
   }
 
   /** Returns the current or last known application names of all standbys. */
-  private static List<String> standbys(ReadinessContext facts) {
-    return facts.snapshot().observations().others().stream()
-        .map(seen -> nameOf(facts, seen.node()))
+  private static List<String> standbyNames(ReadinessContext context) {
+    return context.snapshot().observations().others().stream()
+        .map(observations -> applicationName(context, observations.node()))
         .toList();
   }
 
@@ -134,29 +136,37 @@ final class SynchronousCommitFindings {
    * Returns a clause on why commits would be less protected on that standby than on the primary;
    * empty if they would not.
    */
-  static Optional<String> lessProtected(
-      ReadinessContext facts, ServerInspection primary, ServerInspection standby) {
-    int waits = ReadinessContext.waitsFor(primary);
-    if (waits == 0) {
+  static Optional<String> describeWeakerProtection(
+      ReadinessContext context, ServerInspection primary, ServerInspection standby) {
+    int requiredCount = ReadinessContext.requiredStandbyCount(primary);
+    if (requiredCount == 0) {
       return Optional.empty();
     }
-    String names = "its synchronous_standby_names is " + quoted(standby, NAMES);
-    if (level(standby) < level(primary)) {
+    String names =
+        "its synchronous_standby_names is " + quoteSetting(standby, STANDBY_NAMES_SETTING);
+    if (commitLevel(standby) < commitLevel(primary)) {
       return Optional.of(
           "its synchronous_commit is %s, and that of %s is %s"
-              .formatted(standby.setting(COMMIT), primary.node().name(), primary.setting(COMMIT)));
+              .formatted(
+                  standby.setting(COMMIT_SETTING),
+                  primary.node().name(),
+                  primary.setting(COMMIT_SETTING)));
     }
-    if (ReadinessContext.waitsFor(standby) < waits) {
+    if (ReadinessContext.requiredStandbyCount(standby) < requiredCount) {
       return Optional.of(
           "its commits would wait for %d of its standbys, and those of %s wait for %d (%s)"
-              .formatted(ReadinessContext.waitsFor(standby), primary.node().name(), waits, names));
+              .formatted(
+                  ReadinessContext.requiredStandbyCount(standby),
+                  primary.node().name(),
+                  requiredCount,
+                  names));
     }
-    long now = confirming(primary, streaming(primary));
-    long then = confirmingAfter(facts, primary, standby);
-    return then < now && !isManaged(standby)
+    long now = countConfirming(primary, streamingStandbyNames(primary));
+    long countAfterPromotion = countConfirmingAfterPromotion(context, primary, standby);
+    return countAfterPromotion < now && !isManaged(standby)
         ? Optional.of(
             "after %s rejoins, %d standby(s) could confirm its commits, instead of %d now (%s)"
-                .formatted(primary.node().name(), then, now, names))
+                .formatted(primary.node().name(), countAfterPromotion, now, names))
         : Optional.empty();
   }
 
@@ -164,23 +174,27 @@ final class SynchronousCommitFindings {
    * Finds an asynchronous primary that could satisfy the synchronous setting of one of its
    * standbys.
    */
-  static Stream<Hit> synchronousCommitSuspended(ReadinessContext facts, ServerInspection primary) {
-    return primary.setting(NAMES).isBlank()
-            && waits(primary)
-            && !facts.cluster().policy().managesSynchronousStandbys()
-        ? facts
+  static Stream<Hit> findSuspendedSynchronousCommit(
+      ReadinessContext context, ServerInspection primary) {
+    return primary.setting(STANDBY_NAMES_SETTING).isBlank()
+            && waitsForStandbys(primary)
+            && !context.cluster().policy().managesSynchronousStandbys()
+        ? context
             .standbys()
-            .filter(SynchronousCommitFindings::waits)
-            .filter(standby -> awaited(standby).needed() > 0)
+            .filter(SynchronousCommitFindings::waitsForStandbys)
+            .filter(standby -> synchronousSetting(standby).needed() > 0)
             .filter(standby ->
-                streaming(primary).stream().filter(awaited(standby)::counts).count()
-                    >= awaited(standby).needed())
+                streamingStandbyNames(primary).stream()
+                        .filter(synchronousSetting(standby)::counts)
+                        .count()
+                    >= synchronousSetting(standby).needed())
             .limit(1)
             .map(standby ->
-                Hit.on(
+                Hit.onServer(
                     primary,
                     standby.node().name(),
-                    FencingStandbyNames.withoutFence(standby.setting(NAMES)).replace("'", "''")))
+                    FencingStandbyNames.withoutFence(standby.setting(STANDBY_NAMES_SETTING))
+                        .replace("'", "''")))
         : Stream.empty();
   }
 
@@ -188,20 +202,21 @@ final class SynchronousCommitFindings {
    * Counts the nodes, including the former primary, that could confirm commits of the promoted
    * standby.
    */
-  private static long confirmingAfter(
-      ReadinessContext facts, ServerInspection primary, ServerInspection promoted) {
-    List<String> others = new ArrayList<>(streaming(primary));
-    promoted.all(Kind.RECEIVER).map(Fact::name).forEach(others::remove);
-    boolean back = countsOnceBack(awaited(promoted), standbys(facts));
-    return confirming(promoted, others) + (back ? 1 : 0);
+  private static long countConfirmingAfterPromotion(
+      ReadinessContext context, ServerInspection primary, ServerInspection newPrimary) {
+    List<String> receiverNames = new ArrayList<>(streamingStandbyNames(primary));
+    newPrimary.all(Kind.RECEIVER).map(Fact::name).forEach(receiverNames::remove);
+    boolean formerPrimaryCounts =
+        countsFormerPrimary(synchronousSetting(newPrimary), standbyNames(context));
+    return countConfirming(newPrimary, receiverNames) + (formerPrimaryCounts ? 1 : 0);
   }
 
-  private static long confirming(ServerInspection server, List<String> receivers) {
-    SynchronousSetting setting = awaited(server);
-    return receivers.stream().filter(setting::counts).count();
+  private static long countConfirming(ServerInspection server, List<String> receiverNames) {
+    SynchronousSetting setting = synchronousSetting(server);
+    return receiverNames.stream().filter(setting::counts).count();
   }
 
-  private static List<String> streaming(ServerInspection primary) {
+  private static List<String> streamingStandbyNames(ServerInspection primary) {
     return primary
         .all(Kind.SENDER)
         .filter(sender -> sender.value().equals("streaming"))
@@ -214,7 +229,7 @@ final class SynchronousCommitFindings {
    *
    * @param standbys the application names of the other nodes
    */
-  private static boolean countsOnceBack(SynchronousSetting setting, List<String> standbys) {
+  private static boolean countsFormerPrimary(SynchronousSetting setting, List<String> standbys) {
     return setting.anyReceiver()
         || setting.names().stream()
             .anyMatch(name ->
@@ -222,21 +237,22 @@ final class SynchronousCommitFindings {
                     || standbys.stream().noneMatch(name::equalsIgnoreCase));
   }
 
-  private static int level(ServerInspection server) {
-    return COMMIT_LEVELS.indexOf(server.setting(COMMIT));
+  private static int commitLevel(ServerInspection server) {
+    return COMMIT_LEVELS.indexOf(server.setting(COMMIT_SETTING));
   }
 
-  static String protection(ReadinessContext facts, ServerInspection primary) {
+  static String protectionSql(ReadinessContext context, ServerInspection primary) {
     if (isManaged(primary)) {
       return "ALTER SYSTEM RESET synchronous_standby_names;\nALTER SYSTEM SET synchronous_commit = "
-          + primary.setting(COMMIT);
+          + primary.setting(COMMIT_SETTING);
     }
     return "ALTER SYSTEM SET synchronous_standby_names = '%s';\nALTER SYSTEM SET synchronous_commit = %s"
         .formatted(
-            quorumOfAllNodes(facts, ReadinessContext.waitsFor(primary)), primary.setting(COMMIT));
+            quorumOfAllNodes(context, ReadinessContext.requiredStandbyCount(primary)),
+            primary.setting(COMMIT_SETTING));
   }
 
-  static String waitingAgain(String owner) {
+  static String restoreSynchronousCommitSql(String owner) {
     return "ALTER "
         + ServerSettingsSql.nameOf(owner)
         + (owner.startsWith("SUBSCRIPTION ")
@@ -244,7 +260,7 @@ final class SynchronousCommitFindings {
             : " RESET synchronous_commit");
   }
 
-  private static String quoted(ServerInspection server, String setting) {
+  private static String quoteSetting(ServerInspection server, String setting) {
     return "'" + server.setting(setting).replace("'", "''") + "'";
   }
 
@@ -252,17 +268,17 @@ final class SynchronousCommitFindings {
    * Builds a quorum setting that is valid on every node. Each standby is listed once, because a
    * second name would count as an unknown standby.
    */
-  static String quorumOfAllNodes(ReadinessContext facts, int some) {
-    return facts.cluster().nodes().stream()
-        .map(node -> nameOf(facts, node))
+  static String quorumOfAllNodes(ReadinessContext context, int quorumSize) {
+    return context.cluster().nodes().stream()
+        .map(node -> applicationName(context, node))
         .distinct()
         .map(name -> '"' + name.replace("\"", "\"\"").replace("'", "''") + '"')
-        .collect(Collectors.joining(", ", "ANY " + some + " (", ")"));
+        .collect(Collectors.joining(", ", "ANY " + quorumSize + " (", ")"));
   }
 
   /** Returns a standby's last known application name. The primary rejoins under its node name. */
-  private static String nameOf(ReadinessContext facts, Node node) {
-    return facts
+  private static String applicationName(ReadinessContext context, Node node) {
+    return context
         .standbys()
         .filter(standby -> standby.node().equals(node))
         .flatMap(standby -> standby.all(Kind.RECEIVER))
@@ -270,23 +286,24 @@ final class SynchronousCommitFindings {
         .filter(name -> !name.isEmpty())
         .findFirst()
         .or(() ->
-            facts.snapshot().observations().others().stream()
-                .filter(seen -> seen.node().equals(node))
+            context.snapshot().observations().others().stream()
+                .filter(observations -> observations.node().equals(node))
                 .map(NodeObservations::receiverName)
                 .findFirst())
         .orElse(node.name());
   }
 
-  static boolean mayBeWaitedFor(ReadinessContext facts, String receiver) {
-    if (facts.primary().filter(SynchronousCommitFindings::isManaged).isPresent()) {
-      return facts.cluster().node(receiver).isPresent();
+  static boolean mayBeSynchronous(ReadinessContext context, String receiverName) {
+    if (context.primary().filter(SynchronousCommitFindings::isManaged).isPresent()) {
+      return context.cluster().node(receiverName).isPresent();
     }
-    return facts.primary().stream()
-        .map(primary -> SynchronousSetting.of(primary.setting(NAMES)))
-        .anyMatch(setting -> setting.counts(receiver));
+    return context.primary().stream()
+        .map(primary -> SynchronousSetting.of(primary.setting(STANDBY_NAMES_SETTING)))
+        .anyMatch(setting -> setting.counts(receiverName));
   }
 
   private static boolean isManaged(ServerInspection server) {
-    return ManagedStandbyNames.isManaged(FencingStandbyNames.withoutFence(server.setting(NAMES)));
+    return ManagedStandbyNames.isManaged(
+        FencingStandbyNames.withoutFence(server.setting(STANDBY_NAMES_SETTING)));
   }
 }

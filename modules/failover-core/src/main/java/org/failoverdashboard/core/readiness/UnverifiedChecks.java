@@ -12,16 +12,16 @@ import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
  * Reports the checks that could not run, so that the absence of a finding is not taken for a pass.
  */
 final class UnverifiedChecks {
-  static final List<ReadinessCheck> ROWS =
+  static final List<ReadinessCheck> CHECKS =
       List.of(
           new ReadinessCheck(
               "server-checks",
               WORTH_KNOWING,
               "a server could not be inspected",
-              facts ->
-                  facts.servers().stream()
-                      .filter(server -> !server.answered())
-                      .map(server -> Hit.on(server, "", "")),
+              context ->
+                  context.servers().stream()
+                      .filter(server -> !server.hasResponded())
+                      .map(server -> Hit.onServer(server, "", "")),
               "The settings, slots and access rules of {node} were not checked, because it could not be queried.",
               "Restore the connection to {node}.",
               null),
@@ -29,13 +29,13 @@ final class UnverifiedChecks {
               "privileged-checks",
               WORTH_KNOWING,
               "the role may not read what a check needs",
-              facts ->
-                  facts
-                      .answered()
+              context ->
+                  context
+                      .respondingServers()
                       .flatMap(server ->
-                          server.missing(
+                          server.missingPrivileges(
                               "watch", "read-settings", "read-settings-files", "read-access-rules"))
-                      .map(privilege -> Hit.everywhere(privilege.neededFor(), privilege.grant())),
+                      .map(privilege -> Hit.clusterWide(privilege.neededFor(), privilege.grant())),
               "Some checks did not run, because the role lacks the privileges {name}.",
               "Grant them as a superuser on the primary.",
               "{value}"),
@@ -43,18 +43,18 @@ final class UnverifiedChecks {
               "host-checks",
               WORTH_KNOWING,
               "a test on a host could not run",
-              UnverifiedChecks::onHosts,
+              UnverifiedChecks::findUnverifiedHostChecks,
               "Not checked on {name}: {value}.",
               "Run failover setup {address} if a node has no host access. Otherwise the checks run again by themselves.",
               null));
 
   private UnverifiedChecks() {}
 
-  private static Stream<Hit> onHosts(ReadinessContext facts) {
-    return facts.equipment().hostChecks().stream()
+  private static Stream<Hit> findUnverifiedHostChecks(ReadinessContext context) {
+    return context.equipment().hostChecks().stream()
         .filter(check -> check.status() == Status.UNVERIFIED)
         .map(check ->
-            Hit.everywhere(
+            Hit.clusterWide(
                 check.node(),
                 (check.subject() == Subject.ACCESS
                         ? "rejoin, restart and replication logins"

@@ -29,10 +29,10 @@ public final class VerdictRules {
    *
    * @param now its current state, as the leader instance would see it
    * @param readiness the latest checks; null before the first
-   * @param predicted the decision if the primary crashed now
+   * @param prediction the decision if the primary crashed now
    */
   public static FailoverVerdict of(
-      DecisionSnapshot now, @Nullable Readiness readiness, Decision predicted) {
+      DecisionSnapshot now, @Nullable Readiness readiness, Decision prediction) {
     if (readiness != null && readiness.watchedOnly()) {
       return new FailoverVerdict(
           FailoverState.MONITOR_ONLY,
@@ -44,12 +44,12 @@ public final class VerdictRules {
     if (readiness == null) {
       return new FailoverVerdict(FailoverState.CHECKING, "The readiness checks have not run yet.");
     }
-    DecisionSnapshot crashed = now.ifPrimaryDied();
-    Optional<Duration> delay = RuleTable.failsOverIn(crashed, predicted);
+    DecisionSnapshot crashSnapshot = now.ifPrimaryDied();
+    Optional<Duration> delay = RuleTable.failsOverIn(crashSnapshot, prediction);
     Optional<String> blocker = firstBlocker(readiness);
     boolean refused =
-        predicted.bestCandidate().isEmpty()
-            || (predicted.outcome() != DecisionOutcome.FAIL_OVER && delay.isEmpty());
+        prediction.bestCandidate().isEmpty()
+            || (prediction.outcome() != DecisionOutcome.FAIL_OVER && delay.isEmpty());
     if (blocker.isPresent() && predatesRoleChange(readiness, now)) {
       return new FailoverVerdict(
           FailoverState.CHECKING, "The readiness checks have not run since the primary changed.");
@@ -63,15 +63,15 @@ public final class VerdictRules {
       return new FailoverVerdict(
           FailoverState.NOT_READY,
           "Automatic failover would be refused: "
-              + RuleTable.afterTimedGuards(crashed, predicted).reason());
+              + RuleTable.afterTimedGuards(crashSnapshot, prediction).reason());
     }
     return new FailoverVerdict(
         FailoverState.READY,
-        (survivesHostLoss(now, predicted)
+        (survivesHostLoss(now, prediction)
                 ? "If the primary fails, %s will be promoted automatically."
                 : "If PostgreSQL crashes, %s will be promoted automatically. The loss of the primary's host needs an operator.")
-            .formatted(predicted.bestCandidate().orElseThrow().node().name()),
-        delayMs(now, predicted, delay.orElse(Duration.ZERO)));
+            .formatted(prediction.bestCandidate().orElseThrow().node().name()),
+        delayMs(now, prediction, delay.orElse(Duration.ZERO)));
   }
 
   private static boolean predatesRoleChange(Readiness readiness, DecisionSnapshot now) {
@@ -82,24 +82,25 @@ public final class VerdictRules {
             .isPresent();
   }
 
-  private static boolean survivesHostLoss(DecisionSnapshot now, Decision predicted) {
-    if (predicted.loss() == null || predicted.loss().splitBrainRisk().isEmpty()) {
+  private static boolean survivesHostLoss(DecisionSnapshot now, Decision prediction) {
+    if (prediction.loss() == null || prediction.loss().splitBrainRisk().isEmpty()) {
       return true;
     }
-    DecisionSnapshot lost = now.ifHostLost();
-    Decision decision = lost.decide();
+    DecisionSnapshot hostLossSnapshot = now.ifHostLost();
+    Decision decision = hostLossSnapshot.decide();
     return decision.outcome() == DecisionOutcome.FAIL_OVER
-        || RuleTable.failsOverIn(lost, decision).isPresent();
+        || RuleTable.failsOverIn(hostLossSnapshot, decision).isPresent();
   }
 
   /** The data loss guard starts only at a real failure, so a prediction has to add its delay. */
-  private static @Nullable Long delayMs(DecisionSnapshot now, Decision predicted, Duration guards) {
-    boolean mayLoseData = predicted.loss() != null && !predicted.loss().isExcluded();
-    long ms =
+  private static @Nullable Long delayMs(
+      DecisionSnapshot now, Decision prediction, Duration guardDelay) {
+    boolean mayLoseData = prediction.loss() != null && !prediction.loss().isExcluded();
+    long delayMs =
         Math.max(
-            guards.toMillis(),
+            guardDelay.toMillis(),
             mayLoseData ? now.observations().cluster().policy().dataLossDelay().toMillis() : 0);
-    return ms > 0 ? Long.valueOf(ms) : null;
+    return delayMs > 0 ? Long.valueOf(delayMs) : null;
   }
 
   private static Optional<String> firstBlocker(Readiness readiness) {
@@ -123,13 +124,13 @@ public final class VerdictRules {
                   new FailoverVerdict(
                       FailoverState.ACTION_REQUIRED,
                       RuleTable.afterTimedGuards(now, decision).reason()));
-      case ASK_WITNESSES -> suspected(now, decision);
+      case ASK_WITNESSES -> suspectedVerdict(now, decision);
       case WATCH, NOTHING ->
-          new FailoverVerdict(withoutAction(now.diagnosis().kind()), decision.reason());
+          new FailoverVerdict(stateWithoutAction(now.diagnosis().kind()), decision.reason());
     };
   }
 
-  private static FailoverState withoutAction(Diagnosis.Kind kind) {
+  private static FailoverState stateWithoutAction(Diagnosis.Kind kind) {
     if (kind.primaryLost() || kind == Diagnosis.Kind.PRIMARY_REJECTING) {
       return FailoverState.UNCONFIRMED;
     }
@@ -140,15 +141,15 @@ public final class VerdictRules {
   }
 
   /** Counts down only if a failover would follow once the standbys confirm the failure. */
-  private static FailoverVerdict suspected(DecisionSnapshot now, Decision decision) {
+  private static FailoverVerdict suspectedVerdict(DecisionSnapshot now, Decision decision) {
     long timeoutMs =
         now.observations().primary().map(primary -> remainingMs(now, primary)).orElse(0L);
-    DecisionSnapshot confirmed = now.ifPrimaryDied();
-    Decision then = confirmed.decide();
+    DecisionSnapshot crashSnapshot = now.ifPrimaryDied();
+    Decision prediction = crashSnapshot.decide();
     Optional<Duration> delay =
-        then.outcome() == DecisionOutcome.FAIL_OVER
+        prediction.outcome() == DecisionOutcome.FAIL_OVER
             ? Optional.of(Duration.ZERO)
-            : RuleTable.failsOverIn(confirmed, then);
+            : RuleTable.failsOverIn(crashSnapshot, prediction);
     return timeoutMs > 0 && delay.isPresent()
         ? new FailoverVerdict(
             FailoverState.WAITING, decision.reason(), Math.max(timeoutMs, delay.get().toMillis()))

@@ -24,23 +24,26 @@ public final class WalRetentionRules {
    * allowed.
    */
   public static Optional<String> change(Policy policy, ServerInspection server) {
-    if (server.missing(PRIVILEGE, PrivilegeQueries.SETTINGS_FILES).findAny().isPresent()
-        || server.first(Kind.BROKEN_FILE).isPresent()) {
+    if (server
+            .missingPrivileges(PRIVILEGE, PrivilegeQueries.READ_SETTINGS_FILES)
+            .findAny()
+            .isPresent()
+        || server.firstFact(Kind.BROKEN_FILE).isPresent()) {
       return Optional.empty();
     }
-    Optional<String> managed =
+    Optional<String> managedValue =
         server
             .all(Kind.WAL_KEEP_ENTRY)
             .filter(WalRetentionRules::isManaged)
             .map(Fact::name)
             .findFirst();
     if (policy.walRetentionBytes() == 0 || isSetByUser(server)) {
-      return managed.map(_ -> AlterSystem.statement("wal_keep_size", null));
+      return managedValue.map(_ -> AlterSystem.statement("wal_keep_size", null));
     }
-    String wanted = policy.walRetentionBytes() + "B";
-    return managed.filter(wanted::equals).isPresent()
+    String desiredValue = policy.walRetentionBytes() + "B";
+    return managedValue.filter(desiredValue::equals).isPresent()
         ? Optional.empty()
-        : Optional.of(AlterSystem.statement("wal_keep_size", wanted));
+        : Optional.of(AlterSystem.statement("wal_keep_size", desiredValue));
   }
 
   static boolean isSetByUser(ServerInspection server) {

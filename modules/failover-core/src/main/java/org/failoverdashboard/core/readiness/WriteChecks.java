@@ -8,13 +8,14 @@ import org.failoverdashboard.core.readiness.ServerInspection.Kind;
 
 /** Checks for conditions that block writes, now or after a promotion. */
 final class WriteChecks {
-  static final List<ReadinessCheck> ROWS =
+  static final List<ReadinessCheck> CHECKS =
       List.of(
           new ReadinessCheck(
               "commits-wait",
               HOLDS_WRITES_UP,
               "commits wait for more standbys than stream from the primary",
-              facts -> facts.primary().stream().flatMap(SynchronousCommitFindings::commitsWait),
+              context ->
+                  context.primary().stream().flatMap(SynchronousCommitFindings::findBlockedCommits),
               "Writes on {node} are blocked: commits wait for {name}.",
               "Restore a synchronous standby, or let the primary commit without one for"
                   + " now (commit-alone, docs/operations/switchover-and-failover.md).",
@@ -24,7 +25,7 @@ final class WriteChecks {
               HOLDS_WRITES_UP,
               "commits on the standby that would be promoted wait for more standbys than would be"
                   + " left",
-              SynchronousCommitFindings::commitsWouldWait,
+              SynchronousCommitFindings::findCommitsBlockedAfterFailover,
               "After a failover to {name}, writes would block until the former primary"
                   + " rejoins: commits wait for {value}.",
               "Add a standby and list it in synchronous_standby_names on every node, or"
@@ -37,7 +38,7 @@ final class WriteChecks {
               HOLDS_WRITES_UP,
               "a recovery command of a standby goes over the network by ssh, or ends with a status"
                   + " above 125",
-              StandbyFindings::endedByCommand,
+              StandbyFindings::findFatalCommands,
               "{name} would shut down if the host used by its {value} failed with the"
                   + " primary: PostgreSQL treats an exit status above 125, as from a failed"
                   + " ssh, as fatal.",
@@ -49,7 +50,7 @@ final class WriteChecks {
               HOLDS_WRITES_UP,
               "a standby that may be promoted has no line in its pg_hba.conf for the address of a"
                   + " client that the primary serves",
-              HbaRules::clientsRefused,
+              HbaRules::findRejectedClients,
               "{name} would reject clients from {value} after its promotion.",
               "Copy the primary's pg_hba.conf entries for them and reload.",
               "SELECT pg_reload_conf()"),
@@ -58,15 +59,15 @@ final class WriteChecks {
               HOLDS_WRITES_UP,
               "a standby's replay is blocked while a superuser has an open transaction"
                   + " there, and the Failover Dashboard role is not a superuser",
-              facts ->
-                  facts
+              context ->
+                  context
                       .standbys()
                       .filter(standby ->
                           standby
-                              .first(Kind.REPLAY)
+                              .firstFact(Kind.REPLAY)
                               .filter(replay -> replay.more().equals("superuser"))
                               .isPresent())
-                      .map(standby -> Hit.everywhere(standby.node().name(), "")),
+                      .map(standby -> Hit.clusterWide(standby.node().name(), "")),
               "A failover to {name} could stall until a superuser's transaction there"
                   + " ends or max_standby_streaming_delay expires: replay is blocked, and"
                   + " Failover Dashboard cannot terminate that session.",

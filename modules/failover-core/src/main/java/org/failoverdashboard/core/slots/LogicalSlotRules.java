@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record LogicalSlotRules(List<LogicalSlot> originals, LogicalSlotState server) {
   /** The id of the readiness check, the veto and its override. */
-  public static final String LOSS = "logical-slot-loss";
+  public static final String SLOT_LOSS_RULE = "logical-slot-loss";
 
   /** A change to the server. */
   public sealed interface Task {}
@@ -49,15 +49,15 @@ public record LogicalSlotRules(List<LogicalSlot> originals, LogicalSlotState ser
     server.slots().stream()
         .filter(this::isLeftOver)
         .forEach(slot -> tasks.add(new Drop(slot.name(), "its switchover was not completed")));
-    List<LogicalSlot> wanted = needingCopies();
+    List<LogicalSlot> neededSlots = slotsNeedingCopies();
     for (LogicalSlot copy : server.slots()) {
       if (LogicalSlot.isCopy(copy.name()) && !copy.is(Flag.ACTIVE)) {
-        whyDropped(copy, wanted, limitBytes)
-            .ifPresent(why -> tasks.add(new Drop(copy.name(), why)));
+        dropReason(copy, neededSlots, limitBytes)
+            .ifPresent(reason -> tasks.add(new Drop(copy.name(), reason)));
       }
     }
     settingToEnable().ifPresent(setting -> tasks.add(new Enable(setting)));
-    for (LogicalSlot original : wanted) {
+    for (LogicalSlot original : neededSlots) {
       LogicalSlot copy = server.slot(original.copyName()).orElse(null);
       if (copy == null) {
         if (serverProblem() == null) {
@@ -70,9 +70,9 @@ public record LogicalSlotRules(List<LogicalSlot> originals, LogicalSlotState ser
     return tasks;
   }
 
-  private static Optional<String> whyDropped(
-      LogicalSlot copy, List<LogicalSlot> wanted, long limitBytes) {
-    if (wanted.stream().noneMatch(original -> original.copyName().equals(copy.name()))) {
+  private static Optional<String> dropReason(
+      LogicalSlot copy, List<LogicalSlot> neededSlots, long limitBytes) {
+    if (neededSlots.stream().noneMatch(original -> original.copyName().equals(copy.name()))) {
       return Optional.of("the copy is no longer needed");
     }
     if (copy.is(Flag.INVALIDATED)) {
@@ -87,10 +87,10 @@ public record LogicalSlotRules(List<LogicalSlot> originals, LogicalSlotState ser
 
   /** Without feedback, VACUUM of the catalogs on the primary invalidates a standby's slots. */
   private Optional<String> settingToEnable() {
-    boolean sync =
+    boolean canSync =
         server.has(Condition.MAY_ENABLE_SYNC)
             && originals.stream().anyMatch(slot -> slot.is(Flag.FAILOVER));
-    if (unsupported() != null || (!sync && needingCopies().isEmpty())) {
+    if (unsupportedReason() != null || (!canSync && slotsNeedingCopies().isEmpty())) {
       return Optional.empty();
     }
     if (!server.has(Condition.SENDS_FEEDBACK)) {
@@ -98,7 +98,7 @@ public record LogicalSlotRules(List<LogicalSlot> originals, LogicalSlotState ser
           ? Optional.of("hot_standby_feedback")
           : Optional.empty();
     }
-    return sync ? Optional.of("sync_replication_slots") : Optional.empty();
+    return canSync ? Optional.of("sync_replication_slots") : Optional.empty();
   }
 
   /** An activated slot stays at its copy's position, because it is dropped before that advances. */
@@ -113,7 +113,7 @@ public record LogicalSlotRules(List<LogicalSlot> originals, LogicalSlotState ser
   }
 
   /** {@code pg_copy_logical_replication_slot} cannot preserve two-phase decoding. */
-  private List<LogicalSlot> needingCopies() {
+  private List<LogicalSlot> slotsNeedingCopies() {
     return originals.stream()
         .filter(original -> !original.is(Flag.TWO_PHASE))
         .filter(original -> server.slot(original.name()).map(this::isLeftOver).orElse(true))
@@ -123,35 +123,35 @@ public record LogicalSlotRules(List<LogicalSlot> originals, LogicalSlotState ser
   /** Describes each slot that a switchover to this server would lose, with the cause. */
   public List<String> losses() {
     return originals.stream()
-        .flatMap(
-            slot -> Stream.ofNullable(problem(slot)).map(why -> slot.name() + " (" + why + ")"))
+        .flatMap(slot ->
+            Stream.ofNullable(findProblem(slot)).map(reason -> slot.name() + " (" + reason + ")"))
         .toList();
   }
 
   /** Returns the slots whose copies can be activated. */
   public List<LogicalSlot> activatable() {
     return originals.stream()
-        .filter(slot -> problem(slot) == null && server.slot(slot.name()).isEmpty())
+        .filter(slot -> findProblem(slot) == null && server.slot(slot.name()).isEmpty())
         .toList();
   }
 
   /** Returns the slots that consumers can use as soon as this server is promoted. */
   public List<LogicalSlot> preserved() {
     return originals.stream()
-        .filter(slot -> problem(slot) == null && server.slot(slot.name()).isPresent())
+        .filter(slot -> findProblem(slot) == null && server.slot(slot.name()).isPresent())
         .toList();
   }
 
-  private @Nullable String problem(LogicalSlot original) {
+  private @Nullable String findProblem(LogicalSlot original) {
     if (original.is(Flag.PROTECTED_CONSUMER)) {
       return "its consumer is a superuser and cannot be disconnected";
     }
-    LogicalSlot existing = server.slot(original.name()).orElse(null);
-    if (existing != null && existing.is(Flag.SYNCED)) {
-      return existing.covers(original) ? null : "PostgreSQL has not synchronized it yet";
+    LogicalSlot existingSlot = server.slot(original.name()).orElse(null);
+    if (existingSlot != null && existingSlot.is(Flag.SYNCED)) {
+      return existingSlot.covers(original) ? null : "PostgreSQL has not synchronized it yet";
     }
-    if (existing != null) {
-      return existing.covers(original) && !existing.is(Flag.ACTIVE)
+    if (existingSlot != null) {
+      return existingSlot.covers(original) && !existingSlot.is(Flag.ACTIVE)
           ? null
           : "the standby has a different slot of that name";
     }
@@ -170,24 +170,24 @@ public record LogicalSlotRules(List<LogicalSlot> originals, LogicalSlotState ser
   }
 
   private @Nullable String serverProblem() {
-    String unsupported = unsupported();
-    if (unsupported != null) {
-      return unsupported;
+    String unsupportedReason = unsupportedReason();
+    if (unsupportedReason != null) {
+      return unsupportedReason;
     }
     if (!server.has(Condition.SENDS_FEEDBACK)) {
       return "hot_standby_feedback is off";
     }
-    long needed =
-        needingCopies().stream()
+    long neededSlotCount =
+        slotsNeedingCopies().stream()
             .flatMap(slot -> Stream.of(slot.name(), slot.copyName()))
             .filter(name -> server.slot(name).isEmpty())
             .count();
-    return needed > server.freeSlots()
-        ? "max_replication_slots is too low by " + (needed - server.freeSlots())
+    return neededSlotCount > server.freeSlots()
+        ? "max_replication_slots is too low by " + (neededSlotCount - server.freeSlots())
         : null;
   }
 
-  private @Nullable String unsupported() {
+  private @Nullable String unsupportedReason() {
     if (!server.has(Condition.WAL_LEVEL_LOGICAL)) {
       return "wal_level is not logical on the standby";
     }

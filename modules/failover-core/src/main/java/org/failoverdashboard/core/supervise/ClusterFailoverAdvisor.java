@@ -46,8 +46,8 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
   @Override
   public Optional<GuardVeto> currentVeto(PreFailoverTopology preFailoverTopology) {
     return supervisorContext.monitors().cluster(cluster).stream()
-        .flatMap(seen ->
-            FailoverGuard.vetoesDuringFailover(snapshotFactory.localSnapshot(seen)).stream())
+        .flatMap(observed ->
+            FailoverGuard.vetoesDuringFailover(snapshotFactory.localSnapshot(observed)).stream())
         .filter(veto -> !preFailoverTopology.isOverridden(veto.guard()))
         .findFirst();
   }
@@ -57,7 +57,7 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
     return supervisorContext
         .monitors()
         .cluster(cluster)
-        .flatMap(seen -> seen.observations().node(node))
+        .flatMap(observed -> observed.observations().node(node))
         .flatMap(NodeObservations::current)
         .isPresent();
   }
@@ -68,7 +68,8 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
         .monitors()
         .cluster(cluster)
         .flatMap(observed -> observed.observations().node(node))
-        .flatMap(observed -> observed.writes().committingFor(supervisorContext.time().nanoTime()))
+        .flatMap(observations ->
+            observations.writes().committingFor(supervisorContext.time().nanoTime()))
         .orElse(Duration.ZERO);
   }
 
@@ -83,20 +84,20 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
   }
 
   @Override
-  public boolean isProvenDead(Node promoted) throws InterruptedException {
+  public boolean isProvenDead(Node promotedNode) throws InterruptedException {
     long deadline = supervisorContext.time().nanoTime() + CONFIRMATION_TIMEOUT.toNanos();
-    Verdict verdict = verdict(promoted);
+    Verdict verdict = checkPromotedNode(promotedNode);
     while (verdict == Verdict.OPEN && supervisorContext.time().nanoTime() - deadline < 0) {
       supervisorContext.time().sleep(POLL_INTERVAL);
-      verdict = verdict(promoted);
+      verdict = checkPromotedNode(promotedNode);
     }
     return verdict == Verdict.DEAD;
   }
 
   @Override
-  public void onWritable(Node promoted) {
+  public void onWritable(Node promotedNode) {
     snapshotFactory.releaseQueueSlot(cluster);
-    supervisorContext.together().begin(List.of(promoted), this::probe);
+    supervisorContext.together().begin(List.of(promotedNode), this::probe);
   }
 
   private Node probe(Node node) throws InterruptedException {
@@ -105,13 +106,13 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
   }
 
   @Override
-  public void onStreaming(Node standby, Node promoted) {
+  public void onStreaming(Node standby, Node promotedNode) {
     supervisorContext
         .monitors()
-        .recordStreaming(cluster, standby.id(), promoted.replicationAddress());
+        .recordStreaming(cluster, standby.id(), promotedNode.replicationAddress());
   }
 
-  private Verdict verdict(Node promoted) throws InterruptedException {
+  private Verdict checkPromotedNode(Node promotedNode) throws InterruptedException {
     ClusterObserved now = supervisorContext.monitors().cluster(cluster).orElse(null);
     if (now == null) {
       return Verdict.OPEN;
@@ -120,15 +121,15 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
         now.observations().nodes().stream()
             .filter(node -> node.current().isPresent())
             .map(NodeObservations::node)
-            .filter(node -> !node.equals(promoted))
+            .filter(node -> !node.equals(promotedNode))
             .toList();
     supervisorContext.monitors().probeNow(cluster, witnesses, PROBE_TIMEOUT);
-    ClusterObserved seen =
+    ClusterObserved observed =
         PromotedNodeDiagnoser.diagnose(
             supervisorContext.monitors(),
             supervisorContext.monitors().cluster(cluster).orElse(now),
-            promoted.id());
-    return switch (seen.diagnosis().kind()) {
+            promotedNode.id());
+    return switch (observed.diagnosis().kind()) {
       case HEALTHY,
           DEGRADED,
           COMMITS_STALLED,
@@ -139,14 +140,14 @@ final class ClusterFailoverAdvisor implements FailoverAdvisor {
           TWO_PRIMARIES ->
           Verdict.ALIVE;
       case PRIMARY_SUSPECTED, PRIMARY_UNREACHABLE, UNKNOWN -> Verdict.OPEN;
-      case PRIMARY_DEAD -> hasRequiredVotes(seen) ? Verdict.DEAD : Verdict.OPEN;
+      case PRIMARY_DEAD -> hasRequiredVotes(observed) ? Verdict.DEAD : Verdict.OPEN;
     };
   }
 
   /** Returns whether as many instances confirm the failure as the policy requires. */
-  boolean hasRequiredVotes(ClusterObserved seen) {
-    long agreeing =
-        snapshotFactory.votes(seen).stream().filter(InstanceVote::confirmsFailure).count();
-    return agreeing >= snapshotFactory.observersRequired(seen);
+  boolean hasRequiredVotes(ClusterObserved observed) {
+    long confirmingVotes =
+        snapshotFactory.votes(observed).stream().filter(InstanceVote::confirmsFailure).count();
+    return confirmingVotes >= snapshotFactory.observersRequired(observed);
   }
 }

@@ -56,10 +56,10 @@ public final class ClusterSupervisor {
   private static final Duration HEALTHY_INTERVAL = Duration.ofSeconds(1);
 
   /** Longer than a timer tick: a veto that expires within this time is not left to the timer. */
-  private static final Duration VETO_EXPIRES_SOON = Duration.ofMillis(300);
+  private static final Duration VETO_EXPIRY_WINDOW = Duration.ofMillis(300);
 
   /** Keeps the loop responsive to a returning primary while it waits for a veto to expire. */
-  private static final Duration VETO_RECHECK = Duration.ofMillis(50);
+  private static final Duration VETO_RECHECK_INTERVAL = Duration.ofMillis(50);
 
   private final ClusterId cluster;
   private final SupervisorContext supervisorContext;
@@ -73,21 +73,21 @@ public final class ClusterSupervisor {
   private final StandbyRepointer standbyRepointer;
   private final SynchronousStandbyManager synchronousStandbys;
   private final OperationRunner operationRunner;
-  private final ForwardedOperationRunner patroni;
-  private final WitnessPoller witnesses;
+  private final ForwardedOperationRunner forwardedRunner;
+  private final WitnessPoller witnessPoller;
   private final FailoverStarter failovers;
   private final OperationDispatcher operations;
 
   /** Separate from the cluster's retry timer, so that it never delays resuming a failover. */
-  private final RetryTimer reattaching;
+  private final RetryTimer reattachTimer;
 
   /** Timer ticks are ignored until this monotonic time. */
-  private volatile long calmUntilNanos;
+  private volatile long nextEvaluationNanos;
 
   /** The cluster as it was when the last decision found it healthy; null in any other case. */
-  private volatile @Nullable Cluster healthy;
+  private volatile @Nullable Cluster lastHealthyCluster;
 
-  private volatile boolean ending;
+  private volatile boolean stopping;
 
   /**
    * @param preflightChecks provides the readiness checks
@@ -107,19 +107,19 @@ public final class ClusterSupervisor {
     this.supervisorContext = supervisorContext;
     this.snapshotFactory = snapshotFactory;
     this.state = new SupervisedCluster(cluster, supervisorContext, snapshotFactory);
-    ClusterFailoverAdvisor counsel =
+    ClusterFailoverAdvisor advisor =
         new ClusterFailoverAdvisor(cluster, supervisorContext, snapshotFactory);
-    this.failoverResumer = new FailoverResumer(supervisorContext, state, counsel);
+    this.failoverResumer = new FailoverResumer(supervisorContext, state, advisor);
     this.primaryReconciler = new PrimaryReconciler(supervisorContext, snapshotFactory, state);
     this.synchronousStandbys = new SynchronousStandbyManager(supervisorContext, preflightChecks);
     this.standbyRepointer = new StandbyRepointer(supervisorContext, snapshotFactory);
     this.operationRunner =
         new OperationRunner(supervisorContext, snapshotFactory, state, preflightChecks);
-    this.patroni =
+    this.forwardedRunner =
         new ForwardedOperationRunner(
             supervisorContext, snapshotFactory, state, primaryReconciler, operationRunner);
-    this.reattaching = new RetryTimer(supervisorContext.time());
-    this.witnesses = new WitnessPoller(supervisorContext, snapshotFactory);
+    this.reattachTimer = new RetryTimer(supervisorContext.time());
+    this.witnessPoller = new WitnessPoller(supervisorContext, snapshotFactory);
     this.failovers =
         new FailoverStarter(cluster, supervisorContext, state, preflightChecks, primaryReconciler);
     this.operations =
@@ -128,22 +128,23 @@ public final class ClusterSupervisor {
             snapshotFactory,
             preflightChecks,
             operationRunner,
-            patroni,
+            forwardedRunner,
             primaryReconciler,
             failovers,
-            witnesses);
-    this.calmUntilNanos = supervisorContext.time().nanoTime();
+            witnessPoller);
+    this.nextEvaluationNanos = supervisorContext.time().nanoTime();
   }
 
   // ---- called by other threads; none of these blocks
 
   /** Handles a probe result. For a cluster that stays healthy, it counts only as a timer tick. */
-  public void observed(ClusterObserved seen) {
-    boolean asBefore =
-        seen.diagnosis().kind() == Diagnosis.Kind.HEALTHY
-            && seen.observations().cluster().equals(healthy)
-            && seen.observations().ledElsewhere() == preflightChecks.cached(cluster).watchedOnly();
-    if (asBefore) {
+  public void observed(ClusterObserved observed) {
+    boolean unchanged =
+        observed.diagnosis().kind() == Diagnosis.Kind.HEALTHY
+            && observed.observations().cluster().equals(lastHealthyCluster)
+            && observed.observations().ledElsewhere()
+                == preflightChecks.cached(cluster).watchedOnly();
+    if (unchanged) {
       onTick();
     } else {
       wake();
@@ -156,7 +157,7 @@ public final class ClusterSupervisor {
 
   /** Handles a timer tick, and wakes the loop if a decision is due. */
   public void onTick() {
-    if (supervisorContext.time().nanoTime() - calmUntilNanos >= 0 || isVoteAwaited()) {
+    if (supervisorContext.time().nanoTime() - nextEvaluationNanos >= 0 || isVoteAwaited()) {
       wake();
     }
   }
@@ -167,28 +168,28 @@ public final class ClusterSupervisor {
    * @return whether it was queued
    */
   public boolean resume(FailoverClaim claim) {
-    boolean news = failoverResumer.offer(claim);
-    if (news) {
+    boolean queued = failoverResumer.offer(claim);
+    if (queued) {
       wake();
     }
-    return news;
+    return queued;
   }
 
   /** Takes over an open incident from a previous leader instance. */
   public void takeOverIncident(RecordedIncident incident) {
-    state.offer(incident);
+    state.offerIncident(incident);
     wake();
   }
 
   /** Queues a requested operation. */
-  public void submit(PendingOperation ordered) {
-    operationRunner.offer(ordered);
+  public void submit(PendingOperation operation) {
+    operationRunner.offer(operation);
     wake();
   }
 
   /** Ends {@link #run} once no failover or switchover is in progress. */
   public void stop() {
-    ending = true;
+    stopping = true;
     wakeSignal.signal();
   }
 
@@ -206,7 +207,7 @@ public final class ClusterSupervisor {
    */
   public void run(Consumer<RuntimeException> failures) throws InterruptedException {
     wakeSignal.await();
-    while (!ending || snapshotFactory.isActing(cluster)) {
+    while (!stopping || snapshotFactory.isActing(cluster)) {
       evaluateSafely(failures);
       wakeSignal.await();
     }
@@ -219,98 +220,102 @@ public final class ClusterSupervisor {
         case AT_ONCE -> wake();
         case WHEN_WOKEN -> {}
         case WHEN_OBSERVED ->
-            calmUntilNanos = supervisorContext.time().nanoTime() + HEALTHY_INTERVAL.toNanos();
+            nextEvaluationNanos = supervisorContext.time().nanoTime() + HEALTHY_INTERVAL.toNanos();
       }
-    } catch (RuntimeException unexpected) {
-      failed();
-      failures.accept(unexpected);
+    } catch (RuntimeException exception) {
+      backOffAfterError();
+      failures.accept(exception);
     }
   }
 
   /** Delays the next action after an unexpected error. */
-  void failed() {
+  void backOffAfterError() {
     state.releaseClaim();
-    state.retry().backOff();
+    state.retryTimer().backOff();
   }
 
   /** Makes one decision and executes it. */
   public NextEvaluation evaluate() throws InterruptedException {
     // Reset before reading the observations, so that any later observation wakes the loop.
-    healthy = null;
-    ClusterObserved seen = supervisorContext.monitors().cluster(cluster).orElse(null);
-    if (seen == null) {
+    lastHealthyCluster = null;
+    ClusterObserved observed = supervisorContext.monitors().cluster(cluster).orElse(null);
+    if (observed == null) {
       return NextEvaluation.WHEN_WOKEN;
     }
-    state.inherit();
-    snapshotFactory.voteOnPromotion(seen);
-    PendingOperation naming = operationRunner.pendingAdoption().orElse(null);
+    state.inheritIncident();
+    snapshotFactory.voteOnPromotion(observed);
+    PendingOperation adoption = operationRunner.pendingAdoption().orElse(null);
     supervisorContext
         .monitors()
         .setExternallyManaged(cluster, preflightChecks.cached(cluster).watchedOnly());
-    boolean wait = state.retry().tooSoon() && naming == null;
-    FailoverClaim begun = wait ? null : failoverResumer.take().orElse(null);
-    if (begun != null) {
+    boolean backingOff = state.retryTimer().isBackingOff() && adoption == null;
+    FailoverClaim runningClaim = backingOff ? null : failoverResumer.pollClaim().orElse(null);
+    if (runningClaim != null) {
       standbyRepointer.cancel();
       synchronousStandbys.cancel();
       // Ownership is unknown until every node was probed. No failover resumes before then.
-      boolean known = begun.target() != null || seen.observations().complete();
-      if (known && preflightChecks.recent(seen).watchedOnly()) {
-        failoverResumer.yieldToOtherManager(begun);
+      boolean canResume = runningClaim.target() != null || observed.observations().complete();
+      if (canResume && preflightChecks.recent(observed).watchedOnly()) {
+        failoverResumer.yieldToOtherManager(runningClaim);
         return NextEvaluation.AT_ONCE;
       }
-      if (naming != null
+      if (adoption != null
           && AdoptionRules.decide(
-                      snapshotFactory.snapshot(seen), Objects.requireNonNull(naming.target()))
+                      snapshotFactory.snapshot(observed), Objects.requireNonNull(adoption.target()))
                   .outcome()
               == DecisionOutcome.ADOPT
           && failoverResumer.yieldToAdoption(
-              begun, Objects.requireNonNull(naming.target()), seen)) {
+              runningClaim, Objects.requireNonNull(adoption.target()), observed)) {
         return NextEvaluation.AT_ONCE;
       }
-      return failoverResumer.resume(begun, seen) ? NextEvaluation.WHEN_WOKEN : witnesses.poll(seen);
+      return failoverResumer.resume(runningClaim, observed)
+          ? NextEvaluation.WHEN_WOKEN
+          : witnessPoller.poll(observed);
     }
-    PendingOperation ordered = operationRunner.take().orElse(null);
-    if (ordered != null) {
+    PendingOperation operation = operationRunner.take().orElse(null);
+    if (operation != null) {
       standbyRepointer.cancel();
       synchronousStandbys.cancel();
-      return operations.execute(ordered, seen);
+      return operations.execute(operation, observed);
     }
     long token = supervisorContext.leadership().token();
-    patroni.withdraw(seen.observations(), token);
-    DecisionSnapshot snapshot = snapshotFactory.cachedSnapshot(seen);
-    Decision decision = followed(snapshot, failovers.permitted(snapshot.decide(), seen), seen);
+    forwardedRunner.withdraw(observed.observations(), token);
+    DecisionSnapshot snapshot = snapshotFactory.cachedSnapshot(observed);
+    Decision decision =
+        followExternalPromotion(
+            snapshot, failovers.applyOwnership(snapshot.decide(), observed), observed);
     if (token != supervisorContext.leadership().token()) {
       // A write with the old token would be refused, and the backoff would delay the failover.
       return NextEvaluation.AT_ONCE;
     }
     decisions.decided(snapshot, decision);
-    boolean lost = repointStandbys(snapshot, decision, token);
-    boolean changing = synchronousStandbys.reconcile(seen, snapshot, token);
+    boolean repointing = repointStandbys(snapshot, decision, token);
+    boolean reconfiguring = synchronousStandbys.reconcile(observed, snapshot, token);
     switch (decision.outcome()) {
       case NOTHING -> {
-        state.recovered(snapshot);
-        if (state.retry().tooSoon() || lost || changing) {
+        state.recordRecovery(snapshot);
+        if (state.retryTimer().isBackingOff() || repointing || reconfiguring) {
           return NextEvaluation.WHEN_WOKEN;
         }
-        if (seen.diagnosis().kind() == Diagnosis.Kind.HEALTHY) {
-          healthy = seen.observations().cluster();
+        if (observed.diagnosis().kind() == Diagnosis.Kind.HEALTHY) {
+          lastHealthyCluster = observed.observations().cluster();
         }
         return NextEvaluation.WHEN_OBSERVED;
       }
       case WATCH -> state.updateIncident(snapshot, decision);
       case ASK_WITNESSES -> {
         state.updateIncident(snapshot, decision);
-        reattach(seen, decision, token);
-        return witnesses.poll(seen);
+        reattach(observed, decision, token);
+        return witnessPoller.poll(observed);
       }
       case ADOPT -> primaryReconciler.adopt(snapshot, decision, token);
       case FENCE -> primaryReconciler.fence(snapshot, decision, token);
       case RELEASE -> primaryReconciler.release(snapshot, decision, token);
       case FAIL_OVER -> {
-        if (!state.retry().tooSoon()) {
-          Duration forOthers = snapshotFactory.queueDelay(seen.observations().cluster());
-          if (forOthers.isPositive()) {
-            supervisorContext.time().sleep(forOthers);
+        if (!state.retryTimer().isBackingOff()) {
+          Duration queueDelay = snapshotFactory.queueDelay(observed.observations().cluster());
+          if (queueDelay.isPositive()) {
+            supervisorContext.time().sleep(queueDelay);
             return NextEvaluation.AT_ONCE;
           }
           if (!snapshotFactory.isStillValid(snapshot)) {
@@ -321,7 +326,7 @@ public final class ClusterSupervisor {
         }
       }
       case REFUSE -> {
-        state.refused(snapshot, decision);
+        state.recordRefusal(snapshot, decision);
         return awaitVetoExpiry(snapshot, decision);
       }
       case SWITCH_OVER ->
@@ -333,11 +338,12 @@ public final class ClusterSupervisor {
   /**
    * Accepts a new primary in a monitor-only cluster, where another manager decides on data loss.
    */
-  private Decision followed(DecisionSnapshot snapshot, Decision decision, ClusterObserved seen)
+  private Decision followExternalPromotion(
+      DecisionSnapshot snapshot, Decision decision, ClusterObserved observed)
       throws InterruptedException {
-    Optional<Decision> following = ReadinessRules.adoptExternalPromotion(snapshot, decision);
-    return following.isPresent() && preflightChecks.recent(seen).watchedOnly()
-        ? following.get()
+    Optional<Decision> adoption = ReadinessRules.adoptExternalPromotion(snapshot, decision);
+    return adoption.isPresent() && preflightChecks.recent(observed).watchedOnly()
+        ? adoption.get()
         : decision;
   }
 
@@ -358,25 +364,25 @@ public final class ClusterSupervisor {
   private NextEvaluation awaitVetoExpiry(DecisionSnapshot snapshot, Decision decision)
       throws InterruptedException {
     Duration remaining = RuleTable.failsOverIn(snapshot, decision).orElse(null);
-    if (remaining == null || remaining.compareTo(VETO_EXPIRES_SOON) > 0) {
+    if (remaining == null || remaining.compareTo(VETO_EXPIRY_WINDOW) > 0) {
       return NextEvaluation.WHEN_WOKEN;
     }
     supervisorContext
         .time()
-        .sleep(remaining.compareTo(VETO_RECHECK) < 0 ? remaining : VETO_RECHECK);
+        .sleep(remaining.compareTo(VETO_RECHECK_INTERVAL) < 0 ? remaining : VETO_RECHECK_INTERVAL);
     return NextEvaluation.AT_ONCE;
   }
 
-  private void reattach(ClusterObserved seen, Decision decision, long token)
+  private void reattach(ClusterObserved observed, Decision decision, long token)
       throws InterruptedException {
-    if (decision.rule().equals(RuleTable.LEFT_DETACHED)
+    if (decision.rule().equals(RuleTable.LEFT_DETACHED_RULE)
         && supervisorContext.leadership().leading()
-        && !reattaching.tooSoon()
-        && !preflightChecks.recent(seen).watchedOnly()) {
-      if (standbyRepointer.reattach(seen.observations(), token)) {
-        reattaching.reset();
+        && !reattachTimer.isBackingOff()
+        && !preflightChecks.recent(observed).watchedOnly()) {
+      if (standbyRepointer.reattach(observed.observations(), token)) {
+        reattachTimer.reset();
       } else {
-        reattaching.backOff();
+        reattachTimer.backOff();
       }
     }
   }
@@ -385,19 +391,19 @@ public final class ClusterSupervisor {
 
   /** Warms up the failover and switchover code without side effects. */
   public void warmUp() throws InterruptedException {
-    ClusterObserved seen = supervisorContext.monitors().cluster(cluster).orElse(null);
-    if (seen == null) {
+    ClusterObserved observed = supervisorContext.monitors().cluster(cluster).orElse(null);
+    if (observed == null) {
       return;
     }
-    DecisionSnapshot snapshot = snapshotFactory.snapshot(seen);
+    DecisionSnapshot snapshot = snapshotFactory.snapshot(observed);
     FailoverWarmUp.runDetection(snapshot, supervisorContext.monitors(), supervisorContext.time());
-    Optional<PreFailoverTopology> electorate = DecisionFacts.electorate(snapshot);
-    if (electorate.isPresent()) {
-      FailoverWarmUp.run(electorate.get(), supervisorContext.together(), supervisorContext.time());
-      Node target = electorate.get().standbys().stream().findFirst().orElse(null);
+    Optional<PreFailoverTopology> topology = DecisionFacts.electorate(snapshot);
+    if (topology.isPresent()) {
+      FailoverWarmUp.run(topology.get(), supervisorContext.together(), supervisorContext.time());
+      Node target = topology.get().standbys().stream().findFirst().orElse(null);
       if (target != null) {
         FailoverWarmUp.run(
-            electorate.get(), target, supervisorContext.together(), supervisorContext.time());
+            topology.get(), target, supervisorContext.together(), supervisorContext.time());
       }
     }
   }

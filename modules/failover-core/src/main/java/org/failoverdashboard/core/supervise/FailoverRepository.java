@@ -52,7 +52,7 @@ public interface FailoverRepository extends FailoverLog {
    * @throws FailoverLogException NOT_LEADING also if it was already handed over or the cluster was
    *     paused
    */
-  void handToPatroni(PendingOperation ordered, UUID incident, long token)
+  void handToPatroni(PendingOperation operation, UUID incident, long token)
       throws FailoverLogException;
 
   /** Clears the published primary of a cluster that has become a standby cluster. */
@@ -61,18 +61,18 @@ public interface FailoverRepository extends FailoverLog {
   /**
    * Records the intent to execute or repeat a step of a switchover to another cluster.
    *
-   * @param ordered the operation with its last recorded step
+   * @param operation the operation with its last recorded step
    * @throws FailoverLogException NOT_LEADING also if another step was recorded or the operation
    *     ended; before the first step, also if it expired or either cluster was paused
    */
-  void intend(PendingOperation ordered, ClusterSwitchover.Begun next, long token)
+  void intend(PendingOperation operation, ClusterSwitchover.Begun next, long token)
       throws FailoverLogException;
 
   /**
    * Records the result of an operation that has no failover record: a refusal, an adoption,
    * released commits, or Patroni's result. The outcome NOTHING means abandoned.
    */
-  void recordResult(PendingOperation ordered, Decision decision, long token)
+  void recordResult(PendingOperation operation, Decision decision, long token)
       throws FailoverLogException;
 
   /**
@@ -99,7 +99,7 @@ public interface FailoverRepository extends FailoverLog {
    * @throws FailoverLogException NOT_LEADING also if the term or primary changed, or the cluster
    *     was paused
    */
-  void intendFence(Cluster cluster, Node stray, long token) throws FailoverLogException;
+  void intendFence(Cluster cluster, Node formerPrimary, long token) throws FailoverLogException;
 
   /**
    * Records the intent to repoint a standby to the published primary.
@@ -120,7 +120,7 @@ public interface FailoverRepository extends FailoverLog {
    * Returns whether the standby was unavailable when this primary was replaced, and has been
    * neither repointed nor promoted since.
    */
-  boolean missedReplacement(ClusterId cluster, NodeId replaced, NodeId standby)
+  boolean missedReplacement(ClusterId cluster, NodeId replacedNode, NodeId standby)
       throws FailoverLogException;
 
   /** Returns the timeline IDs that two promotions used for different histories. */
@@ -165,7 +165,7 @@ public interface FailoverRepository extends FailoverLog {
    * Records that commits no longer wait after this failover. Returns true only for the first
    * caller.
    */
-  boolean markCommitsResumed(UUID failover) throws FailoverLogException;
+  boolean markCommitsResumed(UUID failoverId) throws FailoverLogException;
 
   /** Marks a node as rejoined. Returns true only for the first caller. */
   boolean markRejoined(RejoinCandidate rejoinCandidate) throws FailoverLogException;

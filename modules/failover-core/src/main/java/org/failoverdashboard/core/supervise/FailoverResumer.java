@@ -46,7 +46,7 @@ final class FailoverResumer {
   private static final Duration PROBE_TIMEOUT = Duration.ofMillis(400);
 
   /** The override that waives proof of the primary's failure. */
-  private static final String NOT_PROVED = "not-proved";
+  private static final String NOT_PROVED_RULE = "not-proved";
 
   private enum PrimaryEvidence {
     /** The primary's failure is confirmed again. */
@@ -63,43 +63,43 @@ final class FailoverResumer {
 
   private final SupervisorContext supervisorContext;
   private final SupervisedCluster state;
-  private final ClusterFailoverAdvisor counsel;
-  private final AtomicReference<@Nullable FailoverClaim> waiting = new AtomicReference<>();
+  private final ClusterFailoverAdvisor advisor;
+  private final AtomicReference<@Nullable FailoverClaim> queuedClaim = new AtomicReference<>();
   private @Nullable Attempt attempt;
 
   /** The failover whose standbys are known to have streamed from its old primary. */
-  private @Nullable UUID learnt;
+  private @Nullable UUID registeredFailoverId;
 
   FailoverResumer(
       SupervisorContext supervisorContext,
       SupervisedCluster state,
-      ClusterFailoverAdvisor counsel) {
+      ClusterFailoverAdvisor advisor) {
     this.supervisorContext = supervisorContext;
     this.state = state;
-    this.counsel = counsel;
+    this.advisor = advisor;
   }
 
   /** Queues a running failover. Returns false if this supervisor already holds its claim. */
   boolean offer(FailoverClaim claim) {
-    state.recordedAsRunning(claim);
-    boolean ours = state.holdsClaim(claim);
-    if (!ours) {
-      waiting.set(claim);
+    state.markRecordedAsRunning(claim);
+    boolean alreadyHeld = state.holdsClaim(claim);
+    if (!alreadyHeld) {
+      queuedClaim.set(claim);
     }
-    return !ours;
+    return !alreadyHeld;
   }
 
   /** Removes and returns the queued failover. */
-  Optional<FailoverClaim> take() {
-    return Optional.ofNullable(waiting.getAndSet(null));
+  Optional<FailoverClaim> pollClaim() {
+    return Optional.ofNullable(queuedClaim.getAndSet(null));
   }
 
   /** Resumes the failover. Returns false if the witnesses must be probed first. */
-  boolean resume(FailoverClaim claim, ClusterObserved seen) throws InterruptedException {
+  boolean resume(FailoverClaim claim, ClusterObserved observed) throws InterruptedException {
     OpenIncident open = state.resumeIncident(claim);
     state.takeClaim(claim);
     try {
-      Cluster cluster = seen.observations().cluster();
+      Cluster cluster = observed.observations().cluster();
       if (cluster.term() > claim.term()) {
         String reason =
             "the cluster is in a later term, and the record that ended this failover was lost";
@@ -107,10 +107,10 @@ final class FailoverResumer {
             claim, open, failover -> failover.abandonWithoutRollback(null, "term-lost", reason));
         return true;
       }
-      return resume(claim, progress(claim, cluster), open, seen);
-    } catch (FailoverLogException notNow) {
+      return resume(claim, readProgress(claim, cluster), open, observed);
+    } catch (FailoverLogException logFailure) {
       state.releaseClaim();
-      state.blocked(open, "no-progress", notNow.reason());
+      state.blocked(open, "no-progress", logFailure.reason());
       return true;
     }
   }
@@ -119,13 +119,13 @@ final class FailoverResumer {
    * Reads the progress. Only this failover can publish a primary in its term, so a published node
    * was promoted, even if that record is lost.
    */
-  private FailoverProgress progress(FailoverClaim claim, Cluster cluster)
+  private FailoverProgress readProgress(FailoverClaim claim, Cluster cluster)
       throws FailoverLogException {
-    FailoverProgress recorded = supervisorContext.records().progress(claim);
-    NodeId published = cluster.term() == claim.term() ? cluster.primary() : null;
-    return published == null || published.equals(claim.electorate().oldPrimary())
-        ? recorded
-        : new FailoverProgress(published, recorded.fencing(), recorded.upstreams());
+    FailoverProgress progress = supervisorContext.records().progress(claim);
+    NodeId publishedPrimary = cluster.term() == claim.term() ? cluster.primary() : null;
+    return publishedPrimary == null || publishedPrimary.equals(claim.electorate().oldPrimary())
+        ? progress
+        : new FailoverProgress(publishedPrimary, progress.fencing(), progress.upstreams());
   }
 
   /**
@@ -133,12 +133,14 @@ final class FailoverResumer {
    *
    * @return whether ending it was attempted
    */
-  boolean yieldToAdoption(FailoverClaim claim, NodeId named, ClusterObserved seen)
+  boolean yieldToAdoption(FailoverClaim claim, NodeId requestedNode, ClusterObserved observed)
       throws InterruptedException {
     try {
       FailoverProgress progress = supervisorContext.records().progress(claim);
-      NodeId chosen = progress.promoting();
-      if (chosen == null || chosen.equals(named) || !isGone(seen.observations(), chosen)) {
+      NodeId candidate = progress.promoting();
+      if (candidate == null
+          || candidate.equals(requestedNode)
+          || !isDown(observed.observations(), candidate)) {
         return false;
       }
       OpenIncident open = state.resumeIncident(claim);
@@ -167,41 +169,45 @@ final class FailoverResumer {
         claim, open, failover -> failover.abandonWithoutRollback(null, "watched-only", reason));
   }
 
-  private boolean isGone(ClusterObservations seen, NodeId node) {
-    long limit = seen.cluster().policy().silenceLimit().toNanos();
-    return seen.node(node).stream()
+  private boolean isDown(ClusterObservations observations, NodeId node) {
+    long limit = observations.cluster().policy().silenceLimit().toNanos();
+    return observations.node(node).stream()
         .flatMapToLong(it -> it.unusableSince().stream())
-        .anyMatch(since -> supervisorContext.time().nanoTime() - since >= limit);
+        .anyMatch(sinceNanos -> supervisorContext.time().nanoTime() - sinceNanos >= limit);
   }
 
   /**
    * Registers the recorded standbys as witnesses. An instance that started after the failure never
    * saw them stream from the primary.
    */
-  private void registerWitnesses(FailoverClaim claim, ClusterObservations seen) {
-    NodeObservations old = seen.node(claim.electorate().oldPrimary()).orElse(null);
-    if (old == null || old.lastAnswer() != null || claim.id().equals(learnt)) {
+  private void registerWitnesses(FailoverClaim claim, ClusterObservations observations) {
+    NodeObservations formerPrimary =
+        observations.node(claim.electorate().oldPrimary()).orElse(null);
+    if (formerPrimary == null
+        || formerPrimary.lastAnswer() != null
+        || claim.id().equals(registeredFailoverId)) {
       return;
     }
-    learnt = claim.id();
+    registeredFailoverId = claim.id();
     for (Node standby : claim.electorate().standbys()) {
-      HostPort from = old.node().replicationAddress();
-      supervisorContext.monitors().recordStreaming(seen.cluster().id(), standby.id(), from);
+      HostPort from = formerPrimary.node().replicationAddress();
+      supervisorContext.monitors().recordStreaming(observations.cluster().id(), standby.id(), from);
     }
   }
 
   private boolean resume(
-      FailoverClaim claim, FailoverProgress progress, OpenIncident open, ClusterObserved seen)
+      FailoverClaim claim, FailoverProgress progress, OpenIncident open, ClusterObserved observed)
       throws InterruptedException {
-    registerWitnesses(claim, seen.observations());
-    boolean looksItself = claim.target() != null && progress.promoting() != null;
-    if (!looksItself && !seen.observations().complete()) {
+    registerWitnesses(claim, observed.observations());
+    boolean probesItself = claim.target() != null && progress.promoting() != null;
+    if (!probesItself && !observed.observations().complete()) {
       return retryLater(claim);
     }
-    NodeObservations usurper = manuallyPromoted(progress, seen.observations()).orElse(null);
-    if (usurper != null) {
+    NodeObservations externalPrimary =
+        findManuallyPromoted(progress, observed.observations()).orElse(null);
+    if (externalPrimary != null) {
       String reason =
-          usurper.node().name()
+          externalPrimary.node().name()
               + " was promoted manually, so writes are not restored on the former primary";
       state.execute(
           claim,
@@ -210,27 +216,27 @@ final class FailoverResumer {
       return true;
     }
     if (claim.target() != null) {
-      return resumeSwitchover(claim, progress, open, seen);
+      return resumeSwitchover(claim, progress, open, observed);
     }
     if (progress.promoting() != null) {
       SupervisedCluster.FailoverAction failoverAction =
-          continuePromotion(claim, progress, seen).orElse(null);
+          continuePromotion(claim, progress, observed).orElse(null);
       if (failoverAction == null) {
         return retryLater(claim);
       }
       state.execute(claim, open, failoverAction);
       return true;
     }
-    GuardVeto objection = counsel.currentVeto(claim.electorate()).orElse(null);
-    if (objection != null) {
-      String reason = objection.reason();
+    GuardVeto veto = advisor.currentVeto(claim.electorate()).orElse(null);
+    if (veto != null) {
+      String reason = veto.reason();
       state.execute(claim, open, failover -> failover.abort(progress, "vetoed", reason));
       return true;
     }
-    switch (primaryStatus(claim, progress, seen)) {
+    switch (primaryStatus(claim, progress, observed)) {
       case DEAD ->
           state.execute(
-              proved(claim, seen),
+              withFailureProof(claim, observed),
               open,
               failover ->
                   progress.equals(FailoverProgress.NONE)
@@ -256,13 +262,13 @@ final class FailoverResumer {
             failover -> failover.resumeWithoutProof(progress));
         if (!state.holdsClaim(claim)) {
           // The standbys are reattached, and become witnesses once they have tried to connect.
-          state.retry().backOffToMax();
+          state.retryTimer().backOffToMax();
         }
       }
       case ALIVE -> {
-        String reason = seen.diagnosis().evidence();
+        String reason = observed.diagnosis().evidence();
         state.execute(
-            claim, open, failover -> failover.abort(progress, Failover.PRIMARY_BACK, reason));
+            claim, open, failover -> failover.abort(progress, Failover.PRIMARY_BACK_RULE, reason));
       }
       case OPEN -> {
         return retryLater(claim);
@@ -281,33 +287,36 @@ final class FailoverResumer {
   private Optional<SupervisedCluster.FailoverAction> continuePromotion(
       FailoverClaim claim, FailoverProgress progress, ClusterObserved before)
       throws InterruptedException {
-    if (isKeptOut(progress, before.observations())) {
+    if (isHeldBackNodeUnusable(progress, before.observations())) {
       String reason = "the promotion was stopped, and the chosen standby accepted no writes";
       return Optional.of(
           failover -> failover.yieldToExternalPromotion(progress, "held-back", reason));
     }
-    ClusterObserved seen = before;
-    NodeObservations old = before.observations().node(claim.electorate().oldPrimary()).orElse(null);
-    if (old != null && old.current().filter(FencingStandbyNames::isFenced).isPresent()) {
+    ClusterObserved observed = before;
+    NodeObservations formerPrimary =
+        before.observations().node(claim.electorate().oldPrimary()).orElse(null);
+    if (formerPrimary != null
+        && formerPrimary.current().filter(FencingStandbyNames::isFenced).isPresent()) {
       // The previous attempt may have unfenced it.
       supervisorContext
           .monitors()
-          .probeNow(before.observations().cluster().id(), List.of(old.node()), PROBE_TIMEOUT);
-      seen = state.observed().orElse(before);
+          .probeNow(
+              before.observations().cluster().id(), List.of(formerPrimary.node()), PROBE_TIMEOUT);
+      observed = state.observed().orElse(before);
     }
-    if (endWithoutPromotion(claim, progress, seen).isPresent()) {
+    if (endWithoutPromotion(claim, progress, observed).isPresent()) {
       // The latest probes may predate detaching the standbys.
       long now = supervisorContext.time().nanoTime();
       Cluster cluster = before.observations().cluster();
       supervisorContext.monitors().probeNow(cluster.id(), cluster.nodes(), PROBE_TIMEOUT);
-      seen = state.observed().orElse(before);
-      Optional<SupervisedCluster.FailoverAction> without =
-          endWithoutPromotion(claim, progress, heardSince(now, seen));
-      if (without.isPresent() || endWithoutPromotion(claim, progress, seen).isPresent()) {
-        return without;
+      observed = state.observed().orElse(before);
+      Optional<SupervisedCluster.FailoverAction> endAction =
+          endWithoutPromotion(claim, progress, observedSince(now, observed));
+      if (endAction.isPresent() || endWithoutPromotion(claim, progress, observed).isPresent()) {
+        return endAction;
       }
     }
-    return mayStillServe(claim, progress, seen.observations())
+    return mayStillServe(claim, progress, observed.observations())
         ? Optional.empty()
         : Optional.of(failover -> failover.resume(progress));
   }
@@ -316,13 +325,15 @@ final class FailoverResumer {
    * Returns whether the node whose promotion was stopped is down, or left recovery fenced. It was
    * fenced before the standbys were reattached, so it holds no writes of its own.
    */
-  private boolean isKeptOut(FailoverProgress progress, ClusterObservations seen) {
-    NodeId promoting = progress.promoting();
-    return promoting != null
+  private boolean isHeldBackNodeUnusable(
+      FailoverProgress progress, ClusterObservations observations) {
+    NodeId candidate = progress.promoting();
+    return candidate != null
         && progress.heldBack()
-        && (seen.node(promoting).isEmpty()
-            || isGone(seen, promoting)
-            || seen.node(promoting)
+        && (observations.node(candidate).isEmpty()
+            || isDown(observations, candidate)
+            || observations
+                .node(candidate)
                 .flatMap(NodeObservations::current)
                 .filter(FencingStandbyNames::isFenced)
                 .isPresent());
@@ -333,33 +344,37 @@ final class FailoverResumer {
    * unresponsive, or the node whose promotion was stopped does not respond.
    */
   private boolean mayStillServe(
-      FailoverClaim claim, FailoverProgress progress, ClusterObservations seen) {
-    NodeObservations old = seen.node(claim.electorate().oldPrimary()).orElse(null);
-    ServerState chosen =
+      FailoverClaim claim, FailoverProgress progress, ClusterObservations observations) {
+    NodeObservations formerPrimary =
+        observations.node(claim.electorate().oldPrimary()).orElse(null);
+    ServerState candidateState =
         progress
             .promotingNode()
-            .flatMap(seen::node)
+            .flatMap(observations::node)
             .flatMap(NodeObservations::current)
             .orElse(null);
-    if (old == null || claim.electorate().isOverridden(NOT_PROVED)) {
+    if (formerPrimary == null || claim.electorate().isOverridden(NOT_PROVED_RULE)) {
       return false;
     }
-    boolean silent =
-        old.failure()
+    boolean unresponsive =
+        formerPrimary
+                .failure()
                 .filter(failed -> failed.kind().meaning() != FailureKind.Meaning.DEAD_AT_ONCE)
                 .isPresent()
-            && !isGone(seen, old.node().id());
+            && !isDown(observations, formerPrimary.node().id());
     // The failover ends once the node has been down for the silence limit.
-    return chosen == null ? progress.heldBack() : chosen.inRecovery() && silent;
+    return candidateState == null
+        ? progress.heldBack()
+        : candidateState.inRecovery() && unresponsive;
   }
 
-  private static ClusterObserved heardSince(long nanos, ClusterObserved seen) {
-    List<NodeObservations> fresh =
-        seen.observations().nodes().stream()
+  private static ClusterObserved observedSince(long nanos, ClusterObserved observed) {
+    List<NodeObservations> freshNodes =
+        observed.observations().nodes().stream()
             .filter(node -> node.respondedSince(nanos) || node.rejectedSince(nanos))
             .toList();
-    Cluster cluster = seen.observations().cluster();
-    return new ClusterObserved(new ClusterObservations(cluster, fresh), seen.diagnosis());
+    Cluster cluster = observed.observations().cluster();
+    return new ClusterObserved(new ClusterObservations(cluster, freshNodes), observed.diagnosis());
   }
 
   /**
@@ -368,51 +383,56 @@ final class FailoverResumer {
    * upstream again, which prevents {@link NodeOperations#promote}.
    */
   private Optional<SupervisedCluster.FailoverAction> endWithoutPromotion(
-      FailoverClaim claim, FailoverProgress progress, ClusterObserved seen) {
-    NodeObservations chosen =
-        progress.promotingNode().flatMap(seen.observations()::node).orElse(null);
-    ServerState its = chosen == null ? null : chosen.current().orElse(null);
-    if (chosen == null || its == null || !(its.inRecovery() || FencingStandbyNames.isFenced(its))) {
+      FailoverClaim claim, FailoverProgress progress, ClusterObserved observed) {
+    NodeObservations candidate =
+        progress.promotingNode().flatMap(observed.observations()::node).orElse(null);
+    ServerState candidateState = candidate == null ? null : candidate.current().orElse(null);
+    if (candidate == null
+        || candidateState == null
+        || !(candidateState.inRecovery() || FencingStandbyNames.isFenced(candidateState))) {
       return Optional.empty();
     }
-    Node node = chosen.node();
-    boolean follows = its.inRecovery() && its.hasUpstream();
-    boolean fenced = FencingStandbyNames.isFencingValue(its.synchronousStandbyNames());
-    String promoted = promotedInstead(claim, progress, seen.observations()).orElse(null);
-    if (promoted != null) {
-      String reason = promoted + " was promoted manually, and " + node.name() + " was not";
-      Node cut = follows || fenced ? null : node;
+    Node node = candidate.node();
+    boolean hasUpstream = candidateState.inRecovery() && candidateState.hasUpstream();
+    boolean fenced = FencingStandbyNames.isFencingValue(candidateState.synchronousStandbyNames());
+    String otherPrimary =
+        findOtherPromotedNode(claim, progress, observed.observations()).orElse(null);
+    if (otherPrimary != null) {
+      String reason = otherPrimary + " was promoted manually, and " + node.name() + " was not";
+      Node detachedNode = hasUpstream || fenced ? null : node;
       return Optional.of(
-          failover -> failover.abandonWithoutRollback(cut, "promoted-by-hand", reason));
+          failover -> failover.abandonWithoutRollback(detachedNode, "promoted-by-hand", reason));
     }
-    NodeObservations old = seen.observations().node(claim.electorate().oldPrimary()).orElse(null);
-    if (isBack(claim, progress, seen)) {
+    NodeObservations formerPrimary =
+        observed.observations().node(claim.electorate().oldPrimary()).orElse(null);
+    if (hasPrimaryRecovered(claim, progress, observed)) {
       String reason =
           "%s accepts writes again, and %s was not promoted"
               .formatted(claim.electorate().oldPrimaryName(), node.name());
-      boolean streams = follows && its.receiver() != null && its.receiver().streaming();
-      if (its.inRecovery() && !streams) {
+      boolean streaming =
+          hasUpstream && candidateState.receiver() != null && candidateState.receiver().streaming();
+      if (candidateState.inRecovery() && !streaming) {
         return Optional.of(failover -> failover.cancelPromotion(progress, node));
       }
       return Optional.of(failover ->
-          its.inRecovery() && fenced
-              ? failover.abort(progress, node, Failover.PRIMARY_BACK, reason)
-              : failover.abort(progress, Failover.PRIMARY_BACK, reason));
+          candidateState.inRecovery() && fenced
+              ? failover.abort(progress, node, Failover.PRIMARY_BACK_RULE, reason)
+              : failover.abort(progress, Failover.PRIMARY_BACK_RULE, reason));
     }
     String reason = node.name() + " was given an upstream before it was promoted";
-    boolean answers = old != null && old.current().isPresent();
-    return follows
+    boolean formerPrimaryResponds = formerPrimary != null && formerPrimary.current().isPresent();
+    return hasUpstream
         ? Optional.of(failover ->
-            answers
+            formerPrimaryResponds
                 ? failover.abort(progress, "proof-lost", reason)
                 : failover.yieldToExternalPromotion(progress, "proof-lost", reason))
         : Optional.empty();
   }
 
   /** Finds another former standby that accepts writes. */
-  private static Optional<String> promotedInstead(
-      FailoverClaim claim, FailoverProgress progress, ClusterObservations seen) {
-    return seen.nodes().stream()
+  private static Optional<String> findOtherPromotedNode(
+      FailoverClaim claim, FailoverProgress progress, ClusterObservations observations) {
+    return observations.nodes().stream()
         .filter(NodeObservations::acceptsWrites)
         .map(NodeObservations::node)
         .filter(node -> !node.id().equals(claim.electorate().oldPrimary()))
@@ -426,18 +446,20 @@ final class FailoverResumer {
    * failover: on a full disk, small transactions still reach their commit and wait for the detached
    * standbys.
    */
-  private boolean isBack(FailoverClaim claim, FailoverProgress progress, ClusterObserved seen) {
-    Kind kind = seen.diagnosis().kind();
-    boolean orderedForThat =
+  private boolean hasPrimaryRecovered(
+      FailoverClaim claim, FailoverProgress progress, ClusterObserved observed) {
+    Kind kind = observed.diagnosis().kind();
+    boolean requestedForStall =
         claim.electorate().order() != null
             && (kind == Kind.WRITES_STALLED || kind == Kind.COMMITS_STALLED);
-    return !orderedForThat
-        && seen.observations()
+    return !requestedForStall
+        && observed
+            .observations()
             .node(claim.electorate().oldPrimary())
             .filter(node ->
                 node.acceptsWrites() || (SuccessorDetector.rejectsProbes(node) && !isFenced(node)))
             .isPresent()
-        && primaryStatus(claim, progress, seen) == PrimaryEvidence.ALIVE;
+        && primaryStatus(claim, progress, observed) == PrimaryEvidence.ALIVE;
   }
 
   private static boolean isFenced(NodeObservations node) {
@@ -446,7 +468,7 @@ final class FailoverResumer {
 
   private boolean retryLater(FailoverClaim claim) {
     state.releaseClaim();
-    waiting.compareAndSet(null, claim);
+    queuedClaim.compareAndSet(null, claim);
     return false;
   }
 
@@ -454,24 +476,25 @@ final class FailoverResumer {
    * Finds a manually promoted node. After a promotion intent, it counts only if the chosen node is
    * down and the manual promotion followed the primary's failure.
    */
-  private Optional<NodeObservations> manuallyPromoted(
-      FailoverProgress progress, ClusterObservations seen) {
-    NodeId chosen = progress.promoting();
-    if (chosen == null) {
-      return SuccessorDetector.externallyPromoted(seen);
+  private Optional<NodeObservations> findManuallyPromoted(
+      FailoverProgress progress, ClusterObservations observations) {
+    NodeId candidate = progress.promoting();
+    if (candidate == null) {
+      return SuccessorDetector.externallyPromoted(observations);
     }
-    return (isGone(seen, chosen)
-            ? SuccessorDetector.allExternallyPromoted(seen)
+    return (isDown(observations, candidate)
+            ? SuccessorDetector.allExternallyPromoted(observations)
             : Stream.<NodeObservations>empty())
-        .filter(node -> SuccessorDetector.promotedAfterPrimaryLoss(seen, node))
-        .filter(node -> !node.node().id().equals(chosen))
+        .filter(node -> SuccessorDetector.promotedAfterPrimaryLoss(observations, node))
+        .filter(node -> !node.node().id().equals(candidate))
         .findFirst();
   }
 
   /** Keeps earlier proof of the primary's failure, and adds any new proof. */
-  private static FailoverClaim proved(FailoverClaim claim, ClusterObserved seen) {
+  private static FailoverClaim withFailureProof(FailoverClaim claim, ClusterObserved observed) {
     return claim.electorate().mayLive()
-        ? claim.withPrimaryMayLive(DecisionFacts.mayLive(seen.observations(), seen.diagnosis()))
+        ? claim.withPrimaryMayLive(
+            DecisionFacts.mayLive(observed.observations(), observed.diagnosis()))
         : claim;
   }
 
@@ -483,34 +506,41 @@ final class FailoverResumer {
   private boolean resumeSwitchover(
       FailoverClaim claim, FailoverProgress progress, OpenIncident open, ClusterObserved before)
       throws InterruptedException {
-    boolean undone = progress.promoting() != null && wasUndone(claim, progress);
-    FailoverProgress known = undone ? progress.withoutPromotion() : progress;
-    ClusterObserved seen = state.observed().orElse(before);
-    String promoted =
-        undone ? promotedInstead(claim, progress, seen.observations()).orElse(null) : null;
-    if (promoted != null) {
+    boolean rolledBack = progress.promoting() != null && wasRolledBack(claim, progress);
+    FailoverProgress effectiveProgress = rolledBack ? progress.withoutPromotion() : progress;
+    ClusterObserved observed = state.observed().orElse(before);
+    String otherPrimary =
+        rolledBack
+            ? findOtherPromotedNode(claim, progress, observed.observations()).orElse(null)
+            : null;
+    if (otherPrimary != null) {
       String reason =
-          promoted + " was promoted manually, so writes are not restored on the former primary";
+          otherPrimary + " was promoted manually, so writes are not restored on the former primary";
       state.execute(
           claim,
           open,
           failover -> failover.abandonWithoutRollback(null, "promoted-by-hand", reason));
       return true;
     }
-    if (known.promoting() != null || answers(seen)) {
-      String undoing = state.rollback(claim);
-      state.switchOver(claim, open, switchover -> switchover.resume(known, undoing));
+    if (effectiveProgress.promoting() != null || isPrimaryResponding(observed)) {
+      String rollbackReason = state.rollbackReason(claim);
+      state.switchOver(
+          claim, open, switchover -> switchover.resume(effectiveProgress, rollbackReason));
       return true;
     }
-    PrimaryEvidence primaryEvidence = primaryStatus(claim, known, seen);
-    if (primaryEvidence == PrimaryEvidence.DEAD && !undone) {
-      state.execute(proved(claim, seen), open, failover -> failover.resume(known));
+    PrimaryEvidence primaryEvidence = primaryStatus(claim, effectiveProgress, observed);
+    if (primaryEvidence == PrimaryEvidence.DEAD && !rolledBack) {
+      state.execute(
+          withFailureProof(claim, observed), open, failover -> failover.resume(effectiveProgress));
       return true;
     }
     if (primaryEvidence == PrimaryEvidence.DEAD || primaryEvidence == PrimaryEvidence.UNPROVED) {
-      String reason = "the primary failed during the switchover: " + seen.diagnosis().evidence();
+      String reason =
+          "the primary failed during the switchover: " + observed.diagnosis().evidence();
       state.execute(
-          claim, open, failover -> failover.yieldToExternalPromotion(known, "proof-lost", reason));
+          claim,
+          open,
+          failover -> failover.yieldToExternalPromotion(effectiveProgress, "proof-lost", reason));
       return true;
     }
     return retryLater(claim);
@@ -522,35 +552,35 @@ final class FailoverResumer {
    * Only fresh probes count. An unavailable target was not promoted if the primary accepts writes
    * again.
    */
-  private boolean wasUndone(FailoverClaim claim, FailoverProgress progress)
+  private boolean wasRolledBack(FailoverClaim claim, FailoverProgress progress)
       throws InterruptedException {
     long now = supervisorContext.time().nanoTime();
     Cluster cluster = claim.electorate().cluster();
-    List<Node> both =
+    List<Node> primaryAndTarget =
         cluster.nodes().stream()
             .filter(node ->
                 node.id().equals(progress.promoting())
                     || node.id().equals(claim.electorate().oldPrimary()))
             .toList();
-    supervisorContext.monitors().probeNow(cluster.id(), both, PROBE_TIMEOUT);
-    List<NodeObservations> fresh =
+    supervisorContext.monitors().probeNow(cluster.id(), primaryAndTarget, PROBE_TIMEOUT);
+    List<NodeObservations> freshNodes =
         state.observed().stream()
-            .flatMap(seen -> seen.observations().nodes().stream())
+            .flatMap(observed -> observed.observations().nodes().stream())
             .filter(node -> node.respondedSince(now))
             .toList();
-    boolean written = fresh.stream().anyMatch(NodeObservations::acceptsWrites);
-    return fresh.stream()
+    boolean writable = freshNodes.stream().anyMatch(NodeObservations::acceptsWrites);
+    return freshNodes.stream()
         .filter(node -> node.node().id().equals(progress.promoting()))
         .findFirst()
         .map(target ->
             target.current().stream()
-                .anyMatch(state -> state.inRecovery() && (state.hasUpstream() || written)))
-        .orElse(written);
+                .anyMatch(state -> state.inRecovery() && (state.hasUpstream() || writable)))
+        .orElse(writable);
   }
 
   /** Returns whether the primary responds, even if it is quiesced or a second primary exists. */
-  private static boolean answers(ClusterObserved seen) {
-    return switch (seen.diagnosis().kind()) {
+  private static boolean isPrimaryResponding(ClusterObserved observed) {
+    return switch (observed.diagnosis().kind()) {
       case HEALTHY,
           DEGRADED,
           COMMITS_STALLED,
@@ -565,39 +595,46 @@ final class FailoverResumer {
   }
 
   private PrimaryEvidence primaryStatus(
-      FailoverClaim claim, FailoverProgress progress, ClusterObserved seen) {
-    PrimaryEvidence answering =
-        claim.electorate().isOverridden(NOT_PROVED) ? PrimaryEvidence.DEAD : PrimaryEvidence.ALIVE;
-    return switch (seen.diagnosis().kind()) {
+      FailoverClaim claim, FailoverProgress progress, ClusterObserved observed) {
+    PrimaryEvidence respondingEvidence =
+        claim.electorate().isOverridden(NOT_PROVED_RULE)
+            ? PrimaryEvidence.DEAD
+            : PrimaryEvidence.ALIVE;
+    return switch (observed.diagnosis().kind()) {
       case HEALTHY, DEGRADED, COMMITS_STALLED, TWO_PRIMARIES -> PrimaryEvidence.ALIVE;
-      case PRIMARY_REJECTING, PRIMARY_UNREACHABLE, NO_PRIMARY, FOLLOWING -> answering;
+      case PRIMARY_REJECTING, PRIMARY_UNREACHABLE, NO_PRIMARY, FOLLOWING -> respondingEvidence;
       case WRITES_STALLED ->
-          policy(seen).onWritesStalled() == FailureResponse.FAIL_OVER
-                  && !seen.observations().primaryOutOfSpace()
+          policy(observed).onWritesStalled() == FailureResponse.FAIL_OVER
+                  && !observed.observations().primaryOutOfSpace()
               ? PrimaryEvidence.DEAD
-              : answering;
+              : respondingEvidence;
       case PRIMARY_DEAD ->
-          counsel.hasRequiredVotes(seen) ? PrimaryEvidence.DEAD : unproved(claim, progress, seen);
-      case PRIMARY_SUSPECTED -> unproved(claim, progress, seen);
+          advisor.hasRequiredVotes(observed)
+              ? PrimaryEvidence.DEAD
+              : evidenceWithoutProof(claim, progress, observed);
+      case PRIMARY_SUSPECTED -> evidenceWithoutProof(claim, progress, observed);
       case UNKNOWN -> PrimaryEvidence.OPEN;
     };
   }
 
-  private static Policy policy(ClusterObserved seen) {
-    return seen.observations().cluster().policy();
+  private static Policy policy(ClusterObserved observed) {
+    return observed.observations().cluster().policy();
   }
 
-  private PrimaryEvidence unproved(
-      FailoverClaim claim, FailoverProgress progress, ClusterObserved seen) {
+  private PrimaryEvidence evidenceWithoutProof(
+      FailoverClaim claim, FailoverProgress progress, ClusterObserved observed) {
     long now = supervisorContext.time().nanoTime();
-    Attempt since = attempt;
-    if (since == null || !since.failover().equals(claim.id())) {
-      since = new Attempt(claim.id(), now);
-      attempt = since;
+    Attempt currentAttempt = attempt;
+    if (currentAttempt == null || !currentAttempt.failover().equals(claim.id())) {
+      currentAttempt = new Attempt(claim.id(), now);
+      attempt = currentAttempt;
     }
-    Duration limit = policy(seen).silenceLimit().plus(WITNESS_TIMEOUT);
-    boolean asked = now - since.sinceNanos() >= limit.toNanos() && !progress.upstreams().isEmpty();
-    return asked || DecisionFacts.allWitnessesDetached(seen.observations(), seen.diagnosis(), now)
+    Duration limit = policy(observed).silenceLimit().plus(WITNESS_TIMEOUT);
+    boolean waitedLongEnough =
+        now - currentAttempt.sinceNanos() >= limit.toNanos() && !progress.upstreams().isEmpty();
+    return waitedLongEnough
+            || DecisionFacts.allWitnessesDetached(
+                observed.observations(), observed.diagnosis(), now)
         ? PrimaryEvidence.UNPROVED
         : PrimaryEvidence.OPEN;
   }

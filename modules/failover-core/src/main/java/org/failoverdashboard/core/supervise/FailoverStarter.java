@@ -41,16 +41,19 @@ final class FailoverStarter {
   }
 
   /** Returns the decision, or a refusal if another manager controls the servers. */
-  Decision permitted(Decision decision, ClusterObserved seen) throws InterruptedException {
+  Decision applyOwnership(Decision decision, ClusterObserved observed) throws InterruptedException {
     if (!decision.outcome().changesServers()) {
       return decision;
     }
-    Decision permitted = ReadinessRules.permitted(decision, preflightChecks.recent(seen));
-    boolean others =
-        permitted.outcome() == DecisionOutcome.RELEASE
+    Decision permittedDecision =
+        ReadinessRules.permitted(decision, preflightChecks.recent(observed));
+    boolean quiescedElsewhere =
+        permittedDecision.outcome() == DecisionOutcome.RELEASE
             && !preflightChecks.isOwnedHere(cluster)
             && !primaryReconciler.wasRolledBack(cluster);
-    return others ? ReadinessRules.quiescedElsewhere(permitted) : permitted;
+    return quiescedElsewhere
+        ? ReadinessRules.quiescedElsewhere(permittedDecision)
+        : permittedDecision;
   }
 
   /** Claims the failover with this id and executes it. */
@@ -66,16 +69,16 @@ final class FailoverStarter {
       FailoverClaim claim =
           supervisorContext.records().claim(id, open.id(), preFailoverTopology, decision, token);
       state.takeClaim(claim);
-      FailoverResult end = state.failover(claim, open).begin(upstreams);
-      state.ended(open, end);
+      FailoverResult end = state.createFailover(claim, open).begin(upstreams);
+      state.handleResult(open, end);
       if (end instanceof FailoverResult.Abandoned(String rule, _)
-          && rule.equals(Failover.MANAGED)) {
+          && rule.equals(Failover.MANAGED_ELSEWHERE_RULE)) {
         preflightChecks.invalidate(cluster);
       }
-    } catch (FailoverLogException notClaimed) {
+    } catch (FailoverLogException claimFailure) {
       upstreams.cancel();
-      state.retry().backOff();
-      state.blocked(open, "no-claim", notClaimed.reason());
+      state.retryTimer().backOff();
+      state.blocked(open, "no-claim", claimFailure.reason());
       state.store(open);
     }
   }

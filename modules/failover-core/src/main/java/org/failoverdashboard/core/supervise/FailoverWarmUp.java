@@ -52,35 +52,41 @@ final class FailoverWarmUp {
   private FailoverWarmUp() {}
 
   /** Runs everything before the claim: diagnosis, rules, queue and incident. */
-  static void runDetection(DecisionSnapshot snapshot, MonitoringService monitors, Time time) {
-    ClusterObservations lost = snapshot.observations();
+  static void runDetection(DecisionSnapshot snapshot, MonitoringService monitoring, Time time) {
+    ClusterObservations observations = snapshot.observations();
     for (NodeObservations node : snapshot.observations().nodes()) {
       ProbeResult result =
           node.current()
               .filter(ServerState::inRecovery)
               .<ProbeResult>map(ProbeResult.Answered::new)
               .orElseGet(() -> new ProbeResult.Failed(FailureKind.REFUSED, ""));
-      lost =
-          lost.after(
+      observations =
+          observations.after(
               new Observation(node.node().id(), "", time.now(), snapshot.nowNanos(), result));
     }
-    Diagnosis diagnosis = monitors.diagnosisOf(lost);
+    Diagnosis diagnosis = monitoring.diagnosisOf(observations);
     new DecisionSnapshot(
-            lost, diagnosis, snapshot.votes(), snapshot.circumstances(), snapshot.nowNanos())
+            observations,
+            diagnosis,
+            snapshot.votes(),
+            snapshot.circumstances(),
+            snapshot.nowNanos())
         .decide();
     Decision decision = snapshot.ifPrimaryDied().decide();
     new FailoverQueue()
         .tryAdmit(
-            lost.cluster(), List.of(new ClusterObserved(lost, diagnosis)), snapshot.nowNanos());
-    OpenIncident unheard = incident(time);
-    unheard.suspected(diagnosis);
-    unheard.confirmed(decision, diagnosis.evidence());
+            observations.cluster(),
+            List.of(new ClusterObserved(observations, diagnosis)),
+            snapshot.nowNanos());
+    OpenIncident incident = createIncident(time);
+    incident.suspected(diagnosis);
+    incident.confirmed(decision, diagnosis.evidence());
   }
 
-  private static OpenIncident incident(Time time) {
-    EventEmitter unheard = new EventEmitter(_ -> {}, () -> NO_ID, time);
+  private static OpenIncident createIncident(Time time) {
+    EventEmitter noOpEmitter = new EventEmitter(_ -> {}, () -> NO_ID, time);
     return new OpenIncident(
-        NO_ID, "", "", "", OptionalLong.of(time.nanoTime()), Actor.rule("rehearsal"), unheard);
+        NO_ID, "", "", "", OptionalLong.of(time.nanoTime()), Actor.rule("rehearsal"), noOpEmitter);
   }
 
   /** Ends as a failover would end whose every step succeeds. */
@@ -88,7 +94,8 @@ final class FailoverWarmUp {
       PreFailoverTopology preFailoverTopology, ParallelExecutor parallelExecutor, Time time)
       throws InterruptedException {
     NodeOperations nodeOperations = new NoOpNodeOperations(preFailoverTopology);
-    return failover(claim(preFailoverTopology, null), nodeOperations, parallelExecutor, time)
+    return createFailover(
+            createClaim(preFailoverTopology, null), nodeOperations, parallelExecutor, time)
         .begin(Failover.prefetchUpstreams(preFailoverTopology, nodeOperations, parallelExecutor));
   }
 
@@ -99,20 +106,20 @@ final class FailoverWarmUp {
       ParallelExecutor parallelExecutor,
       Time time)
       throws InterruptedException {
-    FailoverClaim claim = claim(preFailoverTopology, target.id());
+    FailoverClaim claim = createClaim(preFailoverTopology, target.id());
     NodeOperations nodeOperations = new NoOpNodeOperations(preFailoverTopology);
-    Failover failover = failover(claim, nodeOperations, parallelExecutor, time);
+    Failover failover = createFailover(claim, nodeOperations, parallelExecutor, time);
     return new Switchover(
-            claim, target, nodeOperations, incident(time).report("", 0), failover, time)
+            claim, target, nodeOperations, createIncident(time).report("", 0), failover, time)
         .begin();
   }
 
-  private static FailoverClaim claim(
+  private static FailoverClaim createClaim(
       PreFailoverTopology preFailoverTopology, @Nullable NodeId target) {
     return new FailoverClaim(NO_ID, NO_ID, 0, preFailoverTopology, 0, target);
   }
 
-  private static Failover failover(
+  private static Failover createFailover(
       FailoverClaim claim,
       NodeOperations nodeOperations,
       ParallelExecutor parallelExecutor,
@@ -122,7 +129,7 @@ final class FailoverWarmUp {
         nodeOperations,
         new NoOpFailoverLog(),
         parallelExecutor,
-        incident(time).report("", 0),
+        createIncident(time).report("", 0),
         new NoOpAdvisor(),
         time,
         StepTimeouts.DEFAULT);
@@ -140,8 +147,8 @@ final class FailoverWarmUp {
     }
 
     @Override
-    public StandbyPosition awaitPromotable(StandbyPosition cut, Duration timeout) {
-      return cut;
+    public StandbyPosition awaitPromotable(StandbyPosition detachedPosition, Duration timeout) {
+      return detachedPosition;
     }
 
     @Override
@@ -176,7 +183,7 @@ final class FailoverWarmUp {
     }
 
     @Override
-    public int endSenders(Node primary, Collection<String> receivers) {
+    public int endSenders(Node primary, Collection<String> receiverNames) {
       return 0;
     }
 
@@ -213,7 +220,7 @@ final class FailoverWarmUp {
     }
 
     @Override
-    public void publish(FailoverClaim claim, Node primary, boolean nothingLost) {}
+    public void publish(FailoverClaim claim, Node primary, boolean lossless) {}
 
     @Override
     public void awaitsStandby(FailoverClaim claim) {}
@@ -237,14 +244,14 @@ final class FailoverWarmUp {
     }
 
     @Override
-    public boolean isProvenDead(Node promoted) {
+    public boolean isProvenDead(Node promotedNode) {
       return false;
     }
 
     @Override
-    public void onWritable(Node promoted) {}
+    public void onWritable(Node promotedNode) {}
 
     @Override
-    public void onStreaming(Node standby, Node promoted) {}
+    public void onStreaming(Node standby, Node promotedNode) {}
   }
 }

@@ -12,17 +12,17 @@ import org.failoverdashboard.regions.api.inventory.Node;
 
 /** Provides the observed node state that server operations need. */
 public final class ObservedNodeState {
-  private final MonitoringService monitors;
+  private final MonitoringService monitoring;
   private final ClusterId cluster;
 
-  public ObservedNodeState(MonitoringService monitors, ClusterId cluster) {
-    this.monitors = monitors;
+  public ObservedNodeState(MonitoringService monitoring, ClusterId cluster) {
+    this.monitoring = monitoring;
     this.cluster = cluster;
   }
 
   /** Returns whether the node is confirmed down. */
   public boolean isDown(Node node) {
-    return seen(node, ObservedNodeState::refuses, false);
+    return readObservation(node, ObservedNodeState::isProvenDown, false);
   }
 
   /**
@@ -30,29 +30,35 @@ public final class ObservedNodeState {
    * the timeline of its last restartpoint.
    */
   public int timeline(Node node) {
-    return seen(node, known -> known.lastKnown().map(ServerState::timeline).orElse(0), 0);
+    return readObservation(
+        node, observations -> observations.lastKnown().map(ServerState::timeline).orElse(0), 0);
   }
 
   /** Returns the minimum WAL position of a standby, from its own and its primary's reports. */
   public Lsn minimumPosition(Node node) {
-    return monitors
+    return monitoring
         .cluster(cluster)
         .map(ClusterObserved::observations)
-        .flatMap(seen ->
-            seen.node(node.id()).map(known -> known.highestPosition().max(seen.confirmedBy(known))))
+        .flatMap(clusterObservations ->
+            clusterObservations
+                .node(node.id())
+                .map(observations ->
+                    observations
+                        .highestPosition()
+                        .max(clusterObservations.confirmedBy(observations))))
         .orElse(Lsn.ZERO);
   }
 
-  private <T> T seen(Node node, Function<NodeObservations, T> what, T otherwise) {
-    return monitors
+  private <T> T readObservation(Node node, Function<NodeObservations, T> extractor, T fallback) {
+    return monitoring
         .cluster(cluster)
         .flatMap(observed -> observed.observations().node(node.id()))
-        .map(what)
-        .orElse(otherwise);
+        .map(extractor)
+        .orElse(fallback);
   }
 
   /** Returns whether the node's failure is immediate proof that it is down. */
-  static boolean refuses(NodeObservations node) {
+  static boolean isProvenDown(NodeObservations node) {
     return node.failure()
         .filter(failure -> failure.kind().meaning() == FailureKind.Meaning.DEAD_AT_ONCE)
         .isPresent();

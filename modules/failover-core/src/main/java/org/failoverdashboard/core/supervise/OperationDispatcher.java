@@ -23,109 +23,110 @@ final class OperationDispatcher {
   private final SnapshotFactory snapshotFactory;
   private final PreflightChecks preflightChecks;
   private final OperationRunner operationRunner;
-  private final ForwardedOperationRunner patroni;
+  private final ForwardedOperationRunner forwardedRunner;
   private final PrimaryReconciler primaryReconciler;
   private final FailoverStarter failovers;
-  private final WitnessPoller witnesses;
+  private final WitnessPoller witnessPoller;
 
   OperationDispatcher(
       SupervisorContext supervisorContext,
       SnapshotFactory snapshotFactory,
       PreflightChecks preflightChecks,
       OperationRunner operationRunner,
-      ForwardedOperationRunner patroni,
+      ForwardedOperationRunner forwardedRunner,
       PrimaryReconciler primaryReconciler,
       FailoverStarter failovers,
-      WitnessPoller witnesses) {
+      WitnessPoller witnessPoller) {
     this.supervisorContext = supervisorContext;
     this.snapshotFactory = snapshotFactory;
     this.preflightChecks = preflightChecks;
     this.operationRunner = operationRunner;
-    this.patroni = patroni;
+    this.forwardedRunner = forwardedRunner;
     this.primaryReconciler = primaryReconciler;
     this.failovers = failovers;
-    this.witnesses = witnesses;
+    this.witnessPoller = witnessPoller;
   }
 
-  NextEvaluation execute(PendingOperation ordered, ClusterObserved seen)
+  NextEvaluation execute(PendingOperation operation, ClusterObserved observed)
       throws InterruptedException {
-    if (patroni.handles(ordered)) {
-      patroni.execute(ordered, seen);
+    if (forwardedRunner.handles(operation)) {
+      forwardedRunner.execute(operation, observed);
       return NextEvaluation.AT_ONCE;
     }
-    return switch (ordered.kind()) {
+    return switch (operation.kind()) {
       case SWITCHOVER, DRILL -> {
-        operationRunner.switchOver(ordered, seen);
+        operationRunner.switchOver(operation, observed);
         yield NextEvaluation.WHEN_WOKEN;
       }
-      case FAILOVER -> failOver(ordered, seen);
+      case FAILOVER -> failOver(operation, observed);
       case ADOPT -> {
-        adopt(ordered, seen);
+        adopt(operation, observed);
         yield NextEvaluation.AT_ONCE;
       }
       case COMMIT_ALONE -> {
-        commitAlone(ordered, seen);
+        commitAlone(operation, observed);
         yield NextEvaluation.AT_ONCE;
       }
     };
   }
 
-  private static NodeId target(PendingOperation ordered) {
-    return Objects.requireNonNull(ordered.target());
+  private static NodeId requireTarget(PendingOperation operation) {
+    return Objects.requireNonNull(operation.target());
   }
 
   /** During a failover the request stays pending, and is retried until it expires. */
-  private void adopt(PendingOperation ordered, ClusterObserved seen) throws InterruptedException {
+  private void adopt(PendingOperation operation, ClusterObserved observed)
+      throws InterruptedException {
     long token = supervisorContext.leadership().token();
-    DecisionSnapshot snapshot = snapshotFactory.snapshot(seen);
+    DecisionSnapshot snapshot = snapshotFactory.snapshot(observed);
     if (snapshot.circumstances().failoverRunning()) {
       return;
     }
-    Decision decision = AdoptionRules.decide(snapshot, target(ordered));
+    Decision decision = AdoptionRules.decide(snapshot, requireTarget(operation));
     if (decision.outcome() == DecisionOutcome.ADOPT) {
-      boolean fences = !preflightChecks.recent(seen).watchedOnly();
-      primaryReconciler.adopt(ordered, snapshot, decision, fences, token);
+      boolean mayFence = !preflightChecks.recent(observed).watchedOnly();
+      primaryReconciler.adopt(operation, snapshot, decision, mayFence, token);
     } else {
-      operationRunner.refuse(ordered, decision, token);
+      operationRunner.refuse(operation, decision, token);
     }
   }
 
-  private void commitAlone(PendingOperation ordered, ClusterObserved seen)
+  private void commitAlone(PendingOperation operation, ClusterObserved observed)
       throws InterruptedException {
     long token = supervisorContext.leadership().token();
-    DecisionSnapshot snapshot = snapshotFactory.snapshot(seen);
-    Decision wanted = CommitAloneRules.decide(snapshot);
+    DecisionSnapshot snapshot = snapshotFactory.snapshot(observed);
+    Decision proposedDecision = CommitAloneRules.decide(snapshot);
     Decision decision =
-        wanted.outcome() == DecisionOutcome.RELEASE
-            ? ReadinessRules.permitted(wanted, preflightChecks.claimOwnership(seen))
-            : wanted;
+        proposedDecision.outcome() == DecisionOutcome.RELEASE
+            ? ReadinessRules.permitted(proposedDecision, preflightChecks.claimOwnership(observed))
+            : proposedDecision;
     if (decision.outcome() == DecisionOutcome.RELEASE) {
-      primaryReconciler.commitAlone(ordered, snapshot, decision, token);
+      primaryReconciler.commitAlone(operation, snapshot, decision, token);
     } else {
-      operationRunner.refuse(ordered, decision, token);
+      operationRunner.refuse(operation, decision, token);
     }
   }
 
   /** An undecided request stays pending, and is retried until it expires. */
-  private NextEvaluation failOver(PendingOperation ordered, ClusterObserved seen)
+  private NextEvaluation failOver(PendingOperation operation, ClusterObserved observed)
       throws InterruptedException {
     long token = supervisorContext.leadership().token();
     DecisionSnapshot snapshot =
-        snapshotFactory.snapshot(seen).withRequest(ordered.toFailoverRequest());
-    Decision decision = failovers.permitted(snapshot.decide(), seen);
+        snapshotFactory.snapshot(observed).withRequest(operation.toFailoverRequest());
+    Decision decision = failovers.applyOwnership(snapshot.decide(), observed);
     switch (decision.outcome()) {
       case FAIL_OVER -> {
-        Policy policy = seen.observations().cluster().policy();
-        if (!ordered.approved() && ApprovalRule.needed(policy, decision)) {
-          operationRunner.refuse(ordered, ApprovalRule.refused(decision), token);
+        Policy policy = observed.observations().cluster().policy();
+        if (!operation.approved() && ApprovalRule.needed(policy, decision)) {
+          operationRunner.refuse(operation, ApprovalRule.refused(decision), token);
         } else {
-          failovers.start(ordered.id(), snapshot, decision, token);
+          failovers.start(operation.id(), snapshot, decision, token);
         }
       }
       case ASK_WITNESSES -> {
-        return witnesses.poll(seen);
+        return witnessPoller.poll(observed);
       }
-      case NOTHING, WATCH, REFUSE -> operationRunner.refuse(ordered, decision, token);
+      case NOTHING, WATCH, REFUSE -> operationRunner.refuse(operation, decision, token);
       case ADOPT, FENCE, RELEASE, SWITCH_OVER -> {}
     }
     return NextEvaluation.AT_ONCE;

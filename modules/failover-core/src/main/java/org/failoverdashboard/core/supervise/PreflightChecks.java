@@ -11,12 +11,12 @@ public interface PreflightChecks {
       new PreflightChecks() {
         @Override
         public Readiness cached(ClusterId cluster) {
-          return Readiness.CLEAR;
+          return Readiness.NO_FINDINGS;
         }
 
         @Override
-        public Readiness checkNow(ClusterObserved seen) {
-          return Readiness.CLEAR;
+        public Readiness checkNow(ClusterObserved observed) {
+          return Readiness.NO_FINDINGS;
         }
       };
 
@@ -27,8 +27,8 @@ public interface PreflightChecks {
    * Returns a recent result, and queries the servers if there is none. Call this before changing a
    * server, because another manager may control it.
    */
-  default Readiness recent(ClusterObserved seen) throws InterruptedException {
-    return cached(seen.observations().cluster().id());
+  default Readiness recent(ClusterObserved observed) throws InterruptedException {
+    return cached(observed.observations().cluster().id());
   }
 
   /**
@@ -36,8 +36,8 @@ public interface PreflightChecks {
    *
    * @return the result afterwards; another installation may have been faster
    */
-  default Readiness claimOwnership(ClusterObserved seen) throws InterruptedException {
-    return checkNow(seen);
+  default Readiness claimOwnership(ClusterObserved observed) throws InterruptedException {
+    return checkNow(observed);
   }
 
   /** Returns from the cache whether only this installation's marker is present. */
@@ -49,7 +49,7 @@ public interface PreflightChecks {
   default void invalidate(ClusterId cluster) {}
 
   /** Queries the servers, unless that was done a moment ago. */
-  Readiness checkNow(ClusterObserved seen) throws InterruptedException;
+  Readiness checkNow(ClusterObserved observed) throws InterruptedException;
 
   /**
    * Returns the result for the preview of a manual failover. The periodic checks stop while the

@@ -52,10 +52,10 @@ public final class PrimaryReconciler {
    * A switchover promotes its target within 45 s at worst ({@link StepTimeouts}). After this time,
    * no instance that can still reach the control database is in the middle of one.
    */
-  private static final Duration ABANDONED = Duration.ofMinutes(1);
+  private static final Duration ABANDON_TIMEOUT = Duration.ofMinutes(1);
 
   /** A gap between two decisions that restarts the wait. It is far above the normal interval. */
-  private static final Duration BREAK = Duration.ofSeconds(10);
+  private static final Duration MAX_OBSERVATION_GAP = Duration.ofSeconds(10);
 
   /**
    * A period in which the primary was quiesced and the control database unavailable.
@@ -64,7 +64,7 @@ public final class PrimaryReconciler {
    * @param untilNanos when this was last observed
    */
   private record QuiescedPeriod(long term, long sinceNanos, long untilNanos) {
-    QuiescedPeriod until(long nanos) {
+    QuiescedPeriod extendTo(long nanos) {
       return new QuiescedPeriod(term, sinceNanos, nanos);
     }
   }
@@ -88,13 +88,13 @@ public final class PrimaryReconciler {
     this.supervisorContext = supervisorContext;
     this.snapshotFactory = snapshotFactory;
     this.state = state;
-    this.retry = state.retry();
+    this.retry = state.retryTimer();
   }
 
   /** Publishes the node that accepts writes, and returns whether that succeeded. */
   public boolean adopt(DecisionSnapshot snapshot, Decision decision, long token) {
     if (!supervisorContext.leadership().leading()
-        || retry.tooSoon()
+        || retry.isBackingOff()
         || decision.subject() == null) {
       return false;
     }
@@ -105,37 +105,39 @@ public final class PrimaryReconciler {
    * Publishes the node that a user named, fences other writable nodes, and unfences the named node.
    * The operation completes even if fencing fails; the rules report that separately.
    *
-   * @param fences false for a monitor-only cluster
+   * @param mayFence false for a monitor-only cluster
    */
   void adopt(
-      PendingOperation ordered,
+      PendingOperation operation,
       DecisionSnapshot snapshot,
       Decision decision,
-      boolean fences,
+      boolean mayFence,
       long token)
       throws InterruptedException {
-    ClusterObservations seen = snapshot.observations();
+    ClusterObservations observations = snapshot.observations();
     NodeId primary = Objects.requireNonNull(decision.subject());
-    if (retry.tooSoon() || !adopt(snapshot, decision, ordered.by(), token)) {
+    if (retry.isBackingOff() || !adopt(snapshot, decision, operation.by(), token)) {
       return;
     }
-    Cluster adopted = seen.cluster().withTerm(seen.cluster().term() + 1, primary);
-    for (NodeObservations other : seen.nodes()) {
-      boolean fence = fences && other.acceptsWrites() && !other.node().maintenance();
-      if (fence && !other.node().id().equals(primary)) {
-        fence(adopted, other.node(), decision, token);
+    Cluster adoptedCluster =
+        observations.cluster().withTerm(observations.cluster().term() + 1, primary);
+    for (NodeObservations other : observations.nodes()) {
+      boolean shouldFence = mayFence && other.acceptsWrites() && !other.node().maintenance();
+      if (shouldFence && !other.node().id().equals(primary)) {
+        fence(adoptedCluster, other.node(), decision, token);
       }
     }
     try {
       boolean fenced =
-          seen.node(primary)
+          observations
+              .node(primary)
               .flatMap(NodeObservations::current)
               .filter(FencingStandbyNames::isFenced)
               .isPresent();
-      if (fences && fenced && writesNowhere(seen.cluster())) {
-        supervisorContext.servers().unfence(adopted.node(primary).orElseThrow());
+      if (mayFence && fenced && hasNoWritableNode(observations.cluster())) {
+        supervisorContext.servers().unfence(adoptedCluster.node(primary).orElseThrow());
       }
-      supervisorContext.records().recordResult(ordered, decision, token);
+      supervisorContext.records().recordResult(operation, decision, token);
     } catch (NodeOperationException | FailoverLogException error) {
       supervisorContext.errors().failed("complete the adoption", error);
       // The operation stays pending, and is safe to repeat.
@@ -144,32 +146,31 @@ public final class PrimaryReconciler {
   }
 
   /** Returns whether no node accepts writes, so that unfencing creates no second writer. */
-  private boolean writesNowhere(Cluster cluster) {
+  private boolean hasNoWritableNode(Cluster cluster) {
     return supervisorContext.monitors().cluster(cluster.id()).stream()
-        .map(seen -> seen.observations().nodes())
+        .map(observed -> observed.observations().nodes())
         .anyMatch(nodes -> nodes.stream().noneMatch(NodeObservations::acceptsWrites));
   }
 
-  private boolean adopt(DecisionSnapshot snapshot, Decision decision, Actor by, long token) {
-    Cluster adopting = snapshot.observations().cluster();
-    Node primary = adopting.node(Objects.requireNonNull(decision.subject())).orElseThrow();
-    boolean replacesPrimary =
-        adopting.primary() != null && !primary.id().equals(adopting.primary());
+  private boolean adopt(DecisionSnapshot snapshot, Decision decision, Actor actor, long token) {
+    Cluster cluster = snapshot.observations().cluster();
+    Node primary = cluster.node(Objects.requireNonNull(decision.subject())).orElseThrow();
+    boolean replacesPrimary = cluster.primary() != null && !primary.id().equals(cluster.primary());
     try {
-      supervisorContext.records().adopt(adopting, primary.id(), token);
+      supervisorContext.records().adopt(cluster, primary.id(), token);
       supervisorContext
           .emitter()
           .write(
-              adopting.name(),
+              cluster.name(),
               "cluster.primary_adopted",
-              by,
+              actor,
               state.incidentId(),
               decision.reason(),
               Map.of(
                   "rule",
                   decision.rule(),
                   "term",
-                  adopting.term() + 1,
+                  cluster.term() + 1,
                   "node",
                   primary.name(),
                   "awaits_protection",
@@ -192,15 +193,15 @@ public final class PrimaryReconciler {
       releaseUnrecorded(snapshot);
       return;
     }
-    if (retry.tooSoon()) {
+    if (retry.isBackingOff()) {
       return;
     }
-    ClusterObservations seen = snapshot.observations();
-    NodeObservations primary = seen.primary().orElseThrow();
+    ClusterObservations observations = snapshot.observations();
+    NodeObservations primary = observations.primary().orElseThrow();
     supervisorContext
         .monitors()
-        .probeNow(seen.cluster().id(), List.of(primary.node()), PROBE_TIMEOUT);
-    OptionalLong term = termOfQuiescing(seen.cluster().id());
+        .probeNow(observations.cluster().id(), List.of(primary.node()), PROBE_TIMEOUT);
+    OptionalLong term = quiescingTerm(observations.cluster().id());
     if (term.isEmpty() || !adopt(snapshot, decision, token)) {
       return;
     }
@@ -213,7 +214,7 @@ public final class PrimaryReconciler {
     }
     supervisorContext
         .monitors()
-        .probeNow(seen.cluster().id(), List.of(primary.node()), PROBE_TIMEOUT);
+        .probeNow(observations.cluster().id(), List.of(primary.node()), PROBE_TIMEOUT);
   }
 
   /**
@@ -223,26 +224,29 @@ public final class PrimaryReconciler {
    * and ends the switchover.
    */
   private void releaseUnrecorded(DecisionSnapshot snapshot) throws InterruptedException {
-    ClusterObservations seen = snapshot.observations();
-    OptionalLong term = termOfQuiescing(seen.cluster().id());
+    ClusterObservations observations = snapshot.observations();
+    OptionalLong term = quiescingTerm(observations.cluster().id());
     if (snapshot.circumstances().controlDatabaseUp() || term.isEmpty()) {
       quiescedPeriod = null;
       return;
     }
-    QuiescedPeriod now = left(term.getAsLong());
+    QuiescedPeriod now = currentQuiescedPeriod(term.getAsLong());
     quiescedPeriod = now;
-    if (now.untilNanos() - now.sinceNanos() < ABANDONED.toNanos() || retry.tooSoon()) {
+    if (now.untilNanos() - now.sinceNanos() < ABANDON_TIMEOUT.toNanos() || retry.isBackingOff()) {
       return;
     }
     retry.backOff();
-    Node primary = seen.primary().orElseThrow().node();
-    List<Node> cut =
-        seen.others().stream()
-            .filter(standby -> !standby.node().maintenance() && isDetached(standby, seen))
+    Node primary = observations.primary().orElseThrow().node();
+    List<Node> detachedStandbys =
+        observations.others().stream()
+            .filter(standby -> !standby.node().maintenance() && isDetached(standby, observations))
             .map(NodeObservations::node)
             .toList();
-    supervisorContext.together().begin(cut, standby -> attach(standby, primary)).await();
-    if (cut.isEmpty() && everyStandbyStreams(seen.cluster())) {
+    supervisorContext
+        .together()
+        .begin(detachedStandbys, standby -> attach(standby, primary))
+        .await();
+    if (detachedStandbys.isEmpty() && everyStandbyStreams(observations.cluster())) {
       try {
         supervisorContext.servers().release(primary, term.getAsLong());
         retry.reset();
@@ -250,24 +254,31 @@ public final class PrimaryReconciler {
         supervisorContext.errors().failed("restore writes on the primary", error);
         // The next decision retries.
       }
-      supervisorContext.monitors().probeNow(seen.cluster().id(), List.of(primary), PROBE_TIMEOUT);
+      supervisorContext
+          .monitors()
+          .probeNow(observations.cluster().id(), List.of(primary), PROBE_TIMEOUT);
     }
-    quiescedPeriod = now.until(supervisorContext.time().nanoTime());
+    quiescedPeriod = now.extendTo(supervisorContext.time().nanoTime());
   }
 
   /** Returns the uninterrupted period for which this switchover has left the primary quiesced. */
-  private QuiescedPeriod left(long term) {
+  private QuiescedPeriod currentQuiescedPeriod(long term) {
     long now = supervisorContext.time().nanoTime();
     QuiescedPeriod before = quiescedPeriod;
-    return before != null && before.term() == term && now - before.untilNanos() < BREAK.toNanos()
-        ? before.until(now)
+    return before != null
+            && before.term() == term
+            && now - before.untilNanos() < MAX_OBSERVATION_GAP.toNanos()
+        ? before.extendTo(now)
         : new QuiescedPeriod(term, now, now);
   }
 
   /** Also checks the system identifier, because the address may now belong to another cluster. */
-  private static boolean isDetached(NodeObservations standby, ClusterObservations seen) {
+  private static boolean isDetached(NodeObservations standby, ClusterObservations observations) {
     Optional<String> database =
-        seen.primary().flatMap(NodeObservations::lastKnown).map(ServerState::systemIdentifier);
+        observations
+            .primary()
+            .flatMap(NodeObservations::lastKnown)
+            .map(ServerState::systemIdentifier);
     return standby.current().stream()
         .filter(state -> state.inRecovery() && !state.hasUpstream())
         .anyMatch(state -> database.equals(Optional.of(state.systemIdentifier())));
@@ -277,13 +288,13 @@ public final class PrimaryReconciler {
     try {
       String upstream = supervisorContext.records().lastUpstream(standby);
       if (!upstream.isEmpty()) {
-        String again = ConnectionString.pointingTo(upstream, primary.replicationAddress());
-        supervisorContext.servers().reattach(standby, again);
+        String conninfo = ConnectionString.pointingTo(upstream, primary.replicationAddress());
+        supervisorContext.servers().reattach(standby, conninfo);
       }
       return standby;
-    } catch (FailoverLogException unknown) {
-      supervisorContext.errors().failed("read a standby's last upstream", unknown);
-      throw new NodeOperationException(false, unknown.reason(), unknown);
+    } catch (FailoverLogException logFailure) {
+      supervisorContext.errors().failed("read a standby's last upstream", logFailure);
+      throw new NodeOperationException(false, logFailure.reason(), logFailure);
     }
   }
 
@@ -291,7 +302,7 @@ public final class PrimaryReconciler {
     long now = supervisorContext.time().nanoTime();
     supervisorContext.monitors().probeNow(cluster.id(), cluster.nodes(), PROBE_TIMEOUT);
     return supervisorContext.monitors().cluster(cluster.id()).stream()
-        .map(seen -> seen.observations().others())
+        .map(observed -> observed.observations().others())
         .anyMatch(standbys ->
             standbys.stream().allMatch(it -> it.respondedSince(now) && it.streamedSince(now)));
   }
@@ -303,37 +314,39 @@ public final class PrimaryReconciler {
    * <p>The previous setting is recorded first, because a user must restore it later.
    */
   void commitAlone(
-      PendingOperation ordered, DecisionSnapshot snapshot, Decision decision, long token)
+      PendingOperation operation, DecisionSnapshot snapshot, Decision decision, long token)
       throws InterruptedException {
-    ClusterObservations seen = snapshot.observations();
-    Node primary = seen.primary().orElseThrow().node();
+    ClusterObservations observations = snapshot.observations();
+    Node primary = observations.primary().orElseThrow().node();
     String before =
-        seen.primary()
+        observations
+            .primary()
             .flatMap(NodeObservations::current)
             .map(ServerState::synchronousStandbyNames)
             .orElse("");
-    if (!ordered.id().equals(recordedCommitAlone)) {
-      recordedCommitAlone = ordered.id();
+    if (!operation.id().equals(recordedCommitAlone)) {
+      recordedCommitAlone = operation.id();
       namesBeforeCommitAlone = before;
       recordCommitAlone(
-          seen,
-          ordered,
+          observations,
+          operation,
           "cluster.commit_alone_started",
           "disabling synchronous replication on " + primary.name());
     }
     try {
       if (ManagedStandbyNames.isManaged(before)) {
-        ServerState current = seen.primary().flatMap(NodeObservations::current).orElseThrow();
+        ServerState current =
+            observations.primary().flatMap(NodeObservations::current).orElseThrow();
         SynchronousStandbyManager.changePrimary(
-            supervisorContext, seen.cluster(), current, "", token);
+            supervisorContext, observations.cluster(), current, "", token);
       } else {
         if (!before.equals(ANY_STANDBY)) {
-          await(seen.cluster(), primary, before, ANY_STANDBY);
+          setStandbyNamesAndWait(observations.cluster(), primary, before, ANY_STANDBY);
         }
-        await(seen.cluster(), primary, ANY_STANDBY, "");
+        setStandbyNamesAndWait(observations.cluster(), primary, ANY_STANDBY, "");
       }
-      recordCommitAlone(seen, ordered, "cluster.commits_alone", decision.reason());
-      supervisorContext.records().recordResult(ordered, decision, token);
+      recordCommitAlone(observations, operation, "cluster.commits_alone", decision.reason());
+      supervisorContext.records().recordResult(operation, decision, token);
     } catch (NodeOperationException | FailoverLogException error) {
       supervisorContext.errors().failed("disable synchronous replication", error);
       // The operation stays pending. Do not back off: the primary may have just failed, and
@@ -363,16 +376,18 @@ public final class PrimaryReconciler {
    * Changes {@code synchronous_standby_names} and waits until a probe shows it. It stops if the
    * primary fails, because this thread must run the failover.
    */
-  private void await(Cluster cluster, Node primary, String before, String names)
+  private void setStandbyNamesAndWait(Cluster cluster, Node primary, String before, String names)
       throws NodeOperationException, InterruptedException {
     supervisorContext.servers().setSynchronousStandbys(primary, before, names);
-    long begun = supervisorContext.time().nanoTime();
+    long startNanos = supervisorContext.time().nanoTime();
     while (true) {
-      String seen = published(cluster.id()).map(ServerState::synchronousStandbyNames).orElse(null);
-      if (names.equals(seen)) {
+      String observedNames =
+          primaryState(cluster.id()).map(ServerState::synchronousStandbyNames).orElse(null);
+      if (names.equals(observedNames)) {
         return;
       }
-      if (seen == null || supervisorContext.time().nanoTime() - begun >= RELOAD_TIMEOUT.toNanos()) {
+      if (observedNames == null
+          || supervisorContext.time().nanoTime() - startNanos >= RELOAD_TIMEOUT.toNanos()) {
         throw new NodeOperationException(false, primary.name() + " did not apply its new settings");
       }
       supervisorContext.monitors().probeNow(cluster.id(), List.of(primary), PROBE_TIMEOUT);
@@ -384,7 +399,7 @@ public final class PrimaryReconciler {
    * Returns whether the primary is quiesced for a switchover that this installation rolled back.
    */
   boolean wasRolledBack(ClusterId cluster) {
-    OptionalLong term = termOfQuiescing(cluster);
+    OptionalLong term = quiescingTerm(cluster);
     try {
       return term.isPresent()
           && supervisorContext.records().wasRolledBack(cluster, term.getAsLong());
@@ -395,40 +410,42 @@ public final class PrimaryReconciler {
   }
 
   /** Returns the term of the switchover that quiesced the primary, if any. */
-  private OptionalLong termOfQuiescing(ClusterId cluster) {
-    return published(cluster).filter(ServerState::readOnly).stream()
+  private OptionalLong quiescingTerm(ClusterId cluster) {
+    return primaryState(cluster).filter(ServerState::readOnly).stream()
         .flatMapToLong(
             state -> FencingStandbyNames.termOf(state.synchronousStandbyNames()).stream())
         .findFirst();
   }
 
   /** Returns the published primary's current state. */
-  private Optional<ServerState> published(ClusterId cluster) {
+  private Optional<ServerState> primaryState(ClusterId cluster) {
     return supervisorContext
         .monitors()
         .cluster(cluster)
-        .flatMap(seen -> seen.observations().primary())
+        .flatMap(observed -> observed.observations().primary())
         .flatMap(NodeObservations::current);
   }
 
   /** Fences an old primary that came back. */
   void fence(DecisionSnapshot snapshot, Decision decision, long token) throws InterruptedException {
     Cluster cluster = snapshot.observations().cluster();
-    Node stray = cluster.node(Objects.requireNonNull(decision.subject())).orElseThrow();
-    boolean handsOff = cluster.paused() || stray.maintenance();
-    if (!supervisorContext.leadership().leading() || retry.tooSoon() || handsOff) {
+    Node formerPrimary = cluster.node(Objects.requireNonNull(decision.subject())).orElseThrow();
+    boolean pausedOrInMaintenance = cluster.paused() || formerPrimary.maintenance();
+    if (!supervisorContext.leadership().leading()
+        || retry.isBackingOff()
+        || pausedOrInMaintenance) {
       return;
     }
-    fence(cluster, stray, decision, token);
+    fence(cluster, formerPrimary, decision, token);
   }
 
-  private void fence(Cluster cluster, Node stray, Decision decision, long token)
+  private void fence(Cluster cluster, Node formerPrimary, Decision decision, long token)
       throws InterruptedException {
     try {
-      intendFence(cluster, stray, token);
+      recordFenceIntent(cluster, formerPrimary, token);
       NodeOperations.PermanentFenceResult permanentFenceResult =
-          supervisorContext.servers().fencePermanently(stray);
-      snapshotFactory.fenced(stray.id());
+          supervisorContext.servers().fencePermanently(formerPrimary);
+      snapshotFactory.fenced(formerPrimary.id());
       retry.reset();
       supervisorContext
           .emitter()
@@ -440,7 +457,7 @@ public final class PrimaryReconciler {
               decision.reason() + ": fenced, " + permanentFenceResult.describe(),
               Map.of(
                   "node",
-                  stray.name(),
+                  formerPrimary.name(),
                   "rule",
                   decision.rule(),
                   "sessions",
@@ -449,19 +466,20 @@ public final class PrimaryReconciler {
                   permanentFenceResult.closed(),
                   "open",
                   permanentFenceResult.open()));
-    } catch (NodeOperationException notFenced) {
-      snapshotFactory.notFenced(stray.id(), notFenced.reason());
+    } catch (NodeOperationException fenceFailure) {
+      snapshotFactory.notFenced(formerPrimary.id(), fenceFailure.reason());
     } catch (FailoverLogException error) {
       supervisorContext.errors().failed("record a fencing step", error);
       retry.backOff();
     }
-    supervisorContext.monitors().probeNow(cluster.id(), List.of(stray), PROBE_TIMEOUT);
+    supervisorContext.monitors().probeNow(cluster.id(), List.of(formerPrimary), PROBE_TIMEOUT);
   }
 
   /** Records the intent, and throws if it is already too old to act on. */
-  private void intendFence(Cluster cluster, Node stray, long token) throws FailoverLogException {
+  private void recordFenceIntent(Cluster cluster, Node formerPrimary, long token)
+      throws FailoverLogException {
     long before = supervisorContext.time().nanoTime();
-    supervisorContext.records().intendFence(cluster, stray, token);
+    supervisorContext.records().intendFence(cluster, formerPrimary, token);
     if (supervisorContext.time().nanoTime() - before
         >= supervisorContext.timeouts().intent().toNanos()) {
       throw new FailoverLogException(

@@ -23,29 +23,32 @@ public final class PromotedNodeDiagnoser {
 
   /** Returns the observations and diagnosis with this node as the primary. */
   public static ClusterObserved diagnose(
-      MonitoringService monitors, ClusterObserved now, NodeId node) {
-    ClusterObservations then = now.observations().with(ledBy(now.observations().cluster(), node));
-    Diagnosis diagnosis = monitors.diagnosisOf(then);
-    boolean dead = diagnosis.kind() == Diagnosis.Kind.PRIMARY_SUSPECTED && refusesAll(then);
-    return new ClusterObserved(then, dead ? dead(diagnosis) : diagnosis);
+      MonitoringService monitoring, ClusterObserved now, NodeId node) {
+    ClusterObservations observations =
+        now.observations().with(withPrimary(now.observations().cluster(), node));
+    Diagnosis diagnosis = monitoring.diagnosisOf(observations);
+    boolean dead =
+        diagnosis.kind() == Diagnosis.Kind.PRIMARY_SUSPECTED && refusesAllConnections(observations);
+    return new ClusterObserved(observations, dead ? asDead(diagnosis) : diagnosis);
   }
 
-  private static Diagnosis dead(Diagnosis suspected) {
-    return new Diagnosis(Diagnosis.Kind.PRIMARY_DEAD, suspected.primary(), suspected.evidence());
+  private static Diagnosis asDead(Diagnosis suspicion) {
+    return new Diagnosis(Diagnosis.Kind.PRIMARY_DEAD, suspicion.primary(), suspicion.evidence());
   }
 
-  private static boolean refusesAll(ClusterObservations seen) {
-    NodeObservations promoted = seen.primary().filter(ObservedNodeState::refuses).orElse(null);
-    if (promoted == null) {
+  private static boolean refusesAllConnections(ClusterObservations observations) {
+    NodeObservations promotedNode =
+        observations.primary().filter(ObservedNodeState::isProvenDown).orElse(null);
+    if (promotedNode == null) {
       return false;
     }
-    List<NodeObservations> answering =
-        seen.others().stream().filter(node -> node.current().isPresent()).toList();
-    long since = promoted.unusableSince().orElseThrow();
-    HostPort address = promoted.node().replicationAddress();
-    return !answering.isEmpty()
-        && answering.stream().allMatch(node -> node.respondedSince(since))
-        && answering.stream().noneMatch(node -> streamsFrom(node, address));
+    List<NodeObservations> respondingNodes =
+        observations.others().stream().filter(node -> node.current().isPresent()).toList();
+    long sinceNanos = promotedNode.unusableSince().orElseThrow();
+    HostPort address = promotedNode.node().replicationAddress();
+    return !respondingNodes.isEmpty()
+        && respondingNodes.stream().allMatch(node -> node.respondedSince(sinceNanos))
+        && respondingNodes.stream().noneMatch(node -> streamsFrom(node, address));
   }
 
   private static boolean streamsFrom(NodeObservations node, HostPort address) {
@@ -56,7 +59,7 @@ public final class PromotedNodeDiagnoser {
         .isPresent();
   }
 
-  private static Cluster ledBy(Cluster cluster, NodeId primary) {
+  private static Cluster withPrimary(Cluster cluster, NodeId primary) {
     return cluster.withTerm(cluster.term(), primary);
   }
 }

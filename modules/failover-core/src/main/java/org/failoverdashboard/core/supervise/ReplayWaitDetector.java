@@ -34,14 +34,15 @@ final class ReplayWaitDetector {
    * Returns the standbys that can confirm the primary's commits. The evidence holds until replay
    * resumes, because listing the standby again would block the next such commit.
    */
-  synchronized Set<String> available(
-      Set<String> flushing, Set<String> replaying, SynchronousSetting listed) {
-    if (replaying.containsAll(flushing)) {
+  synchronized Set<String> availableStandbys(
+      Set<String> flushingStandbys, Set<String> replayingStandbys, SynchronousSetting setting) {
+    if (replayingStandbys.containsAll(flushingStandbys)) {
       reset();
     }
     suspected =
-        flushing.stream().anyMatch(listed::counts) && replaying.stream().noneMatch(listed::counts);
-    return confirmed ? replaying : flushing;
+        flushingStandbys.stream().anyMatch(setting::counts)
+            && replayingStandbys.stream().noneMatch(setting::counts);
+    return confirmed ? replayingStandbys : flushingStandbys;
   }
 
   synchronized boolean needsSample(long nowNanos) {
@@ -54,15 +55,15 @@ final class ReplayWaitDetector {
    * Records the commits that wait now. A flushed commit gets one more interval to finish, because
    * its backend may be slow to wake up.
    *
-   * @param standbyFlushed the highest flush position of a synchronous standby
+   * @param standbyFlushLsn the highest flush position of a synchronous standby
    */
-  synchronized void record(WaitingCommits waiting, Lsn standbyFlushed, long nowNanos) {
+  synchronized void recordSample(WaitingCommits waiting, Lsn standbyFlushLsn, long nowNanos) {
     sampledNanos = nowNanos;
     if (Collections.disjoint(sample.transactionIds(), waiting.transactionIds())) {
       sample = waiting;
     } else if (flushed) {
       confirmed = true;
     }
-    flushed = standbyFlushed.compareTo(sample.position()) >= 0;
+    flushed = standbyFlushLsn.compareTo(sample.position()) >= 0;
   }
 }

@@ -16,7 +16,7 @@ final class RetryTimer {
     this.time = time;
   }
 
-  boolean tooSoon() {
+  boolean isBackingOff() {
     return failures > 0 && time.nanoTime() - notBeforeNanos < 0;
   }
 

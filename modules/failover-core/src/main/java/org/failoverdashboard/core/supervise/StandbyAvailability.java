@@ -44,43 +44,43 @@ final class StandbyAvailability {
    *
    * @param probedNanos when the primary was in that state
    */
-  Set<String> update(ClusterObservations seen, ServerState primary, long probedNanos) {
-    Policy policy = seen.cluster().policy();
+  Set<String> update(ClusterObservations observations, ServerState primary, long probedNanos) {
+    Policy policy = observations.cluster().policy();
     long timeout = Math.max(policy.writeStallLimit().toNanos(), policy.silenceLimit().toNanos());
-    SynchronousSetting listed = SynchronousSetting.of(primary.synchronousStandbyNames());
-    progress.keySet().removeIf(name -> seen.cluster().node(name).isEmpty());
-    Set<String> available = new HashSet<>();
-    for (NodeObservations standby : seen.others()) {
+    SynchronousSetting setting = SynchronousSetting.of(primary.synchronousStandbyNames());
+    progress.keySet().removeIf(name -> observations.cluster().node(name).isEmpty());
+    Set<String> availableStandbys = new HashSet<>();
+    for (NodeObservations standby : observations.others()) {
       String name = standby.node().name();
-      Progress now = advance(standby, primary, probedNanos);
+      Progress now = updateProgress(standby, primary, probedNanos);
       progress.put(name, now);
-      if (probedNanos - now.atNanos() < timeout && (listed.counts(name) || now.caughtUp())) {
-        available.add(name);
+      if (probedNanos - now.atNanos() < timeout && (setting.counts(name) || now.caughtUp())) {
+        availableStandbys.add(name);
       }
     }
-    return available;
+    return availableStandbys;
   }
 
-  private Progress advance(NodeObservations standby, ServerState primary, long probedNanos) {
+  private Progress updateProgress(NodeObservations standby, ServerState primary, long probedNanos) {
     String name = standby.node().name();
     Progress before = progress.get(name);
-    Lsn confirmed =
+    Lsn confirmedLsn =
         primary.senders().stream()
             .filter(it -> it.name().equals(name) && it.state().equals("streaming"))
             .map(sender -> confirmedPosition(primary, sender, standby))
             .max(Comparator.naturalOrder())
             .orElse(null);
-    if (confirmed == null) {
+    if (confirmedLsn == null) {
       return new Progress(
           null,
           before == null ? standby.unusableSince().orElse(probedNanos) : before.atNanos(),
           false);
     }
-    long lag = primary.position().bytesAheadOf(confirmed);
-    if (lag <= 0 || (before != null && !confirmed.equals(before.confirmed()))) {
-      return new Progress(confirmed, probedNanos, lag <= MAX_LAG_BYTES);
+    long lag = primary.position().bytesAheadOf(confirmedLsn);
+    if (lag <= 0 || (before != null && !confirmedLsn.equals(before.confirmed()))) {
+      return new Progress(confirmedLsn, probedNanos, lag <= MAX_LAG_BYTES);
     }
-    return before == null ? new Progress(confirmed, probedNanos, false) : before;
+    return before == null ? new Progress(confirmedLsn, probedNanos, false) : before;
   }
 
   /**
@@ -92,8 +92,8 @@ final class StandbyAvailability {
     if (!requiresReplay.test(primary)) {
       return sender.flushed();
     }
-    Lsn replayed =
+    Lsn replayLsn =
         standby.current().map(ServerState::replayed).orElse(Lsn.ZERO).max(sender.replayed());
-    return replayed.compareTo(sender.flushed()) < 0 ? replayed : sender.flushed();
+    return replayLsn.compareTo(sender.flushed()) < 0 ? replayLsn : sender.flushed();
   }
 }

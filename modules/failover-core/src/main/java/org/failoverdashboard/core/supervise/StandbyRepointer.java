@@ -43,10 +43,11 @@ final class StandbyRepointer {
    */
   private static final Duration INITIAL_DELAY = Duration.ofMillis(300);
 
-  private static final Backoff RETRY = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(5));
+  private static final Backoff RETRY_BACKOFF =
+      new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(5));
 
   /** How long a standby may take to replay its WAL and connect. */
-  private static final Duration STREAMS = Duration.ofSeconds(10);
+  private static final Duration STREAMING_TIMEOUT = Duration.ofSeconds(10);
 
   private record Attempts(long count, long nextNanos) {}
 
@@ -57,15 +58,15 @@ final class StandbyRepointer {
   /** The last message per node, to suppress duplicates. */
   private final Map<NodeId, String> lastMessages = new ConcurrentHashMap<>();
 
-  private final Set<NodeId> pointing = ConcurrentHashMap.newKeySet();
+  private final Set<NodeId> repointingNodes = ConcurrentHashMap.newKeySet();
 
   /** Standbys whose upstream is intentional, with the term in which that was checked. */
-  private final Map<NodeId, Long> meant = new ConcurrentHashMap<>();
+  private final Map<NodeId, Long> verifiedUpstreamTerms = new ConcurrentHashMap<>();
 
   /** Standbys with a valid upstream that were already given time to connect. */
-  private final Set<NodeId> connecting = ConcurrentHashMap.newKeySet();
+  private final Set<NodeId> connectingNodes = ConcurrentHashMap.newKeySet();
 
-  private ParallelExecutor.@Nullable Pending<Node> work;
+  private ParallelExecutor.@Nullable Pending<Node> pendingTasks;
 
   StandbyRepointer(SupervisorContext supervisorContext, SnapshotFactory snapshotFactory) {
     this.supervisorContext = supervisorContext;
@@ -77,41 +78,45 @@ final class StandbyRepointer {
    *
    * @return whether any standby still needs attention
    */
-  boolean reconcile(ClusterObservations seen, long token) {
-    List<RepointCandidate> lost =
+  boolean reconcile(ClusterObservations observations, long token) {
+    List<RepointCandidate> candidates =
         Stream.concat(
-                RepointCandidate.disconnected(seen).stream(),
-                RepointCandidate.cascades(seen).stream().filter(cascade -> !isIntentional(cascade)))
+                RepointCandidate.disconnected(observations).stream(),
+                RepointCandidate.cascades(observations).stream()
+                    .filter(cascade -> !isIntentional(cascade)))
             .toList();
-    Set<NodeId> ids = Set.copyOf(lost.stream().map(each -> each.node().id()).toList());
+    Set<NodeId> ids =
+        Set.copyOf(candidates.stream().map(candidate -> candidate.node().id()).toList());
     attempts.keySet().retainAll(ids);
     lastMessages.keySet().retainAll(ids);
-    connecting.retainAll(ids);
+    connectingNodes.retainAll(ids);
 
     if (!supervisorContext.leadership().leading()) {
       return false;
     }
-    Map<Node, ParallelExecutor.Task<Node>> due = new HashMap<>();
-    for (RepointCandidate each : lost) {
-      if (isFree(each) && due(each.node().id())) {
-        due.put(each.node(), _ -> repoint(each, token));
+    Map<Node, ParallelExecutor.Task<Node>> dueTasks = new HashMap<>();
+    for (RepointCandidate candidate : candidates) {
+      if (canRepoint(candidate) && isDue(candidate.node().id())) {
+        dueTasks.put(candidate.node(), _ -> repoint(candidate, token));
       }
     }
-    if (seen.others().stream().anyMatch(node -> !isIntentional(node.node(), seen.cluster()))) {
-      for (RepointCandidate direct : RepointCandidate.direct(seen)) {
-        if (isFree(direct) && !isIntentional(direct)) {
-          due.put(direct.node(), _ -> remember(direct, token));
+    if (observations.others().stream()
+        .anyMatch(node -> !isIntentional(node.node(), observations.cluster()))) {
+      for (RepointCandidate directStandby : RepointCandidate.direct(observations)) {
+        if (canRepoint(directStandby) && !isIntentional(directStandby)) {
+          dueTasks.put(directStandby.node(), _ -> recordDirectUpstream(directStandby, token));
         }
       }
     }
-    if (!due.isEmpty()) {
-      due.keySet().forEach(node -> pointing.add(node.id()));
-      work =
+    if (!dueTasks.isEmpty()) {
+      dueTasks.keySet().forEach(node -> repointingNodes.add(node.id()));
+      pendingTasks =
           supervisorContext
               .together()
-              .begin(due.keySet(), node -> Objects.requireNonNull(due.get(node)).with(node));
+              .begin(
+                  dueTasks.keySet(), node -> Objects.requireNonNull(dueTasks.get(node)).with(node));
     }
-    return !lost.isEmpty();
+    return !candidates.isEmpty();
   }
 
   /**
@@ -121,13 +126,13 @@ final class StandbyRepointer {
    *
    * @return whether all were reattached
    */
-  boolean reattach(ClusterObservations seen, long token) {
-    NodeObservations primary = seen.primary().orElseThrow();
-    int attached = 0;
-    for (NodeObservations standby : seen.others()) {
-      RepointCandidate left = new RepointCandidate(seen, standby, primary);
+  boolean reattach(ClusterObservations observations, long token) {
+    NodeObservations primary = observations.primary().orElseThrow();
+    int reattachedCount = 0;
+    for (NodeObservations standby : observations.others()) {
+      RepointCandidate left = new RepointCandidate(observations, standby, primary);
       try {
-        String upstream = intend(seen.cluster(), standby.node(), token);
+        String upstream = recordIntent(observations.cluster(), standby.node(), token);
         if (upstream.isEmpty()) {
           throw new NodeOperationException(false, "its previous upstream is unknown");
         }
@@ -135,23 +140,23 @@ final class StandbyRepointer {
         supervisorContext
             .servers()
             .reattach(standby.node(), ConnectionString.pointingTo(upstream, address));
-        attached++;
-      } catch (NodeOperationException failed) {
+        reattachedCount++;
+      } catch (NodeOperationException failure) {
         emitOnce(
             left,
             "node.follow_failed",
             "%s has no upstream and cannot act as a witness for %s: %s; set primary_conninfo on the standby"
-                .formatted(standby.node().name(), primary.node().name(), failed.reason()));
+                .formatted(standby.node().name(), primary.node().name(), failure.reason()));
       } catch (FailoverLogException error) {
         supervisorContext.errors().failed("reattach a standby", error);
         return false;
       }
     }
-    return attached == seen.others().size();
+    return reattachedCount == observations.others().size();
   }
 
-  private boolean isFree(RepointCandidate standby) {
-    return pointing.isEmpty() && !snapshotFactory.rejoining().contains(standby.node().id());
+  private boolean canRepoint(RepointCandidate standby) {
+    return repointingNodes.isEmpty() && !snapshotFactory.rejoining().contains(standby.node().id());
   }
 
   private boolean isIntentional(RepointCandidate standby) {
@@ -159,19 +164,19 @@ final class StandbyRepointer {
   }
 
   private boolean isIntentional(Node standby, Cluster cluster) {
-    return Objects.equals(meant.get(standby.id()), cluster.term());
+    return Objects.equals(verifiedUpstreamTerms.get(standby.id()), cluster.term());
   }
 
   /** Cancels all repoint tasks and waits for them to stop. */
   void cancel() throws InterruptedException {
-    if (work != null) {
-      work.cancel();
-      work = null;
+    if (pendingTasks != null) {
+      pendingTasks.cancel();
+      pendingTasks = null;
     }
-    pointing.clear();
+    repointingNodes.clear();
   }
 
-  private boolean due(NodeId node) {
+  private boolean isDue(NodeId node) {
     long now = supervisorContext.time().nanoTime();
     Attempts before = attempts.get(node);
     if (before == null) {
@@ -182,81 +187,85 @@ final class StandbyRepointer {
       return false;
     }
     long count = before.count() + 1;
-    attempts.put(node, new Attempts(count, now + RETRY.delay(count).toNanos()));
+    attempts.put(node, new Attempts(count, now + RETRY_BACKOFF.delay(count).toNanos()));
     return true;
   }
 
-  private Node repoint(RepointCandidate lost, long token) throws InterruptedException {
-    Node node = lost.node();
-    Node primary = lost.primary().node();
-    Node feeder = lost.upstreamStandby().orElse(null);
+  private Node repoint(RepointCandidate candidate, long token) throws InterruptedException {
+    Node node = candidate.node();
+    Node primary = candidate.primary().node();
+    Node upstreamStandby = candidate.upstreamStandby().orElse(null);
     try {
-      if (feeder != null && !missedReplacement(lost, feeder)) {
+      if (upstreamStandby != null && !missedReplacement(candidate, upstreamStandby)) {
         return node;
       }
-      NodeOperations.Upstream found = supervisorContext.servers().upstream(node);
-      if (!found.database().equals(lost.database())) {
+      NodeOperations.Upstream currentUpstream = supervisorContext.servers().upstream(node);
+      if (!currentUpstream.database().equals(candidate.database())) {
         return node; // The address has belonged to another cluster since the last probe.
       }
-      String upstream = found.connection();
+      String upstream = currentUpstream.connection();
       // A standby that already points to the primary retries on its own. It may be about to
       // connect, and repointing it a second time would not help.
-      boolean turned =
-          leadsTo(upstream, primary)
-              && (connecting.add(node.id()) || lastMessages.containsKey(node.id()));
-      if (!turned && isMisled(lost, upstream)) {
-        follow(lost, upstream, token);
+      boolean alreadyRepointed =
+          pointsTo(upstream, primary)
+              && (connectingNodes.add(node.id()) || lastMessages.containsKey(node.id()));
+      if (!alreadyRepointed && isMisdirected(candidate, upstream)) {
+        followPrimary(candidate, upstream, token);
       }
-    } catch (NodeOperationException failed) {
+    } catch (NodeOperationException failure) {
       emitOnce(
-          lost,
+          candidate,
           "node.follow_failed",
           "%s does not follow %s: %s; %s"
-              .formatted(node.name(), primary.name(), failed.reason(), why(lost)));
+              .formatted(
+                  node.name(), primary.name(), failure.reason(), describeDisconnection(candidate)));
     } catch (FailoverLogException error) {
       supervisorContext.errors().failed("repoint a standby", error);
       // The leader instance retries.
     } finally {
-      pointing.remove(node.id());
+      repointingNodes.remove(node.id());
     }
     return node;
   }
 
   /** Gives a cascading standby one more round to connect before it counts as misdirected. */
-  private boolean isMisled(RepointCandidate lost, String upstream) {
-    if (lost.upstreamStandby().isPresent() || upstream.isEmpty() || lost.hasDiverged(Set.of())) {
+  private boolean isMisdirected(RepointCandidate candidate, String upstream) {
+    if (candidate.upstreamStandby().isPresent()
+        || upstream.isEmpty()
+        || candidate.hasDiverged(Set.of())) {
       return true;
     }
-    ConnectionString way = ConnectionString.parse(upstream);
-    return lost.hasWrongUpstream(way, supervisorContext.time().nanoTime())
-        && !(lost.isCascade(way) && connecting.add(lost.node().id()));
+    ConnectionString conninfo = ConnectionString.parse(upstream);
+    return candidate.hasWrongUpstream(conninfo, supervisorContext.time().nanoTime())
+        && !(candidate.isCascade(conninfo) && connectingNodes.add(candidate.node().id()));
   }
 
   /** A standby connects only after replaying its local WAL, and logs no error until then. */
-  private static String why(RepointCandidate lost) {
-    return lost.standby()
+  private static String describeDisconnection(RepointCandidate candidate) {
+    return candidate
+        .standby()
         .current()
         .map(ServerState::recovery)
         .map(ReplayProgress::heldUpBy)
-        .map(holding -> "it must replay its local WAL first: " + holding)
+        .map(blocker -> "it must replay its local WAL first: " + blocker)
         .orElseGet(() ->
             "check the readiness findings and the PostgreSQL log on "
-                + lost.node().address().host()
+                + candidate.node().address().host()
                 + " for the cause");
   }
 
   /**
    * Returns whether a standby cascades from a former primary only because it missed the failover.
    */
-  private boolean missedReplacement(RepointCandidate cascade, Node feeder)
+  private boolean missedReplacement(RepointCandidate cascade, Node upstreamStandby)
       throws FailoverLogException {
     Cluster cluster = cascade.cluster().cluster();
     NodeId node = cascade.node().id();
 
-    if (supervisorContext.records().missedReplacement(cluster.id(), feeder.id(), node)) {
+    if (supervisorContext.records().missedReplacement(cluster.id(), upstreamStandby.id(), node)) {
       return true;
     }
-    meant.put(node, cluster.term());
+    verifiedUpstreamTerms.put(node, cluster.term());
     return false;
   }
 
@@ -264,11 +273,11 @@ final class StandbyRepointer {
    * Records that a standby follows the primary directly, possibly after a manual change. A cascade
    * that a user sets up later is then left alone.
    */
-  private Node remember(RepointCandidate direct, long token) {
-    Cluster cluster = direct.cluster().cluster();
-    Node node = direct.node();
+  private Node recordDirectUpstream(RepointCandidate directStandby, long token) {
+    Cluster cluster = directStandby.cluster().cluster();
+    Node node = directStandby.node();
     try {
-      for (NodeObservations other : direct.cluster().others()) {
+      for (NodeObservations other : directStandby.cluster().others()) {
         if (!other.node().equals(node)
             && supervisorContext
                 .records()
@@ -277,40 +286,40 @@ final class StandbyRepointer {
           break;
         }
       }
-      meant.put(node.id(), cluster.term());
+      verifiedUpstreamTerms.put(node.id(), cluster.term());
     } catch (FailoverLogException error) {
       supervisorContext.errors().failed("record a standby's upstream", error);
       // The next decision retries.
     } finally {
-      pointing.remove(node.id());
+      repointingNodes.remove(node.id());
     }
     return node;
   }
 
-  private static boolean leadsTo(String upstream, Node primary) {
+  private static boolean pointsTo(String upstream, Node primary) {
     return !upstream.isEmpty()
         && ConnectionString.parse(upstream).addresses().contains(primary.replicationAddress());
   }
 
-  private void follow(RepointCandidate lost, String upstream, long token)
+  private void followPrimary(RepointCandidate candidate, String upstream, long token)
       throws FailoverLogException, NodeOperationException, InterruptedException {
-    Cluster cluster = lost.cluster().cluster();
-    Node node = lost.node();
-    Node primary = lost.primary().node();
-    Set<Integer> ambiguous = supervisorContext.records().ambiguousTimelines(cluster.id());
-    boolean spare =
-        lost.isSafeToRebuild(supervisorContext.records().losslessTimelines(cluster.id()));
-    if (lost.hasDiverged(ambiguous) && spare) {
+    Cluster cluster = candidate.cluster().cluster();
+    Node node = candidate.node();
+    Node primary = candidate.primary().node();
+    Set<Integer> ambiguousTimelines = supervisorContext.records().ambiguousTimelines(cluster.id());
+    boolean safeToRebuild =
+        candidate.isSafeToRebuild(supervisorContext.records().losslessTimelines(cluster.id()));
+    if (candidate.hasDiverged(ambiguousTimelines) && safeToRebuild) {
       return; // The standby must be rebuilt on its host: see Rejoiner.
     }
-    Optional<String> obstacle = lost.obstacle(ambiguous);
-    Optional<Node> feeder = lost.upstreamStandby();
-    if (obstacle.isPresent() && feeder.isPresent()) {
+    Optional<String> obstacle = candidate.obstacle(ambiguousTimelines);
+    Optional<Node> upstreamStandby = candidate.upstreamStandby();
+    if (obstacle.isPresent() && upstreamStandby.isPresent()) {
       return; // It receives all WAL from its current upstream.
     }
     if (obstacle.isPresent()) {
       emitOnce(
-          lost,
+          candidate,
           "node.rejoin_needed",
           "%s cannot follow %s: %s. It may hold acknowledged rows that %s lacks. Copy its data directory or dump those rows first. Then rebuild it as a standby on host %s with pg_rewind or a new base backup"
               .formatted(
@@ -321,25 +330,26 @@ final class StandbyRepointer {
                   node.address().host()));
       return;
     }
-    String before = intend(cluster, node, token);
-    int timeline = lost.primary().current().orElseThrow().timeline();
+    String before = recordIntent(cluster, node, token);
+    int timeline = candidate.primary().current().orElseThrow().timeline();
     supervisorContext
         .servers()
-        .repoint(node, upstream.isEmpty() ? before : upstream, primary, timeline - 1, STREAMS);
+        .repoint(
+            node, upstream.isEmpty() ? before : upstream, primary, timeline - 1, STREAMING_TIMEOUT);
     emitOnce(
-        lost,
+        candidate,
         "node.follows_again",
-        feeder
-            .map(old ->
+        upstreamStandby
+            .map(formerPrimary ->
                 "%s was unavailable when %s was replaced, and was repointed to %s"
-                    .formatted(node.name(), old.name(), primary.name()))
+                    .formatted(node.name(), formerPrimary.name(), primary.name()))
             .orElse(
                 "%s had lost its connection to the primary, and now streams from %s"
                     .formatted(node.name(), primary.name())));
   }
 
   /** Records the intent, and throws if it is already too old to act on. */
-  private String intend(Cluster cluster, Node node, long token) throws FailoverLogException {
+  private String recordIntent(Cluster cluster, Node node, long token) throws FailoverLogException {
     long before = supervisorContext.time().nanoTime();
     String upstream = supervisorContext.records().intendFollow(cluster, node, token);
     if (supervisorContext.time().nanoTime() - before
@@ -350,17 +360,18 @@ final class StandbyRepointer {
     return upstream;
   }
 
-  private void emitOnce(RepointCandidate lost, String type, String reason) {
-    if (!reason.equals(lastMessages.put(lost.node().id(), reason))) {
+  private void emitOnce(RepointCandidate candidate, String type, String reason) {
+    if (!reason.equals(lastMessages.put(candidate.node().id(), reason))) {
       supervisorContext
           .emitter()
           .write(
-              lost.cluster().cluster().name(),
+              candidate.cluster().cluster().name(),
               type,
               supervisorContext.observer(),
               null,
               reason,
-              Map.of("node", lost.node().name(), "primary", lost.primary().node().name()));
+              Map.of(
+                  "node", candidate.node().name(), "primary", candidate.primary().node().name()));
     }
   }
 }

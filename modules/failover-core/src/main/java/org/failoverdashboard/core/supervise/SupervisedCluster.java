@@ -42,41 +42,42 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SupervisedCluster {
   /** A shorter suspicion is not recorded as an incident. */
-  private static final Duration RECORD_AFTER = Duration.ofMillis(250);
+  private static final Duration RECORD_DELAY = Duration.ofMillis(250);
 
   /** Twice the default {@code wal_retrieve_retry_interval}. */
-  private static final Duration RECONNECT_TIME = Duration.ofSeconds(10);
+  private static final Duration RECONNECT_WINDOW = Duration.ofSeconds(10);
 
   private final ClusterId cluster;
   private final SupervisorContext supervisorContext;
   private final SnapshotFactory snapshotFactory;
-  private final ClusterFailoverAdvisor counsel;
+  private final ClusterFailoverAdvisor advisor;
   private final RetryTimer retry;
 
   /** The open incident, recorded or not yet; null if there is none. */
   private @Nullable OpenIncident incident;
 
   /** An incident of a previous leader instance, waiting to be taken over. */
-  private final AtomicReference<@Nullable RecordedIncident> inherited = new AtomicReference<>();
+  private final AtomicReference<@Nullable RecordedIncident> inheritedIncident =
+      new AtomicReference<>();
 
   /**
    * A local incident that was displaced by the incident of a resumed failover. The control database
    * keeps one open incident per cluster, so other instances may not know this one.
    */
-  private @Nullable RecordedIncident aside;
+  private @Nullable RecordedIncident displacedIncident;
 
   /** The last incident closed here. A stale read of the control database may still offer it. */
-  private @Nullable UUID ended;
+  private @Nullable UUID endedIncidentId;
 
   private SupervisorState state = SupervisorState.MONITORING;
 
   /** While waiting: when the last timed veto expires. */
-  private long waitsUntilNanos;
+  private long waitDeadlineNanos;
 
   private long lastUnusableNanos;
 
   /** The current or most recent failover. */
-  private final AtomicReference<@Nullable Acting> actingOn = new AtomicReference<>();
+  private final AtomicReference<@Nullable Acting> heldClaim = new AtomicReference<>();
 
   private @Nullable Undoing undoing;
 
@@ -85,16 +86,16 @@ public final class SupervisedCluster {
     this.cluster = cluster;
     this.supervisorContext = supervisorContext;
     this.snapshotFactory = snapshotFactory;
-    this.counsel = new ClusterFailoverAdvisor(cluster, supervisorContext, snapshotFactory);
+    this.advisor = new ClusterFailoverAdvisor(cluster, supervisorContext, snapshotFactory);
     this.retry = new RetryTimer(supervisorContext.time());
   }
 
-  RetryTimer retry() {
+  RetryTimer retryTimer() {
     return retry;
   }
 
   private void transition(Trigger trigger) {
-    state = state.after(trigger);
+    state = state.nextState(trigger);
   }
 
   // ---- incidents
@@ -107,10 +108,10 @@ public final class SupervisedCluster {
   /** Updates the incident after a decision that takes no action. */
   void updateIncident(DecisionSnapshot snapshot, Decision decision) {
     switch (snapshot.diagnosis().kind()) {
-      case HEALTHY, DEGRADED, FOLLOWING -> recovered(snapshot);
+      case HEALTHY, DEGRADED, FOLLOWING -> recordRecovery(snapshot);
       case COMMITS_STALLED, WRITES_STALLED -> {
         if (!snapshot.circumstances().failoverRunning() && !expectsStall(snapshot)) {
-          refused(snapshot, decision);
+          recordRefusal(snapshot, decision);
         }
       }
       case PRIMARY_SUSPECTED,
@@ -120,11 +121,11 @@ public final class SupervisedCluster {
           NO_PRIMARY,
           TWO_PRIMARIES -> {
         // Replace the recorded reason, which may no longer be what blocks the failover.
-        boolean acting = snapshot.circumstances().failoverRunning();
-        if (hasReasonToReplace(snapshot) && !acting && isLostForLong(snapshot)) {
-          refused(snapshot, decision);
+        boolean failoverRunning = snapshot.circumstances().failoverRunning();
+        if (hasReasonToReplace(snapshot) && !failoverRunning && isPastSilenceLimit(snapshot)) {
+          recordRefusal(snapshot, decision);
         } else {
-          recordIfLasting(snapshot);
+          recordIfPersistent(snapshot);
         }
       }
       case UNKNOWN -> {}
@@ -132,16 +133,16 @@ public final class SupervisedCluster {
   }
 
   /** Returns whether the silence limit has passed. Until then a failover may be about to start. */
-  private static boolean isLostForLong(DecisionSnapshot snapshot) {
-    ClusterObservations seen = snapshot.observations();
-    long limit = seen.cluster().policy().silenceLimit().toNanos();
-    return seen.primary().stream()
+  private static boolean isPastSilenceLimit(DecisionSnapshot snapshot) {
+    ClusterObservations observations = snapshot.observations();
+    long limit = observations.cluster().policy().silenceLimit().toNanos();
+    return observations.primary().stream()
         .flatMapToLong(primary -> primary.unusableSince().stream())
-        .anyMatch(since -> snapshot.nowNanos() - since >= limit);
+        .anyMatch(sinceNanos -> snapshot.nowNanos() - sinceNanos >= limit);
   }
 
   /** Closes the incident: the primary accepts writes, or the cluster needs no primary. */
-  void recovered(DecisionSnapshot snapshot) {
+  void recordRecovery(DecisionSnapshot snapshot) {
     OpenIncident open = incident;
     incident = null;
     // Blocked commits are diagnosed only after the stall limit, and belong to the failover's
@@ -164,7 +165,7 @@ public final class SupervisedCluster {
               ? snapshot.diagnosis().evidence()
               : "the primary accepts writes again";
       open.phase(IncidentPhase.RECOVERED, supervisorContext.observer(), reason, Map.of());
-      end(open);
+      endIncident(open);
     }
   }
 
@@ -172,11 +173,11 @@ public final class SupervisedCluster {
    * Records that a required action is blocked. While the control database is unavailable there is
    * no leader instance, so each instance opens and closes its own incident.
    */
-  void refused(DecisionSnapshot snapshot, Decision decision) {
-    if (!recordIfLasting(snapshot)) {
+  void recordRefusal(DecisionSnapshot snapshot, Decision decision) {
+    if (!recordIfPersistent(snapshot)) {
       return;
     }
-    OpenIncident open = open(snapshot);
+    OpenIncident open = openIncident(snapshot);
     boolean leading = supervisorContext.leadership().leading();
     if (!leading && snapshot.circumstances().controlDatabaseUp()) {
       storeIfLocal(open);
@@ -186,10 +187,10 @@ public final class SupervisedCluster {
       open.markLocal();
     }
     open.suspected(snapshot.diagnosis());
-    Decision lasting = RuleTable.afterTimedGuards(snapshot, decision);
-    Optional<Duration> delay = RuleTable.failsOverIn(snapshot, lasting);
-    open.blocked(lasting, delay);
-    waitsUntilNanos = snapshot.nowNanos() + delay.orElse(Duration.ZERO).toNanos();
+    Decision finalDecision = RuleTable.afterTimedGuards(snapshot, decision);
+    Optional<Duration> delay = RuleTable.failsOverIn(snapshot, finalDecision);
+    open.blocked(finalDecision, delay);
+    waitDeadlineNanos = snapshot.nowNanos() + delay.orElse(Duration.ZERO).toNanos();
     transition(delay.isPresent() ? Trigger.DELAY : Trigger.BLOCK);
   }
 
@@ -203,7 +204,7 @@ public final class SupervisedCluster {
   private boolean hasReasonToReplace(DecisionSnapshot snapshot) {
     return switch (state) {
       case BLOCKED -> true;
-      case WAITING -> snapshot.nowNanos() - waitsUntilNanos >= 0 || !isRestarting(snapshot);
+      case WAITING -> snapshot.nowNanos() - waitDeadlineNanos >= 0 || !isRestarting(snapshot);
       case MONITORING, SUSPECTED, ACTING, AWAITING_STANDBY -> false;
     };
   }
@@ -219,43 +220,43 @@ public final class SupervisedCluster {
       case AWAITING_STANDBY -> true;
       case WAITING ->
           snapshot.diagnosis().kind() == Diagnosis.Kind.COMMITS_STALLED
-              && snapshot.nowNanos() - lastUnusableNanos < RECONNECT_TIME.toNanos();
+              && snapshot.nowNanos() - lastUnusableNanos < RECONNECT_WINDOW.toNanos();
       case MONITORING, SUSPECTED, BLOCKED, ACTING -> false;
     };
   }
 
-  private boolean recordIfLasting(DecisionSnapshot snapshot) {
-    OpenIncident open = open(snapshot);
+  private boolean recordIfPersistent(DecisionSnapshot snapshot) {
+    OpenIncident open = openIncident(snapshot);
     lastUnusableNanos = snapshot.nowNanos();
-    boolean lasts = open.lasts(RECORD_AFTER);
-    if (lasts && supervisorContext.leadership().leading()) {
+    boolean persistent = open.lasts(RECORD_DELAY);
+    if (persistent && supervisorContext.leadership().leading()) {
       open.suspected(snapshot.diagnosis());
       store(open);
     }
-    return lasts;
+    return persistent;
   }
 
   /** A failover is about to begin. */
   public OpenIncident confirmed(DecisionSnapshot snapshot, Decision decision) {
-    OpenIncident open = open(snapshot);
+    OpenIncident open = openIncident(snapshot);
     open.suspected(snapshot.diagnosis());
     open.confirmed(decision, snapshot.diagnosis().evidence());
     return open;
   }
 
-  private OpenIncident open(DecisionSnapshot snapshot) {
+  private OpenIncident openIncident(DecisionSnapshot snapshot) {
     transition(Trigger.SUSPECT);
     OpenIncident open = incident;
     if (open == null) {
       NodeObservations primary = snapshot.observations().primary().orElse(null);
-      OptionalLong since = primary == null ? OptionalLong.empty() : since(primary);
+      OptionalLong sinceNanos = primary == null ? OptionalLong.empty() : outageStartNanos(primary);
       open =
           new OpenIncident(
               supervisorContext.emitter().newId(),
               snapshot.observations().cluster().name(),
               primary == null ? "" : primary.node().name(),
               primary == null ? "" : primary.node().region(),
-              OptionalLong.of(since.orElse(snapshot.nowNanos())),
+              OptionalLong.of(sinceNanos.orElse(snapshot.nowNanos())),
               supervisorContext.observer(),
               supervisorContext.emitter());
       incident = open;
@@ -264,10 +265,10 @@ public final class SupervisedCluster {
   }
 
   /** Returns when the primary stopped accepting writes. */
-  private static OptionalLong since(NodeObservations primary) {
-    Long waiting = primary.writes().waitingSinceNanos();
-    return primary.unusableSince().isEmpty() && waiting != null
-        ? OptionalLong.of(waiting)
+  private static OptionalLong outageStartNanos(NodeObservations primary) {
+    Long waitingSinceNanos = primary.writes().waitingSinceNanos();
+    return primary.unusableSince().isEmpty() && waitingSinceNanos != null
+        ? OptionalLong.of(waitingSinceNanos)
         : primary.unusableSince();
   }
 
@@ -279,7 +280,7 @@ public final class SupervisedCluster {
   public OpenIncident resumeIncident(UUID id, String primary) {
     OpenIncident open = incident;
     if (open == null || !open.id().equals(id)) {
-      open = resumed(id, primary, OptionalLong.empty());
+      open = restoreIncident(id, primary, OptionalLong.empty());
     }
     return open;
   }
@@ -287,17 +288,17 @@ public final class SupervisedCluster {
   /**
    * @param sinceNanos when the incident began; empty if its start was recorded earlier
    */
-  private OpenIncident resumed(UUID id, String primary, OptionalLong sinceNanos) {
+  private OpenIncident restoreIncident(UUID id, String primary, OptionalLong sinceNanos) {
     if (incident != null) {
       storeIfLocal(incident);
       if (incident.recorded() && !incident.id().equals(id)) {
-        aside = new RecordedIncident(incident.id(), cluster, incident.primary());
+        displacedIncident = new RecordedIncident(incident.id(), cluster, incident.primary());
       }
     }
     OpenIncident open =
         new OpenIncident(
             id,
-            name(),
+            clusterName(),
             primary,
             "",
             sinceNanos,
@@ -310,33 +311,41 @@ public final class SupervisedCluster {
 
   /** Opens the incident of a requested switchover. */
   public OpenIncident openRequestedIncident(
-      PendingOperation ordered, Decision decision, FailoverClaim claim) {
-    return openRequestedIncident(ordered, decision, claim.incident(), claim.electorate().cluster());
+      PendingOperation operation, Decision decision, FailoverClaim claim) {
+    return openRequestedIncident(
+        operation, decision, claim.incident(), claim.electorate().cluster());
   }
 
   /**
-   * @param of the cluster as it was decided on
+   * @param claimedCluster the cluster as it was decided on
    */
   public OpenIncident openRequestedIncident(
-      PendingOperation ordered, Decision decision, UUID id, Cluster of) {
-    String primary = Optional.ofNullable(of.primary()).flatMap(of::node).map(Node::name).orElse("");
+      PendingOperation operation, Decision decision, UUID id, Cluster claimedCluster) {
+    String primary =
+        Optional.ofNullable(claimedCluster.primary())
+            .flatMap(claimedCluster::node)
+            .map(Node::name)
+            .orElse("");
     OptionalLong now = OptionalLong.of(supervisorContext.time().nanoTime());
-    OpenIncident open = resumed(id, primary, now);
+    OpenIncident open = restoreIncident(id, primary, now);
     Map<String, Object> payload = DecisionPayload.of(decision);
-    payload.put("kind", ordered.kind().name());
+    payload.put("kind", operation.kind().name());
     payload.put("primary", primary);
-    payload.put("operation", ordered.id().toString());
-    payload.put("term", of.term() + 1);
+    payload.put("operation", operation.id().toString());
+    payload.put("term", claimedCluster.term() + 1);
     String target =
-        Optional.ofNullable(decision.subject()).flatMap(of::node).map(Node::name).orElse("");
+        Optional.ofNullable(decision.subject())
+            .flatMap(claimedCluster::node)
+            .map(Node::name)
+            .orElse("");
     payload.put("target", target);
-    open.phase(IncidentPhase.ORDERED, ordered.by(), ordered.reason(), payload);
+    open.phase(IncidentPhase.ORDERED, operation.by(), operation.reason(), payload);
     transition(Trigger.START);
     return open;
   }
 
-  private String name() {
-    return observed().map(seen -> seen.observations().cluster().name()).orElse("");
+  private String clusterName() {
+    return observed().map(observed -> observed.observations().cluster().name()).orElse("");
   }
 
   public Optional<ClusterObserved> observed() {
@@ -344,18 +353,18 @@ public final class SupervisedCluster {
   }
 
   /** Records that a requested operation was refused. */
-  public void refused(PendingOperation ordered, Decision decision) {
+  public void refused(PendingOperation operation, Decision decision) {
     supervisorContext
         .emitter()
         .write(
-            name(),
+            clusterName(),
             "operation.refused",
             Actor.rule(decision.rule()),
             null,
             decision.reason(),
             Map.of(
-                "operation", ordered.id().toString(),
-                "kind", ordered.kind().name(),
+                "operation", operation.id().toString(),
+                "kind", operation.kind().name(),
                 "rule", decision.rule()));
   }
 
@@ -366,7 +375,7 @@ public final class SupervisedCluster {
     transition(
         open != null && open.awaitsStandby() ? Trigger.COMPLETE_WITHOUT_STANDBY : Trigger.COMPLETE);
     if (open != null) {
-      end(open);
+      endIncident(open);
     }
   }
 
@@ -394,47 +403,47 @@ public final class SupervisedCluster {
     }
   }
 
-  private void end(OpenIncident open) {
-    ended = open.id();
-    if (aside != null && aside.id().equals(ended)) {
-      aside = null;
+  private void endIncident(OpenIncident open) {
+    endedIncidentId = open.id();
+    if (displacedIncident != null && displacedIncident.id().equals(endedIncidentId)) {
+      displacedIncident = null;
     }
     if (open.stored()) {
-      forget(new RecordedIncident(open.id(), cluster, open.primary()));
+      closeStoredIncident(new RecordedIncident(open.id(), cluster, open.primary()));
     }
   }
 
-  private void forget(RecordedIncident over) {
+  private void closeStoredIncident(RecordedIncident endedIncident) {
     try {
-      supervisorContext.records().closeIncident(over.id());
+      supervisorContext.records().closeIncident(endedIncident.id());
     } catch (FailoverLogException error) {
       supervisorContext.errors().failed("close the incident", error);
-      inherited.set(over);
+      inheritedIncident.set(endedIncident);
     }
   }
 
   /** Queues a stored open incident. Any thread may call this. */
-  void offer(RecordedIncident recorded) {
-    inherited.set(recorded);
+  void offerIncident(RecordedIncident recorded) {
+    inheritedIncident.set(recorded);
   }
 
   /**
    * Takes over a queued or displaced incident, unless a local incident is already recorded. The
    * queued incident may be stale, because the control database is also read during a failover.
    */
-  void inherit() {
-    RecordedIncident recorded = inherited.getAndSet(null);
+  void inheritIncident() {
+    RecordedIncident recorded = inheritedIncident.getAndSet(null);
     if (recorded == null && incident == null) {
-      recorded = aside;
-      aside = null;
+      recorded = displacedIncident;
+      displacedIncident = null;
     }
-    if (recorded != null && recorded.id().equals(ended)) {
-      forget(recorded);
+    if (recorded != null && recorded.id().equals(endedIncidentId)) {
+      closeStoredIncident(recorded);
       return;
     }
-    boolean free = incident == null || !incident.recorded();
-    if (recorded != null && free && supervisorContext.leadership().leading()) {
-      OpenIncident open = resumed(recorded.id(), recorded.primary(), OptionalLong.empty());
+    boolean canInherit = incident == null || !incident.recorded();
+    if (recorded != null && canInherit && supervisorContext.leadership().leading()) {
+      OpenIncident open = restoreIncident(recorded.id(), recorded.primary(), OptionalLong.empty());
       open.setStored(true);
     }
   }
@@ -452,8 +461,8 @@ public final class SupervisedCluster {
 
   /** Returns whether this supervisor holds the claim. Any thread may call this. */
   boolean holdsClaim(FailoverClaim claim) {
-    Acting own = actingOn.get();
-    return own != null && own.failover().equals(claim.id());
+    Acting current = heldClaim.get();
+    return current != null && current.failover().equals(claim.id());
   }
 
   /**
@@ -461,13 +470,13 @@ public final class SupervisedCluster {
    * after its end cannot be stale: the control database lost the end, and accepts no new claim
    * until the failover is resumed and ended again.
    */
-  void recordedAsRunning(FailoverClaim claim) {
+  void markRecordedAsRunning(FailoverClaim claim) {
     UUID id = claim.id();
-    actingOn.updateAndGet(own ->
-        own == null || !own.failover().equals(id)
-            ? own
-            : switch (own.stage()) {
-              case UNDER_WAY -> own;
+    heldClaim.updateAndGet(current ->
+        current == null || !current.failover().equals(id)
+            ? current
+            : switch (current.stage()) {
+              case UNDER_WAY -> current;
               case ENDED -> new Acting(id, Stage.FOUND_RUNNING);
               case FOUND_RUNNING -> null;
             });
@@ -475,21 +484,22 @@ public final class SupervisedCluster {
 
   /** Takes the claim, so that it is not queued for resumption. */
   public void takeClaim(FailoverClaim claim) {
-    actingOn.set(new Acting(claim.id(), Stage.UNDER_WAY));
+    heldClaim.set(new Acting(claim.id(), Stage.UNDER_WAY));
     snapshotFactory.failoverBegan(cluster);
     transition(Trigger.START);
   }
 
   /** Releases the claim, so that the failover can be resumed. */
   void releaseClaim() {
-    actingOn.set(null);
+    heldClaim.set(null);
     if (state == SupervisorState.ACTING) {
       transition(incident != null && incident.isBlocked() ? Trigger.BLOCK : Trigger.SUSPECT);
     }
   }
 
-  private void endRecorded() {
-    actingOn.updateAndGet(own -> own == null ? null : new Acting(own.failover(), Stage.ENDED));
+  private void markEndRecorded() {
+    heldClaim.updateAndGet(
+        current -> current == null ? null : new Acting(current.failover(), Stage.ENDED));
   }
 
   @FunctionalInterface
@@ -497,15 +507,15 @@ public final class SupervisedCluster {
     FailoverResult of(Failover failover) throws InterruptedException;
   }
 
-  /** Creates the failover for a claim. Pass its result to {@link #ended}. */
-  Failover failover(FailoverClaim claim, OpenIncident open) {
+  /** Creates the failover for a claim. Pass its result to {@link #endedIncidentId}. */
+  Failover createFailover(FailoverClaim claim, OpenIncident open) {
     FailoverListener report = open.report(claim.electorate().cluster().name(), claim.term());
-    return supervisorContext.failover(withExclusions(claim), report, counsel);
+    return supervisorContext.createFailover(withExclusions(claim), report, advisor);
   }
 
   void execute(FailoverClaim claim, OpenIncident open, FailoverAction failoverAction)
       throws InterruptedException {
-    ended(open, failoverAction.of(failover(claim, open)));
+    handleResult(open, failoverAction.of(createFailover(claim, open)));
   }
 
   @FunctionalInterface
@@ -513,19 +523,20 @@ public final class SupervisedCluster {
     FailoverResult of(Switchover switchover) throws InterruptedException;
   }
 
-  public void switchOver(FailoverClaim claim, OpenIncident open, SwitchoverAction course)
+  public void switchOver(FailoverClaim claim, OpenIncident open, SwitchoverAction action)
       throws InterruptedException {
-    Cluster of = claim.electorate().cluster();
+    Cluster claimedCluster = claim.electorate().cluster();
     // If the target was removed from the inventory, the switchover is rolled back.
     Node target =
-        of.node(Objects.requireNonNull(claim.target()))
-            .or(() -> of.node(claim.electorate().oldPrimary()))
+        claimedCluster
+            .node(Objects.requireNonNull(claim.target()))
+            .or(() -> claimedCluster.node(claim.electorate().oldPrimary()))
             .orElseThrow();
-    SwitchoverListener report = open.report(of.name(), claim.term());
-    switch (course.of(
-        supervisorContext.switchover(withExclusions(claim), target, report, counsel))) {
+    SwitchoverListener report = open.report(claimedCluster.name(), claim.term());
+    switch (action.of(
+        supervisorContext.createSwitchover(withExclusions(claim), target, report, advisor))) {
       case FailoverResult.Completed _, FailoverResult.Abandoned _ -> {
-        endRecorded();
+        markEndRecorded();
         // A planned switchover starts no cool-down.
         snapshotFactory.failoverAbandoned(cluster);
         completed();
@@ -543,9 +554,11 @@ public final class SupervisedCluster {
   private record Undoing(FailoverClaim switchover, String reason) {}
 
   /** Returns the rollback reason, or null if this instance started no rollback. */
-  @Nullable String rollback(FailoverClaim claim) {
-    Undoing own = undoing;
-    return own != null && own.switchover().id().equals(claim.id()) ? own.reason() : null;
+  @Nullable String rollbackReason(FailoverClaim claim) {
+    Undoing current = undoing;
+    return current != null && current.switchover().id().equals(claim.id())
+        ? current.reason()
+        : null;
   }
 
   /**
@@ -559,16 +572,16 @@ public final class SupervisedCluster {
   }
 
   /** Handles a completed, abandoned or suspended failover. */
-  void ended(OpenIncident open, FailoverResult end) {
+  void handleResult(OpenIncident open, FailoverResult end) {
     switch (end) {
       case FailoverResult.Completed _ -> {
-        endRecorded();
+        markEndRecorded();
         snapshotFactory.failoverCompleted(cluster);
         retry.reset();
         completed();
       }
       case FailoverResult.Abandoned abandoned -> {
-        endRecorded();
+        markEndRecorded();
         snapshotFactory.failoverAbandoned(cluster);
         retry.backOffToMax();
         blocked(open, abandoned.rule(), abandoned.reason());

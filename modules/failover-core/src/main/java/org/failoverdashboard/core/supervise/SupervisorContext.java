@@ -54,20 +54,20 @@ public record SupervisorContext(
 
   /** Creates a context without Patroni or error reporting, for tests and the simulation. */
   public SupervisorContext(
-      MonitoringService monitors,
-      FailoverRepository records,
+      MonitoringService monitoring,
+      FailoverRepository repository,
       Leadership leadership,
       NodeOperations servers,
-      ParallelExecutor together,
+      ParallelExecutor executor,
       EventEmitter emitter,
       Time time,
       StepTimeouts timeouts) {
     this(
-        monitors,
-        records,
+        monitoring,
+        repository,
         leadership,
         servers,
-        together,
+        executor,
         emitter,
         time,
         timeouts,
@@ -79,17 +79,18 @@ public record SupervisorContext(
         ErrorListener.NONE);
   }
 
-  Failover failover(FailoverClaim claim, FailoverListener report, FailoverAdvisor failoverAdvisor) {
+  Failover createFailover(
+      FailoverClaim claim, FailoverListener report, FailoverAdvisor failoverAdvisor) {
     return new Failover(claim, servers, records, together, report, failoverAdvisor, time, timeouts);
   }
 
-  Switchover switchover(
+  Switchover createSwitchover(
       FailoverClaim claim,
       Node target,
       SwitchoverListener report,
       FailoverAdvisor failoverAdvisor) {
     return new Switchover(
-        claim, target, servers, report, failover(claim, report, failoverAdvisor), time);
+        claim, target, servers, report, createFailover(claim, report, failoverAdvisor), time);
   }
 
   public Actor observer() {

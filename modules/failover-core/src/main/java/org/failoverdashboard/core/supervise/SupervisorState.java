@@ -1,6 +1,6 @@
 package org.failoverdashboard.core.supervise;
 
-/** The state of one cluster's supervisor. {@link #after} is the only transition table. */
+/** The state of one cluster's supervisor. {@link #nextState} is the only transition table. */
 enum SupervisorState {
   /** No failure is suspected. */
   MONITORING,
@@ -30,7 +30,7 @@ enum SupervisorState {
    * Returns the next state. Every trigger is valid in every state, because another instance or a
    * user can change the cluster at any time.
    */
-  SupervisorState after(Trigger trigger) {
+  SupervisorState nextState(Trigger trigger) {
     return switch (trigger) {
       case SUSPECT ->
           switch (this) {

@@ -89,9 +89,9 @@ final class SynchronousStandbyManager {
   /** Starts the changes that are due, and returns whether the primary's is incomplete. */
   boolean reconcile(ClusterObserved observed, DecisionSnapshot snapshot, long token)
       throws InterruptedException {
-    ClusterObservations seen = observed.observations();
-    Cluster cluster = seen.cluster();
-    NodeObservations primary = seen.primary().orElse(null);
+    ClusterObservations observations = observed.observations();
+    Cluster cluster = observations.cluster();
+    NodeObservations primary = observations.primary().orElse(null);
     if (primary == null
         || !primary.acceptsWrites()
         || primary.node().maintenance()
@@ -101,24 +101,24 @@ final class SynchronousStandbyManager {
     }
     ServerState state = primary.current().orElseThrow();
     String current = state.synchronousStandbyNames();
-    boolean manages = cluster.policy().managesSynchronousStandbys();
-    if (!ManagedStandbyNames.isManaged(current) && !(manages && current.isBlank())) {
+    boolean managesStandbys = cluster.policy().managesSynchronousStandbys();
+    if (!ManagedStandbyNames.isManaged(current) && !(managesStandbys && current.isBlank())) {
       resetAvailability();
       if (ManagedQuorumRules.recorded(cluster, state).isPresent()
           && !FencingStandbyNames.isFencingValue(current)) {
         start(
             observed,
             primary.node(),
-            () -> record(context, cluster, ManagedQuorumRules.released(cluster), token));
+            () -> recordQuorum(context, cluster, ManagedQuorumRules.released(cluster), token));
       }
       return false;
     }
-    if (manages) {
-      seen.others().forEach(standby -> prepareStandby(observed, standby, state, token));
+    if (managesStandbys) {
+      observations.others().forEach(standby -> prepareStandby(observed, standby, state, token));
     }
-    Set<String> available =
-        availableStandbys(seen, state, Objects.requireNonNull(primary.latest()).atNanos());
-    String target = ManagedQuorumRules.target(cluster, primary.node(), current, available);
+    Set<String> availableStandbys =
+        availableStandbys(observations, state, Objects.requireNonNull(primary.latest()).atNanos());
+    String target = ManagedQuorumRules.target(cluster, primary.node(), current, availableStandbys);
     if (target.equals(current) && ManagedQuorumRules.isSettled(cluster, state)) {
       if (replayWaits.needsSample(context.time().nanoTime())) {
         start(observed, primary.node(), () -> sampleWaitingCommits(primary.node(), state));
@@ -133,9 +133,12 @@ final class SynchronousStandbyManager {
         && ManagedQuorumRules.recorded(cluster, state).isPresent()) {
       ManagedQuorumRules.afterChange(cluster, state, last.position())
           .ifPresent(quorum ->
-              start(observed, primary.node(), () -> record(context, cluster, quorum, token)));
+              start(observed, primary.node(), () -> recordQuorum(context, cluster, quorum, token)));
     } else {
-      start(observed, primary.node(), () -> change(cluster, primary.node(), state, target, token));
+      start(
+          observed,
+          primary.node(),
+          () -> applySetting(cluster, primary.node(), state, target, token));
     }
     return true;
   }
@@ -159,23 +162,25 @@ final class SynchronousStandbyManager {
 
   private Set<String> availableStandbys(
       ClusterObservations observations, ServerState primary, long probedNanos) {
-    Set<String> confirming = availability.update(observations, primary, probedNanos);
-    Set<String> replaying = replayAvailability.update(observations, primary, probedNanos);
+    Set<String> confirmingStandbys = availability.update(observations, primary, probedNanos);
+    Set<String> replayingStandbys = replayAvailability.update(observations, primary, probedNanos);
     if (!observations.cluster().policy().continuesWithoutStandby()) {
       replayWaits.reset();
-      return confirming;
+      return confirmingStandbys;
     }
-    return replayWaits.available(
-        confirming, replaying, SynchronousSetting.of(primary.synchronousStandbyNames()));
+    return replayWaits.availableStandbys(
+        confirmingStandbys,
+        replayingStandbys,
+        SynchronousSetting.of(primary.synchronousStandbyNames()));
   }
 
   private void sampleWaitingCommits(Node primary, ServerState state) throws NodeOperationException {
-    Lsn flushed =
+    Lsn flushLsn =
         state.synchronousSenders().stream()
             .map(ServerState.Sender::flushed)
             .reduce(Lsn.ZERO, Lsn::max);
-    replayWaits.record(
-        context.servers().waitingCommits(primary), flushed, context.time().nanoTime());
+    replayWaits.recordSample(
+        context.servers().waitingCommits(primary), flushLsn, context.time().nanoTime());
   }
 
   private boolean mayChange(DecisionSnapshot snapshot) {
@@ -211,12 +216,13 @@ final class SynchronousStandbyManager {
                   context
                       .servers()
                       .setManagedStandbys(
-                          node, state, target, () -> record(context, cluster, null, token));
+                          node, state, target, () -> recordQuorum(context, cluster, null, token));
                   context.monitors().probeNow(cluster.id(), List.of(node), PROBE_TIMEOUT);
                 }));
   }
 
-  private void change(Cluster cluster, Node primary, ServerState state, String target, long token)
+  private void applySetting(
+      Cluster cluster, Node primary, ServerState state, String target, long token)
       throws NodeOperationException, InterruptedException {
     Optional<Lsn> position = changePrimary(context, cluster, state, target, token);
     applied =
@@ -254,7 +260,8 @@ final class SynchronousStandbyManager {
     SynchronousQuorum quorum = ManagedQuorumRules.beforeChange(cluster, state, target);
     return context
         .servers()
-        .setManagedStandbys(primary, state, target, () -> record(context, cluster, quorum, token));
+        .setManagedStandbys(
+            primary, state, target, () -> recordQuorum(context, cluster, quorum, token));
   }
 
   private static String describe(Node primary, String setting) {
@@ -267,7 +274,7 @@ final class SynchronousStandbyManager {
             primary.name(), names.isEmpty() ? "a standby to be added" : String.join(" or ", names));
   }
 
-  private static void record(
+  private static void recordQuorum(
       SupervisorContext context, Cluster cluster, @Nullable SynchronousQuorum quorum, long token)
       throws NodeOperationException {
     try {
@@ -279,7 +286,7 @@ final class SynchronousStandbyManager {
 
   private void start(ClusterObserved observed, Node node, Change change) {
     Worker worker = workers.computeIfAbsent(node.id(), _ -> new Worker());
-    if (!worker.running && !worker.retry.tooSoon()) {
+    if (!worker.running && !worker.retry.isBackingOff()) {
       worker.start(
           node,
           () -> {

@@ -31,10 +31,10 @@ final class WitnessPoller {
   private static final Duration MIN_DELAY = Duration.ofMillis(2);
 
   /** Before the silence limit no response is proof, and keepalive requests need the connections. */
-  private static final Duration BEFORE_LIMIT = Duration.ofMillis(50);
+  private static final Duration LIMIT_MARGIN = Duration.ofMillis(50);
 
   /** Up to this many suspected clusters share the polling rate of one. */
-  private static final long MAX_SHARING = 50;
+  private static final long MAX_DELAY_FACTOR = 50;
 
   private final SupervisorContext supervisorContext;
   private final SnapshotFactory snapshotFactory;
@@ -50,18 +50,18 @@ final class WitnessPoller {
 
   /** Probes the witnesses if a round is due. Any delay comes first, so results are used at once. */
   NextEvaluation poll(ClusterObserved observed) throws InterruptedException {
-    ClusterObservations seen = observed.observations();
+    ClusterObservations observations = observed.observations();
     Time time = supervisorContext.time();
     long now = time.nanoTime();
-    Failure current = Failure.of(seen);
+    Failure current = Failure.fromObservations(observations);
     if (!current.equals(failure)) {
       failure = current;
       failureSeenNanos = now;
       nextRoundNanos = now;
     }
-    boolean fast = now - failureSeenNanos < FAST_WINDOW.toNanos() || current.isNearLimit(now);
+    boolean pollFast = now - failureSeenNanos < FAST_WINDOW.toNanos() || current.isNearLimit(now);
     if (nextRoundNanos - now > 0) {
-      if (!fast) {
+      if (!pollFast) {
         // Do not sleep: this thread must stay free for new observations and requests.
         return NextEvaluation.WHEN_WOKEN;
       }
@@ -70,35 +70,41 @@ final class WitnessPoller {
       }
     }
     List<Node> witnesses =
-        seen.others().stream()
+        observations.others().stream()
             .filter(node -> node.current().isPresent())
             .map(NodeObservations::node)
             .toList();
-    supervisorContext.monitors().probeNow(seen.cluster().id(), witnesses, PROBE_TIMEOUT);
-    slowRounds = fast ? 0 : slowRounds + 1;
-    Backoff backoff = new Backoff(BEFORE_LIMIT, seen.cluster().policy().probeInterval());
+    supervisorContext.monitors().probeNow(observations.cluster().id(), witnesses, PROBE_TIMEOUT);
+    slowRounds = pollFast ? 0 : slowRounds + 1;
+    Backoff backoff = new Backoff(LIMIT_MARGIN, observations.cluster().policy().probeInterval());
     now = time.nanoTime();
-    nextRoundNanos = now + (fast ? fastDelay(current, now) : backoff.delay(slowRounds).toNanos());
+    nextRoundNanos =
+        now + (pollFast ? fastDelay(current, now) : backoff.delay(slowRounds).toNanos());
     return NextEvaluation.AT_ONCE;
   }
 
   private long fastDelay(Failure current, long now) {
-    long shared = MIN_DELAY.toNanos() * Math.clamp(snapshotFactory.suspected(), 1, MAX_SHARING);
-    return Math.max(shared, Math.min(current.untilLimit(now), BEFORE_LIMIT.toNanos()));
+    long scaledDelay =
+        MIN_DELAY.toNanos() * Math.clamp(snapshotFactory.suspected(), 1, MAX_DELAY_FACTOR);
+    return Math.max(scaledDelay, Math.min(current.nanosUntilLimit(now), LIMIT_MARGIN.toNanos()));
   }
 
   /** Identifies one failure of the primary. Any change restarts fast polling. */
   private record Failure(
       long term, OptionalLong sinceNanos, FailureKind.@Nullable Meaning meaning, Duration limit) {
-    static Failure of(ClusterObservations seen) {
+    static Failure fromObservations(ClusterObservations observations) {
       return new Failure(
-          seen.cluster().term(),
-          seen.primary().map(NodeObservations::unusableSince).orElseGet(OptionalLong::empty),
-          seen.primary()
+          observations.cluster().term(),
+          observations
+              .primary()
+              .map(NodeObservations::unusableSince)
+              .orElseGet(OptionalLong::empty),
+          observations
+              .primary()
               .flatMap(NodeObservations::failure)
               .map(failed -> failed.kind().meaning())
               .orElse(null),
-          seen.cluster().policy().silenceLimit());
+          observations.cluster().policy().silenceLimit());
     }
 
     boolean isNearLimit(long now) {
@@ -107,7 +113,7 @@ final class WitnessPoller {
     }
 
     /** Returns the nanoseconds until the silence limit expires; 0 if it does not apply. */
-    long untilLimit(long now) {
+    long nanosUntilLimit(long now) {
       return meaning == DEAD_AFTER_SILENCE ? sinceNanos.orElse(now) + limit.toNanos() - now : 0;
     }
   }

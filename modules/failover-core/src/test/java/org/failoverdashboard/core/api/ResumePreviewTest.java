@@ -9,7 +9,7 @@ class ResumePreviewTest {
   @Test
   void namesTheFailoverThatResumingWouldStart() {
     ResumePreview preview =
-        ResumePreview.of(TestCluster.dead().paused().snapshot(), Readiness.CLEAR);
+        ResumePreview.of(TestCluster.deadPrimary().paused().snapshot(), Readiness.NO_FINDINGS);
 
     assertThat(preview.failsOver()).isTrue();
     assertThat(preview.summary()).contains("starts a failover", "beta is the promotion candidate");
@@ -18,7 +18,8 @@ class ResumePreviewTest {
   @Test
   void predictsNoFailoverThatThePolicyForbids() {
     assertThat(
-            ResumePreview.of(TestCluster.dead("").paused().snapshot(), Readiness.CLEAR).failsOver())
+            ResumePreview.of(TestCluster.deadPrimary("").paused().snapshot(), Readiness.NO_FINDINGS)
+                .failsOver())
         .isFalse();
   }
 }

@@ -12,25 +12,26 @@ import org.junit.jupiter.api.Test;
 
 class ArchiveGapRulesTest {
   private static final WalFileNames NAMES = new WalFileNames(16 << 20);
-  private static final ArchivePosition BEFORE = new ArchivePosition("old", "1", 1, 5, false);
+  private static final ArchivePosition PREVIOUS_POSITION =
+      new ArchivePosition("old", "1", 1, 5, false);
 
   private BackfillMethod method = BackfillMethod.COMMAND;
-  private boolean always;
+  private boolean archiveAlways;
   private int timeline = 2;
   private @Nullable TimelineHistory history = TimelineHistory.parse(2, "1 0/8000100");
-  private Map<Integer, Long> oldest = Map.of(1, 1L, 2, 8L);
-  private Set<String> backfilled = Set.of();
-  private List<ArchiverState> others = List.of();
+  private Map<Integer, Long> oldestSegments = Map.of(1, 1L, 2, 8L);
+  private Set<String> backfilledFiles = Set.of();
+  private List<ArchiverState> otherArchivers = List.of();
   private @Nullable ArchiveConfirmation confirmation;
 
   @Test
   void gapEndsBeforeTheSegmentOfTheFork() {
-    assertThat(gap().files())
+    assertThat(singleGap().files())
         .isEqualTo("000000010000000000000005 to 000000010000000000000007 (3 segments)");
     history = TimelineHistory.parse(2, "1 0/8000000");
-    assertThat(gap().end()).isEqualTo(8);
+    assertThat(singleGap().end()).isEqualTo(8);
     history = TimelineHistory.parse(2, "1 0/5FFFFF8");
-    assertThat(found()).isEmpty();
+    assertThat(findGaps()).isEmpty();
   }
 
   @Test
@@ -44,13 +45,13 @@ class ArchiveGapRulesTest {
   void skippedTimelineIsReportedWithItsHistoryFile() {
     timeline = 3;
     history = TimelineHistory.parse(3, "1 0/8000100\n2 0/9000100");
-    oldest = Map.of(1, 1L, 2, 8L, 3, 9L);
-    List<ArchiveGap> gaps = found();
+    oldestSegments = Map.of(1, 1L, 2, 8L, 3, 9L);
+    List<ArchiveGap> gaps = findGaps();
     assertThat(gaps).hasSize(2);
     assertThat(gaps.getLast().files()).isEqualTo("00000002.history and 000000020000000000000008");
     assertThat(BackfillStatement.of(gaps.getLast())).contains("OR name = '00000002.history'");
     history = null;
-    assertThat(found()).as("derived from the file names").isEqualTo(gaps);
+    assertThat(findGaps()).as("derived from the file names").isEqualTo(gaps);
   }
 
   @Test
@@ -62,46 +63,46 @@ class ArchiveGapRulesTest {
 
   @Test
   void noGapIfTheStandbyArchivedToo() {
-    always = true;
-    assertThat(found()).isEmpty();
+    archiveAlways = true;
+    assertThat(findGaps()).isEmpty();
   }
 
   @Test
   void primaryWithoutArchivingCannotRepair() {
     method = BackfillMethod.NONE;
-    assertThat(gap().repairable()).isEmpty();
-    assertThat(gap().unrepairable()).contains(gap());
-    assertThat(rules().apply(BEFORE, List.of()).position()).isNull();
+    assertThat(singleGap().repairable()).isEmpty();
+    assertThat(singleGap().unrepairable()).contains(singleGap());
+    assertThat(rules().apply(PREVIOUS_POSITION, List.of()).position()).isNull();
   }
 
   @Test
   void removedSegmentsRemainAfterABackfill() {
-    oldest = Map.of(1, 7L, 2, 8L);
-    assertThat(gap().repairable().map(ArchiveGap::files)).contains(NAMES.name(1, 7));
-    backfilled = Set.of(NAMES.name(1, 7));
-    assertThat(gap().repairable()).isEmpty();
-    assertThat(gap().unrepairable().orElseThrow().files()).endsWith("06 (2 segments)");
+    oldestSegments = Map.of(1, 7L, 2, 8L);
+    assertThat(singleGap().repairable().map(ArchiveGap::files)).contains(NAMES.name(1, 7));
+    backfilledFiles = Set.of(NAMES.name(1, 7));
+    assertThat(singleGap().repairable()).isEmpty();
+    assertThat(singleGap().unrepairable().orElseThrow().files()).endsWith("06 (2 segments)");
   }
 
   @Test
   void failedSegmentKeepsTheGapOpen() {
-    backfilled = Set.of(NAMES.name(1, 5), NAMES.name(1, 7));
-    assertThat(gap().files()).isEqualTo(NAMES.name(1, 6));
+    backfilledFiles = Set.of(NAMES.name(1, 5), NAMES.name(1, 7));
+    assertThat(singleGap().files()).isEqualTo(NAMES.name(1, 6));
   }
 
   @Test
   void onlyTheFormerPrimarysStatisticsCloseTheGap() {
-    others = List.of(standby("third"));
-    assertThat(found()).hasSize(1);
-    others = List.of(standby("old"));
-    assertThat(found()).isEmpty();
+    otherArchivers = List.of(standbyArchiver("third"));
+    assertThat(findGaps()).hasSize(1);
+    otherArchivers = List.of(standbyArchiver("old"));
+    assertThat(findGaps()).isEmpty();
   }
 
   @Test
   void rejoinClosesTheGapUpToItsPosition() {
-    ArchiveGapRules.Result first = rules().apply(BEFORE, List.of());
+    ArchiveGapRules.Result first = rules().apply(PREVIOUS_POSITION, List.of());
     confirmation = new ArchiveConfirmation(1, Lsn.parse("0/7000100"));
-    assertThat(gap().files()).isEqualTo(NAMES.name(1, 7));
+    assertThat(singleGap().files()).isEqualTo(NAMES.name(1, 7));
     confirmation =
         ArchiveConfirmation.find(
                 "rejoin: the WAL segments of timeline 1 before 0/8000100 are archived")
@@ -111,26 +112,35 @@ class ArchiveGapRulesTest {
     assertThat(second.closed()).isEqualTo(first.found());
   }
 
-  private ArchiverState standby(String node) {
+  private ArchiverState standbyArchiver(String node) {
     return new ArchiverState(
         node, "1", NAMES, method, false, null, NAMES.name(1, 7), Map.of(), Set.of());
   }
 
-  private ArchiveGap gap() {
-    assertThat(found()).hasSize(1);
-    return found().getFirst();
+  private ArchiveGap singleGap() {
+    assertThat(findGaps()).hasSize(1);
+    return findGaps().getFirst();
   }
 
-  private List<ArchiveGap> found() {
-    return rules().apply(BEFORE, List.of()).found();
+  private List<ArchiveGap> findGaps() {
+    return rules().apply(PREVIOUS_POSITION, List.of()).found();
   }
 
   private ArchiveGapRules rules() {
     ArchivePosition position = new ArchivePosition("new", "1", timeline, 9, false);
     return new ArchiveGapRules(
-        new ArchiverState("new", "1", NAMES, method, always, position, "", oldest, backfilled),
+        new ArchiverState(
+            "new",
+            "1",
+            NAMES,
+            method,
+            archiveAlways,
+            position,
+            "",
+            oldestSegments,
+            backfilledFiles),
         history,
-        others,
+        otherArchivers,
         confirmation);
   }
 }

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whether a node that somebody names the primary is published, and what that costs. */
 class AdoptionRulesTest {
-  private static final String PROMOTED = "1\t0/3E8\tno recovery target specified";
-  private static final String FENCED = FencingStandbyNames.encode("ANY 1 (alpha, beta)", 7);
+  private static final String PROMOTION_HISTORY = "1\t0/3E8\tno recovery target specified";
+  private static final String FENCED_NAMES = FencingStandbyNames.encode("ANY 1 (alpha, beta)", 7);
 
   @Test
   void refusesStandby() {
@@ -28,7 +28,9 @@ class AdoptionRulesTest {
 
   @Test
   void distinguishesFencedFromReadOnlyNode() {
-    assertThat(refusalOf("beta", TestCluster.healthy().synchronous(FENCED).readOnly("beta", 9, 2)))
+    assertThat(
+            refusalOf(
+                "beta", TestCluster.healthy().standbyNames(FENCED_NAMES).readOnly("beta", 9, 2)))
         .isEqualTo("beta is fenced: unfence it on its host and try again");
     assertThat(refusalOf("beta", TestCluster.healthy().readOnly("beta", 9, 2)))
         .startsWith("beta is configured as read-only")
@@ -45,22 +47,22 @@ class AdoptionRulesTest {
 
   @Test
   void refusesUnmonitoredNode() {
-    NodeId unknown = new TestCluster().joined("delta").node("delta").id();
+    NodeId unknownNode = new TestCluster().withNode("delta").node("delta").id();
 
-    assertThat(AdoptionRules.decide(TestCluster.healthy().snapshot(), unknown))
+    assertThat(AdoptionRules.decide(TestCluster.healthy().snapshot(), unknownNode))
         .returns(DecisionOutcome.REFUSE, Decision::outcome)
         .returns("this instance does not monitor that node", Decision::reason);
   }
 
-  static Stream<Arguments> guards() {
+  static Stream<Arguments> guardCases() {
     return Stream.of(
-        Arguments.of("paused", twoWrite(1000).paused()),
-        Arguments.of("not-leading", twoWrite(1000).following()),
-        Arguments.of("control-database-down", twoWrite(1000).controlDatabaseDown()));
+        Arguments.of("paused", twoPrimaries(1000).paused()),
+        Arguments.of("not-leading", twoPrimaries(1000).nonLeader()),
+        Arguments.of("control-database-down", twoPrimaries(1000).controlDatabaseDown()));
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("guards")
+  @MethodSource("guardCases")
   void refusesWhenClusterGuardApplies(String guard, TestCluster cluster) {
     Decision decision = adopt("beta", cluster);
 
@@ -69,52 +71,62 @@ class AdoptionRulesTest {
     assertThat(decision.vetoes()).extracting(GuardVeto::guard).containsExactly(guard);
   }
 
-  static Stream<Arguments> fenced() {
+  static Stream<Arguments> fencedCases() {
     return Stream.of(
         Arguments.of("it is published", alphaFenced(), DecisionOutcome.ADOPT),
-        Arguments.of("nobody is published", alphaFenced().published(null), DecisionOutcome.ADOPT),
+        Arguments.of("nobody is published", alphaFenced().withPrimary(null), DecisionOutcome.ADOPT),
         Arguments.of(
             "nobody is published, and another takes writes",
-            alphaFenced().published(null).writes("beta", 2000, 2),
+            alphaFenced().withPrimary(null).writes("beta", 2000, 2),
             DecisionOutcome.REFUSE),
         Arguments.of(
             "another is published, and is gone",
-            alphaFenced().published("beta").refuses("beta"),
+            alphaFenced().withPrimary("beta").refuses("beta"),
             DecisionOutcome.REFUSE));
   }
 
   @ParameterizedTest(name = "{0}: {2}")
-  @MethodSource("fenced")
-  void adoptsFencedNodeUnlessReplaced(String where, TestCluster cluster, DecisionOutcome outcome) {
+  @MethodSource("fencedCases")
+  void adoptsFencedNodeUnlessReplaced(
+      String description, TestCluster cluster, DecisionOutcome outcome) {
     assertThat(adopt("alpha", cluster).outcome()).isEqualTo(outcome);
   }
 
-  static Stream<Arguments> leftBehind() {
-    String alone = "rows that alpha wrote after 0/000003E8 on timeline 1 exist only on that node";
-    String unknown = "alpha has to stay stopped: it is unknown which rows exist only on alpha";
+  static Stream<Arguments> unreplicatedDataCases() {
+    String divergedMessage =
+        "rows that alpha wrote after 0/000003E8 on timeline 1 exist only on that node";
+    String unknownMessage =
+        "alpha has to stay stopped: it is unknown which rows exist only on alpha";
     return Stream.of(
-        Arguments.of(twoWrite(1500), "alpha also accepts writes and will be fenced: " + alone),
-        Arguments.of(twoWrite(1500).refuses("alpha"), "alpha has to stay stopped: " + alone),
-        Arguments.of(twoWrite(1500).readOnly("alpha", 1500, 1), alone),
         Arguments.of(
-            twoWrite(1000).readOnly("alpha", 1000, 1), "no known data of alpha is missing"),
+            twoPrimaries(1500), "alpha also accepts writes and will be fenced: " + divergedMessage),
         Arguments.of(
-            TestCluster.dead().writes("beta", 2000, 2).history("beta", 2, PROMOTED), unknown),
-        Arguments.of(TestCluster.dead().writes("beta", 2000, 2).history("alpha", 1, ""), unknown));
+            twoPrimaries(1500).refuses("alpha"), "alpha has to stay stopped: " + divergedMessage),
+        Arguments.of(twoPrimaries(1500).readOnly("alpha", 1500, 1), divergedMessage),
+        Arguments.of(
+            twoPrimaries(1000).readOnly("alpha", 1000, 1), "no known data of alpha is missing"),
+        Arguments.of(
+            TestCluster.deadPrimary()
+                .writes("beta", 2000, 2)
+                .withHistory("beta", 2, PROMOTION_HISTORY),
+            unknownMessage),
+        Arguments.of(
+            TestCluster.deadPrimary().writes("beta", 2000, 2).withHistory("alpha", 1, ""),
+            unknownMessage));
   }
 
   @ParameterizedTest(name = "{1}")
-  @MethodSource("leftBehind")
-  void reportsDataOnlyOnPublishedPrimary(TestCluster cluster, String told) {
+  @MethodSource("unreplicatedDataCases")
+  void reportsDataOnlyOnPublishedPrimary(TestCluster cluster, String expectedMessage) {
     assertThat(adopt("beta", cluster))
         .returns(DecisionOutcome.ADOPT, Decision::outcome)
         .returns(cluster.node("beta").id(), Decision::subject)
-        .returns("beta is the primary; " + told, Decision::reason);
+        .returns("beta is the primary; " + expectedMessage, Decision::reason);
   }
 
   @Test
   void reportsUnpublishedWritableNodes() {
-    assertThat(adopt("alpha", twoWrite(1500)).reason())
+    assertThat(adopt("alpha", twoPrimaries(1500)).reason())
         .startsWith("alpha is the primary; beta also accepts writes and will be fenced: ")
         .doesNotContain("gamma");
   }
@@ -122,45 +134,45 @@ class AdoptionRulesTest {
   /** Its timeline is the later one: it would be followed when it returns. */
   @Test
   void warnsToKeepUnavailableSuccessorStopped() {
-    TestCluster back =
-        TestCluster.dead()
+    TestCluster cluster =
+        TestCluster.deadPrimary()
             .writes("beta", 2000, 2)
             .refuses("beta")
-            .synchronous(FENCED)
+            .standbyNames(FENCED_NAMES)
             .readOnly("alpha", 1000, 1);
 
-    assertThat(adopt("alpha", back).reason())
+    assertThat(adopt("alpha", cluster).reason())
         .isEqualTo(
             "alpha is the primary; beta has to stay stopped: it is unknown which rows exist only on beta");
   }
 
   @Test
   void countsWalAfterForkAsAtRisk() {
-    assertThat(adopt("beta", twoWrite(1500)).loss())
+    assertThat(adopt("beta", twoPrimaries(1500)).loss())
         .isEqualTo(new DataLoss.AtRisk(500, "some rows exist only on the published primary"));
-    assertThat(adopt("beta", twoWrite(1000)).loss()).isNull();
-    assertThat(adopt("alpha", twoWrite(1500)).loss()).isNull();
+    assertThat(adopt("beta", twoPrimaries(1000)).loss()).isNull();
+    assertThat(adopt("alpha", twoPrimaries(1500)).loss()).isNull();
   }
 
   /** Beta was promoted at position 1000, and alpha has written up to there. */
-  private static TestCluster twoWrite(long alpha) {
+  private static TestCluster twoPrimaries(long alphaPosition) {
     return TestCluster.healthy()
-        .writes("alpha", alpha)
-        .history("alpha", 1, "")
+        .writes("alpha", alphaPosition)
+        .withHistory("alpha", 1, "")
         .writes("beta", 2000, 2)
-        .history("beta", 2, PROMOTED);
+        .withHistory("beta", 2, PROMOTION_HISTORY);
   }
 
   private static TestCluster alphaFenced() {
-    return TestCluster.healthy().synchronous(FENCED).readOnly("alpha", 1000, 1);
+    return TestCluster.healthy().standbyNames(FENCED_NAMES).readOnly("alpha", 1000, 1);
   }
 
-  private static Decision adopt(String named, TestCluster cluster) {
-    return AdoptionRules.decide(cluster.snapshot(), cluster.node(named).id());
+  private static Decision adopt(String nodeName, TestCluster cluster) {
+    return AdoptionRules.decide(cluster.snapshot(), cluster.node(nodeName).id());
   }
 
-  private static String refusalOf(String named, TestCluster cluster) {
-    Decision decision = AdoptionRules.decide(cluster.snapshot(), cluster.node(named).id());
+  private static String refusalOf(String nodeName, TestCluster cluster) {
+    Decision decision = AdoptionRules.decide(cluster.snapshot(), cluster.node(nodeName).id());
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);
     return decision.reason();
   }

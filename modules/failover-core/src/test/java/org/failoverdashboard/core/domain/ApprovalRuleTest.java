@@ -15,23 +15,29 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class ApprovalRuleTest {
   private static final DataLoss AT_RISK = new DataLoss.AtRisk(0, "no quorum");
-  private static final Policy ASKS = Policy.FASTEST.with(PolicyField.APPROVAL_REQUIRED, true);
+  private static final Policy APPROVAL_POLICY =
+      Policy.FASTEST.with(PolicyField.APPROVAL_REQUIRED, true);
 
   @Test
   void approvalIsRequiredWhenDataIsAtRisk() {
-    assertThat(ApprovalRule.needed(ASKS, decision(DecisionOutcome.FAIL_OVER, AT_RISK))).isTrue();
-    assertThat(ApprovalRule.needed(ASKS, decision(DecisionOutcome.ASK_WITNESSES, AT_RISK)))
+    assertThat(ApprovalRule.needed(APPROVAL_POLICY, decision(DecisionOutcome.FAIL_OVER, AT_RISK)))
+        .isTrue();
+    assertThat(
+            ApprovalRule.needed(APPROVAL_POLICY, decision(DecisionOutcome.ASK_WITNESSES, AT_RISK)))
         .isTrue();
   }
 
   @Test
   void approvalIsRequiredWhenLossIsUnknown() {
-    assertThat(ApprovalRule.needed(ASKS, decision(DecisionOutcome.FAIL_OVER, null))).isTrue();
+    assertThat(ApprovalRule.needed(APPROVAL_POLICY, decision(DecisionOutcome.FAIL_OVER, null)))
+        .isTrue();
   }
 
   @Test
   void approvalIsNotRequiredWithoutLoss() {
-    assertThat(ApprovalRule.needed(ASKS, decision(DecisionOutcome.FAIL_OVER, new DataLoss.None())))
+    assertThat(
+            ApprovalRule.needed(
+                APPROVAL_POLICY, decision(DecisionOutcome.FAIL_OVER, new DataLoss.None())))
         .isFalse();
   }
 
@@ -47,16 +53,16 @@ class ApprovalRuleTest {
       mode = EnumSource.Mode.EXCLUDE,
       names = {"FAIL_OVER", "ASK_WITNESSES"})
   void approvalIsNotRequiredWithoutFailover(DecisionOutcome outcome) {
-    assertThat(ApprovalRule.needed(ASKS, decision(outcome, AT_RISK))).isFalse();
+    assertThat(ApprovalRule.needed(APPROVAL_POLICY, decision(outcome, AT_RISK))).isFalse();
   }
 
   @Test
   void refusalDescribesDataAtRisk() {
-    Decision refused = ApprovalRule.refused(decision(DecisionOutcome.FAIL_OVER, AT_RISK));
+    Decision refusal = ApprovalRule.refused(decision(DecisionOutcome.FAIL_OVER, AT_RISK));
 
-    assertThat(refused.outcome()).isEqualTo(DecisionOutcome.REFUSE);
-    assertThat(refused.rule()).isEqualTo("second-person");
-    assertThat(refused.reason())
+    assertThat(refusal.outcome()).isEqualTo(DecisionOutcome.REFUSE);
+    assertThat(refusal.rule()).isEqualTo("second-person");
+    assertThat(refusal.reason())
         .contains("an unknown amount of data is at risk: no quorum", "request the failover again");
   }
 

@@ -13,18 +13,18 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the primary is not moved into a region that is being evacuated. */
 class ClosedRegionTest {
-  private final DecisionSnapshot healthy = TestCluster.healthy().snapshot();
-  private final DecisionSnapshot closed =
-      healthy.withClosedRegions(Set.of("region-alpha", "region-beta"));
+  private final DecisionSnapshot healthySnapshot = TestCluster.healthy().snapshot();
+  private final DecisionSnapshot closedSnapshot =
+      healthySnapshot.withClosedRegions(Set.of("region-alpha", "region-beta"));
 
   @Test
   void switchoverAndFailoverSkipClosedRegions() {
-    Decision planned = SwitchoverRules.decide(closed, null, Readiness.CLEAR);
-    Decision lost = closed.ifPrimaryDied().decide();
+    Decision switchover = SwitchoverRules.decide(closedSnapshot, null, Readiness.NO_FINDINGS);
+    Decision failover = closedSnapshot.ifPrimaryDied().decide();
 
-    assertThat(planned.subject()).isEqualTo(TestCluster.healthy().node("gamma").id());
-    assertThat(lost.bestCandidate().orElseThrow().node().name()).isEqualTo("gamma");
-    assertThat(lost.candidates())
+    assertThat(switchover.subject()).isEqualTo(TestCluster.healthy().node("gamma").id());
+    assertThat(failover.bestCandidate().orElseThrow().node().name()).isEqualTo("gamma");
+    assertThat(failover.candidates())
         .extracting(PromotionCandidate::blockedBy)
         .containsExactly(
             null,
@@ -34,26 +34,30 @@ class ClosedRegionTest {
   /** It may be the only standby left. */
   @Test
   void failoverAcceptsExplicitTargetInClosedRegion() {
-    DecisionSnapshot ordered =
-        TestCluster.dead().orderedFor("beta").snapshot().withClosedRegions(Set.of("region-beta"));
+    DecisionSnapshot snapshot =
+        TestCluster.deadPrimary()
+            .failoverRequestedTo("beta")
+            .snapshot()
+            .withClosedRegions(Set.of("region-beta"));
 
-    assertThat(ordered.decide().bestCandidate().orElseThrow().node().name()).isEqualTo("beta");
+    assertThat(snapshot.decide().bestCandidate().orElseThrow().node().name()).isEqualTo("beta");
   }
 
   /** Only a failover accepts an explicit target in a closed region. */
   @Test
   void switchoverRefusesExplicitTargetInClosedRegion() {
-    Decision named =
-        SwitchoverRules.decide(closed, TestCluster.healthy().node("beta").id(), Readiness.CLEAR);
+    Decision decision =
+        SwitchoverRules.decide(
+            closedSnapshot, TestCluster.healthy().node("beta").id(), Readiness.NO_FINDINGS);
 
-    assertThat(named.outcome()).isEqualTo(DecisionOutcome.REFUSE);
-    assertThat(named.reason())
+    assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);
+    assertThat(decision.reason())
         .isEqualTo("beta is in region region-beta, which is closed; fail back the region first");
   }
 
   @Test
   void switchoverLeavesClosedRegionButFailoverMayStay() {
-    DecisionSnapshot two =
+    DecisionSnapshot snapshot =
         new TestCluster()
             .writes("alpha", 1000)
             .streams("beta", 1000)
@@ -62,61 +66,71 @@ class ClosedRegionTest {
             .snapshot()
             .withClosedRegions(Set.of("region-alpha"));
 
-    assertThat(SwitchoverRules.decide(two, null, Readiness.CLEAR).subject())
+    assertThat(SwitchoverRules.decide(snapshot, null, Readiness.NO_FINDINGS).subject())
         .isEqualTo(TestCluster.healthy().node("gamma").id());
-    assertThat(two.ifPrimaryDied().decide().bestCandidate().orElseThrow().node().name())
+    assertThat(snapshot.ifPrimaryDied().decide().bestCandidate().orElseThrow().node().name())
         .isEqualTo("beta");
   }
 
   @Test
   void openRegionWinsAmongEqualCandidates() {
-    DecisionSnapshot two =
+    DecisionSnapshot snapshot =
         TestCluster.healthy()
             .region("beta", "region-alpha")
             .regionOrder("region-alpha")
             .snapshot()
             .withClosedRegions(Set.of("region-alpha"));
 
-    Decision lost = two.ifPrimaryDied().decide();
+    Decision failover = snapshot.ifPrimaryDied().decide();
 
-    assertThat(lost.bestCandidate().orElseThrow().node().name()).isEqualTo("gamma");
-    assertThat(lost.rankingReason(two.observations().cluster().policy()))
+    assertThat(failover.bestCandidate().orElseThrow().node().name()).isEqualTo("gamma");
+    assertThat(failover.rankingReason(snapshot.observations().cluster().policy()))
         .isEqualTo("It holds as much as beta, and region-alpha is closed.");
   }
 
   @Test
   void standbyKeepsUpOnlyWithinLagLimit() {
-    long most = SwitchoverTargets.MAX_LAG_BYTES;
-    DecisionSnapshot lagging =
+    long maxLag = SwitchoverTargets.MAX_LAG_BYTES;
+    DecisionSnapshot laggingSnapshot =
         new TestCluster()
-            .writes("alpha", 1000 + most)
+            .writes("alpha", 1000 + maxLag)
             .streams("beta", 1000)
             .streams("gamma", 999)
             .snapshot();
 
-    assertThat(SwitchoverTargets.isCaughtUp(lagging, TestCluster.healthy().node("beta").id()))
+    assertThat(
+            SwitchoverTargets.isCaughtUp(laggingSnapshot, TestCluster.healthy().node("beta").id()))
         .isTrue();
-    assertThat(SwitchoverTargets.isCaughtUp(lagging, TestCluster.healthy().node("gamma").id()))
+    assertThat(
+            SwitchoverTargets.isCaughtUp(laggingSnapshot, TestCluster.healthy().node("gamma").id()))
         .isFalse();
     assertThat(
             SwitchoverTargets.isCaughtUp(
-                TestCluster.dead().snapshot(), TestCluster.healthy().node("beta").id()))
+                TestCluster.deadPrimary().snapshot(), TestCluster.healthy().node("beta").id()))
         .isFalse();
   }
 
   /** All servers of a region start at once, and one is later than the other. */
   @Test
   void targetIsNotReadyWhileItsSynchronousStandbyIsStarting() {
-    DecisionSnapshot starting = TestCluster.healthy().receivesNothing("gamma", 1000).snapshot();
+    DecisionSnapshot startingSnapshot =
+        TestCluster.healthy().receivesNothing("gamma", 1000).snapshot();
 
-    assertThat(SwitchoverTargets.isCaughtUp(healthy, TestCluster.healthy().node("beta").id()))
+    assertThat(
+            SwitchoverTargets.isCaughtUp(healthySnapshot, TestCluster.healthy().node("beta").id()))
         .isTrue();
-    assertThat(SwitchoverTargets.isCaughtUp(starting, TestCluster.healthy().node("beta").id()))
+    assertThat(
+            SwitchoverTargets.isCaughtUp(startingSnapshot, TestCluster.healthy().node("beta").id()))
         .isFalse();
 
-    DecisionSnapshot ofTwo =
-        new TestCluster().without("gamma").writes("alpha", 1000).streams("beta", 1000).snapshot();
-    assertThat(SwitchoverTargets.isCaughtUp(ofTwo, TestCluster.healthy().node("beta").id()))
+    DecisionSnapshot twoNodeSnapshot =
+        new TestCluster()
+            .withoutNodes("gamma")
+            .writes("alpha", 1000)
+            .streams("beta", 1000)
+            .snapshot();
+    assertThat(
+            SwitchoverTargets.isCaughtUp(twoNodeSnapshot, TestCluster.healthy().node("beta").id()))
         .as("there is no other standby to wait for")
         .isTrue();
   }
@@ -124,16 +138,17 @@ class ClosedRegionTest {
   /** A switchover detaches its upstream first, so it must stream from the primary directly. */
   @Test
   void cascadingStandbyIsNotReadyForSwitchover() {
-    DecisionSnapshot cascading = TestCluster.healthy().streams("gamma", 1000, 1, "beta").snapshot();
+    DecisionSnapshot snapshot = TestCluster.healthy().streams("gamma", 1000, 1, "beta").snapshot();
 
-    assertThat(SwitchoverTargets.isCaughtUp(cascading, TestCluster.healthy().node("beta").id()))
+    assertThat(SwitchoverTargets.isCaughtUp(snapshot, TestCluster.healthy().node("beta").id()))
         .isTrue();
-    assertThat(SwitchoverTargets.isCaughtUp(cascading, TestCluster.healthy().node("gamma").id()))
+    assertThat(SwitchoverTargets.isCaughtUp(snapshot, TestCluster.healthy().node("gamma").id()))
         .isFalse();
   }
 
   @Test
   void reopeningRegionsRestoresObservations() {
-    assertThat(closed.withClosedRegions(Set.of()).observations()).isEqualTo(healthy.observations());
+    assertThat(closedSnapshot.withClosedRegions(Set.of()).observations())
+        .isEqualTo(healthySnapshot.observations());
   }
 }

@@ -42,7 +42,7 @@ final class CloudNativePgRulesTest {
         status);
   }
 
-  private static String refusal(TestCluster cluster, ManagerStatus status) {
+  private static String refusalReason(TestCluster cluster, ManagerStatus status) {
     Decision decision = decide(cluster, "beta", status);
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);
     return decision.reason();
@@ -58,30 +58,35 @@ final class CloudNativePgRulesTest {
 
   @Test
   void formerPrimaryCountsAsASynchronousStandby() {
-    TestCluster pair =
+    TestCluster twoNodeCluster =
         new TestCluster()
-            .without("gamma")
-            .synchronous("ANY 1 (alpha, beta)")
+            .withoutNodes("gamma")
+            .standbyNames("ANY 1 (alpha, beta)")
             .writes("alpha", 1000)
             .streams("beta", 1000);
-    assertThat(decide(pair, "beta", HEALTHY).reason()).endsWith("from alpha to beta");
+    assertThat(decide(twoNodeCluster, "beta", HEALTHY).reason()).endsWith("from alpha to beta");
   }
 
   @Test
   void appliesTheChecksOfANativeSwitchover() {
-    assertThat(refusal(TestCluster.healthy().paused(), HEALTHY)).contains("paused");
-    assertThat(refusal(TestCluster.dead(), HEALTHY)).contains("not healthy");
-    assertThat(refusal(TestCluster.healthy().neverPromote("beta"), HEALTHY)).contains("never");
-    assertThat(refusal(TestCluster.healthy().writes("alpha", 1 << 30), HEALTHY)).contains("behind");
+    assertThat(refusalReason(TestCluster.healthy().paused(), HEALTHY)).contains("paused");
+    assertThat(refusalReason(TestCluster.deadPrimary(), HEALTHY)).contains("not healthy");
+    assertThat(refusalReason(TestCluster.healthy().neverPromote("beta"), HEALTHY))
+        .contains("never");
+    assertThat(refusalReason(TestCluster.healthy().writes("alpha", 1 << 30), HEALTHY))
+        .contains("behind");
   }
 
   @Test
   void refusesWhenTheOperatorDisagrees() {
     TestCluster cluster = TestCluster.healthy();
-    assertThat(refusal(cluster, status("gamma", "running", null))).contains("reports gamma");
-    assertThat(refusal(cluster, status("alpha", "not ready", null))).contains("beta is not ready");
-    assertThat(refusal(cluster, status("alpha", "running", "busy"))).isEqualTo("busy");
-    assertThat(refusal(cluster, ManagerStatus.unresponsive(FailoverManager.CLOUDNATIVEPG, "403")))
+    assertThat(refusalReason(cluster, status("gamma", "running", null))).contains("reports gamma");
+    assertThat(refusalReason(cluster, status("alpha", "not ready", null)))
+        .contains("beta is not ready");
+    assertThat(refusalReason(cluster, status("alpha", "running", "busy"))).isEqualTo("busy");
+    assertThat(
+            refusalReason(
+                cluster, ManagerStatus.unresponsive(FailoverManager.CLOUDNATIVEPG, "403")))
         .endsWith("403");
   }
 
@@ -89,7 +94,7 @@ final class CloudNativePgRulesTest {
   void leavesFailoverToTheOperator() {
     assertThat(
             PatroniRules.decide(
-                    TestCluster.dead().snapshot(), DecisionOutcome.FAIL_OVER, null, HEALTHY)
+                    TestCluster.deadPrimary().snapshot(), DecisionOutcome.FAIL_OVER, null, HEALTHY)
                 .reason())
         .contains("kubectl cnpg promote");
   }

@@ -16,16 +16,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class ClusterSwitchoverRulesTest {
-  private static final ManagerStatus MAIN = patroni("alpha", "leader", false);
-  private static final ManagerStatus STANDBY = patroni("delta", "standby_leader", false);
+  private static final ManagerStatus MAIN_STATUS = patroniStatus("alpha", "leader", false);
+  private static final ManagerStatus STANDBY_STATUS =
+      patroniStatus("delta", "standby_leader", false);
 
-  private static ManagerStatus patroni(String leader, String role, boolean paused) {
+  private static ManagerStatus patroniStatus(String leader, String role, boolean paused) {
     return new ManagerStatus(
         paused, List.of(new Member(leader, role, "running", null, false)), null);
   }
 
-  private static TestCluster west() {
-    return new TestCluster().joined("delta").without("alpha", "beta", "gamma").published(null);
+  private static TestCluster standbyCluster() {
+    return new TestCluster()
+        .withNode("delta")
+        .withoutNodes("alpha", "beta", "gamma")
+        .withPrimary(null);
   }
 
   /**
@@ -38,50 +42,64 @@ class ClusterSwitchoverRulesTest {
       ManagerStatus standbySays,
       @Nullable String says) {}
 
-  private static Case with(
-      ManagerStatus mainSays, ManagerStatus standbySays, @Nullable String says) {
-    TestCluster streaming = west().streams("delta", 1000);
-    return new Case(TestCluster.healthy(), mainSays, streaming, standbySays, says);
+  private static Case testCase(
+      ManagerStatus mainStatus, ManagerStatus standbyStatus, @Nullable String expectedReason) {
+    TestCluster streamingCluster = standbyCluster().streams("delta", 1000);
+    return new Case(
+        TestCluster.healthy(), mainStatus, streamingCluster, standbyStatus, expectedReason);
   }
 
-  private static Case with(TestCluster main, TestCluster standby, String says) {
-    return new Case(main, MAIN, standby, STANDBY, says);
+  private static Case testCase(
+      TestCluster mainCluster, TestCluster standby, String expectedReason) {
+    return new Case(mainCluster, MAIN_STATUS, standby, STANDBY_STATUS, expectedReason);
   }
 
   private static Stream<Case> cases() {
-    ManagerStatus silent = ManagerStatus.unresponsive("timed out");
+    ManagerStatus unresponsive = ManagerStatus.unresponsive("timed out");
     return Stream.of(
-        with(MAIN, STANDBY, null),
-        with(silent, STANDBY, "timed out"),
-        with(MAIN, silent, "timed out"),
-        with(
-            MAIN,
-            new ManagerStatus(false, STANDBY.members(), null, "Access is denied"),
+        testCase(MAIN_STATUS, STANDBY_STATUS, null),
+        testCase(unresponsive, STANDBY_STATUS, "timed out"),
+        testCase(MAIN_STATUS, unresponsive, "timed out"),
+        testCase(
+            MAIN_STATUS,
+            new ManagerStatus(false, STANDBY_STATUS.members(), null, "Access is denied"),
             "denies changes: Access is denied"),
-        with(MAIN, patroni("delta", "standby_leader", true), "is paused"),
-        with(MAIN, patroni("delta", "leader", false), "must be a main cluster"),
-        with(patroni("alpha", "standby_leader", false), STANDBY, "must be a main cluster"),
-        with(TestCluster.healthy().paused(), west().streams("delta", 1000), "paused"),
-        with(
+        testCase(MAIN_STATUS, patroniStatus("delta", "standby_leader", true), "is paused"),
+        testCase(MAIN_STATUS, patroniStatus("delta", "leader", false), "must be a main cluster"),
+        testCase(
+            patroniStatus("alpha", "standby_leader", false),
+            STANDBY_STATUS,
+            "must be a main cluster"),
+        testCase(TestCluster.healthy().paused(), standbyCluster().streams("delta", 1000), "paused"),
+        testCase(
             TestCluster.healthy().receivesNothing("alpha", 1000),
-            west().streams("delta", 1000),
+            standbyCluster().streams("delta", 1000),
             "does not accept writes"),
         new Case(
             TestCluster.healthy().writes("alpha", 1000 + SwitchoverTargets.MAX_LAG_BYTES),
-            MAIN,
-            west().streams("delta", 1000),
-            STANDBY,
+            MAIN_STATUS,
+            standbyCluster().streams("delta", 1000),
+            STANDBY_STATUS,
             null),
-        with(TestCluster.dead(), west().streams("delta", 1000), "does not accept writes"),
-        with(
+        testCase(
+            TestCluster.deadPrimary(),
+            standbyCluster().streams("delta", 1000),
+            "does not accept writes"),
+        testCase(
             TestCluster.healthy(),
-            west().neverPromote("delta").streams("delta", 1000),
+            standbyCluster().neverPromote("delta").streams("delta", 1000),
             "excluded from promotion"),
-        with(TestCluster.healthy(), west().receivesNothing("delta", 1000), "is not streaming"),
-        with(TestCluster.healthy(), west().streams("delta", 1000, 2, "vip"), "is not streaming"),
-        with(
+        testCase(
+            TestCluster.healthy(),
+            standbyCluster().receivesNothing("delta", 1000),
+            "is not streaming"),
+        testCase(
+            TestCluster.healthy(),
+            standbyCluster().streams("delta", 1000, 2, "vip"),
+            "is not streaming"),
+        testCase(
             TestCluster.healthy().writes("alpha", 1000 + (17L << 20)),
-            west().streams("delta", 1000),
+            standbyCluster().streams("delta", 1000),
             "is 17.0 MB behind"));
   }
 
@@ -107,13 +125,13 @@ class ClusterSwitchoverRulesTest {
     "1000, 1, beta, false",
   })
   void walIsCompleteOnlyWhenDirectStandbyReachesFormerLeadersPosition(
-      long position, int timeline, String from, boolean received) {
-    TestCluster main = TestCluster.healthy().receivesNothing("alpha", 1000);
-    TestCluster standby = west().streams("delta", position, timeline, from);
+      long position, int timeline, String from, boolean expectedComplete) {
+    TestCluster mainCluster = TestCluster.healthy().receivesNothing("alpha", 1000);
+    TestCluster standby = standbyCluster().streams("delta", position, timeline, from);
 
     assertThat(
             ClusterSwitchoverRules.hasAllWal(
-                main.observations(), main.node("alpha").id(), standby.observations()))
-        .isEqualTo(received);
+                mainCluster.observations(), mainCluster.node("alpha").id(), standby.observations()))
+        .isEqualTo(expectedComplete);
   }
 }

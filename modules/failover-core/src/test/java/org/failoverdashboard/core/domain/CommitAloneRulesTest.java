@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class CommitAloneRulesTest {
   @Test
   void allowsCommitsWithoutStandbyWhenCommitsAreStalled() {
-    TestCluster cluster = stalled();
+    TestCluster cluster = stalledCluster();
 
     Decision decision = CommitAloneRules.decide(cluster.snapshot());
 
@@ -25,18 +25,18 @@ class CommitAloneRulesTest {
         .contains("are lost if it fails before a standby is streaming again");
   }
 
-  static Stream<Arguments> refused() {
+  static Stream<Arguments> refusalCases() {
     return Stream.of(
         Arguments.of("nothing-waits", TestCluster.healthy()),
-        Arguments.of("nothing-waits", TestCluster.dead()),
-        Arguments.of("lone-commits-vetoed", stalled().paused()),
-        Arguments.of("lone-commits-vetoed", stalled().maintenance("alpha")),
-        Arguments.of("lone-commits-vetoed", stalled().following()),
-        Arguments.of("lone-commits-vetoed", stalled().failoverRunning()));
+        Arguments.of("nothing-waits", TestCluster.deadPrimary()),
+        Arguments.of("lone-commits-vetoed", stalledCluster().paused()),
+        Arguments.of("lone-commits-vetoed", stalledCluster().maintenance("alpha")),
+        Arguments.of("lone-commits-vetoed", stalledCluster().nonLeader()),
+        Arguments.of("lone-commits-vetoed", stalledCluster().failoverRunning()));
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("refused")
+  @MethodSource("refusalCases")
   void refusesWhenNotStalledOrVetoed(String rule, TestCluster cluster) {
     Decision decision = CommitAloneRules.decide(cluster.snapshot());
 
@@ -44,7 +44,7 @@ class CommitAloneRulesTest {
     assertThat(decision.rule()).isEqualTo(rule);
   }
 
-  private static TestCluster stalled() {
-    return TestCluster.healthy().diagnosed(Kind.COMMITS_STALLED);
+  private static TestCluster stalledCluster() {
+    return TestCluster.healthy().withDiagnosis(Kind.COMMITS_STALLED);
   }
 }

@@ -49,28 +49,33 @@ class DataLossEstimatorTest {
           ''                             | beta gamma | at risk
           """)
   void lossIsRuledOutOnlyWhenKnownPositionsOverlapEveryQuorum(
-      String setting, String read, String expected) {
-    cluster.synchronous(setting);
-    List<StandbyPosition> readings =
-        List.of(read.split(" ")).stream().map(name -> cluster.reading(name, 1000)).toList();
+      String setting, String nodeNames, String expected) {
+    cluster.standbyNames(setting);
+    List<StandbyPosition> positions =
+        List.of(nodeNames.split(" ")).stream()
+            .map(name -> cluster.standbyPosition(name, 1000))
+            .toList();
 
-    DataLoss loss = DataLossEstimator.of(cluster.electorate(), readings, best(readings));
+    DataLoss loss = DataLossEstimator.of(cluster.topology(), positions, bestCandidate(positions));
 
     assertThat(loss.isAtRisk() ? "at risk" : "none").isEqualTo(expected);
   }
 
   @Test
   void asynchronousReplicationIsAtRisk() {
-    cluster.synchronous("");
+    cluster.standbyNames("");
 
-    assertThat(DataLossEstimator.of(cluster.electorate(), readings(), best(readings())).describe())
+    assertThat(
+            DataLossEstimator.of(
+                    cluster.topology(), standbyPositions(), bestCandidate(standbyPositions()))
+                .describe())
         .endsWith("replication is asynchronous");
   }
 
   /** The standbys may still lack commits from before the change. */
   @Test
   void recentlyEnabledSynchronousReplicationIsAtRisk() {
-    cluster.synchronous("").writes("alpha", 900).synchronous("ANY 1 (beta, gamma)");
+    cluster.standbyNames("").writes("alpha", 900).standbyNames("ANY 1 (beta, gamma)");
     cluster.writes("alpha", 1000).streams("beta", 500).streams("gamma", 500).refuses("alpha");
 
     DecisionFacts facts = DecisionFacts.of(cluster.snapshot());
@@ -83,38 +88,43 @@ class DataLossEstimatorTest {
   @Test
   void settingsAreUnknownWhenPrimaryWasOnlySeenAsStandby() {
     PreFailoverTopology preFailoverTopology =
-        DecisionFacts.electorate(TestCluster.healthy().published("beta").snapshot()).orElseThrow();
+        DecisionFacts.electorate(TestCluster.healthy().withPrimary("beta").snapshot())
+            .orElseThrow();
 
     assertThat(preFailoverTopology.waited()).isEqualTo(SynchronousCommitConfig.UNKNOWN);
   }
 
   @Test
   void standbyOnEarlierTimelineDoesNotCountTowardQuorum() {
-    List<StandbyPosition> readings =
-        List.of(cluster.reading("beta", 1000), cluster.reading("gamma", 900, 0));
+    List<StandbyPosition> positions =
+        List.of(cluster.standbyPosition("beta", 1000), cluster.standbyPosition("gamma", 900, 0));
 
-    assertThat(DataLossEstimator.of(cluster.electorate(), readings, best(readings.subList(0, 1))))
+    assertThat(
+            DataLossEstimator.of(
+                cluster.topology(), positions, bestCandidate(positions.subList(0, 1))))
         .isInstanceOf(DataLoss.AtRisk.class);
   }
 
   /** Choosing a timeline discards the other, whatever its length. */
   @Test
   void choosingAmongDivergedTimelinesIsAtRisk() {
-    cluster.synchronous("ANY 2 (beta, gamma)").orderedFor("gamma", "competing-histories");
-    List<StandbyPosition> readings =
-        List.of(cluster.reading("beta", 1000), cluster.reading("gamma", 1200, 2));
+    cluster.standbyNames("ANY 2 (beta, gamma)").failoverRequestedTo("gamma", "competing-histories");
+    List<StandbyPosition> positions =
+        List.of(cluster.standbyPosition("beta", 1000), cluster.standbyPosition("gamma", 1200, 2));
 
-    assertThat(DataLossEstimator.of(cluster.electorate(), readings, best(readings)).isAtRisk())
+    assertThat(
+            DataLossEstimator.of(cluster.topology(), positions, bestCandidate(positions))
+                .isAtRisk())
         .isTrue();
   }
 
   @Test
   void extraWalOnIneligibleStandbyIsAtRisk() {
     cluster.neverPromote("gamma");
-    List<StandbyPosition> readings =
-        List.of(cluster.reading("beta", 700), cluster.reading("gamma", 1100));
+    List<StandbyPosition> positions =
+        List.of(cluster.standbyPosition("beta", 700), cluster.standbyPosition("gamma", 1100));
 
-    DataLoss loss = DataLossEstimator.of(cluster.electorate(), readings, best(readings));
+    DataLoss loss = DataLossEstimator.of(cluster.topology(), positions, bestCandidate(positions));
 
     assertThat(loss).isInstanceOf(DataLoss.AtRisk.class);
     assertThat(loss.bytes()).isEqualTo(400);
@@ -122,21 +132,23 @@ class DataLossEstimatorTest {
 
   @Test
   void bytesAtRiskUsePrimarysLastPosition() {
-    cluster.synchronous("");
-    List<StandbyPosition> readings = List.of(cluster.reading("beta", 750));
+    cluster.standbyNames("");
+    List<StandbyPosition> positions = List.of(cluster.standbyPosition("beta", 750));
 
-    assertThat(DataLossEstimator.of(cluster.electorate(), readings, best(readings)).bytes())
+    assertThat(
+            DataLossEstimator.of(cluster.topology(), positions, bestCandidate(positions)).bytes())
         .isEqualTo(250);
   }
 
   /** The ineligible standby has WAL from after the primary's last probe. */
   @Test
   void bytesAtRiskUseMostAdvancedStandby() {
-    cluster.synchronous("").neverPromote("gamma");
-    List<StandbyPosition> readings =
-        List.of(cluster.reading("beta", 700), cluster.reading("gamma", 5000));
+    cluster.standbyNames("").neverPromote("gamma");
+    List<StandbyPosition> positions =
+        List.of(cluster.standbyPosition("beta", 700), cluster.standbyPosition("gamma", 5000));
 
-    assertThat(DataLossEstimator.of(cluster.electorate(), readings, best(readings)).bytes())
+    assertThat(
+            DataLossEstimator.of(cluster.topology(), positions, bestCandidate(positions)).bytes())
         .isEqualTo(4300);
   }
 
@@ -152,7 +164,7 @@ class DataLossEstimatorTest {
   void commitsWithoutRemoteFlushAreAtRisk(String level, String expected) {
     cluster.synchronousCommit(level);
 
-    DataLoss loss = lossOfBoth();
+    DataLoss loss = lossWithBothStandbys();
 
     assertThat(loss.isAtRisk() ? "at risk" : "none").isEqualTo(expected);
     assertThat(loss.describe())
@@ -164,24 +176,25 @@ class DataLossEstimatorTest {
 
   @Test
   void duplicateReceiverNameEnlargesQuorum() {
-    assertThat(lossOfBoth().isAtRisk()).isFalse();
+    assertThat(lossWithBothStandbys().isAtRisk()).isFalse();
 
-    cluster.receivers("beta", "BETA", "gamma");
+    cluster.withReceivers("beta", "BETA", "gamma");
 
-    assertThat(lossOfBoth()).isInstanceOf(DataLoss.AtRisk.class);
-    assertThat(lossOfBoth().describe()).contains("synchronous standbys: 3, positions known: 2");
+    assertThat(lossWithBothStandbys()).isInstanceOf(DataLoss.AtRisk.class);
+    assertThat(lossWithBothStandbys().describe())
+        .contains("synchronous standbys: 3, positions known: 2");
   }
 
   /** It confirmed more than it shows. */
   @ParameterizedTest
   @EnumSource(names = "WHOLE", mode = EnumSource.Mode.EXCLUDE)
   void incompletePositionDoesNotCountTowardQuorum(StandbyPosition.Extent extent) {
-    StandbyPosition beta =
+    StandbyPosition betaPosition =
         new StandbyPosition(cluster.node("beta"), new Lsn(900), 1, false, extent, null);
-    List<StandbyPosition> readings = List.of(beta, cluster.reading("gamma", 1000));
+    List<StandbyPosition> positions = List.of(betaPosition, cluster.standbyPosition("gamma", 1000));
 
     DataLoss loss =
-        DataLossEstimator.of(cluster.electorate(), readings, best(readings.subList(1, 2)));
+        DataLossEstimator.of(cluster.topology(), positions, bestCandidate(positions.subList(1, 2)));
 
     assertThat(loss.describe())
         .contains(
@@ -193,12 +206,12 @@ class DataLossEstimatorTest {
   @ParameterizedTest
   @CsvSource({"gamma, false", "alpha, true"})
   void runningReceiverIsRiskOnlyWhenConnectedToFormerPrimary(String sender, boolean atRisk) {
-    List<StandbyPosition> readings =
-        List.of(receiving("beta", 900, sender), cluster.reading("gamma", 1000));
+    List<StandbyPosition> positions =
+        List.of(receivingPosition("beta", 900, sender), cluster.standbyPosition("gamma", 1000));
 
-    DataLoss loss = DataLossEstimator.of(cluster.electorate(), readings, best(readings));
+    DataLoss loss = DataLossEstimator.of(cluster.topology(), positions, bestCandidate(positions));
 
-    assertThat(best(readings).node().name()).isEqualTo("gamma");
+    assertThat(bestCandidate(positions).node().name()).isEqualTo("gamma");
     assertThat(loss.isAtRisk()).isEqualTo(atRisk);
     assertThat(loss.describe().contains("beta still receives WAL from ")).isEqualTo(atRisk);
   }
@@ -206,84 +219,95 @@ class DataLossEstimatorTest {
   /** Its extra WAL was never acknowledged, or the other standby would have it too. */
   @Test
   void runningReceiverIsNoRiskWhenAllStandbysMustConfirm() {
-    cluster.synchronous("ANY 2 (beta, gamma)");
-    List<StandbyPosition> readings =
-        List.of(receiving("beta", 2000, "alpha"), cluster.reading("gamma", 1000));
+    cluster.standbyNames("ANY 2 (beta, gamma)");
+    List<StandbyPosition> positions =
+        List.of(receivingPosition("beta", 2000, "alpha"), cluster.standbyPosition("gamma", 1000));
 
-    assertThat(DataLossEstimator.of(cluster.electorate(), readings, best(readings)).isAtRisk())
+    assertThat(
+            DataLossEstimator.of(cluster.topology(), positions, bestCandidate(positions))
+                .isAtRisk())
         .isFalse();
   }
 
   @Test
   void standbysAreMatchedByApplicationName() {
-    cluster.synchronous("ANY 1 (db_alpha, db_beta, db_gamma)");
-    assertThat(lossOfBoth().describe())
+    cluster.standbyNames("ANY 1 (db_alpha, db_beta, db_gamma)");
+    assertThat(lossWithBothStandbys().describe())
         .contains(
             "positions known: 0",
             "no standby has the application_name db_alpha or db_beta or db_gamma");
 
-    cluster.reports("alpha", "db_alpha").reports("beta", "DB_beta").reports("gamma", "db_gamma");
-    assertThat(lossOfBoth().isAtRisk()).isFalse();
+    cluster
+        .withReceiverName("alpha", "db_alpha")
+        .withReceiverName("beta", "DB_beta")
+        .withReceiverName("gamma", "db_gamma");
+    assertThat(lossWithBothStandbys().isAtRisk()).isFalse();
   }
 
   /** Alpha was never a standby, so it does not report the name pg_alpha. */
   @Test
   void primaryNameIsInferredFromStandbyNamingPattern() {
-    cluster.synchronous("ANY 1 (pg_alpha, pg_beta, pg_gamma)");
-    cluster.reports("beta", "pg_beta").reports("gamma", "pg_gamma");
-    assertThat(lossOfBoth().isAtRisk()).isFalse();
+    cluster.standbyNames("ANY 1 (pg_alpha, pg_beta, pg_gamma)");
+    cluster.withReceiverName("beta", "pg_beta").withReceiverName("gamma", "pg_gamma");
+    assertThat(lossWithBothStandbys().isAtRisk()).isFalse();
 
-    cluster.synchronous("ANY 1 (archive, pg_beta, pg_gamma)");
-    assertThat(lossOfBoth().isAtRisk())
+    cluster.standbyNames("ANY 1 (archive, pg_beta, pg_gamma)");
+    assertThat(lossWithBothStandbys().isAtRisk())
         .as("an unknown receiver may have confirmed commits")
         .isTrue();
-    cluster.synchronous("ANY 1 (pg_alpha, pg_beta, pg_gamma)").reports("gamma", "gamma_pg");
-    assertThat(lossOfBoth().isAtRisk()).as("they follow no rule").isTrue();
+    cluster
+        .standbyNames("ANY 1 (pg_alpha, pg_beta, pg_gamma)")
+        .withReceiverName("gamma", "gamma_pg");
+    assertThat(lossWithBothStandbys().isAtRisk()).as("they follow no rule").isTrue();
   }
 
   @Test
   void twoNodesWithSameNameCountAsTwo() {
-    cluster.synchronous("walreceiver").reports("beta", "walreceiver");
-    assertThat(lossOfBoth().isAtRisk()).isFalse();
+    cluster.standbyNames("walreceiver").withReceiverName("beta", "walreceiver");
+    assertThat(lossWithBothStandbys().isAtRisk()).isFalse();
 
-    cluster.reports("gamma", "walreceiver").receivers("walreceiver");
-    assertThat(lossOfBoth().isAtRisk()).isFalse();
-    List<StandbyPosition> one = readings().subList(0, 1);
-    assertThat(DataLossEstimator.of(cluster.electorate(), one, best(one)))
+    cluster.withReceiverName("gamma", "walreceiver").withReceivers("walreceiver");
+    assertThat(lossWithBothStandbys().isAtRisk()).isFalse();
+    List<StandbyPosition> singlePosition = standbyPositions().subList(0, 1);
+    assertThat(
+            DataLossEstimator.of(cluster.topology(), singlePosition, bestCandidate(singlePosition)))
         .isInstanceOf(DataLoss.AtRisk.class);
 
-    cluster.receivers("walreceiver", "walreceiver", "walreceiver");
-    assertThat(lossOfBoth()).isInstanceOf(DataLoss.AtRisk.class);
+    cluster.withReceivers("walreceiver", "walreceiver", "walreceiver");
+    assertThat(lossWithBothStandbys()).isInstanceOf(DataLoss.AtRisk.class);
   }
 
   /** A copy of the primary that was given no name of its own reports under the primary's. */
   @Test
   void receiverWithPrimarysNameEnlargesQuorum() {
-    cluster.receivers("alpha", "beta", "gamma");
+    cluster.withReceivers("alpha", "beta", "gamma");
 
-    assertThat(lossOfBoth().describe()).contains("synchronous standbys: 3, positions known: 2");
+    assertThat(lossWithBothStandbys().describe())
+        .contains("synchronous standbys: 3, positions known: 2");
   }
 
   @Test
   void unlistedReceiverIsNoRisk() {
-    cluster.receivers("beta", "gamma", "backup", "backup");
+    cluster.withReceivers("beta", "gamma", "backup", "backup");
 
-    assertThat(lossOfBoth().isAtRisk()).isFalse();
+    assertThat(lossWithBothStandbys().isAtRisk()).isFalse();
   }
 
   @Test
   void lossIsUnknownWhenPrimaryWasNeverSeen() {
-    DataLoss loss = DataLossEstimator.of(neverSeen(), readings(), best(readings()));
+    DataLoss loss =
+        DataLossEstimator.of(
+            topologyWithUnobservedPrimary(), standbyPositions(), bestCandidate(standbyPositions()));
 
     assertThat(loss.describe())
         .contains("an unknown amount of data is at risk", "was never reached");
   }
 
-  private PreFailoverTopology neverSeen() {
-    PreFailoverTopology seen = cluster.electorate();
+  private PreFailoverTopology topologyWithUnobservedPrimary() {
+    PreFailoverTopology topology = cluster.topology();
     return new PreFailoverTopology(
-        seen.cluster(),
-        seen.oldPrimary(),
+        topology.cluster(),
+        topology.oldPrimary(),
         new Lsn(1000),
         1,
         SynchronousCommitConfig.UNKNOWN,
@@ -291,25 +315,26 @@ class DataLossEstimatorTest {
         null);
   }
 
-  private DataLoss lossOfBoth() {
-    return DataLossEstimator.of(cluster.electorate(), readings(), best(readings()));
+  private DataLoss lossWithBothStandbys() {
+    return DataLossEstimator.of(
+        cluster.topology(), standbyPositions(), bestCandidate(standbyPositions()));
   }
 
-  private List<StandbyPosition> readings() {
-    return List.of(cluster.reading("beta", 1000), cluster.reading("gamma", 1000));
+  private List<StandbyPosition> standbyPositions() {
+    return List.of(cluster.standbyPosition("beta", 1000), cluster.standbyPosition("gamma", 1000));
   }
 
   @Test
   void byteLimitIsInsufficientWhilePrimaryMayBeRunning() {
     DataLoss risk = new DataLoss.AtRisk(10, "replication is asynchronous");
     cluster.maxLossBytes(100);
-    assertThat(refused(risk)).isEmpty();
+    assertThat(refusalRule(risk)).isEmpty();
 
-    cluster.mayLive();
+    cluster.primaryMayBeAlive();
 
-    assertThat(refused(risk)).contains("silent-without-quorum");
-    assertThat(refused(new DataLoss.None())).isEmpty();
-    assertThat(refused(new DataLoss.AtRisk(101, "too much"))).contains("loss-not-allowed");
+    assertThat(refusalRule(risk)).contains("silent-without-quorum");
+    assertThat(refusalRule(new DataLoss.None())).isEmpty();
+    assertThat(refusalRule(new DataLoss.AtRisk(101, "too much"))).contains("loss-not-allowed");
   }
 
   /** Exempt clients could keep committing alongside the new primary. */
@@ -320,44 +345,46 @@ class DataLossEstimatorTest {
     "SUBSCRIPTION feed,"
   })
   void asynchronousRolesBlockFailoverWhilePrimaryMayBeRunning(
-      String exempt, @Nullable String rule) {
-    DataLoss loss = new DataLoss.Unwaited(0, List.of(exempt));
-    assertThat(refused(loss)).isEmpty();
+      String exemption, @Nullable String rule) {
+    DataLoss loss = new DataLoss.Unwaited(0, List.of(exemption));
+    assertThat(refusalRule(loss)).isEmpty();
 
-    cluster.mayLive();
+    cluster.primaryMayBeAlive();
 
-    assertThat(refused(loss)).isEqualTo(Optional.ofNullable(rule));
-    assertThat(refused(new DataLoss.Unwaited(0, List.of()))).isEmpty();
+    assertThat(refusalRule(loss)).isEqualTo(Optional.ofNullable(rule));
+    assertThat(refusalRule(new DataLoss.Unwaited(0, List.of()))).isEmpty();
   }
 
   @Test
   void policyCanAcceptSplitBrainRisk() {
-    cluster.maxLossBytes(100).mayLive().onSilenceWithoutQuorum(FailureResponse.FAIL_OVER);
+    cluster.maxLossBytes(100).primaryMayBeAlive().onSilenceWithoutQuorum(FailureResponse.FAIL_OVER);
 
-    assertThat(refused(new DataLoss.AtRisk(10, "replication is asynchronous"))).isEmpty();
-    assertThat(refused(new DataLoss.Unwaited(0, List.of("ROLE app")))).isEmpty();
+    assertThat(refusalRule(new DataLoss.AtRisk(10, "replication is asynchronous"))).isEmpty();
+    assertThat(refusalRule(new DataLoss.Unwaited(0, List.of("ROLE app")))).isEmpty();
   }
 
   @Test
   void dataLossAndSplitBrainNeedSeparateOverrides() {
     DataLoss risk = new DataLoss.AtRisk(10, "replication is asynchronous");
-    cluster.mayLive();
+    cluster.primaryMayBeAlive();
 
-    assertThat(refused(risk)).contains("loss-not-allowed");
-    assertThat(refused(cluster.ordered("loss-not-allowed"), risk))
+    assertThat(refusalRule(risk)).contains("loss-not-allowed");
+    assertThat(refusalRule(cluster.failoverRequested("loss-not-allowed"), risk))
         .contains("silent-without-quorum");
-    assertThat(refused(cluster.ordered("silent-without-quorum"), risk))
+    assertThat(refusalRule(cluster.failoverRequested("silent-without-quorum"), risk))
         .contains("loss-not-allowed");
-    assertThat(refused(cluster.ordered("loss-not-allowed", "silent-without-quorum"), risk))
+    assertThat(
+            refusalRule(
+                cluster.failoverRequested("loss-not-allowed", "silent-without-quorum"), risk))
         .isEmpty();
   }
 
-  private Optional<String> refused(DataLoss loss) {
-    return refused(cluster, loss);
+  private Optional<String> refusalRule(DataLoss loss) {
+    return refusalRule(cluster, loss);
   }
 
-  private static Optional<String> refused(TestCluster cluster, DataLoss loss) {
-    return DataLossEstimator.refused(loss, cluster.electorate(), cluster.cluster().policy())
+  private static Optional<String> refusalRule(TestCluster cluster, DataLoss loss) {
+    return DataLossEstimator.refused(loss, cluster.topology(), cluster.cluster().policy())
         .map(FailoverRefusal::rule);
   }
 
@@ -368,23 +395,24 @@ class DataLossEstimatorTest {
 
     DataLoss loss = new DataLoss.AtRisk(250, "replication is asynchronous");
 
-    assertThat(DataLossEstimator.allowed(loss, cluster.cluster().policy())).isEqualTo(allowed);
+    assertThat(DataLossEstimator.isAllowed(loss, cluster.cluster().policy())).isEqualTo(allowed);
   }
 
   @Test
   void zeroLossPolicyRefusesUnknownLoss() {
-    DataLoss unknown = new DataLoss.AtRisk(0, "replication is asynchronous");
+    DataLoss unknownLoss = new DataLoss.AtRisk(0, "replication is asynchronous");
 
-    assertThat(DataLossEstimator.allowed(unknown, cluster.maxLossBytes(0).cluster().policy()))
+    assertThat(DataLossEstimator.isAllowed(unknownLoss, cluster.maxLossBytes(0).cluster().policy()))
         .isFalse();
-    assertThat(DataLossEstimator.allowed(new DataLoss.None(), cluster.cluster().policy())).isTrue();
+    assertThat(DataLossEstimator.isAllowed(new DataLoss.None(), cluster.cluster().policy()))
+        .isTrue();
   }
 
-  private PromotionCandidate best(List<StandbyPosition> readings) {
-    return CandidateSelector.of(cluster.electorate(), readings).getFirst();
+  private PromotionCandidate bestCandidate(List<StandbyPosition> positions) {
+    return CandidateSelector.of(cluster.topology(), positions).getFirst();
   }
 
-  private StandbyPosition receiving(String name, long position, String sender) {
+  private StandbyPosition receivingPosition(String name, long position, String sender) {
     return new StandbyPosition(
         cluster.node(name),
         new Lsn(position),

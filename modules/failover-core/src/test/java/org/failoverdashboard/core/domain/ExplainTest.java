@@ -42,7 +42,12 @@ class ExplainTest {
             "no acknowledged commit is lost, unless a session opted out of synchronous commit");
 
     Decision decision =
-        cluster.exempt("ROLE app").writes("alpha", 1300).snapshot().ifPrimaryDied().decide();
+        cluster
+            .withExemptions("ROLE app")
+            .writes("alpha", 1300)
+            .snapshot()
+            .ifPrimaryDied()
+            .decide();
 
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
     assertThat(decision.loss()).isEqualTo(new DataLoss.Unwaited(300, List.of("ROLE app")));
@@ -51,10 +56,10 @@ class ExplainTest {
             "no acknowledged commit is lost, except where synchronous commit is reduced"
                 + " or disabled: ROLE app");
 
-    Decision silent = cluster.snapshot().ifRegionLost("region-alpha").decide();
+    Decision regionLossDecision = cluster.snapshot().ifRegionLost("region-alpha").decide();
 
-    assertThat(silent.rule()).isEqualTo("silent-without-quorum");
-    assertThat(silent.reason()).contains("synchronous commit is disabled for ROLE app");
+    assertThat(regionLossDecision.rule()).isEqualTo("silent-without-quorum");
+    assertThat(regionLossDecision.reason()).contains("synchronous commit is disabled for ROLE app");
   }
 
   @Test
@@ -80,23 +85,24 @@ class ExplainTest {
 
   @Test
   void predictsFailoverAtEndOfCoolDown() {
-    Duration ago = Duration.ofSeconds(46);
-    DecisionSnapshot died =
+    Duration sinceLastFailover = Duration.ofSeconds(46);
+    DecisionSnapshot snapshot =
         cluster
-            .circumstances(
-                c -> new DecisionContext(true, true, false, c.sinceStart(), ago, null, c.order()))
+            .withContext(c ->
+                new DecisionContext(
+                    true, true, false, c.sinceStart(), sinceLastFailover, null, c.order()))
             .snapshot()
             .ifPrimaryDied();
-    Decision decision = ReadinessRules.predict(died, Readiness.CLEAR);
+    Decision decision = ReadinessRules.predict(snapshot, Readiness.NO_FINDINGS);
 
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);
-    assertThat(RuleTable.failsOverIn(died, decision))
+    assertThat(RuleTable.failsOverIn(snapshot, decision))
         .hasValueSatisfying(in -> assertThat(in.toSeconds()).isEqualTo(14));
   }
 
   @Test
   void nonLeaderPredictsLeadersDecision() {
-    cluster.following();
+    cluster.nonLeader();
 
     assertThat(cluster.snapshot().ifPrimaryDied().decide().vetoes())
         .extracting(GuardVeto::guard)
@@ -107,8 +113,8 @@ class ExplainTest {
 
   @Test
   void pauseAndMaintenanceVetoesIncludeUserAndReason() {
-    Suspension said = new Suspension(Actor.person("ann"), Instant.EPOCH, "new kernel");
-    cluster.paused(said).maintenance("alpha", said).maintenance("beta", said);
+    Suspension suspension = new Suspension(Actor.person("ann"), Instant.EPOCH, "new kernel");
+    cluster.paused(suspension).maintenance("alpha", suspension).maintenance("beta", suspension);
 
     Decision decision = cluster.snapshot().ifPrimaryDied().decide();
 
@@ -120,7 +126,7 @@ class ExplainTest {
     assertThat(decision.candidates())
         .extracting(PromotionCandidate::blockedBy)
         .contains("is in maintenance (ann: new kernel)");
-    assertThat(SwitchoverRules.decide(cluster.snapshot(), null, Readiness.CLEAR).vetoes())
+    assertThat(SwitchoverRules.decide(cluster.snapshot(), null, Readiness.NO_FINDINGS).vetoes())
         .extracting(GuardVeto::reason)
         .contains(
             "the cluster is paused by an operator (ann: new kernel)",
@@ -150,9 +156,9 @@ class ExplainTest {
 
   @Test
   void standbysInLostRegionAreExcludedFromCandidatesAndQuorum() {
-    TestCluster together = cluster.region("beta", "region-alpha");
+    TestCluster sameRegion = cluster.region("beta", "region-alpha");
 
-    Decision decision = together.snapshot().ifRegionLost("region-alpha").decide();
+    Decision decision = sameRegion.snapshot().ifRegionLost("region-alpha").decide();
 
     assertThat(decision.rule()).isEqualTo("loss-not-allowed");
     assertThat(decision.bestCandidate().orElseThrow().node().name()).isEqualTo("gamma");
@@ -164,16 +170,16 @@ class ExplainTest {
 
   @Test
   void regionLossWithAsynchronousReplicationIsRefused() {
-    TestCluster asynchronous =
+    TestCluster asyncCluster =
         new TestCluster()
-            .synchronous("")
+            .standbyNames("")
             .writes("alpha", 1000)
             .streams("beta", 1000)
             .streams("gamma", 1000)
             .maxLossBytes(1 << 20);
 
-    assertThat(asynchronous.snapshot().ifPrimaryDied().decide().rule()).isEqualTo("primary-dead");
-    assertThat(asynchronous.snapshot().ifRegionLost("region-alpha").decide().rule())
+    assertThat(asyncCluster.snapshot().ifPrimaryDied().decide().rule()).isEqualTo("primary-dead");
+    assertThat(asyncCluster.snapshot().ifRegionLost("region-alpha").decide().rule())
         .isEqualTo("silent-without-quorum");
   }
 
@@ -187,17 +193,19 @@ class ExplainTest {
 
   @Test
   void losingAllSynchronousStandbysStallsCommits() {
-    DecisionSnapshot lost = inBeta("beta", "gamma").snapshot().ifRegionLost("region-beta");
-    Decision decision = lost.decide();
+    DecisionSnapshot snapshot =
+        moveToRegionBeta("beta", "gamma").snapshot().ifRegionLost("region-beta");
+    Decision decision = snapshot.decide();
 
     assertThat(decision.rule()).isEqualTo("commits-stalled");
     assertThat(decision.reason())
         .isEqualTo(
             "no write would be acknowledged without region region-beta: commits would"
                 + " wait for 1 synchronous standbys and have 0");
-    assertThat(SynchronousQuorumCheck.whyWritesWait(lost, decision)).contains(decision.reason());
+    assertThat(SynchronousQuorumCheck.whyWritesWait(snapshot, decision))
+        .contains(decision.reason());
 
-    DecisionSnapshot alone =
+    DecisionSnapshot localCommitSnapshot =
         new TestCluster()
             .synchronousCommit("local")
             .region("beta", "region-beta")
@@ -207,39 +215,41 @@ class ExplainTest {
             .streams("gamma", 1000)
             .snapshot()
             .ifRegionLost("region-beta");
-    assertThat(alone.decide().rule()).isEqualTo("degraded");
-    assertThat(SynchronousQuorumCheck.whyWritesWait(alone, alone.decide())).isEmpty();
+    assertThat(localCommitSnapshot.decide().rule()).isEqualTo("degraded");
+    assertThat(
+            SynchronousQuorumCheck.whyWritesWait(localCommitSnapshot, localCommitSnapshot.decide()))
+        .isEmpty();
   }
 
   @Test
   void remainingCascadingStandbyDoesNotConfirmCommits() {
-    DecisionSnapshot lost =
+    DecisionSnapshot snapshot =
         new TestCluster()
             .writes("alpha", 1000)
-            .sends("alpha", 1, "beta", "quorum")
-            .relays("beta", 1000, "gamma")
+            .sendsTo("alpha", 1, "beta", "quorum")
+            .cascadesTo("beta", 1000, "gamma")
             .streams("gamma", 1000, 1, "beta")
             .snapshot()
             .ifRegionLost("region-beta");
 
-    assertThat(lost.decide().rule()).isEqualTo("commits-stalled");
+    assertThat(snapshot.decide().rule()).isEqualTo("commits-stalled");
   }
 
   @Test
   void reportsTooFewSynchronousStandbysAfterPromotion() {
-    DecisionSnapshot lost = cluster.snapshot().ifRegionLost("region-alpha");
-    assertThat(SynchronousQuorumCheck.whyWritesWait(lost, lost.decide())).isEmpty();
+    DecisionSnapshot snapshot = cluster.snapshot().ifRegionLost("region-alpha");
+    assertThat(SynchronousQuorumCheck.whyWritesWait(snapshot, snapshot.decide())).isEmpty();
 
-    TestCluster four =
+    TestCluster fourNodeCluster =
         new TestCluster()
-            .joined("delta")
-            .synchronous("ANY 2 (alpha, beta, gamma, delta)")
+            .withNode("delta")
+            .standbyNames("ANY 2 (alpha, beta, gamma, delta)")
             .region("beta", "region-alpha")
             .writes("alpha", 1000)
             .streams("beta", 1000)
             .streams("gamma", 1000)
             .streams("delta", 1000);
-    DecisionSnapshot both = four.snapshot().ifRegionLost("region-alpha");
+    DecisionSnapshot both = fourNodeCluster.snapshot().ifRegionLost("region-alpha");
     Decision decision = both.decide();
 
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
@@ -247,12 +257,12 @@ class ExplainTest {
         .contains("commits would wait for 2 synchronous standbys and have 1");
     assertThat(
             SynchronousQuorumCheck.whyPromotedWaits(
-                both, four.node("gamma").id(), List.of(four.node("delta"))))
+                both, fourNodeCluster.node("gamma").id(), List.of(fourNodeCluster.node("delta"))))
         .as("the same, were all others switched off")
         .contains("would wait for 2 synchronous standbys and have 1");
   }
 
-  private TestCluster inBeta(String... standbys) {
+  private TestCluster moveToRegionBeta(String... standbys) {
     for (String standby : standbys) {
       cluster.region(standby, "region-beta");
     }
@@ -266,9 +276,9 @@ class ExplainTest {
 
   @Test
   void deadPrimaryIsNotReplacedAfterLosingStandbyRegion() {
-    TestCluster dead = TestCluster.dead();
+    TestCluster deadCluster = TestCluster.deadPrimary();
 
-    assertThat(dead.snapshot().ifRegionLost("region-beta").decide().outcome())
+    assertThat(deadCluster.snapshot().ifRegionLost("region-beta").decide().outcome())
         .isEqualTo(DecisionOutcome.REFUSE);
   }
 }

@@ -11,18 +11,18 @@ class FencingStandbyNamesTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "*", "ANY 1 (a, b)", "FIRST 2 (\"a b\", \"c\"\"d\")"})
   void preservesPreviousValue(String names) {
-    String nobody = FencingStandbyNames.encode(names, 8);
+    String fenceValue = FencingStandbyNames.encode(names, 8);
 
-    assertThat(FencingStandbyNames.isFencingValue(nobody)).isTrue();
-    assertThat(FencingStandbyNames.replaced(nobody)).isEqualTo(names);
+    assertThat(FencingStandbyNames.isFencingValue(fenceValue)).isTrue();
+    assertThat(FencingStandbyNames.replaced(fenceValue)).isEqualTo(names);
   }
 
   @Test
   void restoresNothingWhenPreviouslyUnset() {
-    String nobody = FencingStandbyNames.encode(null, 8);
+    String fenceValue = FencingStandbyNames.encode(null, 8);
 
-    assertThat(FencingStandbyNames.isFencingValue(nobody)).isTrue();
-    assertThat(FencingStandbyNames.replaced(nobody)).isNull();
+    assertThat(FencingStandbyNames.isFencingValue(fenceValue)).isTrue();
+    assertThat(FencingStandbyNames.replaced(fenceValue)).isNull();
   }
 
   @ParameterizedTest
@@ -41,30 +41,33 @@ class FencingStandbyNamesTest {
 
   @Test
   void newTermKeepsOriginalValue() {
-    String taken = FencingStandbyNames.encode(FencingStandbyNames.encode("ANY 1 (*)", 8), 12);
+    String reencodedValue =
+        FencingStandbyNames.encode(FencingStandbyNames.encode("ANY 1 (*)", 8), 12);
 
-    assertThat(FencingStandbyNames.belongsToTerm(taken, 12)).isTrue();
-    assertThat(FencingStandbyNames.belongsToTerm(taken, 8)).isFalse();
-    assertThat(FencingStandbyNames.belongsToTerm(taken, 1)).isFalse();
-    assertThat(FencingStandbyNames.replaced(taken)).isEqualTo("ANY 1 (*)");
+    assertThat(FencingStandbyNames.belongsToTerm(reencodedValue, 12)).isTrue();
+    assertThat(FencingStandbyNames.belongsToTerm(reencodedValue, 8)).isFalse();
+    assertThat(FencingStandbyNames.belongsToTerm(reencodedValue, 1)).isFalse();
+    assertThat(FencingStandbyNames.replaced(reencodedValue)).isEqualTo("ANY 1 (*)");
     assertThat(FencingStandbyNames.belongsToTerm(FencingStandbyNames.encode(null, 8), 8)).isTrue();
   }
 
   @Test
   void fenceStoresCommitLevelAndHasNoTerm() {
-    String fenced = FencingStandbyNames.encode("ANY 1 (*)", "off", OptionalLong.empty());
-    String again = FencingStandbyNames.encode(fenced, null, OptionalLong.empty());
+    String fenceValue = FencingStandbyNames.encode("ANY 1 (*)", "off", OptionalLong.empty());
+    String reencodedValue = FencingStandbyNames.encode(fenceValue, null, OptionalLong.empty());
 
-    assertThat(again).isEqualTo(fenced);
-    assertThat(fenced).as("to earlier releases").startsWith("\"failover-dashboard: nobody, term 0");
+    assertThat(reencodedValue).isEqualTo(fenceValue);
+    assertThat(fenceValue)
+        .as("to earlier releases")
+        .startsWith("\"failover-dashboard: nobody, term 0");
     assertThat(
             FencingStandbyNames.isFencingValue(
                 "\"failover-dashboard: nobody, fenced, instead of a\""))
         .isTrue();
-    assertThat(FencingStandbyNames.isFencingValue(fenced)).isTrue();
-    assertThat(FencingStandbyNames.termOf(fenced)).isEmpty();
-    assertThat(FencingStandbyNames.replaced(fenced)).isEqualTo("ANY 1 (*)");
-    assertThat(FencingStandbyNames.replacedCommit(fenced)).isEqualTo("off");
+    assertThat(FencingStandbyNames.isFencingValue(fenceValue)).isTrue();
+    assertThat(FencingStandbyNames.termOf(fenceValue)).isEmpty();
+    assertThat(FencingStandbyNames.replaced(fenceValue)).isEqualTo("ANY 1 (*)");
+    assertThat(FencingStandbyNames.replacedCommit(fenceValue)).isEqualTo("off");
     assertThat(FencingStandbyNames.replacedCommit(FencingStandbyNames.encode(null, 8))).isNull();
   }
 }

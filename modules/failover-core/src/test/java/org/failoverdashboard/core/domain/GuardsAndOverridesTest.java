@@ -3,7 +3,7 @@ package org.failoverdashboard.core.domain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.failoverdashboard.core.domain.RuleTableTest.rule;
-import static org.failoverdashboard.core.domain.RuleTableTest.running;
+import static org.failoverdashboard.core.domain.RuleTableTest.withRunningFailover;
 
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -27,25 +27,32 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests the failover guards and their manual overrides. */
 final class GuardsAndOverridesTest {
-  static Stream<Arguments> guards() {
+  static Stream<Arguments> guardCases() {
     return Stream.of(
-        Arguments.of("paused", TestCluster.dead().paused()),
-        Arguments.of("automatic-failover-off", TestCluster.dead().automaticFailover(false)),
-        Arguments.of("primary-in-maintenance", TestCluster.dead().maintenance("alpha")),
-        Arguments.of("not-leading", TestCluster.dead().circumstances(c -> led(c, false, true))),
+        Arguments.of("paused", TestCluster.deadPrimary().paused()),
+        Arguments.of("automatic-failover-off", TestCluster.deadPrimary().automaticFailover(false)),
+        Arguments.of("primary-in-maintenance", TestCluster.deadPrimary().maintenance("alpha")),
         Arguments.of(
-            "control-database-down", TestCluster.dead().circumstances(c -> led(c, true, false))),
+            "not-leading",
+            TestCluster.deadPrimary().withContext(c -> withLeadership(c, false, true))),
         Arguments.of(
-            "warm-up", TestCluster.dead().circumstances(c -> since(c, Duration.ofMillis(4_999)))),
+            "control-database-down",
+            TestCluster.deadPrimary().withContext(c -> withLeadership(c, true, false))),
         Arguments.of(
-            "cool-down", TestCluster.dead().circumstances(c -> last(c, Duration.ofMillis(59_999)))),
-        Arguments.of("not-enough-observers", TestCluster.dead().observersRequired(2)),
+            "warm-up",
+            TestCluster.deadPrimary().withContext(c -> withUptime(c, Duration.ofMillis(4_999)))),
         Arguments.of(
-            "storm-brake", TestCluster.dead().circumstances(GuardsAndOverridesTest::stormy)));
+            "cool-down",
+            TestCluster.deadPrimary()
+                .withContext(c -> withLastFailover(c, Duration.ofMillis(59_999)))),
+        Arguments.of("not-enough-observers", TestCluster.deadPrimary().observersRequired(2)),
+        Arguments.of(
+            "storm-brake",
+            TestCluster.deadPrimary().withContext(GuardsAndOverridesTest::withMassFailure)));
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("guards")
+  @MethodSource("guardCases")
   void eachGuardBlocksFailoverAndNamesItsOverride(String guard, TestCluster cluster) {
     Decision decision = cluster.snapshot().decide();
 
@@ -55,17 +62,17 @@ final class GuardsAndOverridesTest {
     assertThat(decision.reason()).isEqualTo(decision.vetoes().getFirst().reason());
   }
 
-  static Stream<TestCluster> justAllowed() {
+  static Stream<TestCluster> clustersAtGuardLimit() {
     return Stream.of(
-        TestCluster.dead().circumstances(c -> since(c, Duration.ofSeconds(5))),
-        TestCluster.dead().circumstances(c -> last(c, Duration.ofSeconds(60))),
-        TestCluster.dead()
+        TestCluster.deadPrimary().withContext(c -> withUptime(c, Duration.ofSeconds(5))),
+        TestCluster.deadPrimary().withContext(c -> withLastFailover(c, Duration.ofSeconds(60))),
+        TestCluster.deadPrimary()
             .observersRequired(2)
             .votes(new InstanceVote("there", Kind.PRIMARY_DEAD)));
   }
 
   @ParameterizedTest
-  @MethodSource("justAllowed")
+  @MethodSource("clustersAtGuardLimit")
   void guardPassesExactlyAtItsLimit(TestCluster cluster) {
     assertThat(cluster.snapshot().decide().outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
   }
@@ -82,7 +89,7 @@ final class GuardsAndOverridesTest {
       })
   void inconclusiveVoteDoesNotConfirmFailure(Kind kind) {
     TestCluster cluster =
-        TestCluster.dead().observersRequired(2).votes(new InstanceVote("there", kind));
+        TestCluster.deadPrimary().observersRequired(2).votes(new InstanceVote("there", kind));
 
     assertThat(cluster.snapshot().decide().rule()).isEqualTo("vetoed");
   }
@@ -92,7 +99,7 @@ final class GuardsAndOverridesTest {
       value = Kind.class,
       names = {"HEALTHY", "DEGRADED", "COMMITS_STALLED", "WRITES_STALLED", "PRIMARY_REJECTING"})
   void reasonNamesInstancesThatCanAndCannotReachPrimary(Kind kind) {
-    TestCluster cluster = TestCluster.dead().votes(new InstanceVote("there", kind));
+    TestCluster cluster = TestCluster.deadPrimary().votes(new InstanceVote("there", kind));
 
     Decision decision = cluster.snapshot().decide();
 
@@ -108,31 +115,38 @@ final class GuardsAndOverridesTest {
     assertThat(cluster.snapshot().decide().rule()).isEqualTo("healthy");
   }
 
-  static Stream<Arguments> liftable() {
+  static Stream<Arguments> overridableGuardCases() {
     return Stream.of(
-        Arguments.of("cool-down", TestCluster.dead().circumstances(c -> last(c, Duration.ZERO))),
-        Arguments.of("warm-up", TestCluster.dead().circumstances(c -> since(c, Duration.ZERO))),
         Arguments.of(
-            "storm-brake", TestCluster.dead().circumstances(GuardsAndOverridesTest::stormy)),
-        Arguments.of("not-enough-observers", TestCluster.dead().observersRequired(2)),
+            "cool-down",
+            TestCluster.deadPrimary().withContext(c -> withLastFailover(c, Duration.ZERO))),
         Arguments.of(
-            "seen-by-others", TestCluster.dead().votes(new InstanceVote("there", Kind.HEALTHY))),
-        Arguments.of("loss-not-allowed", TestCluster.dead().refuses("gamma")),
-        Arguments.of("silent-without-quorum", TestCluster.silent("").maxLossBytes(1 << 20)),
-        Arguments.of("not-proved", TestCluster.dead().fails("alpha", FailureKind.CONNECTION_LOST)),
-        Arguments.of("not-proved", TestCluster.dead().fails("alpha", FailureKind.AUTHENTICATION)),
+            "warm-up", TestCluster.deadPrimary().withContext(c -> withUptime(c, Duration.ZERO))),
+        Arguments.of(
+            "storm-brake",
+            TestCluster.deadPrimary().withContext(GuardsAndOverridesTest::withMassFailure)),
+        Arguments.of("not-enough-observers", TestCluster.deadPrimary().observersRequired(2)),
+        Arguments.of(
+            "seen-by-others",
+            TestCluster.deadPrimary().votes(new InstanceVote("there", Kind.HEALTHY))),
+        Arguments.of("loss-not-allowed", TestCluster.deadPrimary().refuses("gamma")),
+        Arguments.of("silent-without-quorum", TestCluster.silentPrimary("").maxLossBytes(1 << 20)),
+        Arguments.of(
+            "not-proved", TestCluster.deadPrimary().fails("alpha", FailureKind.CONNECTION_LOST)),
+        Arguments.of(
+            "not-proved", TestCluster.deadPrimary().fails("alpha", FailureKind.AUTHENTICATION)),
         Arguments.of("not-proved", TestCluster.healthy().readOnly("alpha", 1000, 1)),
-        Arguments.of("not-proved", TestCluster.healthy().refusesForLong("alpha")));
+        Arguments.of("not-proved", TestCluster.healthy().refusesPastSilenceLimit("alpha")));
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("liftable")
-  void requestOverridesOnlyNamedGuards(String lifted, TestCluster cluster) {
-    assertThat(cluster.ordered().snapshot().decide().outcome())
+  @MethodSource("overridableGuardCases")
+  void requestOverridesOnlyNamedGuards(String override, TestCluster cluster) {
+    assertThat(cluster.failoverRequested().snapshot().decide().outcome())
         .as("a request without overrides")
         .isNotEqualTo(DecisionOutcome.FAIL_OVER);
 
-    Decision decision = cluster.ordered(lifted).snapshot().decide();
+    Decision decision = cluster.failoverRequested(override).snapshot().decide();
 
     assertThat(decision.rule()).isEqualTo("ordered");
     assertThat(decision.reason()).contains("requested by ops: because I say so");
@@ -141,7 +155,9 @@ final class GuardsAndOverridesTest {
   @Test
   void decisionListsOverriddenVetoes() {
     TestCluster cluster =
-        TestCluster.dead().circumstances(c -> last(c, Duration.ZERO)).ordered("cool-down");
+        TestCluster.deadPrimary()
+            .withContext(c -> withLastFailover(c, Duration.ZERO))
+            .failoverRequested("cool-down");
 
     Decision decision = cluster.snapshot().decide();
 
@@ -151,16 +167,16 @@ final class GuardsAndOverridesTest {
 
   @Test
   void manualRequestWorksWhenAutomaticFailoverIsOff() {
-    TestCluster cluster = TestCluster.dead().automaticFailover(false);
+    TestCluster cluster = TestCluster.deadPrimary().automaticFailover(false);
 
-    assertThat(cluster.ordered().snapshot().decide().rule()).isEqualTo("ordered");
+    assertThat(cluster.failoverRequested().snapshot().decide().rule()).isEqualTo("ordered");
   }
 
   @Test
   void stalledWritesRequireSameVotesAsDeadPrimary() {
     TestCluster cluster =
         TestCluster.healthy()
-            .diagnosed(Kind.WRITES_STALLED)
+            .withDiagnosis(Kind.WRITES_STALLED)
             .onWritesStalled(FailureResponse.FAIL_OVER)
             .observersRequired(2);
     assertThat(rule(cluster)).isEqualTo("vetoed");
@@ -173,10 +189,10 @@ final class GuardsAndOverridesTest {
   @Test
   void stalledWritesVoteDoesNotConfirmDeadPrimary() {
     TestCluster cluster =
-        TestCluster.dead()
+        TestCluster.deadPrimary()
             .observersRequired(2)
             .votes(new InstanceVote("there", Kind.WRITES_STALLED))
-            .ordered("seen-by-others");
+            .failoverRequested("seen-by-others");
 
     assertThat(rule(cluster)).isEqualTo("vetoed");
   }
@@ -184,7 +200,7 @@ final class GuardsAndOverridesTest {
   /** The request is executed either way; a dry run warns that it may not help. */
   @Test
   void fullDiskFailoverReportsRiskUntilOverridden() {
-    Decision decision = TestCluster.healthy().lacksRoom().ordered().snapshot().decide();
+    Decision decision = TestCluster.healthy().diskFull().failoverRequested().snapshot().decide();
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
     assertThat(decision.obstacles())
         .singleElement()
@@ -192,39 +208,45 @@ final class GuardsAndOverridesTest {
         .satisfies(
             operationBlocker -> assertThat(operationBlocker.reason()).contains("free disk space"));
 
-    Decision named = TestCluster.healthy().lacksRoom().ordered("no-room").snapshot().decide();
-    assertThat(named.rule()).isEqualTo("ordered");
-    assertThat(named.obstacles()).isEmpty();
+    Decision overriddenDecision =
+        TestCluster.healthy().diskFull().failoverRequested("no-room").snapshot().decide();
+    assertThat(overriddenDecision.rule()).isEqualTo("ordered");
+    assertThat(overriddenDecision.obstacles()).isEmpty();
   }
 
   @Test
   void manualRequestFailsOverPrimaryWithStalledWrites() {
-    TestCluster cluster = TestCluster.healthy().diagnosed(Kind.WRITES_STALLED);
+    TestCluster cluster = TestCluster.healthy().withDiagnosis(Kind.WRITES_STALLED);
 
-    assertThat(cluster.ordered().snapshot().decide().rule()).isEqualTo("ordered");
+    assertThat(cluster.failoverRequested().snapshot().decide().rule()).isEqualTo("ordered");
   }
 
-  static Stream<Arguments> neverLifted() {
+  static Stream<Arguments> hardBlockCases() {
     return Stream.of(
-        Arguments.of("failover-running", TestCluster.dead().circumstances(c -> running(c))),
+        Arguments.of(
+            "failover-running", TestCluster.deadPrimary().withContext(c -> withRunningFailover(c))),
         Arguments.of("competing-primaries", TestCluster.healthy().writes("beta", 1100, 2)),
-        Arguments.of("vetoed", TestCluster.dead().circumstances(c -> led(c, true, false))),
-        Arguments.of("vetoed", TestCluster.dead().circumstances(c -> led(c, false, true))),
-        Arguments.of("vetoed", TestCluster.dead().paused()),
-        Arguments.of("vetoed", TestCluster.dead().maintenance("alpha")),
+        Arguments.of(
+            "vetoed", TestCluster.deadPrimary().withContext(c -> withLeadership(c, true, false))),
+        Arguments.of(
+            "vetoed", TestCluster.deadPrimary().withContext(c -> withLeadership(c, false, true))),
+        Arguments.of("vetoed", TestCluster.deadPrimary().paused()),
+        Arguments.of("vetoed", TestCluster.deadPrimary().maintenance("alpha")),
         Arguments.of("takes-writes", TestCluster.healthy()),
-        Arguments.of("commits-stalled", TestCluster.healthy().diagnosed(Kind.COMMITS_STALLED)),
-        Arguments.of("unknown", TestCluster.dead().diagnosed(Kind.UNKNOWN)),
-        Arguments.of("unknown", TestCluster.dead().diagnosed(Kind.TWO_PRIMARIES)),
-        Arguments.of("no-candidate", TestCluster.dead().neverPromote("beta").maintenance("gamma")));
+        Arguments.of("commits-stalled", TestCluster.healthy().withDiagnosis(Kind.COMMITS_STALLED)),
+        Arguments.of("unknown", TestCluster.deadPrimary().withDiagnosis(Kind.UNKNOWN)),
+        Arguments.of("unknown", TestCluster.deadPrimary().withDiagnosis(Kind.TWO_PRIMARIES)),
+        Arguments.of(
+            "no-candidate", TestCluster.deadPrimary().neverPromote("beta").maintenance("gamma")));
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("neverLifted")
+  @MethodSource("hardBlockCases")
   void hardBlocksIgnoreAllOverrides(String rule, TestCluster cluster) {
-    TestCluster ordered = cluster.ordered(ManualFailoverRequest.OVERRIDABLE.toArray(String[]::new));
+    TestCluster requestedCluster =
+        cluster.failoverRequested(ManualFailoverRequest.OVERRIDABLE_GUARDS.toArray(String[]::new));
 
-    Decision decision = ordered.snapshot().decide();
+    Decision decision = requestedCluster.snapshot().decide();
 
     assertThat(decision.rule()).isEqualTo(rule);
     assertThat(decision.outcome()).isNotEqualTo(DecisionOutcome.FAIL_OVER);
@@ -232,14 +254,15 @@ final class GuardsAndOverridesTest {
 
   @Test
   void requestRejectsUnsupportedOverride() {
-    assertThatThrownBy(() -> TestCluster.dead().ordered("competing-primaries"))
+    assertThatThrownBy(() -> TestCluster.deadPrimary().failoverRequested("competing-primaries"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("competing-primaries");
   }
 
   @Test
   void requestedTargetWinsOverHigherPriority() {
-    TestCluster cluster = TestCluster.dead().priority("beta", 9).orderedFor("gamma");
+    TestCluster cluster =
+        TestCluster.deadPrimary().priority("beta", 9).failoverRequestedTo("gamma");
 
     Decision decision = cluster.snapshot().decide();
 
@@ -248,19 +271,20 @@ final class GuardsAndOverridesTest {
     assertThat(decision.reason()).contains("gamma is the promotion candidate");
   }
 
-  private static DecisionContext led(DecisionContext c, boolean leading, boolean up) {
-    return new DecisionContext(leading, up, false, c.sinceStart(), null, null, c.order());
+  private static DecisionContext withLeadership(
+      DecisionContext c, boolean leading, boolean databaseUp) {
+    return new DecisionContext(leading, databaseUp, false, c.sinceStart(), null, null, c.order());
   }
 
-  private static DecisionContext since(DecisionContext c, Duration start) {
+  private static DecisionContext withUptime(DecisionContext c, Duration start) {
     return new DecisionContext(true, true, false, start, null, null, c.order());
   }
 
-  private static DecisionContext last(DecisionContext c, Duration ago) {
-    return new DecisionContext(true, true, false, c.sinceStart(), ago, null, c.order());
+  private static DecisionContext withLastFailover(DecisionContext c, Duration age) {
+    return new DecisionContext(true, true, false, c.sinceStart(), age, null, c.order());
   }
 
-  private static DecisionContext stormy(DecisionContext c) {
+  private static DecisionContext withMassFailure(DecisionContext c) {
     MassFailure massFailure =
         new MassFailure(3, 9, Duration.ofSeconds(1), "across several regions");
     return new DecisionContext(true, true, false, c.sinceStart(), null, massFailure, c.order());

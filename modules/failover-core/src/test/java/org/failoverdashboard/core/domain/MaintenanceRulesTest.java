@@ -11,7 +11,7 @@ class MaintenanceRulesTest {
   @Test
   void onlyTheLastSynchronousStandbyIsProtected() {
     TestCluster cluster =
-        TestCluster.healthy().synchronous("FIRST 1 (beta)").sends("alpha", 1, "beta", "sync");
+        TestCluster.healthy().standbyNames("FIRST 1 (beta)").sendsTo("alpha", 1, "beta", "sync");
 
     assertThat(
             MaintenanceRules.quorumBlocker(cluster.observations(), node(cluster, "beta"))
@@ -23,7 +23,8 @@ class MaintenanceRulesTest {
 
   @Test
   void asynchronousStandbyCanAlwaysStop() {
-    TestCluster cluster = TestCluster.healthy().synchronous("").sends("alpha", 1, "beta", "async");
+    TestCluster cluster =
+        TestCluster.healthy().standbyNames("").sendsTo("alpha", 1, "beta", "async");
 
     assertThat(MaintenanceRules.quorumBlocker(cluster.observations(), node(cluster, "beta")))
         .isEmpty();
@@ -31,15 +32,18 @@ class MaintenanceRulesTest {
 
   @Test
   void caughtUpStandbyStreamsTheCurrentTimelineCloseToThePrimary() {
-    assertThat(catchUp(TestCluster.healthy())).isEmpty();
-    assertThat(catchUp(TestCluster.healthy().streams("beta", 900))).contains("behind");
-    assertThat(catchUp(TestCluster.healthy().writes("alpha", 1L << 30))).contains("behind");
-    assertThat(catchUp(TestCluster.healthy().writes("alpha", 1000, 2))).contains("not streaming");
-    assertThat(catchUp(TestCluster.healthy().readOnly("beta", 1000, 1))).contains("not rejoined");
-    assertThat(catchUp(TestCluster.healthy().refuses("beta"))).contains("refuses connections");
+    assertThat(catchUpProblem(TestCluster.healthy())).isEmpty();
+    assertThat(catchUpProblem(TestCluster.healthy().streams("beta", 900))).contains("behind");
+    assertThat(catchUpProblem(TestCluster.healthy().writes("alpha", 1L << 30))).contains("behind");
+    assertThat(catchUpProblem(TestCluster.healthy().writes("alpha", 1000, 2)))
+        .contains("not streaming");
+    assertThat(catchUpProblem(TestCluster.healthy().readOnly("beta", 1000, 1)))
+        .contains("not rejoined");
+    assertThat(catchUpProblem(TestCluster.healthy().refuses("beta")))
+        .contains("refuses connections");
   }
 
-  private static String catchUp(TestCluster cluster) {
+  private static String catchUpProblem(TestCluster cluster) {
     return MaintenanceRules.notCaughtUp(
             cluster.observations(), node(cluster, "beta"), new Lsn(1000))
         .orElse("");

@@ -26,9 +26,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the mass-failover circuit breaker. Times are seconds from an arbitrary origin. */
 class MassFailureDetectorTest {
-  private static final long ORIGIN = -987_654_321_000_000L;
+  private static final long ORIGIN_NANOS = -987_654_321_000_000L;
 
-  private static final String WHERE =
+  private static final String SINGLE_REGION_REASON =
       "in eu, and there is no node elsewhere to confirm a region outage";
 
   private final MassFailureDetector massFailures =
@@ -36,100 +36,101 @@ class MassFailureDetectorTest {
 
   @ParameterizedTest(name = "{0} of {1}: {2}")
   @CsvSource({"2, 2, false", "3, 3, true", "3, 9, true", "3, 10, false", "4, 12, true"})
-  void tripsWhenThirdOfFleetFailsAtOnce(int failing, int watched, boolean storm) {
-    assertThat(massFailures.update(fleet(clusters(failing), watched), at(0)).isPresent())
-        .isEqualTo(storm);
-    assertThat(massFailures.isTripped()).isEqualTo(storm);
+  void tripsWhenThirdOfFleetFailsAtOnce(int failingCount, int fleetSize, boolean tripped) {
+    assertThat(
+            massFailures.update(fleet(clusters(failingCount), fleetSize), nanosAt(0)).isPresent())
+        .isEqualTo(tripped);
+    assertThat(massFailures.isTripped()).isEqualTo(tripped);
   }
 
   @Test
   void reportsFailureCountAndDuration() {
-    massFailures.update(fleet(clusters(3), 9), at(0));
+    massFailures.update(fleet(clusters(3), 9), nanosAt(0));
 
-    assertThat(massFailures.update(fleet(clusters(4), 9), at(2)))
-        .contains(new MassFailure(4, 9, Duration.ofSeconds(2), WHERE));
+    assertThat(massFailures.update(fleet(clusters(4), 9), nanosAt(2)))
+        .contains(new MassFailure(4, 9, Duration.ofSeconds(2), SINGLE_REGION_REASON));
   }
 
   @Test
   void recoveredClustersDoNotCount() {
-    massFailures.update(fleet(clusters(0, 1), 9), at(0));
-    massFailures.update(fleet(clusters(1, 2), 9), at(1));
+    massFailures.update(fleet(clusters(0, 1), 9), nanosAt(0));
+    massFailures.update(fleet(clusters(1, 2), 9), nanosAt(1));
 
-    assertThat(massFailures.update(fleet(clusters(2, 3), 9), at(2))).isEmpty();
+    assertThat(massFailures.update(fleet(clusters(2, 3), 9), nanosAt(2))).isEmpty();
   }
 
   @Test
   void staysTrippedWhileEnoughClustersFail() {
-    massFailures.update(fleet(clusters(3), 9), at(0));
+    massFailures.update(fleet(clusters(3), 9), nanosAt(0));
     for (int second = 1; second < 90; second++) {
-      assertThat(massFailures.update(fleet(clusters(3), 9), at(second))).isPresent();
+      assertThat(massFailures.update(fleet(clusters(3), 9), nanosAt(second))).isPresent();
     }
   }
 
   @Test
   void resetsWhenTooFewClustersStillFail() {
-    massFailures.update(fleet(clusters(3), 9), at(0));
+    massFailures.update(fleet(clusters(3), 9), nanosAt(0));
 
-    assertThat(massFailures.update(fleet(clusters(1), 9), at(1))).isEmpty();
+    assertThat(massFailures.update(fleet(clusters(1), 9), nanosAt(1))).isEmpty();
     assertThat(massFailures.isTripped()).isFalse();
   }
 
   @Test
   void resetsAfterLongGapBetweenUpdates() {
-    massFailures.update(fleet(clusters(3), 9), at(0));
+    massFailures.update(fleet(clusters(3), 9), nanosAt(0));
 
-    assertThat(massFailures.update(fleet(clusters(1), 9), at(60))).isEmpty();
+    assertThat(massFailures.update(fleet(clusters(1), 9), nanosAt(60))).isEmpty();
   }
 
   @Test
   void releaseExcludesCurrentFailures() {
-    massFailures.update(fleet(clusters(3), 9), at(0));
+    massFailures.update(fleet(clusters(3), 9), nanosAt(0));
 
     massFailures.release();
 
     assertThat(massFailures.isTripped()).isFalse();
-    assertThat(massFailures.update(fleet(clusters(3), 9), at(1))).isEmpty();
-    assertThat(massFailures.update(fleet(clusters(3), 9), at(100))).isEmpty();
+    assertThat(massFailures.update(fleet(clusters(3), 9), nanosAt(1))).isEmpty();
+    assertThat(massFailures.update(fleet(clusters(3), 9), nanosAt(100))).isEmpty();
   }
 
   @Test
   void newMassFailureTripsAgainAfterRelease() {
-    massFailures.update(fleet(clusters(3), 9), at(0));
+    massFailures.update(fleet(clusters(3), 9), nanosAt(0));
     massFailures.release();
-    massFailures.update(fleet(clusters(0, 3), 9), at(1));
-    massFailures.update(fleet(clusters(3, 6), 9), at(2));
+    massFailures.update(fleet(clusters(0, 3), 9), nanosAt(1));
+    massFailures.update(fleet(clusters(3, 6), 9), nanosAt(2));
 
     assertThat(massFailures.isTripped()).isTrue();
   }
 
   @Test
   void clusterCountsAgainAfterRecovery() {
-    massFailures.update(fleet(clusters(3), 9), at(0));
+    massFailures.update(fleet(clusters(3), 9), nanosAt(0));
     massFailures.release();
-    massFailures.update(fleet(List.of(), 9), at(1));
+    massFailures.update(fleet(List.of(), 9), nanosAt(1));
 
-    assertThat(massFailures.update(fleet(clusters(3), 9), at(2))).isPresent();
+    assertThat(massFailures.update(fleet(clusters(3), 9), nanosAt(2))).isPresent();
   }
 
   @Test
   void releaseHasNoEffectUnlessTripped() {
-    massFailures.update(fleet(clusters(2), 9), at(0));
+    massFailures.update(fleet(clusters(2), 9), nanosAt(0));
 
     assertThat(massFailures.release()).isFalse();
 
-    assertThat(massFailures.update(fleet(clusters(3), 9), at(1))).isPresent();
+    assertThat(massFailures.update(fleet(clusters(3), 9), nanosAt(1))).isPresent();
     assertThat(massFailures.release()).isTrue();
   }
 
   @Test
   void reportsStateAsOfLastUpdate() {
-    massFailures.update(fleet(clusters(2), 9), at(0));
-    assertThat(massFailures.massFailure(at(1))).isEmpty();
+    massFailures.update(fleet(clusters(2), 9), nanosAt(0));
+    assertThat(massFailures.massFailure(nanosAt(1))).isEmpty();
 
-    massFailures.update(fleet(clusters(4), 9), at(2));
+    massFailures.update(fleet(clusters(4), 9), nanosAt(2));
 
-    assertThat(massFailures.massFailure(at(5)))
-        .contains(new MassFailure(4, 9, Duration.ofSeconds(3), WHERE));
+    assertThat(massFailures.massFailure(nanosAt(5)))
+        .contains(new MassFailure(4, 9, Duration.ofSeconds(3), SINGLE_REGION_REASON));
   }
 
   @ParameterizedTest(name = "{0} fail, {1} more supposed of {2}: {3}")
@@ -140,47 +141,51 @@ class MassFailureDetectorTest {
     "2, 2, 9, false",
     "0, 3, 10, false"
   })
-  void predictionDoesNotTripBreaker(int failing, int supposed, int watched, boolean storm) {
-    massFailures.update(fleet(clusters(failing), watched), at(0));
+  void predictionDoesNotTripBreaker(
+      int failingCount, int predictedCount, int fleetSize, boolean tripped) {
+    massFailures.update(fleet(clusters(failingCount), fleetSize), nanosAt(0));
 
-    assertThat(massFailures.predict(fleet(clusters(supposed), watched), at(1)).isPresent())
-        .isEqualTo(storm);
+    assertThat(
+            massFailures
+                .predict(fleet(clusters(predictedCount), fleetSize), nanosAt(1))
+                .isPresent())
+        .isEqualTo(tripped);
     assertThat(massFailures.isTripped()).isFalse();
-    assertThat(massFailures.update(fleet(clusters(failing), watched), at(2))).isEmpty();
+    assertThat(massFailures.update(fleet(clusters(failingCount), fleetSize), nanosAt(2))).isEmpty();
   }
 
   @Test
   void predictionExcludesRecoveredClusters() {
-    massFailures.update(fleet(clusters(0, 2), 9), at(0));
+    massFailures.update(fleet(clusters(0, 2), 9), nanosAt(0));
 
-    assertThat(massFailures.predict(fleet(clusters(2, 3), 9), at(1))).isEmpty();
+    assertThat(massFailures.predict(fleet(clusters(2, 3), 9), nanosAt(1))).isEmpty();
   }
 
   @Test
   void trippedBreakerIsPredictedToStayTripped() {
-    massFailures.update(fleet(clusters(3), 9), at(0));
+    massFailures.update(fleet(clusters(3), 9), nanosAt(0));
 
-    assertThat(massFailures.predict(fleet(clusters(4), 9), at(2)))
-        .contains(new MassFailure(4, 9, Duration.ofSeconds(2), WHERE));
+    assertThat(massFailures.predict(fleet(clusters(4), 9), nanosAt(2)))
+        .contains(new MassFailure(4, 9, Duration.ofSeconds(2), SINGLE_REGION_REASON));
   }
 
   @Test
   void predictionExcludesReleasedFailures() {
-    massFailures.update(fleet(clusters(3), 9), at(0));
+    massFailures.update(fleet(clusters(3), 9), nanosAt(0));
     massFailures.release();
 
-    assertThat(massFailures.predict(fleet(clusters(3), 9), at(1))).isEmpty();
+    assertThat(massFailures.predict(fleet(clusters(3), 9), nanosAt(1))).isEmpty();
   }
 
   @Test
   void longStandingFailureDoesNotCount() {
-    massFailures.update(fleet(clusters(1), 9), at(0));
+    massFailures.update(fleet(clusters(1), 9), nanosAt(0));
     for (int second = 1; second <= 70; second++) {
-      massFailures.update(fleet(clusters(1), 9), at(second));
+      massFailures.update(fleet(clusters(1), 9), nanosAt(second));
     }
 
-    assertThat(massFailures.update(fleet(clusters(3), 9), at(71))).isEmpty();
-    assertThat(massFailures.update(fleet(clusters(4), 9), at(72)).orElseThrow().failing())
+    assertThat(massFailures.update(fleet(clusters(3), 9), nanosAt(71))).isEmpty();
+    assertThat(massFailures.update(fleet(clusters(4), 9), nanosAt(72)).orElseThrow().failing())
         .isEqualTo(3);
   }
 
@@ -188,10 +193,16 @@ class MassFailureDetectorTest {
   @Test
   void laterSecondRegionOutageDoesNotTrip() {
     for (int second = 0; second < 20; second++) {
-      assertThat(massFailures.update(threeRegions().lost("eu").view(), later(second))).isEmpty();
+      assertThat(
+              massFailures.update(
+                  threeRegionFleet().loseRegions("eu").outageDetector(), nanosAfter(second)))
+          .isEmpty();
     }
 
-    assertThat(massFailures.update(threeRegions().longGone("eu").lost("us").view(), later(20)))
+    assertThat(
+            massFailures.update(
+                threeRegionFleet().downForAnHour("eu").loseRegions("us").outageDetector(),
+                nanosAfter(20)))
         .isEmpty();
   }
 
@@ -199,86 +210,106 @@ class MassFailureDetectorTest {
   @Test
   void regionOutageAfterEarlierSingleFailureDoesNotTrip() {
     for (int second = 0; second < 20; second++) {
-      assertThat(massFailures.update(oneElsewhere().failing(4).view(), later(second))).isEmpty();
+      assertThat(
+              massFailures.update(
+                  fleetWithOtherRegions().failPrimaries(4).outageDetector(), nanosAfter(second)))
+          .isEmpty();
     }
 
-    assertThat(massFailures.update(oneElsewhere().failing(4).lost("eu").view(), later(20)))
+    assertThat(
+            massFailures.update(
+                fleetWithOtherRegions().failPrimaries(4).loseRegions("eu").outageDetector(),
+                nanosAfter(20)))
         .isEmpty();
   }
 
   @ParameterizedTest(name = "after {0} s: {1}")
   @CsvSource({"10, true", "11, false"})
-  void conflictingEvidenceTripsOnlyEarlyInRegionOutage(int seconds, boolean storm) {
-    massFailures.update(threeRegions().lost("eu").view(), later(0));
-    massFailures.update(threeRegions().lost("eu").view(), later(5));
+  void conflictingEvidenceTripsOnlyEarlyInRegionOutage(int seconds, boolean tripped) {
+    massFailures.update(threeRegionFleet().loseRegions("eu").outageDetector(), nanosAfter(0));
+    massFailures.update(threeRegionFleet().loseRegions("eu").outageDetector(), nanosAfter(5));
 
-    RegionOutageDetector doubtful = threeRegions().lost("eu").unasked("ap").view();
+    RegionOutageDetector conflictingView =
+        threeRegionFleet().loseRegions("eu").notProbedSinceOutage("ap").outageDetector();
 
-    assertThat(massFailures.update(doubtful, later(seconds)).isPresent()).isEqualTo(storm);
+    assertThat(massFailures.update(conflictingView, nanosAfter(seconds)).isPresent())
+        .isEqualTo(tripped);
   }
 
   @ParameterizedTest(name = "after {0} s: {1}")
   @CsvSource({"11, true", "60, true", "61, false"})
-  void unexplainedFailureCountsForOneMinute(int seconds, boolean storm) {
+  void unexplainedFailureCountsForOneMinute(int seconds, boolean tripped) {
     for (int second = 0; second < seconds; second++) {
-      massFailures.update(fleet(clusters(1), 9), at(second));
+      massFailures.update(fleet(clusters(1), 9), nanosAt(second));
     }
 
-    assertThat(massFailures.update(fleet(clusters(3), 9), at(seconds)).isPresent())
-        .isEqualTo(storm);
+    assertThat(massFailures.update(fleet(clusters(3), 9), nanosAt(seconds)).isPresent())
+        .isEqualTo(tripped);
   }
 
-  private static TestFleet oneElsewhere() {
-    return new TestFleet().clusters(4, "eu", "us").clusters(1, "us").clusters(1, "ap", "us");
+  private static TestFleet fleetWithOtherRegions() {
+    return new TestFleet()
+        .addClusters(4, "eu", "us")
+        .addClusters(1, "us")
+        .addClusters(1, "ap", "us");
   }
 
   /** Three of nine trip the breaker; three of ten do not. */
   @Test
   void pausedAndMaintainedClustersAreExcluded() {
-    TestFleet fleet = TestFleet.scattered(10).failing(0, 1, 2);
-    assertThat(massFailures.update(fleet.view(), TestCluster.NOW)).isEmpty();
+    TestFleet fleet = TestFleet.scattered(10).failPrimaries(0, 1, 2);
+    assertThat(massFailures.update(fleet.outageDetector(), TestCluster.NOW)).isEmpty();
 
     MassFailure massFailure =
-        massFailures.update(fleet.paused(9).view(), TestCluster.NOW + 1).orElseThrow();
+        massFailures.update(fleet.paused(9).outageDetector(), TestCluster.NOW + 1).orElseThrow();
     assertThat(massFailure.watched()).isEqualTo(9);
 
-    assertThat(massFailures.update(fleet.maintenance(0, 1, 2).view(), later(11))).isEmpty();
+    assertThat(massFailures.update(fleet.maintenance(0, 1, 2).outageDetector(), nanosAfter(11)))
+        .isEmpty();
   }
 
-  private static TestFleet threeRegions() {
-    return new TestFleet().clusters(4, "eu", "us").clusters(4, "us", "ap").clusters(4, "ap", "eu");
+  private static TestFleet threeRegionFleet() {
+    return new TestFleet()
+        .addClusters(4, "eu", "us")
+        .addClusters(4, "us", "ap")
+        .addClusters(4, "ap", "eu");
   }
 
-  private static long later(int seconds) {
+  private static long nanosAfter(int seconds) {
     return TestCluster.NOW + Duration.ofSeconds(seconds).toNanos();
   }
 
   @Test
   void resetsWhenRegionOutageExplainsRemainingFailures() {
-    TestFleet world = new TestFleet().clusters(3, "eu", "us").clusters(2, "us", "ap");
-    massFailures.update(world.failing(3, 4).lost("eu").view(), TestCluster.NOW);
+    TestFleet testFleet = new TestFleet().addClusters(3, "eu", "us").addClusters(2, "us", "ap");
+    massFailures.update(
+        testFleet.failPrimaries(3, 4).loseRegions("eu").outageDetector(), TestCluster.NOW);
     assertThat(massFailures.isTripped()).isTrue();
 
-    TestFleet left = new TestFleet().clusters(3, "eu", "us").clusters(2, "us", "ap").lost("eu");
-    massFailures.update(left.view(), TestCluster.NOW + 1);
+    TestFleet left =
+        new TestFleet().addClusters(3, "eu", "us").addClusters(2, "us", "ap").loseRegions("eu");
+    massFailures.update(left.outageDetector(), TestCluster.NOW + 1);
 
     assertThat(massFailures.isTripped()).isFalse();
   }
 
   /** Creates a single-region fleet in which the given clusters have lost their primaries. */
-  private static RegionOutageDetector fleet(List<ClusterId> failing, int watched) {
-    Set<ClusterId> all = new LinkedHashSet<>(failing);
-    all.addAll(clusters(1_000, 1_000 + watched));
+  private static RegionOutageDetector fleet(List<ClusterId> failingClusters, int fleetSize) {
+    Set<ClusterId> clusterIds = new LinkedHashSet<>(failingClusters);
+    clusterIds.addAll(clusters(1_000, 1_000 + fleetSize));
     return new RegionOutageDetector(
-        all.stream().limit(watched).map(id -> cluster(id, failing.contains(id))).toList(),
+        clusterIds.stream()
+            .limit(fleetSize)
+            .map(id -> cluster(id, failingClusters.contains(id)))
+            .toList(),
         Map.of());
   }
 
   private static ClusterObserved cluster(ClusterId id, boolean failing) {
-    Cluster like = TestCluster.healthy().region("alpha", "eu").cluster();
-    Node primary = like.nodes().getFirst();
+    Cluster template = TestCluster.healthy().region("alpha", "eu").cluster();
+    Node primary = template.nodes().getFirst();
     Cluster cluster =
-        new Cluster(id, "c", like.policy(), List.of(primary), 1, primary.id(), false, 1);
+        new Cluster(id, "c", template.policy(), List.of(primary), 1, primary.id(), false, 1);
     return new ClusterObserved(
         new ClusterObservations(cluster, List.of(NodeObservations.none(primary))),
         new Diagnosis(failing ? Kind.PRIMARY_DEAD : Kind.HEALTHY, primary.id(), ""));
@@ -288,11 +319,13 @@ class MassFailureDetectorTest {
     return clusters(0, count);
   }
 
-  private static List<ClusterId> clusters(int from, int until) {
-    return IntStream.range(from, until).mapToObj(n -> new ClusterId(new UUID(0, n))).toList();
+  private static List<ClusterId> clusters(int from, int endExclusive) {
+    return IntStream.range(from, endExclusive)
+        .mapToObj(n -> new ClusterId(new UUID(0, n)))
+        .toList();
   }
 
-  private static long at(long second) {
-    return ORIGIN + Duration.ofSeconds(second).toNanos();
+  private static long nanosAt(long second) {
+    return ORIGIN_NANOS + Duration.ofSeconds(second).toNanos();
   }
 }

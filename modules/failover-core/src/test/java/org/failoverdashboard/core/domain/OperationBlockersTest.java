@@ -21,70 +21,79 @@ class OperationBlockersTest {
     assertThat(OperationBlockers.RISKS)
         .containsOnlyKeys(
             Stream.concat(
-                    ManualFailoverRequest.OVERRIDABLE.stream(),
-                    SwitchoverRules.OVERRIDABLE.stream())
+                    ManualFailoverRequest.OVERRIDABLE_GUARDS.stream(),
+                    SwitchoverRules.OVERRIDABLE_GUARDS.stream())
                 .toList());
     assertThat(OperationBlockers.RISKS.values()).allSatisfy(risk -> assertThat(risk).endsWith("."));
   }
 
-  static Stream<Arguments> lifted() {
+  static Stream<Arguments> overridableCases() {
     return Stream.of(
         Arguments.of(
             "silent-without-quorum",
             "silent-without-quorum",
-            TestCluster.silent("").maxLossBytes(1L << 30)),
-        Arguments.of("loss-not-allowed", "loss-not-allowed", TestCluster.silent("")),
+            TestCluster.silentPrimary("").maxLossBytes(1L << 30)),
+        Arguments.of("loss-not-allowed", "loss-not-allowed", TestCluster.silentPrimary("")),
         Arguments.of(
             "primary-unreachable",
             "not-proved",
             TestCluster.healthy()
-                .refusesForLong("alpha")
+                .refusesPastSilenceLimit("alpha")
                 .streams("beta", 1000)
                 .streams("gamma", 1000)),
-        Arguments.of("left-cut", "not-proved", TestCluster.leftCut().cut("gamma", 1000)),
-        Arguments.of("left-cut-in-part", "not-proved", TestCluster.leftCut().refuses("gamma")),
+        Arguments.of("left-cut", "not-proved", TestCluster.leftDetached().detached("gamma", 1000)),
+        Arguments.of("left-cut-in-part", "not-proved", TestCluster.leftDetached().refuses("gamma")),
         Arguments.of(
             "no-primary", "not-proved", TestCluster.healthy().receivesNothing("alpha", 1000)));
   }
 
   /** Covers refusals by rules, not only by guards. */
   @ParameterizedTest(name = "{0}")
-  @MethodSource("lifted")
-  void overridableObstacleNamesOverrideAndRisk(String rule, String lift, TestCluster cluster) {
-    OperationBlocker first = failover(cluster).getFirst();
+  @MethodSource("overridableCases")
+  void overridableObstacleNamesOverrideAndRisk(String rule, String override, TestCluster cluster) {
+    OperationBlocker first = failoverBlockers(cluster).getFirst();
 
     assertThat(first.id()).isEqualTo(rule);
-    assertThat(first.lift()).isEqualTo(lift);
+    assertThat(first.lift()).isEqualTo(override);
     assertThat(first.risk()).isNotBlank();
-    assertThat(failover(cluster, lift)).extracting(OperationBlocker::id).doesNotContain(rule);
+    assertThat(failoverBlockers(cluster, override))
+        .extracting(OperationBlocker::id)
+        .doesNotContain(rule);
   }
 
-  static Stream<Arguments> acts() {
+  static Stream<Arguments> suggestedActionCases() {
     return Stream.of(
-        Arguments.of("paused", SuggestedAction.RESUME, failover(TestCluster.dead().paused())),
+        Arguments.of(
+            "paused", SuggestedAction.RESUME, failoverBlockers(TestCluster.deadPrimary().paused())),
         Arguments.of(
             "primary-in-maintenance",
             SuggestedAction.END_MAINTENANCE,
-            failover(TestCluster.dead().maintenance("alpha"))),
-        Arguments.of("takes-writes", SuggestedAction.SWITCH_OVER, failover(TestCluster.healthy())),
+            failoverBlockers(TestCluster.deadPrimary().maintenance("alpha"))),
+        Arguments.of(
+            "takes-writes", SuggestedAction.SWITCH_OVER, failoverBlockers(TestCluster.healthy())),
         Arguments.of(
             "no-candidate",
             SuggestedAction.START_STANDBY,
-            failover(TestCluster.dead().neverPromote("beta").maintenance("gamma"))),
+            failoverBlockers(TestCluster.deadPrimary().neverPromote("beta").maintenance("gamma"))),
         Arguments.of(
             "competing-primaries",
             SuggestedAction.NAME_PRIMARY,
-            failover(TestCluster.healthy().writes("beta", 1100, 2))),
-        Arguments.of("no-target", SuggestedAction.START_STANDBY, switchover(standbyStopped())),
-        Arguments.of("primary-not-well", SuggestedAction.FAIL_OVER, switchover(TestCluster.dead())),
-        Arguments.of("paused", SuggestedAction.RESUME, switchover(TestCluster.healthy().paused())));
+            failoverBlockers(TestCluster.healthy().writes("beta", 1100, 2))),
+        Arguments.of(
+            "no-target", SuggestedAction.START_STANDBY, switchoverBlockers(standbyStopped())),
+        Arguments.of(
+            "primary-not-well",
+            SuggestedAction.FAIL_OVER,
+            switchoverBlockers(TestCluster.deadPrimary())),
+        Arguments.of(
+            "paused", SuggestedAction.RESUME, switchoverBlockers(TestCluster.healthy().paused())));
   }
 
   @ParameterizedTest(name = "{0}: {1}")
-  @MethodSource("acts")
+  @MethodSource("suggestedActionCases")
   void obstacleWithoutOverrideSuggestsAction(
-      String id, SuggestedAction suggestedAction, List<OperationBlocker> found) {
-    assertThat(found)
+      String id, SuggestedAction suggestedAction, List<OperationBlocker> blockers) {
+    assertThat(blockers)
         .singleElement()
         .satisfies(operationBlocker -> {
           assertThat(operationBlocker.id()).isEqualTo(id);
@@ -96,11 +105,11 @@ class OperationBlockersTest {
   /** Otherwise each refusal would recommend the other operation. */
   @Test
   void stalledCommitsSuggestNeitherFailoverNorSwitchover() {
-    TestCluster stalled = TestCluster.healthy().diagnosed(Kind.COMMITS_STALLED);
+    TestCluster stalledCluster = TestCluster.healthy().withDiagnosis(Kind.COMMITS_STALLED);
 
-    assertThat(Stream.of(failover(stalled), switchover(stalled)))
-        .allSatisfy(found ->
-            assertThat(found)
+    assertThat(Stream.of(failoverBlockers(stalledCluster), switchoverBlockers(stalledCluster)))
+        .allSatisfy(blockers ->
+            assertThat(blockers)
                 .singleElement()
                 .satisfies(operationBlocker ->
                     assertThat(operationBlocker.acts())
@@ -110,19 +119,19 @@ class OperationBlockersTest {
 
   @Test
   void allowedOperationHasNoObstacles() {
-    assertThat(failover(TestCluster.dead())).isEmpty();
-    assertThat(switchover(TestCluster.healthy())).isEmpty();
+    assertThat(failoverBlockers(TestCluster.deadPrimary())).isEmpty();
+    assertThat(switchoverBlockers(TestCluster.healthy())).isEmpty();
   }
 
-  private static List<OperationBlocker> failover(TestCluster cluster, String... lifts) {
-    return cluster.ordered(lifts).snapshot().decide().obstacles();
+  private static List<OperationBlocker> failoverBlockers(TestCluster cluster, String... overrides) {
+    return cluster.failoverRequested(overrides).snapshot().decide().obstacles();
   }
 
-  private static List<OperationBlocker> switchover(TestCluster cluster) {
-    return SwitchoverRules.decide(cluster.snapshot(), null, Readiness.CLEAR).obstacles();
+  private static List<OperationBlocker> switchoverBlockers(TestCluster cluster) {
+    return SwitchoverRules.decide(cluster.snapshot(), null, Readiness.NO_FINDINGS).obstacles();
   }
 
   private static TestCluster standbyStopped() {
-    return new TestCluster().without("gamma").writes("alpha", 1000).refuses("beta");
+    return new TestCluster().withoutNodes("gamma").writes("alpha", 1000).refuses("beta");
   }
 }

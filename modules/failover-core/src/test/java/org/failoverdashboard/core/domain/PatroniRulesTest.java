@@ -23,18 +23,19 @@ class PatroniRulesTest {
     return new Member(name, role, state, null, false);
   }
 
-  private static ManagerStatus patroni(boolean paused, Member... members) {
+  private static ManagerStatus patroniStatus(boolean paused, Member... members) {
     return new ManagerStatus(paused, List.of(members), null);
   }
 
   private static final Member ALPHA = member("alpha", "leader", "running");
   private static final Member BETA = member("beta", "replica", "streaming");
-  private static final Member NEVER = new Member("beta", "replica", "streaming", null, false, true);
-  private static final ManagerStatus WELL = patroni(false, ALPHA, BETA);
+  private static final Member NO_FAILOVER_MEMBER =
+      new Member("beta", "replica", "streaming", null, false, true);
+  private static final ManagerStatus HEALTHY_STATUS = patroniStatus(false, ALPHA, BETA);
 
   /** It has just promoted beta. */
-  private static final ManagerStatus AHEAD =
-      patroni(
+  private static final ManagerStatus BETA_LEADER_STATUS =
+      patroniStatus(
           false,
           member("alpha", "replica", "stopped"),
           member("beta", "leader", "running"),
@@ -50,90 +51,106 @@ class PatroniRulesTest {
       ManagerStatus patroni,
       @Nullable String says) {}
 
-  private static Case switchover(
-      @Nullable String target, ManagerStatus patroni, @Nullable String says) {
-    return new Case(DecisionOutcome.SWITCH_OVER, target, TestCluster.healthy(), patroni, says);
+  private static Case switchoverCase(
+      @Nullable String target, ManagerStatus status, @Nullable String expectedReason) {
+    return new Case(
+        DecisionOutcome.SWITCH_OVER, target, TestCluster.healthy(), status, expectedReason);
   }
 
   private static Stream<Case> cases() {
     return Stream.of(
-        switchover("beta", WELL, null),
-        switchover(
-            "beta", patroni(false, ALPHA, member("beta", "sync_standby", "streaming")), null),
-        switchover(null, WELL, null),
-        switchover("gamma", WELL, "has no member gamma; its members are: alpha, beta"),
-        switchover("beta", patroni(true, ALPHA, BETA), null),
-        switchover(null, patroni(true, ALPHA, BETA), "a switchover requires a target node"),
-        switchover("beta", ManagerStatus.unresponsive("timed out"), "timed out"),
-        switchover("beta", patroni(false, BETA), "use a failover"),
-        switchover("alpha", WELL, "alpha is already the Patroni leader"),
-        switchover("gamma", AHEAD, "try again once beta is published"),
+        switchoverCase("beta", HEALTHY_STATUS, null),
+        switchoverCase(
+            "beta", patroniStatus(false, ALPHA, member("beta", "sync_standby", "streaming")), null),
+        switchoverCase(null, HEALTHY_STATUS, null),
+        switchoverCase(
+            "gamma", HEALTHY_STATUS, "has no member gamma; its members are: alpha, beta"),
+        switchoverCase("beta", patroniStatus(true, ALPHA, BETA), null),
+        switchoverCase(
+            null, patroniStatus(true, ALPHA, BETA), "a switchover requires a target node"),
+        switchoverCase("beta", ManagerStatus.unresponsive("timed out"), "timed out"),
+        switchoverCase("beta", patroniStatus(false, BETA), "use a failover"),
+        switchoverCase("alpha", HEALTHY_STATUS, "alpha is already the Patroni leader"),
+        switchoverCase("gamma", BETA_LEADER_STATUS, "try again once beta is published"),
         new Case(
             DecisionOutcome.FAIL_OVER,
             "gamma",
-            TestCluster.dead(),
-            AHEAD,
+            TestCluster.deadPrimary(),
+            BETA_LEADER_STATUS,
             "once beta is published"),
-        switchover(
+        switchoverCase(
             "beta",
-            patroni(false, ALPHA, member("beta", "replica", "start failed")),
+            patroniStatus(false, ALPHA, member("beta", "replica", "start failed")),
             "start failed"),
-        switchover(
+        switchoverCase(
             "beta",
-            patroni(false, ALPHA, BETA, member("gamma", "sync_standby", "streaming")),
+            patroniStatus(false, ALPHA, BETA, member("gamma", "sync_standby", "streaming")),
             "only to a synchronous standby: gamma"),
         new Case(
-            DecisionOutcome.SWITCH_OVER, "beta", TestCluster.healthy().paused(), WELL, "paused"),
-        new Case(DecisionOutcome.FAIL_OVER, "beta", TestCluster.dead(), patroni(false, BETA), null),
+            DecisionOutcome.SWITCH_OVER,
+            "beta",
+            TestCluster.healthy().paused(),
+            HEALTHY_STATUS,
+            "paused"),
         new Case(
             DecisionOutcome.FAIL_OVER,
             "beta",
-            TestCluster.dead(),
-            patroni(false, member("beta", "replica", "in archive recovery")),
+            TestCluster.deadPrimary(),
+            patroniStatus(false, BETA),
             null),
-        switchover("beta", patroni(false, ALPHA, NEVER), "its Patroni tags exclude it"),
-        switchover(
+        new Case(
+            DecisionOutcome.FAIL_OVER,
             "beta",
-            patroni(false, member("alpha", "standby_leader", "running"), BETA),
+            TestCluster.deadPrimary(),
+            patroniStatus(false, member("beta", "replica", "in archive recovery")),
+            null),
+        switchoverCase(
+            "beta", patroniStatus(false, ALPHA, NO_FAILOVER_MEMBER), "its Patroni tags exclude it"),
+        switchoverCase(
+            "beta",
+            patroniStatus(false, member("alpha", "standby_leader", "running"), BETA),
             "patronictl switchover"),
         new Case(
             DecisionOutcome.FAIL_OVER,
             null,
-            TestCluster.dead(),
-            patroni(false, BETA),
+            TestCluster.deadPrimary(),
+            patroniStatus(false, BETA),
             "requires a target node for a manual failover"),
         new Case(
             DecisionOutcome.FAIL_OVER,
             "beta",
             TestCluster.healthy(),
-            WELL,
+            HEALTHY_STATUS,
             "use a switchover, which loses no data"));
   }
 
   @ParameterizedTest
   @MethodSource("cases")
-  void forwardsRequestUnlessPatroniWouldRefuse(Case one) {
-    var target = one.target() == null ? null : one.cluster().node(one.target()).id();
+  void forwardsRequestUnlessPatroniWouldRefuse(Case testCase) {
+    var target = testCase.target() == null ? null : testCase.cluster().node(testCase.target()).id();
 
     Decision decision =
-        PatroniRules.decide(one.cluster().snapshot(), one.wanted(), target, one.patroni());
+        PatroniRules.decide(
+            testCase.cluster().snapshot(), testCase.wanted(), target, testCase.patroni());
 
     assertThat(decision.outcome())
-        .isEqualTo(one.says() == null ? one.wanted() : DecisionOutcome.REFUSE);
-    assertThat(decision.reason()).contains(one.says() == null ? "Patroni is asked" : one.says());
+        .isEqualTo(testCase.says() == null ? testCase.wanted() : DecisionOutcome.REFUSE);
+    assertThat(decision.reason())
+        .contains(testCase.says() == null ? "Patroni is asked" : testCase.says());
   }
 
   @Test
   void defaultTargetIsOnePatroniCanPromote() {
     TestCluster cluster = TestCluster.healthy().region("alpha", "eu");
-    ManagerStatus all = patroni(false, ALPHA, NEVER, member("gamma", "replica", "streaming"));
+    ManagerStatus status =
+        patroniStatus(false, ALPHA, NO_FAILOVER_MEMBER, member("gamma", "replica", "streaming"));
 
     assertThat(
             PatroniRules.decide(
                     cluster.snapshot().withClosedRegions(Set.of("eu")),
                     DecisionOutcome.SWITCH_OVER,
                     null,
-                    all)
+                    status)
                 .subject())
         .isEqualTo(cluster.node("gamma").id());
   }
@@ -142,15 +159,18 @@ class PatroniRulesTest {
   @Test
   void choosesExplicitTargetWhenRegionIsClosed() {
     TestCluster cluster = TestCluster.healthy().region("beta", "region-alpha");
-    DecisionSnapshot closed = cluster.snapshot().withClosedRegions(Set.of("region-alpha"));
-    ManagerStatus all = patroni(false, ALPHA, BETA, member("gamma", "replica", "streaming"));
+    DecisionSnapshot closedSnapshot = cluster.snapshot().withClosedRegions(Set.of("region-alpha"));
+    ManagerStatus status =
+        patroniStatus(false, ALPHA, BETA, member("gamma", "replica", "streaming"));
 
-    assertThat(PatroniRules.decide(closed, DecisionOutcome.SWITCH_OVER, null, all).subject())
+    assertThat(
+            PatroniRules.decide(closedSnapshot, DecisionOutcome.SWITCH_OVER, null, status)
+                .subject())
         .isEqualTo(cluster.node("gamma").id());
 
-    DecisionSnapshot nowhere =
+    DecisionSnapshot allClosedSnapshot =
         cluster.snapshot().withClosedRegions(Set.of("region-alpha", "region-gamma"));
-    assertThat(PatroniRules.decide(nowhere, DecisionOutcome.SWITCH_OVER, null, all))
+    assertThat(PatroniRules.decide(allClosedSnapshot, DecisionOutcome.SWITCH_OVER, null, status))
         .returns(DecisionOutcome.REFUSE, Decision::outcome)
         .extracting(Decision::reason)
         .asString()
@@ -159,28 +179,34 @@ class PatroniRulesTest {
 
   @Test
   void reportsBestCandidatesRefusalWhenPatroniAcceptsNone() {
-    DecisionSnapshot closed =
+    DecisionSnapshot closedSnapshot =
         TestCluster.healthy().snapshot().withClosedRegions(Set.of("region-gamma"));
 
     assertThat(
             PatroniRules.decide(
-                closed, DecisionOutcome.SWITCH_OVER, null, patroni(false, ALPHA, NEVER)))
+                closedSnapshot,
+                DecisionOutcome.SWITCH_OVER,
+                null,
+                patroniStatus(false, ALPHA, NO_FAILOVER_MEMBER)))
         .returns(DecisionOutcome.REFUSE, Decision::outcome)
         .returns("beta cannot be promoted: its Patroni tags exclude it", Decision::reason);
   }
 
   @Test
   void reasonDescribesForwardedRequest() {
-    TestCluster well = TestCluster.healthy();
-    NodeId beta = well.node("beta").id();
-    DecisionSnapshot dead = TestCluster.dead().snapshot();
+    TestCluster healthyCluster = TestCluster.healthy();
+    NodeId betaId = healthyCluster.node("beta").id();
+    DecisionSnapshot deadSnapshot = TestCluster.deadPrimary().snapshot();
 
     assertThat(
-            PatroniRules.decide(well.snapshot(), DecisionOutcome.SWITCH_OVER, beta, WELL).reason())
+            PatroniRules.decide(
+                    healthyCluster.snapshot(), DecisionOutcome.SWITCH_OVER, betaId, HEALTHY_STATUS)
+                .reason())
         .isEqualTo(
             "Patroni is asked to switch over from alpha to beta and makes the final decision");
     assertThat(
-            PatroniRules.decide(dead, DecisionOutcome.FAIL_OVER, beta, patroni(false, BETA))
+            PatroniRules.decide(
+                    deadSnapshot, DecisionOutcome.FAIL_OVER, betaId, patroniStatus(false, BETA))
                 .reason())
         .isEqualTo("Patroni is asked to fail over to beta and makes the final decision");
   }
@@ -188,20 +214,22 @@ class PatroniRulesTest {
   @Test
   void mapsPatroniLeaderToInventoryNode() {
     TestCluster cluster = TestCluster.healthy();
-    ManagerStatus undeclared = patroni(false, member("delta", "leader", "running"), BETA);
+    ManagerStatus unknownLeaderStatus =
+        patroniStatus(false, member("delta", "leader", "running"), BETA);
 
-    assertThat(AHEAD.leader(cluster.cluster())).contains(cluster.node("beta"));
-    assertThat(undeclared.leader(cluster.cluster())).isEmpty();
+    assertThat(BETA_LEADER_STATUS.leader(cluster.cluster())).contains(cluster.node("beta"));
+    assertThat(unknownLeaderStatus.leader(cluster.cluster())).isEmpty();
   }
 
   /** Names can differ between Patroni and the inventory. */
   @Test
   void matchesMemberByAddressBeforeName() {
     TestCluster cluster = TestCluster.healthy();
-    HostPort beta = cluster.node("beta").address();
-    Member moved = new Member("pg-2", "replica", "streaming", beta, false);
+    HostPort betaAddress = cluster.node("beta").address();
+    Member renamedMember = new Member("pg-2", "replica", "streaming", betaAddress, false);
 
-    assertThat(patroni(false, BETA, moved).member(cluster.node("beta"))).contains(moved);
-    assertThat(patroni(false, BETA).member(cluster.node("beta"))).contains(BETA);
+    assertThat(patroniStatus(false, BETA, renamedMember).member(cluster.node("beta")))
+        .contains(renamedMember);
+    assertThat(patroniStatus(false, BETA).member(cluster.node("beta"))).contains(BETA);
   }
 }

@@ -18,11 +18,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests that an external promotion is adopted in an externally managed cluster. */
 class PromotedElsewhereTest {
   private final TestCluster cluster =
-      TestCluster.dead().writes("beta", 2000, 2).diagnosed(Kind.PRIMARY_DEAD);
+      TestCluster.deadPrimary().writes("beta", 2000, 2).withDiagnosis(Kind.PRIMARY_DEAD);
 
   @Test
   void adoptsNodePromotedAfterPrimaryFailed() {
-    assertThat(follow(cluster, DecisionOutcome.REFUSE).orElseThrow())
+    assertThat(adoptExternalPromotion(cluster, DecisionOutcome.REFUSE).orElseThrow())
         .returns("promoted-elsewhere", Decision::rule)
         .returns(DecisionOutcome.ADOPT, Decision::outcome)
         .returns(cluster.node("beta").id(), Decision::subject);
@@ -30,48 +30,52 @@ class PromotedElsewhereTest {
 
   @ParameterizedTest
   @EnumSource
-  void doesNotOverrideConclusiveDecision(DecisionOutcome decided) {
-    Set<DecisionOutcome> undecided =
+  void doesNotOverrideConclusiveDecision(DecisionOutcome outcome) {
+    Set<DecisionOutcome> inconclusiveOutcomes =
         Set.of(DecisionOutcome.REFUSE, DecisionOutcome.ASK_WITNESSES, DecisionOutcome.WATCH);
 
-    assertThat(follow(cluster, decided).isPresent()).isEqualTo(undecided.contains(decided));
+    assertThat(adoptExternalPromotion(cluster, outcome).isPresent())
+        .isEqualTo(inconclusiveOutcomes.contains(outcome));
   }
 
   @ParameterizedTest
   @EnumSource
   void doesNotAdoptWhilePrimaryMayBeRunning(Kind kind) {
-    assertThat(follow(cluster.diagnosed(kind), DecisionOutcome.WATCH).isPresent())
+    assertThat(
+            adoptExternalPromotion(cluster.withDiagnosis(kind), DecisionOutcome.WATCH).isPresent())
         .isEqualTo(kind == Kind.PRIMARY_DEAD || kind == Kind.NO_PRIMARY);
   }
 
   @ParameterizedTest(name = "for {0} ms: {1}")
   @CsvSource({"499, false", "500, true", "2000, true"})
-  void adoptsAfterPrimaryIsSuspectedForSilenceLimit(long milliseconds, boolean followed) {
-    TestCluster suspected =
+  void adoptsAfterPrimaryIsSuspectedForSilenceLimit(long milliseconds, boolean adopted) {
+    TestCluster suspectedCluster =
         TestCluster.healthy()
             .refusesFor("alpha", Duration.ofMillis(milliseconds))
             .writes("beta", 2000, 2)
-            .diagnosed(Kind.PRIMARY_SUSPECTED);
+            .withDiagnosis(Kind.PRIMARY_SUSPECTED);
 
-    assertThat(follow(suspected, DecisionOutcome.ASK_WITNESSES).isPresent()).isEqualTo(followed);
+    assertThat(adoptExternalPromotion(suspectedCluster, DecisionOutcome.ASK_WITNESSES).isPresent())
+        .isEqualTo(adopted);
   }
 
   @Test
   void doesNotAdoptNodeThatWroteAlongsidePrimary() {
-    TestCluster beside =
+    TestCluster twoPrimaries =
         TestCluster.healthy()
             .writes("beta", 2000, 2)
             .writes("alpha", 1500)
             .refuses("alpha")
-            .diagnosed(Kind.PRIMARY_DEAD);
+            .withDiagnosis(Kind.PRIMARY_DEAD);
 
-    assertThat(follow(beside, DecisionOutcome.REFUSE)).isEmpty();
+    assertThat(adoptExternalPromotion(twoPrimaries, DecisionOutcome.REFUSE)).isEmpty();
   }
 
-  private static Optional<Decision> follow(TestCluster seen, DecisionOutcome decided) {
+  private static Optional<Decision> adoptExternalPromotion(
+      TestCluster testCluster, DecisionOutcome outcome) {
     return ReadinessRules.adoptExternalPromotion(
-        seen.snapshot(),
+        testCluster.snapshot(),
         new Decision(
-            "a-rule", decided, "a reason", null, List.of(), null, List.of(), List.of(), List.of()));
+            "a-rule", outcome, "a reason", null, List.of(), null, List.of(), List.of(), List.of()));
   }
 }

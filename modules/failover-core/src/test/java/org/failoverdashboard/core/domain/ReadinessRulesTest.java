@@ -21,15 +21,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReadinessRulesTest {
   private final TestCluster cluster = TestCluster.healthy();
 
-  private static Readiness found(boolean watchedOnly, Severity severity, @Nullable String node) {
-    return found("a-check", watchedOnly, severity, node);
+  private static Readiness readinessWithFinding(
+      boolean monitorOnly, Severity severity, @Nullable String node) {
+    return readinessWithFinding("a-check", monitorOnly, severity, node);
   }
 
-  private static Readiness found(
-      String check, boolean watchedOnly, Severity severity, @Nullable String node) {
+  private static Readiness readinessWithFinding(
+      String checkId, boolean monitorOnly, Severity severity, @Nullable String node) {
     Finding finding =
-        new Finding(check, severity, node, node + " is broken.", "Mend it.", "MEND IT");
-    return new Readiness(Instant.EPOCH, 0, "alpha", watchedOnly, List.of(finding));
+        new Finding(checkId, severity, node, node + " is broken.", "Mend it.", "MEND IT");
+    return new Readiness(Instant.EPOCH, 0, "alpha", monitorOnly, List.of(finding));
   }
 
   private Decision switchOver(@Nullable String target, Readiness readiness) {
@@ -50,31 +51,42 @@ class ReadinessRulesTest {
     "alpha, LONG_WAY_BACK, switchover-ordered",
   })
   void blockingFindingRefusesSwitchover(@Nullable String node, Severity severity, String rule) {
-    assertThat(switchOver("beta", found(false, severity, node)).rule()).isEqualTo(rule);
+    assertThat(switchOver("beta", readinessWithFinding(false, severity, node)).rule())
+        .isEqualTo(rule);
   }
 
   @Test
   void vetoIncludesRemedy() {
-    assertThat(switchOver("beta", found(false, Severity.FORBIDS_SWITCHOVER, "alpha")).vetoes())
+    assertThat(
+            switchOver("beta", readinessWithFinding(false, Severity.FORBIDS_SWITCHOVER, "alpha"))
+                .vetoes())
         .containsExactly(new GuardVeto("a-check", "alpha is broken", "Mend it."));
-    assertThat(switchOver("beta", found(false, Severity.FORBIDS_SWITCHOVER, "beta")).reason())
+    assertThat(
+            switchOver("beta", readinessWithFinding(false, Severity.FORBIDS_SWITCHOVER, "beta"))
+                .reason())
         .isEqualTo("beta is broken");
   }
 
   /** Such as a logical slot that the target lacks. */
   @Test
   void switchoverReasonListsTargetFindings() {
-    assertThat(switchOver("beta", found(false, Severity.WORTH_KNOWING, "beta")).reason())
+    assertThat(
+            switchOver("beta", readinessWithFinding(false, Severity.WORTH_KNOWING, "beta"))
+                .reason())
         .isEqualTo("beta becomes the primary; no acknowledged commit is lost; beta is broken");
-    assertThat(switchOver("beta", found(false, Severity.WORTH_KNOWING, "gamma")).reason())
+    assertThat(
+            switchOver("beta", readinessWithFinding(false, Severity.WORTH_KNOWING, "gamma"))
+                .reason())
         .isEqualTo("beta becomes the primary; no acknowledged commit is lost");
-    assertThat(switchOver("beta", found(false, Severity.LONG_WAY_BACK, "alpha")).reason())
+    assertThat(
+            switchOver("beta", readinessWithFinding(false, Severity.LONG_WAY_BACK, "alpha"))
+                .reason())
         .endsWith("; alpha is broken");
   }
 
   @Test
   void picksUnblockedStandbyWithoutTarget() {
-    Readiness readiness = found(false, Severity.FORBIDS_SWITCHOVER, "beta");
+    Readiness readiness = readinessWithFinding(false, Severity.FORBIDS_SWITCHOVER, "beta");
 
     assertThat(switchOver(null, readiness).subject()).isEqualTo(cluster.node("gamma").id());
   }
@@ -82,9 +94,14 @@ class ReadinessRulesTest {
   /** Whoever is named is the only one that would be promoted. */
   @Test
   void predictionUsesNamedTarget() {
-    assertThat(switchOver("gamma", Readiness.CLEAR).bestCandidate().map(PromotionCandidate::node))
+    assertThat(
+            switchOver("gamma", Readiness.NO_FINDINGS)
+                .bestCandidate()
+                .map(PromotionCandidate::node))
         .contains(cluster.node("gamma"));
-    assertThat(switchOver("beta", found(false, Severity.FORBIDS_BOTH, "beta")).bestCandidate())
+    assertThat(
+            switchOver("beta", readinessWithFinding(false, Severity.FORBIDS_BOTH, "beta"))
+                .bestCandidate())
         .isEmpty();
   }
 
@@ -92,7 +109,8 @@ class ReadinessRulesTest {
   void predictsFailoverToUnblockedStandby() {
     Decision decision =
         ReadinessRules.predict(
-            cluster.snapshot().ifPrimaryDied(), found(false, Severity.FORBIDS_BOTH, "beta"));
+            cluster.snapshot().ifPrimaryDied(),
+            readinessWithFinding(false, Severity.FORBIDS_BOTH, "beta"));
 
     assertThat(decision.candidates())
         .extracting(PromotionCandidate::blockedBy)
@@ -110,10 +128,11 @@ class ReadinessRulesTest {
     "upstream-unreadable, REFUSE, loss-not-allowed",
   })
   void blockedButDetachableStandbyCountsForQuorum(
-      String check, DecisionOutcome outcome, String rule) {
+      String checkId, DecisionOutcome outcome, String rule) {
     Decision decision =
         ReadinessRules.predict(
-            cluster.snapshot().ifPrimaryDied(), found(check, false, Severity.FORBIDS_BOTH, "beta"));
+            cluster.snapshot().ifPrimaryDied(),
+            readinessWithFinding(checkId, false, Severity.FORBIDS_BOTH, "beta"));
 
     assertThat(decision.outcome()).isEqualTo(outcome);
     assertThat(decision.rule()).isEqualTo(rule);
@@ -126,11 +145,12 @@ class ReadinessRulesTest {
   /** What a commit waited for may be there, and nowhere else. */
   @Test
   void walOnlyOnBlockedStandbyCountsAsLoss() {
-    TestCluster ahead =
+    TestCluster betaAhead =
         new TestCluster().writes("alpha", 2000).streams("beta", 2000).streams("gamma", 1000);
-    Readiness barred = found("limits-below-primary", false, Severity.FORBIDS_BOTH, "beta");
+    Readiness betaBlocked =
+        readinessWithFinding("limits-below-primary", false, Severity.FORBIDS_BOTH, "beta");
 
-    assertThat(ReadinessRules.predict(ahead.snapshot().ifPrimaryDied(), barred).rule())
+    assertThat(ReadinessRules.predict(betaAhead.snapshot().ifPrimaryDied(), betaBlocked).rule())
         .isEqualTo("loss-not-allowed");
   }
 
@@ -138,7 +158,8 @@ class ReadinessRulesTest {
   void clusterWideBlockerPredictsRefusal() {
     Decision decision =
         ReadinessRules.predict(
-            cluster.snapshot().ifPrimaryDied(), found(false, Severity.FORBIDS_BOTH, null));
+            cluster.snapshot().ifPrimaryDied(),
+            readinessWithFinding(false, Severity.FORBIDS_BOTH, null));
 
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);
     assertThat(decision.vetoes()).extracting(GuardVeto::guard).containsExactly("a-check");
@@ -147,20 +168,22 @@ class ReadinessRulesTest {
   /** A dead primary leaves nothing to be careful of; only where nothing can be done nothing is. */
   @ParameterizedTest
   @CsvSource({"false, FAIL_OVER", "true, REFUSE"})
-  void attemptsFailoverUnlessMonitoredOnly(boolean watchedOnly, DecisionOutcome outcome) {
-    Decision decided = TestCluster.dead().snapshot().decide();
+  void attemptsFailoverUnlessMonitoredOnly(boolean monitorOnly, DecisionOutcome outcome) {
+    Decision decision = TestCluster.deadPrimary().snapshot().decide();
 
     assertThat(
-            ReadinessRules.permitted(decided, found(watchedOnly, Severity.FORBIDS_BOTH, null))
+            ReadinessRules.permitted(
+                    decision, readinessWithFinding(monitorOnly, Severity.FORBIDS_BOTH, null))
                 .outcome())
         .isEqualTo(outcome);
   }
 
   @Test
   void monitoredOnlyRefusalNamesCause() {
-    Readiness readiness = found(false, Severity.FORBIDS_FAILOVER, "alpha").asMonitorOnly();
+    Readiness readiness =
+        readinessWithFinding(false, Severity.FORBIDS_FAILOVER, "alpha").asMonitorOnly();
 
-    assertThat(ReadinessRules.permitted(TestCluster.dead().snapshot().decide(), readiness))
+    assertThat(ReadinessRules.permitted(TestCluster.deadPrimary().snapshot().decide(), readiness))
         .returns("watched-only", Decision::rule)
         .returns("alpha is broken", Decision::reason);
   }
@@ -171,8 +194,8 @@ class ReadinessRulesTest {
     "true, FORBIDS_FAILOVER, not-ready",
     "true, WORTH_KNOWING, primary-dead",
   })
-  void externalManagerPredictsRefusal(boolean watchedOnly, Severity severity, String rule) {
-    Readiness readiness = found(watchedOnly, severity, "alpha");
+  void externalManagerPredictsRefusal(boolean monitorOnly, Severity severity, String rule) {
+    Readiness readiness = readinessWithFinding(monitorOnly, severity, "alpha");
 
     assertThat(ReadinessRules.predict(cluster.snapshot().ifPrimaryDied(), readiness).rule())
         .isEqualTo(rule);
@@ -180,7 +203,7 @@ class ReadinessRulesTest {
 
   @Test
   void listsFindingsOnlyWhenFailoverIsPredicted() {
-    Readiness readiness = found(false, Severity.WORTH_KNOWING, "beta");
+    Readiness readiness = readinessWithFinding(false, Severity.WORTH_KNOWING, "beta");
 
     assertThat(ReadinessRules.predict(cluster.snapshot().ifPrimaryDied(), readiness).reason())
         .endsWith("; beta is broken");

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 class RefusedFailoverTest {
   @Test
   void namesUnreachableNodeWhenStandbysWereLeftDetached() {
-    TestCluster cluster = TestCluster.leftCut().refuses("gamma").diagnosed(Kind.PRIMARY_SUSPECTED);
+    TestCluster cluster =
+        TestCluster.leftDetached().refuses("gamma").withDiagnosis(Kind.PRIMARY_SUSPECTED);
 
     assertThat(cluster.snapshot().decide().reason()).contains("and gamma may have been promoted");
   }
@@ -23,7 +24,11 @@ class RefusedFailoverTest {
   @Test
   void standbyReplayingLocalWalIsIneligible() {
     Decision decision =
-        TestCluster.dead().replaysItsOwn("beta", 1000, 1).snapshot().ifPrimaryDied().decide();
+        TestCluster.deadPrimary()
+            .replaysLocalWal("beta", 1000, 1)
+            .snapshot()
+            .ifPrimaryDied()
+            .decide();
 
     assertThat(decision.candidates().getLast().blockedBy())
         .startsWith("is still replaying its local WAL");
@@ -31,7 +36,8 @@ class RefusedFailoverTest {
 
   @Test
   void lossReasonOmitsStandbysWithKnownPositions() {
-    Decision decision = TestCluster.dead().refuses("gamma").snapshot().ifPrimaryDied().decide();
+    Decision decision =
+        TestCluster.deadPrimary().refuses("gamma").snapshot().ifPrimaryDied().decide();
 
     assertThat(decision.loss())
         .isEqualTo(
@@ -43,10 +49,11 @@ class RefusedFailoverTest {
 
   @Test
   void warmUpVetoStatesItsDuration() {
-    DecisionContext started =
+    DecisionContext warmUpContext =
         new DecisionContext(true, true, false, Duration.ofSeconds(1), null, null, null);
 
-    assertThat(TestCluster.dead().circumstances(_ -> started).snapshot().decide().vetoes())
+    assertThat(
+            TestCluster.deadPrimary().withContext(_ -> warmUpContext).snapshot().decide().vetoes())
         .extracting(GuardVeto::reason)
         .singleElement()
         .asString()
@@ -55,7 +62,7 @@ class RefusedFailoverTest {
 
   @Test
   void controlDatabaseLossVetoesFailover() {
-    assertThat(TestCluster.dead().snapshot().ifControlDatabaseLost().decide().vetoes())
+    assertThat(TestCluster.deadPrimary().snapshot().ifControlDatabaseLost().decide().vetoes())
         .extracting(GuardVeto::guard)
         .containsExactly("control-database-down");
   }

@@ -19,194 +19,243 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests how a region outage is distinguished from an isolated instance. */
 class RegionOutageDetectorTest {
   /** The time at which the lost nodes of a {@link TestFleet} stop responding. */
-  private static final long LOST = TestCluster.NOW - Duration.ofSeconds(2).toNanos();
+  private static final long OUTAGE_START_NANOS = TestCluster.NOW - Duration.ofSeconds(2).toNanos();
 
-  private static final String AP_IS_DARK =
+  private static final String AP_UNRESPONSIVE_REASON =
       "in eu, and ap is not responding either, so this instance may have a network problem";
-  private static final String EXPLAINED = "";
+  private static final String NO_REASON = "";
 
   static Stream<Arguments> cases() {
     return Stream.of(
-        Arguments.of("a region is lost", world().lost("eu"), EXPLAINED),
+        Arguments.of("a region is lost", threeRegionFleet().loseRegions("eu"), NO_REASON),
         Arguments.of(
             "the lost region has most of the fleet",
-            new TestFleet().clusters(9, "eu", "us").clusters(1, "us", "eu").lost("eu"),
-            EXPLAINED),
-        Arguments.of("a part of a region is lost", world().failing(0, 1, 2), EXPLAINED),
+            new TestFleet().addClusters(9, "eu", "us").addClusters(1, "us", "eu").loseRegions("eu"),
+            NO_REASON),
+        Arguments.of(
+            "a part of a region is lost", threeRegionFleet().failPrimaries(0, 1, 2), NO_REASON),
         Arguments.of(
             "regions that fail together are lost",
-            world().domain("europe", "eu", "north").clusters(2, "north", "us").lost("eu", "north"),
-            EXPLAINED),
+            threeRegionFleet()
+                .failureDomain("europe", "eu", "north")
+                .addClusters(2, "north", "us")
+                .loseRegions("eu", "north"),
+            NO_REASON),
         Arguments.of(
             "one region of a failure domain that holds them all is lost",
-            world().domain("provider", "eu", "us", "ap").lost("eu"),
-            EXPLAINED),
+            threeRegionFleet().failureDomain("provider", "eu", "us", "ap").loseRegions("eu"),
+            NO_REASON),
         Arguments.of(
             "standbys that have not noticed yet are ignored",
-            world().lost("eu").streaming(0),
-            EXPLAINED),
+            threeRegionFleet().loseRegions("eu").stillStreaming(0),
+            NO_REASON),
         Arguments.of(
             "a region that failed long ago is ignored",
-            world().clusters(1, "ap", "old").longGone("old").lost("eu"),
-            EXPLAINED),
+            threeRegionFleet().addClusters(1, "ap", "old").downForAnHour("old").loseRegions("eu"),
+            NO_REASON),
         Arguments.of(
             "one of eleven failures is unrelated",
-            new TestFleet().clusters(10, "eu", "us").clusters(5, "us", "ap").lost("eu").failing(10),
-            EXPLAINED),
+            new TestFleet()
+                .addClusters(10, "eu", "us")
+                .addClusters(5, "us", "ap")
+                .loseRegions("eu")
+                .failPrimaries(10),
+            NO_REASON),
         Arguments.of(
             "one of ten failures is unrelated",
-            new TestFleet().clusters(9, "eu", "us").clusters(5, "us", "ap").lost("eu").failing(9),
-            EXPLAINED),
+            new TestFleet()
+                .addClusters(9, "eu", "us")
+                .addClusters(5, "us", "ap")
+                .loseRegions("eu")
+                .failPrimaries(9),
+            NO_REASON),
         Arguments.of(
             "of many places only the first are named",
-            TestFleet.scattered(5).failing(0, 1, 2, 3, 4),
+            TestFleet.scattered(5).failPrimaries(0, 1, 2, 3, 4),
             "across several regions (region-0, region-1, region-2 and 2 more)"),
         Arguments.of(
             "the only other region is not yet due for a probe",
-            new TestFleet().clusters(3, "eu", "us").askedEvery(1_800).lost("eu").unasked("us"),
-            EXPLAINED),
+            new TestFleet()
+                .addClusters(3, "eu", "us")
+                .probeInterval(1_800)
+                .loseRegions("eu")
+                .notProbedSinceOutage("us"),
+            NO_REASON),
         Arguments.of(
             "a streaming standby in the same region is ignored",
-            new TestFleet().clusters(3, "eu", "eu").clusters(1, "us").failing(0, 1, 2).heard(0),
-            EXPLAINED),
+            new TestFleet()
+                .addClusters(3, "eu", "eu")
+                .addClusters(1, "us")
+                .failPrimaries(0, 1, 2)
+                .witnessedAlive(0),
+            NO_REASON),
         Arguments.of(
             "messages within the silence limit are ignored",
-            world().silenceLimit(3_000).lost("eu").heard(1),
-            EXPLAINED),
+            threeRegionFleet().silenceLimit(3_000).loseRegions("eu").witnessedAlive(1),
+            NO_REASON),
         Arguments.of(
             "of few that fail, one fails elsewhere",
-            world().lost("eu").failing(3),
+            threeRegionFleet().loseRegions("eu").failPrimaries(3),
             "across several regions (eu, us)"),
         Arguments.of(
             "of few that fail, one is in maintenance elsewhere",
-            world().lost("eu").failing(3).maintenance(3),
-            EXPLAINED),
+            threeRegionFleet().loseRegions("eu").failPrimaries(3).maintenance(3),
+            NO_REASON),
         Arguments.of(
             "of few that fail, one is paused elsewhere",
-            world().lost("eu").failing(3).paused(3),
-            EXPLAINED),
+            threeRegionFleet().loseRegions("eu").failPrimaries(3).paused(3),
+            NO_REASON),
         Arguments.of(
             "two regions are lost at once",
-            world().lost("eu", "us"),
+            threeRegionFleet().loseRegions("eu", "us"),
             "across several regions (eu, us)"),
         Arguments.of(
             "only the instance's own region responds",
-            new TestFleet().clusters(4, "eu", "us", "ap").clusters(2, "us").lost("eu", "ap"),
+            new TestFleet()
+                .addClusters(4, "eu", "us", "ap")
+                .addClusters(2, "us")
+                .loseRegions("eu", "ap"),
             "in eu, and ap is not responding either, so this instance may have a"
                 + " network problem"),
         Arguments.of(
             "another region has not responded since",
-            world().lost("eu").unasked("ap"),
+            threeRegionFleet().loseRegions("eu").notProbedSinceOutage("ap"),
             "in eu, and ap is not responding either, so this instance may have a"
                 + " network problem"),
         Arguments.of(
             "another region is not yet due for a probe",
-            world().askedEvery(1_800).lost("eu").unasked("ap"),
-            EXPLAINED),
+            threeRegionFleet().probeInterval(1_800).loseRegions("eu").notProbedSinceOutage("ap"),
+            NO_REASON),
         Arguments.of(
             "another region's probes are overdue",
-            world().askedEvery(1_700).lost("eu").unasked("ap"),
+            threeRegionFleet().probeInterval(1_700).loseRegions("eu").notProbedSinceOutage("ap"),
             "in eu, and ap is not responding either, so this instance may have a"
                 + " network problem"),
         Arguments.of(
             "standbys elsewhere still reach a primary",
-            world().lost("eu").heard(1),
+            threeRegionFleet().loseRegions("eu").witnessedAlive(1),
             "in eu, but standbys elsewhere still reach the primary of cluster-1, so"
                 + " this instance may have a network problem"),
         Arguments.of(
             "there is one region only",
-            new TestFleet().clusters(4, "eu", "eu").failing(0, 1, 2),
+            new TestFleet().addClusters(4, "eu", "eu").failPrimaries(0, 1, 2),
             "in eu, and there is no node elsewhere to confirm a region outage"));
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("cases")
-  void recognizesRegionOutageOrExplainsWhyNot(String name, TestFleet fleet, String said) {
-    RegionOutageDetector view = fleet.view();
+  void recognizesRegionOutageOrExplainsWhyNot(String name, TestFleet fleet, String expectedReason) {
+    RegionOutageDetector view = fleet.outageDetector();
 
-    assertThat(view.unexplained(view.losses(TestCluster.NOW).values(), TestCluster.NOW).orElse(""))
-        .isEqualTo(said);
+    assertThat(
+            view.unexplainedReason(view.primaryFailures(TestCluster.NOW).values(), TestCluster.NOW)
+                .orElse(""))
+        .isEqualTo(expectedReason);
   }
 
   @Test
   void hypotheticalRegionOutageExplainsItsFailures() {
-    RegionOutageDetector supposed =
-        world().view().without(node -> node.region().equals("eu"), TestCluster.NOW);
+    RegionOutageDetector simulatedView =
+        threeRegionFleet()
+            .outageDetector()
+            .without(node -> node.region().equals("eu"), TestCluster.NOW);
 
-    assertThat(supposed.losses(TestCluster.NOW)).hasSize(3);
-    assertThat(supposed.unexplained(supposed.losses(TestCluster.NOW).values(), TestCluster.NOW))
+    assertThat(simulatedView.primaryFailures(TestCluster.NOW)).hasSize(3);
+    assertThat(
+            simulatedView.unexplainedReason(
+                simulatedView.primaryFailures(TestCluster.NOW).values(), TestCluster.NOW))
         .isEmpty();
   }
 
   @Test
   void recentFailureElsewhereLeavesHypotheticalOutageUnexplained() {
-    RegionOutageDetector supposed =
+    RegionOutageDetector simulatedView =
         new TestFleet()
-            .clusters(3, "eu", "us", "ap")
-            .lost("ap")
-            .view()
+            .addClusters(3, "eu", "us", "ap")
+            .loseRegions("ap")
+            .outageDetector()
             .without(node -> node.region().equals("eu"), TestCluster.NOW);
 
-    assertThat(supposed.unexplained(supposed.losses(TestCluster.NOW).values(), TestCluster.NOW))
-        .contains(AP_IS_DARK);
+    assertThat(
+            simulatedView.unexplainedReason(
+                simulatedView.primaryFailures(TestCluster.NOW).values(), TestCluster.NOW))
+        .contains(AP_UNRESPONSIVE_REASON);
   }
 
   @Test
   void responsesCountFromFirstPrimaryFailureInRegion() {
-    RegionOutageDetector view = world().lost("eu").unasked("ap").view();
-    PrimaryFailure first = new PrimaryFailure("eu", LOST - 1);
-    PrimaryFailure next = new PrimaryFailure("eu", LOST);
+    RegionOutageDetector view =
+        threeRegionFleet().loseRegions("eu").notProbedSinceOutage("ap").outageDetector();
+    PrimaryFailure first = new PrimaryFailure("eu", OUTAGE_START_NANOS - 1);
+    PrimaryFailure next = new PrimaryFailure("eu", OUTAGE_START_NANOS);
 
-    assertThat(view.unexplained(List.of(first, next), TestCluster.NOW)).isEmpty();
-    assertThat(view.unexplained(List.of(next, first), TestCluster.NOW)).isEmpty();
-    assertThat(view.unexplained(List.of(next), TestCluster.NOW)).contains(AP_IS_DARK);
+    assertThat(view.unexplainedReason(List.of(first, next), TestCluster.NOW)).isEmpty();
+    assertThat(view.unexplainedReason(List.of(next, first), TestCluster.NOW)).isEmpty();
+    assertThat(view.unexplainedReason(List.of(next), TestCluster.NOW))
+        .contains(AP_UNRESPONSIVE_REASON);
   }
 
   @Test
   void unrelatedFailureDoesNotSetOutageStart() {
-    List<PrimaryFailure> together =
-        new ArrayList<>(Collections.nCopies(9, new PrimaryFailure("eu", LOST)));
-    together.add(new PrimaryFailure("us", LOST - 1));
+    List<PrimaryFailure> failures =
+        new ArrayList<>(Collections.nCopies(9, new PrimaryFailure("eu", OUTAGE_START_NANOS)));
+    failures.add(new PrimaryFailure("us", OUTAGE_START_NANOS - 1));
 
-    assertThat(world().lost("eu").unasked("ap").view().unexplained(together, TestCluster.NOW))
-        .contains(AP_IS_DARK);
+    assertThat(
+            threeRegionFleet()
+                .loseRegions("eu")
+                .notProbedSinceOutage("ap")
+                .outageDetector()
+                .unexplainedReason(failures, TestCluster.NOW))
+        .contains(AP_UNRESPONSIVE_REASON);
   }
 
   @Test
   void noProbeIsOverdueInFirstHalfSecond() {
-    RegionOutageDetector view = world().lost("eu").unasked("ap").view();
-    long since = TestCluster.NOW - Duration.ofMillis(500).toNanos();
+    RegionOutageDetector view =
+        threeRegionFleet().loseRegions("eu").notProbedSinceOutage("ap").outageDetector();
+    long sinceNanos = TestCluster.NOW - Duration.ofMillis(500).toNanos();
 
-    assertThat(euLost(view, since + 1, TestCluster.NOW)).isEmpty();
-    assertThat(euLost(view, since, TestCluster.NOW)).contains(AP_IS_DARK);
+    assertThat(unexplainedEuFailure(view, sinceNanos + 1, TestCluster.NOW)).isEmpty();
+    assertThat(unexplainedEuFailure(view, sinceNanos, TestCluster.NOW))
+        .contains(AP_UNRESPONSIVE_REASON);
   }
 
   @Test
   void responseIsOverdueQuarterSecondAfterProbeIsDue() {
-    RegionOutageDetector view = world().askedEvery(1_750).lost("eu").unasked("ap").view();
-    long due = LOST - 1 + Duration.ofSeconds(2).toNanos();
+    RegionOutageDetector view =
+        threeRegionFleet()
+            .probeInterval(1_750)
+            .loseRegions("eu")
+            .notProbedSinceOutage("ap")
+            .outageDetector();
+    long dueNanos = OUTAGE_START_NANOS - 1 + Duration.ofSeconds(2).toNanos();
 
-    assertThat(euLost(view, LOST, due - 1)).isEmpty();
-    assertThat(euLost(view, LOST, due)).contains(AP_IS_DARK);
+    assertThat(unexplainedEuFailure(view, OUTAGE_START_NANOS, dueNanos - 1)).isEmpty();
+    assertThat(unexplainedEuFailure(view, OUTAGE_START_NANOS, dueNanos))
+        .contains(AP_UNRESPONSIVE_REASON);
   }
 
   @Test
   void failuresUpToTenSecondsEarlierBelongToOutage() {
     RegionOutageDetector view =
-        new TestFleet().clusters(3, "eu", "us", "ap").lost("eu", "ap").view();
-    long since = LOST + Duration.ofSeconds(10).toNanos();
+        new TestFleet().addClusters(3, "eu", "us", "ap").loseRegions("eu", "ap").outageDetector();
+    long sinceNanos = OUTAGE_START_NANOS + Duration.ofSeconds(10).toNanos();
 
-    assertThat(euLost(view, since, since)).contains(AP_IS_DARK);
-    assertThat(euLost(view, since + 1, since + 1)).isEmpty();
+    assertThat(unexplainedEuFailure(view, sinceNanos, sinceNanos)).contains(AP_UNRESPONSIVE_REASON);
+    assertThat(unexplainedEuFailure(view, sinceNanos + 1, sinceNanos + 1)).isEmpty();
   }
 
-  private static Optional<String> euLost(
+  private static Optional<String> unexplainedEuFailure(
       RegionOutageDetector view, long sinceNanos, long nowNanos) {
-    return view.unexplained(List.of(new PrimaryFailure("eu", sinceNanos)), nowNanos);
+    return view.unexplainedReason(List.of(new PrimaryFailure("eu", sinceNanos)), nowNanos);
   }
 
   /** Three clusters with primaries in eu, and one each in us and ap. */
-  private static TestFleet world() {
-    return new TestFleet().clusters(3, "eu", "us").clusters(1, "us", "ap").clusters(1, "ap", "eu");
+  private static TestFleet threeRegionFleet() {
+    return new TestFleet()
+        .addClusters(3, "eu", "us")
+        .addClusters(1, "us", "ap")
+        .addClusters(1, "ap", "eu");
   }
 }

@@ -18,21 +18,21 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code beta} leads on timeline 2, which it was promoted to at 0/3E8; {@code alpha} led before.
  */
 class RepointCandidateTest {
-  private static final String PROMOTED = "1\t0/3E8\tno recovery target specified";
+  private static final String PROMOTION_HISTORY = "1\t0/3E8\tno recovery target specified";
 
   private static TestCluster failedOver() {
     return TestCluster.healthy()
-        .published("beta")
+        .withPrimary("beta")
         .writes("beta", 2000, 2)
-        .history("beta", 2, PROMOTED)
+        .withHistory("beta", 2, PROMOTION_HISTORY)
         .refuses("alpha")
-        .history("gamma", 1, "");
+        .withHistory("gamma", 1, "");
   }
 
-  static Stream<Arguments> standbys() {
+  static Stream<Arguments> standbyCases() {
     return Stream.of(
         Arguments.of("receives nothing", failedOver().receivesNothing("gamma", 900), true),
-        Arguments.of("was cut", failedOver().cut("gamma", 900), true),
+        Arguments.of("was cut", failedOver().detached("gamma", 900), true),
         Arguments.of(
             "streams from the old primary",
             failedOver().readOnly("alpha", 1000, 1).streams("gamma", 900, 1, "alpha"),
@@ -44,7 +44,7 @@ class RepointCandidateTest {
             failedOver().streams("alpha", 2000, 2, "beta").streams("gamma", 900, 1, "alpha"),
             false),
         Arguments.of("does not answer", failedOver().refuses("gamma"), false),
-        Arguments.of("is a stranger", failedOver().stranger("gamma", 900), false),
+        Arguments.of("is a stranger", failedOver().foreignStandby("gamma", 900), false),
         Arguments.of(
             "is in maintenance",
             failedOver().receivesNothing("gamma", 900).maintenance("gamma"),
@@ -57,12 +57,12 @@ class RepointCandidateTest {
   }
 
   @ParameterizedTest(name = "one that {0}: {2}")
-  @MethodSource("standbys")
-  void detectsDisconnectedStandby(String what, TestCluster cluster, boolean lost) {
-    assertThat(RepointCandidate.disconnected(cluster.observations())).hasSize(lost ? 1 : 0);
+  @MethodSource("standbyCases")
+  void detectsDisconnectedStandby(String description, TestCluster cluster, boolean disconnected) {
+    assertThat(RepointCandidate.disconnected(cluster.observations())).hasSize(disconnected ? 1 : 0);
   }
 
-  static Stream<Arguments> feeders() {
+  static Stream<Arguments> cascadeCases() {
     return Stream.of(
         Arguments.of(
             "alpha",
@@ -87,50 +87,51 @@ class RepointCandidateTest {
   }
 
   @ParameterizedTest(name = "fed by {0}: {2}")
-  @MethodSource("feeders")
-  void detectsCascadingStandby(String by, TestCluster cluster, boolean cascade) {
+  @MethodSource("cascadeCases")
+  void detectsCascadingStandby(String description, TestCluster cluster, boolean cascading) {
     assertThat(RepointCandidate.cascades(cluster.observations()))
-        .extracting(each -> each.upstreamStandby().orElseThrow().name())
-        .isEqualTo(cascade ? List.of("alpha") : List.of());
+        .extracting(candidate -> candidate.upstreamStandby().orElseThrow().name())
+        .isEqualTo(cascading ? List.of("alpha") : List.of());
   }
 
-  static Stream<Arguments> upstreams() {
+  static Stream<Arguments> upstreamCases() {
     TestCluster left = failedOver().receivesNothing("gamma", 900);
-    TestCluster onIt = failedOver().receivesNothing("gamma", 2000, 2);
+    TestCluster onNewTimeline = failedOver().receivesNothing("gamma", 2000, 2);
     return Stream.of(
         Arguments.of(left, "host=alpha", true),
         Arguments.of(left, "host=somewhere", true),
         Arguments.of(left, "host=beta", true),
-        Arguments.of(onIt, "host=alpha", true),
-        Arguments.of(onIt, "postgresql://u:p@alpha/", true),
-        Arguments.of(onIt, "host=somewhere", false),
-        Arguments.of(onIt, "host=beta", false),
+        Arguments.of(onNewTimeline, "host=alpha", true),
+        Arguments.of(onNewTimeline, "postgresql://u:p@alpha/", true),
+        Arguments.of(onNewTimeline, "host=somewhere", false),
+        Arguments.of(onNewTimeline, "host=beta", false),
         Arguments.of(
             failedOver().streams("alpha", 2000, 2, "beta").receivesNothing("gamma", 900),
             "host=alpha",
             true),
         Arguments.of(
-            failedOver().streams("alpha", 2000, 2, "beta").replaysItsOwn("gamma", 900, 1),
+            failedOver().streams("alpha", 2000, 2, "beta").replaysLocalWal("gamma", 900, 1),
             "host=alpha",
             false),
         Arguments.of(
             failedOver().streams("alpha", 2000, 2, "beta").receivesNothing("gamma", 2000, 2),
             "host=alpha",
             false),
-        Arguments.of(withoutFeeder(), "host=beta", true),
-        Arguments.of(withoutFeeder(), "host=alpha", false));
+        Arguments.of(withLostUpstream(), "host=beta", true),
+        Arguments.of(withLostUpstream(), "host=alpha", false));
   }
 
   @ParameterizedTest
-  @MethodSource("upstreams")
-  void detectsWrongUpstream(TestCluster cluster, String upstream, boolean misled) {
-    long later = TestCluster.NOW + Duration.ofMinutes(1).toNanos();
-    assertThat(only(cluster).hasWrongUpstream(ConnectionString.parse(upstream), later))
-        .isEqualTo(misled);
+  @MethodSource("upstreamCases")
+  void detectsWrongUpstream(TestCluster cluster, String upstream, boolean wrongUpstream) {
+    long laterNanos = TestCluster.NOW + Duration.ofMinutes(1).toNanos();
+    assertThat(
+            firstCandidate(cluster).hasWrongUpstream(ConnectionString.parse(upstream), laterNanos))
+        .isEqualTo(wrongUpstream);
   }
 
   /** Gamma streamed from beta, which is lost; alpha leads. */
-  private static TestCluster withoutFeeder() {
+  private static TestCluster withLostUpstream() {
     return TestCluster.healthy().refuses("beta").receivesNothing("gamma", 1000);
   }
 
@@ -138,18 +139,22 @@ class RepointCandidateTest {
   @Test
   void identifiesUpstreamByItsLastSenders() {
     ConnectionString upstream = ConnectionString.parse("host=localhost");
-    long later = TestCluster.NOW + Duration.ofMinutes(1).toNanos();
-    TestCluster fed =
+    long laterNanos = TestCluster.NOW + Duration.ofMinutes(1).toNanos();
+    TestCluster cascadingCluster =
         new TestCluster()
             .writes("alpha", 1000)
-            .relays("beta", 1000, "gamma")
+            .cascadesTo("beta", 1000, "gamma")
             .streams("gamma", 1000, 1, "localhost")
             .refuses("beta")
             .receivesNothing("gamma", 1000);
 
-    assertThat(only(fed).hasWrongUpstream(upstream, later)).isTrue();
-    assertThat(only(fed).hasWrongUpstream(upstream, TestCluster.NOW)).as("it may return").isFalse();
-    assertThat(only(fed).hasWrongUpstream(ConnectionString.parse("host=archive"), later))
+    assertThat(firstCandidate(cascadingCluster).hasWrongUpstream(upstream, laterNanos)).isTrue();
+    assertThat(firstCandidate(cascadingCluster).hasWrongUpstream(upstream, TestCluster.NOW))
+        .as("it may return")
+        .isFalse();
+    assertThat(
+            firstCandidate(cascadingCluster)
+                .hasWrongUpstream(ConnectionString.parse("host=archive"), laterNanos))
         .as("people have turned it since")
         .isFalse();
   }
@@ -157,16 +162,18 @@ class RepointCandidateTest {
   /** By a name that leads to whoever is there. */
   @Test
   void keepsStandbyThatChangedUpstream() {
-    TestCluster fedSince =
+    TestCluster changedUpstream =
         new TestCluster()
             .writes("alpha", 1000)
-            .relays("beta", 1000, "gamma")
+            .cascadesTo("beta", 1000, "gamma")
             .refusesFor("beta", Duration.ofMinutes(2))
             .streams("gamma", 1000, 1, "standbys")
             .receivesNothing("gamma", 1000);
-    long later = TestCluster.NOW + Duration.ofMinutes(1).toNanos();
+    long laterNanos = TestCluster.NOW + Duration.ofMinutes(1).toNanos();
 
-    assertThat(only(fedSince).hasWrongUpstream(ConnectionString.parse("host=standbys"), later))
+    assertThat(
+            firstCandidate(changedUpstream)
+                .hasWrongUpstream(ConnectionString.parse("host=standbys"), laterNanos))
         .isFalse();
   }
 
@@ -174,21 +181,24 @@ class RepointCandidateTest {
   @Test
   void waitsForUpstreamInRestartOrMaintenance() {
     ConnectionString upstream = ConnectionString.parse("host=beta");
-    long soon = TestCluster.NOW + Duration.ofSeconds(5).toNanos();
-    long later = TestCluster.NOW + Duration.ofMinutes(1).toNanos();
-    TestCluster alone =
+    long soonNanos = TestCluster.NOW + Duration.ofSeconds(5).toNanos();
+    long laterNanos = TestCluster.NOW + Duration.ofMinutes(1).toNanos();
+    TestCluster asyncCluster =
         new TestCluster()
-            .synchronous("")
+            .standbyNames("")
             .writes("alpha", 1000)
             .streams("beta", 1000)
             .refuses("beta")
             .receivesNothing("gamma", 1000);
 
-    assertThat(only(alone).hasWrongUpstream(upstream, soon)).isFalse();
-    assertThat(only(alone).hasWrongUpstream(upstream, later)).isTrue();
-    assertThat(only(alone.maintenance("beta")).hasWrongUpstream(upstream, later)).isFalse();
-    assertThat(only(withoutFeeder()).hasWrongUpstream(upstream, soon)).isTrue();
-    assertThat(only(withoutFeeder()).hasWrongUpstream(upstream, TestCluster.NOW)).isFalse();
+    assertThat(firstCandidate(asyncCluster).hasWrongUpstream(upstream, soonNanos)).isFalse();
+    assertThat(firstCandidate(asyncCluster).hasWrongUpstream(upstream, laterNanos)).isTrue();
+    assertThat(
+            firstCandidate(asyncCluster.maintenance("beta")).hasWrongUpstream(upstream, laterNanos))
+        .isFalse();
+    assertThat(firstCandidate(withLostUpstream()).hasWrongUpstream(upstream, soonNanos)).isTrue();
+    assertThat(firstCandidate(withLostUpstream()).hasWrongUpstream(upstream, TestCluster.NOW))
+        .isFalse();
   }
 
   @Test
@@ -199,19 +209,21 @@ class RepointCandidateTest {
             .refusesFor("beta", Duration.ofSeconds(4))
             .receivesNothing("gamma", 1000);
 
-    assertThat(only(cluster).hasWrongUpstream(upstream, TestCluster.NOW - 1)).isFalse();
-    assertThat(only(cluster).hasWrongUpstream(upstream, TestCluster.NOW)).isTrue();
+    assertThat(firstCandidate(cluster).hasWrongUpstream(upstream, TestCluster.NOW - 1)).isFalse();
+    assertThat(firstCandidate(cluster).hasWrongUpstream(upstream, TestCluster.NOW)).isTrue();
   }
 
   @Test
   void upstreamThatRejectsProbesIsNotLost() {
-    long later = TestCluster.NOW + Duration.ofMinutes(1).toNanos();
+    long laterNanos = TestCluster.NOW + Duration.ofMinutes(1).toNanos();
     TestCluster cluster =
         TestCluster.healthy()
             .fails("beta", FailureKind.AUTHENTICATION)
             .receivesNothing("gamma", 1000);
 
-    assertThat(only(cluster).hasWrongUpstream(ConnectionString.parse("host=beta"), later))
+    assertThat(
+            firstCandidate(cluster)
+                .hasWrongUpstream(ConnectionString.parse("host=beta"), laterNanos))
         .isFalse();
   }
 
@@ -220,95 +232,103 @@ class RepointCandidateTest {
   void standbyIsNeverItsOwnUpstream() {
     TestCluster cluster = failedOver().readOnly("alpha", 1000, 1).streams("gamma", 900, 1, "alpha");
 
-    assertThat(only(cluster).isCascade(ConnectionString.parse("host=alpha,gamma"))).isFalse();
+    assertThat(firstCandidate(cluster).isCascade(ConnectionString.parse("host=alpha,gamma")))
+        .isFalse();
   }
 
   @Test
   void recognizesPrimaryAliasThroughSenderList() {
     TestCluster cluster = TestCluster.healthy().streams("gamma", 1000, 1, "db");
     assertThat(RepointCandidate.direct(cluster.observations()))
-        .extracting(each -> each.node().name())
+        .extracting(candidate -> candidate.node().name())
         .containsExactly("beta");
 
-    assertThat(RepointCandidate.direct(cluster.sends("alpha", 1, "gamma", "quorum").observations()))
-        .extracting(each -> each.node().name())
+    assertThat(
+            RepointCandidate.direct(cluster.sendsTo("alpha", 1, "gamma", "quorum").observations()))
+        .extracting(candidate -> candidate.node().name())
         .containsExactly("beta", "gamma");
   }
 
   @Test
   void firstTimelineNeedsNoHistoryFile() {
-    assertThat(only(withoutFeeder()).obstacle(Set.of())).isEmpty();
+    assertThat(firstCandidate(withLostUpstream()).obstacle(Set.of())).isEmpty();
   }
 
-  static Stream<Arguments> histories() {
-    TestCluster cut = failedOver().receivesNothing("gamma", 900);
+  static Stream<Arguments> historyCases() {
+    TestCluster disconnected = failedOver().receivesNothing("gamma", 900);
     return Stream.of(
-        Arguments.of(cut, List.of(), ""),
+        Arguments.of(disconnected, List.of(), ""),
         Arguments.of(
             failedOver().receivesNothing("gamma", 1001), List.of(), "diverges from that of beta"),
         // It has received the page in which the new timeline begins, and replayed up to there.
-        Arguments.of(failedOver().cut("gamma", 8192, 1000), List.of(), ""),
+        Arguments.of(failedOver().detached("gamma", 8192, 1000), List.of(), ""),
         Arguments.of(
-            failedOver().cut("gamma", 8192, 1001), List.of(), "diverges from that of beta"),
+            failedOver().detached("gamma", 8192, 1001), List.of(), "diverges from that of beta"),
         // Its replay is late: what it has received tells.
         Arguments.of(
-            failedOver().cut("gamma", 81920, 900), List.of(), "diverges from that of beta"),
+            failedOver().detached("gamma", 81920, 900), List.of(), "diverges from that of beta"),
         Arguments.of(failedOver().receivesNothing("gamma", 900, 3), List.of(), "beta never was on"),
         Arguments.of(
-            failedOver().receivesNothing("gamma", 1500, 2).history("gamma", 2, PROMOTED),
+            failedOver()
+                .receivesNothing("gamma", 1500, 2)
+                .withHistory("gamma", 2, PROMOTION_HISTORY),
             List.of(),
             ""),
         Arguments.of(
-            failedOver().receivesNothing("gamma", 1500, 2).history("gamma", 2, PROMOTED),
+            failedOver()
+                .receivesNothing("gamma", 1500, 2)
+                .withHistory("gamma", 2, PROMOTION_HISTORY),
             List.of(2),
             "two servers were promoted to its timeline 2"),
         Arguments.of(
-            failedOver().receivesNothing("gamma", 1500, 2).history("gamma", 2, "1\t0/3E7\t"),
+            failedOver().receivesNothing("gamma", 1500, 2).withHistory("gamma", 2, "1\t0/3E7\t"),
             List.of(),
             "diverges from that of beta"),
         Arguments.of(failedOver().receivesNothing("gamma", 1500, 2), List.of(), "REPLICATION"));
   }
 
   @ParameterizedTest
-  @MethodSource("histories")
+  @MethodSource("historyCases")
   void allowsRepointingOnlyWithoutDivergence(
-      TestCluster cluster, List<Integer> ambiguous, String obstacle) {
-    assertThat(only(cluster).obstacle(Set.copyOf(ambiguous)).orElse(""))
+      TestCluster cluster, List<Integer> ambiguousTimelines, String obstacle) {
+    assertThat(firstCandidate(cluster).obstacle(Set.copyOf(ambiguousTimelines)).orElse(""))
         .contains(obstacle)
-        .matches(said -> said.isEmpty() == obstacle.isEmpty());
+        .matches(message -> message.isEmpty() == obstacle.isEmpty());
   }
 
-  static Stream<Arguments> strays() {
+  static Stream<Arguments> divergenceCases() {
     return Stream.of(
         Arguments.of(
             "has less than the primary", failedOver().receivesNothing("gamma", 900), false),
-        Arguments.of("has a part of one record more", failedOver().cut("gamma", 8192, 1000), false),
+        Arguments.of(
+            "has a part of one record more", failedOver().detached("gamma", 8192, 1000), false),
         Arguments.of("went on with the old one", failedOver().receivesNothing("gamma", 1001), true),
         Arguments.of(
             "follows somebody who was promoted",
-            failedOver().receivesNothing("gamma", 1500, 2).history("gamma", 2, "1\t0/3E7\t"),
+            failedOver().receivesNothing("gamma", 1500, 2).withHistory("gamma", 2, "1\t0/3E7\t"),
             false),
         Arguments.of(
             "followed somebody who was promoted before",
             failedOver()
                 .writes("beta", 2000, 3)
-                .history("beta", 3, "1\t0/3E8\t")
+                .withHistory("beta", 3, "1\t0/3E8\t")
                 .receivesNothing("gamma", 1500, 2)
-                .history("gamma", 2, "1\t0/3E8\t"),
+                .withHistory("gamma", 2, "1\t0/3E8\t"),
             false));
   }
 
   @ParameterizedTest(name = "one that {0}: {2}")
-  @MethodSource("strays")
-  void detectsDivergenceOnFormerPrimaryTimeline(String what, TestCluster cluster, boolean astray) {
-    assertThat(only(cluster).hasDiverged(Set.of())).isEqualTo(astray);
-    assertThat(only(cluster).hasDiverged(Set.of(1))).isFalse();
+  @MethodSource("divergenceCases")
+  void detectsDivergenceOnFormerPrimaryTimeline(
+      String description, TestCluster cluster, boolean diverged) {
+    assertThat(firstCandidate(cluster).hasDiverged(Set.of())).isEqualTo(diverged);
+    assertThat(firstCandidate(cluster).hasDiverged(Set.of(1))).isFalse();
   }
 
-  static Stream<Arguments> whoElseHoldsIt() {
-    TestCluster more = failedOver().receivesNothing("gamma", 1001);
+  static Stream<Arguments> rebuildCases() {
+    TestCluster gammaAhead = failedOver().receivesNothing("gamma", 1001);
     return Stream.of(
-        Arguments.of("the old primary is gone", more, false),
+        Arguments.of("the old primary is gone", gammaAhead, false),
         Arguments.of(
             "the old primary is back",
             failedOver().receivesNothing("gamma", 1001).readOnly("alpha", 1001, 1),
@@ -328,33 +348,34 @@ class RepointCandidateTest {
   }
 
   @ParameterizedTest(name = "where {0}: {2}")
-  @MethodSource("whoElseHoldsIt")
-  void allowsRebuildOnlyWithoutLosingCommits(String where, TestCluster cluster, boolean spare) {
+  @MethodSource("rebuildCases")
+  void allowsRebuildOnlyWithoutLosingCommits(
+      String description, TestCluster cluster, boolean safeToRebuild) {
     RepointCandidate gamma =
         RepointCandidate.disconnected(cluster.observations()).stream()
-            .filter(lost -> lost.node().name().equals("gamma"))
+            .filter(candidate -> candidate.node().name().equals("gamma"))
             .findFirst()
             .orElseThrow();
 
-    assertThat(gamma.isSafeToRebuild(Set.of())).isEqualTo(spare);
-    assertThat(gamma.isSafeToRebuild(Set.of(2))).isEqualTo(spare);
+    assertThat(gamma.isSafeToRebuild(Set.of())).isEqualTo(safeToRebuild);
+    assertThat(gamma.isSafeToRebuild(Set.of(2))).isEqualTo(safeToRebuild);
     assertThat(gamma.isSafeToRebuild(Set.of(1))).as("its failover lost nothing").isTrue();
   }
 
   /** PostgreSQL refuses what was left before its position; only numbers used twice fool it. */
   @Test
   void allowsEarlierTimelineWhenHistoryIsUnreadable() {
-    TestCluster unread =
+    TestCluster unreadableHistory =
         TestCluster.healthy()
-            .published("beta")
+            .withPrimary("beta")
             .writes("beta", 2000, 3)
             .refuses("alpha")
             .receivesNothing("gamma", 900, 2);
 
-    assertThat(only(unread).obstacle(Set.of())).isEmpty();
+    assertThat(firstCandidate(unreadableHistory).obstacle(Set.of())).isEmpty();
   }
 
-  private static RepointCandidate only(TestCluster cluster) {
+  private static RepointCandidate firstCandidate(TestCluster cluster) {
     return RepointCandidate.disconnected(cluster.observations()).getFirst();
   }
 }

@@ -14,20 +14,22 @@ class RuleTableDocumentTest {
   @Test
   void documentMatchesRuleTable() throws IOException {
     GeneratedSection.assertCurrent(
-        DOCUMENT, "rules", "| Rule | Condition | Action | Reason |\n|---|---|---|---|\n" + rows());
+        DOCUMENT,
+        "rules",
+        "| Rule | Condition | Action | Reason |\n|---|---|---|---|\n" + formatRules());
     GeneratedSection.assertCurrent(
-        DOCUMENT, "guards", "| Guard | What to do |\n|---|---|\n" + guards());
+        DOCUMENT, "guards", "| Guard | What to do |\n|---|---|\n" + formatGuards());
   }
 
-  private static String rows() {
-    return RuleTable.ROWS.stream()
+  private static String formatRules() {
+    return RuleTable.RULES.stream()
         .map(rule ->
             "| `%s` | %s | `%s` | %s |"
                 .formatted(rule.id(), rule.condition(), rule.outcome(), rule.why()))
         .collect(Collectors.joining("\n"));
   }
 
-  private static String guards() {
+  private static String formatGuards() {
     return Arrays.stream(FailoverGuard.values())
         .map(guard -> "| `%s` | %s |".formatted(guard.id(), guard.override()))
         .collect(Collectors.joining("\n"));

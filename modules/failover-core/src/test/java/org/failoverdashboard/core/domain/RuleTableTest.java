@@ -27,25 +27,26 @@ final class RuleTableTest {
         Arguments.of(
             "primary-dead",
             DecisionOutcome.FAIL_OVER,
-            TestCluster.silent("")
+            TestCluster.silentPrimary("")
                 .maxLossBytes(1 << 20)
-                .hooks(new HookStatus(true, true, null, null, List.of()))),
+                .withHookStatus(new HookStatus(true, true, null, null, List.of()))),
         Arguments.of(
             "silent-without-quorum",
             DecisionOutcome.REFUSE,
-            TestCluster.silent("")
+            TestCluster.silentPrimary("")
                 .maxLossBytes(1 << 20)
-                .hooks(new HookStatus(true, true, "failed", null, List.of()))),
+                .withHookStatus(new HookStatus(true, true, "failed", null, List.of()))),
         Arguments.of(
             "hook-vetoed",
             DecisionOutcome.REFUSE,
-            TestCluster.dead().hooks(new HookStatus(false, false, null, "failed", List.of()))),
+            TestCluster.deadPrimary()
+                .withHookStatus(new HookStatus(false, false, null, "failed", List.of()))),
         Arguments.of("healthy", DecisionOutcome.NOTHING, TestCluster.healthy()),
         Arguments.of("degraded", DecisionOutcome.WATCH, TestCluster.healthy().refuses("gamma")),
         Arguments.of(
             "failover-running",
             DecisionOutcome.WATCH,
-            TestCluster.dead().circumstances(c -> running(c))),
+            TestCluster.deadPrimary().withContext(c -> withRunningFailover(c))),
         Arguments.of(
             "stray-primary", DecisionOutcome.FENCE, TestCluster.healthy().writes("beta", 1100, 1)),
         Arguments.of(
@@ -55,11 +56,11 @@ final class RuleTableTest {
         Arguments.of(
             "competing-primaries",
             DecisionOutcome.REFUSE,
-            TestCluster.healthy().strangerWrites("beta", 1100, 1)),
+            TestCluster.healthy().foreignPrimary("beta", 1100, 1)),
         Arguments.of(
             "stray-left-alone",
             DecisionOutcome.REFUSE,
-            TestCluster.healthy().writes("alpha", 1100, 2).strangerWrites("beta", 1100, 1)),
+            TestCluster.healthy().writes("alpha", 1100, 2).foreignPrimary("beta", 1100, 1)),
         Arguments.of(
             "no-primary",
             DecisionOutcome.REFUSE,
@@ -84,11 +85,11 @@ final class RuleTableTest {
                 .writes("beta", 1100, 1)
                 .maintenance("beta")),
         Arguments.of(
-            "no-primary", DecisionOutcome.REFUSE, TestCluster.healthy().published(null).paused()),
+            "no-primary", DecisionOutcome.REFUSE, TestCluster.healthy().withPrimary(null).paused()),
         Arguments.of(
             "promoted-while-paused",
             DecisionOutcome.WATCH,
-            TestCluster.dead().writes("beta", 1100, 2).paused()),
+            TestCluster.deadPrimary().writes("beta", 1100, 2).paused()),
         Arguments.of(
             "successor-silent",
             DecisionOutcome.REFUSE,
@@ -98,7 +99,7 @@ final class RuleTableTest {
                 .writes("alpha", 1200)
                 .succeededBy("beta")),
         Arguments.of("promoted-by-hand", DecisionOutcome.REFUSE, promotedTooEarly()),
-        Arguments.of("primary-dead", DecisionOutcome.FAIL_OVER, besideRestoredCopy()),
+        Arguments.of("primary-dead", DecisionOutcome.FAIL_OVER, withRestoredCopy()),
         Arguments.of(
             "unfenced-primary",
             DecisionOutcome.REFUSE,
@@ -113,36 +114,40 @@ final class RuleTableTest {
                 .writes("beta", 1100, 1)
                 .fails("beta", FailureKind.AUTHENTICATION)
                 .writes("alpha", 1100, 2)),
-        Arguments.of("first-primary", DecisionOutcome.ADOPT, TestCluster.healthy().published(null)),
+        Arguments.of(
+            "first-primary", DecisionOutcome.ADOPT, TestCluster.healthy().withPrimary(null)),
         Arguments.of(
             "follows-elsewhere",
             DecisionOutcome.NOTHING,
             new TestCluster()
-                .published(null)
+                .withPrimary(null)
                 .streams("alpha", 1000, 1, "elsewhere")
                 .streams("beta", 1000)
                 .streams("gamma", 1000)),
         Arguments.of(
             "promoted-elsewhere",
             DecisionOutcome.ADOPT,
-            TestCluster.dead().writes("beta", 1100, 2)),
+            TestCluster.deadPrimary().writes("beta", 1100, 2)),
         Arguments.of(
             "no-primary",
             DecisionOutcome.REFUSE,
             TestCluster.healthy().receivesNothing("alpha", 1000)),
         Arguments.of(
             "no-primary", DecisionOutcome.REFUSE, TestCluster.healthy().readOnly("alpha", 1000, 1)),
-        Arguments.of("quiesce-left", DecisionOutcome.RELEASE, quiesced()),
-        Arguments.of("no-primary", DecisionOutcome.REFUSE, quiesced().paused()),
-        Arguments.of("no-primary", DecisionOutcome.REFUSE, quiesced().maintenance("alpha")),
+        Arguments.of("quiesce-left", DecisionOutcome.RELEASE, quiescedCluster()),
+        Arguments.of("no-primary", DecisionOutcome.REFUSE, quiescedCluster().paused()),
+        Arguments.of("no-primary", DecisionOutcome.REFUSE, quiescedCluster().maintenance("alpha")),
         Arguments.of(
             "promoted-by-hand",
             DecisionOutcome.REFUSE,
-            quiesced().streams("beta", 900).writes("beta", 950, 2).readOnly("alpha", 1000, 1)),
+            quiescedCluster()
+                .streams("beta", 900)
+                .writes("beta", 950, 2)
+                .readOnly("alpha", 1000, 1)),
         Arguments.of(
             "no-primary",
             DecisionOutcome.REFUSE,
-            quiesced()
+            quiescedCluster()
                 .streams("beta", 900)
                 .writes("beta", 950, 2)
                 .readOnly("alpha", 1000, 1)
@@ -150,7 +155,7 @@ final class RuleTableTest {
         Arguments.of(
             "promoted-by-hand",
             DecisionOutcome.REFUSE,
-            quiesced()
+            quiescedCluster()
                 .streams("beta", 900)
                 .writes("beta", 950, 2)
                 .readOnly("alpha", 1000, 1)
@@ -161,96 +166,104 @@ final class RuleTableTest {
         Arguments.of(
             "primary-rejecting",
             DecisionOutcome.WATCH,
-            TestCluster.dead().fails("alpha", FailureKind.TOO_MANY_CONNECTIONS)),
+            TestCluster.deadPrimary().fails("alpha", FailureKind.TOO_MANY_CONNECTIONS)),
         Arguments.of(
             "primary-unreachable",
             DecisionOutcome.WATCH,
             TestCluster.healthy()
-                .refusesForLong("alpha")
+                .refusesPastSilenceLimit("alpha")
                 .streams("beta", 1000)
                 .streams("gamma", 1000)),
         Arguments.of(
             "primary-suspected",
             DecisionOutcome.ASK_WITNESSES,
-            TestCluster.dead().fails("alpha", FailureKind.CONNECTION_LOST)),
+            TestCluster.deadPrimary().fails("alpha", FailureKind.CONNECTION_LOST)),
         Arguments.of(
-            "left-cut", DecisionOutcome.ASK_WITNESSES, TestCluster.leftCut().cut("gamma", 1000)),
-        Arguments.of(
-            "left-cut-in-part", DecisionOutcome.REFUSE, TestCluster.leftCut().refuses("gamma")),
+            "left-cut",
+            DecisionOutcome.ASK_WITNESSES,
+            TestCluster.leftDetached().detached("gamma", 1000)),
         Arguments.of(
             "left-cut-in-part",
             DecisionOutcome.REFUSE,
-            TestCluster.leftCut().cut("gamma", 1000).maintenance("gamma")),
+            TestCluster.leftDetached().refuses("gamma")),
+        Arguments.of(
+            "left-cut-in-part",
+            DecisionOutcome.REFUSE,
+            TestCluster.leftDetached().detached("gamma", 1000).maintenance("gamma")),
         Arguments.of(
             "primary-suspected",
             DecisionOutcome.ASK_WITNESSES,
-            TestCluster.leftCut().cut("gamma", 1000).paused()),
+            TestCluster.leftDetached().detached("gamma", 1000).paused()),
         Arguments.of(
-            "failover-running", DecisionOutcome.WATCH, TestCluster.leftCut().failoverRunning()),
-        Arguments.of("takes-writes", DecisionOutcome.REFUSE, TestCluster.healthy().ordered()),
+            "failover-running",
+            DecisionOutcome.WATCH,
+            TestCluster.leftDetached().failoverRunning()),
+        Arguments.of(
+            "takes-writes", DecisionOutcome.REFUSE, TestCluster.healthy().failoverRequested()),
         Arguments.of(
             "takes-writes",
             DecisionOutcome.REFUSE,
-            TestCluster.healthy().refuses("gamma").ordered()),
+            TestCluster.healthy().refuses("gamma").failoverRequested()),
         Arguments.of(
             "commits-stalled",
             DecisionOutcome.WATCH,
-            TestCluster.healthy().diagnosed(Kind.COMMITS_STALLED).ordered()),
+            TestCluster.healthy().withDiagnosis(Kind.COMMITS_STALLED).failoverRequested()),
         Arguments.of(
             "commits-stalled",
             DecisionOutcome.WATCH,
-            TestCluster.healthy().diagnosed(Kind.COMMITS_STALLED)),
+            TestCluster.healthy().withDiagnosis(Kind.COMMITS_STALLED)),
         Arguments.of(
             "commits-stalled",
             DecisionOutcome.WATCH,
             TestCluster.healthy()
-                .diagnosed(Kind.COMMITS_STALLED)
+                .withDiagnosis(Kind.COMMITS_STALLED)
                 .onWritesStalled(FailureResponse.FAIL_OVER)),
         Arguments.of(
             "writes-stalled",
             DecisionOutcome.WATCH,
-            TestCluster.healthy().diagnosed(Kind.WRITES_STALLED)),
+            TestCluster.healthy().withDiagnosis(Kind.WRITES_STALLED)),
         Arguments.of(
             "writes-given-up",
             DecisionOutcome.FAIL_OVER,
             TestCluster.healthy()
-                .diagnosed(Kind.WRITES_STALLED)
+                .withDiagnosis(Kind.WRITES_STALLED)
                 .onWritesStalled(FailureResponse.FAIL_OVER)),
         Arguments.of(
             "seen-by-others",
             DecisionOutcome.WATCH,
-            TestCluster.dead().votes(new InstanceVote("there", Kind.HEALTHY))),
+            TestCluster.deadPrimary().votes(new InstanceVote("there", Kind.HEALTHY))),
         Arguments.of(
             "competing-histories",
             DecisionOutcome.REFUSE,
-            TestCluster.dead().receivesNothing("gamma", 900, 2)),
+            TestCluster.deadPrimary().receivesNothing("gamma", 900, 2)),
         Arguments.of(
             "silent-without-quorum",
             DecisionOutcome.REFUSE,
-            TestCluster.silent("").maxLossBytes(1 << 20)),
+            TestCluster.silentPrimary("").maxLossBytes(1 << 20)),
         Arguments.of(
             "silent-without-quorum",
             DecisionOutcome.REFUSE,
-            TestCluster.silent("ANY 1 (beta, gamma)", "ROLE app")),
-        Arguments.of("ordered", DecisionOutcome.FAIL_OVER, TestCluster.dead().ordered()),
+            TestCluster.silentPrimary("ANY 1 (beta, gamma)", "ROLE app")),
+        Arguments.of(
+            "ordered", DecisionOutcome.FAIL_OVER, TestCluster.deadPrimary().failoverRequested()),
         Arguments.of(
             "ordered-without-room",
             DecisionOutcome.FAIL_OVER,
-            TestCluster.healthy().lacksRoom().ordered()),
-        Arguments.of("vetoed", DecisionOutcome.REFUSE, TestCluster.dead().paused()),
+            TestCluster.healthy().diskFull().failoverRequested()),
+        Arguments.of("vetoed", DecisionOutcome.REFUSE, TestCluster.deadPrimary().paused()),
         Arguments.of(
             "no-candidate",
             DecisionOutcome.REFUSE,
-            TestCluster.dead().neverPromote("beta").neverPromote("gamma")),
+            TestCluster.deadPrimary().neverPromote("beta").neverPromote("gamma")),
         Arguments.of(
-            "loss-not-allowed", DecisionOutcome.REFUSE, TestCluster.dead().refuses("gamma")),
-        Arguments.of("primary-dead", DecisionOutcome.FAIL_OVER, TestCluster.dead()),
+            "loss-not-allowed", DecisionOutcome.REFUSE, TestCluster.deadPrimary().refuses("gamma")),
+        Arguments.of("primary-dead", DecisionOutcome.FAIL_OVER, TestCluster.deadPrimary()),
         Arguments.of("unknown", DecisionOutcome.WATCH, new TestCluster()));
   }
 
-  private static TestCluster quiesced() {
-    String nobody = FencingStandbyNames.encode("ANY 1 (alpha, beta, gamma)", 7);
-    return TestCluster.healthy().synchronous(nobody).readOnly("alpha", 1000, 1);
+  private static TestCluster quiescedCluster() {
+    String fenceValue = FencingStandbyNames.encode("ANY 1 (alpha, beta, gamma)", 7);
+    return TestCluster.healthy().standbyNames(fenceValue).readOnly("alpha", 1000, 1);
   }
 
   /** Beta was promoted manually after alpha failed, although it lacks alpha's last WAL. */
@@ -263,12 +276,12 @@ final class RuleTableTest {
         .receivesNothing("beta", 900)
         .receivesNothing("gamma", 1000)
         .writes("beta", 910, 2)
-        .history("alpha", 1, "")
-        .history("beta", 2, "1\t0/384\tno recovery target specified");
+        .withHistory("alpha", 1, "")
+        .withHistory("beta", 2, "1\t0/384\tno recovery target specified");
   }
 
   /** Gamma was restored to an older state and accepts writes; then alpha fails. */
-  private static TestCluster besideRestoredCopy() {
+  private static TestCluster withRestoredCopy() {
     return new TestCluster()
         .maxLossBytes(1 << 20)
         .streams("beta", 500)
@@ -282,7 +295,7 @@ final class RuleTableTest {
 
   @Test
   void restoredCopyIsNotAdoptedAndDoesNotBlockFailover() {
-    Decision decision = besideRestoredCopy().snapshot().decide();
+    Decision decision = withRestoredCopy().snapshot().decide();
 
     assertThat(decision.bestCandidate().orElseThrow().node().name()).isEqualTo("beta");
     assertThat(decision.reason())
@@ -301,7 +314,7 @@ final class RuleTableTest {
   @Test
   void explicitTargetWithOverridesBypassesManualPromotion() {
     TestCluster cluster =
-        promotedTooEarly().orderedFor("gamma", "competing-histories", "loss-not-allowed");
+        promotedTooEarly().failoverRequestedTo("gamma", "competing-histories", "loss-not-allowed");
 
     assertThat(rule(cluster)).isEqualTo("ordered");
   }
@@ -326,8 +339,8 @@ final class RuleTableTest {
   void unfencedFormerPrimaryDoesNotBlockNextFailover() {
     TestCluster cluster =
         new TestCluster()
-            .published("beta")
-            .synchronous("ANY 1 (gamma)")
+            .withPrimary("beta")
+            .standbyNames("ANY 1 (gamma)")
             .writes("alpha", 1100, 1)
             .writes("beta", 1100, 2)
             .streams("gamma", 1100, 2, "beta")
@@ -350,19 +363,20 @@ final class RuleTableTest {
 
   @Test
   void everyRuleHasScenario() {
-    List<String> tested = cases().map(arguments -> (String) arguments.get()[0]).distinct().toList();
+    List<String> testedRules =
+        cases().map(arguments -> (String) arguments.get()[0]).distinct().toList();
 
-    assertThat(tested)
+    assertThat(testedRules)
         .containsExactlyInAnyOrderElementsOf(
-            RuleTable.ROWS.stream().map(RuleTable.Rule::id).toList());
+            RuleTable.RULES.stream().map(RuleTable.Rule::id).toList());
   }
 
   @Test
   void unresponsivePrimaryFailsOverWithQuorumOrPolicyConsent() {
-    assertThat(rule(TestCluster.silent("ANY 1 (beta, gamma)"))).isEqualTo("primary-dead");
+    assertThat(rule(TestCluster.silentPrimary("ANY 1 (beta, gamma)"))).isEqualTo("primary-dead");
     assertThat(
             rule(
-                TestCluster.silent("")
+                TestCluster.silentPrimary("")
                     .maxLossBytes(1 << 20)
                     .onSilenceWithoutQuorum(FailureResponse.FAIL_OVER)))
         .isEqualTo("primary-dead");
@@ -372,9 +386,9 @@ final class RuleTableTest {
   void stalledPrimaryWithoutQuorumIsNotFailedOver() {
     TestCluster cluster =
         TestCluster.healthy()
-            .diagnosed(Kind.WRITES_STALLED)
+            .withDiagnosis(Kind.WRITES_STALLED)
             .onWritesStalled(FailureResponse.FAIL_OVER)
-            .synchronous("")
+            .standbyNames("")
             .writes("alpha", 1000)
             .maxLossBytes(1 << 20);
 
@@ -383,7 +397,7 @@ final class RuleTableTest {
 
   @Test
   void stoppedPrimaryNeedsNoQuorumWhenLossIsAllowed() {
-    TestCluster cluster = TestCluster.dead().refuses("gamma").maxLossBytes(1);
+    TestCluster cluster = TestCluster.deadPrimary().refuses("gamma").maxLossBytes(1);
 
     assertThat(rule(cluster)).isEqualTo("primary-dead");
   }
@@ -393,7 +407,7 @@ final class RuleTableTest {
   void standbyThatLostConfirmedWalDoesNotRuleOutLoss() {
     TestCluster cluster =
         new TestCluster()
-            .sentBefore("alpha", "beta")
+            .previouslySentTo("alpha", "beta")
             .streams("beta", 1000)
             .streams("gamma", 900)
             .refuses("alpha")
@@ -412,7 +426,7 @@ final class RuleTableTest {
             .receivesNothing("gamma", 1000);
     assertThat(rule(cluster)).as("standbys never seen streaming").isEqualTo("primary-suspected");
 
-    Decision decision = cluster.diagnosed(Kind.PRIMARY_DEAD).snapshot().decide();
+    Decision decision = cluster.withDiagnosis(Kind.PRIMARY_DEAD).snapshot().decide();
 
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);
     assertThat(decision.vetoes())
@@ -422,7 +436,7 @@ final class RuleTableTest {
 
   @Test
   void standbyWithOtherSystemIdentifierIsIgnored() {
-    TestCluster cluster = TestCluster.dead().stranger("beta", 5000);
+    TestCluster cluster = TestCluster.deadPrimary().foreignStandby("beta", 5000);
 
     assertThat(cluster.snapshot().decide().rule()).isEqualTo("loss-not-allowed");
   }
@@ -431,24 +445,24 @@ final class RuleTableTest {
   void writableNodeInMaintenanceDoesNotBlockFailover() {
     TestCluster cluster =
         new TestCluster()
-            .synchronous("ANY 1 (gamma)")
+            .standbyNames("ANY 1 (gamma)")
             .writes("alpha", 1000, 2)
             .refuses("alpha")
             .receivesNothing("gamma", 1000, 2)
             .writes("beta", 1100, 1)
             .maintenance("beta")
-            .diagnosed(Kind.PRIMARY_DEAD);
+            .withDiagnosis(Kind.PRIMARY_DEAD);
 
     assertThat(rule(cluster)).isEqualTo("primary-dead");
   }
 
   @Test
   void reasonListsIneligibleStandbys() {
-    TestCluster cluster = TestCluster.dead().neverPromote("beta");
+    TestCluster cluster = TestCluster.deadPrimary().neverPromote("beta");
 
     assertThat(cluster.snapshot().decide().reason())
         .contains("gamma is the promotion candidate", "beta is marked never to be promoted");
-    TestCluster worked = TestCluster.dead().maintenance("beta").maxLossBytes(1);
+    TestCluster worked = TestCluster.deadPrimary().maintenance("beta").maxLossBytes(1);
     assertThat(worked.snapshot().decide().reason())
         .contains("gamma is the promotion candidate", "beta is in maintenance");
   }
@@ -456,12 +470,12 @@ final class RuleTableTest {
   /** It is not detached, so its final position is unknown. */
   @Test
   void standbyInMaintenanceDoesNotRuleOutLoss() {
-    assertThat(rule(TestCluster.dead().maintenance("gamma"))).isEqualTo("loss-not-allowed");
+    assertThat(rule(TestCluster.deadPrimary().maintenance("gamma"))).isEqualTo("loss-not-allowed");
   }
 
   @Test
   void standbyWithPausedReplayIsNotPromoted() {
-    TestCluster cluster = TestCluster.dead().replayPaused("beta", 1000);
+    TestCluster cluster = TestCluster.deadPrimary().replayPaused("beta", 1000);
 
     Decision decision = cluster.snapshot().decide();
 
@@ -474,7 +488,7 @@ final class RuleTableTest {
         TestCluster.healthy()
             .writes("alpha", 1100, 2)
             .writes("beta", 1100, 1)
-            .circumstances(c -> running(c));
+            .withContext(c -> withRunningFailover(c));
 
     assertThat(rule(cluster)).isEqualTo("stray-primary");
   }
@@ -501,7 +515,7 @@ final class RuleTableTest {
   void reasonExplainsWhyWriterIsNotFenced() {
     TestCluster cluster = TestCluster.healthy().writes("alpha", 1100, 2);
 
-    assertThat(cluster.strangerWrites("beta", 1100, 1).snapshot().decide().reason())
+    assertThat(cluster.foreignPrimary("beta", 1100, 1).snapshot().decide().reason())
         .isEqualTo(
             "beta came back as a primary and is not fenced: it has a different system"
                 + " identifier");
@@ -522,7 +536,7 @@ final class RuleTableTest {
     return cluster.snapshot().decide().rule();
   }
 
-  static DecisionContext running(DecisionContext c) {
+  static DecisionContext withRunningFailover(DecisionContext c) {
     return new DecisionContext(
         c.leading(), c.controlDatabaseUp(), true, c.sinceStart(), null, null, c.order());
   }

@@ -21,35 +21,38 @@ import org.junit.jupiter.api.Test;
 
 class SnapshotPayloadTest {
   @Test
-  void aSnapshotIsReadAsItWasAndDecidedAboutInTheSameWay() {
+  void roundTripPreservesSnapshotAndDecision() {
     snapshots()
         .forEach(snapshot -> {
-          DecisionSnapshot read = SnapshotPayload.read(SnapshotPayload.of(snapshot));
+          DecisionSnapshot restored = SnapshotPayload.read(SnapshotPayload.of(snapshot));
 
-          assertThat(read).isEqualTo(snapshot);
-          assertThat(read.decide()).isEqualTo(snapshot.decide());
-          assertThat(read.ifPrimaryDied().decide()).isEqualTo(snapshot.ifPrimaryDied().decide());
+          assertThat(restored).isEqualTo(snapshot);
+          assertThat(restored.decide()).isEqualTo(snapshot.decide());
+          assertThat(restored.ifPrimaryDied().decide())
+              .isEqualTo(snapshot.ifPrimaryDied().decide());
         });
   }
 
   @Test
-  void anObservationThatIsTheLatestAndTheLastAnswerIsOneObservation() {
-    DecisionSnapshot read = SnapshotPayload.read(SnapshotPayload.of(TestCluster.dead().snapshot()));
+  void roundTripSharesLatestAndLastSuccessfulObservation() {
+    DecisionSnapshot restored =
+        SnapshotPayload.read(SnapshotPayload.of(TestCluster.deadPrimary().snapshot()));
 
-    assertThat(read.observations().others())
+    assertThat(restored.observations().others())
         .isNotEmpty()
         .allMatch(node -> node.lastAnswer() == node.latest());
-    assertThat(read.observations().primary().flatMap(NodeObservations::lastKnown)).isPresent();
+    assertThat(restored.observations().primary().flatMap(NodeObservations::lastKnown)).isPresent();
   }
 
   @Test
-  void aPayloadIsMadeOfWhatJsonKnows() {
-    assertPlain(SnapshotPayload.of(TestCluster.dead().snapshot()));
+  void payloadContainsOnlyJsonTypes() {
+    assertJsonCompatible(SnapshotPayload.of(TestCluster.deadPrimary().snapshot()));
   }
 
   @Test
-  void whatWasNotKnownYetIsLeftOutAndWhatMakesNoSenseIsRefused() {
-    Map<String, Object> payload = new HashMap<>(SnapshotPayload.of(TestCluster.dead().snapshot()));
+  void toleratesMissingFieldsAndRejectsInvalidPayload() {
+    Map<String, Object> payload =
+        new HashMap<>(SnapshotPayload.of(TestCluster.deadPrimary().snapshot()));
     payload.remove("votes");
     assertThat(SnapshotPayload.read(payload).votes()).isEmpty();
 
@@ -62,26 +65,28 @@ class SnapshotPayloadTest {
   }
 
   private static Stream<DecisionSnapshot> snapshots() {
-    Suspension said = new Suspension(Actor.person("ann"), Instant.EPOCH, "new kernel");
+    Suspension suspension = new Suspension(Actor.person("ann"), Instant.EPOCH, "new kernel");
     return Stream.of(
             TestCluster.healthy(),
-            TestCluster.dead(),
-            TestCluster.dead().maxLossBytes(1 << 20).regionOrder("region-gamma", "region-beta"),
-            TestCluster.dead().paused(said).maintenance("beta", said),
-            TestCluster.dead().votes(new InstanceVote("other", Diagnosis.Kind.HEALTHY)),
-            TestCluster.dead().orderedFor("beta", "cool-down", "loss-not-allowed"),
-            TestCluster.healthy().history("alpha", 3, "1\t0/3000\tx\n2\t0/5000\ty\n"),
+            TestCluster.deadPrimary(),
+            TestCluster.deadPrimary()
+                .maxLossBytes(1 << 20)
+                .regionOrder("region-gamma", "region-beta"),
+            TestCluster.deadPrimary().paused(suspension).maintenance("beta", suspension),
+            TestCluster.deadPrimary().votes(new InstanceVote("other", Diagnosis.Kind.HEALTHY)),
+            TestCluster.deadPrimary().failoverRequestedTo("beta", "cool-down", "loss-not-allowed"),
+            TestCluster.healthy().withHistory("alpha", 3, "1\t0/3000\tx\n2\t0/5000\ty\n"),
             TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT),
-            TestCluster.healthy().published(null),
+            TestCluster.healthy().withPrimary(null),
             new TestCluster())
         .map(TestCluster::snapshot);
   }
 
-  private static void assertPlain(Object value) {
+  private static void assertJsonCompatible(Object value) {
     if (value instanceof Map<?, ?> map) {
-      map.values().forEach(SnapshotPayloadTest::assertPlain);
+      map.values().forEach(SnapshotPayloadTest::assertJsonCompatible);
     } else if (value instanceof List<?> list) {
-      list.forEach(SnapshotPayloadTest::assertPlain);
+      list.forEach(SnapshotPayloadTest::assertJsonCompatible);
     } else {
       assertThat(value).isInstanceOfAny(String.class, Number.class, Boolean.class);
     }

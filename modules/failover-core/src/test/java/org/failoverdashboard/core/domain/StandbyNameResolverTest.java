@@ -20,23 +20,24 @@ class StandbyNameResolverTest {
   void infersUnknownNameFromOtherStandbys() {
     TestCluster cluster =
         new TestCluster()
-            .without("alpha", "beta", "gamma")
-            .joined("billing-1")
-            .joined("billing-2")
-            .joined("billing-3")
-            .published("billing-3")
-            .synchronous("ANY 1 (pg1, pg2, pg3)")
-            .reports("billing-2", "pg2")
+            .withoutNodes("alpha", "beta", "gamma")
+            .withNode("billing-1")
+            .withNode("billing-2")
+            .withNode("billing-3")
+            .withPrimary("billing-3")
+            .standbyNames("ANY 1 (pg1, pg2, pg3)")
+            .withReceiverName("billing-2", "pg2")
             .writes("billing-3", 1000)
             .streams("billing-2", 1000);
-    ClusterObservations seen = cluster.observations();
+    ClusterObservations observations = cluster.observations();
 
     assertThat(
-            StandbyNameResolver.of(seen.node(cluster.node("billing-1").id()).orElseThrow(), seen))
+            StandbyNameResolver.of(
+                observations.node(cluster.node("billing-1").id()).orElseThrow(), observations))
         .isEqualTo("pg1");
   }
 
-  static Stream<Arguments> noRule() {
+  static Stream<Arguments> noPatternCases() {
     return Stream.of(
         Arguments.of(
             "two different patterns",
@@ -46,38 +47,40 @@ class StandbyNameResolverTest {
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("noRule")
-  void infersNoNameWithoutCommonPattern(String why, List<Named> others) {
-    assertThat(StandbyNameResolver.likelyNames("db-1", others)).containsExactly("db-1", "db_1");
+  @MethodSource("noPatternCases")
+  void infersNoNameWithoutCommonPattern(String description, List<Named> otherStandbys) {
+    assertThat(StandbyNameResolver.likelyNames("db-1", otherStandbys))
+        .containsExactly("db-1", "db_1");
   }
 
   @Test
   void cascadingStandbyWithSharedNameDoesNotConfirmCommits() {
     TestCluster cluster =
         new TestCluster()
-            .synchronous("ANY 2 (shared)")
-            .reports("beta", "shared")
-            .reports("gamma", "shared")
-            .sends("alpha", 1, "shared", "quorum")
-            .relays("beta", 1000, "shared")
+            .standbyNames("ANY 2 (shared)")
+            .withReceiverName("beta", "shared")
+            .withReceiverName("gamma", "shared")
+            .sendsTo("alpha", 1, "shared", "quorum")
+            .cascadesTo("beta", 1000, "shared")
             .streams("gamma", 1000, 1, "beta");
 
-    assertThat(whyAlphaWaits(cluster)).contains("would wait for 2 synchronous standbys and have 1");
+    assertThat(commitWaitReason(cluster))
+        .contains("would wait for 2 synchronous standbys and have 1");
   }
 
   @Test
   void directStandbyConfirmsDespiteCascadingReceiverWithSameName() {
     TestCluster cluster =
         new TestCluster()
-            .synchronous("ANY 1 (gamma)")
-            .sends("alpha", 1, "gamma", "quorum")
-            .relays("beta", 1000, "gamma")
+            .standbyNames("ANY 1 (gamma)")
+            .sendsTo("alpha", 1, "gamma", "quorum")
+            .cascadesTo("beta", 1000, "gamma")
             .streams("gamma", 1000);
 
-    assertThat(whyAlphaWaits(cluster)).isEmpty();
+    assertThat(commitWaitReason(cluster)).isEmpty();
   }
 
-  private static Optional<String> whyAlphaWaits(TestCluster cluster) {
+  private static Optional<String> commitWaitReason(TestCluster cluster) {
     return SynchronousQuorumCheck.whyPrimaryWaits(cluster.snapshot(), cluster.node("alpha").id());
   }
 }

@@ -14,21 +14,21 @@ import org.junit.jupiter.api.Test;
 
 /** Alpha is the published primary, and beta takes writes. */
 class SuccessionTest {
-  private static final String LEFT_AT_1000 = "1\t0/3E8\tno recovery target specified";
+  private static final String FORK_AT_1000_HISTORY = "1\t0/3E8\tno recovery target specified";
 
   @Test
   void adoptsCaughtUpStandbyWithoutHistoryFile() {
-    TestCluster cluster = TestCluster.dead().writes("beta", 1100, 2);
+    TestCluster cluster = TestCluster.deadPrimary().writes("beta", 1100, 2);
 
     assertThat(successor(cluster)).isEqualTo("beta");
   }
 
   @Test
   void requiresHistoryAfterRestart() {
-    TestCluster cluster = TestCluster.dead().restarted("beta").writes("beta", 1100, 2);
+    TestCluster cluster = TestCluster.deadPrimary().restarted("beta").writes("beta", 1100, 2);
     assertThat(successor(cluster)).isEqualTo("nobody");
 
-    cluster.history("beta", 2, LEFT_AT_1000);
+    cluster.withHistory("beta", 2, FORK_AT_1000_HISTORY);
 
     assertThat(successor(cluster)).isEqualTo("beta");
   }
@@ -36,13 +36,14 @@ class SuccessionTest {
   @Test
   void rejectsNodeThatLacksWal() {
     TestCluster cluster =
-        TestCluster.dead()
+        TestCluster.deadPrimary()
             .restarted("beta")
             .writes("beta", 1100, 2)
-            .history("beta", 2, "1\t0/3E7\tno recovery target specified");
+            .withHistory("beta", 2, "1\t0/3E7\tno recovery target specified");
 
     assertThat(successor(cluster)).isEqualTo("nobody");
-    assertThat(name(cluster.observations().withExternalManagement(true), Kind.PRIMARY_DEAD))
+    assertThat(
+            successorName(cluster.observations().withExternalManagement(true), Kind.PRIMARY_DEAD))
         .as("whoever decides has given them up")
         .isEqualTo("beta");
   }
@@ -56,22 +57,22 @@ class SuccessionTest {
             .refuses("alpha")
             .restarted("beta")
             .writes("beta", 1100, 3)
-            .history("beta", 3, "1\t0/3E0\tx\n2\t0/3E8\tx")
+            .withHistory("beta", 3, "1\t0/3E0\tx\n2\t0/3E8\tx")
             .receivesNothing("gamma", 1000, 2);
     assertThat(successor(cluster)).isEqualTo("nobody");
 
-    assertThat(successor(cluster.history("alpha", 2, "1\t0/3DF\tx"))).isEqualTo("nobody");
-    assertThat(successor(cluster.history("alpha", 2, "1\t0/3E0\tx"))).isEqualTo("beta");
+    assertThat(successor(cluster.withHistory("alpha", 2, "1\t0/3DF\tx"))).isEqualTo("nobody");
+    assertThat(successor(cluster.withHistory("alpha", 2, "1\t0/3E0\tx"))).isEqualTo("beta");
   }
 
   /** It refused the program's password, went on serving, and was lost later. */
   @Test
   void rejectsNodeWhenStandbyHoldsMoreWal() {
     TestCluster cluster =
-        TestCluster.dead()
+        TestCluster.deadPrimary()
             .restarted("beta")
             .writes("beta", 1100, 2)
-            .history("beta", 2, LEFT_AT_1000)
+            .withHistory("beta", 2, FORK_AT_1000_HISTORY)
             .receivesNothing("gamma", 1000);
     assertThat(successor(cluster)).isEqualTo("beta");
 
@@ -82,7 +83,7 @@ class SuccessionTest {
   @Test
   void ignoresIncompleteLastRecord() {
     TestCluster cluster =
-        TestCluster.dead().writes("beta", 1100, 2).history("beta", 2, "1\t0/3D0\tx");
+        TestCluster.deadPrimary().writes("beta", 1100, 2).withHistory("beta", 2, "1\t0/3D0\tx");
 
     assertThat(successor(cluster)).isEqualTo("beta");
   }
@@ -94,7 +95,7 @@ class SuccessionTest {
         TestCluster.healthy()
             .restarted("beta")
             .writes("beta", 1100, 2)
-            .history("beta", 2, LEFT_AT_1000)
+            .withHistory("beta", 2, FORK_AT_1000_HISTORY)
             .writes("alpha", 1000)
             .refuses("alpha")
             .receivesNothing("gamma", 1000);
@@ -105,7 +106,9 @@ class SuccessionTest {
   @Test
   void keepsBrieflyUnresponsivePrimary() {
     TestCluster cluster =
-        TestCluster.dead().fails("alpha", FailureKind.CONNECTION_LOST).writes("beta", 1100, 2);
+        TestCluster.deadPrimary()
+            .fails("alpha", FailureKind.CONNECTION_LOST)
+            .writes("beta", 1100, 2);
 
     assertThat(successor(cluster)).isEqualTo("nobody");
   }
@@ -124,10 +127,12 @@ class SuccessionTest {
   @Test
   void identifiesUpstreamByNameWhenAddressDiffers() {
     TestCluster cluster =
-        new TestCluster().sends("beta", 2, "alpha", "async").streams("alpha", 1000, 2, "10.0.0.7");
+        new TestCluster()
+            .sendsTo("beta", 2, "alpha", "async")
+            .streams("alpha", 1000, 2, "10.0.0.7");
     assertThat(successor(cluster)).isEqualTo("beta");
 
-    assertThat(successor(cluster.sends("beta", 2, "gamma", "async"))).isEqualTo("nobody");
+    assertThat(successor(cluster.sendsTo("beta", 2, "gamma", "async"))).isEqualTo("nobody");
   }
 
   /** The program was started after alpha's death, and knows of nothing before. */
@@ -135,7 +140,7 @@ class SuccessionTest {
   void adoptsFollowedNodeWhenPrimaryWasNeverSeen() {
     TestCluster cluster =
         new TestCluster()
-            .refusesForLong("alpha")
+            .refusesPastSilenceLimit("alpha")
             .writes("beta", 2000, 2)
             .streams("gamma", 2000, 2, "beta");
     assertThat(successor(cluster)).isEqualTo("beta");
@@ -154,9 +159,13 @@ class SuccessionTest {
             .writes("alpha", 1100);
     assertThat(successor(cluster)).isEqualTo("nobody");
 
-    assertThat(successor(cluster.promoted("beta", 2, LEFT_AT_1000, Duration.ofSeconds(59))))
+    assertThat(
+            successor(
+                cluster.promotedAfter("beta", 2, FORK_AT_1000_HISTORY, Duration.ofSeconds(59))))
         .isEqualTo("beta");
-    assertThat(successor(cluster.promoted("beta", 2, LEFT_AT_1000, Duration.ofSeconds(60))))
+    assertThat(
+            successor(
+                cluster.promotedAfter("beta", 2, FORK_AT_1000_HISTORY, Duration.ofSeconds(60))))
         .isEqualTo("nobody");
   }
 
@@ -168,7 +177,7 @@ class SuccessionTest {
             .writes("beta", 2000, 2)
             .restarted("alpha")
             .writes("alpha", 1100)
-            .promoted("beta", 2, LEFT_AT_1000, Duration.ofSeconds(59));
+            .promotedAfter("beta", 2, FORK_AT_1000_HISTORY, Duration.ofSeconds(59));
     assertThat(successor(cluster)).isEqualTo("nobody");
     assertThat(SuccessorDetector.possibleSuccessor(cluster.observations()))
         .hasValueSatisfying(node -> assertThat(node.node().name()).isEqualTo("beta"));
@@ -186,21 +195,21 @@ class SuccessionTest {
   /** Beta was promoted to try something, and gamma follows it; alpha is restarted hours later. */
   @Test
   void rejectsIndependentCopyWithFollower() {
-    TestCluster copied =
+    TestCluster withCopy =
         new TestCluster()
             .writes("alpha", 1000)
             .writes("beta", 2000, 2)
-            .promoted("beta", 2, LEFT_AT_1000, Duration.ofSeconds(30))
+            .promotedAfter("beta", 2, FORK_AT_1000_HISTORY, Duration.ofSeconds(30))
             .streams("gamma", 2000, 2, "beta");
-    ClusterObservations seen = again(copied.observations(), copied, "alpha");
+    ClusterObservations observations = probeAgain(withCopy.observations(), withCopy, "alpha");
 
-    ClusterObservations refuses = again(seen, copied.refuses("alpha"), "alpha");
-    assertThat(name(refuses, Kind.PRIMARY_DEAD)).isEqualTo("nobody");
-    ClusterObservations restarted =
-        again(refuses, copied.restarted("alpha").writes("alpha", 5000), "alpha");
-    assertThat(name(restarted, Kind.TWO_PRIMARIES)).isEqualTo("nobody");
+    ClusterObservations afterRefusal = probeAgain(observations, withCopy.refuses("alpha"), "alpha");
+    assertThat(successorName(afterRefusal, Kind.PRIMARY_DEAD)).isEqualTo("nobody");
+    ClusterObservations afterRestart =
+        probeAgain(afterRefusal, withCopy.restarted("alpha").writes("alpha", 5000), "alpha");
+    assertThat(successorName(afterRestart, Kind.TWO_PRIMARIES)).isEqualTo("nobody");
 
-    assertThat(name(copied.refuses("alpha").observations(), Kind.PRIMARY_DEAD))
+    assertThat(successorName(withCopy.refuses("alpha").observations(), Kind.PRIMARY_DEAD))
         .as("where nobody saw alpha write beside it")
         .isEqualTo("beta");
   }
@@ -208,21 +217,24 @@ class SuccessionTest {
   /** The program may not read history files, which say when beta was promoted. */
   @Test
   void rejectsIndependentCopyWithUnknownPromotionTime() {
-    ClusterObservations refuses =
+    ClusterObservations afterRefusal =
         new TestCluster()
             .writes("alpha", 1000)
             .writes("beta", 2000, 2)
             .streams("gamma", 2000, 2, "beta")
             .writes("alpha", 1100)
-            .refusesForLong("alpha")
+            .refusesPastSilenceLimit("alpha")
             .observations();
 
-    assertThat(name(refuses, Kind.PRIMARY_DEAD)).isEqualTo("nobody");
-    assertThat(name(refuses, Kind.PRIMARY_SUSPECTED)).isEqualTo("nobody");
-    assertThat(SuccessorDetector.whyNoSuccessor(refuses))
+    assertThat(successorName(afterRefusal, Kind.PRIMARY_DEAD)).isEqualTo("nobody");
+    assertThat(successorName(afterRefusal, Kind.PRIMARY_SUSPECTED)).isEqualTo("nobody");
+    assertThat(SuccessorDetector.whyNoSuccessor(afterRefusal))
         .contains("beta accepts writes on timeline 2", "alpha");
 
-    assertThat(name(TestCluster.dead().writes("beta", 1100, 2).observations(), Kind.PRIMARY_DEAD))
+    assertThat(
+            successorName(
+                TestCluster.deadPrimary().writes("beta", 1100, 2).observations(),
+                Kind.PRIMARY_DEAD))
         .as("promoted by hand after alpha's death")
         .isEqualTo("beta");
   }
@@ -231,36 +243,38 @@ class SuccessionTest {
   @Test
   void detectsExternalPromotionWhilePrimaryIsFenced() {
     TestCluster cluster = new TestCluster().readOnly("alpha", 1000, 1).writes("beta", 1100, 2);
-    ClusterObservations seen = again(cluster.observations(), cluster, "alpha");
+    ClusterObservations observations = probeAgain(cluster.observations(), cluster, "alpha");
 
-    assertThat(SuccessorDetector.externallyPromoted(seen).map(node -> node.node().name()))
+    assertThat(SuccessorDetector.externallyPromoted(observations).map(node -> node.node().name()))
         .contains("beta");
   }
 
   /** What is seen after one more look at that node, which finds what the last one did. */
-  private static ClusterObservations again(
-      ClusterObservations seen, TestCluster cluster, String node) {
+  private static ClusterObservations probeAgain(
+      ClusterObservations observations, TestCluster cluster, String node) {
     return cluster.observations().node(cluster.node(node).id()).stream()
         .flatMap(it -> Stream.ofNullable(it.latest()))
-        .map(seen::after)
+        .map(observations::after)
         .findFirst()
         .orElseThrow();
   }
 
   @Test
   void keepsSuccessorWhenFormerPrimaryReturns() {
-    ClusterObservations gone = TestCluster.dead().writes("beta", 1100, 2).observations();
-    ClusterObservations kept =
-        SuccessorDetector.withSuccessor(gone, Kind.PRIMARY_DEAD, TestCluster.NOW);
-    ClusterObservations back =
-        TestCluster.dead()
+    ClusterObservations afterFailure =
+        TestCluster.deadPrimary().writes("beta", 1100, 2).observations();
+    ClusterObservations withSuccessor =
+        SuccessorDetector.withSuccessor(afterFailure, Kind.PRIMARY_DEAD, TestCluster.NOW);
+    ClusterObservations afterReturn =
+        TestCluster.deadPrimary()
             .writes("beta", 1100, 2)
             .writes("alpha", 1200)
             .observations()
-            .withSuccessor(kept.successor());
+            .withSuccessor(withSuccessor.successor());
 
-    assertThat(name(back, Kind.TWO_PRIMARIES)).isEqualTo("beta");
-    assertThat(name(back.withSuccessor(null), Kind.TWO_PRIMARIES)).isEqualTo("nobody");
+    assertThat(successorName(afterReturn, Kind.TWO_PRIMARIES)).isEqualTo("beta");
+    assertThat(successorName(afterReturn.withSuccessor(null), Kind.TWO_PRIMARIES))
+        .isEqualTo("nobody");
   }
 
   /** It would go on without the rows that were written meanwhile. */
@@ -268,28 +282,30 @@ class SuccessionTest {
   void keepsSuccessorDuringItsRestart() {
     TestCluster cluster =
         TestCluster.healthy().writes("beta", 1100, 2).refusesFor("beta", Duration.ofMinutes(1));
-    ClusterObservations old = cluster.writes("alpha", 1200).observations();
-    ClusterObservations later = cluster.writes("alpha", 1200, 3).observations();
+    ClusterObservations oldTimeline = cluster.writes("alpha", 1200).observations();
+    ClusterObservations newTimeline = cluster.writes("alpha", 1200, 3).observations();
 
-    assertThat(name(old.withSuccessor(cluster.node("beta").id()), Kind.HEALTHY)).isEqualTo("beta");
+    assertThat(successorName(oldTimeline.withSuccessor(cluster.node("beta").id()), Kind.HEALTHY))
+        .isEqualTo("beta");
     assertThat(
-            ClusterDiagnoser.diagnose(old.withSuccessor(cluster.node("beta").id()), TestCluster.NOW)
+            ClusterDiagnoser.diagnose(
+                    oldTimeline.withSuccessor(cluster.node("beta").id()), TestCluster.NOW)
                 .evidence())
         .contains("beta has replaced alpha", "adopting alpha");
-    assertThat(name(later.withSuccessor(cluster.node("beta").id()), Kind.HEALTHY))
+    assertThat(successorName(newTimeline.withSuccessor(cluster.node("beta").id()), Kind.HEALTHY))
         .isEqualTo("nobody");
   }
 
   @Test
   void forgetsSuccessorThatWasReplaced() {
     TestCluster cluster =
-        TestCluster.dead()
+        TestCluster.deadPrimary()
             .writes("beta", 1100, 2)
             .refusesFor("beta", Duration.ofMinutes(1))
             .writes("gamma", 1200, 3);
 
     assertThat(
-            name(
+            successorName(
                 cluster.observations().withSuccessor(cluster.node("beta").id()), Kind.PRIMARY_DEAD))
         .isEqualTo("gamma");
   }
@@ -297,57 +313,62 @@ class SuccessionTest {
   @Test
   void forgetsSuccessorAfterDemotionOrNewTerm() {
     TestCluster cluster = TestCluster.healthy().streams("beta", 1100, 2, "alpha");
-    ClusterObservations seen = cluster.observations().withSuccessor(cluster.node("beta").id());
+    ClusterObservations observations =
+        cluster.observations().withSuccessor(cluster.node("beta").id());
 
-    assertThat(name(seen, Kind.HEALTHY)).isEqualTo("nobody");
-    assertThat(seen.with(cluster.cluster().withTerm(8, cluster.node("alpha").id())).successor())
+    assertThat(successorName(observations, Kind.HEALTHY)).isEqualTo("nobody");
+    assertThat(
+            observations
+                .with(cluster.cluster().withTerm(8, cluster.node("alpha").id()))
+                .successor())
         .isNull();
   }
 
   private static String successor(TestCluster cluster) {
-    return name(cluster.observations(), cluster.snapshot().diagnosis().kind());
+    return successorName(cluster.observations(), cluster.snapshot().diagnosis().kind());
   }
 
-  private static String name(ClusterObservations seen, Kind diagnosis) {
-    return SuccessorDetector.of(seen, diagnosis, TestCluster.NOW)
+  private static String successorName(ClusterObservations observations, Kind diagnosis) {
+    return SuccessorDetector.of(observations, diagnosis, TestCluster.NOW)
         .map(node -> node.node().name())
         .orElse("nobody");
   }
 
   /** The primary and the middle of the cascade alpha, beta, gamma fail together. */
-  private static TestCluster brokenCascade(long middle, long last) {
+  private static TestCluster brokenCascade(long middlePosition, long last) {
     return new TestCluster()
         .writes("alpha", 1000)
-        .streams("beta", middle)
+        .streams("beta", middlePosition)
         .streams("gamma", last, 1, "beta")
-        .refusesForLong("alpha")
-        .refusesForLong("beta")
+        .refusesPastSilenceLimit("alpha")
+        .refusesPastSilenceLimit("beta")
         .receivesNothing("gamma", last)
         .writes("gamma", 1100, 2);
   }
 
   @Test
   void adoptsAManualPromotionBehindAFailedCascade() {
-    assertThat(name(brokenCascade(1000, 1000).observations(), Kind.PRIMARY_SUSPECTED))
+    assertThat(successorName(brokenCascade(1000, 1000).observations(), Kind.PRIMARY_SUSPECTED))
         .isEqualTo("gamma");
   }
 
   @Test
   void rejectsAPromotionBehindACascadeThatLacksKnownWal() {
-    assertThat(name(brokenCascade(999, 999).observations(), Kind.PRIMARY_SUSPECTED))
+    assertThat(successorName(brokenCascade(999, 999).observations(), Kind.PRIMARY_SUSPECTED))
         .isEqualTo("nobody");
     ClusterObservations middleAhead = brokenCascade(1050, 1000).observations();
-    assertThat(name(middleAhead, Kind.PRIMARY_SUSPECTED)).isEqualTo("nobody");
+    assertThat(successorName(middleAhead, Kind.PRIMARY_SUSPECTED)).isEqualTo("nobody");
     assertThat(SuccessorDetector.whyNoSuccessor(middleAhead))
         .contains("lacks WAL that another standby");
   }
 
   @Test
   void rejectsAPromotionBehindACascadeWhileAStandbyStreamsFromThePrimary() {
-    ClusterObservations seen =
+    ClusterObservations observations =
         brokenCascade(1000, 1000).streams("beta", 1000, 1, "alpha").observations();
 
-    assertThat(name(seen, Kind.PRIMARY_SUSPECTED)).isEqualTo("nobody");
-    assertThat(SuccessorDetector.whyNoSuccessor(seen)).contains("alpha may still be running");
+    assertThat(successorName(observations, Kind.PRIMARY_SUSPECTED)).isEqualTo("nobody");
+    assertThat(SuccessorDetector.whyNoSuccessor(observations))
+        .contains("alpha may still be running");
   }
 }

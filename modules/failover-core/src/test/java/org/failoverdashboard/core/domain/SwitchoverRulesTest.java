@@ -43,16 +43,17 @@ class SwitchoverRulesTest {
     assertThat(switchOver(cluster, null).subject()).isEqualTo(cluster.node("beta").id());
   }
 
-  static Stream<Arguments> preferences() {
+  static Stream<Arguments> preferenceCases() {
     return Stream.of(
-        Arguments.of("by name", TestCluster.healthy().listed("gamma", "beta"), "beta, gamma"),
+        Arguments.of(
+            "by name", TestCluster.healthy().inventoryOrder("gamma", "beta"), "beta, gamma"),
         Arguments.of(
             "by name, regardless of WAL position",
             TestCluster.healthy().streams("beta", 900),
             "beta, gamma"),
         Arguments.of(
             "by replay conflicts before priority",
-            TestCluster.healthy().streamsHeldUpBySessions("beta", 1000).priority("beta", 5),
+            TestCluster.healthy().streamsBlockedBySessions("beta", 1000).priority("beta", 5),
             "gamma, beta"),
         Arguments.of("by priority", TestCluster.healthy().priority("gamma", 5), "gamma, beta"),
         Arguments.of(
@@ -66,26 +67,26 @@ class SwitchoverRulesTest {
   }
 
   @ParameterizedTest(name = "{0}: {2}")
-  @MethodSource("preferences")
-  void ranksTargetsByPreference(String by, TestCluster cluster, String order) {
+  @MethodSource("preferenceCases")
+  void ranksTargetsByPreference(String criterion, TestCluster cluster, String expectedOrder) {
     assertThat(
             switchOver(cluster, null).candidates().stream()
                 .map(candidate -> candidate.node().name()))
-        .containsExactly(order.split(", "));
+        .containsExactly(expectedOrder.split(", "));
   }
 
-  static Stream<Arguments> vetoes() {
+  static Stream<Arguments> vetoCases() {
     return Stream.of(
         Arguments.of("paused", TestCluster.healthy().paused()),
         Arguments.of("failover-running", TestCluster.healthy().failoverRunning()),
-        Arguments.of("not-leading", TestCluster.healthy().following()),
+        Arguments.of("not-leading", TestCluster.healthy().nonLeader()),
         Arguments.of("control-database-down", TestCluster.healthy().controlDatabaseDown()),
-        Arguments.of("primary-not-well", TestCluster.dead()),
+        Arguments.of("primary-not-well", TestCluster.deadPrimary()),
         Arguments.of("primary-in-maintenance", TestCluster.healthy().maintenance("alpha")));
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("vetoes")
+  @MethodSource("vetoCases")
   void eachGuardBlocksSwitchoverAndNamesRemedy(String guard, TestCluster cluster) {
     Decision decision = switchOver(cluster, "beta");
 
@@ -95,13 +96,13 @@ class SwitchoverRulesTest {
     assertThat(decision.vetoes()).allSatisfy(veto -> assertThat(veto.override()).isNotBlank());
   }
 
-  static Stream<Arguments> bars() {
+  static Stream<Arguments> ineligibleCases() {
     return Stream.of(
         Arguments.of("is in maintenance", TestCluster.healthy().maintenance("beta")),
         Arguments.of("never to be promoted", TestCluster.healthy().neverPromote("beta")),
         Arguments.of("is not streaming", TestCluster.healthy().receivesNothing("beta", 1000)),
-        Arguments.of("is not streaming", TestCluster.healthy().connects("beta", 1000)),
-        Arguments.of("and have 0", TestCluster.healthy().connects("gamma", 1000)),
+        Arguments.of("is not streaming", TestCluster.healthy().connecting("beta", 1000)),
+        Arguments.of("and have 0", TestCluster.healthy().connecting("gamma", 1000)),
         Arguments.of(
             "streams from gamma, not from the primary",
             TestCluster.healthy().streams("beta", 1000, 1, "gamma")),
@@ -113,7 +114,7 @@ class SwitchoverRulesTest {
         Arguments.of(
             "would wait for 2 synchronous standbys",
             TestCluster.healthy()
-                .synchronous("ANY 2 (alpha, beta, gamma)")
+                .standbyNames("ANY 2 (alpha, beta, gamma)")
                 .streams("beta", 1000)
                 .streams("gamma", 1000)),
         Arguments.of(
@@ -121,7 +122,7 @@ class SwitchoverRulesTest {
         Arguments.of(
             "and have 0",
             TestCluster.healthy()
-                .synchronous("ANY 1 (alpha, beta)")
+                .standbyNames("ANY 1 (alpha, beta)")
                 .streams("beta", 1000)
                 .streams("gamma", 1000)),
         Arguments.of("and have 0", TestCluster.healthy().maintenance("gamma")),
@@ -131,7 +132,7 @@ class SwitchoverRulesTest {
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("bars")
+  @MethodSource("ineligibleCases")
   void ineligibleTargetIsRefusedWithReason(String reason, TestCluster cluster) {
     Decision decision = switchOver(cluster, "beta");
 
@@ -140,45 +141,48 @@ class SwitchoverRulesTest {
     assertThat(decision.reason()).startsWith("beta").contains(reason);
   }
 
-  static Stream<Arguments> waitingForNobody() {
-    TestCluster two = new TestCluster().without("gamma");
-    String both = "ANY 1 (alpha, beta)";
+  static Stream<Arguments> asynchronousTargetCases() {
+    TestCluster twoNodeCluster = new TestCluster().withoutNodes("gamma");
+    String standbyNames = "ANY 1 (alpha, beta)";
     return Stream.of(
         Arguments.of(
             "commits wait for the server's own disk",
-            two.synchronous(both).synchronousCommit("local").streams("beta", 1000)),
+            twoNodeCluster
+                .standbyNames(standbyNames)
+                .synchronousCommit("local")
+                .streams("beta", 1000)),
         Arguments.of(
             "it was fenced, and made a standby by hand",
             new TestCluster()
-                .without("gamma")
-                .synchronous(FencingStandbyNames.encode(null, 7))
+                .withoutNodes("gamma")
+                .standbyNames(FencingStandbyNames.encode(null, 7))
                 .streams("beta", 1000)));
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("waitingForNobody")
-  void asynchronousTargetNeedsNoOtherStandby(String why, TestCluster cluster) {
-    Decision decision = switchOver(cluster.synchronous("").writes("alpha", 1000), "beta");
+  @MethodSource("asynchronousTargetCases")
+  void asynchronousTargetNeedsNoOtherStandby(String description, TestCluster cluster) {
+    Decision decision = switchOver(cluster.standbyNames("").writes("alpha", 1000), "beta");
 
     assertThat(decision.reason()).startsWith("beta becomes the primary");
   }
 
   @Test
   void recoveryConflictDoesNotDisqualifyTarget() {
-    TestCluster cluster = TestCluster.healthy().streamsHeldUpBySessions("beta", 1000);
+    TestCluster cluster = TestCluster.healthy().streamsBlockedBySessions("beta", 1000);
 
     assertThat(switchOver(cluster, "beta").outcome()).isEqualTo(DecisionOutcome.SWITCH_OVER);
   }
 
   @Test
   void targetMayLagAtMostOneSegment() {
-    TestCluster just =
+    TestCluster atLimit =
         TestCluster.healthy().writes("alpha", 1000 + SwitchoverTargets.MAX_LAG_BYTES);
-    TestCluster more =
+    TestCluster overLimit =
         TestCluster.healthy().writes("alpha", 1001 + SwitchoverTargets.MAX_LAG_BYTES);
 
-    assertThat(switchOver(just, "beta").outcome()).isEqualTo(DecisionOutcome.SWITCH_OVER);
-    assertThat(switchOver(more, "beta").reason()).contains("is 16.0 MB behind");
+    assertThat(switchOver(atLimit, "beta").outcome()).isEqualTo(DecisionOutcome.SWITCH_OVER);
+    assertThat(switchOver(overLimit, "beta").reason()).contains("is 16.0 MB behind");
   }
 
   @Test
@@ -195,17 +199,19 @@ class SwitchoverRulesTest {
   void ineligibleTargetsAreListedLast() {
     TestCluster cluster = TestCluster.healthy().neverPromote("beta");
 
-    List<String> order =
+    List<String> rankedNames =
         switchOver(cluster, null).candidates().stream()
             .map(PromotionCandidate::node)
             .map(node -> node.name())
             .toList();
 
-    assertThat(order).containsExactly("gamma", "beta");
+    assertThat(rankedNames).containsExactly("gamma", "beta");
   }
 
   private static Decision switchOver(TestCluster cluster, @Nullable String target) {
     return SwitchoverRules.decide(
-        cluster.snapshot(), target == null ? null : cluster.node(target).id(), Readiness.CLEAR);
+        cluster.snapshot(),
+        target == null ? null : cluster.node(target).id(),
+        Readiness.NO_FINDINGS);
   }
 }

@@ -12,34 +12,38 @@ import org.junit.jupiter.api.Test;
 final class TimelineDivergenceTest {
   @Test
   void requiresOperatorForDivergedHistories() {
-    TestCluster cluster = TestCluster.dead().receivesNothing("gamma", 900, 2);
+    TestCluster cluster = TestCluster.deadPrimary().receivesNothing("gamma", 900, 2);
     assertThat(cluster.snapshot().decide().reason())
         .contains("alpha was on timeline 1, beta is on timeline 1, gamma is on timeline 2");
 
-    assertThat(rule(cluster.ordered("competing-histories", "loss-not-allowed")))
+    assertThat(rule(cluster.failoverRequested("competing-histories", "loss-not-allowed")))
         .as("lifted without a choice")
         .isEqualTo("competing-histories");
-    assertThat(rule(cluster.orderedFor("gamma", "loss-not-allowed")))
+    assertThat(rule(cluster.failoverRequestedTo("gamma", "loss-not-allowed")))
         .as("a choice that lifts nothing")
         .isEqualTo("competing-histories");
 
-    Decision chosen =
-        cluster.orderedFor("gamma", "competing-histories", "loss-not-allowed").snapshot().decide();
-    assertThat(chosen.rule()).isEqualTo("ordered");
-    assertThat(chosen.bestCandidate().orElseThrow().node().name()).isEqualTo("gamma");
+    Decision requestedDecision =
+        cluster
+            .failoverRequestedTo("gamma", "competing-histories", "loss-not-allowed")
+            .snapshot()
+            .decide();
+    assertThat(requestedDecision.rule()).isEqualTo("ordered");
+    assertThat(requestedDecision.bestCandidate().orElseThrow().node().name()).isEqualTo("gamma");
   }
 
   @Test
   void reportsForkFromTimelineHistory() {
     TestCluster cluster =
-        TestCluster.dead()
+        TestCluster.deadPrimary()
             .receivesNothing("gamma", 0x2000, 2)
-            .history("alpha", 1, "")
-            .history("gamma", 2, "1\t0/300\tno recovery target specified");
+            .withHistory("alpha", 1, "")
+            .withHistory("gamma", 2, "1\t0/300\tno recovery target specified");
 
     assertThat(cluster.snapshot().decide().reason())
         .endsWith("gamma diverges from alpha on timeline 1 at 0/00000300");
-    assertThat(TestCluster.dead().receivesNothing("gamma", 900, 2).snapshot().decide().reason())
+    assertThat(
+            TestCluster.deadPrimary().receivesNothing("gamma", 900, 2).snapshot().decide().reason())
         .endsWith("gamma: the point of divergence from alpha is unknown");
   }
 
@@ -51,12 +55,12 @@ final class TimelineDivergenceTest {
             .refuses("alpha")
             .receivesNothing("beta", 0x1000, 2)
             .receivesNothing("gamma", 0x1000, 2)
-            .diagnosed(Kind.PRIMARY_DEAD)
-            .history("alpha", 2, "1\t0/400\tx")
-            .history("beta", 2, "1\t0/400\tx");
+            .withDiagnosis(Kind.PRIMARY_DEAD)
+            .withHistory("alpha", 2, "1\t0/400\tx")
+            .withHistory("beta", 2, "1\t0/400\tx");
     assertThat(rule(cluster)).isEqualTo("primary-dead");
 
-    cluster.history("gamma", 2, "1\t0/300\tx");
+    cluster.withHistory("gamma", 2, "1\t0/300\tx");
 
     assertThat(rule(cluster)).isEqualTo("competing-histories");
     assertThat(cluster.snapshot().decide().reason())
@@ -67,14 +71,14 @@ final class TimelineDivergenceTest {
   void ignoresDivergedEarlierTimeline() {
     TestCluster cluster =
         new TestCluster()
-            .synchronous("ANY 1 (beta)")
+            .standbyNames("ANY 1 (beta)")
             .writes("alpha", 0x1000, 2)
             .refuses("alpha")
             .receivesNothing("beta", 0x1000, 2)
             .receivesNothing("gamma", 0x900, 1)
-            .diagnosed(Kind.PRIMARY_DEAD)
-            .history("alpha", 2, "1\t0/400\tx")
-            .history("gamma", 1, "");
+            .withDiagnosis(Kind.PRIMARY_DEAD)
+            .withHistory("alpha", 2, "1\t0/400\tx")
+            .withHistory("gamma", 1, "");
 
     assertThat(rule(cluster)).isEqualTo("primary-dead");
   }
@@ -87,7 +91,7 @@ final class TimelineDivergenceTest {
             .refuses("alpha")
             .receivesNothing("beta", 1000, 2)
             .receivesNothing("gamma", 5000, 1)
-            .synchronous("ANY 1 (beta)");
+            .standbyNames("ANY 1 (beta)");
 
     assertThat(rule(cluster)).isNotEqualTo("competing-histories");
   }
@@ -99,8 +103,8 @@ final class TimelineDivergenceTest {
             .refuses("alpha")
             .receivesNothing("beta", 900)
             .receivesNothing("gamma", 1000)
-            .diagnosed(Kind.PRIMARY_DEAD)
-            .ordered("primary-never-seen", "loss-not-allowed");
+            .withDiagnosis(Kind.PRIMARY_DEAD)
+            .failoverRequested("primary-never-seen", "loss-not-allowed");
 
     Decision decision = cluster.snapshot().decide();
 
@@ -116,9 +120,9 @@ final class TimelineDivergenceTest {
         new TestCluster()
             .refuses("alpha")
             .receivesNothing("beta", 900)
-            .stranger("gamma", 1000)
-            .diagnosed(Kind.PRIMARY_DEAD)
-            .ordered("primary-never-seen", "loss-not-allowed");
+            .foreignStandby("gamma", 1000)
+            .withDiagnosis(Kind.PRIMARY_DEAD)
+            .failoverRequested("primary-never-seen", "loss-not-allowed");
 
     assertThat(rule(cluster)).isEqualTo("no-candidate");
   }

@@ -7,46 +7,48 @@ import org.junit.jupiter.api.Test;
 
 /** Failovers in which one standby cannot change its configuration. */
 final class BrokenStandbyTest extends DeadPrimary {
-  private final TestCluster four =
+  private final TestCluster fourNodeCluster =
       new TestCluster()
-          .joined("delta")
-          .synchronous("ANY 1 (beta, gamma, delta)")
+          .withNode("delta")
+          .standbyNames("ANY 1 (beta, gamma, delta)")
           .writes("alpha", 1000)
           .refuses("alpha")
           .receivesNothing("beta", 1000)
           .receivesNothing("gamma", 1000)
           .receivesNothing("delta", 1000);
-  private final FakeWorld fourNodes = new FakeWorld(four);
+  private final FakeWorld fourNodeWorld = new FakeWorld(fourNodeCluster);
 
   BrokenStandbyTest() {
     world.server("beta").diskFull = true;
-    fourNodes.server("beta").diskFull = true;
+    fourNodeWorld.server("beta").diskFull = true;
   }
 
   @Test
   void promotesWithoutLossWhenTheOtherStandbysFormAQuorum() throws InterruptedException {
-    assertThat(failover(four, fourNodes).resume(FailoverProgress.NONE))
-        .isEqualTo(new FailoverResult.Completed(four.node("delta")));
-    assertThat(fourNodes.log).containsSubsequence("pause beta", "promote delta");
-    assertThat(fourNodes.publishedWhole).isTrue();
+    assertThat(failover(fourNodeCluster, fourNodeWorld).resume(FailoverProgress.NONE))
+        .isEqualTo(new FailoverResult.Completed(fourNodeCluster.node("delta")));
+    assertThat(fourNodeWorld.log).containsSubsequence("pause beta", "promote delta");
+    assertThat(fourNodeWorld.publishedLossless).isTrue();
   }
 
   @Test
   void refusesWhenOnlyTheBrokenStandbyHoldsTheLastCommit() throws InterruptedException {
-    fourNodes.server("beta").position = 1001;
+    fourNodeWorld.server("beta").position = 1001;
 
-    assertRefusedForTheDisk(failover(four, fourNodes).resume(FailoverProgress.NONE));
-    assertThat(fourNodes.log).containsSubsequence("pause beta", "restore beta");
+    assertRefusedForFullDisk(
+        failover(fourNodeCluster, fourNodeWorld).resume(FailoverProgress.NONE));
+    assertThat(fourNodeWorld.log).containsSubsequence("pause beta", "restore beta");
   }
 
   @Test
   void refusesWhenThePrimaryMayStillBeRunning() throws InterruptedException {
-    assertRefusedForTheDisk(failover(four.mayLive(), fourNodes).resume(FailoverProgress.NONE));
+    assertRefusedForFullDisk(
+        failover(fourNodeCluster.primaryMayBeAlive(), fourNodeWorld).resume(FailoverProgress.NONE));
   }
 
   @Test
   void refusesWhenTheNewPrimaryWouldHaveNoSynchronousStandby() throws InterruptedException {
-    assertRefusedForTheDisk(failover().resume(FailoverProgress.NONE));
+    assertRefusedForFullDisk(failover().resume(FailoverProgress.NONE));
   }
 
   @Test
@@ -58,7 +60,7 @@ final class BrokenStandbyTest extends DeadPrimary {
     assertThat(world.log).contains("prove gamma locally").doesNotContain("pause beta");
   }
 
-  private static void assertRefusedForTheDisk(FailoverResult end) {
+  private static void assertRefusedForFullDisk(FailoverResult end) {
     assertThat(end)
         .isInstanceOfSatisfying(
             FailoverResult.Abandoned.class,

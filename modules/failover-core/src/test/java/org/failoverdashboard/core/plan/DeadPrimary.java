@@ -15,7 +15,7 @@ abstract class DeadPrimary {
           Duration.ofSeconds(10),
           Duration.ofMillis(400));
 
-  final TestCluster cluster = TestCluster.dead();
+  final TestCluster cluster = TestCluster.deadPrimary();
   final FakeWorld world = new FakeWorld(cluster);
   final FakeTime time = new FakeTime();
 
@@ -31,11 +31,11 @@ abstract class DeadPrimary {
     return failover(cluster, in);
   }
 
-  Failover failover(TestCluster of, FakeWorld in) {
-    return new Failover(claim(of), in, in, in, in, in, time, STEP_TIMEOUTS);
+  Failover failover(TestCluster testCluster, FakeWorld in) {
+    return new Failover(claim(testCluster), in, in, in, in, in, time, STEP_TIMEOUTS);
   }
 
-  static FailoverClaim claim(TestCluster of) {
-    return new FailoverClaim(new UUID(0, 7), new UUID(0, 8), 8, of.electorate(), 1);
+  static FailoverClaim claim(TestCluster testCluster) {
+    return new FailoverClaim(new UUID(0, 7), new UUID(0, 8), 8, testCluster.topology(), 1);
   }
 }

@@ -17,7 +17,7 @@ final class FailedPromotionTest extends DeadPrimary {
     FailoverResult end = failover().resume(FailoverProgress.NONE);
 
     assertThat(end).isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
-    assertThat(world.published).isEqualTo("gamma");
+    assertThat(world.publishedPrimary).isEqualTo("gamma");
     assertThat(world.promotions).containsExactly("gamma");
   }
 
@@ -36,18 +36,18 @@ final class FailedPromotionTest extends DeadPrimary {
   /** Scenario 20. It may only be this observer that lost the promoted server. */
   @Test
   void promotesNoSecondNodeWithoutProofOfDeath() throws InterruptedException {
-    world.deathIsProved = false;
+    world.failureProven = false;
     world.afterIntent = () -> world.server("beta").down = true;
 
     assertThat(failover().resume(FailoverProgress.NONE))
         .isInstanceOfSatisfying(
             FailoverResult.Suspended.class,
-            waits ->
-                assertThat(waits.reason())
+            suspended ->
+                assertThat(suspended.reason())
                     .startsWith("beta refuses connections; beta may have been promoted"));
 
     assertThat(world.promotions).isEmpty();
-    assertThat(world.published).isNull();
+    assertThat(world.publishedPrimary).isNull();
     assertThat(world.log)
         .as("nothing is under way any more")
         .containsSubsequence("cancelled [gamma]", "cancelled [alpha]");
@@ -56,7 +56,7 @@ final class FailedPromotionTest extends DeadPrimary {
   /** Scenario 20. Gamma streamed from beta for a moment, and holds all that beta had. */
   @Test
   void promotesFollowerOfDeadCandidate() throws InterruptedException {
-    world.onCall("prove beta", () -> gammaFollowedBetaThatDied(2));
+    world.onCall("prove beta", () -> failBetaAfterGammaFollowed(2));
 
     assertThat(failover().resume(FailoverProgress.NONE))
         .isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
@@ -66,7 +66,7 @@ final class FailedPromotionTest extends DeadPrimary {
   /** Scenario 20. That beta was promoted is known by gamma only. */
   @Test
   void promotesFollowerWhenPromotionResponseWasLost() throws InterruptedException {
-    world.onCall("promote beta", () -> gammaFollowedBetaThatDied(2));
+    world.onCall("promote beta", () -> failBetaAfterGammaFollowed(2));
 
     assertThat(failover().resume(FailoverProgress.NONE))
         .isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
@@ -74,7 +74,7 @@ final class FailedPromotionTest extends DeadPrimary {
 
   @Test
   void rejectsFollowerOfUnrelatedTimeline() throws InterruptedException {
-    world.onCall("prove beta", () -> gammaFollowedBetaThatDied(3));
+    world.onCall("prove beta", () -> failBetaAfterGammaFollowed(3));
 
     assertThat(failover().resume(FailoverProgress.NONE))
         .isInstanceOf(FailoverResult.Suspended.class);
@@ -84,53 +84,54 @@ final class FailedPromotionTest extends DeadPrimary {
   /** Scenario 20. Beta's timeline and delta's bear the same number, and are not the same. */
   @Test
   void keepsFollowerOfDeadCandidateDetached() throws InterruptedException {
-    TestCluster four =
-        TestCluster.dead()
-            .joined("delta")
+    TestCluster fourNodeCluster =
+        TestCluster.deadPrimary()
+            .withNode("delta")
             .receivesNothing("delta", 1000)
             .neverPromote("gamma")
-            .synchronous("ANY 2 (alpha, beta, gamma, delta)");
-    FakeWorld ofFour = new FakeWorld(four);
-    ofFour.onCall(
+            .standbyNames("ANY 2 (alpha, beta, gamma, delta)");
+    FakeWorld fourNodeWorld = new FakeWorld(fourNodeCluster);
+    fourNodeWorld.onCall(
         "prove beta",
         () -> {
-          ofFour.server("beta").down = true;
-          ofFour.server("gamma").timeline = 2;
+          fourNodeWorld.server("beta").down = true;
+          fourNodeWorld.server("gamma").timeline = 2;
         });
 
-    FailoverResult end = failover(four, ofFour).resume(FailoverProgress.NONE);
+    FailoverResult end = failover(fourNodeCluster, fourNodeWorld).resume(FailoverProgress.NONE);
 
-    assertThat(end).isEqualTo(new FailoverResult.Completed(four.node("delta")));
-    assertThat(ofFour.server("gamma").upstream).isEmpty();
+    assertThat(end).isEqualTo(new FailoverResult.Completed(fourNodeCluster.node("delta")));
+    assertThat(fourNodeWorld.server("gamma").upstream).isEmpty();
   }
 
   /** Scenario 20. Gamma may have confirmed to beta what delta lacks. */
   @Test
   void ignoresPositionOfStandbyStillStreamingFromDeadCandidate() throws InterruptedException {
-    TestCluster four =
-        TestCluster.dead()
-            .joined("delta")
+    TestCluster fourNodeCluster =
+        TestCluster.deadPrimary()
+            .withNode("delta")
             .receivesNothing("delta", 1000)
-            .synchronous("ANY 1 (alpha, beta, gamma, delta)");
-    FakeWorld ofFour = new FakeWorld(four);
-    ofFour.onCall(
+            .standbyNames("ANY 1 (alpha, beta, gamma, delta)");
+    FakeWorld fourNodeWorld = new FakeWorld(fourNodeCluster);
+    fourNodeWorld.onCall(
         "prove beta",
         () -> {
-          ofFour.server("beta").down = true;
-          ofFour.server("gamma").timeline = 2;
-          ofFour.server("gamma").receivesFrom = four.node("beta").replicationAddress();
+          fourNodeWorld.server("beta").down = true;
+          fourNodeWorld.server("gamma").timeline = 2;
+          fourNodeWorld.server("gamma").receivesFrom =
+              fourNodeCluster.node("beta").replicationAddress();
         });
 
-    FailoverResult end = failover(four, ofFour).resume(FailoverProgress.NONE);
+    FailoverResult end = failover(fourNodeCluster, fourNodeWorld).resume(FailoverProgress.NONE);
 
     assertThat(end).isInstanceOf(FailoverResult.Suspended.class);
-    assertThat(ofFour.promotions).containsExactly("beta");
+    assertThat(fourNodeWorld.promotions).containsExactly("beta");
   }
 
   /** What it fetches from its archive does not come, say. */
   @Test
   void fencesAndReplacesCandidateStuckInRecovery() throws InterruptedException {
-    world.server("beta").heldUp = true;
+    world.server("beta").promotionBlocked = true;
 
     assertThat(failover().resume(FailoverProgress.NONE))
         .isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
@@ -153,7 +154,7 @@ final class FailedPromotionTest extends DeadPrimary {
   /** Its timeline is its own by then, and competes with nobody's. */
   @Test
   void replacesCandidateStuckAfterTimelineSwitch() throws InterruptedException {
-    world.server("beta").heldUp = true;
+    world.server("beta").promotionBlocked = true;
     world.onCall("promote beta", () -> world.server("beta").timeline = 2);
 
     assertThat(failover().resume(FailoverProgress.NONE))
@@ -166,14 +167,16 @@ final class FailedPromotionTest extends DeadPrimary {
   /** Whoever begins anew has to ask the same slow archive for every file again. */
   @Test
   void keepsCandidateWhenReplacementAlsoWaitsForArchive() throws InterruptedException {
-    world.server("beta").heldUp = true;
-    world.server("gamma").heldUpBy = "its restore_command is running";
+    world.server("beta").promotionBlocked = true;
+    world.server("gamma").replayBlocker = "its restore_command is running";
     world.onCall(
         "promote beta",
         () ->
             world.onCall(
                 "promote beta",
-                () -> world.onCall("promote beta", () -> world.server("beta").heldUp = false)));
+                () ->
+                    world.onCall(
+                        "promote beta", () -> world.server("beta").promotionBlocked = false)));
 
     assertThat(failover().resume(FailoverProgress.NONE))
         .isEqualTo(new FailoverResult.Completed(cluster.node("beta")));
@@ -181,9 +184,9 @@ final class FailedPromotionTest extends DeadPrimary {
 
   @Test
   void promotesStandbyThatCaughtUpFromStuckCandidate() throws InterruptedException {
-    world.server("beta").heldUp = true;
+    world.server("beta").promotionBlocked = true;
     world.server("beta").position = 1010;
-    cluster.synchronous("").maxLossBytes(1_000);
+    cluster.standbyNames("").maxLossBytes(1_000);
     world.onCall("promote beta", () -> world.server("gamma").position = 1010);
 
     assertThat(failover().resume(FailoverProgress.NONE))
@@ -192,9 +195,9 @@ final class FailedPromotionTest extends DeadPrimary {
 
   @Test
   void waitsForStuckCandidateWithMostWal() throws InterruptedException {
-    world.server("beta").heldUp = true;
+    world.server("beta").promotionBlocked = true;
     world.server("beta").position = 1010;
-    cluster.synchronous("").maxLossBytes(1_000);
+    cluster.standbyNames("").maxLossBytes(1_000);
 
     assertThat(failover().resume(FailoverProgress.NONE))
         .isEqualTo(new FailoverResult.Suspended("it is held up"));
@@ -206,9 +209,9 @@ final class FailedPromotionTest extends DeadPrimary {
   /** Whatever holds beta up may do so for ever, and alpha was fenced only when it came back. */
   @Test
   void unfencesReturnedPrimaryWhenPromotionIsStuck() throws InterruptedException {
-    world.server("beta").heldUp = true;
+    world.server("beta").promotionBlocked = true;
     world.server("beta").position = 1010;
-    cluster.synchronous("").maxLossBytes(1_000);
+    cluster.standbyNames("").maxLossBytes(1_000);
     world.afterIntent = () -> world.server("alpha").down = false;
 
     assertThat(failover().resume(FailoverProgress.NONE))
@@ -224,29 +227,29 @@ final class FailedPromotionTest extends DeadPrimary {
   /** Whoever ordered it away from a primary that answers does not get that one back. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void unfencesReturnedPrimaryInResumedFailover(boolean ordered) throws InterruptedException {
-    world.server("beta").heldUp = true;
+  void unfencesReturnedPrimaryInResumedFailover(boolean manual) throws InterruptedException {
+    world.server("beta").promotionBlocked = true;
     world.server("beta").upstream = "";
     world.server("alpha").down = false;
     world.intents.add("FENCE alpha");
-    world.promoting = cluster.node("beta").id();
-    cluster.synchronous("").maxLossBytes(1_000);
-    if (ordered) {
-      cluster.ordered();
+    world.promotingNode = cluster.node("beta").id();
+    cluster.standbyNames("").maxLossBytes(1_000);
+    if (manual) {
+      cluster.failoverRequested();
     }
 
     FailoverClaim claim = claim(cluster).withPrimaryMayLive(false);
     Failover failover = new Failover(claim, world, world, world, world, world, time, STEP_TIMEOUTS);
     assertThat(failover.resume(world.progress(claim))).isInstanceOf(FailoverResult.Suspended.class);
 
-    assertThat(world.server("alpha").fenced).isEqualTo(ordered);
+    assertThat(world.server("alpha").fenced).isEqualTo(manual);
   }
 
   /** It may have acknowledged something before the fence was in force. */
   @Test
   void keepsCandidateThatLeavesRecoveryBeforeFencing() throws InterruptedException {
-    world.server("beta").heldUp = true;
-    world.onCall("fence beta", () -> world.server("beta").heldUp = false);
+    world.server("beta").promotionBlocked = true;
+    world.onCall("fence beta", () -> world.server("beta").promotionBlocked = false);
 
     assertThat(failover().resume(FailoverProgress.NONE))
         .isEqualTo(new FailoverResult.Completed(cluster.node("beta")));
@@ -261,19 +264,19 @@ final class FailedPromotionTest extends DeadPrimary {
     assertThat(failover().resume(FailoverProgress.NONE))
         .isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
 
-    assertThat(world.asked).containsExactly("beta", "gamma", "gamma");
+    assertThat(world.queriedNodes).containsExactly("beta", "gamma", "gamma");
   }
 
   /** It may have left recovery by now. */
   @Test
   void keepsStuckCandidateWhileItsPositionIsUnknown() throws InterruptedException {
     cluster.maxLossBytes(1_000);
-    world.server("beta").heldUp = true;
+    world.server("beta").promotionBlocked = true;
     world.onCall(
         "promote beta",
         () -> {
-          world.onCall("cut beta", () -> world.server("beta").silent = true);
-          world.onCall("cut gamma", () -> world.server("beta").silent = false);
+          world.onCall("cut beta", () -> world.server("beta").unresponsive = true);
+          world.onCall("cut gamma", () -> world.server("beta").unresponsive = false);
         });
 
     assertThat(failover().resume(FailoverProgress.NONE))
@@ -287,8 +290,8 @@ final class FailedPromotionTest extends DeadPrimary {
   /** Each try takes four seconds. */
   @Test
   void triesSlowReplacementAfterTwelveSeconds() throws InterruptedException {
-    world.server("beta").heldUp = true;
-    world.server("gamma").heldUpBy = "its restore_command is running";
+    world.server("beta").promotionBlocked = true;
+    world.server("gamma").replayBlocker = "its restore_command is running";
 
     assertThat(failover().resume(FailoverProgress.NONE))
         .isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
@@ -299,8 +302,8 @@ final class FailedPromotionTest extends DeadPrimary {
   /** The order was given while it was away: it is not meant to leave the cluster without any. */
   @Test
   void unfencesReturnedPrimaryInManualFailover() throws InterruptedException {
-    cluster.ordered();
-    alphaReturnsWhileBetaIsHeldUp();
+    cluster.failoverRequested();
+    returnAlphaWhileBetaIsStuck();
 
     assertThat(failover().resume(FailoverProgress.NONE))
         .isEqualTo(
@@ -313,23 +316,23 @@ final class FailedPromotionTest extends DeadPrimary {
   /** Whoever still watched it would fence it again. */
   @Test
   void stopsFencingAttemptsBeforeUnfencing() throws InterruptedException {
-    alphaReturnsWhileBetaIsHeldUp();
+    returnAlphaWhileBetaIsStuck();
 
     assertThat(failover().resume(FailoverProgress.NONE))
         .isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.log).containsSubsequence("cancelled [alpha]", "lift alpha");
-    assertThat(world.told).endsWith("FENCE [beta]", "LIFT [alpha]");
+    assertThat(world.reportedSteps).endsWith("FENCE [beta]", "LIFT [alpha]");
   }
 
-  private void alphaReturnsWhileBetaIsHeldUp() {
-    world.server("beta").heldUp = true;
+  private void returnAlphaWhileBetaIsStuck() {
+    world.server("beta").promotionBlocked = true;
     world.server("beta").position = 1010;
-    cluster.synchronous("").maxLossBytes(1_000);
+    cluster.standbyNames("").maxLossBytes(1_000);
     world.afterIntent = () -> world.server("alpha").down = false;
   }
 
-  private void gammaFollowedBetaThatDied(int timeline) {
+  private void failBetaAfterGammaFollowed(int timeline) {
     world.server("beta").down = true;
     world.server("gamma").timeline = timeline;
   }

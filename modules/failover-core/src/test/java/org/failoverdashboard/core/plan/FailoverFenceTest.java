@@ -13,7 +13,7 @@ final class FailoverFenceTest extends DeadPrimary {
   @Test
   void fencesFormerPrimaryWhenResumingPromotion() throws InterruptedException {
     world.server("alpha").down = false;
-    world.promoting = cluster.node("beta").id();
+    world.promotingNode = cluster.node("beta").id();
     world.server("beta").upstream = "";
 
     assertThat(failover().resume(world.progress(claim(cluster))))
@@ -34,7 +34,7 @@ final class FailoverFenceTest extends DeadPrimary {
   @Test
   void fencesReachablePrimaryBeforePromotion() throws InterruptedException {
     world.server("alpha").down = false;
-    cluster.synchronous("").maxLossBytes(1);
+    cluster.standbyNames("").maxLossBytes(1);
 
     assertThat(failover().resume(FailoverProgress.NONE))
         .isInstanceOf(FailoverResult.Completed.class);
@@ -50,7 +50,7 @@ final class FailoverFenceTest extends DeadPrimary {
 
   @Test
   void fencesPrimaryThatReturnsDuringPromotion() throws InterruptedException {
-    cluster.synchronous("").maxLossBytes(1);
+    cluster.standbyNames("").maxLossBytes(1);
     world.afterIntent = () -> world.server("alpha").down = false;
 
     assertThat(failover().resume(FailoverProgress.NONE))
@@ -76,14 +76,14 @@ final class FailoverFenceTest extends DeadPrimary {
   /** It has its writers back, and was lost before the switchover could end. */
   @Test
   void fencesReturningPrimaryWhenSwitchoverBecameFailover() throws InterruptedException {
-    cluster.synchronous("").maxLossBytes(1);
+    cluster.standbyNames("").maxLossBytes(1);
     world.afterIntent = () -> world.server("alpha").down = false;
-    FailoverClaim switchover =
+    FailoverClaim switchoverClaim =
         new FailoverClaim(
-            new UUID(0, 7), new UUID(0, 8), 8, cluster.electorate(), 1, cluster.node("beta").id());
+            new UUID(0, 7), new UUID(0, 8), 8, cluster.topology(), 1, cluster.node("beta").id());
 
     Failover failover =
-        new Failover(switchover, world, world, world, world, world, time, STEP_TIMEOUTS);
+        new Failover(switchoverClaim, world, world, world, world, world, time, STEP_TIMEOUTS);
     assertThat(failover.resume(FailoverProgress.NONE)).isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
@@ -93,7 +93,7 @@ final class FailoverFenceTest extends DeadPrimary {
   /** Whether it did is not known: it refused connections when it was asked. */
   @Test
   void repeatsFenceOfPreviousLeaderWhenPrimaryReturns() throws InterruptedException {
-    cluster.synchronous("").maxLossBytes(1);
+    cluster.standbyNames("").maxLossBytes(1);
     world.intents.add("FENCE alpha");
     world.afterIntent = () -> world.server("alpha").down = false;
 
@@ -107,7 +107,7 @@ final class FailoverFenceTest extends DeadPrimary {
   @Test
   void rollbackWaitsForPossiblyFencedPrimary() throws InterruptedException {
     world.server("alpha").down = false;
-    world.server("alpha").silent = true;
+    world.server("alpha").unresponsive = true;
     world.server("gamma").down = true;
 
     assertThat(failover().resume(FailoverProgress.NONE))
@@ -123,15 +123,15 @@ final class FailoverFenceTest extends DeadPrimary {
   /** A disk that is full, say, lets it be neither cut nor given anything back. */
   @Test
   void rollbackSkipsBrokenStandbyWhenPrimaryIsBack() throws InterruptedException {
-    world.kept.put(cluster.node("gamma").id(), "host=alpha");
+    world.storedUpstreams.put(cluster.node("gamma").id(), "host=alpha");
     world.server("gamma").down = true;
-    FailoverProgress begun = world.progress(claim(cluster));
+    FailoverProgress progress = world.progress(claim(cluster));
 
-    assertThat(failover().abort(begun, "proof-lost", "test reason"))
+    assertThat(failover().abort(progress, "proof-lost", "test reason"))
         .isEqualTo(
             new FailoverResult.Suspended(
                 "test reason; not every standby could be reattached; failed on standby gamma refuses connections"));
-    assertThat(failover().abort(begun, Failover.PRIMARY_BACK, "it is back"))
+    assertThat(failover().abort(progress, Failover.PRIMARY_BACK_RULE, "it is back"))
         .isInstanceOf(FailoverResult.Abandoned.class);
   }
 
@@ -145,56 +145,56 @@ final class FailoverFenceTest extends DeadPrimary {
 
   @Test
   void reportsStoppedPrimaryAsFenced() throws InterruptedException {
-    cluster.synchronous("").maxLossBytes(1);
+    cluster.standbyNames("").maxLossBytes(1);
 
     assertThat(failover().resume(FailoverProgress.NONE))
         .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .contains("fenced: alpha refuses connections")
-        .noneMatch(said -> said.startsWith("not fenced"));
+        .noneMatch(entry -> entry.startsWith("not fenced"));
   }
 
   /** Cut off with its clients, the old primary would go on answering them. */
   @Test
   void quorumDoesNotFenceAsynchronousRoles() throws InterruptedException {
-    cluster.exempt("ROLE app").maintenance("alpha");
+    cluster.withExemptions("ROLE app").maintenance("alpha");
 
     assertThat(failover().resume(FailoverProgress.NONE))
         .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .contains("not fenced: these do not wait for a standby: ROLE app")
-        .noneMatch(said -> said.startsWith("fenced"));
+        .noneMatch(entry -> entry.startsWith("fenced"));
   }
 
   /** They wait until a standby has written what they commit. */
   @Test
   void quorumFencesRemoteWriteCommits() throws InterruptedException {
-    cluster.exempt("ROLE batch (remote_write)").maintenance("alpha");
+    cluster.withExemptions("ROLE batch (remote_write)").maintenance("alpha");
 
     assertThat(failover().resume(FailoverProgress.NONE))
         .isInstanceOf(FailoverResult.Completed.class);
 
-    assertThat(world.log).noneMatch(said -> said.startsWith("not fenced"));
+    assertThat(world.log).noneMatch(entry -> entry.startsWith("not fenced"));
   }
 
   @Test
   void reportsFenceOfReachablePrimary() throws InterruptedException {
-    cluster.exempt("ROLE batch (remote_write)").synchronous("").maxLossBytes(1);
+    cluster.withExemptions("ROLE batch (remote_write)").standbyNames("").maxLossBytes(1);
     world.server("alpha").down = false;
 
     assertThat(failover().resume(FailoverProgress.NONE))
         .isInstanceOf(FailoverResult.Completed.class);
 
-    assertThat(world.log).anyMatch(said -> said.startsWith("fenced: alpha was made read-only"));
+    assertThat(world.log).anyMatch(entry -> entry.startsWith("fenced: alpha was made read-only"));
   }
 
   /** Read-only is a default, which they may turn off, and no standby has to confirm them. */
   @ParameterizedTest
   @ValueSource(strings = {"", "ANY 1 (alpha, beta, gamma)"})
-  void fenceDoesNotCoverAsynchronousRoles(String synchronous) throws InterruptedException {
-    cluster.exempt("ROLE app").synchronous(synchronous).maxLossBytes(1);
+  void fenceDoesNotCoverAsynchronousRoles(String standbyNames) throws InterruptedException {
+    cluster.withExemptions("ROLE app").standbyNames(standbyNames).maxLossBytes(1);
     world.server("alpha").down = false;
 
     assertThat(failover().resume(FailoverProgress.NONE))
@@ -203,19 +203,19 @@ final class FailoverFenceTest extends DeadPrimary {
     assertThat(world.server("alpha").fenced).isTrue();
     assertThat(world.log)
         .contains("not fenced: these do not wait for a standby: ROLE app")
-        .noneMatch(said -> said.startsWith("fenced"));
+        .noneMatch(entry -> entry.startsWith("fenced"));
   }
 
   @Test
   void reportsNoFenceWithoutEvidence() throws InterruptedException {
-    cluster.synchronous("").maxLossBytes(1).maintenance("alpha");
+    cluster.standbyNames("").maxLossBytes(1).maintenance("alpha");
 
     assertThat(failover().resume(FailoverProgress.NONE))
         .isInstanceOf(FailoverResult.Completed.class);
 
     assertThat(world.log)
         .contains("not fenced: replication is asynchronous")
-        .noneMatch(said -> said.startsWith("fenced"));
+        .noneMatch(entry -> entry.startsWith("fenced"));
   }
 
   @Test

@@ -19,14 +19,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class FailoverHooksTest extends DeadPrimary {
 
-  private final TestCluster isolated = TestCluster.dead("").maxLossBytes(1 << 20).mayLive();
-  private final Set<Hook> failing = EnumSet.noneOf(Hook.class);
-  private final World hooked = new World();
+  private final TestCluster isolatedCluster =
+      TestCluster.deadPrimary("").maxLossBytes(1 << 20).primaryMayBeAlive();
+  private final Set<Hook> failingHooks = EnumSet.noneOf(Hook.class);
+  private final World hookWorld = new World();
 
   private final class World extends FakeWorld implements HookRunner {
 
     World() {
-      super(isolated);
+      super(isolatedCluster);
     }
 
     @Override
@@ -36,36 +37,36 @@ class FailoverHooksTest extends DeadPrimary {
 
     @Override
     public boolean isResponding(NodeId node) {
-      return !server("alpha").down && !server("alpha").silent;
+      return !server("alpha").down && !server("alpha").unresponsive;
     }
 
     @Override
-    public boolean has(Hook hook, Cluster of) {
+    public boolean has(Hook hook, Cluster hookCluster) {
       return true;
     }
 
     @Override
     public Optional<String> run(
-        Hook hook, FailoverClaim claim, Map<String, String> values, BooleanSupplier proceed) {
+        Hook hook, FailoverClaim claim, Map<String, String> values, BooleanSupplier mayProceed) {
       call(hook.name());
       assertThat(values.keySet()).containsAll(hook.placeholders());
-      return proceed.getAsBoolean() && !failing.contains(hook)
+      return mayProceed.getAsBoolean() && !failingHooks.contains(hook)
           ? Optional.empty()
           : Optional.of("failed");
     }
   }
 
-  private FailoverResult run(TestCluster of) throws InterruptedException {
-    return failover(of, hooked).resume(hooked.progress(claim(of)));
+  private FailoverResult runFailover(TestCluster testCluster) throws InterruptedException {
+    return failover(testCluster, hookWorld).resume(hookWorld.progress(claim(testCluster)));
   }
 
   @Test
   void fencesBeforeThePromotionAndIgnoresAFailureAfterIt() throws InterruptedException {
-    failing.add(Hook.AFTER_PROMOTION);
+    failingHooks.add(Hook.AFTER_PROMOTION);
 
-    run(isolated);
+    runFailover(isolatedCluster);
 
-    assertThat(hooked.log)
+    assertThat(hookWorld.log)
         .containsSubsequence(
             "BEFORE_PROMOTION",
             "FENCE",
@@ -78,85 +79,87 @@ class FailoverHooksTest extends DeadPrimary {
 
   @ParameterizedTest
   @CsvSource({"FENCE, fence-failed", "BEFORE_PROMOTION, hook-vetoed"})
-  void aFailureEndsTheFailoverOfAnUnresponsivePrimary(Hook hook, String rule)
+  void hookFailureAbandonsFailoverOfUnresponsivePrimary(Hook hook, String rule)
       throws InterruptedException {
-    hooked.server("alpha").down = false;
-    hooked.server("alpha").silent = true;
-    failing.add(hook);
+    hookWorld.server("alpha").down = false;
+    hookWorld.server("alpha").unresponsive = true;
+    failingHooks.add(hook);
 
-    assertThat(run(isolated))
+    assertThat(runFailover(isolatedCluster))
         .isInstanceOfSatisfying(
             FailoverResult.Abandoned.class, end -> assertThat(end.rule()).isEqualTo(rule));
-    assertThat(hooked.promotions).isEmpty();
-    assertThat(hooked.log).containsSubsequence("restore beta", "AFTER_FAILURE", "record ABANDONED");
-    assertThat(hooked.log.contains("FENCE")).isEqualTo(hook == Hook.FENCE);
+    assertThat(hookWorld.promotions).isEmpty();
+    assertThat(hookWorld.log)
+        .containsSubsequence("restore beta", "AFTER_FAILURE", "record ABANDONED");
+    assertThat(hookWorld.log.contains("FENCE")).isEqualTo(hook == Hook.FENCE);
   }
 
   @Test
   void aCrashedPrimaryIsReplacedEvenIfTheFenceFails() throws InterruptedException {
-    failing.add(Hook.FENCE);
+    failingHooks.add(Hook.FENCE);
 
-    run(TestCluster.dead("").maxLossBytes(1 << 20));
+    runFailover(TestCluster.deadPrimary("").maxLossBytes(1 << 20));
 
-    assertThat(hooked.log).containsSubsequence("FENCE", "record COMPLETED");
+    assertThat(hookWorld.log).containsSubsequence("FENCE", "record COMPLETED");
   }
 
   @Test
   void aSynchronousQuorumNeedsNoFenceCommand() throws InterruptedException {
-    run(cluster.mayLive());
+    runFailover(cluster.primaryMayBeAlive());
 
-    assertThat(hooked.log).contains("record COMPLETED").doesNotContain("FENCE");
+    assertThat(hookWorld.log).contains("record COMPLETED").doesNotContain("FENCE");
   }
 
   @Test
   void theDataLossLimitStillApplies() throws InterruptedException {
-    run(isolated.maxLossBytes(0));
+    runFailover(isolatedCluster.maxLossBytes(0));
 
-    assertThat(hooked.log).contains("record ABANDONED").doesNotContain("FENCE");
+    assertThat(hookWorld.log).contains("record ABANDONED").doesNotContain("FENCE");
   }
 
   @ParameterizedTest
   @EnumSource(names = {"BEFORE_PROMOTION", "FENCE"})
   void aPauseDuringACommandPreventsThePromotion(Hook hook) throws InterruptedException {
-    hooked.onCall(
-        hook.name(), () -> hooked.objection = new GuardVeto("paused", "paused", "resume"));
+    hookWorld.onCall(
+        hook.name(), () -> hookWorld.veto = new GuardVeto("paused", "paused", "resume"));
 
-    assertThat(run(isolated)).isEqualTo(new FailoverResult.Abandoned("vetoed", "paused"));
-    assertThat(hooked.log.contains("FENCE")).isEqualTo(hook == Hook.FENCE);
+    assertThat(runFailover(isolatedCluster))
+        .isEqualTo(new FailoverResult.Abandoned("vetoed", "paused"));
+    assertThat(hookWorld.log.contains("FENCE")).isEqualTo(hook == Hook.FENCE);
   }
 
   @Test
   void aReturningPrimaryIsReadOnlyUntilTheRollback() throws InterruptedException {
-    hooked.onCall("FENCE", () -> hooked.server("alpha").down = false);
-    failing.add(Hook.FENCE);
+    hookWorld.onCall("FENCE", () -> hookWorld.server("alpha").down = false);
+    failingHooks.add(Hook.FENCE);
 
-    run(isolated);
+    runFailover(isolatedCluster);
 
-    assertThat(hooked.log).containsSubsequence("FENCE", "fence alpha", "lift alpha");
-    assertThat(hooked.server("alpha").fenced).isFalse();
+    assertThat(hookWorld.log).containsSubsequence("FENCE", "fence alpha", "lift alpha");
+    assertThat(hookWorld.server("alpha").fenced).isFalse();
   }
 
   @ParameterizedTest
   @CsvSource({"BEFORE_PROMOTION, 1", "FENCE, 2", "AFTER_PROMOTION, 1"})
-  void theNextLeaderRepeatsAnInterruptedCommand(String hook, int fences)
+  void theNextLeaderRepeatsAnInterruptedCommand(String hook, int fenceCount)
       throws InterruptedException {
-    hooked.onCall(hook, () -> hooked.leading = false);
-    assertThat(run(isolated)).isInstanceOf(FailoverResult.Suspended.class);
-    hooked.leading = true;
+    hookWorld.onCall(hook, () -> hookWorld.leading = false);
+    assertThat(runFailover(isolatedCluster)).isInstanceOf(FailoverResult.Suspended.class);
+    hookWorld.leading = true;
 
-    assertThat(run(isolated)).isInstanceOf(FailoverResult.Completed.class);
-    assertThat(hooked.log).filteredOn(hook::equals).hasSize(2);
-    assertThat(hooked.log).filteredOn("FENCE"::equals).hasSize(fences);
-    assertThat(hooked.promotions).containsExactly("beta");
+    assertThat(runFailover(isolatedCluster)).isInstanceOf(FailoverResult.Completed.class);
+    assertThat(hookWorld.log).filteredOn(hook::equals).hasSize(2);
+    assertThat(hookWorld.log).filteredOn("FENCE"::equals).hasSize(fenceCount);
+    assertThat(hookWorld.promotions).containsExactly("beta");
   }
 
   @Test
   void aReplacementCandidateNeedsItsOwnApproval() throws InterruptedException {
-    hooked.server("beta").heldUp = true;
+    hookWorld.server("beta").promotionBlocked = true;
 
-    run(isolated);
+    runFailover(isolatedCluster);
 
-    assertThat(hooked.log)
+    assertThat(hookWorld.log)
         .containsSubsequence("promote beta", "BEFORE_PROMOTION", "promote gamma")
         .containsOnlyOnce("FENCE");
   }

@@ -15,7 +15,7 @@ final class FailoverStateTest extends DeadPrimary {
         .allSatisfy(state ->
             assertThat(state.transitions().values()).allMatch(FailoverState::isPromotionRecorded));
     assertThatIllegalStateException()
-        .isThrownBy(() -> FailoverState.RECORDING_PROMOTION.after(Trigger.ROLL_BACK));
+        .isThrownBy(() -> FailoverState.RECORDING_PROMOTION.nextState(Trigger.ROLL_BACK));
   }
 
   @Test

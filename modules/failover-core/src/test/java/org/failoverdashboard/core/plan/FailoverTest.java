@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The steps of a failover, and what is told of them. */
 final class FailoverTest extends DeadPrimary {
-  private static final String BY_QUORUM =
+  private static final String QUORUM_FENCE_MESSAGE =
       "fenced: its synchronous standbys are detached, so it cannot acknowledge synchronous commits";
 
   @Test
@@ -23,7 +23,7 @@ final class FailoverTest extends DeadPrimary {
     FailoverResult end = failover().resume(FailoverProgress.NONE);
 
     assertThat(end).isEqualTo(new FailoverResult.Completed(cluster.node("gamma")));
-    assertThat(world.published).isEqualTo("gamma");
+    assertThat(world.publishedPrimary).isEqualTo("gamma");
     assertThat(world.promotions).containsExactly("gamma");
     assertThat(world.server("beta").upstream).isEqualTo("host=gamma");
     assertThat(world.state).isEqualTo("COMPLETED");
@@ -33,7 +33,8 @@ final class FailoverTest extends DeadPrimary {
   void reportsNewTopologyToMonitoring() throws InterruptedException {
     failover().resume(FailoverProgress.NONE);
 
-    assertThat(world.witnessed).containsExactlyInAnyOrder("leads beta", "gamma streams from beta");
+    assertThat(world.topologyUpdates)
+        .containsExactlyInAnyOrder("leads beta", "gamma streams from beta");
   }
 
   @Test
@@ -46,7 +47,7 @@ final class FailoverTest extends DeadPrimary {
             "record CUT",
             "cut beta",
             "cut gamma",
-            BY_QUORUM,
+            QUORUM_FENCE_MESSAGE,
             "record [PROMOTE, REPOINT, PROVE]",
             "promote beta",
             "promoted beta",
@@ -78,15 +79,15 @@ final class FailoverTest extends DeadPrimary {
   @Test
   void recordsLosslessPromotion() throws InterruptedException {
     failover().resume(FailoverProgress.NONE);
-    assertThat(world.publishedWhole).isTrue();
+    assertThat(world.publishedLossless).isTrue();
   }
 
   @Test
   void doesNotRecordRiskyPromotionAsLossless() throws InterruptedException {
-    world.publishedWhole = true;
+    world.publishedLossless = true;
     cluster.maintenance("gamma").maxLossBytes(1);
     failover().resume(FailoverProgress.NONE);
-    assertThat(world.publishedWhole).isFalse();
+    assertThat(world.publishedLossless).isFalse();
   }
 
   @Test
@@ -102,19 +103,18 @@ final class FailoverTest extends DeadPrimary {
   /** Patroni was started there a moment ago, and restarts the primary. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void doesNotStartWhenAnotherManagerIsDetected(boolean ofThisDatabase)
-      throws InterruptedException {
+  void doesNotStartWhenAnotherManagerIsDetected(boolean sameSystemId) throws InterruptedException {
     world.server("gamma").manager = "Patroni";
-    world.server("gamma").database = ofThisDatabase ? "db" : "another";
+    world.server("gamma").database = sameSystemId ? "db" : "another";
     cluster.maxLossBytes(1);
 
     FailoverResult end =
-        failover().begin(Failover.prefetchUpstreams(cluster.electorate(), world, world));
+        failover().begin(Failover.prefetchUpstreams(cluster.topology(), world, world));
 
     assertThat(end)
         .isInstanceOf(
-            ofThisDatabase ? FailoverResult.Abandoned.class : FailoverResult.Completed.class);
-    if (ofThisDatabase) {
+            sameSystemId ? FailoverResult.Abandoned.class : FailoverResult.Completed.class);
+    if (sameSystemId) {
       assertThat(world.log).containsExactly("record ABANDONED");
     }
   }
@@ -125,10 +125,10 @@ final class FailoverTest extends DeadPrimary {
     cluster.maintenance("gamma").maxLossBytes(1);
 
     FailoverResult end =
-        failover().begin(Failover.prefetchUpstreams(cluster.electorate(), world, world));
+        failover().begin(Failover.prefetchUpstreams(cluster.topology(), world, world));
 
     assertThat(end).isInstanceOf(FailoverResult.Completed.class);
-    assertThat(world.asked).containsExactly("beta");
+    assertThat(world.queriedNodes).containsExactly("beta");
   }
 
   /** Gamma's address serves another cluster by now, as after an upgrade to new servers. */
@@ -147,10 +147,10 @@ final class FailoverTest extends DeadPrimary {
 
   @Test
   void doesNotRepointNodeWhoseSystemIdentifierChanged() throws InterruptedException {
-    beganWithBoth();
+    detachBothStandbys();
     world.server("gamma").database = "another";
     world.server("gamma").upstream = "host=elsewhere";
-    world.promoting = cluster.node("beta").id();
+    world.promotingNode = cluster.node("beta").id();
 
     assertThat(failover().resume(world.progress(claim(cluster))))
         .isEqualTo(new FailoverResult.Completed(cluster.node("beta")));
@@ -160,7 +160,7 @@ final class FailoverTest extends DeadPrimary {
 
   @Test
   void rollbackSkipsNodeWhoseSystemIdentifierChanged() throws InterruptedException {
-    beganWithBoth();
+    detachBothStandbys();
     world.server("gamma").database = "another";
     world.server("gamma").upstream = "host=elsewhere";
 
@@ -174,9 +174,9 @@ final class FailoverTest extends DeadPrimary {
 
   @Test
   void doesNotPromoteNodeWhoseSystemIdentifierChanged() throws InterruptedException {
-    beganWithBoth();
+    detachBothStandbys();
     world.server("beta").database = "another";
-    world.promoting = cluster.node("beta").id();
+    world.promotingNode = cluster.node("beta").id();
 
     assertThat(failover().resume(world.progress(claim(cluster))))
         .isInstanceOfSatisfying(
@@ -185,7 +185,7 @@ final class FailoverTest extends DeadPrimary {
                 assertThat(it.reason())
                     .contains("beta has a different system identifier than alpha"));
     assertThat(world.promotions).isEmpty();
-    assertThat(world.published).isNull();
+    assertThat(world.publishedPrimary).isNull();
   }
 
   /** Whoever cut it left no record, and the primary may have moved since it was seen to stream. */
@@ -195,7 +195,7 @@ final class FailoverTest extends DeadPrimary {
     "host=earlier user=copy, host='alpha' user='copy' port='5432'",
     "'',                     ''"
   })
-  void usesStoredUpstreamForAlreadyDetachedStandby(String last, String given)
+  void usesStoredUpstreamForAlreadyDetachedStandby(String last, String expectedUpstream)
       throws InterruptedException {
     world.server("beta").upstream = "";
     world.lastUpstream = last;
@@ -204,14 +204,14 @@ final class FailoverTest extends DeadPrimary {
     assertThat(failover().resume(FailoverProgress.NONE))
         .isInstanceOf(FailoverResult.Abandoned.class);
 
-    assertThat(world.server("beta").upstream).isEqualTo(given);
+    assertThat(world.server("beta").upstream).isEqualTo(expectedUpstream);
   }
 
   /** An earlier leader cut both, and went away. */
-  private void beganWithBoth() {
+  private void detachBothStandbys() {
     for (String name : List.of("beta", "gamma")) {
       world.server(name).upstream = "";
-      world.kept.put(cluster.node(name).id(), "host=alpha");
+      world.storedUpstreams.put(cluster.node(name).id(), "host=alpha");
     }
   }
 
@@ -228,7 +228,7 @@ final class FailoverTest extends DeadPrimary {
   /** It turns towards beta when its replay has come to the end, maybe in an hour. */
   @Test
   void firstWriteDoesNotWaitForDelayedStandby() throws InterruptedException {
-    world.server("gamma").heldUpBy =
+    world.server("gamma").replayBlocker =
         ReplayProgress.of(new Lsn(1000), new Lsn(1000), "Timeout/RecoveryApplyDelay", "1h")
             .heldUpBy();
 
@@ -254,7 +254,7 @@ final class FailoverTest extends DeadPrimary {
 
   @Test
   void localWriteDoesNotCountAsAcknowledged() throws InterruptedException {
-    world.acknowledged = NodeOperations.WriteDurability.LOCAL;
+    world.synchronousDurability = NodeOperations.WriteDurability.LOCAL;
 
     assertThat(failover().resume(FailoverProgress.NONE))
         .isInstanceOf(FailoverResult.Completed.class);
@@ -267,8 +267,8 @@ final class FailoverTest extends DeadPrimary {
   /** Its own settings may be others than its primary's were. */
   @Test
   void localWriteSufficesWithAsynchronousReplication() throws InterruptedException {
-    cluster.synchronous("ANY 1 (alpha, beta)");
-    world.local = NodeOperations.WriteDurability.ACKNOWLEDGED;
+    cluster.standbyNames("ANY 1 (alpha, beta)");
+    world.localDurability = NodeOperations.WriteDurability.ACKNOWLEDGED;
 
     assertThat(failover().resume(FailoverProgress.NONE))
         .isInstanceOf(FailoverResult.Completed.class);

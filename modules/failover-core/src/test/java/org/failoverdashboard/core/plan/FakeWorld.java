@@ -47,41 +47,41 @@ class FakeWorld
     boolean down;
 
     /** It lets calls time out. */
-    boolean silent;
+    boolean unresponsive;
 
     boolean fenced;
     boolean diskFull;
 
     /** Something keeps it in recovery when it is promoted. */
-    boolean heldUp;
+    boolean promotionBlocked;
 
     /** It would be held up as well, were it promoted. */
-    @Nullable String heldUpBy;
+    @Nullable String replayBlocker;
 
     /** Who still sends it WAL after it was detached. */
     @Nullable HostPort receivesFrom;
   }
 
   final Map<String, Server> servers = new LinkedHashMap<>();
-  final Map<NodeId, String> kept = new HashMap<>();
+  final Map<NodeId, String> storedUpstreams = new HashMap<>();
   final Set<String> intents = new HashSet<>();
   final List<String> log = new ArrayList<>();
 
   /** What monitoring was told of what the failover saw. */
-  final List<String> witnessed = new ArrayList<>();
+  final List<String> topologyUpdates = new ArrayList<>();
 
   /** The steps that were told to be about to be taken. */
-  final List<String> told = new ArrayList<>();
+  final List<String> reportedSteps = new ArrayList<>();
 
   private final Map<String, Runnable> before = new HashMap<>();
   final List<String> promotions = new ArrayList<>();
 
   /** Who was asked what it streams from. */
-  final List<String> asked = new ArrayList<>();
+  final List<String> queriedNodes = new ArrayList<>();
 
-  @Nullable NodeId promoting;
-  @Nullable String published;
-  boolean publishedWhole;
+  @Nullable NodeId promotingNode;
+  @Nullable String publishedPrimary;
+  boolean publishedLossless;
   String state = "RUNNING";
   boolean leading = true;
   boolean standbysAcknowledge = true;
@@ -89,19 +89,19 @@ class FakeWorld
   Duration outageEndedAgo = Duration.ZERO;
 
   /** What a write that waits for the standbys is answered with, and one that does not. */
-  WriteDurability acknowledged = WriteDurability.ACKNOWLEDGED;
+  WriteDurability synchronousDurability = WriteDurability.ACKNOWLEDGED;
 
-  WriteDurability local = WriteDurability.LOCAL;
-  boolean deathIsProved = true;
-  @Nullable GuardVeto objection;
+  WriteDurability localDurability = WriteDurability.LOCAL;
+  boolean failureProven = true;
+  @Nullable GuardVeto veto;
   Runnable afterIntent = () -> {};
   boolean databaseDown;
 
   /** What is known of a standby that is cut already. */
   String lastUpstream = "";
 
-  int diesBeforeCall = Integer.MAX_VALUE;
-  int calls;
+  int crashBeforeCall = Integer.MAX_VALUE;
+  int callCount;
 
   FakeWorld(TestCluster cluster) {
     cluster.cluster().nodes().forEach(node -> servers.put(node.name(), new Server()));
@@ -118,27 +118,27 @@ class FakeWorld
   }
 
   /** Something happens just before a call. */
-  void onCall(String what, Runnable happens) {
-    before.put(what, happens);
+  void onCall(String callName, Runnable action) {
+    before.put(callName, action);
   }
 
-  void call(String what) {
-    if (++calls >= diesBeforeCall) {
+  void call(String callName) {
+    if (++callCount >= crashBeforeCall) {
       throw new LeaderDied();
     }
-    Runnable happens = before.remove(what);
-    if (happens != null) {
-      happens.run();
+    Runnable action = before.remove(callName);
+    if (action != null) {
+      action.run();
     }
-    log.add(what);
+    log.add(callName);
   }
 
-  Server up(Node node) throws NodeOperationException {
+  Server requireRunning(Node node) throws NodeOperationException {
     Server server = server(node.name());
     if (server.down) {
       throw new NodeOperationException(true, node.name() + " refuses connections");
     }
-    if (server.silent) {
+    if (server.unresponsive) {
       throw new NodeOperationException(false, node.name() + " does not answer");
     }
     return server;
@@ -152,8 +152,8 @@ class FakeWorld
 
   @Override
   public Upstream upstream(Node standby) throws NodeOperationException {
-    asked.add(standby.name());
-    Server server = up(standby);
+    queriedNodes.add(standby.name());
+    Server server = requireRunning(standby);
     return new Upstream(server.upstream, server.database, server.manager);
   }
 
@@ -161,7 +161,7 @@ class FakeWorld
   public StandbyPosition detach(Node standby, Duration maxWait) throws NodeOperationException {
     call("cut " + standby.name());
     requireIntent(FailoverStep.CUT, standby);
-    Server server = up(standby);
+    Server server = requireRunning(standby);
     if (server.diskFull) {
       throw new NodeOperationException(false, standby.name() + ": No space left on device");
     }
@@ -172,42 +172,46 @@ class FakeWorld
         server.timeline,
         false,
         StandbyPosition.Extent.WHOLE,
-        server.heldUpBy,
+        server.replayBlocker,
         server.receivesFrom);
   }
 
   /** Whether what holds a standby up is over soon. */
-  boolean heldUpForAMoment;
+  boolean brieflyBlocked;
 
   /** How long a standby that is held up was waited for, in all. */
-  Duration waitedToSettle = Duration.ZERO;
+  Duration promotableWait = Duration.ZERO;
 
   @Override
   public StandbyPosition pauseReplication(Node standby, Duration timeout)
       throws NodeOperationException {
     call("pause " + standby.name());
     requireIntent(FailoverStep.CUT, standby);
-    Server server = up(standby);
+    Server server = requireRunning(standby);
     return new StandbyPosition(standby, new Lsn(server.position), server.timeline, true);
   }
 
   @Override
-  public StandbyPosition awaitPromotable(StandbyPosition cut, Duration maxWait) {
-    waitedToSettle = waitedToSettle.plus(maxWait);
-    return heldUpForAMoment
-        ? new StandbyPosition(cut.node(), cut.position(), cut.timeline(), cut.replayPaused())
-        : cut;
+  public StandbyPosition awaitPromotable(StandbyPosition detachedPosition, Duration maxWait) {
+    promotableWait = promotableWait.plus(maxWait);
+    return brieflyBlocked
+        ? new StandbyPosition(
+            detachedPosition.node(),
+            detachedPosition.position(),
+            detachedPosition.timeline(),
+            detachedPosition.replayPaused())
+        : detachedPosition;
   }
 
   @Override
   public Promoted promote(Node standby, Duration maxWait) throws NodeOperationException {
     call("promote " + standby.name());
     requireIntent(FailoverStep.PROMOTE, standby);
-    Server server = up(standby);
+    Server server = requireRunning(standby);
     if (!server.primary && !server.upstream.isEmpty()) {
       throw new NodeOperationException(false, "has an upstream");
     }
-    if (server.heldUp) {
+    if (server.promotionBlocked) {
       throw new PromotionTimeoutException("it is held up");
     }
     if (!server.primary) {
@@ -223,11 +227,11 @@ class FakeWorld
       throws NodeOperationException {
     call("prove " + primary.name() + (standbys ? "" : " locally"));
     requireIntent(FailoverStep.PROVE, primary);
-    up(primary);
+    requireRunning(primary);
     if (standbys && !standbysAcknowledge) {
       throw new NodeOperationException(false, "the commit waits");
     }
-    return standbys ? acknowledged : local;
+    return standbys ? synchronousDurability : localDurability;
   }
 
   @Override
@@ -235,7 +239,7 @@ class FakeWorld
       throws NodeOperationException {
     call("follow " + standby.name());
     requireIntent(FailoverStep.REPOINT, standby);
-    Server server = up(standby);
+    Server server = requireRunning(standby);
     server.upstream = "host=" + primary.name();
   }
 
@@ -243,21 +247,21 @@ class FakeWorld
   public int fence(Node node) throws NodeOperationException {
     call("fence " + node.name());
     requireIntent(FailoverStep.FENCE, node);
-    up(node).fenced = true;
+    requireRunning(node).fenced = true;
     return 3;
   }
 
   @Override
   public boolean fenceInRecovery(Node standby) throws NodeOperationException {
     fence(standby);
-    return server(standby.name()).heldUp;
+    return server(standby.name()).promotionBlocked;
   }
 
   @Override
   public void unfence(Node node) throws NodeOperationException {
     call("lift " + node.name());
     requireIntent(FailoverStep.LIFT, node);
-    up(node).fenced = false;
+    requireRunning(node).fenced = false;
   }
 
   @Override
@@ -266,7 +270,8 @@ class FakeWorld
   }
 
   @Override
-  public int endSenders(Node primary, Collection<String> receivers) throws NodeOperationException {
+  public int endSenders(Node primary, Collection<String> receiverNames)
+      throws NodeOperationException {
     throw new AssertionError("no failover ends what a primary sends");
   }
 
@@ -290,11 +295,11 @@ class FakeWorld
   public void reattach(Node standby, String upstream) throws NodeOperationException {
     call("restore " + standby.name());
     requireIntent(FailoverStep.RESTORE, standby);
-    up(standby).upstream = upstream;
+    requireRunning(standby).upstream = upstream;
   }
 
-  private void recorded(String what) throws FailoverLogException {
-    call("record " + what);
+  private void recordEntry(String entry) throws FailoverLogException {
+    call("record " + entry);
     if (databaseDown) {
       throw new FailoverLogException(
           FailoverLogException.Kind.UNAVAILABLE, "the control database is down");
@@ -308,20 +313,20 @@ class FakeWorld
   @Override
   public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps)
       throws FailoverLogException {
-    recorded(new TreeMap<>(steps).keySet().toString());
+    recordEntry(new TreeMap<>(steps).keySet().toString());
     steps.forEach((step, nodes) -> nodes.forEach(node -> intents.add(step + " " + node.name())));
     if (steps.containsKey(FailoverStep.PROMOTE)) {
-      promoting = steps.get(FailoverStep.PROMOTE).getFirst().id();
+      promotingNode = steps.get(FailoverStep.PROMOTE).getFirst().id();
     }
   }
 
   @Override
   public void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams)
       throws FailoverLogException {
-    recorded("CUT");
+    recordEntry("CUT");
     upstreams.forEach((node, upstream) -> {
       intents.add("CUT " + node.name());
-      kept.putIfAbsent(node.id(), upstream);
+      storedUpstreams.putIfAbsent(node.id(), upstream);
     });
   }
 
@@ -332,50 +337,50 @@ class FakeWorld
 
   @Override
   public FailoverProgress progress(FailoverClaim claim) {
-    return new FailoverProgress(promoting, intents.contains("FENCE alpha"), kept);
+    return new FailoverProgress(promotingNode, intents.contains("FENCE alpha"), storedUpstreams);
   }
 
   @Override
-  public void publish(FailoverClaim claim, Node primary, boolean nothingLost)
+  public void publish(FailoverClaim claim, Node primary, boolean lossless)
       throws FailoverLogException {
-    recorded("PUBLISH " + primary.name());
-    published = primary.name();
-    publishedWhole = nothingLost;
+    recordEntry("PUBLISH " + primary.name());
+    publishedPrimary = primary.name();
+    publishedLossless = lossless;
   }
 
   @Override
   public void awaitsStandby(FailoverClaim claim) throws FailoverLogException {
-    recorded("AWAITS STANDBY");
+    recordEntry("AWAITS STANDBY");
   }
 
   @Override
   public void completed(FailoverClaim claim) throws FailoverLogException {
-    recorded("COMPLETED");
+    recordEntry("COMPLETED");
     state = "COMPLETED";
   }
 
   @Override
   public void abandoned(FailoverClaim claim, String reason) throws FailoverLogException {
-    recorded("ABANDONED");
+    recordEntry("ABANDONED");
     state = "ABANDONED";
   }
 
   @Override
   public <T> Pending<T> begin(Collection<Node> nodes, Task<T> task) {
-    Map<Node, T> done = new LinkedHashMap<>();
+    Map<Node, T> results = new LinkedHashMap<>();
     for (Node node : nodes) {
       try {
-        done.put(node, Objects.requireNonNull(task.with(node)));
-      } catch (NodeOperationException missing) {
+        results.put(node, Objects.requireNonNull(task.with(node)));
+      } catch (NodeOperationException failure) {
         log.add("missing " + node.name());
-      } catch (InterruptedException impossible) {
-        throw new AssertionError(impossible);
+      } catch (InterruptedException unexpected) {
+        throw new AssertionError(unexpected);
       }
     }
     return new Pending<>() {
       @Override
       public Map<Node, T> await() {
-        return done;
+        return results;
       }
 
       @Override
@@ -387,7 +392,7 @@ class FakeWorld
 
   @Override
   public void intended(FailoverStep step, Collection<Node> nodes) {
-    told.add(step + " " + nodes.stream().map(Node::name).toList());
+    reportedSteps.add(step + " " + nodes.stream().map(Node::name).toList());
     if (step == FailoverStep.PROMOTE) {
       afterIntent.run();
     }
@@ -395,7 +400,7 @@ class FakeWorld
 
   @Override
   public Optional<GuardVeto> currentVeto(PreFailoverTopology preFailoverTopology) {
-    return Optional.ofNullable(objection);
+    return Optional.ofNullable(veto);
   }
 
   @Override
@@ -404,18 +409,18 @@ class FakeWorld
   }
 
   @Override
-  public boolean isProvenDead(Node promoted) {
-    return deathIsProved && server(promoted.name()).down;
+  public boolean isProvenDead(Node promotedNode) {
+    return failureProven && server(promotedNode.name()).down;
   }
 
   @Override
-  public void onWritable(Node promoted) {
-    witnessed.add("leads " + promoted.name());
+  public void onWritable(Node promotedNode) {
+    topologyUpdates.add("leads " + promotedNode.name());
   }
 
   @Override
-  public void onStreaming(Node standby, Node promoted) {
-    witnessed.add(standby.name() + " streams from " + promoted.name());
+  public void onStreaming(Node standby, Node promotedNode) {
+    topologyUpdates.add(standby.name() + " streams from " + promotedNode.name());
   }
 
   @Override
@@ -424,13 +429,13 @@ class FakeWorld
   }
 
   @Override
-  public void fenced(String how) {
-    log.add("fenced: " + how);
+  public void fenced(String method) {
+    log.add("fenced: " + method);
   }
 
   @Override
-  public void notFenced(String why) {
-    log.add("not fenced: " + why);
+  public void notFenced(String reason) {
+    log.add("not fenced: " + reason);
   }
 
   @Override
@@ -449,8 +454,8 @@ class FakeWorld
   }
 
   @Override
-  public void writable(Node node, Duration ago) {
-    outageEndedAgo = ago;
+  public void writable(Node node, Duration age) {
+    outageEndedAgo = age;
     writable(node);
   }
 
@@ -465,7 +470,7 @@ class FakeWorld
   }
 
   @Override
-  public void streamingAgain(Collection<Node> streaming, Collection<Node> missing) {
+  public void streamingAgain(Collection<Node> streamingNodes, Collection<Node> missingNodes) {
     log.add("streaming again");
   }
 }

@@ -14,44 +14,44 @@ import org.junit.jupiter.api.Test;
 
 /** What is under way with the old primary while everything else goes on. */
 class FormerPrimaryFencerTest {
-  private final TestCluster cluster = TestCluster.dead();
+  private final TestCluster cluster = TestCluster.deadPrimary();
   private final FakeWorld world = new FakeWorld(cluster);
   private final FakeTime time = new FakeTime();
   private final Later later = new Later();
-  private final FormerPrimaryFencer old = old(later);
+  private final FormerPrimaryFencer fencer = createFencer(later);
 
   @Test
   void stopsFencingWhenCancelled() throws InterruptedException {
-    old.retryFor(Duration.ofSeconds(1));
+    fencer.retryFor(Duration.ofSeconds(1));
     world.server("alpha").down = false;
 
-    old.cancel();
+    fencer.cancel();
 
     assertThat(world.log).isEmpty();
-    assertThat(later.cancelled).isEqualTo(1);
+    assertThat(later.canceledCount).isEqualTo(1);
   }
 
   @Test
   void cancelsFirstFencingAttempt() throws InterruptedException {
-    old.tryToFence();
+    fencer.tryToFence();
 
-    old.cancel();
+    fencer.cancel();
 
-    assertThat(later.cancelled).isEqualTo(1);
+    assertThat(later.canceledCount).isEqualTo(1);
   }
 
   @Test
   void startsInitialAttemptOnlyOnce() throws InterruptedException {
-    old.tryToFence();
-    old.tryToFence();
+    fencer.tryToFence();
+    fencer.tryToFence();
 
-    assertThat(later.begun).isEqualTo(1);
+    assertThat(later.startedCount).isEqualTo(1);
   }
 
   /** At 250, at 500 and at 750 ms, which is the end: it has just been tried. */
   @Test
   void retriesUntilDeadline() {
-    old(world).retryFor(Duration.ofMillis(750));
+    createFencer(world).retryFor(Duration.ofMillis(750));
 
     assertThat(world.log).filteredOn("fence alpha"::equals).hasSize(3);
     assertThat(time.nanos).isEqualTo(Duration.ofMillis(750).toNanos());
@@ -61,47 +61,47 @@ class FormerPrimaryFencerTest {
   void stopsRetryingOnceFenced() {
     world.server("alpha").down = false;
 
-    old(world).retryFor(Duration.ofMillis(750));
+    createFencer(world).retryFor(Duration.ofMillis(750));
 
     assertThat(world.log).filteredOn("fence alpha"::equals).hasSize(1);
     assertThat(time.nanos).isEqualTo(Duration.ofMillis(250).toNanos());
   }
 
-  private FormerPrimaryFencer old(ParallelExecutor parallelExecutor) {
+  private FormerPrimaryFencer createFencer(ParallelExecutor parallelExecutor) {
     FailoverClaim claim =
-        new FailoverClaim(new UUID(0, 7), new UUID(0, 8), 8, cluster.electorate(), 1);
+        new FailoverClaim(new UUID(0, 7), new UUID(0, 8), 8, cluster.topology(), 1);
     StepAuthorizer stepAuthorizer =
         new StepAuthorizer(claim, world, world, time, StepTimeouts.DEFAULT.intent());
     world.intents.add(FailoverStep.FENCE + " alpha");
     return new FormerPrimaryFencer(
-        cluster.electorate(), world, parallelExecutor, stepAuthorizer, time);
+        cluster.topology(), world, parallelExecutor, stepAuthorizer, time);
   }
 
   /** What is begun is done only when somebody waits for it or stops it. */
   private static final class Later implements ParallelExecutor {
-    int begun;
-    int cancelled;
+    int startedCount;
+    int canceledCount;
 
     @Override
     public <T> Pending<T> begin(Collection<Node> nodes, Task<T> task) {
-      begun++;
+      startedCount++;
       return new Pending<>() {
         @Override
         public Map<Node, T> await() throws InterruptedException {
-          Map<Node, T> done = new HashMap<>();
+          Map<Node, T> results = new HashMap<>();
           for (Node node : nodes) {
             try {
-              done.put(node, task.with(node));
-            } catch (NodeOperationException missing) {
-              done.remove(node);
+              results.put(node, task.with(node));
+            } catch (NodeOperationException failure) {
+              results.remove(node);
             }
           }
-          return done;
+          return results;
         }
 
         @Override
         public void cancel() throws InterruptedException {
-          cancelled++;
+          canceledCount++;
           await();
         }
       };

@@ -54,7 +54,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
   @Test
   void doesNotPromoteRepointedStandby() throws InterruptedException {
     world.server("beta").upstream = "host=gamma";
-    world.promoting = cluster.node("beta").id();
+    world.promotingNode = cluster.node("beta").id();
 
     FailoverResult end = failover().resume(world.progress(claim(cluster)));
 
@@ -65,7 +65,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
   @Test
   void rollbackReattachesStandbysOfPreviousAttempt() throws InterruptedException {
     world.server("beta").upstream = "";
-    world.kept.put(cluster.node("beta").id(), "host=alpha");
+    world.storedUpstreams.put(cluster.node("beta").id(), "host=alpha");
 
     FailoverResult end =
         failover().abort(world.progress(claim(cluster)), "primary-back", "it is back");
@@ -77,13 +77,13 @@ final class InterruptedFailoverTest extends DeadPrimary {
   /** Its commits wait for alpha, which is dead: they would wait for ever. */
   @Test
   void verifiesWriteLocallyWithoutSynchronousStandby() throws InterruptedException {
-    cluster.synchronous("ANY 1 (alpha, beta)");
+    cluster.standbyNames("ANY 1 (alpha, beta)");
     world.standbysAcknowledge = false;
 
     FailoverResult end = failover().resume(FailoverProgress.NONE);
 
     assertThat(end).isEqualTo(new FailoverResult.Completed(cluster.node("beta")));
-    assertThat(world.published).isEqualTo("beta");
+    assertThat(world.publishedPrimary).isEqualTo("beta");
     assertThat(world.log)
         .containsSubsequence("prove beta locally", "awaiting beta", "record AWAITS STANDBY")
         .doesNotContain("prove beta", "writable beta", "streaming again");
@@ -97,7 +97,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
 
   @Test
   void rollsBackWithoutProofOrQuorum() throws InterruptedException {
-    cluster.synchronous("").maxLossBytes(1);
+    cluster.standbyNames("").maxLossBytes(1);
 
     assertThat(failover().resumeWithoutProof(FailoverProgress.NONE))
         .isInstanceOfSatisfying(
@@ -110,7 +110,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
   /** The cut stops those who wait for the quorum, and nobody else. */
   @Test
   void rollsBackWithoutProofWhenRoleIsAsynchronous() throws InterruptedException {
-    cluster.exempt("ROLE app");
+    cluster.withExemptions("ROLE app");
 
     assertThat(failover().resumeWithoutProof(FailoverProgress.NONE))
         .isInstanceOfSatisfying(
@@ -120,7 +120,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
 
   @Test
   void vetoAfterDetachPreventsPromotion() throws InterruptedException {
-    world.objection = new GuardVeto("paused", "the cluster is paused", "resume it");
+    world.veto = new GuardVeto("paused", "the cluster is paused", "resume it");
 
     assertThat(failover().resume(FailoverProgress.NONE))
         .isEqualTo(new FailoverResult.Abandoned("vetoed", "the cluster is paused"));
@@ -160,86 +160,96 @@ final class InterruptedFailoverTest extends DeadPrimary {
   /** Scenario 10: two leaders die, one after the other, wherever they are. */
   @Test
   void completesAfterTwoLeaderCrashesAtAnyStep() throws InterruptedException {
-    int calls = callsOfAWholeFailover();
-    for (int first = 1; first <= calls; first++) {
+    int callCount = countFailoverCalls();
+    for (int first = 1; first <= callCount; first++) {
       for (int second = 1; second <= 6; second++) {
-        FakeWorld interrupted = new FakeWorld(cluster);
-        interrupted.diesBeforeCall = first;
-        diesOn(interrupted);
-        interrupted.diesBeforeCall = interrupted.calls + second;
-        carriesOnOrDies(interrupted);
-        interrupted.diesBeforeCall = Integer.MAX_VALUE;
+        FakeWorld interruptedWorld = new FakeWorld(cluster);
+        interruptedWorld.crashBeforeCall = first;
+        runUntilCrash(interruptedWorld);
+        interruptedWorld.crashBeforeCall = interruptedWorld.callCount + second;
+        resumeIgnoringCrash(interruptedWorld);
+        interruptedWorld.crashBeforeCall = Integer.MAX_VALUE;
 
-        if (interrupted.state.equals("RUNNING")) {
-          failover(interrupted).resume(interrupted.progress(claim(cluster)));
+        if (interruptedWorld.state.equals("RUNNING")) {
+          failover(interruptedWorld).resume(interruptedWorld.progress(claim(cluster)));
         }
 
-        String deaths = "died before call %d, then after %d more".formatted(first, second);
-        assertThat(interrupted.state).as(deaths).isEqualTo("COMPLETED");
-        assertThat(interrupted.promotions).as(deaths).containsExactly("beta");
-        assertThat(interrupted.server("gamma").upstream).as(deaths).isEqualTo("host=beta");
+        String description = "died before call %d, then after %d more".formatted(first, second);
+        assertThat(interruptedWorld.state).as(description).isEqualTo("COMPLETED");
+        assertThat(interruptedWorld.promotions).as(description).containsExactly("beta");
+        assertThat(interruptedWorld.server("gamma").upstream)
+            .as(description)
+            .isEqualTo("host=beta");
       }
     }
   }
 
-  private void carriesOnOrDies(FakeWorld interrupted) throws InterruptedException {
+  private void resumeIgnoringCrash(FakeWorld interruptedWorld) throws InterruptedException {
     try {
-      failover(interrupted).resume(interrupted.progress(claim(cluster)));
+      failover(interruptedWorld).resume(interruptedWorld.progress(claim(cluster)));
     } catch (FakeWorld.LeaderDied died) {
-      assertThat(interrupted.state).isEqualTo("RUNNING");
+      assertThat(interruptedWorld.state).isEqualTo("RUNNING");
     }
   }
 
   /** Scenario 10: the leader dies before every single call; another carries on. */
   @Test
   void promotesOnceAfterLeaderCrashAtAnyStep() throws InterruptedException {
-    int calls = callsOfAWholeFailover();
-    for (int death = 1; death <= calls; death++) {
-      FakeWorld interrupted = new FakeWorld(cluster);
-      interrupted.diesBeforeCall = death;
-      diesOn(interrupted);
-      interrupted.diesBeforeCall = Integer.MAX_VALUE;
+    int callCount = countFailoverCalls();
+    for (int crashCall = 1; crashCall <= callCount; crashCall++) {
+      FakeWorld interruptedWorld = new FakeWorld(cluster);
+      interruptedWorld.crashBeforeCall = crashCall;
+      runUntilCrash(interruptedWorld);
+      interruptedWorld.crashBeforeCall = Integer.MAX_VALUE;
 
-      FailoverResult end = failover(interrupted).resume(interrupted.progress(claim(cluster)));
+      FailoverResult end =
+          failover(interruptedWorld).resume(interruptedWorld.progress(claim(cluster)));
 
-      assertThat(end).as("died before call %d", death).isInstanceOf(FailoverResult.Completed.class);
-      assertThat(interrupted.promotions).as("died before call %d", death).containsExactly("beta");
-      assertThat(interrupted.server("gamma").upstream).isEqualTo("host=beta");
+      assertThat(end)
+          .as("died before call %d", crashCall)
+          .isInstanceOf(FailoverResult.Completed.class);
+      assertThat(interruptedWorld.promotions)
+          .as("died before call %d", crashCall)
+          .containsExactly("beta");
+      assertThat(interruptedWorld.server("gamma").upstream).isEqualTo("host=beta");
     }
   }
 
   /** Scenario 12: the control database goes away before every single call. */
   @Test
   void startsNoStepWithoutControlDatabase() throws InterruptedException {
-    int calls = callsOfAWholeFailover();
-    for (int loss = 1; loss <= calls; loss++) {
-      FakeWorld interrupted = new FakeWorld(cluster);
-      interrupted.diesBeforeCall = loss;
-      diesOn(interrupted);
-      interrupted.diesBeforeCall = Integer.MAX_VALUE;
-      interrupted.databaseDown = true;
-      int promotedBefore = interrupted.promotions.size();
+    int callCount = countFailoverCalls();
+    for (int outageCall = 1; outageCall <= callCount; outageCall++) {
+      FakeWorld interruptedWorld = new FakeWorld(cluster);
+      interruptedWorld.crashBeforeCall = outageCall;
+      runUntilCrash(interruptedWorld);
+      interruptedWorld.crashBeforeCall = Integer.MAX_VALUE;
+      interruptedWorld.databaseDown = true;
+      int promotionsBefore = interruptedWorld.promotions.size();
 
-      FailoverResult end = failover(interrupted).resume(interrupted.progress(claim(cluster)));
+      FailoverResult end =
+          failover(interruptedWorld).resume(interruptedWorld.progress(claim(cluster)));
 
-      assertThat(end).as("lost before call %d", loss).isInstanceOf(FailoverResult.Suspended.class);
-      assertThat(interrupted.promotions).hasSize(promotedBefore);
+      assertThat(end)
+          .as("lost before call %d", outageCall)
+          .isInstanceOf(FailoverResult.Suspended.class);
+      assertThat(interruptedWorld.promotions).hasSize(promotionsBefore);
     }
   }
 
-  private int callsOfAWholeFailover() throws InterruptedException {
-    FakeWorld whole = new FakeWorld(cluster);
-    assertThat(failover(whole).resume(FailoverProgress.NONE))
+  private int countFailoverCalls() throws InterruptedException {
+    FakeWorld referenceWorld = new FakeWorld(cluster);
+    assertThat(failover(referenceWorld).resume(FailoverProgress.NONE))
         .isInstanceOf(FailoverResult.Completed.class);
-    return whole.calls;
+    return referenceWorld.callCount;
   }
 
-  private void diesOn(FakeWorld interrupted) throws InterruptedException {
+  private void runUntilCrash(FakeWorld interruptedWorld) throws InterruptedException {
     try {
-      FailoverResult end = failover(interrupted).resume(FailoverProgress.NONE);
+      FailoverResult end = failover(interruptedWorld).resume(FailoverProgress.NONE);
       throw new AssertionError("the leader outlived its death: " + end);
     } catch (FakeWorld.LeaderDied died) {
-      assertThat(interrupted.state).isEqualTo("RUNNING");
+      assertThat(interruptedWorld.state).isEqualTo("RUNNING");
     }
   }
 }

@@ -12,7 +12,7 @@ abstract class LivingPrimary {
   Switchover switchover() {
     FailoverClaim claim =
         new FailoverClaim(
-            new UUID(0, 7), new UUID(0, 8), 8, cluster.electorate(), 1, cluster.node("beta").id());
+            new UUID(0, 7), new UUID(0, 8), 8, cluster.topology(), 1, cluster.node("beta").id());
     Failover failover =
         new Failover(claim, world, world, world, world, world, time, StepTimeouts.DEFAULT);
     return new Switchover(claim, cluster.node("beta"), world, world, failover, time);

@@ -20,25 +20,25 @@ final class LivingWorld extends FakeWorld implements SwitchoverListener {
   /**
    * How far beta trails behind while it streams; a commit is acknowledged once one of them has it.
    */
-  private static final long TRAIL = 30;
+  private static final long LAG_BYTES = 30;
 
   HookRunner hooks = HookRunner.NONE;
   boolean readOnly;
   boolean targetStuck;
 
   /** Sessions come back as fast as they are ended. */
-  boolean writersStay;
+  boolean writersRemain;
 
   /** A session that waits for nobody writes on, which is found when the target was cut. */
-  boolean insists;
+  boolean clientKeepsWriting;
 
   /** Alpha writes WAL without any client: for autovacuum, checkpoints and snapshots. */
-  boolean busyWithItself;
+  boolean writesBackgroundWal;
 
   /** Where beta left recovery. */
-  long fork;
+  long forkPosition;
 
-  private long acknowledged;
+  private long acknowledgedPosition;
 
   LivingWorld(TestCluster cluster) {
     super(cluster);
@@ -50,45 +50,45 @@ final class LivingWorld extends FakeWorld implements SwitchoverListener {
     return hooks;
   }
 
-  boolean alphaTakesWrites() {
-    return takesWrites("alpha");
+  boolean alphaAcceptsWrites() {
+    return acceptsWrites("alpha");
   }
 
-  private boolean takesWrites(String name) {
+  private boolean acceptsWrites(String name) {
     Server server = server(name);
     boolean quiesced = name.equals("alpha") && readOnly;
     return server.primary && !server.down && !server.fenced && !quiesced;
   }
 
   @Override
-  void call(String what) {
+  void call(String callName) {
     commit();
-    super.call(what);
+    super.call(callName);
   }
 
   private void commit() {
-    List<String> writable = servers.keySet().stream().filter(this::takesWrites).toList();
-    if (writable.size() > 1) {
-      throw new AssertionError("two take writes: " + writable);
+    List<String> writableNodes = servers.keySet().stream().filter(this::acceptsWrites).toList();
+    if (writableNodes.size() > 1) {
+      throw new AssertionError("two take writes: " + writableNodes);
     }
-    for (String name : writable) {
+    for (String name : writableNodes) {
       server(name).position += 10;
     }
-    if (busyWithItself && !server("alpha").down) {
+    if (writesBackgroundWal && !server("alpha").down) {
       server("alpha").position += 1;
     }
-    receive("beta", TRAIL);
-    receive("gamma", 0);
-    if (writable.contains("alpha")) {
-      acknowledged = Math.max(server("beta").position, server("gamma").position);
+    receiveWal("beta", LAG_BYTES);
+    receiveWal("gamma", 0);
+    if (writableNodes.contains("alpha")) {
+      acknowledgedPosition = Math.max(server("beta").position, server("gamma").position);
     }
   }
 
-  private void receive(String name, long trail) {
+  private void receiveWal(String name, long lagBytes) {
     Server standby = server(name);
-    boolean receives = standby.upstream.equals("host=alpha") || standby.receivesFrom != null;
-    if (receives && !standby.primary) {
-      standby.position = Math.max(standby.position, server("alpha").position - trail);
+    boolean receiving = standby.upstream.equals("host=alpha") || standby.receivesFrom != null;
+    if (receiving && !standby.primary) {
+      standby.position = Math.max(standby.position, server("alpha").position - lagBytes);
     }
   }
 
@@ -96,8 +96,8 @@ final class LivingWorld extends FakeWorld implements SwitchoverListener {
   public Lsn quiesce(Node primary, long term, Duration timeout) throws NodeOperationException {
     call("quiesce " + primary.name());
     requireIntent(FailoverStep.QUIESCE, primary);
-    Server server = up(primary);
-    if (writersStay) {
+    Server server = requireRunning(primary);
+    if (writersRemain) {
       throw new NodeOperationException(false, "sessions are left on " + primary.name());
     }
     readOnly = true;
@@ -106,26 +106,27 @@ final class LivingWorld extends FakeWorld implements SwitchoverListener {
 
   @Override
   public StandbyPosition detach(Node standby, Duration timeout) throws NodeOperationException {
-    StandbyPosition cut = super.detach(standby, timeout);
-    if (insists && standby.name().equals("beta")) {
+    StandbyPosition position = super.detach(standby, timeout);
+    if (clientKeepsWriting && standby.name().equals("beta")) {
       throw new NodeOperationException(false, "a client keeps writing on alpha");
     }
-    return cut;
+    return position;
   }
 
   @Override
-  public int endSenders(Node primary, Collection<String> receivers) throws NodeOperationException {
+  public int endSenders(Node primary, Collection<String> receiverNames)
+      throws NodeOperationException {
     call("end senders of " + primary.name());
     requireIntent(FailoverStep.QUIESCE, primary);
-    up(primary);
-    receivers.forEach(name -> server(name).receivesFrom = null);
-    return receivers.size();
+    requireRunning(primary);
+    receiverNames.forEach(name -> server(name).receivesFrom = null);
+    return receiverNames.size();
   }
 
   @Override
   public Lsn catchUp(Node standby, Lsn position, Duration timeout) throws NodeOperationException {
     call("catch up " + standby.name());
-    Server server = up(standby);
+    Server server = requireRunning(standby);
     if (!targetStuck) {
       server.position = Math.max(server.position, server("alpha").position);
     }
@@ -136,23 +137,23 @@ final class LivingWorld extends FakeWorld implements SwitchoverListener {
   public void release(Node primary, long term) throws NodeOperationException {
     call("release " + primary.name());
     requireIntent(FailoverStep.RELEASE, primary);
-    up(primary);
+    requireRunning(primary);
     readOnly = false;
   }
 
   @Override
   public Promoted promote(Node standby, Duration timeout) throws NodeOperationException {
-    if (server(standby.name()).position < acknowledged) {
+    if (server(standby.name()).position < acknowledgedPosition) {
       throw new AssertionError(standby.name() + " lacks what was acknowledged");
     }
-    fork = server(standby.name()).position;
+    forkPosition = server(standby.name()).position;
     return super.promote(standby, timeout);
   }
 
   @Override
   public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps)
       throws FailoverLogException {
-    if (steps.containsKey(FailoverStep.RELEASE) && promoting != null) {
+    if (steps.containsKey(FailoverStep.RELEASE) && promotingNode != null) {
       throw new AssertionError("a primary is released although a promotion was intended");
     }
     super.recordIntent(claim, steps);

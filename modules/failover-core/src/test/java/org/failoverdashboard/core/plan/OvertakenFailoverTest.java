@@ -9,43 +9,43 @@ import org.junit.jupiter.api.Test;
 /** An earlier leader cut both standbys, and by now somebody else is the primary, or decides. */
 final class OvertakenFailoverTest extends DeadPrimary {
   private final Node beta = cluster.node("beta");
-  private final FailoverProgress begun;
+  private final FailoverProgress progress;
 
   OvertakenFailoverTest() {
     for (String name : List.of("beta", "gamma")) {
       world.server(name).upstream = "";
-      world.kept.put(cluster.node(name).id(), "host=alpha");
+      world.storedUpstreams.put(cluster.node(name).id(), "host=alpha");
     }
-    begun = world.progress(claim(cluster));
+    progress = world.progress(claim(cluster));
   }
 
   @Test
   void yieldingReattachesWithoutWaitingForStandbys() throws InterruptedException {
     world.server("gamma").down = true;
 
-    assertThat(failover().yieldToExternalPromotion(begun, "by-hand", "somebody was promoted"))
+    assertThat(failover().yieldToExternalPromotion(progress, "by-hand", "somebody was promoted"))
         .isEqualTo(new FailoverResult.Abandoned("by-hand", "somebody was promoted"));
 
-    assertThat(world.told).containsExactly("RESTORE [beta, gamma]");
+    assertThat(world.reportedSteps).containsExactly("RESTORE [beta, gamma]");
     assertThat(world.server("beta").upstream).isEqualTo("host=alpha");
   }
 
   @Test
   void fencesCandidateBeforeReattachingStandbys() throws InterruptedException {
-    world.server("beta").heldUp = true;
+    world.server("beta").promotionBlocked = true;
 
-    assertThat(failover().cancelPromotion(begun, beta))
+    assertThat(failover().cancelPromotion(progress, beta))
         .isInstanceOf(FailoverResult.Suspended.class);
 
-    assertThat(world.told).containsExactly("FENCE [beta]", "RESTORE [beta, gamma]");
+    assertThat(world.reportedSteps).containsExactly("FENCE [beta]", "RESTORE [beta, gamma]");
     assertThat(world.log).containsSubsequence("fence beta", "restore beta", "restore gamma");
   }
 
   @Test
   void doesNotRollBackWhileCandidateMayBePromoted() throws InterruptedException {
-    world.server("beta").silent = true;
+    world.server("beta").unresponsive = true;
 
-    assertThat(failover().cancelPromotion(begun, beta))
+    assertThat(failover().cancelPromotion(progress, beta))
         .isInstanceOf(FailoverResult.Suspended.class);
 
     assertThat(world.server("gamma").upstream).isEmpty();
@@ -53,9 +53,11 @@ final class OvertakenFailoverTest extends DeadPrimary {
 
   @Test
   void doesNotHandOverWhileCandidateMayBePromoted() throws InterruptedException {
-    world.server("beta").silent = true;
+    world.server("beta").unresponsive = true;
 
-    assertThat(failover().abandonWithoutRollback(beta, Failover.MANAGED, "Patroni decides"))
+    assertThat(
+            failover()
+                .abandonWithoutRollback(beta, Failover.MANAGED_ELSEWHERE_RULE, "Patroni decides"))
         .isEqualTo(
             new FailoverResult.Suspended(
                 "beta was selected for promotion and may have been promoted"));
@@ -66,9 +68,9 @@ final class OvertakenFailoverTest extends DeadPrimary {
   /** Nobody would lift it once the failover has ended. */
   @Test
   void rollbackWaitsUntilCandidateIsUnfenced() throws InterruptedException {
-    world.server("beta").silent = true;
+    world.server("beta").unresponsive = true;
 
-    assertThat(failover().abort(begun, beta, Failover.PRIMARY_BACK, "it is back"))
+    assertThat(failover().abort(progress, beta, Failover.PRIMARY_BACK_RULE, "it is back"))
         .isEqualTo(new FailoverResult.Suspended("beta does not answer"));
 
     assertThat(world.state).isEqualTo("RUNNING");
@@ -80,9 +82,11 @@ final class OvertakenFailoverTest extends DeadPrimary {
 
     assertThat(
             List.of(
-                failover().yieldToExternalPromotion(begun, "by-hand", "somebody was promoted"),
-                failover().cancelPromotion(begun, beta),
-                failover().abandonWithoutRollback(beta, Failover.MANAGED, "Patroni decides")))
+                failover().yieldToExternalPromotion(progress, "by-hand", "somebody was promoted"),
+                failover().cancelPromotion(progress, beta),
+                failover()
+                    .abandonWithoutRollback(
+                        beta, Failover.MANAGED_ELSEWHERE_RULE, "Patroni decides")))
         .containsOnly(new FailoverResult.Suspended("the control database is down"));
 
     assertThat(world.log).allMatch(call -> call.startsWith("record "));

@@ -20,13 +20,13 @@ final class QuiescedPrimaryTest extends LivingPrimary {
   /** Two would take writes. */
   @ParameterizedTest
   @ValueSource(strings = {"record PUBLISH beta", "record COMPLETED"})
-  void doesNotReleasePrimaryAfterPromotion(String lostAt) throws InterruptedException {
-    world.onCall(lostAt, () -> world.databaseDown = true);
+  void doesNotReleasePrimaryAfterPromotion(String failingCall) throws InterruptedException {
+    world.onCall(failingCall, () -> world.databaseDown = true);
 
     assertThat(switchover().begin())
         .isEqualTo(new FailoverResult.Suspended("the control database is down"));
 
-    assertThat(world.alphaTakesWrites()).isFalse();
+    assertThat(world.alphaAcceptsWrites()).isFalse();
     assertThat(world.log).doesNotContain("restore beta", "restore gamma");
   }
 
@@ -38,7 +38,7 @@ final class QuiescedPrimaryTest extends LivingPrimary {
 
     assertThat(switchover().begin()).isInstanceOf(FailoverResult.Suspended.class);
 
-    assertThat(world.alphaTakesWrites()).isFalse();
+    assertThat(world.alphaAcceptsWrites()).isFalse();
   }
 
   @Test
@@ -60,7 +60,7 @@ final class QuiescedPrimaryTest extends LivingPrimary {
   @Test
   void reportsFailedRelease() throws InterruptedException {
     world.targetStuck = true;
-    world.onCall("release alpha", () -> world.server("alpha").silent = true);
+    world.onCall("release alpha", () -> world.server("alpha").unresponsive = true);
 
     assertThat(switchover().begin()).isInstanceOf(FailoverResult.Suspended.class);
 
@@ -74,7 +74,7 @@ final class QuiescedPrimaryTest extends LivingPrimary {
     assertThat(switchover().resume(FailoverProgress.NONE, null))
         .isInstanceOf(FailoverResult.Abandoned.class);
 
-    assertThat(world.told).containsExactly("RELEASE [alpha]");
-    assertThat(world.alphaTakesWrites()).isTrue();
+    assertThat(world.reportedSteps).containsExactly("RELEASE [alpha]");
+    assertThat(world.alphaAcceptsWrites()).isTrue();
   }
 }

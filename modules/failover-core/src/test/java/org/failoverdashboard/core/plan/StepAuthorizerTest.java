@@ -14,53 +14,54 @@ import org.junit.jupiter.api.Test;
 
 /** No effect without an intent that is younger than a second. */
 class StepAuthorizerTest {
-  private static final Duration FRESH = Duration.ofSeconds(1);
+  private static final Duration MAX_INTENT_AGE = Duration.ofSeconds(1);
 
-  private final TestCluster cluster = TestCluster.dead();
-  private final Map<FailoverStep, List<Node>> cut =
+  private final TestCluster cluster = TestCluster.deadPrimary();
+  private final Map<FailoverStep, List<Node>> detachStep =
       Map.of(FailoverStep.CUT, List.of(cluster.node("beta")));
   private final FakeWorld world = new FakeWorld(cluster);
   private final FakeTime time = new FakeTime();
   private final StepAuthorizer stepAuthorizer =
       new StepAuthorizer(
-          new FailoverClaim(new UUID(0, 7), new UUID(0, 8), 8, cluster.electorate(), 1),
+          new FailoverClaim(new UUID(0, 7), new UUID(0, 8), 8, cluster.topology(), 1),
           world,
           world,
           time,
-          FRESH);
+          MAX_INTENT_AGE);
 
   @Test
   void failsAfterThreeSlowWrites() {
     assertThatExceptionOfType(FailoverLogException.class)
-        .isThrownBy(() -> stepAuthorizer.recordIntent(cut, () -> recordTakes(FRESH)))
+        .isThrownBy(
+            () -> stepAuthorizer.recordIntent(detachStep, () -> simulateSlowRecord(MAX_INTENT_AGE)))
         .satisfies(
-            slow -> assertThat(slow.kind()).isEqualTo(FailoverLogException.Kind.UNAVAILABLE));
+            failure -> assertThat(failure.kind()).isEqualTo(FailoverLogException.Kind.UNAVAILABLE));
 
-    assertThat(time.nanos).isEqualTo(FRESH.multipliedBy(3).toNanos());
-    assertThat(world.told).isEmpty();
+    assertThat(time.nanos).isEqualTo(MAX_INTENT_AGE.multipliedBy(3).toNanos());
+    assertThat(world.reportedSteps).isEmpty();
   }
 
   @Test
   void acceptsWriteJustUnderTimeLimit() throws FailoverLogException {
-    stepAuthorizer.recordIntent(cut, () -> recordTakes(FRESH.minusNanos(1)));
+    stepAuthorizer.recordIntent(detachStep, () -> simulateSlowRecord(MAX_INTENT_AGE.minusNanos(1)));
 
-    assertThat(world.told).containsExactly("CUT [beta]");
+    assertThat(world.reportedSteps).containsExactly("CUT [beta]");
   }
 
   @Test
   void renewsExpiredIntentBeforeStep() throws Exception {
-    stepAuthorizer.recordIntent(cut);
-    time.sleep(FRESH.minusNanos(1));
-    stepAuthorizer.renew(FailoverStep.CUT, cluster.node("beta"));
+    stepAuthorizer.recordIntent(detachStep);
+    time.sleep(MAX_INTENT_AGE.minusNanos(1));
+    stepAuthorizer.renewIntent(FailoverStep.CUT, cluster.node("beta"));
     assertThat(world.log).containsExactly("record [CUT]");
 
     time.sleep(Duration.ofNanos(1));
-    stepAuthorizer.renew(FailoverStep.CUT, cluster.node("beta"));
+    stepAuthorizer.renewIntent(FailoverStep.CUT, cluster.node("beta"));
 
     assertThat(world.log).containsExactly("record [CUT]", "record [CUT]");
   }
 
-  private void recordTakes(Duration duration) {
+  private void simulateSlowRecord(Duration duration) {
     time.sleep(duration);
   }
 }

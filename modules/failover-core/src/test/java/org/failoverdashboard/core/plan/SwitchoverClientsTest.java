@@ -17,10 +17,10 @@ final class SwitchoverClientsTest extends LivingPrimary implements SlotHandover,
 
   @Test
   void consumersStopBeforeThePromotionPoint() throws InterruptedException {
-    world.busyWithItself = true;
+    world.writesBackgroundWal = true;
 
     assertThat(switchOver()).isInstanceOf(FailoverResult.Completed.class);
-    assertThat(consumerPosition).isLessThanOrEqualTo(world.fork);
+    assertThat(consumerPosition).isLessThanOrEqualTo(world.forkPosition);
     assertThat(world.log)
         .containsSubsequence(
             "quiesce alpha", "stop consumers", "quiesce alpha", "promote beta", "slots moved");
@@ -32,7 +32,7 @@ final class SwitchoverClientsTest extends LivingPrimary implements SlotHandover,
     world.hooks = this;
 
     assertThat(switchOver()).isEqualTo(new FailoverResult.Abandoned("logical-slot-loss", "cdc"));
-    assertThat(world.alphaTakesWrites()).isTrue();
+    assertThat(world.alphaAcceptsWrites()).isTrue();
     assertThat(world.log)
         .containsSubsequence("release alpha", "resume clients", "AFTER_FAILURE")
         .doesNotContain("slots moved");
@@ -77,13 +77,13 @@ final class SwitchoverClientsTest extends LivingPrimary implements SlotHandover,
   }
 
   @Override
-  public boolean has(Hook hook, Cluster of) {
+  public boolean has(Hook hook, Cluster hookCluster) {
     return true;
   }
 
   @Override
   public Optional<String> run(
-      Hook hook, FailoverClaim claim, Map<String, String> values, BooleanSupplier proceed) {
+      Hook hook, FailoverClaim claim, Map<String, String> values, BooleanSupplier mayProceed) {
     world.log.add(hook.name());
     return Optional.empty();
   }

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 final class SwitchoverTargetTest extends LivingPrimary {
   @Test
   void reportsTargetThatRespondsTooLate() throws InterruptedException {
-    world.server("beta").silent = true;
-    world.onCall("record CUT", () -> world.server("beta").silent = false);
+    world.server("beta").unresponsive = true;
+    world.onCall("record CUT", () -> world.server("beta").unresponsive = false);
 
     assertThat(switchover().begin())
         .isEqualTo(new FailoverResult.Abandoned("target-lost", "beta did not respond"));
@@ -29,23 +29,23 @@ final class SwitchoverTargetTest extends LivingPrimary {
   /** Nobody can write meanwhile. */
   @Test
   void waitsThreeSecondsForBlockedTarget() throws InterruptedException {
-    world.server("beta").heldUpBy = "its restore_command is running";
+    world.server("beta").replayBlocker = "its restore_command is running";
 
     assertThat(switchover().begin()).isInstanceOf(FailoverResult.Abandoned.class);
 
-    assertThat(world.waitedToSettle).isEqualTo(Duration.ofSeconds(3));
+    assertThat(world.promotableWait).isEqualTo(Duration.ofSeconds(3));
   }
 
   /** This observer's lease would end first, and with it the right to release the primary. */
   @Test
   void doesNotWaitForTargetWithoutControlDatabase() throws InterruptedException {
-    world.server("beta").heldUpBy = "its restore_command is running";
+    world.server("beta").replayBlocker = "its restore_command is running";
     world.onCall("cut beta", () -> world.databaseDown = true);
 
     assertThat(switchover().begin()).isInstanceOf(FailoverResult.Suspended.class);
 
-    assertThat(world.waitedToSettle).isZero();
-    assertThat(world.alphaTakesWrites()).isTrue();
+    assertThat(world.promotableWait).isZero();
+    assertThat(world.alphaAcceptsWrites()).isTrue();
   }
 
   @Test
@@ -62,16 +62,16 @@ final class SwitchoverTargetTest extends LivingPrimary {
   void recordsLosslessSwitchover() throws InterruptedException {
     assertThat(switchover().begin()).isInstanceOf(FailoverResult.Completed.class);
 
-    assertThat(world.publishedWhole).isTrue();
+    assertThat(world.publishedLossless).isTrue();
   }
 
   /** They may turn read-only off, and no standby has to confirm them. */
   @Test
   void doesNotRecordLosslessWithAsynchronousRoles() throws InterruptedException {
-    cluster.exempt("ROLE app");
+    cluster.withExemptions("ROLE app");
 
     assertThat(switchover().begin()).isInstanceOf(FailoverResult.Completed.class);
 
-    assertThat(world.publishedWhole).isFalse();
+    assertThat(world.publishedLossless).isFalse();
   }
 }

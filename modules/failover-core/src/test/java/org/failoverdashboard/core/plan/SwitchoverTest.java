@@ -17,10 +17,10 @@ class SwitchoverTest {
     FailoverResult end = switchover(world).begin();
 
     assertThat(end).isEqualTo(new FailoverResult.Completed(cluster.node("beta")));
-    assertThat(world.published).isEqualTo("beta");
+    assertThat(world.publishedPrimary).isEqualTo("beta");
     assertThat(world.promotions).containsExactly("beta");
     assertThat(world.server("gamma").upstream).isEqualTo("host=beta");
-    assertThat(world.alphaTakesWrites()).isFalse();
+    assertThat(world.alphaAcceptsWrites()).isFalse();
     assertThat(world.state).isEqualTo("COMPLETED");
   }
 
@@ -57,12 +57,12 @@ class SwitchoverTest {
             FailoverResult.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("target-behind"));
     assertRestored(world, "");
     assertThat(world.log).contains("released alpha", "failed QUIESCE beta");
-    assertThat(world.told).contains("RELEASE [alpha]");
+    assertThat(world.reportedSteps).contains("RELEASE [alpha]");
   }
 
   @Test
   void abandonsWhenQuiesceFails() throws InterruptedException {
-    world.writersStay = true;
+    world.writersRemain = true;
 
     FailoverResult end = switchover(world).begin();
 
@@ -76,7 +76,7 @@ class SwitchoverTest {
   @Test
   void abandonsWhenWritersReturn() throws InterruptedException {
     world.onCall(
-        "quiesce alpha", () -> world.onCall("quiesce alpha", () -> world.writersStay = true));
+        "quiesce alpha", () -> world.onCall("quiesce alpha", () -> world.writersRemain = true));
 
     FailoverResult end = switchover(world).begin();
 
@@ -98,12 +98,12 @@ class SwitchoverTest {
                 "target-lost",
                 "beta was detached at 0/00000028, but the WAL of alpha ends at 0/00000410"));
     assertThat(world.promotions).isEmpty();
-    assertThat(world.alphaTakesWrites()).isTrue();
+    assertThat(world.alphaAcceptsWrites()).isTrue();
   }
 
   @Test
   void reportsWriterFoundDuringDetach() throws InterruptedException {
-    world.insists = true;
+    world.clientKeepsWriting = true;
 
     assertThat(switchover(world).begin())
         .isEqualTo(new FailoverResult.Abandoned("target-lost", "a client keeps writing on alpha"));
@@ -145,7 +145,7 @@ class SwitchoverTest {
     assertThat(end)
         .isEqualTo(new FailoverResult.Abandoned("target-lost", "beta refuses connections"));
     assertThat(world.log).doesNotContain("quiesce alpha");
-    assertThat(world.alphaTakesWrites()).isTrue();
+    assertThat(world.alphaAcceptsWrites()).isTrue();
   }
 
   /** A primary that nobody writes to still writes WAL of its own. */
@@ -161,11 +161,11 @@ class SwitchoverTest {
   @Test
   void keepsReceivingStandbyFromOvertakingTarget() throws InterruptedException {
     world.server("gamma").receivesFrom = cluster.node("alpha").replicationAddress();
-    world.busyWithItself = true;
+    world.writesBackgroundWal = true;
 
     assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Completed.class);
 
-    assertThat(world.server("gamma").position).isLessThanOrEqualTo(world.fork);
+    assertThat(world.server("gamma").position).isLessThanOrEqualTo(world.forkPosition);
     assertThat(world.log).containsSubsequence("end senders of alpha", "quiesce alpha", "cut beta");
   }
 
@@ -176,11 +176,11 @@ class SwitchoverTest {
     FailoverResult end = switchover(world).begin();
 
     assertThat(end).isInstanceOf(FailoverResult.Suspended.class);
-    assertThat(world.alphaTakesWrites()).isTrue();
+    assertThat(world.alphaAcceptsWrites()).isTrue();
     assertThat(world.server("gamma").upstream).isEqualTo("host=alpha");
     assertThat(world.promotions).isEmpty();
     world.server("beta").down = false;
-    endedWell(world, "the target is back");
+    assertCompletedOrRolledBack(world, "the target is back");
   }
 
   @Test
@@ -209,18 +209,19 @@ class SwitchoverTest {
   /** Scenario 10: the leader dies before every single call, and so does the next one. */
   @Test
   void completesOrRollsBackAfterLeaderCrashAtAnyStep() throws InterruptedException {
-    int calls = callsOfAWholeSwitchover();
-    for (int first = 1; first <= calls; first++) {
-      for (int second = 0; second <= calls; second++) {
-        String when = "died before calls %d and %d".formatted(first, second);
-        LivingWorld interrupted = new LivingWorld(cluster);
-        dies(interrupted, first, switchover(interrupted)::begin);
+    int callCount = countSwitchoverCalls();
+    for (int first = 1; first <= callCount; first++) {
+      for (int second = 0; second <= callCount; second++) {
+        String description = "died before calls %d and %d".formatted(first, second);
+        LivingWorld interruptedWorld = new LivingWorld(cluster);
+        runUntilCrash(interruptedWorld, first, switchover(interruptedWorld)::begin);
         if (second > 0) {
-          Switchover next = switchover(interrupted);
-          FailoverProgress left = interrupted.progress(claim());
-          dies(interrupted, interrupted.calls + second, () -> next.resume(left, null));
+          Switchover next = switchover(interruptedWorld);
+          FailoverProgress left = interruptedWorld.progress(claim());
+          runUntilCrash(
+              interruptedWorld, interruptedWorld.callCount + second, () -> next.resume(left, null));
         }
-        endedWell(interrupted, when);
+        assertCompletedOrRolledBack(interruptedWorld, description);
       }
     }
   }
@@ -228,21 +229,24 @@ class SwitchoverTest {
   /** Scenario 12: the control database goes away before every single call, and comes back. */
   @Test
   void startsNoStepWithoutControlDatabase() throws InterruptedException {
-    int calls = callsOfAWholeSwitchover();
-    for (int loss = 1; loss <= calls; loss++) {
-      LivingWorld interrupted = new LivingWorld(cluster);
-      dies(interrupted, loss, switchover(interrupted)::begin);
-      interrupted.databaseDown = true;
-      int promotedBefore = interrupted.promotions.size();
-      boolean writable = interrupted.alphaTakesWrites();
+    int callCount = countSwitchoverCalls();
+    for (int outageCall = 1; outageCall <= callCount; outageCall++) {
+      LivingWorld interruptedWorld = new LivingWorld(cluster);
+      runUntilCrash(interruptedWorld, outageCall, switchover(interruptedWorld)::begin);
+      interruptedWorld.databaseDown = true;
+      int promotionsBefore = interruptedWorld.promotions.size();
+      boolean writable = interruptedWorld.alphaAcceptsWrites();
 
-      FailoverResult end = switchover(interrupted).resume(interrupted.progress(claim()), null);
+      FailoverResult end =
+          switchover(interruptedWorld).resume(interruptedWorld.progress(claim()), null);
 
-      assertThat(end).as("lost before call %d", loss).isInstanceOf(FailoverResult.Suspended.class);
-      assertThat(interrupted.promotions).hasSize(promotedBefore);
-      assertThat(interrupted.alphaTakesWrites()).isEqualTo(writable);
-      interrupted.databaseDown = false;
-      endedWell(interrupted, "database lost before call " + loss);
+      assertThat(end)
+          .as("lost before call %d", outageCall)
+          .isInstanceOf(FailoverResult.Suspended.class);
+      assertThat(interruptedWorld.promotions).hasSize(promotionsBefore);
+      assertThat(interruptedWorld.alphaAcceptsWrites()).isEqualTo(writable);
+      interruptedWorld.databaseDown = false;
+      assertCompletedOrRolledBack(interruptedWorld, "database lost before call " + outageCall);
     }
   }
 
@@ -257,28 +261,30 @@ class SwitchoverTest {
     assertRestored(world, "");
     assertThat(world.log).containsSubsequence("restore beta", "release alpha", "restore gamma");
     world.databaseDown = false;
-    endedWell(world, "the control database is back");
+    assertCompletedOrRolledBack(world, "the control database is back");
   }
 
   /** As where both stand in one region. */
   @Test
   void releasesPrimaryWithoutWaitingForTarget() throws InterruptedException {
     for (String next : List.of("quiesce alpha", "cut gamma", "catch up beta", "cut beta")) {
-      LivingWorld cutOff = new LivingWorld(cluster);
-      cutOff.onCall(
+      LivingWorld isolatedWorld = new LivingWorld(cluster);
+      isolatedWorld.onCall(
           next,
           () -> {
-            cutOff.databaseDown = true;
-            cutOff.server("beta").silent = true;
+            isolatedWorld.databaseDown = true;
+            isolatedWorld.server("beta").unresponsive = true;
           });
 
-      assertThat(switchover(cutOff).begin()).as(next).isInstanceOf(FailoverResult.Suspended.class);
+      assertThat(switchover(isolatedWorld).begin())
+          .as(next)
+          .isInstanceOf(FailoverResult.Suspended.class);
 
-      assertThat(cutOff.alphaTakesWrites()).as(next).isTrue();
-      assertThat(cutOff.server("gamma").upstream).as(next).isEqualTo("host=alpha");
-      cutOff.databaseDown = false;
-      cutOff.server("beta").silent = false;
-      endedWell(cutOff, next);
+      assertThat(isolatedWorld.alphaAcceptsWrites()).as(next).isTrue();
+      assertThat(isolatedWorld.server("gamma").upstream).as(next).isEqualTo("host=alpha");
+      isolatedWorld.databaseDown = false;
+      isolatedWorld.server("beta").unresponsive = false;
+      assertCompletedOrRolledBack(isolatedWorld, next);
     }
   }
 
@@ -289,12 +295,12 @@ class SwitchoverTest {
         "record [PROMOTE, REPOINT, PROVE]",
         () -> {
           world.databaseDown = true;
-          world.server("beta").silent = true;
+          world.server("beta").unresponsive = true;
         });
 
     assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Suspended.class);
 
-    assertThat(world.alphaTakesWrites()).isFalse();
+    assertThat(world.alphaAcceptsWrites()).isFalse();
   }
 
   /** This observer believes in its lease for a few seconds, and the target may take longer. */
@@ -352,14 +358,14 @@ class SwitchoverTest {
 
     assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Suspended.class);
 
-    assertThat(world.alphaTakesWrites()).isFalse();
+    assertThat(world.alphaAcceptsWrites()).isFalse();
     assertThat(world.log).doesNotContain("restore beta", "release alpha");
   }
 
   /** Its archive does not answer, which only shows once it was cut. */
   @Test
   void rejectsTargetThatWouldStayInRecovery() throws InterruptedException {
-    world.server("beta").heldUpBy = "its restore_command is running";
+    world.server("beta").replayBlocker = "its restore_command is running";
 
     FailoverResult end = switchover(world).begin();
 
@@ -372,8 +378,8 @@ class SwitchoverTest {
 
   @Test
   void waitsForBrieflyBlockedTarget() throws InterruptedException {
-    world.server("beta").heldUpBy = "its restore_command is running";
-    world.heldUpForAMoment = true;
+    world.server("beta").replayBlocker = "its restore_command is running";
+    world.brieflyBlocked = true;
 
     assertThat(switchover(world).begin()).isInstanceOf(FailoverResult.Completed.class);
   }
@@ -383,43 +389,45 @@ class SwitchoverTest {
     FailoverResult run() throws InterruptedException;
   }
 
-  private static void dies(LivingWorld world, int beforeCall, Run run) throws InterruptedException {
-    world.diesBeforeCall = beforeCall;
+  private static void runUntilCrash(LivingWorld world, int crashCall, Run run)
+      throws InterruptedException {
+    world.crashBeforeCall = crashCall;
     try {
       run.run();
     } catch (FakeWorld.LeaderDied died) {
-      assertThat(world.calls).isEqualTo(beforeCall);
+      assertThat(world.callCount).isEqualTo(crashCall);
     }
-    world.diesBeforeCall = Integer.MAX_VALUE;
+    world.crashBeforeCall = Integer.MAX_VALUE;
   }
 
-  private void endedWell(LivingWorld world, String when) throws InterruptedException {
+  private void assertCompletedOrRolledBack(LivingWorld world, String description)
+      throws InterruptedException {
     if (world.state.equals("RUNNING")) {
       FailoverResult end = switchover(world).resume(world.progress(claim()), null);
-      assertThat(end).as(when).isNotInstanceOf(FailoverResult.Suspended.class);
+      assertThat(end).as(description).isNotInstanceOf(FailoverResult.Suspended.class);
     }
     if (world.state.equals("COMPLETED")) {
-      assertThat(world.promotions).as(when).containsExactly("beta");
-      assertThat(world.published).as(when).isEqualTo("beta");
-      assertThat(world.server("gamma").upstream).as(when).isEqualTo("host=beta");
-      assertThat(world.alphaTakesWrites()).as(when).isFalse();
+      assertThat(world.promotions).as(description).containsExactly("beta");
+      assertThat(world.publishedPrimary).as(description).isEqualTo("beta");
+      assertThat(world.server("gamma").upstream).as(description).isEqualTo("host=beta");
+      assertThat(world.alphaAcceptsWrites()).as(description).isFalse();
     } else {
-      assertThat(world.state).as(when).isEqualTo("ABANDONED");
-      assertRestored(world, when);
+      assertThat(world.state).as(description).isEqualTo("ABANDONED");
+      assertRestored(world, description);
     }
   }
 
-  private static void assertRestored(LivingWorld world, String when) {
-    assertThat(world.alphaTakesWrites()).as(when).isTrue();
-    assertThat(world.promotions).as(when).isEmpty();
-    assertThat(world.server("beta").upstream).as(when).isEqualTo("host=alpha");
-    assertThat(world.server("gamma").upstream).as(when).isEqualTo("host=alpha");
+  private static void assertRestored(LivingWorld world, String description) {
+    assertThat(world.alphaAcceptsWrites()).as(description).isTrue();
+    assertThat(world.promotions).as(description).isEmpty();
+    assertThat(world.server("beta").upstream).as(description).isEqualTo("host=alpha");
+    assertThat(world.server("gamma").upstream).as(description).isEqualTo("host=alpha");
   }
 
-  private int callsOfAWholeSwitchover() throws InterruptedException {
-    LivingWorld whole = new LivingWorld(cluster);
-    assertThat(switchover(whole).begin()).isInstanceOf(FailoverResult.Completed.class);
-    return whole.calls;
+  private int countSwitchoverCalls() throws InterruptedException {
+    LivingWorld referenceWorld = new LivingWorld(cluster);
+    assertThat(switchover(referenceWorld).begin()).isInstanceOf(FailoverResult.Completed.class);
+    return referenceWorld.callCount;
   }
 
   private Switchover switchover(LivingWorld in) {
@@ -432,6 +440,6 @@ class SwitchoverTest {
 
   private FailoverClaim claim() {
     return new FailoverClaim(
-        new UUID(0, 7), new UUID(0, 8), 8, cluster.electorate(), 1, cluster.node("beta").id());
+        new UUID(0, 7), new UUID(0, 8), 8, cluster.topology(), 1, cluster.node("beta").id());
   }
 }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds server inspections for a {@link TestCluster}. By default they produce no findings. */
 final class Answers {
-  private static final String NAMES = "ANY 1 (alpha, beta, gamma)";
+  private static final String STANDBY_NAMES = "ANY 1 (alpha, beta, gamma)";
 
   final TestCluster cluster;
   private SynchronousGoal goal = SynchronousGoal.NONE;
@@ -44,40 +44,40 @@ final class Answers {
   private final Map<String, LogicalSlotState> logicalSlots = new LinkedHashMap<>();
   private List<RejoinFailure> rejoinFailures = List.of();
   private boolean preservesLogicalSlots = true;
-  private final Set<String> missing = new TreeSet<>();
-  static final UUID OURS = new UUID(0, 1);
-  static final UUID THEIRS = new UUID(0, 2);
+  private final Set<String> missingPrivileges = new TreeSet<>();
+  static final UUID OWN_INSTALLATION = new UUID(0, 1);
+  static final UUID OTHER_INSTALLATION = new UUID(0, 2);
 
-  private OwnershipRecord ownershipRecord = OwnershipRecord.of(OURS);
-  private @Nullable ManagerStatus patroni;
+  private OwnershipRecord ownershipRecord = OwnershipRecord.of(OWN_INSTALLATION);
+  private @Nullable ManagerStatus managerStatus;
   private DeploymentFacts deploymentFacts = new DeploymentFacts(true, true, null);
 
   Answers(TestCluster cluster) {
     this.cluster = cluster;
     for (String name : List.of("alpha", "beta", "gamma")) {
-      boolean leads = name.equals("alpha");
+      boolean isPrimary = name.equals("alpha");
       facts.put(name, new ArrayList<>());
-      says(name, Kind.SERVER, leads ? "primary" : "standby", "170000", "failover");
-      set(name, "synchronous_standby_names", NAMES);
+      addFact(name, Kind.SERVER, isPrimary ? "primary" : "standby", "170000", "failover");
+      set(name, "synchronous_standby_names", STANDBY_NAMES);
       set(name, "synchronous_commit", "on");
       set(name, "allow_alter_system", "on");
       set(name, "max_connections", "100");
       set(name, "data_checksums", "on");
       set(name, "wal_log_hints", "off");
-      if (!leads) {
-        says(name, Kind.RECEIVER, name, "alpha", "5432");
-        says("alpha", Kind.SENDER, name, "streaming", "");
-        says(name, Kind.REPLAY, "RecoveryWalStream", "", "");
+      if (!isPrimary) {
+        addFact(name, Kind.RECEIVER, name, "alpha", "5432");
+        addFact("alpha", Kind.SENDER, name, "streaming", "");
+        addFact(name, Kind.REPLAY, "RecoveryWalStream", "", "");
       }
     }
   }
 
-  Answers says(String node, Kind kind, String name, String value, String more) {
-    facts(node).add(new Fact(kind, name, value, more));
+  Answers addFact(String node, Kind kind, String name, String value, String detail) {
+    facts(node).add(new Fact(kind, name, value, detail));
     return this;
   }
 
-  Answers silent(String node, Kind kind) {
+  Answers removeFacts(String node, Kind kind) {
     facts(node).removeIf(fact -> fact.kind() == kind);
     return this;
   }
@@ -88,7 +88,7 @@ final class Answers {
 
   Answers set(String node, String name, String value, String source) {
     facts(node).removeIf(fact -> fact.kind() == Kind.SETTING && fact.name().equals(name));
-    return says(node, Kind.SETTING, name, value, source);
+    return addFact(node, Kind.SETTING, name, value, source);
   }
 
   private List<Fact> facts(String node) {
@@ -105,13 +105,13 @@ final class Answers {
     return this;
   }
 
-  Answers refuses(String node, String sqlState) {
+  Answers refusesConnection(String node, String sqlState) {
     refusals.put(node, new Refusal(sqlState, "says no"));
     return this;
   }
 
-  Answers lacks(String... rights) {
-    missing.addAll(List.of(rights));
+  Answers lacksPrivileges(String... privileges) {
+    missingPrivileges.addAll(List.of(privileges));
     return this;
   }
 
@@ -156,70 +156,72 @@ final class Answers {
     return this;
   }
 
-  Answers controlledFrom(String region) {
+  Answers controlRegion(String region) {
     deploymentFacts = new DeploymentFacts(true, true, region);
     return this;
   }
 
-  Answers goal(SynchronousGoal chosen) {
-    goal = chosen;
+  Answers goal(SynchronousGoal newGoal) {
+    goal = newGoal;
     return this;
   }
 
-  Answers profile(TimingProfile chosen) {
-    profile = chosen;
+  Answers profile(TimingProfile newProfile) {
+    profile = newProfile;
     return this;
   }
 
   DecisionSnapshot snapshot() {
-    DecisionSnapshot base = cluster.snapshot();
-    Cluster declared = base.observations().cluster();
+    DecisionSnapshot baseSnapshot = cluster.snapshot();
+    Cluster baseCluster = baseSnapshot.observations().cluster();
     return new DecisionSnapshot(
-        base.observations()
+        baseSnapshot
+            .observations()
             .withRejoinFailures(rejoinFailures)
             .with(
-                declared.with(
+                baseCluster.with(
                     profile
-                        .applyTo(declared.policy())
+                        .applyTo(baseCluster.policy())
                         .with(PolicyField.SYNCHRONOUS_GOAL, goal)
                         .with(PolicyField.PRESERVE_LOGICAL_SLOTS, preservesLogicalSlots))),
-        base.diagnosis(),
-        base.votes(),
-        base.circumstances(),
-        base.nowNanos());
+        baseSnapshot.diagnosis(),
+        baseSnapshot.votes(),
+        baseSnapshot.circumstances(),
+        baseSnapshot.nowNanos());
   }
 
   Readiness readiness() {
-    return ReadinessTable.of(snapshot(), deploymentFacts, acts(), Instant.EPOCH);
+    return ReadinessTable.of(snapshot(), deploymentFacts, ownership(), Instant.EPOCH);
   }
 
-  OwnershipResolver acts() {
+  OwnershipResolver ownership() {
     return new OwnershipResolver(
         facts.keySet().stream()
             .filter(name -> cluster.cluster().node(name).isPresent())
             .map(this::inspection)
             .toList(),
         ownershipRecord,
-        patroni);
+        managerStatus);
   }
 
   /** The cluster's Patroni takes orders, and says that. */
-  Answers patroni(ManagerStatus said) {
-    patroni = said;
+  Answers managerStatus(ManagerStatus status) {
+    managerStatus = status;
     return this;
   }
 
-  Answers entitled(OwnershipRecord other) {
+  Answers withOwnershipRecord(OwnershipRecord other) {
     ownershipRecord = other;
     return this;
   }
 
-  private OwnershipMarker hold(UUID installation, int taken, long term) {
-    return new OwnershipMarker(installation, cluster.cluster().id().value(), taken, term, "one");
+  private OwnershipMarker marker(UUID installationId, int takeovers, long term) {
+    return new OwnershipMarker(
+        installationId, cluster.cluster().id().value(), takeovers, term, "one");
   }
 
-  Answers holds(String node, UUID installation, int taken, long term) {
-    return says(node, Kind.HOLD, hold(installation, taken, term).text(), "", "");
+  Answers withMarker(String node, UUID installationId, int takeovers, long term) {
+    return addFact(node, Kind.HOLD, marker(installationId, takeovers, term).text(), "", "");
   }
 
   private ServerInspection inspection(String name) {
@@ -228,13 +230,13 @@ final class Answers {
         ? new ServerInspection(
             cluster.node(name),
             null,
-            rights(),
+            privileges(),
             facts(name),
             logicalSlots.getOrDefault(name, LogicalSlotState.NONE))
         : new ServerInspection(cluster.node(name), refusal, List.of(), List.of());
   }
 
-  private List<NodePrivilege> rights() {
+  private List<NodePrivilege> privileges() {
     return List.of(
             "promote",
             "reload",
@@ -248,21 +250,22 @@ final class Answers {
             "end-sessions-of-superusers")
         .stream()
         .map(right ->
-            new NodePrivilege(right, !missing.contains(right), "to " + right, "GRANT " + right))
+            new NodePrivilege(
+                right, !missingPrivileges.contains(right), "to " + right, "GRANT " + right))
         .toList();
   }
 
   /** Each finding as its check and its node. */
-  List<String> found() {
-    return readiness().findings().stream().map(Answers::words).toList();
+  List<String> findings() {
+    return readiness().findings().stream().map(Answers::describe).toList();
   }
 
   /** What that check found. */
-  List<Finding> found(String check) {
-    return readiness().findings().stream().filter(it -> it.check().equals(check)).toList();
+  List<Finding> findings(String checkId) {
+    return readiness().findings().stream().filter(it -> it.check().equals(checkId)).toList();
   }
 
-  private static String words(Finding finding) {
+  private static String describe(Finding finding) {
     return finding.check() + (finding.node() == null ? "" : " " + finding.node());
   }
 }

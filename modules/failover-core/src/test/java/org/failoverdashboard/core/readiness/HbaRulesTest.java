@@ -14,58 +14,58 @@ class HbaRulesTest {
   private final TestCluster cluster = TestCluster.healthy();
   private final Answers servers =
       new Answers(cluster)
-          .silent("alpha", Kind.SENDER)
-          .says("alpha", Kind.SENDER, "beta", "streaming", "10.0.0.2")
-          .says("alpha", Kind.SENDER, "gamma", "streaming", "10.0.0.3");
+          .removeFacts("alpha", Kind.SENDER)
+          .addFact("alpha", Kind.SENDER, "beta", "streaming", "10.0.0.2")
+          .addFact("alpha", Kind.SENDER, "gamma", "streaming", "10.0.0.3");
 
   @Test
   void ignoresHbaOfNonPromotableStandby() {
     servers
-        .says("alpha", Kind.CLIENT, "10.0.1.1", "", "")
-        .says("gamma", Kind.CLIENT_RULE, "all", "", "")
-        .says("gamma", Kind.REPLICATION_RULE, "all", "", "");
-    assertThat(servers.found())
+        .addFact("alpha", Kind.CLIENT, "10.0.1.1", "", "")
+        .addFact("gamma", Kind.CLIENT_RULE, "all", "", "")
+        .addFact("gamma", Kind.REPLICATION_RULE, "all", "", "");
+    assertThat(servers.findings())
         .containsExactlyInAnyOrder("standby-refused gamma", "clients-refused gamma");
 
     cluster.neverPromote("gamma");
-    assertThat(servers.found()).doesNotContain("standby-refused gamma", "clients-refused gamma");
+    assertThat(servers.findings()).doesNotContain("standby-refused gamma", "clients-refused gamma");
   }
 
   /** Those on the primary's own host would not come from there. */
   @Test
   void candidateRejectingAllRemoteClientsIsClusterWide() {
     servers
-        .says("alpha", Kind.CLIENT, "10.0.1.1", "", "")
-        .says("alpha", Kind.CLIENT, "127.0.0.1", "", "")
-        .says("beta", Kind.CLIENT_RULE, "all", "", "");
+        .addFact("alpha", Kind.CLIENT, "10.0.1.1", "", "")
+        .addFact("alpha", Kind.CLIENT, "127.0.0.1", "", "")
+        .addFact("beta", Kind.CLIENT_RULE, "all", "", "");
 
-    assertThat(servers.found()).containsExactly("clients-refused");
+    assertThat(servers.findings()).containsExactly("clients-refused");
   }
 
   /** Whom the name means only the server knows. */
   @Test
   void rejectEntryByHostNameIsAssumedNotToMatch() {
     servers
-        .says("beta", Kind.REPLICATION_RULE, "db9.example", "", "")
-        .says("beta", Kind.REPLICATION_RULE, "10.0.0.0", "255.0.0.0", "md5");
+        .addFact("beta", Kind.REPLICATION_RULE, "db9.example", "", "")
+        .addFact("beta", Kind.REPLICATION_RULE, "10.0.0.0", "255.0.0.0", "md5");
 
-    assertThat(servers.found()).isEmpty();
+    assertThat(servers.findings()).isEmpty();
   }
 
   @ParameterizedTest
   @CsvSource({"5, ''", "7, ' and 2 more'"})
-  void listsAtMostFiveClients(int clients, String rest) {
-    servers.says("beta", Kind.CLIENT_RULE, "all", "", "");
+  void listsAtMostFiveClients(int clients, String suffix) {
+    servers.addFact("beta", Kind.CLIENT_RULE, "all", "", "");
     for (int client = 1; client <= clients; client++) {
-      servers.says("alpha", Kind.CLIENT, "10.0.1." + client, "", "");
+      servers.addFact("alpha", Kind.CLIENT, "10.0.1." + client, "", "");
     }
 
-    assertThat(servers.found("clients-refused"))
+    assertThat(servers.findings("clients-refused"))
         .extracting(Finding::consequence)
         .containsExactly(
             "beta would reject clients from 10.0.1.1, 10.0.1.2, 10.0.1.3, 10.0.1.4,"
                 + " 10.0.1.5"
-                + rest
+                + suffix
                 + " after its promotion.");
   }
 }

@@ -1,7 +1,7 @@
 package org.failoverdashboard.core.readiness;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.failoverdashboard.core.slots.LogicalSlotRules.LOSS;
+import static org.failoverdashboard.core.slots.LogicalSlotRules.SLOT_LOSS_RULE;
 
 import java.util.List;
 import java.util.Set;
@@ -41,37 +41,39 @@ class LogicalSlotLossTest {
             switchover(), SwitchoverRules.drill(servers.snapshot(), null, servers.readiness()))) {
       assertThat(decision.outcome()).isEqualTo(DecisionOutcome.REFUSE);
       assertThat(decision.reason()).contains("beta would lose", "cdc (wal_level");
-      assertThat(decision.obstacles()).extracting(OperationBlocker::lift).containsExactly(LOSS);
+      assertThat(decision.obstacles())
+          .extracting(OperationBlocker::lift)
+          .containsExactly(SLOT_LOSS_RULE);
     }
     assertThat(servers.readiness().ready()).as("ready for a failover").isTrue();
   }
 
   @Test
   void overriddenSwitchoverStillNamesTheSlot() {
-    Decision decision = switchover(LOSS);
+    Decision decision = switchover(SLOT_LOSS_RULE);
 
     assertThat(decision.outcome()).isEqualTo(DecisionOutcome.SWITCH_OVER);
     assertThat(decision.reason()).contains("cdc");
-    assertThat(decision.lifted()).extracting(GuardVeto::guard).containsExactly(LOSS);
+    assertThat(decision.lifted()).extracting(GuardVeto::guard).containsExactly(SLOT_LOSS_RULE);
   }
 
   @Test
   void prefersAStandbyThatHasTheSlot() {
     servers.logicalSlots("gamma", WITH_SLOT);
 
-    assertThat(switchover(LOSS).subject()).isEqualTo(servers.cluster.node("gamma").id());
+    assertThat(switchover(SLOT_LOSS_RULE).subject()).isEqualTo(servers.cluster.node("gamma").id());
     assertThat(
             SwitchoverRules.decide(
                     servers.snapshot(), servers.cluster.node("beta").id(), servers.readiness())
                 .rule())
-        .isEqualTo(LOSS);
+        .isEqualTo(SLOT_LOSS_RULE);
   }
 
   @Test
   void onlyWarnsIfThePolicyDoesNotPreserveSlots() {
     servers
         .ignoringLogicalSlots()
-        .says("alpha", ServerInspection.Kind.LOGICAL_SLOT, "cdc", "shop", "");
+        .addFact("alpha", ServerInspection.Kind.LOGICAL_SLOT, "cdc", "shop", "");
 
     assertThat(switchover().outcome()).isEqualTo(DecisionOutcome.SWITCH_OVER);
     assertThat(switchover().reason()).contains("lacks the logical slots cdc");

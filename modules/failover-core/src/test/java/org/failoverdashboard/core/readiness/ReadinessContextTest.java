@@ -19,47 +19,50 @@ class ReadinessContextTest {
   @Test
   void standbyListedOnlyByAnotherStandbyIsCascaded() {
     betaStreamsFrom("another-address")
-        .silent("alpha", Kind.SENDER)
-        .says("alpha", Kind.SENDER, "gamma", "streaming", "")
-        .says("gamma", Kind.SENDER, "beta", "streaming", "");
+        .removeFacts("alpha", Kind.SENDER)
+        .addFact("alpha", Kind.SENDER, "gamma", "streaming", "")
+        .addFact("gamma", Kind.SENDER, "beta", "streaming", "");
 
-    assertThat(servers.found()).contains("cascaded beta");
+    assertThat(servers.findings()).contains("cascaded beta");
   }
 
   @Test
   void unrelatedReceiverWithSameNameDoesNotImplyCascade() {
-    servers.says("gamma", Kind.SENDER, "beta", "streaming", "");
+    servers.addFact("gamma", Kind.SENDER, "beta", "streaming", "");
 
-    assertThat(servers.found("cascaded")).isEmpty();
+    assertThat(servers.findings("cascaded")).isEmpty();
   }
 
   /** As through a tunnel that begins on its own host. */
   @Test
   void standbyIsNeverItsOwnUpstream() {
-    assertThat(betaStreamsFrom("beta").found("cascaded")).isEmpty();
+    assertThat(betaStreamsFrom("beta").findings("cascaded")).isEmpty();
   }
 
   /** It is dead by then, and what it was last seen to hold still counts. */
   @Test
   void primaryRejectingConnectionsDoesNotHideFailoverBlockers() {
-    servers.refuses("alpha", "28P01").set("beta", "allow_alter_system", "off");
+    servers.refusesConnection("alpha", "28P01").set("beta", "allow_alter_system", "off");
 
-    assertThat(servers.found()).contains("loss-not-allowed");
+    assertThat(servers.findings()).contains("loss-not-allowed");
   }
 
   @ParameterizedTest
   @EnumSource(Severity.class)
   void onlyHighestSeverityBlocksPromotion(Severity severity) {
-    ReadinessContext facts =
-        ReadinessContext.of(
-                cluster.snapshot(), new DeploymentFacts(true, true, null), servers.acts())
-            .after(List.of(new Finding("any", severity, "beta", "It is so.", "Mend it.", null)));
+    ReadinessContext context =
+        ReadinessContext.create(
+                cluster.snapshot(), new DeploymentFacts(true, true, null), servers.ownership())
+            .withFindings(
+                List.of(new Finding("any", severity, "beta", "It is so.", "Mend it.", null)));
 
-    assertThat(facts.blocksPromotion(cluster.node("beta")))
+    assertThat(context.blocksPromotion(cluster.node("beta")))
         .isEqualTo(severity == Severity.FORBIDS_BOTH);
   }
 
   private Answers betaStreamsFrom(String host) {
-    return servers.silent("beta", Kind.RECEIVER).says("beta", Kind.RECEIVER, "beta", host, "5432");
+    return servers
+        .removeFacts("beta", Kind.RECEIVER)
+        .addFact("beta", Kind.RECEIVER, "beta", host, "5432");
   }
 }

@@ -13,27 +13,27 @@ class ReadinessDocumentTest {
 
   @Test
   void documentMatchesCheckTable() throws IOException {
-    GeneratedSection.assertCurrent(DOCUMENT, "checks", table());
+    GeneratedSection.assertCurrent(DOCUMENT, "checks", formatTable());
   }
 
-  private static String table() {
+  private static String formatTable() {
     return """
     | Check | Effect | Condition | What to do | Statement |
     |---|---|---|---|---|
     %s
     """
         .formatted(
-            Stream.concat(ReadinessTable.ROWS.stream(), UnverifiedChecks.ROWS.stream())
-                .map(ReadinessDocumentTest::row)
+            Stream.concat(ReadinessTable.CHECKS.stream(), UnverifiedChecks.CHECKS.stream())
+                .map(ReadinessDocumentTest::formatRow)
                 .collect(Collectors.joining("\n")));
   }
 
-  private static String row(ReadinessCheck check) {
+  private static String formatRow(ReadinessCheck check) {
     String statement = check.statement();
     return "| `%s` | %s | %s | %s | %s |"
         .formatted(
             check.id(),
-            UnverifiedChecks.ROWS.contains(check) ? "not verified" : check.severity().words(),
+            UnverifiedChecks.CHECKS.contains(check) ? "not verified" : check.severity().words(),
             check.when(),
             check.remedy().replace("|", "\\|"),
             statement == null ? "" : "`" + statement.replace('\n', ' ') + "`");

@@ -33,7 +33,7 @@ class ReadinessTableTest {
    * What brings each check about in a cluster where all is well, and everything that is found then.
    */
   private record Case(UnaryOperator<Answers> change, String... found) {
-    String check() {
+    String checkId() {
       return found[0].split(" ", 2)[0];
     }
 
@@ -47,29 +47,29 @@ class ReadinessTableTest {
     return new Answers(TestCluster.healthy());
   }
 
-  private static TestCluster healthyWith(String exempt) {
-    return TestCluster.healthy().exempt(exempt).writes("alpha", 1000);
+  private static TestCluster healthyWithExemption(String exemption) {
+    return TestCluster.healthy().withExemptions(exemption).writes("alpha", 1000);
   }
 
   /** Its commits wait for nobody, and it may lose a little. */
-  private static Answers lenient(FailureResponse onSilence) {
+  private static Answers lossTolerant(FailureResponse onSilence) {
     Answers servers =
-        new Answers(asynchronous().maxLossBytes(1000).onSilenceWithoutQuorum(onSilence));
+        new Answers(asynchronousCluster().maxLossBytes(1000).onSilenceWithoutQuorum(onSilence));
     List.of("alpha", "beta", "gamma")
         .forEach(node -> servers.set(node, "synchronous_standby_names", ""));
     return servers;
   }
 
-  private static TestCluster asynchronous() {
+  private static TestCluster asynchronousCluster() {
     return new TestCluster()
-        .synchronous("")
+        .standbyNames("")
         .writes("alpha", 1000)
         .streams("beta", 1000)
         .streams("gamma", 1000);
   }
 
   /** It says that of beta. */
-  private static ManagerStatus patroni(boolean paused, String state, boolean pendingRestart) {
+  private static ManagerStatus patroniStatus(boolean paused, String state, boolean pendingRestart) {
     return new ManagerStatus(
         paused,
         List.of(
@@ -78,7 +78,7 @@ class ReadinessTableTest {
         null);
   }
 
-  private static ManagerStatus cloudNativePg(boolean paused) {
+  private static ManagerStatus cloudNativePgStatus(boolean paused) {
     return new ManagerStatus(paused, List.of(), null, null, FailoverManager.CLOUDNATIVEPG, null);
   }
 
@@ -142,103 +142,124 @@ class ReadinessTableTest {
             _ ->
                 new Answers(
                     TestCluster.healthy()
-                        .hooks(new HookStatus(true, false, null, null, List.of()))),
+                        .withHookStatus(new HookStatus(true, false, null, null, List.of()))),
             "fence-untested"),
         new Case(
             _ ->
                 new Answers(
                     TestCluster.healthy()
-                        .hooks(new HookStatus(true, true, null, null, List.of("the test failed")))),
+                        .withHookStatus(
+                            new HookStatus(true, true, null, null, List.of("the test failed")))),
             "command-failed"),
-        new Case(it -> it.lacks("promote", "set-primary-conninfo"), "watched-only"),
+        new Case(it -> it.lacksPrivileges("promote", "set-primary-conninfo"), "watched-only"),
         new Case(
-            it -> it.says("gamma", Kind.MANAGER, "repmgrd", "its sessions are there", "repmgr"),
+            it -> it.addFact("gamma", Kind.MANAGER, "repmgrd", "its sessions are there", "repmgr"),
             "managed-elsewhere"),
         new Case(
-            it -> it.says("gamma", Kind.MANAGER, "Patroni", "its sessions are there", "patronictl"),
+            it ->
+                it.addFact(
+                    "gamma", Kind.MANAGER, "Patroni", "its sessions are there", "patronictl"),
             "patroni-undeclared",
             "managed-elsewhere"),
-        new Case(it -> it.patroni(patroni(false, "streaming", false)), "patroni"),
-        new Case(it -> it.patroni(cloudNativePg(false)), "cloudnativepg"),
-        new Case(it -> it.patroni(cloudNativePg(true)), "cloudnativepg-paused", "cloudnativepg"),
+        new Case(it -> it.managerStatus(patroniStatus(false, "streaming", false)), "patroni"),
+        new Case(it -> it.managerStatus(cloudNativePgStatus(false)), "cloudnativepg"),
         new Case(
-            it -> it.patroni(ManagerStatus.unresponsive(FailoverManager.CLOUDNATIVEPG, "403")),
+            it -> it.managerStatus(cloudNativePgStatus(true)),
+            "cloudnativepg-paused",
+            "cloudnativepg"),
+        new Case(
+            it ->
+                it.managerStatus(ManagerStatus.unresponsive(FailoverManager.CLOUDNATIVEPG, "403")),
             "cloudnativepg-unavailable",
             "cloudnativepg"),
         new Case(
-            it -> it.says("gamma", Kind.MANAGER, "CloudNativePG", "a setting", "kubectl cnpg"),
+            it -> it.addFact("gamma", Kind.MANAGER, "CloudNativePG", "a setting", "kubectl cnpg"),
             "cloudnativepg-undeclared",
             "managed-elsewhere"),
         new Case(
-            it -> it.patroni(ManagerStatus.unresponsive("no response")),
+            it -> it.managerStatus(ManagerStatus.unresponsive("no response")),
             "patroni-silent",
             "patroni"),
-        new Case(it -> it.patroni(patroni(true, "streaming", false)), "patroni-paused", "patroni"),
         new Case(
-            it -> it.patroni(new ManagerStatus(false, List.of(), null, "Access is denied")),
+            it -> it.managerStatus(patroniStatus(true, "streaming", false)),
+            "patroni-paused",
+            "patroni"),
+        new Case(
+            it -> it.managerStatus(new ManagerStatus(false, List.of(), null, "Access is denied")),
             "patroni-denied",
             "patroni"),
         new Case(
             it ->
                 new Answers(TestCluster.healthy().paused())
-                    .patroni(patroni(false, "streaming", false)),
+                    .managerStatus(patroniStatus(false, "streaming", false)),
             "patroni-not-paused",
             "patroni"),
         new Case(
-            it -> it.patroni(patroni(false, "start failed", false)),
+            it -> it.managerStatus(patroniStatus(false, "start failed", false)),
             "patroni-member beta",
             "patroni"),
         new Case(
-            it -> it.patroni(patroni(false, "streaming", true)), "patroni-restart beta", "patroni"),
-        new Case(it -> it.holds("beta", Answers.THEIRS, 0, 1), "held-elsewhere"),
+            it -> it.managerStatus(patroniStatus(false, "streaming", true)),
+            "patroni-restart beta",
+            "patroni"),
+        new Case(it -> it.withMarker("beta", Answers.OTHER_INSTALLATION, 0, 1), "held-elsewhere"),
         new Case(
-            it -> it.entitled(new OwnershipRecord(Answers.OURS, 1, true, false, false)),
+            it ->
+                it.withOwnershipRecord(
+                    new OwnershipRecord(Answers.OWN_INSTALLATION, 1, true, false, false)),
             "taken-over"),
         new Case(
-            it -> new Answers(new TestCluster().without("beta", "gamma").writes("alpha", 1000)),
+            it ->
+                new Answers(new TestCluster().withoutNodes("beta", "gamma").writes("alpha", 1000)),
             "no-standby"),
-        new Case(it -> it.refuses("beta", "28P01"), "password-refused beta", "loss-not-allowed"),
-        new Case(it -> it.refuses("beta", "28000"), "not-admitted beta", "loss-not-allowed"),
-        new Case(it -> it.refuses("beta", "08001"), "no-sign-in beta", "loss-not-allowed"),
+        new Case(
+            it -> it.refusesConnection("beta", "28P01"),
+            "password-refused beta",
+            "loss-not-allowed"),
+        new Case(
+            it -> it.refusesConnection("beta", "28000"), "not-admitted beta", "loss-not-allowed"),
+        new Case(
+            it -> it.refusesConnection("beta", "08001"), "no-sign-in beta", "loss-not-allowed"),
         new Case(
             it -> it.set("beta", "allow_alter_system", "off"),
             "alter-system-off beta",
             "loss-not-allowed"),
         new Case(
-            it -> it.says("beta", Kind.UNWRITTEN_SETTING, "Permission denied", "", ""),
+            it -> it.addFact("beta", Kind.UNWRITTEN_SETTING, "Permission denied", "", ""),
             "alter-system-fails beta",
             "loss-not-allowed"),
         new Case(
-            it -> it.says("beta", Kind.BROKEN_FILE, "postgresql.conf, line 7", "syntax error", ""),
+            it ->
+                it.addFact("beta", Kind.BROKEN_FILE, "postgresql.conf, line 7", "syntax error", ""),
             "settings-unreadable beta",
             "loss-not-allowed"),
         new Case(it -> it.set("beta", "fsync", "off"), "no-fsync beta"),
         new Case(
-            it -> it.says("alpha", Kind.PASSWORD_END, "replicator", "2027-01-01", ""),
+            it -> it.addFact("alpha", Kind.PASSWORD_END, "replicator", "2027-01-01", ""),
             "password-ends"),
         new Case(
-            it -> it.says("beta", Kind.COMMAND_LINE, "primary_conninfo", "", ""),
+            it -> it.addFact("beta", Kind.COMMAND_LINE, "primary_conninfo", "", ""),
             "upstream-fixed beta",
             "loss-not-allowed"),
         new Case(
             it ->
-                it.says(
+                it.addFact(
                     "beta", Kind.COMMAND_LINE, "default_transaction_read_only", "read-only", ""),
             "read-only-fixed beta"),
         new Case(
-            it -> it.says("alpha", Kind.COMMAND_LINE, "synchronous_standby_names", "", ""),
+            it -> it.addFact("alpha", Kind.COMMAND_LINE, "synchronous_standby_names", "", ""),
             "fence-fixed alpha"),
-        new Case(it -> it.lacks("promote"), "right-to-promote"),
-        new Case(it -> it.lacks("end-sessions"), "right-to-fence"),
-        new Case(it -> it.lacks("read-settings"), "right-to-promote"),
-        new Case(it -> it.lacks("read-histories"), "right-to-see"),
+        new Case(it -> it.lacksPrivileges("promote"), "right-to-promote"),
+        new Case(it -> it.lacksPrivileges("end-sessions"), "right-to-fence"),
+        new Case(it -> it.lacksPrivileges("read-settings"), "right-to-promote"),
+        new Case(it -> it.lacksPrivileges("read-histories"), "right-to-see"),
         new Case(
-            it -> it.lacks("promote", "set-primary-conninfo", "watch"),
+            it -> it.lacksPrivileges("promote", "set-primary-conninfo", "watch"),
             "watched-only",
             "right-to-see"),
         new Case(
             it -> {
-              Answers servers = new Answers(asynchronous());
+              Answers servers = new Answers(asynchronousCluster());
               List.of("alpha", "beta", "gamma")
                   .forEach(node -> servers.set(node, "synchronous_standby_names", ""));
               return servers;
@@ -258,100 +279,101 @@ class ReadinessTableTest {
                     .set("gamma", "primary_slot_name", "standby"),
             "shared-slot gamma"),
         new Case(
-            it -> it.says("alpha", Kind.UNLOGGED, "shop", "2", ""),
+            it -> it.addFact("alpha", Kind.UNLOGGED, "shop", "2", ""),
             "unlogged-tables beta",
             "unlogged-tables gamma"),
         new Case(
             it ->
-                it.silent("beta", Kind.REPLAY)
-                    .says("beta", Kind.REPLAY, "RecoveryPause", "paused", ""),
+                it.removeFacts("beta", Kind.REPLAY)
+                    .addFact("beta", Kind.REPLAY, "RecoveryPause", "paused", ""),
             "replay-paused beta",
             "commits-would-wait"),
         new Case(
             it ->
                 it.set("beta", "recovery_target_time", "2026-12-01 08:00:00+00")
-                    .silent("beta", Kind.REPLAY)
-                    .says("beta", Kind.REPLAY, "RecoveryPause", "paused", ""),
+                    .removeFacts("beta", Kind.REPLAY)
+                    .addFact("beta", Kind.REPLAY, "RecoveryPause", "paused", ""),
             "recovery-target beta",
             "commits-would-wait"),
         new Case(
             it ->
-                it.lacks("keep-slots", "set-primary-slot-name")
+                it.lacksPrivileges("keep-slots", "set-primary-slot-name")
                     .set("beta", "primary_slot_name", "beta")
-                    .says("alpha", Kind.SLOT, "beta", "", ""),
+                    .addFact("alpha", Kind.SLOT, "beta", "", ""),
             "slots-missing-synchronous gamma"),
         new Case(
             it ->
-                it.lacks("keep-slots")
+                it.lacksPrivileges("keep-slots")
                     .set("beta", "primary_slot_name", "beta")
-                    .says("alpha", Kind.SLOT, "beta", "", ""),
+                    .addFact("alpha", Kind.SLOT, "beta", "", ""),
             "slots-missing gamma"),
         new Case(
             it ->
-                it.lacks("keep-slots")
+                it.lacksPrivileges("keep-slots")
                     .set("beta", "primary_slot_name", "beta")
-                    .says("gamma", Kind.SLOT, "beta", "keeps nothing", ""),
+                    .addFact("gamma", Kind.SLOT, "beta", "keeps nothing", ""),
             "slots-missing gamma"),
         new Case(
             it ->
-                it.says("beta", Kind.CHECKS_HOST, "", "", "")
-                    .says("gamma", Kind.OTHER_HOST, "gamma", "", ""),
+                it.addFact("beta", Kind.CHECKS_HOST, "", "", "")
+                    .addFact("gamma", Kind.OTHER_HOST, "gamma", "", ""),
             "not-followed-synchronous gamma"),
         new Case(
             it ->
-                lenient(FailureResponse.FAIL_OVER).says("beta", Kind.STREAMS_TO_NOBODY, "", "", ""),
+                lossTolerant(FailureResponse.FAIL_OVER)
+                    .addFact("beta", Kind.STREAMS_TO_NOBODY, "", "", ""),
             "not-followed beta",
             "region-loses-data"),
         new Case(
-            it -> it.says("beta", Kind.MISSING_PROGRAM, "restore_command", "/opt/fetch", ""),
+            it -> it.addFact("beta", Kind.MISSING_PROGRAM, "restore_command", "/opt/fetch", ""),
             "restore-command-missing beta",
             "loss-not-allowed"),
         new Case(
-            it -> it.says("beta", Kind.MISSING_PROGRAM, "recovery_end_command", "/opt/tell", ""),
+            it -> it.addFact("beta", Kind.MISSING_PROGRAM, "recovery_end_command", "/opt/tell", ""),
             "end-command-missing beta"),
         new Case(
-            it -> it.silent("beta", Kind.RECEIVER).silent("gamma", Kind.RECEIVER),
+            it -> it.removeFacts("beta", Kind.RECEIVER).removeFacts("gamma", Kind.RECEIVER),
             "no-witness",
             "commits-would-wait",
             "no-wal beta",
             "no-wal gamma"),
         new Case(
-            it -> it.says("beta", Kind.FATAL_COMMAND, "restore_command", "", ""),
+            it -> it.addFact("beta", Kind.FATAL_COMMAND, "restore_command", "", ""),
             "command-ends-standby beta"),
         new Case(
             it ->
-                it.says("beta", Kind.FATAL_COMMAND, "restore_command", "", "")
-                    .says("gamma", Kind.FATAL_COMMAND, "restore_command", "", ""),
+                it.addFact("beta", Kind.FATAL_COMMAND, "restore_command", "", "")
+                    .addFact("gamma", Kind.FATAL_COMMAND, "restore_command", "", ""),
             "command-ends-standby"),
         new Case(
             it ->
-                it.says("alpha", Kind.CLIENT, "10.0.1.3", "", "")
-                    .says("beta", Kind.CLIENT_RULE, "127.0.0.1", "255.255.255.255", "md5"),
+                it.addFact("alpha", Kind.CLIENT, "10.0.1.3", "", "")
+                    .addFact("beta", Kind.CLIENT_RULE, "127.0.0.1", "255.255.255.255", "md5"),
             "clients-refused"),
         new Case(
             it ->
-                it.says("alpha", Kind.CLIENT, "10.0.1.3", "", "")
-                    .says("alpha", Kind.CLIENT, "127.0.0.1", "", "")
-                    .says("beta", Kind.CLIENT_RULE, "10.0.0.0", "255.255.255.0", "md5")
-                    .says("gamma", Kind.CLIENT_RULE, "10.0.0.0", "255.0.0.0", "md5")
-                    .says("alpha", Kind.CLIENT, "10.0.0.7", "", ""),
+                it.addFact("alpha", Kind.CLIENT, "10.0.1.3", "", "")
+                    .addFact("alpha", Kind.CLIENT, "127.0.0.1", "", "")
+                    .addFact("beta", Kind.CLIENT_RULE, "10.0.0.0", "255.255.255.0", "md5")
+                    .addFact("gamma", Kind.CLIENT_RULE, "10.0.0.0", "255.0.0.0", "md5")
+                    .addFact("alpha", Kind.CLIENT, "10.0.0.7", "", ""),
             "clients-refused beta"),
         new Case(
             it ->
-                it.says("alpha", Kind.SLOT, "barman", "", "used")
-                    .says("alpha", Kind.SLOT, "gamma", "", "used")
-                    .says("alpha", Kind.SLOT, "old", "", "")
+                it.addFact("alpha", Kind.SLOT, "barman", "", "used")
+                    .addFact("alpha", Kind.SLOT, "gamma", "", "used")
+                    .addFact("alpha", Kind.SLOT, "old", "", "")
                     .set("gamma", "primary_slot_name", "gamma")
-                    .says("gamma", Kind.SLOT, "barman", "", ""),
+                    .addFact("gamma", Kind.SLOT, "barman", "", ""),
             "other-slot-stays beta"),
         new Case(
             it ->
-                it.says("alpha", Kind.LOCALES, "2.27", "", "")
-                    .says("beta", Kind.LOCALES, "2.36", "", "")
-                    .says("gamma", Kind.LOCALES, "2.27", "", ""),
+                it.addFact("alpha", Kind.LOCALES, "2.27", "", "")
+                    .addFact("beta", Kind.LOCALES, "2.36", "", "")
+                    .addFact("gamma", Kind.LOCALES, "2.27", "", ""),
             "other-locales beta"),
         new Case(
-            it -> it.refuses("beta", "28P01").refuses("gamma", "28P01"),
+            it -> it.refusesConnection("beta", "28P01").refusesConnection("gamma", "28P01"),
             "nobody-left",
             "password-refused beta",
             "password-refused gamma"),
@@ -360,64 +382,65 @@ class ReadinessTableTest {
             it -> new Answers(TestCluster.healthy().automaticFailover(false)),
             "automatic-failover-off"),
         new Case(
-            it -> it.says("alpha", Kind.SUBSCRIPTION, "feed", "shop", ""), "subscription alpha"),
+            it -> it.addFact("alpha", Kind.SUBSCRIPTION, "feed", "shop", ""), "subscription alpha"),
         new Case(
             it ->
-                it.lacks("end-sessions-of-superusers")
-                    .says("alpha", Kind.SUPERUSER_SESSION, "postgres", "agent", "4711"),
+                it.lacksPrivileges("end-sessions-of-superusers")
+                    .addFact("alpha", Kind.SUPERUSER_SESSION, "postgres", "agent", "4711"),
             "superuser-session alpha"),
         new Case(
-            _ -> new Answers(healthyWith("ROLE app")),
+            _ -> new Answers(healthyWithExemption("ROLE app")),
             "does-not-wait alpha",
             "silence-waits",
             "region-prevents-failover"),
-        new Case(_ -> new Answers(healthyWith("SUBSCRIPTION feed")), "does-not-wait alpha"),
-        new Case(it -> it.silent("beta", Kind.RECEIVER), "no-wal beta"),
+        new Case(
+            _ -> new Answers(healthyWithExemption("SUBSCRIPTION feed")), "does-not-wait alpha"),
+        new Case(it -> it.removeFacts("beta", Kind.RECEIVER), "no-wal beta"),
         new Case(
             it ->
-                it.silent("beta", Kind.RECEIVER)
-                    .says("beta", Kind.RECEIVER, "beta", "gamma", "5432"),
+                it.removeFacts("beta", Kind.RECEIVER)
+                    .addFact("beta", Kind.RECEIVER, "beta", "gamma", "5432"),
             "cascaded beta",
             "witness-by-cascade gamma"),
         new Case(ReadinessTableTest::cascadedOnDebian, "witness-by-cascade gamma", "cascaded beta"),
         new Case(it -> it.set("beta", "recovery_min_apply_delay", "60000"), "delayed beta"),
         new Case(
             it ->
-                it.silent("beta", Kind.REPLAY)
-                    .says("beta", Kind.REPLAY, "relation", "", "sessions"),
+                it.removeFacts("beta", Kind.REPLAY)
+                    .addFact("beta", Kind.REPLAY, "relation", "", "sessions"),
             "replay-held-up beta"),
         new Case(
             it ->
-                it.silent("beta", Kind.REPLAY)
-                    .says("beta", Kind.REPLAY, "relation", "", "superuser"),
+                it.removeFacts("beta", Kind.REPLAY)
+                    .addFact("beta", Kind.REPLAY, "relation", "", "superuser"),
             "replay-held-by-superuser",
             "replay-held-up beta"),
         new Case(
             it ->
                 it.set("beta", "primary_slot_name", "beta")
-                    .says("alpha", Kind.SLOT, "beta", "", "")
+                    .addFact("alpha", Kind.SLOT, "beta", "", "")
                     .set("gamma", "max_replication_slots", "0"),
             "slots-missing gamma"),
         new Case(
             it ->
-                lenient(FailureResponse.FAIL_OVER)
-                    .lacks("keep-slots")
+                lossTolerant(FailureResponse.FAIL_OVER)
+                    .lacksPrivileges("keep-slots")
                     .set("beta", "primary_slot_name", "beta"),
             "slots-missing gamma",
             "region-loses-data"),
         new Case(
-            it -> it.says("gamma", Kind.PASSWORD_LINE, "alpha", "5432", ""),
+            it -> it.addFact("gamma", Kind.PASSWORD_LINE, "alpha", "5432", ""),
             "no-password-line gamma",
             "commits-would-wait"),
         new Case(
             it ->
-                it.says("beta", Kind.PASSWORD_LINE, "gamma", "5432", "")
-                    .says("beta", Kind.PASSWORD_LINE, "*", "5433", ""),
+                it.addFact("beta", Kind.PASSWORD_LINE, "gamma", "5432", "")
+                    .addFact("beta", Kind.PASSWORD_LINE, "*", "5433", ""),
             "no-password-line beta"),
         new Case(
             it ->
-                streamingFrom(it, "10.0.1.3")
-                    .says("beta", Kind.REPLICATION_RULE, "10.0.0.0", "255.255.255.0", "md5"),
+                withStandbyAddresses(it, "10.0.1.3")
+                    .addFact("beta", Kind.REPLICATION_RULE, "10.0.0.0", "255.255.255.0", "md5"),
             "standby-refused beta",
             "commits-would-wait"),
         new Case(
@@ -427,7 +450,7 @@ class ReadinessTableTest {
             "timeline-fixed gamma",
             "commits-would-wait"),
         new Case(
-            it -> it.says("beta", Kind.UNREADABLE_UPSTREAM, "cannot be read", "", ""),
+            it -> it.addFact("beta", Kind.UNREADABLE_UPSTREAM, "cannot be read", "", ""),
             "upstream-unreadable beta",
             "loss-not-allowed"),
         new Case(it -> it.set("alpha", "data_checksums", "off"), "no-rewind alpha"),
@@ -436,48 +459,49 @@ class ReadinessTableTest {
         new Case(
             it -> it.set("beta", "wal_keep_size", "64").set("beta", "max_wal_size", "1024"),
             "wal-retention-low"),
-        new Case(it -> it.says("beta", Kind.HBA_ERROR, "line 1", "", ""), "hba-invalid beta"),
+        new Case(it -> it.addFact("beta", Kind.HBA_ERROR, "line 1", "", ""), "hba-invalid beta"),
         new Case(
             _ ->
-                new Answers(TestCluster.healthy().joined("delta").receivesNothing("delta", 1000))
+                new Answers(TestCluster.healthy().withNode("delta").receivesNothing("delta", 1000))
                     .rejoinFails("delta"),
             "rejoin-failed delta"),
         new Case(
-            _ -> new Answers(TestCluster.healthy().joined("delta").stranger("delta", 1000)),
+            _ -> new Answers(TestCluster.healthy().withNode("delta").foreignStandby("delta", 1000)),
             "standby-diverged delta"),
         new Case(
             it ->
-                it.silent("beta", Kind.RECEIVER)
-                    .says("beta", Kind.POSITION, "1000", "", "")
-                    .says("alpha", Kind.OLDEST_WAL, "1001", "", ""),
+                it.removeFacts("beta", Kind.RECEIVER)
+                    .addFact("beta", Kind.POSITION, "1000", "", "")
+                    .addFact("alpha", Kind.OLDEST_WAL, "1001", "", ""),
             "wal-gone beta",
             "no-wal beta"),
         new Case(
-            it -> it.says("alpha", Kind.UNHELD_ROLE, "ROLE batch", "ALTER ROLE batch RESET", ""),
+            it -> it.addFact("alpha", Kind.UNHELD_ROLE, "ROLE batch", "ALTER ROLE batch RESET", ""),
             "unheld-role alpha"),
         new Case(
-            it -> it.says("alpha", Kind.LOOSE_ROLE, "ROLE batch", "ALTER ROLE batch RESET", ""),
+            it -> it.addFact("alpha", Kind.LOOSE_ROLE, "ROLE batch", "ALTER ROLE batch RESET", ""),
             "may-insist alpha"),
         new Case(
-            it -> it.says("beta", Kind.CERTIFICATE, "2027-01-01", "", ""), "certificate-ends beta"),
+            it -> it.addFact("beta", Kind.CERTIFICATE, "2027-01-01", "", ""),
+            "certificate-ends beta"),
         new Case(Answers::withoutRejoinCommand, "no-rejoin-command"),
-        new Case(it -> it.says("beta", Kind.PGPOOL, "the role pgpool", "", ""), "pgpool"),
+        new Case(it -> it.addFact("beta", Kind.PGPOOL, "the role pgpool", "", ""), "pgpool"),
         new Case(
             it ->
                 new Answers(
                         new TestCluster()
-                            .reports("beta", "db2")
-                            .synchronous("ANY 1 (alpha, db2, gamma)")
+                            .withReceiverName("beta", "db2")
+                            .standbyNames("ANY 1 (alpha, db2, gamma)")
                             .writes("alpha", 1000)
                             .streams("beta", 1000)
                             .streams("gamma", 1000))
                     .rejoiningWithoutNames(),
             "rejoins-uncounted beta"),
         new Case(
-            it -> it.controlledFrom(it.cluster.node("alpha").region()), "control-database-beside"),
+            it -> it.controlRegion(it.cluster.node("alpha").region()), "control-database-beside"),
         new Case(
             it -> {
-              it.cluster.regionOrder(it.cluster.node("beta").region()).home("ask");
+              it.cluster.regionOrder(it.cluster.node("beta").region()).failbackMode("ask");
               return it;
             },
             "away-from-home beta"),
@@ -500,12 +524,12 @@ class ReadinessTableTest {
         new Case(
             it -> it.set("beta", "synchronous_standby_names", "ANY 2 (alpha, beta, gamma)"),
             "commits-would-wait"),
-        new Case(it -> it.silent("alpha", Kind.SENDER), "commits-wait alpha"),
+        new Case(it -> it.removeFacts("alpha", Kind.SENDER), "commits-wait alpha"),
         new Case(
             it ->
-                it.silent("beta", Kind.RECEIVER)
-                    .says("beta", Kind.RECEIVER, "be_ta", "alpha", "5432")
-                    .says("alpha", Kind.SENDER, "be_ta", "streaming", ""),
+                it.removeFacts("beta", Kind.RECEIVER)
+                    .addFact("beta", Kind.RECEIVER, "be_ta", "alpha", "5432")
+                    .addFact("alpha", Kind.SENDER, "be_ta", "streaming", ""),
             "other-name beta"),
         new Case(
             it ->
@@ -516,7 +540,7 @@ class ReadinessTableTest {
             _ ->
                 new Answers(
                         new TestCluster()
-                            .without("gamma")
+                            .withoutNodes("gamma")
                             .writes("alpha", 1000)
                             .streams("beta", 1000))
                     .set(
@@ -530,17 +554,17 @@ class ReadinessTableTest {
             it -> it.set("alpha", "default_transaction_read_only", "on", "user"),
             "read-only-role alpha"),
         new Case(
-            _ -> lenient(FailureResponse.ALERT),
+            _ -> lossTolerant(FailureResponse.ALERT),
             "silence-waits",
             "region-loses-data",
             "region-prevents-failover"),
         new Case(it -> it.set("beta", "restore_command", "true"), "archive-first beta"),
-        new Case(it -> it.says("alpha", Kind.LOST_SLOT, "beta", "lost", ""), "lost-slot alpha"),
-        new Case(it -> it.says("beta", Kind.XMIN_SLOT, "gamma", "730", ""), "xmin-slot beta"),
+        new Case(it -> it.addFact("alpha", Kind.LOST_SLOT, "beta", "lost", ""), "lost-slot alpha"),
+        new Case(it -> it.addFact("beta", Kind.XMIN_SLOT, "gamma", "730", ""), "xmin-slot beta"),
         new Case(
             it ->
-                it.says("alpha", Kind.LOGICAL_SLOT, "cdc", "shop", "")
-                    .says("beta", Kind.LOGICAL_SLOT, "cdc", "shop", "ready"),
+                it.addFact("alpha", Kind.LOGICAL_SLOT, "cdc", "shop", "")
+                    .addFact("beta", Kind.LOGICAL_SLOT, "cdc", "shop", "ready"),
             "logical-slot-stays gamma"),
         new Case(
             LogicalSlotLossTest::withSlot, "logical-slot-loss beta", "logical-slot-loss gamma"),
@@ -550,38 +574,39 @@ class ReadinessTableTest {
         new Case(
             it ->
                 it.set("beta", "synchronized_standby_slots", "beta, gamma")
-                    .says("beta", Kind.SLOT, "gamma", "", ""),
+                    .addFact("beta", Kind.SLOT, "gamma", "", ""),
             "subscribers-would-wait beta"),
         new Case(
             it ->
                 it.set("beta", "synchronized_standby_slots", "\"beta\",gamma")
                     .set("beta", "primary_slot_name", "beta")
-                    .says("beta", Kind.SLOT, "beta", "", "")
-                    .says("beta", Kind.SLOT, "gamma", "", "")
-                    .says("gamma", Kind.SLOT, "beta", "", ""),
+                    .addFact("beta", Kind.SLOT, "beta", "", "")
+                    .addFact("beta", Kind.SLOT, "gamma", "", "")
+                    .addFact("gamma", Kind.SLOT, "beta", "", ""),
             "subscribers-would-wait beta"),
         new Case(
             it ->
-                it.lacks("end-sessions-of-superusers").set("beta", "sync_replication_slots", "on"),
+                it.lacksPrivileges("end-sessions-of-superusers")
+                    .set("beta", "sync_replication_slots", "on"),
             "slot-sync-waits beta"),
         new Case(
-            it -> it.says("alpha", Kind.PREPARED, "tx-1", "shop", ""),
+            it -> it.addFact("alpha", Kind.PREPARED, "tx-1", "shop", ""),
             "prepared-transaction alpha"),
         new Case(
-            it -> it.says("beta", Kind.ARCHIVE_FAILURE, "0001", "yesterday", ""),
+            it -> it.addFact("beta", Kind.ARCHIVE_FAILURE, "0001", "yesterday", ""),
             "archiving-fails beta"),
         new Case(
-            it -> it.says("alpha", Kind.ARCHIVE_DELAY, "0001", "yesterday", ""),
+            it -> it.addFact("alpha", Kind.ARCHIVE_DELAY, "0001", "yesterday", ""),
             "archiving-stalled alpha"),
         new Case(it -> it.archiveGap(BackfillMethod.COMMAND), "archive-gap alpha"),
         new Case(it -> it.archiveGap(BackfillMethod.NONE), "archive-gap-permanent alpha"));
   }
 
   /** All call themselves 15/main, and beta names its upstream otherwise than the inventory. */
-  private static Answers streamingFrom(Answers it, String gamma) {
-    return it.silent("alpha", Kind.SENDER)
-        .says("alpha", Kind.SENDER, "beta", "streaming", "10.0.0.2")
-        .says("alpha", Kind.SENDER, "gamma", "streaming", gamma);
+  private static Answers withStandbyAddresses(Answers it, String gammaAddress) {
+    return it.removeFacts("alpha", Kind.SENDER)
+        .addFact("alpha", Kind.SENDER, "beta", "streaming", "10.0.0.2")
+        .addFact("alpha", Kind.SENDER, "gamma", "streaming", gammaAddress);
   }
 
   /** The first line that fits decides; what only the server can tell is taken to fit. */
@@ -599,35 +624,35 @@ class ReadinessTableTest {
     "'',        10.0.1.2,      255.255.255.255, md5, false"
   })
   void reportsStandbyWithoutMatchingHbaEntry(
-      String gamma, String address, String netmask, String method, boolean refused) {
+      String gammaAddress, String address, String netmask, String method, boolean refused) {
     Answers servers =
-        streamingFrom(new Answers(TestCluster.healthy()), gamma)
-            .says("beta", Kind.REPLICATION_RULE, address, netmask, method)
-            .says("beta", Kind.REPLICATION_RULE, "10.9.0.0", "255.255.0.0", "md5");
+        withStandbyAddresses(new Answers(TestCluster.healthy()), gammaAddress)
+            .addFact("beta", Kind.REPLICATION_RULE, address, netmask, method)
+            .addFact("beta", Kind.REPLICATION_RULE, "10.9.0.0", "255.255.0.0", "md5");
 
     assertThat(servers.readiness().findings())
         .extracting(Finding::check)
         .satisfies(it -> assertThat(it.contains("standby-refused")).isEqualTo(refused));
   }
 
-  private static Answers cascadedOnDebian(Answers healthy) {
+  private static Answers cascadedOnDebian(Answers servers) {
     for (String node : List.of("beta", "gamma")) {
-      healthy
-          .silent(node, Kind.RECEIVER)
-          .says(node, Kind.RECEIVER, "15/main", "db-" + node, "5432");
+      servers
+          .removeFacts(node, Kind.RECEIVER)
+          .addFact(node, Kind.RECEIVER, "15/main", "db-" + node, "5432");
     }
-    return healthy
+    return servers
         .set("alpha", "synchronous_standby_names", "ANY 1 (\"15/main\")")
         .set("beta", "synchronous_standby_names", "ANY 1 (\"15/main\")")
         .set("gamma", "synchronous_standby_names", "ANY 1 (\"15/main\")")
-        .silent("alpha", Kind.SENDER)
-        .says("alpha", Kind.SENDER, "15/main", "streaming", "")
-        .says("gamma", Kind.SENDER, "15/main", "streaming", "");
+        .removeFacts("alpha", Kind.SENDER)
+        .addFact("alpha", Kind.SENDER, "15/main", "streaming", "")
+        .addFact("gamma", Kind.SENDER, "15/main", "streaming", "");
   }
 
   @Test
   void healthyClusterHasNoFindings() {
-    assertThat(healthy().found()).isEmpty();
+    assertThat(healthy().findings()).isEmpty();
     assertThat(healthy().readiness().ready()).isTrue();
     assertThat(healthy().readiness().needsOperator()).isFalse();
   }
@@ -635,7 +660,7 @@ class ReadinessTableTest {
   /** Every row is tried above: one that looks at such a setting would fail there. */
   @Test
   void readingUnqueriedSettingThrows() {
-    ServerInspection server = healthy().acts().servers().getFirst();
+    ServerInspection server = healthy().ownership().servers().getFirst();
 
     assertThatThrownBy(() -> server.setting("work_mem"))
         .hasMessageContaining("work_mem is not queried");
@@ -643,43 +668,44 @@ class ReadinessTableTest {
 
   @Test
   void ignoresSlotSyncWorkerWithSuperuserOrFixedVersion() {
-    Answers superuser = healthy().set("beta", "sync_replication_slots", "on");
-    assertThat(superuser.found()).isEmpty();
+    Answers superuserServers = healthy().set("beta", "sync_replication_slots", "on");
+    assertThat(superuserServers.findings()).isEmpty();
 
     for (String version : List.of("170010", "180004")) {
       assertThat(
-              superuser
-                  .lacks("end-sessions-of-superusers")
-                  .silent("beta", Kind.SERVER)
-                  .says("beta", Kind.SERVER, "standby", version, "failover")
-                  .found())
+              superuserServers
+                  .lacksPrivileges("end-sessions-of-superusers")
+                  .removeFacts("beta", Kind.SERVER)
+                  .addFact("beta", Kind.SERVER, "standby", version, "failover")
+                  .findings())
           .isEmpty();
     }
   }
 
   @ParameterizedTest
   @MethodSource("cases")
-  void eachCheckDetectsItsCondition(Case one) {
-    assertThat(one.change().apply(healthy()).found()).containsExactlyInAnyOrder(one.found());
+  void eachCheckDetectsItsCondition(Case testCase) {
+    assertThat(testCase.change().apply(healthy()).findings())
+        .containsExactlyInAnyOrder(testCase.found());
   }
 
   @Test
   void ignoresTheFailedRejoinOfAStreamingNode() {
-    assertThat(healthy().rejoinFails("beta").found()).isEmpty();
+    assertThat(healthy().rejoinFails("beta").findings()).isEmpty();
   }
 
   @Test
   void everyCheckHasATestCase() {
-    assertThat(cases().map(Case::check).distinct())
+    assertThat(cases().map(Case::checkId).distinct())
         .containsExactlyInAnyOrderElementsOf(
-            ReadinessTable.ROWS.stream().map(ReadinessCheck::id).toList());
+            ReadinessTable.CHECKS.stream().map(ReadinessCheck::id).toList());
   }
 
   /** A placeholder that nobody fills would be shown to people; one is for them to write. */
   @ParameterizedTest
   @MethodSource("cases")
-  void findingsAreCompleteSentences(Case one) {
-    assertThat(one.change().apply(healthy()).readiness().findings())
+  void findingsAreCompleteSentences(Case testCase) {
+    assertThat(testCase.change().apply(healthy()).readiness().findings())
         .allSatisfy(finding ->
             assertThat(
                     (finding.consequence() + finding.remedy() + finding.statement())
@@ -690,8 +716,8 @@ class ReadinessTableTest {
   /** What bars a standby is told after its name, among its fellows. */
   @ParameterizedTest
   @MethodSource("cases")
-  void blockingFindingsStartWithNodeName(Case one) {
-    assertThat(one.change().apply(healthy()).readiness().findings())
+  void blockingFindingsStartWithNodeName(Case testCase) {
+    assertThat(testCase.change().apply(healthy()).readiness().findings())
         .filteredOn(it -> it.severity().forbidsFailover() || it.severity().forbidsSwitchover())
         .filteredOn(it -> it.node() != null)
         .allSatisfy(it -> assertThat(it.consequence()).startsWith(it.node() + " ").endsWith("."));
@@ -702,7 +728,7 @@ class ReadinessTableTest {
   void wildcardQuorumCannotFenceUnresponsivePrimary() {
     TestCluster cluster =
         new TestCluster()
-            .synchronous("*")
+            .standbyNames("*")
             .writes("alpha", 1000)
             .streams("beta", 1000)
             .streams("gamma", 1000);
@@ -722,19 +748,19 @@ class ReadinessTableTest {
   @Test
   void undetachableStandbyPreventsLosslessProof() {
     Answers servers = healthy().set("beta", "allow_alter_system", "off");
-    Readiness found = servers.readiness();
+    Readiness readiness = servers.readiness();
 
-    assertThat(found.ready()).isFalse();
-    assertThat(found.needsOperator()).isTrue();
-    assertThat(found.standbyBlocker(servers.cluster.node("beta"), Severity::forbidsSwitchover))
+    assertThat(readiness.ready()).isFalse();
+    assertThat(readiness.needsOperator()).isTrue();
+    assertThat(readiness.standbyBlocker(servers.cluster.node("beta"), Severity::forbidsSwitchover))
         .isPresent();
-    assertThat(found.standbyBlocker(servers.cluster.node("gamma"), Severity::forbidsSwitchover))
+    assertThat(readiness.standbyBlocker(servers.cluster.node("gamma"), Severity::forbidsSwitchover))
         .isEmpty();
   }
 
   @Test
   void undetachableStandbyIsNeverPromoted() {
-    assertThat(ReadinessTable.ROWS)
+    assertThat(ReadinessTable.CHECKS)
         .filteredOn(row -> Readiness.preventsDetach(row.id()))
         .hasSizeGreaterThan(1)
         .allSatisfy(row -> assertThat(row.severity()).isEqualTo(Severity.FORBIDS_BOTH));
@@ -744,33 +770,33 @@ class ReadinessTableTest {
   void reportsNoCandidateWhenNoStandbyCanBeDetached() {
     Answers servers =
         healthy()
-            .says("beta", Kind.UNREADABLE_UPSTREAM, "cannot be read", "", "")
-            .says("gamma", Kind.UNREADABLE_UPSTREAM, "cannot be read", "", "");
+            .addFact("beta", Kind.UNREADABLE_UPSTREAM, "cannot be read", "", "")
+            .addFact("gamma", Kind.UNREADABLE_UPSTREAM, "cannot be read", "", "");
 
-    assertThat(servers.found())
+    assertThat(servers.findings())
         .containsExactlyInAnyOrder(
             "nobody-left", "upstream-unreadable beta", "upstream-unreadable gamma");
   }
 
   @Test
   void staysReadyWhenOneOfTwoStandbysIsBlocked() {
-    Readiness found =
+    Readiness readiness =
         healthy()
             .set("alpha", "max_connections", "200")
             .set("gamma", "max_connections", "200")
             .readiness();
 
-    assertThat(found.ready()).isTrue();
-    assertThat(found.needsOperator()).isTrue();
+    assertThat(readiness.ready()).isTrue();
+    assertThat(readiness.needsOperator()).isTrue();
   }
 
   /** It is dead by then; whoever replaces it has to know that it cannot be fenced. */
   @Test
   void primaryRejectingConnectionsBlocksOnlySwitchover() {
-    Readiness found = healthy().refuses("alpha", "28P01").readiness();
+    Readiness readiness = healthy().refusesConnection("alpha", "28P01").readiness();
 
-    assertThat(found.ready()).isTrue();
-    assertThat(found.clusterBlockers(Severity::forbidsSwitchover))
+    assertThat(readiness.ready()).isTrue();
+    assertThat(readiness.clusterBlockers(Severity::forbidsSwitchover))
         .extracting(Finding::check)
         .containsExactly("password-refused");
   }
@@ -778,11 +804,11 @@ class ReadinessTableTest {
   /** Whoever is to switch automatic failover on has to see before what it would run into. */
   @Test
   void reportsOtherBlockersWhileAutomaticFailoverIsOff() {
-    Answers servers = new Answers(asynchronous().automaticFailover(false));
+    Answers servers = new Answers(asynchronousCluster().automaticFailover(false));
     List.of("alpha", "beta", "gamma")
         .forEach(node -> servers.set(node, "synchronous_standby_names", ""));
 
-    assertThat(servers.found())
+    assertThat(servers.findings())
         .containsExactlyInAnyOrder(
             "loss-not-allowed", "automatic-failover-off", "region-loses-data");
   }
@@ -790,7 +816,7 @@ class ReadinessTableTest {
   /** Whoever does not check the name of a certificate streams from any host. */
   @Test
   void certificateHostMismatchMattersOnlyWithVerification() {
-    assertThat(healthy().says("gamma", Kind.OTHER_HOST, "gamma", "", "").found()).isEmpty();
+    assertThat(healthy().addFact("gamma", Kind.OTHER_HOST, "gamma", "", "").findings()).isEmpty();
   }
 
   @Test
@@ -798,8 +824,8 @@ class ReadinessTableTest {
     assertThat(
             healthy()
                 .set("beta", "synchronized_standby_slots", "alpha, beta, gamma")
-                .says("beta", Kind.SLOT, "alpha", "", "")
-                .says("beta", Kind.SLOT, "gamma", "", "")
+                .addFact("beta", Kind.SLOT, "alpha", "", "")
+                .addFact("beta", Kind.SLOT, "gamma", "", "")
                 .readiness()
                 .findings())
         .extracting(Finding::statement)
@@ -812,7 +838,7 @@ class ReadinessTableTest {
   @Test
   void delayedStandbyNeedsNoOperator() {
     assertThat(healthy().set("beta", "recovery_min_apply_delay", "60000").readiness())
-        .satisfies(found -> assertThat(found.needsOperator()).isFalse());
+        .satisfies(readiness -> assertThat(readiness.needsOperator()).isFalse());
   }
 
   /** Resuming it would shut it down. */
@@ -821,25 +847,26 @@ class ReadinessTableTest {
     assertThat(
             healthy()
                 .set("alpha", "max_connections", "200")
-                .silent("beta", Kind.REPLAY)
-                .says("beta", Kind.REPLAY, "RecoveryPause", "paused", "")
-                .found())
+                .removeFacts("beta", Kind.REPLAY)
+                .addFact("beta", Kind.REPLAY, "RecoveryPause", "paused", "")
+                .findings())
         .contains("limits-below-primary beta")
         .doesNotContain("replay-paused beta");
   }
 
   @Test
   void mergesHitsOfOneCheckPerNode() {
-    Finding found =
+    Finding finding =
         healthy()
-            .says("alpha", Kind.SUBSCRIPTION, "feed", "shop", "ALTER SUBSCRIPTION feed DISABLE")
-            .says("alpha", Kind.SUBSCRIPTION, "pglogical 77", "mart", "SELECT disable()")
+            .addFact("alpha", Kind.SUBSCRIPTION, "feed", "shop", "ALTER SUBSCRIPTION feed DISABLE")
+            .addFact("alpha", Kind.SUBSCRIPTION, "pglogical 77", "mart", "SELECT disable()")
             .readiness()
             .findings()
             .getFirst();
 
-    assertThat(found.consequence()).contains("feed in database shop, pglogical 77 in");
-    assertThat(found.statement()).isEqualTo("ALTER SUBSCRIPTION feed DISABLE;\nSELECT disable();");
+    assertThat(finding.consequence()).contains("feed in database shop, pglogical 77 in");
+    assertThat(finding.statement())
+        .isEqualTo("ALTER SUBSCRIPTION feed DISABLE;\nSELECT disable();");
   }
 
   @Test
@@ -848,8 +875,8 @@ class ReadinessTableTest {
 
     Readiness readiness =
         healthy()
-            .refuses("gamma", "08001")
-            .lacks("watch")
+            .refusesConnection("gamma", "08001")
+            .lacksPrivileges("watch")
             .hostCheck("beta", HostCheck.Subject.SPACE, "", HostCheck.Status.UNVERIFIED)
             .readiness();
 

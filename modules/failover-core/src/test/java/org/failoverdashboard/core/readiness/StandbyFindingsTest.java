@@ -17,9 +17,9 @@ class StandbyFindingsTest {
 
   @Test
   void suggestsGrantWhenSlotsCannotBeCreated() {
-    servers.lacks("keep-slots").set("beta", "primary_slot_name", "beta");
+    servers.lacksPrivileges("keep-slots").set("beta", "primary_slot_name", "beta");
 
-    assertThat(servers.found("slots-missing"))
+    assertThat(servers.findings("slots-missing"))
         .extracting(Finding::statement)
         .containsExactly("/* on the primary */ GRANT keep-slots;");
   }
@@ -29,10 +29,10 @@ class StandbyFindingsTest {
     servers
         .set("beta", "primary_slot_name", "beta")
         .set("gamma", "max_replication_slots", "2")
-        .says("gamma", Kind.SLOT, "barman", "", "")
-        .says("gamma", Kind.LOGICAL_SLOT, "cdc", "shop", "ready");
+        .addFact("gamma", Kind.SLOT, "barman", "", "")
+        .addFact("gamma", Kind.LOGICAL_SLOT, "cdc", "shop", "ready");
 
-    assertThat(servers.found("slots-missing"))
+    assertThat(servers.findings("slots-missing"))
         .extracting(Finding::statement)
         .containsExactly("/* then restart it */ ALTER SYSTEM SET max_replication_slots = 5;");
   }
@@ -40,37 +40,37 @@ class StandbyFindingsTest {
   @Test
   void aStandbyThatIsNeverPromotedNeedsNoSlots() {
     cluster.neverPromote("gamma");
-    servers.lacks("keep-slots").set("beta", "primary_slot_name", "beta");
+    servers.lacksPrivileges("keep-slots").set("beta", "primary_slot_name", "beta");
 
-    assertThat(servers.found("slots-missing")).isEmpty();
+    assertThat(servers.findings("slots-missing")).isEmpty();
   }
 
   @Test
   void standbyInMaintenanceNeedsNoSlots() {
     cluster.maintenance("gamma");
-    servers.lacks("keep-slots").set("beta", "primary_slot_name", "beta");
+    servers.lacksPrivileges("keep-slots").set("beta", "primary_slot_name", "beta");
 
-    assertThat(servers.found("slots-missing")).isEmpty();
+    assertThat(servers.findings("slots-missing")).isEmpty();
   }
 
   @Test
   void backupSlotMustMatchByName() {
     servers
-        .says("alpha", Kind.SLOT, "barman", "", "used")
-        .says("beta", Kind.SLOT, "another", "", "")
-        .says("gamma", Kind.SLOT, "barman", "", "");
+        .addFact("alpha", Kind.SLOT, "barman", "", "used")
+        .addFact("beta", Kind.SLOT, "another", "", "")
+        .addFact("gamma", Kind.SLOT, "barman", "", "");
 
-    assertThat(servers.found()).containsExactly("other-slot-stays beta");
+    assertThat(servers.findings()).containsExactly("other-slot-stays beta");
   }
 
   @Test
   void logicalSlotMustMatchByNameAndBeReady() {
     servers
-        .says("alpha", Kind.LOGICAL_SLOT, "cdc", "shop", "")
-        .says("beta", Kind.LOGICAL_SLOT, "cdc", "shop", "")
-        .says("gamma", Kind.LOGICAL_SLOT, "another", "shop", "ready");
+        .addFact("alpha", Kind.LOGICAL_SLOT, "cdc", "shop", "")
+        .addFact("beta", Kind.LOGICAL_SLOT, "cdc", "shop", "")
+        .addFact("gamma", Kind.LOGICAL_SLOT, "another", "shop", "ready");
 
-    assertThat(servers.found())
+    assertThat(servers.findings())
         .containsExactlyInAnyOrder("logical-slot-stays beta", "logical-slot-stays gamma");
   }
 
@@ -78,9 +78,9 @@ class StandbyFindingsTest {
   void reportsOnlySlotsThatWouldBlockSubscribers() {
     servers
         .set("beta", "synchronized_standby_slots", "beta, gamma")
-        .says("beta", Kind.SLOT, "gamma", "", "");
+        .addFact("beta", Kind.SLOT, "gamma", "", "");
 
-    assertThat(servers.found("subscribers-would-wait"))
+    assertThat(servers.findings("subscribers-would-wait"))
         .singleElement()
         .satisfies(it -> assertThat(it.consequence()).endsWith("makes them wait for beta."));
   }
@@ -88,46 +88,46 @@ class StandbyFindingsTest {
   @Test
   void fatalCommandOnOnlyCandidateIsClusterWide() {
     cluster.neverPromote("gamma");
-    servers.says("beta", Kind.FATAL_COMMAND, "restore_command", "", "");
+    servers.addFact("beta", Kind.FATAL_COMMAND, "restore_command", "", "");
 
-    assertThat(servers.found()).contains("command-ends-standby");
+    assertThat(servers.findings()).contains("command-ends-standby");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"alpha", "beta"})
-  void comparesCollationVersionsOnlyWhenBothAreKnown(String teller) {
-    assertThat(servers.says(teller, Kind.LOCALES, "2.36", "", "").found()).isEmpty();
+  void comparesCollationVersionsOnlyWhenBothAreKnown(String nodeName) {
+    assertThat(servers.addFact(nodeName, Kind.LOCALES, "2.36", "", "").findings()).isEmpty();
   }
 
   @ParameterizedTest
   @CsvSource({"999, true", "1000, false", "'', false"})
-  void reportsMissingWalOnlyWhenStandbyIsBehindOldestSegment(String position, boolean gone) {
+  void reportsMissingWalOnlyWhenStandbyIsBehindOldestSegment(String position, boolean walRemoved) {
     servers
-        .silent("beta", Kind.RECEIVER)
-        .says("beta", Kind.POSITION, position, "", "")
-        .says("alpha", Kind.OLDEST_WAL, "1000", "", "");
+        .removeFacts("beta", Kind.RECEIVER)
+        .addFact("beta", Kind.POSITION, position, "", "")
+        .addFact("alpha", Kind.OLDEST_WAL, "1000", "", "");
 
-    assertThat(servers.found().contains("wal-gone beta")).isEqualTo(gone);
+    assertThat(servers.findings().contains("wal-gone beta")).isEqualTo(walRemoved);
   }
 
   @Test
   void requiresPasswordEntriesOnlyForPromotableNodes() {
-    servers.says("gamma", Kind.PASSWORD_LINE, "alpha", "5432", "");
-    assertThat(servers.found("no-password-line"))
+    servers.addFact("gamma", Kind.PASSWORD_LINE, "alpha", "5432", "");
+    assertThat(servers.findings("no-password-line"))
         .singleElement()
         .satisfies(it -> assertThat(it.consequence()).endsWith("has no entry for beta:5432."));
 
     cluster.neverPromote("beta");
-    assertThat(servers.found("no-password-line")).isEmpty();
+    assertThat(servers.findings("no-password-line")).isEmpty();
   }
 
   /** A node's name is its host here. */
   @ParameterizedTest
   @ValueSource(strings = {"localhost", "127.0.0.1"})
   void singleHostClusterNeedsNoRemoteReplicationEntry(String host) {
-    cluster.joined(host);
-    servers.says("beta", Kind.STREAMS_TO_NOBODY, "", "", "");
+    cluster.withNode(host);
+    servers.addFact("beta", Kind.STREAMS_TO_NOBODY, "", "", "");
 
-    assertThat(servers.found()).noneMatch(found -> found.startsWith("not-followed"));
+    assertThat(servers.findings()).noneMatch(finding -> finding.startsWith("not-followed"));
   }
 }

@@ -22,12 +22,12 @@ class StandbyRetentionRulesTest {
 
   private final Answers servers =
       new Answers(TestCluster.healthy())
-          .silent("alpha", Kind.SENDER)
+          .removeFacts("alpha", Kind.SENDER)
           .set("alpha", "wal_segment_size", "16777216")
           .set("alpha", "max_slot_wal_keep_size", "-1")
           .set("alpha", "wal_keep_size", "32");
-  private Map<NodeId, String> stored = Map.of();
-  private Readiness previous = Readiness.CLEAR;
+  private Map<NodeId, String> storedSlotNames = Map.of();
+  private Readiness previous = Readiness.NO_FINDINGS;
 
   @ParameterizedTest
   @CsvSource({
@@ -39,78 +39,79 @@ class StandbyRetentionRulesTest {
   void usesTheLimitThatIsReachedFirst(String setting, String name, long megabytes) {
     withSlot().set("alpha", "max_slot_wal_keep_size", setting);
 
-    assertThat(check().limit()).isEqualTo(new SizeLimit(name, megabytes * MB));
+    assertThat(evaluateRetention().limit()).isEqualTo(new SizeLimit(name, megabytes * MB));
   }
 
   @Test
   void policyDoesNotLimitAnActiveSlot() {
-    withSlot().says("alpha", Kind.SLOT, "beta", "", "used");
+    withSlot().addFact("alpha", Kind.SLOT, "beta", "", "used");
 
-    assertThat(check().streaming()).isTrue();
-    assertThat(check().limit()).isNull();
+    assertThat(evaluateRetention().streaming()).isTrue();
+    assertThat(evaluateRetention().limit()).isNull();
   }
 
   @Test
   void idleTimeoutCountsFromTheLastUse() {
     withSlot().set("alpha", "idle_replication_slot_timeout", "600");
 
-    assertThat(check().expiresAt()).isEqualTo(Instant.EPOCH.plusSeconds(500));
+    assertThat(evaluateRetention().expiresAt()).isEqualTo(Instant.EPOCH.plusSeconds(500));
   }
 
   @Test
   void reportsAMissingOrInvalidatedSlotFromItsStoredName() {
-    servers.refuses("beta", "08001");
-    stored = Map.of(servers.cluster.node("beta").id(), "beta");
-    assertThat(check().loss()).isEqualTo(Loss.SLOT);
+    servers.refusesConnection("beta", "08001");
+    storedSlotNames = Map.of(servers.cluster.node("beta").id(), "beta");
+    assertThat(evaluateRetention().loss()).isEqualTo(Loss.SLOT);
 
     withSlot();
-    assertThat(check().loss()).isNull();
+    assertThat(evaluateRetention().loss()).isNull();
 
-    servers.says("alpha", Kind.LOST_SLOT, "beta", "idle_timeout", "");
-    assertThat(check().loss()).isEqualTo(Loss.SLOT);
+    servers.addFact("alpha", Kind.LOST_SLOT, "beta", "idle_timeout", "");
+    assertThat(evaluateRetention().loss()).isEqualTo(Loss.SLOT);
   }
 
   @Test
   void remembersTheSlotAndUpstreamOfACascadingStandby() {
-    withSlot().says("gamma", Kind.SLOT, "beta", "", "used");
-    check();
-    servers.refuses("beta", "08001").silent("gamma", Kind.SLOT);
+    withSlot().addFact("gamma", Kind.SLOT, "beta", "", "used");
+    evaluateRetention();
+    servers.refusesConnection("beta", "08001").removeFacts("gamma", Kind.SLOT);
 
-    assertThat(check().source()).isEqualTo(new WalSource("gamma", "beta", false));
+    assertThat(evaluateRetention().source()).isEqualTo(new WalSource("gamma", "beta", false));
   }
 
   @Test
   void recreatedSlotDoesNotProtectOlderWal() {
     servers
         .set("beta", "primary_slot_name", "beta")
-        .says("alpha", Kind.SLOT_RETENTION, "beta", "99000000", "");
+        .addFact("alpha", Kind.SLOT_RETENTION, "beta", "99000000", "");
 
-    assertThat(check().limit()).isEqualTo(new SizeLimit("wal_keep_size", 48 * MB - 1000));
+    assertThat(evaluateRetention().limit())
+        .isEqualTo(new SizeLimit("wal_keep_size", 48 * MB - 1000));
   }
 
   @Test
   void standbyWithoutASlotLosesRemovedWalUnlessItHasAnArchive() {
-    servers.says("alpha", Kind.OLDEST_WAL, "16777216", "", "");
-    assertThat(check().loss()).isEqualTo(Loss.WAL);
+    servers.addFact("alpha", Kind.OLDEST_WAL, "16777216", "", "");
+    assertThat(evaluateRetention().loss()).isEqualTo(Loss.WAL);
 
     servers.set("beta", "restore_command", "true");
-    assertThat(check().loss()).isNull();
+    assertThat(evaluateRetention().loss()).isNull();
   }
 
   private Answers withSlot() {
     return servers
         .set("beta", "primary_slot_name", "beta")
-        .says("alpha", Kind.SLOT_RETENTION, "beta", Long.toString(MB), "100");
+        .addFact("alpha", Kind.SLOT_RETENTION, "beta", Long.toString(MB), "100");
   }
 
-  private StandbyRetention check() {
+  private StandbyRetention evaluateRetention() {
     Readiness current = servers.readiness();
     previous =
         current.withRetention(
             new StandbyRetentionRules(
                     servers.snapshot().observations(),
-                    servers.acts().servers(),
-                    stored,
+                    servers.ownership().servers(),
+                    storedSlotNames,
                     previous,
                     current)
                 .evaluate());

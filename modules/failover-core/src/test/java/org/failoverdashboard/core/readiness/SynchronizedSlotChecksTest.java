@@ -13,29 +13,29 @@ import org.failoverdashboard.core.slots.LogicalSlotState;
 import org.junit.jupiter.api.Test;
 
 class SynchronizedSlotChecksTest {
-  private static final String BLOCKED = "logical-consumers-blocked";
+  private static final String BLOCKED_CHECK_ID = "logical-consumers-blocked";
 
   private final Answers servers = new Answers(TestCluster.healthy());
 
-  static Answers withConsumer(Answers servers, String listed) {
+  static Answers withConsumer(Answers servers, String slotNames) {
     LogicalSlot slot =
         new LogicalSlot(
             "cdc", "shop", "pgoutput", new Lsn(1), 0, Set.of(LogicalSlot.Flag.FAILOVER));
     return servers
         .ignoringLogicalSlots()
-        .set("alpha", "synchronized_standby_slots", listed)
+        .set("alpha", "synchronized_standby_slots", slotNames)
         .logicalSlots("alpha", new LogicalSlotState(Set.of(), 1, List.of(slot)));
   }
 
   @Test
   void namesEachBlockingSlotAndKeepsTheOthers() {
     withConsumer(servers, "Beta, \"idle\",gone, lost")
-        .says("alpha", Kind.SLOT, "beta", "", "used")
-        .says("alpha", Kind.SLOT, "idle", "", "")
-        .says("alpha", Kind.SLOT, "lost", "", "used")
-        .says("alpha", Kind.LOST_SLOT, "lost", "wal_removed", "");
+        .addFact("alpha", Kind.SLOT, "beta", "", "used")
+        .addFact("alpha", Kind.SLOT, "idle", "", "")
+        .addFact("alpha", Kind.SLOT, "lost", "", "used")
+        .addFact("alpha", Kind.LOST_SLOT, "lost", "wal_removed", "");
 
-    Finding finding = servers.found(BLOCKED).getFirst();
+    Finding finding = servers.findings(BLOCKED_CHECK_ID).getFirst();
 
     assertThat(finding.consequence())
         .endsWith("idle (inactive), gone (missing), lost (invalidated).");
@@ -46,18 +46,20 @@ class SynchronizedSlotChecksTest {
 
   @Test
   void ignoresTheListWithoutAFailoverSlot() {
-    assertThat(servers.set("alpha", "synchronized_standby_slots", "gone").found(BLOCKED)).isEmpty();
+    assertThat(
+            servers.set("alpha", "synchronized_standby_slots", "gone").findings(BLOCKED_CHECK_ID))
+        .isEmpty();
   }
 
   @Test
   void ownSlotBlocksOnlyIfItCannotBeAdvanced() {
     withConsumer(servers, "alpha")
         .set("alpha", "primary_slot_name", "alpha")
-        .says("alpha", Kind.SLOT, "alpha", "", "")
-        .says("alpha", Kind.SLOT_RETENTION, "alpha", "1", "");
+        .addFact("alpha", Kind.SLOT, "alpha", "", "")
+        .addFact("alpha", Kind.SLOT_RETENTION, "alpha", "1", "");
 
-    assertThat(servers.found(BLOCKED)).isEmpty();
-    assertThat(servers.lacks("keep-slots").found(BLOCKED)).hasSize(1);
+    assertThat(servers.findings(BLOCKED_CHECK_ID)).isEmpty();
+    assertThat(servers.lacksPrivileges("keep-slots").findings(BLOCKED_CHECK_ID)).hasSize(1);
   }
 
   @Test
@@ -65,10 +67,10 @@ class SynchronizedSlotChecksTest {
     servers
         .set("alpha", "primary_slot_name", "alpha")
         .set("beta", "synchronized_standby_slots", "alpha, gamma")
-        .says("beta", Kind.SLOT, "alpha", "", "")
-        .says("beta", Kind.SLOT, "gamma", "", "");
+        .addFact("beta", Kind.SLOT, "alpha", "", "")
+        .addFact("beta", Kind.SLOT, "gamma", "", "");
 
-    assertThat(servers.found("subscribers-would-wait").getFirst().statement())
+    assertThat(servers.findings("subscribers-would-wait").getFirst().statement())
         .contains("= 'gamma';");
   }
 }

@@ -18,32 +18,32 @@ import org.junit.jupiter.api.Test;
 
 class VerdictRulesTest {
   private static FailoverVerdict verdict(TestCluster cluster) {
-    return verdict(cluster, Readiness.CLEAR);
+    return verdict(cluster, Readiness.NO_FINDINGS);
   }
 
-  private static FailoverVerdict verdict(TestCluster cluster, Readiness checks) {
+  private static FailoverVerdict verdict(TestCluster cluster, Readiness readiness) {
     DecisionSnapshot now = new Answers(cluster).snapshot();
-    return VerdictRules.of(now, checks, ReadinessRules.predict(now.ifPrimaryDied(), checks));
+    return VerdictRules.of(now, readiness, ReadinessRules.predict(now.ifPrimaryDied(), readiness));
   }
 
   private static TestCluster coolingDown(TestCluster cluster) {
-    return cluster.circumstances(_ ->
+    return cluster.withContext(_ ->
         new DecisionContext(true, true, false, Duration.ofHours(1), Duration.ZERO, null, null));
   }
 
-  private static TestCluster suspected(FailureKind failure) {
+  private static TestCluster suspectedPrimary(FailureKind failure) {
     return TestCluster.healthy()
         .fails("alpha", failure)
-        .diagnosed(Diagnosis.Kind.PRIMARY_SUSPECTED);
+        .withDiagnosis(Diagnosis.Kind.PRIMARY_SUSPECTED);
   }
 
   @Test
   void healthyClusterIsReadyEvenWithProfileAdvice() {
-    Readiness checks =
+    Readiness readiness =
         new Answers(TestCluster.healthy()).profile(TimingProfile.FASTEST).readiness();
-    assertThat(checks.findings()).hasSize(1);
-    assertThat(checks.needsOperator()).isFalse();
-    assertThat(verdict(TestCluster.healthy(), checks))
+    assertThat(readiness.findings()).hasSize(1);
+    assertThat(readiness.needsOperator()).isFalse();
+    assertThat(verdict(TestCluster.healthy(), readiness))
         .isEqualTo(
             new FailoverVerdict(
                 FailoverState.READY, "If the primary fails, beta will be promoted automatically."));
@@ -57,23 +57,26 @@ class VerdictRulesTest {
 
   @Test
   void blockingFindingOverridesPredictedFailover() {
-    Readiness checks = new Answers(TestCluster.healthy()).lacks("promote").readiness();
-    assertThat(verdict(TestCluster.healthy(), checks).state()).isEqualTo(FailoverState.NOT_READY);
+    Readiness readiness = new Answers(TestCluster.healthy()).lacksPrivileges("promote").readiness();
+    assertThat(verdict(TestCluster.healthy(), readiness).state())
+        .isEqualTo(FailoverState.NOT_READY);
   }
 
   @Test
   void blockerFoundUnderTheFormerPrimaryIsNotReported() {
-    Readiness checks = new Answers(TestCluster.healthy()).lacks("promote").readiness();
-    Readiness earlier =
-        new Readiness(checks.askedAt(), checks.askedNanos(), "beta", false, checks.findings());
+    Readiness readiness = new Answers(TestCluster.healthy()).lacksPrivileges("promote").readiness();
+    Readiness earlierReadiness =
+        new Readiness(
+            readiness.askedAt(), readiness.askedNanos(), "beta", false, readiness.findings());
 
-    assertThat(verdict(TestCluster.healthy(), earlier).state()).isEqualTo(FailoverState.CHECKING);
+    assertThat(verdict(TestCluster.healthy(), earlierReadiness).state())
+        .isEqualTo(FailoverState.CHECKING);
   }
 
   @Test
   void lostPrimaryIsNeverReady() {
-    assertThat(verdict(TestCluster.dead()).state()).isEqualTo(FailoverState.IN_PROGRESS);
-    assertThat(verdict(TestCluster.dead().paused()).state())
+    assertThat(verdict(TestCluster.deadPrimary()).state()).isEqualTo(FailoverState.IN_PROGRESS);
+    assertThat(verdict(TestCluster.deadPrimary().paused()).state())
         .isEqualTo(FailoverState.ACTION_REQUIRED);
   }
 
@@ -85,57 +88,59 @@ class VerdictRulesTest {
 
   @Test
   void coolDownCountsDownWithoutNeedingOperator() {
-    FailoverVerdict waiting = verdict(coolingDown(TestCluster.dead()));
-    assertThat(waiting.state()).isEqualTo(FailoverState.WAITING);
-    assertThat(waiting.actsInMs()).isPositive();
+    FailoverVerdict waitingVerdict = verdict(coolingDown(TestCluster.deadPrimary()));
+    assertThat(waitingVerdict.state()).isEqualTo(FailoverState.WAITING);
+    assertThat(waitingVerdict.actsInMs()).isPositive();
     assertThat(verdict(coolingDown(TestCluster.healthy())).state()).isEqualTo(FailoverState.READY);
   }
 
   @Test
   void noCountdownIfRefusalFollowsDelay() {
     assertThat(
-            verdict(coolingDown(TestCluster.dead().neverPromote("beta").neverPromote("gamma")))
+            verdict(
+                    coolingDown(
+                        TestCluster.deadPrimary().neverPromote("beta").neverPromote("gamma")))
                 .state())
         .isEqualTo(FailoverState.ACTION_REQUIRED);
   }
 
   @Test
   void unresponsivePrimaryCountsDownToSilenceLimit() {
-    FailoverVerdict waiting = verdict(suspected(FailureKind.TIMED_OUT));
-    assertThat(waiting.state()).isEqualTo(FailoverState.WAITING);
-    assertThat(waiting.actsInMs()).isBetween(1L, 3_000L);
+    FailoverVerdict waitingVerdict = verdict(suspectedPrimary(FailureKind.TIMED_OUT));
+    assertThat(waitingVerdict.state()).isEqualTo(FailoverState.WAITING);
+    assertThat(waitingVerdict.actsInMs()).isBetween(1L, 3_000L);
   }
 
   @Test
   void suspicionThatCannotCauseFailoverHasNoCountdown() {
-    assertThat(verdict(suspected(FailureKind.UNTRUSTED)).state())
+    assertThat(verdict(suspectedPrimary(FailureKind.UNTRUSTED)).state())
         .isEqualTo(FailoverState.UNCONFIRMED);
-    assertThat(verdict(suspected(FailureKind.TIMED_OUT).paused()).state())
+    assertThat(verdict(suspectedPrimary(FailureKind.TIMED_OUT).paused()).state())
         .isEqualTo(FailoverState.UNCONFIRMED);
   }
 
   @Test
   void externallyManagedClusterIsMonitorOnly() {
-    assertThat(verdict(TestCluster.dead(), Readiness.CLEAR.asMonitorOnly()).state())
+    assertThat(verdict(TestCluster.deadPrimary(), Readiness.NO_FINDINGS.asMonitorOnly()).state())
         .isEqualTo(FailoverState.MONITOR_ONLY);
   }
 
   @Test
   void asynchronousClusterIsReadyWithDataLossDelay() {
-    FailoverVerdict ready =
-        verdict(TestCluster.healthy().synchronous("").writes("alpha", 1000).maxLossBytes(1000));
-    assertThat(ready.state()).isEqualTo(FailoverState.READY);
-    assertThat(ready.actsInMs()).isEqualTo(10_000);
+    FailoverVerdict readyVerdict =
+        verdict(TestCluster.healthy().standbyNames("").writes("alpha", 1000).maxLossBytes(1000));
+    assertThat(readyVerdict.state()).isEqualTo(FailoverState.READY);
+    assertThat(readyVerdict.actsInMs()).isEqualTo(10_000);
   }
 
   @Test
   void refusalIsReportedBeforeFindingAboutBlockedWrites() {
-    Readiness checks =
+    Readiness readiness =
         new Answers(TestCluster.healthy())
             .set("beta", "synchronous_standby_names", "ANY 2 (alpha, gamma)")
             .readiness();
-    assertThat(verdict(TestCluster.healthy(), checks).reason()).contains("writes would block");
-    assertThat(verdict(TestCluster.healthy().paused(), checks).reason())
+    assertThat(verdict(TestCluster.healthy(), readiness).reason()).contains("writes would block");
+    assertThat(verdict(TestCluster.healthy().paused(), readiness).reason())
         .contains("refused", "paused");
   }
 
@@ -143,7 +148,7 @@ class VerdictRulesTest {
   void asynchronousVerdictSaysThatALostHostNeedsAnOperator() {
     TestCluster cluster =
         new TestCluster()
-            .synchronous("")
+            .standbyNames("")
             .writes("alpha", 1000)
             .streams("beta", 1000)
             .streams("gamma", 1000)

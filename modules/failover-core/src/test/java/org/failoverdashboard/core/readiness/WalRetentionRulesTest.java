@@ -29,19 +29,19 @@ class WalRetentionRulesTest {
       })
   void appliesThePolicyUnlessAUserHasSetAValue(
       long policyBytes,
-      @Nullable String inFile,
-      @Nullable String altered,
+      @Nullable String configFileValue,
+      @Nullable String alterSystemValue,
       @Nullable String statement) {
     Answers servers = new Answers(TestCluster.healthy());
-    if (inFile != null) {
-      servers.says("alpha", Kind.WAL_KEEP_ENTRY, inFile, "", "");
+    if (configFileValue != null) {
+      servers.addFact("alpha", Kind.WAL_KEEP_ENTRY, configFileValue, "", "");
     }
-    if (altered != null) {
-      servers.says("alpha", Kind.WAL_KEEP_ENTRY, altered, "auto", "");
+    if (alterSystemValue != null) {
+      servers.addFact("alpha", Kind.WAL_KEEP_ENTRY, alterSystemValue, "auto", "");
     }
     Policy policy = Policy.DEFAULT.with(PolicyField.WAL_RETENTION_BYTES, policyBytes);
 
-    assertThat(WalRetentionRules.change(policy, servers.acts().servers().getFirst()))
+    assertThat(WalRetentionRules.change(policy, servers.ownership().servers().getFirst()))
         .isEqualTo(Optional.ofNullable(statement));
   }
 
@@ -51,7 +51,7 @@ class WalRetentionRulesTest {
         new Answers(TestCluster.healthy())
             .withoutRejoinCommand()
             .set("alpha", "data_checksums", "off")
-            .says("alpha", Kind.DATA_SIZE, "3000000000", "", "");
+            .addFact("alpha", Kind.DATA_SIZE, "3000000000", "", "");
 
     assertThat(servers.readiness().rewindMayFail(servers.cluster.node("beta"))).isTrue();
     assertThat(SwitchoverRules.decide(servers.snapshot(), null, servers.readiness()).reason())

@@ -13,19 +13,20 @@ import org.junit.jupiter.api.Test;
 
 /** {@code beta} was promoted, and {@code gamma} follows it. */
 class ClusterFailoverAdvisorTest {
-  private final TestCluster cluster = TestCluster.dead();
-  private final SupervisorFixture room = new SupervisorFixture(cluster);
-  private final SnapshotFactory snapshotFactory = room.situation();
-  private final ClusterFailoverAdvisor counsel =
-      new ClusterFailoverAdvisor(cluster.cluster().id(), room.means(), snapshotFactory);
+  private final TestCluster cluster = TestCluster.deadPrimary();
+  private final SupervisorFixture fixture = new SupervisorFixture(cluster);
+  private final SnapshotFactory snapshotFactory = fixture.snapshotFactory();
+  private final ClusterFailoverAdvisor advisor =
+      new ClusterFailoverAdvisor(
+          cluster.cluster().id(), fixture.supervisorContext(), snapshotFactory);
 
   @Test
   void reportsLeadershipOnlyWhileHoldingTheLease() {
-    assertThat(counsel.isLeader()).isTrue();
+    assertThat(advisor.isLeader()).isTrue();
 
-    room.records.leads = 2;
+    fixture.repository.leaderToken = 2;
 
-    assertThat(counsel.isLeader()).isFalse();
+    assertThat(advisor.isLeader()).isFalse();
   }
 
   @Test
@@ -37,7 +38,7 @@ class ClusterFailoverAdvisorTest {
     Cluster next = FailoverQueueTest.cluster(FailoverQueue.MAX_CONCURRENT, "next");
     assertThat(snapshotFactory.queueDelay(next)).isPositive();
 
-    counsel.onWritable(cluster.node("beta"));
+    advisor.onWritable(cluster.node("beta"));
 
     assertThat(snapshotFactory.queueDelay(next)).isZero();
   }
@@ -46,33 +47,33 @@ class ClusterFailoverAdvisorTest {
   void promotedNodeIsNotItsOwnWitness() throws InterruptedException {
     cluster.writes("beta", 1100, 2);
 
-    assertThat(counsel.isProvenDead(cluster.node("beta"))).isFalse();
+    assertThat(advisor.isProvenDead(cluster.node("beta"))).isFalse();
 
-    assertThat(room.probed).containsOnly(List.of("gamma"));
+    assertThat(fixture.probes).containsOnly(List.of("gamma"));
   }
 
   @Test
   void waitsWhenTheClusterIsNotObserved() throws InterruptedException {
-    room.blind = true;
-    long asked = room.nanos;
+    fixture.unobserved = true;
+    long startNanos = fixture.nanos;
 
-    counsel.isProvenDead(cluster.node("beta"));
+    advisor.isProvenDead(cluster.node("beta"));
 
-    assertThat(Duration.ofNanos(room.nanos - asked)).hasSeconds(5);
+    assertThat(Duration.ofNanos(fixture.nanos - startNanos)).hasSeconds(5);
   }
 
   @Test
   void probesTheNewPrimary() {
-    counsel.onWritable(cluster.node("beta"));
+    advisor.onWritable(cluster.node("beta"));
 
-    assertThat(room.probed).containsExactly(List.of("beta"));
+    assertThat(fixture.probes).containsExactly(List.of("beta"));
   }
 
   @Test
   void registersTheNewUpstreamOfARepointedStandby() {
-    counsel.onStreaming(cluster.node("gamma"), cluster.node("beta"));
+    advisor.onStreaming(cluster.node("gamma"), cluster.node("beta"));
 
-    assertThat(room.streaming)
+    assertThat(fixture.registeredUpstreams)
         .containsExactly(
             cluster.node("gamma").id() + " from " + cluster.node("beta").replicationAddress());
   }

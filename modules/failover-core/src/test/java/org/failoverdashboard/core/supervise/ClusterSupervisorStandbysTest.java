@@ -14,91 +14,100 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how the supervisor polls and repoints standbys. */
 class ClusterSupervisorStandbysTest {
-  private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
-  private final ClusterSupervisor supervisor = room.supervisor();
+  private final SupervisorFixture fixture = new SupervisorFixture(TestCluster.healthy());
+  private final ClusterSupervisor supervisor = fixture.supervisor();
 
   /** Nothing may be pointed anywhere while standbys are cut. */
   @ParameterizedTest
   @ValueSource(strings = {"a running failover", "an order", "a suspicion"})
-  void stopsRepointingWhenThePrimaryMayChange(String by) throws InterruptedException {
-    room.seen
-        .published("beta")
+  void stopsRepointingWhenThePrimaryMayChange(String trigger) throws InterruptedException {
+    fixture
+        .testCluster
+        .withPrimary("beta")
         .writes("beta", 2000, 2)
-        .history("beta", 2, "1\t0/3E8\t")
+        .withHistory("beta", 2, "1\t0/3E8\t")
         .refuses("alpha")
-        .history("gamma", 1, "")
+        .withHistory("gamma", 1, "")
         .receivesNothing("gamma", 900);
     supervisor.evaluate();
-    room.advance(Duration.ofSeconds(2));
+    fixture.advance(Duration.ofSeconds(2));
     supervisor.evaluate();
-    assertThat(room.servers.log).containsExactly("follow gamma");
-    assertThat(room.cancelled).isEmpty();
+    assertThat(fixture.servers.log).containsExactly("follow gamma");
+    assertThat(fixture.canceledTasks).isEmpty();
 
-    switch (by) {
-      case "a running failover" -> supervisor.resume(room.claim());
+    switch (trigger) {
+      case "a running failover" -> supervisor.resume(fixture.claim());
       case "an order" ->
-          supervisor.submit(room.order(PendingOperation.Kind.ADOPT, "beta", "it is"));
-      default -> room.diagnosed = Kind.PRIMARY_SUSPECTED;
+          supervisor.submit(fixture.operation(PendingOperation.Kind.ADOPT, "beta", "it is"));
+      default -> fixture.forcedDiagnosis = Kind.PRIMARY_SUSPECTED;
     }
     supervisor.evaluate();
 
-    assertThat(room.cancelled).startsWith(List.of("gamma"));
+    assertThat(fixture.canceledTasks).startsWith(List.of("gamma"));
   }
 
   @Test
   void retriesAFailedReattachAfterOneSecond() throws InterruptedException {
-    room.seen.refusesForLong("alpha").cut("beta", 1000).cut("gamma", 1000);
-    for (int times = 0; times < 2; times++) {
-      room.servers.failing.add("restore gamma");
+    fixture
+        .testCluster
+        .refusesPastSilenceLimit("alpha")
+        .detached("beta", 1000)
+        .detached("gamma", 1000);
+    for (int attempt = 0; attempt < 2; attempt++) {
+      fixture.servers.failingCalls.add("restore gamma");
       supervisor.evaluate();
-      room.servers.failing.clear();
-      room.servers.log.clear();
+      fixture.servers.failingCalls.clear();
+      fixture.servers.log.clear();
 
-      room.advance(Duration.ofMillis(900));
+      fixture.advance(Duration.ofMillis(900));
       supervisor.evaluate();
-      assertThat(room.servers.log).isEmpty();
+      assertThat(fixture.servers.log).isEmpty();
 
-      room.advance(Duration.ofMillis(100));
+      fixture.advance(Duration.ofMillis(100));
       supervisor.evaluate();
-      assertThat(room.servers.log).containsExactly("restore beta", "restore gamma");
+      assertThat(fixture.servers.log).containsExactly("restore beta", "restore gamma");
     }
   }
 
   /** Their answers may prove it dead at once. */
   @Test
   void pollsFastWhenThePrimaryRefusesConnections() throws InterruptedException {
-    room.seen.refuses("alpha");
-    room.diagnosed = Kind.PRIMARY_SUSPECTED;
-    SnapshotFactory snapshotFactory = room.situation();
-    room.nanos = TestCluster.NOW + Duration.ofMillis(100).toNanos();
-    ClusterSupervisor justNow = room.supervisor(snapshotFactory);
+    fixture.testCluster.refuses("alpha");
+    fixture.forcedDiagnosis = Kind.PRIMARY_SUSPECTED;
+    SnapshotFactory snapshotFactory = fixture.snapshotFactory();
+    fixture.nanos = TestCluster.NOW + Duration.ofMillis(100).toNanos();
+    ClusterSupervisor newSupervisor = fixture.supervisor(snapshotFactory);
 
-    justNow.evaluate();
-    justNow.evaluate();
+    newSupervisor.evaluate();
+    newSupervisor.evaluate();
 
-    assertThat(room.slept).containsExactly(Duration.ofMillis(2));
+    assertThat(fixture.sleeps).containsExactly(Duration.ofMillis(2));
   }
 
   @Test
   void cancelsUpstreamQueriesWhenTheClaimFails() throws InterruptedException {
-    room.seen = TestCluster.dead();
-    room.records.down.add("claim");
+    fixture.testCluster = TestCluster.deadPrimary();
+    fixture.repository.failingCalls.add("claim");
 
     supervisor.evaluate();
 
-    assertThat(room.cancelled).containsExactly(List.of("beta", "gamma"));
+    assertThat(fixture.canceledTasks).containsExactly(List.of("beta", "gamma"));
   }
 
   /** Nothing of them runs for the first time when it counts. */
   @Test
   void warmUpCoversDetectionFailoverAndSwitchover() throws InterruptedException {
-    SupervisorFixture both = new SupervisorFixture(room.seen);
-    FailoverWarmUp.run(room.seen.electorate(), both, both);
-    FailoverWarmUp.run(room.seen.electorate(), room.seen.node("beta"), both, both);
+    SupervisorFixture referenceFixture = new SupervisorFixture(fixture.testCluster);
+    FailoverWarmUp.run(fixture.testCluster.topology(), referenceFixture, referenceFixture);
+    FailoverWarmUp.run(
+        fixture.testCluster.topology(),
+        fixture.testCluster.node("beta"),
+        referenceFixture,
+        referenceFixture);
 
     supervisor.warmUp();
 
-    assertThat(room.diagnoses).anyMatch(Kind::primaryLost);
-    assertThat(room.begun).isEqualTo(both.begun);
+    assertThat(fixture.diagnoses).anyMatch(Kind::primaryLost);
+    assertThat(fixture.startedTasks).isEqualTo(referenceFixture.startedTasks);
   }
 }

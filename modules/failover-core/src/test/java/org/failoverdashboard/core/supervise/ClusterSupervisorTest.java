@@ -25,14 +25,17 @@ import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.junit.jupiter.api.Test;
 
 class ClusterSupervisorTest {
-  private final SupervisorFixture room = new SupervisorFixture(TestCluster.dead());
+  private final SupervisorFixture fixture = new SupervisorFixture(TestCluster.deadPrimary());
 
   @Test
   void failsOverADeadPrimary() throws InterruptedException {
-    assertThat(room.supervisor().evaluate()).isEqualTo(NextEvaluation.WHEN_WOKEN);
+    assertThat(fixture.supervisor().evaluate()).isEqualTo(NextEvaluation.WHEN_WOKEN);
 
-    assertThat(room.records.log).startsWith("claim").contains("publish beta").endsWith("completed");
-    assertThat(room.eventTypes())
+    assertThat(fixture.repository.log)
+        .startsWith("claim")
+        .contains("publish beta")
+        .endsWith("completed");
+    assertThat(fixture.eventTypes())
         .containsSubsequence(
             "incident.suspected",
             "incident.confirmed",
@@ -45,35 +48,36 @@ class ClusterSupervisorTest {
 
   @Test
   void waitsBrieflyWhenTheFailoverQueueIsFull() throws InterruptedException {
-    SnapshotFactory snapshotFactory = room.situation();
+    SnapshotFactory snapshotFactory = fixture.snapshotFactory();
     for (int number = 0; number < FailoverQueue.MAX_CONCURRENT; number++) {
       snapshotFactory.queueDelay(FailoverQueueTest.cluster(number, "a%d".formatted(number)));
     }
-    ClusterSupervisor supervisor = room.supervisor(snapshotFactory);
+    ClusterSupervisor supervisor = fixture.supervisor(snapshotFactory);
 
     assertThat(supervisor.evaluate()).isEqualTo(NextEvaluation.AT_ONCE);
-    assertThat(room.records.log).isEmpty();
-    assertThat(room.slept).isNotEmpty();
+    assertThat(fixture.repository.log).isEmpty();
+    assertThat(fixture.sleeps).isNotEmpty();
 
-    room.advance(FailoverQueue.SLOT_TIMEOUT.plusMillis(1));
+    fixture.advance(FailoverQueue.SLOT_TIMEOUT.plusMillis(1));
     supervisor.evaluate();
-    assertThat(room.records.log).startsWith("claim").endsWith("completed");
+    assertThat(fixture.repository.log).startsWith("claim").endsWith("completed");
   }
 
   @Test
   void doesNotFailOverFromAStaleFleetView() throws InterruptedException {
-    SnapshotFactory snapshotFactory = room.situation();
-    room.fleet.addAll(TestFleet.scattered(60).seen());
-    snapshotFactory.cachedSnapshot(room.observed());
-    room.fleet.clear();
-    room.fleet.addAll(TestFleet.scattered(60).failing(IntStream.range(0, 60).toArray()).seen());
-    ClusterSupervisor supervisor = room.supervisor(snapshotFactory);
+    SnapshotFactory snapshotFactory = fixture.snapshotFactory();
+    fixture.fleet.addAll(TestFleet.scattered(60).observedClusters());
+    snapshotFactory.cachedSnapshot(fixture.observed());
+    fixture.fleet.clear();
+    fixture.fleet.addAll(
+        TestFleet.scattered(60).failPrimaries(IntStream.range(0, 60).toArray()).observedClusters());
+    ClusterSupervisor supervisor = fixture.supervisor(snapshotFactory);
 
     assertThat(supervisor.evaluate()).isEqualTo(NextEvaluation.AT_ONCE);
     supervisor.evaluate();
 
-    assertThat(room.records.log).doesNotContain("claim");
-    assertThat(room.eventTypes()).contains("fleet.storm_brake_engaged", "incident.blocked");
+    assertThat(fixture.repository.log).doesNotContain("claim");
+    assertThat(fixture.eventTypes()).contains("fleet.storm_brake_engaged", "incident.blocked");
     assertThat(IntStream.range(0, FailoverQueue.MAX_CONCURRENT))
         .as("it keeps no place from others")
         .allMatch(n -> snapshotFactory.queueDelay(FailoverQueueTest.cluster(n, "a" + n)).isZero());
@@ -81,33 +85,34 @@ class ClusterSupervisorTest {
 
   @Test
   void recordsASuspicionAndPollsRespondingWitnesses() throws InterruptedException {
-    room.seen = TestCluster.healthy().refuses("gamma").fails("alpha", FailureKind.TIMED_OUT);
+    fixture.testCluster =
+        TestCluster.healthy().refuses("gamma").fails("alpha", FailureKind.TIMED_OUT);
 
-    assertThat(room.supervisor().evaluate()).isEqualTo(NextEvaluation.AT_ONCE);
+    assertThat(fixture.supervisor().evaluate()).isEqualTo(NextEvaluation.AT_ONCE);
 
-    assertThat(room.probed).containsExactly(List.of("beta"));
-    assertThat(room.eventTypes()).containsExactly("incident.suspected");
-    assertThat(room.records.log).isEmpty();
+    assertThat(fixture.probes).containsExactly(List.of("beta"));
+    assertThat(fixture.eventTypes()).containsExactly("incident.suspected");
+    assertThat(fixture.repository.log).isEmpty();
   }
 
   /** Their questions would take the cores from whoever is promoted. */
   @Test
   void suspectedClustersShareOnePollingRate() throws InterruptedException {
-    room.seen = TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT);
-    ClusterSupervisor supervisor = room.supervisor();
+    fixture.testCluster = TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT);
+    ClusterSupervisor supervisor = fixture.supervisor();
     supervisor.evaluate();
-    room.fleet.addAll(Collections.nCopies(12, room.observed()));
+    fixture.fleet.addAll(Collections.nCopies(12, fixture.observed()));
     supervisor.evaluate();
-    room.fleet.addAll(Collections.nCopies(1000, room.observed()));
+    fixture.fleet.addAll(Collections.nCopies(1000, fixture.observed()));
     supervisor.evaluate();
-    room.fleet.clear();
-    room.diagnosed = Kind.PRIMARY_DEAD;
-    room.fleet.addAll(Collections.nCopies(1000, room.observed()));
-    room.diagnosed = null;
+    fixture.fleet.clear();
+    fixture.forcedDiagnosis = Kind.PRIMARY_DEAD;
+    fixture.fleet.addAll(Collections.nCopies(1000, fixture.observed()));
+    fixture.forcedDiagnosis = null;
     supervisor.evaluate();
     supervisor.evaluate();
 
-    assertThat(room.slept)
+    assertThat(fixture.sleeps)
         .containsExactly(
             Duration.ofMillis(2),
             Duration.ofMillis(24),
@@ -117,56 +122,65 @@ class ClusterSupervisorTest {
 
   @Test
   void pollsFasterOnceTheSilenceLimitExpires() throws InterruptedException {
-    room.seen = TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT);
-    long lost =
-        room.observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
-    SnapshotFactory snapshotFactory = room.situation();
-    room.nanos = lost + Duration.ofMillis(430).toNanos();
-    ClusterSupervisor supervisor = room.supervisor(snapshotFactory);
+    fixture.testCluster = TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT);
+    long failedNanos =
+        fixture.observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
+    SnapshotFactory snapshotFactory = fixture.snapshotFactory();
+    fixture.nanos = failedNanos + Duration.ofMillis(430).toNanos();
+    ClusterSupervisor supervisor = fixture.supervisor(snapshotFactory);
 
     for (int i = 0; i < 4; i++) {
       supervisor.evaluate();
     }
 
-    assertThat(room.slept)
+    assertThat(fixture.sleeps)
         .containsExactly(Duration.ofMillis(50), Duration.ofMillis(20), Duration.ofMillis(2));
   }
 
   @Test
   void actsAtOnceOnWitnessEvidence() throws InterruptedException {
-    TestCluster dead = room.seen;
-    room.seen = TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT);
-    ClusterSupervisor supervisor = room.supervisor();
+    TestCluster deadCluster = fixture.testCluster;
+    fixture.testCluster = TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT);
+    ClusterSupervisor supervisor = fixture.supervisor();
     supervisor.evaluate();
-    room.seen = dead;
+    fixture.testCluster = deadCluster;
     supervisor.evaluate();
 
-    assertThat(room.records.log).startsWith("claim");
-    assertThat(room.slept).doesNotContain(Duration.ofMillis(2));
+    assertThat(fixture.repository.log).startsWith("claim");
+    assertThat(fixture.sleeps).doesNotContain(Duration.ofMillis(2));
   }
 
   /** The records of the failover that cut them are lost, and so is the observer that led it. */
   @Test
   void reattachesDetachedStandbysAsWitnesses() throws InterruptedException {
-    room.seen = TestCluster.healthy().refusesForLong("alpha").cut("beta", 1000).cut("gamma", 1000);
+    fixture.testCluster =
+        TestCluster.healthy()
+            .refusesPastSilenceLimit("alpha")
+            .detached("beta", 1000)
+            .detached("gamma", 1000);
 
-    assertThat(room.supervisor().evaluate()).isEqualTo(NextEvaluation.AT_ONCE);
+    assertThat(fixture.supervisor().evaluate()).isEqualTo(NextEvaluation.AT_ONCE);
 
-    assertThat(room.records.log).containsExactly("intend to point beta", "intend to point gamma");
-    assertThat(room.servers.log).containsExactly("restore beta", "restore gamma");
+    assertThat(fixture.repository.log)
+        .containsExactly("intend to point beta", "intend to point gamma");
+    assertThat(fixture.servers.log).containsExactly("restore beta", "restore gamma");
   }
 
   @Test
   void reportsADetachedStandbyWithAnUnknownUpstream() throws InterruptedException {
-    room.seen = TestCluster.healthy().refusesForLong("alpha").cut("beta", 1000).cut("gamma", 1000);
-    room.records.lastUpstream = "";
-    ClusterSupervisor supervisor = room.supervisor();
+    fixture.testCluster =
+        TestCluster.healthy()
+            .refusesPastSilenceLimit("alpha")
+            .detached("beta", 1000)
+            .detached("gamma", 1000);
+    fixture.repository.lastUpstream = "";
+    ClusterSupervisor supervisor = fixture.supervisor();
 
     supervisor.evaluate();
     supervisor.evaluate();
 
-    assertThat(room.servers.log).isEmpty();
-    assertThat(room.events)
+    assertThat(fixture.servers.log).isEmpty();
+    assertThat(fixture.events)
         .filteredOn(event -> event.type().equals("node.follow_failed"))
         .extracting(event -> event.payload().get("node"))
         .containsExactly("beta", "gamma");
@@ -174,303 +188,319 @@ class ClusterSupervisorTest {
 
   @Test
   void makesNoDecisionWithoutObservations() throws InterruptedException {
-    ClusterSupervisor supervisor = room.supervisor();
-    room.blind = true;
+    ClusterSupervisor supervisor = fixture.supervisor();
+    fixture.unobserved = true;
 
     assertThat(supervisor.evaluate()).isEqualTo(NextEvaluation.WHEN_WOKEN);
 
-    assertThat(room.records.log).isEmpty();
+    assertThat(fixture.repository.log).isEmpty();
   }
 
   @Test
   void doesNotDeclareAnUnobservedNodeDead() throws InterruptedException {
-    ClusterFailoverAdvisor counsel =
-        new ClusterFailoverAdvisor(room.seen.cluster().id(), room.means(), room.situation());
-    room.blind = true;
+    ClusterFailoverAdvisor advisor =
+        new ClusterFailoverAdvisor(
+            fixture.testCluster.cluster().id(),
+            fixture.supervisorContext(),
+            fixture.snapshotFactory());
+    fixture.unobserved = true;
 
-    assertThat(counsel.isProvenDead(room.seen.node("beta"))).isFalse();
+    assertThat(advisor.isProvenDead(fixture.testCluster.node("beta"))).isFalse();
   }
 
   /** Another observer promotes beta, and needs to hear whether it is dead. */
   @Test
   void votesOnTheNodeBeingPromoted() throws InterruptedException {
-    room.seen =
-        TestCluster.dead().observersRequired(2).refuses("beta").receivesNothing("gamma", 1000);
-    room.records.own = 2;
-    SnapshotFactory snapshotFactory = room.situation();
-    snapshotFactory.promoting(Map.of(room.seen.cluster().id(), room.seen.node("beta").id()));
+    fixture.testCluster =
+        TestCluster.deadPrimary()
+            .observersRequired(2)
+            .refuses("beta")
+            .receivesNothing("gamma", 1000);
+    fixture.repository.ownToken = 2;
+    SnapshotFactory snapshotFactory = fixture.snapshotFactory();
+    snapshotFactory.promoting(
+        Map.of(fixture.testCluster.cluster().id(), fixture.testCluster.node("beta").id()));
 
-    room.supervisor(snapshotFactory).evaluate();
+    fixture.supervisor(snapshotFactory).evaluate();
 
-    assertThat(room.records.log)
+    assertThat(fixture.repository.log)
         .as("of beta, and of alpha")
         .containsExactly("vote PRIMARY_DEAD", "vote PRIMARY_DEAD");
   }
 
   @Test
   void healthyClusterWaitsForTheNextObservation() throws InterruptedException {
-    SupervisorFixture well = new SupervisorFixture(TestCluster.healthy());
+    SupervisorFixture healthyFixture = new SupervisorFixture(TestCluster.healthy());
 
-    assertThat(well.supervisor().evaluate()).isEqualTo(NextEvaluation.WHEN_OBSERVED);
-    assertThat(well.supervisor().isVoteAwaited()).isFalse();
+    assertThat(healthyFixture.supervisor().evaluate()).isEqualTo(NextEvaluation.WHEN_OBSERVED);
+    assertThat(healthyFixture.supervisor().isVoteAwaited()).isFalse();
   }
 
   @Test
   void voteIsAwaitedWhenAnotherInstanceSuspectsThePrimary() throws FailoverLogException {
-    SupervisorFixture well = new SupervisorFixture(TestCluster.healthy());
-    SnapshotFactory snapshotFactory = well.situation();
-    well.records.suspected.add(well.seen.cluster().id());
+    SupervisorFixture healthyFixture = new SupervisorFixture(TestCluster.healthy());
+    SnapshotFactory snapshotFactory = healthyFixture.snapshotFactory();
+    healthyFixture.repository.suspectedClusters.add(healthyFixture.testCluster.cluster().id());
 
     snapshotFactory.refreshSuspicions();
 
-    assertThat(well.supervisor(snapshotFactory).isVoteAwaited()).isTrue();
+    assertThat(healthyFixture.supervisor(snapshotFactory).isVoteAwaited()).isTrue();
   }
 
   /** Scenario 18: it leads again when it wakes, under another token than its decision's. */
   @Test
   void dropsTheOldPlanAfterRegainingTheLease() throws InterruptedException {
-    room.records.afterRecord =
+    fixture.repository.afterRecord =
         () -> {
-          room.records.leads = 2;
-          room.records.own = 2;
+          fixture.repository.leaderToken = 2;
+          fixture.repository.ownToken = 2;
         };
 
-    room.supervisor().evaluate();
+    fixture.supervisor().evaluate();
 
-    assertThat(room.records.leading()).isTrue();
-    assertThat(room.records.log).containsExactly("claim");
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.repository.leading()).isTrue();
+    assertThat(fixture.repository.log).containsExactly("claim");
+    assertThat(fixture.servers.log).isEmpty();
   }
 
   @Test
   void abandonsAResumedFailoverWhenPaused() throws InterruptedException {
-    room.seen.paused();
-    room.records.progress = cutBefore();
+    fixture.testCluster.paused();
+    fixture.repository.progress = progressAfterDetach();
 
     resume();
 
-    assertThat(room.records.log).contains("abandoned");
-    assertThat(room.servers.log).containsExactly("restore beta", "restore gamma");
+    assertThat(fixture.repository.log).contains("abandoned");
+    assertThat(fixture.servers.log).containsExactly("restore beta", "restore gamma");
   }
 
   @Test
   void finishesAnIntendedPromotionWhenPaused() throws InterruptedException {
-    room.seen.cut("beta", 1000).paused();
-    room.records.progress =
-        new FailoverProgress(room.seen.node("beta").id(), false, cutBefore().upstreams());
+    fixture.testCluster.detached("beta", 1000).paused();
+    fixture.repository.progress =
+        new FailoverProgress(
+            fixture.testCluster.node("beta").id(), false, progressAfterDetach().upstreams());
 
     resume();
 
-    assertThat(room.records.log).contains("publish beta", "completed");
+    assertThat(fixture.repository.log).contains("publish beta", "completed");
   }
 
   @Test
   void failsOverWithoutBackoffAfterBecomingLeaderDuringTheVote() throws InterruptedException {
-    room.seen.observersRequired(2);
-    room.records.otherVotes.add(new InstanceVote("there", Diagnosis.Kind.PRIMARY_DEAD));
-    room.records.own = 0;
-    room.records.onVote = () -> room.records.own = room.records.leads;
-    ClusterSupervisor supervisor = room.supervisor();
+    fixture.testCluster.observersRequired(2);
+    fixture.repository.otherVotes.add(new InstanceVote("there", Diagnosis.Kind.PRIMARY_DEAD));
+    fixture.repository.ownToken = 0;
+    fixture.repository.onVote = () -> fixture.repository.ownToken = fixture.repository.leaderToken;
+    ClusterSupervisor supervisor = fixture.supervisor();
 
     assertThat(supervisor.evaluate()).isEqualTo(NextEvaluation.AT_ONCE);
     supervisor.evaluate();
 
-    assertThat(room.records.log).contains("publish beta");
-    assertThat(room.eventTypes()).doesNotContain("incident.blocked");
+    assertThat(fixture.repository.log).contains("publish beta");
+    assertThat(fixture.eventTypes()).doesNotContain("incident.blocked");
   }
 
   @Test
   void resumedFailoverRequiresTheSameVotes() throws InterruptedException {
-    room.seen.observersRequired(2);
+    fixture.testCluster.observersRequired(2);
 
-    ClusterSupervisor supervisor = room.supervisor();
-    supervisor.resume(room.claim());
+    ClusterSupervisor supervisor = fixture.supervisor();
+    supervisor.resume(fixture.claim());
     assertThat(supervisor.evaluate()).isEqualTo(NextEvaluation.AT_ONCE);
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
 
-    room.records.otherVotes.add(new InstanceVote("there", Diagnosis.Kind.PRIMARY_DEAD));
+    fixture.repository.otherVotes.add(new InstanceVote("there", Diagnosis.Kind.PRIMARY_DEAD));
     supervisor.evaluate();
-    assertThat(room.records.log).contains("publish beta");
+    assertThat(fixture.repository.log).contains("publish beta");
   }
 
   /** The standbys were cut by us: a primary that answers nobody may be alive. */
   @Test
   void detachedStandbysAreNoEvidenceOfFailure() throws InterruptedException {
-    room.seen =
+    fixture.testCluster =
         TestCluster.healthy()
             .fails("alpha", FailureKind.TIMED_OUT)
             .receivesNothing("beta", 1000)
             .receivesNothing("gamma", 1000)
-            .synchronous("")
+            .standbyNames("")
             .maxLossBytes(1);
-    room.records.progress = cutBefore();
+    fixture.repository.progress = progressAfterDetach();
 
-    ClusterSupervisor supervisor = room.supervisor();
-    supervisor.resume(room.claim());
+    ClusterSupervisor supervisor = fixture.supervisor();
+    supervisor.resume(fixture.claim());
     while (supervisor.evaluate() == NextEvaluation.AT_ONCE) {
-      room.nanos += Duration.ofMillis(400).toNanos();
+      fixture.nanos += Duration.ofMillis(400).toNanos();
     }
 
-    assertThat(room.records.log).contains("abandoned").doesNotContain("publish beta");
-    assertThat(room.servers.log).contains("restore beta").doesNotContain("promote beta");
+    assertThat(fixture.repository.log).contains("abandoned").doesNotContain("publish beta");
+    assertThat(fixture.servers.log).contains("restore beta").doesNotContain("promote beta");
   }
 
   @Test
   void keepsAPrimaryThatReturnsBeforeThePromotion() throws InterruptedException {
-    room.seen = TestCluster.healthy();
-    room.servers.down.clear();
-    room.records.progress = new FailoverProgress(null, true, cutBefore().upstreams());
+    fixture.testCluster = TestCluster.healthy();
+    fixture.servers.downNodes.clear();
+    fixture.repository.progress =
+        new FailoverProgress(null, true, progressAfterDetach().upstreams());
 
     resume();
 
-    assertThat(room.records.log).contains("abandoned");
-    assertThat(room.servers.log)
+    assertThat(fixture.repository.log).contains("abandoned");
+    assertThat(fixture.servers.log)
         .contains("restore beta", "lift alpha")
         .doesNotContain("promote beta");
   }
 
   @Test
   void closesThePreviousLeadersIncident() throws InterruptedException {
-    room.seen = TestCluster.healthy();
-    RecordedIncident told = new RecordedIncident(new UUID(0, 9), room.seen.cluster().id(), "alpha");
-    room.records.open.put(told.id(), told);
-    ClusterSupervisor supervisor = room.supervisor();
+    fixture.testCluster = TestCluster.healthy();
+    RecordedIncident incident =
+        new RecordedIncident(new UUID(0, 9), fixture.testCluster.cluster().id(), "alpha");
+    fixture.repository.openIncidents.put(incident.id(), incident);
+    ClusterSupervisor supervisor = fixture.supervisor();
 
-    supervisor.takeOverIncident(told);
+    supervisor.takeOverIncident(incident);
     supervisor.evaluate();
 
-    assertThat(room.events)
+    assertThat(fixture.events)
         .singleElement()
         .satisfies(event -> {
           assertThat(event.type()).isEqualTo("incident.recovered");
-          assertThat(event.incident()).isEqualTo(told.id());
+          assertThat(event.incident()).isEqualTo(incident.id());
         });
-    assertThat(room.records.open).isEmpty();
+    assertThat(fixture.repository.openIncidents).isEmpty();
   }
 
   /** A new leader may decide before it has read that a failover runs. */
   @Test
   void closesTheLocalIncidentAfterAResumedFailover() throws InterruptedException {
-    ClusterSupervisor supervisor = room.supervisor();
-    room.records.down.add("claim");
+    ClusterSupervisor supervisor = fixture.supervisor();
+    fixture.repository.failingCalls.add("claim");
     supervisor.evaluate();
-    UUID own = room.events.getFirst().incident();
-    room.records.down.clear();
-    room.records.open.clear(); // the place was taken
-    room.advance(Duration.ofSeconds(1));
-    supervisor.resume(room.claim());
+    UUID localIncidentId = fixture.events.getFirst().incident();
+    fixture.repository.failingCalls.clear();
+    fixture.repository.openIncidents.clear(); // the place was taken
+    fixture.advance(Duration.ofSeconds(1));
+    supervisor.resume(fixture.claim());
     supervisor.evaluate();
-    assertThat(room.records.log).endsWith("completed");
+    assertThat(fixture.repository.log).endsWith("completed");
 
-    room.seen = TestCluster.healthy();
+    fixture.testCluster = TestCluster.healthy();
     supervisor.evaluate();
     supervisor.evaluate();
 
-    assertThat(room.events)
+    assertThat(fixture.events)
         .filteredOn(event -> event.type().equals("incident.recovered"))
         .singleElement()
-        .satisfies(event -> assertThat(event.incident()).isEqualTo(own));
+        .satisfies(event -> assertThat(event.incident()).isEqualTo(localIncidentId));
   }
 
   @Test
   void storesAnIncidentUntilItEnds() throws InterruptedException {
-    room.seen = TestCluster.healthy().fails("alpha", FailureKind.TOO_MANY_CONNECTIONS);
-    ClusterSupervisor supervisor = room.supervisor();
+    fixture.testCluster = TestCluster.healthy().fails("alpha", FailureKind.TOO_MANY_CONNECTIONS);
+    ClusterSupervisor supervisor = fixture.supervisor();
 
     supervisor.evaluate();
-    assertThat(room.records.open).hasSize(1);
+    assertThat(fixture.repository.openIncidents).hasSize(1);
 
-    room.seen = TestCluster.healthy();
+    fixture.testCluster = TestCluster.healthy();
     supervisor.evaluate();
-    assertThat(room.eventTypes()).containsExactly("incident.suspected", "incident.recovered");
-    assertThat(room.records.open).isEmpty();
+    assertThat(fixture.eventTypes()).containsExactly("incident.suspected", "incident.recovered");
+    assertThat(fixture.repository.openIncidents).isEmpty();
   }
 
   @Test
   void recordsTheIntentBeforeFencing() throws InterruptedException {
-    room.seen = TestCluster.healthy().writes("beta", 1100, 2).published("beta");
-    room.servers.down.clear();
+    fixture.testCluster = TestCluster.healthy().writes("beta", 1100, 2).withPrimary("beta");
+    fixture.servers.downNodes.clear();
 
-    room.supervisor().evaluate();
+    fixture.supervisor().evaluate();
 
-    assertThat(room.records.log).containsExactly("intend to fence alpha");
-    assertThat(room.servers.log).containsExactly("fence alpha");
+    assertThat(fixture.repository.log).containsExactly("intend to fence alpha");
+    assertThat(fixture.servers.log).containsExactly("fence alpha");
   }
 
   /** Scenario 18: by then the stray may be the primary again. */
   @Test
   void doesNotFenceAfterAProcessPause() throws InterruptedException {
-    room.seen = TestCluster.healthy().writes("beta", 1100, 2).published("beta");
-    room.servers.down.clear();
-    room.records.afterRecord = () -> room.nanos += Duration.ofSeconds(30).toNanos();
+    fixture.testCluster = TestCluster.healthy().writes("beta", 1100, 2).withPrimary("beta");
+    fixture.servers.downNodes.clear();
+    fixture.repository.afterRecord = () -> fixture.nanos += Duration.ofSeconds(30).toNanos();
 
-    room.supervisor().evaluate();
+    fixture.supervisor().evaluate();
 
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
   }
 
   @Test
   void doesNotFenceInAPausedCluster() throws InterruptedException {
-    room.seen = TestCluster.healthy().writes("beta", 1100, 2).published("beta").paused();
-    room.servers.down.clear();
+    fixture.testCluster =
+        TestCluster.healthy().writes("beta", 1100, 2).withPrimary("beta").paused();
+    fixture.servers.downNodes.clear();
 
-    room.supervisor().evaluate();
+    fixture.supervisor().evaluate();
 
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
   }
 
   /** Scenario 20, with several observers: one alone does not call a promoted server dead. */
   @Test
   void declaresAPromotedNodeDeadOnlyWithEnoughVotes() throws InterruptedException {
-    room.seen.observersRequired(2).maxLossBytes(10_000);
-    room.records.progress =
-        new FailoverProgress(room.seen.node("beta").id(), false, cutBefore().upstreams());
-    room.servers.down.add("beta");
-    room.seen.refuses("beta").receivesNothing("gamma", 1000);
+    fixture.testCluster.observersRequired(2).maxLossBytes(10_000);
+    fixture.repository.progress =
+        new FailoverProgress(
+            fixture.testCluster.node("beta").id(), false, progressAfterDetach().upstreams());
+    fixture.servers.downNodes.add("beta");
+    fixture.testCluster.refuses("beta").receivesNothing("gamma", 1000);
 
     resume();
-    assertThat(room.records.log).doesNotContain("publish gamma");
-    assertThat(room.servers.log).doesNotContain("promote gamma");
-    assertThat(room.slept)
+    assertThat(fixture.repository.log).doesNotContain("publish gamma");
+    assertThat(fixture.servers.log).doesNotContain("promote gamma");
+    assertThat(fixture.sleeps)
         .filteredOn(Duration.ofMillis(20)::equals)
         .as("asked for five seconds")
         .hasSize(250);
-    assertThat(room.probed).hasSize(251).containsOnly(List.of("gamma"));
+    assertThat(fixture.probes).hasSize(251).containsOnly(List.of("gamma"));
 
-    room.nanos += Duration.ofSeconds(10).toNanos();
-    room.records.otherVotes.add(new InstanceVote("there", Diagnosis.Kind.PRIMARY_DEAD));
+    fixture.nanos += Duration.ofSeconds(10).toNanos();
+    fixture.repository.otherVotes.add(new InstanceVote("there", Diagnosis.Kind.PRIMARY_DEAD));
     resume();
-    assertThat(room.servers.log).contains("promote gamma");
+    assertThat(fixture.servers.log).contains("promote gamma");
   }
 
   @Test
   void listenerReceivesTheSnapshotAndDecision() throws InterruptedException {
-    List<String> heard = new ArrayList<>();
+    List<String> decisions = new ArrayList<>();
     ClusterSupervisor supervisor =
         new ClusterSupervisor(
-            room.seen.cluster().id(),
-            room.means(),
-            room.situation(),
+            fixture.testCluster.cluster().id(),
+            fixture.supervisorContext(),
+            fixture.snapshotFactory(),
             PreflightChecks.NONE,
-            (snapshot, decision) -> heard.add(snapshot.diagnosis().kind() + " " + decision.rule()),
-            SupervisorFixture.NO_BELL);
+            (snapshot, decision) ->
+                decisions.add(snapshot.diagnosis().kind() + " " + decision.rule()),
+            SupervisorFixture.NO_OP_SIGNAL);
 
     supervisor.evaluate();
 
-    assertThat(heard).containsExactly("PRIMARY_DEAD primary-dead");
+    assertThat(decisions).containsExactly("PRIMARY_DEAD primary-dead");
   }
 
   private void resume() throws InterruptedException {
-    ClusterSupervisor supervisor = room.supervisor();
-    supervisor.resume(room.claim());
+    ClusterSupervisor supervisor = fixture.supervisor();
+    supervisor.resume(fixture.claim());
     assertThat(supervisor.evaluate()).isEqualTo(NextEvaluation.WHEN_WOKEN);
   }
 
-  private FailoverProgress cutBefore() {
+  private FailoverProgress progressAfterDetach() {
     return new FailoverProgress(
         null,
         false,
         Map.of(
-            room.seen.node("beta").id(), "host=alpha", room.seen.node("gamma").id(), "host=alpha"));
+            fixture.testCluster.node("beta").id(),
+            "host=alpha",
+            fixture.testCluster.node("gamma").id(),
+            "host=alpha"));
   }
 }

@@ -21,19 +21,24 @@ import org.junit.jupiter.api.Test;
 
 /** When a supervisor is woken, and what it does between two waits. */
 class ClusterSupervisorWakeUpTest implements ClusterSupervisor.WakeSignal {
-  private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
-  private final ClusterId cluster = room.seen.cluster().id();
-  private final SnapshotFactory snapshotFactory = room.situation();
+  private final SupervisorFixture fixture = new SupervisorFixture(TestCluster.healthy());
+  private final ClusterId cluster = fixture.testCluster.cluster().id();
+  private final SnapshotFactory snapshotFactory = fixture.snapshotFactory();
   private final List<String> log = new ArrayList<>();
   private final List<RuntimeException> failures = new ArrayList<>();
 
   /** What happens during each wait; when nothing is left the supervisor is told to end. */
-  private final Queue<Runnable> meanwhile = new ArrayDeque<>();
+  private final Queue<Runnable> pendingActions = new ArrayDeque<>();
 
   private final Queue<RuntimeException> errors = new ArrayDeque<>();
   private final ClusterSupervisor supervisor =
       new ClusterSupervisor(
-          cluster, room.means(), snapshotFactory, PreflightChecks.NONE, (_, _) -> decided(), this);
+          cluster,
+          fixture.supervisorContext(),
+          snapshotFactory,
+          PreflightChecks.NONE,
+          (_, _) -> onDecision(),
+          this);
 
   @Override
   public void signal() {
@@ -44,14 +49,14 @@ class ClusterSupervisorWakeUpTest implements ClusterSupervisor.WakeSignal {
   public void await() {
     assertThat(log).as("it comes to an end").hasSizeLessThan(20);
     log.add("wait");
-    if (meanwhile.isEmpty()) {
+    if (pendingActions.isEmpty()) {
       supervisor.stop();
     } else {
-      meanwhile.remove().run();
+      pendingActions.remove().run();
     }
   }
 
-  private void decided() {
+  private void onDecision() {
     log.add("decide");
     if (!errors.isEmpty()) {
       throw errors.remove();
@@ -60,14 +65,14 @@ class ClusterSupervisorWakeUpTest implements ClusterSupervisor.WakeSignal {
 
   @Test
   void wakesOnARequest() {
-    supervisor.submit(room.order(PendingOperation.Kind.SWITCHOVER, "beta", "maintenance"));
+    supervisor.submit(fixture.operation(PendingOperation.Kind.SWITCHOVER, "beta", "maintenance"));
 
     assertThat(log).containsExactly("ring");
   }
 
   @Test
   void wakesOnARunningFailover() {
-    supervisor.resume(room.claim());
+    supervisor.resume(fixture.claim());
 
     assertThat(log).containsExactly("ring");
   }
@@ -81,7 +86,7 @@ class ClusterSupervisorWakeUpTest implements ClusterSupervisor.WakeSignal {
 
   @Test
   void decidesOncePerWakeUpUntilStopped() throws InterruptedException {
-    run(() -> {}, () -> {});
+    runSupervisor(() -> {}, () -> {});
 
     assertThat(log).containsExactly("wait", "decide", "wait", "decide", "wait", "ring");
   }
@@ -90,39 +95,39 @@ class ClusterSupervisorWakeUpTest implements ClusterSupervisor.WakeSignal {
   void doesNotStopDuringAFailover() throws InterruptedException {
     snapshotFactory.failoverBegan(cluster);
 
-    run(supervisor::stop, () -> snapshotFactory.failoverAbandoned(cluster));
+    runSupervisor(supervisor::stop, () -> snapshotFactory.failoverAbandoned(cluster));
 
     assertThat(log).containsExactly("wait", "ring", "decide", "wait");
   }
 
   @Test
   void reevaluatesASuspicionWithoutAWakeUp() throws InterruptedException {
-    room.seen.fails("alpha", FailureKind.TIMED_OUT);
+    fixture.testCluster.fails("alpha", FailureKind.TIMED_OUT);
 
-    run(() -> {});
+    runSupervisor(() -> {});
 
     assertThat(log).startsWith("wait", "decide", "ring", "wait");
   }
 
   @Test
   void timerWakesAHealthyClusterAfterOneSecond() throws InterruptedException {
-    run(() -> {});
+    runSupervisor(() -> {});
     log.clear();
 
-    room.advance(Duration.ofSeconds(1).minusNanos(1));
+    fixture.advance(Duration.ofSeconds(1).minusNanos(1));
     supervisor.onTick();
     assertThat(log).isEmpty();
 
-    room.advance(Duration.ofNanos(1));
+    fixture.advance(Duration.ofNanos(1));
     supervisor.onTick();
     assertThat(log).containsExactly("ring");
   }
 
   @Test
   void timerWakesAtOnceWhenAVoteIsAwaited() throws InterruptedException {
-    run(() -> {});
+    runSupervisor(() -> {});
     log.clear();
-    snapshotFactory.promoting(Map.of(cluster, room.seen.node("beta").id()));
+    snapshotFactory.promoting(Map.of(cluster, fixture.testCluster.node("beta").id()));
 
     supervisor.onTick();
 
@@ -131,91 +136,92 @@ class ClusterSupervisorWakeUpTest implements ClusterSupervisor.WakeSignal {
 
   @Test
   void healthyProbeWakesOnlyAfterOneSecond() throws InterruptedException {
-    run(() -> {});
-    assertThat(wakes()).isFalse();
+    runSupervisor(() -> {});
+    assertThat(observationWakesSupervisor()).isFalse();
 
-    room.advance(Duration.ofSeconds(1));
-    assertThat(wakes()).isTrue();
+    fixture.advance(Duration.ofSeconds(1));
+    assertThat(observationWakesSupervisor()).isTrue();
   }
 
   @Test
   void wakesWhenThePrimaryFails() throws InterruptedException {
-    run(() -> {});
+    runSupervisor(() -> {});
 
-    room.seen.fails("alpha", FailureKind.CONNECTION_LOST);
+    fixture.testCluster.fails("alpha", FailureKind.CONNECTION_LOST);
 
-    assertThat(wakes()).isTrue();
+    assertThat(observationWakesSupervisor()).isTrue();
   }
 
   @Test
   void wakesWhenAStandbyFails() throws InterruptedException {
-    run(() -> {});
+    runSupervisor(() -> {});
 
-    room.seen.refuses("beta");
+    fixture.testCluster.refuses("beta");
 
-    assertThat(wakes()).isTrue();
+    assertThat(observationWakesSupervisor()).isTrue();
   }
 
   @Test
   void wakesOnRecovery() throws InterruptedException {
-    run(() -> {});
-    room.diagnosed = Kind.DEGRADED;
+    runSupervisor(() -> {});
+    fixture.forcedDiagnosis = Kind.DEGRADED;
     supervisor.evaluate();
 
-    room.diagnosed = null;
+    fixture.forcedDiagnosis = null;
 
-    assertThat(wakes()).isTrue();
+    assertThat(observationWakesSupervisor()).isTrue();
   }
 
   @Test
   void wakesOnAnInventoryChange() throws InterruptedException {
-    run(() -> {});
+    runSupervisor(() -> {});
 
-    room.seen.paused();
+    fixture.testCluster.paused();
 
-    assertThat(room.observed().diagnosis().kind()).isEqualTo(Kind.HEALTHY);
-    assertThat(wakes()).isTrue();
+    assertThat(fixture.observed().diagnosis().kind()).isEqualTo(Kind.HEALTHY);
+    assertThat(observationWakesSupervisor()).isTrue();
   }
 
   @Test
   void wakesOnAnOwnershipChange() throws InterruptedException {
-    run(() -> {});
+    runSupervisor(() -> {});
     log.clear();
-    ClusterObserved seen = room.observed();
+    ClusterObserved observed = fixture.observed();
 
     supervisor.observed(
-        new ClusterObserved(seen.observations().withExternalManagement(true), seen.diagnosis()));
+        new ClusterObserved(
+            observed.observations().withExternalManagement(true), observed.diagnosis()));
 
     assertThat(log).containsExactly("ring");
   }
 
   @Test
   void reportsAnErrorAndFailsOverOneSecondLater() throws InterruptedException {
-    room.seen = TestCluster.dead();
+    fixture.testCluster = TestCluster.deadPrimary();
     RuntimeException error = new IllegalStateException("unexpected");
     errors.add(error);
 
-    run(
+    runSupervisor(
         () -> {},
-        () -> room.advance(Duration.ofSeconds(1).minusNanos(1)),
+        () -> fixture.advance(Duration.ofSeconds(1).minusNanos(1)),
         () -> {
-          assertThat(room.records.log).isEmpty();
-          room.advance(Duration.ofNanos(1));
+          assertThat(fixture.repository.log).isEmpty();
+          fixture.advance(Duration.ofNanos(1));
         });
 
     assertThat(failures).containsExactly(error);
-    assertThat(room.records.log).endsWith("completed");
+    assertThat(fixture.repository.log).endsWith("completed");
   }
 
   /** Whether an observation of what is seen now rings the bell. */
-  private boolean wakes() {
+  private boolean observationWakesSupervisor() {
     log.clear();
-    supervisor.observed(room.observed());
+    supervisor.observed(fixture.observed());
     return log.contains("ring");
   }
 
-  private void run(Runnable... duringWaits) throws InterruptedException {
-    meanwhile.addAll(List.of(duringWaits));
+  private void runSupervisor(Runnable... waitActions) throws InterruptedException {
+    pendingActions.addAll(List.of(waitActions));
     supervisor.run(failures::add);
   }
 }

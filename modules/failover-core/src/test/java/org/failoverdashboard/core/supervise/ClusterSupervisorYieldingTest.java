@@ -26,62 +26,64 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how the supervisor yields to another manager, to Patroni or to a user. */
 class ClusterSupervisorYieldingTest {
-  private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
+  private final SupervisorFixture fixture = new SupervisorFixture(TestCluster.healthy());
 
   @Test
   void yieldsToAnotherManagerOnlyAfterProbingAllNodes() throws InterruptedException {
-    room.seen = new TestCluster().refuses("alpha").receivesNothing("beta", 1000);
-    ClusterSupervisor supervisor = room.supervisor(new WatchedOnly());
-    supervisor.resume(room.claim());
+    fixture.testCluster = new TestCluster().refuses("alpha").receivesNothing("beta", 1000);
+    ClusterSupervisor supervisor = fixture.supervisor(new WatchedOnly());
+    supervisor.resume(fixture.claim());
     supervisor.evaluate();
-    assertThat(room.records.log).isEmpty();
+    assertThat(fixture.repository.log).isEmpty();
 
-    room.seen.receivesNothing("gamma", 1000);
+    fixture.testCluster.receivesNothing("gamma", 1000);
 
     assertThat(supervisor.evaluate()).isEqualTo(NextEvaluation.AT_ONCE);
-    assertThat(room.records.log).containsExactly("abandoned");
+    assertThat(fixture.repository.log).containsExactly("abandoned");
   }
 
   @Test
   void refusesCommitAloneInAMonitorOnlyCluster() throws InterruptedException {
-    room.diagnosed = Kind.COMMITS_STALLED;
-    room.servers.down.clear();
-    ClusterSupervisor supervisor = room.supervisor(new WatchedOnly());
-    supervisor.submit(room.order(PendingOperation.Kind.COMMIT_ALONE, "alpha", "both are gone"));
+    fixture.forcedDiagnosis = Kind.COMMITS_STALLED;
+    fixture.servers.downNodes.clear();
+    ClusterSupervisor supervisor = fixture.supervisor(new WatchedOnly());
+    supervisor.submit(
+        fixture.operation(PendingOperation.Kind.COMMIT_ALONE, "alpha", "both are gone"));
 
     supervisor.evaluate();
 
-    assertThat(room.records.log).containsExactly("refuse watched-only");
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.repository.log).containsExactly("refuse watched-only");
+    assertThat(fixture.servers.log).isEmpty();
   }
 
   @Test
   void reevaluatesAtOnceAfterARequestEndsAFailover() throws InterruptedException {
-    room.seen.refusesForLong("gamma");
-    room.servers.down.clear();
-    room.servers.down.add("gamma");
-    room.records.progress = new FailoverProgress(room.seen.node("gamma").id(), true, Map.of());
-    ClusterSupervisor supervisor = room.supervisor();
-    supervisor.resume(room.claim());
-    supervisor.submit(room.order(PendingOperation.Kind.ADOPT, "alpha", "gamma burnt down"));
+    fixture.testCluster.refusesPastSilenceLimit("gamma");
+    fixture.servers.downNodes.clear();
+    fixture.servers.downNodes.add("gamma");
+    fixture.repository.progress =
+        new FailoverProgress(fixture.testCluster.node("gamma").id(), true, Map.of());
+    ClusterSupervisor supervisor = fixture.supervisor();
+    supervisor.resume(fixture.claim());
+    supervisor.submit(fixture.operation(PendingOperation.Kind.ADOPT, "alpha", "gamma burnt down"));
 
     assertThat(supervisor.evaluate()).isEqualTo(NextEvaluation.AT_ONCE);
 
-    assertThat(room.records.log).contains("abandoned");
+    assertThat(fixture.repository.log).contains("abandoned");
   }
 
   @Test
   void reevaluatesAtOnceAfterAPatroniOperation() throws InterruptedException {
     ClusterSupervisor supervisor =
-        room.supervisor(
+        fixture.supervisor(
             new SupervisorContext(
-                room,
-                room.records,
-                room.records,
-                room.servers,
-                room,
-                room.emitter(),
-                room,
+                fixture,
+                fixture.repository,
+                fixture.repository,
+                fixture.servers,
+                fixture,
+                fixture.emitter(),
+                fixture,
                 StepTimeouts.DEFAULT,
                 new UnconfiguredPatroni(),
                 Poolers.NONE,
@@ -89,22 +91,22 @@ class ClusterSupervisorYieldingTest {
                 SlotHandover.Factory.NONE,
                 Optional.empty(),
                 SupervisorContext.ErrorListener.NONE));
-    supervisor.submit(room.order(PendingOperation.Kind.SWITCHOVER, "beta", "maintenance"));
+    supervisor.submit(fixture.operation(PendingOperation.Kind.SWITCHOVER, "beta", "maintenance"));
 
     assertThat(supervisor.evaluate()).isEqualTo(NextEvaluation.AT_ONCE);
 
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
   }
 
   private static final class WatchedOnly implements PreflightChecks {
     @Override
     public Readiness cached(ClusterId cluster) {
-      return Readiness.CLEAR.asMonitorOnly();
+      return Readiness.NO_FINDINGS.asMonitorOnly();
     }
 
     @Override
-    public Readiness checkNow(ClusterObserved seen) {
-      return Readiness.CLEAR.asMonitorOnly();
+    public Readiness checkNow(ClusterObserved observed) {
+      return Readiness.NO_FINDINGS.asMonitorOnly();
     }
   }
 
@@ -121,7 +123,10 @@ class ClusterSupervisorYieldingTest {
 
     @Override
     public ManagerResponse changeLeader(
-        Cluster cluster, DecisionOutcome wanted, ManagerStatus known, @Nullable Node target) {
+        Cluster cluster,
+        DecisionOutcome requestedOutcome,
+        ManagerStatus status,
+        @Nullable Node target) {
       throw new AssertionError("there is nobody to switch over to");
     }
   }

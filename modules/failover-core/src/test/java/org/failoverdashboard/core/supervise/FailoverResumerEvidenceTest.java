@@ -21,229 +21,253 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the evidence needed to resume a failover that detached both standbys and chose beta. */
 class FailoverResumerEvidenceTest {
-  private final SupervisorFixture room =
-      new SupervisorFixture(TestCluster.healthy().cut("beta", 1000));
-  private final SnapshotFactory snapshotFactory = room.situation();
+  private final SupervisorFixture fixture =
+      new SupervisorFixture(TestCluster.healthy().detached("beta", 1000));
+  private final SnapshotFactory snapshotFactory = fixture.snapshotFactory();
   private final SupervisedCluster state =
-      new SupervisedCluster(room.seen.cluster().id(), room.means(), snapshotFactory);
+      new SupervisedCluster(
+          fixture.testCluster.cluster().id(), fixture.supervisorContext(), snapshotFactory);
   private final FailoverResumer failoverResumer =
       new FailoverResumer(
-          room.means(),
+          fixture.supervisorContext(),
           state,
-          new ClusterFailoverAdvisor(room.seen.cluster().id(), room.means(), snapshotFactory));
+          new ClusterFailoverAdvisor(
+              fixture.testCluster.cluster().id(), fixture.supervisorContext(), snapshotFactory));
 
   FailoverResumerEvidenceTest() {
-    promoting("beta");
-    room.servers.down.clear();
-    room.nanos = TestCluster.NOW - Duration.ofSeconds(1).toNanos();
+    setPromotingNode("beta");
+    fixture.servers.downNodes.clear();
+    fixture.nanos = TestCluster.NOW - Duration.ofSeconds(1).toNanos();
   }
 
   @ParameterizedTest
   @CsvSource({"beta, alpha, true", "beta, beta, false", "gamma, alpha, false", ", alpha, false"})
   void yieldsToAnAdoptionOnlyWhenTheChosenNodeIsDown(
-      @Nullable String chosen, String named, boolean ends) throws InterruptedException {
-    room.seen.refusesForLong("beta");
-    promoting(chosen);
+      @Nullable String candidate, String requestedNode, boolean expectedToYield)
+      throws InterruptedException {
+    fixture.testCluster.refusesPastSilenceLimit("beta");
+    setPromotingNode(candidate);
 
-    assertThat(failoverResumer.yieldToAdoption(room.claim(), id(named), room.observed()))
-        .isEqualTo(ends);
+    assertThat(
+            failoverResumer.yieldToAdoption(
+                fixture.claim(), nodeId(requestedNode), fixture.observed()))
+        .isEqualTo(expectedToYield);
 
-    assertThat(room.records.log.contains("abandoned")).isEqualTo(ends);
-    assertThat(failoverResumer.offer(room.claim())).as("still to be carried on").isEqualTo(!ends);
+    assertThat(fixture.repository.log.contains("abandoned")).isEqualTo(expectedToYield);
+    assertThat(failoverResumer.offer(fixture.claim()))
+        .as("still to be carried on")
+        .isEqualTo(!expectedToYield);
   }
 
   @Test
   void chosenNodeIsDownAfterTheSilenceLimit() throws InterruptedException {
-    room.seen.refusesFor("beta", Duration.ofMillis(500));
+    fixture.testCluster.refusesFor("beta", Duration.ofMillis(500));
 
-    room.nanos = TestCluster.NOW - 1;
-    assertThat(failoverResumer.yieldToAdoption(room.claim(), id("alpha"), room.observed()))
+    fixture.nanos = TestCluster.NOW - 1;
+    assertThat(
+            failoverResumer.yieldToAdoption(fixture.claim(), nodeId("alpha"), fixture.observed()))
         .isFalse();
-    room.nanos = TestCluster.NOW;
-    assertThat(failoverResumer.yieldToAdoption(room.claim(), id("alpha"), room.observed()))
+    fixture.nanos = TestCluster.NOW;
+    assertThat(
+            failoverResumer.yieldToAdoption(fixture.claim(), nodeId("alpha"), fixture.observed()))
         .isTrue();
   }
 
   @Test
   void doesNotYieldWhenProgressIsUnreadable() throws InterruptedException {
-    room.seen.refusesForLong("beta");
-    room.records.down.add("progress");
+    fixture.testCluster.refusesPastSilenceLimit("beta");
+    fixture.repository.failingCalls.add("progress");
 
-    assertThat(failoverResumer.yieldToAdoption(room.claim(), id("alpha"), room.observed()))
+    assertThat(
+            failoverResumer.yieldToAdoption(fixture.claim(), nodeId("alpha"), fixture.observed()))
         .isFalse();
 
-    assertThat(room.records.log).isEmpty();
+    assertThat(fixture.repository.log).isEmpty();
   }
 
   /** The records may have been read before it ended. */
   @Test
   void doesNotResumeAfterYieldingToAnotherManager() throws InterruptedException {
-    failoverResumer.yieldToOtherManager(room.claim());
+    failoverResumer.yieldToOtherManager(fixture.claim());
 
-    assertThat(room.records.log).containsExactly("abandoned");
-    assertThat(failoverResumer.offer(room.claim())).isFalse();
+    assertThat(fixture.repository.log).containsExactly("abandoned");
+    assertThat(failoverResumer.offer(fixture.claim())).isFalse();
   }
 
   /** A switchover asks its primary and its target itself. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void onlyASwitchoverPromotesBeforeAllNodesAreProbed(boolean planned) throws InterruptedException {
-    room.seen = new TestCluster().readOnly("alpha", 1000, 1).cut("beta", 1000);
+    fixture.testCluster = new TestCluster().readOnly("alpha", 1000, 1).detached("beta", 1000);
 
-    assertThat(resume(planned ? switchover() : room.claim())).isEqualTo(planned);
+    assertThat(resume(planned ? switchoverClaim() : fixture.claim())).isEqualTo(planned);
 
-    assertThat(room.servers.log.contains("promote beta")).isEqualTo(planned);
+    assertThat(fixture.servers.log.contains("promote beta")).isEqualTo(planned);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void waitsForAnUnresponsivePrimaryUnlessOverridden(boolean ordered) throws InterruptedException {
-    room.seen.fails("alpha", FailureKind.TIMED_OUT);
-    if (ordered) {
-      room.seen.ordered("not-proved");
+  void waitsForAnUnresponsivePrimaryUnlessOverridden(boolean manual) throws InterruptedException {
+    fixture.testCluster.fails("alpha", FailureKind.TIMED_OUT);
+    if (manual) {
+      fixture.testCluster.failoverRequested("not-proved");
     }
 
-    assertThat(resume(room.claim())).isEqualTo(ordered);
+    assertThat(resume(fixture.claim())).isEqualTo(manual);
 
-    assertThat(room.servers.log.contains("promote beta")).isEqualTo(ordered);
+    assertThat(fixture.servers.log.contains("promote beta")).isEqualTo(manual);
   }
 
   /** The last try gave it its writers back after it was last seen. */
   @Test
   void reprobesAFencedPrimaryBeforePromoting() throws InterruptedException {
-    room.seen.synchronous(FencingStandbyNames.encode("", 7)).readOnly("alpha", 1000, 1);
-    room.onLook = () -> room.seen = TestCluster.healthy().cut("beta", 1000);
+    fixture.testCluster.standbyNames(FencingStandbyNames.encode("", 7)).readOnly("alpha", 1000, 1);
+    fixture.onProbe = () -> fixture.testCluster = TestCluster.healthy().detached("beta", 1000);
 
-    resume(room.claim());
+    resume(fixture.claim());
 
-    assertThat(room.probed).startsWith(List.of("alpha"));
-    assertThat(room.servers.log).contains("fence in recovery beta").doesNotContain("promote beta");
+    assertThat(fixture.probes).startsWith(List.of("alpha"));
+    assertThat(fixture.servers.log)
+        .contains("fence in recovery beta")
+        .doesNotContain("promote beta");
   }
 
   /** That beta has an upstream was seen before it was cut, maybe. */
   @Test
   void waitsForAFreshProbeOfTheChosenNode() throws InterruptedException {
-    room.seen = TestCluster.dead();
-    room.nanos = TestCluster.NOW;
+    fixture.testCluster = TestCluster.deadPrimary();
+    fixture.nanos = TestCluster.NOW;
 
-    assertThat(resume(room.claim())).isFalse();
+    assertThat(resume(fixture.claim())).isFalse();
 
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void rollbackRestoresWritesOnlyOnARespondingPrimary(boolean answers) throws InterruptedException {
-    room.seen = answers ? TestCluster.dead().readOnly("alpha", 1000, 1) : TestCluster.dead();
-    room.records.progress =
-        new FailoverProgress(id("beta"), true, room.records.progress.upstreams());
+  void rollbackRestoresWritesOnlyOnARespondingPrimary(boolean responds)
+      throws InterruptedException {
+    fixture.testCluster =
+        responds ? TestCluster.deadPrimary().readOnly("alpha", 1000, 1) : TestCluster.deadPrimary();
+    fixture.repository.progress =
+        new FailoverProgress(nodeId("beta"), true, fixture.repository.progress.upstreams());
 
-    resume(room.claim());
+    resume(fixture.claim());
 
-    assertThat(room.events.getLast().payload()).containsEntry("rule", "proof-lost");
-    assertThat(room.servers.log.contains("lift alpha")).isEqualTo(answers);
+    assertThat(fixture.events.getLast().payload()).containsEntry("rule", "proof-lost");
+    assertThat(fixture.servers.log.contains("lift alpha")).isEqualTo(responds);
   }
 
   @ParameterizedTest
   @CsvSource({"COMMITS_STALLED, true", "HEALTHY, false"})
   void manualFailoverReplacesARespondingPrimaryOnlyWhileStalled(Kind kind, boolean replaced)
       throws InterruptedException {
-    room.seen.ordered();
-    room.diagnosed = kind;
+    fixture.testCluster.failoverRequested();
+    fixture.forcedDiagnosis = kind;
 
-    resume(room.claim());
+    resume(fixture.claim());
 
-    assertThat(room.servers.log.contains("promote beta")).isEqualTo(replaced);
+    assertThat(fixture.servers.log.contains("promote beta")).isEqualTo(replaced);
   }
 
   /** It may be a copy for another purpose. */
   @Test
   void unrelatedWriterDoesNotCancelThePromotion() throws InterruptedException {
-    room.seen.refuses("alpha").joined("delta").writes("delta", 900, 2);
+    fixture.testCluster.refuses("alpha").withNode("delta").writes("delta", 900, 2);
 
-    resume(room.claim());
+    resume(fixture.claim());
 
-    assertThat(room.servers.log).contains("promote beta");
+    assertThat(fixture.servers.log).contains("promote beta");
   }
 
   @Test
   void earlierSecondWriterDoesNotReplaceTheChosenNode() throws InterruptedException {
-    room.seen
+    fixture
+        .testCluster
         .writes("gamma", 1100, 2)
         .writes("alpha", 1000)
         .refuses("alpha")
-        .refusesForLong("beta");
+        .refusesPastSilenceLimit("beta");
 
-    resume(room.claim());
+    resume(fixture.claim());
 
-    assertThat(room.events).noneMatch(event -> event.reason().contains("promoted manually"));
+    assertThat(fixture.events).noneMatch(event -> event.reason().contains("promoted manually"));
   }
 
   @Test
   void switchoverEndsWhenItsTargetFollowsAManualPromotion() throws InterruptedException {
-    room.seen.readOnly("alpha", 1000, 1).writes("gamma", 1100, 2).streams("beta", 1100, 2, "gamma");
+    fixture
+        .testCluster
+        .readOnly("alpha", 1000, 1)
+        .writes("gamma", 1100, 2)
+        .streams("beta", 1100, 2, "gamma");
 
-    assertThat(resume(switchover())).as("no witness is to be asked").isTrue();
+    assertThat(resume(switchoverClaim())).as("no witness is to be asked").isTrue();
 
-    assertThat(room.events.getLast().payload()).containsEntry("rule", "promoted-by-hand");
+    assertThat(fixture.events.getLast().payload()).containsEntry("rule", "promoted-by-hand");
   }
 
   /** Nothing was done yet, and it may just restart the primary. */
   @Test
   void unstartedFailoverYieldsToAnotherManager() throws InterruptedException {
-    room.seen = TestCluster.dead();
-    room.records.progress = FailoverProgress.NONE;
-    room.servers.manager = "Patroni";
+    fixture.testCluster = TestCluster.deadPrimary();
+    fixture.repository.progress = FailoverProgress.NONE;
+    fixture.servers.manager = "Patroni";
 
-    resume(room.claim());
+    resume(fixture.claim());
 
-    assertThat(room.servers.log).isEmpty();
-    assertThat(room.events.getLast().reason()).contains("Patroni is running on the standbys");
+    assertThat(fixture.servers.log).isEmpty();
+    assertThat(fixture.events.getLast().reason()).contains("Patroni is running on the standbys");
   }
 
   /** Commits waited for nobody, so that a primary that lives on could not be stopped. */
   @Test
   void laterRefusalConfirmsAnUnresponsivePrimaryDead() throws InterruptedException {
-    room.seen = TestCluster.dead("").maxLossBytes(10_000).mayLive();
-    room.servers.down.add("alpha");
-    promoting(null);
+    fixture.testCluster = TestCluster.deadPrimary("").maxLossBytes(10_000).primaryMayBeAlive();
+    fixture.servers.downNodes.add("alpha");
+    setPromotingNode(null);
 
-    resume(room.claim());
+    resume(fixture.claim());
 
-    assertThat(room.records.log).contains("completed");
+    assertThat(fixture.repository.log).contains("completed");
   }
 
   @Test
   void doesNotBackOffAfterCompletingWithoutWitnesses() throws InterruptedException {
-    room.seen.cut("gamma", 1000).refusesForLong("alpha");
-    room.diagnosed = Kind.PRIMARY_SUSPECTED;
-    promoting(null);
+    fixture.testCluster.detached("gamma", 1000).refusesPastSilenceLimit("alpha");
+    fixture.forcedDiagnosis = Kind.PRIMARY_SUSPECTED;
+    setPromotingNode(null);
 
-    resume(room.claim());
+    resume(fixture.claim());
 
-    assertThat(room.records.log).contains("completed");
-    assertThat(state.retry().tooSoon()).isFalse();
+    assertThat(fixture.repository.log).contains("completed");
+    assertThat(state.retryTimer().isBackingOff()).isFalse();
   }
 
   private boolean resume(FailoverClaim claim) throws InterruptedException {
-    return failoverResumer.resume(claim, room.observed());
+    return failoverResumer.resume(claim, fixture.observed());
   }
 
-  private void promoting(@Nullable String chosen) {
-    room.records.progress =
+  private void setPromotingNode(@Nullable String nodeName) {
+    fixture.repository.progress =
         new FailoverProgress(
-            chosen == null ? null : id(chosen),
+            nodeName == null ? null : nodeId(nodeName),
             false,
-            Map.of(id("beta"), "host=alpha", id("gamma"), "host=alpha"));
+            Map.of(nodeId("beta"), "host=alpha", nodeId("gamma"), "host=alpha"));
   }
 
-  private FailoverClaim switchover() {
-    FailoverClaim one = room.claim();
+  private FailoverClaim switchoverClaim() {
+    FailoverClaim claim = fixture.claim();
     return new FailoverClaim(
-        one.id(), one.incident(), one.term(), one.electorate(), one.token(), id("beta"));
+        claim.id(),
+        claim.incident(),
+        claim.term(),
+        claim.electorate(),
+        claim.token(),
+        nodeId("beta"));
   }
 
-  private NodeId id(String node) {
-    return room.seen.node(node).id();
+  private NodeId nodeId(String node) {
+    return fixture.testCluster.node(node).id();
   }
 }

@@ -22,109 +22,114 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the supervisor's state after each way that a failover or switchover can end. */
 class FailoverRunTest {
-  private final SupervisorFixture room = new SupervisorFixture(TestCluster.dead());
-  private final SnapshotFactory snapshotFactory = room.situation();
-  private final ClusterSupervisor supervisor = room.supervisor(snapshotFactory);
+  private final SupervisorFixture fixture = new SupervisorFixture(TestCluster.deadPrimary());
+  private final SnapshotFactory snapshotFactory = fixture.snapshotFactory();
+  private final ClusterSupervisor supervisor = fixture.supervisor(snapshotFactory);
 
   @Test
   void doesNotResumeItsOwnRunningFailover() throws InterruptedException {
-    List<Boolean> offered = new ArrayList<>();
-    room.servers.onCall =
-        what -> {
-          offered.add(supervisor.resume(Objects.requireNonNull(room.records.claimed)));
-          assertThat(running()).isTrue();
+    List<Boolean> offerResults = new ArrayList<>();
+    fixture.servers.onCall =
+        call -> {
+          offerResults.add(supervisor.resume(Objects.requireNonNull(fixture.repository.lastClaim)));
+          assertThat(isFailoverRunning()).isTrue();
         };
 
     supervisor.evaluate();
 
-    assertThat(offered).isNotEmpty().containsOnly(false);
-    assertThat(running()).isFalse();
+    assertThat(offerResults).isNotEmpty().containsOnly(false);
+    assertThat(isFailoverRunning()).isFalse();
   }
 
   /** The first reading may have begun before the end was recorded. */
   @ParameterizedTest
   @ValueSource(strings = {"completed", "abandoned", "switchover"})
-  void resumesOnTheSecondReadWhenTheEndWasLost(String how) throws InterruptedException {
-    switch (how) {
-      case "abandoned" -> room.servers.onCall = what -> room.seen.paused();
-      case "switchover" -> orderSwitchover();
+  void resumesOnTheSecondReadWhenTheEndWasLost(String scenario) throws InterruptedException {
+    switch (scenario) {
+      case "abandoned" -> fixture.servers.onCall = call -> fixture.testCluster.paused();
+      case "switchover" -> requestSwitchover();
       default -> {}
     }
     supervisor.evaluate();
-    assertThat(running()).isFalse();
-    FailoverClaim ended = Objects.requireNonNull(room.records.claimed);
+    assertThat(isFailoverRunning()).isFalse();
+    FailoverClaim endedClaim = Objects.requireNonNull(fixture.repository.lastClaim);
 
-    assertThat(supervisor.resume(ended)).isFalse();
-    assertThat(supervisor.resume(ended)).isTrue();
+    assertThat(supervisor.resume(endedClaim)).isFalse();
+    assertThat(supervisor.resume(endedClaim)).isTrue();
   }
 
   /** Both hold every commit; a command may have made another server of beta a moment later. */
   @Test
   void skipsANodeThatIsBeingRebuilt() throws InterruptedException {
-    snapshotFactory.tryStartRejoin(room.seen.cluster().id(), room.seen.node("beta").id());
+    snapshotFactory.tryStartRejoin(
+        fixture.testCluster.cluster().id(), fixture.testCluster.node("beta").id());
 
     supervisor.evaluate();
 
-    assertThat(room.servers.log).noneMatch(what -> what.endsWith(" beta"));
+    assertThat(fixture.servers.log).noneMatch(entry -> entry.endsWith(" beta"));
   }
 
   /** What still runs then only waits, as for a stream that a missing slot keeps from beginning. */
   @Test
   void includesARebuiltStandbyWhileItsCommandStillRuns() throws InterruptedException {
-    long now = room.nanos;
-    room.nanos = now - Duration.ofMinutes(2).toNanos();
-    snapshotFactory.tryStartRejoin(room.seen.cluster().id(), room.seen.node("beta").id());
-    room.nanos = now;
+    long now = fixture.nanos;
+    fixture.nanos = now - Duration.ofMinutes(2).toNanos();
+    snapshotFactory.tryStartRejoin(
+        fixture.testCluster.cluster().id(), fixture.testCluster.node("beta").id());
+    fixture.nanos = now;
 
     supervisor.evaluate();
 
-    assertThat(room.servers.log).contains("cut beta");
+    assertThat(fixture.servers.log).contains("cut beta");
   }
 
   @Test
   void completedFailoverStartsTheCoolDown() throws InterruptedException {
     supervisor.evaluate();
-    room.advance(Duration.ofSeconds(3));
+    fixture.advance(Duration.ofSeconds(3));
 
-    assertThat(snapshotFactory.localSnapshot(room.observed()).circumstances().sinceLastFailover())
+    assertThat(
+            snapshotFactory.localSnapshot(fixture.observed()).circumstances().sinceLastFailover())
         .isEqualTo(Duration.ofSeconds(3));
   }
 
   @Test
   void abandonedFailoverIsRecordedAndBacksOff() throws InterruptedException {
-    room.servers.onCall = what -> room.seen.paused();
+    fixture.servers.onCall = call -> fixture.testCluster.paused();
     supervisor.evaluate();
-    assertThat(room.records.log).contains("abandoned");
-    assertThat(room.eventTypes()).endsWith("incident.blocked");
-    assertThat(room.records.open).hasSize(1);
-    assertThat(running()).isFalse();
+    assertThat(fixture.repository.log).contains("abandoned");
+    assertThat(fixture.eventTypes()).endsWith("incident.blocked");
+    assertThat(fixture.repository.openIncidents).hasSize(1);
+    assertThat(isFailoverRunning()).isFalse();
 
-    room.servers.onCall = what -> {};
-    room.seen = TestCluster.dead();
-    assertTriedAgainAfter(Duration.ofSeconds(5));
+    fixture.servers.onCall = call -> {};
+    fixture.testCluster = TestCluster.deadPrimary();
+    assertRetriedAfter(Duration.ofSeconds(5));
   }
 
   @Test
   void suspendedFailoverIsRecordedAndResumable() throws InterruptedException {
-    room.records.down.add("intend [CUT]");
+    fixture.repository.failingCalls.add("intend [CUT]");
 
     supervisor.evaluate();
 
-    DomainEvent blocked = room.events.getLast();
-    assertThat(blocked.payload()).containsEntry("rule", "suspended");
-    assertThat(running()).as("until it is carried on").isTrue();
-    room.records.down.clear();
-    assertThat(supervisor.resume(Objects.requireNonNull(room.records.claimed))).isTrue();
+    DomainEvent blockedEvent = fixture.events.getLast();
+    assertThat(blockedEvent.payload()).containsEntry("rule", "suspended");
+    assertThat(isFailoverRunning()).as("until it is carried on").isTrue();
+    fixture.repository.failingCalls.clear();
+    assertThat(supervisor.resume(Objects.requireNonNull(fixture.repository.lastClaim))).isTrue();
     supervisor.evaluate();
-    assertThat(room.records.log).as("too soon").doesNotContain("completed");
-    room.advance(Duration.ofSeconds(1));
+    assertThat(fixture.repository.log).as("too soon").doesNotContain("completed");
+    fixture.advance(Duration.ofSeconds(1));
     supervisor.evaluate();
-    assertThat(room.records.log).contains("completed");
-    assertThat(room.events.stream().filter(event -> event.type().equals("incident.suspected")))
+    assertThat(fixture.repository.log).contains("completed");
+    assertThat(fixture.events.stream().filter(event -> event.type().equals("incident.suspected")))
         .as("by the same incident")
         .hasSize(1);
-    assertThat(room.events).extracting(DomainEvent::incident).containsOnly(blocked.incident());
-    assertThat(told("incident.writable").payload().get("rto_ms"))
+    assertThat(fixture.events)
+        .extracting(DomainEvent::incident)
+        .containsOnly(blockedEvent.incident());
+    assertThat(firstEvent("incident.writable").payload().get("rto_ms"))
         .as("since the primary was lost")
         .asInstanceOf(InstanceOfAssertFactories.DOUBLE)
         .isGreaterThan(60_000.0);
@@ -132,152 +137,155 @@ class FailoverRunTest {
 
   @Test
   void completedFailoverResetsTheBackoff() throws InterruptedException {
-    room.records.down.add("intend [CUT]");
+    fixture.repository.failingCalls.add("intend [CUT]");
     supervisor.evaluate();
-    room.records.down.clear();
-    room.advance(Duration.ofSeconds(1));
-    supervisor.resume(Objects.requireNonNull(room.records.claimed));
+    fixture.repository.failingCalls.clear();
+    fixture.advance(Duration.ofSeconds(1));
+    supervisor.resume(Objects.requireNonNull(fixture.repository.lastClaim));
     supervisor.evaluate();
-    assertThat(room.records.log).contains("completed");
+    assertThat(fixture.repository.log).contains("completed");
 
-    room.advance(Duration.ofMinutes(2));
-    supervisor.failed();
+    fixture.advance(Duration.ofMinutes(2));
+    supervisor.backOffAfterError();
 
-    assertTriedAgainAfter(Duration.ofSeconds(1));
+    assertRetriedAfter(Duration.ofSeconds(1));
   }
 
   @Test
   void failoverIsResumableAfterAnError() {
-    room.servers.onCall =
-        what -> {
+    fixture.servers.onCall =
+        call -> {
           throw new IllegalStateException("a mistake");
         };
     assertThatThrownBy(supervisor::evaluate).hasMessage("a mistake");
 
-    supervisor.failed();
+    supervisor.backOffAfterError();
 
-    assertThat(supervisor.resume(Objects.requireNonNull(room.records.claimed))).isTrue();
+    assertThat(supervisor.resume(Objects.requireNonNull(fixture.repository.lastClaim))).isTrue();
   }
 
   @Test
   void failedClaimIsRecordedAndRetried() throws InterruptedException {
-    room.records.down.add("claim");
+    fixture.repository.failingCalls.add("claim");
     supervisor.evaluate();
-    assertThat(room.events.getLast().payload()).containsEntry("rule", "no-claim");
-    assertThat(room.records.open).hasSize(1);
+    assertThat(fixture.events.getLast().payload()).containsEntry("rule", "no-claim");
+    assertThat(fixture.repository.openIncidents).hasSize(1);
 
-    room.records.down.clear();
-    assertTriedAgainAfter(Duration.ofSeconds(1));
+    fixture.repository.failingCalls.clear();
+    assertRetriedAfter(Duration.ofSeconds(1));
   }
 
   @Test
   void backsOffAfterAnError() throws InterruptedException {
-    supervisor.failed();
+    supervisor.backOffAfterError();
 
-    assertTriedAgainAfter(Duration.ofSeconds(1));
+    assertRetriedAfter(Duration.ofSeconds(1));
   }
 
   @Test
   void switchoverStartsNoCoolDown() throws InterruptedException {
-    orderSwitchover();
+    requestSwitchover();
 
     assertThat(supervisor.evaluate()).isEqualTo(NextEvaluation.WHEN_WOKEN);
 
-    assertThat(room.records.log).contains("completed");
-    assertThat(running()).isFalse();
-    assertThat(snapshotFactory.localSnapshot(room.observed()).circumstances().sinceLastFailover())
+    assertThat(fixture.repository.log).contains("completed");
+    assertThat(isFailoverRunning()).isFalse();
+    assertThat(
+            snapshotFactory.localSnapshot(fixture.observed()).circumstances().sinceLastFailover())
         .isNull();
   }
 
   @Test
   void doesNotResumeItsOwnRunningSwitchover() throws InterruptedException {
-    orderSwitchover();
-    List<Boolean> offered = new ArrayList<>();
-    room.servers.onCall =
-        what -> offered.add(supervisor.resume(Objects.requireNonNull(room.records.claimed)));
+    requestSwitchover();
+    List<Boolean> offerResults = new ArrayList<>();
+    fixture.servers.onCall =
+        call ->
+            offerResults.add(
+                supervisor.resume(Objects.requireNonNull(fixture.repository.lastClaim)));
 
     supervisor.evaluate();
 
-    assertThat(offered).isNotEmpty().containsOnly(false);
+    assertThat(offerResults).isNotEmpty().containsOnly(false);
   }
 
   @Test
   void failureAfterASwitchoverOpensANewIncident() throws InterruptedException {
-    orderSwitchover();
+    requestSwitchover();
     supervisor.evaluate();
-    DomainEvent ordered = told("incident.ordered");
+    DomainEvent requestEvent = firstEvent("incident.ordered");
 
-    room.seen = TestCluster.dead().paused();
+    fixture.testCluster = TestCluster.deadPrimary().paused();
     supervisor.evaluate();
 
-    assertThat(told("incident.suspected").incident()).isNotEqualTo(ordered.incident());
+    assertThat(firstEvent("incident.suspected").incident()).isNotEqualTo(requestEvent.incident());
   }
 
   @Test
   void switchoverRecordsItsOutage() throws InterruptedException {
-    orderSwitchover();
-    room.records.afterRecord = () -> room.advance(Duration.ofMillis(10));
-    room.servers.onCall =
-        what -> room.advance(Duration.ofMillis(what.equals("quiesce alpha") ? 100 : 0));
+    requestSwitchover();
+    fixture.repository.afterRecord = () -> fixture.advance(Duration.ofMillis(10));
+    fixture.servers.onCall =
+        call -> fixture.advance(Duration.ofMillis(call.equals("quiesce alpha") ? 100 : 0));
 
     supervisor.evaluate();
 
-    DomainEvent told = told("incident.ordered");
-    assertThat(told.actor()).isEqualTo(Actor.person("admin"));
-    assertThat(told.stream()).isEqualTo("cluster:orders");
-    assertThat(told.payload())
+    DomainEvent requestEvent = firstEvent("incident.ordered");
+    assertThat(requestEvent.actor()).isEqualTo(Actor.person("admin"));
+    assertThat(requestEvent.stream()).isEqualTo("cluster:orders");
+    assertThat(requestEvent.payload())
         .containsEntry("kind", "SWITCHOVER")
         .containsEntry("primary", "alpha")
         .containsEntry("target", "gamma")
         .containsEntry("term", 8L);
-    DomainEvent writable = told("incident.writable");
-    assertThat(writable.payload().get("rto_ms"))
+    DomainEvent writableEvent = firstEvent("incident.writable");
+    assertThat(writableEvent.payload().get("rto_ms"))
         .asInstanceOf(InstanceOfAssertFactories.DOUBLE)
         .isCloseTo(210.0, within(0.5));
-    assertThat(writable.payload().get("elapsed_ms"))
+    assertThat(writableEvent.payload().get("elapsed_ms"))
         .asInstanceOf(InstanceOfAssertFactories.DOUBLE)
         .isCloseTo(230.0, within(0.5));
   }
 
   @Test
   void suspendedSwitchoverIsRecordedAndResumable() throws InterruptedException {
-    orderSwitchover();
-    room.records.down.add("intend [QUIESCE, RESTORE, RELEASE]");
+    requestSwitchover();
+    fixture.repository.failingCalls.add("intend [QUIESCE, RESTORE, RELEASE]");
 
     supervisor.evaluate();
 
-    assertThat(room.events.getLast().payload()).containsEntry("rule", "suspended");
-    room.records.down.clear();
-    assertThat(supervisor.resume(Objects.requireNonNull(room.records.claimed))).isTrue();
+    assertThat(fixture.events.getLast().payload()).containsEntry("rule", "suspended");
+    fixture.repository.failingCalls.clear();
+    assertThat(supervisor.resume(Objects.requireNonNull(fixture.repository.lastClaim))).isTrue();
     supervisor.evaluate();
-    assertThat(room.records.log).as("too soon").doesNotContain("abandoned");
-    room.advance(Duration.ofSeconds(1));
+    assertThat(fixture.repository.log).as("too soon").doesNotContain("abandoned");
+    fixture.advance(Duration.ofSeconds(1));
     supervisor.evaluate();
-    assertThat(room.records.log).contains("abandoned");
+    assertThat(fixture.repository.log).contains("abandoned");
   }
 
-  private void orderSwitchover() {
-    room.seen = TestCluster.healthy();
-    room.servers.down.clear();
-    supervisor.submit(room.order(PendingOperation.Kind.SWITCHOVER, "gamma", "because"));
+  private void requestSwitchover() {
+    fixture.testCluster = TestCluster.healthy();
+    fixture.servers.downNodes.clear();
+    supervisor.submit(fixture.operation(PendingOperation.Kind.SWITCHOVER, "gamma", "because"));
   }
 
-  private void assertTriedAgainAfter(Duration pause) throws InterruptedException {
-    room.records.log.clear();
-    room.advance(pause.minusNanos(1));
+  private void assertRetriedAfter(Duration delay) throws InterruptedException {
+    fixture.repository.log.clear();
+    fixture.advance(delay.minusNanos(1));
     supervisor.evaluate();
-    assertThat(room.records.log).as("1 ns before %s", pause).isEmpty();
-    room.advance(Duration.ofNanos(1));
+    assertThat(fixture.repository.log).as("1 ns before %s", delay).isEmpty();
+    fixture.advance(Duration.ofNanos(1));
     supervisor.evaluate();
-    assertThat(room.records.log).as("after %s", pause).startsWith("claim");
+    assertThat(fixture.repository.log).as("after %s", delay).startsWith("claim");
   }
 
-  private boolean running() {
-    return snapshotFactory.localSnapshot(room.observed()).circumstances().failoverRunning();
+  private boolean isFailoverRunning() {
+    return snapshotFactory.localSnapshot(fixture.observed()).circumstances().failoverRunning();
   }
 
-  private DomainEvent told(String type) {
-    return room.events.stream()
+  private DomainEvent firstEvent(String type) {
+    return fixture.events.stream()
         .filter(event -> event.type().equals(type))
         .findFirst()
         .orElseThrow();

@@ -9,43 +9,43 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.junit.jupiter.api.Test;
 
 class FailoverWarmUpTest {
-  private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
+  private final SupervisorFixture fixture = new SupervisorFixture(TestCluster.healthy());
 
   @Test
   void completesAFailover() throws InterruptedException {
-    assertThat(FailoverWarmUp.run(room.seen.electorate(), room, room))
+    assertThat(FailoverWarmUp.run(fixture.testCluster.topology(), fixture, fixture))
         .isInstanceOf(FailoverResult.Completed.class);
   }
 
   @Test
   void completesASwitchover() throws InterruptedException {
-    PreFailoverTopology preFailoverTopology = room.seen.electorate();
+    PreFailoverTopology preFailoverTopology = fixture.testCluster.topology();
     Node target = preFailoverTopology.standbys().getLast();
 
-    assertThat(FailoverWarmUp.run(preFailoverTopology, target, room, room))
+    assertThat(FailoverWarmUp.run(preFailoverTopology, target, fixture, fixture))
         .isEqualTo(new FailoverResult.Completed(target));
   }
 
   @Test
   void hasNoSideEffects() throws InterruptedException {
-    ClusterSupervisor supervisor = room.supervisor();
+    ClusterSupervisor supervisor = fixture.supervisor();
 
     supervisor.warmUp();
 
-    assertThat(room.begun).as("a whole failover").isGreaterThan(3);
-    assertThat(room.servers.log).isEmpty();
-    assertThat(room.records.log).isEmpty();
-    assertThat(room.eventTypes()).isEmpty();
+    assertThat(fixture.startedTasks).as("a whole failover").isGreaterThan(3);
+    assertThat(fixture.servers.log).isEmpty();
+    assertThat(fixture.repository.log).isEmpty();
+    assertThat(fixture.eventTypes()).isEmpty();
   }
 
   @Test
   void skipsAClusterWithoutAPrimary() throws InterruptedException {
-    room.seen.published(null);
-    ClusterSupervisor supervisor = room.supervisor();
+    fixture.testCluster.withPrimary(null);
+    ClusterSupervisor supervisor = fixture.supervisor();
     supervisor.warmUp();
-    room.blind = true;
+    fixture.unobserved = true;
     supervisor.warmUp();
 
-    assertThat(room.begun).isZero();
+    assertThat(fixture.startedTasks).isZero();
   }
 }

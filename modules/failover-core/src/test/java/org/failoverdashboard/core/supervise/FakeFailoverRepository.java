@@ -38,71 +38,71 @@ import org.jspecify.annotations.Nullable;
 public final class FakeFailoverRepository implements FailoverRepository, Voters, Leadership {
   public final Map<NodeId, RejoinFailure> rejoinFailures = new LinkedHashMap<>();
   public final List<String> log = new ArrayList<>();
-  public final Map<UUID, RecordedIncident> open = new LinkedHashMap<>();
+  public final Map<UUID, RecordedIncident> openIncidents = new LinkedHashMap<>();
   final List<InstanceVote> otherVotes = new ArrayList<>();
-  public final Set<String> down = new HashSet<>();
-  public final List<PendingOperation> ordered = new ArrayList<>();
-  public final List<FailoverClaim> running = new ArrayList<>();
-  public final List<RejoinCandidate> leftovers = new ArrayList<>();
-  public final Map<ClusterId, NodeId> promoting = new HashMap<>();
-  public final Map<ClusterId, Duration> sinceLast = new HashMap<>();
-  public final Set<ClusterId> suspected = new HashSet<>();
-  final Set<Integer> ambiguous = new HashSet<>();
-  public final Set<Integer> leftWhole = new HashSet<>();
-  final Set<Long> undone = new HashSet<>();
+  public final Set<String> failingCalls = new HashSet<>();
+  public final List<PendingOperation> pendingOperations = new ArrayList<>();
+  public final List<FailoverClaim> runningClaims = new ArrayList<>();
+  public final List<RejoinCandidate> rejoinCandidates = new ArrayList<>();
+  public final Map<ClusterId, NodeId> promotingNodes = new HashMap<>();
+  public final Map<ClusterId, Duration> sinceLastFailover = new HashMap<>();
+  public final Set<ClusterId> suspectedClusters = new HashSet<>();
+  final Set<Integer> ambiguousTimelines = new HashSet<>();
+  public final Set<Integer> losslessTimelines = new HashSet<>();
+  final Set<Long> rolledBackTerms = new HashSet<>();
 
   /** Who was away, and still follows the one that was replaced then. */
-  final Set<NodeId> away = new HashSet<>();
+  final Set<NodeId> missedReplacementNodes = new HashSet<>();
 
   /** Of whom it was asked. */
-  final List<NodeId> askedOf = new ArrayList<>();
+  final List<NodeId> queriedNodes = new ArrayList<>();
 
   /** The term of the cluster in each fence that was intended. */
-  final List<Long> fencedIn = new ArrayList<>();
+  final List<Long> fenceTerms = new ArrayList<>();
 
   String lastUpstream = "host=alpha";
-  public boolean firstToSay = true;
-  @Nullable FailoverClaim claimed;
+  public boolean firstToRecord = true;
+  @Nullable FailoverClaim lastClaim;
   public FailoverProgress progress = FailoverProgress.NONE;
-  public long leads = 1;
+  public long leaderToken = 1;
   public Runnable onVote = () -> {};
-  public long own = 1;
+  public long ownToken = 1;
   public Runnable afterRecord = () -> {};
-  public Runnable afterReading = () -> {};
+  public Runnable afterRead = () -> {};
 
   /** The cluster is another than was decided on. */
-  public boolean changed;
+  public boolean clusterChanged;
 
   @Override
   public Set<ClusterId> suspected() {
-    return suspected;
+    return suspectedClusters;
   }
 
-  private void asked(String what) throws FailoverLogException {
-    if (down.contains(what)) {
+  private void requireAvailable(String call) throws FailoverLogException {
+    if (failingCalls.contains(call)) {
       throw new FailoverLogException(
           FailoverLogException.Kind.UNAVAILABLE, "the control database is down");
     }
   }
 
-  private void recorded(String what, long token) throws FailoverLogException {
-    asked(what);
-    if (token != leads || changed) {
+  private void recordCall(String call, long token) throws FailoverLogException {
+    requireAvailable(call);
+    if (token != leaderToken || clusterChanged) {
       throw new FailoverLogException(
           FailoverLogException.Kind.NOT_LEADING, "another observer leads");
     }
-    log.add(what);
+    log.add(call);
     afterRecord.run();
   }
 
   @Override
   public boolean leading() {
-    return own == leads;
+    return ownToken == leaderToken;
   }
 
   @Override
   public long token() {
-    return own;
+    return ownToken;
   }
 
   @Override
@@ -113,83 +113,84 @@ public final class FakeFailoverRepository implements FailoverRepository, Voters,
       Decision decision,
       long token)
       throws FailoverLogException {
-    recorded("claim", token);
+    recordCall("claim", token);
     NodeId target = decision.outcome() == DecisionOutcome.SWITCH_OVER ? decision.subject() : null;
-    claimed = new FailoverClaim(id, incident, 8, preFailoverTopology, token, target);
-    return claimed;
+    lastClaim = new FailoverClaim(id, incident, 8, preFailoverTopology, token, target);
+    return lastClaim;
   }
 
   @Override
   public List<PendingOperation> pendingOperations() {
-    return ordered;
+    return pendingOperations;
   }
 
   @Override
-  public void handToPatroni(PendingOperation ordered, UUID incident, long token)
+  public void handToPatroni(PendingOperation operation, UUID incident, long token)
       throws FailoverLogException {
-    recorded("hand to Patroni", token);
+    recordCall("hand to Patroni", token);
   }
 
   @Override
   public void withdrawPrimary(ClusterId cluster, long token) throws FailoverLogException {
-    recorded("withdraw", token);
+    recordCall("withdraw", token);
   }
 
   /** The step that is recorded is the one that it goes on from. */
   @Override
-  public void intend(PendingOperation order, ClusterSwitchover.Begun next, long token)
+  public void intend(PendingOperation operation, ClusterSwitchover.Begun next, long token)
       throws FailoverLogException {
-    recorded("intend " + next.step(), token);
+    recordCall("intend " + next.step(), token);
   }
 
   @Override
-  public void recordResult(PendingOperation ordered, Decision decision, long token)
+  public void recordResult(PendingOperation operation, Decision decision, long token)
       throws FailoverLogException {
-    boolean done =
+    boolean executed =
         decision.outcome() != DecisionOutcome.REFUSE
             && decision.outcome() != DecisionOutcome.NOTHING;
-    recorded((done ? "carry out " : "refuse ") + decision.rule(), token);
+    recordCall((executed ? "carry out " : "refuse ") + decision.rule(), token);
   }
 
   @Override
   public void adopt(Cluster cluster, NodeId primary, long token) throws FailoverLogException {
-    recorded("adopt", token);
+    recordCall("adopt", token);
   }
 
   @Override
   public List<FailoverClaim> running(long token) {
-    List<FailoverClaim> read = List.copyOf(running);
-    afterReading.run();
-    return read;
+    List<FailoverClaim> claims = List.copyOf(runningClaims);
+    afterRead.run();
+    return claims;
   }
 
   @Override
   public Set<ClusterId> failingOver() throws FailoverLogException {
-    asked("failing over");
-    return running.stream().map(claim -> claim.electorate().cluster().id()).collect(toSet());
+    requireAvailable("failing over");
+    return runningClaims.stream().map(claim -> claim.electorate().cluster().id()).collect(toSet());
   }
 
   @Override
   public Map<ClusterId, NodeId> promoting() {
-    return promoting;
+    return promotingNodes;
   }
 
   @Override
-  public void intendFence(Cluster cluster, Node stray, long token) throws FailoverLogException {
-    recorded("intend to fence " + stray.name(), token);
-    fencedIn.add(cluster.term());
+  public void intendFence(Cluster cluster, Node formerPrimary, long token)
+      throws FailoverLogException {
+    recordCall("intend to fence " + formerPrimary.name(), token);
+    fenceTerms.add(cluster.term());
   }
 
   @Override
   public String intendFollow(Cluster cluster, Node standby, long token)
       throws FailoverLogException {
-    recorded("intend to point " + standby.name(), token);
+    recordCall("intend to point " + standby.name(), token);
     return lastUpstream;
   }
 
   @Override
   public void confirmFollow(Cluster cluster, Node standby, long token) throws FailoverLogException {
-    recorded("confirm " + standby.name(), token);
+    recordCall("confirm " + standby.name(), token);
   }
 
   @Override
@@ -198,56 +199,56 @@ public final class FakeFailoverRepository implements FailoverRepository, Voters,
   }
 
   @Override
-  public boolean missedReplacement(ClusterId cluster, NodeId replaced, NodeId standby)
+  public boolean missedReplacement(ClusterId cluster, NodeId replacedNode, NodeId standby)
       throws FailoverLogException {
-    asked("missed replacement");
-    askedOf.add(standby);
-    return away.contains(standby);
+    requireAvailable("missed replacement");
+    queriedNodes.add(standby);
+    return missedReplacementNodes.contains(standby);
   }
 
   @Override
   public Set<Integer> ambiguousTimelines(ClusterId cluster) throws FailoverLogException {
-    asked("ambiguous timelines");
-    return ambiguous;
+    requireAvailable("ambiguous timelines");
+    return ambiguousTimelines;
   }
 
   @Override
   public Set<Integer> losslessTimelines(ClusterId cluster) throws FailoverLogException {
-    asked("timelines left whole");
-    return leftWhole;
+    requireAvailable("timelines left whole");
+    return losslessTimelines;
   }
 
   @Override
   public boolean wasRolledBack(ClusterId cluster, long term) throws FailoverLogException {
-    asked("undone");
-    return undone.contains(term);
+    requireAvailable("undone");
+    return rolledBackTerms.contains(term);
   }
 
   @Override
   public void openIncident(RecordedIncident incident) throws FailoverLogException {
-    asked("opened");
-    open.put(incident.id(), incident);
+    requireAvailable("opened");
+    openIncidents.put(incident.id(), incident);
   }
 
   @Override
   public void closeIncident(UUID incident) throws FailoverLogException {
-    asked("ended");
-    open.remove(incident);
+    requireAvailable("ended");
+    openIncidents.remove(incident);
   }
 
   @Override
   public List<RecordedIncident> openIncidents() {
-    return List.copyOf(open.values());
+    return List.copyOf(openIncidents.values());
   }
 
   @Override
   public Map<ClusterId, Duration> timeSinceLastFailover() {
-    return sinceLast;
+    return sinceLastFailover;
   }
 
   @Override
   public List<RejoinCandidate> rejoinCandidates() {
-    return leftovers;
+    return rejoinCandidates;
   }
 
   @Override
@@ -262,58 +263,58 @@ public final class FakeFailoverRepository implements FailoverRepository, Voters,
   }
 
   @Override
-  public boolean markCommitsResumed(UUID failover) {
+  public boolean markCommitsResumed(UUID failoverId) {
     log.add("commits resumed");
-    return firstToSay;
+    return firstToRecord;
   }
 
   @Override
   public boolean markRejoined(RejoinCandidate rejoinCandidate) {
     log.add("rejoined");
-    return firstToSay;
+    return firstToRecord;
   }
 
   @Override
   public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps)
       throws FailoverLogException {
-    recorded("intend " + steps.keySet(), claim.token());
+    recordCall("intend " + steps.keySet(), claim.token());
   }
 
   @Override
   public void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams)
       throws FailoverLogException {
-    recorded("intend [CUT]", claim.token());
+    recordCall("intend [CUT]", claim.token());
   }
 
   @Override
   public FailoverProgress progress(FailoverClaim claim) throws FailoverLogException {
-    asked("progress");
+    requireAvailable("progress");
     return progress;
   }
 
   @Override
-  public void publish(FailoverClaim claim, Node primary, boolean nothingLost)
+  public void publish(FailoverClaim claim, Node primary, boolean lossless)
       throws FailoverLogException {
-    recorded("publish " + primary.name(), claim.token());
+    recordCall("publish " + primary.name(), claim.token());
   }
 
   @Override
   public void awaitsStandby(FailoverClaim claim) throws FailoverLogException {
-    recorded("awaits standby", claim.token());
+    recordCall("awaits standby", claim.token());
   }
 
   @Override
   public void completed(FailoverClaim claim) throws FailoverLogException {
-    recorded("completed", claim.token());
+    recordCall("completed", claim.token());
   }
 
   @Override
   public void abandoned(FailoverClaim claim, String reason) throws FailoverLogException {
-    recorded("abandoned", claim.token());
+    recordCall("abandoned", claim.token());
   }
 
   @Override
-  public List<InstanceVote> castAndRead(ClusterId cluster, NodeId about, Diagnosis diagnosis) {
+  public List<InstanceVote> castAndRead(ClusterId cluster, NodeId primaryId, Diagnosis diagnosis) {
     List<InstanceVote> votes = new ArrayList<>(otherVotes);
     votes.add(new InstanceVote("here", diagnosis.kind()));
     log.add("vote " + diagnosis.kind());
@@ -324,6 +325,6 @@ public final class FakeFailoverRepository implements FailoverRepository, Voters,
   @Override
   public void recordQuorum(Cluster cluster, @Nullable SynchronousQuorum quorum, long token)
       throws FailoverLogException {
-    recorded("record the quorum", token);
+    recordCall("record the quorum", token);
   }
 }

@@ -18,24 +18,24 @@ import org.failoverdashboard.regions.api.inventory.Node;
 /** Fake servers that log each operation, and fail it if they are down. */
 public final class FakeServers implements NodeOperations {
   public final List<String> log = new ArrayList<>();
-  public final Set<String> down = new HashSet<>(Set.of("alpha"));
-  public final Set<String> failing = new HashSet<>();
+  public final Set<String> downNodes = new HashSet<>(Set.of("alpha"));
+  public final Set<String> failingCalls = new HashSet<>();
   final Map<String, String> upstreams = new HashMap<>();
-  public Consumer<String> onCall = what -> {};
-  String followedBy = "";
+  public Consumer<String> onCall = call -> {};
+  String lastConninfo = "";
   String database = "db";
   String manager = "";
-  public WriteDurability local = WriteDurability.ACKNOWLEDGED;
+  public WriteDurability localDurability = WriteDurability.ACKNOWLEDGED;
 
-  private void done(String what, Node node) throws NodeOperationException {
-    onCall.accept(what + " " + node.name());
-    if (failing.contains(what + " " + node.name())) {
+  private void recordCall(String call, Node node) throws NodeOperationException {
+    onCall.accept(call + " " + node.name());
+    if (failingCalls.contains(call + " " + node.name())) {
       throw new NodeOperationException(false, node.name() + " does not do it");
     }
-    if (down.contains(node.name())) {
+    if (downNodes.contains(node.name())) {
       throw new NodeOperationException(true, node.name() + " refuses connections");
     }
-    log.add(what + " " + node.name());
+    log.add(call + " " + node.name());
   }
 
   @Override
@@ -45,83 +45,84 @@ public final class FakeServers implements NodeOperations {
 
   @Override
   public StandbyPosition detach(Node standby, Duration timeout) throws NodeOperationException {
-    done("cut", standby);
+    recordCall("cut", standby);
     return new StandbyPosition(standby, new Lsn(1000), 1, false);
   }
 
   @Override
-  public StandbyPosition awaitPromotable(StandbyPosition cut, Duration timeout) {
-    return cut;
+  public StandbyPosition awaitPromotable(StandbyPosition detachedPosition, Duration timeout) {
+    return detachedPosition;
   }
 
   @Override
   public Promoted promote(Node standby, Duration timeout) throws NodeOperationException {
-    done("promote", standby);
+    recordCall("promote", standby);
     return new Promoted(2, new Lsn(1000));
   }
 
   @Override
   public WriteDurability verifyWrite(Node primary, boolean standbys, Duration timeout)
       throws NodeOperationException {
-    done("prove", primary);
-    return standbys ? WriteDurability.ACKNOWLEDGED : local;
+    recordCall("prove", primary);
+    return standbys ? WriteDurability.ACKNOWLEDGED : localDurability;
   }
 
   @Override
   public void repoint(Node standby, String upstream, Node primary, int after, Duration timeout)
       throws NodeOperationException {
-    done("follow", standby);
-    followedBy = upstream;
+    recordCall("follow", standby);
+    lastConninfo = upstream;
   }
 
   @Override
   public int fence(Node node) throws NodeOperationException {
-    done("fence", node);
+    recordCall("fence", node);
     return 1;
   }
 
   @Override
   public boolean fenceInRecovery(Node standby) throws NodeOperationException {
-    done("fence in recovery", standby);
+    recordCall("fence in recovery", standby);
     return true;
   }
 
   @Override
   public void unfence(Node node) throws NodeOperationException {
-    done("lift", node);
+    recordCall("lift", node);
   }
 
   @Override
   public Lsn quiesce(Node primary, long term, Duration timeout) throws NodeOperationException {
-    done("quiesce", primary);
+    recordCall("quiesce", primary);
     return new Lsn(1000);
   }
 
   @Override
-  public int endSenders(Node primary, Collection<String> receivers) throws NodeOperationException {
-    done("end senders to " + receivers, primary);
-    return receivers.size();
+  public int endSenders(Node primary, Collection<String> receiverNames)
+      throws NodeOperationException {
+    recordCall("end senders to " + receiverNames, primary);
+    return receiverNames.size();
   }
 
   @Override
   public Lsn catchUp(Node standby, Lsn position, Duration timeout) throws NodeOperationException {
-    done("catch up", standby);
+    recordCall("catch up", standby);
     return position;
   }
 
   @Override
   public void release(Node primary, long term) throws NodeOperationException {
-    done("release", primary);
+    recordCall("release", primary);
   }
 
   @Override
   public void setSynchronousStandbys(Node primary, String before, String names)
       throws NodeOperationException {
-    done("await '" + names + "' instead of '" + before + "'", primary);
+    recordCall("await '" + names + "' instead of '" + before + "'", primary);
   }
 
   @Override
   public void reattach(Node standby, String upstream) throws NodeOperationException {
-    done("restore", standby);
+    recordCall("restore", standby);
   }
 }

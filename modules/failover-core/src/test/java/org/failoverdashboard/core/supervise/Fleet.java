@@ -10,22 +10,22 @@ import org.failoverdashboard.regions.api.inventory.Node;
 final class Fleet {
   private Fleet() {}
 
-  static ClusterObserved clusterLike(ClusterObserved one, int number) {
-    Cluster cluster = one.observations().cluster();
+  static ClusterObserved copyCluster(ClusterObserved template, int number) {
+    Cluster cluster = template.observations().cluster();
     Cluster other =
         new Cluster(
             new ClusterId(new UUID(1, number)),
             "cluster-" + number,
             cluster.policy(),
-            cluster.nodes().stream().map(node -> elsewhere(node, number)).toList(),
+            cluster.nodes().stream().map(node -> inOtherRegion(node, number)).toList(),
             cluster.term(),
             cluster.primary(),
             cluster.paused(),
             cluster.version());
-    return new ClusterObserved(one.observations().with(other), one.diagnosis());
+    return new ClusterObserved(template.observations().with(other), template.diagnosis());
   }
 
-  private static Node elsewhere(Node node, int number) {
+  private static Node inOtherRegion(Node node, int number) {
     return new Node(
         node.id(),
         node.name(),

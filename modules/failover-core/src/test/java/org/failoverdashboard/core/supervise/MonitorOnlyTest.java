@@ -22,163 +22,172 @@ import org.junit.jupiter.api.Test;
 
 /** Tests a monitor-only cluster, whose servers another manager controls. */
 class MonitorOnlyTest implements PreflightChecks {
-  private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
-  private Readiness lately = Readiness.CLEAR;
-  private Readiness before = watchedOnly();
+  private final SupervisorFixture fixture = new SupervisorFixture(TestCluster.healthy());
+  private Readiness recentReadiness = Readiness.NO_FINDINGS;
+  private Readiness before = monitorOnlyReadiness();
 
   @Override
   public Readiness cached(ClusterId cluster) {
-    return lately;
+    return recentReadiness;
   }
 
   @Override
-  public Readiness recent(ClusterObserved seen) {
+  public Readiness recent(ClusterObserved observed) {
     return before;
   }
 
   @Override
   public void invalidate(ClusterId cluster) {
-    before = watchedOnly();
+    before = monitorOnlyReadiness();
   }
 
   @Override
-  public Readiness checkNow(ClusterObserved seen) {
-    return watchedOnly();
+  public Readiness checkNow(ClusterObserved observed) {
+    return monitorOnlyReadiness();
   }
 
-  private static Readiness watchedOnly() {
+  private static Readiness monitorOnlyReadiness() {
     return new Readiness(Instant.EPOCH, 0, "alpha", true, List.of());
   }
 
   private ClusterSupervisor supervisor() {
-    return room.supervisor(this);
+    return fixture.supervisor(this);
   }
 
   @Test
   void doesNotFailOver() throws InterruptedException {
-    room.seen = TestCluster.dead();
+    fixture.testCluster = TestCluster.deadPrimary();
 
     supervisor().evaluate();
 
-    assertThat(room.servers.log).isEmpty();
-    assertThat(room.records.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
+    assertThat(fixture.repository.log).isEmpty();
   }
 
   /** What was found before may be a minute old: the standbys tell as soon as they are asked. */
   @Test
   void stopsAfterDetectingANewManager() throws InterruptedException {
-    room.seen = TestCluster.dead();
-    room.servers.manager = "Patroni";
-    before = Readiness.CLEAR;
+    fixture.testCluster = TestCluster.deadPrimary();
+    fixture.servers.manager = "Patroni";
+    before = Readiness.NO_FINDINGS;
     ClusterSupervisor supervisor = supervisor();
 
     supervisor.evaluate();
-    room.advance(Duration.ofMinutes(1));
+    fixture.advance(Duration.ofMinutes(1));
     supervisor.evaluate();
 
-    assertThat(room.servers.log).isEmpty();
-    assertThat(room.records.log).containsOnlyOnce("claim", "abandoned");
+    assertThat(fixture.servers.log).isEmpty();
+    assertThat(fixture.repository.log).containsOnlyOnce("claim", "abandoned");
   }
 
   /** Whoever began lost its control database for long, and another installation took over. */
   @Test
   void endsAnEarlierFailoverWithoutChanges() throws InterruptedException {
-    room.records.progress = new FailoverProgress(room.seen.node("beta").id(), true, Map.of());
+    fixture.repository.progress =
+        new FailoverProgress(fixture.testCluster.node("beta").id(), true, Map.of());
     ClusterSupervisor supervisor = supervisor();
-    supervisor.resume(room.claim());
+    supervisor.resume(fixture.claim());
 
     supervisor.evaluate();
 
-    assertThat(room.servers.log).isEmpty();
-    assertThat(room.records.log).containsExactly("abandoned");
+    assertThat(fixture.servers.log).isEmpty();
+    assertThat(fixture.repository.log).containsExactly("abandoned");
   }
 
   @Test
   void doesNotReattachStandbys() throws InterruptedException {
-    room.seen = TestCluster.healthy().refusesForLong("alpha").cut("beta", 1000).cut("gamma", 1000);
+    fixture.testCluster =
+        TestCluster.healthy()
+            .refusesPastSilenceLimit("alpha")
+            .detached("beta", 1000)
+            .detached("gamma", 1000);
 
     supervisor().evaluate();
 
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
   }
 
   @Test
   void makesMonitoringReadOnly() throws InterruptedException {
     supervisor().evaluate();
-    assertThat(room.leftAlone).isFalse();
+    assertThat(fixture.externallyManaged).isFalse();
 
-    lately = watchedOnly();
+    recentReadiness = monitorOnlyReadiness();
     supervisor().evaluate();
 
-    assertThat(room.leftAlone).isTrue();
+    assertThat(fixture.externallyManaged).isTrue();
   }
 
   @Test
   void doesNotFenceAFormerPrimary() throws InterruptedException {
-    room.seen = TestCluster.healthy().writes("beta", 1100, 2).published("beta");
+    fixture.testCluster = TestCluster.healthy().writes("beta", 1100, 2).withPrimary("beta");
 
     supervisor().evaluate();
 
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
   }
 
   /** As Patroni promotes one that lacks a little; a person has to settle it where nobody does. */
   @Test
   void publishesAnExternalPromotionDespiteDataLoss() throws InterruptedException {
-    room.seen =
+    fixture.testCluster =
         new TestCluster()
-            .without("gamma")
+            .withoutNodes("gamma")
             .writes("alpha", 1000)
             .streams("beta", 900)
             .refuses("alpha")
             .receivesNothing("beta", 900)
             .writes("beta", 910, 2)
-            .history("alpha", 1, "")
-            .history("beta", 2, "1\t0/384\tno recovery target specified");
-    room.supervisor().evaluate();
-    assertThat(room.records.log).doesNotContain("adopt");
+            .withHistory("alpha", 1, "")
+            .withHistory("beta", 2, "1\t0/384\tno recovery target specified");
+    fixture.supervisor().evaluate();
+    assertThat(fixture.repository.log).doesNotContain("adopt");
 
     supervisor().evaluate();
 
-    assertThat(room.records.log).contains("adopt");
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.repository.log).contains("adopt");
+    assertThat(fixture.servers.log).isEmpty();
   }
 
   @Test
   void adoptsWithoutFencing() throws InterruptedException {
-    room.seen = TestCluster.healthy().writes("gamma", 1100, 2);
+    fixture.testCluster = TestCluster.healthy().writes("gamma", 1100, 2);
     ClusterSupervisor supervisor = supervisor();
-    supervisor.submit(room.order(PendingOperation.Kind.ADOPT, "gamma", "it is"));
+    supervisor.submit(fixture.operation(PendingOperation.Kind.ADOPT, "gamma", "it is"));
 
     supervisor.evaluate();
 
-    assertThat(room.records.log).contains("adopt");
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.repository.log).contains("adopt");
+    assertThat(fixture.servers.log).isEmpty();
   }
 
   @Test
   void doesNotRejoinAFormerPrimary() throws FailoverLogException {
-    room.seen =
-        TestCluster.healthy().writes("beta", 1100, 2).readOnly("alpha", 1000, 1).published("beta");
-    room.leftOver(new UUID(0, 8), room.seen.node("alpha").id(), false, false);
-    List<String> begun = new ArrayList<>();
-    RejoinAction rejoinAction = (request, _) -> begun.add(request.node().name());
-    lately = watchedOnly();
+    fixture.testCluster =
+        TestCluster.healthy()
+            .writes("beta", 1100, 2)
+            .readOnly("alpha", 1000, 1)
+            .withPrimary("beta");
+    fixture.addRejoinCandidate(
+        new UUID(0, 8), fixture.testCluster.node("alpha").id(), false, false);
+    List<String> startedRejoins = new ArrayList<>();
+    RejoinAction rejoinAction = (request, _) -> startedRejoins.add(request.node().name());
+    recentReadiness = monitorOnlyReadiness();
     RejoinCoordinator rejoinCoordinator =
         new RejoinCoordinator(
-            room.records,
-            room,
-            room.records,
-            room.situation(),
+            fixture.repository,
+            fixture,
+            fixture.repository,
+            fixture.snapshotFactory(),
             this,
             Optional.of(rejoinAction),
-            room.emitter(),
-            room);
+            fixture.emitter(),
+            fixture);
 
     rejoinCoordinator.reconcile();
-    room.advance(Duration.ofMinutes(1));
+    fixture.advance(Duration.ofMinutes(1));
     rejoinCoordinator.reconcile();
 
-    assertThat(begun).isEmpty();
+    assertThat(startedRejoins).isEmpty();
   }
 }

@@ -9,42 +9,43 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.junit.jupiter.api.Test;
 
 class ObservedNodeStateTest {
-  private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
-  private final ObservedNodeState knowledge = new ObservedNodeState(room, room.seen.cluster().id());
-  private final Node beta = room.seen.node("beta");
+  private final SupervisorFixture fixture = new SupervisorFixture(TestCluster.healthy());
+  private final ObservedNodeState nodeState =
+      new ObservedNodeState(fixture, fixture.testCluster.cluster().id());
+  private final Node beta = fixture.testCluster.node("beta");
 
   @Test
   void refusingNodeIsDownButUnresponsiveNodeIsNot() {
-    assertThat(knowledge.isDown(beta)).isFalse();
+    assertThat(nodeState.isDown(beta)).isFalse();
 
-    room.seen.fails("beta", FailureKind.TIMED_OUT);
-    assertThat(knowledge.isDown(beta)).isFalse();
+    fixture.testCluster.fails("beta", FailureKind.TIMED_OUT);
+    assertThat(nodeState.isDown(beta)).isFalse();
 
-    room.seen.refuses("beta");
-    assertThat(knowledge.isDown(beta)).isTrue();
+    fixture.testCluster.refuses("beta");
+    assertThat(nodeState.isDown(beta)).isTrue();
   }
 
   @Test
   void remembersTheTimelineOfAFailedStandby() {
-    room.seen.streams("beta", 1200, 3, "alpha").refuses("beta");
+    fixture.testCluster.streams("beta", 1200, 3, "alpha").refuses("beta");
 
-    assertThat(knowledge.timeline(beta)).isEqualTo(3);
+    assertThat(nodeState.timeline(beta)).isEqualTo(3);
   }
 
   @Test
   void minimumPositionIncludesThePrimarysReport() {
-    room.seen.sends("alpha", 1, "beta", "quorum");
+    fixture.testCluster.sendsTo("alpha", 1, "beta", "quorum");
 
-    assertThat(knowledge.minimumPosition(beta)).isEqualTo(new Lsn(1000));
+    assertThat(nodeState.minimumPosition(beta)).isEqualTo(new Lsn(1000));
   }
 
   @Test
   void returnsDefaultsForAnUnmonitoredCluster() {
-    room.seen.refuses("beta");
-    room.blind = true;
+    fixture.testCluster.refuses("beta");
+    fixture.unobserved = true;
 
-    assertThat(knowledge.isDown(beta)).isFalse();
-    assertThat(knowledge.timeline(beta)).isZero();
-    assertThat(knowledge.minimumPosition(beta)).isEqualTo(Lsn.ZERO);
+    assertThat(nodeState.isDown(beta)).isFalse();
+    assertThat(nodeState.timeline(beta)).isZero();
+    assertThat(nodeState.minimumPosition(beta)).isEqualTo(Lsn.ZERO);
   }
 }

@@ -15,22 +15,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PrimaryReconcilerOutageTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
-  private final SupervisorFixture room = new SupervisorFixture(quiesced(7).streams("gamma", 1000));
+  private final SupervisorFixture fixture =
+      new SupervisorFixture(quiescedCluster(7).streams("gamma", 1000));
   private final ClusterSupervisor supervisor;
 
   PrimaryReconcilerOutageTest() {
     // So early that every answer counts as one to the latest question.
-    room.nanos = TestCluster.NOW - Duration.ofMinutes(8).toNanos();
-    room.database = ControlDatabase.State.UNREACHABLE;
-    room.records.own = 2;
-    room.servers.down.clear();
-    supervisor = room.supervisor();
+    fixture.nanos = TestCluster.NOW - Duration.ofMinutes(8).toNanos();
+    fixture.database = ControlDatabase.State.UNREACHABLE;
+    fixture.repository.ownToken = 2;
+    fixture.servers.downNodes.clear();
+    supervisor = fixture.supervisor();
   }
 
   /** Beta streams; of gamma nothing is known yet. */
-  private static TestCluster quiesced(long term) {
+  private static TestCluster quiescedCluster(long term) {
     return new TestCluster()
-        .synchronous(FencingStandbyNames.encode("ANY 1 (alpha, beta, gamma)", term))
+        .standbyNames(FencingStandbyNames.encode("ANY 1 (alpha, beta, gamma)", term))
         .readOnly("alpha", 1000, 1)
         .streams("beta", 1000);
   }
@@ -39,24 +40,24 @@ class PrimaryReconcilerOutageTest {
   void releasesAfterAMinuteWithoutTheControlDatabase() throws InterruptedException {
     assertReleasedAfterAMinute();
 
-    assertThat(room.records.log).isEmpty();
-    assertThat(room.probed).containsExactly(List.of("alpha", "beta", "gamma"), List.of("alpha"));
+    assertThat(fixture.repository.log).isEmpty();
+    assertThat(fixture.probes).containsExactly(List.of("alpha", "beta", "gamma"), List.of("alpha"));
   }
 
   @Test
   void leavesReleaseToTheLeaderWhileTheControlDatabaseIsUp() throws InterruptedException {
-    watchFor(30);
-    room.database = ControlDatabase.State.READY;
-    watchFor(2);
-    room.database = ControlDatabase.State.UNREACHABLE;
+    evaluateForSeconds(30);
+    fixture.database = ControlDatabase.State.READY;
+    evaluateForSeconds(2);
+    fixture.database = ControlDatabase.State.UNREACHABLE;
 
     assertReleasedAfterAMinute();
   }
 
   @Test
   void newSwitchoverRestartsTheWait() throws InterruptedException {
-    watchFor(30);
-    room.seen = quiesced(8).streams("gamma", 1000);
+    evaluateForSeconds(30);
+    fixture.testCluster = quiescedCluster(8).streams("gamma", 1000);
 
     assertReleasedAfterAMinute();
   }
@@ -64,117 +65,117 @@ class PrimaryReconcilerOutageTest {
   /** An observer that slept cannot know what happened meanwhile. */
   @Test
   void tenSecondGapRestartsTheWait() throws InterruptedException {
-    watchFor(55);
-    room.advance(Duration.ofSeconds(10));
+    evaluateForSeconds(55);
+    fixture.advance(Duration.ofSeconds(10));
 
     assertReleasedAfterAMinute();
   }
 
   @Test
   void shorterGapDoesNotRestartTheWait() throws InterruptedException {
-    watchFor(55);
+    evaluateForSeconds(55);
 
-    considerAfter(Duration.ofSeconds(10).minusNanos(1));
+    evaluateAfter(Duration.ofSeconds(10).minusNanos(1));
 
-    assertThat(room.servers.log).containsExactly("release alpha");
+    assertThat(fixture.servers.log).containsExactly("release alpha");
   }
 
   /** One that was told to leave recovery would not connect again. */
   @Test
   void reattachesStandbysBeforeRelease() throws InterruptedException {
-    room.seen.cut("gamma", 1000);
-    watchFor(60);
-    assertThat(room.servers.log).containsExactly("restore gamma");
+    fixture.testCluster.detached("gamma", 1000);
+    evaluateForSeconds(60);
+    assertThat(fixture.servers.log).containsExactly("restore gamma");
 
-    room.seen.streams("gamma", 1000);
-    considerAfter(SECOND);
+    fixture.testCluster.streams("gamma", 1000);
+    evaluateAfter(SECOND);
 
-    assertThat(room.servers.log).containsExactly("restore gamma", "release alpha");
+    assertThat(fixture.servers.log).containsExactly("restore gamma", "release alpha");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"receives nothing", "is gone", "is in maintenance", "has no record"})
-  void doesNotReleaseWhileAStandbyCannotStream(String gamma) throws InterruptedException {
-    room.seen = quiesced(7);
-    switch (gamma) {
-      case "receives nothing" -> room.seen.receivesNothing("gamma", 1000);
-      case "is gone" -> room.seen.streams("gamma", 1000).refuses("gamma");
-      case "is in maintenance" -> room.seen.cut("gamma", 1000).maintenance("gamma");
+  void doesNotReleaseWhileAStandbyCannotStream(String gammaState) throws InterruptedException {
+    fixture.testCluster = quiescedCluster(7);
+    switch (gammaState) {
+      case "receives nothing" -> fixture.testCluster.receivesNothing("gamma", 1000);
+      case "is gone" -> fixture.testCluster.streams("gamma", 1000).refuses("gamma");
+      case "is in maintenance" -> fixture.testCluster.detached("gamma", 1000).maintenance("gamma");
       default -> {
-        room.seen.cut("gamma", 1000);
-        room.records.lastUpstream = "";
+        fixture.testCluster.detached("gamma", 1000);
+        fixture.repository.lastUpstream = "";
       }
     }
 
-    watchFor(60);
+    evaluateForSeconds(60);
 
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
   }
 
   @Test
   void ignoresAnotherClustersServer() throws InterruptedException {
-    room.seen = quiesced(7).stranger("gamma", 1000);
+    fixture.testCluster = quiescedCluster(7).foreignStandby("gamma", 1000);
 
-    watchFor(60);
+    evaluateForSeconds(60);
 
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
   }
 
   @Test
   void requiresFreshEvidenceOfStreaming() throws InterruptedException {
-    room.nanos = TestCluster.NOW;
+    fixture.nanos = TestCluster.NOW;
 
-    watchFor(60);
+    evaluateForSeconds(60);
 
-    assertThat(room.probed).contains(List.of("alpha", "beta", "gamma"));
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.probes).contains(List.of("alpha", "beta", "gamma"));
+    assertThat(fixture.servers.log).isEmpty();
   }
 
   @Test
   void doesNotReleaseInAnUnmonitoredCluster() throws InterruptedException {
-    watchFor(59);
-    room.onLook = () -> room.blind = true;
+    evaluateForSeconds(59);
+    fixture.onProbe = () -> fixture.unobserved = true;
 
-    considerAfter(SECOND);
+    evaluateAfter(SECOND);
 
-    assertThat(room.blind).as("it was about to").isTrue();
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.unobserved).as("it was about to").isTrue();
+    assertThat(fixture.servers.log).isEmpty();
   }
 
   @Test
   void retriesAFailedReleaseAfterOneSecond() throws InterruptedException {
-    watchFor(59);
-    room.advance(SECOND);
-    for (int times = 0; times < 2; times++) {
-      room.servers.log.clear();
-      room.servers.failing.add("release alpha");
+    evaluateForSeconds(59);
+    fixture.advance(SECOND);
+    for (int attempt = 0; attempt < 2; attempt++) {
+      fixture.servers.log.clear();
+      fixture.servers.failingCalls.add("release alpha");
       supervisor.evaluate();
-      room.servers.failing.clear();
+      fixture.servers.failingCalls.clear();
       assertReleasedAfter(SECOND);
     }
   }
 
   private void assertReleasedAfterAMinute() throws InterruptedException {
-    watchFor(59);
+    evaluateForSeconds(59);
     assertReleasedAfter(SECOND);
   }
 
   private void assertReleasedAfter(Duration time) throws InterruptedException {
-    considerAfter(time.minusNanos(1));
-    assertThat(room.servers.log).as("1 ns too soon").isEmpty();
-    considerAfter(Duration.ofNanos(1));
-    assertThat(room.servers.log).containsExactly("release alpha");
+    evaluateAfter(time.minusNanos(1));
+    assertThat(fixture.servers.log).as("1 ns too soon").isEmpty();
+    evaluateAfter(Duration.ofNanos(1));
+    assertThat(fixture.servers.log).containsExactly("release alpha");
   }
 
-  private void watchFor(int seconds) throws InterruptedException {
+  private void evaluateForSeconds(int seconds) throws InterruptedException {
     supervisor.evaluate();
     for (int second = 0; second < seconds; second++) {
-      considerAfter(SECOND);
+      evaluateAfter(SECOND);
     }
   }
 
-  private void considerAfter(Duration time) throws InterruptedException {
-    room.advance(time);
+  private void evaluateAfter(Duration time) throws InterruptedException {
+    fixture.advance(time);
     supervisor.evaluate();
   }
 }

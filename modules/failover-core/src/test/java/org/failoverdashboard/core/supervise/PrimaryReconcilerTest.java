@@ -15,164 +15,164 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.Test;
 
 class PrimaryReconcilerTest {
-  private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
-  private final ClusterSupervisor supervisor = room.supervisor();
+  private final SupervisorFixture fixture = new SupervisorFixture(TestCluster.healthy());
+  private final ClusterSupervisor supervisor = fixture.supervisor();
 
   @Test
   void publishesTheWritableNode() throws InterruptedException {
-    room.seen.published(null);
+    fixture.testCluster.withPrimary(null);
 
     supervisor.evaluate();
 
-    assertThat(room.records.log).containsExactly("adopt");
-    DomainEvent told = room.events.getFirst();
-    assertThat(told.type()).isEqualTo("cluster.primary_adopted");
-    assertThat(told.actor().kind()).isEqualTo("rule");
-    assertThat(told.payload()).containsEntry("term", 8L).containsEntry("node", "alpha");
-    assertThat(told.incident()).isNull();
+    assertThat(fixture.repository.log).containsExactly("adopt");
+    DomainEvent event = fixture.events.getFirst();
+    assertThat(event.type()).isEqualTo("cluster.primary_adopted");
+    assertThat(event.actor().kind()).isEqualTo("rule");
+    assertThat(event.payload()).containsEntry("term", 8L).containsEntry("node", "alpha");
+    assertThat(event.incident()).isNull();
   }
 
   @Test
   void recordsAManualPromotionInTheIncident() throws InterruptedException {
-    room.seen = TestCluster.dead().paused();
+    fixture.testCluster = TestCluster.deadPrimary().paused();
     supervisor.evaluate();
 
-    room.seen = TestCluster.dead().writes("beta", 1100, 2);
+    fixture.testCluster = TestCluster.deadPrimary().writes("beta", 1100, 2);
     supervisor.evaluate();
 
-    assertThat(room.records.log).containsExactly("adopt");
-    assertThat(room.events.getLast().type()).isEqualTo("cluster.primary_adopted");
-    assertThat(room.events.getLast().incident()).isEqualTo(room.events.getFirst().incident());
+    assertThat(fixture.repository.log).containsExactly("adopt");
+    assertThat(fixture.events.getLast().type()).isEqualTo("cluster.primary_adopted");
+    assertThat(fixture.events.getLast().incident()).isEqualTo(fixture.events.getFirst().incident());
   }
 
   @Test
   void nonLeaderDoesNotPublish() throws InterruptedException {
-    room.seen.published(null);
-    room.records.own = 2;
+    fixture.testCluster.withPrimary(null);
+    fixture.repository.ownToken = 2;
 
     supervisor.evaluate();
 
-    assertThat(room.events).isEmpty();
+    assertThat(fixture.events).isEmpty();
   }
 
   @Test
   void retriesAFailedPublication() throws InterruptedException {
-    room.seen.published(null);
-    room.records.down.add("adopt");
+    fixture.testCluster.withPrimary(null);
+    fixture.repository.failingCalls.add("adopt");
     supervisor.evaluate();
-    room.records.down.clear();
+    fixture.repository.failingCalls.clear();
 
-    assertDoneAfter(Duration.ofSeconds(1), room.records.log, "adopt");
+    assertRetriedAfter(Duration.ofSeconds(1), fixture.repository.log, "adopt");
   }
 
   @Test
   void recordsAndProbesAFencedPrimary() throws InterruptedException {
-    stray();
+    addStrayPrimary();
 
     supervisor.evaluate();
 
-    assertThat(room.servers.log).containsExactly("fence alpha");
-    DomainEvent told = room.events.getFirst();
-    assertThat(told.type()).isEqualTo("cluster.stray_primary_fenced");
-    assertThat(told.actor()).isEqualTo(Actor.rule("stray-primary"));
-    assertThat(told.reason()).endsWith(": fenced, 1 sessions ended");
-    assertThat(told.payload()).containsEntry("node", "alpha").containsEntry("sessions", 1);
-    assertThat(room.probed).contains(List.of("alpha"));
+    assertThat(fixture.servers.log).containsExactly("fence alpha");
+    DomainEvent event = fixture.events.getFirst();
+    assertThat(event.type()).isEqualTo("cluster.stray_primary_fenced");
+    assertThat(event.actor()).isEqualTo(Actor.rule("stray-primary"));
+    assertThat(event.reason()).endsWith(": fenced, 1 sessions ended");
+    assertThat(event.payload()).containsEntry("node", "alpha").containsEntry("sessions", 1);
+    assertThat(fixture.probes).contains(List.of("alpha"));
   }
 
   @Test
   void retriesFencingWithBackoff() throws InterruptedException {
-    stray();
-    room.servers.failing.add("fence alpha");
+    addStrayPrimary();
+    fixture.servers.failingCalls.add("fence alpha");
     supervisor.evaluate();
-    room.servers.failing.clear();
-    assertDoneAfter(Duration.ofSeconds(1), room.servers.log, "fence alpha");
+    fixture.servers.failingCalls.clear();
+    assertRetriedAfter(Duration.ofSeconds(1), fixture.servers.log, "fence alpha");
 
-    room.servers.failing.add("fence alpha");
+    fixture.servers.failingCalls.add("fence alpha");
     supervisor.evaluate();
-    room.servers.failing.clear();
-    assertDoneAfter(Duration.ofSeconds(1), room.servers.log, "fence alpha");
+    fixture.servers.failingCalls.clear();
+    assertRetriedAfter(Duration.ofSeconds(1), fixture.servers.log, "fence alpha");
   }
 
   @Test
   void retriesAFailedFenceIntentAfterOneSecond() throws InterruptedException {
-    stray();
-    for (int times = 0; times < 2; times++) {
-      room.records.down.add("intend to fence alpha");
+    addStrayPrimary();
+    for (int attempt = 0; attempt < 2; attempt++) {
+      fixture.repository.failingCalls.add("intend to fence alpha");
       supervisor.evaluate();
-      room.records.down.clear();
-      assertDoneAfter(Duration.ofSeconds(1), room.servers.log, "fence alpha");
+      fixture.repository.failingCalls.clear();
+      assertRetriedAfter(Duration.ofSeconds(1), fixture.servers.log, "fence alpha");
     }
   }
 
   @Test
   void doesNotFenceWithAStaleIntent() throws InterruptedException {
-    stray();
-    room.records.afterRecord = () -> room.advance(Duration.ofSeconds(1));
+    addStrayPrimary();
+    fixture.repository.afterRecord = () -> fixture.advance(Duration.ofSeconds(1));
 
     supervisor.evaluate();
 
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
   }
 
   @Test
   void fencesWithAnIntentJustWithinTheLimit() throws InterruptedException {
-    stray();
-    room.records.afterRecord = () -> room.advance(Duration.ofSeconds(1).minusNanos(1));
+    addStrayPrimary();
+    fixture.repository.afterRecord = () -> fixture.advance(Duration.ofSeconds(1).minusNanos(1));
 
     supervisor.evaluate();
 
-    assertThat(room.servers.log).containsExactly("fence alpha");
+    assertThat(fixture.servers.log).containsExactly("fence alpha");
   }
 
   /** Scenario 18: its leader slept, and took the writers away after the switchover was undone. */
   @Test
   void releasesALeftoverQuiesceInANewTerm() throws InterruptedException {
-    quiesced();
+    quiescePrimary();
 
     supervisor.evaluate();
 
-    assertThat(room.records.log).containsExactly("adopt");
-    assertThat(room.servers.log).containsExactly("release alpha");
-    assertThat(room.eventTypes()).contains("cluster.primary_adopted");
-    assertThat(room.probed).contains(List.of("alpha"));
+    assertThat(fixture.repository.log).containsExactly("adopt");
+    assertThat(fixture.servers.log).containsExactly("release alpha");
+    assertThat(fixture.eventTypes()).contains("cluster.primary_adopted");
+    assertThat(fixture.probes).contains(List.of("alpha"));
   }
 
   /** It may promote a standby any moment. */
   @Test
   void doesNotReleaseAnotherInstallationsQuiesce() throws InterruptedException {
-    quiesced();
-    ClusterSupervisor holdsNothing = room.supervisor(new HoldsNothing());
+    quiescePrimary();
+    ClusterSupervisor nonOwnerSupervisor = fixture.supervisor(new HoldsNothing());
 
-    holdsNothing.evaluate();
-    assertThat(room.records.log).isEmpty();
-    assertThat(room.servers.log).isEmpty();
+    nonOwnerSupervisor.evaluate();
+    assertThat(fixture.repository.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
 
-    room.records.undone.add(7L);
-    holdsNothing.evaluate();
-    assertThat(room.servers.log).containsExactly("release alpha");
+    fixture.repository.rolledBackTerms.add(7L);
+    nonOwnerSupervisor.evaluate();
+    assertThat(fixture.servers.log).containsExactly("release alpha");
   }
 
   @Test
   void doesNotReleaseWhenRecordsAreUnreadable() throws InterruptedException {
-    quiesced();
-    room.records.undone.add(7L);
-    room.records.down.add("undone");
+    quiescePrimary();
+    fixture.repository.rolledBackTerms.add(7L);
+    fixture.repository.failingCalls.add("undone");
 
-    room.supervisor(new HoldsNothing()).evaluate();
+    fixture.supervisor(new HoldsNothing()).evaluate();
 
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
   }
 
   private static final class HoldsNothing implements PreflightChecks {
     @Override
     public Readiness cached(ClusterId cluster) {
-      return Readiness.CLEAR;
+      return Readiness.NO_FINDINGS;
     }
 
     @Override
-    public Readiness checkNow(ClusterObserved seen) {
-      return Readiness.CLEAR;
+    public Readiness checkNow(ClusterObserved observed) {
+      return Readiness.NO_FINDINGS;
     }
 
     @Override
@@ -183,114 +183,114 @@ class PrimaryReconcilerTest {
 
   @Test
   void skipsAnAlreadyReleasedPrimary() throws InterruptedException {
-    quiesced();
-    room.onLook = () -> room.seen = TestCluster.healthy();
+    quiescePrimary();
+    fixture.onProbe = () -> fixture.testCluster = TestCluster.healthy();
 
     supervisor.evaluate();
 
-    assertThat(room.records.log).isEmpty();
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.repository.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
   }
 
   /** Clients are led by what was seen last. */
   @Test
   void probesThePrimaryAfterRelease() throws InterruptedException {
-    quiesced();
-    room.servers.onCall = _ -> room.probed.clear();
+    quiescePrimary();
+    fixture.servers.onCall = _ -> fixture.probes.clear();
 
     supervisor.evaluate();
 
-    assertThat(room.probed).containsExactly(List.of("alpha"));
+    assertThat(fixture.probes).containsExactly(List.of("alpha"));
   }
 
   @Test
   void doesNotReleaseAfterLosingTheLease() throws InterruptedException {
-    quiesced();
-    room.onLook = () -> room.records.leads = 2;
+    quiescePrimary();
+    fixture.onProbe = () -> fixture.repository.leaderToken = 2;
 
     supervisor.evaluate();
 
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
   }
 
   @Test
   void retriesAFailedRelease() throws InterruptedException {
-    quiesced();
-    room.servers.failing.add("release alpha");
+    quiescePrimary();
+    fixture.servers.failingCalls.add("release alpha");
     supervisor.evaluate();
-    room.servers.failing.clear();
-    assertDoneAfter(Duration.ofSeconds(1), room.servers.log, "release alpha");
+    fixture.servers.failingCalls.clear();
+    assertRetriedAfter(Duration.ofSeconds(1), fixture.servers.log, "release alpha");
 
-    room.servers.failing.add("release alpha");
+    fixture.servers.failingCalls.add("release alpha");
     supervisor.evaluate();
-    room.servers.failing.clear();
-    assertDoneAfter(Duration.ofSeconds(1), room.servers.log, "release alpha");
+    fixture.servers.failingCalls.clear();
+    assertRetriedAfter(Duration.ofSeconds(1), fixture.servers.log, "release alpha");
   }
 
   @Test
   void doesNotReleaseDuringASwitchover() throws InterruptedException {
-    quiesced();
-    SnapshotFactory snapshotFactory = room.situation();
-    snapshotFactory.failoverBegan(room.seen.cluster().id());
+    quiescePrimary();
+    SnapshotFactory snapshotFactory = fixture.snapshotFactory();
+    snapshotFactory.failoverBegan(fixture.testCluster.cluster().id());
 
-    room.supervisor(snapshotFactory).evaluate();
+    fixture.supervisor(snapshotFactory).evaluate();
 
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
   }
 
   @Test
   void doesNotReleaseWhenTheRecordIsRejected() throws InterruptedException {
-    quiesced();
-    room.records.down.add("adopt");
+    quiescePrimary();
+    fixture.repository.failingCalls.add("adopt");
 
     supervisor.evaluate();
 
-    assertThat(room.servers.log).isEmpty();
-    room.records.down.clear();
-    assertDoneAfter(Duration.ofSeconds(1), room.servers.log, "release alpha");
+    assertThat(fixture.servers.log).isEmpty();
+    fixture.repository.failingCalls.clear();
+    assertRetriedAfter(Duration.ofSeconds(1), fixture.servers.log, "release alpha");
   }
 
   @Test
   void doesNotReleaseWhenPausedOrInMaintenance() throws InterruptedException {
-    quiesced();
-    room.seen.paused();
+    quiescePrimary();
+    fixture.testCluster.paused();
     supervisor.evaluate();
-    quiesced();
-    room.seen.maintenance("alpha");
+    quiescePrimary();
+    fixture.testCluster.maintenance("alpha");
     supervisor.evaluate();
 
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
   }
 
   @Test
   void doesNotReleaseAManuallyReadOnlyPrimary() throws InterruptedException {
-    room.servers.down.clear();
-    room.seen = TestCluster.healthy().readOnly("alpha", 1000, 1);
+    fixture.servers.downNodes.clear();
+    fixture.testCluster = TestCluster.healthy().readOnly("alpha", 1000, 1);
 
     supervisor.evaluate();
 
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
   }
 
-  private void quiesced() {
-    room.servers.down.clear();
-    String nobody = FencingStandbyNames.encode("ANY 1 (alpha, beta, gamma)", 7);
-    room.seen = TestCluster.healthy().synchronous(nobody).readOnly("alpha", 1000, 1);
+  private void quiescePrimary() {
+    fixture.servers.downNodes.clear();
+    String fenceValue = FencingStandbyNames.encode("ANY 1 (alpha, beta, gamma)", 7);
+    fixture.testCluster = TestCluster.healthy().standbyNames(fenceValue).readOnly("alpha", 1000, 1);
   }
 
-  private void stray() {
-    room.seen = TestCluster.healthy().writes("beta", 1100, 2).published("beta");
-    room.servers.down.clear();
+  private void addStrayPrimary() {
+    fixture.testCluster = TestCluster.healthy().writes("beta", 1100, 2).withPrimary("beta");
+    fixture.servers.downNodes.clear();
   }
 
-  private void assertDoneAfter(Duration pause, List<String> log, String what)
+  private void assertRetriedAfter(Duration delay, List<String> log, String expectedEntry)
       throws InterruptedException {
     log.clear();
-    room.advance(pause.minusNanos(1));
+    fixture.advance(delay.minusNanos(1));
     supervisor.evaluate();
-    assertThat(log).as("1 ns before %s", pause).isEmpty();
-    room.advance(Duration.ofNanos(1));
+    assertThat(log).as("1 ns before %s", delay).isEmpty();
+    fixture.advance(Duration.ofNanos(1));
     supervisor.evaluate();
-    assertThat(log).as("after %s", pause).containsExactly(what);
+    assertThat(log).as("after %s", delay).containsExactly(expectedEntry);
   }
 }

@@ -13,35 +13,37 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** {@code beta} was to become the primary; is it dead? */
 class PromotedNodeDiagnoserTest {
-  static Stream<Arguments> sights() {
+  static Stream<Arguments> diagnosisCases() {
     return Stream.of(
         Arguments.of(
             "it refuses, and who answers since gets nothing",
-            TestCluster.dead().refuses("beta").receivesNothing("gamma", 1000),
+            TestCluster.deadPrimary().refuses("beta").receivesNothing("gamma", 1000),
             Kind.PRIMARY_DEAD),
         Arguments.of(
             "it refuses, and who answers since streams from another",
-            TestCluster.dead().refuses("beta").streams("gamma", 1000, 1, "alpha"),
+            TestCluster.deadPrimary().refuses("beta").streams("gamma", 1000, 1, "alpha"),
             Kind.PRIMARY_DEAD),
         Arguments.of(
             "it refuses, and somebody streams from it",
-            TestCluster.dead().refuses("beta").streams("gamma", 1000, 1, "beta"),
+            TestCluster.deadPrimary().refuses("beta").streams("gamma", 1000, 1, "beta"),
             Kind.PRIMARY_SUSPECTED),
         Arguments.of(
             "it refuses, and somebody streams who does not say from whom",
-            TestCluster.dead().refuses("beta").streams("gamma", 1000, 1, null),
+            TestCluster.deadPrimary().refuses("beta").streams("gamma", 1000, 1, null),
             Kind.PRIMARY_SUSPECTED),
         Arguments.of(
             "it refuses, and nobody was asked since",
-            TestCluster.dead().refuses("beta"),
+            TestCluster.deadPrimary().refuses("beta"),
             Kind.PRIMARY_SUSPECTED),
         Arguments.of(
             "nobody answers: this observer may be cut off",
-            TestCluster.dead().refuses("beta").refuses("gamma"),
+            TestCluster.deadPrimary().refuses("beta").refuses("gamma"),
             Kind.PRIMARY_SUSPECTED),
         Arguments.of(
             "it is silent",
-            TestCluster.dead().fails("beta", FailureKind.TIMED_OUT).receivesNothing("gamma", 1000),
+            TestCluster.deadPrimary()
+                .fails("beta", FailureKind.TIMED_OUT)
+                .receivesNothing("gamma", 1000),
             Kind.PRIMARY_SUSPECTED),
         Arguments.of(
             "it was never seen",
@@ -50,14 +52,14 @@ class PromotedNodeDiagnoserTest {
   }
 
   @ParameterizedTest(name = "{0}: {2}")
-  @MethodSource("sights")
-  void diagnosesAPromotedNodeLikeAPrimary(String what, TestCluster cluster, Kind expected) {
-    SupervisorFixture room = new SupervisorFixture(cluster);
+  @MethodSource("diagnosisCases")
+  void diagnosesAPromotedNodeLikeAPrimary(String description, TestCluster cluster, Kind expected) {
+    SupervisorFixture fixture = new SupervisorFixture(cluster);
 
-    ClusterObserved seen =
-        PromotedNodeDiagnoser.diagnose(room, room.observed(), cluster.node("beta").id());
+    ClusterObserved observed =
+        PromotedNodeDiagnoser.diagnose(fixture, fixture.observed(), cluster.node("beta").id());
 
-    assertThat(seen.diagnosis().kind()).isEqualTo(expected);
-    assertThat(seen.observations().cluster().primary()).isEqualTo(cluster.node("beta").id());
+    assertThat(observed.diagnosis().kind()).isEqualTo(expected);
+    assertThat(observed.observations().cluster().primary()).isEqualTo(cluster.node("beta").id());
   }
 }

@@ -10,39 +10,40 @@ import org.junit.jupiter.api.Test;
 
 class ReplayWaitDetectorTest {
   private static final Set<String> BETA = Set.of("beta");
-  private static final SynchronousSetting LISTED = SynchronousSetting.of("ANY 1 (beta, gamma)");
+  private static final SynchronousSetting SETTING = SynchronousSetting.of("ANY 1 (beta, gamma)");
 
   private final ReplayWaitDetector detector = new ReplayWaitDetector();
 
   @Test
   void excludesTheStandbyUntilReplayResumesIfAFlushedCommitKeepsWaiting() {
-    assertThat(afterSample("7", 100)).isEqualTo(BETA);
-    assertThat(afterSample("7", 100)).isEmpty();
-    assertThat(detector.available(BETA, Set.of(), SynchronousSetting.of(""))).isEmpty();
-    assertThat(detector.available(BETA, BETA, LISTED)).isEqualTo(BETA);
-    assertThat(detector.available(BETA, Set.of(), LISTED)).isEqualTo(BETA);
+    assertThat(availableAfterSample("7", 100)).isEqualTo(BETA);
+    assertThat(availableAfterSample("7", 100)).isEmpty();
+    assertThat(detector.availableStandbys(BETA, Set.of(), SynchronousSetting.of(""))).isEmpty();
+    assertThat(detector.availableStandbys(BETA, BETA, SETTING)).isEqualTo(BETA);
+    assertThat(detector.availableStandbys(BETA, Set.of(), SETTING)).isEqualTo(BETA);
   }
 
   @Test
   void keepsTheStandbyWhileCommitsOnlyWaitForItsFlush() {
-    assertThat(afterSample("7", 99)).isEqualTo(BETA);
-    assertThat(afterSample("7", 99)).isEqualTo(BETA);
-    assertThat(afterSample("7", 100)).isEqualTo(BETA);
-    assertThat(afterSample("8", 100)).isEqualTo(BETA);
+    assertThat(availableAfterSample("7", 99)).isEqualTo(BETA);
+    assertThat(availableAfterSample("7", 99)).isEqualTo(BETA);
+    assertThat(availableAfterSample("7", 100)).isEqualTo(BETA);
+    assertThat(availableAfterSample("8", 100)).isEqualTo(BETA);
   }
 
   @Test
   void samplesOncePerSecondWhileNoListedStandbyReplays() {
-    detector.available(Set.of("beta", "gamma"), BETA, LISTED);
+    detector.availableStandbys(Set.of("beta", "gamma"), BETA, SETTING);
     assertThat(detector.needsSample(0)).isFalse();
 
-    afterSample("7", 99);
+    availableAfterSample("7", 99);
     assertThat(detector.needsSample(999_999_999)).isFalse();
     assertThat(detector.needsSample(1_000_000_000)).isTrue();
   }
 
-  private Set<String> afterSample(String transaction, long flushed) {
-    detector.record(new WaitingCommits(Set.of(transaction), new Lsn(100)), new Lsn(flushed), 0);
-    return detector.available(BETA, Set.of(), LISTED);
+  private Set<String> availableAfterSample(String transactionId, long flushLsn) {
+    detector.recordSample(
+        new WaitingCommits(Set.of(transactionId), new Lsn(100)), new Lsn(flushLsn), 0);
+    return detector.availableStandbys(BETA, Set.of(), SETTING);
   }
 }

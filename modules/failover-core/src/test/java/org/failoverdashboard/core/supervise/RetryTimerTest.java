@@ -7,29 +7,29 @@ import org.failoverdashboard.core.TestCluster;
 import org.junit.jupiter.api.Test;
 
 class RetryTimerTest {
-  private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
-  private final RetryTimer retry = new RetryTimer(room);
+  private final SupervisorFixture fixture = new SupervisorFixture(TestCluster.healthy());
+  private final RetryTimer retry = new RetryTimer(fixture);
 
   @Test
   void allowsTheFirstAttemptAtOnce() {
-    assertThat(retry.tooSoon()).isFalse();
+    assertThat(retry.isBackingOff()).isFalse();
   }
 
   @Test
   void doublesTheDelayUpToFiveSeconds() {
     for (int seconds : new int[] {1, 2, 4, 5, 5}) {
       retry.backOff();
-      assertLasts(Duration.ofSeconds(seconds));
+      assertBacksOffFor(Duration.ofSeconds(seconds));
     }
   }
 
   @Test
   void keepsTheMaximumDelayAfterARollback() {
     retry.backOffToMax();
-    assertLasts(Duration.ofSeconds(5));
+    assertBacksOffFor(Duration.ofSeconds(5));
 
     retry.backOff();
-    assertLasts(Duration.ofSeconds(5));
+    assertBacksOffFor(Duration.ofSeconds(5));
   }
 
   @Test
@@ -38,16 +38,16 @@ class RetryTimerTest {
     retry.backOff();
 
     retry.reset();
-    assertThat(retry.tooSoon()).isFalse();
+    assertThat(retry.isBackingOff()).isFalse();
 
     retry.backOff();
-    assertLasts(Duration.ofSeconds(1));
+    assertBacksOffFor(Duration.ofSeconds(1));
   }
 
-  private void assertLasts(Duration pause) {
-    room.advance(pause.minusNanos(1));
-    assertThat(retry.tooSoon()).as("1 ns before %s", pause).isTrue();
-    room.advance(Duration.ofNanos(1));
-    assertThat(retry.tooSoon()).as("after %s", pause).isFalse();
+  private void assertBacksOffFor(Duration delay) {
+    fixture.advance(delay.minusNanos(1));
+    assertThat(retry.isBackingOff()).as("1 ns before %s", delay).isTrue();
+    fixture.advance(Duration.ofNanos(1));
+    assertThat(retry.isBackingOff()).as("after %s", delay).isFalse();
   }
 }

@@ -19,334 +19,341 @@ import org.junit.jupiter.api.Test;
 
 /** Tests repointing. {@code gamma} was unavailable when {@code beta} was promoted to timeline 2. */
 class StandbyRepointerTest {
-  private final SupervisorFixture room =
+  private final SupervisorFixture fixture =
       new SupervisorFixture(failedOver().receivesNothing("gamma", 900));
-  private final SnapshotFactory snapshotFactory = room.situation();
+  private final SnapshotFactory snapshotFactory = fixture.snapshotFactory();
   private final StandbyRepointer standbyRepointer =
-      new StandbyRepointer(room.means(), snapshotFactory);
+      new StandbyRepointer(fixture.supervisorContext(), snapshotFactory);
 
   private static TestCluster failedOver() {
     return TestCluster.healthy()
-        .published("beta")
+        .withPrimary("beta")
         .writes("beta", 2000, 2)
-        .history("beta", 2, "1\t0/3E8\t")
+        .withHistory("beta", 2, "1\t0/3E8\t")
         .refuses("alpha")
-        .history("gamma", 1, "");
+        .withHistory("gamma", 1, "");
   }
 
   @Test
   void repointsADisconnectedStandby() {
-    tendFromTheStart();
+    reconcileAfterDelay();
 
-    assertThat(room.records.log).containsExactly("intend to point gamma");
-    assertThat(room.servers.log).containsExactly("follow gamma");
-    assertThat(room.servers.followedBy).isEqualTo("host=alpha");
-    assertThat(room.eventTypes()).containsExactly("node.follows_again");
-    assertThat(room.events.getFirst().payload()).containsEntry("node", "gamma");
+    assertThat(fixture.repository.log).containsExactly("intend to point gamma");
+    assertThat(fixture.servers.log).containsExactly("follow gamma");
+    assertThat(fixture.servers.lastConninfo).isEqualTo("host=alpha");
+    assertThat(fixture.eventTypes()).containsExactly("node.follows_again");
+    assertThat(fixture.events.getFirst().payload()).containsEntry("node", "gamma");
   }
 
   @Test
   void waitsBrieflyBeforeRepointing() {
-    assertThat(tend()).isTrue();
-    room.advance(Duration.ofMillis(300).minusNanos(1));
-    tend();
-    assertThat(room.servers.log).isEmpty();
+    assertThat(reconcile()).isTrue();
+    fixture.advance(Duration.ofMillis(300).minusNanos(1));
+    reconcile();
+    assertThat(fixture.servers.log).isEmpty();
 
-    room.seen = failedOver().streams("gamma", 2000, 2, "beta");
-    assertThat(tend()).isFalse();
-    room.advance(Duration.ofHours(1));
-    room.seen = failedOver().receivesNothing("gamma", 900);
-    tend();
-    assertThat(room.servers.log).as("its time begins anew").isEmpty();
+    fixture.testCluster = failedOver().streams("gamma", 2000, 2, "beta");
+    assertThat(reconcile()).isFalse();
+    fixture.advance(Duration.ofHours(1));
+    fixture.testCluster = failedOver().receivesNothing("gamma", 900);
+    reconcile();
+    assertThat(fixture.servers.log).as("its time begins anew").isEmpty();
   }
 
   /** On a busy host it may take longer to connect; a slot may be missing as well. */
   @Test
   void waitsLongerWhenTheUpstreamIsCorrect() {
-    room.servers.upstreams.put("gamma", "host=beta");
-    tendFromTheStart();
-    assertThat(room.servers.log).isEmpty();
+    fixture.servers.upstreams.put("gamma", "host=beta");
+    reconcileAfterDelay();
+    assertThat(fixture.servers.log).isEmpty();
 
-    room.advance(Duration.ofSeconds(5));
-    tend();
-    assertThat(room.servers.log).containsExactly("follow gamma");
+    fixture.advance(Duration.ofSeconds(5));
+    reconcile();
+    assertThat(fixture.servers.log).containsExactly("follow gamma");
   }
 
   /** An interrupted failover leaves it so; what it streamed by was recorded before. */
   @Test
   void usesTheStoredUpstreamForADetachedStandby() {
-    room.servers.upstreams.put("gamma", "");
-    room.records.lastUpstream = "host=alpha user=replicator";
+    fixture.servers.upstreams.put("gamma", "");
+    fixture.repository.lastUpstream = "host=alpha user=replicator";
 
-    tendFromTheStart();
+    reconcileAfterDelay();
 
-    assertThat(room.servers.followedBy).isEqualTo("host=alpha user=replicator");
+    assertThat(fixture.servers.lastConninfo).isEqualTo("host=alpha user=replicator");
   }
 
   @Test
   void ignoresAnotherClustersServer() {
-    room.servers.database = "another";
+    fixture.servers.database = "another";
 
-    tendFromTheStart();
+    reconcileAfterDelay();
 
-    assertThat(room.servers.log).isEmpty();
-    assertThat(room.records.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
+    assertThat(fixture.repository.log).isEmpty();
   }
 
   /** Its server has to be made anew, and that is the {@link RejoinCoordinator}'s. */
   @Test
   void leavesADivergedStandbyToTheRejoinCommand() {
-    room.seen = failedOver().receivesNothing("gamma", 1001).readOnly("alpha", 1001, 1);
+    fixture.testCluster = failedOver().receivesNothing("gamma", 1001).readOnly("alpha", 1001, 1);
 
-    tendFromTheStart();
+    reconcileAfterDelay();
 
-    assertThat(room.servers.log).isEmpty();
-    assertThat(room.events).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
+    assertThat(fixture.events).isEmpty();
   }
 
   /** It was away, or passed over, and had more than the one that was promoted. */
   @Test
   void reportsAStandbyThatMayHoldUniqueRows() {
-    room.seen = failedOver().receivesNothing("gamma", 1001);
-    room.servers.upstreams.put("gamma", "host=alpha,beta,gamma");
+    fixture.testCluster = failedOver().receivesNothing("gamma", 1001);
+    fixture.servers.upstreams.put("gamma", "host=alpha,beta,gamma");
 
-    tendFromTheStart();
-    room.advance(Duration.ofSeconds(5));
-    tend();
+    reconcileAfterDelay();
+    fixture.advance(Duration.ofSeconds(5));
+    reconcile();
 
-    assertThat(room.servers.log).isEmpty();
-    assertThat(room.eventTypes()).containsExactly("node.rejoin_needed");
-    assertThat(room.events.getFirst().reason())
+    assertThat(fixture.servers.log).isEmpty();
+    assertThat(fixture.eventTypes()).containsExactly("node.rejoin_needed");
+    assertThat(fixture.events.getFirst().reason())
         .contains("It may hold acknowledged rows that beta lacks", "on host gamma");
   }
 
   @Test
   void reportsManualStepsOnceWhenRepointingIsUnsafe() {
-    room.seen = failedOver().receivesNothing("gamma", 900, 3);
+    fixture.testCluster = failedOver().receivesNothing("gamma", 900, 3);
 
-    tendFromTheStart();
-    room.advance(Duration.ofHours(1));
-    tend();
+    reconcileAfterDelay();
+    fixture.advance(Duration.ofHours(1));
+    reconcile();
 
-    assertThat(room.servers.log).isEmpty();
-    assertThat(room.eventTypes()).containsExactly("node.rejoin_needed");
-    assertThat(room.events.getFirst().reason()).contains("on host gamma", "pg_rewind");
+    assertThat(fixture.servers.log).isEmpty();
+    assertThat(fixture.eventTypes()).containsExactly("node.rejoin_needed");
+    assertThat(fixture.events.getFirst().reason()).contains("on host gamma", "pg_rewind");
   }
 
   /** Alpha may refuse it, or lack the WAL that it needs. */
   @Test
   void repointsAStrandedCascadeAfterAGracePeriod() {
-    room.seen = failedOver().streams("alpha", 2000, 2, "beta").receivesNothing("gamma", 900);
+    fixture.testCluster =
+        failedOver().streams("alpha", 2000, 2, "beta").receivesNothing("gamma", 900);
 
-    tendFromTheStart();
-    assertThat(room.servers.log).isEmpty();
-    assertThat(room.records.log).isEmpty();
+    reconcileAfterDelay();
+    assertThat(fixture.servers.log).isEmpty();
+    assertThat(fixture.repository.log).isEmpty();
 
-    room.advance(Duration.ofSeconds(5));
-    tend();
-    assertThat(room.servers.log).containsExactly("follow gamma");
+    fixture.advance(Duration.ofSeconds(5));
+    reconcile();
+    assertThat(fixture.servers.log).containsExactly("follow gamma");
   }
 
   /** People made it one, and something else keeps it. */
   @Test
   void keepsACascadeOnTheCurrentTimeline() {
-    room.seen = failedOver().streams("alpha", 2000, 2, "beta").receivesNothing("gamma", 2000, 2);
+    fixture.testCluster =
+        failedOver().streams("alpha", 2000, 2, "beta").receivesNothing("gamma", 2000, 2);
 
-    tendFromTheStart();
-    room.advance(Duration.ofHours(1));
-    tend();
+    reconcileAfterDelay();
+    fixture.advance(Duration.ofHours(1));
+    reconcile();
 
-    assertThat(room.servers.log).isEmpty();
-    assertThat(room.records.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
+    assertThat(fixture.repository.log).isEmpty();
   }
 
   /** It followed alpha, was away when beta was promoted, and is fed by alpha again. */
   @Test
   void repointsAStandbyThatFollowsTheFormerPrimary() {
-    room.seen = cascading();
-    room.records.away.add(room.seen.node("gamma").id());
+    fixture.testCluster = cascadingCluster();
+    fixture.repository.missedReplacementNodes.add(fixture.testCluster.node("gamma").id());
 
-    tendFromTheStart();
+    reconcileAfterDelay();
 
-    assertThat(room.records.log).containsExactly("intend to point gamma");
-    assertThat(room.servers.log).containsExactly("follow gamma");
-    assertThat(room.eventTypes()).containsExactly("node.follows_again");
-    assertThat(room.events.getFirst().reason())
+    assertThat(fixture.repository.log).containsExactly("intend to point gamma");
+    assertThat(fixture.servers.log).containsExactly("follow gamma");
+    assertThat(fixture.eventTypes()).containsExactly("node.follows_again");
+    assertThat(fixture.events.getFirst().reason())
         .isEqualTo("gamma was unavailable when alpha was replaced, and was repointed to beta");
   }
 
   @Test
   void retriesAFailedCascadeRepoint() {
-    room.seen = cascading();
-    room.records.away.add(room.seen.node("gamma").id());
-    room.servers.failing.add("follow gamma");
-    tendFromTheStart();
-    room.servers.failing.clear();
+    fixture.testCluster = cascadingCluster();
+    fixture.repository.missedReplacementNodes.add(fixture.testCluster.node("gamma").id());
+    fixture.servers.failingCalls.add("follow gamma");
+    reconcileAfterDelay();
+    fixture.servers.failingCalls.clear();
 
-    room.advance(Duration.ofSeconds(5));
-    tend();
+    fixture.advance(Duration.ofSeconds(5));
+    reconcile();
 
-    assertThat(room.servers.log).containsExactly("follow gamma");
+    assertThat(fixture.servers.log).containsExactly("follow gamma");
   }
 
   @Test
   void checksAnIntentionalCascadeOncePerTerm() {
-    room.seen = cascading();
-    assertThat(tend()).isTrue();
-    room.advance(Duration.ofSeconds(2));
-    tend();
+    fixture.testCluster = cascadingCluster();
+    assertThat(reconcile()).isTrue();
+    fixture.advance(Duration.ofSeconds(2));
+    reconcile();
 
-    assertThat(tend()).isFalse();
-    room.advance(Duration.ofHours(1));
-    tend();
+    assertThat(reconcile()).isFalse();
+    fixture.advance(Duration.ofHours(1));
+    reconcile();
 
-    assertThat(room.records.askedOf).containsOnlyOnce(room.seen.node("gamma").id());
-    assertThat(room.records.log).isEmpty();
-    assertThat(room.servers.log).isEmpty();
-    assertThat(room.events).isEmpty();
+    assertThat(fixture.repository.queriedNodes)
+        .containsOnlyOnce(fixture.testCluster.node("gamma").id());
+    assertThat(fixture.repository.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
+    assertThat(fixture.events).isEmpty();
   }
 
   /** People turned gamma to beta themselves, which only its stream tells. */
   @Test
   void keepsACascadeCreatedAfterFollowingTheNewPrimary() {
-    NodeId gamma = room.seen.node("gamma").id();
-    room.records.away.add(gamma);
-    room.seen = failedOver().streams("alpha", 2000, 2, "beta").streams("gamma", 2000, 2, "beta");
+    NodeId gamma = fixture.testCluster.node("gamma").id();
+    fixture.repository.missedReplacementNodes.add(gamma);
+    fixture.testCluster =
+        failedOver().streams("alpha", 2000, 2, "beta").streams("gamma", 2000, 2, "beta");
 
-    assertThat(tend()).isFalse();
-    assertThat(room.records.log).containsExactly("confirm gamma");
-    tend();
-    room.seen = cascading();
-    tendFromTheStart();
+    assertThat(reconcile()).isFalse();
+    assertThat(fixture.repository.log).containsExactly("confirm gamma");
+    reconcile();
+    fixture.testCluster = cascadingCluster();
+    reconcileAfterDelay();
 
-    assertThat(room.records.askedOf).containsOnlyOnce(gamma);
-    assertThat(room.servers.log).isEmpty();
-    assertThat(room.events).isEmpty();
+    assertThat(fixture.repository.queriedNodes).containsOnlyOnce(gamma);
+    assertThat(fixture.servers.log).isEmpty();
+    assertThat(fixture.events).isEmpty();
   }
 
-  private static TestCluster cascading() {
+  private static TestCluster cascadingCluster() {
     return failedOver()
         .streams("alpha", 2000, 2, "beta")
         .streams("gamma", 2000, 2, "alpha")
-        .history("gamma", 2, "1\t0/3E8\t");
+        .withHistory("gamma", 2, "1\t0/3E8\t");
   }
 
   @Test
   void skipsANodeThatIsBeingRebuilt() {
-    snapshotFactory.tryStartRejoin(room.seen.cluster().id(), room.seen.node("gamma").id());
+    snapshotFactory.tryStartRejoin(
+        fixture.testCluster.cluster().id(), fixture.testCluster.node("gamma").id());
 
-    tendFromTheStart();
+    reconcileAfterDelay();
 
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
   }
 
   @Test
   void doesNotRepointWithoutLeadershipOrAnIntent() {
-    room.records.own = 2;
-    tendFromTheStart();
-    room.records.own = 1;
-    room.records.down.add("ambiguous timelines");
-    tendFromTheStart();
+    fixture.repository.ownToken = 2;
+    reconcileAfterDelay();
+    fixture.repository.ownToken = 1;
+    fixture.repository.failingCalls.add("ambiguous timelines");
+    reconcileAfterDelay();
 
-    assertThat(room.servers.log).isEmpty();
-    assertThat(room.events).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
+    assertThat(fixture.events).isEmpty();
   }
 
   /** The intent was recorded under the lease, which may be another's by now. */
   @Test
   void doesNotRepointWithAStaleIntent() {
-    room.records.afterRecord = () -> room.advance(room.means().timeouts().intent());
+    fixture.repository.afterRecord =
+        () -> fixture.advance(fixture.supervisorContext().timeouts().intent());
 
-    tendFromTheStart();
+    reconcileAfterDelay();
 
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
   }
 
   @Test
   void reportsAFailureOnceAndBacksOff() {
-    room.servers.failing.add("follow gamma");
-    tendFromTheStart();
+    fixture.servers.failingCalls.add("follow gamma");
+    reconcileAfterDelay();
     for (int seconds : new int[] {5, 10, 20}) {
-      room.advance(Duration.ofSeconds(seconds));
-      tend();
+      fixture.advance(Duration.ofSeconds(seconds));
+      reconcile();
     }
 
-    assertThat(room.records.log).hasSize(4);
-    assertThat(room.eventTypes()).containsExactly("node.follow_failed");
-    assertThat(room.events.getFirst().reason()).contains("gamma does not do it");
-    assertThat(room.events.getFirst().reason())
+    assertThat(fixture.repository.log).hasSize(4);
+    assertThat(fixture.eventTypes()).containsExactly("node.follow_failed");
+    assertThat(fixture.events.getFirst().reason()).contains("gamma does not do it");
+    assertThat(fixture.events.getFirst().reason())
         .endsWith("the PostgreSQL log on gamma for the cause");
   }
 
   @Test
   void waitsFiveSecondsBeforeRetrying() {
-    room.servers.failing.add("follow gamma");
-    tendFromTheStart();
+    fixture.servers.failingCalls.add("follow gamma");
+    reconcileAfterDelay();
 
-    room.advance(Duration.ofSeconds(5).minusNanos(1));
-    tend();
+    fixture.advance(Duration.ofSeconds(5).minusNanos(1));
+    reconcile();
 
-    assertThat(room.records.log).hasSize(1);
+    assertThat(fixture.repository.log).hasSize(1);
   }
 
   /** Its log says nothing until it has replayed that. */
   @Test
   void reportsWhatDelaysReplay() {
-    room.seen =
+    fixture.testCluster =
         new TestCluster()
-            .published("beta")
+            .withPrimary("beta")
             .writes("beta", 2000)
             .streams("alpha", 2000, 1, "beta")
             .streamsDelayed("gamma", 2000);
-    room.records.away.add(room.seen.node("gamma").id());
-    room.servers.failing.add("follow gamma");
+    fixture.repository.missedReplacementNodes.add(fixture.testCluster.node("gamma").id());
+    fixture.servers.failingCalls.add("follow gamma");
 
-    tendFromTheStart();
+    reconcileAfterDelay();
 
-    assertThat(room.events.getFirst().reason())
+    assertThat(fixture.events.getFirst().reason())
         .contains("it must replay its local WAL first: ", "recovery_min_apply_delay");
   }
 
   @Test
   void nonLeaderSchedulesNoRecheck() {
-    room.records.own = 2;
+    fixture.repository.ownToken = 2;
 
-    assertThat(tend()).isFalse();
+    assertThat(reconcile()).isFalse();
   }
 
   @Test
   void skipsTheCascadeCheckForASingleStandby() {
-    room.seen = new TestCluster().without("gamma").writes("alpha", 1000).streams("beta", 1000);
+    fixture.testCluster =
+        new TestCluster().withoutNodes("gamma").writes("alpha", 1000).streams("beta", 1000);
 
-    tend();
+    reconcile();
 
-    assertThat(room.records.askedOf).isEmpty();
+    assertThat(fixture.repository.queriedNodes).isEmpty();
   }
 
   @Test
   void doesNotRestartARunningRepoint() throws InterruptedException {
-    Unending work = new Unending();
-    StandbyRepointer slow =
+    Unending blockingExecutor = new Unending();
+    StandbyRepointer slowRepointer =
         new StandbyRepointer(
             new SupervisorContext(
-                room,
-                room.records,
-                room.records,
-                room.servers,
-                work,
-                room.emitter(),
-                room,
+                fixture,
+                fixture.repository,
+                fixture.repository,
+                fixture.servers,
+                blockingExecutor,
+                fixture.emitter(),
+                fixture,
                 StepTimeouts.DEFAULT),
             snapshotFactory);
     for (int hours = 0; hours < 3; hours++) {
-      slow.reconcile(room.seen.observations(), room.records.own);
-      room.advance(Duration.ofHours(1));
+      slowRepointer.reconcile(fixture.testCluster.observations(), fixture.repository.ownToken);
+      fixture.advance(Duration.ofHours(1));
     }
 
-    slow.cancel();
-    slow.reconcile(room.seen.observations(), room.records.own);
+    slowRepointer.cancel();
+    slowRepointer.reconcile(fixture.testCluster.observations(), fixture.repository.ownToken);
 
-    assertThat(work.log).containsExactly("begun", "stopped", "begun");
+    assertThat(blockingExecutor.log).containsExactly("begun", "stopped", "begun");
   }
 
   private static final class Unending implements ParallelExecutor {
@@ -371,25 +378,31 @@ class StandbyRepointerTest {
 
   @Test
   void reattachSucceedsOnlyWhenAllStandbysHaveAnUpstream() {
-    ClusterObservations cut = TestCluster.leftCut().cut("gamma", 1000).observations();
-    room.records.changed = true;
-    assertThat(standbyRepointer.reattach(cut, room.records.own)).as("unrecorded").isFalse();
+    ClusterObservations observations =
+        TestCluster.leftDetached().detached("gamma", 1000).observations();
+    fixture.repository.clusterChanged = true;
+    assertThat(standbyRepointer.reattach(observations, fixture.repository.ownToken))
+        .as("unrecorded")
+        .isFalse();
 
-    room.records.changed = false;
-    room.servers.failing.add("restore gamma");
-    assertThat(standbyRepointer.reattach(cut, room.records.own)).as("one of two").isFalse();
+    fixture.repository.clusterChanged = false;
+    fixture.servers.failingCalls.add("restore gamma");
+    assertThat(standbyRepointer.reattach(observations, fixture.repository.ownToken))
+        .as("one of two")
+        .isFalse();
 
-    room.servers.failing.clear();
-    assertThat(standbyRepointer.reattach(cut, room.records.own)).isTrue();
+    fixture.servers.failingCalls.clear();
+    assertThat(standbyRepointer.reattach(observations, fixture.repository.ownToken)).isTrue();
   }
 
-  private void tendFromTheStart() {
-    tend();
-    room.advance(Duration.ofSeconds(2));
-    tend();
+  private void reconcileAfterDelay() {
+    reconcile();
+    fixture.advance(Duration.ofSeconds(2));
+    reconcile();
   }
 
-  private boolean tend() {
-    return standbyRepointer.reconcile(room.seen.observations(), room.records.own);
+  private boolean reconcile() {
+    return standbyRepointer.reconcile(
+        fixture.testCluster.observations(), fixture.repository.ownToken);
   }
 }

@@ -20,119 +20,123 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which incident events are emitted, and when. */
 class SupervisedClusterTest {
-  private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
-  private final ClusterSupervisor supervisor = room.supervisor();
+  private final SupervisorFixture fixture = new SupervisorFixture(TestCluster.healthy());
+  private final ClusterSupervisor supervisor = fixture.supervisor();
 
   @Test
   void incidentNamesThePrimaryAndItsRegion() throws InterruptedException {
-    room.seen.fails("alpha", FailureKind.TOO_MANY_CONNECTIONS);
+    fixture.testCluster.fails("alpha", FailureKind.TOO_MANY_CONNECTIONS);
 
     supervisor.evaluate();
 
-    assertThat(last("incident.suspected").payload())
+    assertThat(lastEvent("incident.suspected").payload())
         .containsEntry("primary", "alpha")
         .containsEntry("region", "region-alpha");
   }
 
   @Test
   void stallStartsWhenCommitsBeganToWait() throws InterruptedException {
-    room.diagnosed = Kind.COMMITS_STALLED;
-    long waiting =
+    fixture.forcedDiagnosis = Kind.COMMITS_STALLED;
+    long waitingSinceNanos =
         requireNonNull(
-            room.observed().observations().primary().orElseThrow().writes().waitingSinceNanos());
-    room.nanos = waiting + Duration.ofSeconds(90).toNanos();
+            fixture.observed().observations().primary().orElseThrow().writes().waitingSinceNanos());
+    fixture.nanos = waitingSinceNanos + Duration.ofSeconds(90).toNanos();
 
     supervisor.evaluate();
 
-    assertThat(last("incident.blocked").payload()).containsEntry("elapsed_ms", 90_000.0);
+    assertThat(lastEvent("incident.blocked").payload()).containsEntry("elapsed_ms", 90_000.0);
   }
 
   @Test
   void recordsAStallWithoutALeader() throws InterruptedException {
-    room.diagnosed = Kind.COMMITS_STALLED;
-    controlDatabaseIsAway();
+    fixture.forcedDiagnosis = Kind.COMMITS_STALLED;
+    disconnectControlDatabase();
 
     supervisor.evaluate();
 
-    assertThat(last("incident.suspected").payload()).containsEntry("kind", "STALL");
+    assertThat(lastEvent("incident.suspected").payload()).containsEntry("kind", "STALL");
   }
 
   @ParameterizedTest
   @CsvSource({"HEALTHY, the primary accepts writes again", "FOLLOWING, as the test says"})
   void recoveryReasonMatchesTheDiagnosis(Kind kind, String reason) throws InterruptedException {
-    room.diagnosed = Kind.COMMITS_STALLED;
+    fixture.forcedDiagnosis = Kind.COMMITS_STALLED;
     supervisor.evaluate();
 
-    room.diagnosed = kind;
+    fixture.forcedDiagnosis = kind;
     supervisor.evaluate();
 
-    assertThat(last("incident.recovered").reason()).isEqualTo(reason);
+    assertThat(lastEvent("incident.recovered").reason()).isEqualTo(reason);
   }
 
   /** Until then a failover may be about to begin. */
   @Test
   void updatesTheBlockingReasonAfterTheSilenceLimit() throws InterruptedException {
-    room.seen = TestCluster.dead().paused();
-    long lost =
-        room.observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
-    room.nanos = lost + room.seen.cluster().policy().silenceLimit().toNanos() - 1;
+    fixture.testCluster = TestCluster.deadPrimary().paused();
+    long failedNanos =
+        fixture.observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
+    fixture.nanos =
+        failedNanos + fixture.testCluster.cluster().policy().silenceLimit().toNanos() - 1;
     supervisor.evaluate();
 
-    room.diagnosed = Kind.PRIMARY_REJECTING;
+    fixture.forcedDiagnosis = Kind.PRIMARY_REJECTING;
     supervisor.evaluate();
-    assertThat(last("incident.blocked").payload()).containsEntry("rule", "vetoed");
+    assertThat(lastEvent("incident.blocked").payload()).containsEntry("rule", "vetoed");
 
-    room.advance(Duration.ofNanos(1));
+    fixture.advance(Duration.ofNanos(1));
     supervisor.evaluate();
-    assertThat(last("incident.blocked").payload()).containsEntry("rule", "primary-rejecting");
+    assertThat(lastEvent("incident.blocked").payload()).containsEntry("rule", "primary-rejecting");
   }
 
   /** Nobody else could end it, were this observer gone. */
   @Test
   void storesALocalIncidentBeforeResumingAFailover() throws InterruptedException {
-    room.seen = TestCluster.dead();
-    controlDatabaseIsAway();
+    fixture.testCluster = TestCluster.deadPrimary();
+    disconnectControlDatabase();
     supervisor.evaluate();
-    UUID own = requireNonNull(last("incident.suspected").incident());
-    assertThat(room.records.open).isEmpty();
+    UUID localIncidentId = requireNonNull(lastEvent("incident.suspected").incident());
+    assertThat(fixture.repository.openIncidents).isEmpty();
 
-    room.database = ControlDatabase.State.READY;
-    room.records.leads = room.records.own;
-    supervisor.resume(room.claim());
+    fixture.database = ControlDatabase.State.READY;
+    fixture.repository.leaderToken = fixture.repository.ownToken;
+    supervisor.resume(fixture.claim());
     supervisor.evaluate();
 
-    assertThat(room.records.open).containsOnlyKeys(own);
+    assertThat(fixture.repository.openIncidents).containsOnlyKeys(localIncidentId);
   }
 
   @ParameterizedTest
   @CsvSource({"true, gamma does not do it", "false, became unavailable during the switchover"})
-  void retriedRollbackKeepsOnlyItsOwnReason(boolean same, String reason)
+  void retriedRollbackKeepsOnlyItsOwnReason(boolean sameSwitchover, String reason)
       throws InterruptedException {
-    room.servers.down.clear();
-    room.servers.failing.addAll(List.of("catch up gamma", "release alpha"));
-    supervisor.submit(room.order(PendingOperation.Kind.SWITCHOVER, "gamma", "maintenance"));
+    fixture.servers.downNodes.clear();
+    fixture.servers.failingCalls.addAll(List.of("catch up gamma", "release alpha"));
+    supervisor.submit(fixture.operation(PendingOperation.Kind.SWITCHOVER, "gamma", "maintenance"));
     supervisor.evaluate();
-    room.servers.failing.clear();
-    room.advance(Duration.ofSeconds(1));
+    fixture.servers.failingCalls.clear();
+    fixture.advance(Duration.ofSeconds(1));
 
     supervisor.resume(
-        same ? requireNonNull(room.records.claimed) : switchover(room.seen.node("gamma").id()));
+        sameSwitchover
+            ? requireNonNull(fixture.repository.lastClaim)
+            : switchoverClaim(fixture.testCluster.node("gamma").id()));
     supervisor.evaluate();
 
-    assertThat(last("incident.restored").reason()).endsWith(reason);
+    assertThat(lastEvent("incident.restored").reason()).endsWith(reason);
   }
 
   @Test
   void rollsBackWhenTheTargetWasRemoved() throws InterruptedException {
-    NodeId gamma = room.seen.node("gamma").id();
-    room.seen = new TestCluster().without("gamma").writes("alpha", 1000).streams("beta", 1000);
-    room.servers.down.clear();
+    NodeId gamma = fixture.testCluster.node("gamma").id();
+    fixture.testCluster =
+        new TestCluster().withoutNodes("gamma").writes("alpha", 1000).streams("beta", 1000);
+    fixture.servers.downNodes.clear();
 
-    supervisor.resume(switchover(gamma));
+    supervisor.resume(switchoverClaim(gamma));
     supervisor.evaluate();
 
-    assertThat(room.servers.log).containsExactly("release alpha");
-    assertThat(room.records.log).endsWith("abandoned");
+    assertThat(fixture.servers.log).containsExactly("release alpha");
+    assertThat(fixture.repository.log).endsWith("abandoned");
   }
 
   @ParameterizedTest
@@ -143,26 +147,31 @@ class SupervisedClusterTest {
   })
   void reportsWhyAnOperationCouldNotBeRecorded(
       PendingOperation.Kind kind, String target, String action) throws InterruptedException {
-    room.records.changed = true;
+    fixture.repository.clusterChanged = true;
 
-    supervisor.submit(room.order(kind, target, "maintenance"));
+    supervisor.submit(fixture.operation(kind, target, "maintenance"));
     supervisor.evaluate();
 
-    assertThat(room.errors).singleElement().asString().matches(action + ": .+");
+    assertThat(fixture.errors).singleElement().asString().matches(action + ": .+");
   }
 
-  private FailoverClaim switchover(NodeId target) {
+  private FailoverClaim switchoverClaim(NodeId target) {
     return new FailoverClaim(
-        new UUID(0, 20), new UUID(0, 21), 9, room.seen.electorate(), room.records.own, target);
+        new UUID(0, 20),
+        new UUID(0, 21),
+        9,
+        fixture.testCluster.topology(),
+        fixture.repository.ownToken,
+        target);
   }
 
-  private void controlDatabaseIsAway() {
-    room.database = ControlDatabase.State.UNREACHABLE;
-    room.records.leads = 2;
+  private void disconnectControlDatabase() {
+    fixture.database = ControlDatabase.State.UNREACHABLE;
+    fixture.repository.leaderToken = 2;
   }
 
-  private DomainEvent last(String type) {
-    assertThat(room.eventTypes()).contains(type);
-    return room.events.get(room.eventTypes().lastIndexOf(type));
+  private DomainEvent lastEvent(String type) {
+    assertThat(fixture.eventTypes()).contains(type);
+    return fixture.events.get(fixture.eventTypes().lastIndexOf(type));
   }
 }

@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 public final class SupervisorFixture
     implements MonitoringService, ParallelExecutor, ControlDatabase, Time {
   /** Tests have a supervisor consider by themselves. */
-  public static final ClusterSupervisor.WakeSignal NO_BELL =
+  public static final ClusterSupervisor.WakeSignal NO_OP_SIGNAL =
       new ClusterSupervisor.WakeSignal() {
         @Override
         public void signal() {}
@@ -61,39 +61,39 @@ public final class SupervisorFixture
         }
       };
 
-  public final FakeFailoverRepository records = new FakeFailoverRepository();
+  public final FakeFailoverRepository repository = new FakeFailoverRepository();
   public final FakeServers servers = new FakeServers();
   public final List<DomainEvent> events = new ArrayList<>();
   public final List<String> errors = new ArrayList<>();
-  public TestCluster seen;
+  public TestCluster testCluster;
 
   /** Beside the one that is supervised. */
-  public final Map<ClusterId, TestCluster> others = new HashMap<>();
+  public final Map<ClusterId, TestCluster> otherClusters = new HashMap<>();
 
-  public final List<List<String>> probed = new ArrayList<>();
-  final List<String> streaming = new ArrayList<>();
-  boolean leftAlone;
-  public Set<NodeId> replaced = Set.of();
-  final List<Duration> slept = new ArrayList<>();
-  Runnable onLook = () -> {};
+  public final List<List<String>> probes = new ArrayList<>();
+  final List<String> registeredUpstreams = new ArrayList<>();
+  boolean externallyManaged;
+  public Set<NodeId> replacedNodes = Set.of();
+  final List<Duration> sleeps = new ArrayList<>();
+  Runnable onProbe = () -> {};
   public final List<ClusterObserved> fleet = new ArrayList<>();
   public List<Region> regions = List.of();
-  public boolean blind;
+  public boolean unobserved;
 
   /** How often the whole fleet was asked for. */
-  public int fleetLooks;
+  public int fleetReads;
 
   /** How often something was begun with several servers at once. */
-  int begun;
+  int startedTasks;
 
   /** The servers of whatever was begun and then called off. */
-  final List<List<String>> cancelled = new ArrayList<>();
+  final List<List<String>> canceledTasks = new ArrayList<>();
 
   /** Everything that was made of any observations. */
   final Set<Kind> diagnoses = EnumSet.noneOf(Kind.class);
 
   /** Whatever was observed, this is made of it; null for what it means. */
-  public @Nullable Kind diagnosed;
+  public @Nullable Kind forcedDiagnosis;
 
   public State database = State.READY;
   private final EventEmitter emitter =
@@ -101,8 +101,8 @@ public final class SupervisorFixture
   public long nanos = TestCluster.NOW;
   private long ids;
 
-  public SupervisorFixture(TestCluster seen) {
-    this.seen = seen;
+  public SupervisorFixture(TestCluster testCluster) {
+    this.testCluster = testCluster;
   }
 
   private long nextId() {
@@ -116,31 +116,31 @@ public final class SupervisorFixture
   public FailoverCircuitBreaker breaker() {
     MassFailureDetector massFailures = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
     return new FailoverCircuitBreaker(
-        massFailures, () -> regions, records, emitter, Actor.observer("here"), this);
+        massFailures, () -> regions, repository, emitter, Actor.observer("here"), this);
   }
 
   /** Of an observer that started a minute ago. */
-  public SnapshotFactory situation() {
+  public SnapshotFactory snapshotFactory() {
     SnapshotFactory snapshotFactory =
-        new SnapshotFactory(this, this, records, records, breaker(), this);
+        new SnapshotFactory(this, this, repository, repository, breaker(), this);
     advance(Duration.ofMinutes(1));
     return snapshotFactory;
   }
 
   public ClusterSupervisor supervisor() {
-    return supervisor(situation());
+    return supervisor(snapshotFactory());
   }
 
   ClusterSupervisor supervisor(SnapshotFactory snapshotFactory) {
-    return supervisor(means(), snapshotFactory, PreflightChecks.NONE);
+    return supervisor(supervisorContext(), snapshotFactory, PreflightChecks.NONE);
   }
 
   public ClusterSupervisor supervisor(PreflightChecks preflightChecks) {
-    return supervisor(means(), situation(), preflightChecks);
+    return supervisor(supervisorContext(), snapshotFactory(), preflightChecks);
   }
 
   public ClusterSupervisor supervisor(SupervisorContext supervisorContext) {
-    return supervisor(supervisorContext, situation(), PreflightChecks.NONE);
+    return supervisor(supervisorContext, snapshotFactory(), PreflightChecks.NONE);
   }
 
   private ClusterSupervisor supervisor(
@@ -148,23 +148,23 @@ public final class SupervisorFixture
       SnapshotFactory snapshotFactory,
       PreflightChecks preflightChecks) {
     return new ClusterSupervisor(
-        seen.cluster().id(),
+        testCluster.cluster().id(),
         supervisorContext,
         snapshotFactory,
         preflightChecks,
         ClusterSupervisor.DecisionListener.NONE,
-        NO_BELL);
+        NO_OP_SIGNAL);
   }
 
   public void advance(Duration time) {
     nanos += time.toNanos();
   }
 
-  public SupervisorContext means() {
+  public SupervisorContext supervisorContext() {
     return new SupervisorContext(
         this,
-        records,
-        records,
+        repository,
+        repository,
         servers,
         this,
         emitter,
@@ -179,26 +179,28 @@ public final class SupervisorFixture
   }
 
   public FailoverClaim claim() {
-    return new FailoverClaim(new UUID(0, 7), new UUID(0, 8), 8, seen.electorate(), records.own);
+    return new FailoverClaim(
+        new UUID(0, 7), new UUID(0, 8), 8, testCluster.topology(), repository.ownToken);
   }
 
   /** By the administrator, who lifts no guard. */
-  public PendingOperation order(PendingOperation.Kind kind, String target, String reason) {
+  public PendingOperation operation(PendingOperation.Kind kind, String target, String reason) {
     return new PendingOperation(
         new UUID(0, 7),
-        seen.cluster().id(),
+        testCluster.cluster().id(),
         kind,
-        seen.node(target).id(),
+        testCluster.node(target).id(),
         Set.of(),
         Actor.person("admin"),
         reason);
   }
 
   /** The records have that node as left over by the failover of the term that is seen. */
-  public void leftOver(UUID incident, NodeId node, boolean passedOver, boolean awaited) {
-    Cluster cluster = seen.cluster();
+  public void addRejoinCandidate(
+      UUID incident, NodeId node, boolean passedOver, boolean commitsWaiting) {
+    Cluster cluster = testCluster.cluster();
     NodeId primary = requireNonNull(cluster.primary());
-    records.leftovers.add(
+    repository.rejoinCandidates.add(
         new RejoinCandidate(
             new UUID(0, 7),
             incident,
@@ -207,7 +209,7 @@ public final class SupervisorFixture
             primary,
             node,
             passedOver,
-            awaited));
+            commitsWaiting));
   }
 
   public List<String> eventTypes() {
@@ -216,17 +218,19 @@ public final class SupervisorFixture
 
   @Override
   public List<ClusterObserved> all() {
-    fleetLooks++;
-    return fleet.isEmpty() ? cluster(seen.cluster().id()).stream().toList() : fleet;
+    fleetReads++;
+    return fleet.isEmpty() ? cluster(testCluster.cluster().id()).stream().toList() : fleet;
   }
 
   @Override
   public Optional<ClusterObserved> cluster(ClusterId id) {
-    return blind ? Optional.empty() : Optional.of(observed(others.getOrDefault(id, seen)));
+    return unobserved
+        ? Optional.empty()
+        : Optional.of(observed(otherClusters.getOrDefault(id, testCluster)));
   }
 
   public ClusterObserved observed() {
-    return observed(seen);
+    return observed(testCluster);
   }
 
   private ClusterObserved observed(TestCluster cluster) {
@@ -238,32 +242,32 @@ public final class SupervisorFixture
   @Override
   public Diagnosis diagnosisOf(ClusterObservations observations) {
     Diagnosis diagnosis =
-        diagnosed == null
+        forcedDiagnosis == null
             ? ClusterDiagnoser.diagnose(observations, TestCluster.NOW)
-            : new Diagnosis(diagnosed, observations.cluster().primary(), "as the test says");
+            : new Diagnosis(forcedDiagnosis, observations.cluster().primary(), "as the test says");
     diagnoses.add(diagnosis.kind());
     return diagnosis;
   }
 
   @Override
   public void probeNow(ClusterId cluster, Collection<Node> nodes, Duration timeout) {
-    probed.add(nodes.stream().map(Node::name).toList());
-    onLook.run();
+    probes.add(nodes.stream().map(Node::name).toList());
+    onProbe.run();
   }
 
   @Override
   public void recordStreaming(ClusterId cluster, NodeId standby, HostPort from) {
-    streaming.add(standby + " from " + from);
+    registeredUpstreams.add(standby + " from " + from);
   }
 
   @Override
-  public void setExternallyManaged(ClusterId cluster, boolean alone) {
-    leftAlone = alone;
+  public void setExternallyManaged(ClusterId cluster, boolean external) {
+    externallyManaged = external;
   }
 
   @Override
   public void setFormerPrimaries(ClusterId cluster, Set<NodeId> nodes) {
-    replaced = nodes;
+    replacedNodes = nodes;
   }
 
   @Override
@@ -274,30 +278,30 @@ public final class SupervisorFixture
   /** What is done beside something takes time only of whoever awaits it. */
   @Override
   public <T> Pending<T> begin(Collection<Node> nodes, Task<T> task) {
-    begun++;
-    long since = nanos;
-    Map<Node, T> done = new LinkedHashMap<>();
+    startedTasks++;
+    long startNanos = nanos;
+    Map<Node, T> results = new LinkedHashMap<>();
     for (Node node : nodes) {
       try {
-        done.put(node, task.with(node));
-      } catch (NodeOperationException missing) {
-        done.remove(node);
-      } catch (InterruptedException impossible) {
-        throw new AssertionError(impossible);
+        results.put(node, task.with(node));
+      } catch (NodeOperationException failure) {
+        results.remove(node);
+      } catch (InterruptedException unexpected) {
+        throw new AssertionError(unexpected);
       }
     }
-    long until = nanos;
-    nanos = since;
+    long endNanos = nanos;
+    nanos = startNanos;
     return new Pending<>() {
       @Override
       public Map<Node, T> await() {
-        nanos = Math.max(nanos, until);
-        return done;
+        nanos = Math.max(nanos, endNanos);
+        return results;
       }
 
       @Override
       public void cancel() {
-        cancelled.add(nodes.stream().map(Node::name).toList());
+        canceledTasks.add(nodes.stream().map(Node::name).toList());
       }
     };
   }
@@ -325,7 +329,7 @@ public final class SupervisorFixture
 
   @Override
   public void sleep(Duration duration) {
-    slept.add(duration);
+    sleeps.add(duration);
     nanos += duration.toNanos();
   }
 }

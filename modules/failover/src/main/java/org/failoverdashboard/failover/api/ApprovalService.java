@@ -35,12 +35,12 @@ public interface ApprovalService {
    * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the operation is
    *     unknown
    */
-  Assessment assess(UUID operation, String who);
+  Assessment assess(UUID operation, String userName);
 
   /**
    * Approves an operation.
    *
-   * @param seenBytes the bytes at risk shown to the approver; null if unknown
+   * @param acceptedLossBytes the bytes at risk shown to the approver; null if unknown
    * @throws org.failoverdashboard.common.errors.InvalidInputException if the reason is missing
    * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the operation is
    *     unknown
@@ -48,7 +48,8 @@ public interface ApprovalService {
    *     requested it, the loss has grown, it is no longer pending, or another operation is running
    * @throws org.failoverdashboard.common.ControlDatabaseException if it cannot be stored
    */
-  void approve(UUID operation, Actor person, @Nullable Long seenBytes, @Nullable String reason);
+  void approve(
+      UUID operation, Actor approver, @Nullable Long acceptedLossBytes, @Nullable String reason);
 
   /**
    * Denies an operation, or withdraws the caller's own.
@@ -60,5 +61,5 @@ public interface ApprovalService {
    *     pending
    * @throws org.failoverdashboard.common.ControlDatabaseException if it cannot be stored
    */
-  void deny(UUID operation, Actor by, @Nullable String reason);
+  void deny(UUID operation, Actor actor, @Nullable String reason);
 }

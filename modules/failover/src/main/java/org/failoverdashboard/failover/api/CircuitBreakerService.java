@@ -18,5 +18,5 @@ public interface CircuitBreakerService {
    * @throws org.failoverdashboard.common.ControlDatabaseException if the release cannot be stored;
    *     the breaker then stays tripped
    */
-  CircuitBreakerState release(Actor by, @Nullable String reason);
+  CircuitBreakerState release(Actor actor, @Nullable String reason);
 }

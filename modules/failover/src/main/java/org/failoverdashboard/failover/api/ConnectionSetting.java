@@ -24,11 +24,11 @@ public record ConnectionSetting(String client, String text, String note) {
         "postgresql://USER@"
             + hosts
             + "/DATABASE?target_session_attrs=read-write&connect_timeout=2";
-    String fenced =
+    String fencingNote =
         "Keep read-write: target_session_attrs=primary also connects to a fenced former primary.";
     return List.of(
         new ConnectionSetting(
-            "libpq", uri, "For psql, psycopg and other drivers based on libpq. " + fenced),
+            "libpq", uri, "For psql, psycopg and other drivers based on libpq. " + fencingNote),
         new ConnectionSetting(
             "JDBC",
             jdbcUrl(hosts),
@@ -40,10 +40,10 @@ public record ConnectionSetting(String client, String text, String note) {
                 + hosts
                 + ";Database=DATABASE;Username=USER;Target Session Attributes=read-write;Timeout=2;Host Recheck Seconds=1",
             "Keep read-write: primary and prefer-primary also connect to a fenced former primary."),
-        new ConnectionSetting("pgx", uri, fenced),
+        new ConnectionSetting("pgx", uri, fencingNote),
         new ConnectionSetting(
             "HAProxy",
-            haproxy(cluster, agentPort),
+            haproxyConfig(cluster, agentPort),
             "DASHBOARD_HOST is the address at which HAProxy reaches Failover Dashboard."),
         new ConnectionSetting(
             "PgBouncer",
@@ -75,7 +75,7 @@ public record ConnectionSetting(String client, String text, String note) {
         + "&connectTimeout=3&loginTimeout=4&hostRecheckSeconds=10";
   }
 
-  private static String haproxy(Cluster cluster, int agentPort) {
+  private static String haproxyConfig(Cluster cluster, int agentPort) {
     return """
     listen %s
       mode tcp

@@ -14,5 +14,5 @@ public interface HostAccessService {
   Optional<HostAccess> find(Node node);
 
   /** Stores a node's host access, or removes it if it is null. */
-  void update(Cluster cluster, Node node, @Nullable HostAccess access, Actor by);
+  void update(Cluster cluster, Node node, @Nullable HostAccess access, Actor actor);
 }

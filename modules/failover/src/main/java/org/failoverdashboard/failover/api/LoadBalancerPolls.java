@@ -35,10 +35,10 @@ public final class LoadBalancerPolls {
   /** The polls of one node by one client. The interval follows the longest recent gap. */
   private record Series(long firstNanos, long lastNanos, long intervalNanos, long count) {
     Series next(long now) {
-      long gap = now - lastNanos;
-      return gap > MAX_INTERVAL_NANOS || (count >= MIN_POLLS && gap > timeoutNanos())
+      long gapNanos = now - lastNanos;
+      return gapNanos > MAX_INTERVAL_NANOS || (count >= MIN_POLLS && gapNanos > timeoutNanos())
           ? new Series(now, now, 0, 1)
-          : new Series(firstNanos, now, Math.max(gap, intervalNanos / 10 * 9), count + 1);
+          : new Series(firstNanos, now, Math.max(gapNanos, intervalNanos / 10 * 9), count + 1);
     }
 
     long timeoutNanos() {
@@ -71,7 +71,7 @@ public final class LoadBalancerPolls {
     Map<Target, Series> polls = clusters.computeIfAbsent(cluster, _ -> new ConcurrentHashMap<>());
     Target target = new Target(client, node);
     if (polls.size() < MAX_SERIES || polls.containsKey(target)) {
-      polls.merge(target, new Series(now, now, 0, 1), (earlier, _) -> earlier.next(now));
+      polls.merge(target, new Series(now, now, 0, 1), (existing, _) -> existing.next(now));
     }
   }
 
@@ -86,13 +86,14 @@ public final class LoadBalancerPolls {
     polls.forEach((target, series) ->
         clients.computeIfAbsent(target.client(), _ -> new HashMap<>()).put(target.node(), series));
     List<ClientProblem> problems = new ArrayList<>();
-    clients.forEach((client, own) -> {
+    clients.forEach((client, seriesByNode) -> {
       // With keepalived, for example, each host polls only its own node.
-      Collection<Map<NodeId, Series>> group = own.size() == 1 ? clients.values() : List.of(own);
+      Collection<Map<NodeId, Series>> group =
+          seriesByNode.size() == 1 ? clients.values() : List.of(seriesByNode);
       cluster.nodes().stream()
           .filter(node -> node.promotion() == Promotion.ALLOWED)
           .filter(node ->
-              own.values().stream()
+              seriesByNode.values().stream()
                   .anyMatch(series ->
                       series.isRegular(now)
                           && group.stream()

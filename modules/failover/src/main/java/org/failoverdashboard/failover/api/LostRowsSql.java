@@ -15,19 +15,19 @@ import org.failoverdashboard.failover.api.LostRows.Row;
  * every row that it leaves out. Names and values contain no line break, so none can end a comment.
  */
 public final class LostRowsSql {
-  private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
+  private static final Pattern CONTROL_CHARACTER_PATTERN = Pattern.compile("\\p{Cntrl}");
 
   private final LostRows table;
   private final String name;
   private final String columns;
-  private final String insert;
+  private final String insertPrefix;
   private final StringJoiner lines = new StringJoiner("\n", "", "\n");
 
   private LostRowsSql(LostRows table) {
     this.table = table;
-    name = identifier(table.schema()) + "." + identifier(table.table());
-    columns = join(table.columns(), LostRowsSql::identifier);
-    insert = "INSERT INTO %s (%s) OVERRIDING SYSTEM VALUE ".formatted(name, columns);
+    name = quoteIdentifier(table.schema()) + "." + quoteIdentifier(table.table());
+    columns = join(table.columns(), LostRowsSql::quoteIdentifier);
+    insertPrefix = "INSERT INTO %s (%s) OVERRIDING SYSTEM VALUE ".formatted(name, columns);
   }
 
   public static String script(LostRows table) {
@@ -35,7 +35,7 @@ public final class LostRowsSql {
   }
 
   private String build() {
-    List<Row> uncertain = rows(Origin.REINSERTED, Origin.UNKNOWN);
+    List<Row> uncertainRows = rows(Origin.REINSERTED, Origin.UNKNOWN);
     addHeader();
     lines.add("SET client_encoding = 'UTF8';").add("BEGIN;");
     if (!table.triggers().isEmpty()) {
@@ -44,11 +44,12 @@ public final class LostRowsSql {
       addTriggers("DISABLE");
     }
     // The comparison comes first, so that it does not match rows that this script inserts.
-    if (!uncertain.isEmpty()) {
-      addComparison(uncertain);
+    if (!uncertainRows.isEmpty()) {
+      addComparison(uncertainRows);
     }
-    rows(Origin.INSERTED).forEach(row -> addRow(insert + "VALUES (" + values(row) + ")", row));
-    if (!uncertain.isEmpty()) {
+    rows(Origin.INSERTED)
+        .forEach(row -> addRow(insertPrefix + "VALUES (" + values(row) + ")", row));
+    if (!uncertainRows.isEmpty()) {
       addMissingRows();
     }
     addUpdates(
@@ -76,7 +77,7 @@ public final class LostRowsSql {
                 count,
                 count == 1 ? "row" : "rows",
                 name,
-                identifier(table.database()),
+                quoteIdentifier(table.database()),
                 table.complete() ? "" : " This file may be incomplete."));
     table.warnings().forEach(warning -> lines.add("-- " + warning));
     lines
@@ -89,7 +90,8 @@ public final class LostRowsSql {
         "ALTER TABLE %s %s;"
             .formatted(
                 name,
-                join(table.triggers(), trigger -> action + " TRIGGER " + identifier(trigger))));
+                join(
+                    table.triggers(), trigger -> action + " TRIGGER " + quoteIdentifier(trigger))));
   }
 
   /** Compares rows as text, because some types, such as json, have no equality operator. */
@@ -106,7 +108,7 @@ public final class LostRowsSql {
               .formatted(row.origin() == Origin.REINSERTED, values(row)),
           row);
     }
-    String lost = rowOf("l", table.columns()) + "::text";
+    String lostRowText = rowOf("l", table.columns()) + "::text";
     String current = rowOf("t", table.columns()) + "::text";
     if (table.key().isEmpty()) {
       lines.add(
@@ -118,18 +120,18 @@ public final class LostRowsSql {
             FROM (SELECT ctid, %2$s, row_number() OVER (PARTITION BY %2$s ORDER BY lost_row_is_new) FROM pg_temp.lost_rows l) l (id, content, n)
             JOIN (SELECT %3$s, count(*) FROM ONLY %1$s t GROUP BY 1) t (content, copies) USING (content) WHERE n <= copies);\
           """
-              .formatted(name, lost, current));
+              .formatted(name, lostRowText, current));
     } else {
-      String sameKey =
+      String sameKeyQuery =
           "SELECT FROM ONLY %s t WHERE %s = %s"
               .formatted(name, rowOf("t", table.key()), rowOf("l", table.key()));
       lines
           .add(
               "DELETE FROM pg_temp.lost_rows l WHERE EXISTS (%s AND %s = %s);"
-                  .formatted(sameKey, current, lost))
+                  .formatted(sameKeyQuery, current, lostRowText))
           .add(
               "UPDATE pg_temp.lost_rows l SET lost_row_is_new = NOT EXISTS (%s);"
-                  .formatted(sameKey));
+                  .formatted(sameKeyQuery));
     }
   }
 
@@ -145,7 +147,7 @@ public final class LostRowsSql {
         -- To restore those rows too:
         -- %1$sSELECT %2$s FROM pg_temp.lost_rows%3$s;\
         """
-            .formatted(insert, columns, onConflict(table)));
+            .formatted(insertPrefix, columns, onConflict(table)));
   }
 
   private void addUpdates(List<Row> rows, String description, String advice) {
@@ -158,7 +160,8 @@ public final class LostRowsSql {
                 .formatted(description, rows.size()))
         .add("-- " + advice);
     String onConflict = onConflict(table);
-    rows.forEach(row -> addRow("-- " + insert + "VALUES (" + values(row) + ")" + onConflict, row));
+    rows.forEach(
+        row -> addRow("-- " + insertPrefix + "VALUES (" + values(row) + ")" + onConflict, row));
   }
 
   private void addRow(String statement, Row row) {
@@ -166,46 +169,48 @@ public final class LostRowsSql {
   }
 
   private List<Row> rows(Origin... origins) {
-    List<Origin> wanted = List.of(origins);
-    return table.rows().stream().filter(row -> wanted.contains(row.origin())).toList();
+    List<Origin> selectedOrigins = List.of(origins);
+    return table.rows().stream().filter(row -> selectedOrigins.contains(row.origin())).toList();
   }
 
   private static String rowOf(String alias, List<String> columns) {
-    return "ROW(" + join(columns, column -> alias + "." + identifier(column)) + ")";
+    return "ROW(" + join(columns, column -> alias + "." + quoteIdentifier(column)) + ")";
   }
 
   private static String values(Row row) {
     StringJoiner values = new StringJoiner(",");
     for (String value : row.values()) {
-      values.add(value == null ? "NULL" : literal(value));
+      values.add(value == null ? "NULL" : quoteLiteral(value));
     }
     return values.toString();
   }
 
   private static String onConflict(LostRows table) {
-    List<String> others =
+    List<String> nonKeyColumns =
         table.columns().stream().filter(column -> !table.key().contains(column)).toList();
-    return table.key().isEmpty() || others.isEmpty()
+    return table.key().isEmpty() || nonKeyColumns.isEmpty()
         ? ""
         : " ON CONFLICT (%s) DO UPDATE SET %s"
             .formatted(
-                join(table.key(), LostRowsSql::identifier),
-                join(others, column -> identifier(column) + " = excluded." + identifier(column)));
+                join(table.key(), LostRowsSql::quoteIdentifier),
+                join(
+                    nonKeyColumns,
+                    column -> quoteIdentifier(column) + " = excluded." + quoteIdentifier(column)));
   }
 
-  private static String literal(String value) {
+  private static String quoteLiteral(String value) {
     String quoted = "'" + value.replace("'", "''") + "'";
     String escaped = escape(quoted, "\\u");
     return escaped.equals(quoted) ? quoted : "E" + escaped;
   }
 
-  private static String identifier(String name) {
+  private static String quoteIdentifier(String name) {
     String quoted = '"' + name.replace("\"", "\"\"") + '"';
-    return CONTROL.matcher(name).find() ? "U&" + escape(quoted, "\\") : quoted;
+    return CONTROL_CHARACTER_PATTERN.matcher(name).find() ? "U&" + escape(quoted, "\\") : quoted;
   }
 
   private static String escape(String text, String prefix) {
-    return CONTROL
+    return CONTROL_CHARACTER_PATTERN
         .matcher(text.replace("\\", "\\\\"))
         .replaceAll(match ->
             Matcher.quoteReplacement(prefix + HexFormat.of().toHexDigits(match.group().charAt(0))));

@@ -51,16 +51,16 @@ public interface MaintenanceJobService {
 
   /** Starts a job. Repeating a request with its idempotency key returns the existing job. */
   MaintenanceJob start(
-      String cluster, JobRequest request, Actor by, @Nullable String idempotencyKey);
+      String cluster, JobRequest request, Actor actor, @Nullable String idempotencyKey);
 
   /** Cancels a running or failed job. A running restart command or switchover finishes first. */
-  MaintenanceJob cancel(String cluster, UUID id, Actor by, @Nullable String reason);
+  MaintenanceJob cancel(String cluster, UUID id, Actor actor, @Nullable String reason);
 
   /** Continues a failed job. Completed steps are not repeated. */
-  MaintenanceJob resume(String cluster, UUID id, Actor by, @Nullable String reason);
+  MaintenanceJob resume(String cluster, UUID id, Actor actor, @Nullable String reason);
 
   /** Asks the leader instance to repeat a failed rejoin without waiting for its backoff. */
-  void retryRejoin(String cluster, String node, Actor by, @Nullable String reason);
+  void retryRejoin(String cluster, String node, Actor actor, @Nullable String reason);
 
   MaintenanceJob job(String cluster, UUID id);
 

@@ -49,7 +49,7 @@ public interface OperationService {
    * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the cluster is
    *     unknown
    */
-  Decision dryRun(Request request, Actor by);
+  Decision dryRun(Request request, Actor actor);
 
   /**
    * Stores an operation and returns its id.
@@ -62,17 +62,18 @@ public interface OperationService {
    *     operation is pending or running, or the key was used for another request
    * @throws org.failoverdashboard.common.ControlDatabaseException if it cannot be stored
    */
-  default UUID submit(Request request, Actor by, @Nullable String idempotencyKey) {
-    return submit(request, by, Set.of(by.name()), idempotencyKey);
+  default UUID submit(Request request, Actor actor, @Nullable String idempotencyKey) {
+    return submit(request, actor, Set.of(actor.name()), idempotencyKey);
   }
 
   /**
    * Stores an operation for which several users are accountable.
    *
-   * @param responsible their names, including the creator of an API key; none of them can approve
-   *     it
+   * @param responsibleUsers their names, including the creator of an API key; none of them can
+   *     approve it
    */
-  UUID submit(Request request, Actor by, Set<String> responsible, @Nullable String idempotencyKey);
+  UUID submit(
+      Request request, Actor actor, Set<String> responsibleUsers, @Nullable String idempotencyKey);
 
   /** Finds an operation by id. */
   Optional<Operation> operation(UUID id);

@@ -36,21 +36,23 @@ public record RegionComponents(
    */
   public static RegionComponents of(
       String region,
-      List<RunningInstance> all,
+      List<RunningInstance> instances,
       Optional<String> controlRegion,
       Optional<String> redisRegion) {
     List<RunningInstance> running =
-        all.stream().filter(it -> it.age().compareTo(RunningInstance.LOST_AFTER) < 0).toList();
+        instances.stream()
+            .filter(it -> it.age().compareTo(RunningInstance.HEARTBEAT_TIMEOUT) < 0)
+            .toList();
     List<ObserverThere> there =
         running.stream()
             .filter(it -> region.equals(it.region()))
             .map(it -> new ObserverThere(it.name(), it.leads()))
             .toList();
-    int unplaced = (int) running.stream().filter(it -> it.region() == null).count();
+    int withoutRegionCount = (int) running.stream().filter(it -> it.region() == null).count();
     return new RegionComponents(
         there,
-        running.size() - there.size() - unplaced,
-        unplaced,
+        running.size() - there.size() - withoutRegionCount,
+        withoutRegionCount,
         controlRegion.filter(region::equals).isPresent(),
         redisRegion.filter(region::equals).isPresent());
   }

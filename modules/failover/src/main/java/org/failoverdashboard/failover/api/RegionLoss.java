@@ -15,14 +15,14 @@ public record RegionLoss(String region, long losing, long replaced, List<String>
     needSomebody = List.copyOf(needSomebody);
   }
 
-  public static RegionLoss of(String region, List<FailoverPrediction> touched) {
-    List<FailoverPrediction> losing =
-        touched.stream().filter(FailoverPrediction::losesPrimary).toList();
+  public static RegionLoss of(String region, List<FailoverPrediction> affectedClusters) {
+    List<FailoverPrediction> losingPrimary =
+        affectedClusters.stream().filter(FailoverPrediction::losesPrimary).toList();
     return new RegionLoss(
         region,
-        losing.size(),
-        losing.stream().filter(failoverPrediction -> !isStuck(failoverPrediction)).count(),
-        touched.stream()
+        losingPrimary.size(),
+        losingPrimary.stream().filter(failoverPrediction -> !isStuck(failoverPrediction)).count(),
+        affectedClusters.stream()
             .filter(RegionLoss::isStuck)
             .map(failoverPrediction -> failoverPrediction.cluster().name())
             .sorted()
@@ -30,11 +30,11 @@ public record RegionLoss(String region, long losing, long replaced, List<String>
   }
 
   private static boolean isStuck(FailoverPrediction failoverPrediction) {
-    boolean led =
+    boolean hasPrimary =
         !failoverPrediction.losesPrimary()
             || failoverPrediction.failsOver()
             || isManaged(failoverPrediction);
-    return !led || failoverPrediction.writesWait() != null;
+    return !hasPrimary || failoverPrediction.writesWait() != null;
   }
 
   /** An external manager replaces a failed primary, unless it is paused or unresponsive. */

@@ -56,9 +56,9 @@ public record RegionMove(
     /**
      * @param ended whether no cluster waits or moves any more
      */
-    public static Progress of(boolean ended, boolean held, List<Member> clusters) {
+    public static Progress of(boolean ended, boolean paused, List<Member> clusters) {
       if (!ended) {
-        return held ? HELD : MOVING;
+        return paused ? HELD : MOVING;
       }
       return clusters.stream().anyMatch(cluster -> cluster.state() == State.LEFT)
           ? LEFT_BEHIND

@@ -69,14 +69,15 @@ public interface RegionMoveService {
   /**
    * Stores a move for the leader instance to execute, and returns its id.
    *
-   * @param responsible the names of all users accountable for the request
+   * @param responsibleUsers the names of all users accountable for the request
    * @param idempotencyKey optional; repeating a request with its key returns the existing id
    * @throws org.failoverdashboard.common.errors.InvalidInputException if the reason is missing
    * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException as in {@link #preview}
    * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException likewise, or if the
    *     key was used for another request
    */
-  UUID begin(Request request, Actor by, Set<String> responsible, @Nullable String idempotencyKey);
+  UUID begin(
+      Request request, Actor actor, Set<String> responsibleUsers, @Nullable String idempotencyKey);
 
   /** Finds a move by id. */
   Optional<RegionMove> move(UUID id);
@@ -88,7 +89,7 @@ public interface RegionMoveService {
   Set<String> closed();
 
   /** Pauses or resumes a move. Running switchovers always finish. */
-  void setPaused(UUID id, boolean held, Actor by);
+  void setPaused(UUID id, boolean paused, Actor actor);
 
   /**
    * Ends a paused move. Waiting clusters stay where they are until a retry.
@@ -96,8 +97,8 @@ public interface RegionMoveService {
    * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if it is not
    *     paused, has ended, or a cluster is moving
    */
-  void end(UUID id, Actor by);
+  void end(UUID id, Actor actor);
 
   /** Retries the clusters that did not move. */
-  void retry(UUID id, Actor by);
+  void retry(UUID id, Actor actor);
 }

@@ -29,5 +29,5 @@ public record RunningInstance(
     boolean nearControlPrimary,
     @Nullable String stallReason) {
   /** An instance without a heartbeat for this long counts as lost. */
-  public static final Duration LOST_AFTER = Duration.ofSeconds(10);
+  public static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(10);
 }

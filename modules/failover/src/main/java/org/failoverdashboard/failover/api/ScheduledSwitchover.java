@@ -40,9 +40,9 @@ public record ScheduledSwitchover(
   }
 
   /** Returns a copy with the current obstacle. */
-  public ScheduledSwitchover blocked(@Nullable String by) {
+  public ScheduledSwitchover blocked(@Nullable String blocker) {
     return new ScheduledSwitchover(
         id, cluster, state, target, reason, orderedBy, orderedAt, beginsAt, endsAt, endedAt,
-        outcome, operation, by);
+        outcome, operation, blocker);
   }
 }

@@ -8,5 +8,5 @@ public interface SwitchoverPermission {
   /**
    * @param cluster its name
    */
-  boolean maySwitchOver(Actor who, String cluster);
+  boolean maySwitchOver(Actor actor, String cluster);
 }

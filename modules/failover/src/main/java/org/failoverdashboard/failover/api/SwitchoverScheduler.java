@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface SwitchoverScheduler {
   /** Leaves the leader instance enough time to start the operation. */
-  Duration SHORTEST_WINDOW = Duration.ofMinutes(2);
+  Duration MIN_WINDOW = Duration.ofMinutes(2);
 
-  Duration LONGEST_WINDOW = Duration.ofHours(24);
+  Duration MAX_WINDOW = Duration.ofHours(24);
 
   /** How far ahead a switchover can be scheduled. */
   Duration MAX_LEAD_TIME = Duration.ofDays(366);
@@ -45,7 +45,7 @@ public interface SwitchoverScheduler {
   /**
    * Schedules a switchover and returns its id.
    *
-   * @param responsible the names of all users accountable for the request
+   * @param responsibleUsers the names of all users accountable for the request
    * @param idempotencyKey optional; repeating a request with its key returns the existing id
    * @throws org.failoverdashboard.common.errors.InvalidInputException with all violations
    * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the cluster is
@@ -54,7 +54,7 @@ public interface SwitchoverScheduler {
    *     scheduled, a switchover is blocked now, or the key was used for another request
    */
   UUID schedule(
-      Request request, Actor by, Set<String> responsible, @Nullable String idempotencyKey);
+      Request request, Actor actor, Set<String> responsibleUsers, @Nullable String idempotencyKey);
 
   /**
    * Cancels a scheduled switchover.
@@ -63,7 +63,7 @@ public interface SwitchoverScheduler {
    * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if it was already
    *     submitted
    */
-  void cancel(UUID id, Actor by, @Nullable String reason);
+  void cancel(UUID id, Actor actor, @Nullable String reason);
 
   Optional<ScheduledSwitchover> find(UUID id);
 

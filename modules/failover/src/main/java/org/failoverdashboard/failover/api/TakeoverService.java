@@ -16,5 +16,5 @@ public interface TakeoverService {
    *     installation manages it
    * @throws org.failoverdashboard.common.ControlDatabaseException if it cannot be stored
    */
-  Duration takeOver(Cluster cluster, Actor by, @Nullable String reason);
+  Duration takeOver(Cluster cluster, Actor actor, @Nullable String reason);
 }

@@ -19,74 +19,76 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: after sixty records of one failure, records are at least a second apart.
  */
 public final class DecisionRecordFilter {
-  private static final int AT_ONCE = 60;
-  private static final long SECOND = Duration.ofSeconds(1).toNanos();
-  private static final long MINUTE = Duration.ofMinutes(1).toNanos();
-  private static final long HOUR = Duration.ofHours(1).toNanos();
+  private static final int MAX_BURST = 60;
+  private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long MINUTE_NANOS = Duration.ofMinutes(1).toNanos();
+  private static final long HOUR_NANOS = Duration.ofHours(1).toNanos();
 
   private record Told(
       String rule, Diagnosis.Kind diagnosis, List<String> vetoes, List<String> candidates) {}
 
   private @Nullable Told last;
   private long sinceNanos;
-  private long recordedNanos;
-  private int recorded;
+  private long lastRecordedNanos;
+  private int recordedCount;
 
   /**
    * Returns whether to record this decision.
    *
-   * @param allowed the rate limit; it does not apply to a failover, and a rejected decision is
+   * @param rateLimit the rate limit; it does not apply to a failover, and a rejected decision is
    *     tried again
    */
   public boolean worthRecording(
-      DecisionSnapshot snapshot, Decision decision, BooleanSupplier allowed) {
+      DecisionSnapshot snapshot, Decision decision, BooleanSupplier rateLimit) {
     if (!snapshot.circumstances().leading()) {
       last = null;
       return false;
     }
     Diagnosis.Kind kind = snapshot.diagnosis().kind();
     if (isTrouble(kind)) {
-      BooleanSupplier may = decision.outcome() == DecisionOutcome.FAIL_OVER ? () -> true : allowed;
-      return duringTrouble(told(snapshot, decision), snapshot.nowNanos(), may);
+      BooleanSupplier permit =
+          decision.outcome() == DecisionOutcome.FAIL_OVER ? () -> true : rateLimit;
+      return shouldRecordDuringTrouble(summarize(snapshot, decision), snapshot.nowNanos(), permit);
     }
     // An unknown diagnosis is not a recovery.
-    if (kind == Diagnosis.Kind.UNKNOWN || last == null || !allowed.getAsBoolean()) {
+    if (kind == Diagnosis.Kind.UNKNOWN || last == null || !rateLimit.getAsBoolean()) {
       return false;
     }
     last = null;
     return true;
   }
 
-  private boolean duringTrouble(Told now, long nowNanos, BooleanSupplier allowed) {
-    boolean begins = last == null;
-    if ((!begins && !isDue(now, nowNanos)) || !allowed.getAsBoolean()) {
+  private boolean shouldRecordDuringTrouble(Told now, long nowNanos, BooleanSupplier rateLimit) {
+    boolean firstRecord = last == null;
+    if ((!firstRecord && !isDue(now, nowNanos)) || !rateLimit.getAsBoolean()) {
       return false;
     }
-    if (begins) {
+    if (firstRecord) {
       sinceNanos = nowNanos;
-      recorded = 0;
+      recordedCount = 0;
     }
     last = now;
-    recordedNanos = nowNanos;
-    recorded++;
+    lastRecordedNanos = nowNanos;
+    recordedCount++;
     return true;
   }
 
   private boolean isDue(Told now, long nowNanos) {
-    long pause = nowNanos - recordedNanos;
+    long elapsedNanos = nowNanos - lastRecordedNanos;
     boolean changed = !Objects.equals(now, last);
-    return (changed && recorded < AT_ONCE) || pause >= (changed ? SECOND : pace(nowNanos));
+    return (changed && recordedCount < MAX_BURST)
+        || elapsedNanos >= (changed ? SECOND_NANOS : recordIntervalNanos(nowNanos));
   }
 
-  private long pace(long nowNanos) {
-    long lasting = nowNanos - sinceNanos;
-    if (lasting < MINUTE) {
-      return SECOND;
+  private long recordIntervalNanos(long nowNanos) {
+    long troubleNanos = nowNanos - sinceNanos;
+    if (troubleNanos < MINUTE_NANOS) {
+      return SECOND_NANOS;
     }
-    return lasting < HOUR ? 10 * SECOND : MINUTE;
+    return troubleNanos < HOUR_NANOS ? 10 * SECOND_NANOS : MINUTE_NANOS;
   }
 
-  private static Told told(DecisionSnapshot snapshot, Decision decision) {
+  private static Told summarize(DecisionSnapshot snapshot, Decision decision) {
     return new Told(
         decision.rule(),
         snapshot.diagnosis().kind(),

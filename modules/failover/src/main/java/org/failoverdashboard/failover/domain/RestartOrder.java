@@ -44,16 +44,16 @@ public final class RestartOrder {
    */
   public static Optional<String> conflict(
       List<JobStep> steps, String firstPrimary, List<Limit> limits) {
-    Set<String> restarted = new HashSet<>();
+    Set<String> restartedNodes = new HashSet<>();
     String primary = firstPrimary;
     for (JobStep step : steps) {
       if (step.action() == StepAction.SWITCHOVER && !step.node().equals(primary)) {
-        restarted.add(primary); // The rejoin restarts it.
+        restartedNodes.add(primary); // The rejoin restarts it.
         primary = step.node();
       } else if (step.action() != StepAction.SWITCHOVER) {
-        restarted.add(step.node());
+        restartedNodes.add(step.node());
       }
-      Optional<String> conflict = conflictIn(primary, restarted, limits);
+      Optional<String> conflict = conflictIn(primary, restartedNodes, limits);
       if (conflict.isPresent()) {
         return conflict;
       }
@@ -62,24 +62,25 @@ public final class RestartOrder {
   }
 
   private static Optional<String> conflictIn(
-      String primary, Set<String> restarted, List<Limit> limits) {
-    ToLongFunction<Limit> value = it -> restarted.contains(it.node()) ? it.next() : it.current();
+      String primary, Set<String> restartedNodes, List<Limit> limits) {
+    ToLongFunction<Limit> value =
+        it -> restartedNodes.contains(it.node()) ? it.next() : it.current();
     return limits.stream()
         .filter(it -> it.node().equals(primary))
-        .flatMap(required ->
+        .flatMap(requiredLimit ->
             limits.stream()
                 .filter(it ->
-                    it.setting().equals(required.setting())
-                        && value.applyAsLong(it) < value.applyAsLong(required))
+                    it.setting().equals(requiredLimit.setting())
+                        && value.applyAsLong(it) < value.applyAsLong(requiredLimit))
                 .map(it ->
                     "%s would be %d on standby %s but %d on primary %s, which stops replication. %s"
                         .formatted(
                             it.setting(),
                             value.applyAsLong(it),
                             it.node(),
-                            value.applyAsLong(required),
+                            value.applyAsLong(requiredLimit),
                             primary,
-                            remedy(required, it, limits))))
+                            remedy(requiredLimit, it, limits))))
         .findFirst();
   }
 

@@ -13,7 +13,7 @@ public record ScheduleDecision(@Nullable String callOff, boolean order) {
   /** A grace period, because permissions are loaded only every few seconds. */
   public static final Duration PERMISSION_GRACE = Duration.ofSeconds(10);
 
-  private static final ScheduleDecision NOTHING = new ScheduleDecision(null, false);
+  private static final ScheduleDecision NO_ACTION = new ScheduleDecision(null, false);
 
   /** Where its window stands. */
   public enum Window {
@@ -26,27 +26,27 @@ public record ScheduleDecision(@Nullable String callOff, boolean order) {
    * Waits for an obstacle to clear until the window ends, but not for a lost permission.
    *
    * @param obstacle what blocks the switchover, or null
-   * @param barred why the requester lacks permission, or null
-   * @param since how long the permission has been missing
+   * @param denialReason why the requester lacks permission, or null
+   * @param elapsed how long the permission has been missing
    */
   public static ScheduleDecision of(
-      Window window, @Nullable String obstacle, @Nullable String barred, Duration since) {
+      Window window, @Nullable String obstacle, @Nullable String denialReason, Duration elapsed) {
     return switch (window) {
-      case AHEAD -> NOTHING;
+      case AHEAD -> NO_ACTION;
       case OPEN -> {
-        if (barred != null) {
-          yield since.compareTo(PERMISSION_GRACE) < 0
-              ? NOTHING
-              : new ScheduleDecision(barred, false);
+        if (denialReason != null) {
+          yield elapsed.compareTo(PERMISSION_GRACE) < 0
+              ? NO_ACTION
+              : new ScheduleDecision(denialReason, false);
         }
-        yield obstacle == null ? new ScheduleDecision(null, true) : NOTHING;
+        yield obstacle == null ? new ScheduleDecision(null, true) : NO_ACTION;
       }
       case OVER -> {
-        String why = barred == null ? obstacle : barred;
+        String reason = denialReason == null ? obstacle : denialReason;
         yield new ScheduleDecision(
-            why == null
+            reason == null
                 ? "no leader instance started it within its window"
-                : "its window has ended: " + why,
+                : "its window has ended: " + reason,
             false);
       }
     };

@@ -20,29 +20,29 @@ import org.jspecify.annotations.Nullable;
  */
 public record ScheduledFailback(SwitchoverScheduler.Request request, Node target, String key) {
   /** A region that has only just come back may go again. */
-  private static final Duration STABLE_FOR = Duration.ofMinutes(10);
+  private static final Duration MIN_STABLE_TIME = Duration.ofMinutes(10);
 
   /** Spreads the clusters' start times over the first half of the hours. */
-  private static final int SPREAD = 2;
+  private static final int SPREAD_DIVISOR = 2;
 
   /** A scheduled switchover must be in the future. */
-  private static final Duration SOON = Duration.ofSeconds(10);
+  private static final Duration MIN_LEAD_TIME = Duration.ofSeconds(10);
 
   /**
    * Returns the failback, if the policy asks for one and a preferred standby has been stable.
    *
-   * @param closed the codes of closed regions
+   * @param closedRegions the codes of closed regions
    */
   public static Optional<ScheduledFailback> of(
-      ClusterObservations seen, Set<String> closed, Instant now, long nowNanos) {
-    Cluster cluster = seen.cluster().withClosedRegions(closed);
+      ClusterObservations observations, Set<String> closedRegions, Instant now, long nowNanos) {
+    Cluster cluster = observations.cluster().withClosedRegions(closedRegions);
     return DailyWindow.of(cluster.policy().home())
         .flatMap(hours ->
             cluster.failbackCandidates().stream()
-                .filter(node -> isStable(seen, node, nowNanos))
+                .filter(node -> isStable(observations, node, nowNanos))
                 .findFirst()
-                .map(node -> within(hours, cluster, node, now)))
-        .filter(it -> it.request().window().compareTo(SwitchoverScheduler.SHORTEST_WINDOW) >= 0);
+                .map(node -> scheduleWithin(hours, cluster, node, now)))
+        .filter(it -> it.request().window().compareTo(SwitchoverScheduler.MIN_WINDOW) >= 0);
   }
 
   /** Whether the policy still brings the primary there; it, or the primary, may have changed. */
@@ -51,28 +51,30 @@ public record ScheduledFailback(SwitchoverScheduler.Request request, Node target
         && cluster.failbackCandidates().stream().anyMatch(node -> node.name().equals(target));
   }
 
-  private static ScheduledFailback within(
+  private static ScheduledFailback scheduleWithin(
       DailyWindow hours, Cluster cluster, Node node, Instant now) {
-    Instant begins = hours.beginning(now);
-    long among = hours.length().toSeconds() / SPREAD;
-    Instant turn = begins.plusSeconds(Math.floorMod(cluster.id().hashCode(), among));
-    Instant soon = now.plus(SOON);
-    Instant at = turn.isBefore(soon) ? soon : turn;
+    Instant windowStart = hours.beginning(now);
+    long spreadSeconds = hours.length().toSeconds() / SPREAD_DIVISOR;
+    Instant slotTime =
+        windowStart.plusSeconds(Math.floorMod(cluster.id().hashCode(), spreadSeconds));
+    Instant earliest = now.plus(MIN_LEAD_TIME);
+    Instant scheduledAt = slotTime.isBefore(earliest) ? earliest : slotTime;
     return new ScheduledFailback(
         new SwitchoverScheduler.Request(
             cluster.name(),
             node.name(),
-            at,
-            Duration.between(at, begins.plus(hours.length())),
+            scheduledAt,
+            Duration.between(scheduledAt, windowStart.plus(hours.length())),
             "the policy prefers region " + node.region()),
         node,
-        "home %s %s".formatted(cluster.id(), begins));
+        "home %s %s".formatted(cluster.id(), windowStart));
   }
 
-  private static boolean isStable(ClusterObservations seen, Node node, long nowNanos) {
-    return seen.node(node.id())
+  private static boolean isStable(ClusterObservations observations, Node node, long nowNanos) {
+    return observations
+        .node(node.id())
         .map(NodeObservations::streamingSinceNanos)
-        .filter(since -> nowNanos - since >= STABLE_FOR.toNanos())
+        .filter(sinceNanos -> nowNanos - sinceNanos >= MIN_STABLE_TIME.toNanos())
         .isPresent();
   }
 }

@@ -36,45 +36,49 @@ import org.jspecify.annotations.Nullable;
  * retains WAL. No slot is advanced past its owner's flush position.
  */
 public final class SlotRules {
-  private static final String FROZEN = "it keeps VACUUM on the primary from removing rows";
+  private static final String BLOCKS_VACUUM_REASON =
+      "it keeps VACUUM on the primary from removing rows";
 
   private final Cluster cluster;
   private final List<ServerSlotState> servers;
-  private final Map<NodeId, String> known;
+  private final Map<NodeId, String> slotNamesByNode;
 
-  private SlotRules(Cluster cluster, List<ServerSlotState> servers, Map<NodeId, String> known) {
+  private SlotRules(
+      Cluster cluster, List<ServerSlotState> servers, Map<NodeId, String> slotNamesByNode) {
     this.cluster = cluster;
     this.servers = servers;
-    this.known = known;
+    this.slotNamesByNode = slotNamesByNode;
   }
 
   /**
    * Returns the tasks; none unless the primary responded and is out of recovery.
    *
    * @param servers the servers that just responded
-   * @param known the slot name of each node, including unavailable ones
+   * @param slotNamesByNode the slot name of each node, including unavailable ones
    */
   public static List<SlotTask> tasks(
-      Cluster cluster, List<ServerSlotState> servers, Map<NodeId, String> known) {
-    boolean led =
+      Cluster cluster, List<ServerSlotState> servers, Map<NodeId, String> slotNamesByNode) {
+    boolean primaryPresent =
         servers.stream()
             .anyMatch(it -> it.node().id().equals(cluster.primary()) && !it.inRecovery());
-    return led ? new SlotRules(cluster, servers, known).all() : List.of();
+    return primaryPresent
+        ? new SlotRules(cluster, servers, slotNamesByNode).planTasks()
+        : List.of();
   }
 
-  private List<SlotTask> all() {
+  private List<SlotTask> planTasks() {
     List<SlotTask> tasks = new ArrayList<>();
-    for (ServerSlotState holder : servers) {
-      if (!holder.node().maintenance()) {
-        List<SlotTask> kept =
+    for (ServerSlotState server : servers) {
+      if (!server.node().maintenance()) {
+        List<SlotTask> upkeepTasks =
             servers.stream()
-                .filter(reader -> needs(holder, reader))
-                .flatMap(reader -> kept(holder, reader).stream())
+                .filter(consumer -> needsSlotFor(server, consumer))
+                .flatMap(consumer -> maintainSlot(server, consumer).stream())
                 .toList();
-        tasks.addAll(kept);
-        holder.slots().stream()
-            .filter(slot -> !slot.active() && kept.stream().noneMatch(of(slot)))
-            .flatMap(slot -> leftOver(holder, slot).stream())
+        tasks.addAll(upkeepTasks);
+        server.slots().stream()
+            .filter(slot -> !slot.active() && upkeepTasks.stream().noneMatch(targetsSlot(slot)))
+            .flatMap(slot -> planLeftoverSlot(server, slot).stream())
             .forEach(tasks::add);
       }
     }
@@ -82,110 +86,113 @@ public final class SlotRules {
   }
 
   /** What a slot keeps is known again only after it was moved on. */
-  private static Predicate<SlotTask> of(ReplicationSlot slot) {
+  private static Predicate<SlotTask> targetsSlot(ReplicationSlot slot) {
     return task -> task.slot().equals(slot.name());
   }
 
   /** Whether the one may have to feed the other, now or after a promotion. */
-  private boolean needs(ServerSlotState holder, ServerSlotState reader) {
-    return reader.needsSlot()
-        && !reader.node().equals(holder.node())
-        && isOwner(reader.node(), reader.ownSlot())
-        && mayBePrimary(holder);
+  private boolean needsSlotFor(ServerSlotState server, ServerSlotState consumer) {
+    return consumer.needsSlot()
+        && !consumer.node().equals(server.node())
+        && isOwner(consumer.node(), consumer.ownSlot())
+        && mayBePrimary(server);
   }
 
-  private boolean mayBePrimary(ServerSlotState holder) {
-    return holder.inRecovery()
-        ? holder.node().promotion() == Promotion.ALLOWED
-        : holder.node().id().equals(cluster.primary());
+  private boolean mayBePrimary(ServerSlotState server) {
+    return server.inRecovery()
+        ? server.node().promotion() == Promotion.ALLOWED
+        : server.node().id().equals(cluster.primary());
   }
 
-  private Optional<SlotTask> kept(ServerSlotState holder, ServerSlotState reader) {
-    ReplicationSlot slot = holder.slot(reader.ownSlot()).orElse(null);
+  private Optional<SlotTask> maintainSlot(ServerSlotState server, ServerSlotState consumer) {
+    ReplicationSlot slot = server.slot(consumer.ownSlot()).orElse(null);
     if (slot == null) {
-      return Optional.of(new Create(holder.node(), reader.ownSlot(), reader.node()));
+      return Optional.of(new Create(server.node(), consumer.ownSlot(), consumer.node()));
     }
     if (slot.lost()) {
-      return Optional.of(new Renew(holder.node(), slot.name(), "it was invalidated"));
+      return Optional.of(new Renew(server.node(), slot.name(), "it was invalidated"));
     }
     if (!slot.active() && slot.restart() == null) {
-      return Optional.of(new Renew(holder.node(), slot.name(), "it reserved no WAL"));
+      return Optional.of(new Renew(server.node(), slot.name(), "it reserved no WAL"));
     }
-    if (slot.holdsRows() && wasLeft(holder, slot)) {
-      return Optional.of(new Renew(holder.node(), slot.name(), FROZEN));
+    if (slot.holdsRows() && isAbandoned(server, slot)) {
+      return Optional.of(new Renew(server.node(), slot.name(), BLOCKS_VACUUM_REASON));
     }
-    return isIdle(holder, slot) ? advanced(holder, slot, reader.flushed()) : Optional.empty();
+    return isIdle(server, slot) ? planAdvance(server, slot, consumer.flushed()) : Optional.empty();
   }
 
-  private static Optional<SlotTask> advanced(
-      ServerSlotState holder, ReplicationSlot slot, Lsn held) {
-    Lsn to = held.compareTo(holder.replayed()) < 0 ? held : holder.replayed();
+  private static Optional<SlotTask> planAdvance(
+      ServerSlotState server, ReplicationSlot slot, Lsn confirmedLsn) {
+    Lsn to = confirmedLsn.compareTo(server.replayed()) < 0 ? confirmedLsn : server.replayed();
     boolean behind = slot.restart() != null && slot.restart().compareTo(to) < 0;
-    return behind ? Optional.of(new Advance(holder.node(), slot.name(), to)) : Optional.empty();
+    return behind ? Optional.of(new Advance(server.node(), slot.name(), to)) : Optional.empty();
   }
 
   /**
    * Returns the owner's flush position from its active slot on another server (walsender.c, {@code
    * PhysicalConfirmReceivedLocation}). Empty if there is none: the owner may return to this slot.
    */
-  private Optional<Lsn> confirmedElsewhere(ServerSlotState holder, ReplicationSlot slot) {
+  private Optional<Lsn> confirmedElsewhere(ServerSlotState server, ReplicationSlot slot) {
     return servers.stream()
-        .filter(other -> !other.node().equals(holder.node()))
+        .filter(other -> !other.node().equals(server.node()))
         .flatMap(other -> other.slot(slot.name()).stream())
         .filter(ReplicationSlot::active)
-        .flatMap(used -> Stream.ofNullable(used.restart()))
+        .flatMap(activeSlot -> Stream.ofNullable(activeSlot.restart()))
         .max(Comparator.naturalOrder());
   }
 
   /** Returns whether only Failover Dashboard advances this slot. */
-  private boolean isIdle(ServerSlotState holder, ReplicationSlot slot) {
-    return !slot.active() && (holder.inRecovery() || streamsElsewhere(holder, slot));
+  private boolean isIdle(ServerSlotState server, ReplicationSlot slot) {
+    return !slot.active() && (server.inRecovery() || streamsElsewhere(server, slot));
   }
 
   /** Its owner needs nothing of what it keeps: it streams from another server, or leads. */
-  private boolean wasLeft(ServerSlotState holder, ReplicationSlot slot) {
+  private boolean isAbandoned(ServerSlotState server, ReplicationSlot slot) {
     Node owner = owner(slot.name());
-    boolean leads = owner != null && owner.id().equals(cluster.primary());
-    return !slot.active() && (leads || streamsElsewhere(holder, slot));
+    boolean ownerIsPrimary = owner != null && owner.id().equals(cluster.primary());
+    return !slot.active() && (ownerIsPrimary || streamsElsewhere(server, slot));
   }
 
-  private boolean streamsElsewhere(ServerSlotState holder, ReplicationSlot slot) {
-    return confirmedElsewhere(holder, slot).isPresent();
+  private boolean streamsElsewhere(ServerSlotState server, ReplicationSlot slot) {
+    return confirmedElsewhere(server, slot).isPresent();
   }
 
-  private Optional<SlotTask> leftOver(ServerSlotState holder, ReplicationSlot slot) {
+  private Optional<SlotTask> planLeftoverSlot(ServerSlotState server, ReplicationSlot slot) {
     Node owner = owner(slot.name());
-    if (isAwaitedOfItself(holder, slot, owner)) {
-      return advanced(holder, slot, holder.flushed());
+    if (awaitsOwnSlot(server, slot, owner)) {
+      return planAdvance(server, slot, server.flushed());
     }
-    String needless = owner == null ? null : needless(holder, slot, owner);
-    if (needless != null) {
-      return Optional.of(new Drop(holder.node(), slot.name(), needless));
+    String dropReason = owner == null ? null : findDropReason(server, slot, owner);
+    if (dropReason != null) {
+      return Optional.of(new Drop(server.node(), slot.name(), dropReason));
     }
-    boolean frozen = slot.holdsRows() && isIdle(holder, slot);
-    if (frozen && owner != null && wasLeft(holder, slot)) {
-      return Optional.of(new Renew(holder.node(), slot.name(), FROZEN));
+    boolean blocksVacuum = slot.holdsRows() && isIdle(server, slot);
+    if (blocksVacuum && owner != null && isAbandoned(server, slot)) {
+      return Optional.of(new Renew(server.node(), slot.name(), BLOCKS_VACUUM_REASON));
     }
-    Optional<SlotTask> advance =
+    Optional<SlotTask> advanceTask =
         owner == null
             ? Optional.empty()
-            : confirmedElsewhere(holder, slot).flatMap(held -> advanced(holder, slot, held));
-    if (advance.isPresent()) {
-      return advance;
+            : confirmedElsewhere(server, slot)
+                .flatMap(confirmedLsn -> planAdvance(server, slot, confirmedLsn));
+    if (advanceTask.isPresent()) {
+      return advanceTask;
     }
     long limit = cluster.policy().slotLimitBytes();
     if (limit == 0 || slot.retained() <= limit / 2) {
-      return frozen
-          ? Optional.of(new Warn(holder.node(), slot.name(), "it is inactive, and " + FROZEN))
+      return blocksVacuum
+          ? Optional.of(
+              new Warn(server.node(), slot.name(), "it is inactive, and " + BLOCKS_VACUUM_REASON))
           : Optional.empty();
     }
-    String keeps =
+    String retentionReason =
         "it is inactive and retains %d bytes of WAL; the policy allows %d"
             .formatted(slot.retained(), limit);
     return Optional.of(
         owner != null && slot.retained() > limit
-            ? new Drop(holder.node(), slot.name(), keeps + impact(holder, slot, owner), true)
-            : new Warn(holder.node(), slot.name(), keeps));
+            ? new Drop(
+                server.node(), slot.name(), retentionReason + impact(server, slot, owner), true)
+            : new Warn(server.node(), slot.name(), retentionReason));
   }
 
   /**
@@ -193,25 +200,26 @@ public final class SlotRules {
    * too. Logical subscribers wait for it (slot.c, {@code StandbySlotsHaveCaughtup}), so it must
    * advance.
    */
-  private static boolean isAwaitedOfItself(
-      ServerSlotState holder, ReplicationSlot slot, @Nullable Node owner) {
-    return holder.node().equals(owner) && holder.awaited().contains(slot.name()) && !slot.lost();
+  private static boolean awaitsOwnSlot(
+      ServerSlotState server, ReplicationSlot slot, @Nullable Node owner) {
+    return server.node().equals(owner) && server.awaited().contains(slot.name()) && !slot.lost();
   }
 
-  private @Nullable String needless(ServerSlotState holder, ReplicationSlot slot, Node owner) {
-    if (owner.equals(holder.node())) {
+  private @Nullable String findDropReason(
+      ServerSlotState server, ReplicationSlot slot, Node owner) {
+    if (owner.equals(server.node())) {
       return owner.name() + " does not stream from itself";
     }
     if (slot.lost()) {
-      return "it was invalidated" + impact(holder, slot, owner);
+      return "it was invalidated" + impact(server, slot, owner);
     }
-    return mayBePrimary(holder) || !streamsElsewhere(holder, slot)
+    return mayBePrimary(server) || !streamsElsewhere(server, slot)
         ? null
-        : holder.node().name() + " will not be the primary";
+        : server.node().name() + " will not be the primary";
   }
 
-  private String impact(ServerSlotState holder, ReplicationSlot slot, Node owner) {
-    return streamsElsewhere(holder, slot) ? "" : ": " + owner.name() + " needs a new base backup";
+  private String impact(ServerSlotState server, ReplicationSlot slot, Node owner) {
+    return streamsElsewhere(server, slot) ? "" : ": " + owner.name() + " needs a new base backup";
   }
 
   /** Returns the only node that uses the slot; null if there is none or several. */
@@ -225,6 +233,6 @@ public final class SlotRules {
   }
 
   private Stream<Node> owners(String slot) {
-    return cluster.nodes().stream().filter(node -> slot.equals(known.get(node.id())));
+    return cluster.nodes().stream().filter(node -> slot.equals(slotNamesByNode.get(node.id())));
   }
 }

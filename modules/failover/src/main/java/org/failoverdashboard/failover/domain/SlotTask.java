@@ -25,8 +25,8 @@ public sealed interface SlotTask {
    * @param overLimit whether its standby still needs it, but it retains more than the policy allows
    */
   record Drop(Node on, String slot, String reason, boolean overLimit) implements SlotTask {
-    public Drop(Node on, String slot, String reason) {
-      this(on, slot, reason, false);
+    public Drop(Node node, String slot, String reason) {
+      this(node, slot, reason, false);
     }
   }
 

@@ -28,13 +28,13 @@ import org.failoverdashboard.failover.domain.DecisionRecordFilter;
  */
 @SingletonBean
 final class DecisionRecorder {
-  static final String TYPE = "cluster.considered";
+  static final String EVENT_TYPE = "cluster.considered";
 
   /**
    * Serializing a snapshot takes milliseconds, and virtual threads are not preempted (JEP 444). The
    * delay keeps that work out of the failover.
    */
-  private static final Duration AFTER_FAILOVER = Duration.ofSeconds(1);
+  private static final Duration DELAY_AFTER_FAILOVER = Duration.ofSeconds(1);
 
   /** The burst size and rate limit for the decisions of all clusters together. */
   private static final int MAX_BURST = 1_000;
@@ -42,9 +42,9 @@ final class DecisionRecorder {
   private static final double MAX_PER_SECOND = 50;
 
   private final Consumer<DomainEvent> listeners;
-  private final TokenBucket fleet;
+  private final TokenBucket fleetRateLimit;
   private final ThreadFactory threads;
-  private final Actor observer;
+  private final Actor instanceActor;
   private final IdGenerator idGenerator;
   private final Time time;
 
@@ -52,13 +52,13 @@ final class DecisionRecorder {
   DecisionRecorder(
       Consumer<DomainEvent> listeners,
       ThreadFactory threads,
-      @Setting.Value(Setting.INSTANCE) String observer,
+      @Setting.Value(Setting.INSTANCE) String instanceName,
       IdGenerator idGenerator,
       Time time) {
     this.listeners = listeners;
-    this.fleet = new TokenBucket(MAX_BURST, MAX_PER_SECOND, time.nanoTime());
+    this.fleetRateLimit = new TokenBucket(MAX_BURST, MAX_PER_SECOND, time.nanoTime());
     this.threads = threads;
-    this.observer = Actor.observer(observer);
+    this.instanceActor = Actor.observer(instanceName);
     this.idGenerator = idGenerator;
     this.time = time;
   }
@@ -67,7 +67,8 @@ final class DecisionRecorder {
   ClusterSupervisor.DecisionListener forCluster() {
     DecisionRecordFilter filter = new DecisionRecordFilter();
     return (snapshot, decision) -> {
-      if (filter.worthRecording(snapshot, decision, () -> fleet.tryAcquire(snapshot.nowNanos()))) {
+      if (filter.worthRecording(
+          snapshot, decision, () -> fleetRateLimit.tryAcquire(snapshot.nowNanos()))) {
         threads.newThread(() -> recordLater(snapshot, decision)).start();
       }
     };
@@ -75,23 +76,23 @@ final class DecisionRecorder {
 
   private void recordLater(DecisionSnapshot snapshot, Decision decision) {
     try {
-      time.sleep(AFTER_FAILOVER);
+      time.sleep(DELAY_AFTER_FAILOVER);
       record(snapshot, decision);
-    } catch (InterruptedException stopped) {
+    } catch (InterruptedException e) {
       record(snapshot, decision);
       Thread.currentThread().interrupt();
     }
   }
 
   private void record(DecisionSnapshot snapshot, Decision decision) {
-    Duration ago = Duration.ofNanos(time.nanoTime() - snapshot.nowNanos());
+    Duration age = Duration.ofNanos(time.nanoTime() - snapshot.nowNanos());
     listeners.accept(
         new DomainEvent(
             idGenerator.next(),
             DomainEvent.viewStream(snapshot.observations().cluster().name()),
-            TYPE,
-            time.now().minus(ago),
-            observer,
+            EVENT_TYPE,
+            time.now().minus(age),
+            instanceActor,
             null,
             decision.reason(),
             payload(snapshot, decision)));

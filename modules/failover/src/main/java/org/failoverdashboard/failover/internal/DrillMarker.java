@@ -19,47 +19,47 @@ import org.failoverdashboard.monitoring.api.simulation.Simulation;
  * like any incident.
  */
 final class DrillMarker implements Consumer<DomainEvent> {
-  private static final String BEGIN = "incident.suspected";
+  private static final String INCIDENT_START_EVENT = "incident.suspected";
 
   /** The faults that make a primary appear down. */
-  private static final Set<SimulatedFault> CAUSES =
+  private static final Set<SimulatedFault> CAUSING_FAULTS =
       EnumSet.of(SimulatedFault.OUTAGE, SimulatedFault.SILENCE, SimulatedFault.FLAPPING);
 
-  private final Supplier<List<Simulation>> running;
+  private final Supplier<List<Simulation>> runningSimulations;
   private final Consumer<DomainEvent> next;
 
   /**
    * @param next takes all events, those that begin a drill marked
    */
-  DrillMarker(Supplier<List<Simulation>> running, Consumer<DomainEvent> next) {
-    this.running = running;
+  DrillMarker(Supplier<List<Simulation>> runningSimulations, Consumer<DomainEvent> next) {
+    this.runningSimulations = runningSimulations;
     this.next = next;
   }
 
   @Override
   public void accept(DomainEvent event) {
-    next.accept(cause(event).map(simulation -> marked(event, simulation)).orElse(event));
+    next.accept(findCause(event).map(simulation -> markAsDrill(event, simulation)).orElse(event));
   }
 
-  private Optional<Simulation> cause(DomainEvent event) {
-    if (!event.type().equals(BEGIN)) {
+  private Optional<Simulation> findCause(DomainEvent event) {
+    if (!event.type().equals(INCIDENT_START_EVENT)) {
       return Optional.empty();
     }
-    return running.get().stream()
-        .filter(simulation -> CAUSES.contains(simulation.fault()))
-        .filter(
-            simulation -> simulation.places().stream().anyMatch(place -> isOfPrimary(place, event)))
+    return runningSimulations.get().stream()
+        .filter(simulation -> CAUSING_FAULTS.contains(simulation.fault()))
+        .filter(simulation ->
+            simulation.places().stream().anyMatch(place -> targetsPrimary(place, event)))
         .findFirst();
   }
 
-  private static boolean isOfPrimary(Simulation.Place place, DomainEvent event) {
+  private static boolean targetsPrimary(Simulation.Place place, DomainEvent event) {
     return place.real()
         && place.peer() == null
         && DomainEvent.clusterStream(place.cluster()).equals(event.stream())
         && place.node().equals(event.payload().get("primary"));
   }
 
-  private static DomainEvent marked(DomainEvent event, Simulation simulation) {
+  private static DomainEvent markAsDrill(DomainEvent event, Simulation simulation) {
     Map<String, Object> payload = new HashMap<>(event.payload());
     payload.put("kind", "DRILL");
     payload.put("simulation", simulation.id().toString());

@@ -293,6 +293,6 @@ final class FailoverBeans {
   @Produces
   @Singleton
   static OperationValidator operationValidator() {
-    return new OperationValidator(ManualFailoverRequest.OVERRIDABLE);
+    return new OperationValidator(ManualFailoverRequest.OVERRIDABLE_GUARDS);
   }
 }

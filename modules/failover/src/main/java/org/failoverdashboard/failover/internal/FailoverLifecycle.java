@@ -116,9 +116,9 @@ public final class FailoverLifecycle {
     long start = time.nanoTime();
     long lastRenewal = start;
     long now = start;
-    while (!supervisors.haveEnded() && now - start < STOP_TIMEOUT.toNanos()) {
+    while (!supervisors.haveStopped() && now - start < STOP_TIMEOUT.toNanos()) {
       if (!snapshots.isActing()) {
-        supervisors.end();
+        supervisors.requestStop();
       }
       if (snapshots.isActing() && now - lastRenewal >= LeaderLease.RENEWAL_INTERVAL.toNanos()) {
         lastRenewal = now;

@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
 /** Predicts the decision for the failure of a primary or a region. */
 @SingletonBean
 final class FailoverPredictor implements PredictionService {
-  private final MonitoringService monitors;
+  private final MonitoringService monitoring;
   private final SnapshotFactory snapshotFactory;
-  private final ReadinessMonitor preflight;
+  private final ReadinessMonitor readinessMonitor;
   private final Optional<String> controlRegion;
 
   /**
@@ -44,131 +44,132 @@ final class FailoverPredictor implements PredictionService {
    */
   @Inject
   FailoverPredictor(
-      MonitoringService monitors,
+      MonitoringService monitoring,
       SnapshotFactory snapshotFactory,
-      ReadinessMonitor preflight,
+      ReadinessMonitor readinessMonitor,
       @Setting.Value(Setting.DB_REGION) Optional<String> controlRegion) {
     this.controlRegion = controlRegion;
-    this.monitors = monitors;
+    this.monitoring = monitoring;
     this.snapshotFactory = snapshotFactory;
-    this.preflight = preflight;
+    this.readinessMonitor = readinessMonitor;
   }
 
   @Override
   public Optional<FailoverPrediction> primaryLost(ClusterId cluster) {
-    return monitors
+    return monitoring
         .cluster(cluster)
-        .map(seen ->
-            explanation(
-                seen.observations().cluster(),
+        .map(observed ->
+            predict(
+                observed.observations().cluster(),
                 true,
-                snapshotFactory.ifPrimaryLost(seen).ifLeading().ifPrimaryDied()));
+                snapshotFactory.ifPrimaryLost(observed).ifLeading().ifPrimaryDied()));
   }
 
   @Override
   public ResumePreview resume(ClusterId cluster) {
-    return monitors
+    return monitoring
         .cluster(cluster)
         .map(observed ->
-            ResumePreview.of(snapshotFactory.forPrediction(observed), preflight.cached(cluster)))
+            ResumePreview.of(
+                snapshotFactory.forPrediction(observed), readinessMonitor.cached(cluster)))
         .orElseGet(() -> new ResumePreview(false, "The cluster is not monitored yet."));
   }
 
   @Override
   public ClusterAssessment assess(ClusterId cluster) {
-    return monitors
+    return monitoring
         .cluster(cluster)
-        .map(seen ->
+        .map(observed ->
             assess(
-                seen.diagnosis().kind().acceptsWrites()
-                    ? snapshotFactory.ifPrimaryLost(seen)
-                    : snapshotFactory.snapshot(seen)))
+                observed.diagnosis().kind().acceptsWrites()
+                    ? snapshotFactory.ifPrimaryLost(observed)
+                    : snapshotFactory.snapshot(observed)))
         .orElse(ClusterAssessment.PENDING);
   }
 
   private ClusterAssessment assess(DecisionSnapshot snapshot) {
     DecisionSnapshot now = snapshot.ifLeading();
     Cluster cluster = now.observations().cluster();
-    Readiness readiness = preflight.latest(cluster.id()).orElse(null);
-    FailoverPrediction predicted = explanation(cluster, true, now.ifPrimaryDied());
-    FailoverVerdict verdict = VerdictRules.of(now, readiness, predicted.decision());
+    Readiness readiness = readinessMonitor.latest(cluster.id()).orElse(null);
+    FailoverPrediction prediction = predict(cluster, true, now.ifPrimaryDied());
+    FailoverVerdict verdict = VerdictRules.of(now, readiness, prediction.decision());
     boolean hypothetical =
         verdict.state() == FailoverState.READY || verdict.state() == FailoverState.NOT_READY;
-    return new ClusterAssessment(verdict, readiness, hypothetical ? predicted : null);
+    return new ClusterAssessment(verdict, readiness, hypothetical ? prediction : null);
   }
 
   @Override
   public Map<ClusterId, ClusterAssessment> assessAll() {
-    return monitors.all().stream()
+    return monitoring.all().stream()
         .collect(
             Collectors.toMap(
-                seen -> seen.observations().cluster().id(),
-                seen ->
+                observed -> observed.observations().cluster().id(),
+                observed ->
                     assess(
-                        seen.diagnosis().kind().acceptsWrites()
-                            ? snapshotFactory.forPrediction(seen)
-                            : snapshotFactory.cachedSnapshot(seen))));
+                        observed.diagnosis().kind().acceptsWrites()
+                            ? snapshotFactory.forPrediction(observed)
+                            : snapshotFactory.cachedSnapshot(observed))));
   }
 
   @Override
   public boolean isReady(ClusterId cluster) {
     // A blocking finding or an outage already rules out READY, so the prediction is skipped.
-    return preflight
+    return readinessMonitor
         .latest(cluster)
         .filter(Readiness::ready)
-        .flatMap(_ -> monitors.cluster(cluster))
-        .filter(seen -> seen.diagnosis().kind().acceptsWrites())
-        .map(seen -> assess(snapshotFactory.forPrediction(seen)).ready())
+        .flatMap(_ -> monitoring.cluster(cluster))
+        .filter(observed -> observed.diagnosis().kind().acceptsWrites())
+        .map(observed -> assess(snapshotFactory.forPrediction(observed)).ready())
         .orElse(false);
   }
 
-  private FailoverPrediction explanation(
-      Cluster cluster, boolean losesPrimary, DecisionSnapshot supposed) {
-    Readiness readiness = preflight.cached(cluster.id());
-    Decision decision = ReadinessRules.predict(supposed, readiness);
+  private FailoverPrediction predict(
+      Cluster cluster, boolean losesPrimary, DecisionSnapshot hypotheticalSnapshot) {
+    Readiness readiness = readinessMonitor.cached(cluster.id());
+    Decision decision = ReadinessRules.predict(hypotheticalSnapshot, readiness);
     // An external failover manager also manages the synchronous standbys.
-    Optional<String> waits =
+    Optional<String> waitReason =
         readiness.watchedOnly()
             ? Optional.empty()
-            : SynchronousQuorumCheck.whyWritesWait(supposed, decision);
+            : SynchronousQuorumCheck.whyWritesWait(hypotheticalSnapshot, decision);
     return new FailoverPrediction(
         cluster,
         losesPrimary,
         decision,
-        RuleTable.failsOverIn(supposed, decision).orElse(null),
-        waits.orElse(null));
+        RuleTable.failsOverIn(hypotheticalSnapshot, decision).orElse(null),
+        waitReason.orElse(null));
   }
 
   @Override
   public List<FailoverPrediction> regionLost(String region) {
     MassFailure massFailure =
         snapshotFactory.predictMassFailure(node -> node.region().equals(region));
-    return monitors.all().stream()
-        .filter(seen -> touches(seen.observations().cluster(), region))
-        .map(observed -> withoutRegion(observed, region, massFailure))
+    return monitoring.all().stream()
+        .filter(observed -> hasNodeIn(observed.observations().cluster(), region))
+        .map(observed -> predictWithoutRegion(observed, region, massFailure))
         .toList();
   }
 
-  private FailoverPrediction withoutRegion(
+  private FailoverPrediction predictWithoutRegion(
       ClusterObserved observed, String region, @Nullable MassFailure massFailure) {
     Cluster cluster = observed.observations().cluster();
-    DecisionSnapshot without =
+    DecisionSnapshot snapshot =
         snapshotFactory
             .forPredictionWithout(region, observed)
             .ifLeading()
             .withMassFailure(massFailure)
             .ifRegionLost(region);
-    return explanation(
+    return predict(
         cluster,
         losesPrimary(cluster, region),
         controlRegion.filter(region::equals).isPresent()
-            ? without.ifControlDatabaseLost()
-            : without);
+            ? snapshot.ifControlDatabaseLost()
+            : snapshot);
   }
 
   @Override
   public Map<FailureScope, FailoverPrediction> byScope(ClusterId id) {
-    ClusterObserved observed = monitors.cluster(id).orElse(null);
+    ClusterObserved observed = monitoring.cluster(id).orElse(null);
     if (observed == null || observed.observations().primary().isEmpty()) {
       return Map.of();
     }
@@ -178,17 +179,17 @@ final class FailoverPredictor implements PredictionService {
     return new EnumMap<>(
         Map.of(
             FailureScope.PROCESS,
-            explanation(cluster, true, now.ifPrimaryDied()),
+            predict(cluster, true, now.ifPrimaryDied()),
             FailureScope.HOST,
-            explanation(cluster, true, now.ifHostLost()),
+            predict(cluster, true, now.ifHostLost()),
             FailureScope.REGION,
-            withoutRegion(
+            predictWithoutRegion(
                 observed,
                 region,
                 snapshotFactory.predictMassFailure(node -> node.region().equals(region)))));
   }
 
-  private static boolean touches(Cluster cluster, String region) {
+  private static boolean hasNodeIn(Cluster cluster, String region) {
     return cluster.nodes().stream().anyMatch(node -> node.region().equals(region));
   }
 

@@ -48,7 +48,7 @@ record FailoverTasks(
             .triggeredBy(Trigger.VIRTUAL_THREAD),
         task("warm-up-failover", Duration.ofMillis(500), supervisors::warmUp)
             .triggeredBy(Trigger.VIRTUAL_THREAD),
-        task("check-readiness", ReadinessMonitor.TURN, readiness::checkDueClusters)
+        task("check-readiness", ReadinessMonitor.TICK_INTERVAL, readiness::checkDueClusters)
             .triggeredBy(Trigger.VIRTUAL_THREAD)
             .when(() -> isInventoryCurrent() && ownership.known()),
         task("check-failover-log", Duration.ofSeconds(5), supervisors::dryRunRecords),
@@ -84,7 +84,7 @@ record FailoverTasks(
       DefaultApprovalService approvals) {
     List<Step> steps =
         List.of(
-            new Step("read-circuit-breaker", breaker::read),
+            new Step("read-circuit-breaker", breaker::pollReleases),
             new Step("read-instances", () -> snapshots.observers(votes.observers())),
             new Step("read-host-access", hostAccess::refresh),
             new Step("read-failovers", supervisors::readRecords),

@@ -26,22 +26,22 @@ import org.jspecify.annotations.Nullable;
 /** Stores releases of the mass-failover circuit breaker, so that every instance applies them. */
 @SingletonBean
 final class JdbcCircuitBreakerService implements CircuitBreakerService {
-  private static final String INSERT =
+  private static final String INSERT_SQL =
       """
       insert into storm_brake_release (id, ordered_kind, ordered_by, reason) values (?, ?, ?, ?)
       """;
 
-  private static final String NEWEST =
+  private static final String LATEST_RELEASE_SQL =
       "select id from storm_brake_release order by released_at desc, id desc limit 1";
 
   private final FailoverCircuitBreaker breaker;
   private final DataSource database;
   private final EventStore events;
   private final LeaderLease lease;
-  private final String observer;
-  private boolean read;
-  private @Nullable UUID lastRead;
-  private @Nullable UUID lastOwn;
+  private final String instanceName;
+  private boolean initialized;
+  private @Nullable UUID lastReadId;
+  private @Nullable UUID lastLocalReleaseId;
 
   @Inject
   JdbcCircuitBreakerService(
@@ -49,42 +49,44 @@ final class JdbcCircuitBreakerService implements CircuitBreakerService {
       DataSource database,
       EventStore events,
       LeaderLease lease,
-      @Setting.Value(Setting.INSTANCE) String observer) {
+      @Setting.Value(Setting.INSTANCE) String instanceName) {
     this.breaker = breaker;
     this.database = database;
     this.events = events;
     this.lease = lease;
-    this.observer = observer;
+    this.instanceName = instanceName;
   }
 
   @Override
   public CircuitBreakerState state() {
-    return new CircuitBreakerState(observer, lease.leading(), breaker.massFailure().orElse(null));
+    return new CircuitBreakerState(
+        instanceName, lease.leading(), breaker.massFailure().orElse(null));
   }
 
   @Override
-  public CircuitBreakerState release(Actor by, @Nullable String reason) {
-    String why = ReasonValidator.required(reason);
-    DomainEvent told =
+  public CircuitBreakerState release(Actor actor, @Nullable String reason) {
+    String validatedReason = ReasonValidator.required(reason);
+    DomainEvent event =
         breaker
-            .releaseEvent(by, why)
+            .releaseEvent(actor, validatedReason)
             .orElseThrow(() ->
                 new InventoryConflictException(
                     "",
                     "The circuit breaker of instance "
-                        + observer
+                        + instanceName
                         + " has not tripped. Each instance has its own; send the request"
                         + " to one whose breaker has tripped."));
-    own(told.id());
+    recordLocalRelease(event.id());
     SqlErrors.unchecked(() ->
         Transactions.call(
             database,
             connection -> {
-              Sql.update(connection, INSERT, told.id(), by.kind(), by.name(), why);
-              events.append(connection, List.of(told));
-              return told;
+              Sql.update(
+                  connection, INSERT_SQL, event.id(), actor.kind(), actor.name(), validatedReason);
+              events.append(connection, List.of(event));
+              return event;
             }));
-    breaker.release(told);
+    breaker.release(event);
     return state();
   }
 
@@ -92,30 +94,31 @@ final class JdbcCircuitBreakerService implements CircuitBreakerService {
    * Applies a release from another instance, unless it predates the first read. Called every
    * second.
    */
-  void read() throws SQLException {
-    UUID newest = newest();
-    if (isNew(newest)) {
+  void pollReleases() throws SQLException {
+    UUID latestId = findLatestReleaseId();
+    if (isNew(latestId)) {
       breaker.reset();
     }
   }
 
   /** Null before the first. */
-  @Nullable UUID newest() throws SQLException {
+  @Nullable UUID findLatestReleaseId() throws SQLException {
     try (Connection connection = database.getConnection()) {
-      return Sql.first(connection, NEWEST, row -> row.getObject(1, UUID.class));
+      return Sql.first(connection, LATEST_RELEASE_SQL, row -> row.getObject(1, UUID.class));
     }
   }
 
-  private synchronized void own(UUID id) {
-    lastOwn = id;
+  private synchronized void recordLocalRelease(UUID id) {
+    lastLocalReleaseId = id;
   }
 
   /** Ignores this instance's own release, which was already applied. */
-  private synchronized boolean isNew(@Nullable UUID newest) {
-    boolean known = Objects.equals(newest, lastRead) || Objects.equals(newest, lastOwn);
-    boolean isNew = read && newest != null && !known;
-    read = true;
-    lastRead = newest;
+  private synchronized boolean isNew(@Nullable UUID latestId) {
+    boolean alreadyApplied =
+        Objects.equals(latestId, lastReadId) || Objects.equals(latestId, lastLocalReleaseId);
+    boolean isNew = initialized && latestId != null && !alreadyApplied;
+    initialized = true;
+    lastReadId = latestId;
     return isNew;
   }
 }

@@ -39,9 +39,9 @@ final class SupervisorRegistry implements FailoverCapability, DefaultOperationSe
   private static final Logger LOG = System.getLogger(SupervisorRegistry.class.getName());
 
   /** The number of warm-up batches that cover all clusters. */
-  private static final int REHEARSALS = 10;
+  private static final int WARM_UP_BATCHES = 10;
 
-  private static final int REHEARSED_AT_ONCE = 2;
+  private static final int MAX_WARM_UPS_PER_CALL = 2;
 
   private record Running(ClusterSupervisor supervisor, Thread thread, AtomicLong rounds) {}
 
@@ -69,9 +69,9 @@ final class SupervisorRegistry implements FailoverCapability, DefaultOperationSe
   private final SupervisorFactory supervisors;
   private final ThreadFactory threads;
   private final Map<ClusterId, Running> running = new ConcurrentHashMap<>();
-  private final RoundRobinBatcher rehearsing = new RoundRobinBatcher(REHEARSALS);
-  private volatile @Nullable String inTheWay;
-  private volatile boolean ending;
+  private final RoundRobinBatcher warmUpBatcher = new RoundRobinBatcher(WARM_UP_BATCHES);
+  private volatile @Nullable String failoverBlocker;
+  private volatile boolean stopping;
 
   @Inject
   SupervisorRegistry(
@@ -91,17 +91,18 @@ final class SupervisorRegistry implements FailoverCapability, DefaultOperationSe
 
   /** Starts and stops supervisors so that they fit the inventory. */
   synchronized void reconcile() {
-    Set<ClusterId> wanted = inventory.clusters().stream().map(Cluster::id).collect(toSet());
-    for (ClusterId gone : List.copyOf(running.keySet())) {
-      if (!wanted.contains(gone)) {
-        stop(gone);
+    Set<ClusterId> desiredClusters =
+        inventory.clusters().stream().map(Cluster::id).collect(toSet());
+    for (ClusterId clusterId : List.copyOf(running.keySet())) {
+      if (!desiredClusters.contains(clusterId)) {
+        stop(clusterId);
       }
     }
-    wanted.forEach(cluster -> running.computeIfAbsent(cluster, this::start));
+    desiredClusters.forEach(cluster -> running.computeIfAbsent(cluster, this::start));
   }
 
   /** Passes an observation to its supervisor without blocking. */
-  void observed(@Observes ClusterObserved observed) {
+  void onObserved(@Observes ClusterObserved observed) {
     Running supervised = running.get(observed.observations().cluster().id());
     if (supervised != null) {
       supervised.supervisor().observed(observed);
@@ -136,13 +137,13 @@ final class SupervisorRegistry implements FailoverCapability, DefaultOperationSe
 
   /** Dispatches the pending operations, unless the instance is stopping. */
   void dispatchOperations() throws FailoverLogException {
-    if (ending) {
+    if (stopping) {
       return;
     }
-    workDispatcher.dispatchOperations((cluster, ordered) -> {
+    workDispatcher.dispatchOperations((cluster, operation) -> {
       Running supervised = running.get(cluster);
       if (supervised != null) {
-        supervised.supervisor().submit(ordered);
+        supervised.supervisor().submit(operation);
       }
     });
   }
@@ -152,66 +153,66 @@ final class SupervisorRegistry implements FailoverCapability, DefaultOperationSe
   public void dispatchNow() {
     try {
       dispatchOperations();
-    } catch (FailoverLogException later) {
+    } catch (FailoverLogException e) {
       LOG.log(
           Level.WARNING,
           "Could not read the pending operations; retrying in a second: {0}",
-          later.reason());
+          e.reason());
     }
   }
 
   /** Warms up the failover code. A few clusters per call are enough for that. */
   void warmUp() {
-    List<ClusterId> some =
-        rehearsing.next(running.keySet()).stream().limit(REHEARSED_AT_ONCE).toList();
-    for (ClusterId cluster : some) {
+    List<ClusterId> batch =
+        warmUpBatcher.next(running.keySet()).stream().limit(MAX_WARM_UPS_PER_CALL).toList();
+    for (ClusterId cluster : batch) {
       Running supervised = running.get(cluster);
       if (supervised != null) {
-        untilInterrupted(supervised.supervisor()::warmUp);
+        runUntilInterrupted(supervised.supervisor()::warmUp);
       }
     }
   }
 
   /** Runs a failover's statements on the control database as a dry run. */
   void dryRunRecords() {
-    String before = inTheWay;
-    inTheWay = objection();
-    if (inTheWay != null && !inTheWay.equals(before)) {
+    String before = failoverBlocker;
+    failoverBlocker = findFailoverBlocker();
+    if (failoverBlocker != null && !failoverBlocker.equals(before)) {
       LOG.log(
           Level.WARNING,
           "Failover is not possible, because it could not be recorded: {0}",
-          inTheWay);
+          failoverBlocker);
     }
   }
 
-  private @Nullable String objection() {
+  private @Nullable String findFailoverBlocker() {
     try {
       repository.checkEncryption();
       if (lease.leading()) {
         repository.dryRun(lease.token());
       }
       return null;
-    } catch (FailoverLogException found) {
-      return found.reason();
+    } catch (FailoverLogException e) {
+      return e.reason();
     }
   }
 
   @Override
   public Optional<String> blocker() {
-    return Optional.ofNullable(inTheWay);
+    return Optional.ofNullable(failoverBlocker);
   }
 
   /** Stops dispatching operations. */
   void stopDispatching() {
-    ending = true;
+    stopping = true;
   }
 
   /** Asks the supervisors to stop after any running failover. */
-  void end() {
+  void requestStop() {
     running.values().forEach(supervised -> supervised.supervisor().stop());
   }
 
-  boolean haveEnded() {
+  boolean haveStopped() {
     return running.values().stream().noneMatch(supervised -> supervised.thread().isAlive());
   }
 
@@ -230,12 +231,9 @@ final class SupervisorRegistry implements FailoverCapability, DefaultOperationSe
     ClusterSupervisor supervisor =
         supervisors.create(cluster, new SemaphoreSignal(new Semaphore(0), rounds));
     Consumer<RuntimeException> failures =
-        unexpected ->
-            LOG.log(
-                Level.ERROR,
-                "The failover decision for cluster " + cluster + " failed",
-                unexpected);
-    Thread thread = threads.newThread(() -> untilInterrupted(() -> supervisor.run(failures)));
+        error ->
+            LOG.log(Level.ERROR, "The failover decision for cluster " + cluster + " failed", error);
+    Thread thread = threads.newThread(() -> runUntilInterrupted(() -> supervisor.run(failures)));
     thread.setName("supervise-" + cluster);
     thread.start();
     return new Running(supervisor, thread, rounds);
@@ -246,10 +244,10 @@ final class SupervisorRegistry implements FailoverCapability, DefaultOperationSe
     void run() throws InterruptedException;
   }
 
-  private static void untilInterrupted(Work work) {
+  private static void runUntilInterrupted(Work work) {
     try {
       work.run();
-    } catch (InterruptedException stopped) {
+    } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }

@@ -10,19 +10,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class HostAccessTest {
-  private static final String KEY = "ssh-ed25519 " + "A".repeat(68);
+  private static final String HOST_KEY = "ssh-ed25519 " + "A".repeat(68);
 
   @ParameterizedTest
   @ValueSource(strings = {"", "-oProxyCommand=id", "a b", "a\n", "$(id)"})
   void rejectsUsersThatCouldBecomeOptions(String user) {
-    assertThatThrownBy(() -> HostAccess.of(user, 22, List.of(KEY)))
+    assertThatThrownBy(() -> HostAccess.of(user, 22, List.of(HOST_KEY)))
         .isInstanceOf(InvalidInputException.class);
   }
 
   @Test
   void acceptsExactlyOneKeyInEachEntry() {
-    assertThat(HostAccess.of("postgres", 22, List.of(KEY)).hostKeys()).containsExactly(KEY);
-    assertThatThrownBy(() -> HostAccess.of("postgres", 22, List.of(KEY + "\n* " + KEY)))
+    assertThat(HostAccess.of("postgres", 22, List.of(HOST_KEY)).hostKeys())
+        .containsExactly(HOST_KEY);
+    assertThatThrownBy(() -> HostAccess.of("postgres", 22, List.of(HOST_KEY + "\n* " + HOST_KEY)))
         .isInstanceOf(InvalidInputException.class);
     assertThatThrownBy(() -> HostAccess.of("postgres", 22, List.of()))
         .isInstanceOf(InvalidInputException.class);

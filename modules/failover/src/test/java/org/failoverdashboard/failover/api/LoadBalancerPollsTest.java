@@ -34,7 +34,7 @@ class LoadBalancerPollsTest {
   }
 
   /** Each target is a client's letter and a node's letter. */
-  private List<String> missingAfter(int seconds, String... targets) {
+  private List<String> missingPollsAfter(int seconds, String... targets) {
     for (int second = 0; second < seconds; second++) {
       time.pass(Duration.ofSeconds(1));
       for (String target : targets) {
@@ -46,25 +46,25 @@ class LoadBalancerPollsTest {
 
   @Test
   void reportsEachLoadBalancerSeparately() {
-    assertThat(missingAfter(5, "Xa", "Xb", "Ya", "Yb", "Yc")).containsExactly("Xc");
+    assertThat(missingPollsAfter(5, "Xa", "Xb", "Ya", "Yb", "Yc")).containsExactly("Xc");
   }
 
   @Test
   void reportsARemovedNodeUntilItIsPolledAgain() {
-    assertThat(missingAfter(5, "Xa", "Xb", "Xc")).isEmpty();
-    assertThat(missingAfter(6, "Xa", "Xb")).containsExactly("Xc");
-    assertThat(missingAfter(1, "Xa", "Xb", "Xc")).isEmpty();
+    assertThat(missingPollsAfter(5, "Xa", "Xb", "Xc")).isEmpty();
+    assertThat(missingPollsAfter(6, "Xa", "Xb")).containsExactly("Xc");
+    assertThat(missingPollsAfter(1, "Xa", "Xb", "Xc")).isEmpty();
   }
 
   @Test
   void ignoresManualRequestsAndStoppedLoadBalancers() {
-    assertThat(missingAfter(2, "Xa")).isEmpty();
-    assertThat(missingAfter(5, "Xa")).containsExactly("Xb", "Xc");
-    assertThat(missingAfter(5)).isEmpty();
+    assertThat(missingPollsAfter(2, "Xa")).isEmpty();
+    assertThat(missingPollsAfter(5, "Xa")).containsExactly("Xb", "Xc");
+    assertThat(missingPollsAfter(5)).isEmpty();
   }
 
   @Test
   void combinesClientsThatPollOneNodeEach() {
-    assertThat(missingAfter(5, "Xa", "Yb", "Zc")).isEmpty();
+    assertThat(missingPollsAfter(5, "Xa", "Yb", "Zc")).isEmpty();
   }
 }

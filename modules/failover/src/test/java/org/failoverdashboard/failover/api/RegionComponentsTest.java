@@ -12,36 +12,36 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class RegionComponentsTest {
-  private static final String HERE = "eu-west-1";
+  private static final String REGION = "eu-west-1";
 
   @Test
   void listsComponentsInRegion() {
-    RegionComponents parts =
+    RegionComponents components =
         RegionComponents.of(
-            HERE,
+            REGION,
             List.of(
-                observer("fra-1", HERE, 0),
-                observer("fra-2", HERE, 30),
-                observer("iad-1", "us-east-1", 1),
-                observer("nowhere", null, 1)),
-            Optional.of(HERE),
+                instance("fra-1", REGION, 0),
+                instance("fra-2", REGION, 30),
+                instance("iad-1", "us-east-1", 1),
+                instance("nowhere", null, 1)),
+            Optional.of(REGION),
             Optional.of("us-east-1"));
 
-    assertThat(parts)
+    assertThat(components)
         .isEqualTo(
             new RegionComponents(List.of(new ObserverThere("fra-1", true)), 1, 1, true, false));
   }
 
   @Test
   void omitsComponentsWithoutConfiguredRegion() {
-    RegionComponents parts =
+    RegionComponents components =
         RegionComponents.of(
-            HERE, List.of(observer("a", null, 0)), Optional.empty(), Optional.empty());
+            REGION, List.of(instance("a", null, 0)), Optional.empty(), Optional.empty());
 
-    assertThat(parts).isEqualTo(new RegionComponents(List.of(), 0, 1, false, false));
+    assertThat(components).isEqualTo(new RegionComponents(List.of(), 0, 1, false, false));
   }
 
-  private static RunningInstance observer(String name, @Nullable String region, int silentSeconds) {
+  private static RunningInstance instance(String name, @Nullable String region, int silentSeconds) {
     return new RunningInstance(
         name,
         new UUID(0, name.hashCode()),

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class RegionLossTest {
-  private static final String WAITS = "commits would wait for 2 synchronous standbys and have 1";
+  private static final String BLOCKED_WRITES_REASON =
+      "commits would wait for 2 synchronous standbys and have 1";
 
   @Test
   void blockedWritesNeedOperatorEvenIfPrimarySurvives() {
@@ -22,20 +23,24 @@ class RegionLossTest {
             RegionLoss.of(
                 "eu",
                 List.of(
-                    explanation("replaced", true, DecisionOutcome.FAIL_OVER, null),
-                    explanation("replaced-and-waiting", true, DecisionOutcome.FAIL_OVER, WAITS),
-                    explanation("refused", true, DecisionOutcome.REFUSE, null),
-                    explanation("managed", true, DecisionOutcome.REFUSE, null, "managed-elsewhere"),
-                    explanation("degraded", false, DecisionOutcome.WATCH, null),
-                    explanation("alone", false, DecisionOutcome.WATCH, WAITS))))
+                    prediction("replaced", true, DecisionOutcome.FAIL_OVER, null),
+                    prediction(
+                        "replaced-and-waiting",
+                        true,
+                        DecisionOutcome.FAIL_OVER,
+                        BLOCKED_WRITES_REASON),
+                    prediction("refused", true, DecisionOutcome.REFUSE, null),
+                    prediction("managed", true, DecisionOutcome.REFUSE, null, "managed-elsewhere"),
+                    prediction("degraded", false, DecisionOutcome.WATCH, null),
+                    prediction("alone", false, DecisionOutcome.WATCH, BLOCKED_WRITES_REASON))))
         .isEqualTo(new RegionLoss("eu", 4, 2, List.of("alone", "refused", "replaced-and-waiting")));
   }
 
-  private static FailoverPrediction explanation(
+  private static FailoverPrediction prediction(
       String name,
       boolean losesPrimary,
       DecisionOutcome outcome,
-      @Nullable String waits,
+      @Nullable String blockedWritesReason,
       String... guards) {
     List<GuardVeto> vetoes =
         List.of(guards).stream().map(guard -> new GuardVeto(guard, "", "")).toList();
@@ -45,6 +50,6 @@ class RegionLossTest {
         losesPrimary,
         new Decision("rule", outcome, "", null, List.of(), null, vetoes, List.of(), List.of()),
         null,
-        waits);
+        blockedWritesReason);
   }
 }

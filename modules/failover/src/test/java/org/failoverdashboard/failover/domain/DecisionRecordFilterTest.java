@@ -19,74 +19,75 @@ import org.junit.jupiter.api.Test;
 
 class DecisionRecordFilterTest {
   private final DecisionRecordFilter decisionRecordFilter = new DecisionRecordFilter();
-  private boolean allowed = true;
+  private boolean rateLimitAllows = true;
 
   @Test
   void recordsARecoveryButNoOtherHealthyDecision() {
-    assertThat(recorded(Kind.HEALTHY, 0)).isFalse();
-    assertThat(recorded(Kind.PRIMARY_SUSPECTED, 1)).isTrue();
-    assertThat(recorded(Kind.DEGRADED, 2)).isTrue();
-    assertThat(recorded(Kind.DEGRADED, 3)).isFalse();
+    assertThat(isRecorded(Kind.HEALTHY, 0)).isFalse();
+    assertThat(isRecorded(Kind.PRIMARY_SUSPECTED, 1)).isTrue();
+    assertThat(isRecorded(Kind.DEGRADED, 2)).isTrue();
+    assertThat(isRecorded(Kind.DEGRADED, 3)).isFalse();
   }
 
   @Test
   void recordsChangesAtOnceAndRepeatsOncePerSecond() {
-    assertThat(recorded(Kind.PRIMARY_SUSPECTED, 0)).isTrue();
-    assertThat(recorded(Kind.PRIMARY_SUSPECTED, 100)).isFalse();
-    assertThat(recorded(Kind.PRIMARY_UNREACHABLE, 200)).isTrue();
-    assertThat(recorded(Kind.PRIMARY_UNREACHABLE, 1_100)).isFalse();
-    assertThat(recorded(Kind.PRIMARY_UNREACHABLE, 1_200)).isTrue();
+    assertThat(isRecorded(Kind.PRIMARY_SUSPECTED, 0)).isTrue();
+    assertThat(isRecorded(Kind.PRIMARY_SUSPECTED, 100)).isFalse();
+    assertThat(isRecorded(Kind.PRIMARY_UNREACHABLE, 200)).isTrue();
+    assertThat(isRecorded(Kind.PRIMARY_UNREACHABLE, 1_100)).isFalse();
+    assertThat(isRecorded(Kind.PRIMARY_UNREACHABLE, 1_200)).isTrue();
   }
 
   @Test
   void recordsALastingFailureLessOften() {
-    int first = count(0, 60_000);
-    int thenOn = count(60_000, 3_600_000);
-    int atLast = count(3_600_000, 7_200_000);
+    int first = countRecorded(0, 60_000);
+    int firstHourCount = countRecorded(60_000, 3_600_000);
+    int secondHourCount = countRecorded(3_600_000, 7_200_000);
 
     assertThat(first).isBetween(59, 61);
-    assertThat(thenOn).isBetween(350, 356);
-    assertThat(atLast).isBetween(58, 62);
+    assertThat(firstHourCount).isBetween(350, 356);
+    assertThat(secondHourCount).isBetween(58, 62);
   }
 
   @Test
   void limitsFlappingToOneRecordPerSecond() {
-    int recorded = 0;
+    int recordedCount = 0;
     for (int ms = 0; ms < 100_000; ms += 10) {
-      recorded += recorded(ms % 20 == 0 ? Kind.PRIMARY_SUSPECTED : Kind.NO_PRIMARY, ms) ? 1 : 0;
+      recordedCount +=
+          isRecorded(ms % 20 == 0 ? Kind.PRIMARY_SUSPECTED : Kind.NO_PRIMARY, ms) ? 1 : 0;
     }
 
-    assertThat(recorded).isBetween(150, 161);
+    assertThat(recordedCount).isBetween(150, 161);
   }
 
   @Test
   void nonLeaderRecordsNothing() {
-    assertThat(recorded(Kind.PRIMARY_SUSPECTED, 0, false)).isFalse();
-    assertThat(recorded(Kind.HEALTHY, 1, false)).isFalse();
+    assertThat(isRecorded(Kind.PRIMARY_SUSPECTED, 0, false)).isFalse();
+    assertThat(isRecorded(Kind.HEALTHY, 1, false)).isFalse();
   }
 
   @Test
   void retriesARateLimitedRecord() {
-    allowed = false;
-    assertThat(recorded(Kind.PRIMARY_SUSPECTED, 0)).isFalse();
-    allowed = true;
-    assertThat(recorded(Kind.PRIMARY_SUSPECTED, 10)).isTrue();
-    allowed = false;
-    assertThat(recorded(Kind.PRIMARY_UNREACHABLE, 20)).isFalse();
-    allowed = true;
-    assertThat(recorded(Kind.PRIMARY_UNREACHABLE, 30)).isTrue();
-    allowed = false;
-    assertThat(recorded(Kind.HEALTHY, 40)).isFalse();
-    allowed = true;
-    assertThat(recorded(Kind.HEALTHY, 50)).isTrue();
+    rateLimitAllows = false;
+    assertThat(isRecorded(Kind.PRIMARY_SUSPECTED, 0)).isFalse();
+    rateLimitAllows = true;
+    assertThat(isRecorded(Kind.PRIMARY_SUSPECTED, 10)).isTrue();
+    rateLimitAllows = false;
+    assertThat(isRecorded(Kind.PRIMARY_UNREACHABLE, 20)).isFalse();
+    rateLimitAllows = true;
+    assertThat(isRecorded(Kind.PRIMARY_UNREACHABLE, 30)).isTrue();
+    rateLimitAllows = false;
+    assertThat(isRecorded(Kind.HEALTHY, 40)).isFalse();
+    rateLimitAllows = true;
+    assertThat(isRecorded(Kind.HEALTHY, 50)).isTrue();
   }
 
   @Test
   void failoverBypassesTheRateLimit() {
-    allowed = false;
-    DecisionSnapshot dead = snapshot(Kind.PRIMARY_DEAD, 0, true);
-    Decision refused = dead.decide();
-    Decision failover =
+    rateLimitAllows = false;
+    DecisionSnapshot deadSnapshot = snapshot(Kind.PRIMARY_DEAD, 0, true);
+    Decision refusal = deadSnapshot.decide();
+    Decision failoverDecision =
         new Decision(
             "primary-dead",
             DecisionOutcome.FAIL_OVER,
@@ -98,34 +99,38 @@ class DecisionRecordFilterTest {
             List.of(),
             List.of());
 
-    assertThat(decisionRecordFilter.worthRecording(dead, refused, () -> allowed)).isFalse();
-    assertThat(decisionRecordFilter.worthRecording(dead, failover, () -> allowed)).isTrue();
+    assertThat(decisionRecordFilter.worthRecording(deadSnapshot, refusal, () -> rateLimitAllows))
+        .isFalse();
+    assertThat(
+            decisionRecordFilter.worthRecording(
+                deadSnapshot, failoverDecision, () -> rateLimitAllows))
+        .isTrue();
   }
 
   @Test
   void unknownDiagnosisIsNotARecovery() {
-    assertThat(recorded(Kind.UNKNOWN, 0)).isFalse();
-    assertThat(recorded(Kind.PRIMARY_SUSPECTED, 1)).isTrue();
-    assertThat(recorded(Kind.UNKNOWN, 2)).isFalse();
-    assertThat(recorded(Kind.HEALTHY, 3)).isTrue();
-    assertThat(recorded(Kind.HEALTHY, 4)).isFalse();
+    assertThat(isRecorded(Kind.UNKNOWN, 0)).isFalse();
+    assertThat(isRecorded(Kind.PRIMARY_SUSPECTED, 1)).isTrue();
+    assertThat(isRecorded(Kind.UNKNOWN, 2)).isFalse();
+    assertThat(isRecorded(Kind.HEALTHY, 3)).isTrue();
+    assertThat(isRecorded(Kind.HEALTHY, 4)).isFalse();
   }
 
-  private int count(int fromMs, int toMs) {
-    int recorded = 0;
+  private int countRecorded(int fromMs, int toMs) {
+    int recordedCount = 0;
     for (int ms = fromMs; ms < toMs; ms += 250) {
-      recorded += recorded(Kind.PRIMARY_UNREACHABLE, ms) ? 1 : 0;
+      recordedCount += isRecorded(Kind.PRIMARY_UNREACHABLE, ms) ? 1 : 0;
     }
-    return recorded;
+    return recordedCount;
   }
 
-  private boolean recorded(Kind kind, long ms) {
-    return recorded(kind, ms, true);
+  private boolean isRecorded(Kind kind, long ms) {
+    return isRecorded(kind, ms, true);
   }
 
-  private boolean recorded(Kind kind, long ms, boolean leading) {
+  private boolean isRecorded(Kind kind, long ms, boolean leading) {
     DecisionSnapshot snapshot = snapshot(kind, ms, leading);
-    return decisionRecordFilter.worthRecording(snapshot, snapshot.decide(), () -> allowed);
+    return decisionRecordFilter.worthRecording(snapshot, snapshot.decide(), () -> rateLimitAllows);
   }
 
   private static DecisionSnapshot snapshot(Kind kind, long ms, boolean leading) {

@@ -11,60 +11,63 @@ import org.junit.jupiter.api.Test;
 
 class RestartOrderTest {
   private static final List<String> STANDBYS = List.of("b", "c");
-  private static final List<JobStep> ROLLING = RestartOrder.withSwitchover(STANDBYS, "a", "b");
+  private static final List<JobStep> ROLLING_STEPS =
+      RestartOrder.withSwitchover(STANDBYS, "a", "b");
 
   @Test
   void raisedLimitRestartsStandbysFirst() {
-    List<Limit> raised = from100("max_connections", 200, 200, 200);
+    List<Limit> raisedLimits = limitsChangedFrom100("max_connections", 200, 200, 200);
 
-    assertThat(RestartOrder.conflict(ROLLING, "a", raised)).isEmpty();
-    assertThat(RestartOrder.inPlace(STANDBYS, "a", raised))
+    assertThat(RestartOrder.conflict(ROLLING_STEPS, "a", raisedLimits)).isEmpty();
+    assertThat(RestartOrder.inPlace(STANDBYS, "a", raisedLimits))
         .map(JobStep::node)
         .containsExactly("b", "c", "a");
   }
 
   @Test
   void loweredLimitNeedsThePrimaryFirst() {
-    List<Limit> lowered = from100("max_connections", 50, 50, 50);
-    List<JobStep> steps = RestartOrder.inPlace(STANDBYS, "a", lowered);
+    List<Limit> loweredLimits = limitsChangedFrom100("max_connections", 50, 50, 50);
+    List<JobStep> steps = RestartOrder.inPlace(STANDBYS, "a", loweredLimits);
 
-    assertThat(RestartOrder.conflict(ROLLING, "a", lowered).orElseThrow())
+    assertThat(RestartOrder.conflict(ROLLING_STEPS, "a", loweredLimits).orElseThrow())
         .contains("50 on standby b", "in place");
     assertThat(steps.getFirst().action()).isEqualTo(StepAction.RESTART_PRIMARY);
-    assertThat(RestartOrder.conflict(steps, "a", lowered)).isEmpty();
+    assertThat(RestartOrder.conflict(steps, "a", loweredLimits)).isEmpty();
   }
 
   @Test
   void formerPrimaryMustMatchItsSuccessor() {
     assertThat(
-            RestartOrder.conflict(ROLLING, "a", from100("max_connections", 100, 200, 200))
+            RestartOrder.conflict(
+                    ROLLING_STEPS, "a", limitsChangedFrom100("max_connections", 100, 200, 200))
                 .orElseThrow())
         .contains("100 on standby a but 200 on primary b", "same value");
   }
 
   @Test
-  void switchingBackIsCheckedToo() {
-    List<Limit> onlyPrimary = from100("max_connections", 200, 100, 100);
-    List<JobStep> steps = new ArrayList<>(ROLLING);
+  void switchbackIsCheckedForLimitConflicts() {
+    List<Limit> primaryOnlyLimits = limitsChangedFrom100("max_connections", 200, 100, 100);
+    List<JobStep> steps = new ArrayList<>(ROLLING_STEPS);
     steps.add(StepAction.SWITCHOVER.on("a"));
 
-    assertThat(RestartOrder.conflict(ROLLING, "a", onlyPrimary)).isEmpty();
-    assertThat(RestartOrder.conflict(steps, "a", onlyPrimary).orElseThrow())
+    assertThat(RestartOrder.conflict(ROLLING_STEPS, "a", primaryOnlyLimits)).isEmpty();
+    assertThat(RestartOrder.conflict(steps, "a", primaryOnlyLimits).orElseThrow())
         .contains("200 on primary a");
   }
 
   @Test
-  void raisingOneLimitAndLoweringAnotherHasNoOrder() {
-    List<Limit> mixed = new ArrayList<>(from100("max_connections", 50, 50, 50));
-    mixed.addAll(from100("max_wal_senders", 200, 200, 200));
+  void noValidOrderWhenLimitsAreRaisedAndLowered() {
+    List<Limit> mixedLimits = new ArrayList<>(limitsChangedFrom100("max_connections", 50, 50, 50));
+    mixedLimits.addAll(limitsChangedFrom100("max_wal_senders", 200, 200, 200));
 
     assertThat(
-            RestartOrder.conflict(RestartOrder.inPlace(STANDBYS, "a", mixed), "a", mixed)
+            RestartOrder.conflict(
+                    RestartOrder.inPlace(STANDBYS, "a", mixedLimits), "a", mixedLimits)
                 .orElseThrow())
         .contains("separate restarts");
   }
 
-  private static List<Limit> from100(String setting, long a, long b, long c) {
+  private static List<Limit> limitsChangedFrom100(String setting, long a, long b, long c) {
     return List.of(
         new Limit("a", setting, 100, a),
         new Limit("b", setting, 100, b),

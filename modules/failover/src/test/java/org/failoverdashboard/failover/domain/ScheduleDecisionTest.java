@@ -25,11 +25,11 @@ class ScheduleDecisionTest {
   void submitsWithinTheWindowAndCancelsAfterIt(
       Window window,
       @Nullable String obstacle,
-      @Nullable String barred,
+      @Nullable String denialReason,
       long seconds,
-      boolean order,
-      @Nullable String callOff) {
-    assertThat(ScheduleDecision.of(window, obstacle, barred, Duration.ofSeconds(seconds)))
-        .isEqualTo(new ScheduleDecision(callOff, order));
+      boolean submit,
+      @Nullable String cancelReason) {
+    assertThat(ScheduleDecision.of(window, obstacle, denialReason, Duration.ofSeconds(seconds)))
+        .isEqualTo(new ScheduleDecision(cancelReason, submit));
   }
 }

@@ -25,71 +25,74 @@ class ScheduledFailbackTest {
   private static final Instant EVENING = Instant.parse("2026-12-21T20:00:00Z");
   private static final long LONG = Duration.ofHours(1).toNanos();
 
-  private final Node away = node("away", "us", 1);
-  private final Node near = node("near", "uk", 2);
-  private final Node home = node("home", "eu", 3);
-  private Node primary = away;
+  private final Node remoteNode = node("away", "us", 1);
+  private final Node nearbyNode = node("near", "uk", 2);
+  private final Node homeNode = node("home", "eu", 3);
+  private Node primary = remoteNode;
   private String hours = "02:00-04:00";
-  private Set<String> closed = Set.of();
-  private long wellFor = LONG;
+  private Set<String> closedRegions = Set.of();
+  private long healthyDuration = LONG;
 
   @Test
   void schedulesForTheNextWindow() {
-    ScheduledFailback found = at(EVENING).orElseThrow();
+    ScheduledFailback failback = failbackAt(EVENING).orElseThrow();
 
-    assertThat(found.request().target()).isEqualTo("home");
-    assertThat(found.request().at())
+    assertThat(failback.request().target()).isEqualTo("home");
+    assertThat(failback.request().at())
         .as("not all at once")
         .isAfter("2026-12-22T02:00:00Z")
         .isBefore("2026-12-22T03:00:00Z");
-    assertThat(found.request().at().plus(found.request().window()))
+    assertThat(failback.request().at().plus(failback.request().window()))
         .isEqualTo("2026-12-22T04:00:00Z");
-    assertThat(at(EVENING.plusSeconds(60)).orElseThrow()).isEqualTo(found);
+    assertThat(failbackAt(EVENING.plusSeconds(60)).orElseThrow()).isEqualTo(failback);
   }
 
   @Test
   void usesTheRestOfAnOpenWindowWithTheSameKey() {
-    ScheduledFailback found = at(Instant.parse("2026-12-22T03:00:00Z")).orElseThrow();
+    ScheduledFailback failback = failbackAt(Instant.parse("2026-12-22T03:00:00Z")).orElseThrow();
 
-    assertThat(ScheduledFailback.wants(cluster(), found.request().target())).isTrue();
+    assertThat(ScheduledFailback.wants(cluster(), failback.request().target())).isTrue();
     assertThat(ScheduledFailback.wants(cluster(), "away")).isFalse();
 
-    assertThat(found.request().at()).isEqualTo("2026-12-22T03:00:10Z");
-    assertThat(found.request().window()).isEqualTo(Duration.ofMinutes(60).minusSeconds(10));
-    assertThat(found.key()).isEqualTo(at(EVENING).orElseThrow().key());
-    assertThat(at(Instant.parse("2026-12-22T03:59:00Z"))).as("too late").isEmpty();
+    assertThat(failback.request().at()).isEqualTo("2026-12-22T03:00:10Z");
+    assertThat(failback.request().window()).isEqualTo(Duration.ofMinutes(60).minusSeconds(10));
+    assertThat(failback.key()).isEqualTo(failbackAt(EVENING).orElseThrow().key());
+    assertThat(failbackAt(Instant.parse("2026-12-22T03:59:00Z"))).as("too late").isEmpty();
   }
 
   @Test
   void skipsARecentlyRecoveredRegion() {
-    wellFor = Duration.ofMinutes(9).toNanos();
+    healthyDuration = Duration.ofMinutes(9).toNanos();
 
-    assertThat(at(EVENING)).isEmpty();
+    assertThat(failbackAt(EVENING)).isEmpty();
   }
 
   @Test
   void usesTheNextRegionWhenThePreferredOneIsClosed() {
-    closed = Set.of("eu");
+    closedRegions = Set.of("eu");
 
-    assertThat(at(EVENING).orElseThrow().request().target()).isEqualTo("near");
+    assertThat(failbackAt(EVENING).orElseThrow().request().target()).isEqualTo("near");
   }
 
   @Test
   void schedulesNothingWithoutABetterRegion() {
-    primary = home;
-    assertThat(at(EVENING)).isEmpty();
+    primary = homeNode;
+    assertThat(failbackAt(EVENING)).isEmpty();
 
-    primary = away;
+    primary = remoteNode;
     hours = "ask";
-    assertThat(at(EVENING)).isEmpty();
+    assertThat(failbackAt(EVENING)).isEmpty();
   }
 
-  private Optional<ScheduledFailback> at(Instant now) {
+  private Optional<ScheduledFailback> failbackAt(Instant now) {
     Cluster cluster = cluster();
     return ScheduledFailback.of(
         new ClusterObservations(
-            cluster, cluster.nodes().stream().map(node -> streams(node, LONG - wellFor)).toList()),
-        closed,
+            cluster,
+            cluster.nodes().stream()
+                .map(node -> streamingObservations(node, LONG - healthyDuration))
+                .toList()),
+        closedRegions,
         now,
         LONG);
   }
@@ -103,16 +106,27 @@ class ScheduledFailbackTest {
         new ClusterId(new UUID(0, 9)),
         "orders",
         policy,
-        List.of(away, near, home),
+        List.of(remoteNode, nearbyNode, homeNode),
         1,
         primary.id(),
         false,
         0);
   }
 
-  private static NodeObservations streams(Node node, long since) {
+  private static NodeObservations streamingObservations(Node node, long streamingSince) {
     return new NodeObservations(
-        node, null, null, null, null, null, WriteStatus.UNKNOWN, null, null, null, since, null);
+        node,
+        null,
+        null,
+        null,
+        null,
+        null,
+        WriteStatus.UNKNOWN,
+        null,
+        null,
+        null,
+        streamingSince,
+        null);
   }
 
   private static Node node(String name, String region, int number) {

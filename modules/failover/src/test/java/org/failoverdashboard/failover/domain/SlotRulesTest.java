@@ -26,20 +26,20 @@ import org.junit.jupiter.api.Test;
 
 /** Alpha is the primary; beta and gamma stream from it, each by the slot of its name. */
 class SlotRulesTest {
-  private static final long LIMIT = 1_000;
+  private static final long LIMIT_BYTES = 1_000;
 
   private final Node alpha = node("alpha", 1, Promotion.ALLOWED, false);
   private Node beta = node("beta", 2, Promotion.ALLOWED, false);
   private Node gamma = node("gamma", 3, Promotion.ALLOWED, false);
   private final Map<String, List<ReplicationSlot>> slots = new HashMap<>();
-  private final Map<NodeId, String> known = new HashMap<>();
-  private final List<String> silent = new ArrayList<>();
-  private boolean primaryWrites = true;
-  private Set<String> awaited = Set.of();
+  private final Map<NodeId, String> slotNames = new HashMap<>();
+  private final List<String> unresponsiveNodes = new ArrayList<>();
+  private boolean primaryWritable = true;
+  private Set<String> awaitedNames = Set.of();
 
   SlotRulesTest() {
-    known.put(beta.id(), "beta");
-    known.put(gamma.id(), "gamma");
+    slotNames.put(beta.id(), "beta");
+    slotNames.put(gamma.id(), "gamma");
   }
 
   @Test
@@ -54,16 +54,16 @@ class SlotRulesTest {
 
   @Test
   void keepsActiveSlots() {
-    complete();
+    setUpAllSlots();
 
     assertThat(tasks()).isEmpty();
   }
 
   @Test
   void advancesAStandbysSlotUpToItsReplayPosition() {
-    complete();
-    holds("beta", new ReplicationSlot("gamma", false, new Lsn(40), 60, false, false));
-    holds("gamma", new ReplicationSlot("beta", false, new Lsn(40), 60, false, false));
+    setUpAllSlots();
+    setSlots("beta", new ReplicationSlot("gamma", false, new Lsn(40), 60, false, false));
+    setSlots("gamma", new ReplicationSlot("beta", false, new Lsn(40), 60, false, false));
 
     assertThat(tasks())
         .containsExactlyInAnyOrder(
@@ -73,8 +73,8 @@ class SlotRulesTest {
 
   @Test
   void doesNotAdvanceADirectStandbysSlotOnThePrimary() {
-    complete();
-    holds(
+    setUpAllSlots();
+    setSlots(
         "alpha",
         new ReplicationSlot("beta", true, new Lsn(40), 60, false, false),
         new ReplicationSlot("gamma", false, new Lsn(1), 99, false, false));
@@ -84,15 +84,15 @@ class SlotRulesTest {
 
   /** Gamma streams from beta. */
   @Test
-  void advancesACascadesSlotOnThePrimary() {
-    cascade();
-    holds(
+  void advancesCascadingStandbySlotOnPrimary() {
+    setUpCascade();
+    setSlots(
         "alpha",
         new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
-        new ReplicationSlot("gamma", false, new Lsn(1), LIMIT + 1, false, false));
+        new ReplicationSlot("gamma", false, new Lsn(1), LIMIT_BYTES + 1, false, false));
     assertThat(tasks()).containsExactly(new Advance(alpha, "gamma", new Lsn(80)));
 
-    silent.add("gamma");
+    unresponsiveNodes.add("gamma");
     assertThat(tasks())
         .as("beta hears it")
         .containsExactly(new Advance(alpha, "gamma", new Lsn(75)));
@@ -100,9 +100,9 @@ class SlotRulesTest {
 
   /** It keeps rows that gamma asks for by the other slot. */
   @Test
-  void clearsTheXminOfACascadesSlotOnThePrimary() {
-    cascade();
-    holds(
+  void clearsXminOfCascadingStandbySlotOnPrimary() {
+    setUpCascade();
+    setSlots(
         "alpha",
         new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
         new ReplicationSlot("gamma", false, new Lsn(80), 0, false, true));
@@ -112,9 +112,9 @@ class SlotRulesTest {
 
   @Test
   void ownerStreamingElsewhereNeedsNoBaseBackup() {
-    cascade();
-    silent.add("gamma");
-    holds(
+    setUpCascade();
+    unresponsiveNodes.add("gamma");
+    setSlots(
         "alpha",
         new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
         new ReplicationSlot("gamma", false, null, 0, true, false));
@@ -124,12 +124,12 @@ class SlotRulesTest {
 
   @Test
   void neverDropsAnUnknownSlot() {
-    complete();
-    holds(
+    setUpAllSlots();
+    setSlots(
         "alpha",
         new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
         new ReplicationSlot("gamma", true, new Lsn(80), 0, false, false),
-        new ReplicationSlot("backup", false, new Lsn(1), LIMIT + 1, false, false));
+        new ReplicationSlot("backup", false, new Lsn(1), LIMIT_BYTES + 1, false, false));
 
     assertThat(tasks())
         .singleElement()
@@ -140,35 +140,35 @@ class SlotRulesTest {
 
   @Test
   void neverDropsAnActiveSlot() {
-    complete();
-    holds(
+    setUpAllSlots();
+    setSlots(
         "alpha",
         new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
-        new ReplicationSlot("gamma", true, new Lsn(1), LIMIT + 1, false, false));
+        new ReplicationSlot("gamma", true, new Lsn(1), LIMIT_BYTES + 1, false, false));
 
     assertThat(tasks()).isEmpty();
   }
 
   @Test
   void warnsThenDropsADeadNodesSlotAtTheLimit() {
-    complete();
-    silent.add("gamma");
-    holds(
+    setUpAllSlots();
+    unresponsiveNodes.add("gamma");
+    setSlots(
         "alpha",
         new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
-        new ReplicationSlot("gamma", false, new Lsn(1), LIMIT / 2, false, false));
+        new ReplicationSlot("gamma", false, new Lsn(1), LIMIT_BYTES / 2, false, false));
     assertThat(tasks()).isEmpty();
 
-    holds(
+    setSlots(
         "alpha",
         new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
-        new ReplicationSlot("gamma", false, new Lsn(1), LIMIT / 2 + 1, false, false));
+        new ReplicationSlot("gamma", false, new Lsn(1), LIMIT_BYTES / 2 + 1, false, false));
     assertThat(tasks()).singleElement().isInstanceOf(Warn.class);
 
-    holds(
+    setSlots(
         "alpha",
         new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
-        new ReplicationSlot("gamma", false, new Lsn(1), LIMIT + 1, false, false));
+        new ReplicationSlot("gamma", false, new Lsn(1), LIMIT_BYTES + 1, false, false));
     assertThat(tasks())
         .singleElement()
         .isEqualTo(
@@ -182,8 +182,8 @@ class SlotRulesTest {
 
   @Test
   void createsNoSlotForAnUnresponsiveNode() {
-    complete();
-    silent.add("gamma");
+    setUpAllSlots();
+    unresponsiveNodes.add("gamma");
     slots.clear();
 
     assertThat(tasks()).containsExactly(new Create(alpha, "beta", beta));
@@ -191,8 +191,8 @@ class SlotRulesTest {
 
   @Test
   void dropsARejoinedNodesOwnSlot() {
-    complete();
-    holds(
+    setUpAllSlots();
+    setSlots(
         "beta",
         new ReplicationSlot("gamma", false, new Lsn(80), 0, false, false),
         new ReplicationSlot("beta", false, new Lsn(1), 9, false, false));
@@ -203,10 +203,10 @@ class SlotRulesTest {
   /** Its logical subscribers would get nothing any more. */
   @Test
   void advancesItsOwnSlotWhenSubscribersWaitForIt() {
-    complete();
-    known.put(alpha.id(), "alpha");
-    awaited = Set.of("alpha", "beta", "gamma");
-    holds(
+    setUpAllSlots();
+    slotNames.put(alpha.id(), "alpha");
+    awaitedNames = Set.of("alpha", "beta", "gamma");
+    setSlots(
         "alpha",
         new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
         new ReplicationSlot("gamma", true, new Lsn(80), 0, false, false),
@@ -217,7 +217,7 @@ class SlotRulesTest {
 
   @Test
   void skipsNonPromotableAndMaintenanceNodes() {
-    complete();
+    setUpAllSlots();
     gamma = node("gamma", 3, Promotion.NEVER, false);
     assertThat(tasks()).containsExactly(new Drop(gamma, "beta", "gamma will not be the primary"));
 
@@ -228,12 +228,12 @@ class SlotRulesTest {
   /** It finds its WAL there when its link is back. */
   @Test
   void relayKeepsTheSlotOfItsDownstream() {
-    cascade();
+    setUpCascade();
     beta = node("beta", 2, Promotion.NEVER, false);
-    holds("beta", new ReplicationSlot("gamma", false, new Lsn(75), 0, false, false));
+    setSlots("beta", new ReplicationSlot("gamma", false, new Lsn(75), 0, false, false));
     assertThat(tasks()).isEmpty();
 
-    holds("beta", new ReplicationSlot("gamma", false, new Lsn(75), 0, false, true));
+    setSlots("beta", new ReplicationSlot("gamma", false, new Lsn(75), 0, false, true));
     assertThat(tasks())
         .containsExactly(
             new Warn(
@@ -241,26 +241,27 @@ class SlotRulesTest {
                 "gamma",
                 "it is inactive, and it keeps VACUUM on the primary from removing rows"));
 
-    holds("beta", new ReplicationSlot("gamma", false, new Lsn(75), LIMIT + 1, false, true));
+    setSlots(
+        "beta", new ReplicationSlot("gamma", false, new Lsn(75), LIMIT_BYTES + 1, false, true));
     assertThat(tasks()).singleElement().isInstanceOf(Drop.class);
   }
 
   /** A new one would begin where beta restarts from, and gamma finds less there than it needs. */
   @Test
-  void keepsTheSlotOfADisconnectedCascade() {
-    cascade();
-    holds("beta", new ReplicationSlot("gamma", false, new Lsn(75), 0, false, true));
+  void keepsSlotOfDisconnectedCascadingStandby() {
+    setUpCascade();
+    setSlots("beta", new ReplicationSlot("gamma", false, new Lsn(75), 0, false, true));
     assertThat(tasks()).as("it is up").containsExactly(new Advance(beta, "gamma", new Lsn(80)));
 
-    silent.add("gamma");
+    unresponsiveNodes.add("gamma");
     assertThat(tasks()).singleElement().isInstanceOf(Warn.class);
   }
 
   /** Before 18 a standby may stream by one. */
   @Test
   void recreatesAnInvalidatedSlotEvenIfActive() {
-    complete();
-    holds(
+    setUpAllSlots();
+    setSlots(
         "alpha",
         new ReplicationSlot("beta", false, null, 0, true, false),
         new ReplicationSlot("gamma", true, new Lsn(80), 0, true, false));
@@ -274,17 +275,17 @@ class SlotRulesTest {
   /** As people make them who leave out {@code immediately_reserve}. */
   @Test
   void recreatesASlotThatReservesNoWal() {
-    complete();
-    holds("beta", new ReplicationSlot("gamma", false, null, 0, false, false));
+    setUpAllSlots();
+    setSlots("beta", new ReplicationSlot("gamma", false, null, 0, false, false));
 
     assertThat(tasks()).containsExactly(new Renew(beta, "gamma", "it reserved no WAL"));
   }
 
   @Test
   void dropsADeadNodesInvalidatedSlot() {
-    complete();
-    silent.add("gamma");
-    holds(
+    setUpAllSlots();
+    unresponsiveNodes.add("gamma");
+    setSlots(
         "alpha",
         new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
         new ReplicationSlot("gamma", false, null, 0, true, false));
@@ -297,13 +298,13 @@ class SlotRulesTest {
   /** On the primary it says what its standby still reads. */
   @Test
   void recreatesASlotWithAStaleXmin() {
-    complete();
-    holds(
+    setUpAllSlots();
+    setSlots(
         "alpha",
         new ReplicationSlot("beta", false, new Lsn(80), 0, false, true),
         new ReplicationSlot("gamma", true, new Lsn(80), 0, false, true));
-    holds("beta", new ReplicationSlot("gamma", false, new Lsn(80), 0, false, true));
-    holds("gamma", new ReplicationSlot("backup", false, new Lsn(80), 0, false, true));
+    setSlots("beta", new ReplicationSlot("gamma", false, new Lsn(80), 0, false, true));
+    setSlots("gamma", new ReplicationSlot("backup", false, new Lsn(80), 0, false, true));
 
     assertThat(tasks())
         .satisfiesExactlyInAnyOrder(
@@ -311,16 +312,16 @@ class SlotRulesTest {
             task -> assertThat(task).isEqualTo(new Create(gamma, "beta", beta)),
             task ->
                 assertThat(task).isInstanceOf(Warn.class).extracting("slot").isEqualTo("backup"));
-    silent.add("gamma");
+    unresponsiveNodes.add("gamma");
     assertThat(tasks()).singleElement().isInstanceOf(Renew.class);
   }
 
   /** An old primary that was stopped in order comes back with the slot of whoever leads by now. */
   @Test
   void clearsTheXminOfThePrimarysSlotOnAStandby() {
-    complete();
-    known.put(alpha.id(), "alpha");
-    holds(
+    setUpAllSlots();
+    slotNames.put(alpha.id(), "alpha");
+    setSlots(
         "beta",
         new ReplicationSlot("gamma", false, new Lsn(80), 0, false, false),
         new ReplicationSlot("alpha", false, new Lsn(80), 0, false, true));
@@ -334,8 +335,8 @@ class SlotRulesTest {
 
   @Test
   void slotNameSharedByTwoNodesHasNoOwner() {
-    complete();
-    known.put(alpha.id(), "gamma");
+    setUpAllSlots();
+    slotNames.put(alpha.id(), "gamma");
     slots.clear();
 
     assertThat(tasks()).extracting(SlotTask::slot).containsOnly("beta");
@@ -343,34 +344,34 @@ class SlotRulesTest {
 
   @Test
   void doesNothingWithoutAWritablePrimary() {
-    primaryWrites = false;
+    primaryWritable = false;
     assertThat(tasks()).isEmpty();
 
-    primaryWrites = true;
-    silent.add("alpha");
+    primaryWritable = true;
+    unresponsiveNodes.add("alpha");
     assertThat(tasks()).isEmpty();
   }
 
-  private void complete() {
-    holds(
+  private void setUpAllSlots() {
+    setSlots(
         "alpha",
         new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
         new ReplicationSlot("gamma", true, new Lsn(80), 0, false, false));
-    holds("beta", new ReplicationSlot("gamma", false, new Lsn(80), 0, false, false));
-    holds("gamma", new ReplicationSlot("beta", false, new Lsn(80), 0, false, false));
+    setSlots("beta", new ReplicationSlot("gamma", false, new Lsn(80), 0, false, false));
+    setSlots("gamma", new ReplicationSlot("beta", false, new Lsn(80), 0, false, false));
   }
 
-  private void cascade() {
-    complete();
-    holds(
+  private void setUpCascade() {
+    setUpAllSlots();
+    setSlots(
         "alpha",
         new ReplicationSlot("beta", true, new Lsn(80), 0, false, false),
         new ReplicationSlot("gamma", false, new Lsn(80), 0, false, false));
-    holds("beta", new ReplicationSlot("gamma", true, new Lsn(75), 0, false, false));
+    setSlots("beta", new ReplicationSlot("gamma", true, new Lsn(75), 0, false, false));
   }
 
-  private void holds(String node, ReplicationSlot... held) {
-    slots.put(node, new ArrayList<>(List.of(held)));
+  private void setSlots(String node, ReplicationSlot... nodeSlots) {
+    slots.put(node, new ArrayList<>(List.of(nodeSlots)));
   }
 
   private List<SlotTask> tasks() {
@@ -385,14 +386,14 @@ class SlotRulesTest {
             false,
             1);
     List<ServerSlotState> servers = new ArrayList<>();
-    add(servers, server(alpha, !primaryWrites, "", 100, 100));
-    add(servers, server(beta, true, "beta", 100, 90));
-    add(servers, server(gamma, true, "gamma", 80, 70));
-    return SlotRules.tasks(cluster, servers, known);
+    addIfResponding(servers, server(alpha, !primaryWritable, "", 100, 100));
+    addIfResponding(servers, server(beta, true, "beta", 100, 90));
+    addIfResponding(servers, server(gamma, true, "gamma", 80, 70));
+    return SlotRules.tasks(cluster, servers, slotNames);
   }
 
-  private void add(List<ServerSlotState> servers, ServerSlotState server) {
-    if (!silent.contains(server.node().name())) {
+  private void addIfResponding(List<ServerSlotState> servers, ServerSlotState server) {
+    if (!unresponsiveNodes.contains(server.node().name())) {
       servers.add(server);
     }
   }
@@ -404,14 +405,14 @@ class SlotRulesTest {
         standby,
         slot,
         "",
-        awaited,
+        awaitedNames,
         new Lsn(flushed),
         new Lsn(replayed),
         slots.getOrDefault(node.name(), List.of()));
   }
 
   private static Policy policy() {
-    return Policy.FASTEST.with(PolicyField.SLOT_LIMIT_BYTES, LIMIT);
+    return Policy.FASTEST.with(PolicyField.SLOT_LIMIT_BYTES, LIMIT_BYTES);
   }
 
   private static Node node(String name, int number, Promotion promotion, boolean maintenance) {

@@ -34,122 +34,124 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a circuit breaker release applies once on every instance. */
 class CircuitBreakerReleaseIT extends LeaderClusterFixture {
-  private static final MassFailureDetector.Limits ANY_IS_A_STORM =
+  private static final MassFailureDetector.Limits TRIP_ON_FIRST_FAILURE =
       new MassFailureDetector.Limits(1, 1, Duration.ofMinutes(1), Duration.ofHours(1));
 
-  private final List<DomainEvent> recorded = new ArrayList<>();
+  private final List<DomainEvent> recordedEvents = new ArrayList<>();
 
   @BeforeEach
-  void nothingRecorded() {
-    recorded.clear();
+  void clearRecordedEvents() {
+    recordedEvents.clear();
   }
 
   @Test
   void releaseAppliesOnceOnOtherInstances() throws SQLException {
-    MassFailureDetector ours = engaged();
-    MassFailureDetector theirs = engaged();
-    JdbcCircuitBreakerService here = massFailures("here", ours);
-    JdbcCircuitBreakerService there = massFailures("there", theirs);
-    here.read();
-    there.read();
+    MassFailureDetector localDetector = trippedDetector();
+    MassFailureDetector remoteDetector = trippedDetector();
+    JdbcCircuitBreakerService localService = circuitBreakerService("here", localDetector);
+    JdbcCircuitBreakerService remoteService = circuitBreakerService("there", remoteDetector);
+    localService.pollReleases();
+    remoteService.pollReleases();
 
-    CircuitBreakerState off = here.release(ADMIN, " the region is lost indeed ");
-    there.read();
+    CircuitBreakerState releasedState = localService.release(ADMIN, " the region is lost indeed ");
+    remoteService.pollReleases();
 
-    assertThat(off.on()).isFalse();
-    assertThat(ours.isTripped()).isFalse();
-    assertThat(theirs.isTripped()).isFalse();
+    assertThat(releasedState.on()).isFalse();
+    assertThat(localDetector.isTripped()).isFalse();
+    assertThat(remoteDetector.isTripped()).isFalse();
     assertThat(events)
         .extracting(DomainEvent::type, DomainEvent::actor, DomainEvent::reason)
         .containsExactly(tuple("fleet.storm_brake_released", ADMIN, "the region is lost indeed"));
 
-    assertThat(recorded).isEqualTo(events);
+    assertThat(recordedEvents).isEqualTo(events);
 
-    storm(ours, 10);
-    storm(theirs, 10);
-    here.read();
-    there.read();
+    reportDeadPrimary(localDetector, 10);
+    reportDeadPrimary(remoteDetector, 10);
+    localService.pollReleases();
+    remoteService.pollReleases();
 
-    assertThat(ours.isTripped()).isTrue();
-    assertThat(theirs.isTripped()).isTrue();
+    assertThat(localDetector.isTripped()).isTrue();
+    assertThat(remoteDetector.isTripped()).isTrue();
   }
 
   @Test
   void ignoresAReleaseFromBeforeStartup() throws SQLException {
-    massFailures("here", engaged()).release(ADMIN, "why");
-    MassFailureDetector later = engaged();
+    circuitBreakerService("here", trippedDetector()).release(ADMIN, "why");
+    MassFailureDetector laterDetector = trippedDetector();
 
-    massFailures("there", later).read();
+    circuitBreakerService("there", laterDetector).pollReleases();
 
-    assertThat(later.isTripped()).isTrue();
+    assertThat(laterDetector.isTripped()).isTrue();
   }
 
   @Test
   void releaseRequiresATrippedBreakerAndAReason() throws SQLException {
-    MassFailureDetector on = engaged();
-    JdbcCircuitBreakerService off = massFailures("here", new MassFailureDetector(ANY_IS_A_STORM));
+    MassFailureDetector trippedDetector = trippedDetector();
+    JdbcCircuitBreakerService untrippedService =
+        circuitBreakerService("here", new MassFailureDetector(TRIP_ON_FIRST_FAILURE));
 
-    assertThatThrownBy(() -> off.release(ADMIN, "why"))
+    assertThatThrownBy(() -> untrippedService.release(ADMIN, "why"))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining("instance here has not tripped");
-    assertThatThrownBy(() -> massFailures("here", on).release(ADMIN, " "))
+    assertThatThrownBy(() -> circuitBreakerService("here", trippedDetector).release(ADMIN, " "))
         .isInstanceOf(InvalidInputException.class);
-    assertThat(on.isTripped()).isTrue();
-    assertThat(massFailures("here", on).newest()).isNull();
+    assertThat(trippedDetector.isTripped()).isTrue();
+    assertThat(circuitBreakerService("here", trippedDetector).findLatestReleaseId()).isNull();
     assertThat(events).isEmpty();
-    assertThat(recorded).isEmpty();
+    assertThat(recordedEvents).isEmpty();
   }
 
   @Test
   void releaseFailsIfItsEventCannotBeStored() throws SQLException {
-    MassFailureDetector on = engaged();
-    JdbcCircuitBreakerService here = massFailures("here", on);
-    history =
+    MassFailureDetector trippedDetector = trippedDetector();
+    JdbcCircuitBreakerService localService = circuitBreakerService("here", trippedDetector);
+    eventStore =
         (_, _) -> {
           throw new SQLException("no room");
         };
 
-    assertThatThrownBy(() -> here.release(ADMIN, "why"))
+    assertThatThrownBy(() -> localService.release(ADMIN, "why"))
         .isInstanceOf(ControlDatabaseException.class);
 
-    assertThat(here.newest()).isNull();
-    assertThat(on.isTripped()).isTrue();
+    assertThat(localService.findLatestReleaseId()).isNull();
+    assertThat(trippedDetector.isTripped()).isTrue();
     assertThat(events).isEmpty();
   }
 
-  private MassFailureDetector engaged() {
-    MassFailureDetector massFailures = new MassFailureDetector(ANY_IS_A_STORM);
-    storm(massFailures, 1);
+  private MassFailureDetector trippedDetector() {
+    MassFailureDetector massFailures = new MassFailureDetector(TRIP_ON_FIRST_FAILURE);
+    reportDeadPrimary(massFailures, 1);
     return massFailures;
   }
 
   /** Nobody elsewhere could testify. */
-  private void storm(MassFailureDetector massFailures, int number) {
-    Cluster like = known();
+  private void reportDeadPrimary(MassFailureDetector massFailures, int number) {
+    Cluster template = cluster();
     ClusterId id = new ClusterId(new UUID(0, number));
-    Cluster cluster = new Cluster(id, "c", like.policy(), List.of(old), 0, old.id(), false, 0);
-    ClusterObserved dead =
+    Cluster cluster =
+        new Cluster(id, "c", template.policy(), List.of(oldPrimary), 0, oldPrimary.id(), false, 0);
+    ClusterObserved deadCluster =
         new ClusterObserved(
-            new ClusterObservations(cluster, List.of(NodeObservations.none(old))),
-            new Diagnosis(Diagnosis.Kind.PRIMARY_DEAD, old.id(), "as the test says"));
+            new ClusterObservations(cluster, List.of(NodeObservations.none(oldPrimary))),
+            new Diagnosis(Diagnosis.Kind.PRIMARY_DEAD, oldPrimary.id(), "as the test says"));
     massFailures.update(
-        new RegionOutageDetector(List.of(dead), Map.of()), new SystemTime().nanoTime());
+        new RegionOutageDetector(List.of(deadCluster), Map.of()), new SystemTime().nanoTime());
   }
 
-  private JdbcCircuitBreakerService massFailures(
-      String observer, MassFailureDetector massFailures) {
+  private JdbcCircuitBreakerService circuitBreakerService(
+      String instanceName, MassFailureDetector massFailures) {
     SystemTime time = new SystemTime();
     UuidV7 ids = new UuidV7(time, new SecureRandom());
     EventEmitter emitter = new EventEmitter(events::add, ids, time);
-    Actor actor = Actor.observer(observer);
+    Actor actor = Actor.observer(instanceName);
     return new JdbcCircuitBreakerService(
         new FailoverCircuitBreaker(massFailures, List::of, lease, emitter, actor, time),
         database,
-        (connection, told) -> {
-          history.append(connection, told);
-          recorded.addAll(told);
+        (connection, newEvents) -> {
+          eventStore.append(connection, newEvents);
+          recordedEvents.addAll(newEvents);
         },
         lease,
-        observer);
+        instanceName);
   }
 }

@@ -19,14 +19,14 @@ import org.junit.jupiter.api.Test;
 class DrillMarkerTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
 
-  private final List<DomainEvent> told = new ArrayList<>();
+  private final List<DomainEvent> events = new ArrayList<>();
 
   @Test
   void marksASimulatedPrimaryFailure() {
-    tell("incident.suspected", outageOf("orders", "orders-eu", true));
+    emitEvent("incident.suspected", outageOf("orders", "orders-eu", true));
 
-    assertThat(told.getFirst().payload()).containsEntry("kind", "DRILL");
-    assertThat(told.getFirst().reason())
+    assertThat(events.getFirst().payload()).containsEntry("kind", "DRILL");
+    assertThat(events.getFirst().reason())
         .isEqualTo("it is gone (simulated: outage on node orders-eu of orders, by ada)");
   }
 
@@ -45,9 +45,9 @@ class DrillMarkerTest {
   void ignoresANonFatalFault() {
     Place primary = new Place("orders", "orders-eu", null, true);
     Place link = new Place("orders", "orders-eu", "orders-us", true);
-    assertUnmarked("incident.suspected", simulated(SimulatedFault.LAG, primary));
-    assertUnmarked("incident.suspected", simulated(SimulatedFault.PARTITION, primary));
-    assertUnmarked("incident.suspected", simulated(SimulatedFault.OUTAGE, link));
+    assertUnmarked("incident.suspected", simulation(SimulatedFault.LAG, primary));
+    assertUnmarked("incident.suspected", simulation(SimulatedFault.PARTITION, primary));
+    assertUnmarked("incident.suspected", simulation(SimulatedFault.OUTAGE, link));
   }
 
   @Test
@@ -55,11 +55,11 @@ class DrillMarkerTest {
     assertUnmarked("incident.confirmed", outageOf("orders", "orders-eu", true));
   }
 
-  private void assertUnmarked(String type, Simulation running) {
-    assertThat(tell(type, running)).isSameAs(told.getLast());
+  private void assertUnmarked(String type, Simulation simulation) {
+    assertThat(emitEvent(type, simulation)).isSameAs(events.getLast());
   }
 
-  private DomainEvent tell(String type, Simulation running) {
+  private DomainEvent emitEvent(String type, Simulation simulation) {
     DomainEvent event =
         new DomainEvent(
             new UUID(0, 1),
@@ -70,15 +70,15 @@ class DrillMarkerTest {
             new UUID(0, 2),
             "it is gone",
             Map.of("primary", "orders-eu"));
-    new DrillMarker(() -> List.of(running), told::add).accept(event);
+    new DrillMarker(() -> List.of(simulation), events::add).accept(event);
     return event;
   }
 
-  private static Simulation outageOf(String cluster, String node, boolean real) {
-    return simulated(SimulatedFault.OUTAGE, new Place(cluster, node, null, real));
+  private static Simulation outageOf(String cluster, String node, boolean realFault) {
+    return simulation(SimulatedFault.OUTAGE, new Place(cluster, node, null, realFault));
   }
 
-  private static Simulation simulated(SimulatedFault fault, Place place) {
+  private static Simulation simulation(SimulatedFault fault, Place place) {
     return new Simulation(
         new UUID(0, 3),
         fault,

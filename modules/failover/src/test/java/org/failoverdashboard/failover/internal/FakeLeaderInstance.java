@@ -33,7 +33,9 @@ import org.jspecify.annotations.Nullable;
 public interface FakeLeaderInstance extends MonitoringService, Leadership {
   @Override
   default Optional<ClusterObserved> cluster(ClusterId id) {
-    return all().stream().filter(seen -> seen.observations().cluster().id().equals(id)).findFirst();
+    return all().stream()
+        .filter(observed -> observed.observations().cluster().id().equals(id))
+        .findFirst();
   }
 
   @Override
@@ -62,22 +64,22 @@ public interface FakeLeaderInstance extends MonitoringService, Leadership {
     return 1;
   }
 
-  static ClusterObserved seen(
-      Cluster cluster, Diagnosis.Kind kind, Function<Node, NodeObservations> each) {
+  static ClusterObserved observedCluster(
+      Cluster cluster, Diagnosis.Kind kind, Function<Node, NodeObservations> observeNode) {
     return new ClusterObserved(
-        new ClusterObservations(cluster, cluster.nodes().stream().map(each).toList()),
+        new ClusterObservations(cluster, cluster.nodes().stream().map(observeNode).toList()),
         new Diagnosis(kind, cluster.primary(), "as the test says"));
   }
 
-  static NodeObservations answered(Node node, ServerState state) {
-    return after(NodeObservations.none(node), new ProbeResult.Answered(state));
+  static NodeObservations respondingNode(Node node, ServerState state) {
+    return withProbeResult(NodeObservations.none(node), new ProbeResult.Answered(state));
   }
 
-  static NodeObservations refused(NodeObservations before) {
-    return after(before, new ProbeResult.Failed(FailureKind.REFUSED, "refused"));
+  static NodeObservations withRefusedProbe(NodeObservations before) {
+    return withProbeResult(before, new ProbeResult.Failed(FailureKind.REFUSED, "refused"));
   }
 
-  private static NodeObservations after(NodeObservations before, ProbeResult result) {
+  private static NodeObservations withProbeResult(NodeObservations before, ProbeResult result) {
     return before.after(new Observation(before.node().id(), "here", Instant.EPOCH, 0, result));
   }
 
@@ -116,21 +118,21 @@ public interface FakeLeaderInstance extends MonitoringService, Leadership {
   }
 
   /** What the rules decide from, in the middle of a calm night. */
-  static DecisionSnapshot snapshot(ClusterObserved seen, long nowNanos) {
+  static DecisionSnapshot snapshot(ClusterObserved observed, long nowNanos) {
     return new DecisionSnapshot(
-        seen.observations(),
-        seen.diagnosis(),
+        observed.observations(),
+        observed.diagnosis(),
         List.of(),
         new DecisionContext(true, true, false, Duration.ofHours(1), null, null, null),
         nowNanos);
   }
 
   /** Works in the thread that starts it. */
-  static Thread inPlace(Runnable work) {
+  static Thread sameThreadRunner(Runnable task) {
     return new Thread() {
       @Override
       public synchronized void start() {
-        work.run();
+        task.run();
       }
     };
   }

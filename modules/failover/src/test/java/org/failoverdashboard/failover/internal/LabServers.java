@@ -17,29 +17,30 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 /** Gives tests access to the lab's servers, as inventory nodes and directly as superuser. */
 public final class LabServers {
   /** The driver asks for a WAL sender only of servers that it knows to have them. */
-  public static final String AS_RECEIVER =
+  public static final String REPLICATION_URL_PARAMETERS =
       "assumeMinServerVersion=13&replication=database&preferQueryMode=simple";
 
   private LabServers() {}
 
   /** The first column of the first row; empty where there is none. */
-  public static String ask(LabNode node, String question) throws SQLException {
+  public static String queryValue(LabNode node, String query) throws SQLException {
     try (Connection connection = node.server().connect("postgres");
         Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(question)) {
+        ResultSet row = statement.executeQuery(query)) {
       return row.next() ? row.getString(1) : "";
     }
   }
 
   /** Asks until that is the answer. */
-  public static void awaitAnswer(LabNode node, String question, String answer) throws SQLException {
+  public static void awaitQueryResult(LabNode node, String query, String expected)
+      throws SQLException {
     Eventually.holds(
-        "%s on %s to return %s".formatted(question, node.name(), answer),
-        () -> answer.equals(ask(node, question)));
+        "%s on %s to return %s".formatted(query, node.name(), expected),
+        () -> expected.equals(queryValue(node, query)));
   }
 
   public static void awaitSetting(LabNode node, String name, String value) throws SQLException {
-    awaitAnswer(node, "show " + name, value);
+    awaitQueryResult(node, "show " + name, value);
   }
 
   public static void execute(LabNode node, String... commands) throws SQLException {
@@ -55,7 +56,7 @@ public final class LabServers {
 
   /** One connection of that user to each node, kept open. */
   public static class Connections implements NodeConnections, AutoCloseable {
-    private final Map<NodeId, Connection> open = new ConcurrentHashMap<>();
+    private final Map<NodeId, Connection> openConnections = new ConcurrentHashMap<>();
     private final String user;
     private final String password;
 
@@ -66,10 +67,10 @@ public final class LabServers {
 
     @Override
     public <T> T with(Node node, Duration timeout, Work<T> work) throws SQLException {
-      Connection connection = open.get(node.id());
+      Connection connection = openConnections.get(node.id());
       if (connection == null) {
         connection = connect(node);
-        open.put(node.id(), connection);
+        openConnections.put(node.id(), connection);
       }
       synchronized (connection) {
         return work.on(connection);
@@ -97,7 +98,7 @@ public final class LabServers {
     public Connection openReplicationConnection(Node node) throws SQLException {
       return DriverManager.getConnection(
           "jdbc:postgresql://%s/postgres?ApplicationName=failover-dashboard&%s"
-              .formatted(node.address(), AS_RECEIVER),
+              .formatted(node.address(), REPLICATION_URL_PARAMETERS),
           user,
           password);
     }
@@ -111,7 +112,7 @@ public final class LabServers {
 
     @Override
     public void close() throws SQLException {
-      for (Connection connection : open.values()) {
+      for (Connection connection : openConnections.values()) {
         connection.close();
       }
     }

@@ -44,19 +44,19 @@ public abstract class LeaderClusterFixture extends OneCluster {
   public static final Actor ADMIN = Actor.person("admin");
 
   public final List<DomainEvent> events = new ArrayList<>();
-  public EventStore history = (_, _) -> {};
+  public EventStore eventStore = (_, _) -> {};
   public LeaderLease lease;
-  public DecisionOutcome foreseen = DecisionOutcome.REFUSE;
+  public DecisionOutcome predictedOutcome = DecisionOutcome.REFUSE;
 
   @BeforeEach
-  void aLeader() throws SQLException {
+  void acquireLeadership() throws SQLException {
     lease = new LeaderLease(database, "here", new SystemTime(), Duration.ofMinutes(5));
     lease.renew();
     events.clear();
-    history = (_, _) -> {};
+    eventStore = (_, _) -> {};
   }
 
-  public static Request switchover(@Nullable String target, String reason) {
+  public static Request switchoverRequest(@Nullable String target, String reason) {
     return new Request("orders", Kind.SWITCHOVER, target, List.of(), reason);
   }
 
@@ -75,13 +75,19 @@ public abstract class LeaderClusterFixture extends OneCluster {
   }
 
   public Operation operation(UUID id) {
-    return orders().operation(id).orElseThrow();
+    return operationService().operation(id).orElseThrow();
   }
 
   public FailoverClaim claim(UUID id) throws FailoverLogException {
     PreFailoverTopology preFailoverTopology =
         new PreFailoverTopology(
-            known(), old.id(), new Lsn(1000), 1, SynchronousCommitConfig.UNKNOWN, false, null);
+            cluster(),
+            oldPrimary.id(),
+            new Lsn(1000),
+            1,
+            SynchronousCommitConfig.UNKNOWN,
+            false,
+            null);
     return repository()
         .claim(
             id,
@@ -92,13 +98,21 @@ public abstract class LeaderClusterFixture extends OneCluster {
   }
 
   public void complete(FailoverClaim claim) throws FailoverLogException {
-    repository().publish(claim, heir, true);
+    repository().publish(claim, candidate, true);
     repository().completed(claim);
   }
 
   public Decision decision(DecisionOutcome outcome) {
     return new Decision(
-        "a-rule", outcome, "because", heir.id(), List.of(), null, List.of(), List.of(), List.of());
+        "a-rule",
+        outcome,
+        "because",
+        candidate.id(),
+        List.of(),
+        null,
+        List.of(),
+        List.of(),
+        List.of());
   }
 
   public JdbcFailoverRepository repository() {
@@ -106,7 +120,7 @@ public abstract class LeaderClusterFixture extends OneCluster {
         database,
         lease.holder(),
         new PlaintextCipher(),
-        new FixedInventory(known()),
+        new FixedInventory(cluster()),
         "here",
         cluster -> {},
         Thread.ofVirtual().factory());
@@ -118,32 +132,32 @@ public abstract class LeaderClusterFixture extends OneCluster {
   }
 
   public AuditedDatabase audited() {
-    return new AuditedDatabase(database, history, emitter());
+    return new AuditedDatabase(database, eventStore, emitter());
   }
 
-  public DefaultOperationService orders() {
-    return orders(known());
+  public DefaultOperationService operationService() {
+    return operationService(cluster());
   }
 
-  public DefaultOperationService orders(Cluster cluster) {
+  public DefaultOperationService operationService(Cluster cluster) {
     return new DefaultOperationService(
         new FixedInventory(cluster),
         new OperationValidator(Set.of("cool-down")),
-        (_, _, _, _) -> decision(foreseen),
+        (_, _, _, _) -> decision(predictedOutcome),
         new OperationStore(audited()),
         new OperationReader(audited()),
         emitter(),
         () -> {});
   }
 
-  public Cluster known() {
+  public Cluster cluster() {
     return new Cluster(
         new ClusterId(CLUSTER),
         "orders",
         Policy.FASTEST,
-        List.of(old, heir),
+        List.of(oldPrimary, candidate),
         0,
-        old.id(),
+        oldPrimary.id(),
         false,
         0);
   }

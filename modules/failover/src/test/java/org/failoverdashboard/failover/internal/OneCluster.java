@@ -23,8 +23,8 @@ import org.postgresql.ds.PGSimpleDataSource;
 public abstract class OneCluster {
   public static final UUID CLUSTER = new UUID(0, 100);
 
-  public final Node old = node("old", 1);
-  public final Node heir = node("heir", 2);
+  public final Node oldPrimary = node("old", 1);
+  public final Node candidate = node("heir", 2);
   public ControlPostgres control;
   public PGSimpleDataSource database;
 
@@ -40,14 +40,14 @@ public abstract class OneCluster {
   }
 
   @BeforeEach
-  void oneCluster() throws SQLException {
+  void resetCluster() throws SQLException {
     database.setOptions(null);
     control.execute(
         "truncate lease, failover, failover_step, operation, vote, open_incident, stray_fence,"
             + " cluster, node, region, storm_brake_release cascade",
         "insert into region values ('here', 'Here', 0, 0, 'here', 0)",
         "insert into cluster (id, name, policy) values ('" + CLUSTER + "', 'orders', '{}')");
-    for (Node node : List.of(old, heir)) {
+    for (Node node : List.of(oldPrimary, candidate)) {
       control.execute(
           "insert into node (id, cluster_id, name, region_code, host, port, promotion, db_user,"
               + " db_name, password_reference) values ('%s', '%s', '%s', 'here', '%s', 5432,"
@@ -61,7 +61,8 @@ public abstract class OneCluster {
   }
 
   /** The session is killed between the change and its event. */
-  public static void kill(Connection connection, List<DomainEvent> told) throws SQLException {
+  public static void killSession(Connection connection, List<DomainEvent> events)
+      throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute("select pg_terminate_backend(pg_backend_pid())");
     }

@@ -7,7 +7,7 @@ import org.failoverdashboard.common.time.Time;
 
 /** The wall clock of the control database, and a monotonic one that moves when a test says so. */
 public final class PassingTime implements Time {
-  public Duration passed = Duration.ZERO;
+  public Duration elapsed = Duration.ZERO;
 
   @Override
   public Instant now() {
@@ -16,11 +16,11 @@ public final class PassingTime implements Time {
 
   @Override
   public long nanoTime() {
-    return passed.toNanos();
+    return elapsed.toNanos();
   }
 
   @Override
   public void sleep(Duration duration) {
-    passed = passed.plus(duration);
+    elapsed = elapsed.plus(duration);
   }
 }

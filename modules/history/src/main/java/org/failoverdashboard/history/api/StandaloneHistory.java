@@ -40,26 +40,27 @@ public final class StandaloneHistory {
   private final AuditLog auditLog;
   private final Time time;
 
-  public StandaloneHistory(DataSource control, String observer, Time time) {
-    this.appender = new EventAppender(control);
-    this.reader = new EventReader(control);
-    this.samples = new SampleStore(control, observer);
-    this.partitions = new SamplePartitions(control);
-    this.sampleRollup = new SampleRollup(control);
-    this.chartService = new ChartReader(control, observer, SampleRetentionPolicy.DEFAULT, time);
-    this.auditLog = new JdbcAuditLog(control);
+  public StandaloneHistory(DataSource dataSource, String instanceName, Time time) {
+    this.appender = new EventAppender(dataSource);
+    this.reader = new EventReader(dataSource);
+    this.samples = new SampleStore(dataSource, instanceName);
+    this.partitions = new SamplePartitions(dataSource);
+    this.sampleRollup = new SampleRollup(dataSource);
+    this.chartService =
+        new ChartReader(dataSource, instanceName, SampleRetentionPolicy.DEFAULT, time);
+    this.auditLog = new JdbcAuditLog(dataSource);
     this.time = time;
   }
 
   /**
    * Verifies every stream up to the newest event at the start of the call.
    *
-   * @param until the last position to check; null for all
+   * @param lastPosition the last position to check; null for all
    * @throws SQLException if the database is unavailable or has no event store
    */
-  public static HashChainReport verify(DataSource control, @Nullable Long until)
+  public static HashChainReport verify(DataSource dataSource, @Nullable Long lastPosition)
       throws SQLException {
-    return new HashChainVerifier(control).walk(until);
+    return new HashChainVerifier(dataSource).walk(lastPosition);
   }
 
   /**
@@ -70,8 +71,8 @@ public final class StandaloneHistory {
    *
    * @throws SQLException if the database is unavailable or has no event store
    */
-  public static InventoryVerification verifyInventory(DataSource control) throws SQLException {
-    return new InventoryReplay(control).compare();
+  public static InventoryVerification verifyInventory(DataSource dataSource) throws SQLException {
+    return new InventoryReplay(dataSource).compare();
   }
 
   /** Appends a batch in the same way as an instance's event writer. */

@@ -18,8 +18,8 @@ import org.failoverdashboard.history.internal.events.RecentHistory;
 
 /** Runs the event recording pipeline without an application server, for benchmarks. */
 public final class StandaloneRecorder implements AutoCloseable {
-  private static final int BOUND = 20_000;
-  private static final long JOURNAL_BYTES = 64_000_000;
+  private static final int QUEUE_CAPACITY = 20_000;
+  private static final long MAX_JOURNAL_BYTES = 64_000_000;
 
   private final EventRecorder recorder;
   private final EventWriter writer;
@@ -34,19 +34,19 @@ public final class StandaloneRecorder implements AutoCloseable {
   /**
    * Starts the recorder, which first drains the journal.
    *
-   * @param control a migrated control database
+   * @param dataSource a migrated control database
    */
-  public static StandaloneRecorder start(DataSource control, Path journal, Time time) {
-    EventReader reader = new EventReader(control);
+  public static StandaloneRecorder start(DataSource dataSource, Path journal, Time time) {
+    EventReader reader = new EventReader(dataSource);
     RecentHistory recent = new RecentHistory(RecentHistory.Listener.NONE);
-    EventQueue queue = new EventQueue(BOUND);
+    EventQueue queue = new EventQueue(QUEUE_CAPACITY);
     EventWriter writer =
         new EventWriter(
             queue,
-            new EventAppender(control),
+            new EventAppender(dataSource),
             new EventStorePoller(reader, recent),
             new Migrated(),
-            DiskEventJournal.in(journal, JOURNAL_BYTES),
+            DiskEventJournal.in(journal, MAX_JOURNAL_BYTES),
             time);
     return new StandaloneRecorder(new EventRecorder(recent, queue), writer);
   }

@@ -67,22 +67,23 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 @ApplicationScoped
 class HistoryBeans {
   @Resource(lookup = "jdbc/control", shareable = false)
-  private DataSource control;
+  private DataSource controlDatabase;
 
   @Resource(lookup = "jdbc/replica", shareable = false)
   private DataSource replica;
 
   /** Shared by playback and decision replay. */
-  private final HistoryQueryLimiter lookingBack = new HistoryQueryLimiter(2, Duration.ofSeconds(5));
+  private final HistoryQueryLimiter queryLimiter =
+      new HistoryQueryLimiter(2, Duration.ofSeconds(5));
 
   /** Records an event after its transaction commits, or immediately if there is no transaction. */
-  void happened(
+  void onEvent(
       @Observes(during = TransactionPhase.AFTER_SUCCESS) DomainEvent event,
       EventRecorder recorder) {
     recorder.record(CurrentRequest.correlate(event));
   }
 
-  void changed(@Observes ClusterViewChanged changed, ClusterViewRecorder recorder) {
+  void onViewChanged(@Observes ClusterViewChanged changed, ClusterViewRecorder recorder) {
     recorder.changed(changed);
   }
 
@@ -94,11 +95,11 @@ class HistoryBeans {
   @Typed({ReplicaRoutingDataSource.class, HistoryReadSource.class})
   ReplicaRoutingDataSource reports(
       @Setting.Value(Setting.REPLICA_HOST) Optional<String> host,
-      @Setting.Value(Setting.REPLICA_OLDEST_MS) int oldestMs,
+      @Setting.Value(Setting.REPLICA_OLDEST_MS) int maxLagMs,
       Time time) {
-    boolean configured = host.filter(name -> !name.isBlank()).isPresent();
+    boolean replicaConfigured = host.filter(name -> !name.isBlank()).isPresent();
     return new ReplicaRoutingDataSource(
-        control, configured ? replica : null, Duration.ofMillis(oldestMs), time);
+        controlDatabase, replicaConfigured ? replica : null, Duration.ofMillis(maxLagMs), time);
   }
 
   @Produces
@@ -114,10 +115,10 @@ class HistoryBeans {
   @Singleton
   Journals journals(
       @Setting.Value(Setting.HISTORY_JOURNAL) Optional<String> directory,
-      @Setting.Value(Setting.HISTORY_JOURNAL_MEGABYTES) int megabytes) {
+      @Setting.Value(Setting.HISTORY_JOURNAL_MEGABYTES) int maxMegabytes) {
     return directory
         .filter(name -> !name.isBlank())
-        .map(name -> Journals.in(Path.of(name), megabytes * 1_000_000L))
+        .map(name -> Journals.open(Path.of(name), maxMegabytes * 1_000_000L))
         .orElse(Journals.NONE);
   }
 
@@ -133,7 +134,7 @@ class HistoryBeans {
       Time time) {
     return new EventWriter(
         queue,
-        new EventAppender(control),
+        new EventAppender(controlDatabase),
         new EventStorePoller(reader, recent),
         database,
         journals.events(),
@@ -145,38 +146,38 @@ class HistoryBeans {
   @Typed({SampleWriter.class, SampleBacklog.class})
   SampleWriter sampleWriter(
       SampleQueue queue,
-      @Setting.Value(Setting.INSTANCE) String observer,
+      @Setting.Value(Setting.INSTANCE) String instanceName,
       ControlDatabase database,
       Journals journals,
       Time time) {
     return new SampleWriter(
-        queue, new SampleStore(control, observer), database, journals.samples(), time);
+        queue, new SampleStore(controlDatabase, instanceName), database, journals.samples(), time);
   }
 
   @Produces
   @Singleton
   SampleRetentionPolicy levels(
-      @Setting.Value(Setting.HISTORY_KEEP_RAW_DAYS) int raw,
+      @Setting.Value(Setting.HISTORY_KEEP_RAW_DAYS) int rawDays,
       @Setting.Value(Setting.HISTORY_KEEP_MINUTES_DAYS) int minutes,
       @Setting.Value(Setting.HISTORY_KEEP_HOURS_DAYS) int hours) {
     return SampleRetentionPolicy.of(
-        Duration.ofDays(raw), Duration.ofDays(minutes), Duration.ofDays(hours));
+        Duration.ofDays(rawDays), Duration.ofDays(minutes), Duration.ofDays(hours));
   }
 
   @Produces
   @Singleton
   ChartService charts(
       ReplicaRoutingDataSource dataSource,
-      @Setting.Value(Setting.INSTANCE) String observer,
+      @Setting.Value(Setting.INSTANCE) String instanceName,
       SampleRetentionPolicy retentionPolicy,
       Time time) {
-    return new ChartReader(dataSource, observer, retentionPolicy, time);
+    return new ChartReader(dataSource, instanceName, retentionPolicy, time);
   }
 
   @Produces
   @Singleton
   DecisionReplayService redecisions() {
-    return new JdbcDecisionReplayService(new ClusterViewReader(control), lookingBack);
+    return new JdbcDecisionReplayService(new ClusterViewReader(controlDatabase), queryLimiter);
   }
 
   @Produces
@@ -186,16 +187,16 @@ class HistoryBeans {
       ChartService chartService,
       SampleRetentionPolicy retentionPolicy,
       Inventory inventory,
-      @Setting.Value(Setting.INSTANCE) String observer,
+      @Setting.Value(Setting.INSTANCE) String instanceName,
       Time time) {
     return new JdbcPointInTimeService(
         reader,
-        new ClusterViewReader(control),
-        new PastSampleReader(control, retentionPolicy),
+        new ClusterViewReader(controlDatabase),
+        new PastSampleReader(controlDatabase, retentionPolicy),
         chartService,
         inventory::regions,
-        lookingBack,
-        observer,
+        queryLimiter,
+        instanceName,
         time);
   }
 
@@ -219,7 +220,7 @@ class HistoryBeans {
       RecentHistory recent,
       ChartService chartService,
       Inventory inventory,
-      Event<DomainEvent> happened,
+      Event<DomainEvent> events,
       IdGenerator idGenerator,
       Time time) {
     // Read from the primary, because a follow-up can be completed right after it is added.
@@ -228,8 +229,8 @@ class HistoryBeans {
     return new DefaultIncidentNoteService(
         incidentService,
         reports::eventsOf,
-        happened::fire,
-        new EventAppender(control),
+        events::fire,
+        new EventAppender(controlDatabase),
         idGenerator,
         time);
   }
@@ -247,7 +248,7 @@ class HistoryBeans {
     /**
      * @param maxBytes how large each of the two files may become
      */
-    static Journals in(Path directory, long maxBytes) {
+    static Journals open(Path directory, long maxBytes) {
       return new Journals(
           DiskEventJournal.in(directory, maxBytes), DiskSampleJournal.in(directory, maxBytes));
     }
@@ -267,18 +268,18 @@ class HistoryBeans {
 
     @Override
     public void recorded(RecordedEvent event) {
-      guarded(() -> recorded.fire(event));
+      notifySafely(() -> recorded.fire(event));
     }
 
     @Override
     public void changed(Incident incident) {
-      guarded(() -> changed.fire(new IncidentChanged(incident)));
+      notifySafely(() -> changed.fire(new IncidentChanged(incident)));
     }
 
     /** Keeps a failing listener from interrupting the event's producer, which may be a failover. */
-    private static void guarded(Runnable fire) {
+    private static void notifySafely(Runnable notification) {
       try {
-        fire.run();
+        notification.run();
       } catch (RuntimeException e) {
         LOG.log(Level.ERROR, "A history listener failed", e);
       }

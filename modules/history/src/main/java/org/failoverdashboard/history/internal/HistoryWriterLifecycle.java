@@ -30,28 +30,28 @@ import org.failoverdashboard.history.internal.samples.SampleWriter;
 @TransactionAttribute(TransactionAttributeType.NOT_SUPPORTED)
 // Where the cores are busy they give way to a failover (jvm.options, ThreadPriorityPolicy).
 @ManagedThreadFactoryDefinition(
-    name = HistoryWriterLifecycle.THREADS,
+    name = HistoryWriterLifecycle.THREAD_FACTORY_NAME,
     priority = Thread.MIN_PRIORITY)
 public class HistoryWriterLifecycle {
-  static final String THREADS = "java:app/concurrent/history";
+  static final String THREAD_FACTORY_NAME = "java:app/concurrent/history";
 
   /** What waits is written before the application ends, if that is quick. */
-  private static final Duration LAST_WRITES = Duration.ofSeconds(2);
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
 
   @Inject private EventWriter writer;
   @Inject private SampleWriter samples;
 
-  @Resource(lookup = THREADS)
+  @Resource(lookup = THREAD_FACTORY_NAME)
   private ManagedThreadFactory threads;
 
-  private final List<Thread> writing = new ArrayList<>();
+  private final List<Thread> writerThreads = new ArrayList<>();
 
   @PostConstruct
   void start() {
-    for (Runnable work : List.of(writer, samples)) {
-      Thread thread = threads.newThread(work);
+    for (Runnable task : List.of(writer, samples)) {
+      Thread thread = threads.newThread(task);
       thread.start();
-      writing.add(thread);
+      writerThreads.add(thread);
     }
   }
 
@@ -59,12 +59,12 @@ public class HistoryWriterLifecycle {
   void stop() {
     writer.stop();
     samples.stop();
-    writing.stream().filter(thread -> !ends(thread)).forEach(Thread::interrupt);
+    writerThreads.stream().filter(thread -> !awaitTermination(thread)).forEach(Thread::interrupt);
   }
 
-  private static boolean ends(Thread thread) {
+  private static boolean awaitTermination(Thread thread) {
     try {
-      return thread.join(LAST_WRITES);
+      return thread.join(SHUTDOWN_TIMEOUT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

@@ -21,13 +21,13 @@ class AppendOnlyIT extends StoredHistory {
   private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
   @BeforeEach
-  void begin() throws SQLException {
+  void appendInitialEvents() throws SQLException {
     TestEvents events = new TestEvents();
     appender.append(
         List.of(
-            EventContent.of(events.numbered(1)),
-            EventContent.of(events.numbered(2)),
-            EventContent.of(events.numbered(3))));
+            EventContent.of(events.numberedEvent(1)),
+            EventContent.of(events.numberedEvent(2)),
+            EventContent.of(events.numberedEvent(3))));
   }
 
   @ParameterizedTest
@@ -50,17 +50,17 @@ class AppendOnlyIT extends StoredHistory {
         "alter table event rename to forgotten",
         "create rule nothing as on insert to event do instead nothing",
         "create trigger mine before insert on event execute function refuse_change_of_history()",
-        "grant delete on event to " + HistoryDatabase.DAILY,
-        "set role " + HistoryDatabase.OWNER,
+        "grant delete on event to " + HistoryDatabase.APPLICATION_ROLE,
+        "set role " + HistoryDatabase.OWNER_ROLE,
         "set session_replication_role = replica",
         "create or replace function refuse_change_of_history() returns trigger language plpgsql"
             + " as 'begin return null; end'",
         "update flyway_schema_history set checksum = 0",
         "create table mine ()"
       })
-  void theProgramsConnectionIsRefused(String change) throws SQLException {
+  void applicationRoleCannotModifyEvents(String sql) throws SQLException {
     // Some of these PostgreSQL grants with a warning that nothing was granted.
-    assertRefusedOrWithoutEffect(control.dataSource(), change);
+    assertRefusedOrWithoutEffect(controlDatabase.dataSource(), sql);
   }
 
   @ParameterizedTest
@@ -70,39 +70,40 @@ class AppendOnlyIT extends StoredHistory {
         "delete from event where version = 2",
         "truncate event"
       })
-  void theOwnersConnectionIsRefusedAsLongAsItDoesNotMeanTo(String change) throws SQLException {
-    assertRefused(control.owner(), change);
+  void ownerRoleCannotModifyEventsByAccident(String sql) throws SQLException {
+    assertRefused(controlDatabase.ownerDataSource(), sql);
   }
 
   @Test
-  void theOwnerHasNotEvenTheRightToChangeAndToEmpty() throws SQLException {
-    control.execute("alter table event disable trigger event_append_only");
+  void ownerLacksUpdateAndTruncatePrivileges() throws SQLException {
+    controlDatabase.execute("alter table event disable trigger event_append_only");
     try {
-      assertRefused(control.owner(), "update event set reason = 'nothing happened'");
-      assertRefused(control.owner(), "truncate event");
+      assertRefused(
+          controlDatabase.ownerDataSource(), "update event set reason = 'nothing happened'");
+      assertRefused(controlDatabase.ownerDataSource(), "truncate event");
     } finally {
-      control.execute("alter table event enable always trigger event_append_only");
+      controlDatabase.execute("alter table event enable always trigger event_append_only");
     }
   }
 
   @Test
-  void whoHasNoOwnersPasswordStartsWhereNothingIsToBeMigrated() {
-    assertThat(Flyway.configure().dataSource(control.dataSource()).load().migrate())
-        .satisfies(done -> assertThat(done.migrationsExecuted).isZero());
+  void startsWithoutOwnerPasswordWhenNoMigrationIsPending() {
+    assertThat(Flyway.configure().dataSource(controlDatabase.dataSource()).load().migrate())
+        .satisfies(result -> assertThat(result.migrationsExecuted).isZero());
   }
 
   @Test
-  void theTriggerRefusesAReplicasSessionToo() throws SQLException {
-    assertThatThrownBy(
-            () -> control.execute("set session_replication_role = replica", "delete from event"))
+  void triggerAlsoRejectsReplicaRoleSession() throws SQLException {
+    assertThatThrownBy(() ->
+            controlDatabase.execute("set session_replication_role = replica", "delete from event"))
         .hasMessageContaining("append-only");
     assertUntouched();
   }
 
-  private void assertRefusedOrWithoutEffect(DataSource source, String change) throws SQLException {
+  private void assertRefusedOrWithoutEffect(DataSource source, String sql) throws SQLException {
     try {
-      HistoryDatabase.execute(source, change);
-      assertThat(change).startsWith("grant");
+      HistoryDatabase.execute(source, sql);
+      assertThat(sql).startsWith("grant");
       assertRefused(source, "delete from event");
     } catch (SQLException e) {
       assertThat(e.getSQLState()).as(e.getMessage()).isEqualTo(INSUFFICIENT_PRIVILEGE);
@@ -110,19 +111,19 @@ class AppendOnlyIT extends StoredHistory {
     assertUntouched();
   }
 
-  private void assertRefused(DataSource source, String change) throws SQLException {
-    assertThatThrownBy(() -> HistoryDatabase.execute(source, change))
+  private void assertRefused(DataSource source, String sql) throws SQLException {
+    assertThatThrownBy(() -> HistoryDatabase.execute(source, sql))
         .isInstanceOfSatisfying(
             SQLException.class,
-            refused ->
-                assertThat(refused.getSQLState())
-                    .as(Objects.toString(refused.getMessage()))
+            exception ->
+                assertThat(exception.getSQLState())
+                    .as(Objects.toString(exception.getMessage()))
                     .isEqualTo(INSUFFICIENT_PRIVILEGE));
     assertUntouched();
   }
 
   private void assertUntouched() throws SQLException {
-    assertThat(StandaloneHistory.verify(control.dataSource(), null))
+    assertThat(StandaloneHistory.verify(controlDatabase.dataSource(), null))
         .satisfies(report -> assertThat(report.intact()).isTrue())
         .satisfies(report -> assertThat(report.events()).isEqualTo(3));
   }

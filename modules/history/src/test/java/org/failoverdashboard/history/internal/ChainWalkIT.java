@@ -19,41 +19,42 @@ class ChainWalkIT extends StoredHistory {
   private final TestEvents events = new TestEvents();
 
   @BeforeEach
-  void twoStreams() throws SQLException {
+  void appendTwoStreams() throws SQLException {
     // More than a page of one stream.
     append("cluster:orders", 2_300);
     append("system", 5);
   }
 
   @Test
-  void anUntouchedHistoryHoldsWhateverIsAppended() throws SQLException {
-    HashChainReport before = walk();
+  void unmodifiedHistoryVerifiesAfterAppends() throws SQLException {
+    HashChainReport before = verifyChains();
     assertThat(before.intact()).isTrue();
     assertThat(before.events()).isEqualTo(2_305);
     assertThat(before.streams()).isEqualTo(2);
 
     append("system", 3);
-    assertThat(StandaloneHistory.verify(control.dataSource(), before.ends().position()).ends())
+    assertThat(
+            StandaloneHistory.verify(controlDatabase.dataSource(), before.ends().position()).ends())
         .isEqualTo(before.ends());
-    assertThat(walk().ends()).isNotEqualTo(before.ends());
+    assertThat(verifyChains().ends()).isNotEqualTo(before.ends());
   }
 
   @Test
-  void anEmptyHistoryHolds() throws SQLException {
-    control.forgetEverything();
+  void emptyHistoryVerifies() throws SQLException {
+    controlDatabase.clearHistory();
 
-    assertThat(walk().intact()).isTrue();
-    assertThat(walk().ends().position()).isZero();
+    assertThat(verifyChains().intact()).isTrue();
+    assertThat(verifyChains().ends().position()).isZero();
   }
 
   @Test
   void reportsEarliestOfTwoModifiedEvents() throws SQLException {
-    control.tamper(
+    controlDatabase.tamper(
         "update event set reason = 'All was well' where stream = 'system' and version = 2",
         "update event set payload = '{\"number\": 7}'"
             + " where stream = 'cluster:orders' and version = 1700");
 
-    HashChainReport report = walk();
+    HashChainReport report = verifyChains();
     InvalidEvent first = report.first();
     assertThat(report.brokenStreams()).isEqualTo(2);
     assertThat(first).isNotNull();
@@ -63,36 +64,38 @@ class ChainWalkIT extends StoredHistory {
   }
 
   @Test
-  void aMissingEventShowsInTheOneAfterIt() throws SQLException {
-    control.tamper("delete from event where stream = 'system' and version = 3");
+  void detectsMissingEventAtItsSuccessor() throws SQLException {
+    controlDatabase.tamper("delete from event where stream = 'system' and version = 3");
 
-    InvalidEvent first = walk().first();
+    InvalidEvent first = verifyChains().first();
     assertThat(first).isNotNull();
     assertThat(first.version()).isEqualTo(4);
     assertThat(first.reason()).contains("an event is missing before it");
   }
 
   @Test
-  void whatIsMissingAtTheEndShowsAgainstEndsThatWereKeptElsewhere() throws SQLException {
-    HashChainCheckpoint kept = walk().ends();
-    control.tamper("delete from event where stream = 'cluster:orders' and version > 2200");
+  void detectsTruncatedTailAgainstSavedCheckpoint() throws SQLException {
+    HashChainCheckpoint savedCheckpoint = verifyChains().ends();
+    controlDatabase.tamper("delete from event where stream = 'cluster:orders' and version > 2200");
 
-    assertThat(walk().intact()).isTrue();
-    assertThat(StandaloneHistory.verify(control.dataSource(), kept.position()).ends())
-        .isNotEqualTo(kept);
+    assertThat(verifyChains().intact()).isTrue();
+    assertThat(
+            StandaloneHistory.verify(controlDatabase.dataSource(), savedCheckpoint.position())
+                .ends())
+        .isNotEqualTo(savedCheckpoint);
   }
 
   @Test
-  void endsAreReadAsTheyWereWritten() throws SQLException {
-    HashChainCheckpoint ends = walk().ends();
+  void checkpointSurvivesRoundTrip() throws SQLException {
+    HashChainCheckpoint checkpoint = verifyChains().ends();
 
-    assertThat(HashChainCheckpoint.parse(ends.toString())).contains(ends);
+    assertThat(HashChainCheckpoint.parse(checkpoint.toString())).contains(checkpoint);
     assertThat(HashChainCheckpoint.parse("12:" + "g".repeat(64))).isEmpty();
-    assertThat(HashChainCheckpoint.parse(ends.position() + "")).isEmpty();
+    assertThat(HashChainCheckpoint.parse(checkpoint.position() + "")).isEmpty();
   }
 
-  private HashChainReport walk() throws SQLException {
-    return StandaloneHistory.verify(control.dataSource(), null);
+  private HashChainReport verifyChains() throws SQLException {
+    return StandaloneHistory.verify(controlDatabase.dataSource(), null);
   }
 
   private void append(String stream, int count) throws SQLException {

@@ -27,8 +27,8 @@ class ClusterViewRecorderTest {
       new ClusterViewRecorder(events, new NothingWatched(), "fra-1", UUID::randomUUID, time);
 
   @Test
-  void aViewIsKeptUnderTheMomentThatBrowsersWereTold() throws InterruptedException {
-    var changed = new ClusterViewChanged(TestViews.dead(), time.now(), time.nanoTime());
+  void recordsViewWithTimestampSentToBrowsers() throws InterruptedException {
+    var changed = new ClusterViewChanged(TestViews.deadPrimaryView(), time.now(), time.nanoTime());
     time.pass(Duration.ofMillis(3));
 
     recorder.changed(changed);

@@ -43,11 +43,11 @@ class DefaultIncidentNoteServiceIT extends StoredHistory {
   private final TestEvents events = new TestEvents();
 
   @Test
-  void whatSomebodyElseWroteMeanwhileIsAConflictAndNothingIsAppended() throws SQLException {
-    appender.append(events.numbered(1), 0);
+  void concurrentWriteConflictsAndAppendsNothing() throws SQLException {
+    appender.append(events.numberedEvent(1), 0);
     assertThat(appender.version("system")).isEqualTo(1);
 
-    assertThatThrownBy(() -> appender.append(events.numbered(2), 0))
+    assertThatThrownBy(() -> appender.append(events.numberedEvent(2), 0))
         .isInstanceOf(StaleVersionException.class)
         .hasMessageContaining("you read version 0, but it is now version 1");
 
@@ -55,101 +55,103 @@ class DefaultIncidentNoteServiceIT extends StoredHistory {
   }
 
   @Test
-  void ofManyWhoEndAFollowUpAtOnceOneDoes() throws Exception {
+  void onlyOneConcurrentFollowUpCompletionSucceeds() throws Exception {
     UUID incident = events.nextId();
-    try (TestObserver observer = new TestObserver(control, 1_000);
-        ExecutorService people = Executors.newVirtualThreadPerTaskExecutor()) {
-      observer.record(events.phase(incident, IncidentPhase.SUSPECTED, 0, Map.of()));
-      DefaultIncidentNoteService notes = notes(observer);
-      UUID fibre =
+    try (TestObserver instance = new TestObserver(controlDatabase, 1_000);
+        ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
+      instance.record(events.phaseEvent(incident, IncidentPhase.SUSPECTED, 0, Map.of()));
+      DefaultIncidentNoteService notes = noteService(instance);
+      UUID followUpId =
           notes.addFollowUp(incident, new FollowUpForm("Order", null, null), Actor.person("ann"));
-      observer.awaitWritten();
+      instance.awaitWritten();
 
-      List<Callable<Boolean>> work =
+      List<Callable<Boolean>> tasks =
           IntStream.range(0, 8)
-              .<Callable<Boolean>>mapToObj(i -> () -> ends(notes, incident, fibre, "person-" + i))
+              .<Callable<Boolean>>mapToObj(
+                  i -> () -> tryCompleteFollowUp(notes, incident, followUpId, "person-" + i))
               .toList();
-      assertThat(people.invokeAll(work)).extracting(Future::resultNow).containsOnlyOnce(true);
+      assertThat(executor.invokeAll(tasks)).extracting(Future::resultNow).containsOnlyOnce(true);
     }
 
     assertThat(reader.ofIncident(incident))
         .extracting(StoredEvent::content)
         .extracting(EventContent::type)
-        .containsOnlyOnce(NoteEvents.DONE);
+        .containsOnlyOnce(NoteEvents.FOLLOW_UP_DONE);
   }
 
   @Test
   void oldIncidentOfDeletedClusterStaysLiveAcrossRestartsUntilReviewed() throws Exception {
     UUID id = events.nextId();
     append(
-        events.phase(id, IncidentPhase.SUSPECTED, 0, Map.of()),
-        events.phase(
+        events.phaseEvent(id, IncidentPhase.SUSPECTED, 0, Map.of()),
+        events.phaseEvent(
             id, IncidentPhase.PROMOTED, 5, Map.of("node", "us", "awaits_protection", true)),
-        events.phase(id, IncidentPhase.STREAMING_AGAIN, 9, Map.of()));
+        events.phaseEvent(id, IncidentPhase.STREAMING_AGAIN, 9, Map.of()));
     append(
         Stream.generate(events::nextId)
             .limit(250)
-            .flatMap(newer ->
+            .flatMap(newerId ->
                 Stream.of(
-                    events.phase(newer, IncidentPhase.SUSPECTED, 0, Map.of()),
-                    events.phase(newer, IncidentPhase.RECOVERED, 1, Map.of())))
+                    events.phaseEvent(newerId, IncidentPhase.SUSPECTED, 0, Map.of()),
+                    events.phaseEvent(newerId, IncidentPhase.RECOVERED, 1, Map.of())))
             .toArray(DomainEvent[]::new));
 
-    try (TestObserver instance = new TestObserver(control, 1_000)) {
+    try (TestObserver instance = new TestObserver(controlDatabase, 1_000)) {
       TestObserver.await(() -> !instance.recent.openIncidents().isEmpty());
       assertThat(instance.recent.openIncidents())
           .singleElement()
           .matches(Incident::awaitingProtection);
       new ProtectionTracker(
               instance.recent,
-              empty(LiveClusterViews.class),
-              empty(ReadinessService.class),
-              control.dataSource(),
+              emptyService(LiveClusterViews.class),
+              emptyService(ReadinessService.class),
+              controlDatabase.dataSource(),
               events::nextId,
               TIME)
           .check(Actor.observer("test"), instance::record);
       instance.awaitWritten();
     }
-    try (TestObserver instance = new TestObserver(control, 1_000)) {
+    try (TestObserver instance = new TestObserver(controlDatabase, 1_000)) {
       TestObserver.await(() -> !instance.recent.openIncidents().isEmpty());
       assertThat(instance.recent.openIncidents())
           .singleElement()
           .matches(incident -> incident.lossUnreviewed() && !incident.awaitingProtection());
-      notes(instance).reviewLoss(id, "Restored", Actor.person("ann"));
+      noteService(instance).reviewLoss(id, "Restored", Actor.person("ann"));
       assertThat(instance.recent.openIncidents()).isEmpty();
 
-      assertThatThrownBy(() -> notes(instance).reviewLoss(id, "Again", Actor.person("bob")))
+      assertThatThrownBy(() -> noteService(instance).reviewLoss(id, "Again", Actor.person("bob")))
           .hasMessageContaining("already reviewed by ann");
-      UUID lossless = instance.incidentService.recent(1).getFirst().id();
-      assertThatThrownBy(() -> notes(instance).reviewLoss(lossless, "Checked", Actor.person("bob")))
+      UUID losslessId = instance.incidentService.recent(1).getFirst().id();
+      assertThatThrownBy(
+              () -> noteService(instance).reviewLoss(losslessId, "Checked", Actor.person("bob")))
           .hasMessageContaining("no data loss to review");
     }
     assertThat(reader.ofOpenIncidents(10)).isEmpty();
   }
 
   /** Returns a service that knows no cluster. */
-  private static <T> T empty(Class<T> service) {
+  private static <T> T emptyService(Class<T> service) {
     return service.cast(
         Proxy.newProxyInstance(
             service.getClassLoader(), new Class<?>[] {service}, (_, _, _) -> Optional.empty()));
   }
 
-  private DefaultIncidentNoteService notes(TestObserver observer) {
+  private DefaultIncidentNoteService noteService(TestObserver instance) {
     return new DefaultIncidentNoteService(
-        observer.incidentService,
+        instance.incidentService,
         id -> reader.ofIncident(id).stream().map(StoredEvent::recorded).toList(),
-        observer::record,
+        instance::record,
         appender,
         new UuidV7(TIME, new SecureRandom()),
         TIME);
   }
 
-  private static boolean ends(
-      DefaultIncidentNoteService notes, UUID incident, UUID followUp, String who) {
+  private static boolean tryCompleteFollowUp(
+      DefaultIncidentNoteService notes, UUID incident, UUID followUpId, String user) {
     try {
-      notes.completeFollowUp(incident, followUp, "It lies in the ground", Actor.person(who));
+      notes.completeFollowUp(incident, followUpId, "It lies in the ground", Actor.person(user));
       return true;
-    } catch (InvalidInputException done) {
+    } catch (InvalidInputException alreadyCompleted) {
       return false;
     }
   }

@@ -24,110 +24,113 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DiskJournalTest {
-  private static final long ROOMY = 1_000_000;
+  private static final long LARGE_CAPACITY = 1_000_000;
 
   @TempDir Path directory;
 
   @Test
-  void recordsComeBackInOrderUntilTheyAreRemoved() throws IOException {
-    try (DiskJournal journal = open(ROOMY)) {
+  void returnsRecordsInOrderUntilRemoved() throws IOException {
+    try (DiskJournal journal = open(LARGE_CAPACITY)) {
       append(journal, "a", "b");
       append(journal, "c");
 
-      assertThat(oldest(journal, 2)).containsExactly("a", "b");
-      assertThat(oldest(journal, 2)).containsExactly("a", "b");
+      assertThat(readOldest(journal, 2)).containsExactly("a", "b");
+      assertThat(readOldest(journal, 2)).containsExactly("a", "b");
       journal.removeOldest();
-      assertThat(oldest(journal, 2)).containsExactly("c");
+      assertThat(readOldest(journal, 2)).containsExactly("c");
       assertThat(journal.records()).isEqualTo(1);
       journal.removeOldest();
       assertThat(journal.bytes()).isZero();
-      assertThat(oldest(journal, 2)).isEmpty();
+      assertThat(readOldest(journal, 2)).isEmpty();
     }
   }
 
   @Test
-  void recordsAreThereForTheNextProcess() throws IOException {
-    try (DiskJournal journal = open(ROOMY)) {
+  void recordsSurviveReopening() throws IOException {
+    try (DiskJournal journal = open(LARGE_CAPACITY)) {
       append(journal, "a", "b");
     }
-    try (DiskJournal journal = open(ROOMY)) {
+    try (DiskJournal journal = open(LARGE_CAPACITY)) {
       assertThat(journal.records()).isEqualTo(2);
       append(journal, "c");
-      assertThat(oldest(journal, 9)).containsExactly("a", "b", "c");
+      assertThat(readOldest(journal, 9)).containsExactly("a", "b", "c");
     }
   }
 
   @Test
-  void whatHasNoRoomIsRefusedWhole() throws IOException {
-    try (DiskJournal journal = open(2 * (DiskJournal.FRAME + 1))) {
+  void rejectsWholeBatchThatExceedsCapacity() throws IOException {
+    try (DiskJournal journal = open(2 * (DiskJournal.HEADER_BYTES + 1))) {
       assertThat(append(journal, "a")).isTrue();
       assertThat(append(journal, "b", "c")).isFalse();
       assertThat(append(journal, "b")).isTrue();
-      assertThat(oldest(journal, 9)).containsExactly("a", "b");
+      assertThat(readOldest(journal, 9)).containsExactly("a", "b");
       journal.removeOldest();
       assertThat(append(journal, "b", "c")).isTrue();
     }
   }
 
   @Test
-  void whateverAppendACrashCutsShortTheRecordsBeforeItAreThere() throws IOException {
-    try (DiskJournal journal = open(ROOMY)) {
+  void keepsEarlierRecordsAfterTruncatedAppend() throws IOException {
+    try (DiskJournal journal = open(LARGE_CAPACITY)) {
       append(journal, "first");
       append(journal, "second");
     }
-    byte[] whole = Files.readAllBytes(file());
-    int first = DiskJournal.FRAME + 5;
-    for (int length = first; length < whole.length; length++) {
-      Files.write(file(), Arrays.copyOf(whole, length));
-      try (DiskJournal journal = open(ROOMY)) {
+    byte[] fileBytes = Files.readAllBytes(file());
+    int first = DiskJournal.HEADER_BYTES + 5;
+    for (int length = first; length < fileBytes.length; length++) {
+      Files.write(file(), Arrays.copyOf(fileBytes, length));
+      try (DiskJournal journal = open(LARGE_CAPACITY)) {
         append(journal, "third");
-        assertThat(oldest(journal, 9)).as("cut at %d", length).containsExactly("first", "third");
+        assertThat(readOldest(journal, 9))
+            .as("cut at %d", length)
+            .containsExactly("first", "third");
       }
     }
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, 5, 9})
-  void aDamagedRecordAndWhatFollowsIsCutOffAndKeptAside(int damaged) throws IOException {
-    try (DiskJournal journal = open(ROOMY)) {
+  void movesDamagedRecordAndTailToSeparateFile(int damagedOffset) throws IOException {
+    try (DiskJournal journal = open(LARGE_CAPACITY)) {
       append(journal, "first", "second");
     }
     byte[] bytes = Files.readAllBytes(file());
-    bytes[DiskJournal.FRAME + 5 + damaged] ^= 0x55;
+    bytes[DiskJournal.HEADER_BYTES + 5 + damagedOffset] ^= 0x55;
     Files.write(file(), bytes, StandardOpenOption.TRUNCATE_EXISTING);
 
-    try (DiskJournal journal = open(ROOMY)) {
-      assertThat(oldest(journal, 9)).containsExactly("first");
+    try (DiskJournal journal = open(LARGE_CAPACITY)) {
+      assertThat(readOldest(journal, 9)).containsExactly("first");
     }
     assertThat(directory.resolve("test.journal.damaged")).hasBinaryContent(bytes);
   }
 
   @Test
-  void aSecondProcessDoesNotGetTheFile() throws IOException {
-    try (DiskJournal journal = open(ROOMY)) {
+  void secondProcessCannotOpenFile() throws IOException {
+    try (DiskJournal journal = open(LARGE_CAPACITY)) {
       append(journal, "a");
       // In one JVM the same file cannot be locked twice, which is told otherwise.
-      assertThatThrownBy(() -> open(ROOMY)).isInstanceOf(Exception.class);
+      assertThatThrownBy(() -> open(LARGE_CAPACITY)).isInstanceOf(Exception.class);
     }
   }
 
   @Test
-  void anEventIsReadAsItWasKept() {
+  void eventSurvivesRoundTrip() {
     TestEvents events = new TestEvents();
-    EventContent event = EventContent.of(events.numbered(7));
+    EventContent event = EventContent.of(events.numberedEvent(7));
 
     assertThat(EventContent.fromJson(event.toJson())).isEqualTo(event);
   }
 
   @Test
-  void samplesAreReadAsTheyWereKept() {
+  void samplesSurviveRoundTrip() {
     NodeId node = new NodeId(new UUID(-1, 5));
-    Instant at = Instant.parse("2026-11-24T12:00:00.123456Z");
+    Instant sampledAt = Instant.parse("2026-11-24T12:00:00.123456Z");
     List<NodeSample> samples =
         List.of(
-            new NodeSample(node, at, true, 5L, 0.25, 1e3, 1e9),
-            new NodeSample(node, at.minusSeconds(4_000_000_000L), false, null, null, null, null),
-            new NodeSample(node, at, true, null, 0.0, null, 1.0));
+            new NodeSample(node, sampledAt, true, 5L, 0.25, 1e3, 1e9),
+            new NodeSample(
+                node, sampledAt.minusSeconds(4_000_000_000L), false, null, null, null, null),
+            new NodeSample(node, sampledAt, true, null, 0.0, null, 1.0));
 
     assertThat(SampleCodec.read(SampleCodec.write(samples))).isEqualTo(samples);
     assertThatThrownBy(() -> SampleCodec.read(new byte[3]))
@@ -147,7 +150,7 @@ class DiskJournalTest {
         Arrays.stream(records).map(record -> record.getBytes(StandardCharsets.UTF_8)).toList());
   }
 
-  private static List<String> oldest(DiskJournal journal, int limit) throws IOException {
+  private static List<String> readOldest(DiskJournal journal, int limit) throws IOException {
     return journal.oldest(limit).stream()
         .map(record -> new String(record, StandardCharsets.UTF_8))
         .toList();

@@ -16,117 +16,119 @@ import org.failoverdashboard.history.internal.events.EventQueue;
 import org.junit.jupiter.api.Test;
 
 class EventQueueTest {
-  private static final Duration AT_ONCE = Duration.ZERO;
-  private static final Executor THREADS = work -> Thread.ofVirtual().start(work);
+  private static final Duration NO_WAIT = Duration.ZERO;
+  private static final Executor EXECUTOR = task -> Thread.ofVirtual().start(task);
 
   private final TestEvents events = new TestEvents();
   private final EventQueue queue = new EventQueue(3);
 
   @Test
-  void keepsTheOldestWithinTheBoundAndCountsTheRest() throws InterruptedException {
-    IntStream.range(0, 5).mapToObj(events::numbered).forEach(queue::offer);
+  void keepsOldestEventsAndCountsOverflow() throws InterruptedException {
+    IntStream.range(0, 5).mapToObj(events::numberedEvent).forEach(queue::offer);
 
     assertThat(queue.waiting()).isEqualTo(3);
     assertThat(queue.refused()).isEqualTo(2);
-    assertThat(queue.take(10, AT_ONCE)).extracting(this::number).containsExactly(0, 1, 2);
+    assertThat(queue.take(10, NO_WAIT)).extracting(this::eventNumber).containsExactly(0, 1, 2);
   }
 
   @Test
-  void whatIsForGoingBackInTimeLeavesMostOfTheRoomToWhatHappened() throws InterruptedException {
-    EventQueue roomy = new EventQueue(8);
-    roomy.offer(view());
-    roomy.offer(events.numbered(0));
-    roomy.offer(view());
-    IntStream.range(1, 7).mapToObj(events::numbered).forEach(roomy::offer);
+  void viewEventsUseOnlyPartOfCapacity() throws InterruptedException {
+    EventQueue largeQueue = new EventQueue(8);
+    largeQueue.offer(viewEvent());
+    largeQueue.offer(events.numberedEvent(0));
+    largeQueue.offer(viewEvent());
+    IntStream.range(1, 7).mapToObj(events::numberedEvent).forEach(largeQueue::offer);
 
-    assertThat(roomy.waiting()).isEqualTo(8);
-    assertThat(roomy.refused()).isZero();
-    assertThat(roomy.refusedViews()).isEqualTo(1);
-    assertThat(roomy.take(10, AT_ONCE))
-        .extracting(this::number)
+    assertThat(largeQueue.waiting()).isEqualTo(8);
+    assertThat(largeQueue.refused()).isZero();
+    assertThat(largeQueue.refusedViews()).isEqualTo(1);
+    assertThat(largeQueue.take(10, NO_WAIT))
+        .extracting(this::eventNumber)
         .containsExactly(-1, 0, 1, 2, 3, 4, 5, 6);
   }
 
   @Test
-  void handsOutAtMostAsManyAsAskedFor() throws InterruptedException {
-    IntStream.range(0, 3).mapToObj(events::numbered).forEach(queue::offer);
+  void takeReturnsAtMostLimit() throws InterruptedException {
+    IntStream.range(0, 3).mapToObj(events::numberedEvent).forEach(queue::offer);
 
-    assertThat(queue.take(2, AT_ONCE)).hasSize(2);
-    assertThat(queue.take(2, AT_ONCE)).hasSize(1);
-    assertThat(queue.take(2, AT_ONCE)).isEmpty();
+    assertThat(queue.take(2, NO_WAIT)).hasSize(2);
+    assertThat(queue.take(2, NO_WAIT)).hasSize(1);
+    assertThat(queue.take(2, NO_WAIT)).isEmpty();
   }
 
   @Test
-  void whatIsTakenNeedsItsRoomUntilItIsDone() throws InterruptedException {
-    IntStream.range(0, 3).mapToObj(events::numbered).forEach(queue::offer);
-    queue.take(3, AT_ONCE);
-    queue.offer(events.numbered(3));
+  void takenEventsOccupyCapacityUntilDone() throws InterruptedException {
+    IntStream.range(0, 3).mapToObj(events::numberedEvent).forEach(queue::offer);
+    queue.take(3, NO_WAIT);
+    queue.offer(events.numberedEvent(3));
     queue.done(3);
-    queue.offer(events.numbered(4));
+    queue.offer(events.numberedEvent(4));
 
     assertThat(queue.refused()).isEqualTo(1);
-    assertThat(queue.take(3, AT_ONCE)).extracting(this::number).containsExactly(4);
+    assertThat(queue.take(3, NO_WAIT)).extracting(this::eventNumber).containsExactly(4);
   }
 
   @Test
-  void whoeverWaitsGoesOnOnceAllThatWasOfferedBeforeIsDone() throws Exception {
-    IntStream.range(0, 2).mapToObj(events::numbered).forEach(queue::offer);
-    queue.take(2, AT_ONCE);
+  void awaitDoneReturnsOnceEarlierEventsAreDone() throws Exception {
+    IntStream.range(0, 2).mapToObj(events::numberedEvent).forEach(queue::offer);
+    queue.take(2, NO_WAIT);
     queue.done(1);
-    assertThat(queue.awaitDone(AT_ONCE)).isFalse();
+    assertThat(queue.awaitDone(NO_WAIT)).isFalse();
 
-    CompletableFuture<Boolean> waiting =
-        CompletableFuture.supplyAsync(() -> awaitDone(Duration.ofSeconds(30)), THREADS);
+    CompletableFuture<Boolean> waiter =
+        CompletableFuture.supplyAsync(() -> awaitDone(Duration.ofSeconds(30)), EXECUTOR);
     queue.done(1);
 
-    assertThat(waiting.get(30, TimeUnit.SECONDS)).isTrue();
-    queue.offer(events.numbered(2));
-    assertThat(queue.awaitDone(AT_ONCE)).isFalse();
+    assertThat(waiter.get(30, TimeUnit.SECONDS)).isTrue();
+    queue.offer(events.numberedEvent(2));
+    assertThat(queue.awaitDone(NO_WAIT)).isFalse();
   }
 
   @Test
-  void gathersWhatComesWithinAMoment() throws Exception {
-    queue.offer(events.numbered(0));
-    FutureTask<List<DomainEvent>> gathered =
-        new FutureTask<>(() -> queue.gather(10, AT_ONCE, Duration.ofHours(1)));
-    Thread taker = Thread.ofPlatform().start(gathered);
-    while (taker.getState() != Thread.State.TIMED_WAITING) {
+  void gathersEventsArrivingWithinBatchDelay() throws Exception {
+    queue.offer(events.numberedEvent(0));
+    FutureTask<List<DomainEvent>> batchTask =
+        new FutureTask<>(() -> queue.gather(10, NO_WAIT, Duration.ofHours(1)));
+    Thread consumer = Thread.ofPlatform().start(batchTask);
+    while (consumer.getState() != Thread.State.TIMED_WAITING) {
       Thread.onSpinWait();
     }
-    queue.offer(events.numbered(1));
+    queue.offer(events.numberedEvent(1));
     assertThat(queue.awaitDone(Duration.ofMillis(1))).isFalse();
 
-    assertThat(gathered.get(20, TimeUnit.SECONDS)).extracting(this::number).containsExactly(0, 1);
+    assertThat(batchTask.get(20, TimeUnit.SECONDS))
+        .extracting(this::eventNumber)
+        .containsExactly(0, 1);
   }
 
   @Test
-  void gathersNoLongerOnceSomebodyWaits() throws Exception {
-    queue.offer(events.numbered(0));
-    CompletableFuture<List<DomainEvent>> gathered = gathering(10, Duration.ofHours(1));
-    CompletableFuture<Boolean> waiting =
-        CompletableFuture.supplyAsync(() -> awaitDone(Duration.ofSeconds(30)), THREADS);
+  void stopsGatheringWhenCallerAwaitsFlush() throws Exception {
+    queue.offer(events.numberedEvent(0));
+    CompletableFuture<List<DomainEvent>> batchFuture = gatherAsync(10, Duration.ofHours(1));
+    CompletableFuture<Boolean> waiter =
+        CompletableFuture.supplyAsync(() -> awaitDone(Duration.ofSeconds(30)), EXECUTOR);
 
-    assertThat(gathered.get(20, TimeUnit.SECONDS)).hasSize(1);
+    assertThat(batchFuture.get(20, TimeUnit.SECONDS)).hasSize(1);
     queue.done(1);
-    assertThat(waiting.get(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(waiter.get(30, TimeUnit.SECONDS)).isTrue();
   }
 
   @Test
-  void norWhereThereIsAFullBatch() throws Exception {
-    queue.offer(events.numbered(0));
-    queue.offer(events.numbered(1));
+  void stopsGatheringWhenBatchIsFull() throws Exception {
+    queue.offer(events.numberedEvent(0));
+    queue.offer(events.numberedEvent(1));
 
-    assertThat(gathering(1, Duration.ofHours(1)).get(20, TimeUnit.SECONDS)).hasSize(1);
+    assertThat(gatherAsync(1, Duration.ofHours(1)).get(20, TimeUnit.SECONDS)).hasSize(1);
   }
 
-  private DomainEvent view() {
+  private DomainEvent viewEvent() {
     return events.event(DomainEvent.viewStream("orders"), "cluster.view_changed", Map.of());
   }
 
-  private CompletableFuture<List<DomainEvent>> gathering(int limit, Duration moment) {
+  private CompletableFuture<List<DomainEvent>> gatherAsync(int limit, Duration batchDelay) {
     return CompletableFuture.supplyAsync(() -> {
       try {
-        return queue.gather(limit, AT_ONCE, moment);
+        return queue.gather(limit, NO_WAIT, batchDelay);
       } catch (InterruptedException e) {
         throw new AssertionError(e);
       }
@@ -141,7 +143,7 @@ class EventQueueTest {
     }
   }
 
-  private Object number(DomainEvent event) {
+  private Object eventNumber(DomainEvent event) {
     return event.payload().getOrDefault("number", -1);
   }
 }

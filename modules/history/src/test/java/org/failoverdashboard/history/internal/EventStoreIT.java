@@ -29,20 +29,20 @@ class EventStoreIT extends StoredHistory {
   private final TestEvents events = new TestEvents();
 
   @Test
-  void anEventIsReadAsItWasAppended() throws SQLException {
+  void eventSurvivesRoundTrip() throws SQLException {
     EventContent content =
         EventContent.of(
-            events.phase(
+            events.phaseEvent(
                 events.nextId(),
                 IncidentPhase.PROMOTED,
                 41.25,
                 Map.of("node", "orders-us", "loss_bytes", 0, "votes", List.of("a", "b"))));
     appender.append(List.of(content));
 
-    StoredEvent stored = all().getFirst();
+    StoredEvent stored = readAllEvents().getFirst();
     assertThat(stored.content().toDomainEvent()).isEqualTo(content.toDomainEvent());
     assertThat(stored.version()).isEqualTo(1);
-    assertThat(HashChain.firstBreak(all())).isEmpty();
+    assertThat(HashChain.firstBreak(readAllEvents())).isEmpty();
   }
 
   @Test
@@ -57,34 +57,35 @@ class EventStoreIT extends StoredHistory {
   }
 
   @Test
-  void aBatchAppendedTwiceIsThereOnce() throws SQLException {
-    DomainEvent first = events.numbered(1);
-    DomainEvent second = events.numbered(2);
+  void batchAppendedTwiceIsStoredOnce() throws SQLException {
+    DomainEvent first = events.numberedEvent(1);
+    DomainEvent second = events.numberedEvent(2);
     append(first);
     append(first, second, second);
 
-    assertThat(all())
+    assertThat(readAllEvents())
         .extracting(event -> event.content().id())
         .containsExactly(first.id(), second.id());
-    assertThat(HashChain.firstBreak(all())).isEmpty();
+    assertThat(HashChain.firstBreak(readAllEvents())).isEmpty();
   }
 
   @Test
-  void appendersAtTheSameTimeMakeOneChainWithoutAGap() throws Exception {
-    int appenders = 4;
-    int batches = 25;
-    List<Callable<Boolean>> work =
-        IntStream.range(0, appenders)
-            .<Callable<Boolean>>mapToObj(_ -> () -> appendBatches(batches))
+  void concurrentAppendersProduceGaplessChain() throws Exception {
+    int appenderCount = 4;
+    int batchCount = 25;
+    List<Callable<Boolean>> tasks =
+        IntStream.range(0, appenderCount)
+            .<Callable<Boolean>>mapToObj(_ -> () -> appendBatches(batchCount))
             .toList();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      assertThat(threads.invokeAll(work)).allMatch(done -> done.resultNow());
+      assertThat(threads.invokeAll(tasks)).allMatch(future -> future.resultNow());
     }
 
-    assertThat(all())
+    assertThat(readAllEvents())
         .extracting(StoredEvent::version)
-        .containsExactlyElementsOf(LongStream.rangeClosed(1, appenders * batches).boxed().toList());
-    assertThat(HashChain.firstBreak(all())).isEmpty();
+        .containsExactlyElementsOf(
+            LongStream.rangeClosed(1, appenderCount * batchCount).boxed().toList());
+    assertThat(HashChain.firstBreak(readAllEvents())).isEmpty();
   }
 
   @ParameterizedTest
@@ -94,25 +95,26 @@ class EventStoreIT extends StoredHistory {
         "delete from event",
         "truncate event"
       })
-  void theDatabaseRefusesToChangeHistory(String change) throws SQLException {
-    append(events.numbered(1));
+  void databaseRejectsChangesToHistory(String sql) throws SQLException {
+    append(events.numberedEvent(1));
 
-    assertThatThrownBy(() -> control.execute(change))
+    assertThatThrownBy(() -> controlDatabase.execute(sql))
         .isInstanceOf(SQLException.class)
         .hasMessageContaining("append-only");
-    assertThat(all()).hasSize(1);
+    assertThat(readAllEvents()).hasSize(1);
   }
 
   @Test
-  void aTamperedRowIsNamed() throws SQLException {
-    append(events.numbered(1), events.numbered(2), events.numbered(3));
-    UUID victim = all().get(1).content().id();
+  void detectsTamperedRow() throws SQLException {
+    append(events.numberedEvent(1), events.numberedEvent(2), events.numberedEvent(3));
+    UUID tamperedId = readAllEvents().get(1).content().id();
 
-    control.tamper("update event set payload = '{\"number\": 7}' where id = '" + victim + "'");
+    controlDatabase.tamper(
+        "update event set payload = '{\"number\": 7}' where id = '" + tamperedId + "'");
 
-    Break found = HashChain.firstBreak(all()).orElseThrow();
-    assertThat(found.event().content().id()).isEqualTo(victim);
-    assertThat(found.reason()).contains(victim.toString());
+    Break chainBreak = HashChain.firstBreak(readAllEvents()).orElseThrow();
+    assertThat(chainBreak.event().content().id()).isEqualTo(tamperedId);
+    assertThat(chainBreak.reason()).contains(tamperedId.toString());
   }
 
   @Test
@@ -120,11 +122,11 @@ class EventStoreIT extends StoredHistory {
     List<UUID> ids = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       ids.add(events.nextId());
-      append(events.phase(ids.getLast(), IncidentPhase.SUSPECTED, 0, Map.of("primary", "a")));
+      append(events.phaseEvent(ids.getLast(), IncidentPhase.SUSPECTED, 0, Map.of("primary", "a")));
     }
-    append(events.phase(ids.getFirst(), IncidentPhase.RECOVERED, 5, Map.of()));
+    append(events.phaseEvent(ids.getFirst(), IncidentPhase.RECOVERED, 5, Map.of()));
 
-    assertThat(reader.ofIncidentsBefore(EventStorePoller.NEWEST, 2))
+    assertThat(reader.ofIncidentsBefore(EventStorePoller.MAX_UUID, 2))
         .extracting(event -> event.content().incident())
         .containsExactly(ids.get(1), ids.get(2));
     assertThat(reader.ofIncidentsBefore(ids.get(1), 2)).hasSize(2);
@@ -136,14 +138,14 @@ class EventStoreIT extends StoredHistory {
     assertThat(reader.ofOpenIncidents(1)).hasSize(1);
   }
 
-  private boolean appendBatches(int batches) throws SQLException {
-    for (int i = 0; i < batches; i++) {
-      append(events.numbered(i));
+  private boolean appendBatches(int batchCount) throws SQLException {
+    for (int i = 0; i < batchCount; i++) {
+      append(events.numberedEvent(i));
     }
     return true;
   }
 
-  private List<StoredEvent> all() throws SQLException {
+  private List<StoredEvent> readAllEvents() throws SQLException {
     return reader.after(0, Integer.MAX_VALUE);
   }
 }

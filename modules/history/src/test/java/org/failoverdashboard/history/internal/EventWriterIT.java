@@ -27,128 +27,130 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class EventWriterIT extends StoredHistory {
-  private static final int BOUND = 2_000;
+  private static final int QUEUE_CAPACITY = 2_000;
 
   private final TestEvents events = new TestEvents();
 
   @Test
-  void recentKnowsAnEventAtOnceAndItsPlaceOnceItIsWritten() throws Exception {
-    try (TestObserver observer = new TestObserver(control, BOUND)) {
-      DomainEvent event = events.numbered(1);
-      observer.record(event);
-      assertThat(observer.log.recent(1)).extracting(RecordedEvent::event).containsExactly(event);
+  void eventIsCachedImmediatelyAndPositionedAfterWrite() throws Exception {
+    try (TestObserver instance = new TestObserver(controlDatabase, QUEUE_CAPACITY)) {
+      DomainEvent event = events.numberedEvent(1);
+      instance.record(event);
+      assertThat(instance.log.recent(1)).extracting(RecordedEvent::event).containsExactly(event);
 
-      observer.awaitWritten();
-      assertThat(observer.log.recent(1).getFirst().version()).isEqualTo(1);
-      assertThat(observer.log.page("system", null, 10)).isEqualTo(observer.log.recent(1));
-      assertThat(observer.told).hasSize(1);
+      instance.awaitWritten();
+      assertThat(instance.log.recent(1).getFirst().version()).isEqualTo(1);
+      assertThat(instance.log.page("system", null, 10)).isEqualTo(instance.log.recent(1));
+      assertThat(instance.notifiedEvents).hasSize(1);
     }
   }
 
   @Test
-  void everyEventIsWrittenOnceAndInOrderThoughTheDatabaseIsKilledAgainAndAgain() throws Exception {
-    int kills = 3;
-    int perKill = 400;
-    try (TestObserver observer = new TestObserver(control, BOUND)) {
-      for (int kill = 0; kill < kills; kill++) {
-        record(observer, kill * perKill, perKill / 2);
-        control.kill();
-        record(observer, kill * perKill + perKill / 2, perKill / 2);
-        TestObserver.await(() -> !observer.recording.status().storing());
-        control.start();
-        observer.awaitWritten();
+  void writesEventsOnceInOrderDespiteDatabaseCrashes() throws Exception {
+    int killCount = 3;
+    int eventsPerKill = 400;
+    try (TestObserver instance = new TestObserver(controlDatabase, QUEUE_CAPACITY)) {
+      for (int kill = 0; kill < killCount; kill++) {
+        record(instance, kill * eventsPerKill, eventsPerKill / 2);
+        controlDatabase.kill();
+        record(instance, kill * eventsPerKill + eventsPerKill / 2, eventsPerKill / 2);
+        TestObserver.await(() -> !instance.backlog.status().storing());
+        controlDatabase.start();
+        instance.awaitWritten();
       }
-      assertThat(observer.recording.status().lost()).isZero();
-      assertThat(observer.told).hasSize(kills * perKill);
+      assertThat(instance.backlog.status().lost()).isZero();
+      assertThat(instance.notifiedEvents).hasSize(killCount * eventsPerKill);
     }
 
-    assertThat(storedNumbers()).isEqualTo(IntStream.range(0, kills * perKill).boxed().toList());
-    assertThat(HashChain.firstBreak(stored())).isEmpty();
+    assertThat(storedNumbers())
+        .isEqualTo(IntStream.range(0, killCount * eventsPerKill).boxed().toList());
+    assertThat(HashChain.firstBreak(storedEvents())).isEmpty();
   }
 
   @Test
-  void whatExceedsTheBoundIsCountedAndNothingElseIsLost() throws Exception {
-    int bound = 10;
-    try (TestObserver observer = new TestObserver(control, bound)) {
-      observer.awaitWritten();
-      control.kill();
-      record(observer, 0, 1);
-      TestObserver.await(() -> !observer.recording.status().storing());
-      record(observer, 1, bound - 1 + 7);
+  void losesAndCountsOnlyEventsBeyondCapacity() throws Exception {
+    int capacity = 10;
+    try (TestObserver instance = new TestObserver(controlDatabase, capacity)) {
+      instance.awaitWritten();
+      controlDatabase.kill();
+      record(instance, 0, 1);
+      TestObserver.await(() -> !instance.backlog.status().storing());
+      record(instance, 1, capacity - 1 + 7);
 
-      assertThat(observer.recording.status().lost()).isEqualTo(7);
-      assertThatThrownBy(() -> observer.log.page(null, null, 10))
+      assertThat(instance.backlog.status().lost()).isEqualTo(7);
+      assertThatThrownBy(() -> instance.log.page(null, null, 10))
           .isInstanceOf(HistoryUnavailableException.class);
-      control.start();
-      observer.awaitWritten();
+      controlDatabase.start();
+      instance.awaitWritten();
     }
-    assertThat(storedNumbers()).isEqualTo(IntStream.range(0, bound).boxed().toList());
+    assertThat(storedNumbers()).isEqualTo(IntStream.range(0, capacity).boxed().toList());
   }
 
   @Test
-  void anEventThatTheDatabaseCanNeverTakeDoesNotHoldUpTheOthers() throws Exception {
-    try (TestObserver observer = new TestObserver(control, BOUND)) {
-      observer.record(events.event("stream\0", "test.poison", Map.of()));
-      observer.record(events.event("system", "test.poison", Map.of("not", new Object())));
-      record(observer, 0, 2);
-      observer.awaitWritten();
+  void unstorableEventDoesNotBlockOthers() throws Exception {
+    try (TestObserver instance = new TestObserver(controlDatabase, QUEUE_CAPACITY)) {
+      instance.record(events.event("stream\0", "test.poison", Map.of()));
+      instance.record(events.event("system", "test.poison", Map.of("not", new Object())));
+      record(instance, 0, 2);
+      instance.awaitWritten();
 
-      assertThat(observer.recording.status().lost()).isEqualTo(2);
+      assertThat(instance.backlog.status().lost()).isEqualTo(2);
     }
     assertThat(storedNumbers()).containsExactly(0, 1);
   }
 
   @Test
-  void whatIsAnsweredForIsInTheStoreOrInTheJournalThatTheNextRunFinds(@TempDir Path directory)
-      throws Exception {
+  void durableEventsAreInStoreOrJournalAfterRestart(@TempDir Path directory) throws Exception {
     Duration timeout = Duration.ofSeconds(30);
     DiskEventJournal journal = (DiskEventJournal) DiskEventJournal.in(directory, 1_000_000);
-    TestObserver observer = new TestObserver(control, BOUND, journal);
-    observer.record(events.numbered(0));
-    assertThat(observer.durability.awaitDurable(0, timeout)).isTrue();
+    TestObserver instance = new TestObserver(controlDatabase, QUEUE_CAPACITY, journal);
+    instance.record(events.numberedEvent(0));
+    assertThat(instance.durability.awaitDurable(0, timeout)).isTrue();
     assertThat(storedNumbers()).containsExactly(0);
 
-    control.kill();
-    observer.record(events.numbered(1));
-    assertThat(observer.durability.awaitDurable(0, timeout)).isTrue();
-    observer.kill();
+    controlDatabase.kill();
+    instance.record(events.numberedEvent(1));
+    assertThat(instance.durability.awaitDurable(0, timeout)).isTrue();
+    instance.kill();
     journal.close();
-    control.start();
+    controlDatabase.start();
 
     try (TestObserver next =
-        new TestObserver(control, BOUND, DiskEventJournal.in(directory, 1_000_000))) {
+        new TestObserver(
+            controlDatabase, QUEUE_CAPACITY, DiskEventJournal.in(directory, 1_000_000))) {
       next.awaitWritten();
     }
     assertThat(storedNumbers()).containsExactly(0, 1);
   }
 
   @Test
-  void nobodyAnswersForWhatWaitsInMemoryAloneOrIsLost() throws Exception {
-    Duration brief = Duration.ofMillis(200);
-    try (TestObserver observer = new TestObserver(control, 1)) {
-      observer.awaitWritten();
-      long before = observer.durability.lost();
-      control.kill();
-      observer.record(events.numbered(0));
-      assertThat(observer.durability.awaitDurable(before, brief)).isFalse();
+  void bufferedOrLostEventsAreNotReportedDurable() throws Exception {
+    Duration shortTimeout = Duration.ofMillis(200);
+    try (TestObserver instance = new TestObserver(controlDatabase, 1)) {
+      instance.awaitWritten();
+      long before = instance.durability.lost();
+      controlDatabase.kill();
+      instance.record(events.numberedEvent(0));
+      assertThat(instance.durability.awaitDurable(before, shortTimeout)).isFalse();
 
-      observer.record(events.numbered(1));
-      control.start();
-      observer.awaitWritten();
-      assertThat(observer.durability.awaitDurable(before, brief)).isFalse();
+      instance.record(events.numberedEvent(1));
+      controlDatabase.start();
+      instance.awaitWritten();
+      assertThat(instance.durability.awaitDurable(before, shortTimeout)).isFalse();
     }
   }
 
   @Test
-  void anIncidentGoesOnAfterARestart() throws Exception {
+  void incidentContinuesAfterRestart() throws Exception {
     UUID id = events.nextId();
-    try (TestObserver before = new TestObserver(control, BOUND)) {
-      before.record(events.phase(id, IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu")));
-      before.record(events.phase(id, IncidentPhase.CONFIRMED, 12, Map.of()));
+    try (TestObserver before = new TestObserver(controlDatabase, QUEUE_CAPACITY)) {
+      before.record(
+          events.phaseEvent(id, IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu")));
+      before.record(events.phaseEvent(id, IncidentPhase.CONFIRMED, 12, Map.of()));
       before.awaitWritten();
     }
-    try (TestObserver after = new TestObserver(control, BOUND)) {
-      after.record(events.phase(id, IncidentPhase.STREAMING_AGAIN, 90, Map.of()));
+    try (TestObserver after = new TestObserver(controlDatabase, QUEUE_CAPACITY)) {
+      after.record(events.phaseEvent(id, IncidentPhase.STREAMING_AGAIN, 90, Map.of()));
       after.awaitWritten();
 
       Incident incident = after.incidentService.incident(id).orElseThrow();
@@ -162,105 +164,107 @@ class EventWriterIT extends StoredHistory {
   }
 
   @Test
-  void whatAnotherObserverRecordedIsKnownHereToo() throws Exception {
+  void seesEventsRecordedByAnotherInstance() throws Exception {
     UUID id = events.nextId();
-    try (TestObserver one = new TestObserver(control, BOUND);
-        TestObserver other = new TestObserver(control, BOUND)) {
+    try (TestObserver firstInstance = new TestObserver(controlDatabase, QUEUE_CAPACITY);
+        TestObserver other = new TestObserver(controlDatabase, QUEUE_CAPACITY)) {
       other.awaitWritten();
-      one.record(events.phase(id, IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu")));
+      firstInstance.record(
+          events.phaseEvent(id, IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu")));
 
-      TestObserver.await(() -> !other.told.isEmpty());
+      TestObserver.await(() -> !other.notifiedEvents.isEmpty());
       assertThat(other.incidentService.running()).extracting(Incident::id).containsExactly(id);
       assertThat(other.log.recent(1)).isEqualTo(other.log.page(null, null, 1));
     }
-    assertThat(stored()).hasSize(1);
+    assertThat(storedEvents()).hasSize(1);
   }
 
   @Test
-  void whatTheJournalKeepsOutlivesTheProgramAndIsWrittenOnceAndFirst(@TempDir Path directory)
-      throws Exception {
-    Path kept = directory.resolve("kept");
-    DiskEventJournal journal = (DiskEventJournal) DiskEventJournal.in(kept, 1_000_000);
-    TestObserver killed = new TestObserver(control, BOUND, journal);
-    record(killed, 0, 100);
-    killed.awaitWritten();
-    control.kill();
-    record(killed, 100, 900);
-    TestObserver.await(() -> killed.recording.status().journaled() == 900);
-    killed.kill();
+  void journaledEventsSurviveCrashAndAreWrittenOnceFirst(@TempDir Path directory) throws Exception {
+    Path savedDirectory = directory.resolve("kept");
+    DiskEventJournal journal = (DiskEventJournal) DiskEventJournal.in(savedDirectory, 1_000_000);
+    TestObserver killedInstance = new TestObserver(controlDatabase, QUEUE_CAPACITY, journal);
+    record(killedInstance, 0, 100);
+    killedInstance.awaitWritten();
+    controlDatabase.kill();
+    record(killedInstance, 100, 900);
+    TestObserver.await(() -> killedInstance.backlog.status().journaled() == 900);
+    killedInstance.kill();
     journal.close();
 
-    control.start();
-    EventJournal found = DiskEventJournal.in(kept, 1_000_000);
-    assertThat(found.size()).isEqualTo(900);
-    try (TestObserver next = new TestObserver(control, BOUND, found)) {
+    controlDatabase.start();
+    EventJournal recoveredJournal = DiskEventJournal.in(savedDirectory, 1_000_000);
+    assertThat(recoveredJournal.size()).isEqualTo(900);
+    try (TestObserver next = new TestObserver(controlDatabase, QUEUE_CAPACITY, recoveredJournal)) {
       record(next, 1_000, 100);
       next.awaitWritten();
-      assertThat(next.recording.status().lost()).isZero();
+      assertThat(next.backlog.status().lost()).isZero();
       // What an earlier run kept becomes known in this one as what is new.
-      assertThat(next.told).hasSize(1_000);
-      assertThat(found.size()).isZero();
+      assertThat(next.notifiedEvents).hasSize(1_000);
+      assertThat(recoveredJournal.size()).isZero();
     }
     assertThat(storedNumbers()).isEqualTo(IntStream.range(0, 1_100).boxed().toList());
-    assertThat(HashChain.firstBreak(stored())).isEmpty();
+    assertThat(HashChain.firstBreak(storedEvents())).isEmpty();
   }
 
   @Test
-  void whatTheJournalGaveOutTwiceIsWrittenOnce(@TempDir Path directory) throws Exception {
-    Path twice = directory.resolve("events.journal");
+  void journalReplayedTwiceIsWrittenOnce(@TempDir Path directory) throws Exception {
+    Path journalFile = directory.resolve("events.journal");
     DiskEventJournal journal = (DiskEventJournal) DiskEventJournal.in(directory, 1_000_000);
     journal.append(
-        IntStream.range(0, 50).mapToObj(events::numbered).map(EventContent::of).toList());
+        IntStream.range(0, 50).mapToObj(events::numberedEvent).map(EventContent::of).toList());
     journal.close();
-    byte[] before = Files.readAllBytes(twice);
+    byte[] before = Files.readAllBytes(journalFile);
     for (int run = 0; run < 2; run++) {
-      Files.write(twice, before);
-      DiskEventJournal again = (DiskEventJournal) DiskEventJournal.in(directory, 1_000_000);
-      try (TestObserver observer = new TestObserver(control, BOUND, again)) {
-        observer.awaitWritten();
+      Files.write(journalFile, before);
+      DiskEventJournal reopenedJournal =
+          (DiskEventJournal) DiskEventJournal.in(directory, 1_000_000);
+      try (TestObserver instance =
+          new TestObserver(controlDatabase, QUEUE_CAPACITY, reopenedJournal)) {
+        instance.awaitWritten();
       }
-      again.close();
+      reopenedJournal.close();
     }
 
     assertThat(storedNumbers()).isEqualTo(IntStream.range(0, 50).boxed().toList());
   }
 
   @Test
-  void whatExceedsJournalAndBoundIsCounted(@TempDir Path directory) throws Exception {
-    int bound = 10;
+  void countsEventsBeyondJournalAndQueueCapacity(@TempDir Path directory) throws Exception {
+    int capacity = 10;
     DiskEventJournal journal = (DiskEventJournal) DiskEventJournal.in(directory, 4_000);
-    try (TestObserver observer = new TestObserver(control, bound, journal)) {
-      observer.awaitWritten();
-      control.kill();
-      record(observer, 0, 5);
-      TestObserver.await(() -> observer.recording.status().journaled() == 5);
-      record(observer, 5, 195);
+    try (TestObserver instance = new TestObserver(controlDatabase, capacity, journal)) {
+      instance.awaitWritten();
+      controlDatabase.kill();
+      record(instance, 0, 5);
+      TestObserver.await(() -> instance.backlog.status().journaled() == 5);
+      record(instance, 5, 195);
 
-      long lost = observer.recording.status().lost();
-      assertThat(lost).isBetween(100L, 190L);
+      long lostCount = instance.backlog.status().lost();
+      assertThat(lostCount).isBetween(100L, 190L);
       assertThat(journal.bytes()).isLessThanOrEqualTo(4_000);
-      control.start();
-      observer.awaitWritten();
-      assertThat(observer.recording.status().lost()).isEqualTo(lost);
-      assertThat(storedNumbers()).hasSize(200 - (int) lost).doesNotHaveDuplicates();
+      controlDatabase.start();
+      instance.awaitWritten();
+      assertThat(instance.backlog.status().lost()).isEqualTo(lostCount);
+      assertThat(storedNumbers()).hasSize(200 - (int) lostCount).doesNotHaveDuplicates();
       assertThat(storedNumbers()).startsWith(0, 1, 2, 3, 4);
     }
     journal.close();
   }
 
-  private void record(TestObserver observer, int from, int count) {
-    IntStream.range(from, from + count).mapToObj(events::numbered).forEach(observer::record);
+  private void record(TestObserver instance, int from, int count) {
+    IntStream.range(from, from + count).mapToObj(events::numberedEvent).forEach(instance::record);
   }
 
   private List<Object> storedNumbers() throws SQLException {
-    return stored().stream()
+    return storedEvents().stream()
         .map(event -> event.content().toDomainEvent().payload())
         .filter(payload -> payload.containsKey("number"))
         .map(payload -> (Object) payload.get("number"))
         .toList();
   }
 
-  private List<StoredEvent> stored() throws SQLException {
+  private List<StoredEvent> storedEvents() throws SQLException {
     return reader.after(0, Integer.MAX_VALUE);
   }
 }

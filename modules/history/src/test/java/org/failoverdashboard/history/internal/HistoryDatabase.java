@@ -22,8 +22,8 @@ import org.postgresql.ds.PGSimpleDataSource;
  * program's.
  */
 final class HistoryDatabase implements AutoCloseable {
-  static final String OWNER = "history_owner";
-  static final String DAILY = "history_daily";
+  static final String OWNER_ROLE = "history_owner";
+  static final String APPLICATION_ROLE = "history_daily";
 
   private static final String DATABASE = "history";
   private static final String PASSWORD = "secret";
@@ -44,11 +44,11 @@ final class HistoryDatabase implements AutoCloseable {
     try {
       execute(
           source("postgres", server.settings().superuser()),
-          "create role " + OWNER + " login password '" + PASSWORD + "'",
-          "create role " + DAILY + " login password '" + PASSWORD + "'",
-          "create database " + DATABASE + " owner " + OWNER);
-      Flyway.configure().dataSource(owner()).load().migrate();
-      execute(owner(), "select grant_daily_work('" + DAILY + "')");
+          "create role " + OWNER_ROLE + " login password '" + PASSWORD + "'",
+          "create role " + APPLICATION_ROLE + " login password '" + PASSWORD + "'",
+          "create database " + DATABASE + " owner " + OWNER_ROLE);
+      Flyway.configure().dataSource(ownerDataSource()).load().migrate();
+      execute(ownerDataSource(), "select grant_daily_work('" + APPLICATION_ROLE + "')");
     } catch (SQLException e) {
       throw new AssertionError("The control database cannot be prepared", e);
     }
@@ -56,12 +56,12 @@ final class HistoryDatabase implements AutoCloseable {
 
   /** As the program works with it. */
   DataSource dataSource() {
-    return source(DATABASE, DAILY);
+    return source(DATABASE, APPLICATION_ROLE);
   }
 
   /** As whoever migrates does. */
-  DataSource owner() {
-    return source(DATABASE, OWNER);
+  DataSource ownerDataSource() {
+    return source(DATABASE, OWNER_ROLE);
   }
 
   private DataSource source(String database, String user) {
@@ -81,7 +81,7 @@ final class HistoryDatabase implements AutoCloseable {
   }
 
   /** A real standby of it, made from a copy while it is stopped; close it. */
-  Standby standby(Path directory) throws IOException {
+  Standby createStandby(Path directory) throws IOException {
     server.stop(PostgresServer.StopMode.FAST);
     PostgresServer standby =
         new PostgresServer(
@@ -115,7 +115,7 @@ final class HistoryDatabase implements AutoCloseable {
 
     /** As the program reads from it. */
     DataSource dataSource() {
-      return source(server, DATABASE, DAILY);
+      return source(server, DATABASE, APPLICATION_ROLE);
     }
 
     void execute(String sql) throws SQLException {
@@ -127,7 +127,7 @@ final class HistoryDatabase implements AutoCloseable {
     }
 
     void start() throws InterruptedException {
-      TestObserver.await(() -> started(server));
+      TestObserver.await(() -> tryStart(server));
     }
 
     @Override
@@ -138,10 +138,10 @@ final class HistoryDatabase implements AutoCloseable {
 
   /** After a kill the dying children may hold the shared memory a moment longer. */
   void start() throws InterruptedException {
-    TestObserver.await(() -> started(server));
+    TestObserver.await(() -> tryStart(server));
   }
 
-  private static boolean started(PostgresServer server) {
+  private static boolean tryStart(PostgresServer server) {
     try {
       server.start();
       return true;
@@ -168,16 +168,16 @@ final class HistoryDatabase implements AutoCloseable {
   }
 
   /** Makes the append-only table empty for the next test, as only its owner can. */
-  void forgetEverything() throws SQLException {
+  void clearHistory() throws SQLException {
     tamper(
         "truncate event, event_anchor",
         "update event_keeping set days = 731, cut = null, finished = true");
   }
 
   /** Changes what nobody may, as only a superuser or the owner can: without the triggers. */
-  void tamper(String... changes) throws SQLException {
+  void tamper(String... statements) throws SQLException {
     execute("alter table event disable trigger user");
-    execute(changes);
+    execute(statements);
     execute(
         "alter table event enable always trigger event_append_only",
         "alter table event enable always trigger event_kept");

@@ -9,13 +9,13 @@ import org.failoverdashboard.history.internal.past.HistoryQueryLimiter;
 import org.junit.jupiter.api.Test;
 
 class HistoryQueryLimiterTest {
-  private final HistoryQueryLimiter permits = new HistoryQueryLimiter(2, Duration.ZERO);
+  private final HistoryQueryLimiter limiter = new HistoryQueryLimiter(2, Duration.ZERO);
 
   @Test
-  void whoFindsNoPlaceIsToldSo() {
-    permits.with(() ->
-        permits.with(() -> {
-          assertThatThrownBy(() -> permits.with(() -> "too many"))
+  void rejectsQueryWhenNoPermitIsFree() {
+    limiter.with(() ->
+        limiter.with(() -> {
+          assertThatThrownBy(() -> limiter.with(() -> "too many"))
               .isInstanceOf(HistoryUnavailableException.class)
               .hasMessageContaining("Try again");
           return "two";
@@ -23,15 +23,15 @@ class HistoryQueryLimiterTest {
   }
 
   @Test
-  void aPlaceIsFreeAgainHoweverTheWorkEnded() {
+  void releasesPermitOnSuccessAndFailure() {
     for (int i = 0; i < 3; i++) {
       assertThatThrownBy(() ->
-              permits.with(() -> {
+              limiter.with(() -> {
                 throw new IllegalStateException("broken");
               }))
           .hasMessage("broken");
     }
 
-    assertThat(permits.with(() -> "done")).isEqualTo("done");
+    assertThat(limiter.with(() -> "done")).isEqualTo("done");
   }
 }

@@ -28,15 +28,15 @@ import org.junit.jupiter.api.Test;
 /** The inventory made anew from its events, however many of those are gone. */
 class InventoryReplayIT extends StoredHistory {
   private static final Time TIME = new SystemTime();
-  private static final String DUBLIN = "region:eu-west-1";
-  private static final String ORDERS = "cluster:orders";
+  private static final String DUBLIN_STREAM = "region:eu-west-1";
+  private static final String ORDERS_STREAM = "cluster:orders";
 
   private final IdGenerator idGenerator = new UuidV7(TIME, new SecureRandom());
   private final Instant now = TIME.now().truncatedTo(ChronoUnit.MICROS);
 
   @BeforeEach
-  void aClusterThatFailedOver() throws SQLException {
-    control.execute(
+  void createFailedOverCluster() throws SQLException {
+    controlDatabase.execute(
         "truncate region, cluster cascade",
         """
         insert into region (code, name, latitude, longitude, failure_domain, tags)
@@ -55,81 +55,119 @@ class InventoryReplayIT extends StoredHistory {
             from generate_series(1, 2) n\
         """,
         "update cluster set primary_node = '00000000-0000-0000-0000-000000000012'");
-    tell(900, DUBLIN, "inventory.region_created", created("eu-west-1", place("Baile Atha Cliath")));
-    tell(890, ORDERS, "inventory.cluster_created", created("orders", Map.of("paused", false)));
-    tell(890, ORDERS, "inventory.node_created", created("orders/node-1", node(1, "primary")));
-    tell(890, ORDERS, "inventory.node_created", created("orders/node-2", node(2, "standby")));
-    tell(
+    appendEvent(
+        900,
+        DUBLIN_STREAM,
+        "inventory.region_created",
+        creationPayload("eu-west-1", regionFields("Baile Atha Cliath")));
+    appendEvent(
+        890,
+        ORDERS_STREAM,
+        "inventory.cluster_created",
+        creationPayload("orders", Map.of("paused", false)));
+    appendEvent(
+        890,
+        ORDERS_STREAM,
+        "inventory.node_created",
+        creationPayload("orders/node-1", nodeFields(1, "primary")));
+    appendEvent(
+        890,
+        ORDERS_STREAM,
+        "inventory.node_created",
+        creationPayload("orders/node-2", nodeFields(2, "standby")));
+    appendEvent(
         500,
-        ORDERS,
+        ORDERS_STREAM,
         "inventory.cluster_changed",
-        created("orders", Map.of("policy.max_loss_bytes", 4096)));
-    tell(400, ORDERS, "incident.published", Map.of("node", "node-2", "term", 7));
-    tell(300, DUBLIN, "inventory.region_changed", created("eu-west-1", Map.of("name", "Dublin")));
-    tell(0, "system", "test.numbered", Map.of());
+        creationPayload("orders", Map.of("policy.max_loss_bytes", 4096)));
+    appendEvent(400, ORDERS_STREAM, "incident.published", Map.of("node", "node-2", "term", 7));
+    appendEvent(
+        300,
+        DUBLIN_STREAM,
+        "inventory.region_changed",
+        creationPayload("eu-west-1", Map.of("name", "Dublin")));
+    appendEvent(0, "system", "test.numbered", Map.of());
   }
 
   @Test
-  void whatEventsSayIsWhatTheTablesHoldByteForByte() throws SQLException {
-    InventoryVerification proof = StandaloneHistory.verifyInventory(control.dataSource());
+  void replayedInventoryMatchesTablesExactly() throws SQLException {
+    InventoryVerification verification =
+        StandaloneHistory.verifyInventory(controlDatabase.dataSource());
 
-    assertThat(proof.told()).isEqualTo(proof.stored()).contains("\"primary\":\"node-2\"");
-    assertThat(proof.consistent()).isTrue();
+    assertThat(verification.told())
+        .isEqualTo(verification.stored())
+        .contains("\"primary\":\"node-2\"");
+    assertThat(verification.consistent()).isTrue();
   }
 
   @Test
-  void itIsStillSoWhenRetentionLetGoOfTheEventsThatMadeIt() throws SQLException {
-    EventRetention retention = new EventRetention(control.dataSource(), "here", idGenerator, TIME);
-    String before = StandaloneHistory.verifyInventory(control.dataSource()).told();
+  void replayStillMatchesAfterRetentionPurge() throws SQLException {
+    EventRetention retention =
+        new EventRetention(controlDatabase.dataSource(), "here", idGenerator, TIME);
+    String before = StandaloneHistory.verifyInventory(controlDatabase.dataSource()).told();
 
     for (int days : List.of(731, 450, 350, 200)) {
-      HistoryDatabase.execute(control.owner(), "update event_keeping set days = " + days);
+      HistoryDatabase.execute(
+          controlDatabase.ownerDataSource(), "update event_keeping set days = " + days);
       assertThat(retention.purge()).as("%s days", days).isPositive();
 
-      InventoryVerification proof = StandaloneHistory.verifyInventory(control.dataSource());
-      assertThat(proof.told()).as("%s days", days).isEqualTo(before).isEqualTo(proof.stored());
+      InventoryVerification verification =
+          StandaloneHistory.verifyInventory(controlDatabase.dataSource());
+      assertThat(verification.told())
+          .as("%s days", days)
+          .isEqualTo(before)
+          .isEqualTo(verification.stored());
     }
-    assertThat(reader.ofStream(ORDERS, 0, Long.MAX_VALUE, 9)).isEmpty();
-    assertThat(StandaloneHistory.verify(control.dataSource(), null).intact()).isTrue();
+    assertThat(reader.ofStream(ORDERS_STREAM, 0, Long.MAX_VALUE, 9)).isEmpty();
+    assertThat(StandaloneHistory.verify(controlDatabase.dataSource(), null).intact()).isTrue();
   }
 
   @Test
-  void whatWasDeletedBeforeItsEventsWentStaysDeleted() throws SQLException {
-    tell(800, "region:old", "inventory.region_created", created("old", place("Old")));
-    tell(790, "region:old", "inventory.region_deleted", created("old", Map.of()));
-    new EventRetention(control.dataSource(), "here", idGenerator, TIME).purge();
+  void deletedEntityStaysDeletedAfterPurge() throws SQLException {
+    appendEvent(
+        800, "region:old", "inventory.region_created", creationPayload("old", regionFields("Old")));
+    appendEvent(790, "region:old", "inventory.region_deleted", creationPayload("old", Map.of()));
+    new EventRetention(controlDatabase.dataSource(), "here", idGenerator, TIME).purge();
 
-    assertThat(StandaloneHistory.verifyInventory(control.dataSource()).consistent()).isTrue();
+    assertThat(StandaloneHistory.verifyInventory(controlDatabase.dataSource()).consistent())
+        .isTrue();
   }
 
   @Test
-  void whoeverChangesATablePastTheProgramIsFoundOut() throws SQLException {
-    control.execute("update node set promotion = 'NEVER' where name = 'node-2'");
+  void detectsDirectTableChange() throws SQLException {
+    controlDatabase.execute("update node set promotion = 'NEVER' where name = 'node-2'");
 
-    assertThat(StandaloneHistory.verifyInventory(control.dataSource()).first())
+    assertThat(StandaloneHistory.verifyInventory(controlDatabase.dataSource()).first())
         .isEqualTo(
             new Difference("cluster:orders/nodes/node-2/promotion", "\"allowed\"", "\"never\""));
   }
 
-  private void tell(double days, String stream, String type, Map<String, Object> payload)
+  private void appendEvent(double days, String stream, String type, Map<String, Object> payload)
       throws SQLException {
-    Instant at = now.minus(Duration.ofSeconds(Math.round(days * 86_400)));
+    Instant occurredAt = now.minus(Duration.ofSeconds(Math.round(days * 86_400)));
     DomainEvent event =
         new DomainEvent(
-            idGenerator.next(), stream, type, at, Actor.person("ann"), null, "Why", payload);
-    try (var connection = control.dataSource().getConnection()) {
+            idGenerator.next(),
+            stream,
+            type,
+            occurredAt,
+            Actor.person("ann"),
+            null,
+            "Why",
+            payload);
+    try (var connection = controlDatabase.dataSource().getConnection()) {
       EventAppender.appendTo(connection, List.of(event));
     }
   }
 
-  private static Map<String, Object> created(String name, Map<String, Object> fields) {
+  private static Map<String, Object> creationPayload(String name, Map<String, Object> fields) {
     List<Map<String, Object>> changes = new ArrayList<>();
     new TreeMap<>(fields)
         .forEach((field, value) -> changes.add(Map.of("field", field, "to", value)));
     return Map.of("name", name, "changes", changes);
   }
 
-  private static Map<String, Object> place(String name) {
+  private static Map<String, Object> regionFields(String name) {
     return Map.of(
         "name",
         name,
@@ -143,7 +181,7 @@ class InventoryReplayIT extends StoredHistory {
         List.of("emea"));
   }
 
-  private static Map<String, Object> node(int number, String role) {
+  private static Map<String, Object> nodeFields(int number, String role) {
     Map<String, Object> node = new TreeMap<>();
     node.put("region", "eu-west-1");
     node.put("role", role);

@@ -34,30 +34,31 @@ class JdbcAuditLogIT extends StoredHistory {
   private AuditLog auditLog;
 
   @BeforeAll
-  void startStore() {
-    auditLog = new JdbcAuditLog(control.dataSource());
+  void createAuditLog() {
+    auditLog = new JdbcAuditLog(controlDatabase.dataSource());
   }
 
   @BeforeEach
-  void someHistory() throws SQLException {
+  void appendSampleHistory() throws SQLException {
     append(
-        done(
+        auditEvent(
             0,
             ANN,
             "cluster:orders",
             "cluster.paused",
             "A fibre was cut",
             Map.of("name", "orders")),
-        done(1, Actor.observer("lab"), "cluster:orders", "node.state_changed", "cut off", Map.of()),
-        done(
+        auditEvent(
+            1, Actor.observer("lab"), "cluster:orders", "node.state_changed", "cut off", Map.of()),
+        auditEvent(
             2,
             BOT,
             "cluster:orders",
             "inventory.node_changed",
             "deploy changed node orders/orders-us-east-1.",
             Map.of("name", "orders/orders-us-east-1")),
-        done(3, ANN, "region:eu-west-1", "inventory.region_created", "Dublin, new", Map.of()),
-        done(
+        auditEvent(3, ANN, "region:eu-west-1", "inventory.region_created", "Dublin, new", Map.of()),
+        auditEvent(
             4,
             new Actor("anonymous", "eve"),
             "access",
@@ -82,14 +83,15 @@ class JdbcAuditLogIT extends StoredHistory {
     "ann,   cluster:orders,             cut,                         0",
     "nobody,'',                         '',                          ''"
   })
-  void findsWhatAllFiltersHold(String actor, String object, String text, String found) {
+  void findsEventsMatchingAllFilters(
+      String actor, String object, String text, String expectedSeconds) {
     AuditQuery query =
-        new AuditQuery(orNull(actor), orNull(object), null, null, AuditQuery.words(text));
+        new AuditQuery(emptyToNull(actor), emptyToNull(object), null, null, AuditQuery.words(text));
 
-    assertThat(seconds(auditLog.page(query, null, 10))).isEqualTo(found);
-    List<RecordedEvent> exported = new ArrayList<>();
-    auditLog.forEach(query, exported::add);
-    assertThat(seconds(exported)).isEqualTo(found);
+    assertThat(secondOffsets(auditLog.page(query, null, 10))).isEqualTo(expectedSeconds);
+    List<RecordedEvent> exportedEvents = new ArrayList<>();
+    auditLog.forEach(query, exportedEvents::add);
+    assertThat(secondOffsets(exportedEvents)).isEqualTo(expectedSeconds);
   }
 
   /**
@@ -107,47 +109,49 @@ class JdbcAuditLogIT extends StoredHistory {
         "---",
         "a & !b |"
       })
-  void wordsOfOnePersonAreFoundWhateverTheName(String name) throws SQLException {
+  void searchesWordsByActorWithAnyName(String name) throws SQLException {
     append(
-        done(10, new Actor("person", name), "system", "test.said", "a fibre again", Map.of()),
-        done(11, ANN, "system", "test.said", name + " cut a fibre", Map.of()),
-        done(12, new Actor("person", name), "system", "test.said", "nothing", Map.of()));
+        auditEvent(10, new Actor("person", name), "system", "test.said", "a fibre again", Map.of()),
+        auditEvent(11, ANN, "system", "test.said", name + " cut a fibre", Map.of()),
+        auditEvent(12, new Actor("person", name), "system", "test.said", "nothing", Map.of()));
     AuditQuery query = new AuditQuery(name, null, null, null, List.of("fib"));
 
-    assertThat(seconds(auditLog.page(query, null, 10))).isEqualTo("10");
-    List<RecordedEvent> exported = new ArrayList<>();
-    auditLog.forEach(query, exported::add);
-    assertThat(seconds(exported)).isEqualTo("10");
+    assertThat(secondOffsets(auditLog.page(query, null, 10))).isEqualTo("10");
+    List<RecordedEvent> exportedEvents = new ArrayList<>();
+    auditLog.forEach(query, exportedEvents::add);
+    assertThat(secondOffsets(exportedEvents)).isEqualTo("10");
   }
 
   /** As many as are asked for are among the newest, so that no index is asked. */
   @ParameterizedTest
   @CsvSource({"fib, 0", "DUBLIN, 3", "us-east-1, 2", "paused cut, 0", "zürich, 9", "ZÜR lake, 9"})
-  void theNewestAreLookedThroughForTheSameWords(String text, String found) throws SQLException {
-    append(done(9, ANN, "system", "test.happened", "Zürich lies at a lake", Map.of()));
+  void recentEventScanMatchesSameWordsAsIndex(String text, String expectedSeconds)
+      throws SQLException {
+    append(auditEvent(9, ANN, "system", "test.happened", "Zürich lies at a lake", Map.of()));
     AuditQuery query = new AuditQuery(null, null, null, null, AuditQuery.words(text));
 
-    assertThat(seconds(auditLog.page(query, null, 1))).isEqualTo(found);
+    assertThat(secondOffsets(auditLog.page(query, null, 1))).isEqualTo(expectedSeconds);
   }
 
   @Test
-  void findsWithinATime() {
+  void findsEventsWithinTimeRange() {
     AuditQuery query =
         new AuditQuery(
             null,
             null,
-            TestEvents.BEGIN.plusSeconds(2),
-            TestEvents.BEGIN.plusSeconds(4),
+            TestEvents.START_TIME.plusSeconds(2),
+            TestEvents.START_TIME.plusSeconds(4),
             List.of());
 
-    assertThat(seconds(auditLog.page(query, null, 10))).isEqualTo("3 2");
+    assertThat(secondOffsets(auditLog.page(query, null, 10))).isEqualTo("3 2");
   }
 
   @Test
-  void pagesLeaveNothingOutAndTellNothingTwice() throws SQLException {
+  void pagesHaveNoGapsOrDuplicates() throws SQLException {
     append(
         IntStream.range(10, 30)
-            .mapToObj(i -> done(9, ANN, "system", "test.same_moment", "the same", Map.of("i", i)))
+            .mapToObj(
+                i -> auditEvent(9, ANN, "system", "test.same_moment", "the same", Map.of("i", i)))
             .toArray(DomainEvent[]::new));
     for (AuditQuery query :
         List.of(
@@ -170,87 +174,95 @@ class JdbcAuditLogIT extends StoredHistory {
   }
 
   @Test
-  void aRareWordIsFoundBehindManyEventsThatDoNotHoldIt() throws SQLException {
+  void findsRareWordBehindManyNonMatchingEvents() throws SQLException {
     append(
         IntStream.range(0, 2_500)
-            .mapToObj(i -> done(10 + i, BOT, "system", "test.many", "again and again", Map.of()))
+            .mapToObj(
+                i -> auditEvent(10 + i, BOT, "system", "test.many", "again and again", Map.of()))
             .toArray(DomainEvent[]::new));
 
     AuditQuery query = new AuditQuery(null, null, null, null, List.of("fibre"));
-    assertThat(seconds(auditLog.page(query, null, 10))).isEqualTo("0");
+    assertThat(secondOffsets(auditLog.page(query, null, 10))).isEqualTo("0");
   }
 
   /** How many of the newest events are looked through depends on how often it stands there. */
   @ParameterizedTest
   @ValueSource(ints = {2, 10, 40, 60, 300})
-  void aWordIsFoundHoweverOftenItStandsThere(int oneOf) throws SQLException {
+  void findsWordRegardlessOfFrequency(int matchInterval) throws SQLException {
     append(
         IntStream.range(0, 3_000)
             .mapToObj(i -> {
-              String reason = i % oneOf == 0 ? "a cut fibre" : "again and again";
-              return done(10 + i, BOT, "system", "test.many", reason, Map.of());
+              String reason = i % matchInterval == 0 ? "a cut fibre" : "again and again";
+              return auditEvent(10 + i, BOT, "system", "test.many", reason, Map.of());
             })
             .toArray(DomainEvent[]::new));
 
     List<RecordedEvent> page =
         auditLog.page(new AuditQuery(null, null, null, null, List.of("fibre")), null, 10);
 
-    int newest = 2_999 / oneOf * oneOf;
-    assertThat(seconds(page))
+    int newestMatch = 2_999 / matchInterval * matchInterval;
+    assertThat(secondOffsets(page))
         .isEqualTo(
             IntStream.range(0, 10)
-                .mapToObj(i -> String.valueOf(10 + newest - i * oneOf))
+                .mapToObj(i -> String.valueOf(10 + newestMatch - i * matchInterval))
                 .collect(Collectors.joining(" ")));
   }
 
   /** The newest 2,500 hold the common one of both words alone, so the rare one is asked for. */
   @Test
-  void twoWordsAreFoundOverManyMonthsTheNewestFirst() throws SQLException {
-    int tenDays = 864_000;
+  void findsTwoWordsAcrossMonthsNewestFirst() throws SQLException {
+    int tenDaysInSeconds = 864_000;
     append(
         IntStream.range(1, 41)
             .mapToObj(i -> {
               String reason = i % 2 == 0 ? "again a cut fibre" : "a cut fibre";
-              return done(i * tenDays, BOT, "system", "test.many", reason, Map.of());
+              return auditEvent(i * tenDaysInSeconds, BOT, "system", "test.many", reason, Map.of());
             })
             .toArray(DomainEvent[]::new));
     append(
         IntStream.range(0, 2_500)
             .mapToObj(i ->
-                done(41 * tenDays + i, BOT, "system", "test.many", "again and again", Map.of()))
+                auditEvent(
+                    41 * tenDaysInSeconds + i,
+                    BOT,
+                    "system",
+                    "test.many",
+                    "again and again",
+                    Map.of()))
             .toArray(DomainEvent[]::new));
     AuditQuery query = new AuditQuery(null, null, null, null, List.of("again", "fib"));
 
     List<RecordedEvent> first = auditLog.page(query, null, 12);
-    List<RecordedEvent> rest = auditLog.page(query, AuditCursor.of(first.getLast()), 12);
+    List<RecordedEvent> secondPage = auditLog.page(query, AuditCursor.of(first.getLast()), 12);
 
-    assertThat(seconds(Stream.concat(first.stream(), rest.stream()).toList()))
+    assertThat(secondOffsets(Stream.concat(first.stream(), secondPage.stream()).toList()))
         .isEqualTo(
             IntStream.range(0, 20)
-                .mapToObj(i -> String.valueOf((40 - 2 * i) * tenDays))
+                .mapToObj(i -> String.valueOf((40 - 2 * i) * tenDaysInSeconds))
                 .collect(Collectors.joining(" ")));
-    List<RecordedEvent> exported = new ArrayList<>();
-    auditLog.forEach(query, exported::add);
-    assertThat(exported).hasSize(20);
+    List<RecordedEvent> exportedEvents = new ArrayList<>();
+    auditLog.forEach(query, exportedEvents::add);
+    assertThat(exportedEvents).hasSize(20);
   }
 
-  private static @Nullable String orNull(String text) {
+  private static @Nullable String emptyToNull(String text) {
     return text.isEmpty() ? null : text;
   }
 
   /** When each was, in seconds after the first. */
-  private static String seconds(List<RecordedEvent> found) {
+  private static String secondOffsets(List<RecordedEvent> events) {
     return String.join(
         " ",
-        found.stream()
+        events.stream()
             .map(event ->
-                String.valueOf(Duration.between(TestEvents.BEGIN, event.event().at()).toSeconds()))
+                String.valueOf(
+                    Duration.between(TestEvents.START_TIME, event.event().at()).toSeconds()))
             .toList());
   }
 
-  private DomainEvent done(
+  private DomainEvent auditEvent(
       int second,
-      Actor by,
+      Actor actor,
       String stream,
       String type,
       String reason,
@@ -259,8 +271,8 @@ class JdbcAuditLogIT extends StoredHistory {
         events.nextId(),
         stream,
         type,
-        TestEvents.BEGIN.plusSeconds(second),
-        by,
+        TestEvents.START_TIME.plusSeconds(second),
+        actor,
         null,
         reason,
         payload);

@@ -17,78 +17,84 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class JdbcEventSubscriptionsIT extends StoredHistory {
-  private static final Set<String> NUMBERED = Set.of("test.numbered");
+  private static final Set<String> NUMBERED_TYPES = Set.of("test.numbered");
 
   private final TestEvents events = new TestEvents();
-  private final List<Object> taken = new ArrayList<>();
+  private final List<Object> receivedNumbers = new ArrayList<>();
 
   @BeforeEach
   void subscribe() throws SQLException {
-    taken.clear();
-    control.execute("truncate subscription");
+    receivedNumbers.clear();
+    controlDatabase.execute("truncate subscription");
     append(0, 3);
-    assertThat(observer().deliver("test", NUMBERED, this::take)).isZero();
+    assertThat(newSubscriptions().deliver("test", NUMBERED_TYPES, this::receive)).isZero();
   }
 
   @Test
-  void whoeverGoesOnBeginsWhereTheLastOneEnded() throws SQLException {
+  void nextInstanceResumesFromSavedPosition() throws SQLException {
     append(3, 2);
-    assertThat(observer().deliver("test", NUMBERED, this::take)).isEqualTo(2);
-    assertThat(observer().deliver("test", NUMBERED, this::take)).isZero();
+    assertThat(newSubscriptions().deliver("test", NUMBERED_TYPES, this::receive)).isEqualTo(2);
+    assertThat(newSubscriptions().deliver("test", NUMBERED_TYPES, this::receive)).isZero();
     append(5, 250);
-    while (observer().deliver("test", NUMBERED, this::take) > 0) {}
+    while (newSubscriptions().deliver("test", NUMBERED_TYPES, this::receive) > 0) {}
 
-    assertThat(taken).isEqualTo(IntStream.range(3, 255).boxed().toList());
+    assertThat(receivedNumbers).isEqualTo(IntStream.range(3, 255).boxed().toList());
   }
 
   @Test
-  void whatCouldNotBeTakenComesAgainBeforeWhatFollows() throws SQLException {
+  void redeliversRejectedEventBeforeLaterEvents() throws SQLException {
     append(3, 4);
 
     assertThat(
-            observer().deliver("test", NUMBERED, event -> !number(event).equals(5) && take(event)))
+            newSubscriptions()
+                .deliver(
+                    "test",
+                    NUMBERED_TYPES,
+                    event -> !eventNumber(event).equals(5) && receive(event)))
         .isEqualTo(2);
-    observer().deliver("test", NUMBERED, this::take);
+    newSubscriptions().deliver("test", NUMBERED_TYPES, this::receive);
 
-    assertThat(taken).containsExactly(3, 4, 5, 6);
+    assertThat(receivedNumbers).containsExactly(3, 4, 5, 6);
   }
 
   @Test
-  void oneObserverAtATimeHandsOver() throws SQLException {
+  void onlyOneInstanceDeliversAtOnce() throws SQLException {
     append(3, 1);
 
-    observer()
+    newSubscriptions()
         .deliver(
             "test",
-            NUMBERED,
-            event -> observer().deliver("test", NUMBERED, this::take) == 0 && take(event));
+            NUMBERED_TYPES,
+            event ->
+                newSubscriptions().deliver("test", NUMBERED_TYPES, this::receive) == 0
+                    && receive(event));
 
-    assertThat(taken).containsExactly(3);
+    assertThat(receivedNumbers).containsExactly(3);
   }
 
   @Test
-  void onlyWhatIsWantedIsHandedOver() throws SQLException {
+  void deliversOnlySubscribedTypes() throws SQLException {
     appender.append(List.of(EventContent.of(events.event("system", "test.other", Map.of()))));
 
-    assertThat(observer().deliver("test", NUMBERED, this::take)).isZero();
+    assertThat(newSubscriptions().deliver("test", NUMBERED_TYPES, this::receive)).isZero();
   }
 
-  private EventSubscriptions observer() {
-    return new JdbcEventSubscriptions(control.dataSource());
+  private EventSubscriptions newSubscriptions() {
+    return new JdbcEventSubscriptions(controlDatabase.dataSource());
   }
 
-  private boolean take(RecordedEvent event) {
-    return taken.add(number(event));
+  private boolean receive(RecordedEvent event) {
+    return receivedNumbers.add(eventNumber(event));
   }
 
-  private static Object number(RecordedEvent event) {
+  private static Object eventNumber(RecordedEvent event) {
     return event.event().payload().getOrDefault("number", -1);
   }
 
   private void append(int first, int count) throws SQLException {
     appender.append(
         IntStream.range(first, first + count)
-            .mapToObj(number -> EventContent.of(events.numbered(number)))
+            .mapToObj(number -> EventContent.of(events.numberedEvent(number)))
             .toList());
   }
 }

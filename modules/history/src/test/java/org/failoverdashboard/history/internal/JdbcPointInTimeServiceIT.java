@@ -45,18 +45,19 @@ class JdbcPointInTimeServiceIT extends StoredHistory {
   private static final Time TIME = new SystemTime();
 
   private final IdGenerator idGenerator = new UuidV7(TIME, new SecureRandom());
-  private final Instant begin = TIME.now().minus(Duration.ofMinutes(10));
-  private TestObserver observer;
-  private JdbcPointInTimeService past;
+  private final Instant start = TIME.now().minus(Duration.ofMinutes(10));
+  private TestObserver instance;
+  private JdbcPointInTimeService service;
 
   @BeforeAll
-  void startStore() {
-    past =
+  void createService() {
+    service =
         new JdbcPointInTimeService(
             reader,
-            new ClusterViewReader(control.dataSource()),
-            new PastSampleReader(control.dataSource(), SampleRetentionPolicy.DEFAULT),
-            new ChartReader(control.dataSource(), "here", SampleRetentionPolicy.DEFAULT, TIME),
+            new ClusterViewReader(controlDatabase.dataSource()),
+            new PastSampleReader(controlDatabase.dataSource(), SampleRetentionPolicy.DEFAULT),
+            new ChartReader(
+                controlDatabase.dataSource(), "here", SampleRetentionPolicy.DEFAULT, TIME),
             () -> List.of(new Region("eu", "Frankfurt", 50.1, 8.6, "eu", List.of(), 1)),
             new HistoryQueryLimiter(1, Duration.ZERO),
             "here",
@@ -64,159 +65,172 @@ class JdbcPointInTimeServiceIT extends StoredHistory {
   }
 
   @BeforeEach
-  void begin() throws SQLException {
-    control.execute("truncate sample, sample_series");
-    new SamplePartitions(control.dataSource()).make(SampleResolution.RAW, begin, TIME.now());
-    observer = new TestObserver(control, 10_000);
+  void setUp() throws SQLException {
+    controlDatabase.execute("truncate sample, sample_series");
+    new SamplePartitions(controlDatabase.dataSource())
+        .make(SampleResolution.RAW, start, TIME.now());
+    instance = new TestObserver(controlDatabase, 10_000);
   }
 
   @AfterEach
-  void stopObserver() throws InterruptedException {
-    observer.close();
+  void stopInstance() throws InterruptedException {
+    instance.close();
   }
 
   @Test
-  void aClusterIsShownAsItWasSeenLast() throws InterruptedException {
-    see(0, "here", TestViews.healthy());
-    see(10, "here", TestViews.dead());
-    see(20, "here", TestViews.healthy());
-    observer.awaitWritten();
+  void showsLastRecordedViewOfCluster() throws InterruptedException {
+    recordView(0, "here", TestViews.healthyView());
+    recordView(10, "here", TestViews.deadPrimaryView());
+    recordView(20, "here", TestViews.healthyView());
+    instance.awaitWritten();
 
-    assertThat(kind(0)).isEqualTo(Kind.HEALTHY);
-    assertThat(kind(9.999)).isEqualTo(Kind.HEALTHY);
-    assertThat(kind(10)).isEqualTo(Kind.PRIMARY_DEAD);
-    assertThat(kind(19.999)).isEqualTo(Kind.PRIMARY_DEAD);
-    assertThat(kind(500)).isEqualTo(Kind.HEALTHY);
+    assertThat(diagnosisAt(0)).isEqualTo(Kind.HEALTHY);
+    assertThat(diagnosisAt(9.999)).isEqualTo(Kind.HEALTHY);
+    assertThat(diagnosisAt(10)).isEqualTo(Kind.PRIMARY_DEAD);
+    assertThat(diagnosisAt(19.999)).isEqualTo(Kind.PRIMARY_DEAD);
+    assertThat(diagnosisAt(500)).isEqualTo(Kind.HEALTHY);
   }
 
   @Test
-  void numbersAreThoseOfTheNearestSampleBefore() throws Exception {
-    see(0, "here", TestViews.healthy());
-    observer.awaitWritten();
-    SampleStore store = new SampleStore(control.dataSource(), "here");
+  void usesMetricsOfNearestEarlierSample() throws Exception {
+    recordView(0, "here", TestViews.healthyView());
+    instance.awaitWritten();
+    SampleStore store = new SampleStore(controlDatabase.dataSource(), "here");
     store.append(
         List.of(
-            new NodeSample(TestViews.STANDBY, at(99), true, 10L, 1.0, 1.0, 1.0),
-            new NodeSample(TestViews.STANDBY, at(100), true, 77L, 2.5, 20.25, 1.0),
-            new NodeSample(TestViews.STANDBY, at(101), true, 99L, 9.0, 9.0, 1.0)));
+            new NodeSample(TestViews.STANDBY, atSecond(99), true, 10L, 1.0, 1.0, 1.0),
+            new NodeSample(TestViews.STANDBY, atSecond(100), true, 77L, 2.5, 20.25, 1.0),
+            new NodeSample(TestViews.STANDBY, atSecond(101), true, 99L, 9.0, 9.0, 1.0)));
 
-    PastCluster then = past.cluster("orders", at(100.5)).orElseThrow();
-    assertThat(then.watched()).isTrue();
-    assertThat(then.nodes().get(1).numbers())
-        .isEqualTo(new SampledMetrics(at(100), 77L, 2.5, 20.25));
-    assertThat(past.cluster("orders", at(200)).orElseThrow().watched()).isFalse();
+    PastCluster pastCluster = service.cluster("orders", atSecond(100.5)).orElseThrow();
+    assertThat(pastCluster.watched()).isTrue();
+    assertThat(pastCluster.nodes().get(1).numbers())
+        .isEqualTo(new SampledMetrics(atSecond(100), 77L, 2.5, 20.25));
+    assertThat(service.cluster("orders", atSecond(200)).orElseThrow().watched()).isFalse();
   }
 
   @Test
-  void theWholeFleetIsFoundWithoutALookAtOtherEvents() throws InterruptedException {
-    see(0, "here", TestViews.healthy());
-    see(1, "there", TestViews.dead());
-    see(2, "there", TestViews.view("billing", Kind.DEGRADED, NodeState.PRIMARY, NodeState.DOWN));
-    observer.record(
+  void findsWholeFleetWithoutScanningOtherEvents() throws InterruptedException {
+    recordView(0, "here", TestViews.healthyView());
+    recordView(1, "there", TestViews.deadPrimaryView());
+    recordView(
+        2, "there", TestViews.view("billing", Kind.DEGRADED, NodeState.PRIMARY, NodeState.DOWN));
+    instance.record(
         event(3, "cluster:billing", "inventory.cluster_deleted", Map.of("name", "billing")));
-    observer.awaitWritten();
+    instance.awaitWritten();
 
-    PastFleet then = past.fleet(at(2.5));
-    assertThat(then.clusters()).extracting(PastCluster::name).containsExactly("billing", "orders");
-    assertThat(then.clusters()).extracting(PastCluster::observer).containsExactly("there", "here");
-    assertThat(then.regions()).hasSize(1);
-    assertThat(past.fleet(at(3.5)).clusters())
+    PastFleet pastFleet = service.fleet(atSecond(2.5));
+    assertThat(pastFleet.clusters())
+        .extracting(PastCluster::name)
+        .containsExactly("billing", "orders");
+    assertThat(pastFleet.clusters())
+        .extracting(PastCluster::observer)
+        .containsExactly("there", "here");
+    assertThat(pastFleet.regions()).hasSize(1);
+    assertThat(service.fleet(atSecond(3.5)).clusters())
         .extracting(PastCluster::name)
         .containsExactly("orders");
-    assertThat(past.cluster("billing", at(3.5))).isEmpty();
-    assertThat(past.cluster("nobody", at(3.5))).isEmpty();
+    assertThat(service.cluster("billing", atSecond(3.5))).isEmpty();
+    assertThat(service.cluster("nobody", atSecond(3.5))).isEmpty();
   }
 
   @Test
-  void whatIsKeptForGoingBackIsNoNews() throws InterruptedException {
-    see(0, "here", TestViews.healthy());
-    observer.record(event(1, "cluster:orders", "cluster.paused", Map.of()));
-    observer.awaitWritten();
+  void viewEventsAreExcludedFromRecentEvents() throws InterruptedException {
+    recordView(0, "here", TestViews.healthyView());
+    instance.record(event(1, "cluster:orders", "cluster.paused", Map.of()));
+    instance.awaitWritten();
 
-    assertThat(observer.log.recent(10)).hasSize(1);
-    assertThat(observer.log.page(null, null, 10)).hasSize(1);
-    assertThat(observer.log.page("view:orders", null, 10)).hasSize(1);
-    assertThat(observer.told).hasSize(1);
+    assertThat(instance.log.recent(10)).hasSize(1);
+    assertThat(instance.log.page(null, null, 10)).hasSize(1);
+    assertThat(instance.log.page("view:orders", null, 10)).hasSize(1);
+    assertThat(instance.notifiedEvents).hasSize(1);
   }
 
   @Test
-  void aPlaybackBeginsWithWhatStoodAndTellsEveryChange() throws InterruptedException {
-    see(0, "here", TestViews.healthy());
-    see(10, "here", TestViews.dead());
-    see(11, "there", TestViews.dead());
-    see(20, "here", TestViews.healthy());
-    see(30, "here", TestViews.dead());
-    observer.awaitWritten();
+  void playbackHasInitialViewAndEveryChange() throws InterruptedException {
+    recordView(0, "here", TestViews.healthyView());
+    recordView(10, "here", TestViews.deadPrimaryView());
+    recordView(11, "there", TestViews.deadPrimaryView());
+    recordView(20, "here", TestViews.healthyView());
+    recordView(30, "here", TestViews.deadPrimaryView());
+    instance.awaitWritten();
 
-    ClusterPlayback played = past.playback("orders", at(5), at(25)).orElseThrow();
-    assertThat(played.complete()).isTrue();
-    assertThat(played.frames())
+    ClusterPlayback playback = service.playback("orders", atSecond(5), atSecond(25)).orElseThrow();
+    assertThat(playback.complete()).isTrue();
+    assertThat(playback.frames())
         .extracting(PastCluster::diagnosis)
         .containsExactly(Kind.HEALTHY, Kind.PRIMARY_DEAD, Kind.HEALTHY);
-    assertThat(played.frames())
+    assertThat(playback.frames())
         .extracting(PastCluster::changedAt)
-        .containsExactly(at(0), at(10), at(20));
-    assertThat(played.charts()).hasSize(2);
-    assertThat(past.playback("nobody", at(5), at(25))).isEmpty();
+        .containsExactly(atSecond(0), atSecond(10), atSecond(20));
+    assertThat(playback.charts()).hasSize(2);
+    assertThat(service.playback("nobody", atSecond(5), atSecond(25))).isEmpty();
   }
 
   @Test
-  void whoDidNotWatchIsNotAskedForAPlayback() throws Exception {
-    see(0, "here", TestViews.healthy());
-    see(1, "there", TestViews.healthy());
-    see(110, "there", TestViews.dead());
-    observer.awaitWritten();
-    new SampleStore(control.dataSource(), "here")
-        .append(List.of(new NodeSample(TestViews.STANDBY, at(200), true, 10L, 1.0, 1.0, 1.0)));
-    new SampleStore(control.dataSource(), "there")
-        .append(List.of(new NodeSample(TestViews.STANDBY, at(60), true, 10L, 1.0, 1.0, 1.0)));
+  void playbackSkipsInstanceThatWasNotMonitoring() throws Exception {
+    recordView(0, "here", TestViews.healthyView());
+    recordView(1, "there", TestViews.healthyView());
+    recordView(110, "there", TestViews.deadPrimaryView());
+    instance.awaitWritten();
+    new SampleStore(controlDatabase.dataSource(), "here")
+        .append(
+            List.of(new NodeSample(TestViews.STANDBY, atSecond(200), true, 10L, 1.0, 1.0, 1.0)));
+    new SampleStore(controlDatabase.dataSource(), "there")
+        .append(List.of(new NodeSample(TestViews.STANDBY, atSecond(60), true, 10L, 1.0, 1.0, 1.0)));
 
-    assertThat(playedBy(100, 120)).isEqualTo("there");
-    assertThat(playedBy(50, 70)).isEqualTo("there");
-    assertThat(playedBy(100, 201)).isEqualTo("here");
-    assertThat(playedBy(20, 30)).isEqualTo("here");
+    assertThat(playbackInstance(100, 120)).isEqualTo("there");
+    assertThat(playbackInstance(50, 70)).isEqualTo("there");
+    assertThat(playbackInstance(100, 201)).isEqualTo("here");
+    assertThat(playbackInstance(20, 30)).isEqualTo("here");
   }
 
   @Test
-  void thereIsNothingBeforeHistoryNorInTheFuture() throws InterruptedException {
-    see(0, "here", TestViews.healthy());
-    observer.awaitWritten();
+  void rejectsTimesBeforeHistoryOrInFuture() throws InterruptedException {
+    recordView(0, "here", TestViews.healthyView());
+    instance.awaitWritten();
 
-    assertThatThrownBy(() -> past.fleet(at(-1)))
+    assertThatThrownBy(() -> service.fleet(atSecond(-1)))
         .isInstanceOf(TimeOutOfRangeException.class)
-        .hasMessageContaining("is before the stored history, which begins at " + at(0));
-    assertThatThrownBy(() -> past.cluster("orders", TIME.now().plusSeconds(60)))
+        .hasMessageContaining("is before the stored history, which begins at " + atSecond(0));
+    assertThatThrownBy(() -> service.cluster("orders", TIME.now().plusSeconds(60)))
         .isInstanceOf(TimeOutOfRangeException.class)
         .hasMessageContaining("is in the future");
-    assertThatThrownBy(() -> past.playback("orders", at(-9), at(-1)))
+    assertThatThrownBy(() -> service.playback("orders", atSecond(-9), atSecond(-1)))
         .isInstanceOf(TimeOutOfRangeException.class);
   }
 
-  private String playedBy(double from, double to) {
-    return past.playback("orders", at(from), at(to)).orElseThrow().frames().getFirst().observer();
+  private String playbackInstance(double from, double to) {
+    return service
+        .playback("orders", atSecond(from), atSecond(to))
+        .orElseThrow()
+        .frames()
+        .getFirst()
+        .observer();
   }
 
-  private Kind kind(double second) {
-    return past.cluster("orders", at(second)).orElseThrow().diagnosis();
+  private Kind diagnosisAt(double second) {
+    return service.cluster("orders", atSecond(second)).orElseThrow().diagnosis();
   }
 
-  private Instant at(double second) {
-    return begin.truncatedTo(ChronoUnit.MILLIS).plusMillis(Math.round(second * 1_000));
+  private Instant atSecond(double second) {
+    return start.truncatedTo(ChronoUnit.MILLIS).plusMillis(Math.round(second * 1_000));
   }
 
-  private void see(double second, String who, ClusterView view) {
-    observer.record(TestViews.seen(idGenerator.next(), at(second), who, view));
+  private void recordView(double second, String instanceName, ClusterView view) {
+    instance.record(TestViews.viewEvent(idGenerator.next(), atSecond(second), instanceName, view));
   }
 
-  private DomainEvent event(double second, String stream, String type, Map<String, Object> with) {
+  private DomainEvent event(
+      double second, String stream, String type, Map<String, Object> payload) {
     return new DomainEvent(
         idGenerator.next(),
         stream,
         type,
-        at(second),
+        atSecond(second),
         Actor.person("ann"),
         null,
         "It happened",
-        with);
+        payload);
   }
 }

@@ -21,11 +21,11 @@ class RecentHistoryTest {
   private final RecentHistory recent = new RecentHistory(heard);
 
   @Test
-  void anIncidentsPhaseIsToldAtOnce() {
+  void notifiesListenerOfIncidentPhaseImmediately() {
     UUID id = events.nextId();
 
-    add(events.phase(id, IncidentPhase.SUSPECTED, 0, Map.of()));
-    add(events.phase(id, IncidentPhase.CONFIRMED, 10, Map.of()));
+    add(events.phaseEvent(id, IncidentPhase.SUSPECTED, 0, Map.of()));
+    add(events.phaseEvent(id, IncidentPhase.CONFIRMED, 10, Map.of()));
 
     assertThat(heard.incidents)
         .extracting(incident -> incident.phases().size())
@@ -34,19 +34,22 @@ class RecentHistoryTest {
   }
 
   @Test
-  void theNewestEventsComeFirstAndTheOldestAreForgotten() {
-    IntStream.range(0, RecentHistory.EVENTS + 1).mapToObj(events::numbered).forEach(this::add);
+  void listsNewestEventsFirstAndEvictsOldest() {
+    IntStream.range(0, RecentHistory.MAX_EVENTS + 1)
+        .mapToObj(events::numberedEvent)
+        .forEach(this::add);
 
-    List<RecordedEvent> newest = recent.newestEvents(Integer.MAX_VALUE);
-    assertThat(newest).hasSize(RecentHistory.EVENTS);
-    assertThat(newest.getFirst().event().payload()).containsEntry("number", RecentHistory.EVENTS);
-    assertThat(newest.getLast().event().payload()).containsEntry("number", 1);
+    List<RecordedEvent> newestEvents = recent.newestEvents(Integer.MAX_VALUE);
+    assertThat(newestEvents).hasSize(RecentHistory.MAX_EVENTS);
+    assertThat(newestEvents.getFirst().event().payload())
+        .containsEntry("number", RecentHistory.MAX_EVENTS);
+    assertThat(newestEvents.getLast().event().payload()).containsEntry("number", 1);
   }
 
   @Test
-  void aWrittenEventLearnsItsPlaceAndStaysWhereItWas() {
-    DomainEvent first = events.numbered(1);
-    DomainEvent second = events.numbered(2);
+  void writtenEventGetsPositionAndKeepsOrder() {
+    DomainEvent first = events.numberedEvent(1);
+    DomainEvent second = events.numberedEvent(2);
     add(first);
     add(second);
 
@@ -58,16 +61,16 @@ class RecentHistoryTest {
   }
 
   @Test
-  void whatIsLoadedStandsBeforeWhatHappenedMeanwhileAndIsNotToldAgain() {
-    DomainEvent old = events.numbered(1);
-    DomainEvent meanwhile = events.numbered(2);
-    add(meanwhile);
+  void loadedEventsPrecedeLiveEventsWithoutNotification() {
+    DomainEvent storedEvent = events.numberedEvent(1);
+    DomainEvent liveEvent = events.numberedEvent(2);
+    add(liveEvent);
 
-    recent.loaded(List.of(new RecordedEvent(1, 1, old)), List.of());
+    recent.loaded(List.of(new RecordedEvent(1, 1, storedEvent)), List.of());
 
     assertThat(recent.newestEvents(2))
         .extracting(RecordedEvent::event)
-        .containsExactly(meanwhile, old);
+        .containsExactly(liveEvent, storedEvent);
     assertThat(heard.events).hasSize(1);
   }
 

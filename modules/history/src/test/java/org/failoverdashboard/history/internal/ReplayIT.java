@@ -28,27 +28,27 @@ import org.junit.jupiter.api.RepetitionInfo;
  */
 class ReplayIT extends StoredHistory {
   private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);
-  private static final int EVENTS = 600;
+  private static final int EVENT_COUNT = 600;
 
   @RepeatedTest(3)
-  void whatIsReplayedIsWhatWasSeenLiveByteForByte(RepetitionInfo repetition) throws Exception {
+  void replayedIncidentsMatchLiveIncidentsExactly(RepetitionInfo repetition) throws Exception {
     long seed = Long.getLong("history.seed", repetition.getCurrentRepetition());
     OUT.println("ReplayIT: -Dhistory.seed=" + seed);
-    Map<UUID, String> live;
-    try (TestObserver observer = new TestObserver(control, 10_000)) {
+    Map<UUID, String> liveJson;
+    try (TestObserver instance = new TestObserver(controlDatabase, 10_000)) {
       Story story = new Story(seed);
-      for (int i = 0; i < EVENTS; i++) {
-        observer.record(story.next());
+      for (int i = 0; i < EVENT_COUNT; i++) {
+        instance.record(story.nextRandomEvent());
       }
-      observer.awaitWritten();
-      live = observer.incidentsAsJson();
+      instance.awaitWritten();
+      liveJson = instance.incidentsAsJson();
     }
 
-    try (TestObserver fresh = new TestObserver(control, 10_000)) {
-      fresh.awaitWritten();
+    try (TestObserver newInstance = new TestObserver(controlDatabase, 10_000)) {
+      newInstance.awaitWritten();
 
-      assertThat(fresh.incidentsAsJson()).isEqualTo(live);
-      assertThat(live).hasSizeGreaterThan(10);
+      assertThat(newInstance.incidentsAsJson()).isEqualTo(liveJson);
+      assertThat(liveJson).hasSizeGreaterThan(10);
     }
   }
 
@@ -63,15 +63,15 @@ class ReplayIT extends StoredHistory {
       ids = new UuidV7(new SystemTime(), random);
     }
 
-    DomainEvent next() {
+    DomainEvent nextRandomEvent() {
       if (incidents.isEmpty() || random.nextInt(20) == 0) {
         incidents.add(ids.next());
         return event(IncidentPhase.SUSPECTED, incidents.getLast());
       }
       UUID incident = incidents.get(random.nextInt(incidents.size()));
       IncidentPhase[] phases = IncidentPhase.values();
-      boolean outside = random.nextInt(10) == 0;
-      return event(phases[random.nextInt(phases.length)], outside ? null : incident);
+      boolean outsideIncident = random.nextInt(10) == 0;
+      return event(phases[random.nextInt(phases.length)], outsideIncident ? null : incident);
     }
 
     private DomainEvent event(IncidentPhase phase, @Nullable UUID incident) {

@@ -31,92 +31,94 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReplicaIT {
   private static final Time TIME = new SystemTime();
-  private static final Duration OLDEST = Duration.ofMillis(1_500);
+  private static final Duration MAX_LAG = Duration.ofMillis(1_500);
 
   private final TestEvents events = new TestEvents();
-  private HistoryDatabase control;
+  private HistoryDatabase controlDatabase;
   private Standby standby;
   private ReplicaRoutingDataSource source;
 
   @BeforeAll
   void startServers(@TempDir Path directory) throws Exception {
-    control = new HistoryDatabase(directory);
-    standby = control.standby(directory);
+    controlDatabase = new HistoryDatabase(directory);
+    standby = controlDatabase.createStandby(directory);
   }
 
   @AfterAll
   void stopServers() {
     standby.close();
-    control.close();
+    controlDatabase.close();
   }
 
   @BeforeEach
-  void aNewSource() {
-    source = new ReplicaRoutingDataSource(control.dataSource(), standby.dataSource(), OLDEST, TIME);
+  void createSource() {
+    source =
+        new ReplicaRoutingDataSource(
+            controlDatabase.dataSource(), standby.dataSource(), MAX_LAG, TIME);
   }
 
   @Test
-  void theAuditIsReadFromTheReplicaWhichSaysHowOldItIs() throws Exception {
-    DomainEvent done = paused("a new kernel");
-    new EventAppender(control.dataSource()).append(List.of(EventContent.of(done)));
+  void readsAuditFromReplicaAndReportsLag() throws Exception {
+    DomainEvent pauseEvent = pauseEvent("a new kernel");
+    new EventAppender(controlDatabase.dataSource()).append(List.of(EventContent.of(pauseEvent)));
     awaitReplica();
 
     AuditQuery query = new AuditQuery(null, null, null, null, AuditQuery.words("kernel"));
     JdbcAuditLog audit = new JdbcAuditLog(source);
     TestObserver.await(() -> !audit.page(query, null, 5).isEmpty());
     assertThat(isStandby()).isTrue();
-    assertThat(place().behind()).isLessThan(OLDEST);
-    assertThat(place().why()).isEmpty();
+    assertThat(currentReadSource().behind()).isLessThan(MAX_LAG);
+    assertThat(currentReadSource().why()).isEmpty();
   }
 
   @Test
-  void aPrimaryToWhichNobodyWritesMakesItNotOld() throws Exception {
+  void idlePrimaryDoesNotMakeReplicaStale() throws Exception {
     awaitReplica();
-    long begun = TIME.nanoTime();
-    TestObserver.await(() -> TIME.nanoTime() - begun > OLDEST.multipliedBy(2).toNanos());
+    long startNanos = TIME.nanoTime();
+    TestObserver.await(() -> TIME.nanoTime() - startNanos > MAX_LAG.multipliedBy(2).toNanos());
     source.check();
 
-    assertThat(place().replica()).isTrue();
-    assertThat(place().behind()).isLessThan(OLDEST);
+    assertThat(currentReadSource().replica()).isTrue();
+    assertThat(currentReadSource().behind()).isLessThan(MAX_LAG);
   }
 
   @Test
-  void oneThatFallsBehindIsLeftAndTakenAgain() throws Exception {
+  void skipsLaggingReplicaUntilItCatchesUp() throws Exception {
     awaitReplica();
     standby.execute("select pg_wal_replay_pause()");
     try {
-      control.execute("create table written_meanwhile ()");
+      controlDatabase.execute("create table written_meanwhile ()");
       TestObserver.await(() -> {
         source.check();
-        return !place().replica();
+        return !currentReadSource().replica();
       });
-      assertThat(place().why()).contains("the replica is ", " s behind");
+      assertThat(currentReadSource().why()).contains("the replica is ", " s behind");
       assertThat(isStandby()).isFalse();
     } finally {
       standby.execute("select pg_wal_replay_resume()");
-      control.execute("drop table written_meanwhile");
+      controlDatabase.execute("drop table written_meanwhile");
     }
     awaitReplica();
     assertThat(isStandby()).isTrue();
   }
 
   @Test
-  void oneThatIsNotAskedAnyMoreGrowsOld() throws Exception {
+  void replicaBecomesStaleWithoutChecks() throws Exception {
     awaitReplica();
 
-    TestObserver.await(() -> !place().replica());
+    TestObserver.await(() -> !currentReadSource().replica());
     assertThat(isStandby()).isFalse();
   }
 
   @Test
-  void oneThatIsGoneIsReplacedAtOnceAndTakenAgain() throws Exception {
+  void fallsBackToPrimaryUntilReplicaReturns() throws Exception {
     awaitReplica();
     standby.kill();
     try {
       assertThat(isStandby()).as("before anybody looked").isFalse();
       source.check();
-      assertThat(place().replica()).isFalse();
-      assertThat(place().why()).contains("cannot be used");
+      assertThat(currentReadSource().replica()).isFalse();
+      assertThat(currentReadSource().why()).contains("cannot be used");
     } finally {
       standby.start();
     }
@@ -127,34 +129,36 @@ class ReplicaIT {
   @Test
   void usesLaggingReplicaWhenPrimaryIsUnavailable() throws Exception {
     awaitReplica();
-    control.kill();
+    controlDatabase.kill();
     try {
       TestObserver.await(() -> {
         source.check();
-        return !place().why().isEmpty();
+        return !currentReadSource().why().isEmpty();
       });
       assertThat(isStandby()).isTrue();
-      assertThat(place().replica()).isTrue();
-      assertThat(place().behind()).isGreaterThan(OLDEST);
-      assertThat(place().why()).contains("the primary is unavailable");
+      assertThat(currentReadSource().replica()).isTrue();
+      assertThat(currentReadSource().behind()).isGreaterThan(MAX_LAG);
+      assertThat(currentReadSource().why()).contains("the primary is unavailable");
     } finally {
-      control.start();
+      controlDatabase.start();
     }
     awaitReplica();
   }
 
   @Test
   void ignoresReplicaThatIsNotAStandby() throws SQLException {
-    source = new ReplicaRoutingDataSource(control.dataSource(), control.dataSource(), OLDEST, TIME);
+    source =
+        new ReplicaRoutingDataSource(
+            controlDatabase.dataSource(), controlDatabase.dataSource(), MAX_LAG, TIME);
     source.check();
 
-    assertThat(place().replica()).isFalse();
-    assertThat(place().why()).contains("it is not a standby");
+    assertThat(currentReadSource().replica()).isFalse();
+    assertThat(currentReadSource().why()).contains("it is not a standby");
   }
 
   @Test
-  void whereNoneIsConfiguredNothingIsSaid() {
-    source = new ReplicaRoutingDataSource(control.dataSource(), null, OLDEST, TIME);
+  void reportsNoSourceWithoutConfiguredReplica() {
+    source = new ReplicaRoutingDataSource(controlDatabase.dataSource(), null, MAX_LAG, TIME);
     source.check();
 
     assertThat(source.current()).isEmpty();
@@ -164,11 +168,11 @@ class ReplicaIT {
   private void awaitReplica() throws InterruptedException {
     TestObserver.await(() -> {
       source.check();
-      return place().replica() && place().why().isEmpty();
+      return currentReadSource().replica() && currentReadSource().why().isEmpty();
     });
   }
 
-  private ReadSourceStatus place() {
+  private ReadSourceStatus currentReadSource() {
     return source.current().orElseThrow();
   }
 
@@ -176,7 +180,7 @@ class ReplicaIT {
     return SqlClient.on(source).holds("select pg_is_in_recovery()");
   }
 
-  private DomainEvent paused(String reason) {
+  private DomainEvent pauseEvent(String reason) {
     DomainEvent event = events.event("cluster:orders", "cluster.paused", Map.of());
     return new DomainEvent(
         event.id(),

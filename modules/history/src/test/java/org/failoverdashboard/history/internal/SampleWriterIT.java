@@ -27,51 +27,52 @@ import org.junit.jupiter.api.io.TempDir;
 class SampleWriterIT {
   private static final Time TIME = new SystemTime();
 
-  private final AtomicInteger pauses = new AtomicInteger();
+  private final AtomicInteger pauseCount = new AtomicInteger();
 
   @TempDir Path directory;
 
   @Test
-  void everySampleIsThereOnceThoughTheDatabaseIsKilledAndTheProgramEnds() throws Exception {
-    Instant begin = TIME.now().truncatedTo(ChronoUnit.HOURS);
-    try (HistoryDatabase control = new HistoryDatabase(directory)) {
-      DiskSampleJournal journal = open();
+  void storesEachSampleOnceDespiteCrashAndRestart() throws Exception {
+    Instant start = TIME.now().truncatedTo(ChronoUnit.HOURS);
+    try (HistoryDatabase controlDatabase = new HistoryDatabase(directory)) {
+      DiskSampleJournal journal = openJournal();
       SampleQueue queue = new SampleQueue(5_000);
-      SampleWriter writer = writer(control, queue, journal);
+      SampleWriter writer = writer(controlDatabase, queue, journal);
       Thread thread = Thread.ofVirtual().start(writer);
-      queue.offer(samples(begin, 0, 1_000));
+      queue.offer(samples(start, 0, 1_000));
       TestObserver.await(() -> writer.status().waiting() == 0 && writer.status().storing());
-      assertThat(pauses).as("though nobody had made a partition").hasValue(0);
-      control.kill();
-      queue.offer(samples(begin, 1_000, 2_000));
+      assertThat(pauseCount).as("though nobody had made a partition").hasValue(0);
+      controlDatabase.kill();
+      queue.offer(samples(start, 1_000, 2_000));
       TestObserver.await(() -> writer.status().journaled() == 2_000);
       thread.interrupt();
       thread.join();
       journal.close();
 
-      control.start();
-      try (DiskSampleJournal found = open()) {
-        assertThat(found.samples()).isEqualTo(2_000);
+      controlDatabase.start();
+      try (DiskSampleJournal recoveredJournal = openJournal()) {
+        assertThat(recoveredJournal.samples()).isEqualTo(2_000);
         SampleQueue nextQueue = new SampleQueue(5_000);
-        SampleWriter next = writer(control, nextQueue, found);
-        nextQueue.offer(samples(begin, 3_000, 5_001));
+        SampleWriter next = writer(controlDatabase, nextQueue, recoveredJournal);
+        nextQueue.offer(samples(start, 3_000, 5_001));
         Thread nextThread = Thread.ofVirtual().start(next);
         TestObserver.await(() -> next.status().waiting() == 0 && next.status().storing());
         assertThat(next.status().lost()).isEqualTo(1);
         next.stop();
         nextThread.join();
       }
-      assertThat(SqlClient.on(control.dataSource()).number("select count(*) from sample"))
+      assertThat(SqlClient.on(controlDatabase.dataSource()).number("select count(*) from sample"))
           .isEqualTo(8_000);
     }
   }
 
-  private DiskSampleJournal open() {
+  private DiskSampleJournal openJournal() {
     return (DiskSampleJournal) DiskSampleJournal.in(directory.resolve("journal"), 1_000_000);
   }
 
-  private SampleWriter writer(HistoryDatabase control, SampleQueue queue, SampleJournal journal) {
-    SampleStore store = new SampleStore(control.dataSource(), "here");
+  private SampleWriter writer(
+      HistoryDatabase controlDatabase, SampleQueue queue, SampleJournal journal) {
+    SampleStore store = new SampleStore(controlDatabase.dataSource(), "here");
     return new SampleWriter(queue, store, new ReadyDatabase(), journal, new Counting());
   }
 
@@ -89,15 +90,15 @@ class SampleWriterIT {
 
     @Override
     public void sleep(Duration duration) throws InterruptedException {
-      pauses.incrementAndGet();
+      pauseCount.incrementAndGet();
       TIME.sleep(duration);
     }
   }
 
-  private static List<NodeSample> samples(Instant begin, int from, int count) {
+  private static List<NodeSample> samples(Instant start, int from, int count) {
     NodeId node = new NodeId(new UUID(1, 1));
     return IntStream.range(from, from + count)
-        .mapToObj(i -> new NodeSample(node, begin.plusSeconds(i), true, 1L, 2.0, 3.0, 4.0))
+        .mapToObj(i -> new NodeSample(node, start.plusSeconds(i), true, 1L, 2.0, 3.0, 4.0))
         .toList();
   }
 }

@@ -55,79 +55,93 @@ import org.junit.jupiter.params.provider.EnumSource;
 class SamplesIT {
   private static final Time TIME = new SystemTime();
   private static final NodeId NODE = new NodeId(new UUID(1, 1));
-  private static final NodeId OTHER = new NodeId(new UUID(1, 2));
+  private static final NodeId OTHER_NODE = new NodeId(new UUID(1, 2));
 
-  private final List<Incident> running = new ArrayList<>();
-  private HistoryDatabase control;
+  private final List<Incident> runningIncidents = new ArrayList<>();
+  private HistoryDatabase controlDatabase;
   private SampleStore store;
-  private SampleMaintenance upkeep;
+  private SampleMaintenance maintenance;
   private ChartReader charts;
   private Instant hour;
 
   @BeforeAll
   void startServer(@TempDir Path directory) {
-    control = new HistoryDatabase(directory);
-    store = new SampleStore(control.dataSource(), "here");
-    upkeep =
+    controlDatabase = new HistoryDatabase(directory);
+    store = new SampleStore(controlDatabase.dataSource(), "here");
+    maintenance =
         new SampleMaintenance(
-            control.dataSource(), new Running(), SampleRetentionPolicy.DEFAULT, TIME);
-    charts = new ChartReader(control.dataSource(), "here", SampleRetentionPolicy.DEFAULT, TIME);
+            controlDatabase.dataSource(), new Running(), SampleRetentionPolicy.DEFAULT, TIME);
+    charts =
+        new ChartReader(controlDatabase.dataSource(), "here", SampleRetentionPolicy.DEFAULT, TIME);
   }
 
   @AfterAll
   void stopServer() {
-    control.close();
+    controlDatabase.close();
   }
 
   @BeforeEach
-  void forget() throws SQLException {
-    running.clear();
-    control.execute("truncate sample, sample_minute, sample_hour, sample_due, monitored_period");
-    upkeep.createUpcomingPartitions();
+  void clearSamples() throws SQLException {
+    runningIncidents.clear();
+    controlDatabase.execute(
+        "truncate sample, sample_minute, sample_hour, sample_due, monitored_period");
+    maintenance.createUpcomingPartitions();
     hour = TIME.now().minus(Duration.ofHours(3)).truncatedTo(ChronoUnit.HOURS);
   }
 
   @Test
-  void whatWasSampledIsReadAsItWas() throws SQLException {
+  void samplesSurviveRoundTrip() throws SQLException {
     store.append(
         List.of(
             new NodeSample(NODE, hour, true, 5_000_000_001L, 1.5, 20.25, 1e9),
             new NodeSample(NODE, hour.plusSeconds(1), false, null, null, null, null),
-            new NodeSample(OTHER, hour, true, 1L, 1.0, 1.0, 1.0)));
+            new NodeSample(OTHER_NODE, hour, true, 1L, 1.0, 1.0, 1.0)));
 
     List<Point> points = charts.chart(NODE, null, hour, hour.plusSeconds(60), 60).points();
     assertThat(points)
         .containsExactly(
-            new Point(hour, 1, 1.0, flat(5_000_000_001.0), flat(1.5), flat(20.25), flat(1e9), null),
+            new Point(
+                hour,
+                1,
+                1.0,
+                flatBand(5_000_000_001.0),
+                flatBand(1.5),
+                flatBand(20.25),
+                flatBand(1e9),
+                null),
             new Point(hour.plusSeconds(1), 1, 0.0, null, null, null, null, null));
   }
 
   @Test
   void everyResolutionHasTheStagesOfTheHighestLag() throws SQLException {
-    LagStages peak = new LagStages(1, 20, 300, 6L << 30);
+    LagStages peakStages = new LagStages(1, 20, 300, 6L << 30);
     store.append(
-        List.of(lag(0, new LagStages(900, 900, 900, 0)), lag(61, new LagStages(7, 0, 0, 0))));
-    upkeep.rollUp();
-    store.append(List.of(lag(62, peak), latency(NODE, hour.plusSeconds(63), 1)));
+        List.of(
+            lagSample(0, new LagStages(900, 900, 900, 0)),
+            lagSample(61, new LagStages(7, 0, 0, 0))));
+    maintenance.rollUp();
+    store.append(List.of(lagSample(62, peakStages), latencySample(NODE, hour.plusSeconds(63), 1)));
     Instant end = hour.plusSeconds(3_600);
-    upkeep.rollUp();
+    maintenance.rollUp();
 
-    List<Chart> all =
+    List<Chart> chartsByResolution =
         IntStream.of(1, 20, 360)
             .mapToObj(points -> charts.chartWithStages(NODE, null, hour, end, points))
             .toList();
 
-    assertThat(all)
+    assertThat(chartsByResolution)
         .extracting(Chart::level)
         .containsExactlyElementsOf(SampleResolution.HOUR.andFiner());
-    assertThat(all).extracting(chart -> chart.points().getLast().lagStages()).containsOnly(peak);
+    assertThat(chartsByResolution)
+        .extracting(chart -> chart.points().getLast().lagStages())
+        .containsOnly(peakStages);
     assertThat(charts.chart(NODE, null, hour, end, 1).points().getFirst().lagStages()).isNull();
   }
 
   @Test
   void samplesWithoutStagesKeepTheirTotalLag() throws SQLException {
     store.appendAgain(List.of(new NodeSample(NODE, hour, true, 5L, 1.0, 1.0, null)));
-    upkeep.rollUp();
+    maintenance.rollUp();
 
     for (int points : new int[] {1, 20, 360}) {
       Point point =
@@ -135,12 +149,12 @@ class SamplesIT {
               .chartWithStages(NODE, null, hour, hour.plusSeconds(3_600), points)
               .points()
               .getFirst();
-      assertThat(point.lagBytes()).isEqualTo(flat(5));
+      assertThat(point.lagBytes()).isEqualTo(flatBand(5));
       assertThat(point.lagStages()).isNull();
     }
   }
 
-  private NodeSample lag(int second, LagStages stages) {
+  private NodeSample lagSample(int second, LagStages stages) {
     return new NodeSample(
         NODE, hour.plusSeconds(second), true, stages.total(), 1.0, 1.0, null, null, stages);
   }
@@ -150,10 +164,10 @@ class SamplesIT {
     store.append(samplesAt(0, 5));
     store.append(samplesAt(10, 100, 105));
     store.appendAgain(samplesAt(0, 5));
-    new SampleStore(control.dataSource(), "there").append(samplesAt(103, 110));
-    try (Connection connection = control.dataSource().getConnection()) {
+    new SampleStore(controlDatabase.dataSource(), "there").append(samplesAt(103, 110));
+    try (Connection connection = controlDatabase.dataSource().getConnection()) {
       connection.setAutoCommit(false);
-      new JdbcEventStore(control.dataSource(), "here", () -> new UUID(9, 0), TIME)
+      new JdbcEventStore(controlDatabase.dataSource(), "here", () -> new UUID(9, 0), TIME)
           .append(
               connection,
               List.of(
@@ -163,7 +177,7 @@ class SamplesIT {
       connection.commit();
     }
 
-    var monitored = MonitoredPeriods.read(control.dataSource(), TIME.now());
+    var monitored = MonitoredPeriods.read(controlDatabase.dataSource(), TIME.now());
 
     assertThat(monitored.apply("orders").length()).hasSeconds(20);
     assertThat(monitored.apply("recreated").length()).hasSeconds(5);
@@ -171,15 +185,15 @@ class SamplesIT {
 
   private List<NodeSample> samplesAt(int... seconds) {
     return IntStream.of(seconds)
-        .mapToObj(second -> latency(NODE, hour.plusSeconds(second), 1))
+        .mapToObj(second -> latencySample(NODE, hour.plusSeconds(second), 1))
         .toList();
   }
 
-  private DomainEvent inventoryEvent(String change, int second) {
+  private DomainEvent inventoryEvent(String action, int second) {
     return new DomainEvent(
         new UUID(9, second),
         "cluster:recreated",
-        "inventory.cluster_" + change,
+        "inventory.cluster_" + action,
         hour.plusSeconds(second),
         Actor.person("admin"),
         null,
@@ -188,9 +202,9 @@ class SamplesIT {
   }
 
   @Test
-  void aSpikeStaysHoweverFewPointsAreAskedFor() throws SQLException {
-    spiky(Duration.ofMinutes(90));
-    upkeep.rollUp();
+  void keepsSpikeAtAnyPointCount() throws SQLException {
+    storeSamplesWithSpike(Duration.ofMinutes(90));
+    maintenance.rollUp();
 
     for (int points : new int[] {1, 2, 7, 60, 500}) {
       Chart chart = charts.chart(NODE, "here", hour, hour.plusSeconds(5_400), points);
@@ -204,33 +218,33 @@ class SamplesIT {
   }
 
   @Test
-  void aCoarseChartEndsWithWhatIsNotAddedUpYet() throws SQLException {
-    spiky(Duration.ofMinutes(90));
-    control.execute("delete from sample_due where level = 'hour' and at > '" + hour + "'");
-    upkeep.rollUp();
-    control.execute(
+  void coarseChartIncludesSamplesNotYetRolledUp() throws SQLException {
+    storeSamplesWithSpike(Duration.ofMinutes(90));
+    controlDatabase.execute("delete from sample_due where level = 'hour' and at > '" + hour + "'");
+    maintenance.rollUp();
+    controlDatabase.execute(
         "delete from sample_minute where at >= '" + hour.plus(Duration.ofMinutes(80)) + "'");
 
     Chart chart = charts.chart(NODE, null, hour, hour.plusSeconds(5_400), 1);
     assertThat(chart.level()).isEqualTo(SampleResolution.HOUR);
     assertThat(chart.points().getFirst().samples()).isEqualTo(5_400);
-    assertThat(count("sample_hour")).isEqualTo(1);
+    assertThat(countRows("sample_hour")).isEqualTo(1);
   }
 
   @Test
-  void whatIsUsualIsKnownAfterThreeDays() throws SQLException {
-    spiky(Duration.ofMinutes(60));
-    upkeep.rollUp();
+  void latencyBaselineIsAvailableAfterThreeDays() throws SQLException {
+    storeSamplesWithSpike(Duration.ofMinutes(60));
+    maintenance.rollUp();
     Instant now = hour.plus(Duration.ofDays(3)).plusSeconds(77);
     assertThat(charts.latencyBaselines(now)).isEmpty();
-    control.execute(
+    controlDatabase.execute(
         """
         insert into sample_hour
         select (jsonb_populate_record(one, jsonb_build_object('at', at + days * interval '1 day'))).*
           from sample_hour one, generate_series(1, 2) days\
         """);
 
-    Band usual =
+    Band hourlyBand =
         Objects.requireNonNull(
             charts
                 .chart(NODE, "here", hour, hour.plusSeconds(3_600), 1)
@@ -240,35 +254,39 @@ class SamplesIT {
     assertThat(charts.latencyBaselines(now))
         .hasEntrySatisfying(
             NODE,
-            took -> {
-              assertThat(ms(took.latency())).isCloseTo(usual.p95(), Offset.offset(0.01));
-              assertThat(ms(took.commit())).isCloseTo(usual.p95() / 2, Offset.offset(0.01));
+            baseline -> {
+              assertThat(toMillis(baseline.latency()))
+                  .isCloseTo(hourlyBand.p95(), Offset.offset(0.01));
+              assertThat(toMillis(baseline.commit()))
+                  .isCloseTo(hourlyBand.p95() / 2, Offset.offset(0.01));
             });
-    control.execute("update sample_hour set commit_ms_p95 = null where at = '" + hour + "'");
+    controlDatabase.execute(
+        "update sample_hour set commit_ms_p95 = null where at = '" + hour + "'");
     assertThat(charts.latencyBaselines(now))
         .as("a primary for two days")
-        .hasEntrySatisfying(NODE, took -> assertThat(took.commit()).isNull());
+        .hasEntrySatisfying(NODE, baseline -> assertThat(baseline.commit()).isNull());
   }
 
-  private static double ms(@Nullable Duration duration) {
+  private static double toMillis(@Nullable Duration duration) {
     return Objects.requireNonNull(duration).toNanos() / 1e6;
   }
 
   /** As a report of an incident asks that is older than minutes are kept. */
   @Test
-  void aShortChartLongAgoIsThatOfTheHourItLiesIn() throws SQLException {
-    spiky(Duration.ofMinutes(60));
-    upkeep.rollUp();
-    control.execute("truncate sample, sample_minute");
-    Duration gone = Duration.ofMinutes(1);
-    ChartReader old =
+  void shortOldChartUsesHourlyRollup() throws SQLException {
+    storeSamplesWithSpike(Duration.ofMinutes(60));
+    maintenance.rollUp();
+    controlDatabase.execute("truncate sample, sample_minute");
+    Duration shortRetention = Duration.ofMinutes(1);
+    ChartReader shortRetentionReader =
         new ChartReader(
-            control.dataSource(),
+            controlDatabase.dataSource(),
             "here",
-            SampleRetentionPolicy.of(gone, gone, Duration.ofDays(1)),
+            SampleRetentionPolicy.of(shortRetention, shortRetention, Duration.ofDays(1)),
             TIME);
 
-    Chart chart = old.chart(NODE, null, hour.plusSeconds(600), hour.plusSeconds(690), 240);
+    Chart chart =
+        shortRetentionReader.chart(NODE, null, hour.plusSeconds(600), hour.plusSeconds(690), 240);
     assertThat(chart.level()).isEqualTo(SampleResolution.HOUR);
     assertThat(chart.points())
         .singleElement()
@@ -280,17 +298,17 @@ class SamplesIT {
 
   @ParameterizedTest
   @EnumSource(names = {"MINUTE", "HOUR"})
-  void aChartOfSumsIsReadFromTheIndexAlone(SampleResolution level) throws SQLException {
+  void rollupChartUsesIndexOnlyScan(SampleResolution level) throws SQLException {
     String sql = ChartQuery.sqlOfSums(level);
     for (String value : List.of("'1 hour'", "now()", "1", "now() - interval '1 day'", "now()")) {
       sql = sql.replaceFirst("\\?", value);
     }
-    assertThat(planned(sql)).contains("Index Only Scan").doesNotContain("Index Scan", "Seq Scan");
+    assertThat(explain(sql)).contains("Index Only Scan").doesNotContain("Index Scan", "Seq Scan");
   }
 
-  private String planned(String sql) throws SQLException {
+  private String explain(String sql) throws SQLException {
     StringBuilder plan = new StringBuilder();
-    try (Connection connection = control.dataSource().getConnection();
+    try (Connection connection = controlDatabase.dataSource().getConnection();
         Statement statement = connection.createStatement()) {
       statement.execute("set enable_seqscan = off");
       statement.execute("set enable_bitmapscan = off");
@@ -304,12 +322,12 @@ class SamplesIT {
   }
 
   @Test
-  void sumsAreExact() throws SQLException {
-    spiky(Duration.ofMinutes(60));
-    upkeep.rollUp();
+  void rollupsAreExact() throws SQLException {
+    storeSamplesWithSpike(Duration.ofMinutes(60));
+    maintenance.rollUp();
 
     Instant minute = hour;
-    try (Connection connection = control.dataSource().getConnection();
+    try (Connection connection = controlDatabase.dataSource().getConnection();
         Statement statement = connection.createStatement();
         ResultSet row =
             statement.executeQuery(
@@ -324,17 +342,17 @@ class SamplesIT {
       assertThat(row.getDouble("latency_ms_p50")).isEqualTo(29.5);
       assertThat(row.getDouble("latency_ms_p99")).isCloseTo(58.47, within(0.001));
     }
-    assertThat(count("sample_minute")).isEqualTo(60);
-    assertThat(count("sample_hour")).isEqualTo(1);
-    assertThat(count("sample_due")).isZero();
+    assertThat(countRows("sample_minute")).isEqualTo(60);
+    assertThat(countRows("sample_hour")).isEqualTo(1);
+    assertThat(countRows("sample_due")).isZero();
   }
 
   @Test
-  void whatComesLateIsAddedUpAgain() throws SQLException {
-    store.append(List.of(latency(NODE, hour, 1.0)));
-    upkeep.rollUp();
-    store.append(List.of(latency(NODE, hour.plusSeconds(30), 9.0)));
-    assertThat(upkeep.rollUp()).isEqualTo(2);
+  void lateSamplesAreRolledUpAgain() throws SQLException {
+    store.append(List.of(latencySample(NODE, hour, 1.0)));
+    maintenance.rollUp();
+    store.append(List.of(latencySample(NODE, hour.plusSeconds(30), 9.0)));
+    assertThat(maintenance.rollUp()).isEqualTo(2);
 
     Point point = charts.chart(NODE, null, hour, hour.plusSeconds(3_600), 1).points().getFirst();
     assertThat(point.samples()).isEqualTo(2);
@@ -342,81 +360,86 @@ class SamplesIT {
   }
 
   @Test
-  void whatComesAfterItsNeighboursWereDroppedTakesNoSumAway() throws SQLException {
+  void lateSampleAfterPartitionDropPreservesRollup() throws SQLException {
     store.append(
         List.of(
-            latency(NODE, hour, 1.0),
-            latency(NODE, hour.plusSeconds(1), 2.0),
-            latency(OTHER, hour, 3.0)));
-    upkeep.rollUp();
-    control.execute("truncate sample");
+            latencySample(NODE, hour, 1.0),
+            latencySample(NODE, hour.plusSeconds(1), 2.0),
+            latencySample(OTHER_NODE, hour, 3.0)));
+    maintenance.rollUp();
+    controlDatabase.execute("truncate sample");
 
-    new SampleStore(control.dataSource(), "there").appendAgain(List.of(latency(NODE, hour, 7.0)));
-    store.appendAgain(List.of(latency(NODE, hour.plusSeconds(2), 9.0)));
-    assertThat(upkeep.rollUp()).isEqualTo(2);
+    new SampleStore(controlDatabase.dataSource(), "there")
+        .appendAgain(List.of(latencySample(NODE, hour, 7.0)));
+    store.appendAgain(List.of(latencySample(NODE, hour.plusSeconds(2), 9.0)));
+    assertThat(maintenance.rollUp()).isEqualTo(2);
 
-    assertThat(summed(NODE, "here")).isEqualTo(new Band(1, 1.5, 2, 1.95));
-    assertThat(summed(OTHER, "here")).isEqualTo(flat(3));
-    assertThat(summed(NODE, "there")).isEqualTo(flat(7));
-    assertThat(count("sample_minute")).isEqualTo(3);
+    assertThat(hourlyLatency(NODE, "here")).isEqualTo(new Band(1, 1.5, 2, 1.95));
+    assertThat(hourlyLatency(OTHER_NODE, "here")).isEqualTo(flatBand(3));
+    assertThat(hourlyLatency(NODE, "there")).isEqualTo(flatBand(7));
+    assertThat(countRows("sample_minute")).isEqualTo(3);
   }
 
   /** Latency over the first hour, from its sum. */
-  private @Nullable Band summed(NodeId node, String observer) {
-    Chart chart = charts.chart(node, observer, hour, hour.plusSeconds(3_600), 1);
+  private @Nullable Band hourlyLatency(NodeId node, String instanceName) {
+    Chart chart = charts.chart(node, instanceName, hour, hour.plusSeconds(3_600), 1);
     assertThat(chart.level()).isEqualTo(SampleResolution.HOUR);
     return chart.points().getFirst().latencyMs();
   }
 
   @Test
-  void aBatchThatWasPerhapsWrittenIsThereOnce() throws SQLException {
-    List<NodeSample> batch = List.of(latency(NODE, hour, 1.0), latency(OTHER, hour, 1.0));
+  void retriedBatchIsStoredOnce() throws SQLException {
+    List<NodeSample> batch =
+        List.of(latencySample(NODE, hour, 1.0), latencySample(OTHER_NODE, hour, 1.0));
     store.append(batch);
     store.appendAgain(batch);
-    store.appendAgain(List.of(latency(NODE, hour, 1.0), latency(NODE, hour.plusSeconds(1), 1.0)));
+    store.appendAgain(
+        List.of(latencySample(NODE, hour, 1.0), latencySample(NODE, hour.plusSeconds(1), 1.0)));
 
-    assertThat(count("sample")).isEqualTo(3);
+    assertThat(countRows("sample")).isEqualTo(3);
   }
 
   @Test
-  void oldPartitionsAreDroppedAndNoOthers() throws SQLException {
-    Instant old = TIME.now().minus(Duration.ofDays(9));
-    store.appendAgain(List.of(latency(NODE, old, 1.0)));
-    store.append(List.of(latency(NODE, hour, 1.0)));
+  void dropsOnlyExpiredPartitions() throws SQLException {
+    Instant expiredTime = TIME.now().minus(Duration.ofDays(9));
+    store.appendAgain(List.of(latencySample(NODE, expiredTime, 1.0)));
+    store.append(List.of(latencySample(NODE, hour, 1.0)));
 
-    assertThat(upkeep.dropExpired()).hasSize(1).allMatch(name -> name.startsWith("sample_2"));
-    assertThat(upkeep.dropExpired()).isEmpty();
-    assertThat(count("sample")).isEqualTo(1);
+    assertThat(maintenance.dropExpired()).hasSize(1).allMatch(name -> name.startsWith("sample_2"));
+    assertThat(maintenance.dropExpired()).isEmpty();
+    assertThat(countRows("sample")).isEqualTo(1);
   }
 
   @Test
-  void whatAnOpenIncidentNeedsIsKept() throws SQLException {
-    Instant old = TIME.now().minus(Duration.ofDays(9));
-    store.appendAgain(List.of(latency(NODE, old, 1.0)));
-    running.add(incident(old.plus(Duration.ofMinutes(59))));
-    assertThat(upkeep.dropExpired()).isEmpty();
+  void keepsSamplesNeededByOpenIncident() throws SQLException {
+    Instant expiredTime = TIME.now().minus(Duration.ofDays(9));
+    store.appendAgain(List.of(latencySample(NODE, expiredTime, 1.0)));
+    runningIncidents.add(incident(expiredTime.plus(Duration.ofMinutes(59))));
+    assertThat(maintenance.dropExpired()).isEmpty();
 
-    running.clear();
-    control.execute(
+    runningIncidents.clear();
+    controlDatabase.execute(
         "insert into cluster (id, name, policy) values ('" + new UUID(5, 5) + "', 'c', '{}')",
         "insert into open_incident values ('"
             + new UUID(5, 5)
             + "', '"
             + new UUID(6, 6)
             + "', 'p', '"
-            + old.plus(Duration.ofMinutes(30))
+            + expiredTime.plus(Duration.ofMinutes(30))
             + "')");
-    assertThat(upkeep.dropExpired()).isEmpty();
+    assertThat(maintenance.dropExpired()).isEmpty();
 
-    control.execute("delete from cluster");
-    assertThat(upkeep.dropExpired()).hasSize(1);
+    controlDatabase.execute("delete from cluster");
+    assertThat(maintenance.dropExpired()).hasSize(1);
   }
 
   @Test
-  void whatAPolicyKeepsLongerStaysAloneAndIsCharted() throws SQLException {
-    Instant old = TIME.now().minus(Duration.ofDays(9)).truncatedTo(ChronoUnit.HOURS);
-    store.appendAgain(List.of(latency(NODE, old, 1.0), latency(OTHER, old, 1.0)));
-    control.execute(
+  void keepsAndChartsOnlySamplesWithLongerPolicyRetention() throws SQLException {
+    Instant expiredTime = TIME.now().minus(Duration.ofDays(9)).truncatedTo(ChronoUnit.HOURS);
+    store.appendAgain(
+        List.of(
+            latencySample(NODE, expiredTime, 1.0), latencySample(OTHER_NODE, expiredTime, 1.0)));
+    controlDatabase.execute(
         "insert into region values ('r', 'R', 0, 0, 'r')",
         "insert into cluster (id, name, policy) values ('%s', 'c', '{\"keep_raw_days\": 30}')"
             .formatted(new UUID(5, 5)),
@@ -427,43 +450,43 @@ class SamplesIT {
         """
             .formatted(NODE.value(), new UUID(5, 5)));
 
-    assertThat(upkeep.dropExpired()).hasSize(1);
-    assertThat(upkeep.dropExpired()).isEmpty();
-    Chart kept = charts.chart(NODE, null, old, old.plusSeconds(60), 60);
-    assertThat(kept.level()).isEqualTo(SampleResolution.RAW);
-    assertThat(kept.points()).hasSize(1);
-    assertThat(count("sample")).isEqualTo(1);
+    assertThat(maintenance.dropExpired()).hasSize(1);
+    assertThat(maintenance.dropExpired()).isEmpty();
+    Chart retainedChart = charts.chart(NODE, null, expiredTime, expiredTime.plusSeconds(60), 60);
+    assertThat(retainedChart.level()).isEqualTo(SampleResolution.RAW);
+    assertThat(retainedChart.points()).hasSize(1);
+    assertThat(countRows("sample")).isEqualTo(1);
 
-    control.execute("delete from cluster", "delete from region");
-    assertThat(upkeep.dropExpired()).hasSize(1);
-    assertThat(count("sample")).isZero();
+    controlDatabase.execute("delete from cluster", "delete from region");
+    assertThat(maintenance.dropExpired()).hasSize(1);
+    assertThat(countRows("sample")).isZero();
   }
 
   /** Every second: latency 0 to 59 by turns, once 950; every tenth did not answer. */
-  private void spiky(Duration length) throws SQLException {
+  private void storeSamplesWithSpike(Duration length) throws SQLException {
     List<NodeSample> samples = new ArrayList<>();
     for (int second = 0; second < length.toSeconds(); second++) {
-      Instant at = hour.plusSeconds(second);
+      Instant sampledAt = hour.plusSeconds(second);
       double latency = second == 3_333 ? 950 : second % 60;
       samples.add(
           second % 10 == 5
-              ? new NodeSample(NODE, at, false, null, null, null, null)
-              : latency(NODE, at, latency));
+              ? new NodeSample(NODE, sampledAt, false, null, null, null, null)
+              : latencySample(NODE, sampledAt, latency));
     }
     store.append(samples);
   }
 
   /** A commit takes half as long. */
-  private static NodeSample latency(NodeId node, Instant at, double ms) {
-    return new NodeSample(node, at, true, 0L, 0.0, ms, null, ms / 2, null);
+  private static NodeSample latencySample(NodeId node, Instant sampledAt, double latencyMs) {
+    return new NodeSample(node, sampledAt, true, 0L, 0.0, latencyMs, null, latencyMs / 2, null);
   }
 
-  private static Band flat(double value) {
+  private static Band flatBand(double value) {
     return new Band(value, value, value, value);
   }
 
-  private long count(String table) {
-    return SqlClient.on(control.dataSource()).number("select count(*) from " + table);
+  private long countRows(String table) {
+    return SqlClient.on(controlDatabase.dataSource()).number("select count(*) from " + table);
   }
 
   private static Incident incident(Instant startedAt) {
@@ -484,12 +507,12 @@ class SamplesIT {
   private final class Running implements IncidentService {
     @Override
     public List<Incident> running() {
-      return running;
+      return runningIncidents;
     }
 
     @Override
     public List<Incident> recent(int limit) {
-      return running;
+      return runningIncidents;
     }
 
     @Override
@@ -499,7 +522,7 @@ class SamplesIT {
 
     @Override
     public List<Incident> page(@Nullable UUID before, int limit) {
-      return running;
+      return runningIncidents;
     }
 
     @Override

@@ -16,28 +16,28 @@ import org.junit.jupiter.api.io.TempDir;
 /** A real control database whose event store is empty at the beginning of each test. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class StoredHistory {
-  HistoryDatabase control;
+  HistoryDatabase controlDatabase;
   EventAppender appender;
   EventReader reader;
 
   @BeforeAll
   void startServer(@TempDir Path directory) {
-    control = new HistoryDatabase(directory);
-    appender = new EventAppender(control.dataSource());
-    reader = new EventReader(control.dataSource());
+    controlDatabase = new HistoryDatabase(directory);
+    appender = new EventAppender(controlDatabase.dataSource());
+    reader = new EventReader(controlDatabase.dataSource());
   }
 
   @AfterAll
   void stopServer() {
-    control.close();
+    controlDatabase.close();
   }
 
   @BeforeEach
-  void forget() throws SQLException {
-    control.forgetEverything();
+  void clearHistory() throws SQLException {
+    controlDatabase.clearHistory();
   }
 
-  void append(DomainEvent... happened) throws SQLException {
-    appender.append(Stream.of(happened).map(EventContent::of).toList());
+  void append(DomainEvent... domainEvents) throws SQLException {
+    appender.append(Stream.of(domainEvents).map(EventContent::of).toList());
   }
 }

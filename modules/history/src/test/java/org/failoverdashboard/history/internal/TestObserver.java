@@ -42,27 +42,27 @@ final class TestObserver implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Time TIME = new SystemTime();
 
-  final List<RecordedEvent> told = Collections.synchronizedList(new ArrayList<>());
+  final List<RecordedEvent> notifiedEvents = Collections.synchronizedList(new ArrayList<>());
   final RecentHistory recent = new RecentHistory(new Ear());
   final EventLog log;
   final IncidentService incidentService;
-  final EventBacklog recording;
+  final EventBacklog backlog;
   final EventDurability durability;
   private final EventRecorder recorder;
   private final EventWriter writer;
   private final Thread thread;
 
-  TestObserver(HistoryDatabase control, int bound) {
-    this(control, bound, EventJournal.NONE);
+  TestObserver(HistoryDatabase controlDatabase, int capacity) {
+    this(controlDatabase, capacity, EventJournal.NONE);
   }
 
-  TestObserver(HistoryDatabase control, int bound, EventJournal journal) {
-    EventReader reader = new EventReader(control.dataSource());
-    EventQueue queue = new EventQueue(bound);
+  TestObserver(HistoryDatabase controlDatabase, int capacity, EventJournal journal) {
+    EventReader reader = new EventReader(controlDatabase.dataSource());
+    EventQueue queue = new EventQueue(capacity);
     writer =
         new EventWriter(
             queue,
-            new EventAppender(control.dataSource()),
+            new EventAppender(controlDatabase.dataSource()),
             new EventStorePoller(reader, recent),
             new ReadyDatabase(),
             journal,
@@ -70,7 +70,7 @@ final class TestObserver implements AutoCloseable {
     recorder = new EventRecorder(recent, queue);
     log = new JdbcEventLog(reader, recent);
     incidentService = new JdbcIncidentService(reader, recent);
-    recording = writer;
+    backlog = writer;
     durability = writer;
     thread = Thread.ofVirtual().start(writer);
   }
@@ -80,19 +80,19 @@ final class TestObserver implements AutoCloseable {
   }
 
   void awaitWritten() throws InterruptedException {
-    await(() -> recording.status().storing() && recording.status().waiting() == 0);
+    await(() -> backlog.status().storing() && backlog.status().waiting() == 0);
   }
 
   /** Every incident as bytes, those in memory and those that only the store holds. */
   Map<UUID, String> incidentsAsJson() throws JsonProcessingException {
-    Map<UUID, String> all = new TreeMap<>();
+    Map<UUID, String> jsonById = new TreeMap<>();
     for (Incident incident : incidentService.page(null, 500)) {
-      all.put(incident.id(), JSON.writeValueAsString(incident));
+      jsonById.put(incident.id(), JSON.writeValueAsString(incident));
     }
     for (Incident incident : incidentService.recent(500)) {
-      assertThat(JSON.writeValueAsString(incident)).isEqualTo(all.get(incident.id()));
+      assertThat(JSON.writeValueAsString(incident)).isEqualTo(jsonById.get(incident.id()));
     }
-    return all;
+    return jsonById;
   }
 
   static void await(BooleanSupplier condition) {
@@ -116,7 +116,7 @@ final class TestObserver implements AutoCloseable {
   private final class Ear implements RecentHistory.Listener {
     @Override
     public void recorded(RecordedEvent event) {
-      told.add(event);
+      notifiedEvents.add(event);
     }
 
     @Override

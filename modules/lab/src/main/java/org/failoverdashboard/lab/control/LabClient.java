@@ -18,7 +18,7 @@ import org.failoverdashboard.lab.LabStatus;
 
 /** Talks to the lab of another process through {@link LabControlServer}. */
 public final class LabClient {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
   private static final JsonMapper JSON = new JsonMapper();
 
   private final LabControlFile file;
@@ -67,22 +67,22 @@ public final class LabClient {
   public String command(String name, Map<String, String> parameters) {
     String query =
         parameters.entrySet().stream()
-            .map(p -> encoded(p.getKey()) + "=" + encoded(p.getValue()))
+            .map(parameter -> urlEncode(parameter.getKey()) + "=" + urlEncode(parameter.getValue()))
             .collect(Collectors.joining("&"));
-    return field(send("POST", "/" + name + "?" + query), "done");
+    return readField(send("POST", "/" + name + "?" + query), "done");
   }
 
   private String send(String method, String pathAndQuery) {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + file.port() + pathAndQuery))
-            .timeout(LIMIT)
+            .timeout(REQUEST_TIMEOUT)
             .header("Authorization", "Bearer " + file.token())
             .method(method, HttpRequest.BodyPublishers.noBody())
             .build();
     try (BoundedHttpClient http = BoundedHttpClient.create()) {
       HttpResponse<String> response = http.send(request);
       if (response.statusCode() != 200) {
-        throw new LabException(field(response.body(), "error"));
+        throw new LabException(readField(response.body(), "error"));
       }
       return response.body();
     } catch (IOException e) {
@@ -94,7 +94,7 @@ public final class LabClient {
     }
   }
 
-  private static String field(String body, String name) {
+  private static String readField(String body, String name) {
     try {
       JsonNode value = JSON.readTree(body).path(name);
       return value.isTextual() ? value.asText() : body;
@@ -103,7 +103,7 @@ public final class LabClient {
     }
   }
 
-  private static String encoded(String text) {
+  private static String urlEncode(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8);
   }
 }

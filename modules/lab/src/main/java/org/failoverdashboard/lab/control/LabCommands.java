@@ -26,8 +26,8 @@ final class LabCommands {
    * @return empty when there is no such command
    * @throws LabException when it cannot be done, or a parameter is missing or wrong
    */
-  Optional<String> run(String command, Map<String, String> given) {
-    Parameters parameters = new Parameters(given);
+  Optional<String> run(String command, Map<String, String> arguments) {
+    Parameters parameters = new Parameters(arguments);
     return switch (command) {
       case "kill" -> Optional.of(kill(parameters));
       case "stop" -> Optional.of(stop(parameters));
@@ -37,7 +37,7 @@ final class LabCommands {
       case "rejoin" -> Optional.of(rejoin(parameters));
       case "rebuild" -> Optional.of(stop(parameters) + " " + rejoin(parameters));
       case "restart" -> Optional.of(stop(parameters) + " " + start(parameters));
-      case "fault" -> Optional.of(fault(parameters));
+      case "fault" -> Optional.of(injectFault(parameters));
       case "heal" -> Optional.of(heal(parameters));
       case "simulate" -> Optional.of(simulations.begin(parameters));
       case "end" -> Optional.of(simulations.end(parameters.required("id")));
@@ -70,13 +70,13 @@ final class LabCommands {
   }
 
   private String pause(Parameters parameters) {
-    LabNode node = running(parameters);
+    LabNode node = requireRunningNode(parameters);
     node.server().pause();
     return node.name() + " is frozen.";
   }
 
   private String resume(Parameters parameters) {
-    LabNode node = running(parameters);
+    LabNode node = requireRunningNode(parameters);
     node.server().resume();
     return node.name() + " was resumed.";
   }
@@ -100,17 +100,17 @@ final class LabCommands {
   /**
    * {@code proxy} is clients, replication or both; {@code peer} narrows replication to one node.
    */
-  private String fault(Parameters parameters) {
+  private String injectFault(Parameters parameters) {
     LabNode node = node(parameters);
-    LinkFault fault = parse(parameters);
+    LinkFault fault = parseFault(parameters);
     String proxy = parameters.optional("proxy").orElse("both");
     Optional<String> peer = parameters.optional("peer");
     switch (proxy) {
       case "clients" -> node.clientProxy().fault(fault);
-      case "replication" -> replicationFault(node, peer, fault);
+      case "replication" -> injectReplicationFault(node, peer, fault);
       case "both" -> {
         node.clientProxy().fault(fault);
-        replicationFault(node, peer, fault);
+        injectReplicationFault(node, peer, fault);
       }
       default ->
           throw new LabException("proxy must be clients, replication or both, not " + proxy + ".");
@@ -118,13 +118,13 @@ final class LabCommands {
     return "The links of " + node.name() + " were changed.";
   }
 
-  private static void replicationFault(LabNode node, Optional<String> peer, LinkFault fault) {
+  private static void injectReplicationFault(LabNode node, Optional<String> peer, LinkFault fault) {
     peer.ifPresentOrElse(
         name -> node.replicationProxy().fault(name, fault),
         () -> node.replicationProxy().fault(fault));
   }
 
-  private static LinkFault parse(Parameters parameters) {
+  private static LinkFault parseFault(Parameters parameters) {
     String kind = parameters.required("kind");
     return switch (kind) {
       case "none" -> LinkFault.NONE;
@@ -132,8 +132,8 @@ final class LabCommands {
       case "silent_to_server" -> LinkFault.SILENT_TO_SERVER;
       case "silent_from_server" -> LinkFault.SILENT_FROM_SERVER;
       case "cut" -> LinkFault.CUT;
-      case "delay" -> LinkFault.delayed(Duration.ofMillis(parameters.positive("ms")));
-      case "throttle" -> LinkFault.throttled(parameters.positive("bytes_per_second"));
+      case "delay" -> LinkFault.delayed(Duration.ofMillis(parameters.requirePositive("ms")));
+      case "throttle" -> LinkFault.throttled(parameters.requirePositive("bytes_per_second"));
       default ->
           throw new LabException(
               "kind must be none, silent, silent_to_server, silent_from_server, cut, delay or"
@@ -154,7 +154,7 @@ final class LabCommands {
     return lab.cluster(parameters.required("cluster")).node(parameters.required("node"));
   }
 
-  private LabNode running(Parameters parameters) {
+  private LabNode requireRunningNode(Parameters parameters) {
     LabNode node = node(parameters);
     if (!node.server().isRunning()) {
       throw new LabException(node.name() + " is not running.");
@@ -173,7 +173,7 @@ final class LabCommands {
           .orElseThrow(() -> new LabException("Parameter " + name + " is missing."));
     }
 
-    long positive(String name) {
+    long requirePositive(String name) {
       String value = required(name);
       try {
         long number = Long.parseLong(value);

@@ -21,14 +21,14 @@ public record LabControlFile(int port, String token) {
   }
 
   void write(Path directory) throws IOException {
-    Path beside =
+    Path tempFile =
         Files.createTempFile(
             directory,
             NAME,
             ".new",
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    Files.writeString(beside, "port=%d%ntoken=%s%n".formatted(port, token));
-    Files.move(beside, directory.resolve(NAME), StandardCopyOption.REPLACE_EXISTING);
+    Files.writeString(tempFile, "port=%d%ntoken=%s%n".formatted(port, token));
+    Files.move(tempFile, directory.resolve(NAME), StandardCopyOption.REPLACE_EXISTING);
   }
 
   static LabControlFile read(Path directory) throws IOException {

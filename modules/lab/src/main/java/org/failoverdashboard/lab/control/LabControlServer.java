@@ -85,14 +85,14 @@ public final class LabControlServer implements AutoCloseable {
   }
 
   private record Answer(int status, Object body) {
-    static Answer error(int status, String sentence) {
-      return new Answer(status, Map.of("error", sentence));
+    static Answer error(int status, String message) {
+      return new Answer(status, Map.of("error", message));
     }
   }
 
   private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
-      Answer answer = answer(exchange);
+      Answer answer = dispatch(exchange);
       byte[] json = JSON.writeValueAsBytes(answer.body());
       exchange.getResponseHeaders().set("Content-Type", "application/json");
       exchange.sendResponseHeaders(answer.status(), json.length);
@@ -100,7 +100,7 @@ public final class LabControlServer implements AutoCloseable {
     }
   }
 
-  private Answer answer(HttpExchange exchange) {
+  private Answer dispatch(HttpExchange exchange) {
     if (!isAllowed(exchange)) {
       return Answer.error(401, "The token of the lab's control file is needed.");
     }
@@ -116,8 +116,8 @@ public final class LabControlServer implements AutoCloseable {
         return Answer.error(405, "Commands to the lab are sent by POST.");
       }
       return commands
-          .run(name, parameters(exchange.getRequestURI().getRawQuery()))
-          .map(done -> new Answer(200, Map.of("done", done)))
+          .run(name, parseQuery(exchange.getRequestURI().getRawQuery()))
+          .map(message -> new Answer(200, Map.of("done", message)))
           .orElseGet(() -> Answer.error(404, "Unknown lab command " + name + "."));
     } catch (LabException | EmbeddedServerException e) {
       return Answer.error(409, String.valueOf(e.getMessage()));
@@ -138,26 +138,28 @@ public final class LabControlServer implements AutoCloseable {
   }
 
   private boolean isAllowed(HttpExchange exchange) {
-    String given = exchange.getRequestHeaders().getFirst("Authorization");
-    String wanted = "Bearer " + file.token();
-    return given != null && MessageDigest.isEqual(utf8(given), utf8(wanted));
+    String actualHeader = exchange.getRequestHeaders().getFirst("Authorization");
+    String expectedHeader = "Bearer " + file.token();
+    return actualHeader != null && MessageDigest.isEqual(utf8(actualHeader), utf8(expectedHeader));
   }
 
-  private static Map<String, String> parameters(@Nullable String query) {
+  private static Map<String, String> parseQuery(@Nullable String query) {
     Map<String, String> parameters = new LinkedHashMap<>();
     if (query == null) {
       return parameters;
     }
     for (String pair : query.split("&")) {
-      int equals = pair.indexOf('=');
-      if (equals > 0) {
-        parameters.put(decoded(pair.substring(0, equals)), decoded(pair.substring(equals + 1)));
+      int separatorIndex = pair.indexOf('=');
+      if (separatorIndex > 0) {
+        parameters.put(
+            urlDecode(pair.substring(0, separatorIndex)),
+            urlDecode(pair.substring(separatorIndex + 1)));
       }
     }
     return parameters;
   }
 
-  private static String decoded(String text) {
+  private static String urlDecode(String text) {
     return URLDecoder.decode(text, StandardCharsets.UTF_8);
   }
 

@@ -17,24 +17,24 @@ enum LabFault {
   /** The nodes do not hear each other; observers and clients hear all. */
   PARTITION;
 
-  private static final Duration FLAP = Duration.ofSeconds(2);
+  private static final Duration FLAP_INTERVAL = Duration.ofSeconds(2);
 
   /**
    * The word as it is sent: {@code lag}.
    *
    * @throws LabException when there is none
    */
-  static LabFault of(String word) {
+  static LabFault parse(String name) {
     for (LabFault fault : values()) {
-      if (fault.name().equalsIgnoreCase(word)) {
+      if (fault.name().equalsIgnoreCase(name)) {
         return fault;
       }
     }
-    throw new LabException("The lab cannot simulate " + word + ".");
+    throw new LabException("The lab cannot simulate " + name + ".");
   }
 
   /** Whether observers and clients are concerned too. */
-  boolean reachesClients() {
+  boolean affectsClients() {
     return switch (this) {
       case OUTAGE, SILENCE, FLAPPING -> true;
       case LAG, PARTITION -> false;
@@ -42,12 +42,12 @@ enum LabFault {
   }
 
   /** What is wrong with a link after it has lasted so long. */
-  LinkFault link(Duration lag, Duration lasted) {
+  LinkFault linkFault(Duration lag, Duration elapsed) {
     return switch (this) {
       case LAG -> LinkFault.lagging(lag);
       case OUTAGE -> LinkFault.CUT;
       case SILENCE, PARTITION -> LinkFault.SILENT;
-      case FLAPPING -> lasted.dividedBy(FLAP) % 2 == 0 ? LinkFault.CUT : LinkFault.NONE;
+      case FLAPPING -> elapsed.dividedBy(FLAP_INTERVAL) % 2 == 0 ? LinkFault.CUT : LinkFault.NONE;
     };
   }
 }

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  * combined.
  */
 final class LabSimulations implements AutoCloseable {
-  private static final Duration LONGEST = Duration.ofHours(1);
-  private static final Duration STEP = Duration.ofMillis(250);
+  private static final Duration MAX_DURATION = Duration.ofHours(1);
+  private static final Duration UPDATE_INTERVAL = Duration.ofMillis(250);
 
   private final Lab lab;
   private final Time time;
-  private final Map<String, Thread> running = new ConcurrentHashMap<>();
+  private final Map<String, Thread> threadsById = new ConcurrentHashMap<>();
 
   LabSimulations(Lab lab, Time time) {
     this.lab = lab;
@@ -41,55 +41,58 @@ final class LabSimulations implements AutoCloseable {
    */
   String begin(Parameters parameters) {
     String id = parameters.required("id");
-    LabFault fault = LabFault.of(parameters.required("fault"));
-    Duration lasting = Duration.ofMillis(parameters.positive("for_ms"));
-    if (lasting.compareTo(LONGEST) > 0) {
-      throw new LabException("A simulation lasts for at most " + LONGEST.toMinutes() + " minutes.");
+    LabFault fault = LabFault.parse(parameters.required("fault"));
+    Duration duration = Duration.ofMillis(parameters.requirePositive("for_ms"));
+    if (duration.compareTo(MAX_DURATION) > 0) {
+      throw new LabException(
+          "A simulation lasts for at most " + MAX_DURATION.toMinutes() + " minutes.");
     }
     Duration lag =
-        fault == LabFault.LAG ? Duration.ofMillis(parameters.positive("lag_ms")) : Duration.ZERO;
-    List<SimulatedLink> links = SimulatedLink.meant(lab, fault, parameters);
+        fault == LabFault.LAG
+            ? Duration.ofMillis(parameters.requirePositive("lag_ms"))
+            : Duration.ZERO;
+    List<SimulatedLink> links = SimulatedLink.affectedLinks(lab, fault, parameters);
     end(id);
-    apply(id, links, fault.link(lag, Duration.ZERO));
+    apply(id, links, fault.linkFault(lag, Duration.ZERO));
     Thread thread =
         Thread.ofVirtual()
             .name("simulation " + id)
-            .unstarted(() -> last(id, links, fault, lag, lasting));
-    running.put(id, thread);
+            .unstarted(() -> runSimulation(id, links, fault, lag, duration));
+    threadsById.put(id, thread);
     thread.start();
     return "The fault is active on " + links.size() + " links.";
   }
 
   /** Ends it; nothing happens when it has ended. */
   String end(String id) {
-    Optional.ofNullable(running.remove(id)).ifPresent(LabSimulations::stop);
+    Optional.ofNullable(threadsById.remove(id)).ifPresent(LabSimulations::stop);
     lab.clusters().forEach(cluster -> cluster.nodes().forEach(node -> remove(node, id)));
     return "The simulation has ended.";
   }
 
   @Override
   public void close() {
-    List.copyOf(running.keySet()).forEach(this::end);
+    List.copyOf(threadsById.keySet()).forEach(this::end);
   }
 
-  private void last(
-      String id, List<SimulatedLink> links, LabFault fault, Duration lag, Duration lasting) {
-    long began = time.nanoTime();
-    LinkFault before = fault.link(lag, Duration.ZERO);
+  private void runSimulation(
+      String id, List<SimulatedLink> links, LabFault fault, Duration lag, Duration duration) {
+    long startNanos = time.nanoTime();
+    LinkFault before = fault.linkFault(lag, Duration.ZERO);
     try {
-      for (Duration lasted = STEP; lasted.compareTo(lasting) < 0; ) {
-        time.sleep(STEP);
-        lasted = Duration.ofNanos(time.nanoTime() - began);
-        LinkFault now = fault.link(lag, lasted);
+      for (Duration elapsed = UPDATE_INTERVAL; elapsed.compareTo(duration) < 0; ) {
+        time.sleep(UPDATE_INTERVAL);
+        elapsed = Duration.ofNanos(time.nanoTime() - startNanos);
+        LinkFault now = fault.linkFault(lag, elapsed);
         if (!now.equals(before)) {
           apply(id, links, now);
           before = now;
         }
       }
-    } catch (InterruptedException ended) {
+    } catch (InterruptedException interrupted) {
       return;
     }
-    running.remove(id, Thread.currentThread());
+    threadsById.remove(id, Thread.currentThread());
     links.forEach(link -> link.remove(id));
   }
 
@@ -133,30 +136,30 @@ final class LabSimulations implements AutoCloseable {
      *
      * @throws LabException when there is no such node
      */
-    static List<SimulatedLink> meant(Lab lab, LabFault fault, Parameters parameters) {
+    static List<SimulatedLink> affectedLinks(Lab lab, LabFault fault, Parameters parameters) {
       LabCluster cluster = lab.cluster(parameters.required("cluster"));
       LabNode node = cluster.node(parameters.required("node"));
       Optional<String> peer = parameters.optional("peer");
       if (peer.isPresent()) {
-        return between(node, cluster.node(peer.get()));
+        return linksBetween(node, cluster.node(peer.get()));
       }
       String region = parameters.optional("outside").orElse("");
       List<SimulatedLink> links = new ArrayList<>();
       for (LabNode other : cluster.nodes()) {
         if (other != node && !other.region().equals(region)) {
-          links.addAll(between(node, other));
+          links.addAll(linksBetween(node, other));
         }
       }
-      if (fault.reachesClients()) {
+      if (fault.affectsClients()) {
         links.add(new SimulatedLink(node.clientProxy(), null));
       }
       return links;
     }
 
-    private static List<SimulatedLink> between(LabNode one, LabNode other) {
+    private static List<SimulatedLink> linksBetween(LabNode node, LabNode other) {
       return List.of(
-          new SimulatedLink(one.replicationProxy(), other.name()),
-          new SimulatedLink(other.replicationProxy(), one.name()));
+          new SimulatedLink(node.replicationProxy(), other.name()),
+          new SimulatedLink(other.replicationProxy(), node.name()));
     }
   }
 }

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * anything.
  */
 final class ByteForwarder {
-  private static final int CHUNK = 1 << 16;
+  private static final int CHUNK_BYTES = 1 << 16;
 
   /** What may be underway at once, in bytes; more than this stays with the sender, as in TCP. */
-  private static final int UNDERWAY = 4 << 20;
+  private static final int MAX_IN_FLIGHT_BYTES = 4 << 20;
 
   private record Chunk(byte[] bytes, long arrival, boolean last) {}
 
@@ -36,12 +36,12 @@ final class ByteForwarder {
   private final ProxyLinks links;
   private final Time time;
   private final BlockingQueue<Chunk> queue = new LinkedBlockingQueue<>();
-  private final Semaphore room = new Semaphore(UNDERWAY);
-  private final AtomicInteger queued = new AtomicInteger();
+  private final Semaphore capacity = new Semaphore(MAX_IN_FLIGHT_BYTES);
+  private final AtomicInteger queuedChunks = new AtomicInteger();
   private volatile @Nullable IOException failure;
-  private @Nullable Thread deliverer;
-  private long lineFree;
-  private long latestArrival;
+  private @Nullable Thread deliveryThread;
+  private long linkFreeNanos;
+  private long lastArrivalNanos;
 
   ByteForwarder(
       InputStream in,
@@ -56,18 +56,18 @@ final class ByteForwarder {
     this.direction = direction;
     this.links = links;
     this.time = time;
-    this.lineFree = time.nanoTime();
-    this.latestArrival = lineFree;
+    this.linkFreeNanos = time.nanoTime();
+    this.lastArrivalNanos = linkFreeNanos;
   }
 
   /** Returns at the end of the stream, when all of it is delivered. */
   void run() throws IOException, InterruptedException {
-    byte[] buffer = new byte[CHUNK];
+    byte[] buffer = new byte[CHUNK_BYTES];
     try {
       for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
-        LinkFault link = links.of(peer);
-        if (isStraight(link)) {
-          links.awaitSound(peer, direction);
+        LinkFault link = links.effectiveFault(peer);
+        if (canForwardDirectly(link)) {
+          links.awaitNotSilent(peer, direction);
           out.write(buffer, 0, n);
         } else {
           enqueue(Arrays.copyOf(buffer, n), link, false);
@@ -79,54 +79,55 @@ final class ByteForwarder {
     }
   }
 
-  private boolean isStraight(LinkFault link) {
+  private boolean canForwardDirectly(LinkFault link) {
     return link.delay(direction).isZero()
         && link.bytesPerSecond() == 0
         && links.jitter().isNone()
-        && queued.get() == 0;
+        && queuedChunks.get() == 0;
   }
 
   private void enqueue(byte[] bytes, LinkFault link, boolean last)
       throws IOException, InterruptedException {
-    room.acquire(bytes.length);
+    capacity.acquire(bytes.length);
     throwFailure();
-    if (deliverer == null) {
-      deliverer = Thread.ofVirtual().start(this::deliverAll);
+    if (deliveryThread == null) {
+      deliveryThread = Thread.ofVirtual().start(this::deliverAll);
     }
-    queued.incrementAndGet();
-    queue.add(new Chunk(bytes, arrival(bytes.length, link), last));
+    queuedChunks.incrementAndGet();
+    queue.add(new Chunk(bytes, scheduleArrival(bytes.length, link), last));
   }
 
   /**
    * First the chunk waits until the line is free and is put on it; then it travels, and never
    * overtakes the one before it.
    */
-  private long arrival(int length, LinkFault link) {
-    long rate = link.bytesPerSecond();
-    long onTheLine = rate == 0 ? 0 : length * 1_000_000_000L / rate;
-    lineFree = Math.max(lineFree, time.nanoTime()) + onTheLine;
-    long arrival = lineFree + link.delay(direction).plus(links.jitter().next()).toNanos();
-    latestArrival = Math.max(latestArrival, arrival);
-    return latestArrival;
+  private long scheduleArrival(int length, LinkFault link) {
+    long bytesPerSecond = link.bytesPerSecond();
+    long transmitNanos = bytesPerSecond == 0 ? 0 : length * 1_000_000_000L / bytesPerSecond;
+    linkFreeNanos = Math.max(linkFreeNanos, time.nanoTime()) + transmitNanos;
+    long arrivalNanos =
+        linkFreeNanos + link.delay(direction).plus(links.jitter().nextDelay()).toNanos();
+    lastArrivalNanos = Math.max(lastArrivalNanos, arrivalNanos);
+    return lastArrivalNanos;
   }
 
   private void finish() throws IOException, InterruptedException {
-    LinkFault link = links.of(peer);
-    if (isStraight(link) && deliverer == null) {
-      links.awaitSound(peer, direction);
+    LinkFault link = links.effectiveFault(peer);
+    if (canForwardDirectly(link) && deliveryThread == null) {
+      links.awaitNotSilent(peer, direction);
       return;
     }
     enqueue(new byte[0], link, true);
-    if (deliverer != null) {
-      deliverer.join();
+    if (deliveryThread != null) {
+      deliveryThread.join();
     }
     throwFailure();
   }
 
   private void throwFailure() throws IOException {
-    IOException failed = failure;
-    if (failed != null) {
-      throw failed;
+    IOException exception = failure;
+    if (exception != null) {
+      throw exception;
     }
   }
 
@@ -139,20 +140,20 @@ final class ByteForwarder {
       }
     } catch (IOException e) {
       failure = e;
-      room.release(UNDERWAY);
+      capacity.release(MAX_IN_FLIGHT_BYTES);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
   private void deliver(Chunk chunk) throws IOException, InterruptedException {
-    Duration early = Duration.ofNanos(chunk.arrival() - time.nanoTime());
-    if (early.isPositive()) {
-      time.sleep(early);
+    Duration remainingDelay = Duration.ofNanos(chunk.arrival() - time.nanoTime());
+    if (remainingDelay.isPositive()) {
+      time.sleep(remainingDelay);
     }
-    links.awaitSound(peer, direction);
+    links.awaitNotSilent(peer, direction);
     out.write(chunk.bytes());
-    queued.decrementAndGet();
-    room.release(chunk.bytes().length);
+    queuedChunks.decrementAndGet();
+    capacity.release(chunk.bytes().length);
   }
 }

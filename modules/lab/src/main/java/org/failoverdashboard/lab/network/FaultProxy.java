@@ -25,20 +25,20 @@ import org.jspecify.annotations.Nullable;
  * reset. A close by the server is passed to the client.
  */
 public final class FaultProxy implements AutoCloseable {
-  private static final int CONNECT_LIMIT_MS = 10_000;
+  private static final int CONNECT_TIMEOUT_MS = 10_000;
   private static final int BIND_ATTEMPTS = 10;
   private static final int BACKLOG = 512;
 
   private final HostPort server;
-  private final boolean asksPeers;
+  private final boolean identifiesPeers;
   private final Time time;
   private final ProxyLinks links = new ProxyLinks();
   private final Set<ProxiedConnection> connections = ConcurrentHashMap.newKeySet();
   private final ServerSocket listener;
 
-  private FaultProxy(HostPort server, boolean asksPeers, Time time, ServerSocket listener) {
+  private FaultProxy(HostPort server, boolean identifiesPeers, Time time, ServerSocket listener) {
     this.server = server;
-    this.asksPeers = asksPeers;
+    this.identifiesPeers = identifiesPeers;
     this.time = time;
     this.listener = listener;
   }
@@ -52,14 +52,15 @@ public final class FaultProxy implements AutoCloseable {
    * A proxy for clients at that address: for those who know the server by a name that leads them
    * there.
    *
-   * @param at a loopback address and a port; Linux has all of 127.0.0.0/8
+   * @param listenAddress a loopback address and a port; Linux has all of 127.0.0.0/8
    */
-  public static FaultProxy forClientsAt(HostPort at, HostPort server, Time time) {
+  public static FaultProxy forClientsAt(HostPort listenAddress, HostPort server, Time time) {
     try {
-      InetAddress address = InetAddress.getByName(at.host());
-      return serving(server, false, time, new ServerSocket(at.port(), BACKLOG, address));
+      InetAddress address = InetAddress.getByName(listenAddress.host());
+      return startServing(
+          server, false, time, new ServerSocket(listenAddress.port(), BACKLOG, address));
     } catch (IOException e) {
-      throw new UncheckedIOException("Cannot open a proxy at " + at, e);
+      throw new UncheckedIOException("Cannot open a proxy at " + listenAddress, e);
     }
   }
 
@@ -68,13 +69,13 @@ public final class FaultProxy implements AutoCloseable {
     return open(server, true, time);
   }
 
-  private static FaultProxy open(HostPort server, boolean asksPeers, Time time) {
-    return serving(server, asksPeers, time, listen());
+  private static FaultProxy open(HostPort server, boolean identifiesPeers, Time time) {
+    return startServing(server, identifiesPeers, time, listen());
   }
 
-  private static FaultProxy serving(
-      HostPort server, boolean asksPeers, Time time, ServerSocket listener) {
-    FaultProxy proxy = new FaultProxy(server, asksPeers, time, listener);
+  private static FaultProxy startServing(
+      HostPort server, boolean identifiesPeers, Time time, ServerSocket listener) {
+    FaultProxy proxy = new FaultProxy(server, identifiesPeers, time, listener);
     Thread.ofVirtual().name("proxy of " + server).start(proxy::acceptAll);
     return proxy;
   }
@@ -100,35 +101,35 @@ public final class FaultProxy implements AutoCloseable {
   }
 
   /** The latency of every peer without one of its own; kept by {@link #heal}. */
-  public void latency(Duration oneWay) {
-    links.latency(oneWay);
+  public void latency(Duration oneWayDelay) {
+    links.latency(oneWayDelay);
   }
 
   /** The latency of one peer. */
-  public void latency(String peer, Duration oneWay) {
-    links.latency(peer, oneWay);
+  public void latency(String peer, Duration oneWayDelay) {
+    links.latency(peer, oneWayDelay);
   }
 
   /**
    * From now on every packet is late by a chance of its own, each way; kept by {@link #heal}. The
    * order of packets stays, as in TCP.
    *
-   * @param most by which one packet is late; zero ends it
+   * @param maxJitter by which one packet is late; zero ends it
    */
-  public void jitter(Duration most, RandomGenerator random) {
-    links.jitter(new Jitter(most, random));
+  public void jitter(Duration maxJitter, RandomGenerator random) {
+    links.jitter(new Jitter(maxJitter, random));
   }
 
   /** From now on this is wrong with every link. */
   public void fault(LinkFault fault) {
     links.fault(fault);
-    resetCut();
+    resetCutConnections();
   }
 
   /** From now on this is wrong with one peer's link, on top of what is wrong with all. */
   public void fault(String peer, LinkFault fault) {
     links.fault(peer, fault);
-    resetCut();
+    resetCutConnections();
   }
 
   /**
@@ -138,7 +139,7 @@ public final class FaultProxy implements AutoCloseable {
    */
   public void add(String id, @Nullable String peer, LinkFault fault) {
     links.add(id, peer, fault);
-    resetCut();
+    resetCutConnections();
   }
 
   /** Ends all that was added under the id; nothing happens when there is nothing. */
@@ -161,9 +162,9 @@ public final class FaultProxy implements AutoCloseable {
     connections.forEach(ProxiedConnection::reset);
   }
 
-  private void resetCut() {
+  private void resetCutConnections() {
     connections.stream()
-        .filter(connection -> links.of(connection.peer()).cut())
+        .filter(connection -> links.effectiveFault(connection.peer()).cut())
         .forEach(ProxiedConnection::reset);
   }
 
@@ -194,13 +195,13 @@ public final class FaultProxy implements AutoCloseable {
   private @Nullable ProxiedConnection connect(Socket client) {
     Socket upstream = new Socket();
     try {
-      links.awaitSound(ProxyLinks.UNKNOWN, Direction.TO_SERVER);
-      links.awaitSound(ProxyLinks.UNKNOWN, Direction.FROM_SERVER);
-      if (links.of(ProxyLinks.UNKNOWN).cut()) {
+      links.awaitNotSilent(ProxyLinks.UNKNOWN_PEER, Direction.TO_SERVER);
+      links.awaitNotSilent(ProxyLinks.UNKNOWN_PEER, Direction.FROM_SERVER);
+      if (links.effectiveFault(ProxyLinks.UNKNOWN_PEER).cut()) {
         throw new IOException("the link is cut");
       }
-      upstream.connect(new InetSocketAddress(server.host(), server.port()), CONNECT_LIMIT_MS);
-      return ProxiedConnection.open(client, upstream, asksPeers, links, time);
+      upstream.connect(new InetSocketAddress(server.host(), server.port()), CONNECT_TIMEOUT_MS);
+      return ProxiedConnection.open(client, upstream, identifiesPeers, links, time);
     } catch (IOException e) {
       Sockets.reset(client);
       Sockets.reset(upstream);

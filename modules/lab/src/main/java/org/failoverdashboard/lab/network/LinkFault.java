@@ -32,15 +32,15 @@ public record LinkFault(
 
   public static final LinkFault CUT = fault(false, false, true);
 
-  public static LinkFault delayed(Duration oneWay) {
-    return new LinkFault(oneWay, Duration.ZERO, 0, false, false, false);
+  public static LinkFault delayed(Duration oneWayDelay) {
+    return new LinkFault(oneWayDelay, Duration.ZERO, 0, false, false, false);
   }
 
   /**
    * What the server sends is late, what it is sent is not: a standby of it lags and still reports.
    */
-  public static LinkFault lagging(Duration behind) {
-    return new LinkFault(Duration.ZERO, behind, 0, false, false, false);
+  public static LinkFault lagging(Duration lag) {
+    return new LinkFault(Duration.ZERO, lag, 0, false, false, false);
   }
 
   public static LinkFault throttled(long bytesPerSecond) {
@@ -52,7 +52,7 @@ public record LinkFault(
     return new LinkFault(
         delay.plus(other.delay),
         delayFromServer.plus(other.delayFromServer),
-        slower(bytesPerSecond, other.bytesPerSecond),
+        slowerRate(bytesPerSecond, other.bytesPerSecond),
         silentToServer || other.silentToServer,
         silentFromServer || other.silentFromServer,
         cut || other.cut);
@@ -70,18 +70,18 @@ public record LinkFault(
     };
   }
 
-  boolean silent(Direction direction) {
+  boolean isSilent(Direction direction) {
     return switch (direction) {
       case TO_SERVER -> silentToServer;
       case FROM_SERVER -> silentFromServer;
     };
   }
 
-  private static long slower(long one, long other) {
-    if (one == 0 || other == 0) {
-      return Math.max(one, other);
+  private static long slowerRate(long rate, long other) {
+    if (rate == 0 || other == 0) {
+      return Math.max(rate, other);
     }
-    return Math.min(one, other);
+    return Math.min(rate, other);
   }
 
   /** Which way bytes travel. */

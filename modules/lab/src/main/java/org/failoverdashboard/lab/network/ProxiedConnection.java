@@ -36,17 +36,17 @@ final class ProxiedConnection {
   }
 
   static ProxiedConnection open(
-      Socket client, Socket server, boolean asksPeer, ProxyLinks links, Time time)
+      Socket client, Socket server, boolean identifiesPeer, ProxyLinks links, Time time)
       throws IOException {
     client.setTcpNoDelay(true);
     server.setTcpNoDelay(true);
-    if (!asksPeer) {
+    if (!identifiesPeer) {
       return new ProxiedConnection(
-          client, server, client.getInputStream(), ProxyLinks.UNKNOWN, links, time);
+          client, server, client.getInputStream(), ProxyLinks.UNKNOWN_PEER, links, time);
     }
     BufferedInputStream in = new BufferedInputStream(client.getInputStream(), 1 << 16);
-    String peer = StartupPacket.applicationName(in).orElse(ProxyLinks.UNKNOWN);
-    if (links.of(peer).cut()) {
+    String peer = StartupPacket.applicationName(in).orElse(ProxyLinks.UNKNOWN_PEER);
+    if (links.effectiveFault(peer).cut()) {
       throw new IOException("the link of " + peer + " is cut");
     }
     return new ProxiedConnection(client, server, in, peer, links, time);
@@ -58,10 +58,10 @@ final class ProxiedConnection {
 
   /** Carries bytes both ways until one side ends. */
   void pump() {
-    Thread back = Thread.ofVirtual().start(() -> carry(Direction.FROM_SERVER));
-    carry(Direction.TO_SERVER);
+    Thread responseThread = Thread.ofVirtual().start(() -> forward(Direction.FROM_SERVER));
+    forward(Direction.TO_SERVER);
     try {
-      back.join();
+      responseThread.join();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -73,7 +73,7 @@ final class ProxiedConnection {
     Sockets.reset(server);
   }
 
-  private void carry(Direction direction) {
+  private void forward(Direction direction) {
     try {
       ByteForwarder byteForwarder =
           switch (direction) {
@@ -133,10 +133,11 @@ final class ProxiedConnection {
       if (protocol >>> 16 != PROTOCOL_MAJOR) {
         return Optional.empty();
       }
-      String[] words = new String(body, 4, body.length - 4, StandardCharsets.UTF_8).split("\0", -1);
-      for (int i = 0; i + 1 < words.length; i += 2) {
-        if (words[i].equals("application_name")) {
-          return Optional.of(words[i + 1]);
+      String[] fields =
+          new String(body, 4, body.length - 4, StandardCharsets.UTF_8).split("\0", -1);
+      for (int i = 0; i + 1 < fields.length; i += 2) {
+        if (fields[i].equals("application_name")) {
+          return Optional.of(fields[i + 1]);
         }
       }
       return Optional.empty();

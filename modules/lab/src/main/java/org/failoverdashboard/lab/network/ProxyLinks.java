@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
 /** Tracks the latency and faults of a proxy's links by peer name. */
 final class ProxyLinks {
   /** The peer that did not say its name. */
-  static final String UNKNOWN = "";
+  static final String UNKNOWN_PEER = "";
 
   private final Map<String, Duration> latencies = new ConcurrentHashMap<>();
   private final Map<String, LinkFault> faults = new ConcurrentHashMap<>();
   private final Map<Extra, LinkFault> extras = new ConcurrentHashMap<>();
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition changed = lock.newCondition();
-  private volatile Duration latencyOfAll = Duration.ZERO;
-  private volatile LinkFault faultOfAll = LinkFault.NONE;
+  private final Condition faultChanged = lock.newCondition();
+  private volatile Duration defaultLatency = Duration.ZERO;
+  private volatile LinkFault globalFault = LinkFault.NONE;
   private volatile Jitter jitter = Jitter.NONE;
 
   /**
@@ -30,16 +30,16 @@ final class ProxyLinks {
    */
   private record Extra(String id, @Nullable String peer) {}
 
-  void latency(Duration oneWay) {
-    latencyOfAll = oneWay;
+  void latency(Duration oneWayDelay) {
+    defaultLatency = oneWayDelay;
   }
 
-  void latency(String peer, Duration oneWay) {
-    latencies.put(peer, oneWay);
+  void latency(String peer, Duration oneWayDelay) {
+    latencies.put(peer, oneWayDelay);
   }
 
-  void jitter(Jitter ofAll) {
-    jitter = ofAll;
+  void jitter(Jitter newJitter) {
+    jitter = newJitter;
   }
 
   Jitter jitter() {
@@ -47,23 +47,23 @@ final class ProxyLinks {
   }
 
   void fault(LinkFault fault) {
-    faultOfAll = fault;
-    announce();
+    globalFault = fault;
+    signalChange();
   }
 
   void fault(String peer, LinkFault fault) {
     faults.put(peer, fault);
-    announce();
+    signalChange();
   }
 
   void add(String id, @Nullable String peer, LinkFault fault) {
     extras.put(new Extra(id, peer), fault);
-    announce();
+    signalChange();
   }
 
   void remove(String id) {
     extras.keySet().removeIf(extra -> extra.id().equals(id));
-    announce();
+    signalChange();
   }
 
   void heal() {
@@ -73,35 +73,35 @@ final class ProxyLinks {
   }
 
   /** What holds for a peer now; its delay is latency and fault together. */
-  LinkFault of(String peer) {
-    Duration latency = latencies.getOrDefault(peer, latencyOfAll);
-    LinkFault fault = faultOfAll.and(faults.getOrDefault(peer, LinkFault.NONE));
+  LinkFault effectiveFault(String peer) {
+    Duration latency = latencies.getOrDefault(peer, defaultLatency);
+    LinkFault fault = globalFault.and(faults.getOrDefault(peer, LinkFault.NONE));
     for (Map.Entry<Extra, LinkFault> extra : extras.entrySet()) {
-      String meant = extra.getKey().peer();
-      fault = meant == null || meant.equals(peer) ? fault.and(extra.getValue()) : fault;
+      String targetPeer = extra.getKey().peer();
+      fault = targetPeer == null || targetPeer.equals(peer) ? fault.and(extra.getValue()) : fault;
     }
     return latency.isZero() ? fault : fault.and(LinkFault.delayed(latency));
   }
 
   /** Blocks while the link is silent in this direction. */
-  void awaitSound(String peer, Direction direction) throws InterruptedException {
-    if (!of(peer).silent(direction)) {
+  void awaitNotSilent(String peer, Direction direction) throws InterruptedException {
+    if (!effectiveFault(peer).isSilent(direction)) {
       return;
     }
     lock.lockInterruptibly();
     try {
-      while (of(peer).silent(direction)) {
-        changed.await();
+      while (effectiveFault(peer).isSilent(direction)) {
+        faultChanged.await();
       }
     } finally {
       lock.unlock();
     }
   }
 
-  private void announce() {
+  private void signalChange() {
     lock.lock();
     try {
-      changed.signalAll();
+      faultChanged.signalAll();
     } finally {
       lock.unlock();
     }
@@ -111,21 +111,21 @@ final class ProxyLinks {
   static final class Jitter {
     static final Jitter NONE = new Jitter(Duration.ZERO, () -> 0);
 
-    private final Duration most;
+    private final Duration maxJitter;
     private final RandomGenerator random;
 
-    Jitter(Duration most, RandomGenerator random) {
-      this.most = most;
+    Jitter(Duration maxJitter, RandomGenerator random) {
+      this.maxJitter = maxJitter;
       this.random = random;
     }
 
     boolean isNone() {
-      return most.isZero();
+      return maxJitter.isZero();
     }
 
     /** From nothing to the most, all alike. */
-    synchronized Duration next() {
-      return isNone() ? Duration.ZERO : Duration.ofNanos(random.nextLong(most.toNanos() + 1));
+    synchronized Duration nextDelay() {
+      return isNone() ? Duration.ZERO : Duration.ofNanos(random.nextLong(maxJitter.toNanos() + 1));
     }
   }
 }

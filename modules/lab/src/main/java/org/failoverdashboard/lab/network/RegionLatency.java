@@ -40,8 +40,8 @@ public final class RegionLatency {
     if (from.equals(to)) {
       return Duration.ZERO;
     }
-    String pair = from.compareTo(to) < 0 ? from + " " + to : to + " " + from;
-    Integer roundTrip = ROUND_TRIP_MS.get(pair);
+    String regionPair = from.compareTo(to) < 0 ? from + " " + to : to + " " + from;
+    Integer roundTrip = ROUND_TRIP_MS.get(regionPair);
     if (roundTrip == null) {
       throw new IllegalArgumentException("No latency is known between " + from + " and " + to);
     }
@@ -49,9 +49,9 @@ public final class RegionLatency {
   }
 
   /** Gives every link of the cluster its latency; observers and clients stand in one region. */
-  public static void apply(LabCluster cluster, String observerRegion) {
+  public static void apply(LabCluster cluster, String instanceRegion) {
     for (LabNode node : cluster.nodes()) {
-      node.clientProxy().latency(oneWay(observerRegion, node.region()));
+      node.clientProxy().latency(oneWay(instanceRegion, node.region()));
       for (LabNode peer : cluster.nodes()) {
         node.replicationProxy().latency(peer.name(), oneWay(node.region(), peer.region()));
       }

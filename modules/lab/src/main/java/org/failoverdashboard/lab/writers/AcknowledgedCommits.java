@@ -13,13 +13,13 @@ import org.failoverdashboard.lab.LabNode;
 /** The rows that were acknowledged to one client, in the order in which it learnt of it. */
 final class AcknowledgedCommits {
   /** So many are remembered; older ones are forgotten by halves. */
-  private static final int REMEMBERED = 1_000_000;
+  private static final int MAX_TRACKED_COMMITS = 1_000_000;
 
   private final List<AcknowledgedCommit> rows = new ArrayList<>();
 
   synchronized void add(AcknowledgedCommit row) {
-    if (rows.size() == REMEMBERED) {
-      rows.subList(0, REMEMBERED / 2).clear();
+    if (rows.size() == MAX_TRACKED_COMMITS) {
+      rows.subList(0, MAX_TRACKED_COMMITS / 2).clear();
     }
     rows.add(row);
   }
@@ -34,16 +34,19 @@ final class AcknowledgedCommits {
 
   /** Those that the node does not have; asked behind its proxies. */
   List<AcknowledgedCommit> missingOn(LabNode node) throws SQLException {
-    List<AcknowledgedCommit> promised = all();
-    if (promised.isEmpty()) {
+    List<AcknowledgedCommit> acknowledged = all();
+    if (acknowledged.isEmpty()) {
       return List.of();
     }
-    long least = promised.stream().mapToLong(AcknowledgedCommit::id).min().getAsLong();
-    Set<Long> kept = new HashSet<>();
+    long minId = acknowledged.stream().mapToLong(AcknowledgedCommit::id).min().getAsLong();
+    Set<Long> storedIds = new HashSet<>();
     try (Connection connection = node.server().connect("app")) {
       Sql.each(
-          connection, "SELECT id FROM ticks WHERE id >= ?", row -> kept.add(row.getLong(1)), least);
+          connection,
+          "SELECT id FROM ticks WHERE id >= ?",
+          row -> storedIds.add(row.getLong(1)),
+          minId);
     }
-    return promised.stream().filter(row -> !kept.contains(row.id())).toList();
+    return acknowledged.stream().filter(row -> !storedIds.contains(row.id())).toList();
   }
 }

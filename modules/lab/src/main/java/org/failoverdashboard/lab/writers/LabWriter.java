@@ -19,21 +19,21 @@ import org.jspecify.annotations.Nullable;
  * no delay.
  */
 public final class LabWriter implements AutoCloseable {
-  private static final Duration ASK_AGAIN = Duration.ofMillis(10);
-  private static final Duration CONNECT_AGAIN = Duration.ofMillis(50);
-  private static final Duration KEEP_WARM = Duration.ofMillis(250);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+  private static final Duration RECONNECT_DELAY = Duration.ofMillis(50);
+  private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofMillis(250);
 
-  private final List<WriterSessionHolder> seats;
+  private final List<WriterSessionHolder> sessionHolders;
   private final Duration interval;
   private final Time time;
-  private final AcknowledgedCommits promises = new AcknowledgedCommits();
+  private final AcknowledgedCommits acknowledgedCommits = new AcknowledgedCommits();
   private final Thread thread;
   private volatile boolean closed;
-  private volatile @Nullable WriterSessionHolder writing;
+  private volatile @Nullable WriterSessionHolder activeHolder;
   private long id;
 
   private LabWriter(LabCluster cluster, Duration interval, Duration timeout, Time time) {
-    this.seats =
+    this.sessionHolders =
         cluster.nodes().stream()
             .map(node ->
                 new WriterSessionHolder(node.name(), node.address(), cluster.writer(), timeout))
@@ -55,18 +55,19 @@ public final class LabWriter implements AutoCloseable {
       LabCluster cluster, Duration interval, Duration timeout, Time time) {
     LabWriter writer = new LabWriter(cluster, interval, timeout, time);
     writer.thread.start();
-    writer.seats.forEach(seat -> Thread.ofVirtual().start(() -> writer.keepWarm(seat)));
+    writer.sessionHolders.forEach(
+        holder -> Thread.ofVirtual().start(() -> writer.keepSessionAlive(holder)));
     return writer;
   }
 
   /** The commits so far, in their order. */
   public List<AcknowledgedCommit> acknowledged() {
-    return promises.all();
+    return acknowledgedCommits.all();
   }
 
   /** The latest commit; empty before the first. */
   public Optional<AcknowledgedCommit> latest() {
-    return promises.latest();
+    return acknowledgedCommits.latest();
   }
 
   /** The longest time without a commit between two; empty for fewer than two commits. */
@@ -87,7 +88,7 @@ public final class LabWriter implements AutoCloseable {
 
   /** Ids that were acknowledged and are missing on the node; asked behind its proxies. */
   public List<Long> lostRows(LabNode node) throws SQLException {
-    return promises.missingOn(node).stream().map(AcknowledgedCommit::id).toList();
+    return acknowledgedCommits.missingOn(node).stream().map(AcknowledgedCommit::id).toList();
   }
 
   /** Stops writing; what was acknowledged can still be asked for. */
@@ -100,14 +101,14 @@ public final class LabWriter implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    seats.forEach(WriterSessionHolder::leave);
+    sessionHolders.forEach(WriterSessionHolder::close);
   }
 
   private void run() {
     try {
       while (!closed) {
-        WriterSessionHolder seat = writing;
-        writing = seat == null ? find() : write(seat);
+        WriterSessionHolder holder = activeHolder;
+        activeHolder = holder == null ? findWritableNode() : write(holder);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -115,47 +116,48 @@ public final class LabWriter implements AutoCloseable {
   }
 
   /** Returns the seat after a commit, null after a failure. */
-  private @Nullable WriterSessionHolder write(WriterSessionHolder seat)
+  private @Nullable WriterSessionHolder write(WriterSessionHolder holder)
       throws InterruptedException {
     long next = time.nanoTime() + interval.toNanos();
     long row = id++;
     try {
-      seat.use(session -> {
+      holder.use(session -> {
         session.commit(row, time.now());
         return row;
       });
     } catch (SQLException e) {
       return null;
     }
-    promises.add(new AcknowledgedCommit(row, time.nanoTime(), seat.node()));
-    Duration early = Duration.ofNanos(next - time.nanoTime());
-    if (early.isPositive()) {
-      time.sleep(early);
+    acknowledgedCommits.add(new AcknowledgedCommit(row, time.nanoTime(), holder.node()));
+    Duration remainingDelay = Duration.ofNanos(next - time.nanoTime());
+    if (remainingDelay.isPositive()) {
+      time.sleep(remainingDelay);
     }
-    return seat;
+    return holder;
   }
 
   /** Asks every node on a thread of its own until one takes writes. */
-  private WriterSessionHolder find() throws InterruptedException {
-    CompletableFuture<WriterSessionHolder> found = new CompletableFuture<>();
-    for (WriterSessionHolder seat : seats) {
-      Thread.ofVirtual().start(() -> ask(seat, found));
+  private WriterSessionHolder findWritableNode() throws InterruptedException {
+    CompletableFuture<WriterSessionHolder> writableHolder = new CompletableFuture<>();
+    for (WriterSessionHolder holder : sessionHolders) {
+      Thread.ofVirtual().start(() -> pollUntilWritable(holder, writableHolder));
     }
     try {
-      return found.get();
+      return writableHolder.get();
     } catch (ExecutionException e) {
       throw new IllegalStateException("unexpected failure", e);
     }
   }
 
-  private void ask(WriterSessionHolder seat, CompletableFuture<WriterSessionHolder> found) {
+  private void pollUntilWritable(
+      WriterSessionHolder holder, CompletableFuture<WriterSessionHolder> writableHolder) {
     try {
-      while (!closed && !found.isDone()) {
-        if (seat.isWritable()) {
-          found.complete(seat);
+      while (!closed && !writableHolder.isDone()) {
+        if (holder.isWritable()) {
+          writableHolder.complete(holder);
           return;
         }
-        time.sleep(seat.isWarm() ? ASK_AGAIN : CONNECT_AGAIN);
+        time.sleep(holder.hasSession() ? POLL_INTERVAL : RECONNECT_DELAY);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -163,13 +165,13 @@ public final class LabWriter implements AutoCloseable {
   }
 
   /** Sessions end unnoticed while nobody uses them: when their node is copied anew, for one. */
-  private void keepWarm(WriterSessionHolder seat) {
+  private void keepSessionAlive(WriterSessionHolder holder) {
     try {
       while (!closed) {
-        if (seat != writing) {
-          seat.isWritable();
+        if (holder != activeHolder) {
+          holder.isWritable();
         }
-        time.sleep(KEEP_WARM);
+        time.sleep(KEEP_ALIVE_INTERVAL);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

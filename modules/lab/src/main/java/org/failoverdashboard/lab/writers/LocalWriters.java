@@ -15,12 +15,12 @@ import org.failoverdashboard.lab.LabNode;
  */
 public final class LocalWriters implements AutoCloseable {
   /** A dead node refuses at once; asking it much oftener would only take the machine's cores. */
-  private static final Duration CONNECT_AGAIN = Duration.ofMillis(100);
+  private static final Duration RECONNECT_DELAY = Duration.ofMillis(100);
 
-  private static final Duration STANDBY_AGAIN = Duration.ofMillis(50);
+  private static final Duration STANDBY_RETRY_DELAY = Duration.ofMillis(50);
 
   private final List<Thread> threads = new ArrayList<>();
-  private final AcknowledgedCommits promises = new AcknowledgedCommits();
+  private final AcknowledgedCommits acknowledgedCommits = new AcknowledgedCommits();
   private final LabCluster cluster;
   private final Duration interval;
   private final Duration timeout;
@@ -50,19 +50,19 @@ public final class LocalWriters implements AutoCloseable {
       writers.threads.add(
           Thread.ofVirtual()
               .name("local writer of " + node.name())
-              .start(() -> writers.keepTrying(node)));
+              .start(() -> writers.writeUntilClosed(node)));
     }
     return writers;
   }
 
   /** What was acknowledged so far, on all nodes, in its order. */
   public List<AcknowledgedCommit> acknowledged() {
-    return promises.all();
+    return acknowledgedCommits.all();
   }
 
   /** What was acknowledged and is missing on the node; asked behind its proxies. */
   public List<AcknowledgedCommit> lostRows(LabNode node) throws SQLException {
-    return promises.missingOn(node);
+    return acknowledgedCommits.missingOn(node);
   }
 
   /** Stops writing; what was acknowledged can still be asked for. */
@@ -72,35 +72,35 @@ public final class LocalWriters implements AutoCloseable {
     threads.forEach(Thread::interrupt);
   }
 
-  private void keepTrying(LabNode node) {
-    WriterSessionHolder behindProxies =
+  private void writeUntilClosed(LabNode node) {
+    WriterSessionHolder directSession =
         new WriterSessionHolder(node.name(), node.server().address(), cluster.writer(), timeout);
     try {
       while (!closed) {
-        time.sleep(tryOnce(behindProxies));
+        time.sleep(tryOnce(directSession));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      behindProxies.leave();
+      directSession.close();
     }
   }
 
   /** Returns how long to wait before the next try. */
-  private Duration tryOnce(WriterSessionHolder seat) {
+  private Duration tryOnce(WriterSessionHolder holder) {
     try {
-      if (!seat.use(WriterSession::isWritable)) {
-        return STANDBY_AGAIN;
+      if (!holder.use(WriterSession::isWritable)) {
+        return STANDBY_RETRY_DELAY;
       }
       long id = nextId.getAndIncrement();
-      seat.use(session -> {
+      holder.use(session -> {
         session.commit(id, time.now());
         return id;
       });
-      promises.add(new AcknowledgedCommit(id, time.nanoTime(), seat.node()));
+      acknowledgedCommits.add(new AcknowledgedCommit(id, time.nanoTime(), holder.node()));
       return interval;
-    } catch (SQLException refusedOrGone) {
-      return CONNECT_AGAIN;
+    } catch (SQLException writeFailure) {
+      return RECONNECT_DELAY;
     }
   }
 }

@@ -16,11 +16,11 @@ import org.failoverdashboard.regions.api.inventory.Credentials;
 /** A writer's connection to one node, through the proxy for clients. */
 public final class WriterSession implements AutoCloseable {
   private final Connection connection;
-  private final PreparedStatement insert;
+  private final PreparedStatement insertStatement;
 
   private WriterSession(Connection connection) throws SQLException {
     this.connection = connection;
-    this.insert = connection.prepareStatement("INSERT INTO ticks (id, at) VALUES (?, ?)");
+    this.insertStatement = connection.prepareStatement("INSERT INTO ticks (id, at) VALUES (?, ?)");
   }
 
   /**
@@ -61,13 +61,13 @@ public final class WriterSession implements AutoCloseable {
    * @throws SQLException also where the commit is acknowledged with a warning: its wait for a
    *     standby was cancelled, so the row may be lost with this node
    */
-  public void commit(long id, Instant at) throws SQLException {
-    insert.clearWarnings();
-    insert.setLong(1, id);
-    insert.setObject(2, at.atOffset(ZoneOffset.UTC));
-    insert.executeUpdate();
-    if (insert.getWarnings() != null) {
-      throw insert.getWarnings();
+  public void commit(long id, Instant writtenAt) throws SQLException {
+    insertStatement.clearWarnings();
+    insertStatement.setLong(1, id);
+    insertStatement.setObject(2, writtenAt.atOffset(ZoneOffset.UTC));
+    insertStatement.executeUpdate();
+    if (insertStatement.getWarnings() != null) {
+      throw insertStatement.getWarnings();
     }
   }
 

@@ -54,7 +54,7 @@ final class WriterSessionHolder {
     try {
       return use.apply(session());
     } catch (SQLException e) {
-      giveUp();
+      discardSession();
       throw e;
     } finally {
       lock.unlock();
@@ -62,34 +62,34 @@ final class WriterSessionHolder {
   }
 
   /** Whether it has a session, as far as it knows. */
-  boolean isWarm() {
+  boolean hasSession() {
     return session != null;
   }
 
   /** Gives the seat up for good; whoever waits for an answer on it fails. */
-  void leave() {
+  void close() {
     left = true;
-    giveUp();
+    discardSession();
   }
 
   private WriterSession session() throws SQLException {
-    WriterSession open = session;
-    if (open != null) {
-      return open;
+    WriterSession currentSession = session;
+    if (currentSession != null) {
+      return currentSession;
     }
-    open = WriterSession.open(address, credentials, timeout);
-    session = open;
+    currentSession = WriterSession.open(address, credentials, timeout);
+    session = currentSession;
     if (left) {
       throw new SQLException("The writer has stopped");
     }
-    return open;
+    return currentSession;
   }
 
-  private void giveUp() {
-    WriterSession open = session;
+  private void discardSession() {
+    WriterSession currentSession = session;
     session = null;
-    if (open != null) {
-      open.close();
+    if (currentSession != null) {
+      currentSession.close();
     }
   }
 }

@@ -13,34 +13,34 @@ class LabFaultTest {
   private static final Duration LAG = Duration.ofSeconds(2);
 
   @Test
-  void whatALaggingStandbyReportsArrivesInTime() {
-    LinkFault lag = LabFault.LAG.link(LAG, Duration.ZERO);
+  void lagDoesNotDelayStandbyFeedback() {
+    LinkFault lag = LabFault.LAG.linkFault(LAG, Duration.ZERO);
 
     assertThat(lag.delay(Direction.FROM_SERVER)).isEqualTo(LAG);
     assertThat(lag.delay(Direction.TO_SERVER)).isZero();
   }
 
   @Test
-  void flappingIsAnOutageThatComesAndGoes() {
-    assertThat(flapping(0)).isEqualTo(LinkFault.CUT);
-    assertThat(flapping(2)).isEqualTo(LinkFault.NONE);
-    assertThat(flapping(4)).isEqualTo(LinkFault.CUT);
+  void flappingAlternatesBetweenOutageAndRecovery() {
+    assertThat(flappingFaultAt(0)).isEqualTo(LinkFault.CUT);
+    assertThat(flappingFaultAt(2)).isEqualTo(LinkFault.NONE);
+    assertThat(flappingFaultAt(4)).isEqualTo(LinkFault.CUT);
   }
 
   @Test
-  void onlyWhatSeparatesNodesLeavesObserversAndClientsAlone() {
+  void onlyReplicationFaultsLeaveClientsUnaffected() {
     assertThat(LabFault.values())
-        .filteredOn(fault -> !fault.reachesClients())
+        .filteredOn(fault -> !fault.affectsClients())
         .containsExactly(LabFault.LAG, LabFault.PARTITION);
   }
 
   @Test
-  void anUnknownWordIsRefused() {
-    assertThat(LabFault.of("silence")).isEqualTo(LabFault.SILENCE);
-    assertThatThrownBy(() -> LabFault.of("flood")).isInstanceOf(LabException.class);
+  void rejectsUnknownFaultName() {
+    assertThat(LabFault.parse("silence")).isEqualTo(LabFault.SILENCE);
+    assertThatThrownBy(() -> LabFault.parse("flood")).isInstanceOf(LabException.class);
   }
 
-  private static LinkFault flapping(int seconds) {
-    return LabFault.FLAPPING.link(Duration.ZERO, Duration.ofSeconds(seconds));
+  private static LinkFault flappingFaultAt(int seconds) {
+    return LabFault.FLAPPING.linkFault(Duration.ZERO, Duration.ofSeconds(seconds));
   }
 }

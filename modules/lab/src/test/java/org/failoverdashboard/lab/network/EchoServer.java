@@ -13,13 +13,13 @@ import org.failoverdashboard.embedded.PortAllocator;
 /** Answers every byte with itself, until it is killed. */
 final class EchoServer implements AutoCloseable {
   private final ServerSocket listener;
-  private final Thread acceptor;
+  private final Thread acceptorThread;
   private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
 
   EchoServer() throws IOException {
     listener =
         new ServerSocket(PortAllocator.shared().next(), 50, InetAddress.getLoopbackAddress());
-    acceptor = Thread.ofVirtual().start(this::accept);
+    acceptorThread = Thread.ofVirtual().start(this::accept);
   }
 
   HostPort address() {
@@ -32,7 +32,7 @@ final class EchoServer implements AutoCloseable {
     try {
       listener.close();
       // The port stays open until the pending accept returns.
-      acceptor.join();
+      acceptorThread.join();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {

@@ -52,29 +52,29 @@ class FaultProxyIT {
 
   @Test
   void keepsOrderAndThroughputWhileDelayed() throws IOException {
-    byte[] sent = new byte[8 << 20];
-    new Random(20_261_123).nextBytes(sent);
+    byte[] payload = new byte[8 << 20];
+    new Random(20_261_123).nextBytes(payload);
     proxy.latency(Duration.ofMillis(50));
     try (Socket client = connect(proxy.address())) {
-      Thread.ofVirtual().start(() -> send(client, sent));
+      Thread.ofVirtual().start(() -> send(client, payload));
       long start = time.nanoTime();
-      assertThat(client.getInputStream().readNBytes(sent.length)).isEqualTo(sent);
+      assertThat(client.getInputStream().readNBytes(payload.length)).isEqualTo(payload);
       // 128 chunks, each delayed for itself, would take 6.4 s.
       assertThat(time.nanoTime() - start).isLessThan(Duration.ofSeconds(4).toNanos());
     }
   }
 
   @Test
-  void jitterMakesPacketsLateAndNeverOutOfOrder() throws IOException {
-    byte[] sent = new byte[50];
-    new Random(20_261_124).nextBytes(sent);
+  void jitterDelaysPacketsWithoutReordering() throws IOException {
+    byte[] payload = new byte[50];
+    new Random(20_261_124).nextBytes(payload);
     proxy.jitter(Duration.ofMillis(40), new Random(7));
     try (Socket client = connect(proxy.address())) {
       long start = time.nanoTime();
-      for (byte one : sent) {
-        send(client, new byte[] {one});
+      for (byte value : payload) {
+        send(client, new byte[] {value});
       }
-      assertThat(client.getInputStream().readNBytes(sent.length)).isEqualTo(sent);
+      assertThat(client.getInputStream().readNBytes(payload.length)).isEqualTo(payload);
       assertThat(time.nanoTime() - start).isGreaterThan(Duration.ofMillis(20).toNanos());
       proxy.jitter(Duration.ZERO, new Random(7));
       assertThat(fastestRoundTrip(client)).isLessThan(Duration.ofMillis(20).toNanos());
@@ -93,7 +93,7 @@ class FaultProxyIT {
   }
 
   @Test
-  void throttles() throws IOException {
+  void throttlesBandwidth() throws IOException {
     proxy.fault(LinkFault.throttled(100_000));
     try (Socket client = connect(proxy.address())) {
       long start = time.nanoTime();
@@ -104,13 +104,13 @@ class FaultProxyIT {
   }
 
   @Test
-  void resetsWhatIsCutAndWhatComesAfter() throws IOException {
+  void cutResetsExistingAndNewConnections() throws IOException {
     try (Socket client = connect(proxy.address())) {
       roundTrip(client);
       proxy.fault(LinkFault.CUT);
       assertThatThrownBy(() -> client.getInputStream().read()).hasMessageContaining("reset");
     }
-    assertEnds(proxy.address());
+    assertClosedByPeer(proxy.address());
     proxy.heal();
     try (Socket client = connect(proxy.address())) {
       roundTrip(client);
@@ -118,16 +118,16 @@ class FaultProxyIT {
   }
 
   @Test
-  void holdsWhatIsSaidInSilenceAndDeliversItAfterwards() throws IOException {
-    try (Socket old = connect(proxy.address())) {
-      roundTrip(old);
+  void buffersDataDuringSilenceAndDeliversItLater() throws IOException {
+    try (Socket existingSocket = connect(proxy.address())) {
+      roundTrip(existingSocket);
       proxy.fault(LinkFault.SILENT);
-      try (Socket fresh = connect(proxy.address())) {
-        assertSilent(old);
-        assertSilent(fresh);
+      try (Socket newSocket = connect(proxy.address())) {
+        assertSilent(existingSocket);
+        assertSilent(newSocket);
         proxy.heal();
-        assertThat(old.getInputStream().read()).isEqualTo('?');
-        assertThat(fresh.getInputStream().read()).isEqualTo('?');
+        assertThat(existingSocket.getInputStream().read()).isEqualTo('?');
+        assertThat(newSocket.getInputStream().read()).isEqualTo('?');
       }
     }
   }
@@ -144,7 +144,7 @@ class FaultProxyIT {
   }
 
   @Test
-  void hidesTheEndOfAServerBehindSilence() throws IOException {
+  void silenceHidesServerShutdown() throws IOException {
     try (Socket client = connect(proxy.address())) {
       roundTrip(client);
       proxy.fault(LinkFault.SILENT);
@@ -154,41 +154,43 @@ class FaultProxyIT {
   }
 
   @Test
-  void tellsTheEndOfAServerAtOnce() throws IOException {
+  void propagatesServerShutdownImmediately() throws IOException {
     try (Socket client = connect(proxy.address())) {
       roundTrip(client);
       server.close();
-      assertThat(ends(client)).isTrue();
+      assertThat(isClosedByPeer(client)).isTrue();
     }
-    assertEnds(proxy.address());
+    assertClosedByPeer(proxy.address());
   }
 
   @Test
-  void tellsPeersApartByTheirApplicationName() throws IOException {
-    try (FaultProxy replication = FaultProxy.forReplication(server.address(), time);
-        Socket near = connect(replication.address());
-        Socket far = connect(replication.address())) {
-      byte[] nearName = startup("near");
-      byte[] farName = startup("far");
-      send(near, nearName);
-      send(far, farName);
-      assertThat(near.getInputStream().readNBytes(nearName.length)).isEqualTo(nearName);
-      assertThat(far.getInputStream().readNBytes(farName.length)).isEqualTo(farName);
-      replication.latency("far", Duration.ofMillis(50));
-      replication.fault("near", LinkFault.CUT);
-      assertThat(ends(near)).isTrue();
-      assertThat(fastestRoundTrip(far)).isGreaterThan(100_000_000);
+  void distinguishesPeersByApplicationName() throws IOException {
+    try (FaultProxy replicationProxy = FaultProxy.forReplication(server.address(), time);
+        Socket nearSocket = connect(replicationProxy.address());
+        Socket farSocket = connect(replicationProxy.address())) {
+      byte[] nearStartupPacket = startupPacket("near");
+      byte[] farStartupPacket = startupPacket("far");
+      send(nearSocket, nearStartupPacket);
+      send(farSocket, farStartupPacket);
+      assertThat(nearSocket.getInputStream().readNBytes(nearStartupPacket.length))
+          .isEqualTo(nearStartupPacket);
+      assertThat(farSocket.getInputStream().readNBytes(farStartupPacket.length))
+          .isEqualTo(farStartupPacket);
+      replicationProxy.latency("far", Duration.ofMillis(50));
+      replicationProxy.fault("near", LinkFault.CUT);
+      assertThat(isClosedByPeer(nearSocket)).isTrue();
+      assertThat(fastestRoundTrip(farSocket)).isGreaterThan(100_000_000);
     }
   }
 
-  private static byte[] startup(String name) throws IOException {
-    byte[] pairs =
+  private static byte[] startupPacket(String name) throws IOException {
+    byte[] parameters =
         ("user\0failover\0application_name\0" + name + "\0\0").getBytes(StandardCharsets.UTF_8);
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     DataOutputStream data = new DataOutputStream(bytes);
-    data.writeInt(pairs.length + 8);
+    data.writeInt(parameters.length + 8);
     data.writeInt(3 << 16);
-    data.write(pairs);
+    data.write(parameters);
     return bytes.toByteArray();
   }
 
@@ -200,14 +202,14 @@ class FaultProxyIT {
   }
 
   private long fastestRoundTrip(Socket socket) throws IOException {
-    long fastest = Long.MAX_VALUE;
+    long fastestNanos = Long.MAX_VALUE;
     long limit = time.nanoTime() + Duration.ofSeconds(1).toNanos();
     while (time.nanoTime() - limit < 0) {
       long start = time.nanoTime();
       roundTrip(socket);
-      fastest = Math.min(fastest, time.nanoTime() - start);
+      fastestNanos = Math.min(fastestNanos, time.nanoTime() - start);
     }
-    return fastest;
+    return fastestNanos;
   }
 
   private static void roundTrip(Socket socket) throws IOException {
@@ -231,16 +233,16 @@ class FaultProxyIT {
     socket.setSoTimeout(TIMEOUT_MS);
   }
 
-  private static void assertEnds(HostPort address) {
+  private static void assertClosedByPeer(HostPort address) {
     try (Socket socket = connect(address)) {
-      assertThat(ends(socket)).isTrue();
+      assertThat(isClosedByPeer(socket)).isTrue();
     } catch (IOException e) {
       assertThat(e).isNotInstanceOf(SocketTimeoutException.class);
     }
   }
 
   /** Whether the other side ends the connection: by an end of the stream or by a reset. */
-  private static boolean ends(Socket socket) throws IOException {
+  private static boolean isClosedByPeer(Socket socket) throws IOException {
     try {
       return socket.getInputStream().read() < 0;
     } catch (SocketTimeoutException e) {

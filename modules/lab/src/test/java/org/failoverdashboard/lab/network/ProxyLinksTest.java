@@ -10,28 +10,29 @@ class ProxyLinksTest {
   private final ProxyLinks links = new ProxyLinks();
 
   @Test
-  void whatIsAddedComesOnTopAndGoesByItself() {
+  void addedFaultsStackAndAreRemovedIndividually() {
     links.fault("n2", LinkFault.delayed(Duration.ofMillis(10)));
     links.add("a", "n2", LinkFault.lagging(Duration.ofMillis(5)));
     links.add("b", null, LinkFault.SILENT);
 
-    assertThat(links.of("n2").delay(Direction.FROM_SERVER)).isEqualTo(Duration.ofMillis(15));
-    assertThat(links.of("n2").silentToServer()).isTrue();
-    assertThat(links.of("n3").silentToServer()).isTrue();
+    assertThat(links.effectiveFault("n2").delay(Direction.FROM_SERVER))
+        .isEqualTo(Duration.ofMillis(15));
+    assertThat(links.effectiveFault("n2").silentToServer()).isTrue();
+    assertThat(links.effectiveFault("n3").silentToServer()).isTrue();
 
     links.remove("b");
     links.remove("a");
 
-    assertThat(links.of("n2")).isEqualTo(LinkFault.delayed(Duration.ofMillis(10)));
-    assertThat(links.of("n3")).isEqualTo(LinkFault.NONE);
+    assertThat(links.effectiveFault("n2")).isEqualTo(LinkFault.delayed(Duration.ofMillis(10)));
+    assertThat(links.effectiveFault("n3")).isEqualTo(LinkFault.NONE);
   }
 
   @Test
-  void healingEndsWhatWasAddedAsWell() {
+  void healingAlsoRemovesAddedFaults() {
     links.add("a", null, LinkFault.CUT);
 
     links.heal();
 
-    assertThat(links.of("n2")).isEqualTo(LinkFault.NONE);
+    assertThat(links.effectiveFault("n2")).isEqualTo(LinkFault.NONE);
   }
 }

@@ -13,19 +13,19 @@ import org.junit.jupiter.api.Test;
 
 class RegionLatencyTest {
   @Test
-  void isHalfARoundTripAndTheSameBothWays() {
+  void latencyIsSymmetricHalfRoundTrip() {
     assertThat(RegionLatency.oneWay("eu-central-1", "us-east-1"))
         .isEqualTo(Duration.ofNanos(46_500_000))
         .isEqualTo(RegionLatency.oneWay("us-east-1", "eu-central-1"));
   }
 
   @Test
-  void isNothingWithinARegion() {
+  void latencyIsZeroWithinRegion() {
     assertThat(RegionLatency.oneWay("eu-west-1", "eu-west-1")).isZero();
   }
 
   @Test
-  void isKnownBetweenAllRegionsOfTheDemo() {
+  void latencyIsDefinedForAllDemoRegions() {
     List<String> regions =
         Stream.of(DemoTopology.orders(Path.of("x")), DemoTopology.catalog(Path.of("x")))
             .flatMap(spec -> spec.nodes().stream().map(NodeSpec::region))
@@ -39,7 +39,7 @@ class RegionLatencyTest {
   }
 
   @Test
-  void isNotMadeUp() {
+  void rejectsUnknownRegion() {
     assertThatThrownBy(() -> RegionLatency.oneWay("eu-west-1", "mars-north-1"))
         .hasMessage("No latency is known between eu-west-1 and mars-north-1");
   }

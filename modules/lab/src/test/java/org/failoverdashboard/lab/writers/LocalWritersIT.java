@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("slow")
 class LocalWritersIT {
-  private static final Duration OFTEN = Duration.ofMillis(10);
+  private static final Duration WRITE_INTERVAL = Duration.ofMillis(10);
   private static final Duration TIMEOUT = Duration.ofMillis(300);
 
   private final Time time = new SystemTime();
@@ -29,55 +29,55 @@ class LocalWritersIT {
   @TempDir private Path directory;
 
   @Test
-  void showTwoNodesThatAcceptWritesAtOnce() throws SQLException {
+  void detectsTwoNodesAcceptingWrites() throws SQLException {
     LabSpec spec = LabSpec.asynchronous("catalog", directory, "eu-west-1", "us-east-1");
     try (LabCluster cluster = LabCluster.start(spec, time);
-        LocalWriters writers = LocalWriters.start(cluster, OFTEN, TIMEOUT, time)) {
-      LabNode old = cluster.nodes().getFirst();
+        LocalWriters writers = LocalWriters.start(cluster, WRITE_INTERVAL, TIMEOUT, time)) {
+      LabNode oldPrimary = cluster.nodes().getFirst();
       LabNode other = cluster.nodes().getLast();
-      assertThat(cluster.await(() -> !rows(writers, old).isEmpty())).isTrue();
-      assertThat(rows(writers, other)).isEmpty();
+      assertThat(cluster.await(() -> !commitsOn(writers, oldPrimary).isEmpty())).isTrue();
+      assertThat(commitsOn(writers, other)).isEmpty();
 
       SqlClient.on(other).execute("SELECT pg_promote()");
-      assertThat(cluster.await(() -> !rows(writers, other).isEmpty())).isTrue();
-      int before = rows(writers, old).size();
-      assertThat(cluster.await(() -> rows(writers, old).size() > before)).isTrue();
+      assertThat(cluster.await(() -> !commitsOn(writers, other).isEmpty())).isTrue();
+      int before = commitsOn(writers, oldPrimary).size();
+      assertThat(cluster.await(() -> commitsOn(writers, oldPrimary).size() > before)).isTrue();
 
       assertThat(writers.lostRows(other))
           .isNotEmpty()
-          .allSatisfy(row -> assertThat(row.node()).isEqualTo(old.name()));
+          .allSatisfy(row -> assertThat(row.node()).isEqualTo(oldPrimary.name()));
     }
   }
 
   @Test
-  void getNothingAcknowledgedByASynchronousPrimaryThatIsCutOff() {
+  void isolatedSynchronousPrimaryAcknowledgesNoCommits() {
     LabSpec spec = LabSpec.synchronous("orders", directory, "eu-west-1", "us-east-1");
     try (LabCluster cluster = LabCluster.start(spec, time);
-        LocalWriters writers = LocalWriters.start(cluster, OFTEN, TIMEOUT, time)) {
+        LocalWriters writers = LocalWriters.start(cluster, WRITE_INTERVAL, TIMEOUT, time)) {
       LabNode primary = cluster.nodes().getFirst();
-      assertThat(cluster.await(() -> !rows(writers, primary).isEmpty())).isTrue();
+      assertThat(cluster.await(() -> !commitsOn(writers, primary).isEmpty())).isTrue();
 
       primary.replicationProxy().fault(LinkFault.SILENT);
-      assertThat(cluster.await(() -> commitsWait(primary))).isTrue();
-      int before = rows(writers, primary).size();
+      assertThat(cluster.await(() -> hasWaitingCommits(primary))).isTrue();
+      int before = commitsOn(writers, primary).size();
       // A second one waits: the first was given up without an answer.
-      assertThat(cluster.await(() -> waiting(primary) > 1)).isTrue();
-      assertThat(rows(writers, primary)).hasSize(before);
+      assertThat(cluster.await(() -> countWaitingCommits(primary) > 1)).isTrue();
+      assertThat(commitsOn(writers, primary)).hasSize(before);
 
       primary.replicationProxy().heal();
-      assertThat(cluster.await(() -> rows(writers, primary).size() > before)).isTrue();
+      assertThat(cluster.await(() -> commitsOn(writers, primary).size() > before)).isTrue();
     }
   }
 
-  private static List<AcknowledgedCommit> rows(LocalWriters writers, LabNode node) {
+  private static List<AcknowledgedCommit> commitsOn(LocalWriters writers, LabNode node) {
     return writers.acknowledged().stream().filter(row -> row.node().equals(node.name())).toList();
   }
 
-  private static boolean commitsWait(LabNode node) {
-    return waiting(node) > 0;
+  private static boolean hasWaitingCommits(LabNode node) {
+    return countWaitingCommits(node) > 0;
   }
 
-  private static long waiting(LabNode node) {
+  private static long countWaitingCommits(LabNode node) {
     return SqlClient.on(node)
         .number("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
   }

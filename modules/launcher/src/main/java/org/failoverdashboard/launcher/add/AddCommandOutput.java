@@ -12,15 +12,15 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 
 /** Formats API responses as terminal output for {@code ./failover add}. */
 final class AddCommandOutput {
-  private static final String SWITCHED_OFF = "automatic-failover-off";
-  private static final String LOSS = "loss-not-allowed";
-  private static final Set<String> LOST =
+  private static final String AUTOMATIC_FAILOVER_OFF = "automatic-failover-off";
+  private static final String LOSS_NOT_ALLOWED = "loss-not-allowed";
+  private static final Set<String> PRIMARY_FAILURE_KINDS =
       Set.of(Diagnosis.Kind.PRIMARY_DEAD.name(), Diagnosis.Kind.PRIMARY_UNREACHABLE.name());
 
   private AddCommandOutput() {}
 
-  static String found(JsonNode answer) {
-    JsonNode cluster = answer.path("cluster");
+  static String describeDiscovery(JsonNode response) {
+    JsonNode cluster = response.path("cluster");
     Stream<String> servers =
         cluster
             .path("nodes")
@@ -33,16 +33,16 @@ final class AddCommandOutput {
                         node.path("host").asText(),
                         node.path("port").asInt(),
                         node.path("region").asText("")));
-    Stream<String> notes = answer.path("notes").valueStream().map(note -> "- " + note.asText());
+    Stream<String> notes = response.path("notes").valueStream().map(note -> "- " + note.asText());
     return Stream.concat(
             Stream.of("Found the cluster " + cluster.path("name").asText() + ":"),
             Stream.concat(servers, notes))
         .collect(Collectors.joining("\n"));
   }
 
-  static String restoredSettings(JsonNode answer) {
+  static String restoredSettings(JsonNode response) {
     String changes =
-        answer
+        response
             .path("changes")
             .valueStream()
             .map(change -> "- " + change.asText())
@@ -50,7 +50,7 @@ final class AddCommandOutput {
     return changes.isEmpty() ? "There were no settings to restore." : changes;
   }
 
-  static String setupInstructions(JsonNode admission) {
+  static String setupInstructions(JsonNode setup) {
     return """
     One-time server setup. On a managed service, only create a login role and grant it pg_monitor.
     Otherwise run this in psql on the primary, as a superuser:
@@ -61,13 +61,13 @@ final class AddCommandOutput {
 
       %s\
     """
-        .formatted(admission.path("sql").asText().indent(2), admission.path("command").asText());
+        .formatted(setup.path("sql").asText().indent(2), setup.path("command").asText());
   }
 
   /** Reports a failed primary, in which case readiness is not checked. */
-  static Optional<String> lost(String cluster, JsonNode status) {
+  static Optional<String> describePrimaryFailure(String cluster, JsonNode status) {
     JsonNode diagnosis = status.path("diagnosis");
-    return LOST.contains(diagnosis.path("kind").asText())
+    return PRIMARY_FAILURE_KINDS.contains(diagnosis.path("kind").asText())
         ? Optional.of(
             "%s has lost its primary: %s. See the cluster page for the failover status and your options."
                 .formatted(cluster, diagnosis.path("evidence").asText()))
@@ -75,10 +75,10 @@ final class AddCommandOutput {
   }
 
   /**
-   * @param explained the decision that a primary failure would cause now
+   * @param explanation the decision that a primary failure would cause now
    */
-  static String of(
-      String cluster, JsonNode readiness, JsonNode explained, ServerArgument serverArgument) {
+  static String describeReadiness(
+      String cluster, JsonNode readiness, JsonNode explanation, ServerArgument serverArgument) {
     if (readiness.path("ready").isNull()) {
       return cluster
           + " is monitored, but its readiness has not been checked yet. Run this again in"
@@ -86,7 +86,7 @@ final class AddCommandOutput {
     }
     Stream<String> findings =
         Stream.concat(
-            readiness.path("findings").valueStream().map(AddCommandOutput::finding),
+            readiness.path("findings").valueStream().map(AddCommandOutput::formatFinding),
             readiness
                 .path("unverified")
                 .valueStream()
@@ -96,12 +96,12 @@ final class AddCommandOutput {
                         + "\n  "
                         + check.path("remedy").asText()));
     return Stream.concat(
-            findings, Stream.of(conclusion(cluster, readiness, explained, serverArgument)))
+            findings, Stream.of(conclusion(cluster, readiness, explanation, serverArgument)))
         .collect(Collectors.joining("\n\n"));
   }
 
   /** Returns the cluster's server lines for an HAProxy configuration. */
-  static String haproxy(JsonNode cluster) {
+  static String haproxyLines(JsonNode cluster) {
     String name = cluster.path("name").asText();
     return cluster
         .path("nodes")
@@ -119,11 +119,11 @@ final class AddCommandOutput {
   }
 
   private static String conclusion(
-      String cluster, JsonNode readiness, JsonNode explained, ServerArgument serverArgument) {
+      String cluster, JsonNode readiness, JsonNode explanation, ServerArgument serverArgument) {
     if (readiness.path("ready").asBoolean()) {
-      return cluster + whenReady(explained);
+      return cluster + describeReadyState(explanation);
     }
-    List<String> forbidding =
+    List<String> blockingChecks =
         readiness
             .path("findings")
             .valueStream()
@@ -131,14 +131,14 @@ final class AddCommandOutput {
             .map(finding -> finding.path("check").asText())
             .toList();
     // The verdict can be newer than the findings. Older servers do not send one.
-    if (forbidding.isEmpty() && readiness.has("verdict")) {
+    if (blockingChecks.isEmpty() && readiness.has("verdict")) {
       return cluster + " is not ready for failover: " + readiness.at("/verdict/reason").asText();
     }
-    if (forbidding.isEmpty()) {
+    if (blockingChecks.isEmpty()) {
       return cluster
           + " would fail over, but commits would then block. Fix the problems listed above.";
     }
-    return forbidding.equals(List.of(SWITCHED_OFF))
+    return blockingChecks.equals(List.of(AUTOMATIC_FAILOVER_OFF))
         ? cluster
             + " is monitored. To enable automatic failover, run: ./failover add "
             + serverArgument
@@ -146,18 +146,20 @@ final class AddCommandOutput {
         : cluster
             + " is monitored, but would not fail over automatically. Fix the blocking"
             + " problems listed above, then run this again."
-            + (forbidding.contains(LOSS) ? choice(serverArgument) : "");
+            + (blockingChecks.contains(LOSS_NOT_ALLOWED)
+                ? dataLossPolicyPrompt(serverArgument)
+                : "");
   }
 
   /**
    * Reports temporary blocks, such as a cooldown or the circuit breaker, which are not findings.
    */
-  private static String whenReady(JsonNode explained) {
-    JsonNode decision = explained.path("decision");
+  private static String describeReadyState(JsonNode explanation) {
+    JsonNode decision = explanation.path("decision");
     if (!decision.path("outcome").asText().equals(DecisionOutcome.REFUSE.name())) {
       return " could be failed over now.";
     }
-    long seconds = (explained.path("acts_in_ms").asLong() + 999) / 1000;
+    long seconds = (explanation.path("acts_in_ms").asLong() + 999) / 1000;
     return seconds > 0
         ? " is ready, but failover is delayed for %d s: %s."
             .formatted(seconds, decision.path("reason").asText())
@@ -165,7 +167,7 @@ final class AddCommandOutput {
             .formatted(decision.path("reason").asText());
   }
 
-  private static String choice(ServerArgument serverArgument) {
+  private static String dataLossPolicyPrompt(ServerArgument serverArgument) {
     return """
      Choose a data loss policy:
       ./failover add %1$s --lose-nothing on              enables synchronous replication on every server
@@ -178,17 +180,17 @@ final class AddCommandOutput {
     return Severity.valueOf(finding.path("severity").asText());
   }
 
-  private static String finding(JsonNode finding) {
+  private static String formatFinding(JsonNode finding) {
     String severity = severity(finding).words();
     String statement = finding.path("statement").asText("");
     String node = finding.path("node").asText("");
-    String where = node.isEmpty() ? "" : " on " + node;
+    String location = node.isEmpty() ? "" : " on " + node;
     String text =
         "* %s: %s\n  %s"
             .formatted(
                 severity, finding.path("consequence").asText(), finding.path("remedy").asText());
     return statement.isEmpty()
         ? text
-        : text + "\n  In psql" + where + ":\n" + statement.indent(4).stripTrailing();
+        : text + "\n  In psql" + location + ":\n" + statement.indent(4).stripTrailing();
   }
 }

@@ -29,13 +29,13 @@ import org.failoverdashboard.launcher.NameValuePairs;
  */
 final class ClusterAdder {
   private static final JsonMapper JSON = new JsonMapper();
-  private static final String ADMIN_PASSWORD = "FAILOVER_ADMIN_PASSWORD";
-  private static final String CLUSTERS = "/api/v1/clusters";
+  private static final String ADMIN_PASSWORD_VARIABLE = "FAILOVER_ADMIN_PASSWORD";
+  private static final String CLUSTERS_PATH = "/api/v1/clusters";
 
   /** How long to wait for a readiness result. */
   private static final Duration READINESS_TIMEOUT = Duration.ofSeconds(90);
 
-  private static final Duration POLL = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   private final AddCommand options;
   private final CommandContext commandContext;
@@ -43,8 +43,8 @@ final class ClusterAdder {
   private final ServerArgument serverArgument;
 
   // Parsed before any change, so that a typo leaves nothing half done.
-  private final boolean losesNothing;
-  private final boolean incomplete;
+  private final boolean loseNothing;
+  private final boolean allowIncomplete;
   private final Map<String, String> regions;
   private final Map<String, String> addresses;
   private final ObjectNode policy;
@@ -55,9 +55,9 @@ final class ClusterAdder {
     this.options = options;
     this.commandContext = commandContext;
     this.console = commandContext.console();
-    this.serverArgument = ServerArgument.of(options.server);
-    this.losesNothing = options.loseNothing == OnOff.ON;
-    this.incomplete = options.incomplete == OnOff.ON;
+    this.serverArgument = ServerArgument.parse(options.server);
+    this.loseNothing = options.loseNothing == OnOff.ON;
+    this.allowIncomplete = options.incomplete == OnOff.ON;
     this.regions = NameValuePairs.parse("--regions", options.regions);
     this.addresses = NameValuePairs.parse("--addresses", options.addresses);
     this.policy = options.policy();
@@ -70,84 +70,91 @@ final class ClusterAdder {
    * @throws LauncherException if the cluster cannot be added
    */
   void run() {
-    String cluster = clusterOf(serverArgument).map(this::updateExisting).orElseGet(this::addNew);
-    Optional<String> lost = AddCommandOutput.lost(cluster, known(cluster, "status"));
-    if (lost.isPresent() && losesNothing) {
+    String cluster = findCluster(serverArgument).map(this::updateExisting).orElseGet(this::addNew);
+    Optional<String> primaryFailure =
+        AddCommandOutput.describePrimaryFailure(cluster, fetchIgnoringErrors(cluster, "status"));
+    if (primaryFailure.isPresent() && loseNothing) {
       throw new LauncherException(
-          lost.get() + " --lose-nothing on needs a primary: run this again once there is one.");
+          primaryFailure.get()
+              + " --lose-nothing on needs a primary: run this again once there is one.");
     }
-    if (lost.isPresent()) {
-      console.print(lost.get());
+    if (primaryFailure.isPresent()) {
+      console.print(primaryFailure.get());
       return;
     }
     JsonNode readiness = checkReadiness(cluster);
-    if (losesNothing) {
+    if (loseNothing) {
       String action = policy.path("on_no_standby").textValue();
-      String path = losingNothing(cluster) + (action == null ? "" : "?on_no_standby=" + action);
-      console.print(required(dashboard.send("GET", path, "")).path("summary").asText());
+      String path = loseNothingPath(cluster) + (action == null ? "" : "?on_no_standby=" + action);
+      console.print(requireSuccess(dashboard.send("GET", path, "")).path("summary").asText());
       console.stepWithResult(
-          "Enabling synchronous replication", () -> required(dashboard.send("POST", path, "{}")));
-      change(cluster + "/policy", policy);
+          "Enabling synchronous replication",
+          () -> requireSuccess(dashboard.send("POST", path, "{}")));
+      updateResource(cluster + "/policy", policy);
       readiness = checkReadiness(cluster);
     }
     console.print(
-        AddCommandOutput.of(cluster, readiness, known(cluster, "explain"), serverArgument));
+        AddCommandOutput.describeReadiness(
+            cluster, readiness, fetchIgnoringErrors(cluster, "explain"), serverArgument));
     console.print(
-        AddCommandOutput.haproxy(required(dashboard.send("GET", CLUSTERS + "/" + cluster, ""))));
+        AddCommandOutput.haproxyLines(
+            requireSuccess(dashboard.send("GET", CLUSTERS_PATH + "/" + cluster, ""))));
   }
 
   /** Ignores errors, because a newly added cluster may have no data yet. */
-  private JsonNode known(String cluster, String what) {
-    return dashboard.send("GET", CLUSTERS + "/" + cluster + "/" + what, "").body();
+  private JsonNode fetchIgnoringErrors(String cluster, String resource) {
+    return dashboard.send("GET", CLUSTERS_PATH + "/" + cluster + "/" + resource, "").body();
   }
 
   private JsonNode checkReadiness(String cluster) {
-    return console.stepWithResult("Checking failover readiness", () -> readiness(cluster));
+    return console.stepWithResult("Checking failover readiness", () -> awaitReadiness(cluster));
   }
 
-  private static String losingNothing(String cluster) {
-    return CLUSTERS + "/" + cluster + "/lose-nothing";
+  private static String loseNothingPath(String cluster) {
+    return CLUSTERS_PATH + "/" + cluster + "/lose-nothing";
   }
 
   private String adminPassword() {
-    String given = commandContext.variables().get(ADMIN_PASSWORD);
+    String configuredPassword = commandContext.variables().get(ADMIN_PASSWORD_VARIABLE);
     Path data = options.dataOption.resolve(commandContext);
-    if (given == null && !InstallationSecrets.existIn(data)) {
+    if (configuredPassword == null && !InstallationSecrets.existIn(data)) {
       throw new LauncherException(
           ("No Failover Dashboard data was found in %s. Specify the directory with"
                   + " --data, or set the admin password in %s.")
-              .formatted(data, ADMIN_PASSWORD));
+              .formatted(data, ADMIN_PASSWORD_VARIABLE));
     }
-    return given == null ? InstallationSecrets.in(data).adminPassword() : given;
+    return configuredPassword == null
+        ? InstallationSecrets.in(data).adminPassword()
+        : configuredPassword;
   }
 
   /** Returns the registered cluster that contains this server. */
-  private Optional<String> clusterOf(ServerArgument server) {
-    Answer all = dashboard.send("GET", "/api/v1/inventory", "");
-    if (all.status() == 401) {
+  private Optional<String> findCluster(ServerArgument server) {
+    Answer inventory = dashboard.send("GET", "/api/v1/inventory", "");
+    if (inventory.status() == 401) {
       throw new LauncherException(
           "Failover Dashboard rejected the admin password. Set the current password in "
-              + ADMIN_PASSWORD
+              + ADMIN_PASSWORD_VARIABLE
               + ".");
     }
-    return required(all)
+    return requireSuccess(inventory)
         .path("clusters")
         .valueStream()
-        .filter(cluster -> cluster.path("nodes").valueStream().anyMatch(server::isAt))
+        .filter(cluster -> cluster.path("nodes").valueStream().anyMatch(server::matches))
         .map(cluster -> cluster.path("name").asText())
         .findFirst();
   }
 
   private String updateExisting(String cluster) {
     console.print(serverArgument + " is already in cluster " + cluster + ".");
-    List<String> ignored = options.newClusterOptions();
-    if (!ignored.isEmpty()) {
+    List<String> ignoredOptions = options.newClusterOptions();
+    if (!ignoredOptions.isEmpty()) {
       console.print(
           "Ignored for an existing cluster: %s. Edit the cluster under Inventory > %s."
-              .formatted(String.join(", ", ignored), cluster));
+              .formatted(String.join(", ", ignoredOptions), cluster));
     }
     regions.forEach((node, region) ->
-        change(
+        updateResource(
             cluster + "/nodes/" + URLEncoder.encode(node, StandardCharsets.UTF_8),
             JSON.createObjectNode().put("region", region)));
     if (options.loseNothing == OnOff.OFF) {
@@ -155,40 +162,40 @@ final class ClusterAdder {
           AddCommandOutput.restoredSettings(
               console.stepWithResult(
                   "Restoring the previous replication settings",
-                  () -> required(dashboard.send("DELETE", losingNothing(cluster), "")))));
+                  () -> requireSuccess(dashboard.send("DELETE", loseNothingPath(cluster), "")))));
     }
-    if (!losesNothing) {
-      change(cluster + "/policy", policy);
+    if (!loseNothing) {
+      updateResource(cluster + "/policy", policy);
     }
     return cluster;
   }
 
   /** Updates the given fields of a resource and keeps the others. */
-  private void change(String what, ObjectNode wanted) {
-    String path = CLUSTERS + "/" + what;
-    Answer known = dashboard.send("GET", path, "");
-    ObjectNode changed = required(known).deepCopy();
-    changed.setAll(wanted);
-    if (!changed.equals(known.body())) {
-      required(dashboard.replace(path, known.version(), changed.toString()));
+  private void updateResource(String resource, ObjectNode changes) {
+    String path = CLUSTERS_PATH + "/" + resource;
+    Answer current = dashboard.send("GET", path, "");
+    ObjectNode updated = requireSuccess(current).deepCopy();
+    updated.setAll(changes);
+    if (!updated.equals(current.body())) {
+      requireSuccess(dashboard.replace(path, current.version(), updated.toString()));
     }
   }
 
   private String addNew() {
-    String password = DatabasePasswordReader.of(options.passwordFile, commandContext);
-    ObjectNode asked =
+    String password = DatabasePasswordReader.read(options.passwordFile, commandContext);
+    ObjectNode request =
         JSON.createObjectNode()
             .put("host", serverArgument.host())
             .put("port", serverArgument.port());
-    asked.put("user", user()).put("password", password).put("database", database());
-    region().ifPresent(region -> asked.put("region", region));
-    asked.put("name", options.name);
-    asked.set("regions", JSON.valueToTree(regions));
-    asked.set("addresses", JSON.valueToTree(addresses));
+    request.put("user", user()).put("password", password).put("database", database());
+    region().ifPresent(region -> request.put("region", region));
+    request.put("name", options.name);
+    request.set("regions", JSON.valueToTree(regions));
+    request.set("addresses", JSON.valueToTree(addresses));
     Answer answer =
         console.stepWithResult(
             "Discovering the cluster's servers",
-            () -> dashboard.send("POST", CLUSTERS + "/discover", asked.toString()));
+            () -> dashboard.send("POST", CLUSTERS_PATH + "/discover", request.toString()));
     if (answer.status() != 200) {
       // Roles and pg_hba.conf cannot fix a wrong address or another invalid option.
       boolean loginFailed =
@@ -198,28 +205,28 @@ final class ClusterAdder {
           ApiClient.describeProblem(answer.body())
               + (loginFailed ? "\n\n" + setupInstructions() : ""));
     }
-    JsonNode found = answer.body();
-    console.print(AddCommandOutput.found(found));
-    found
+    JsonNode discovery = answer.body();
+    console.print(AddCommandOutput.describeDiscovery(discovery));
+    discovery
         .path("cluster")
         .path("nodes")
         .valueStream()
-        .map(ServerArgument::at)
-        .forEach(this::refuseKnown);
-    if (!found.path("complete").asBoolean() && !incomplete) {
+        .map(ServerArgument::fromNode)
+        .forEach(this::rejectAlreadyMonitored);
+    if (!discovery.path("complete").asBoolean() && !allowIncomplete) {
       throw new LauncherException(
           "Nothing was added because a server is missing or unreachable. Fix the"
               + " problem and run the command again, or use --incomplete on to add only the"
               + " servers that were found.\n\n"
               + setupInstructions());
     }
-    required(dashboard.send("POST", CLUSTERS, cluster(found, password)));
-    return found.path("cluster").path("name").asText();
+    requireSuccess(dashboard.send("POST", CLUSTERS_PATH, buildClusterJson(discovery, password)));
+    return discovery.path("cluster").path("name").asText();
   }
 
   /** Detects a new server, or another address, of a cluster that is already registered. */
-  private void refuseKnown(ServerArgument server) {
-    clusterOf(server)
+  private void rejectAlreadyMonitored(ServerArgument server) {
+    findCluster(server)
         .ifPresent(cluster -> {
           throw new LauncherException(
               "%1$s belongs to the cluster %2$s, which is already monitored. To configure it, run ./failover add %3$s. To add a server, use Inventory > %2$s > Add a node."
@@ -227,11 +234,11 @@ final class ClusterAdder {
         });
   }
 
-  private String cluster(JsonNode found, String password) {
-    ObjectNode cluster = found.path("cluster").deepCopy();
+  private String buildClusterJson(JsonNode discovery, String password) {
+    ObjectNode cluster = discovery.path("cluster").deepCopy();
     cluster.path("nodes").forEach(node -> ((ObjectNode) node).put("password", password));
     ObjectNode first = cluster.putObject("policy").put("automatic_failover", false);
-    if (!losesNothing) {
+    if (!loseNothing) {
       first.setAll(policy);
     }
     return cluster.toString();
@@ -239,13 +246,13 @@ final class ClusterAdder {
 
   /** Returns the region from the options, or the only existing region. */
   private Optional<String> region() {
-    String given = options.region;
+    String requestedRegion = options.region;
     List<String> all =
-        given == null
-            ? required(dashboard.send("GET", "/api/v1/regions", ""))
+        requestedRegion == null
+            ? requireSuccess(dashboard.send("GET", "/api/v1/regions", ""))
                 .path("items")
                 .findValuesAsText("code")
-            : List.of(given);
+            : List.of(requestedRegion);
     if (all.size() != 1 && regions.isEmpty()) {
       throw new LauncherException(
           "Specify the servers' region with --region CODE, such as eu-central-1. Region codes of the major clouds are built in. Create others under Inventory."
@@ -264,44 +271,45 @@ final class ClusterAdder {
 
   /** Returns the setup instructions for the database role and pg_hba.conf. */
   private String setupInstructions() {
-    Map<String, String> asked =
+    Map<String, String> parameters =
         Map.of(
             "host", serverArgument.host(),
             "port", Integer.toString(serverArgument.port()),
             "user", user(),
             "database", database());
     StringBuilder query = new StringBuilder();
-    asked.forEach((name, value) ->
+    parameters.forEach((name, value) ->
         query
             .append(query.isEmpty() ? '?' : '&')
             .append(name)
             .append('=')
             .append(URLEncoder.encode(value, StandardCharsets.UTF_8)));
     return AddCommandOutput.setupInstructions(
-        required(dashboard.send("GET", "/api/v1/admission" + query, "")));
+        requireSuccess(dashboard.send("GET", "/api/v1/admission" + query, "")));
   }
 
   /** Waits for a readiness check that started after the last change. */
-  private JsonNode readiness(String cluster) {
-    String path = CLUSTERS + "/" + cluster + "/readiness";
+  private JsonNode awaitReadiness(String cluster) {
+    String path = CLUSTERS_PATH + "/" + cluster + "/readiness";
     long limit = commandContext.time().nanoTime() + READINESS_TIMEOUT.toNanos();
-    String before = lastAsked(path);
+    String before = lastCheckTime(path);
     while (true) {
-      JsonNode now = required(dashboard.send("GET", path + "?now=true", ""));
-      boolean late = commandContext.time().nanoTime() > limit;
-      if (late || (!now.path("ready").isNull() && !now.path("asked_at").asText().equals(before))) {
+      JsonNode now = requireSuccess(dashboard.send("GET", path + "?now=true", ""));
+      boolean timedOut = commandContext.time().nanoTime() > limit;
+      if (timedOut
+          || (!now.path("ready").isNull() && !now.path("asked_at").asText().equals(before))) {
         return now;
       }
-      commandContext.pause(POLL);
+      commandContext.pause(POLL_INTERVAL);
     }
   }
 
-  private String lastAsked(String path) {
+  private String lastCheckTime(String path) {
     return requireNonNullElse(
-        required(dashboard.send("GET", path, "")).path("asked_at").textValue(), "never");
+        requireSuccess(dashboard.send("GET", path, "")).path("asked_at").textValue(), "never");
   }
 
-  private static JsonNode required(Answer answer) {
+  private static JsonNode requireSuccess(Answer answer) {
     if (answer.status() >= 300) {
       throw new LauncherException(ApiClient.describeProblem(answer.body()));
     }

@@ -13,35 +13,35 @@ import org.jspecify.annotations.Nullable;
  * because other local users can see arguments.
  */
 final class DatabasePasswordReader {
-  private static final String VARIABLE = "PGPASSWORD";
+  private static final String PASSWORD_VARIABLE = "PGPASSWORD";
   private static final String STANDARD_INPUT = "-";
 
   private DatabasePasswordReader() {}
 
-  static String of(@Nullable String file, CommandContext commandContext) {
+  static String read(@Nullable String file, CommandContext commandContext) {
 
     if (file != null) {
-      return firstLine(file);
+      return readFirstLine(file);
     }
-    String given = commandContext.variables().get(VARIABLE);
-    if (given != null) {
-      return given;
+    String environmentPassword = commandContext.variables().get(PASSWORD_VARIABLE);
+    if (environmentPassword != null) {
+      return environmentPassword;
     }
     java.io.Console terminal = System.console();
-    char[] typed =
+    char[] enteredPassword =
         terminal != null && terminal.isTerminal()
             ? terminal.readPassword("Password of the database user: ")
             : null;
-    if (typed == null) {
+    if (enteredPassword == null) {
       throw new LauncherException(
           "The password of the database user is missing. Set "
-              + VARIABLE
+              + PASSWORD_VARIABLE
               + ", or use --password-file FILE (- for standard input).");
     }
-    return new String(typed);
+    return new String(enteredPassword);
   }
 
-  private static String firstLine(String file) {
+  private static String readFirstLine(String file) {
     try {
       byte[] bytes =
           file.equals(STANDARD_INPUT)

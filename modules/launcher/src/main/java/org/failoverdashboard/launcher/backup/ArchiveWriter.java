@@ -29,20 +29,20 @@ import org.postgresql.PGConnection;
  * its final name only after it is flushed to disk.
  */
 final class ArchiveWriter implements AutoCloseable {
-  static final String MANIFEST = "manifest.json";
-  static final String TABLES = "tables/";
+  static final String MANIFEST_ENTRY = "manifest.json";
+  static final String TABLES_PREFIX = "tables/";
 
   private final Path file;
-  private final Path part;
+  private final Path partialFile;
   private final FileChannel channel;
   private final ZipOutputStream zip;
 
   ArchiveWriter(Path file) throws IOException {
     this.file = file;
-    this.part = file.resolveSibling(file.getFileName() + ".part");
+    this.partialFile = file.resolveSibling(file.getFileName() + ".part");
     this.channel =
         FileChannel.open(
-            part,
+            partialFile,
             EnumSet.of(
                 StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING,
@@ -52,12 +52,12 @@ final class ArchiveWriter implements AutoCloseable {
   }
 
   /** Adds all rows of a table, as the connection's transaction sees them. */
-  BackupManifest.Table add(
+  BackupManifest.Table addTable(
       Connection connection, String table, List<String> columns, List<String> partitions)
       throws IOException, SQLException {
-    zip.putNextEntry(new ZipEntry(TABLES + table));
+    zip.putNextEntry(new ZipEntry(TABLES_PREFIX + table));
     MessageDigest digest = Sha256.digest();
-    String sql = "copy (select " + quoted(columns) + " from " + quoted(table) + ") to stdout";
+    String sql = "copy (select " + quote(columns) + " from " + quote(table) + ") to stdout";
     long rows =
         connection
             .unwrap(PGConnection.class)
@@ -70,26 +70,27 @@ final class ArchiveWriter implements AutoCloseable {
 
   /** Writes the manifest, flushes the file and renames it. */
   void finish(BackupManifest manifest) throws IOException {
-    zip.putNextEntry(new ZipEntry(MANIFEST));
+    zip.putNextEntry(new ZipEntry(MANIFEST_ENTRY));
     zip.write(new JsonMapper().writerWithDefaultPrettyPrinter().writeValueAsBytes(manifest));
     zip.closeEntry();
     zip.finish();
     zip.flush();
     channel.force(true);
-    Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    Files.move(
+        partialFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
 
   @Override
   public void close() throws IOException {
     channel.close();
-    Files.deleteIfExists(part);
+    Files.deleteIfExists(partialFile);
   }
 
-  static String quoted(List<String> names) {
-    return String.join(", ", names.stream().map(ArchiveWriter::quoted).toList());
+  static String quote(List<String> names) {
+    return String.join(", ", names.stream().map(ArchiveWriter::quote).toList());
   }
 
-  static String quoted(String name) {
+  static String quote(String name) {
     return '"' + name.replace("\"", "\"\"") + '"';
   }
 

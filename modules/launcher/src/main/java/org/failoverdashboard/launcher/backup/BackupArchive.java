@@ -44,26 +44,26 @@ final class BackupArchive implements AutoCloseable {
         throw e;
       }
     } catch (ZipException | JsonProcessingException e) {
-      throw damaged(file, String.valueOf(e.getMessage()));
+      throw damagedBackup(file, String.valueOf(e.getMessage()));
     } catch (IOException e) {
       throw new LauncherException("Cannot read " + file + ": " + e.getMessage(), e);
     }
   }
 
   private static BackupManifest manifest(Path file, ZipFile zip) throws IOException {
-    ZipEntry entry = zip.getEntry(ArchiveWriter.MANIFEST);
+    ZipEntry entry = zip.getEntry(ArchiveWriter.MANIFEST_ENTRY);
     if (entry == null) {
-      throw damaged(file, "it has no manifest");
+      throw damagedBackup(file, "it has no manifest");
     }
     try (InputStream in = zip.getInputStream(entry)) {
-      var tree = new JsonMapper().readTree(in);
-      int format = tree.path("format").asInt();
-      if (format > BackupManifest.FORMAT) {
+      var json = new JsonMapper().readTree(in);
+      int format = json.path("format").asInt();
+      if (format > BackupManifest.FORMAT_VERSION) {
         throw new LauncherException(
             "%s was written by a newer version of Failover Dashboard (format %d; this version supports up to %d). Nothing was changed. Restore it with that version or a later one."
-                .formatted(file, format, BackupManifest.FORMAT));
+                .formatted(file, format, BackupManifest.FORMAT_VERSION));
       }
-      return new JsonMapper().treeToValue(tree, BackupManifest.class);
+      return new JsonMapper().treeToValue(json, BackupManifest.class);
     }
   }
 
@@ -78,31 +78,33 @@ final class BackupArchive implements AutoCloseable {
    */
   void verify() {
     for (BackupManifest.Table table : manifest.tables()) {
-      try (DigestInputStream in = new DigestInputStream(rows(table), Sha256.digest())) {
+      try (DigestInputStream in = new DigestInputStream(openRows(table), Sha256.digest())) {
         in.transferTo(OutputStream.nullOutputStream());
-        String found = HexFormat.of().formatHex(((MessageDigest) in.getMessageDigest()).digest());
-        if (!found.equals(table.sha256())) {
-          throw damaged(file, "the rows of table " + table.name() + " do not match their checksum");
+        String actualChecksum =
+            HexFormat.of().formatHex(((MessageDigest) in.getMessageDigest()).digest());
+        if (!actualChecksum.equals(table.sha256())) {
+          throw damagedBackup(
+              file, "the rows of table " + table.name() + " do not match their checksum");
         }
       } catch (IOException e) {
-        throw damaged(file, "table " + table.name() + ": " + e.getMessage());
+        throw damagedBackup(file, "table " + table.name() + ": " + e.getMessage());
       }
     }
   }
 
   /** Returns a table's rows in {@code COPY} text format. */
-  InputStream rows(BackupManifest.Table table) throws IOException {
-    ZipEntry entry = zip.getEntry(ArchiveWriter.TABLES + table.name());
+  InputStream openRows(BackupManifest.Table table) throws IOException {
+    ZipEntry entry = zip.getEntry(ArchiveWriter.TABLES_PREFIX + table.name());
     if (entry == null) {
       throw new IOException("it is missing");
     }
     return zip.getInputStream(entry);
   }
 
-  private static LauncherException damaged(Path file, String why) {
+  private static LauncherException damagedBackup(Path file, String reason) {
     return new LauncherException(
         "%s is damaged or is not a Failover Dashboard backup: %s. Nothing was changed. Use another backup."
-            .formatted(file, why));
+            .formatted(file, reason));
   }
 
   @Override

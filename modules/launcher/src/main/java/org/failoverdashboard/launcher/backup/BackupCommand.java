@@ -52,17 +52,18 @@ public final class BackupCommand implements LauncherCommand {
     try (ControlDatabaseHandle control =
         ControlDatabaseHandle.open(
             StartCommand.settings(data, commandContext), commandContext.time())) {
-      Path untried = file.resolveSibling(file.getFileName() + ".untried");
-      BackupManifest written =
+      Path unverifiedFile = file.resolveSibling(file.getFileName() + ".untried");
+      BackupManifest manifest =
           console.stepWithResult(
-              "Writing " + untried, () -> write(control, untried, commandContext));
-      InventoryVerification proof =
+              "Writing " + unverifiedFile, () -> write(control, unverifiedFile, commandContext));
+      InventoryVerification verification =
           verify == OnOff.ON
               ? console.stepWithResult(
-                  "Restoring it to a scratch database", () -> verify(untried, commandContext))
+                  "Restoring it to a scratch database",
+                  () -> verify(unverifiedFile, commandContext))
               : null;
-      rename(untried, file);
-      console.print(summary(file, written, proof));
+      rename(unverifiedFile, file);
+      console.print(summary(file, manifest, verification));
     }
   }
 
@@ -76,14 +77,17 @@ public final class BackupCommand implements LauncherCommand {
   }
 
   /** Replaces an earlier backup only after the new one is complete. */
-  private static void rename(Path untried, Path file) {
+  private static void rename(Path unverifiedFile, Path file) {
     try {
       Files.move(
-          untried, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+          unverifiedFile,
+          file,
+          StandardCopyOption.ATOMIC_MOVE,
+          StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
       throw new LauncherException(
           "The backup is in "
-              + untried
+              + unverifiedFile
               + " and cannot be renamed to "
               + file
               + ": "
@@ -100,10 +104,11 @@ public final class BackupCommand implements LauncherCommand {
   }
 
   /**
-   * @param proof the result of the test restore; null if it was skipped
+   * @param verification the result of the test restore; null if it was skipped
    */
-  static String summary(Path file, BackupManifest manifest, @Nullable InventoryVerification proof) {
-    String chain =
+  static String summary(
+      Path file, BackupManifest manifest, @Nullable InventoryVerification verification) {
+    String chainStatus =
         manifest.chainHolds()
             ? "Every hash chain is intact"
             : "THE HISTORY WAS CHANGED before the backup. Run ./failover verify-history"
@@ -117,21 +122,21 @@ public final class BackupCommand implements LauncherCommand {
     """
         .formatted(
             file,
-            manifest.rows(),
+            manifest.rowCount(),
             manifest.tables().size(),
             manifest.takenAt(),
             manifest.events(),
-            proof != null
+            verification != null
                 ? ". It was restored to a scratch database for verification"
                 : ". It was NOT verified",
-            chain,
+            chainStatus,
             manifest.ends(),
-            difference(proof));
+            describeDifference(verification));
   }
 
   /** Only a warning, because a new term's event is recorded just after the term is stored. */
-  private static String difference(@Nullable InventoryVerification proof) {
-    Difference first = proof == null ? null : proof.first();
+  private static String describeDifference(@Nullable InventoryVerification verification) {
+    Difference first = verification == null ? null : verification.first();
     return first == null
         ? ""
         : """

@@ -24,7 +24,7 @@ import org.postgresql.PGConnection;
 /** Loads a backup into an empty database in a single transaction. */
 final class BackupLoader {
   /** Append-only, and already empty in a new database. */
-  private static final String EVENTS = "event";
+  private static final String EVENT_TABLE = "event";
 
   /** Modifies the restored rows before the transaction commits. */
   @FunctionalInterface
@@ -55,7 +55,7 @@ final class BackupLoader {
     Transactions.run(
         target,
         connection -> {
-          fill(connection);
+          loadTables(connection);
           amendment.amend(connection);
         });
     verifyChain();
@@ -73,59 +73,60 @@ final class BackupLoader {
   }
 
   private void requireKnownVersion() {
-    MigrationVersion wanted = MigrationVersion.fromVersion(manifest.schemaVersion());
-    MigrationVersion newest =
+    MigrationVersion backupVersion = MigrationVersion.fromVersion(manifest.schemaVersion());
+    MigrationVersion newestVersion =
         Arrays.stream(Flyway.configure().dataSource(target).load().info().all())
             .map(MigrationInfo::getVersion)
             .filter(Objects::nonNull)
             .max(MigrationVersion::compareTo)
             .orElse(MigrationVersion.EMPTY);
-    if (wanted.compareTo(newest) > 0) {
+    if (backupVersion.compareTo(newestVersion) > 0) {
       throw new LauncherException(
           "The backup was taken by a newer version of Failover Dashboard (schema version %s; this version supports up to %s). Nothing was changed. Restore it with that version or a later one."
-              .formatted(wanted, newest));
+              .formatted(backupVersion, newestVersion));
     }
   }
 
-  private void fill(Connection connection) throws SQLException, IOException {
+  private void loadTables(Connection connection) throws SQLException, IOException {
     for (BackupManifest.Table table : manifest.tables().reversed()) {
-      if (!table.name().equals(EVENTS)) {
-        Sql.execute(connection, "delete from " + ArchiveWriter.quoted(table.name()));
+      if (!table.name().equals(EVENT_TABLE)) {
+        Sql.execute(connection, "delete from " + ArchiveWriter.quote(table.name()));
       }
     }
     for (BackupManifest.Table table : manifest.tables()) {
-      makePartitions(connection, table);
-      copy(connection, table);
+      createPartitions(connection, table);
+      copyTable(connection, table);
       advanceSequences(connection, table);
     }
   }
 
   /** A partition's name ends with its start date. */
-  private static void makePartitions(Connection connection, BackupManifest.Table table)
+  private static void createPartitions(Connection connection, BackupManifest.Table table)
       throws SQLException {
     for (String partition : table.partitions()) {
       String day = partition.substring(partition.length() - "YYYYMMDD".length());
-      String begin =
+      String partitionStart =
           LocalDate.parse(day, DateTimeFormatter.BASIC_ISO_DATE)
               .atStartOfDay(ZoneOffset.UTC)
               .toString();
       Sql.execute(
           connection,
-          "select make_sample_partitions('%s', '%s', '%s')".formatted(table.name(), begin, begin));
+          "select make_sample_partitions('%s', '%s', '%s')"
+              .formatted(table.name(), partitionStart, partitionStart));
     }
   }
 
-  private void copy(Connection connection, BackupManifest.Table table)
+  private void copyTable(Connection connection, BackupManifest.Table table)
       throws SQLException, IOException {
     String sql =
         "copy %s (%s) from stdin"
-            .formatted(ArchiveWriter.quoted(table.name()), ArchiveWriter.quoted(table.columns()));
-    try (InputStream rows = archive.rows(table)) {
-      long copied = connection.unwrap(PGConnection.class).getCopyAPI().copyIn(sql, rows);
-      if (copied != table.rows()) {
+            .formatted(ArchiveWriter.quote(table.name()), ArchiveWriter.quote(table.columns()));
+    try (InputStream rows = archive.openRows(table)) {
+      long copiedRows = connection.unwrap(PGConnection.class).getCopyAPI().copyIn(sql, rows);
+      if (copiedRows != table.rows()) {
         throw new LauncherException(
             "Row count mismatch in table %s: restored %,d of %,d."
-                .formatted(table.name(), copied, table.rows()));
+                .formatted(table.name(), copiedRows, table.rows()));
       }
     }
   }
@@ -133,21 +134,21 @@ final class BackupLoader {
   /** Advances identity sequences past the restored values. */
   private static void advanceSequences(Connection connection, BackupManifest.Table table)
       throws SQLException {
-    for (String column : new SchemaCatalog(connection).identities(table.name())) {
+    for (String column : new SchemaCatalog(connection).identityColumns(table.name())) {
       Sql.execute(
           connection,
           "select setval(pg_get_serial_sequence('%1$s', '%2$s'), greatest(max(%2$s), 1), max(%2$s) is not null) from %1$s"
-              .formatted(ArchiveWriter.quoted(table.name()), column));
+              .formatted(ArchiveWriter.quote(table.name()), column));
     }
   }
 
   private void verifyChain() throws SQLException {
-    HashChainReport found = StandaloneHistory.verify(target, null);
-    if (found.intact() != manifest.chainHolds()
-        || !found.ends().toString().equals(manifest.ends())) {
+    HashChainReport report = StandaloneHistory.verify(target, null);
+    if (report.intact() != manifest.chainHolds()
+        || !report.ends().toString().equals(manifest.ends())) {
       throw new LauncherException(
           "The restored history does not match the backup: its checkpoint is %s, expected %s."
-              .formatted(found.ends(), manifest.ends()));
+              .formatted(report.ends(), manifest.ends()));
     }
   }
 }

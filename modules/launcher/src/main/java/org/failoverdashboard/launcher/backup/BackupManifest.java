@@ -26,7 +26,7 @@ public record BackupManifest(
     String ends,
     boolean chainHolds,
     List<Table> tables) {
-  static final int FORMAT = 1;
+  static final int FORMAT_VERSION = 1;
 
   /**
    * Describes one table in {@code COPY} text format.
@@ -43,12 +43,13 @@ public record BackupManifest(
   }
 
   /** Whether the backup has this column. Newer migrations run only after the rows are loaded. */
-  boolean has(String table, String column) {
+  boolean hasColumn(String table, String column) {
     return tables.stream()
-        .anyMatch(each -> each.name().equals(table) && each.columns().contains(column));
+        .anyMatch(
+            candidate -> candidate.name().equals(table) && candidate.columns().contains(column));
   }
 
-  long rows() {
+  long rowCount() {
     return tables.stream().mapToLong(Table::rows).sum();
   }
 }

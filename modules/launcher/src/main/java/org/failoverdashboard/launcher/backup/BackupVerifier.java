@@ -39,9 +39,9 @@ final class BackupVerifier {
             commandContext.time());
     try {
       server.start();
-      DataSource restored = server.dataSource();
-      new BackupLoader(archive, restored).load(asItIs -> {});
-      return proof(restored);
+      DataSource restoredDatabase = server.dataSource();
+      new BackupLoader(archive, restoredDatabase).load(unusedConnection -> {});
+      return migrateAndVerifyInventory(restoredDatabase);
     } catch (SQLException | IOException e) {
       throw new LauncherException("The backup cannot be restored: " + e.getMessage(), e);
     } finally {
@@ -51,9 +51,10 @@ final class BackupVerifier {
   }
 
   /** Migrates the schema as a real restore does, then compares the inventory with its events. */
-  static InventoryVerification proof(DataSource restored) throws SQLException {
-    Flyway.configure().dataSource(restored).load().migrate();
-    return StandaloneHistory.verifyInventory(restored);
+  static InventoryVerification migrateAndVerifyInventory(DataSource restoredDatabase)
+      throws SQLException {
+    Flyway.configure().dataSource(restoredDatabase).load().migrate();
+    return StandaloneHistory.verifyInventory(restoredDatabase);
   }
 
   private static void remove(Path directory) {

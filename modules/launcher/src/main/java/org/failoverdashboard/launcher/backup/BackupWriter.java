@@ -15,10 +15,10 @@ import org.failoverdashboard.history.api.events.HashChainReport;
 
 /** Writes a consistent snapshot of a running control database to a backup file. */
 final class BackupWriter {
-  private final DataSource control;
+  private final DataSource controlDatabase;
 
-  BackupWriter(DataSource control) {
-    this.control = control;
+  BackupWriter(DataSource controlDatabase) {
+    this.controlDatabase = controlDatabase;
   }
 
   /**
@@ -26,7 +26,7 @@ final class BackupWriter {
    */
   BackupManifest write(Path file, Instant now) throws SQLException, IOException {
     try (ArchiveWriter archive = new ArchiveWriter(file)) {
-      return Transactions.snapshot(control, connection -> write(connection, archive, now));
+      return Transactions.snapshot(controlDatabase, connection -> write(connection, archive, now));
     }
   }
 
@@ -40,17 +40,18 @@ final class BackupWriter {
     SchemaCatalog catalog = new SchemaCatalog(connection);
     List<BackupManifest.Table> tables = new ArrayList<>();
     for (String table : catalog.tables()) {
-      tables.add(archive.add(connection, table, catalog.columns(table), catalog.partitions(table)));
+      tables.add(
+          archive.addTable(connection, table, catalog.columns(table), catalog.partitions(table)));
     }
     // Events appended after the snapshot have higher positions.
     HashChainReport chain =
         StandaloneHistory.verify(
-            control,
+            controlDatabase,
             Sql.one(
                 connection, "select coalesce(max(position), 0) from event", row -> row.getLong(1)));
     BackupManifest manifest =
         new BackupManifest(
-            BackupManifest.FORMAT,
+            BackupManifest.FORMAT_VERSION,
             now.toString(),
             catalog.schemaVersion(),
             Sql.one(connection, "show server_version", row -> row.getString(1)),

@@ -26,23 +26,23 @@ public final class ControlDatabaseUpgrade {
   public static void run(
       DashboardServerSettings settings, CommandContext commandContext, BinaryCache cache) {
     OutdatedControlDatabase.find(settings, cache)
-        .ifPresent(earlier ->
+        .ifPresent(outdated ->
             commandContext
                 .console()
                 .step(
                     "Copying the control database into a new version of PostgreSQL",
-                    () -> upgrade(earlier, commandContext.time())));
+                    () -> upgrade(outdated, commandContext.time())));
   }
 
-  private static void upgrade(OutdatedControlDatabase earlier, Time time) {
+  private static void upgrade(OutdatedControlDatabase outdated, Time time) {
     try {
-      try (ControlDatabaseHandle control = earlier.open(time)) {
-        new BackupWriter(control.dataSource()).write(earlier.backup(), time.now());
+      try (ControlDatabaseHandle control = outdated.open(time)) {
+        new BackupWriter(control.dataSource()).write(outdated.backup(), time.now());
       }
-      try (BackupArchive archive = BackupArchive.open(earlier.backup());
-          StagedControlDatabase successor = earlier.successor(time)) {
-        new BackupLoader(archive, successor.dataSource()).load(asItIs -> {});
-        successor.markComplete();
+      try (BackupArchive archive = BackupArchive.open(outdated.backup());
+          StagedControlDatabase stagedDatabase = outdated.successor(time)) {
+        new BackupLoader(archive, stagedDatabase.dataSource()).load(unusedConnection -> {});
+        stagedDatabase.markComplete();
       }
     } catch (SQLException | IOException e) {
       throw new LauncherException(

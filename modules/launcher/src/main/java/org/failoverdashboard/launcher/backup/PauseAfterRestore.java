@@ -23,16 +23,16 @@ import org.failoverdashboard.history.api.StandaloneHistory;
  */
 final class PauseAfterRestore implements BackupLoader.Amendment {
   /** A restore runs locally, without a signed-in user. */
-  private static final Actor BY = Actor.person("./failover restore");
+  private static final Actor ACTOR = Actor.person("./failover restore");
 
   /** Timed pauses are replaced, because they would resume a cluster without a review. */
-  private static final String END_PAUSES_FOR_A_TIME =
+  private static final String END_TIMED_PAUSES_SQL =
       """
       update cluster set paused = false, paused_until = null where paused_until is not null
       returning name\
       """;
 
-  private static final String PAUSE =
+  private static final String PAUSE_SQL =
       """
       update cluster
          set paused = true, paused_kind = ?, paused_by = ?, paused_at = ?, paused_reason = ?,
@@ -41,14 +41,14 @@ final class PauseAfterRestore implements BackupLoader.Amendment {
       """;
 
   /** A pause alone does not stop a failover that has recorded its intent to promote. */
-  private static final String END_FAILOVERS =
+  private static final String END_FAILOVERS_SQL =
       """
       update failover set state = 'ABANDONED', ended_at = ?, reason = ? where state = 'RUNNING'
       returning (select name from cluster where cluster.id = cluster_id)\
       """;
 
   /** Skips expired operations, and those whose failover records the outcome. */
-  private static final String END_OPERATIONS =
+  private static final String END_OPERATIONS_SQL =
       """
       update operation set ended_at = ?, ended_as = 'ABANDONED', outcome = ?
        where ended_at is null and (expires_at > ?::timestamptz %s)
@@ -57,10 +57,10 @@ final class PauseAfterRestore implements BackupLoader.Amendment {
       """;
 
   /** A switchover to another cluster does not expire once it has started. */
-  private static final String BEGUN = "or successor is not null and step is not null";
+  private static final String STARTED_CONDITION = "or successor is not null and step is not null";
 
   /** Scheduled switchovers would otherwise run when they become due. */
-  private static final String END_APPOINTMENTS =
+  private static final String END_APPOINTMENTS_SQL =
       """
       update appointment set ended_at = ?, ended_as = 'CALLED_OFF', outcome = ?
        where ended_at is null
@@ -68,7 +68,7 @@ final class PauseAfterRestore implements BackupLoader.Amendment {
       """;
 
   /** A paused evacuation keeps its region closed. An operator decides whether to continue. */
-  private static final String HOLD_MOVES =
+  private static final String HOLD_MOVES_SQL =
       "update region_move set held = true where ended_at is null and not held returning id::text";
 
   private final BackupManifest manifest;
@@ -92,45 +92,64 @@ final class PauseAfterRestore implements BackupLoader.Amendment {
     Instant at = time.now().truncatedTo(ChronoUnit.MICROS);
     OffsetDateTime now = at.atOffset(ZoneOffset.UTC);
     String from = "restored from a backup of " + manifest.takenAt();
-    String old =
+    String pauseReason =
         from + ": the term and primary may be out of date; check them, then resume the cluster";
-    String over = from + ": unfinished operations are not resumed";
+    String abandonReason = from + ": unfinished operations are not resumed";
     events.clear();
     addEvent(at, "system", "system.restored", from, Map.of("ends", manifest.ends()));
-    if (manifest.has("cluster", "paused_until")) {
-      update(connection, END_PAUSES_FOR_A_TIME);
+    if (manifest.hasColumn("cluster", "paused_until")) {
+      update(connection, END_TIMED_PAUSES_SQL);
     }
     recordEvents(
-        at, "cluster.paused", old, update(connection, PAUSE, BY.kind(), BY.name(), now, old));
-    recordEvents(at, "failover.abandoned", over, update(connection, END_FAILOVERS, now, over));
-    String orders = END_OPERATIONS.formatted(manifest.has("operation", "successor") ? BEGUN : "");
+        at,
+        "cluster.paused",
+        pauseReason,
+        update(connection, PAUSE_SQL, ACTOR.kind(), ACTOR.name(), now, pauseReason));
     recordEvents(
-        at, "order.abandoned", over, update(connection, orders, now, over, manifest.takenAt()));
-    if (manifest.has("appointment", "ended_at")) {
-      recordEvents(at, "order.abandoned", over, update(connection, END_APPOINTMENTS, now, over));
+        at,
+        "failover.abandoned",
+        abandonReason,
+        update(connection, END_FAILOVERS_SQL, now, abandonReason));
+    String endOperationsSql =
+        END_OPERATIONS_SQL.formatted(
+            manifest.hasColumn("operation", "successor") ? STARTED_CONDITION : "");
+    recordEvents(
+        at,
+        "order.abandoned",
+        abandonReason,
+        update(connection, endOperationsSql, now, abandonReason, manifest.takenAt()));
+    if (manifest.hasColumn("appointment", "ended_at")) {
+      recordEvents(
+          at,
+          "order.abandoned",
+          abandonReason,
+          update(connection, END_APPOINTMENTS_SQL, now, abandonReason));
     }
-    if (manifest.has("region_move", "held")) {
-      for (String move : update(connection, HOLD_MOVES)) {
+    if (manifest.hasColumn("region_move", "held")) {
+      for (String moveId : update(connection, HOLD_MOVES_SQL)) {
         addEvent(
-            at, "system", "fleet.region_move_changed", from + ": paused", Map.of("move", move));
+            at, "system", "fleet.region_move_changed", from + ": paused", Map.of("move", moveId));
       }
     }
   }
 
   /** Records the changes as history events. */
-  void recordEvents(DataSource control) throws SQLException {
-    new StandaloneHistory(control, "restore", time).append(events);
+  void recordEvents(DataSource controlDatabase) throws SQLException {
+    new StandaloneHistory(controlDatabase, "restore", time).append(events);
   }
 
-  private void recordEvents(Instant at, String type, String reason, List<String> clusters) {
+  private void recordEvents(Instant occurredAt, String type, String reason, List<String> clusters) {
     for (String cluster : clusters) {
-      addEvent(at, DomainEvent.clusterStream(cluster), type, reason, Map.of("name", cluster));
+      addEvent(
+          occurredAt, DomainEvent.clusterStream(cluster), type, reason, Map.of("name", cluster));
     }
   }
 
   private void addEvent(
-      Instant at, String stream, String type, String reason, Map<String, Object> payload) {
-    events.add(new DomainEvent(idGenerator.next(), stream, type, at, BY, null, reason, payload));
+      Instant occurredAt, String stream, String type, String reason, Map<String, Object> payload) {
+    events.add(
+        new DomainEvent(
+            idGenerator.next(), stream, type, occurredAt, ACTOR, null, reason, payload));
   }
 
   private static List<String> update(Connection connection, String sql, Object... values)

@@ -70,6 +70,6 @@ public final class RestoreCommand implements LauncherCommand {
     Every cluster is paused because its primary and term may be out of date. Check each
     cluster, then resume it. Do not run the original installation at the same time.\
     """
-        .formatted(manifest.takenAt(), manifest.rows(), manifest.events());
+        .formatted(manifest.takenAt(), manifest.rowCount(), manifest.events());
   }
 }

@@ -13,7 +13,7 @@ import org.failoverdashboard.common.postgres.Sql;
 /** Reads the tables, columns and partitions of a control database from its system catalog. */
 final class SchemaCatalog {
   /** Excluded because a restore recreates it. */
-  private static final String MIGRATIONS = "flyway_schema_history";
+  private static final String MIGRATIONS_TABLE = "flyway_schema_history";
 
   private final Connection connection;
 
@@ -25,18 +25,18 @@ final class SchemaCatalog {
   List<String> tables() throws SQLException {
     Set<String> left =
         new TreeSet<>(
-            texts(
+            queryStrings(
                 """
                 select relname from pg_class
                  where relnamespace = 'public'::regnamespace and relkind in ('r', 'p')
                    and not relispartition and relname <> ?\
                 """,
-                MIGRATIONS));
+                MIGRATIONS_TABLE));
     Map<String, List<String>> references = new LinkedHashMap<>();
     for (String table : left) {
-      references.put(table, referredTo(table));
+      references.put(table, referencedTables(table));
     }
-    List<String> ordered = new ArrayList<>();
+    List<String> orderedTables = new ArrayList<>();
     while (!left.isEmpty()) {
       String next =
           left.stream()
@@ -44,15 +44,15 @@ final class SchemaCatalog {
                   references.getOrDefault(table, List.of()).stream().noneMatch(left::contains))
               .findFirst()
               .orElseThrow(() -> new SQLException("tables refer to each other: " + left));
-      ordered.add(next);
+      orderedTables.add(next);
       left.remove(next);
     }
-    return ordered;
+    return orderedTables;
   }
 
   /** Ignores deferred constraints, which do not affect the load order. */
-  private List<String> referredTo(String table) throws SQLException {
-    return texts(
+  private List<String> referencedTables(String table) throws SQLException {
+    return queryStrings(
         """
         select confrelid::regclass::text from pg_constraint
          where contype = 'f' and not condeferred and conrelid = ?::regclass and confrelid <> conrelid\
@@ -62,7 +62,7 @@ final class SchemaCatalog {
 
   /** Returns the non-generated columns in order. */
   List<String> columns(String table) throws SQLException {
-    return texts(
+    return queryStrings(
         """
         select attname from pg_attribute
          where attrelid = ?::regclass and attnum > 0 and not attisdropped and attgenerated = ''
@@ -72,14 +72,14 @@ final class SchemaCatalog {
   }
 
   List<String> partitions(String table) throws SQLException {
-    return texts(
+    return queryStrings(
         "select inhrelid::regclass::text from pg_inherits where inhparent = ?::regclass order by 1",
         table);
   }
 
   /** Returns the identity columns. */
-  List<String> identities(String table) throws SQLException {
-    return texts(
+  List<String> identityColumns(String table) throws SQLException {
+    return queryStrings(
         """
         select attname from pg_attribute
          where attrelid = ?::regclass and attnum > 0 and not attisdropped and attidentity <> ''\
@@ -88,7 +88,7 @@ final class SchemaCatalog {
   }
 
   String schemaVersion() throws SQLException {
-    return texts(
+    return queryStrings(
             """
             select version from flyway_schema_history
              where success and version is not null order by installed_rank desc limit 1\
@@ -96,7 +96,7 @@ final class SchemaCatalog {
         .getFirst();
   }
 
-  private List<String> texts(String sql, Object... parameters) throws SQLException {
+  private List<String> queryStrings(String sql, Object... parameters) throws SQLException {
     return Sql.list(connection, sql, row -> row.getString(1), parameters);
   }
 }

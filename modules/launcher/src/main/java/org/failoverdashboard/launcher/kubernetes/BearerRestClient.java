@@ -20,20 +20,20 @@ import org.failoverdashboard.common.network.TrustedCertificates;
  */
 final class BearerRestClient {
   private static final JsonMapper JSON = new JsonMapper();
-  private static final Duration LIMIT = Duration.ofSeconds(5);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
   private final BoundedHttpClient http;
-  private final URI base;
+  private final URI baseUri;
   private final Path token;
 
   /**
-   * @param authorities a PEM file with additional CA certificates
+   * @param caFile a PEM file with additional CA certificates
    */
-  BearerRestClient(URI base, Path token, Optional<Path> authorities) {
+  BearerRestClient(URI baseUri, Path token, Optional<Path> caFile) {
     this.http =
         BoundedHttpClient.create(
-            TrustedCertificates.sslContext(authorities, "The certificate of " + base), null);
-    this.base = base;
+            TrustedCertificates.sslContext(caFile, "The certificate of " + baseUri), null);
+    this.baseUri = baseUri;
     this.token = token;
   }
 
@@ -43,10 +43,10 @@ final class BearerRestClient {
    * @throws IOException if the request fails
    */
   Optional<JsonNode> get(String path) throws IOException {
-    HttpResponse<String> answer = exchange("GET", path, "");
-    return answer.statusCode() == 404
+    HttpResponse<String> response = exchange("GET", path, "");
+    return response.statusCode() == 404
         ? Optional.empty()
-        : Optional.of(JSON.readTree(accepted(answer)));
+        : Optional.of(JSON.readTree(requireSuccess(response)));
   }
 
   /**
@@ -55,20 +55,20 @@ final class BearerRestClient {
    * @return false on a concurrent modification (HTTP 409)
    * @throws IOException if the request fails
    */
-  boolean change(String method, String path, JsonNode document) throws IOException {
-    HttpResponse<String> answer = exchange(method, path, document.toString());
-    if (answer.statusCode() == 409) {
+  boolean modify(String method, String path, JsonNode document) throws IOException {
+    HttpResponse<String> response = exchange(method, path, document.toString());
+    if (response.statusCode() == 409) {
       return false;
     }
-    accepted(answer);
+    requireSuccess(response);
     return true;
   }
 
   private HttpResponse<String> exchange(String method, String path, String body)
       throws IOException {
     HttpRequest request =
-        HttpRequest.newBuilder(base.resolve(path))
-            .timeout(LIMIT)
+        HttpRequest.newBuilder(baseUri.resolve(path))
+            .timeout(REQUEST_TIMEOUT)
             .header("Authorization", "Bearer " + Files.readString(token).strip())
             .header("Accept", "application/json")
             .header("Content-Type", "application/json")
@@ -82,12 +82,12 @@ final class BearerRestClient {
     }
   }
 
-  private static String accepted(HttpResponse<String> answer) throws IOException {
-    if (answer.statusCode() / 100 == 2) {
-      return answer.body();
+  private static String requireSuccess(HttpResponse<String> response) throws IOException {
+    if (response.statusCode() / 100 == 2) {
+      return response.body();
     }
     throw new IOException(
         "%s returned HTTP %d: %s"
-            .formatted(answer.uri(), answer.statusCode(), answer.body().strip()));
+            .formatted(response.uri(), response.statusCode(), response.body().strip()));
   }
 }

@@ -24,17 +24,17 @@ import org.failoverdashboard.launcher.CommandContext;
  * endpoint carries its term, so a stale writer cannot route clients back to a former primary.
  */
 public final class KubernetesServiceController {
-  private static final Duration ROUND = Duration.ofSeconds(1);
+  private static final Duration RECONCILE_INTERVAL = Duration.ofSeconds(1);
 
   /** Services and endpoints are checked again after this many rounds, in case they were deleted. */
-  private static final int ROUNDS = 60;
+  private static final int FULL_CHECK_ROUNDS = 60;
 
   private final BearerRestClient dashboard;
   private final BearerRestClient kubernetes;
   private final String namespace;
 
   /** The last route that was checked against Kubernetes, by cluster name. */
-  private final Map<String, Route> checked = new HashMap<>();
+  private final Map<String, Route> verifiedRoutes = new HashMap<>();
 
   private long round;
 
@@ -42,20 +42,21 @@ public final class KubernetesServiceController {
   private record Route(String id, long term, String node, Set<InetAddress> addresses, int port) {}
 
   /**
-   * @param dashboard the URL of a Failover Dashboard instance
+   * @param dashboardUri the URL of a Failover Dashboard instance
    * @param key a file with an API key that can view the clusters
-   * @param kubernetes the URL of the Kubernetes API
-   * @param account the service account directory with token, ca.crt and namespace
+   * @param kubernetesUri the URL of the Kubernetes API
+   * @param serviceAccountDirectory the service account directory with token, ca.crt and namespace
    */
-  public KubernetesServiceController(URI dashboard, Path key, URI kubernetes, Path account)
+  public KubernetesServiceController(
+      URI dashboardUri, Path key, URI kubernetesUri, Path serviceAccountDirectory)
       throws IOException {
-    this.dashboard = new BearerRestClient(dashboard, key, Optional.empty());
+    this.dashboard = new BearerRestClient(dashboardUri, key, Optional.empty());
     this.kubernetes =
         new BearerRestClient(
-            kubernetes,
-            account.resolve("token"),
-            Optional.of(account.resolve("ca.crt")).filter(Files::exists));
-    this.namespace = Files.readString(account.resolve("namespace")).strip();
+            kubernetesUri,
+            serviceAccountDirectory.resolve("token"),
+            Optional.of(serviceAccountDirectory.resolve("ca.crt")).filter(Files::exists));
+    this.namespace = Files.readString(serviceAccountDirectory.resolve("namespace")).strip();
   }
 
   /** Runs until the process is terminated. */
@@ -63,13 +64,13 @@ public final class KubernetesServiceController {
     Set<String> before = Set.of();
     while (true) {
       Set<String> messages = new HashSet<>(reconcile());
-      Set<String> told = before;
+      Set<String> previousMessages = before;
       messages.stream()
-          .filter(each -> !told.contains(each))
+          .filter(message -> !previousMessages.contains(message))
           .forEach(commandContext.console()::print);
       before = messages;
 
-      commandContext.pause(ROUND);
+      commandContext.pause(RECONCILE_INTERVAL);
     }
   }
 
@@ -79,33 +80,33 @@ public final class KubernetesServiceController {
    * @return a message for each change or failure
    */
   public List<String> reconcile() {
-    if (++round % ROUNDS == 0) {
-      checked.clear();
+    if (++round % FULL_CHECK_ROUNDS == 0) {
+      verifiedRoutes.clear();
     }
     List<String> messages = new ArrayList<>();
     try {
-      Map<String, JsonNode> declared = new HashMap<>();
+      Map<String, JsonNode> nodesByCluster = new HashMap<>();
       for (JsonNode cluster : fetchClusters("/api/v1/inventory")) {
-        declared.put(cluster.path("name").asText(), cluster.path("nodes"));
+        nodesByCluster.put(cluster.path("name").asText(), cluster.path("nodes"));
       }
       for (JsonNode cluster : fetchClusters("/api/v1/status")) {
         String name = cluster.path("name").asText();
         try {
           Route route =
-              route(cluster, declared.getOrDefault(name, cluster.path("none"))).orElse(null);
+              route(cluster, nodesByCluster.getOrDefault(name, cluster.path("none"))).orElse(null);
           if (route != null
-              && !route.equals(checked.get(name))
+              && !route.equals(verifiedRoutes.get(name))
               && (route.addresses().isEmpty()
                   ? withdraw(name, route, messages)
                   : apply(name, route, messages))) {
-            checked.put(name, route);
+            verifiedRoutes.put(name, route);
           }
-        } catch (IOException refused) {
-          messages.add("Could not update the Service of %s: %s".formatted(name, refused));
+        } catch (IOException clusterFailure) {
+          messages.add("Could not update the Service of %s: %s".formatted(name, clusterFailure));
         }
       }
-    } catch (IOException away) {
-      messages.add("Cannot get the current primaries from Failover Dashboard: " + away);
+    } catch (IOException unavailable) {
+      messages.add("Cannot get the current primaries from Failover Dashboard: " + unavailable);
     }
     return messages;
   }
@@ -118,11 +119,11 @@ public final class KubernetesServiceController {
     for (JsonNode node : cluster.path("nodes")) {
       if (node.path("name").equals(cluster.path("primary"))) {
         String state = node.path("state").asText();
-        boolean maintained =
+        boolean primaryInMaintenance =
             state.equals("MAINTENANCE")
                 && node.path("role").asText().equals("primary")
                 && node.hasNonNull("round_trip_ms");
-        return state.equals("PRIMARY") || maintained || node.hasNonNull("simulated");
+        return state.equals("PRIMARY") || primaryInMaintenance || node.hasNonNull("simulated");
       }
     }
     return false;
@@ -150,7 +151,7 @@ public final class KubernetesServiceController {
                 term,
                 node.path("name").asText(),
                 Set.copyOf(List.of(InetAddress.getAllByName(node.path("host").asText()))),
-                node.path("port").asInt(PrimaryEndpoint.POSTGRES)));
+                node.path("port").asInt(PrimaryEndpoint.POSTGRES_PORT)));
       }
     }
     return Optional.empty();
@@ -159,13 +160,13 @@ public final class KubernetesServiceController {
   /** Stops routing to a standby cluster. Returns false if that must be retried. */
   private boolean withdraw(String cluster, Route route, List<String> messages) throws IOException {
     String name = PrimaryService.name(cluster);
-    String path = slices() + "/" + name;
+    String path = slicesPath() + "/" + name;
     Optional<ObjectNode> next =
         kubernetes
             .get(path)
-            .flatMap(slice -> PrimaryEndpoint.withdrawn(slice, route.id(), route.term()));
+            .flatMap(slice -> PrimaryEndpoint.withdrawnCopy(slice, route.id(), route.term()));
     if (next.isPresent()) {
-      if (!kubernetes.change("PUT", path, next.get())) {
+      if (!kubernetes.modify("PUT", path, next.get())) {
         return false;
       }
       messages.add(
@@ -178,20 +179,22 @@ public final class KubernetesServiceController {
   private boolean apply(String cluster, Route route, List<String> messages) throws IOException {
     String name = PrimaryService.name(cluster);
     JsonNode service = getOrCreateService(name);
-    Optional<JsonNode> slice = kubernetes.get(slices() + "/" + name);
-    Optional<JsonNode> ours = slice.filter(PrimaryEndpoint::isManaged);
-    Optional<String> conflict = PrimaryService.conflict(service, ours.isPresent());
+    Optional<JsonNode> slice = kubernetes.get(slicesPath() + "/" + name);
+    Optional<JsonNode> managedSlice = slice.filter(PrimaryEndpoint::isManaged);
+    Optional<String> conflict = PrimaryService.findConflict(service, managedSlice.isPresent());
     if (conflict.isPresent()) {
       messages.add(conflict.get());
       // A slice that is no longer updated would route to a former primary after a failover.
-      return ours.isEmpty()
-          || kubernetes.change(
-              "DELETE", slices() + "/" + name, PrimaryEndpoint.removalOf(ours.get()));
+      return managedSlice.isEmpty()
+          || kubernetes.modify(
+              "DELETE",
+              slicesPath() + "/" + name,
+              PrimaryEndpoint.deleteOptionsFor(managedSlice.get()));
     }
-    InetAddress address = PrimaryService.choose(service, route.addresses());
+    InetAddress address = PrimaryService.chooseAddress(service, route.addresses());
     PrimaryEndpoint endpoint =
         new PrimaryEndpoint(cluster, route.id(), route.term(), route.node(), address, route.port());
-    boolean outdated = slice.filter(endpoint::needsNoChangeOf).isEmpty();
+    boolean outdated = slice.filter(endpoint::isUpToDate).isEmpty();
     // Even an unusable address is written, because it replaces that of the former primary.
     if (outdated && !write(endpoint, slice)) {
       return false;
@@ -207,11 +210,11 @@ public final class KubernetesServiceController {
   }
 
   private JsonNode getOrCreateService(String name) throws IOException {
-    String services = "/api/v1/namespaces/" + namespace + "/services";
-    Optional<JsonNode> service = kubernetes.get(services + "/" + name);
+    String servicesPath = "/api/v1/namespaces/" + namespace + "/services";
+    Optional<JsonNode> service = kubernetes.get(servicesPath + "/" + name);
     if (service.isEmpty()) {
-      kubernetes.change("POST", services, PrimaryService.create(name));
-      service = kubernetes.get(services + "/" + name);
+      kubernetes.modify("POST", servicesPath, PrimaryService.create(name));
+      service = kubernetes.get(servicesPath + "/" + name);
     }
     return service.orElseThrow(() -> new IOException(name + " was deleted after its creation"));
   }
@@ -221,17 +224,17 @@ public final class KubernetesServiceController {
       throws IOException {
 
     if (slice.isEmpty()) {
-      return kubernetes.change("POST", slices(), primaryEndpoint.newSlice());
+      return kubernetes.modify("POST", slicesPath(), primaryEndpoint.newSlice());
     }
-    String place = slices() + "/" + primaryEndpoint.service();
-    if (primaryEndpoint.isOfOtherTypeThan(slice.get())) {
-      kubernetes.change("DELETE", place, PrimaryEndpoint.removalOf(slice.get()));
+    String slicePath = slicesPath() + "/" + primaryEndpoint.serviceName();
+    if (primaryEndpoint.hasDifferentAddressType(slice.get())) {
+      kubernetes.modify("DELETE", slicePath, PrimaryEndpoint.deleteOptionsFor(slice.get()));
       return false;
     }
-    return kubernetes.change("PUT", place, primaryEndpoint.sliceAfter(slice.get()));
+    return kubernetes.modify("PUT", slicePath, primaryEndpoint.replacementFor(slice.get()));
   }
 
-  private String slices() {
+  private String slicesPath() {
     return "/apis/discovery.k8s.io/v1/namespaces/" + namespace + "/endpointslices";
   }
 }

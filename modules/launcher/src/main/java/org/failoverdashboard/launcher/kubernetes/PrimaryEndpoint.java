@@ -21,16 +21,16 @@ record PrimaryEndpoint(
     String cluster, String id, long term, String node, InetAddress address, int port) {
   private static final JsonMapper JSON = new JsonMapper();
   private static final String CLUSTER = "failover-dashboard/cluster";
-  private static final String TERM = "failover-dashboard/term";
-  private static final Pattern ZEROS = Pattern.compile("(^|:)0(:0)+(:|$)");
-  private static final String READY = "/endpoints/0/conditions/ready";
-  static final int POSTGRES = 5432;
+  private static final String TERM_ANNOTATION = "failover-dashboard/term";
+  private static final Pattern ZERO_RUN_PATTERN = Pattern.compile("(^|:)0(:0)+(:|$)");
+  private static final String READY_POINTER = "/endpoints/0/conditions/ready";
+  static final int POSTGRES_PORT = 5432;
 
   /** The EndpointSlice fields that affect clients. */
-  private static final List<String> NOTICED =
-      List.of("/addressType", "/endpoints/0/addresses/0", "/ports/0/port", READY);
+  private static final List<String> COMPARED_POINTERS =
+      List.of("/addressType", "/endpoints/0/addresses/0", "/ports/0/port", READY_POINTER);
 
-  String service() {
+  String serviceName() {
     return PrimaryService.name(cluster);
   }
 
@@ -39,12 +39,12 @@ record PrimaryEndpoint(
         JSON.createObjectNode()
             .put("apiVersion", "discovery.k8s.io/v1")
             .put("kind", "EndpointSlice");
-    ObjectNode metadata = slice.withObject("metadata").put("name", service());
+    ObjectNode metadata = slice.withObject("metadata").put("name", serviceName());
     metadata
         .withObject("labels")
-        .put("kubernetes.io/service-name", service())
+        .put("kubernetes.io/service-name", serviceName())
         .put("endpointslice.kubernetes.io/managed-by", "failover-dashboard");
-    metadata.withObject("annotations").put(CLUSTER, id).put(TERM, Long.toString(term));
+    metadata.withObject("annotations").put(CLUSTER, id).put(TERM_ANNOTATION, Long.toString(term));
     slice.put("addressType", PrimaryService.family(address));
     slice.withArray("ports").add(port(port));
     ObjectNode endpoint = slice.withArray("endpoints").addObject();
@@ -55,34 +55,38 @@ record PrimaryEndpoint(
 
   /** Compresses IPv6 zeros (RFC 5952, 4.2), which Kubernetes requires and Java does not do. */
   private String canonicalAddress() {
-    String written = address.getHostAddress();
-    return ZEROS
-        .matcher(written)
+    String hostAddress = address.getHostAddress();
+    return ZERO_RUN_PATTERN
+        .matcher(hostAddress)
         .results()
-        .reduce((first, later) -> zeros(later) > zeros(first) ? later : first)
-        .map(run -> written.substring(0, run.start()) + "::" + written.substring(run.end()))
-        .orElse(written);
+        .reduce((first, second) -> countZeros(second) > countZeros(first) ? second : first)
+        .map(zeroRun ->
+            hostAddress.substring(0, zeroRun.start()) + "::" + hostAddress.substring(zeroRun.end()))
+        .orElse(hostAddress);
   }
 
-  private static long zeros(MatchResult run) {
-    return run.group().chars().filter(letter -> letter == '0').count();
+  private static long countZeros(MatchResult zeroRun) {
+    return zeroRun.group().chars().filter(character -> character == '0').count();
   }
 
   /** Whether the slice already routes to this primary or to a newer one. */
-  boolean needsNoChangeOf(JsonNode slice) {
-    int later = compare(slice, id, term);
-    ObjectNode ours = newSlice();
-    return later > 0
-        || later == 0
-            && NOTICED.stream()
-                .allMatch(place -> slice.at(place).asText().equals(ours.at(place).asText()));
+  boolean isUpToDate(JsonNode slice) {
+    int comparison = compare(slice, id, term);
+    ObjectNode desiredSlice = newSlice();
+    return comparison > 0
+        || comparison == 0
+            && COMPARED_POINTERS.stream()
+                .allMatch(pointer ->
+                    slice.at(pointer).asText().equals(desiredSlice.at(pointer).asText()));
   }
 
   /** Positive if the slice was written for a later term or a later cluster of the same name. */
   private static int compare(JsonNode slice, String id, long term) {
-    JsonNode written = slice.path("metadata").path("annotations");
-    int later = written.path(CLUSTER).asText().compareTo(id);
-    return later != 0 ? later : Long.compare(written.path(TERM).asLong(), term);
+    JsonNode annotations = slice.path("metadata").path("annotations");
+    int comparison = annotations.path(CLUSTER).asText().compareTo(id);
+    return comparison != 0
+        ? comparison
+        : Long.compare(annotations.path(TERM_ANNOTATION).asLong(), term);
   }
 
   static boolean isManaged(JsonNode slice) {
@@ -93,38 +97,40 @@ record PrimaryEndpoint(
    * Returns a copy that receives no traffic; empty unless the slice is ours and from an earlier
    * term.
    */
-  static Optional<ObjectNode> withdrawn(JsonNode slice, String id, long term) {
+  static Optional<ObjectNode> withdrawnCopy(JsonNode slice, String id, long term) {
     if (!isManaged(slice) || compare(slice, id, term) >= 0) {
       return Optional.empty();
     }
     ObjectNode next = slice.deepCopy();
-    next.withObject("/metadata/annotations").put(CLUSTER, id).put(TERM, Long.toString(term));
+    next.withObject("/metadata/annotations")
+        .put(CLUSTER, id)
+        .put(TERM_ANNOTATION, Long.toString(term));
     next.path("endpoints")
         .forEach(endpoint -> endpoint.withObject("conditions").put("ready", false));
     return Optional.of(next);
   }
 
   /** Returns a replacement that Kubernetes rejects if the slice has changed since it was read. */
-  ObjectNode sliceAfter(JsonNode slice) {
+  ObjectNode replacementFor(JsonNode slice) {
     ObjectNode next = newSlice();
-    next.withObject("metadata").put("resourceVersion", version(slice));
+    next.withObject("metadata").put("resourceVersion", resourceVersion(slice));
     return next;
   }
 
   /** The address type is immutable, so a change requires a new slice. */
-  boolean isOfOtherTypeThan(JsonNode slice) {
+  boolean hasDifferentAddressType(JsonNode slice) {
     return !slice.path("addressType").equals(newSlice().path("addressType"));
   }
 
   /** Returns options that delete the slice only if it is unchanged. */
-  static ObjectNode removalOf(JsonNode slice) {
+  static ObjectNode deleteOptionsFor(JsonNode slice) {
     ObjectNode options =
         JSON.createObjectNode().put("apiVersion", "v1").put("kind", "DeleteOptions");
-    options.withObject("preconditions").put("resourceVersion", version(slice));
+    options.withObject("preconditions").put("resourceVersion", resourceVersion(slice));
     return options;
   }
 
-  private static String version(JsonNode slice) {
+  private static String resourceVersion(JsonNode slice) {
     return slice.path("metadata").path("resourceVersion").asText();
   }
 
@@ -134,6 +140,6 @@ record PrimaryEndpoint(
 
   @Override
   public String toString() {
-    return "%s routes to %s (%s, port %d)".formatted(service(), node, canonicalAddress(), port);
+    return "%s routes to %s (%s, port %d)".formatted(serviceName(), node, canonicalAddress(), port);
   }
 }

@@ -13,8 +13,8 @@ import java.util.zip.CRC32;
 
 /** Names, builds and checks the Kubernetes Service of a cluster. */
 final class PrimaryService {
-  private static final String LABEL = "app.kubernetes.io/managed-by";
-  private static final String OWNER = "failover-dashboard";
+  private static final String MANAGED_BY_LABEL = "app.kubernetes.io/managed-by";
+  private static final String MANAGED_BY_VALUE = "failover-dashboard";
   private static final int MAX_NAME_LENGTH = 63;
 
   private PrimaryService() {}
@@ -34,38 +34,47 @@ final class PrimaryService {
   static ObjectNode create(String name) {
     ObjectNode service =
         JsonNodeFactory.instance.objectNode().put("apiVersion", "v1").put("kind", "Service");
-    service.withObject("metadata").put("name", name).withObject("labels").put(LABEL, OWNER);
+    service
+        .withObject("metadata")
+        .put("name", name)
+        .withObject("labels")
+        .put(MANAGED_BY_LABEL, MANAGED_BY_VALUE);
     service
         .withObject("spec")
         .withArray("ports")
-        .add(PrimaryEndpoint.port(PrimaryEndpoint.POSTGRES));
+        .add(PrimaryEndpoint.port(PrimaryEndpoint.POSTGRES_PORT));
     return service;
   }
 
   /**
    * Returns why an existing Service must not be used.
    *
-   * @param hasOurSlice identifies Services of earlier releases, which have no label
+   * @param hasManagedSlice identifies Services of earlier releases, which have no label
    */
-  static Optional<String> conflict(JsonNode service, boolean hasOurSlice) {
+  static Optional<String> findConflict(JsonNode service, boolean hasManagedSlice) {
     String name = service.at("/metadata/name").asText();
     if (!service.at("/spec/selector").isEmpty() || service.path("spec").has("externalName")) {
       return Optional.of(
           name
               + " has a selector or an external name, so it routes clients to other servers. Delete that Service.");
     }
-    return hasOurSlice || service.at("/metadata/labels").path(LABEL).asText().equals(OWNER)
+    return hasManagedSlice
+            || service
+                .at("/metadata/labels")
+                .path(MANAGED_BY_LABEL)
+                .asText()
+                .equals(MANAGED_BY_VALUE)
         ? Optional.empty()
         : Optional.of(
             "%s was not created by Failover Dashboard. Delete it, or label it %s=%s."
-                .formatted(name, LABEL, OWNER));
+                .formatted(name, MANAGED_BY_LABEL, MANAGED_BY_VALUE));
   }
 
   /**
    * Prefers the Service's first address family, then the lowest address, so that all instances
    * agree.
    */
-  static InetAddress choose(JsonNode service, Collection<InetAddress> addresses) {
+  static InetAddress chooseAddress(JsonNode service, Collection<InetAddress> addresses) {
     String first = service.at("/spec/ipFamilies/0").asText();
     return addresses.stream()
         .min(

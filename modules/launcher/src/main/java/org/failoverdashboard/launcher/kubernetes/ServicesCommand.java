@@ -14,7 +14,8 @@ import picocli.CommandLine.Option;
     description = "In Kubernetes, maintain a Service that routes to each cluster's primary.")
 public final class ServicesCommand implements LauncherCommand {
   /** The pod's service account credentials (kubernetes.io, "Service Accounts"). */
-  private static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
+  private static final Path SERVICE_ACCOUNT_DIRECTORY =
+      Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
 
   @Option(
       names = "--key-file",
@@ -31,14 +32,18 @@ public final class ServicesCommand implements LauncherCommand {
           "./failover services must run in a Kubernetes pod. See docs/getting-started/installation.md.");
     }
     String port = commandContext.variables().getOrDefault("KUBERNETES_SERVICE_PORT", "443");
-    URI kubernetes =
+    URI kubernetesUri =
         URI.create("https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port);
     try {
-      new KubernetesServiceController(commandContext.http(), keyFile, kubernetes, ACCOUNT)
+      new KubernetesServiceController(
+              commandContext.http(), keyFile, kubernetesUri, SERVICE_ACCOUNT_DIRECTORY)
           .runForever(commandContext);
     } catch (IOException e) {
       throw new LauncherException(
-          "Cannot read " + ACCOUNT + ". Mount the service account token in the pod.", e);
+          "Cannot read "
+              + SERVICE_ACCOUNT_DIRECTORY
+              + ". Mount the service account token in the pod.",
+          e);
     }
   }
 }

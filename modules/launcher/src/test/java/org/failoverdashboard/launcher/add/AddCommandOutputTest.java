@@ -16,11 +16,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class AddCommandOutputTest {
-  private static final ServerArgument SERVER_ARGUMENT = ServerArgument.of("db1:5433");
-  private static final String SWITCHED_OFF =
+  private static final ServerArgument SERVER_ARGUMENT = ServerArgument.parse("db1:5433");
+  private static final String FAILOVER_OFF_FINDING =
       "{'check':'automatic-failover-off','severity':'FORBIDS_FAILOVER','node':null,"
           + "'consequence':'Nobody.','remedy':'Switch it on.','statement':null}";
-  private static final String WATERMARK =
+  private static final String NO_REWIND_FINDING =
       "{'check':'no-rewind','severity':'LONG_WAY_BACK','node':'a','consequence':'A copy.',"
           + "'remedy':'Hints.','statement':'ALTER SYSTEM SET wal_log_hints = on'}";
 
@@ -28,12 +28,12 @@ class AddCommandOutputTest {
     return report(ready, findings, "{'decision':{'outcome':'FAIL_OVER'}}");
   }
 
-  private static String report(String ready, String findings, String explained)
+  private static String report(String ready, String findings, String explanation)
       throws JsonProcessingException {
-    return AddCommandOutput.of(
+    return AddCommandOutput.describeReadiness(
         "billing",
         json("{'ready':" + ready + ",'findings':[" + findings + "]}"),
-        json(explained),
+        json(explanation),
         SERVER_ARGUMENT);
   }
 
@@ -43,7 +43,7 @@ class AddCommandOutputTest {
 
   @Test
   void printsStatementAndNodeForEachFinding() throws JsonProcessingException {
-    assertThat(report("true", WATERMARK))
+    assertThat(report("true", NO_REWIND_FINDING))
         .contains("delays rejoin: A copy.", "In psql on a:\n    ALTER SYSTEM SET wal")
         .endsWith("billing could be failed over now.");
   }
@@ -51,28 +51,32 @@ class AddCommandOutputTest {
   /** Findings last, and a cool-down passes. */
   @Test
   void reportsTemporaryFailoverBlock() throws JsonProcessingException {
-    String refused = "{'decision':{'outcome':'REFUSE','reason':'it cools down'},'acts_in_ms':%s}";
+    String refusalJson =
+        "{'decision':{'outcome':'REFUSE','reason':'it cools down'},'acts_in_ms':%s}";
 
-    assertThat(report("true", "", refused.formatted(30_001)))
+    assertThat(report("true", "", refusalJson.formatted(30_001)))
         .isEqualTo("billing is ready, but failover is delayed for 31 s: it cools down.");
-    assertThat(report("true", "", refused.formatted("null")))
+    assertThat(report("true", "", refusalJson.formatted("null")))
         .isEqualTo("billing is ready, but failover is currently blocked: it cools down.");
   }
 
   @Test
   void offersAutomaticFailoverWhenOtherwiseReady() throws JsonProcessingException {
-    assertThat(report("false", SWITCHED_OFF + "," + WATERMARK))
+    assertThat(report("false", FAILOVER_OFF_FINDING + "," + NO_REWIND_FINDING))
         .endsWith("./failover add db1:5433 --automatic on");
-    assertThat(report("false", SWITCHED_OFF + "," + SWITCHED_OFF.replace("automatic", "x")))
+    assertThat(
+            report(
+                "false",
+                FAILOVER_OFF_FINDING + "," + FAILOVER_OFF_FINDING.replace("automatic", "x")))
         .endsWith("then run this again.")
         .doesNotContain("null");
   }
 
   @Test
   void offersDataLossPolicyOptions() throws JsonProcessingException {
-    String loss = SWITCHED_OFF.replace("automatic-failover-off", "loss-not-allowed");
+    String lossFinding = FAILOVER_OFF_FINDING.replace("automatic-failover-off", "loss-not-allowed");
 
-    assertThat(report("false", SWITCHED_OFF + "," + loss))
+    assertThat(report("false", FAILOVER_OFF_FINDING + "," + lossFinding))
         .contains(
             "./failover add db1:5433 --lose-nothing on ",
             "./failover add db1:5433 --max-loss-bytes 16777216 ");
@@ -80,7 +84,7 @@ class AddCommandOutputTest {
 
   @Test
   void blockedCommitsDoNotPreventFailover() throws JsonProcessingException {
-    assertThat(report("false", WATERMARK.replace("LONG_WAY_BACK", "HOLDS_WRITES_UP")))
+    assertThat(report("false", NO_REWIND_FINDING.replace("LONG_WAY_BACK", "HOLDS_WRITES_UP")))
         .contains("billing would fail over, but commits would then block.");
   }
 
@@ -89,7 +93,8 @@ class AddCommandOutputTest {
     String nodes =
         "{'name':'billing-1','host':'10.1.0.4','port':5432},{'name':'billing-2','host':'10.2.0.4','port':5432}";
 
-    String lines = AddCommandOutput.haproxy(json("{'name':'billing','nodes':[" + nodes + "]}"));
+    String lines =
+        AddCommandOutput.haproxyLines(json("{'name':'billing','nodes':[" + nodes + "]}"));
 
     assertThat(Files.readString(Path.of("../../docs/getting-started/quickstart.md")))
         .contains(lines.substring(lines.indexOf("  server")).indent(3));
@@ -108,6 +113,6 @@ class AddCommandOutputTest {
   @ParameterizedTest
   @ValueSource(strings = {":5432", "db1:", "db1:x"})
   void rejectsInvalidServerAddress(String text) {
-    assertThatThrownBy(() -> ServerArgument.of(text)).isInstanceOf(LauncherException.class);
+    assertThatThrownBy(() -> ServerArgument.parse(text)).isInstanceOf(LauncherException.class);
   }
 }

@@ -26,66 +26,69 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the command against a stub of the REST API. */
 class AddCommandTest {
-  private static final String FOUND =
+  private static final String DISCOVERY_JSON =
       """
       {"created":false,"complete":%s,"notes":["billing-2 is away"],"cluster":{"name":"billing","nodes":
       [{"name":"billing-1","role":"primary","host":"10.1.0.4","port":5432,"region":"fsn1"}]}}\
       """;
-  private static final String KNOWN =
+  private static final String INVENTORY_JSON =
       """
       {"clusters":[{"name":"billing","nodes":[{"host":"10.1.0.4","port":5432}]}]}\
       """;
 
-  private final Map<String, String> answers = new HashMap<>();
+  private final Map<String, String> responses = new HashMap<>();
   private final List<String> queries = new ArrayList<>();
-  private final List<String> sent = new ArrayList<>();
-  private HttpServer program;
-  private final ByteArrayOutputStream said = new ByteArrayOutputStream();
+  private final List<String> sentRequests = new ArrayList<>();
+  private HttpServer server;
+  private final ByteArrayOutputStream output = new ByteArrayOutputStream();
   private boolean ready = true;
-  private int looks;
+  private int readinessPolls;
 
   @BeforeEach
-  void answer() throws IOException {
-    program = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    program.createContext("/api/v1/", this::answer);
-    program.start();
-    answers.put("GET /inventory", "{\"clusters\":[]}");
-    answers.put("GET /admission", "{\"sql\":\"CREATE ROLE x;\",\"command\":\"echo 'hostssl x'\"}");
-    answers.put("POST /clusters", "{}");
-    answers.put("GET /clusters/billing", "{}");
-    answers.put("GET /clusters/billing/policy", "{\"automatic_failover\":false,\"warm_up_ms\":7}");
-    answers.put("PUT /clusters/billing/policy", "{}");
+  void serveResponses() throws IOException {
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext("/api/v1/", this::serveResponses);
+    server.start();
+    responses.put("GET /inventory", "{\"clusters\":[]}");
+    responses.put(
+        "GET /admission", "{\"sql\":\"CREATE ROLE x;\",\"command\":\"echo 'hostssl x'\"}");
+    responses.put("POST /clusters", "{}");
+    responses.put("GET /clusters/billing", "{}");
+    responses.put(
+        "GET /clusters/billing/policy", "{\"automatic_failover\":false,\"warm_up_ms\":7}");
+    responses.put("PUT /clusters/billing/policy", "{}");
   }
 
   @AfterEach
-  void end() {
-    program.stop(0);
+  void stopServer() {
+    server.stop(0);
   }
 
-  private synchronized void answer(HttpExchange exchange) throws IOException {
-    String asked =
+  private synchronized void serveResponses(HttpExchange exchange) throws IOException {
+    String request =
         exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath().substring(7);
-    queries.add(asked + "?" + exchange.getRequestURI().getQuery());
+    queries.add(request + "?" + exchange.getRequestURI().getQuery());
     String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
     if (!exchange.getRequestMethod().equals("GET")) {
-      sent.add((asked + " " + body).strip());
+      sentRequests.add((request + " " + body).strip());
     }
-    String known =
-        asked.endsWith("/readiness")
-            ? "{\"ready\":%s,\"asked_at\":\"%d\",\"findings\":[]}".formatted(ready, looks++)
-            : answers.get(asked);
-    byte[] answer = String.valueOf(known).getBytes(UTF_8);
+    String responseJson =
+        request.endsWith("/readiness")
+            ? "{\"ready\":%s,\"asked_at\":\"%d\",\"findings\":[]}"
+                .formatted(ready, readinessPolls++)
+            : responses.get(request);
+    byte[] responseBytes = String.valueOf(responseJson).getBytes(UTF_8);
     exchange.getResponseHeaders().add("ETag", "\"3\"");
-    exchange.sendResponseHeaders(known == null ? 404 : 200, answer.length);
-    exchange.getResponseBody().write(answer);
+    exchange.sendResponseHeaders(responseJson == null ? 404 : 200, responseBytes.length);
+    exchange.getResponseBody().write(responseBytes);
     exchange.close();
   }
 
-  private void add(String... options) {
+  private void runAdd(String... options) {
     Map<String, String> variables =
         Map.of(
             "FAILOVER_HTTP_PORT",
-            Integer.toString(program.getAddress().getPort()),
+            Integer.toString(server.getAddress().getPort()),
             "FAILOVER_ADMIN_PASSWORD",
             "admin",
             "PGPASSWORD",
@@ -93,37 +96,37 @@ class AddCommandTest {
     TestEnvironment.run(
         AddCommand.class,
         Stream.concat(Stream.of("10.1.0.4", "--region", "fsn1"), Stream.of(options)).toList(),
-        TestEnvironment.with(variables, new PrintStream(said, true, UTF_8)));
+        TestEnvironment.contextWith(variables, new PrintStream(output, true, UTF_8)));
   }
 
   @Test
   void newClusterHasAutomaticFailoverOff() {
-    answers.put("POST /clusters/discover", FOUND.formatted(true));
+    responses.put("POST /clusters/discover", DISCOVERY_JSON.formatted(true));
 
-    add();
+    runAdd();
 
-    assertThat(sent.getLast())
+    assertThat(sentRequests.getLast())
         .startsWith("POST /clusters {")
         .contains("\"password\":\"s3cret\"", "\"policy\":{\"automatic_failover\":false}");
   }
 
   @Test
   void createsClusterWithRequestedProfile() {
-    answers.put("POST /clusters/discover", FOUND.formatted(true));
+    responses.put("POST /clusters/discover", DISCOVERY_JSON.formatted(true));
 
-    add("--profile", "fastest");
+    runAdd("--profile", "fastest");
 
-    assertThat(sent.getLast())
+    assertThat(sentRequests.getLast())
         .contains("\"policy\":{\"automatic_failover\":false,\"profile\":\"fastest\"}");
   }
 
   @Test
   void changesProfileOfExistingClusterAndKeepsOtherFields() {
-    answers.put("GET /inventory", KNOWN);
+    responses.put("GET /inventory", INVENTORY_JSON);
 
-    add("--profile", "balanced");
+    runAdd("--profile", "balanced");
 
-    assertThat(sent)
+    assertThat(sentRequests)
         .containsExactly(
             "PUT /clusters/billing/policy"
                 + " {\"automatic_failover\":false,\"warm_up_ms\":7,\"profile\":\"balanced\"}");
@@ -132,24 +135,24 @@ class AddCommandTest {
   /** A cluster that Patroni manages is never reported as ready. */
   @Test
   void printsHaproxyLinesForUnreadyCluster() {
-    answers.put("GET /inventory", KNOWN);
+    responses.put("GET /inventory", INVENTORY_JSON);
     ready = false;
 
-    add();
+    runAdd();
 
-    assertThat(said.toString(UTF_8)).contains("HAProxy lines to route clients to the primary");
+    assertThat(output.toString(UTF_8)).contains("HAProxy lines to route clients to the primary");
   }
 
   @Test
   void reportsFailedPrimaryInsteadOfReadiness() {
-    answers.put("GET /inventory", KNOWN);
-    answers.put(
+    responses.put("GET /inventory", INVENTORY_JSON);
+    responses.put(
         "GET /clusters/billing/status",
         "{\"diagnosis\":{\"kind\":\"PRIMARY_DEAD\",\"evidence\":\"a refuses\"}}");
 
-    add();
+    runAdd();
 
-    assertThat(said.toString(UTF_8))
+    assertThat(output.toString(UTF_8))
         .contains("billing has lost its primary: a refuses.")
         .doesNotContain("could be failed over now");
     assertThat(queries).noneMatch(query -> query.contains("readiness"));
@@ -157,30 +160,30 @@ class AddCommandTest {
 
   @Test
   void nothingIsAddedWhileAServerIsMissing() {
-    answers.put("POST /clusters/discover", FOUND.formatted(false));
+    responses.put("POST /clusters/discover", DISCOVERY_JSON.formatted(false));
 
-    assertThatThrownBy(this::add)
+    assertThatThrownBy(this::runAdd)
         .isInstanceOf(LauncherException.class)
         .hasMessageContaining("Nothing was added")
         .hasMessageContaining("CREATE ROLE x;")
         .hasMessageContaining("hostssl x");
-    assertThat(sent).noneMatch(request -> request.startsWith("POST /clusters {"));
+    assertThat(sentRequests).noneMatch(request -> request.startsWith("POST /clusters {"));
     assertThat(queries)
         .as("a host may have several servers, each with a pg_hba.conf")
         .anySatisfy(query -> assertThat(query).startsWith("GET /admission?").contains("port=5432"));
-    add("--incomplete", "on");
-    assertThat(sent.getLast()).startsWith("POST /clusters {");
+    runAdd("--incomplete", "on");
+    assertThat(sentRequests.getLast()).startsWith("POST /clusters {");
   }
 
   @Test
   void rerunChangesOnlyRequestedFields() {
-    answers.put("GET /inventory", KNOWN);
+    responses.put("GET /inventory", INVENTORY_JSON);
 
-    add();
-    assertThat(sent).isEmpty();
+    runAdd();
+    assertThat(sentRequests).isEmpty();
 
-    add("--automatic", "on", "--max-loss-bytes", "16");
-    assertThat(sent)
+    runAdd("--automatic", "on", "--max-loss-bytes", "16");
+    assertThat(sentRequests)
         .containsExactly(
             "PUT /clusters/billing/policy"
                 + " {\"automatic_failover\":true,\"warm_up_ms\":7,\"max_loss_bytes\":16}");
@@ -188,48 +191,48 @@ class AddCommandTest {
 
   @Test
   void loseNothingEnablesSynchronousReplication() {
-    answers.put("GET /clusters/billing/lose-nothing", "{\"summary\":\"Commits wait.\"}");
-    answers.put("GET /inventory", KNOWN);
-    String[] both = {"--lose-nothing", "on", "--automatic", "on"};
-    assertThatThrownBy(() -> add(both)).isInstanceOf(LauncherException.class);
-    assertThat(sent).as("the policy stays where servers refuse").hasSize(1);
-    sent.clear();
-    answers.put("POST /clusters/billing/lose-nothing", "{}");
+    responses.put("GET /clusters/billing/lose-nothing", "{\"summary\":\"Commits wait.\"}");
+    responses.put("GET /inventory", INVENTORY_JSON);
+    String[] bothOptions = {"--lose-nothing", "on", "--automatic", "on"};
+    assertThatThrownBy(() -> runAdd(bothOptions)).isInstanceOf(LauncherException.class);
+    assertThat(sentRequests).as("the policy stays where servers refuse").hasSize(1);
+    sentRequests.clear();
+    responses.put("POST /clusters/billing/lose-nothing", "{}");
 
-    add(both);
+    runAdd(bothOptions);
 
-    assertThat(sent)
+    assertThat(sentRequests)
         .containsExactly(
             "POST /clusters/billing/lose-nothing {}",
             "PUT /clusters/billing/policy {\"automatic_failover\":true,\"warm_up_ms\":7}");
-    assertThatThrownBy(() -> add("--lose-nothing", "on", "--max-loss-bytes", "7"))
+    assertThatThrownBy(() -> runAdd("--lose-nothing", "on", "--max-loss-bytes", "7"))
         .hasMessageContaining("Choose one");
   }
 
   @Test
   void enablesAutomaticFailoverOnlyAfterSynchronousReplication() {
-    answers.put("GET /clusters/billing/lose-nothing", "{\"summary\":\"Commits wait.\"}");
-    answers.put("POST /clusters/discover", FOUND.formatted(true));
+    responses.put("GET /clusters/billing/lose-nothing", "{\"summary\":\"Commits wait.\"}");
+    responses.put("POST /clusters/discover", DISCOVERY_JSON.formatted(true));
 
-    assertThatThrownBy(() -> add("--lose-nothing", "on", "--automatic", "on"))
+    assertThatThrownBy(() -> runAdd("--lose-nothing", "on", "--automatic", "on"))
         .isInstanceOf(LauncherException.class);
 
-    assertThat(sent)
+    assertThat(sentRequests)
         .filteredOn(request -> request.startsWith("POST /clusters {"))
         .singleElement()
         .asString()
         .contains("\"automatic_failover\":false");
-    assertThat(sent.getLast()).startsWith("POST /clusters/billing/lose-nothing");
+    assertThat(sentRequests.getLast()).startsWith("POST /clusters/billing/lose-nothing");
   }
 
   @Test
   void loseNothingRequiresPrimary() {
-    answers.put("GET /inventory", KNOWN);
-    answers.put("GET /clusters/billing/status", "{\"diagnosis\":{\"kind\":\"PRIMARY_DEAD\"}}");
+    responses.put("GET /inventory", INVENTORY_JSON);
+    responses.put("GET /clusters/billing/status", "{\"diagnosis\":{\"kind\":\"PRIMARY_DEAD\"}}");
 
-    assertThatThrownBy(() -> add("--lose-nothing", "on", "--automatic", "on"))
+    assertThatThrownBy(() -> runAdd("--lose-nothing", "on", "--automatic", "on"))
         .hasMessageContaining("needs a primary");
-    assertThat(sent).isEmpty();
+    assertThat(sentRequests).isEmpty();
   }
 
   @ParameterizedTest
@@ -241,46 +244,47 @@ class AddCommandTest {
     "--profile, fast"
   })
   void rejectsInvalidOptionBeforeAnyRequest(String option, String value) {
-    assertThatThrownBy(() -> add(option, value)).hasMessageContaining(option);
+    assertThatThrownBy(() -> runAdd(option, value)).hasMessageContaining(option);
     assertThat(queries).isEmpty();
   }
 
   @Test
   void changesRegionsOfExistingCluster() {
-    answers.put("GET /inventory", KNOWN);
-    answers.put("GET /clusters/billing/nodes/billing-1", "{\"region\":\"fsn1\"}");
-    answers.put("GET /clusters/billing/nodes/billing-2", "{\"region\":\"fsn1\",\"priority\":7}");
-    answers.put("PUT /clusters/billing/nodes/billing-2", "{}");
+    responses.put("GET /inventory", INVENTORY_JSON);
+    responses.put("GET /clusters/billing/nodes/billing-1", "{\"region\":\"fsn1\"}");
+    responses.put("GET /clusters/billing/nodes/billing-2", "{\"region\":\"fsn1\",\"priority\":7}");
+    responses.put("PUT /clusters/billing/nodes/billing-2", "{}");
 
-    add("--regions", "billing-1=fsn1,billing-2=eu-west-1");
+    runAdd("--regions", "billing-1=fsn1,billing-2=eu-west-1");
 
-    assertThat(sent)
+    assertThat(sentRequests)
         .containsExactly(
             "PUT /clusters/billing/nodes/billing-2 {\"region\":\"eu-west-1\",\"priority\":7}");
-    assertThat(said.toString(UTF_8)).contains("Ignored for an existing cluster: --region.");
+    assertThat(output.toString(UTF_8)).contains("Ignored for an existing cluster: --region.");
   }
 
   @Test
   void explainsNextStepForUnknownAddressOfKnownCluster() {
-    answers.put("GET /inventory", KNOWN.replace("10.1.0.4", "10.1.0.5"));
-    answers.put("POST /clusters/discover", FOUND.formatted(true).replace("10.1.0.4", "10.1.0.5"));
+    responses.put("GET /inventory", INVENTORY_JSON.replace("10.1.0.4", "10.1.0.5"));
+    responses.put(
+        "POST /clusters/discover", DISCOVERY_JSON.formatted(true).replace("10.1.0.4", "10.1.0.5"));
 
-    assertThatThrownBy(this::add)
+    assertThatThrownBy(this::runAdd)
         .hasMessageContaining("10.1.0.4 belongs to the cluster billing")
         .hasMessageContaining("To configure it, run ./failover add 10.1.0.5")
         .hasMessageContaining("Inventory > billing > Add a node");
-    assertThat(sent).noneMatch(request -> request.startsWith("POST /clusters {"));
+    assertThat(sentRequests).noneMatch(request -> request.startsWith("POST /clusters {"));
   }
 
   /** What may be lost from now on goes before what might be lost then. */
   @Test
   void loseNothingOffRestoresPreviousSettings() {
-    answers.put("GET /inventory", KNOWN);
-    answers.put("DELETE /clusters/billing/lose-nothing", "{\"changes\":[]}");
+    responses.put("GET /inventory", INVENTORY_JSON);
+    responses.put("DELETE /clusters/billing/lose-nothing", "{\"changes\":[]}");
 
-    add("--lose-nothing", "off", "--max-loss-bytes", "7");
+    runAdd("--lose-nothing", "off", "--max-loss-bytes", "7");
 
-    assertThat(sent)
+    assertThat(sentRequests)
         .containsExactly(
             "DELETE /clusters/billing/lose-nothing",
             "PUT /clusters/billing/policy"

@@ -15,7 +15,7 @@ class DatabasePasswordReaderTest {
   @TempDir private Path directory;
 
   private static String read(Path file) {
-    return DatabasePasswordReader.of(file.toString(), TestEnvironment.here());
+    return DatabasePasswordReader.read(file.toString(), TestEnvironment.defaultContext());
   }
 
   @Test
@@ -25,9 +25,9 @@ class DatabasePasswordReaderTest {
 
   @Test
   void rejectsEmptyOrMissingFile() throws IOException {
-    Path empty = Files.createFile(directory.resolve("empty"));
+    Path emptyFile = Files.createFile(directory.resolve("empty"));
 
-    assertThatThrownBy(() -> read(empty))
+    assertThatThrownBy(() -> read(emptyFile))
         .isInstanceOf(LauncherException.class)
         .hasMessageContaining("no password");
     assertThatThrownBy(() -> read(directory.resolve("missing")))

@@ -63,19 +63,19 @@ class BackupCommandIT {
 
   private Path directory;
   private PostgresServer server;
-  private DataSource control;
+  private DataSource controlDatabase;
   private Path file;
   private BackupManifest manifest;
-  private int databases;
+  private int databaseCount;
 
   @BeforeAll
   void backUp() throws Exception {
     directory = TempDirectories.passable("failover-backup");
     server = new ControlPostgres(directory).server();
-    control = source("postgres");
-    fill();
+    controlDatabase = source("postgres");
+    populateDatabase();
     file = directory.resolve("control.backup");
-    manifest = new BackupWriter(control).write(file, NOW);
+    manifest = new BackupWriter(controlDatabase).write(file, NOW);
   }
 
   @AfterAll
@@ -84,10 +84,10 @@ class BackupCommandIT {
     BinaryCache.deleteTree(directory);
   }
 
-  private void fill() throws SQLException {
+  private void populateDatabase() throws SQLException {
     UUID cluster = new UUID(0, 1);
     UUID node = new UUID(0, 2);
-    try (Connection connection = control.getConnection();
+    try (Connection connection = controlDatabase.getConnection();
         Statement statement = connection.createStatement()) {
       connection.setAutoCommit(false);
       statement.execute(
@@ -132,7 +132,7 @@ class BackupCommandIT {
               .formatted(node));
       connection.commit();
     }
-    StandaloneHistory history = new StandaloneHistory(control, "here", TIME);
+    StandaloneHistory history = new StandaloneHistory(controlDatabase, "here", TIME);
     UuidV7 ids = new UuidV7(TIME, new SplittableRandom(7));
     history.append(
         IntStream.range(0, 100)
@@ -158,37 +158,44 @@ class BackupCommandIT {
 
   @Test
   void restoresEveryRow() throws Exception {
-    DataSource restored = restored(file);
+    DataSource restoredDatabase = restore(file);
 
     for (BackupManifest.Table table : manifest.tables()) {
-      assertThat(rows(restored, table.name()))
+      assertThat(rows(restoredDatabase, table.name()))
           .as(table.name())
-          .isEqualTo(rows(control, table.name()));
+          .isEqualTo(rows(controlDatabase, table.name()));
     }
     assertThat(manifest.tables())
         .extracting(BackupManifest.Table::name)
         .contains("event", "sample", "node");
     assertThat(manifest.events()).isEqualTo(100);
-    assertThat(StandaloneHistory.verify(restored, null).ends()).hasToString(manifest.ends());
-    assertThat(rows(restored, "sample")).hasSize(50);
+    assertThat(StandaloneHistory.verify(restoredDatabase, null).ends())
+        .hasToString(manifest.ends());
+    assertThat(rows(restoredDatabase, "sample")).hasSize(50);
   }
 
   @Test
   void restorePausesAllClustersAndRecordsEvents() throws Exception {
-    PauseAfterRestore pause = pause(manifest);
-    DataSource restored = restored(file, pause);
-    pause.recordEvents(restored);
+    PauseAfterRestore pause = pauseAfterRestore(manifest);
+    DataSource restoredDatabase = restore(file, pause);
+    pause.recordEvents(restoredDatabase);
 
-    assertThat(texts(restored, "select paused_reason from cluster where paused"))
+    assertThat(queryStrings(restoredDatabase, "select paused_reason from cluster where paused"))
         .singleElement()
         .asString()
         .contains("restored from a backup of 2026-11-24T12:00:00Z");
-    assertThat(texts(restored, "select state from failover")).containsExactly("ABANDONED");
-    assertThat(texts(restored, "select reason from operation where ended_as = 'ABANDONED'"))
+    assertThat(queryStrings(restoredDatabase, "select state from failover"))
+        .containsExactly("ABANDONED");
+    assertThat(
+            queryStrings(
+                restoredDatabase, "select reason from operation where ended_as = 'ABANDONED'"))
         .containsExactly("We must");
-    assertThat(texts(restored, "select ended_as from appointment")).containsExactly("CALLED_OFF");
-    assertThat(texts(restored, "select held::text from region_move")).containsExactly("true");
-    assertThat(texts(restored, "select type from event order by position desc limit 6"))
+    assertThat(queryStrings(restoredDatabase, "select ended_as from appointment"))
+        .containsExactly("CALLED_OFF");
+    assertThat(queryStrings(restoredDatabase, "select held::text from region_move"))
+        .containsExactly("true");
+    assertThat(
+            queryStrings(restoredDatabase, "select type from event order by position desc limit 6"))
         .containsExactly(
             "fleet.region_move_changed",
             "order.abandoned",
@@ -196,7 +203,7 @@ class BackupCommandIT {
             "failover.abandoned",
             "cluster.paused",
             "system.restored");
-    assertThat(StandaloneHistory.verify(restored, null).intact()).isTrue();
+    assertThat(StandaloneHistory.verify(restoredDatabase, null).intact()).isTrue();
   }
 
   /** The hour may have come before the restore, and nobody has checked its primary then. */
@@ -215,27 +222,31 @@ class BackupCommandIT {
                     'Moved by hand', null)\
             """);
     Path backup = directory.resolve("timed.backup");
-    PauseAfterRestore pause = pause(new BackupWriter(source).write(backup, NOW));
+    PauseAfterRestore pause = pauseAfterRestore(new BackupWriter(source).write(backup, NOW));
 
-    DataSource restored = restored(backup, pause);
-    pause.recordEvents(restored);
+    DataSource restoredDatabase = restore(backup, pause);
+    pause.recordEvents(restoredDatabase);
 
-    assertThat(texts(restored, "select name from cluster where paused and paused_until is null"))
+    assertThat(
+            queryStrings(
+                restoredDatabase, "select name from cluster where paused and paused_until is null"))
         .containsExactlyInAnyOrder("orders", "billing");
-    assertThat(texts(restored, "select paused_reason from cluster order by name"))
+    assertThat(queryStrings(restoredDatabase, "select paused_reason from cluster order by name"))
         .satisfiesExactly(
-            untimed -> assertThat(untimed).isEqualTo("Moved by hand"),
-            timed -> assertThat(timed).contains("restored from a backup of"));
-    assertThat(texts(restored, "select stream from event where type = 'cluster.paused'"))
+            indefinitePause -> assertThat(indefinitePause).isEqualTo("Moved by hand"),
+            timedPause -> assertThat(timedPause).contains("restored from a backup of"));
+    assertThat(
+            queryStrings(
+                restoredDatabase, "select stream from event where type = 'cluster.paused'"))
         .containsExactly("cluster:orders");
   }
 
   /** Its rows were written by SQL, and no event tells of them. */
   @Test
   void warnsWhenInventoryDiffersFromEvents() throws Exception {
-    InventoryVerification proof = BackupVerifier.proof(restored(file));
+    InventoryVerification verification = BackupVerifier.migrateAndVerifyInventory(restore(file));
 
-    assertThat(BackupCommand.summary(file, manifest, proof))
+    assertThat(BackupCommand.summary(file, manifest, verification))
         .contains("restored to a scratch database", "cluster:orders", "DOES NOT MATCH ITS EVENTS");
     assertThat(BackupCommand.summary(file, manifest, new InventoryVerification("{}", "{}", null)))
         .doesNotContain("DOES NOT MATCH");
@@ -244,35 +255,35 @@ class BackupCommandIT {
   /** It gives each transaction another session, and what is set for a session to somebody else. */
   @Test
   void backupThroughPoolerIsConsistentAndLeavesNoSessionState() throws Exception {
-    assertTrue(Pooler.installed(), "Debian's package pgbouncer");
+    assertTrue(Pooler.isInstalled(), "Debian's package pgbouncer");
     try (Pooler pooler = new Pooler(directory, server)) {
-      DataSource pooled = pooler.source();
-      try (Connection connection = pooled.getConnection();
-          Connection another = pooled.getConnection()) {
-        for (Connection each : List.of(connection, another)) {
-          each.setAutoCommit(false);
-          each.createStatement().execute("select 1");
+      DataSource pooledSource = pooler.dataSource();
+      try (Connection connection = pooledSource.getConnection();
+          Connection secondConnection = pooledSource.getConnection()) {
+        for (Connection pooledConnection : List.of(connection, secondConnection)) {
+          pooledConnection.setAutoCommit(false);
+          pooledConnection.createStatement().execute("select 1");
         }
         connection.rollback();
-        another.rollback();
+        secondConnection.rollback();
       }
       String isolation =
           Transactions.snapshot(
-              pooled, connection -> text(connection, "show transaction_isolation"));
+              pooledSource, connection -> queryText(connection, "show transaction_isolation"));
       assertThat(isolation).isEqualTo("repeatable read");
 
-      BackupManifest taken =
-          new BackupWriter(pooled).write(directory.resolve("pooled.backup"), NOW);
+      BackupManifest pooledManifest =
+          new BackupWriter(pooledSource).write(directory.resolve("pooled.backup"), NOW);
 
-      assertThat(taken.tables()).isEqualTo(manifest.tables());
-      for (int session = 0; session < 2 * Pooler.SESSIONS; session++) {
-        assertThat(texts(pooled, "show default_transaction_isolation"))
+      assertThat(pooledManifest.tables()).isEqualTo(manifest.tables());
+      for (int session = 0; session < 2 * Pooler.POOL_SIZE; session++) {
+        assertThat(queryStrings(pooledSource, "show default_transaction_isolation"))
             .containsExactly("read committed");
       }
     }
   }
 
-  private static String text(Connection connection, String sql) throws SQLException {
+  private static String queryText(Connection connection, String sql) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(sql)) {
       row.next();
@@ -281,28 +292,30 @@ class BackupCommandIT {
   }
 
   @Test
-  void aDamagedBackupIsRefused() throws Exception {
-    Path cut = directory.resolve("cut.backup");
+  void rejectsDamagedBackup() throws Exception {
+    Path truncatedBackup = directory.resolve("cut.backup");
     byte[] bytes = Files.readAllBytes(file);
-    Files.write(cut, Arrays.copyOf(bytes, bytes.length - 100));
-    assertRefused(cut, "is damaged");
+    Files.write(truncatedBackup, Arrays.copyOf(bytes, bytes.length - 100));
+    assertRefused(truncatedBackup, "is damaged");
 
-    Path swapped = changed("swapped.backup", "/tables/region", text -> text.replace("eu", "us"));
-    assertRefused(swapped, "the rows of table region do not match their checksum");
+    Path tamperedBackup =
+        modifiedBackup("swapped.backup", "/tables/region", text -> text.replace("eu", "us"));
+    assertRefused(tamperedBackup, "the rows of table region do not match their checksum");
 
-    Path none = directory.resolve("none.backup");
-    Files.writeString(none, "no backup at all");
-    assertRefused(none, "is damaged or is not a Failover Dashboard backup");
+    Path invalidBackup = directory.resolve("none.backup");
+    Files.writeString(invalidBackup, "no backup at all");
+    assertRefused(invalidBackup, "is damaged or is not a Failover Dashboard backup");
     assertRefused(directory.resolve("nowhere"), "There is no backup");
   }
 
   @Test
-  void aBackupOfANewerVersionIsRefused() throws Exception {
+  void rejectsBackupOfNewerVersion() throws Exception {
     assertRefused(
-        changed("format.backup", "/manifest.json", json -> with(json, "format", "2")),
+        modifiedBackup("format.backup", "/manifest.json", json -> withField(json, "format", "2")),
         "newer version of Failover Dashboard (format 2");
     assertRefused(
-        changed("schema.backup", "/manifest.json", json -> with(json, "schema_version", "99999")),
+        modifiedBackup(
+            "schema.backup", "/manifest.json", json -> withField(json, "schema_version", "99999")),
         "newer version of Failover Dashboard (schema version 99999");
   }
 
@@ -311,38 +324,43 @@ class BackupCommandIT {
     String other = manifest.ends().replaceAll("[0-9a-f]{64}", "0".repeat(64));
 
     assertRefused(
-        changed("ends.backup", "/manifest.json", json -> with(json, "ends", other)),
+        modifiedBackup("ends.backup", "/manifest.json", json -> withField(json, "ends", other)),
         "does not match the backup");
   }
 
   @Test
   void rejectsNonEmptyTargetDatabase() throws Exception {
-    List<String> before = rows(control, "event");
+    List<String> before = rows(controlDatabase, "event");
 
     try (BackupArchive archive = BackupArchive.open(file)) {
-      assertThatThrownBy(() -> new BackupLoader(archive, control).load(asItIs -> {}))
+      assertThatThrownBy(
+              () -> new BackupLoader(archive, controlDatabase).load(unusedConnection -> {}))
           .isInstanceOf(LauncherException.class)
           .hasMessageContaining("already has tables");
     }
-    assertThat(rows(control, "event")).isEqualTo(before);
+    assertThat(rows(controlDatabase, "event")).isEqualTo(before);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"87f18fa", "e3d2d028", "903823a6"})
   void restoresAndMigratesABackupOfAnEarlierRelease(String release) throws Exception {
-    Path releases = Path.of(System.getProperty("failover.repository", "../.."));
-    Path earlier =
-        releases.resolve("db-migrations/src/test/releases/" + release + "/history.backup");
-    BackupManifest of = manifestOf(earlier);
-    PauseAfterRestore pause = pause(of);
-    DataSource restored = restored(earlier, pause);
+    Path repositoryRoot = Path.of(System.getProperty("failover.repository", "../.."));
+    Path earlierBackup =
+        repositoryRoot.resolve("db-migrations/src/test/releases/" + release + "/history.backup");
+    BackupManifest earlierManifest = manifestOf(earlierBackup);
+    PauseAfterRestore pause = pauseAfterRestore(earlierManifest);
+    DataSource restoredDatabase = restore(earlierBackup, pause);
 
-    Flyway.configure().dataSource(restored).load().migrate();
-    pause.recordEvents(restored);
+    Flyway.configure().dataSource(restoredDatabase).load().migrate();
+    pause.recordEvents(restoredDatabase);
 
-    assertThat(StandaloneHistory.verify(restored, null).intact()).isTrue();
-    assertThat(texts(restored, "select name from cluster where paused")).containsExactly("legacy");
-    assertThat(texts(restored, "select type from event order by position offset " + of.events()))
+    assertThat(StandaloneHistory.verify(restoredDatabase, null).intact()).isTrue();
+    assertThat(queryStrings(restoredDatabase, "select name from cluster where paused"))
+        .containsExactly("legacy");
+    assertThat(
+            queryStrings(
+                restoredDatabase,
+                "select type from event order by position offset " + earlierManifest.events()))
         // The later fixtures have a scheduled switchover, which a restore cancels.
         .isEqualTo(
             release.equals("87f18fa")
@@ -359,17 +377,18 @@ class BackupCommandIT {
         .execute(
             "insert into cluster (id, name, policy) values (gen_random_uuid(), 'orders', '{}')");
     Path backup = directory.resolve("first.backup");
-    PauseAfterRestore pause = pause(new BackupWriter(first).write(backup, NOW));
+    PauseAfterRestore pause = pauseAfterRestore(new BackupWriter(first).write(backup, NOW));
 
-    DataSource restored = restored(backup, pause);
-    Flyway.configure().dataSource(restored).load().migrate();
-    pause.recordEvents(restored);
+    DataSource restoredDatabase = restore(backup, pause);
+    Flyway.configure().dataSource(restoredDatabase).load().migrate();
+    pause.recordEvents(restoredDatabase);
 
-    assertThat(texts(restored, "select name from cluster where paused")).containsExactly("orders");
-    assertThat(StandaloneHistory.verify(restored, null).intact()).isTrue();
+    assertThat(queryStrings(restoredDatabase, "select name from cluster where paused"))
+        .containsExactly("orders");
+    assertThat(StandaloneHistory.verify(restoredDatabase, null).intact()).isTrue();
   }
 
-  private static PauseAfterRestore pause(BackupManifest manifest) {
+  private static PauseAfterRestore pauseAfterRestore(BackupManifest manifest) {
     return new PauseAfterRestore(manifest, new UuidV7(TIME, new SplittableRandom(8)), TIME);
   }
 
@@ -379,17 +398,17 @@ class BackupCommandIT {
     }
   }
 
-  private void assertRefused(Path backup, String why) {
-    assertThatThrownBy(() -> restored(backup))
+  private void assertRefused(Path backup, String expectedMessage) {
+    assertThatThrownBy(() -> restore(backup))
         .isInstanceOf(LauncherException.class)
-        .hasMessageContaining(why);
+        .hasMessageContaining(expectedMessage);
   }
 
-  private DataSource restored(Path backup) throws Exception {
-    return restored(backup, asItIs -> {});
+  private DataSource restore(Path backup) throws Exception {
+    return restore(backup, unusedConnection -> {});
   }
 
-  private DataSource restored(Path backup, BackupLoader.Amendment amendment) throws Exception {
+  private DataSource restore(Path backup, BackupLoader.Amendment amendment) throws Exception {
     DataSource target = newDatabase();
     try (BackupArchive archive = BackupArchive.open(backup)) {
       archive.verify();
@@ -399,21 +418,22 @@ class BackupCommandIT {
   }
 
   private DataSource newDatabase() throws SQLException {
-    String name = "restored_" + ++databases;
-    SqlClient.on(control).execute("create database " + name);
+    String name = "restored_" + ++databaseCount;
+    SqlClient.on(controlDatabase).execute("create database " + name);
     return source(name);
   }
 
-  private Path changed(String name, String entry, UnaryOperator<String> change) throws Exception {
+  private Path modifiedBackup(String name, String entry, UnaryOperator<String> change)
+      throws Exception {
     Path copy = Files.copy(file, directory.resolve(name));
     try (FileSystem zip = FileSystems.newFileSystem(URI.create("jar:" + copy.toUri()), Map.of())) {
-      Path inside = zip.getPath(entry);
-      Files.writeString(inside, change.apply(Files.readString(inside)));
+      Path entryPath = zip.getPath(entry);
+      Files.writeString(entryPath, change.apply(Files.readString(entryPath)));
     }
     return copy;
   }
 
-  private static String with(String json, String name, String value) {
+  private static String withField(String json, String name, String value) {
     try {
       ObjectNode tree = (ObjectNode) new JsonMapper().readTree(json);
       if (tree.path(name).isNumber()) {
@@ -428,10 +448,10 @@ class BackupCommandIT {
   }
 
   private static List<String> rows(DataSource source, String table) {
-    return texts(source, "select t::text from " + table + " t order by 1");
+    return queryStrings(source, "select t::text from " + table + " t order by 1");
   }
 
-  private static List<String> texts(DataSource source, String sql) {
+  private static List<String> queryStrings(DataSource source, String sql) {
     return SqlClient.on(source).texts(sql);
   }
 

@@ -48,48 +48,52 @@ final class ControlDatabaseUpgradeIT {
       Path.of(System.getProperty("failover.repository", "../.."));
   private static final Path RELEASE = REPOSITORY.resolve("db-migrations/src/test/releases/87f18fa");
   private static final Path BACKUP = RELEASE.resolve("history.backup");
-  private static final String PROGRAMS = "postgres-linux-x86_64.txz";
+  private static final String BINARIES_ARCHIVE = "postgres-linux-x86_64.txz";
 
   private Path directory = Path.of("");
-  private Path cache = Path.of("");
-  private Path control = Path.of("");
-  private Path copy = Path.of("");
+  private Path cacheDirectory = Path.of("");
+  private Path controlDirectory = Path.of("");
+  private Path oldDataCopy = Path.of("");
   private Path next = Path.of("");
   private DashboardServerSettings settings;
-  private PostgresSettings present;
+  private PostgresSettings currentSettings;
 
   @BeforeEach
-  void fillEarlierVersion() throws Exception {
+  void createOldVersionDatabase() throws Exception {
     directory = TempDirectories.passable("failover-upgrade");
-    cache = directory.resolve("cache");
-    control = directory.resolve("control");
-    copy = directory.resolve("control.17");
+    cacheDirectory = directory.resolve("cache");
+    controlDirectory = directory.resolve("control");
+    oldDataCopy = directory.resolve("control.17");
     next = directory.resolve("control.next");
     settings = new DashboardServerSettings(REPOSITORY, directory, 9080, 9443, Map.of(), true);
     String password = InstallationSecrets.in(directory).controlPassword();
-    present = PostgresSettings.of("control", control, PortAllocator.shared().next(), password);
+    currentSettings =
+        PostgresSettings.of("control", controlDirectory, PortAllocator.shared().next(), password);
 
-    Path programs = Files.createDirectories(cache.resolve(PROGRAMS + "-earlier"));
-    unpackEarlierPrograms(programs);
-    try (PostgresServer server = new PostgresServer(present.installedIn(programs), TIME);
+    Path binaries = Files.createDirectories(cacheDirectory.resolve(BINARIES_ARCHIVE + "-earlier"));
+    unpackOldBinaries(binaries);
+    try (PostgresServer server = new PostgresServer(currentSettings.installedIn(binaries), TIME);
         BackupArchive archive = BackupArchive.open(BACKUP)) {
       server.start();
       SqlClient.on(server, "postgres")
           .execute(
               "create role failover login password 'secret'",
               "create database failover owner failover");
-      new BackupLoader(archive, source(server, "failover", "secret")).load(asItIs -> {});
+      new BackupLoader(archive, source(server, "failover", "secret")).load(unusedConnection -> {});
       server.stop(StopMode.FAST);
     }
   }
 
-  private static void unpackEarlierPrograms(Path home) throws Exception {
+  private static void unpackOldBinaries(Path postgresHome) throws Exception {
     Process tar =
-        new ProcessBuilder("tar", "-x", "-C", home.toString()).redirectErrorStream(true).start();
+        new ProcessBuilder("tar", "-x", "-C", postgresHome.toString())
+            .redirectErrorStream(true)
+            .start();
     try (ZipFile jar = new ZipFile("target/earlier-postgres.jar");
-        XZInputStream programs = new XZInputStream(jar.getInputStream(jar.getEntry(PROGRAMS)));
-        OutputStream into = tar.getOutputStream()) {
-      programs.transferTo(into);
+        XZInputStream binaries =
+            new XZInputStream(jar.getInputStream(jar.getEntry(BINARIES_ARCHIVE)));
+        OutputStream stdin = tar.getOutputStream()) {
+      binaries.transferTo(stdin);
     }
     assertThat(tar.waitFor()).isZero();
   }
@@ -103,23 +107,24 @@ final class ControlDatabaseUpgradeIT {
   }
 
   @AfterEach
-  void remove() throws IOException {
+  void cleanUp() throws IOException {
     BinaryCache.deleteTree(directory);
   }
 
-  private void start() {
-    ControlDatabaseUpgrade.run(settings, TestEnvironment.here(), new BinaryCache(cache));
+  private void runUpgrade() {
+    ControlDatabaseUpgrade.run(
+        settings, TestEnvironment.defaultContext(), new BinaryCache(cacheDirectory));
   }
 
-  private void assertAllIsThere() throws Exception {
-    assertThat(control.resolve("PG_VERSION")).hasContent("18");
+  private void assertUpgradeComplete() throws Exception {
+    assertThat(controlDirectory.resolve("PG_VERSION")).hasContent("18");
     assertThat(next).doesNotExist();
     JsonNode expected = new JsonMapper().readTree(RELEASE.resolve("expected.json").toFile());
     JsonNode last = expected.path("last_event");
-    try (PostgresServer server = new PostgresServer(present, TIME);
+    try (PostgresServer server = new PostgresServer(currentSettings, TIME);
         BackupArchive before = BackupArchive.open(BACKUP)) {
       server.start();
-      DataSource source = source(server, present.superuser(), present.password());
+      DataSource source = source(server, currentSettings.superuser(), currentSettings.password());
       try (Connection connection = source.getConnection();
           Statement statement = connection.createStatement();
           ResultSet events =
@@ -145,41 +150,41 @@ final class ControlDatabaseUpgradeIT {
   }
 
   @Test
-  void theNextVersionTakesOverAndTheCopyGoesOnceItIsProved() throws Exception {
+  void upgradesDatabaseAndDeletesCopyAfterVerification() throws Exception {
     ControlDatabaseUpgrade.run(
-        settings, TestEnvironment.here(), new BinaryCache(directory.resolve("emptied")));
-    assertThat(control.resolve("PG_VERSION")).as("its programs are gone").hasContent("17");
+        settings, TestEnvironment.defaultContext(), new BinaryCache(directory.resolve("emptied")));
+    assertThat(controlDirectory.resolve("PG_VERSION")).as("its programs are gone").hasContent("17");
 
-    start();
-    assertAllIsThere();
+    runUpgrade();
+    assertUpgradeComplete();
 
-    start();
-    assertThat(copy.resolve("PG_VERSION")).as("not proved yet").hasContent("17");
+    runUpgrade();
+    assertThat(oldDataCopy.resolve("PG_VERSION")).as("not proved yet").hasContent("17");
 
     OutdatedControlDatabase.confirmUpgrade(settings);
-    assertThat(copy).exists();
-    start();
-    assertThat(copy).doesNotExist();
-    assertAllIsThere();
+    assertThat(oldDataCopy).exists();
+    runUpgrade();
+    assertThat(oldDataCopy).doesNotExist();
+    assertUpgradeComplete();
   }
 
   /** What is on the disk then; the directories are given the places that they had. */
   @Test
-  void aStartThatWasEndedAnywhereIsEndedByTheNextOne() throws Exception {
+  void nextStartCompletesInterruptedUpgrade() throws Exception {
     Files.createDirectories(directory.resolve("control.new/base"));
-    Files.writeString(control.resolve("upgrade.backup"), "half");
-    start();
-    assertAllIsThere();
+    Files.writeString(controlDirectory.resolve("upgrade.backup"), "half");
+    runUpgrade();
+    assertUpgradeComplete();
 
-    Files.move(control, next);
-    start();
-    assertThat(copy).exists();
-    assertAllIsThere();
+    Files.move(controlDirectory, next);
+    runUpgrade();
+    assertThat(oldDataCopy).exists();
+    assertUpgradeComplete();
 
-    Files.move(control, next);
-    Files.move(copy, control);
-    start();
-    assertThat(copy).exists();
-    assertAllIsThere();
+    Files.move(controlDirectory, next);
+    Files.move(oldDataCopy, controlDirectory);
+    runUpgrade();
+    assertThat(oldDataCopy).exists();
+    assertUpgradeComplete();
   }
 }

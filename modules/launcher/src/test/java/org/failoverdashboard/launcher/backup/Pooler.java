@@ -19,9 +19,9 @@ import org.postgresql.ds.PGSimpleDataSource;
 /** Debian's PgBouncer in transaction mode, which gives its sessions out in turn. */
 final class Pooler implements AutoCloseable {
   /** How many it has with the server. */
-  static final int SESSIONS = 2;
+  static final int POOL_SIZE = 2;
 
-  private static final Path PROGRAM = Path.of("/usr/sbin/pgbouncer");
+  private static final Path EXECUTABLE = Path.of("/usr/sbin/pgbouncer");
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final int port = PortAllocator.shared().next();
@@ -45,21 +45,22 @@ final class Pooler implements AutoCloseable {
             default_pool_size = %d
             ignore_startup_parameters = extra_float_digits
             """
-                .formatted(server.settings().port(), server.settings().password(), port, SESSIONS));
+                .formatted(
+                    server.settings().port(), server.settings().password(), port, POOL_SIZE));
     ProcessUser.detect().chown(home);
     ProcessUser.detect().chown(settings);
     process =
         ChildProcess.start(
             ProcessUser.detect(),
-            List.of(PROGRAM.toString(), settings.toString()),
+            List.of(EXECUTABLE.toString(), settings.toString()),
             Map.of(),
             home,
             directory.resolve("pooler.log"));
     awaitListening();
   }
 
-  static boolean installed() {
-    return Files.exists(PROGRAM);
+  static boolean isInstalled() {
+    return Files.exists(EXECUTABLE);
   }
 
   private void awaitListening() throws InterruptedException {
@@ -67,9 +68,9 @@ final class Pooler implements AutoCloseable {
     while (true) {
       try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
         return;
-      } catch (IOException notYet) {
+      } catch (IOException notListening) {
         if (System.nanoTime() - end > 0 || !process.isAlive()) {
-          throw new IllegalStateException(process.logTail(), notYet);
+          throw new IllegalStateException(process.logTail(), notListening);
         }
         Thread.sleep(20);
       }
@@ -77,7 +78,7 @@ final class Pooler implements AutoCloseable {
   }
 
   /** As the tools reach it with {@code FAILOVER_DB_PREPARE_THRESHOLD=0}. */
-  DataSource source() {
+  DataSource dataSource() {
     PGSimpleDataSource source = new PGSimpleDataSource();
     source.setUrl("jdbc:postgresql://127.0.0.1:" + port + "/postgres");
     source.setUser("anybody");

@@ -19,10 +19,10 @@ final class RestoreCommandIT {
           .resolve("db-migrations/src/test/releases/87f18fa/history.backup");
 
   @Test
-  void whatWasRestoredIsBackedUpBeforeTheProgramHasStarted() throws Exception {
+  void restoredDatabaseCanBeBackedUpBeforeFirstStart() throws Exception {
     Path directory = TempDirectories.passable("failover-restore");
     Path data = directory.resolve("data");
-    CommandContext commandContext = TestEnvironment.here();
+    CommandContext commandContext = TestEnvironment.defaultContext();
     try (BackupArchive archive = BackupArchive.open(BACKUP)) {
       TestEnvironment.run(
           RestoreCommand.class,
@@ -32,10 +32,10 @@ final class RestoreCommandIT {
       try (ControlDatabaseHandle control =
           ControlDatabaseHandle.open(
               StartCommand.settings(data, commandContext), commandContext.time())) {
-        BackupManifest again =
+        BackupManifest newManifest =
             new BackupWriter(control.dataSource())
                 .write(directory.resolve("again.backup"), commandContext.time().now());
-        assertThat(again.events()).isGreaterThan(archive.manifest().events());
+        assertThat(newManifest.events()).isGreaterThan(archive.manifest().events());
       }
     } finally {
       BinaryCache.deleteTree(directory);

@@ -15,17 +15,18 @@ final class PrimaryServiceTest {
   void choosesAnAddressOfTheServicesFamily(String family, String expected) {
     ObjectNode service = PrimaryService.create("postgres-billing");
     service.withObject("spec").withArray("ipFamilies").add(family);
-    List<InetAddress> both =
+    List<InetAddress> addresses =
         List.of(InetAddress.ofLiteral("2001:db8::4"), InetAddress.ofLiteral("203.0.113.4"));
-    assertThat(PrimaryService.choose(service, both)).isEqualTo(InetAddress.ofLiteral(expected));
+    assertThat(PrimaryService.chooseAddress(service, addresses))
+        .isEqualTo(InetAddress.ofLiteral(expected));
   }
 
   @Test
   void shortensOnlyNamesThatKubernetesWouldReject() {
-    String longest = "a".repeat(54);
-    assertThat(PrimaryService.name(longest)).isEqualTo("postgres-" + longest);
-    assertThat(PrimaryService.name(longest + "1"))
+    String longestName = "a".repeat(54);
+    assertThat(PrimaryService.name(longestName)).isEqualTo("postgres-" + longestName);
+    assertThat(PrimaryService.name(longestName + "1"))
         .matches("postgres-a{45}-[0-9a-f]{8}")
-        .isNotEqualTo(PrimaryService.name(longest + "2"));
+        .isNotEqualTo(PrimaryService.name(longestName + "2"));
   }
 }

@@ -30,12 +30,12 @@ public final class ClusterDiagnoser {
    * A server that has just returned an error is running. On a busy host, its next response can take
    * seconds during startup, crash recovery or connection exhaustion.
    */
-  private static final Duration AFTER_AN_ERROR = Duration.ofSeconds(5);
+  private static final Duration GRACE_AFTER_ERROR = Duration.ofSeconds(5);
 
   private ClusterDiagnoser() {}
 
   /** An unresponsive successor keeps its role, because the former primary lacks its commits. */
-  private static final String SILENT_SUCCESSOR =
+  private static final String SILENT_SUCCESSOR_SUFFIX =
       " but is not responding, so clients are not routed to any node; start it, or"
           + " discard its newer commits by adopting %s as the primary (resume a paused"
           + " cluster first)";
@@ -43,100 +43,107 @@ public final class ClusterDiagnoser {
   /**
    * @param nowNanos the monotonic clock of the instance that made the observations
    */
-  public static Diagnosis diagnose(ClusterObservations seen, long nowNanos) {
-    NodeObservations primary = seen.primary().orElse(null);
+  public static Diagnosis diagnose(ClusterObservations observations, long nowNanos) {
+    NodeObservations primary = observations.primary().orElse(null);
     if (primary == null) {
-      return withoutPublishedPrimary(seen);
+      return withoutPublishedPrimary(observations);
     }
-    List<NodeObservations> strays = SuccessorDetector.otherWritableNodes(seen);
+    List<NodeObservations> otherWriters = SuccessorDetector.otherWritableNodes(observations);
     String name = primary.node().name();
     Diagnosis diagnosis =
-        primary.acceptsWrites() && !strays.isEmpty()
-            ? of(Kind.TWO_PRIMARIES, null, multipleWritersEvidence(seen, primary, strays, nowNanos))
-            : published(seen, primary, nowNanos);
+        primary.acceptsWrites() && !otherWriters.isEmpty()
+            ? createDiagnosis(
+                Kind.TWO_PRIMARIES,
+                null,
+                multipleWritersEvidence(observations, primary, otherWriters, nowNanos))
+            : diagnosePublishedPrimary(observations, primary, nowNanos);
     NodeObservations successor =
-        SuccessorDetector.of(seen, diagnosis.kind(), nowNanos).orElse(null);
-    if (strays.isEmpty() && (successor == null || !primary.acceptsWrites())) {
+        SuccessorDetector.of(observations, diagnosis.kind(), nowNanos).orElse(null);
+    if (otherWriters.isEmpty() && (successor == null || !primary.acceptsWrites())) {
       return diagnosis;
     }
-    String beside =
+    String successorNote =
         successor == null
-            ? SuccessorDetector.whyNoSuccessor(seen)
+            ? SuccessorDetector.whyNoSuccessor(observations)
             : "; %s has replaced %s as the primary".formatted(successor.node().name(), name)
-                + (strays.isEmpty() ? SILENT_SUCCESSOR.formatted(name) : "");
-    return new Diagnosis(diagnosis.kind(), diagnosis.primary(), diagnosis.evidence() + beside);
+                + (otherWriters.isEmpty() ? SILENT_SUCCESSOR_SUFFIX.formatted(name) : "");
+    return new Diagnosis(
+        diagnosis.kind(), diagnosis.primary(), diagnosis.evidence() + successorNote);
   }
 
   /** Also reports a stall, because the promoted standby may be the one that commits wait for. */
   private static String multipleWritersEvidence(
-      ClusterObservations seen,
+      ClusterObservations observations,
       NodeObservations primary,
-      List<NodeObservations> strays,
+      List<NodeObservations> otherWriters,
       long nowNanos) {
     return "multiple nodes accept writes: %s, %s%s"
         .formatted(
             primary.node().name(),
-            names(strays),
-            WriteStallDetector.of(seen, primary, nowNanos)
+            joinNames(otherWriters),
+            WriteStallDetector.of(observations, primary, nowNanos)
                 .map(stall -> "; " + stall.evidence())
                 .orElse(""));
   }
 
-  private static Diagnosis published(
-      ClusterObservations seen, NodeObservations primary, long nowNanos) {
-    if (primary.stale(seen.staleAfter(), nowNanos)) {
-      return of(
+  private static Diagnosis diagnosePublishedPrimary(
+      ClusterObservations observations, NodeObservations primary, long nowNanos) {
+    if (primary.stale(observations.staleAfter(), nowNanos)) {
+      return createDiagnosis(
           Kind.UNKNOWN, primary, "the last probe of " + primary.node().name() + " is too old");
     }
     return primary
         .current()
-        .map(state -> answering(seen, primary, state, nowNanos))
-        .orElseGet(() -> unusable(seen, primary, nowNanos));
+        .map(state -> diagnoseResponding(observations, primary, state, nowNanos))
+        .orElseGet(() -> diagnoseUnusable(observations, primary, nowNanos));
   }
 
-  private static Diagnosis withoutPublishedPrimary(ClusterObservations seen) {
-    List<NodeObservations> writable = SuccessorDetector.otherWritableNodes(seen);
-    if (writable.size() > 1) {
-      return of(Kind.TWO_PRIMARIES, null, "multiple nodes accept writes: " + names(writable));
+  private static Diagnosis withoutPublishedPrimary(ClusterObservations observations) {
+    List<NodeObservations> writableNodes = SuccessorDetector.otherWritableNodes(observations);
+    if (writableNodes.size() > 1) {
+      return createDiagnosis(
+          Kind.TWO_PRIMARIES, null, "multiple nodes accept writes: " + joinNames(writableNodes));
     }
-    if (writable.size() == 1) {
-      NodeObservations only = writable.getFirst();
-      return of(
+    if (writableNodes.size() == 1) {
+      NodeObservations soleWriter = writableNodes.getFirst();
+      return createDiagnosis(
           Kind.NO_PRIMARY,
-          only,
-          only.node().name() + " accepts writes but is not yet published as the primary");
+          soleWriter,
+          soleWriter.node().name() + " accepts writes but is not yet published as the primary");
     }
-    NodeObservations follower = followerOfOthers(seen).orElse(null);
+    NodeObservations follower = findExternalFollower(observations).orElse(null);
     if (follower != null) {
-      return of(
+      return createDiagnosis(
           Kind.FOLLOWING,
           null,
           "replicating from a server outside this cluster: %s streams from %s"
-              .formatted(follower.node().name(), address(follower)));
+              .formatted(follower.node().name(), upstreamAddress(follower)));
     }
-    boolean anyAnswer = seen.nodes().stream().anyMatch(node -> node.current().isPresent());
-    return anyAnswer
-        ? of(Kind.NO_PRIMARY, null, "no node accepts writes")
-        : of(Kind.UNKNOWN, null, "no node has responded yet");
+    boolean anyResponding =
+        observations.nodes().stream().anyMatch(node -> node.current().isPresent());
+    return anyResponding
+        ? createDiagnosis(Kind.NO_PRIMARY, null, "no node accepts writes")
+        : createDiagnosis(Kind.UNKNOWN, null, "no node has responded yet");
   }
 
   /**
    * Finds the node with an external upstream if all nodes are standbys, as in a Patroni standby
    * cluster.
    */
-  private static Optional<NodeObservations> followerOfOthers(ClusterObservations seen) {
+  private static Optional<NodeObservations> findExternalFollower(ClusterObservations observations) {
     boolean standbys =
-        seen.nodes().stream()
+        observations.nodes().stream()
             .allMatch(node -> node.lastKnown().filter(ServerState::inRecovery).isPresent());
-    return seen.nodes().stream()
-        .filter(node -> standbys && WitnessSelector.streams(node))
-        .filter(node -> address(node) != null)
-        .filter(node -> seen.nodes().stream().noneMatch(it -> isAt(it, address(node))))
-        .filter(node -> seen.nodes().stream().noneMatch(it -> seen.sends(it, node)))
+    return observations.nodes().stream()
+        .filter(node -> standbys && WitnessSelector.isStreaming(node))
+        .filter(node -> upstreamAddress(node) != null)
+        .filter(node ->
+            observations.nodes().stream().noneMatch(it -> hasAddress(it, upstreamAddress(node))))
+        .filter(node -> observations.nodes().stream().noneMatch(it -> observations.sends(it, node)))
         .findFirst();
   }
 
-  private static @Nullable HostPort address(NodeObservations standby) {
+  private static @Nullable HostPort upstreamAddress(NodeObservations standby) {
     return standby
         .current()
         .map(ServerState::receiver)
@@ -144,43 +151,54 @@ public final class ClusterDiagnoser {
         .orElse(null);
   }
 
-  private static boolean isAt(NodeObservations node, @Nullable HostPort address) {
+  private static boolean hasAddress(NodeObservations node, @Nullable HostPort address) {
     return node.node().replicationAddress().equals(address)
         || node.node().address().equals(address);
   }
 
-  private static Diagnosis answering(
-      ClusterObservations seen, NodeObservations primary, ServerState state, long nowNanos) {
+  private static Diagnosis diagnoseResponding(
+      ClusterObservations observations,
+      NodeObservations primary,
+      ServerState state,
+      long nowNanos) {
     String name = primary.node().name();
     if (state.inRecovery()) {
-      return of(Kind.NO_PRIMARY, primary, name + " is the published primary but is in recovery");
+      return createDiagnosis(
+          Kind.NO_PRIMARY, primary, name + " is the published primary but is in recovery");
     }
     if (state.readOnly()) {
-      return of(Kind.NO_PRIMARY, primary, name + " is the published primary but is read-only");
+      return createDiagnosis(
+          Kind.NO_PRIMARY, primary, name + " is the published primary but is read-only");
     }
-    WriteStallDetector.Stall stall = WriteStallDetector.of(seen, primary, nowNanos).orElse(null);
+    WriteStallDetector.Stall stall =
+        WriteStallDetector.of(observations, primary, nowNanos).orElse(null);
     if (stall != null) {
-      return of(stall.kind(), primary, stall.evidence());
+      return createDiagnosis(stall.kind(), primary, stall.evidence());
     }
-    List<NodeObservations> atLarge =
-        seen.others().stream()
-            .filter(node -> SuccessorDetector.mayAcceptWrites(seen, node))
+    List<NodeObservations> unfencedPrimaries =
+        observations.others().stream()
+            .filter(node -> SuccessorDetector.mayAcceptWrites(observations, node))
             .toList();
-    if (!atLarge.isEmpty()) {
-      return of(Kind.TWO_PRIMARIES, primary, unfencedPrimaryEvidence(name, atLarge));
+    if (!unfencedPrimaries.isEmpty()) {
+      return createDiagnosis(
+          Kind.TWO_PRIMARIES, primary, unfencedPrimaryEvidence(name, unfencedPrimaries));
     }
-    List<NodeObservations> missing =
-        seen.others().stream().filter(node -> !WitnessSelector.streams(node)).toList();
-    if (!missing.isEmpty()) {
-      return of(Kind.DEGRADED, primary, "not streaming: " + names(missing));
+    List<NodeObservations> missingStandbys =
+        observations.others().stream().filter(node -> !WitnessSelector.isStreaming(node)).toList();
+    if (!missingStandbys.isEmpty()) {
+      return createDiagnosis(
+          Kind.DEGRADED, primary, "not streaming: " + joinNames(missingStandbys));
     }
     String standbys =
-        seen.others().isEmpty() ? " and has no standby" : ", and all standbys are streaming";
-    return of(Kind.HEALTHY, primary, name + " accepts writes" + standbys);
+        observations.others().isEmpty()
+            ? " and has no standby"
+            : ", and all standbys are streaming";
+    return createDiagnosis(Kind.HEALTHY, primary, name + " accepts writes" + standbys);
   }
 
-  private static String unfencedPrimaryEvidence(String primary, List<NodeObservations> atLarge) {
-    return atLarge.stream()
+  private static String unfencedPrimaryEvidence(
+      String primary, List<NodeObservations> unfencedPrimaries) {
+    return unfencedPrimaries.stream()
         .map(node ->
             "former primary %s is running again but %s; it may be accepting writes alongside %s (split brain); stop PostgreSQL on its host, or let Failover Dashboard connect and fence it"
                 .formatted(
@@ -190,14 +208,15 @@ public final class ClusterDiagnoser {
         .collect(Collectors.joining("; "));
   }
 
-  private static Diagnosis unusable(
-      ClusterObservations seen, NodeObservations primary, long nowNanos) {
+  private static Diagnosis diagnoseUnusable(
+      ClusterObservations observations, NodeObservations primary, long nowNanos) {
     ProbeResult.Failed failure = primary.failure().orElse(null);
     if (failure == null || primary.unusableSinceNanos() == null) {
-      return of(Kind.UNKNOWN, primary, primary.node().name() + " has not been probed yet");
+      return createDiagnosis(
+          Kind.UNKNOWN, primary, primary.node().name() + " has not been probed yet");
     }
     if (failure.kind() == FailureKind.DATA_REPLACED) {
-      return of(
+      return createDiagnosis(
           Kind.NO_PRIMARY,
           primary,
           "%s %s; choose which data to keep: rebuild a standby to keep that of %s, or fail over to discard it"
@@ -205,14 +224,15 @@ public final class ClusterDiagnoser {
     }
     if (failure.kind() == FailureKind.DATA_MISSING) {
       // No witness is needed: another postmaster has taken the primary's address.
-      return of(Kind.PRIMARY_DEAD, primary, primary.node().name() + " " + failure.detail());
+      return createDiagnosis(
+          Kind.PRIMARY_DEAD, primary, primary.node().name() + " " + failure.detail());
     }
-    String what = primary.node().name() + " " + failure.kind().description();
+    String description = primary.node().name() + " " + failure.kind().description();
     return switch (failure.kind().meaning()) {
-      case ALIVE -> of(Kind.PRIMARY_REJECTING, primary, what);
-      case UNKNOWN -> of(Kind.PRIMARY_SUSPECTED, primary, what);
-      case DEAD_AT_ONCE -> refused(seen, primary, what, nowNanos);
-      case DEAD_AFTER_SILENCE -> unresponsive(seen, primary, what, nowNanos);
+      case ALIVE -> createDiagnosis(Kind.PRIMARY_REJECTING, primary, description);
+      case UNKNOWN -> createDiagnosis(Kind.PRIMARY_SUSPECTED, primary, description);
+      case DEAD_AT_ONCE -> diagnoseRefused(observations, primary, description, nowNanos);
+      case DEAD_AFTER_SILENCE -> diagnoseUnresponsive(observations, primary, description, nowNanos);
     };
   }
 
@@ -220,110 +240,132 @@ public final class ClusterDiagnoser {
    * Standbys may notice a failure slightly later than this instance, so one that is still streaming
    * is probed again until the silence limit.
    */
-  private static Diagnosis refused(
-      ClusterObservations seen, NodeObservations primary, String what, long nowNanos) {
-    Diagnosis said = evaluateWitnesses(seen, primary, what, List.of());
-    long limit = seen.cluster().policy().silenceLimit().toNanos();
-    if (said.kind() == Kind.PRIMARY_DEAD && closesAfterAnswering(primary, nowNanos - limit)) {
-      return of(
-          Kind.PRIMARY_SUSPECTED, primary, what + "; it responded a moment ago, checking again");
+  private static Diagnosis diagnoseRefused(
+      ClusterObservations observations,
+      NodeObservations primary,
+      String description,
+      long nowNanos) {
+    Diagnosis witnessDiagnosis = evaluateWitnesses(observations, primary, description, List.of());
+    long limit = observations.cluster().policy().silenceLimit().toNanos();
+    if (witnessDiagnosis.kind() == Kind.PRIMARY_DEAD
+        && resetsAfterRecentError(primary, nowNanos - limit)) {
+      return createDiagnosis(
+          Kind.PRIMARY_SUSPECTED,
+          primary,
+          description + "; it responded a moment ago, checking again");
     }
     if (nowNanos - primary.unusableSince().orElse(nowNanos) >= limit) {
-      return said;
+      return witnessDiagnosis;
     }
-    if (said.kind() == Kind.PRIMARY_UNREACHABLE) {
-      return of(Kind.PRIMARY_SUSPECTED, primary, said.evidence() + "; checking again");
+    if (witnessDiagnosis.kind() == Kind.PRIMARY_UNREACHABLE) {
+      return createDiagnosis(
+          Kind.PRIMARY_SUSPECTED, primary, witnessDiagnosis.evidence() + "; checking again");
     }
-    List<NodeObservations> connecting =
-        WitnessSelector.responding(seen).stream().filter(WitnessSelector::connects).toList();
-    return connecting.isEmpty()
-        ? said
-        : of(
+    List<NodeObservations> connectingStandbys =
+        WitnessSelector.respondingWitnesses(observations).stream()
+            .filter(WitnessSelector::isConnecting)
+            .toList();
+    return connectingStandbys.isEmpty()
+        ? witnessDiagnosis
+        : createDiagnosis(
             Kind.PRIMARY_SUSPECTED,
             primary,
-            what + "; standbys trying to reconnect: " + names(connecting));
+            description + "; standbys trying to reconnect: " + joinNames(connectingStandbys));
   }
 
   /**
    * A server that restarts after a crash closes new connections without an error message. Shortly
    * after a response, a closed connection is therefore weak evidence, unlike a closed port.
    */
-  private static boolean closesAfterAnswering(NodeObservations primary, long lately) {
-    return primary.rejectedSince(lately)
+  private static boolean resetsAfterRecentError(NodeObservations primary, long sinceNanos) {
+    return primary.rejectedSince(sinceNanos)
         && primary.failure().filter(failed -> failed.kind() == FailureKind.RESET).isPresent();
   }
 
-  private static Diagnosis unresponsive(
-      ClusterObservations seen, NodeObservations primary, String what, long nowNanos) {
+  private static Diagnosis diagnoseUnresponsive(
+      ClusterObservations observations,
+      NodeObservations primary,
+      String description,
+      long nowNanos) {
     Duration silence = Duration.ofNanos(nowNanos - primary.unusableSince().orElse(nowNanos));
-    Duration limit = seen.cluster().policy().silenceLimit();
+    Duration limit = observations.cluster().policy().silenceLimit();
     if (silence.compareTo(limit) < 0) {
-      String waited =
+      String timeoutNote =
           " (for " + UnitFormat.time(silence) + "; the timeout is " + UnitFormat.time(limit) + ")";
-      return of(Kind.PRIMARY_SUSPECTED, primary, what + waited);
+      return createDiagnosis(Kind.PRIMARY_SUSPECTED, primary, description + timeoutNote);
     }
-    if (primary.rejectedSince(nowNanos - AFTER_AN_ERROR.toNanos())) {
-      return of(
+    if (primary.rejectedSince(nowNanos - GRACE_AFTER_ERROR.toNanos())) {
+      return createDiagnosis(
           Kind.PRIMARY_SUSPECTED,
           primary,
-          what + "; it returned an error a moment ago, so it may still be running");
+          description + "; it returned an error a moment ago, so it may still be running");
     }
-    List<NodeObservations> heardLately =
-        WitnessSelector.responding(seen).stream()
+    List<NodeObservations> recentReceivers =
+        WitnessSelector.respondingWitnesses(observations).stream()
             .filter(node -> node.receivedMessageSince(nowNanos - limit.toNanos()))
             .toList();
     return evaluateWitnesses(
-        seen, primary, what + " (for " + UnitFormat.time(silence) + ")", heardLately);
+        observations,
+        primary,
+        description + " (for " + UnitFormat.time(silence) + ")",
+        recentReceivers);
   }
 
   /**
    * Evaluates the witnesses: the standbys that responded after the primary failed.
    *
-   * @param heardLately those that heard from the primary too recently to confirm a failure
+   * @param recentReceivers those that heard from the primary too recently to confirm a failure
    */
   private static Diagnosis evaluateWitnesses(
-      ClusterObservations seen,
+      ClusterObservations observations,
       NodeObservations primary,
-      String what,
-      List<NodeObservations> heardLately) {
-    List<NodeObservations> witnesses = WitnessSelector.responding(seen);
+      String description,
+      List<NodeObservations> recentReceivers) {
+    List<NodeObservations> witnesses = WitnessSelector.respondingWitnesses(observations);
     if (witnesses.isEmpty()) {
-      return of(
+      return createDiagnosis(
           Kind.PRIMARY_SUSPECTED,
           primary,
-          what
+          description
               + "; the failure cannot be confirmed, because no reachable standby was"
               + " streaming from it");
     }
-    long since = primary.unusableSince().orElseThrow();
-    List<NodeObservations> unasked =
-        witnesses.stream().filter(node -> !node.respondedSince(since)).toList();
-    if (!unasked.isEmpty()) {
-      return of(
+    long failedSinceNanos = primary.unusableSince().orElseThrow();
+    List<NodeObservations> unprobedWitnesses =
+        witnesses.stream().filter(node -> !node.respondedSince(failedSinceNanos)).toList();
+    if (!unprobedWitnesses.isEmpty()) {
+      return createDiagnosis(
           Kind.PRIMARY_SUSPECTED,
           primary,
-          what + "; waiting for confirmation from " + names(unasked));
+          description + "; waiting for confirmation from " + joinNames(unprobedWitnesses));
     }
-    List<NodeObservations> hearing = witnesses.stream().filter(WitnessSelector::streams).toList();
-    if (!hearing.isEmpty()) {
-      return of(
+    List<NodeObservations> streamingWitnesses =
+        witnesses.stream().filter(WitnessSelector::isStreaming).toList();
+    if (!streamingWitnesses.isEmpty()) {
+      return createDiagnosis(
           Kind.PRIMARY_UNREACHABLE,
           primary,
-          what + "; it is still replicating to " + names(hearing));
+          description + "; it is still replicating to " + joinNames(streamingWitnesses));
     }
-    return heardLately.isEmpty()
-        ? of(Kind.PRIMARY_DEAD, primary, what + "; the failure is confirmed by " + names(witnesses))
-        : of(
+    return recentReceivers.isEmpty()
+        ? createDiagnosis(
+            Kind.PRIMARY_DEAD,
+            primary,
+            description + "; the failure is confirmed by " + joinNames(witnesses))
+        : createDiagnosis(
             Kind.PRIMARY_SUSPECTED,
             primary,
-            what + "; a moment ago it was still replicating to " + names(heardLately));
+            description
+                + "; a moment ago it was still replicating to "
+                + joinNames(recentReceivers));
   }
 
-  private static String names(List<NodeObservations> nodes) {
+  private static String joinNames(List<NodeObservations> nodes) {
     return String.join(", ", nodes.stream().map(node -> node.node().name()).toList());
   }
 
-  private static Diagnosis of(Kind kind, @Nullable NodeObservations primary, String evidence) {
+  private static Diagnosis createDiagnosis(
+      Kind kind, @Nullable NodeObservations primary, String evidence) {
     return new Diagnosis(kind, primary == null ? null : primary.node().id(), evidence);
   }
 }

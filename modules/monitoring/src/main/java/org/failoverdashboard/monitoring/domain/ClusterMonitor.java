@@ -52,15 +52,15 @@ public final class ClusterMonitor {
   private record Known(ClusterObservations seen, ClusterView view, long validUntilNanos) {}
 
   /** Older observations are re-evaluated, because they may become stale and lag grows. */
-  private static final Duration FRESH = Duration.ofMillis(1_500);
+  private static final Duration REEVALUATION_AGE = Duration.ofMillis(1_500);
 
   private final MonitoringListener monitoringListener;
   private final Consumer<ClusterObservations> keepaliveRequester;
   private final Time time;
-  private final ReplicationLagTracker positions = new ReplicationLagTracker();
+  private final ReplicationLagTracker lagTracker = new ReplicationLagTracker();
   private final LagAnalyzer lag = new LagAnalyzer();
   private final PrimaryVerifier verifier = new PrimaryVerifier();
-  private final ReentrantLock changing = new ReentrantLock();
+  private final ReentrantLock updateLock = new ReentrantLock();
 
   /** Written under the lock only. */
   private volatile Known known;
@@ -74,39 +74,41 @@ public final class ClusterMonitor {
   }
 
   /**
-   * @param signOfLife requests a keepalive from an unresponsive primary, as {@link
+   * @param keepaliveRequester requests a keepalive from an unresponsive primary, as {@link
    *     KeepaliveRequester} does; must not block
    */
   public ClusterMonitor(
       Cluster cluster,
       MonitoringListener monitoringListener,
-      Consumer<ClusterObservations> signOfLife,
+      Consumer<ClusterObservations> keepaliveRequester,
       Time time) {
     this.monitoringListener = monitoringListener;
-    this.keepaliveRequester = signOfLife;
+    this.keepaliveRequester = keepaliveRequester;
     this.time = time;
-    ClusterObservations nothing =
+    ClusterObservations emptyObservations =
         new ClusterObservations(
             cluster, cluster.nodes().stream().map(NodeObservations::none).toList());
-    Diagnosis diagnosis = ClusterDiagnoser.diagnose(nothing, time.nanoTime());
-    this.known = new Known(nothing, view(nothing, diagnosis, null), time.nanoTime());
+    Diagnosis diagnosis = ClusterDiagnoser.diagnose(emptyObservations, time.nanoTime());
+    this.known =
+        new Known(
+            emptyObservations, buildView(emptyObservations, diagnosis, null), time.nanoTime());
   }
 
   /**
    * Returns the sink for a node's probe results.
    *
-   * @param observer the instance name to record
-   * @param answered receives each successful result after it is published
+   * @param instanceName the instance name to record
+   * @param onResponse receives each successful result after it is published
    */
-  public NodeMonitor.Sink sink(NodeId node, String observer, Consumer<ServerState> answered) {
+  public NodeMonitor.Sink sink(NodeId node, String instanceName, Consumer<ServerState> onResponse) {
     return (result, atNanos) -> {
       if (closed) {
         return;
       }
-      observed(new Observation(node, observer, time.now(), atNanos, result));
-      if (result instanceof ProbeResult.Answered answer
+      observed(new Observation(node, instanceName, time.now(), atNanos, result));
+      if (result instanceof ProbeResult.Answered response
           && known.seen().node(node).flatMap(NodeObservations::current).isPresent()) {
-        answered.accept(answer.state());
+        onResponse.accept(response.state());
       }
     };
   }
@@ -117,16 +119,17 @@ public final class ClusterMonitor {
   }
 
   public void observed(Observation observation) {
-    change(seen -> {
-      if (!observation.node().equals(seen.cluster().primary())) {
-        ClusterObservations after = seen.after(observation);
+    update(observations -> {
+      if (!observation.node().equals(observations.cluster().primary())) {
+        ClusterObservations after = observations.after(observation);
         long atNanos = observation.atNanos();
-        lag.recordStandby(after, observation.node(), atNanos, lsn -> positions.lagOf(lsn, atNanos));
+        lag.recordStandby(
+            after, observation.node(), atNanos, lsn -> lagTracker.lagOf(lsn, atNanos));
         return after;
       }
-      ClusterObservations after = verifier.after(seen, observation);
+      ClusterObservations after = verifier.afterProbe(observations, observation);
       if (after.primaryDataReplaced()) {
-        positions.clear();
+        lagTracker.clear();
         lag.clear();
       }
       after
@@ -134,7 +137,7 @@ public final class ClusterMonitor {
           .flatMap(NodeObservations::current)
           .filter(state -> !state.inRecovery())
           .ifPresent(state -> {
-            positions.record(state.position(), observation.atNanos());
+            lagTracker.record(state.position(), observation.atNanos());
             lag.recordPrimary(state.position(), observation.atNanos());
           });
       return after;
@@ -152,44 +155,44 @@ public final class ClusterMonitor {
   }
 
   /** Records an attempt to open a new connection; null means success. */
-  void connectChecked(NodeId node, ProbeResult.@Nullable Failed failure) {
+  void recordConnectResult(NodeId node, ProbeResult.@Nullable Failed failure) {
     if (!closed
         && known
             .seen()
             .node(node)
             .filter(it -> !Objects.equals(it.writes().connectFailure(), failure))
             .isPresent()) {
-      change(seen -> seen.connectChecked(node, failure));
+      update(observations -> observations.connectChecked(node, failure));
     }
   }
 
   /** Records the result of a test write. */
   public void recordWriteCheck(NodeId node, @Nullable WriteCheck check) {
-    change(seen -> seen.withWriteCheck(node, check));
+    update(observations -> observations.withWriteCheck(node, check));
   }
 
   /** Records that a standby was seen streaming from the given address. */
   public void recordStreaming(NodeId standby, HostPort from) {
-    change(seen -> seen.withStreaming(standby, from, time.nanoTime()));
+    update(observations -> observations.withStreaming(standby, from, time.nanoTime()));
   }
 
   /** Sets the recorded former primaries. Called often, but they rarely change. */
   public void setFormerPrimaries(Set<NodeId> nodes) {
     if (!nodes.equals(known.seen().replaced())) {
-      change(seen -> seen.withFormerPrimaries(nodes));
+      update(observations -> observations.withFormerPrimaries(nodes));
     }
   }
 
   public void setRejoinFailures(List<RejoinFailure> failures) {
     if (!failures.equals(observations().rejoinFailures())) {
-      change(observations -> observations.withRejoinFailures(failures));
+      update(observations -> observations.withRejoinFailures(failures));
     }
   }
 
   /** Sets whether the cluster is managed externally. */
-  public void setExternallyManaged(boolean alone) {
-    if (alone != known.seen().ledElsewhere()) {
-      change(seen -> seen.withExternalManagement(alone));
+  public void setExternallyManaged(boolean externallyManaged) {
+    if (externallyManaged != known.seen().ledElsewhere()) {
+      update(observations -> observations.withExternalManagement(externallyManaged));
     }
   }
 
@@ -199,13 +202,13 @@ public final class ClusterMonitor {
   public void setLocalCopy(boolean value) {
     if (value != localCopy) {
       localCopy = value;
-      change(seen -> seen);
+      update(observations -> observations);
     }
   }
 
   /** Records a node's timeline history. */
   public void recordHistory(NodeId node, TimelineHistory history) {
-    change(seen -> seen.withHistory(node, history));
+    update(observations -> observations.withHistory(node, history));
   }
 
   /** Applies a change of the inventory or of the published primary. */
@@ -213,13 +216,13 @@ public final class ClusterMonitor {
     if (cluster.equals(known.seen().cluster())) {
       return;
     }
-    change(seen -> {
-      if (!Objects.equals(cluster.primary(), seen.cluster().primary())) {
-        positions.clear();
+    update(observations -> {
+      if (!Objects.equals(cluster.primary(), observations.cluster().primary())) {
+        lagTracker.clear();
         lag.clear();
         verifier.reset();
       }
-      return seen.with(cluster);
+      return observations.with(cluster);
     });
   }
 
@@ -228,11 +231,11 @@ public final class ClusterMonitor {
    * already updating them.
    */
   public void reevaluate() {
-    if (needsReevaluation(known.seen(), time.nanoTime()) && changing.tryLock()) {
+    if (needsReevaluation(known.seen(), time.nanoTime()) && updateLock.tryLock()) {
       try {
         publishIfNeeded(known.seen(), known.view());
       } finally {
-        changing.unlock();
+        updateLock.unlock();
       }
     }
   }
@@ -243,13 +246,15 @@ public final class ClusterMonitor {
    *
    * @return false only if every node responded recently and no write problem is known
    */
-  static boolean needsReevaluation(ClusterObservations seen, long nowNanos) {
-    return seen.nodes().stream()
+  static boolean needsReevaluation(ClusterObservations observations, long nowNanos) {
+    return observations.nodes().stream()
         .anyMatch(node ->
-            node.current().isEmpty() || node.stale(FRESH, nowNanos) || troubled(node.writes()));
+            node.current().isEmpty()
+                || node.stale(REEVALUATION_AGE, nowNanos)
+                || hasWriteProblem(node.writes()));
   }
 
-  private static boolean troubled(WriteStatus writeStatus) {
+  private static boolean hasWriteProblem(WriteStatus writeStatus) {
     WriteCheck check = writeStatus.check();
     return writeStatus.waitingSinceNanos() != null
         || check != null
@@ -258,13 +263,13 @@ public final class ClusterMonitor {
   }
 
   /** While the primary responds, listeners need an event only if the view changes. */
-  private void publishIfNeeded(ClusterObservations seen, ClusterView before) {
-    boolean answers = seen.primary().flatMap(NodeObservations::current).isPresent();
-    Diagnosis diagnosis = ClusterDiagnoser.diagnose(seen, time.nanoTime());
-    if (answers && view(seen, diagnosis, before).equals(before)) {
+  private void publishIfNeeded(ClusterObservations observations, ClusterView before) {
+    boolean primaryResponds = observations.primary().flatMap(NodeObservations::current).isPresent();
+    Diagnosis diagnosis = ClusterDiagnoser.diagnose(observations, time.nanoTime());
+    if (primaryResponds && buildView(observations, diagnosis, before).equals(before)) {
       return;
     }
-    announce(seen);
+    publish(observations);
   }
 
   public ClusterObservations observations() {
@@ -273,26 +278,28 @@ public final class ClusterMonitor {
 
   /** Reuses a diagnosis that is still valid, because many periodic tasks read every cluster. */
   public ClusterObserved current() {
-    Known latest = known;
+    Known snapshot = known;
     long now = time.nanoTime();
     return new ClusterObserved(
-        latest.seen(),
-        now - latest.validUntilNanos() < 0
-            ? latest.view().diagnosis()
-            : ClusterDiagnoser.diagnose(latest.seen(), now));
+        snapshot.seen(),
+        now - snapshot.validUntilNanos() < 0
+            ? snapshot.view().diagnosis()
+            : ClusterDiagnoser.diagnose(snapshot.seen(), now));
   }
 
   /**
    * Without waiting commits, a healthy cluster stays healthy until its primary's probe is stale.
    */
-  private static long validUntil(ClusterObservations seen, Diagnosis diagnosis, long nowNanos) {
-    if (diagnosis.kind() != Diagnosis.Kind.HEALTHY || seen.successor() != null) {
+  private static long validUntil(
+      ClusterObservations observations, Diagnosis diagnosis, long nowNanos) {
+    if (diagnosis.kind() != Diagnosis.Kind.HEALTHY || observations.successor() != null) {
       return nowNanos;
     }
-    return seen.primary()
-        .filter(primary -> !troubled(primary.writes()))
+    return observations
+        .primary()
+        .filter(primary -> !hasWriteProblem(primary.writes()))
         .map(NodeObservations::latest)
-        .map(probe -> probe.atNanos() + seen.staleAfter().toNanos())
+        .map(probe -> probe.atNanos() + observations.staleAfter().toNanos())
         .orElse(nowNanos);
   }
 
@@ -300,34 +307,35 @@ public final class ClusterMonitor {
     return known.view();
   }
 
-  private void change(UnaryOperator<ClusterObservations> change) {
-    changing.lock();
+  private void update(UnaryOperator<ClusterObservations> change) {
+    updateLock.lock();
     try {
-      announce(change.apply(known.seen()));
+      publish(change.apply(known.seen()));
     } finally {
-      changing.unlock();
+      updateLock.unlock();
     }
   }
 
-  private void announce(ClusterObservations observed) {
+  private void publish(ClusterObservations newObservations) {
     long now = time.nanoTime();
-    Diagnosis diagnosis = ClusterDiagnoser.diagnose(observed, now);
-    ClusterObservations seen = SuccessorDetector.withSuccessor(observed, diagnosis.kind(), now);
+    Diagnosis diagnosis = ClusterDiagnoser.diagnose(newObservations, now);
+    ClusterObservations observations =
+        SuccessorDetector.withSuccessor(newObservations, diagnosis.kind(), now);
     ClusterView before = known.view();
-    ClusterView view = view(seen, diagnosis, before);
-    known = new Known(seen, view, validUntil(seen, diagnosis, now));
+    ClusterView view = buildView(observations, diagnosis, before);
+    known = new Known(observations, view, validUntil(observations, diagnosis, now));
     // Timestamp after publishing, so that a reader of the previous view has an earlier time.
     var changed = new ClusterViewChanged(view, time.now(), time.nanoTime());
-    monitoringListener.observed(new ClusterObserved(seen, diagnosis));
-    keepaliveRequester.accept(seen);
+    monitoringListener.observed(new ClusterObserved(observations, diagnosis));
+    keepaliveRequester.accept(observations);
     if (!view.equals(before)) {
       monitoringListener.changed(before, changed);
     }
   }
 
-  private ClusterView view(
-      ClusterObservations seen, Diagnosis diagnosis, @Nullable ClusterView before) {
-    Cluster cluster = seen.cluster();
+  private ClusterView buildView(
+      ClusterObservations observations, Diagnosis diagnosis, @Nullable ClusterView before) {
+    Cluster cluster = observations.cluster();
     Map<NodeId, NodeView> previous =
         before == null
             ? Map.of()
@@ -335,15 +343,16 @@ public final class ClusterMonitor {
     long nowNanos = time.nanoTime();
     var now = time.now();
     List<NodeView> nodes =
-        seen.nodes().stream()
+        observations.nodes().stream()
             .map(node ->
                 NodeViewFactory.view(
-                    seen, node, positions, previous.get(node.node().id()), nowNanos, now))
+                    observations, node, lagTracker, previous.get(node.node().id()), nowNanos, now))
             .map(view ->
                 localCopy
-                    ? PrimaryConfirmation.apply(seen, view, previous.get(view.id()), nowNanos)
+                    ? PrimaryConfirmation.apply(
+                        observations, view, previous.get(view.id()), nowNanos)
                     : view)
-            .map(view -> lag.addTrends(seen, view))
+            .map(view -> lag.addTrends(observations, view))
             .toList();
     return new ClusterView(
         cluster.id(),
@@ -355,20 +364,23 @@ public final class ClusterMonitor {
         cluster.tags(),
         nodes,
         before != null && before.diagnosis().kind() == diagnosis.kind() ? before.since() : now,
-        routingOverride(seen),
-        SuccessorDetector.possibleSuccessor(seen).map(node -> node.node().id()).orElse(null));
+        routingOverride(observations),
+        SuccessorDetector.possibleSuccessor(observations)
+            .map(node -> node.node().id())
+            .orElse(null));
   }
 
   /**
    * Returns the node that clients are routed to instead of the published primary. A cluster that
    * was added paused has no published primary, so clients go to its only writable node.
    */
-  private static @Nullable NodeId routingOverride(ClusterObservations seen) {
-    List<NodeObservations> writers = SuccessorDetector.otherWritableNodes(seen);
-    boolean unpublished = seen.cluster().primary() == null && seen.cluster().paused();
-    return unpublished && seen.complete() && writers.size() == 1
+  private static @Nullable NodeId routingOverride(ClusterObservations observations) {
+    List<NodeObservations> writers = SuccessorDetector.otherWritableNodes(observations);
+    boolean unpublished =
+        observations.cluster().primary() == null && observations.cluster().paused();
+    return unpublished && observations.complete() && writers.size() == 1
         ? writers.getFirst().node().id()
-        : seen.successor();
+        : observations.successor();
   }
 
   /** Receives monitoring results. Implementations must not block. */
@@ -394,19 +406,19 @@ public final class ClusterMonitor {
     private static final Logger LOG = System.getLogger(ClusterMonitor.class.getName());
 
     @Override
-    public void observed(ClusterObserved seen) {
-      fire(onObserved, seen);
+    public void observed(ClusterObserved event) {
+      notifyListeners(onObserved, event);
     }
 
     @Override
     public void changed(ClusterView before, ClusterViewChanged after) {
-      fire(onChanged, after);
-      for (DomainEvent event : transitions.between(before, after.view())) {
-        fire(onHappened, event);
+      notifyListeners(onChanged, after);
+      for (DomainEvent event : transitions.eventsBetween(before, after.view())) {
+        notifyListeners(onHappened, event);
       }
     }
 
-    private static <T> void fire(Consumer<T> listeners, T event) {
+    private static <T> void notifyListeners(Consumer<T> listeners, T event) {
       try {
         listeners.accept(event);
       } catch (RuntimeException failure) {

@@ -25,11 +25,11 @@ public final class ConnectionProbe {
 
   private final NodeId node;
   private final NodeMonitor.Server server;
-  private final ClusterMonitor watch;
+  private final ClusterMonitor monitor;
   private final ExitEvidence evidence;
   private final Runnable onShutdown;
   private final Time time;
-  private NodeMonitor.@Nullable Session idle;
+  private NodeMonitor.@Nullable Session idleSession;
   private boolean lastAttemptFailed;
 
   /**
@@ -38,13 +38,13 @@ public final class ConnectionProbe {
   public ConnectionProbe(
       NodeId node,
       NodeMonitor.Server server,
-      ClusterMonitor watch,
+      ClusterMonitor monitor,
       ExitEvidence evidence,
       Runnable onShutdown,
       Time time) {
     this.node = node;
     this.server = server;
-    this.watch = watch;
+    this.monitor = monitor;
     this.evidence = evidence;
     this.onShutdown = onShutdown;
     this.time = time;
@@ -54,14 +54,14 @@ public final class ConnectionProbe {
   public void run() throws InterruptedException {
     try {
       while (true) {
-        NodeObservations seen = responding().orElse(null);
-        if (seen == null) {
+        NodeObservations observations = respondingNode().orElse(null);
+        if (observations == null) {
           lastAttemptFailed = false;
           closeIfShuttingDown();
           pause(probeInterval());
         } else {
-          connect(seen);
-          pause(seen.acceptsWrites() ? PRIMARY_INTERVAL : STANDBY_INTERVAL);
+          connect(observations);
+          pause(observations.acceptsWrites() ? PRIMARY_INTERVAL : STANDBY_INTERVAL);
         }
       }
     } finally {
@@ -71,12 +71,12 @@ public final class ConnectionProbe {
 
   private void connect(NodeObservations before) throws InterruptedException {
     try {
-      NodeMonitor.Session fresh = server.open();
+      NodeMonitor.Session newSession = server.open();
       closeIdle();
-      idle = fresh;
+      idleSession = newSession;
       lastAttemptFailed = false;
-      watch.connectChecked(node, null);
-      if (watch.observations().nodes().size() == 1) {
+      monitor.recordConnectResult(node, null);
+      if (monitor.observations().nodes().size() == 1) {
         // Without a standby there is no failover that needs the evidence.
         closeIdle();
       }
@@ -92,34 +92,34 @@ public final class ConnectionProbe {
       return;
     }
     // An attempt that overlapped an outage says nothing about the server as it is now.
-    boolean counts =
+    boolean relevant =
         failure.kind() != FailureKind.NO_PASSWORD
-            && responding()
+            && respondingNode()
                 .filter(now -> Objects.equals(now.comeback(), before.comeback()))
                 .isPresent();
-    if (counts && lastAttemptFailed) {
-      watch.connectChecked(node, new ProbeResult.Failed(failure.kind(), failure.detail()));
+    if (relevant && lastAttemptFailed) {
+      monitor.recordConnectResult(node, new ProbeResult.Failed(failure.kind(), failure.detail()));
     }
-    lastAttemptFailed = counts;
+    lastAttemptFailed = relevant;
   }
 
   private void pause(Duration duration) throws InterruptedException {
-    NodeMonitor.Session session = idle;
+    NodeMonitor.Session session = idleSession;
     if (session == null) {
       time.sleep(duration);
       return;
     }
     try {
       session.awaitDisconnect(duration);
-    } catch (NodeException ended) {
-      evidence.sessionEnded(ended.exit(), time.nanoTime());
+    } catch (NodeException disconnect) {
+      evidence.recordSessionEnd(disconnect.exit(), time.nanoTime());
       closeIdle();
       time.sleep(probeInterval());
     }
   }
 
   private void closeIfShuttingDown() {
-    if (watch
+    if (monitor
         .observations()
         .node(node)
         .flatMap(NodeObservations::failure)
@@ -130,17 +130,20 @@ public final class ConnectionProbe {
   }
 
   private void closeIdle() {
-    if (idle != null) {
-      idle.close();
-      idle = null;
+    if (idleSession != null) {
+      idleSession.close();
+      idleSession = null;
     }
   }
 
-  private Optional<NodeObservations> responding() {
-    return watch.observations().node(node).filter(seen -> seen.current().isPresent());
+  private Optional<NodeObservations> respondingNode() {
+    return monitor
+        .observations()
+        .node(node)
+        .filter(observations -> observations.current().isPresent());
   }
 
   private Duration probeInterval() {
-    return watch.observations().cluster().policy().probeInterval();
+    return monitor.observations().cluster().policy().probeInterval();
   }
 }

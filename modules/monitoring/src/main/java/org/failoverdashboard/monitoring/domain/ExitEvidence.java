@@ -13,7 +13,7 @@ import org.failoverdashboard.monitoring.domain.NodeException.Exit;
  */
 public final class ExitEvidence {
   private Exit exit = Exit.NOT_SEEN;
-  private long seenNanos;
+  private long exitObservedNanos;
 
   /**
    * Whether the port was closed after the exit, so that later errors come from a new postmaster.
@@ -21,16 +21,16 @@ public final class ExitEvidence {
   private boolean portClosed;
 
   /** Records how an established session ended. */
-  synchronized void sessionEnded(Exit how, long atNanos) {
-    if (how != Exit.NOT_SEEN) {
-      exit = exit == Exit.SHUTDOWN ? exit : how;
-      seenNanos = atNanos;
+  synchronized void recordSessionEnd(Exit exitKind, long atNanos) {
+    if (exitKind != Exit.NOT_SEEN) {
+      exit = exit == Exit.SHUTDOWN ? exit : exitKind;
+      exitObservedNanos = atNanos;
     }
   }
 
   /** Discards the evidence if the server served a request that was sent after it. */
-  synchronized void served(long sentNanos) {
-    if (sentNanos - seenNanos >= 0) {
+  synchronized void recordResponse(long sentNanos) {
+    if (sentNanos - exitObservedNanos >= 0) {
       exit = Exit.NOT_SEEN;
     }
     portClosed = false;
@@ -47,13 +47,13 @@ public final class ExitEvidence {
       }
       case SHUTTING_DOWN, STARTING_OR_STOPPING -> {
         if (exit != Exit.CRASH && !portClosed) {
-          sessionEnded(Exit.SHUTDOWN, atNanos);
+          recordSessionEnd(Exit.SHUTDOWN, atNanos);
         }
       }
-      case AUTHENTICATION, TOO_MANY_CONNECTIONS -> served(atNanos);
+      case AUTHENTICATION, TOO_MANY_CONNECTIONS -> recordResponse(atNanos);
       default -> {}
     }
     return new ProbeResult.Failed(
-        kind, detail, exit == Exit.SHUTDOWN ? Long.valueOf(seenNanos) : null);
+        kind, detail, exit == Exit.SHUTDOWN ? Long.valueOf(exitObservedNanos) : null);
   }
 }

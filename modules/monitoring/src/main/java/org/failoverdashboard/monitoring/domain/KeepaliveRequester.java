@@ -61,31 +61,32 @@ public final class KeepaliveRequester {
    * count from the last message (PostgreSQL's walreceiver.c, {@code WalReceiverMain}), so its age
    * is added, or they would exit without requesting a keepalive.
    */
-  private static final int COUNTS_ANEW = 160_000;
+  private static final int TIMER_RESTART_VERSION = 160_000;
 
   /** Earlier versions check the clock every 100 ms: once to request a keepalive, once to exit. */
-  private static final Duration LOOKS_AT_CLOCK = Duration.ofMillis(200);
+  private static final Duration CLOCK_CHECK_ALLOWANCE = Duration.ofMillis(200);
 
-  private static final Duration ASK_AGAIN_AFTER = Duration.ofSeconds(10);
+  private static final Duration MIN_REQUEST_INTERVAL = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
-  private static final Duration WHEN_DUE = Duration.ofMillis(3);
+  private static final Duration DUE_PROBE_DELAY = Duration.ofMillis(3);
 
   /**
    * Matches a value left by an instance that stopped midway. Administrators are unlikely to use
    * microseconds (manual, 19.1.1), or the few milliseconds that earlier releases set.
    */
-  private static final Pattern OURS = Pattern.compile("\\d+us|\\d{1,3}ms|1000ms");
+  private static final Pattern TEMPORARY_VALUE_PATTERN =
+      Pattern.compile("\\d+us|\\d{1,3}ms|1000ms");
 
   private final Standbys standbys;
   private final Time time;
   private final RoundTripEstimator roundTripEstimator = new RoundTripEstimator();
-  private final Map<NodeId, Long> askedAtNanos = new ConcurrentHashMap<>();
+  private final Map<NodeId, Long> requestedAtNanos = new ConcurrentHashMap<>();
 
   /** The externally managed clusters. */
   private final Set<ClusterId> externallyManaged = ConcurrentHashMap.newKeySet();
 
   /** The administrator's own setting on each standby that has one. */
-  private final Map<NodeId, String> own = new ConcurrentHashMap<>();
+  private final Map<NodeId, String> originalTimeouts = new ConcurrentHashMap<>();
 
   public KeepaliveRequester(Standbys standbys, Time time) {
     this.standbys = standbys;
@@ -93,8 +94,8 @@ public final class KeepaliveRequester {
   }
 
   /** Sets whether the cluster is managed externally, in which case no new check is started. */
-  public void setExternallyManaged(ClusterId cluster, boolean alone) {
-    if (alone) {
+  public void setExternallyManaged(ClusterId cluster, boolean managed) {
+    if (managed) {
       externallyManaged.add(cluster);
     } else {
       externallyManaged.remove(cluster);
@@ -102,61 +103,65 @@ public final class KeepaliveRequester {
   }
 
   /** Starts or ends checks after an observation. Does not block. */
-  public void observed(ClusterObservations seen) {
-    if (seen.primary().flatMap(NodeObservations::current).isPresent()) {
-      roundTripEstimator.addSamples(seen);
-      restoreTimeout(seen);
+  public void observed(ClusterObservations observations) {
+    if (observations.primary().flatMap(NodeObservations::current).isPresent()) {
+      roundTripEstimator.addSamples(observations);
+      restoreTimeout(observations);
       return;
     }
-    if (externallyManaged.contains(seen.cluster().id())) {
+    if (externallyManaged.contains(observations.cluster().id())) {
       return;
     }
     long now = time.nanoTime();
-    for (Node standby : WitnessSelector.needingKeepalive(seen, now)) {
-      if (mayAsk(standby.id(), now)) {
-        Duration maxWait = roundTripEstimator.receiverTimeout(seen, standby, now);
-        boolean anew = countsAnew(seen, standby);
+    for (Node standby : WitnessSelector.needingKeepalive(observations, now)) {
+      if (tryStartRequest(standby.id(), now)) {
+        Duration maxWait = roundTripEstimator.receiverTimeout(observations, standby, now);
+        boolean restartsTimer = restartsTimerOnReload(observations, standby);
         standbys.start(
             "ask-" + standby.name(),
             () -> {
-              if (anew) {
-                requestKeepalive(seen.cluster().id(), standby, maxWait, Duration.ZERO);
+              if (restartsTimer) {
+                requestKeepalive(observations.cluster().id(), standby, maxWait, Duration.ZERO);
               } else {
-                Duration counted = sinceLastMessage(seen.cluster().id(), standby);
+                Duration elapsed = sinceLastMessage(observations.cluster().id(), standby);
                 requestKeepalive(
-                    seen.cluster().id(), standby, maxWait.plus(LOOKS_AT_CLOCK), counted);
+                    observations.cluster().id(),
+                    standby,
+                    maxWait.plus(CLOCK_CHECK_ALLOWANCE),
+                    elapsed);
               }
             });
       }
     }
   }
 
-  private static boolean countsAnew(ClusterObservations seen, Node standby) {
-    return seen.node(standby.id())
+  private static boolean restartsTimerOnReload(ClusterObservations observations, Node standby) {
+    return observations
+        .node(standby.id())
         .flatMap(NodeObservations::current)
-        .filter(state -> state.versionNumber() >= COUNTS_ANEW)
+        .filter(state -> state.versionNumber() >= TIMER_RESTART_VERSION)
         .isPresent();
   }
 
   /** Estimates the last message's age at the reload, three round trips after this probe. */
   private Duration sinceLastMessage(ClusterId cluster, Node standby) throws InterruptedException {
-    long begun = time.nanoTime();
+    long startNanos = time.nanoTime();
     Duration age =
         standbys
             .probe(cluster, standby)
             .map(ServerState::receiver)
             .map(ServerState.Receiver::lastMessageAge)
             .orElse(Duration.ZERO);
-    return age.plus(Duration.ofNanos(time.nanoTime() - begun).multipliedBy(3));
+    return age.plus(Duration.ofNanos(time.nanoTime() - startNanos).multipliedBy(3));
   }
 
   /** Restores the timeout on each responding standby, once the primary responds again. */
-  private void restoreTimeout(ClusterObservations seen) {
-    if (askedAtNanos.isEmpty()) {
+  private void restoreTimeout(ClusterObservations observations) {
+    if (requestedAtNanos.isEmpty()) {
       return;
     }
-    for (NodeObservations node : seen.nodes()) {
-      if (node.current().isPresent() && askedAtNanos.remove(node.node().id()) != null) {
+    for (NodeObservations node : observations.nodes()) {
+      if (node.current().isPresent() && requestedAtNanos.remove(node.node().id()) != null) {
         standbys.start("calm-" + node.node().name(), () -> restoreTimeout(node.node()));
       }
     }
@@ -164,55 +169,55 @@ public final class KeepaliveRequester {
 
   /** Checks the file again, because the standby may have been unreachable at the first restore. */
   private void restoreTimeout(Node standby) throws NodeException, InterruptedException {
-    String written = standbys.timeout(standby);
-    if (isOurs(written)) {
-      standbys.timeout(standby, own.get(standby.id()));
+    String configuredTimeout = standbys.timeout(standby);
+    if (isTemporaryValue(configuredTimeout)) {
+      standbys.timeout(standby, originalTimeouts.get(standby.id()));
     }
     standbys.reload(standby);
   }
 
-  private boolean mayAsk(NodeId standby, long now) {
-    Long before = askedAtNanos.get(standby);
-    if (before != null && now - before < ASK_AGAIN_AFTER.toNanos()) {
+  private boolean tryStartRequest(NodeId standby, long now) {
+    Long before = requestedAtNanos.get(standby);
+    if (before != null && now - before < MIN_REQUEST_INTERVAL.toNanos()) {
       return false;
     }
-    askedAtNanos.put(standby, now);
+    requestedAtNanos.put(standby, now);
     return true;
   }
 
   /**
-   * @param counted how much of the timeout has already elapsed for the receiver
+   * @param elapsed how much of the timeout has already elapsed for the receiver
    */
-  private void requestKeepalive(ClusterId cluster, Node standby, Duration timeout, Duration counted)
+  private void requestKeepalive(ClusterId cluster, Node standby, Duration timeout, Duration elapsed)
       throws NodeException, InterruptedException {
-    long begun = time.nanoTime();
-    String written = standbys.timeout(standby);
+    long startNanos = time.nanoTime();
+    String configuredTimeout = standbys.timeout(standby);
     // Another instance is checking. Wait until it restores the original value, unless it has
     // stopped.
-    while (isOurs(written)
-        && !own.containsKey(standby.id())
-        && time.nanoTime() - begun < timeout.multipliedBy(2).toNanos()) {
+    while (isTemporaryValue(configuredTimeout)
+        && !originalTimeouts.containsKey(standby.id())
+        && time.nanoTime() - startNanos < timeout.multipliedBy(2).toNanos()) {
       time.sleep(POLL_INTERVAL);
-      written = standbys.timeout(standby);
+      configuredTimeout = standbys.timeout(standby);
       if (standbys.probe(cluster, standby).filter(KeepaliveRequester::hasLostStream).isPresent()) {
         // A second check would only occupy the connection that the failover needs.
         return;
       }
     }
-    if (!isOurs(written)) {
-      String original = written;
-      own.compute(standby.id(), (id, before) -> original);
+    if (!isTemporaryValue(configuredTimeout)) {
+      String originalTimeout = configuredTimeout;
+      originalTimeouts.compute(standby.id(), (id, before) -> originalTimeout);
     }
-    boolean heard;
+    boolean keepaliveReceived;
     try {
-      long micros = TimeUnit.NANOSECONDS.toMicros(timeout.plus(counted).toNanos());
-      standbys.timeout(standby, micros + "us");
+      long timeoutMicros = TimeUnit.NANOSECONDS.toMicros(timeout.plus(elapsed).toNanos());
+      standbys.timeout(standby, timeoutMicros + "us");
       standbys.reload(standby);
-      heard = awaitKeepalive(cluster, standby, timeout);
+      keepaliveReceived = awaitKeepalive(cluster, standby, timeout);
     } finally {
-      standbys.timeout(standby, own.get(standby.id()));
+      standbys.timeout(standby, originalTimeouts.get(standby.id()));
     }
-    if (heard) {
+    if (keepaliveReceived) {
       // Apply the restored timeout, so that a later brief stall does not disconnect all
       // standbys.
       standbys.reload(standby);
@@ -223,28 +228,28 @@ public final class KeepaliveRequester {
     return standby.receiver() == null || !standby.receiver().streaming();
   }
 
-  private static boolean isOurs(@Nullable String written) {
-    return written != null && OURS.matcher(written).matches();
+  private static boolean isTemporaryValue(@Nullable String value) {
+    return value != null && TEMPORARY_VALUE_PATTERN.matcher(value).matches();
   }
 
   /** Polls until the receiver exits or receives a message. */
   private boolean awaitKeepalive(ClusterId cluster, Node standby, Duration timeout)
       throws InterruptedException {
-    long asked = time.nanoTime();
+    long startNanos = time.nanoTime();
     long limit = timeout.multipliedBy(2).toNanos();
-    while (time.nanoTime() - asked < limit) {
-      time.sleep(untilNextProbe(timeout.minusNanos(time.nanoTime() - asked)));
-      Duration sinceAsked = Duration.ofNanos(time.nanoTime() - asked);
-      Optional<Duration> lastMessage =
+    while (time.nanoTime() - startNanos < limit) {
+      time.sleep(untilNextProbe(timeout.minusNanos(time.nanoTime() - startNanos)));
+      Duration elapsed = Duration.ofNanos(time.nanoTime() - startNanos);
+      Optional<Duration> lastMessageAge =
           standbys
               .probe(cluster, standby)
               .map(ServerState::receiver)
               .filter(ServerState.Receiver::streaming)
               .map(ServerState.Receiver::lastMessageAge);
-      if (lastMessage.isEmpty()) {
+      if (lastMessageAge.isEmpty()) {
         return false;
       }
-      if (lastMessage.get().compareTo(sinceAsked) <= 0) {
+      if (lastMessageAge.get().compareTo(elapsed) <= 0) {
         return true;
       }
     }
@@ -256,6 +261,6 @@ public final class KeepaliveRequester {
     if (untilDue.abs().compareTo(POLL_INTERVAL) >= 0) {
       return POLL_INTERVAL;
     }
-    return untilDue.isPositive() ? untilDue.plus(WHEN_DUE) : WHEN_DUE;
+    return untilDue.isPositive() ? untilDue.plus(DUE_PROBE_DELAY) : DUE_PROBE_DELAY;
   }
 }

@@ -42,19 +42,19 @@ public final class NodeMonitor {
   }
 
   /** Pause after the first failed connect; doubled up to the probe interval. */
-  private static final Duration FIRST_RETRY = Duration.ofMillis(10);
+  private static final Duration FIRST_RETRY_DELAY = Duration.ofMillis(10);
 
   /**
    * The longest retry delay while a server is starting. A former primary accepts writes and sends
    * WAL from the moment that it is up until it is detected and fenced.
    */
-  private static final Duration RETRY_AT_START = Duration.ofMillis(50);
+  private static final Duration STARTUP_RETRY_DELAY = Duration.ofMillis(50);
 
   /** Limits the fast retries: each adds a line to the server log, and recovery can take an hour. */
-  private static final int RETRIES_AT_START = 100;
+  private static final int MAX_STARTUP_RETRIES = 100;
 
   /** The minimum round trips of a login, used for the first estimate of network latency. */
-  private static final int ROUND_TRIPS_TO_SIGN_IN = 4;
+  private static final int LOGIN_ROUND_TRIPS = 4;
 
   private final Server server;
   private final Policy policy;
@@ -62,14 +62,14 @@ public final class NodeMonitor {
   private final Time time;
   private final ExitEvidence evidence;
   private final Backoff backoff;
-  private volatile boolean reconnect;
+  private volatile boolean reconnectRequested;
   private int failures;
-  private int retriesAtStart;
+  private int startupRetries;
   private Duration lastRoundTrip = Duration.ZERO;
 
   public NodeMonitor(Server server, Policy policy, ExitEvidence evidence, Sink sink, Time time) {
     this.evidence = evidence;
-    this.backoff = new Backoff(FIRST_RETRY, policy.probeInterval());
+    this.backoff = new Backoff(FIRST_RETRY_DELAY, policy.probeInterval());
     this.server = server;
     this.policy = policy;
     this.sink = sink;
@@ -91,29 +91,29 @@ public final class NodeMonitor {
 
   /** Closes the session before the next probe and opens a new one. May be called by any thread. */
   public void reconnect() {
-    reconnect = true;
+    reconnectRequested = true;
   }
 
   private void monitorOneConnection() throws InterruptedException {
-    reconnect = false;
-    long sent = time.nanoTime();
-    boolean answered = false;
+    reconnectRequested = false;
+    long sentNanos = time.nanoTime();
+    boolean responded = false;
     try (Session session = open()) {
-      lastRoundTrip = Duration.ofNanos(time.nanoTime() - sent).dividedBy(ROUND_TRIPS_TO_SIGN_IN);
-      while (!reconnect) {
-        sent = time.nanoTime();
-        probe(session, sent);
-        answered = true;
+      lastRoundTrip = Duration.ofNanos(time.nanoTime() - sentNanos).dividedBy(LOGIN_ROUND_TRIPS);
+      while (!reconnectRequested) {
+        sentNanos = time.nanoTime();
+        probe(session, sentNanos);
+        responded = true;
         session.awaitDisconnect(policy.probeInterval());
       }
     } catch (NodeException failure) {
-      if (answered) {
-        boolean silent = failure.kind() == FailureKind.TIMED_OUT;
-        evidence.sessionEnded(failure.exit(), time.nanoTime());
-        report(ended(failure), failure, silent ? sent : time.nanoTime());
+      if (responded) {
+        boolean timedOut = failure.kind() == FailureKind.TIMED_OUT;
+        evidence.recordSessionEnd(failure.exit(), time.nanoTime());
+        report(classifyDisconnect(failure), failure, timedOut ? sentNanos : time.nanoTime());
       } else {
-        report(failure.kind(), failure, sent);
-        pause(failure.kind());
+        report(failure.kind(), failure, sentNanos);
+        waitBeforeRetry(failure.kind());
       }
     }
   }
@@ -137,39 +137,39 @@ public final class NodeMonitor {
     }
   }
 
-  private void probe(Session session, long sent) throws NodeException, InterruptedException {
+  private void probe(Session session, long sentNanos) throws NodeException, InterruptedException {
     ServerState state = session.probe(probeTimeout());
     lastRoundTrip = state.roundTrip();
-    evidence.served(sent);
+    evidence.recordResponse(sentNanos);
     failures = 0;
-    retriesAtStart = 0;
-    sink.observed(new ProbeResult.Answered(state), sent);
+    startupRetries = 0;
+    sink.observed(new ProbeResult.Answered(state), sentNanos);
   }
 
   /** Half the silence limit, so that suspicion precedes confirmation; longer for distant nodes. */
   private Duration probeTimeout() {
-    long halfNanos = policy.silenceLimit().toNanos() / 2;
-    long farNanos = 3 * lastRoundTrip.toNanos();
-    return Duration.ofNanos(Math.max(halfNanos, farNanos));
+    long halfLimitNanos = policy.silenceLimit().toNanos() / 2;
+    long roundTripBudgetNanos = 3 * lastRoundTrip.toNanos();
+    return Duration.ofNanos(Math.max(halfLimitNanos, roundTripBudgetNanos));
   }
 
   /**
    * Classifies the failure of an established connection. Most causes need a reconnect to identify.
    */
-  private static FailureKind ended(NodeException failure) {
+  private static FailureKind classifyDisconnect(NodeException failure) {
     return switch (failure.kind()) {
       case TIMED_OUT, ERROR, TOO_MANY_CONNECTIONS -> failure.kind();
       default -> FailureKind.CONNECTION_LOST;
     };
   }
 
-  private void pause(FailureKind failure) throws InterruptedException {
-    Duration retry = backoff.delay(++failures);
-    boolean soon =
+  private void waitBeforeRetry(FailureKind failure) throws InterruptedException {
+    Duration retryDelay = backoff.delay(++failures);
+    boolean retrySoon =
         failure == FailureKind.STARTING_UP
-            && retry.compareTo(RETRY_AT_START) > 0
-            && retriesAtStart < RETRIES_AT_START;
-    retriesAtStart += soon ? 1 : 0;
-    time.sleep(soon ? RETRY_AT_START : retry);
+            && retryDelay.compareTo(STARTUP_RETRY_DELAY) > 0
+            && startupRetries < MAX_STARTUP_RETRIES;
+    startupRetries += retrySoon ? 1 : 0;
+    time.sleep(retrySoon ? STARTUP_RETRY_DELAY : retryDelay);
   }
 }

@@ -33,23 +33,23 @@ public final class NodeViewFactory {
    */
   public static NodeView view(
       ClusterObservations cluster,
-      NodeObservations seen,
-      ReplicationLagTracker positions,
+      NodeObservations observed,
+      ReplicationLagTracker lagTracker,
       @Nullable NodeView before,
       long nowNanos,
       Instant now) {
-    Optional<ServerState> state = seen.current();
-    Optional<Lsn> replayed = state.filter(ServerState::inRecovery).map(ServerState::replayed);
-    Optional<Duration> lagTime = replayed.flatMap(lsn -> positions.lagOf(lsn, nowNanos));
+    Optional<ServerState> state = observed.current();
+    Optional<Lsn> replayedLsn = state.filter(ServerState::inRecovery).map(ServerState::replayed);
+    Optional<Duration> lagTime = replayedLsn.flatMap(lsn -> lagTracker.lagOf(lsn, nowNanos));
     Optional<Long> lagBytes =
-        replayed.flatMap(lsn -> positions.last().map(end -> end.bytesAheadOf(lsn)));
-    Judged judged = judge(cluster, seen, lagTime, nowNanos);
-    Node node = seen.node();
+        replayedLsn.flatMap(lsn -> lagTracker.last().map(end -> end.bytesAheadOf(lsn)));
+    Judged judged = classify(cluster, observed, lagTime, nowNanos);
+    Node node = observed.node();
     return new NodeView(
         node.id(),
         node.name(),
         node.region(),
-        role(seen),
+        role(observed),
         judged.state(),
         cluster
             .rejoinFailure(node)
@@ -58,45 +58,45 @@ public final class NodeViewFactory {
         state.map(ServerState::timeline).orElse(null),
         state.map(ServerState::position).orElse(null),
         state.map(ServerState::replayed).orElse(null),
-        sender(cluster, seen),
+        sender(cluster, observed),
         lagBytes.orElse(null),
         lagTime.orElse(null),
         state.map(ServerState::roundTrip).orElse(null),
-        seen.lastAnswer() == null ? null : seen.lastAnswer().at(),
+        observed.lastAnswer() == null ? null : observed.lastAnswer().at(),
         before != null && before.state() == judged.state() ? before.since() : now,
         null);
   }
 
-  private static Judged judge(
+  private static Judged classify(
       ClusterObservations cluster,
-      NodeObservations seen,
+      NodeObservations observed,
       Optional<Duration> lagTime,
       long nowNanos) {
-    if (seen.node().maintenance()) {
+    if (observed.node().maintenance()) {
       return new Judged(
           NodeState.MAINTENANCE,
-          "in maintenance" + Suspension.describe(seen.node().maintainedBy()));
+          "in maintenance" + Suspension.describe(observed.node().maintainedBy()));
     }
-    if (seen.latest() == null) {
+    if (observed.latest() == null) {
       return new Judged(NodeState.UNKNOWN, "not probed yet");
     }
-    if (seen.stale(cluster.staleAfter(), nowNanos)) {
+    if (observed.stale(cluster.staleAfter(), nowNanos)) {
       return new Judged(NodeState.STALE, "the last probe is too old");
     }
-    return switch (seen.latest().result()) {
-      case ProbeResult.Failed failed -> failing(cluster, seen, failed, nowNanos);
+    return switch (observed.latest().result()) {
+      case ProbeResult.Failed failed -> classifyFailure(cluster, observed, failed, nowNanos);
       case ProbeResult.Answered answered ->
           answered.state().inRecovery()
-              ? standby(cluster, seen, answered.state(), lagTime)
-              : primary(cluster, seen, answered.state(), nowNanos);
+              ? classifyStandby(cluster, observed, answered.state(), lagTime)
+              : classifyPrimary(cluster, observed, answered.state(), nowNanos);
     };
   }
 
-  private static Judged primary(
-      ClusterObservations cluster, NodeObservations seen, ServerState state, long nowNanos) {
-    boolean published = seen.node().id().equals(cluster.cluster().primary());
+  private static Judged classifyPrimary(
+      ClusterObservations cluster, NodeObservations observed, ServerState state, long nowNanos) {
+    boolean published = observed.node().id().equals(cluster.cluster().primary());
     if (state.readOnly()) {
-      return fenced(published ? List.of() : state.exempt(), seen.writes().check());
+      return classifyReadOnly(published ? List.of() : state.exempt(), observed.writes().check());
     }
     NodeObservations successor =
         Optional.ofNullable(cluster.successor()).flatMap(cluster::node).orElse(null);
@@ -105,15 +105,15 @@ public final class NodeViewFactory {
           NodeState.STRAY,
           "accepts writes, but " + successor.node().name() + " has replaced it as the primary");
     }
-    if (successor == seen) {
+    if (successor == observed) {
       return new Judged(NodeState.PRIMARY, "accepts writes and has replaced the published primary");
     }
     if (!published && cluster.cluster().primary() != null) {
-      return new Judged(NodeState.STRAY, SuccessorDetector.whyNotAdopted(cluster, seen));
+      return new Judged(NodeState.STRAY, SuccessorDetector.whyNotAdopted(cluster, observed));
     }
     return new Judged(
         NodeState.PRIMARY,
-        WriteStallDetector.of(cluster, seen, nowNanos)
+        WriteStallDetector.of(cluster, observed, nowNanos)
             .map(WriteStallDetector.Stall::evidence)
             .orElse("accepts writes"));
   }
@@ -121,53 +121,59 @@ public final class NodeViewFactory {
   /**
    * Classifies a read-only primary, using the latest test write if there is one.
    *
-   * @param exempt the roles, databases and subscriptions that can bypass the fence; ignored for the
-   *     published primary, which a switchover fences only briefly
+   * @param exemptOwners the roles, databases and subscriptions that can bypass the fence; ignored
+   *     for the published primary, which a switchover fences only briefly
    */
-  private static Judged fenced(@Nullable List<String> exempt, @Nullable WriteCheck check) {
-    if (exempt != null && !exempt.isEmpty()) {
+  private static Judged classifyReadOnly(
+      @Nullable List<String> exemptOwners, @Nullable WriteCheck check) {
+    if (exemptOwners != null && !exemptOwners.isEmpty()) {
       return new Judged(
           NodeState.STRAY,
           "read-only by default, but not fully fenced; exempt from synchronous commit: "
-              + String.join(", ", exempt));
+              + String.join(", ", exemptOwners));
     }
-    if (check == null || !(check.result() instanceof WriteCheck.Fenced tried)) {
+    if (check == null || !(check.result() instanceof WriteCheck.Fenced fencedWrite)) {
       return new Judged(NodeState.FENCED, "fenced: its transactions are read-only");
     }
-    String writers =
-        tried.writers().isEmpty() ? "" : "; clients are still trying to write: " + tried.writers();
-    return tried.held()
-        ? new Judged(NodeState.FENCED, "fenced: even forced writes are not acknowledged" + writers)
+    String writersNote =
+        fencedWrite.writers().isEmpty()
+            ? ""
+            : "; clients are still trying to write: " + fencedWrite.writers();
+    return fencedWrite.held()
+        ? new Judged(
+            NodeState.FENCED, "fenced: even forced writes are not acknowledged" + writersNote)
         : new Judged(
             NodeState.STRAY,
             "read-only by default, but forced writes are acknowledged; stop PostgreSQL"
                 + " on its host"
-                + writers);
+                + writersNote);
   }
 
-  private static Judged standby(
+  private static Judged classifyStandby(
       ClusterObservations cluster,
-      NodeObservations seen,
+      NodeObservations observed,
       ServerState state,
       Optional<Duration> lagTime) {
     ServerState.Receiver receiver = state.receiver();
     if (receiver == null || !receiver.streaming()) {
-      return new Judged(NodeState.DISCONNECTED, disconnected(cluster, seen, state));
+      return new Judged(NodeState.DISCONNECTED, describeDisconnection(cluster, observed, state));
     }
-    String left = leftBehind(cluster, receiver).orElse(null);
+    String left = describeOutdatedUpstream(cluster, receiver).orElse(null);
     if (left != null) {
       return new Judged(NodeState.DISCONNECTED, left);
     }
-    Duration warning = cluster.cluster().policy().lagWarning();
-    if (lagTime.filter(lag -> lag.compareTo(warning) > 0).isPresent()) {
+    Duration lagWarning = cluster.cluster().policy().lagWarning();
+    if (lagTime.filter(lag -> lag.compareTo(lagWarning) > 0).isPresent()) {
       return new Judged(
-          NodeState.LAGGING, "replay lag exceeds " + UnitFormat.time(warning) + heldUp(state));
+          NodeState.LAGGING,
+          "replay lag exceeds " + UnitFormat.time(lagWarning) + describeReplayDelay(state));
     }
-    return new Judged(NodeState.STREAMING, "streams from " + receiver.host() + heldUp(state));
+    return new Judged(
+        NodeState.STREAMING, "streams from " + receiver.host() + describeReplayDelay(state));
   }
 
   /** Describes what would delay the standby's promotion; empty if nothing is known. */
-  private static String heldUp(ServerState state) {
+  private static String describeReplayDelay(ServerState state) {
     if (state.replayPaused()) {
       return "; WAL replay is paused (resume it with SELECT pg_wal_replay_resume())";
     }
@@ -175,12 +181,14 @@ public final class NodeViewFactory {
     if (replayProgress == null) {
       return "";
     }
-    String replays = replayProgress.complete() ? "" : "; it is still replaying local WAL";
-    return replayProgress.heldUpBy() == null ? replays : replays + "; " + replayProgress.heldUpBy();
+    String replayNote = replayProgress.complete() ? "" : "; it is still replaying local WAL";
+    return replayProgress.heldUpBy() == null
+        ? replayNote
+        : replayNote + "; " + replayProgress.heldUpBy();
   }
 
   /** Detects a standby that still streams from a former primary on an old timeline. */
-  private static Optional<String> leftBehind(
+  private static Optional<String> describeOutdatedUpstream(
       ClusterObservations cluster, ServerState.Receiver receiver) {
     return cluster
         .primary()
@@ -198,25 +206,25 @@ public final class NodeViewFactory {
    * standby requests WAL only after replaying its local WAL (PostgreSQL's xlogrecovery.c, {@code
    * WaitForWALToBecomeAvailable}).
    */
-  static String disconnected(
-      ClusterObservations cluster, NodeObservations seen, ServerState state) {
-    WalLineage.Fork fork = cluster.fork(seen).orElse(null);
+  static String describeDisconnection(
+      ClusterObservations cluster, NodeObservations observed, ServerState state) {
+    WalLineage.Fork fork = cluster.fork(observed).orElse(null);
     if (fork != null) {
       return "receives no WAL: it diverged from the primary on timeline %d at %s"
           .formatted(fork.timeline(), fork.at());
     }
     if (!state.hasUpstream()) {
-      return "receives no WAL: its primary_conninfo is empty" + heldUp(state);
+      return "receives no WAL: its primary_conninfo is empty" + describeReplayDelay(state);
     }
     ServerState.Receiver receiver = state.receiver();
     return receiver != null && receiver.isConnecting()
         ? "receives no WAL yet: it is connecting"
-        : "receives no WAL" + heldUp(state);
+        : "receives no WAL" + describeReplayDelay(state);
   }
 
-  private static Judged failing(
+  private static Judged classifyFailure(
       ClusterObservations cluster,
-      NodeObservations seen,
+      NodeObservations observed,
       ProbeResult.Failed failed,
       long nowNanos) {
     FailureKind kind = failed.kind();
@@ -224,41 +232,45 @@ public final class NodeViewFactory {
       case ALIVE ->
           new Judged(
               kind == FailureKind.STARTING_UP ? NodeState.STARTING : NodeState.REJECTING,
-              SuccessorDetector.mayAcceptWrites(cluster, seen)
+              SuccessorDetector.mayAcceptWrites(cluster, observed)
                   ? failed.detail() + "; it is a former primary and may still be accepting writes"
                   : failed.detail());
       case UNKNOWN -> new Judged(NodeState.STALE, failed.detail());
       case DEAD_AT_ONCE ->
           kind == FailureKind.DATA_MISSING
               ? new Judged(NodeState.REJECTING, failed.detail())
-              : down(cluster, seen, failed);
+              : classifyDown(cluster, observed, failed);
       case DEAD_AFTER_SILENCE -> {
-        long silentNanos = nowNanos - seen.unusableSince().orElse(nowNanos);
-        boolean beyond = silentNanos >= cluster.cluster().policy().silenceLimit().toNanos();
-        yield beyond ? down(cluster, seen, failed) : new Judged(NodeState.STALE, failed.detail());
+        long silentNanos = nowNanos - observed.unusableSince().orElse(nowNanos);
+        boolean timedOut = silentNanos >= cluster.cluster().policy().silenceLimit().toNanos();
+        yield timedOut
+            ? classifyDown(cluster, observed, failed)
+            : new Judged(NodeState.STALE, failed.detail());
       }
     };
   }
 
-  private static Judged down(
-      ClusterObservations cluster, NodeObservations seen, ProbeResult.Failed failed) {
-    boolean stillHeard =
-        seen.node().id().equals(cluster.cluster().primary())
-            && WitnessSelector.responding(cluster).stream().anyMatch(WitnessSelector::streams);
-    return stillHeard
+  private static Judged classifyDown(
+      ClusterObservations cluster, NodeObservations observed, ProbeResult.Failed failed) {
+    boolean stillReplicating =
+        observed.node().id().equals(cluster.cluster().primary())
+            && WitnessSelector.respondingWitnesses(cluster).stream()
+                .anyMatch(WitnessSelector::isStreaming);
+    return stillReplicating
         ? new Judged(NodeState.UNREACHABLE, failed.detail() + "; standbys still stream from it")
         : new Judged(NodeState.DOWN, failed.detail());
   }
 
-  private static String role(NodeObservations seen) {
-    return seen.lastKnown()
+  private static String role(NodeObservations observed) {
+    return observed
+        .lastKnown()
         .map(state -> state.inRecovery() ? "standby" : "primary")
         .orElse("unknown");
   }
 
   private static ServerState.@Nullable Sender sender(
-      ClusterObservations cluster, NodeObservations seen) {
-    boolean told = cluster.primary().flatMap(NodeObservations::current).isPresent();
-    return told ? cluster.sendersTo(seen).stream().findFirst().orElse(null) : null;
+      ClusterObservations cluster, NodeObservations observed) {
+    boolean primaryResponds = cluster.primary().flatMap(NodeObservations::current).isPresent();
+    return primaryResponds ? cluster.sendersTo(observed).stream().findFirst().orElse(null) : null;
   }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * failovers.
  */
 final class PrimaryConfirmation {
-  private static final String UNCONFIRMED =
+  private static final String UNCONFIRMED_DETAIL =
       "accepts writes, but neither the control database nor the other nodes confirm that it is the current primary";
 
   private PrimaryConfirmation() {}
@@ -28,9 +28,12 @@ final class PrimaryConfirmation {
    * such a node.
    */
   static NodeView apply(
-      ClusterObservations seen, NodeView view, @Nullable NodeView before, long nowNanos) {
+      ClusterObservations observations, NodeView view, @Nullable NodeView before, long nowNanos) {
     if (!RoutingDecision.serves(view)
-        || seen.node(view.id()).filter(node -> isConfirmed(seen, node, nowNanos)).isPresent()) {
+        || observations
+            .node(view.id())
+            .filter(node -> isConfirmed(observations, node, nowNanos))
+            .isPresent()) {
       return view;
     }
     return new NodeView(
@@ -39,7 +42,7 @@ final class PrimaryConfirmation {
         view.region(),
         view.role(),
         NodeState.UNKNOWN,
-        UNCONFIRMED,
+        UNCONFIRMED_DETAIL,
         view.timeline(),
         view.position(),
         view.replayed(),
@@ -53,31 +56,32 @@ final class PrimaryConfirmation {
   }
 
   private static boolean isConfirmed(
-      ClusterObservations seen, NodeObservations writer, long nowNanos) {
+      ClusterObservations observations, NodeObservations writer, long nowNanos) {
     ServerState state = writer.current().orElse(null);
     if (state == null
         || !writer.acceptsWrites()
-        || seen.nodes().stream().anyMatch(node -> node.latest() == null)) {
+        || observations.nodes().stream().anyMatch(node -> node.latest() == null)) {
       return false;
     }
-    List<NodeObservations> others =
-        seen.nodes().stream().filter(node -> !node.node().equals(writer.node())).toList();
-    if (others.stream()
+    List<NodeObservations> otherNodes =
+        observations.nodes().stream().filter(node -> !node.node().equals(writer.node())).toList();
+    if (otherNodes.stream()
         .flatMap(node -> node.lastKnown().stream())
-        .anyMatch(other -> competes(other, state))) {
+        .anyMatch(other -> isCompetitor(other, state))) {
       return false;
     }
-    List<NodeObservations> responding =
-        others.stream()
-            .filter(node -> node.current().isPresent() && !node.stale(seen.staleAfter(), nowNanos))
+    List<NodeObservations> respondingNodes =
+        otherNodes.stream()
+            .filter(node ->
+                node.current().isPresent() && !node.stale(observations.staleAfter(), nowNanos))
             .toList();
     boolean allReadOnly =
-        responding.size() == others.size()
-            && responding.stream().noneMatch(NodeObservations::acceptsWrites);
-    return allReadOnly || hasQuorum(seen, writer, state, responding);
+        respondingNodes.size() == otherNodes.size()
+            && respondingNodes.stream().noneMatch(NodeObservations::acceptsWrites);
+    return allReadOnly || hasQuorum(observations, writer, state, respondingNodes);
   }
 
-  private static boolean competes(ServerState other, ServerState writer) {
+  private static boolean isCompetitor(ServerState other, ServerState writer) {
     return other.timeline() > writer.timeline()
         || (other.timeline() == writer.timeline() && !other.inRecovery() && !other.readOnly());
   }
@@ -88,24 +92,24 @@ final class PrimaryConfirmation {
    * until they time out.
    */
   private static boolean hasQuorum(
-      ClusterObservations seen,
+      ClusterObservations observations,
       NodeObservations writer,
       ServerState state,
-      List<NodeObservations> responding) {
-    Policy policy = seen.cluster().policy();
+      List<NodeObservations> respondingNodes) {
+    Policy policy = observations.cluster().policy();
     SynchronousSetting setting = SynchronousSetting.of(state.synchronousStandbyNames());
-    long streaming =
-        responding.stream()
+    long streamingCount =
+        respondingNodes.stream()
             .filter(node ->
                 node.current()
                     .map(ServerState::receiver)
                     .filter(ServerState.Receiver::streaming)
                     .isPresent())
-            .filter(node -> seen.sends(writer, node) && setting.counts(node.receiverName()))
+            .filter(node -> observations.sends(writer, node) && setting.counts(node.receiverName()))
             .count();
     return policy.maxLossBytes() == 0
         && policy.onSilenceWithoutQuorum() == FailureResponse.ALERT
         && setting.needed() > 0
-        && streaming >= setting.needed();
+        && streamingCount >= setting.needed();
   }
 }

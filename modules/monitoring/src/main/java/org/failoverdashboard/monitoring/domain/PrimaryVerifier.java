@@ -32,60 +32,62 @@ final class PrimaryVerifier {
   private record Required(NodeId standby, Lsn position, String reason) {}
 
   /** Remembered, because new writes soon move an outdated primary past the missing position. */
-  private List<Required> unmet = List.of();
+  private List<Required> unmetRequirements = List.of();
 
-  private @Nullable Instant rejectedStart;
+  private @Nullable Instant rejectedStartTime;
   private boolean passedPosition;
-  private boolean deliberate;
+  private boolean deliberateReplacement;
 
   /** A pause in response to lost data must not make that loss look deliberate. */
-  private @Nullable Instant classifiedStart;
+  private @Nullable Instant classifiedStartTime;
 
   /** The last state before a deliberate change, which the observations no longer have. */
-  private @Nullable ServerState beforeChange;
+  private @Nullable ServerState stateBeforeChange;
 
   /** Forgets the findings, because another node is now the primary. */
   void reset() {
-    unmet = List.of();
-    rejectedStart = null;
+    unmetRequirements = List.of();
+    rejectedStartTime = null;
     passedPosition = false;
-    deliberate = false;
-    classifiedStart = null;
-    beforeChange = null;
+    deliberateReplacement = false;
+    classifiedStartTime = null;
+    stateBeforeChange = null;
   }
 
   /** Returns the observations after a probe of the published primary. */
-  ClusterObservations after(ClusterObservations seen, Observation probe) {
+  ClusterObservations afterProbe(ClusterObservations observations, Observation probe) {
     ServerState state = probe.answer().filter(it -> !it.inRecovery()).orElse(null);
-    if (state == null || seen.ledElsewhere() || seen.successor() != null) {
-      return seen.after(probe);
+    if (state == null || observations.ledElsewhere() || observations.successor() != null) {
+      return observations.after(probe);
     }
-    ServerState before = seen.primary().flatMap(NodeObservations::lastKnown).orElse(beforeChange);
+    ServerState before =
+        observations.primary().flatMap(NodeObservations::lastKnown).orElse(stateBeforeChange);
     boolean restarted = before != null && !before.startedAt().equals(state.startedAt());
     String reason =
-        rememberedReason(seen, state)
+        rememberedReason(observations, state)
             .or(() ->
                 restarted
-                    ? verifyRestart(seen, Objects.requireNonNull(before), state)
-                    : verifyFirstContact(seen, state))
+                    ? verifyRestart(observations, Objects.requireNonNull(before), state)
+                    : verifyFirstContact(observations, state))
             .orElse(null);
     if (reason == null) {
       reset();
-      return seen.after(probe);
+      return observations.after(probe);
     }
-    deliberate |=
-        isUpgradedOrRestored(seen, state)
-            || (!state.startedAt().equals(classifiedStart) && isUnderManualControl(seen));
-    classifiedStart = state.startedAt();
-    if (deliberate && restarted) {
-      beforeChange = before;
+    deliberateReplacement |=
+        isUpgradedOrRestored(observations, state)
+            || (!state.startedAt().equals(classifiedStartTime)
+                && isUnderManualControl(observations));
+    classifiedStartTime = state.startedAt();
+    if (deliberateReplacement && restarted) {
+      stateBeforeChange = before;
     }
-    FailureKind kind = deliberate ? FailureKind.DATA_REPLACED : FailureKind.DATA_MISSING;
+    FailureKind kind = deliberateReplacement ? FailureKind.DATA_REPLACED : FailureKind.DATA_MISSING;
     var failed = new ProbeResult.Failed(kind, kind.description() + ": " + reason);
-    boolean forget =
-        (deliberate || !restarted)
-            && seen.primary().flatMap(NodeObservations::lastKnown).isPresent();
-    return (forget ? seen.forgetting(probe.node()) : seen)
+    boolean forgetFindings =
+        (deliberateReplacement || !restarted)
+            && observations.primary().flatMap(NodeObservations::lastKnown).isPresent();
+    return (forgetFindings ? observations.forgetting(probe.node()) : observations)
         .after(
             new Observation(probe.node(), probe.observer(), probe.at(), probe.atNanos(), failed));
   }
@@ -99,7 +101,7 @@ final class PrimaryVerifier {
   private static boolean isUpgradedOrRestored(
       ClusterObservations observations, ServerState primary) {
     return standbys(observations)
-        .map(PrimaryVerifier::last)
+        .map(PrimaryVerifier::lastState)
         .allMatch(standby ->
             primary.versionNumber() / 10_000 > standby.versionNumber() / 10_000
                 || primary.timeline() > standby.timeline());
@@ -109,31 +111,34 @@ final class PrimaryVerifier {
    * Another restart may bring the right volume back, but only a position never passed can show
    * that.
    */
-  private Optional<String> rememberedReason(ClusterObservations seen, ServerState state) {
-    if (!passedPosition && !state.startedAt().equals(rejectedStart)) {
+  private Optional<String> rememberedReason(ClusterObservations observations, ServerState state) {
+    if (!passedPosition && !state.startedAt().equals(rejectedStartTime)) {
       return Optional.empty();
     }
-    passedPosition |= unmet.stream().anyMatch(it -> state.position().compareTo(it.position()) >= 0);
-    return unmet.stream()
-        .filter(
-            it -> seen.node(it.standby()).filter(node -> !node.node().maintenance()).isPresent())
+    passedPosition |=
+        unmetRequirements.stream().anyMatch(it -> state.position().compareTo(it.position()) >= 0);
+    return unmetRequirements.stream()
+        .filter(it ->
+            observations.node(it.standby()).filter(node -> !node.node().maintenance()).isPresent())
         .map(Required::reason)
         .findFirst();
   }
 
   private Optional<String> verifyRestart(
-      ClusterObservations seen, ServerState before, ServerState state) {
-    List<NodeObservations> copies =
-        standbys(seen)
-            .filter(node -> last(node).systemIdentifier().equals(before.systemIdentifier()))
-            .filter(node -> last(node).timeline() <= before.timeline())
+      ClusterObservations observations, ServerState before, ServerState state) {
+    List<NodeObservations> matchingStandbys =
+        standbys(observations)
+            .filter(node -> lastState(node).systemIdentifier().equals(before.systemIdentifier()))
+            .filter(node -> lastState(node).timeline() <= before.timeline())
             .toList();
-    return copies.stream()
-        .flatMap(node -> otherHistory(node, state).stream())
+    return matchingStandbys.stream()
+        .flatMap(node -> findHistoryMismatch(node, state).stream())
         .findFirst()
         .or(() ->
             verifyPosition(
-                copies.stream().filter(node -> last(node).timeline() == before.timeline()).toList(),
+                matchingStandbys.stream()
+                    .filter(node -> lastState(node).timeline() == before.timeline())
+                    .toList(),
                 before.replayed(),
                 state));
   }
@@ -142,21 +147,25 @@ final class PrimaryVerifier {
    * An instance that never saw the cluster replicate cannot tell a wrong primary from one wrong
    * standby. It rejects the primary only if no standby matches it.
    */
-  private Optional<String> verifyFirstContact(ClusterObservations seen, ServerState state) {
+  private Optional<String> verifyFirstContact(ClusterObservations observations, ServerState state) {
     if (!state.senders().isEmpty()
-        || seen.others().stream()
+        || observations.others().stream()
             .anyMatch(node ->
                 node.lastStreamingNanos() != null
                     || node.rise() != null
                     || node.latest() == null)) {
       return Optional.empty();
     }
-    List<NodeObservations> matching =
-        standbys(seen).filter(node -> otherHistory(node, state).isEmpty()).toList();
-    return matching.isEmpty()
-        ? standbys(seen).flatMap(node -> otherHistory(node, state).stream()).findFirst()
+    List<NodeObservations> matchingStandbys =
+        standbys(observations).filter(node -> findHistoryMismatch(node, state).isEmpty()).toList();
+    return matchingStandbys.isEmpty()
+        ? standbys(observations)
+            .flatMap(node -> findHistoryMismatch(node, state).stream())
+            .findFirst()
         : verifyPosition(
-            matching.stream().filter(node -> last(node).timeline() == state.timeline()).toList(),
+            matchingStandbys.stream()
+                .filter(node -> lastState(node).timeline() == state.timeline())
+                .toList(),
             null,
             state);
   }
@@ -167,44 +176,44 @@ final class PrimaryVerifier {
    */
   private Optional<String> verifyPosition(
       List<NodeObservations> standbys, @Nullable Lsn limit, ServerState state) {
-    rejectedStart = state.startedAt();
-    unmet =
+    rejectedStartTime = state.startedAt();
+    unmetRequirements =
         standbys.stream()
             .map(node -> {
-              Lsn held = node.highestPosition().max(last(node).replayed());
+              Lsn standbyLsn = node.highestPosition().max(lastState(node).replayed());
               return new Required(
                   node.node().id(),
-                  limit != null && limit.compareTo(held) < 0 ? limit : held,
+                  limit != null && limit.compareTo(standbyLsn) < 0 ? limit : standbyLsn,
                   "its WAL ended at %s, but %s has WAL up to %s"
-                      .formatted(state.position(), node.node().name(), held));
+                      .formatted(state.position(), node.node().name(), standbyLsn));
             })
             .filter(required -> state.position().compareTo(required.position()) < 0)
             .toList();
-    return unmet.stream().map(Required::reason).findFirst();
+    return unmetRequirements.stream().map(Required::reason).findFirst();
   }
 
-  private static Optional<String> otherHistory(NodeObservations standby, ServerState state) {
-    ServerState held = last(standby);
+  private static Optional<String> findHistoryMismatch(NodeObservations standby, ServerState state) {
+    ServerState standbyState = lastState(standby);
     String name = standby.node().name();
-    if (!held.systemIdentifier().equals(state.systemIdentifier())) {
+    if (!standbyState.systemIdentifier().equals(state.systemIdentifier())) {
       return Optional.of(
           "its system identifier is %s, but that of %s is %s"
-              .formatted(state.systemIdentifier(), name, held.systemIdentifier()));
+              .formatted(state.systemIdentifier(), name, standbyState.systemIdentifier()));
     }
-    return held.timeline() > state.timeline()
+    return standbyState.timeline() > state.timeline()
         ? Optional.of(
             "it is on timeline %d, but %s is on timeline %d"
-                .formatted(state.timeline(), name, held.timeline()))
+                .formatted(state.timeline(), name, standbyState.timeline()))
         : Optional.empty();
   }
 
-  private static Stream<NodeObservations> standbys(ClusterObservations seen) {
-    return seen.others().stream()
+  private static Stream<NodeObservations> standbys(ClusterObservations observations) {
+    return observations.others().stream()
         .filter(node -> !node.node().maintenance())
         .filter(node -> node.lastKnown().filter(ServerState::inRecovery).isPresent());
   }
 
-  private static ServerState last(NodeObservations node) {
+  private static ServerState lastState(NodeObservations node) {
     return node.lastKnown().orElseThrow();
   }
 }

@@ -16,47 +16,47 @@ import org.failoverdashboard.common.postgres.Lsn;
  * at the age of the oldest sample.
  */
 public final class ReplicationLagTracker {
-  private static final int LIMIT = 2_048;
-  private static final long APART_NANOS = Duration.ofMinutes(2).toNanos();
+  private static final int MAX_MARKS = 2_048;
+  private static final long MAX_MARK_GAP_NANOS = Duration.ofMinutes(2).toNanos();
 
   private record Mark(Lsn position, long atNanos) {}
 
-  private final Deque<Mark> older = new ArrayDeque<>();
-  private final Deque<Mark> recent = new ArrayDeque<>();
+  private final Deque<Mark> olderMarks = new ArrayDeque<>();
+  private final Deque<Mark> recentMarks = new ArrayDeque<>();
 
   /** Records the primary's position, unless it has not advanced. */
   public void record(Lsn position, long atNanos) {
-    Mark last = recent.peekLast();
+    Mark last = recentMarks.peekLast();
     if (last != null && position.compareTo(last.position()) <= 0) {
       return;
     }
-    if (recent.size() == LIMIT) {
-      age(recent.removeFirst());
+    if (recentMarks.size() == MAX_MARKS) {
+      moveToOlder(recentMarks.removeFirst());
     }
-    recent.addLast(new Mark(position, atNanos));
+    recentMarks.addLast(new Mark(position, atNanos));
   }
 
-  private void age(Mark mark) {
-    Mark last = older.peekLast();
-    Mark next = recent.peekFirst();
-    if (last != null && next != null && next.atNanos() - last.atNanos() <= APART_NANOS) {
+  private void moveToOlder(Mark mark) {
+    Mark last = olderMarks.peekLast();
+    Mark next = recentMarks.peekFirst();
+    if (last != null && next != null && next.atNanos() - last.atNanos() <= MAX_MARK_GAP_NANOS) {
       return;
     }
-    if (older.size() == LIMIT) {
-      older.removeFirst();
+    if (olderMarks.size() == MAX_MARKS) {
+      olderMarks.removeFirst();
     }
-    older.addLast(mark);
+    olderMarks.addLast(mark);
   }
 
   /** Discards all samples, after the primary has changed. */
   public void clear() {
-    older.clear();
-    recent.clear();
+    olderMarks.clear();
+    recentMarks.clear();
   }
 
   /** The last position seen; empty before the first. */
   public Optional<Lsn> last() {
-    return Optional.ofNullable(recent.peekLast()).map(Mark::position);
+    return Optional.ofNullable(recentMarks.peekLast()).map(Mark::position);
   }
 
   /**
@@ -65,23 +65,23 @@ public final class ReplicationLagTracker {
    * @return empty before the primary was seen
    */
   public Optional<Duration> lagOf(Lsn replayed, long nowNanos) {
-    if (recent.isEmpty()) {
+    if (recentMarks.isEmpty()) {
       return Optional.empty();
     }
     // Search newest first: this runs after every probe, and standbys are rarely far behind.
     long sinceNanos = nowNanos;
-    for (Deque<Mark> marks : List.of(recent, older)) {
+    for (Deque<Mark> marks : List.of(recentMarks, olderMarks)) {
       for (Mark mark : marks.reversed()) {
         if (mark.position().compareTo(replayed) <= 0) {
-          return lag(sinceNanos, nowNanos);
+          return elapsedSince(sinceNanos, nowNanos);
         }
         sinceNanos = mark.atNanos();
       }
     }
-    return lag(sinceNanos, nowNanos);
+    return elapsedSince(sinceNanos, nowNanos);
   }
 
-  private static Optional<Duration> lag(long sinceNanos, long nowNanos) {
+  private static Optional<Duration> elapsedSince(long sinceNanos, long nowNanos) {
     return Optional.of(Duration.ofNanos(Math.max(0, nowNanos - sinceNanos)));
   }
 }

@@ -26,27 +26,27 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  * samples keep a link that has just become slow from being mistaken for a failed one.
  */
 public final class RoundTripEstimator {
-  private static final Duration REMEMBERED = Duration.ofSeconds(30);
-  private static final int MOST_REMEMBERED = 150;
-  private static final int USUALLY_PERCENT = 90;
-  private static final int LAST = 3;
+  private static final Duration SAMPLE_WINDOW = Duration.ofSeconds(30);
+  private static final int MAX_SAMPLES = 150;
+  private static final int PERCENTILE = 90;
+  private static final int LATEST_SAMPLES = 3;
 
   /** The timeout without recent samples, sufficient for any healthy intercontinental link. */
-  private static final Duration UNMEASURED = Duration.ofSeconds(1);
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(1);
 
   /** On a slower link, a failure cannot be distinguished from a late packet. */
-  private static final Duration LONGEST = Duration.ofSeconds(5);
+  private static final Duration MAX_TIMEOUT = Duration.ofSeconds(5);
 
-  private static final Duration SHORTEST = Duration.ofMillis(100);
+  private static final Duration MIN_TIMEOUT = Duration.ofMillis(100);
 
   /** The time that a primary gets to respond, beyond the network delay. */
-  private static final Duration MARGIN = Duration.ofMillis(500);
+  private static final Duration RESPONSE_MARGIN = Duration.ofMillis(500);
 
   private record Way(NodeId primary, NodeId standby) {}
 
   private record Measured(Duration roundTrip, long atNanos) {
-    boolean lately(long nowNanos) {
-      return nowNanos - atNanos <= REMEMBERED.toNanos();
+    boolean isRecent(long nowNanos) {
+      return nowNanos - atNanos <= SAMPLE_WINDOW.toNanos();
     }
   }
 
@@ -54,73 +54,79 @@ public final class RoundTripEstimator {
   private final Map<NodeId, Long> sampledAt = new ConcurrentHashMap<>();
 
   /** Records the samples from the primary's latest response, once per response. */
-  public void addSamples(ClusterObservations seen) {
-    Observation answer =
-        seen.primary()
+  public void addSamples(ClusterObservations observations) {
+    Observation response =
+        observations
+            .primary()
             .filter(primary -> primary.current().isPresent())
             .map(NodeObservations::lastAnswer)
             .orElse(null);
-    if (answer == null
-        || Objects.equals(sampledAt.put(answer.node(), answer.atNanos()), answer.atNanos())) {
+    if (response == null
+        || Objects.equals(sampledAt.put(response.node(), response.atNanos()), response.atNanos())) {
       return;
     }
-    answer.answer().stream()
+    response.answer().stream()
         .flatMap(state -> state.senders().stream())
         .filter(sender -> sender.state().equals("streaming") && sender.writeLag() != null)
         .forEach(sender ->
-            seen.nodesWithApplicationName(sender.name()).stream()
+            observations.nodesWithApplicationName(sender.name()).stream()
                 .findFirst()
-                .ifPresent(standby -> addSamples(answer, standby.node(), sender)));
+                .ifPresent(standby -> addSamples(response, standby.node(), sender)));
   }
 
   /**
    * Returns the {@code wal_receiver_timeout} for checking an unresponsive primary: half the silence
    * limit, or longer if three round trips and a margin need it.
    */
-  public Duration receiverTimeout(ClusterObservations seen, Node standby, long nowNanos) {
-    Duration near = seen.cluster().policy().silenceLimit().dividedBy(2);
-    Duration margin = Collections.min(List.of(near, MARGIN));
-    Duration wanted =
-        seen.primary()
-            .flatMap(primary -> between(primary.node(), standby, nowNanos))
-            .map(
-                roundTrip -> Collections.max(List.of(near, margin.plus(roundTrip.multipliedBy(3)))))
-            .orElse(UNMEASURED);
-    return Collections.max(List.of(SHORTEST, Collections.min(List.of(wanted, LONGEST))));
+  public Duration receiverTimeout(ClusterObservations observations, Node standby, long nowNanos) {
+    Duration halfSilenceLimit = observations.cluster().policy().silenceLimit().dividedBy(2);
+    Duration margin = Collections.min(List.of(halfSilenceLimit, RESPONSE_MARGIN));
+    Duration estimatedTimeout =
+        observations
+            .primary()
+            .flatMap(primary -> estimateRoundTrip(primary.node(), standby, nowNanos))
+            .map(roundTrip ->
+                Collections.max(List.of(halfSilenceLimit, margin.plus(roundTrip.multipliedBy(3)))))
+            .orElse(DEFAULT_TIMEOUT);
+    return Collections.max(
+        List.of(MIN_TIMEOUT, Collections.min(List.of(estimatedTimeout, MAX_TIMEOUT))));
   }
 
   /** Returns the estimate; empty without recent samples. */
-  Optional<Duration> between(Node primary, Node standby, long nowNanos) {
-    List<Duration> lately =
+  Optional<Duration> estimateRoundTrip(Node primary, Node standby, long nowNanos) {
+    List<Duration> recentSamples =
         measured.getOrDefault(new Way(primary.id(), standby.id()), List.of()).stream()
-            .filter(it -> it.lately(nowNanos))
+            .filter(it -> it.isRecent(nowNanos))
             .map(Measured::roundTrip)
             .toList();
-    Stream<Duration> last = lately.stream().skip(Math.max(0, lately.size() - LAST));
-    return Stream.concat(usual(lately).stream(), last).max(Comparator.naturalOrder());
+    Stream<Duration> last =
+        recentSamples.stream().skip(Math.max(0, recentSamples.size() - LATEST_SAMPLES));
+    return Stream.concat(percentile(recentSamples).stream(), last).max(Comparator.naturalOrder());
   }
 
-  private static Optional<Duration> usual(List<Duration> all) {
-    int usually = Math.ceilDiv(all.size() * USUALLY_PERCENT, 100);
-    return all.stream().sorted().skip(Math.max(0, usually - 1)).findFirst();
+  private static Optional<Duration> percentile(List<Duration> samples) {
+    int rank = Math.ceilDiv(samples.size() * PERCENTILE, 100);
+    return samples.stream().sorted().skip(Math.max(0, rank - 1)).findFirst();
   }
 
-  private void addSamples(Observation answer, Node standby, Sender sender) {
-    Measured now = new Measured(Objects.requireNonNull(sender.writeLag()), answer.atNanos());
+  private void addSamples(Observation response, Node standby, Sender sender) {
+    Measured now = new Measured(Objects.requireNonNull(sender.writeLag()), response.atNanos());
     measured.merge(
-        new Way(answer.node(), standby.id()), List.of(now), (before, _) -> with(before, now));
+        new Way(response.node(), standby.id()),
+        List.of(now),
+        (before, _) -> appendSample(before, now));
   }
 
-  private static List<Measured> with(List<Measured> before, Measured now) {
+  private static List<Measured> appendSample(List<Measured> before, Measured now) {
     if (before.getLast().atNanos() == now.atNanos()) {
       return before;
     }
     // Expired samples are filtered when they are read, which is rare.
-    List<Measured> all = new ArrayList<>(before);
-    if (all.size() == MOST_REMEMBERED) {
-      all.removeFirst();
+    List<Measured> samples = new ArrayList<>(before);
+    if (samples.size() == MAX_SAMPLES) {
+      samples.removeFirst();
     }
-    all.add(now);
-    return all;
+    samples.add(now);
+    return samples;
   }
 }

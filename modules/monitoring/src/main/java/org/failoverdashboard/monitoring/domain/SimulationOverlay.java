@@ -17,13 +17,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: the diagnosis, the primary and the term stay as observed.
  */
 public final class SimulationOverlay {
-  private static final Duration FLAP = Duration.ofSeconds(2);
+  private static final Duration FLAP_INTERVAL = Duration.ofSeconds(2);
 
   private SimulationOverlay() {}
 
-  public static ClusterView apply(ClusterView observed, List<Simulation> running, Instant now) {
-    ClusterView view = observed;
-    for (Simulation simulation : running) {
+  public static ClusterView apply(
+      ClusterView observedView, List<Simulation> simulations, Instant now) {
+    ClusterView view = observedView;
+    for (Simulation simulation : simulations) {
       for (Simulation.Place place : simulation.places()) {
         if (place.cluster().equals(view.name())) {
           view = apply(view, simulation, place, now);
@@ -38,78 +39,81 @@ public final class SimulationOverlay {
     return view.with(
         view.nodes().stream()
             .map(node ->
-                isShown(view, node, place) ? shown(view, node, simulation, place, now) : node)
+                isAffected(view, node, place)
+                    ? applyFault(view, node, simulation, place, now)
+                    : node)
             .toList());
   }
 
   /**
    * A link fault is shown on the receiving node, or between two standbys on the first one named.
    */
-  private static boolean isShown(ClusterView view, NodeView node, Simulation.Place place) {
-    boolean named = node.name().equals(place.node());
+  private static boolean isAffected(ClusterView view, NodeView node, Simulation.Place place) {
+    boolean nameMatches = node.name().equals(place.node());
     if (place.peer() == null) {
-      return named;
+      return nameMatches;
     }
     boolean primary = node.id().equals(view.primary());
     boolean fromPrimary =
         view.nodes().stream()
             .anyMatch(it -> it.id().equals(view.primary()) && it.name().equals(place.node()));
-    return fromPrimary ? node.name().equals(place.peer()) : named && !primary;
+    return fromPrimary ? node.name().equals(place.peer()) : nameMatches && !primary;
   }
 
-  private static NodeView shown(
+  private static NodeView applyFault(
       ClusterView view, NodeView node, Simulation simulation, Simulation.Place place, Instant now) {
     if (place.real()) {
-      return with(node, node.state(), node.detail(), node.lagTime(), simulation);
+      return withSimulatedState(node, node.state(), node.detail(), node.lagTime(), simulation);
     }
     String detail = "simulated " + simulation.fault().word() + "; observed: " + node.detail();
     boolean primary = node.id().equals(view.primary());
     return switch (simulation.fault()) {
-      case LAG -> lagging(node, simulation, detail, primary);
-      case OUTAGE -> gone(node, place, NodeState.DOWN, detail, simulation);
-      case SILENCE -> gone(node, place, NodeState.UNREACHABLE, detail, simulation);
+      case LAG -> applyLag(node, simulation, detail, primary);
+      case OUTAGE -> applyOutage(node, place, NodeState.DOWN, detail, simulation);
+      case SILENCE -> applyOutage(node, place, NodeState.UNREACHABLE, detail, simulation);
       case FLAPPING ->
           isUp(simulation, now)
-              ? with(node, node.state(), detail, node.lagTime(), simulation)
-              : gone(node, place, NodeState.DOWN, detail, simulation);
+              ? withSimulatedState(node, node.state(), detail, node.lagTime(), simulation)
+              : applyOutage(node, place, NodeState.DOWN, detail, simulation);
       case PARTITION ->
-          with(node, primary ? node.state() : NodeState.DISCONNECTED, detail, null, simulation);
+          withSimulatedState(
+              node, primary ? node.state() : NodeState.DISCONNECTED, detail, null, simulation);
     };
   }
 
-  private static NodeView lagging(
+  private static NodeView applyLag(
       NodeView node, Simulation simulation, String detail, boolean primary) {
     if (primary) {
-      return with(node, node.state(), detail, null, simulation);
+      return withSimulatedState(node, node.state(), detail, null, simulation);
     }
     Duration lag = simulation.lag();
-    Duration behind = node.lagTime() == null ? lag : node.lagTime().plus(lag);
-    return with(node, NodeState.LAGGING, detail, behind, simulation);
+    Duration totalLag = node.lagTime() == null ? lag : node.lagTime().plus(lag);
+    return withSimulatedState(node, NodeState.LAGGING, detail, totalLag, simulation);
   }
 
   /** A standby whose link is down still responds, but receives no WAL. */
-  private static NodeView gone(
+  private static NodeView applyOutage(
       NodeView node,
       Simulation.Place place,
       NodeState state,
       String detail,
       Simulation simulation) {
-    NodeState seen = place.peer() == null ? state : NodeState.DISCONNECTED;
-    return with(node, seen, detail, null, simulation);
+    NodeState displayedState = place.peer() == null ? state : NodeState.DISCONNECTED;
+    return withSimulatedState(node, displayedState, detail, null, simulation);
   }
 
   private static boolean isUp(Simulation simulation, Instant now) {
-    return Duration.between(simulation.startedAt(), now).dividedBy(FLAP) % 2 == 1;
+    return Duration.between(simulation.startedAt(), now).dividedBy(FLAP_INTERVAL) % 2 == 1;
   }
 
-  private static NodeView with(
+  private static NodeView withSimulatedState(
       NodeView node,
       NodeState state,
       String detail,
       @Nullable Duration lagTime,
       Simulation simulation) {
     SimulatedFault fault = simulation.fault();
-    boolean streams = state == node.state() || state == NodeState.LAGGING;
+    boolean streaming = state == node.state() || state == NodeState.LAGGING;
     return new NodeView(
         node.id(),
         node.name(),
@@ -127,7 +131,7 @@ public final class SimulationOverlay {
         node.lastAnswerAt(),
         node.since(),
         fault,
-        streams ? node.lagAnalysis() : null,
+        streaming ? node.lagAnalysis() : null,
         node.walBytesPerSecond());
   }
 }

@@ -22,7 +22,7 @@ public final class SimulationValidator {
   public static final long MAX_DURATION_S = 3_600;
   public static final long MAX_LAG_MS = 60_000;
 
-  private static final int LONGEST_REASON = 500;
+  private static final int MAX_REASON_LENGTH = 500;
 
   /**
    * A validated simulation request.
@@ -42,7 +42,7 @@ public final class SimulationValidator {
     }
   }
 
-  private final List<Violation> wrong = new ArrayList<>();
+  private final List<Violation> violations = new ArrayList<>();
   private final Inventory inventory;
 
   private SimulationValidator(Inventory inventory) {
@@ -57,41 +57,41 @@ public final class SimulationValidator {
   }
 
   private ValidatedSimulation validate(SimulationForm form) {
-    Optional<SimulatedFault> fault = fault(form.fault());
-    Optional<SimulationTarget> target = target(form.target());
-    List<Simulation.Place> places = target.map(this::places).orElse(List.of());
+    Optional<SimulatedFault> fault = parseFault(form.fault());
+    Optional<SimulationTarget> target = parseTarget(form.target());
+    List<Simulation.Place> places = target.map(this::resolvePlaces).orElse(List.of());
     long lag =
         fault.filter(it -> it == SimulatedFault.LAG).isPresent()
-            ? number("lag_ms", form.lagMs(), MAX_LAG_MS, "ms")
+            ? validateRange("lag_ms", form.lagMs(), MAX_LAG_MS, "ms")
             : 0;
-    long lasting = number("duration_s", form.durationS(), MAX_DURATION_S, "seconds");
-    String reason = reason(form.reason());
-    if (!wrong.isEmpty() || fault.isEmpty() || target.isEmpty()) {
-      throw new InvalidInputException(wrong);
+    long durationSeconds = validateRange("duration_s", form.durationS(), MAX_DURATION_S, "seconds");
+    String reason = validateReason(form.reason());
+    if (!violations.isEmpty() || fault.isEmpty() || target.isEmpty()) {
+      throw new InvalidInputException(violations);
     }
     return new ValidatedSimulation(
         fault.get(),
         target.get(),
         Duration.ofMillis(lag),
-        Duration.ofSeconds(lasting),
+        Duration.ofSeconds(durationSeconds),
         reason,
         places);
   }
 
-  private Optional<SimulatedFault> fault(@Nullable String word) {
-    Optional<SimulatedFault> fault = Optional.ofNullable(word).flatMap(SimulatedFault::of);
+  private Optional<SimulatedFault> parseFault(@Nullable String name) {
+    Optional<SimulatedFault> fault = Optional.ofNullable(name).flatMap(SimulatedFault::of);
     if (fault.isEmpty()) {
-      String known =
+      String validNames =
           String.join(", ", Stream.of(SimulatedFault.values()).map(SimulatedFault::word).toList());
-      wrong.add(new Violation("fault", "must be one of " + known));
+      violations.add(new Violation("fault", "must be one of " + validNames));
     }
     return fault;
   }
 
-  private Optional<SimulationTarget> target(@Nullable String word) {
-    Optional<SimulationTarget> target = Optional.ofNullable(word).flatMap(SimulationTarget::of);
+  private Optional<SimulationTarget> parseTarget(@Nullable String text) {
+    Optional<SimulationTarget> target = Optional.ofNullable(text).flatMap(SimulationTarget::of);
     if (target.isEmpty()) {
-      wrong.add(
+      violations.add(
           new Violation(
               "target",
               "must be a node, a link or a region (in the REST API: node:CLUSTER/NODE,"
@@ -100,50 +100,52 @@ public final class SimulationValidator {
     return target;
   }
 
-  private long number(String field, @Nullable Long value, long most, String unit) {
-    if (value == null || value < 1 || value > most) {
-      String range = "must be between 1 and " + most + " " + unit;
-      wrong.add(new Violation(field, value == null ? range : range + ", was " + value));
+  private long validateRange(String field, @Nullable Long value, long max, String unit) {
+    if (value == null || value < 1 || value > max) {
+      String message = "must be between 1 and " + max + " " + unit;
+      violations.add(new Violation(field, value == null ? message : message + ", was " + value));
       return 0;
     }
     return value;
   }
 
-  private String reason(@Nullable String text) {
+  private String validateReason(@Nullable String text) {
     String reason = text == null ? "" : text.strip();
-    if (reason.isEmpty() || reason.length() > LONGEST_REASON) {
-      wrong.add(
+    if (reason.isEmpty() || reason.length() > MAX_REASON_LENGTH) {
+      violations.add(
           new Violation(
-              "reason", "is required and can have up to " + LONGEST_REASON + " characters"));
+              "reason", "is required and can have up to " + MAX_REASON_LENGTH + " characters"));
     }
     if (ReasonValidator.cannotBeStored(reason)) {
-      wrong.add(ReasonValidator.CONTROL_CHARACTERS);
+      violations.add(ReasonValidator.CONTROL_CHARACTER_VIOLATION);
     }
     return reason;
   }
 
-  private List<Simulation.Place> places(SimulationTarget target) {
+  private List<Simulation.Place> resolvePlaces(SimulationTarget target) {
     return switch (target) {
       case SimulationTarget.OfNode(String cluster, String node) ->
-          isNode(cluster, node)
+          checkNodeExists(cluster, node)
               ? List.of(new Simulation.Place(cluster, node, null, false))
               : List.of();
       case SimulationTarget.OfLink(String cluster, String node, String peer) ->
-          isNode(cluster, node) && isOther(node, peer) && isNode(cluster, peer)
+          checkNodeExists(cluster, node)
+                  && checkDistinctNodes(node, peer)
+                  && checkNodeExists(cluster, peer)
               ? List.of(new Simulation.Place(cluster, node, peer, false))
               : List.of();
-      case SimulationTarget.OfRegion(String code) -> inRegion(code);
+      case SimulationTarget.OfRegion(String code) -> placesInRegion(code);
     };
   }
 
-  private boolean isNode(String cluster, String node) {
-    Optional<Cluster> known = inventory.cluster(cluster);
-    if (known.isEmpty()) {
-      wrong.add(new Violation("target", "refers to an unknown cluster: " + cluster));
+  private boolean checkNodeExists(String cluster, String node) {
+    Optional<Cluster> existingCluster = inventory.cluster(cluster);
+    if (existingCluster.isEmpty()) {
+      violations.add(new Violation("target", "refers to an unknown cluster: " + cluster));
       return false;
     }
-    if (known.get().node(node).isEmpty()) {
-      wrong.add(
+    if (existingCluster.get().node(node).isEmpty()) {
+      violations.add(
           new Violation(
               "target", "refers to an unknown node: " + cluster + " has no node " + node));
       return false;
@@ -151,17 +153,17 @@ public final class SimulationValidator {
     return true;
   }
 
-  private boolean isOther(String node, String peer) {
+  private boolean checkDistinctNodes(String node, String peer) {
     if (node.equals(peer)) {
-      wrong.add(
+      violations.add(
           new Violation("target", "must be a link between two nodes, was " + node + " twice"));
     }
     return !node.equals(peer);
   }
 
-  private List<Simulation.Place> inRegion(String code) {
+  private List<Simulation.Place> placesInRegion(String code) {
     if (inventory.regions().stream().noneMatch(region -> region.code().equals(code))) {
-      wrong.add(new Violation("target", "refers to an unknown region: " + code));
+      violations.add(new Violation("target", "refers to an unknown region: " + code));
       return List.of();
     }
     List<Simulation.Place> places = new ArrayList<>();
@@ -173,7 +175,7 @@ public final class SimulationValidator {
       }
     }
     if (places.isEmpty()) {
-      wrong.add(new Violation("target", "refers to a region without nodes: " + code));
+      violations.add(new Violation("target", "refers to a region without nodes: " + code));
     }
     return places;
   }

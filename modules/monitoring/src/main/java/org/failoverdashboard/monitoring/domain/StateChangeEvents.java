@@ -18,63 +18,63 @@ import org.failoverdashboard.monitoring.api.views.NodeView;
  * or resume.
  */
 public final class StateChangeEvents {
-  private final Actor observer;
+  private final Actor actor;
   private final IdGenerator idGenerator;
   private final Time time;
 
-  public StateChangeEvents(String observer, IdGenerator idGenerator, Time time) {
-    this.observer = Actor.observer(observer);
+  public StateChangeEvents(String instanceName, IdGenerator idGenerator, Time time) {
+    this.actor = Actor.observer(instanceName);
     this.idGenerator = idGenerator;
     this.time = time;
   }
 
-  List<DomainEvent> between(ClusterView before, ClusterView after) {
+  List<DomainEvent> eventsBetween(ClusterView before, ClusterView after) {
     List<DomainEvent> events = new ArrayList<>();
-    ofWrites(before.diagnosis().kind(), after).ifPresent(events::add);
+    writeStallEvent(before.diagnosis().kind(), after).ifPresent(events::add);
     for (NodeView node : after.nodes()) {
-      for (NodeView old : before.nodes()) {
-        if (old.id().equals(node.id()) && old.state() != node.state()) {
-          events.add(ofNode(after, old.state(), node));
+      for (NodeView previous : before.nodes()) {
+        if (previous.id().equals(node.id()) && previous.state() != node.state()) {
+          events.add(nodeEvent(after, previous.state(), node));
         }
       }
     }
     return events;
   }
 
-  private DomainEvent ofNode(ClusterView cluster, NodeState from, NodeView node) {
-    return event(
+  private DomainEvent nodeEvent(ClusterView cluster, NodeState from, NodeView node) {
+    return createEvent(
         cluster,
         "node.state_changed",
         node.name() + ": " + node.detail(),
         Map.of("node", node.name(), "from", from.name(), "to", node.state().name()));
   }
 
-  private Optional<DomainEvent> ofWrites(Kind from, ClusterView after) {
+  private Optional<DomainEvent> writeStallEvent(Kind from, ClusterView after) {
     Kind to = after.diagnosis().kind();
     if (from == to) {
       return Optional.empty();
     }
     String evidence = after.diagnosis().evidence();
-    if (stalled(to)) {
+    if (isStalled(to)) {
       String type =
           to == Kind.COMMITS_STALLED ? "cluster.commits_stalled" : "cluster.writes_stalled";
-      return Optional.of(event(after, type, evidence, Map.of()));
+      return Optional.of(createEvent(after, type, evidence, Map.of()));
     }
-    if (stalled(from) && to.acceptsWrites()) {
+    if (isStalled(from) && to.acceptsWrites()) {
       String reason = "writes have resumed; " + evidence;
-      return Optional.of(event(after, "cluster.writes_resumed", reason, Map.of()));
+      return Optional.of(createEvent(after, "cluster.writes_resumed", reason, Map.of()));
     }
     return Optional.empty();
   }
 
-  private static boolean stalled(Kind kind) {
+  private static boolean isStalled(Kind kind) {
     return kind == Kind.COMMITS_STALLED || kind == Kind.WRITES_STALLED;
   }
 
-  private DomainEvent event(
+  private DomainEvent createEvent(
       ClusterView cluster, String type, String reason, Map<String, Object> payload) {
     String stream = DomainEvent.clusterStream(cluster.name());
     return new DomainEvent(
-        idGenerator.next(), stream, type, time.now(), observer, null, reason, payload);
+        idGenerator.next(), stream, type, time.now(), actor, null, reason, payload);
   }
 }

@@ -33,8 +33,9 @@ public final class TimelineReader {
         throws NodeException, InterruptedException;
   }
 
-  private static final Backoff RETRY = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(32));
-  private static final int NONE = 0;
+  private static final Backoff RETRY_BACKOFF =
+      new Backoff(Duration.ofMillis(250), Duration.ofSeconds(32));
+  private static final int NO_TIMELINE = 0;
 
   /** Has no history, and no file. */
   private static final int FIRST_TIMELINE = 1;
@@ -42,20 +43,20 @@ public final class TimelineReader {
   /**
    * The last read for a node.
    *
-   * @param timeline the timeline that is known or being read; {@link #NONE} after a failure
+   * @param timeline the timeline that is known or being read; {@link #NO_TIMELINE} after a failure
    * @param failures the number of consecutive failures
    * @param notBeforeNanos the earliest time for a retry
    */
   private record Asked(int timeline, int failures, long notBeforeNanos) {
-    boolean answers(int wanted, long nowNanos) {
-      return timeline == wanted || nowNanos - notBeforeNanos < 0;
+    boolean suppressesRead(int requestedTimeline, long nowNanos) {
+      return timeline == requestedTimeline || nowNanos - notBeforeNanos < 0;
     }
   }
 
   private final Files files;
   private final BiConsumer<String, Runnable> threads;
   private final Time time;
-  private final Set<NodeId> delivered = ConcurrentHashMap.newKeySet();
+  private final Set<NodeId> deliveredNodes = ConcurrentHashMap.newKeySet();
   private final Map<NodeId, Asked> asked = new ConcurrentHashMap<>();
 
   /**
@@ -70,14 +71,14 @@ public final class TimelineReader {
   /** Returns immediately, and passes the history to the sink once it is read. */
   public void seenOn(Node node, int timeline, BiConsumer<Node, TimelineHistory> sink) {
     long now = time.nanoTime();
-    Asked before = asked.getOrDefault(node.id(), new Asked(NONE, 0, now));
-    if (before.answers(timeline, now)) {
+    Asked before = asked.getOrDefault(node.id(), new Asked(NO_TIMELINE, 0, now));
+    if (before.suppressesRead(timeline, now)) {
       return;
     }
     asked.put(node.id(), new Asked(timeline, before.failures(), now));
     if (timeline == FIRST_TIMELINE) {
       sink.accept(node, TimelineHistory.parse(timeline, ""));
-      delivered.add(node.id());
+      deliveredNodes.add(node.id());
     } else {
       threads.accept("history-" + node.name(), () -> read(node, timeline, sink));
     }
@@ -92,7 +93,7 @@ public final class TimelineReader {
 
   /** Reads the history again if the observations of the node were discarded. */
   public void invalidateIfLost(NodeObservations node) {
-    if (node.history() == null && delivered.remove(node.node().id())) {
+    if (node.history() == null && deliveredNodes.remove(node.node().id())) {
       invalidate(node.node().id());
     }
   }
@@ -103,17 +104,17 @@ public final class TimelineReader {
       if (history != null) {
         sink.accept(node, history);
         asked.put(node.id(), new Asked(timeline, 0, time.nanoTime()));
-        delivered.add(node.id());
+        deliveredNodes.add(node.id());
       }
-    } catch (NodeException away) {
-      asked.computeIfPresent(node.id(), (id, last) -> later(last.failures()));
-    } catch (InterruptedException stopped) {
+    } catch (NodeException unreachable) {
+      asked.computeIfPresent(node.id(), (id, last) -> scheduleRetry(last.failures()));
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private Asked later(int failures) {
-    long pause = RETRY.delay(failures + 1L).toNanos();
-    return new Asked(NONE, failures + 1, time.nanoTime() + pause);
+  private Asked scheduleRetry(int failures) {
+    long delayNanos = RETRY_BACKOFF.delay(failures + 1L).toNanos();
+    return new Asked(NO_TIMELINE, failures + 1, time.nanoTime() + delayNanos);
   }
 }

@@ -26,7 +26,7 @@ public final class WitnessSelector {
    * A standby that disconnected this shortly before the failure may have done so for the same
    * reason. The window exceeds the default reconnect interval of 5 s.
    */
-  private static final Duration LATELY = Duration.ofSeconds(10);
+  private static final Duration RECENT_WINDOW = Duration.ofSeconds(10);
 
   /** A working WAL receiver notices within milliseconds that its sender has exited. */
   private static final Duration STUCK_AFTER_EXIT = Duration.ofSeconds(5);
@@ -40,45 +40,48 @@ public final class WitnessSelector {
    * Returns the responding standbys that were streaming from the primary when it was last
    * available. One that was detached or disconnected long before provides no evidence.
    */
-  static List<NodeObservations> responding(ClusterObservations seen) {
+  static List<NodeObservations> respondingWitnesses(ClusterObservations observations) {
     OptionalLong lostNanos =
-        seen.primary().map(WitnessSelector::lastUsable).orElse(OptionalLong.empty());
-    List<NodeObservations> direct =
-        seen.others().stream()
+        observations.primary().map(WitnessSelector::lastUsableNanos).orElse(OptionalLong.empty());
+    List<NodeObservations> directStandbys =
+        observations.others().stream()
             .filter(node -> node.current().filter(ServerState::hasUpstream).isPresent())
             .filter(node -> lostNanos.isEmpty() || streamedUntil(node, lostNanos.getAsLong()))
-            .filter(node -> !isCascading(seen, node))
+            .filter(node -> !isCascading(observations, node))
             .toList();
-    return direct.stream().allMatch(WitnessSelector::streams)
-        ? direct
-        : direct.stream().filter(node -> !hasStuckReceiver(seen, node)).toList();
+    return directStandbys.stream().allMatch(WitnessSelector::isStreaming)
+        ? directStandbys
+        : directStandbys.stream().filter(node -> !hasStuckReceiver(observations, node)).toList();
   }
 
   /**
    * Whether a standby reports streaming but has long received nothing from the lost primary, as
    * with a frozen disk. Such a standby must not overrule others that have lost their stream.
    */
-  private static boolean hasStuckReceiver(ClusterObservations seen, NodeObservations standby) {
-    NodeObservations primary = seen.primary().filter(WitnessSelector::mayBeDead).orElse(null);
+  private static boolean hasStuckReceiver(
+      ClusterObservations observations, NodeObservations standby) {
+    NodeObservations primary =
+        observations.primary().filter(WitnessSelector::mayBeDead).orElse(null);
     Observation probe = standby.lastAnswer();
-    if (primary == null || probe == null || !streams(standby)) {
+    if (primary == null || probe == null || !isStreaming(standby)) {
       return false;
     }
-    boolean keepalivesRequested = !seen.cluster().paused() && !standby.node().maintenance();
+    boolean keepalivesRequested = !observations.cluster().paused() && !standby.node().maintenance();
     Duration limit =
         keepalivesRequested && failedAs(primary, Meaning.DEAD_AT_ONCE)
             ? STUCK_AFTER_EXIT
             : STUCK_AFTER_TIMEOUT;
-    long since = probe.atNanos() - limit.plus(seen.cluster().policy().silenceLimit()).toNanos();
-    return since - primary.unusableSince().orElseThrow() >= 0
-        && !standby.receivedMessageSince(since);
+    long thresholdNanos =
+        probe.atNanos() - limit.plus(observations.cluster().policy().silenceLimit()).toNanos();
+    return thresholdNanos - primary.unusableSince().orElseThrow() >= 0
+        && !standby.receivedMessageSince(thresholdNanos);
   }
 
   /**
    * Uses the last response, because a stalled instance detects the failure late. A brief return of
    * the primary is ignored, because the standbys had no time to reconnect.
    */
-  private static OptionalLong lastUsable(NodeObservations primary) {
+  private static OptionalLong lastUsableNanos(NodeObservations primary) {
     Observation last = primary.lastAnswer();
     if (last == null || primary.unusableSince().isEmpty()) {
       return primary.unusableSince();
@@ -91,17 +94,17 @@ public final class WitnessSelector {
   }
 
   private static boolean streamedUntil(NodeObservations node, long lostNanos) {
-    return node.streamedSince(lostNanos - LATELY.toNanos());
+    return node.streamedSince(lostNanos - RECENT_WINDOW.toNanos());
   }
 
-  static boolean connects(NodeObservations node) {
+  static boolean isConnecting(NodeObservations node) {
     return node.current()
         .map(ServerState::receiver)
         .filter(ServerState.Receiver::isConnecting)
         .isPresent();
   }
 
-  static boolean streams(NodeObservations node) {
+  static boolean isStreaming(NodeObservations node) {
     return node.current()
         .map(ServerState::receiver)
         .filter(ServerState.Receiver::streaming)
@@ -116,16 +119,16 @@ public final class WitnessSelector {
    * <p>If the primary closed its connections, a standby is probed first, because it has probably
    * noticed already.
    */
-  public static List<Node> needingKeepalive(ClusterObservations seen, long nowNanos) {
-    NodeObservations primary = seen.primary().orElse(null);
-    if (seen.cluster().paused() || primary == null || !mayBeDead(primary)) {
+  public static List<Node> needingKeepalive(ClusterObservations observations, long nowNanos) {
+    NodeObservations primary = observations.primary().orElse(null);
+    if (observations.cluster().paused() || primary == null || !mayBeDead(primary)) {
       return List.of();
     }
-    Duration quiet = seen.cluster().policy().silenceLimit().dividedBy(2);
-    return responding(seen).stream()
-        .filter(node -> streams(node) && !node.node().maintenance())
+    Duration quietPeriod = observations.cluster().policy().silenceLimit().dividedBy(2);
+    return respondingWitnesses(observations).stream()
+        .filter(node -> isStreaming(node) && !node.node().maintenance())
         .filter(node -> !failedAs(primary, Meaning.DEAD_AT_ONCE) || probedSince(primary, node))
-        .filter(node -> !node.receivedMessageSince(nowNanos - quiet.toNanos()))
+        .filter(node -> !node.receivedMessageSince(nowNanos - quietPeriod.toNanos()))
         .map(NodeObservations::node)
         .toList();
   }
@@ -135,8 +138,8 @@ public final class WitnessSelector {
   }
 
   private static boolean probedSince(NodeObservations primary, NodeObservations standby) {
-    OptionalLong lost = primary.unusableSince();
-    return lost.isPresent() && standby.respondedSince(lost.getAsLong());
+    OptionalLong lostNanos = primary.unusableSince();
+    return lostNanos.isPresent() && standby.respondedSince(lostNanos.getAsLong());
   }
 
   private static boolean failedAs(NodeObservations primary, Meaning meaning) {
@@ -152,47 +155,61 @@ public final class WitnessSelector {
    * comes from its {@code primary_conninfo} (PostgreSQL manual, 27.2.6) and may differ from the
    * inventory address.
    */
-  private static boolean isCascading(ClusterObservations seen, NodeObservations node) {
+  private static boolean isCascading(ClusterObservations observations, NodeObservations node) {
     HostPort from = upstream(node);
-    if (from != null && seen.primary().filter(primary -> isAt(primary, from)).isPresent()) {
+    if (from != null
+        && observations
+            .primary()
+            .filter(primary -> hasReplicationAddress(primary, from))
+            .isPresent()) {
       return false;
     }
-    boolean stayed = streamedAtLastAnswer(seen, node);
-    Set<NodeObservations> bearers = bearersThen(seen, node.receiverName());
-    if (stayed && bearers.size() > 1) {
-      return seen.nameOf(node, bearers)
+    boolean sameUpstream = streamedAtLastResponse(observations, node);
+    Set<NodeObservations> nodesWithName = nodesUsingName(observations, node.receiverName());
+    if (sameUpstream && nodesWithName.size() > 1) {
+      return observations
+          .nameOf(node, nodesWithName)
           .cascades(node)
-          .orElseGet(() -> from != null && seen.others().stream().anyMatch(it -> isAt(it, from)));
+          .orElseGet(() ->
+              from != null
+                  && observations.others().stream()
+                      .anyMatch(it -> hasReplicationAddress(it, from)));
     }
-    boolean listed = !seen.sendersTo(node).isEmpty();
-    if (listed && stayed) {
+    boolean listedAsReceiver = !observations.sendersTo(node).isEmpty();
+    if (listedAsReceiver && sameUpstream) {
       return false;
     }
-    return seen.others().stream()
-            .anyMatch(other -> seen.sends(other, node) || seen.sentLast(other, node))
-        || (stayed && everyReceiverIsKnown(seen))
-        || (from != null && seen.others().stream().anyMatch(other -> isAt(other, from)));
+    return observations.others().stream()
+            .anyMatch(
+                other -> observations.sends(other, node) || observations.sentLast(other, node))
+        || (sameUpstream && everyReceiverIsKnown(observations))
+        || (from != null
+            && observations.others().stream()
+                .anyMatch(other -> hasReplicationAddress(other, from)));
   }
 
-  private static boolean isAt(NodeObservations node, HostPort address) {
+  private static boolean hasReplicationAddress(NodeObservations node, HostPort address) {
     return node.node().replicationAddress().equals(address);
   }
 
   /** Whether the standby has kept the same upstream since the primary's last response. */
-  private static boolean streamedAtLastAnswer(ClusterObservations seen, NodeObservations node) {
-    return seen.primary()
+  private static boolean streamedAtLastResponse(
+      ClusterObservations observations, NodeObservations node) {
+    return observations
+        .primary()
         .filter(primary -> primary.lastKnown().filter(state -> !state.inRecovery()).isPresent())
         .map(NodeObservations::lastAnswer)
-        .filter(answer -> node.streamedAt(answer.atNanos()))
+        .filter(response -> node.streamedAt(response.atNanos()))
         .isPresent();
   }
 
   /** Returns the standbys that used the name around the primary's last response. */
-  private static Set<NodeObservations> bearersThen(ClusterObservations seen, String name) {
-    Observation last = seen.primary().map(NodeObservations::lastAnswer).orElse(null);
+  private static Set<NodeObservations> nodesUsingName(
+      ClusterObservations observations, String name) {
+    Observation last = observations.primary().map(NodeObservations::lastAnswer).orElse(null);
     return last == null
         ? Set.of()
-        : seen.nodesWithApplicationName(name).stream()
+        : observations.nodesWithApplicationName(name).stream()
             .filter(node -> streamedUntil(node, last.atNanos()))
             .collect(Collectors.toSet());
   }
@@ -201,11 +218,16 @@ public final class WitnessSelector {
    * Whether the primary last had receivers and each matches exactly one node. Any other streaming
    * standby must then be cascading.
    */
-  private static boolean everyReceiverIsKnown(ClusterObservations seen) {
+  private static boolean everyReceiverIsKnown(ClusterObservations observations) {
     List<ServerState.Sender> senders =
-        seen.primary().flatMap(NodeObservations::lastKnown).map(ServerState::senders).orElseThrow();
+        observations
+            .primary()
+            .flatMap(NodeObservations::lastKnown)
+            .map(ServerState::senders)
+            .orElseThrow();
     return !senders.isEmpty()
-        && senders.stream().allMatch(to -> seen.nodesWithApplicationName(to.name()).size() == 1);
+        && senders.stream()
+            .allMatch(to -> observations.nodesWithApplicationName(to.name()).size() == 1);
   }
 
   private static @Nullable HostPort upstream(NodeObservations node) {

@@ -67,29 +67,29 @@ public final class WriteProbe {
   }
 
   /** The wait event prefix of an idle session, which indicates a network problem, not a stall. */
-  public static final String WAITS_FOR_CLIENT = "Client/";
+  public static final String CLIENT_WAIT_PREFIX = "Client/";
 
-  private static final Duration AFTER_TROUBLE = Duration.ofSeconds(5);
-  private static final Duration SECOND_TRY = Duration.ofMillis(500);
+  private static final Duration INTERVAL_AFTER_FAILURE = Duration.ofSeconds(5);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
   private static final Duration SPACE_CHECK_INTERVAL = Duration.ofMinutes(1);
 
   /** PostgreSQL's {@code disk_full}. */
-  private static final String DISK_FULL = "53100";
+  private static final String DISK_FULL_SQLSTATE = "53100";
 
-  private final Supplier<ClusterObservations> seen;
+  private final Supplier<ClusterObservations> observations;
   private final Policy policy;
   private final Connection connection;
   private final Sink sink;
   private final Time time;
-  private @Nullable Long roomSeenNanos;
+  private @Nullable Long spaceConfirmedNanos;
 
   public WriteProbe(
-      Supplier<ClusterObservations> seen,
+      Supplier<ClusterObservations> observations,
       Policy policy,
       Connection connection,
       Sink sink,
       Time time) {
-    this.seen = seen;
+    this.observations = observations;
     this.policy = policy;
     this.connection = connection;
     this.sink = sink;
@@ -100,12 +100,12 @@ public final class WriteProbe {
   public void run() throws InterruptedException {
     try {
       while (true) {
-        time.sleep(pause(policy, seen.get()));
-        Optional<NodeObservations> primary = inUse();
+        time.sleep(nextDelay(policy, observations.get()));
+        Optional<NodeObservations> primary = activePrimary();
         if (primary.isEmpty()) {
           connection.drop();
         } else if (acceptsWrites(primary.get())) {
-          tryOn(primary.get().node());
+          probeWrites(primary.get().node());
         }
       }
     } finally {
@@ -117,18 +117,19 @@ public final class WriteProbe {
    * Retries sooner after a failure, which counts until the next attempt. Otherwise, with a long
    * interval, one rejected write could cause a failover.
    */
-  static Duration pause(Policy policy, ClusterObservations seen) {
+  static Duration nextDelay(Policy policy, ClusterObservations observations) {
     Duration interval = policy.writeProbeInterval();
     Duration limit =
-        seen.primary()
+        observations
+            .primary()
             .map(primary -> primary.writes().check())
             .map(check ->
                 switch (check.result()) {
                   // A write that is already waiting completes together with the first client
                   // commit.
-                  case WriteCheck.Unconfirmed _ -> SECOND_TRY;
+                  case WriteCheck.Unconfirmed _ -> RETRY_DELAY;
                   case WriteCheck.Refused _, WriteCheck.Stuck _, WriteCheck.NoRoom _ ->
-                      AFTER_TROUBLE;
+                      INTERVAL_AFTER_FAILURE;
                   case WriteCheck.Accepted _, WriteCheck.Fenced _ -> interval;
                 })
             .orElse(interval);
@@ -140,8 +141,9 @@ public final class WriteProbe {
    * while it is read-only, because logins are expensive. It is dropped while the primary is
    * unresponsive, because a firewall may have discarded its state.
    */
-  private Optional<NodeObservations> inUse() {
-    return seen.get()
+  private Optional<NodeObservations> activePrimary() {
+    return observations
+        .get()
         .primary()
         .filter(node -> !node.node().maintenance() && node.current().isPresent());
   }
@@ -151,17 +153,17 @@ public final class WriteProbe {
   }
 
   /** Retries a rejected write once, because the error may affect only that session. */
-  private void tryOn(Node primary) throws InterruptedException {
+  private void probeWrites(Node primary) throws InterruptedException {
     WriteCheck.Result result = attemptWrite(primary);
     if (result instanceof WriteCheck.Refused) {
-      time.sleep(SECOND_TRY);
-      boolean still = inUse().filter(WriteProbe::acceptsWrites).isPresent();
-      result = still ? attemptWrite(primary) : null;
+      time.sleep(RETRY_DELAY);
+      boolean stillWritable = activePrimary().filter(WriteProbe::acceptsWrites).isPresent();
+      result = stillWritable ? attemptWrite(primary) : null;
     }
     if (result instanceof WriteCheck.Accepted && isSpaceCheckDue()) {
-      String missing = confirmedSpaceError(primary);
-      roomSeenNanos = missing == null ? time.nanoTime() : null;
-      result = missing == null ? result : new WriteCheck.NoRoom(missing);
+      String diskFullError = confirmedSpaceError(primary);
+      spaceConfirmedNanos = diskFullError == null ? time.nanoTime() : null;
+      result = diskFullError == null ? result : new WriteCheck.NoRoom(diskFullError);
     }
     if (result != null) {
       report(primary, result);
@@ -169,17 +171,18 @@ public final class WriteProbe {
   }
 
   private boolean isSpaceCheckDue() {
-    Long seenNanos = roomSeenNanos;
-    return seenNanos == null || time.nanoTime() - seenNanos >= SPACE_CHECK_INTERVAL.toNanos();
+    Long confirmedNanos = spaceConfirmedNanos;
+    return confirmedNanos == null
+        || time.nanoTime() - confirmedNanos >= SPACE_CHECK_INTERVAL.toNanos();
   }
 
   /** Returns the disk-full error, or null. A changed result must be seen twice. */
   private @Nullable String confirmedSpaceError(Node primary) throws InterruptedException {
-    String missing = spaceError(primary);
-    if (seen.get().primaryOutOfSpace() == (missing != null)) {
-      return missing;
+    String diskFullError = spaceError(primary);
+    if (observations.get().primaryOutOfSpace() == (diskFullError != null)) {
+      return diskFullError;
     }
-    time.sleep(SECOND_TRY);
+    time.sleep(RETRY_DELAY);
     return spaceError(primary);
   }
 
@@ -189,17 +192,18 @@ public final class WriteProbe {
       if (result == null) {
         connection.drop();
       }
-      return result instanceof WriteCheck.Refused refused && refused.sqlState().equals(DISK_FULL)
-          ? reason(refused.message())
+      return result instanceof WriteCheck.Refused refused
+              && refused.sqlState().equals(DISK_FULL_SQLSTATE)
+          ? extractOsMessage(refused.message())
           : null;
-    } catch (NodeException unusable) {
+    } catch (NodeException connectionFailure) {
       connection.drop();
       return null;
     }
   }
 
   /** Extracts the operating system's message without the file name, which changes every time. */
-  private static String reason(String message) {
+  private static String extractOsMessage(String message) {
     String line = message.lines().findFirst().orElse("");
     return line.substring(line.lastIndexOf(": ") + 1).strip();
   }
@@ -209,19 +213,19 @@ public final class WriteProbe {
     try {
       Write write = connection.write(primary);
       while (!write.endedWithin(policy.writeStallLimit())) {
-        String waitsFor = write.waitsFor();
-        if (waitsFor.startsWith(WAITS_FOR_CLIENT)) {
+        String waitEvent = write.waitsFor();
+        if (waitEvent.startsWith(CLIENT_WAIT_PREFIX)) {
           // The statement or its response was lost in the network.
           connection.drop();
           return null;
         }
-        report(primary, new WriteCheck.Stuck(waitsFor));
-        if (waitsFor.equals(WriteStallDetector.WAITS_FOR_STANDBYS)) {
+        report(primary, new WriteCheck.Stuck(waitEvent));
+        if (waitEvent.equals(WriteStallDetector.SYNC_REP_WAIT_EVENT)) {
           write.cancel();
         }
       }
       return write.result();
-    } catch (NodeException unusable) {
+    } catch (NodeException connectionFailure) {
       connection.drop();
       return null;
     }

@@ -22,10 +22,10 @@ import org.failoverdashboard.regions.api.policy.Policy;
  */
 public final class WriteStallDetector {
   /** The wait of a commit for synchronous standbys (PostgreSQL manual, 27.2.3). */
-  public static final String WAITS_FOR_STANDBYS = "IPC/SyncRep";
+  public static final String SYNC_REP_WAIT_EVENT = "IPC/SyncRep";
 
   /** An older test write says nothing about the current commit time. */
-  private static final Duration LATELY = Duration.ofSeconds(30);
+  private static final Duration MAX_COMMIT_TIME_AGE = Duration.ofSeconds(30);
 
   /**
    * @param kind {@link Kind#PRIMARY_REJECTING}, {@link Kind#COMMITS_STALLED} or {@link
@@ -42,18 +42,19 @@ public final class WriteStallDetector {
   public static Optional<Stall> of(
       ClusterObservations cluster, NodeObservations primary, long nowNanos) {
     Policy policy = cluster.cluster().policy();
-    Long since = primary.writes().waitingSinceNanos();
-    if (since != null && nowNanos - since >= policy.writeStallLimit().toNanos()) {
-      return Optional.of(lacksStandbys(cluster, primary));
+    Long waitingSinceNanos = primary.writes().waitingSinceNanos();
+    if (waitingSinceNanos != null
+        && nowNanos - waitingSinceNanos >= policy.writeStallLimit().toNanos()) {
+      return Optional.of(missingStandbysStall(cluster, primary));
     }
     return Optional.ofNullable(primary.writes().check())
-        .filter(check -> !tooOld(check, policy, nowNanos))
-        .flatMap(check -> of(cluster, primary, check, policy.writeStallLimit()))
-        .or(() -> noNewConnections(primary));
+        .filter(check -> !isExpired(check, policy, nowNanos))
+        .flatMap(check -> detectFromCheck(cluster, primary, check, policy.writeStallLimit()))
+        .or(() -> detectConnectionStall(primary));
   }
 
   /** A failover would not fix a connection limit or a login, so those are not a write stall. */
-  private static Optional<Stall> noNewConnections(NodeObservations primary) {
+  private static Optional<Stall> detectConnectionStall(NodeObservations primary) {
     return Optional.ofNullable(primary.writes().connectFailure())
         .map(failure ->
             new Stall(
@@ -62,11 +63,12 @@ public final class WriteStallDetector {
                   default -> Kind.PRIMARY_REJECTING;
                 },
                 "%s serves established sessions, but new connections fail: %s"
-                    .formatted(primary.node().name(), cause(failure.kind(), failure.detail()))));
+                    .formatted(
+                        primary.node().name(), describeCause(failure.kind(), failure.detail()))));
   }
 
   /** The detail is either the server's message or the kind's description, which has no subject. */
-  private static String cause(FailureKind kind, String detail) {
+  private static String describeCause(FailureKind kind, String detail) {
     return detail.startsWith(kind.description()) ? "the server " + detail : detail;
   }
 
@@ -76,73 +78,74 @@ public final class WriteStallDetector {
     Policy policy = cluster.cluster().policy();
     WriteCheck check = primary.writes().check();
     if (check == null
-        || tooOld(check, policy, nowNanos)
-        || nowNanos - check.toldNanos() > LATELY.toNanos()) {
+        || isExpired(check, policy, nowNanos)
+        || nowNanos - check.toldNanos() > MAX_COMMIT_TIME_AGE.toNanos()) {
       return Optional.empty();
     }
     return switch (check.result()) {
-      case WriteCheck.Accepted(Duration took) -> {
+      case WriteCheck.Accepted(Duration writeTime) -> {
         // The write is one statement, so it takes one round trip, like a probe.
-        Duration way = primary.current().map(ServerState::roundTrip).orElse(Duration.ZERO);
-        yield Optional.of(took.compareTo(way) > 0 ? took.minus(way) : Duration.ZERO);
+        Duration roundTrip = primary.current().map(ServerState::roundTrip).orElse(Duration.ZERO);
+        yield Optional.of(
+            writeTime.compareTo(roundTrip) > 0 ? writeTime.minus(roundTrip) : Duration.ZERO);
       }
       case WriteCheck.Stuck _, WriteCheck.Unconfirmed _ -> Optional.of(policy.writeStallLimit());
       case WriteCheck.Refused _, WriteCheck.NoRoom _, WriteCheck.Fenced _ -> Optional.empty();
     };
   }
 
-  private static boolean tooOld(WriteCheck check, Policy policy, long nowNanos) {
+  private static boolean isExpired(WriteCheck check, Policy policy, long nowNanos) {
     if (policy.writeProbeInterval().isZero()) {
       return true;
     }
-    Duration believed = policy.writeProbeInterval().plus(policy.writeStallLimit());
-    return nowNanos - check.toldNanos() > 2 * believed.toNanos();
+    Duration validity = policy.writeProbeInterval().plus(policy.writeStallLimit());
+    return nowNanos - check.toldNanos() > 2 * validity.toNanos();
   }
 
-  private static Optional<Stall> of(
+  private static Optional<Stall> detectFromCheck(
       ClusterObservations cluster, NodeObservations primary, WriteCheck check, Duration limit) {
     String name = primary.node().name();
     return switch (check.result()) {
       case WriteCheck.Accepted _, WriteCheck.Fenced _ -> Optional.empty();
-      case WriteCheck.Unconfirmed _ -> Optional.of(lacksStandbys(cluster, primary));
-      case WriteCheck.Stuck stuck when stuck.doing().equals(WAITS_FOR_STANDBYS) ->
-          Optional.of(lacksStandbys(cluster, primary));
+      case WriteCheck.Unconfirmed _ -> Optional.of(missingStandbysStall(cluster, primary));
+      case WriteCheck.Stuck stuck when stuck.doing().equals(SYNC_REP_WAIT_EVENT) ->
+          Optional.of(missingStandbysStall(cluster, primary));
       case WriteCheck.Stuck stuck ->
-          stalled(
+          writeStall(
               "%s responds, but a test write has been stuck for more than %s, waiting for %s"
                   .formatted(name, UnitFormat.time(limit), stuck.doing()));
       case WriteCheck.Refused refused ->
-          stalled(
+          writeStall(
               "%s responds but rejects writes: %s (%s)"
                   .formatted(name, refused.message(), refused.sqlState()));
-      case WriteCheck.NoRoom full ->
-          stalled(
+      case WriteCheck.NoRoom diskFull ->
+          writeStall(
               "%s responds but is out of disk space: %s; free space first, because fencing can fail on a full disk and a failover could then lose acknowledged commits"
-                  .formatted(name, full.message()));
+                  .formatted(name, diskFull.message()));
     };
   }
 
-  private static Optional<Stall> stalled(String evidence) {
+  private static Optional<Stall> writeStall(String evidence) {
     return Optional.of(new Stall(Kind.WRITES_STALLED, evidence));
   }
 
-  private static Stall lacksStandbys(ClusterObservations cluster, NodeObservations primary) {
+  private static Stall missingStandbysStall(ClusterObservations cluster, NodeObservations primary) {
     ServerState state = primary.current().orElseThrow();
     SynchronousSetting setting = SynchronousSetting.of(state.synchronousStandbyNames());
-    List<String> streaming =
+    List<String> streamingNames =
         state.synchronousSenders().stream().map(ServerState.Sender::name).sorted().toList();
     return new Stall(
         Kind.COMMITS_STALLED,
         "commits on %s are blocked waiting for %s; synchronous standbys connected: %s%s"
             .formatted(
                 primary.node().name(),
-                awaited(setting),
-                streaming.isEmpty() ? "none" : String.join(", ", streaming),
-                disconnected(cluster)));
+                describeAwaitedStandbys(setting),
+                streamingNames.isEmpty() ? "none" : String.join(", ", streamingNames),
+                describeDisconnected(cluster)));
   }
 
   /** Commits can keep waiting briefly after the setting is cleared. */
-  private static String awaited(SynchronousSetting setting) {
+  private static String describeAwaitedStandbys(SynchronousSetting setting) {
     if (setting.needed() == 0) {
       return "standbys";
     }
@@ -151,7 +154,7 @@ public final class WriteStallDetector {
   }
 
   /** Lists the responding standbys that are not streaming, with reasons. */
-  private static String disconnected(ClusterObservations cluster) {
+  private static String describeDisconnected(ClusterObservations cluster) {
     return cluster.others().stream()
         .flatMap(node ->
             node
@@ -161,7 +164,7 @@ public final class WriteStallDetector {
                     "; "
                         + node.node().name()
                         + " "
-                        + NodeViewFactory.disconnected(cluster, node, state))
+                        + NodeViewFactory.describeDisconnection(cluster, node, state))
                 .stream())
         .collect(Collectors.joining());
   }

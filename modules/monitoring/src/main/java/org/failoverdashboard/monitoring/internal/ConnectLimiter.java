@@ -15,7 +15,7 @@ final class ConnectLimiter {
   private static final int PERMITS = 16;
   private static final Duration MAX_WAIT = Duration.ofSeconds(20);
 
-  private final Semaphore places = new Semaphore(PERMITS);
+  private final Semaphore semaphore = new Semaphore(PERMITS);
 
   /**
    * Waits a limited time for a permit.
@@ -23,15 +23,15 @@ final class ConnectLimiter {
    * @return whether it was acquired; if so, the caller must call {@link #release}
    */
   boolean acquire() throws InterruptedException {
-    return places.tryAcquire(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+    return semaphore.tryAcquire(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Takes a permit if one is free; if so, the caller must call {@link #release}. */
   boolean tryAcquire() {
-    return places.tryAcquire();
+    return semaphore.tryAcquire();
   }
 
   void release() {
-    places.release();
+    semaphore.release();
   }
 }

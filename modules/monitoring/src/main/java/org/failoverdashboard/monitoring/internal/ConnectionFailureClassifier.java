@@ -22,60 +22,60 @@ import org.postgresql.util.ServerErrorMessage;
 final class ConnectionFailureClassifier {
   private ConnectionFailureClassifier() {}
 
-  static NodeException of(SQLException failure) {
-    FailureKind kind = kind(failure);
-    return new NodeException(kind, words(kind, failure), exit(failure));
+  static NodeException classify(SQLException failure) {
+    FailureKind kind = classifyKind(failure);
+    return new NodeException(kind, describe(kind, failure), classifyExit(failure));
   }
 
   /**
    * A fast shutdown and a killed postmaster both send SQLSTATE 57P01. The reporting routine tells
    * them apart in every language (PostgreSQL's postgres.c and be-secure.c).
    */
-  private static NodeException.Exit exit(SQLException failure) {
-    for (Throwable each : failure) {
-      if (each instanceof PSQLException error && "57P01".equals(error.getSQLState())) {
+  private static NodeException.Exit classifyExit(SQLException failure) {
+    for (Throwable throwable : failure) {
+      if (throwable instanceof PSQLException error && "57P01".equals(error.getSQLState())) {
         ServerErrorMessage message = error.getServerErrorMessage();
         return message != null && "ProcessInterrupts".equals(message.getRoutine())
             ? NodeException.Exit.SHUTDOWN
             : NodeException.Exit.CRASH;
       }
-      if (each instanceof EOFException) {
+      if (throwable instanceof EOFException) {
         return NodeException.Exit.CRASH;
       }
     }
     return NodeException.Exit.NOT_SEEN;
   }
 
-  private static FailureKind kind(SQLException failure) {
+  private static FailureKind classifyKind(SQLException failure) {
     if (failure.getCause() instanceof MissingSecretException) {
       return FailureKind.NO_PASSWORD;
     }
-    FailureKind network = ofSocket(failure);
-    if (network != null) {
-      return network;
+    FailureKind networkKind = classifySocketError(failure);
+    if (networkKind != null) {
+      return networkKind;
     }
-    return isUntrusted(failure) ? FailureKind.UNTRUSTED : ofSqlState(failure);
+    return isUntrusted(failure) ? FailureKind.UNTRUSTED : classifySqlState(failure);
   }
 
-  private static @Nullable FailureKind ofSocket(Throwable failure) {
+  private static @Nullable FailureKind classifySocketError(Throwable failure) {
     for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
       switch (cause) {
         case UnknownHostException unknown -> {
           return FailureKind.UNRESOLVED;
         }
-        case SocketTimeoutException silent -> {
+        case SocketTimeoutException timeout -> {
           return FailureKind.TIMED_OUT;
         }
         case NoRouteToHostException unroutable -> {
           return FailureKind.UNROUTABLE;
         }
         case ConnectException refused -> {
-          return ofConnect(refused);
+          return classifyConnectError(refused);
         }
-        case SocketException broken -> {
-          return ofBroken(broken);
+        case SocketException socketError -> {
+          return classifyBrokenSocket(socketError);
         }
-        case EOFException closed -> {
+        case EOFException endOfStream -> {
           return FailureKind.RESET;
         }
         default -> {}
@@ -97,17 +97,17 @@ final class ConnectionFailureClassifier {
       }
     }
     // The verifier's class name appears in every translation of the message.
-    return message(failure).contains("PgjdbcHostnameVerifier");
+    return firstMessageLine(failure).contains("PgjdbcHostnameVerifier");
   }
 
   /** "Network is unreachable" also has this class, and proves nothing about the server. */
-  private static FailureKind ofBroken(SocketException failure) {
+  private static FailureKind classifyBrokenSocket(SocketException failure) {
     String message = String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT);
     return message.contains("unreachable") ? FailureKind.UNROUTABLE : FailureKind.RESET;
   }
 
   /** Several kernel errors share this exception class and differ only in the message. */
-  private static FailureKind ofConnect(ConnectException failure) {
+  private static FailureKind classifyConnectError(ConnectException failure) {
     String message = String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT);
     if (message.contains("timed out")) {
       return FailureKind.TIMED_OUT;
@@ -116,13 +116,13 @@ final class ConnectionFailureClassifier {
   }
 
   /** PostgreSQL manual, appendix A, "PostgreSQL Error Codes". */
-  private static FailureKind ofSqlState(SQLException failure) {
+  private static FailureKind classifySqlState(SQLException failure) {
     String state = failure.getSQLState() == null ? "" : failure.getSQLState();
     if (state.startsWith("28")) {
       return FailureKind.AUTHENTICATION;
     }
     return switch (state) {
-      case "57P03" -> ofWords(message(failure));
+      case "57P03" -> classifyMessage(firstMessageLine(failure));
       case "57P01", "57P02" -> FailureKind.SHUTTING_DOWN;
       case "53300" -> FailureKind.TOO_MANY_CONNECTIONS;
       case "08P01", "08004" -> FailureKind.NOT_POSTGRESQL;
@@ -132,7 +132,7 @@ final class ConnectionFailureClassifier {
   }
 
   /** PostgreSQL's backend_startup.c, {@code BackendInitialize}; translated by lc_messages. */
-  private static FailureKind ofWords(String message) {
+  private static FailureKind classifyMessage(String message) {
     if (!message.contains("the database system is")) {
       return FailureKind.STARTING_OR_STOPPING;
     }
@@ -140,7 +140,7 @@ final class ConnectionFailureClassifier {
   }
 
   /** Replaces the driver's vague network messages, and keeps the server's own messages. */
-  private static String words(FailureKind kind, SQLException failure) {
+  private static String describe(FailureKind kind, SQLException failure) {
     return switch (kind) {
       case TIMED_OUT,
           REFUSED,
@@ -151,7 +151,7 @@ final class ConnectionFailureClassifier {
           UNROUTABLE,
           UNRESOLVED ->
           kind.description();
-      case UNTRUSTED -> kind.description() + ": " + message(failure);
+      case UNTRUSTED -> kind.description() + ": " + firstMessageLine(failure);
       case CONNECTION_LOST,
           STARTING_UP,
           STARTING_OR_STOPPING,
@@ -161,11 +161,11 @@ final class ConnectionFailureClassifier {
           NO_PASSWORD,
           NOT_POSTGRESQL,
           ERROR ->
-          message(failure);
+          firstMessageLine(failure);
     };
   }
 
-  private static String message(SQLException failure) {
+  private static String firstMessageLine(SQLException failure) {
     return String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
   }
 }

@@ -28,7 +28,7 @@ final class ControlConnections implements NodeConnections {
     /** Changed under the lock only. */
     volatile @Nullable Connection connection;
 
-    @Nullable Node openedFor;
+    @Nullable Node connectedNode;
   }
 
   private final NodeConnector connector;
@@ -41,9 +41,9 @@ final class ControlConnections implements NodeConnections {
   @Override
   public <T> T with(Node node, Duration timeout, Work<T> work) throws SQLException {
     Slot slot = slots.computeIfAbsent(node.id(), id -> new Slot());
-    enter(slot, node, timeout);
+    lockSlot(slot, node, timeout);
     try {
-      Connection connection = connection(slot, node);
+      Connection connection = ensureConnection(slot, node);
       connection.setNetworkTimeout(Runnable::run, Math.toIntExact(timeout.toMillis()));
       return work.on(connection);
     } catch (SQLException | RuntimeException failure) {
@@ -58,9 +58,9 @@ final class ControlConnections implements NodeConnections {
 
   @Override
   public <T> T withNewConnection(Node node, Duration timeout, Work<T> work) throws SQLException {
-    boolean hurries = timeout.compareTo(Duration.ofSeconds(1)) < 0;
+    boolean shortTimeout = timeout.compareTo(Duration.ofSeconds(1)) < 0;
     try (Connection connection =
-        hurries ? connector.open(node) : connector.openWithLongTimeout(node)) {
+        shortTimeout ? connector.open(node) : connector.openWithLongTimeout(node)) {
       connection.setNetworkTimeout(Runnable::run, Math.toIntExact(timeout.toMillis()));
       return work.on(connection);
     }
@@ -77,37 +77,37 @@ final class ControlConnections implements NodeConnections {
 
   @Override
   public Connection openReplicationConnection(Node node) throws SQLException {
-    return connector.openAsReceiver(node);
+    return connector.openReplicationConnection(node);
   }
 
   /**
    * Opens and exercises the connection in advance, ignoring failures. The login happens outside the
    * lock, so that a slow one does not block other callers.
    */
-  void warm(Node node, Duration timeout, Work<?> exercise) {
+  void warmUp(Node node, Duration timeout, Work<?> warmUpQuery) {
     try {
       Slot slot = slots.computeIfAbsent(node.id(), id -> new Slot());
       if (slot.connection == null) {
         offer(slot, node, connector.openWithLongTimeout(node));
       }
-      with(node, timeout, exercise);
-    } catch (SQLException notNow) {
+      with(node, timeout, warmUpQuery);
+    } catch (SQLException ignored) {
       // The next real caller gets the same failure and reports it.
     }
   }
 
-  private static void offer(Slot slot, Node node, Connection fresh) throws SQLException {
+  private static void offer(Slot slot, Node node, Connection newConnection) throws SQLException {
     slot.lock.lock();
     try {
       if (slot.connection == null) {
-        slot.connection = fresh;
-        slot.openedFor = node;
+        slot.connection = newConnection;
+        slot.connectedNode = node;
         return;
       }
     } finally {
       slot.lock.unlock();
     }
-    fresh.close();
+    newConnection.close();
   }
 
   /** Closes the connection of a node that is no longer monitored. */
@@ -136,7 +136,7 @@ final class ControlConnections implements NodeConnections {
     }
   }
 
-  private static void enter(Slot slot, Node node, Duration timeout) throws SQLException {
+  private static void lockSlot(Slot slot, Node node, Duration timeout) throws SQLException {
     try {
       if (slot.lock.tryLock(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
         return;
@@ -148,16 +148,16 @@ final class ControlConnections implements NodeConnections {
     throw new SQLException("the control connection of " + node.name() + " is busy", "57014");
   }
 
-  private Connection connection(Slot slot, Node node) throws SQLException {
-    Connection open = slot.connection;
-    if (open != null && !open.isClosed() && node.equals(slot.openedFor)) {
-      return open;
+  private Connection ensureConnection(Slot slot, Node node) throws SQLException {
+    Connection existing = slot.connection;
+    if (existing != null && !existing.isClosed() && node.equals(slot.connectedNode)) {
+      return existing;
     }
     discard(slot, null);
-    Connection fresh = connector.open(node);
-    slot.connection = fresh;
-    slot.openedFor = node;
-    return fresh;
+    Connection newConnection = connector.open(node);
+    slot.connection = newConnection;
+    slot.connectedNode = node;
+    return newConnection;
   }
 
   /** The driver closes a connection after a timeout or a network error. */
@@ -168,23 +168,23 @@ final class ControlConnections implements NodeConnections {
           && !connection.isClosed()
           && connection.getAutoCommit()
           && connection.unwrap(BaseConnection.class).getTransactionState() == TransactionState.IDLE;
-    } catch (SQLException broken) {
-      failure.addSuppressed(broken);
+    } catch (SQLException checkFailure) {
+      failure.addSuppressed(checkFailure);
       return false;
     }
   }
 
   private static void discard(Slot slot, @Nullable Exception cause) {
-    Connection open = slot.connection;
+    Connection existing = slot.connection;
     slot.connection = null;
-    if (open == null) {
+    if (existing == null) {
       return;
     }
     try {
-      open.close();
-    } catch (SQLException alsoFailing) {
+      existing.close();
+    } catch (SQLException closeFailure) {
       if (cause != null) {
-        cause.addSuppressed(alsoFailing);
+        cause.addSuppressed(closeFailure);
       }
     }
   }

@@ -15,7 +15,7 @@ final class JdbcProbeSessions implements NodeMonitor.Server {
   private final NodeConnector connector;
   private final ConnectLimiter limiter;
   private final NodeProbe probe;
-  private boolean placed;
+  private boolean hasPermit;
 
   JdbcProbeSessions(
       Node node, NodeConnector connector, ConnectLimiter connectLimiter, NodeProbe probe) {
@@ -27,7 +27,7 @@ final class JdbcProbeSessions implements NodeMonitor.Server {
 
   /** Waits for a connection permit. Call it before any timing starts. */
   void awaitPermit() throws InterruptedException {
-    placed = limiter.acquire();
+    hasPermit = limiter.acquire();
   }
 
   @Override
@@ -35,10 +35,10 @@ final class JdbcProbeSessions implements NodeMonitor.Server {
     try {
       return new Session(connector.open(node));
     } catch (SQLException failure) {
-      throw failed(failure);
+      throw translateFailure(failure);
     } finally {
-      if (placed) {
-        placed = false;
+      if (hasPermit) {
+        hasPermit = false;
         limiter.release();
       }
     }
@@ -46,22 +46,22 @@ final class JdbcProbeSessions implements NodeMonitor.Server {
 
   /** Opens a session with a timeout long enough for a busy server. */
   NodeMonitor.Session openInBackground() throws NodeException, InterruptedException {
-    boolean entered = limiter.acquire();
+    boolean permitAcquired = limiter.acquire();
     try {
       return new Session(connector.openWithLongTimeout(node));
     } catch (SQLException failure) {
-      throw failed(failure);
+      throw translateFailure(failure);
     } finally {
-      if (entered) {
+      if (permitAcquired) {
         limiter.release();
       }
     }
   }
 
   /** Converts a driver exception, which may have been caused by an interrupt during a read. */
-  static NodeException failed(SQLException failure) throws InterruptedException {
+  static NodeException translateFailure(SQLException failure) throws InterruptedException {
     throwIfInterrupted();
-    return ConnectionFailureClassifier.of(failure);
+    return ConnectionFailureClassifier.classify(failure);
   }
 
   private static void throwIfInterrupted() throws InterruptedException {
@@ -83,7 +83,7 @@ final class JdbcProbeSessions implements NodeMonitor.Server {
         connection.setNetworkTimeout(Runnable::run, Math.toIntExact(timeout.toMillis()));
         return probe.read(connection);
       } catch (SQLException failure) {
-        throw failed(failure);
+        throw translateFailure(failure);
       }
     }
 
@@ -92,7 +92,7 @@ final class JdbcProbeSessions implements NodeMonitor.Server {
       try {
         connection.unwrap(PGConnection.class).getNotifications(Math.toIntExact(timeout.toMillis()));
       } catch (SQLException failure) {
-        throw failed(failure);
+        throw translateFailure(failure);
       }
       throwIfInterrupted();
     }
@@ -101,7 +101,7 @@ final class JdbcProbeSessions implements NodeMonitor.Server {
     public void close() {
       try {
         connection.close();
-      } catch (SQLException alreadyGone) {
+      } catch (SQLException alreadyClosed) {
         // The connection is already closed.
       }
     }

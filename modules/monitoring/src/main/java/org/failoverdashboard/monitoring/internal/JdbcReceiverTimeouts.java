@@ -27,14 +27,14 @@ final class JdbcReceiverTimeouts implements KeepaliveRequester.Standbys {
   }
 
   private static final Logger LOG = System.getLogger(JdbcReceiverTimeouts.class.getName());
-  private static final Duration ANSWER = Duration.ofSeconds(1);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final String WRITTEN =
+  private static final String CONFIGURED_TIMEOUT_SQL =
       """
       select setting, error, {unread} from pg_file_settings
        where name = 'wal_receiver_timeout' and sourcefile like '%postgresql.auto.conf' or {unread}
       """
-          .replace("{unread}", FileSettingsSql.PARSE_ERROR);
+          .replace("{unread}", FileSettingsSql.PARSE_ERROR_CONDITION);
 
   private final NodeConnections connections;
   private final ImmediateProbe immediateProbe;
@@ -54,15 +54,15 @@ final class JdbcReceiverTimeouts implements KeepaliveRequester.Standbys {
 
   @Override
   public @Nullable String timeout(Node standby) throws NodeException, InterruptedException {
-    return on(
+    return withStatement(
             standby,
             statement -> {
-              try (ResultSet row = statement.executeQuery(WRITTEN)) {
-                boolean written = row.next();
-                if (written && row.getBoolean(3)) {
+              try (ResultSet row = statement.executeQuery(CONFIGURED_TIMEOUT_SQL)) {
+                boolean configured = row.next();
+                if (configured && row.getBoolean(3)) {
                   throw new SQLException("its configuration cannot be read: " + row.getString(2));
                 }
-                return Optional.ofNullable(written ? row.getString(1) : null);
+                return Optional.ofNullable(configured ? row.getString(1) : null);
               }
             })
         .orElse(null);
@@ -82,7 +82,7 @@ final class JdbcReceiverTimeouts implements KeepaliveRequester.Standbys {
 
   @Override
   public Optional<ServerState> probe(ClusterId cluster, Node standby) {
-    return immediateProbe.at(cluster, standby, ANSWER);
+    return immediateProbe.at(cluster, standby, QUERY_TIMEOUT);
   }
 
   @Override
@@ -92,20 +92,20 @@ final class JdbcReceiverTimeouts implements KeepaliveRequester.Standbys {
         () -> {
           try {
             task.run();
-          } catch (NodeException noTestimony) {
+          } catch (NodeException checkFailure) {
             LOG.log(
                 Level.WARNING,
                 "{0}: cannot check whether the standby still reaches the primary: {1}",
                 name,
-                noTestimony.getMessage());
-          } catch (InterruptedException stopped) {
+                checkFailure.getMessage());
+          } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
           }
         });
   }
 
   private void execute(Node standby, String sql) throws NodeException, InterruptedException {
-    on(standby, statement -> statement.execute(sql));
+    withStatement(standby, statement -> statement.execute(sql));
   }
 
   @FunctionalInterface
@@ -113,18 +113,19 @@ final class JdbcReceiverTimeouts implements KeepaliveRequester.Standbys {
     T ask(Statement statement) throws SQLException;
   }
 
-  private <T> T on(Node standby, Question<T> question) throws NodeException, InterruptedException {
+  private <T> T withStatement(Node standby, Question<T> question)
+      throws NodeException, InterruptedException {
     try {
       return connections.with(
           standby,
-          ANSWER,
+          QUERY_TIMEOUT,
           connection -> {
             try (Statement statement = connection.createStatement()) {
               return question.ask(statement);
             }
           });
     } catch (SQLException failure) {
-      throw JdbcProbeSessions.failed(failure);
+      throw JdbcProbeSessions.translateFailure(failure);
     }
   }
 }

@@ -32,103 +32,103 @@ import org.postgresql.PGConnection;
  * write is flushed locally but unconfirmed.
  */
 final class JdbcWriteProbeConnection implements WriteProbe.Connection {
-  private static final Duration ANSWER = Duration.ofSeconds(1);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final String WRITE =
+  private static final String WRITE_SQL =
       "select pg_logical_emit_message(true, 'failover-dashboard', '')";
 
   /**
    * Spills 56 kB into a temporary file. It needs no table, WAL or catalog row, and the file is
    * removed even on failure. While one session hangs in this query, all instances skip the spill.
    */
-  private static final String ROOM =
+  private static final String DISK_SPACE_SQL =
       """
       select count(*) from generate_series(1, 4000) where not exists (
         select from pg_stat_activity where pid <> pg_backend_pid() and state = 'active'
           and application_name = 'failover-dashboard' and query like '%generate_series(1, 4000)%')
       """;
 
-  private static final String WAITS_FOR =
+  private static final String WAIT_EVENT_SQL =
       "select coalesce(wait_event_type || '/' || wait_event, 'CPU') from"
           + " pg_stat_activity where pid = ?";
 
-  private static final String CANCELLED = "57014";
+  private static final String QUERY_CANCELED = "57014";
 
   private final Policy policy;
   private final NodeConnector connector;
   private final ConnectLimiter limiter;
-  private final NodeConnections control;
+  private final NodeConnections connections;
   private final BiConsumer<String, Runnable> threads;
   private final Time time;
   private volatile @Nullable Connection connection;
-  private @Nullable Node connectedTo;
+  private @Nullable Node connectedNode;
 
   /**
-   * @param control used to query the wait event of a write
+   * @param connections used to query the wait event of a write
    * @param threads starts a named thread
    */
   JdbcWriteProbeConnection(
       Policy policy,
       NodeConnector connector,
       ConnectLimiter connectLimiter,
-      NodeConnections control,
+      NodeConnections connections,
       BiConsumer<String, Runnable> threads,
       Time time) {
     this.policy = policy;
     this.connector = connector;
     this.limiter = connectLimiter;
-    this.control = control;
+    this.connections = connections;
     this.threads = threads;
     this.time = time;
   }
 
   @Override
   public WriteProbe.Write write(Node primary) throws NodeException, InterruptedException {
-    return send(WRITE, primary);
+    return send(WRITE_SQL, primary);
   }
 
   @Override
   public @Nullable Result checkDiskSpace(Node primary, Duration timeout)
       throws NodeException, InterruptedException {
-    Write write = send(ROOM, primary);
+    Write write = send(DISK_SPACE_SQL, primary);
     return write.endedWithin(timeout) ? write.result() : null;
   }
 
   private Write send(String sql, Node primary) throws NodeException, InterruptedException {
     try {
-      Connection open = connected(primary);
-      int backend = open.unwrap(PGConnection.class).getBackendPID();
-      Write write = new Write(sql, primary, open.createStatement(), backend);
+      Connection session = ensureConnected(primary);
+      int backendPid = session.unwrap(PGConnection.class).getBackendPID();
+      Write write = new Write(sql, primary, session.createStatement(), backendPid);
       threads.accept("write-probe", write);
       return write;
-    } catch (SQLException unusable) {
-      throw JdbcProbeSessions.failed(unusable);
+    } catch (SQLException failure) {
+      throw JdbcProbeSessions.translateFailure(failure);
     }
   }
 
-  private Connection connected(Node primary) throws SQLException, InterruptedException {
-    Connection open = connection;
-    if (open != null && primary.equals(connectedTo) && !open.isClosed()) {
-      return open;
+  private Connection ensureConnected(Node primary) throws SQLException, InterruptedException {
+    Connection session = connection;
+    if (session != null && primary.equals(connectedNode) && !session.isClosed()) {
+      return session;
     }
     drop();
-    Connection fresh = open(primary);
-    connection = fresh;
-    connectedTo = primary;
-    fresh.setNetworkTimeout(Runnable::run, 0);
-    try (Statement statement = fresh.createStatement()) {
+    Connection newConnection = open(primary);
+    connection = newConnection;
+    connectedNode = primary;
+    newConnection.setNetworkTimeout(Runnable::run, 0);
+    try (Statement statement = newConnection.createStatement()) {
       long timeout = policy.writeStallLimit().multipliedBy(2).toMillis();
       statement.execute(
           "set statement_timeout = %d; set work_mem = '64kB'; set temp_tablespaces = ''"
               .formatted(timeout));
     }
-    return fresh;
+    return newConnection;
   }
 
   /** Fails without a connection permit. Test writes have the lowest priority and are retried. */
   private Connection open(Node primary) throws SQLException, InterruptedException {
     if (!limiter.acquire()) {
-      throw new SQLException("too many concurrent connection attempts", CANCELLED);
+      throw new SQLException("too many concurrent connection attempts", QUERY_CANCELED);
     }
     try {
       return connector.openWithLongTimeout(primary);
@@ -139,15 +139,15 @@ final class JdbcWriteProbeConnection implements WriteProbe.Connection {
 
   @Override
   public void drop() {
-    Connection open = connection;
+    Connection session = connection;
     connection = null;
-    if (open == null) {
+    if (session == null) {
       return;
     }
     try {
-      open.abort(Runnable::run);
-    } catch (SQLException alreadyGone) {
-      connectedTo = null;
+      session.abort(Runnable::run);
+    } catch (SQLException ignored) {
+      connectedNode = null;
     }
   }
 
@@ -155,20 +155,20 @@ final class JdbcWriteProbeConnection implements WriteProbe.Connection {
     private final String sql;
     private final Node primary;
     private final Statement statement;
-    private final int backend;
-    private final CountDownLatch ended = new CountDownLatch(1);
-    private final long begunNanos = time.nanoTime();
+    private final int backendPid;
+    private final CountDownLatch finished = new CountDownLatch(1);
+    private final long startNanos = time.nanoTime();
     private volatile @Nullable SQLException failure;
     private volatile Result result = new WriteCheck.Stuck("an unknown event");
 
     /**
-     * @param backend the process ID of the session's backend
+     * @param backendPid the process ID of the session's backend
      */
-    Write(String sql, Node primary, Statement statement, int backend) {
+    Write(String sql, Node primary, Statement statement, int backendPid) {
       this.sql = sql;
       this.primary = primary;
       this.statement = statement;
-      this.backend = backend;
+      this.backendPid = backendPid;
     }
 
     @Override
@@ -177,38 +177,38 @@ final class JdbcWriteProbeConnection implements WriteProbe.Connection {
         statement.execute(sql);
         result =
             statement.getWarnings() == null
-                ? new WriteCheck.Accepted(Duration.ofNanos(time.nanoTime() - begunNanos))
+                ? new WriteCheck.Accepted(Duration.ofNanos(time.nanoTime() - startNanos))
                 : new WriteCheck.Unconfirmed();
-      } catch (SQLException refused) {
-        if (ofServer(refused)) {
-          result = refusal(refused);
+      } catch (SQLException rejection) {
+        if (isServerError(rejection)) {
+          result = toFailureResult(rejection);
         } else {
-          failure = refused;
+          failure = rejection;
         }
       } finally {
-        ended.countDown();
+        finished.countDown();
       }
     }
 
     @Override
     public boolean endedWithin(Duration timeout) throws InterruptedException {
-      return ended.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      return finished.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override
     public String waitsFor() throws NodeException, InterruptedException {
       try {
-        return control.with(primary, ANSWER, this::waitsFor);
-      } catch (SQLException unknown) {
-        throw JdbcProbeSessions.failed(unknown);
+        return connections.with(primary, QUERY_TIMEOUT, this::queryWaitEvent);
+      } catch (SQLException queryFailure) {
+        throw JdbcProbeSessions.translateFailure(queryFailure);
       }
     }
 
-    private String waitsFor(Connection asking) throws SQLException {
-      try (PreparedStatement question = asking.prepareStatement(WAITS_FOR)) {
-        question.setInt(1, backend);
-        try (ResultSet row = question.executeQuery()) {
-          return row.next() ? row.getString(1) : WriteProbe.WAITS_FOR_CLIENT;
+    private String queryWaitEvent(Connection controlConnection) throws SQLException {
+      try (PreparedStatement statement = controlConnection.prepareStatement(WAIT_EVENT_SQL)) {
+        statement.setInt(1, backendPid);
+        try (ResultSet row = statement.executeQuery()) {
+          return row.next() ? row.getString(1) : WriteProbe.CLIENT_WAIT_PREFIX;
         }
       }
     }
@@ -218,16 +218,16 @@ final class JdbcWriteProbeConnection implements WriteProbe.Connection {
     public void cancel() throws NodeException, InterruptedException {
       try {
         statement.cancel();
-      } catch (SQLException unusable) {
-        throw JdbcProbeSessions.failed(unusable);
+      } catch (SQLException failure) {
+        throw JdbcProbeSessions.translateFailure(failure);
       }
     }
 
     @Override
     public Result result() throws NodeException {
-      SQLException failed = failure;
-      if (failed != null) {
-        throw ConnectionFailureClassifier.of(failed);
+      SQLException error = failure;
+      if (error != null) {
+        throw ConnectionFailureClassifier.classify(error);
       }
       return result;
     }
@@ -235,16 +235,16 @@ final class JdbcWriteProbeConnection implements WriteProbe.Connection {
     /**
      * Excludes connection errors (class 08) and shutdowns (57P), which the node monitor reports.
      */
-    private static boolean ofServer(SQLException failed) {
-      String state = String.valueOf(failed.getSQLState());
+    private static boolean isServerError(SQLException error) {
+      String state = String.valueOf(error.getSQLState());
       return !state.startsWith("08") && !state.startsWith("57P");
     }
 
-    private static Result refusal(SQLException refused) {
-      String state = String.valueOf(refused.getSQLState());
-      return state.equals(CANCELLED)
+    private static Result toFailureResult(SQLException rejection) {
+      String state = String.valueOf(rejection.getSQLState());
+      return state.equals(QUERY_CANCELED)
           ? new WriteCheck.Stuck("its statement timeout")
-          : new WriteCheck.Refused(state, String.valueOf(refused.getMessage()));
+          : new WriteCheck.Refused(state, String.valueOf(rejection.getMessage()));
     }
   }
 }

@@ -72,18 +72,18 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
   private final NodeProbe probe;
   private final MonitoringListener monitoringListener;
   private final ThreadFactory threads;
-  private final String observer;
+  private final String instanceName;
   private final Time time;
   private final Map<ClusterId, ClusterMonitor> monitors = new ConcurrentHashMap<>();
-  private final TimelineReader histories;
+  private final TimelineReader timelineReader;
   private final WaitEventSampler waitEvents;
   private final KeepaliveRequester keepaliveRequester;
   private final ConnectLimiter limiter = new ConnectLimiter();
-  private final Map<NodeId, NodeThread> running = new ConcurrentHashMap<>();
-  private final Map<ClusterId, WriteThread> writing = new ConcurrentHashMap<>();
+  private final Map<NodeId, NodeThread> nodeThreads = new ConcurrentHashMap<>();
+  private final Map<ClusterId, WriteThread> writeThreads = new ConcurrentHashMap<>();
 
   /** The last reported start time of each server. */
-  private final Map<NodeId, Instant> started = new ConcurrentHashMap<>();
+  private final Map<NodeId, Instant> serverStartTimes = new ConcurrentHashMap<>();
 
   MonitorRegistry(
       Inventory inventory,
@@ -91,7 +91,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
       ControlConnections control,
       MonitoringListener monitoringListener,
       ThreadFactory threads,
-      String observer,
+      String instanceName,
       Time time) {
     this.inventory = inventory;
     this.connector = connector;
@@ -99,13 +99,14 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
     this.probe = new NodeProbe(time);
     this.monitoringListener = monitoringListener;
     this.threads = threads;
-    this.observer = observer;
+    this.instanceName = instanceName;
     this.time = time;
     this.keepaliveRequester =
         new KeepaliveRequester(
             new JdbcReceiverTimeouts(control, this::probeNode, this::startThread), time);
     this.waitEvents = new WaitEventSampler(connector, limiter, this::startThread, time);
-    this.histories = new TimelineReader(new TimelineHistoryFiles(control), this::startThread, time);
+    this.timelineReader =
+        new TimelineReader(new TimelineHistoryFiles(control), this::startThread, time);
   }
 
   /** Starts, restarts and stops monitors to match the inventory. Idempotent. */
@@ -114,39 +115,39 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
     boolean localCopy = inventory.isLocalCopy();
     List<Cluster> clusters = inventory.clusters();
     localCopy |= inventory.isLocalCopy();
-    Set<ClusterId> declared = clusters.stream().map(Cluster::id).collect(toSet());
-    monitors.forEach((id, watch) -> {
-      if (!declared.contains(id)) {
-        watch.close();
+    Set<ClusterId> clusterIds = clusters.stream().map(Cluster::id).collect(toSet());
+    monitors.forEach((id, clusterMonitor) -> {
+      if (!clusterIds.contains(id)) {
+        clusterMonitor.close();
         monitors.remove(id);
       }
     });
-    Set<NodeId> wanted = new HashSet<>();
+    Set<NodeId> nodeIds = new HashSet<>();
     for (Cluster cluster : clusters) {
-      ClusterMonitor watch =
+      ClusterMonitor clusterMonitor =
           monitors.computeIfAbsent(
               cluster.id(),
               _ ->
                   new ClusterMonitor(
                       cluster, monitoringListener, keepaliveRequester::observed, time));
-      watch.changed(cluster);
-      watch.setLocalCopy(localCopy);
+      clusterMonitor.changed(cluster);
+      clusterMonitor.setLocalCopy(localCopy);
       for (Node node : cluster.nodes()) {
-        wanted.add(node.id());
-        monitor(watch, cluster, node);
+        nodeIds.add(node.id());
+        ensureMonitored(clusterMonitor, cluster, node);
       }
-      tryWrites(watch, cluster);
+      ensureWriteProbe(clusterMonitor, cluster);
     }
-    for (ClusterId gone : List.copyOf(writing.keySet())) {
-      if (!monitors.containsKey(gone)) {
-        stopWrites(gone);
+    for (ClusterId clusterId : List.copyOf(writeThreads.keySet())) {
+      if (!monitors.containsKey(clusterId)) {
+        stopWriteProbe(clusterId);
       }
     }
-    for (NodeId gone : List.copyOf(running.keySet())) {
-      if (!wanted.contains(gone)) {
-        stop(gone);
-        control.forget(gone);
-        started.remove(gone);
+    for (NodeId nodeId : List.copyOf(nodeThreads.keySet())) {
+      if (!nodeIds.contains(nodeId)) {
+        stop(nodeId);
+        control.forget(nodeId);
+        serverStartTimes.remove(nodeId);
       }
     }
   }
@@ -159,27 +160,27 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
   }
 
   /** Exercises all control connections, so that a failover does not wait for a login. */
-  void warm() {
-    warm(replaceable());
+  void warmConnections() {
+    warmConnections(failoverNodes());
   }
 
   /** Exercises the control connections of the next batch of nodes. */
-  void warm(RoundRobinBatcher roundRobinBatcher) {
-    warm(roundRobinBatcher.next(replaceable(), Node::id));
+  void warmConnections(RoundRobinBatcher roundRobinBatcher) {
+    warmConnections(roundRobinBatcher.next(failoverNodes(), Node::id));
   }
 
   /** Skips single-node clusters, which cannot fail over. */
-  private List<Node> replaceable() {
+  private List<Node> failoverNodes() {
     return monitors.values().stream()
-        .map(watch -> watch.observations().cluster().nodes())
+        .map(clusterMonitor -> clusterMonitor.observations().cluster().nodes())
         .filter(nodes -> nodes.size() > 1)
         .flatMap(List::stream)
         .toList();
   }
 
-  private void warm(Collection<Node> nodes) {
+  private void warmConnections(Collection<Node> nodes) {
     for (Node node : nodes) {
-      startThread("warm-" + node.name(), () -> warm(node));
+      startThread("warm-" + node.name(), () -> warmConnections(node));
     }
   }
 
@@ -188,23 +189,23 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
    * detects the broken control connection, and the second opens a new one.
    */
   private void warmIfRestarted(Node node, ServerState state) {
-    Instant before = started.put(node.id(), state.startedAt());
+    Instant before = serverStartTimes.put(node.id(), state.startedAt());
     if (before != null && !before.equals(state.startedAt()) && state.inRecovery()) {
       startThread(
           "warm-" + node.name(),
           () -> {
-            for (int use = 0; use < 2 && running.containsKey(node.id()); use++) {
-              warm(node);
+            for (int attempt = 0; attempt < 2 && nodeThreads.containsKey(node.id()); attempt++) {
+              warmConnections(node);
             }
           });
     }
   }
 
   /** Skips the node until the next round if no connection permit is free. */
-  private void warm(Node node) {
+  private void warmConnections(Node node) {
     if (limiter.tryAcquire()) {
       try {
-        control.warm(node, Duration.ofSeconds(1), new Exercise(probe));
+        control.warmUp(node, Duration.ofSeconds(1), new Exercise(probe));
       } finally {
         limiter.release();
       }
@@ -212,21 +213,21 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
   }
 
   List<LoopProgress> progress() {
-    return running.values().stream()
+    return nodeThreads.values().stream()
         .map(node -> new LoopProgress(node.thread(), node.probes().get()))
         .toList();
   }
 
   synchronized void stopAll() {
-    List.copyOf(writing.keySet()).forEach(this::stopWrites);
-    for (NodeId node : List.copyOf(running.keySet())) {
+    List.copyOf(writeThreads.keySet()).forEach(this::stopWriteProbe);
+    for (NodeId node : List.copyOf(nodeThreads.keySet())) {
       stop(node);
       control.forget(node);
     }
   }
 
-  private void monitor(ClusterMonitor watch, Cluster cluster, Node node) {
-    NodeThread current = running.get(node.id());
+  private void ensureMonitored(ClusterMonitor clusterMonitor, Cluster cluster, Node node) {
+    NodeThread current = nodeThreads.get(node.id());
     if (current != null
         && current.node().equals(node)
         && current.monitor().hasTimingOf(cluster.policy())) {
@@ -240,45 +241,48 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
       connections = current.connections();
     } else {
       stop(node.id());
-      connections = probeConnections(watch, node, server);
+      connections = probeConnections(clusterMonitor, node, server);
     }
-    AtomicLong probes = new AtomicLong();
-    NodeMonitor.Sink sink = sink(watch, node);
+    AtomicLong probeCount = new AtomicLong();
+    NodeMonitor.Sink sink = createSink(clusterMonitor, node);
     NodeMonitor.Sink countingSink =
         (result, atNanos) -> {
           sink.observed(result, atNanos);
-          probes.incrementAndGet();
+          probeCount.incrementAndGet();
         };
     NodeMonitor monitor =
         new NodeMonitor(server, cluster.policy(), connections.evidence(), countingSink, time);
     String name = cluster.name() + "-" + node.name();
-    Thread probing =
+    Thread probeThread =
         startLoop(
             "watch-" + name,
             () -> {
               server.awaitPermit();
               monitor.run();
             });
-    running.put(node.id(), new NodeThread(node, monitor, probing, probes, connections));
+    nodeThreads.put(node.id(), new NodeThread(node, monitor, probeThread, probeCount, connections));
   }
 
   private ConnectionThread probeConnections(
-      ClusterMonitor watch, Node node, JdbcProbeSessions server) {
+      ClusterMonitor clusterMonitor, Node node, JdbcProbeSessions server) {
     ExitEvidence evidence = new ExitEvidence();
     Runnable onShutdown =
-        () -> Optional.ofNullable(running.get(node.id())).ifPresent(it -> it.monitor().reconnect());
+        () ->
+            Optional.ofNullable(nodeThreads.get(node.id()))
+                .ifPresent(it -> it.monitor().reconnect());
     var connections =
-        new ConnectionProbe(node.id(), server::openInBackground, watch, evidence, onShutdown, time);
+        new ConnectionProbe(
+            node.id(), server::openInBackground, clusterMonitor, evidence, onShutdown, time);
     return new ConnectionThread(evidence, startLoop("connect-" + node.name(), connections::run));
   }
 
-  private void tryWrites(ClusterMonitor watch, Cluster cluster) {
+  private void ensureWriteProbe(ClusterMonitor clusterMonitor, Cluster cluster) {
     Policy policy = cluster.policy();
-    WriteThread current = writing.get(cluster.id());
+    WriteThread current = writeThreads.get(cluster.id());
     if (current != null && current.policy().equals(policy)) {
       return;
     }
-    stopWrites(cluster.id());
+    stopWriteProbe(cluster.id());
     if (policy.writeProbeInterval().isZero()) {
       return;
     }
@@ -286,24 +290,24 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
         new JdbcWriteProbeConnection(policy, connector, limiter, control, this::startThread, time);
     WriteProbe writes =
         new WriteProbe(
-            watch::observations,
+            clusterMonitor::observations,
             policy,
             writer,
-            (node, check) -> watch.recordWriteCheck(node.id(), check),
+            (node, check) -> clusterMonitor.recordWriteCheck(node.id(), check),
             time);
     Thread thread = startLoop("write-" + cluster.name(), writes::run);
-    writing.put(cluster.id(), new WriteThread(policy, writer, thread));
+    writeThreads.put(cluster.id(), new WriteThread(policy, writer, thread));
   }
 
-  private void stopWrites(ClusterId cluster) {
-    WriteThread writes = writing.remove(cluster);
+  private void stopWriteProbe(ClusterId cluster) {
+    WriteThread writes = writeThreads.remove(cluster);
     if (writes != null) {
       writes.thread().interrupt();
     }
   }
 
   private void stop(NodeId node) {
-    NodeThread monitor = running.remove(node);
+    NodeThread monitor = nodeThreads.remove(node);
     if (monitor != null) {
       monitor.thread().interrupt();
       monitor.connections().thread().interrupt();
@@ -311,12 +315,14 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
     }
   }
 
-  private NodeMonitor.Sink sink(ClusterMonitor watch, Node node) {
-    NodeMonitor.Sink sink = watch.sink(node.id(), observer, state -> answered(watch, node, state));
+  private NodeMonitor.Sink createSink(ClusterMonitor clusterMonitor, Node node) {
+    NodeMonitor.Sink sink =
+        clusterMonitor.sink(
+            node.id(), instanceName, state -> handleResponse(clusterMonitor, node, state));
     return (result, atNanos) -> {
       sink.observed(result, atNanos);
       if (result instanceof ProbeResult.Failed failed && failed.kind().mayBeShutdown()) {
-        closeSessions(watch.observations().cluster(), node);
+        closeSessions(clusterMonitor.observations().cluster(), node);
       }
     };
   }
@@ -324,38 +330,40 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
   /** A smart shutdown waits for every session, including ours. */
   private void closeSessions(Cluster cluster, Node node) {
     control.closeIfIdle(node.id());
-    WriteThread writes = writing.get(cluster.id());
+    WriteThread writes = writeThreads.get(cluster.id());
     if (writes != null && node.id().equals(cluster.primary())) {
       writes.writer().drop();
     }
   }
 
-  private void answered(ClusterMonitor watch, Node node, ServerState state) {
-    waitEvents.startIfNeeded(watch, node);
+  private void handleResponse(ClusterMonitor clusterMonitor, Node node, ServerState state) {
+    waitEvents.startIfNeeded(clusterMonitor, node);
     if (state.timeline() > 0) {
-      if (!state.startedAt().equals(started.getOrDefault(node.id(), state.startedAt()))) {
-        histories.invalidate(node.id());
+      if (!state.startedAt().equals(serverStartTimes.getOrDefault(node.id(), state.startedAt()))) {
+        timelineReader.invalidate(node.id());
       }
-      watch.observations().node(node.id()).ifPresent(histories::invalidateIfLost);
-      histories.seenOn(
-          node, state.timeline(), (read, history) -> watch.recordHistory(read.id(), history));
-      if (watch.observations().cluster().nodes().size() > 1) {
+      clusterMonitor.observations().node(node.id()).ifPresent(timelineReader::invalidateIfLost);
+      timelineReader.seenOn(
+          node,
+          state.timeline(),
+          (sourceNode, history) -> clusterMonitor.recordHistory(sourceNode.id(), history));
+      if (clusterMonitor.observations().cluster().nodes().size() > 1) {
         warmIfRestarted(node, state);
       } else {
-        started.put(node.id(), state.startedAt());
+        serverStartTimes.put(node.id(), state.startedAt());
       }
     }
   }
 
   @Override
-  public Diagnosis diagnosisOf(ClusterObservations seen) {
-    return ClusterDiagnoser.diagnose(seen, time.nanoTime());
+  public Diagnosis diagnosisOf(ClusterObservations observations) {
+    return ClusterDiagnoser.diagnose(observations, time.nanoTime());
   }
 
   @Override
   public void probeNow(ClusterId cluster, Collection<Node> nodes, Duration timeout)
       throws InterruptedException {
-    CountDownLatch answered = new CountDownLatch(nodes.size());
+    CountDownLatch pendingProbes = new CountDownLatch(nodes.size());
     for (Node node : nodes) {
       startThread(
           "look-" + node.name(),
@@ -363,37 +371,37 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
             try {
               probeNode(cluster, node, timeout);
             } finally {
-              answered.countDown();
+              pendingProbes.countDown();
             }
           });
     }
-    boolean all = answered.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
-    if (!all) {
+    boolean allResponded = pendingProbes.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    if (!allResponded) {
       reevaluate();
     }
   }
 
   @Override
   public void recordStreaming(ClusterId cluster, NodeId standby, HostPort from) {
-    ClusterMonitor watch = monitors.get(cluster);
-    if (watch != null) {
-      watch.recordStreaming(standby, from);
+    ClusterMonitor clusterMonitor = monitors.get(cluster);
+    if (clusterMonitor != null) {
+      clusterMonitor.recordStreaming(standby, from);
     }
   }
 
   @Override
   public void recordWriteCheck(ClusterId cluster, NodeId node, @Nullable WriteCheck check) {
-    ClusterMonitor watch = monitors.get(cluster);
-    if (watch != null) {
-      watch.recordWriteCheck(node, check);
+    ClusterMonitor clusterMonitor = monitors.get(cluster);
+    if (clusterMonitor != null) {
+      clusterMonitor.recordWriteCheck(node, check);
     }
   }
 
   @Override
   public void setFormerPrimaries(ClusterId cluster, Set<NodeId> nodes) {
-    ClusterMonitor watch = monitors.get(cluster);
-    if (watch != null) {
-      watch.setFormerPrimaries(nodes);
+    ClusterMonitor clusterMonitor = monitors.get(cluster);
+    if (clusterMonitor != null) {
+      clusterMonitor.setFormerPrimaries(nodes);
     }
   }
 
@@ -406,25 +414,25 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
   }
 
   @Override
-  public void setExternallyManaged(ClusterId cluster, boolean alone) {
-    keepaliveRequester.setExternallyManaged(cluster, alone);
-    ClusterMonitor watch = monitors.get(cluster);
-    if (watch != null) {
-      watch.setExternallyManaged(alone);
+  public void setExternallyManaged(ClusterId cluster, boolean external) {
+    keepaliveRequester.setExternallyManaged(cluster, external);
+    ClusterMonitor clusterMonitor = monitors.get(cluster);
+    if (clusterMonitor != null) {
+      clusterMonitor.setExternallyManaged(external);
     }
   }
 
   /** Records only successful probes. Only the node's own monitor reports failures. */
   private Optional<ServerState> probeNode(ClusterId cluster, Node node, Duration timeout) {
-    long sent = time.nanoTime();
+    long startNanos = time.nanoTime();
     try {
       ServerState state = control.with(node, timeout, probe::read);
-      ClusterMonitor watch = monitors.get(cluster);
-      if (watch != null) {
-        sink(watch, node).observed(new ProbeResult.Answered(state), sent);
+      ClusterMonitor clusterMonitor = monitors.get(cluster);
+      if (clusterMonitor != null) {
+        createSink(clusterMonitor, node).observed(new ProbeResult.Answered(state), startNanos);
       }
       return Optional.of(state);
-    } catch (SQLException noAnswer) {
+    } catch (SQLException probeFailure) {
       reevaluate();
       return Optional.empty();
     }
@@ -436,8 +444,8 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
     return new PeriodicTaskRunner(task, time).startLoop(threads);
   }
 
-  private Thread startThread(String name, Runnable work) {
-    Thread thread = threads.newThread(work);
+  private Thread startThread(String name, Runnable task) {
+    Thread thread = threads.newThread(task);
     thread.setName(name);
     thread.start();
     return thread;
@@ -455,14 +463,14 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
 
   @Override
   public String instanceName() {
-    return observer;
+    return instanceName;
   }
 
   @Override
   public List<ClusterView> clusters() {
     return inventory.clusters().stream()
         .map(cluster -> monitors.get(cluster.id()))
-        .filter(watch -> watch != null)
+        .filter(clusterMonitor -> clusterMonitor != null)
         .map(ClusterMonitor::view)
         .toList();
   }
@@ -477,7 +485,7 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
    * and loads PL/pgSQL, which adds 50 to 80 ms to a failover on a slow machine.
    */
   private record Exercise(NodeProbe probe) implements NodeConnections.Work<ServerState> {
-    private static final String WAIT_FOR_NOTHING =
+    private static final String WARM_UP_SQL =
         """
         do $$ begin
           perform pg_stat_clear_snapshot();
@@ -487,13 +495,13 @@ final class MonitorRegistry implements LiveClusterViews, MonitoringService {
           perform 1 where {overridden};
         end $$
         """
-            .replace("{overridden}", ServerSettingsSql.OVERRIDDEN);
+            .replace("{overridden}", ServerSettingsSql.READ_ONLY_OVERRIDDEN_SQL);
 
     @Override
     public ServerState on(Connection connection) throws SQLException {
       try (Statement statement = connection.createStatement()) {
-        statement.execute(WAIT_FOR_NOTHING);
-      } catch (SQLException withoutPlpgsql) {
+        statement.execute(WARM_UP_SQL);
+      } catch (SQLException plpgsqlMissing) {
         // PL/pgSQL was dropped. The failover steps also work without it.
       }
       // The first probe on a connection uses a different statement than later ones.

@@ -20,7 +20,7 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
  */
 public final class MonitoringAssembly {
 
-  private final RoundRobinBatcher warming = new RoundRobinBatcher(20);
+  private final RoundRobinBatcher warmUpBatcher = new RoundRobinBatcher(20);
   private final Inventory inventory;
   private final ControlConnections connections;
   private final MonitorRegistry monitorRegistry;
@@ -28,20 +28,20 @@ public final class MonitoringAssembly {
   /**
    * @param monitoringListener receives the monitoring results
    * @param threads creates one thread per monitored node, and short-lived ones
-   * @param observer the name of this instance
+   * @param instanceName the name of this instance
    */
   public MonitoringAssembly(
       Inventory inventory,
       MonitoringListener monitoringListener,
       ThreadFactory threads,
-      String observer,
+      String instanceName,
       Time time) {
     NodeConnector connector = new NodeConnector(inventory);
     this.inventory = inventory;
     this.connections = new ControlConnections(connector);
     this.monitorRegistry =
         new MonitorRegistry(
-            inventory, connector, connections, monitoringListener, threads, observer, time);
+            inventory, connector, connections, monitoringListener, threads, instanceName, time);
   }
 
   public MonitoringService monitors() {
@@ -70,7 +70,10 @@ public final class MonitoringAssembly {
         new PeriodicTask("diagnose-clusters", shortInterval, monitorRegistry::reevaluate)
             .triggeredBy(Trigger.VIRTUAL_THREAD),
         // Uses the control connections in batches, each one every five seconds.
-        new PeriodicTask("warm-up-connections", shortInterval, () -> monitorRegistry.warm(warming))
+        new PeriodicTask(
+                "warm-up-connections",
+                shortInterval,
+                () -> monitorRegistry.warmConnections(warmUpBatcher))
             .triggeredBy(Trigger.VIRTUAL_THREAD));
   }
 

@@ -33,17 +33,17 @@ class MonitoringBeans {
       Inventory inventory,
       Event<ClusterObserved> observed,
       Event<ClusterViewChanged> changed,
-      Event<DomainEvent> happened,
-      @Setting.Value(Setting.INSTANCE) String observer,
+      Event<DomainEvent> domainEvents,
+      @Setting.Value(Setting.INSTANCE) String instanceName,
       IdGenerator idGenerator,
       Time time) {
-    ClusterMonitor.Events announcer =
+    ClusterMonitor.Events events =
         new ClusterMonitor.Events(
             observed::fire,
             changed::fire,
-            happened::fire,
-            new StateChangeEvents(observer, idGenerator, time));
-    return new MonitoringAssembly(inventory, announcer, threads, observer, time);
+            domainEvents::fire,
+            new StateChangeEvents(instanceName, idGenerator, time));
+    return new MonitoringAssembly(inventory, events, threads, instanceName, time);
   }
 
   @Produces

@@ -25,7 +25,7 @@ import org.postgresql.Driver;
 /** Opens direct, unpooled connections to monitored servers. */
 final class NodeConnector {
   /** The driver's shortest connect timeout, as it counts in whole seconds. */
-  private static final Duration SHORTEST = Duration.ofSeconds(1);
+  private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
 
   /**
    * The timeout for non-urgent connections. A busy server finishes abandoned logins, so quick
@@ -37,14 +37,14 @@ final class NodeConnector {
    * Lets the server detect a vanished client within 20 s instead of two hours (PostgreSQL manual,
    * 19.3.2; tcp(7)).
    */
-  private static final String TCP_KEEPALIVES =
+  private static final String TCP_KEEPALIVE_OPTIONS =
       " -c tcp_keepalives_idle=5 -c tcp_keepalives_interval=5 -c tcp_keepalives_count=3";
 
   /**
    * Finds where the session can read the server's {@code synchronous_commit}, and disables the
    * session timeouts that newer versions have.
    */
-  private static final String SOURCE =
+  private static final String COMMIT_SOURCE_SQL =
       """
       select {source},
         case when current_setting('idle_session_timeout', true) <> '0'
@@ -52,7 +52,7 @@ final class NodeConnector {
         case when current_setting('transaction_timeout', true) <> '0'
           then set_config('transaction_timeout', '0', false) end
       """
-          .replace("{source}", ServerSettingsSql.COMMIT_SOURCE);
+          .replace("{source}", ServerSettingsSql.COMMIT_SOURCE_SQL);
 
   private final Inventory inventory;
   private final Driver driver = new Driver();
@@ -67,45 +67,46 @@ final class NodeConnector {
    * @throws SQLException from the driver, or with SQLSTATE 58P01 if the password is unavailable
    */
   Connection open(Node node) throws SQLException {
-    return configured(connect(node, credentials(node).database(), SHORTEST, Map.of()));
+    return configure(connect(node, credentials(node).database(), SHORT_TIMEOUT, Map.of()));
   }
 
   Connection openIn(String database, Node node) throws SQLException {
-    return configured(connect(node, database, SHORTEST, Map.of()));
+    return configure(connect(node, database, SHORT_TIMEOUT, Map.of()));
   }
 
   /**
    * Opens a replication connection, which uses a WAL sender slot. Because it names a database, it
    * matches the same pg_hba.conf line as a normal connection (PostgreSQL manual, 20.1).
    */
-  Connection openAsReceiver(Node node) throws SQLException {
+  Connection openReplicationConnection(Node node) throws SQLException {
     return connect(
         node,
         credentials(node).database(),
-        SHORTEST,
+        SHORT_TIMEOUT,
         Map.of(
             "replication",
             "database",
             "preferQueryMode",
             "simple",
             "options",
-            SessionSettings.OPTIONS + TCP_KEEPALIVES));
+            SessionSettings.OPTIONS + TCP_KEEPALIVE_OPTIONS));
   }
 
   /** Connects with a long timeout, for non-urgent work. */
   Connection openWithLongTimeout(Node node) throws SQLException {
-    return configured(connect(node, credentials(node).database(), LONG_TIMEOUT, Map.of()));
+    return configure(connect(node, credentials(node).database(), LONG_TIMEOUT, Map.of()));
   }
 
-  private Connection connect(Node node, String database, Duration timeout, Map<String, String> more)
+  private Connection connect(
+      Node node, String database, Duration timeout, Map<String, String> extraProperties)
       throws SQLException {
     Properties properties = new Properties();
     properties.putAll(inventory.tls().properties());
     Credentials credentials = credentials(node);
     properties.setProperty("user", credentials.user());
     properties.setProperty("password", credentials.password());
-    properties.setProperty("connectTimeout", seconds(SHORTEST));
-    properties.setProperty("socketTimeout", seconds(timeout));
+    properties.setProperty("connectTimeout", formatSeconds(SHORT_TIMEOUT));
+    properties.setProperty("socketTimeout", formatSeconds(timeout));
     properties.setProperty("socketFactory", PromptCloseSockets.class.getName());
     properties.setProperty("gssEncMode", "disable");
     properties.setProperty("ApplicationName", "failover-dashboard");
@@ -113,20 +114,20 @@ final class NodeConnector {
     properties.setProperty("options", SessionSettings.OPTIONS);
     // Prepare the statement on the server at the first probe instead of the fifth.
     properties.setProperty("prepareThreshold", "1");
-    properties.putAll(more);
+    properties.putAll(extraProperties);
     String url =
         "jdbc:postgresql://"
             + node.address()
             + "/"
             + URLEncoder.encode(database, StandardCharsets.UTF_8);
-    Connection connection = salted.during(() -> driver.connect(url, properties));
+    Connection connection = salted.runLogin(() -> driver.connect(url, properties));
     if (connection == null) {
       throw new SQLException("invalid PostgreSQL address: " + node.address(), "08001");
     }
     return connection;
   }
 
-  private static Connection configured(Connection connection) throws SQLException {
+  private static Connection configure(Connection connection) throws SQLException {
     try {
       applyServerCommitLevel(connection);
       return connection;
@@ -143,23 +144,24 @@ final class NodeConnector {
   private static void applyServerCommitLevel(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       String source;
-      try (ResultSet row = statement.executeQuery(SOURCE)) {
+      try (ResultSet row = statement.executeQuery(COMMIT_SOURCE_SQL)) {
         row.next();
         source = row.getString(1);
       }
       if (!source.equals("session")) {
-        String commit = source.equals("files") ? ServerSettingsSql.COMMIT : "'on'";
-        statement.execute("select set_config('synchronous_commit', " + commit + ", false)");
+        String commitLevel =
+            source.equals("files") ? ServerSettingsSql.SYNCHRONOUS_COMMIT_SQL : "'on'";
+        statement.execute("select set_config('synchronous_commit', " + commitLevel + ", false)");
       }
     }
   }
 
-  private static String seconds(Duration duration) {
+  private static String formatSeconds(Duration duration) {
     return Long.toString(duration.toSeconds());
   }
 
   /** Returns the cache of SCRAM salted passwords. */
-  SaltedPasswordCache salted() {
+  SaltedPasswordCache saltedPasswords() {
     return salted;
   }
 
@@ -177,9 +179,9 @@ final class NodeConnector {
     HostPort address = node.address();
     try (Socket socket = new Socket()) {
       socket.connect(
-          new InetSocketAddress(address.host(), address.port()), (int) SHORTEST.toMillis());
-    } catch (IOException gone) {
-      throw new SQLException("cannot connect to " + address, "08001", gone);
+          new InetSocketAddress(address.host(), address.port()), (int) SHORT_TIMEOUT.toMillis());
+    } catch (IOException connectFailure) {
+      throw new SQLException("cannot connect to " + address, "08001", connectFailure);
     }
   }
 }

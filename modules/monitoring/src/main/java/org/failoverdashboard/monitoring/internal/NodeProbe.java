@@ -33,24 +33,24 @@ final class NodeProbe {
   /**
    * object_not_in_prerequisite_state: a standby function was called on a primary, or the reverse.
    */
-  private static final String OTHER_ROLE = "55000";
+  private static final String WRONG_RECOVERY_STATE = "55000";
 
   /** insufficient_privilege: the role is not a member of pg_monitor. */
-  private static final String FORBIDDEN = "42501";
+  private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
   /** lock_not_available. */
-  private static final String LOCKED = "55P03";
+  private static final String LOCK_NOT_AVAILABLE = "55P03";
 
   /**
    * Sets a lock timeout because of {@code pg_subscription}, which {@code DROP SUBSCRIPTION} locks
    * for as long as its publisher is unresponsive (PostgreSQL's subscriptioncmds.c).
    */
-  private static final String SOURCE =
+  private static final String SETTING_SOURCES_SQL =
       "select %s, %s, set_config('lock_timeout', '50ms', false)"
-          .formatted(ServerSettingsSql.READ_ONLY_SOURCE, ServerSettingsSql.COMMIT_SOURCE);
+          .formatted(ServerSettingsSql.READ_ONLY_SOURCE_SQL, ServerSettingsSql.COMMIT_SOURCE_SQL);
 
   /** How long the synchronous commit exemptions of roles and databases are cached. */
-  private static final Duration EXEMPT_LASTS = Duration.ofSeconds(5);
+  private static final Duration EXEMPTIONS_TTL = Duration.ofSeconds(5);
 
   /**
    * The cached facts about the server behind a connection.
@@ -60,36 +60,36 @@ final class NodeProbe {
    * @param exemptNanos when exemptions were last queried; null if never
    */
   private record Known(boolean files, @Nullable ServerState before, @Nullable Long exemptNanos) {
-    static final Known NOTHING = new Known(true, null, null);
+    static final Known INITIAL = new Known(true, null, null);
 
     /** Exemptions are queried only on a primary. */
-    boolean asksExempt(long now) {
+    boolean needsExemptions(long now) {
       return before != null
           && !before.inRecovery()
-          && (exemptNanos == null || now - exemptNanos > EXEMPT_LASTS.toNanos());
+          && (exemptNanos == null || now - exemptNanos > EXEMPTIONS_TTL.toNanos());
     }
 
-    String sql(boolean exempt) {
+    String sql(boolean withExemptions) {
       if (before == null) {
-        return files ? ProbeStatement.FIRST : ProbeStatement.FIRST_WITHOUT_FILES;
+        return files ? ProbeStatement.FIRST_SQL : ProbeStatement.FIRST_WITHOUT_FILES_SQL;
       }
       if (!before.inRecovery()) {
-        return exempt
-            ? ProbeStatement.ofAPrimaryWithExempt(before.versionNumber())
-            : ProbeStatement.OF_A_PRIMARY;
+        return withExemptions
+            ? ProbeStatement.primarySqlWithExemptions(before.versionNumber())
+            : ProbeStatement.PRIMARY_SQL;
       }
-      return files ? ProbeStatement.AGAIN : ProbeStatement.AGAIN_WITHOUT_FILES;
+      return files ? ProbeStatement.REPEAT_SQL : ProbeStatement.REPEAT_WITHOUT_FILES_SQL;
     }
 
     boolean contradicts(ServerState state) {
       return before != null && !before.startedAt().equals(state.startedAt());
     }
 
-    Known forgotten() {
+    Known reset() {
       return new Known(files, null, null);
     }
 
-    Known withoutExempt(long now) {
+    Known skipExemptions(long now) {
       return new Known(files, before, now);
     }
 
@@ -111,15 +111,15 @@ final class NodeProbe {
 
   /** Probes the server, and retries once if it left recovery during the probe. */
   ServerState read(Connection connection) throws SQLException {
-    Known known = servers.getOrDefault(connection, Known.NOTHING);
+    Known known = servers.getOrDefault(connection, Known.INITIAL);
     try {
       ServerState state = readOnce(connection, known);
-      return known.contradicts(state) ? readOnce(connection, known.forgotten()) : state;
+      return known.contradicts(state) ? readOnce(connection, known.reset()) : state;
     } catch (SQLException failure) {
       return switch (String.valueOf(failure.getSQLState())) {
-        case OTHER_ROLE -> readOnce(connection, known.forgotten());
-        case FORBIDDEN -> readOnce(connection, known.withoutFiles());
-        case LOCKED -> readOnce(connection, known.withoutExempt(time.nanoTime()));
+        case WRONG_RECOVERY_STATE -> readOnce(connection, known.reset());
+        case INSUFFICIENT_PRIVILEGE -> readOnce(connection, known.withoutFiles());
+        case LOCK_NOT_AVAILABLE -> readOnce(connection, known.skipExemptions(time.nanoTime()));
         default -> throw failure;
       };
     }
@@ -132,63 +132,64 @@ final class NodeProbe {
 
   private ServerState readOnce(Connection connection, Known known) throws SQLException {
     ProbeStatement.Sources sources = sources(connection);
-    long sent = time.nanoTime();
-    boolean exempt = known.asksExempt(sent);
-    String sql = sources.in(known.sql(exempt));
+    long startNanos = time.nanoTime();
+    boolean withExemptions = known.needsExemptions(startNanos);
+    String sql = sources.applyTo(known.sql(withExemptions));
     try (PreparedStatement statement = connection.prepareStatement(sql);
         ResultSet row = statement.executeQuery()) {
       row.next();
-      Duration roundTrip = Duration.ofNanos(time.nanoTime() - sent);
-      ServerState state = state(row, isReadOnly(connection, row), known.before(), roundTrip);
-      Long asked = exempt ? Long.valueOf(sent) : known.exemptNanos();
-      servers.put(connection, new Known(known.files(), state, asked));
+      Duration roundTrip = Duration.ofNanos(time.nanoTime() - startNanos);
+      ServerState state = parseState(row, isReadOnly(connection, row), known.before(), roundTrip);
+      Long exemptionsNanos = withExemptions ? Long.valueOf(startNanos) : known.exemptNanos();
+      servers.put(connection, new Known(known.files(), state, exemptionsNanos));
       return state;
     }
   }
 
   private ProbeStatement.Sources sources(Connection connection) throws SQLException {
-    ProbeStatement.Sources known = sources.get(connection);
-    if (known != null) {
-      return known;
+    ProbeStatement.Sources cachedSources = sources.get(connection);
+    if (cachedSources != null) {
+      return cachedSources;
     }
     try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(SOURCE)) {
+        ResultSet row = statement.executeQuery(SETTING_SOURCES_SQL)) {
       row.next();
-      ProbeStatement.Sources found = new ProbeStatement.Sources(row.getString(1), row.getString(2));
-      sources.put(connection, found);
-      return found;
+      ProbeStatement.Sources newSources =
+          new ProbeStatement.Sources(row.getString(1), row.getString(2));
+      sources.put(connection, newSources);
+      return newSources;
     }
   }
 
   /** Checks for exempt writers if a primary is read-only by default but not fenced. */
   private static boolean isReadOnly(Connection connection, ResultSet row) throws SQLException {
-    boolean byDefault = row.getBoolean(12);
+    boolean readOnlyByDefault = row.getBoolean(12);
     boolean inRecovery = row.getBoolean(1);
-    if (!byDefault || inRecovery || ServerSettingsSql.isFence(row.getString(13))) {
-      return byDefault;
+    if (!readOnlyByDefault || inRecovery || ServerSettingsSql.isFence(row.getString(13))) {
+      return readOnlyByDefault;
     }
     try (Statement statement = connection.createStatement();
-        ResultSet writes =
+        ResultSet writers =
             statement.executeQuery("select " + ServerSettingsSql.HAS_READ_WRITE_OVERRIDE)) {
-      writes.next();
-      return !writes.getBoolean(1);
+      writers.next();
+      return !writers.getBoolean(1);
     }
   }
 
-  private static ServerState state(
+  private static ServerState parseState(
       ResultSet row, boolean readOnly, @Nullable ServerState before, Duration roundTrip)
       throws SQLException {
     boolean inRecovery = row.getBoolean(1);
-    Lsn replayed = lsn(row.getString(4));
-    String received = row.getString(3);
-    Lsn position = inRecovery ? lsn(received).max(replayed) : lsn(row.getString(2));
+    Lsn replayLsn = parseLsn(row.getString(4));
+    String receiveLsn = row.getString(3);
+    Lsn position = inRecovery ? parseLsn(receiveLsn).max(replayLsn) : parseLsn(row.getString(2));
     return new ServerState(
         inRecovery,
         row.getInt(5),
         position,
-        inRecovery ? replayed : position,
-        receiver(row),
-        senders(row.getArray(11)),
+        inRecovery ? replayLsn : position,
+        parseReceiver(row),
+        parseSenders(row.getArray(11)),
         readOnly,
         row.getString(13),
         row.getString(19),
@@ -202,37 +203,38 @@ final class NodeProbe {
         inRecovery || before == null ? row.getString(23) : before.receiverName(),
         inRecovery
             ? ReplayProgress.of(
-                received == null ? null : Lsn.parse(received),
-                replayed,
+                receiveLsn == null ? null : Lsn.parse(receiveLsn),
+                replayLsn,
                 row.getString(24),
                 row.getString(25))
             : null,
-        exempt(row.getArray(26)),
+        parseExemptions(row.getArray(26)),
         null);
   }
 
-  private static @Nullable List<String> exempt(@Nullable Array owners) throws SQLException {
+  private static @Nullable List<String> parseExemptions(@Nullable Array owners)
+      throws SQLException {
     return owners == null ? null : List.of((String[]) owners.getArray());
   }
 
-  private static @Nullable Receiver receiver(ResultSet row) throws SQLException {
+  private static @Nullable Receiver parseReceiver(ResultSet row) throws SQLException {
     String status = row.getString(6);
     if (status == null) {
       return row.getBoolean(22) ? Receiver.connecting() : null;
     }
     long ageMs = row.getLong(10);
     Duration age = row.wasNull() ? null : Duration.ofMillis(ageMs);
-    OffsetDateTime at = row.getObject(21, OffsetDateTime.class);
+    OffsetDateTime lastMessageAt = row.getObject(21, OffsetDateTime.class);
     return new Receiver(
         status,
         row.getString(7),
         row.getInt(8),
         row.getInt(9),
         age,
-        at == null ? null : at.toInstant());
+        lastMessageAt == null ? null : lastMessageAt.toInstant());
   }
 
-  private static List<Sender> senders(@Nullable Array rows) throws SQLException {
+  private static List<Sender> parseSenders(@Nullable Array rows) throws SQLException {
     if (rows == null) {
       return List.of();
     }
@@ -240,23 +242,23 @@ final class NodeProbe {
     for (@Nullable String[] row : (@Nullable String[][]) rows.getArray()) {
       senders.add(
           new Sender(
-              text(row[0]),
-              text(row[1]),
-              text(row[2]),
-              lsn(row[3]),
-              lsn(row[4]),
-              lsn(row[5]),
-              lsn(row[6]),
+              nullToEmpty(row[0]),
+              nullToEmpty(row[1]),
+              nullToEmpty(row[2]),
+              parseLsn(row[3]),
+              parseLsn(row[4]),
+              parseLsn(row[5]),
+              parseLsn(row[6]),
               row[7] == null ? null : Duration.of(Long.parseLong(row[7]), ChronoUnit.MICROS)));
     }
     return senders;
   }
 
-  private static String text(@Nullable String value) {
+  private static String nullToEmpty(@Nullable String value) {
     return value == null ? "" : value;
   }
 
-  private static Lsn lsn(@Nullable String text) {
+  private static Lsn parseLsn(@Nullable String text) {
     return text == null ? Lsn.ZERO : Lsn.parse(text);
   }
 }

@@ -24,13 +24,14 @@ import org.failoverdashboard.monitoring.api.sql.StandbyTimelineSql;
  * the exclusive locks of a failed primary, and they can block a catalog or fill the lock table.
  */
 final class ProbeStatement {
-  private static final String TIMELINE_OF_A_PRIMARY =
+  private static final String PRIMARY_TIMELINE_SQL =
       "('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::int";
 
-  private static final String READ_ONLY = "current_setting('default_transaction_read_only')::bool";
-  private static final String COMMIT = "current_setting('synchronous_commit')";
+  private static final String READ_ONLY_SQL =
+      "current_setting('default_transaction_read_only')::bool";
+  private static final String SYNCHRONOUS_COMMIT_SQL = "current_setting('synchronous_commit')";
 
-  private static final String SENDERS =
+  private static final String SENDERS_SQL =
       """
       (select array_agg(array[a.application_name, w.state, w.sync_state, w.sent_lsn::text,
              w.write_lsn::text, w.flush_lsn::text, w.replay_lsn::text,
@@ -40,9 +41,9 @@ final class ProbeStatement {
       """;
 
   /** A backlog, in bytes, that a healthy standby replays almost immediately. */
-  private static final int BACKLOG = 1 << 20;
+  private static final int SMALL_BACKLOG_BYTES = 1 << 20;
 
-  private static final String ANY =
+  private static final String ANY_ROLE_TEMPLATE =
       """
       select s.recovering,
              case when s.recovering then null else pg_current_wal_lsn()::text end,
@@ -79,7 +80,7 @@ final class ProbeStatement {
           on r.pid is not null and r.status is distinct from 'connecting'
       """;
 
-  private static final String PRIMARY =
+  private static final String PRIMARY_TEMPLATE =
       """
       select false, pg_current_wal_lsn()::text, null, null, {timeline},
              null, null, null, null, null,
@@ -93,29 +94,29 @@ final class ProbeStatement {
              current_setting('synchronous_commit'),
              true, null, false, null, null, null, {exempt}
       """
-          .replace("{timeline}", TIMELINE_OF_A_PRIMARY)
-          .replace("{senders}", SENDERS);
+          .replace("{timeline}", PRIMARY_TIMELINE_SQL)
+          .replace("{senders}", SENDERS_SQL);
 
   /** Fails in recovery. Omits the synchronous commit exemptions, which rarely change. */
-  static final String OF_A_PRIMARY = ofAPrimary("null");
+  static final String PRIMARY_SQL = primarySql("null");
 
-  static final String FIRST = of(true, true);
-  static final String FIRST_WITHOUT_FILES = of(false, true);
+  static final String FIRST_SQL = anyRoleSql(true, true);
+  static final String FIRST_WITHOUT_FILES_SQL = anyRoleSql(false, true);
 
   /** Omits the values that cannot change after the first probe. */
-  static final String AGAIN = of(true, false);
+  static final String REPEAT_SQL = anyRoleSql(true, false);
 
-  static final String AGAIN_WITHOUT_FILES = of(false, false);
+  static final String REPEAT_WITHOUT_FILES_SQL = anyRoleSql(false, false);
 
   private ProbeStatement() {}
 
   /** Returns the statement for a primary, including the synchronous commit exemptions. */
-  static String ofAPrimaryWithExempt(int versionNumber) {
-    return ofAPrimary(ServerSettingsSql.exempt(versionNumber));
+  static String primarySqlWithExemptions(int versionNumber) {
+    return primarySql(ServerSettingsSql.exempt(versionNumber));
   }
 
-  private static String ofAPrimary(String exempt) {
-    return PRIMARY.replace("{exempt}", exempt);
+  private static String primarySql(String exemptionsSql) {
+    return PRIMARY_TEMPLATE.replace("{exempt}", exemptionsSql);
   }
 
   /**
@@ -126,53 +127,61 @@ final class ProbeStatement {
    */
   record Sources(String readOnly, String commit) {
     /** Caches the few dozen variants, because building one costs a third of executing it. */
-    private static final Map<Sources, Map<String, String>> MADE = new ConcurrentHashMap<>();
+    private static final Map<Sources, Map<String, String>> STATEMENT_CACHE =
+        new ConcurrentHashMap<>();
 
-    String in(String statement) {
-      return MADE.computeIfAbsent(this, _ -> new ConcurrentHashMap<>())
-          .computeIfAbsent(statement, this::make);
+    String applyTo(String statement) {
+      return STATEMENT_CACHE
+          .computeIfAbsent(this, _ -> new ConcurrentHashMap<>())
+          .computeIfAbsent(statement, this::substitute);
     }
 
-    private String make(String statement) {
+    private String substitute(String statement) {
       return statement
           .replace(
-              READ_ONLY,
-              from(
+              READ_ONLY_SQL,
+              chooseExpression(
                   readOnly,
-                  READ_ONLY,
-                  ServerSettingsSql.READ_ONLY_IN_FILES,
-                  ServerSettingsSql.FENCED))
+                  READ_ONLY_SQL,
+                  ServerSettingsSql.READ_ONLY_IN_FILES_SQL,
+                  ServerSettingsSql.IS_FENCED_SQL))
           .replace(
-              COMMIT,
-              from(
+              SYNCHRONOUS_COMMIT_SQL,
+              chooseExpression(
                   commit,
-                  COMMIT,
-                  ServerSettingsSql.COMMIT_IN_FILES,
-                  "'" + ServerSettingsSql.UNREAD + "'"));
+                  SYNCHRONOUS_COMMIT_SQL,
+                  ServerSettingsSql.COMMIT_IN_FILES_SQL,
+                  "'" + ServerSettingsSql.UNREADABLE_VALUE + "'"));
     }
 
-    private static String from(String source, String session, String files, String nowhere) {
+    private static String chooseExpression(
+        String source, String session, String files, String fallback) {
       return switch (source) {
         case "session" -> session;
         case "files" -> files;
-        default -> nowhere;
+        default -> fallback;
       };
     }
   }
 
-  private static String of(boolean files, boolean identifier) {
-    return ANY.replace("{recorded}", StandbyTimelineSql.RECORDED)
+  private static String anyRoleSql(boolean files, boolean withIdentifier) {
+    return ANY_ROLE_TEMPLATE
+        .replace("{recorded}", StandbyTimelineSql.CONTROL_FILE_TIMELINE_SQL)
         .replace(
             "{received}",
-            files ? "case when r.pid is null then " + StandbyTimelineSql.RECEIVED + " end" : "null")
-        .replace("{timeline}", TIMELINE_OF_A_PRIMARY)
-        .replace("{senders}", SENDERS)
+            files
+                ? "case when r.pid is null then "
+                    + StandbyTimelineSql.WAL_FILE_TIMELINE_SQL
+                    + " end"
+                : "null")
+        .replace("{timeline}", PRIMARY_TIMELINE_SQL)
+        .replace("{senders}", SENDERS_SQL)
         .replace("{resolved}", Receiver.NAME)
         .replace("{name}", Receiver.nameBy("current_setting('primary_conninfo')"))
-        .replace("{startup}", ReplayProgress.STARTUP)
-        .replace("{backlog}", Integer.toString(BACKLOG))
+        .replace("{startup}", ReplayProgress.STARTUP_WAIT_SQL)
+        .replace("{backlog}", Integer.toString(SMALL_BACKLOG_BYTES))
         .replace(
             "{identifier}",
-            identifier ? "(select system_identifier::text from pg_control_system())" : "null");
+            withIdentifier ? "(select system_identifier::text from pg_control_system())" : "null");
   }
 }

@@ -22,12 +22,12 @@ import javax.crypto.spec.SecretKeySpec;
  * <p>Invariant: the cache is in memory only and never holds the passwords of dashboard users.
  */
 final class SaltedPasswordCache {
-  private static final ScopedValue<SaltedPasswordCache> SIGNING_IN = ScopedValue.newInstance();
-  private static final int MOST = 10_000;
-  private static final Duration FORGOTTEN_AFTER = Duration.ofHours(1);
+  private static final ScopedValue<SaltedPasswordCache> CURRENT_CACHE = ScopedValue.newInstance();
+  private static final int MAX_ENTRIES = 10_000;
+  private static final Duration IDLE_EXPIRY = Duration.ofHours(1);
 
-  private final Cache<String, SecretKey> known =
-      Caffeine.newBuilder().maximumSize(MOST).expireAfterAccess(FORGOTTEN_AFTER).build();
+  private final Cache<String, SecretKey> keys =
+      Caffeine.newBuilder().maximumSize(MAX_ENTRIES).expireAfterAccess(IDLE_EXPIRY).build();
 
   /** Derives a key, at the cost of thousands of hashes. */
   @FunctionalInterface
@@ -36,48 +36,48 @@ final class SaltedPasswordCache {
   }
 
   /** Runs a server login on this thread with the cache enabled. */
-  <T, X extends Throwable> T during(ScopedValue.CallableOp<T, X> signingIn) throws X {
-    return ScopedValue.where(SIGNING_IN, this).call(signingIn);
+  <T, X extends Throwable> T runLogin(ScopedValue.CallableOp<T, X> login) throws X {
+    return ScopedValue.where(CURRENT_CACHE, this).call(login);
   }
 
   /** Returns the cached key during a server login, and derives it otherwise. */
   static SecretKey key(PBEKeySpec password, Derivation derivation) throws InvalidKeySpecException {
-    return SIGNING_IN.isBound()
-        ? SIGNING_IN.get().remembered(password, derivation)
-        : derived(password, derivation);
+    return CURRENT_CACHE.isBound()
+        ? CURRENT_CACHE.get().lookUpOrDerive(password, derivation)
+        : derive(password, derivation);
   }
 
   int size() {
-    known.cleanUp();
-    return Math.toIntExact(known.estimatedSize());
+    keys.cleanUp();
+    return Math.toIntExact(keys.estimatedSize());
   }
 
   /** Concurrent callers may both derive the same key, so that neither blocks. */
-  private SecretKey remembered(PBEKeySpec password, Derivation derivation)
+  private SecretKey lookUpOrDerive(PBEKeySpec password, Derivation derivation)
       throws InvalidKeySpecException {
-    String name = name(password);
-    SecretKey before = known.getIfPresent(name);
+    String name = cacheKey(password);
+    SecretKey before = keys.getIfPresent(name);
     if (before != null) {
       return before;
     }
-    SecretKey made = derived(password, derivation);
-    SecretKey kept = new SecretKeySpec(made.getEncoded(), made.getAlgorithm());
-    known.put(name, kept);
-    return kept;
+    SecretKey derivedKey = derive(password, derivation);
+    SecretKey keyCopy = new SecretKeySpec(derivedKey.getEncoded(), derivedKey.getAlgorithm());
+    keys.put(name, keyCopy);
+    return keyCopy;
   }
 
-  private static SecretKey derived(PBEKeySpec password, Derivation derivation)
+  private static SecretKey derive(PBEKeySpec password, Derivation derivation)
       throws InvalidKeySpecException {
     try {
       return derivation.of(password);
-    } catch (InvalidKeySpecException unusable) {
-      throw unusable;
-    } catch (GeneralSecurityException impossible) {
-      throw new InvalidKeySpecException("The key cannot be derived.", impossible);
+    } catch (InvalidKeySpecException invalidSpec) {
+      throw invalidSpec;
+    } catch (GeneralSecurityException unexpected) {
+      throw new InvalidKeySpecException("The key cannot be derived.", unexpected);
     }
   }
 
-  private static String name(PBEKeySpec password) {
+  private static String cacheKey(PBEKeySpec password) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
       digest.update(password.getSalt());
@@ -88,8 +88,8 @@ final class SaltedPasswordCache {
               .array());
       String secret = String.valueOf(password.getPassword());
       return HexFormat.of().formatHex(digest.digest(secret.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("This Java runtime does not support SHA-256.", impossible);
+    } catch (NoSuchAlgorithmException unexpected) {
+      throw new IllegalStateException("This Java runtime does not support SHA-256.", unexpected);
     }
   }
 }

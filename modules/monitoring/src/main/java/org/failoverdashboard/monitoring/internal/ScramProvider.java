@@ -20,16 +20,17 @@ import javax.crypto.spec.PBEKeySpec;
 final class ScramProvider extends Provider {
   private static final long serialVersionUID = 1;
   private static final String NAME = "failover-dashboard";
-  private static final String SERVICE = "SecretKeyFactory";
+  private static final String SERVICE_TYPE = "SecretKeyFactory";
   private static final String ALGORITHM = "PBKDF2WithHmacSHA256";
 
-  private ScramProvider(Provider platform) {
+  private ScramProvider(Provider platformProvider) {
     super(NAME, "1", "Caches the salted passwords of monitored servers");
     putService(
-        new Service(this, SERVICE, ALGORITHM, Derivation.class.getName(), List.of(), Map.of()) {
+        new Service(
+            this, SERVICE_TYPE, ALGORITHM, Derivation.class.getName(), List.of(), Map.of()) {
           @Override
           public Object newInstance(Object parameter) {
-            return new Derivation(platform);
+            return new Derivation(platformProvider);
           }
         });
   }
@@ -38,12 +39,12 @@ final class ScramProvider extends Provider {
   static void install() {
     try {
       if (Security.getProvider(NAME) == null) {
-        Provider platform = SecretKeyFactory.getInstance(ALGORITHM).getProvider();
-        Security.insertProviderAt(new ScramProvider(platform), 1);
+        Provider platformProvider = SecretKeyFactory.getInstance(ALGORITHM).getProvider();
+        Security.insertProviderAt(new ScramProvider(platformProvider), 1);
       }
-    } catch (NoSuchAlgorithmException impossible) {
+    } catch (NoSuchAlgorithmException unexpected) {
       throw new IllegalStateException(
-          "This Java runtime does not support " + ALGORITHM + ".", impossible);
+          "This Java runtime does not support " + ALGORITHM + ".", unexpected);
     }
   }
 
@@ -52,44 +53,44 @@ final class ScramProvider extends Provider {
   }
 
   private static final class Derivation extends SecretKeyFactorySpi {
-    private final Provider platform;
+    private final Provider platformProvider;
 
-    Derivation(Provider platform) {
-      this.platform = platform;
+    Derivation(Provider platformProvider) {
+      this.platformProvider = platformProvider;
     }
 
     @Override
     protected SecretKey engineGenerateSecret(KeySpec spec) throws InvalidKeySpecException {
       return spec instanceof PBEKeySpec password
-          ? SaltedPasswordCache.key(password, one -> factory().generateSecret(one))
-          : given().generateSecret(spec);
+          ? SaltedPasswordCache.key(password, keySpec -> factory().generateSecret(keySpec))
+          : requireFactory().generateSecret(spec);
     }
 
     @Override
     protected KeySpec engineGetKeySpec(SecretKey key, Class<?> type)
         throws InvalidKeySpecException {
-      return given().getKeySpec(key, type);
+      return requireFactory().getKeySpec(key, type);
     }
 
     @Override
     protected SecretKey engineTranslateKey(SecretKey key) throws InvalidKeyException {
       try {
         return factory().translateKey(key);
-      } catch (NoSuchAlgorithmException gone) {
-        throw new InvalidKeyException(gone);
+      } catch (NoSuchAlgorithmException missingAlgorithm) {
+        throw new InvalidKeyException(missingAlgorithm);
       }
     }
 
-    private SecretKeyFactory given() throws InvalidKeySpecException {
+    private SecretKeyFactory requireFactory() throws InvalidKeySpecException {
       try {
         return factory();
-      } catch (NoSuchAlgorithmException gone) {
-        throw new InvalidKeySpecException(gone);
+      } catch (NoSuchAlgorithmException missingAlgorithm) {
+        throw new InvalidKeySpecException(missingAlgorithm);
       }
     }
 
     private SecretKeyFactory factory() throws NoSuchAlgorithmException {
-      return SecretKeyFactory.getInstance(ALGORITHM, platform);
+      return SecretKeyFactory.getInstance(ALGORITHM, platformProvider);
     }
   }
 }

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  * protocol.
  */
 record TimelineHistoryFiles(NodeConnections connections) implements TimelineReader.Files {
-  private static final Duration ANSWER = Duration.ofSeconds(1);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
 
   /** insufficient_privilege: asking again would not help. */
-  private static final String FORBIDDEN = "42501";
+  private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
-  private static final String DESCRIBE =
+  private static final String FILE_STATUS_SQL =
       """
       select has_function_privilege('pg_read_file(text, bigint, bigint, boolean)', 'execute'),
              (select modification from pg_ls_waldir() where name = ?)
@@ -38,15 +38,15 @@ record TimelineHistoryFiles(NodeConnections connections) implements TimelineRead
   public @Nullable TimelineHistory read(Node node, int timeline)
       throws NodeException, InterruptedException {
     try {
-      return history(node, timeline)
+      return readHistory(node, timeline)
           .orElseThrow(() ->
               new NodeException(
                   FailureKind.ERROR, "has no history file for its timeline " + timeline));
     } catch (SQLException failure) {
-      if (FORBIDDEN.equals(failure.getSQLState())) {
+      if (INSUFFICIENT_PRIVILEGE.equals(failure.getSQLState())) {
         return null;
       }
-      throw JdbcProbeSessions.failed(failure);
+      throw JdbcProbeSessions.translateFailure(failure);
     }
   }
 
@@ -54,16 +54,16 @@ record TimelineHistoryFiles(NodeConnections connections) implements TimelineRead
    * Returns nothing if the file is missing or empty. A running server does not need it, so it may
    * have been deleted.
    */
-  private Optional<TimelineHistory> history(Node node, int timeline) throws SQLException {
+  private Optional<TimelineHistory> readHistory(Node node, int timeline) throws SQLException {
     String name = "%08X.history".formatted(timeline);
     FileStatus file =
         connections.with(
             node,
-            ANSWER,
+            QUERY_TIMEOUT,
             connection ->
                 Sql.one(
                     connection,
-                    DESCRIBE,
+                    FILE_STATUS_SQL,
                     row ->
                         new FileStatus(row.getBoolean(1), Sql.instantOrNull(row, "modification")),
                     name));
@@ -78,7 +78,7 @@ record TimelineHistoryFiles(NodeConnections connections) implements TimelineRead
   private String readFile(Node node, String name) throws SQLException {
     return connections.with(
         node,
-        ANSWER,
+        QUERY_TIMEOUT,
         connection ->
             Sql.one(
                 connection,

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads what a standby's startup process and WAL receiver wait for. Needs {@code pg_monitor}. */
 final class WaitEventQueries {
   /** Returns no row unless the server and the role each have three more connections free. */
-  private static final String WAITS =
+  private static final String WAIT_EVENTS_SQL =
       """
       select max({wait}) filter (where backend_type = 'startup'),
              coalesce(max({wait}) filter (where backend_type = 'walreceiver'), '')
@@ -25,10 +25,10 @@ final class WaitEventQueries {
         and (count(*) filter (where pg_get_userbyid(usesysid) = session_user) + 3
           <= (select nullif(rolconnlimit, -1) from pg_roles where rolname = session_user)) is not false
       """
-          .replace("{wait}", ReplayProgress.WAITS_FOR);
+          .replace("{wait}", ReplayProgress.WAIT_EVENT_SQL);
 
   /** {@code pg_blocking_pids} finds nothing for the startup process, which is not a backend. */
-  private static final String LOCK_HOLDERS =
+  private static final String LOCK_HOLDERS_SQL =
       """
       with locks as (select * from pg_lock_status() where locktype = 'relation'),
            processes as (select * from pg_stat_get_activity(null))
@@ -41,7 +41,7 @@ final class WaitEventQueries {
       """;
 
   /** A conflict concerns one database, but PostgreSQL does not report which. */
-  private static final String OLDEST_SNAPSHOTS =
+  private static final String OLDEST_SNAPSHOTS_SQL =
       """
       select pid, pg_get_userbyid(usesysid)
       from (select pid, usesysid, xact_start,
@@ -58,21 +58,21 @@ final class WaitEventQueries {
   static @Nullable WaitSample read(Connection connection) throws SQLException {
     return Sql.first(
         connection,
-        WAITS,
+        WAIT_EVENTS_SQL,
         row ->
             new WaitSample(
-                row.getString(1), row.getString(2), blockers(connection, row.getString(1))));
+                row.getString(1), row.getString(2), findBlockers(connection, row.getString(1))));
   }
 
-  private static List<BlockingSession> blockers(Connection connection, String startup)
+  private static List<BlockingSession> findBlockers(Connection connection, String startupWait)
       throws SQLException {
-    boolean lock = startup.startsWith("Lock/");
-    if (!lock && !startup.equals("IPC/RecoveryConflictSnapshot")) {
+    boolean lock = startupWait.startsWith("Lock/");
+    if (!lock && !startupWait.equals("IPC/RecoveryConflictSnapshot")) {
       return List.of();
     }
     return Sql.list(
         connection,
-        lock ? LOCK_HOLDERS : OLDEST_SNAPSHOTS,
+        lock ? LOCK_HOLDERS_SQL : OLDEST_SNAPSHOTS_SQL,
         row -> new BlockingSession(row.getInt(1), row.getString(2)));
   }
 }

@@ -24,7 +24,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 final class WaitEventSampler {
   private static final Logger LOG = System.getLogger(WaitEventSampler.class.getName());
   private static final Duration INTERVAL = Duration.ofMillis(500);
-  private static final Duration RETRY = Duration.ofSeconds(15);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(15);
 
   /** Beyond {@code max_standby_streaming_delay}, a standby cancels even the shortest queries. */
   private static final String RECOVERY_CONFLICT = "40001";
@@ -33,7 +33,7 @@ final class WaitEventSampler {
   private final ConnectLimiter limiter;
   private final BiFunction<String, Runnable, Thread> threads;
   private final Time time;
-  private final Map<NodeId, Thread> running = new ConcurrentHashMap<>();
+  private final Map<NodeId, Thread> samplerThreads = new ConcurrentHashMap<>();
 
   /**
    * @param threads starts a thread of that name
@@ -52,13 +52,13 @@ final class WaitEventSampler {
   /** Returns immediately. */
   void startIfNeeded(ClusterMonitor monitor, Node node) {
     if (monitor.needsWaitSamples(node.id())) {
-      running.computeIfAbsent(
+      samplerThreads.computeIfAbsent(
           node.id(), _ -> threads.apply("lag-" + node.name(), () -> run(monitor, node)));
     }
   }
 
   void stop(NodeId node) {
-    Thread thread = running.get(node);
+    Thread thread = samplerThreads.get(node);
     if (thread != null) {
       thread.interrupt();
     }
@@ -66,11 +66,11 @@ final class WaitEventSampler {
 
   private void run(ClusterMonitor monitor, Node node) {
     try {
-      time.sleep(sample(monitor, node) ? INTERVAL : RETRY);
-    } catch (InterruptedException stopped) {
+      time.sleep(sample(monitor, node) ? INTERVAL : RETRY_DELAY);
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     } finally {
-      running.remove(node.id());
+      samplerThreads.remove(node.id());
     }
   }
 

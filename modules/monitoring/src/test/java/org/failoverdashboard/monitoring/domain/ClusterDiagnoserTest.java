@@ -6,9 +6,9 @@ import static org.failoverdashboard.monitoring.ServerStates.detachedStandby;
 import static org.failoverdashboard.monitoring.ServerStates.disconnectedStandby;
 import static org.failoverdashboard.monitoring.ServerStates.primary;
 import static org.failoverdashboard.monitoring.ServerStates.readOnlyPrimary;
-import static org.failoverdashboard.monitoring.ServerStates.reporting;
 import static org.failoverdashboard.monitoring.ServerStates.sender;
 import static org.failoverdashboard.monitoring.ServerStates.standbyOf;
+import static org.failoverdashboard.monitoring.ServerStates.withReceiverName;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -29,50 +29,52 @@ class ClusterDiagnoserTest {
 
   @Test
   void unknownBeforeFirstProbe() {
-    assertThat(kind(ObservationScenario.of("eu", "us"))).isEqualTo(Kind.UNKNOWN);
-    assertThat(kind(ObservationScenario.of("eu", "us").unpublished())).isEqualTo(Kind.UNKNOWN);
+    assertThat(diagnosisKind(ObservationScenario.withNodes("eu", "us"))).isEqualTo(Kind.UNKNOWN);
+    assertThat(diagnosisKind(ObservationScenario.withNodes("eu", "us").withoutPrimary()))
+        .isEqualTo(Kind.UNKNOWN);
   }
 
   @Test
   void healthyWhenAllStandbysStream() {
-    assertThat(kind(observationScenario)).isEqualTo(Kind.HEALTHY);
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.HEALTHY);
   }
 
   @Test
   void evidenceMentionsMissingStandbyForSingleNode() {
-    ObservationScenario alone = ObservationScenario.healthy("eu");
-    assertThat(ClusterDiagnoser.diagnose(alone.seen(), alone.nowNanos()).evidence())
+    ObservationScenario singleNode = ObservationScenario.healthy("eu");
+    assertThat(
+            ClusterDiagnoser.diagnose(singleNode.observations(), singleNode.nowNanos()).evidence())
         .isEqualTo("eu accepts writes and has no standby");
   }
 
   @Test
   void degradedWhenStandbyIsDisconnected() {
-    observationScenario.at(250).answers("us", disconnectedStandby("0/1000"));
+    observationScenario.at(250).responds("us", disconnectedStandby("0/1000"));
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.DEGRADED);
-    assertThat(diagnosis(observationScenario).evidence()).isEqualTo("not streaming: us");
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.DEGRADED);
+    assertThat(diagnose(observationScenario).evidence()).isEqualTo("not streaming: us");
   }
 
   @Test
   void degradedWhenStandbyIsDown() {
     observationScenario.at(250).fails("ap", FailureKind.REFUSED);
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.DEGRADED);
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.DEGRADED);
   }
 
   @Test
   void twoPrimariesWhenTwoNodesAcceptWrites() {
-    observationScenario.at(250).answers("us", primary("0/2000"));
+    observationScenario.at(250).responds("us", primary("0/2000"));
 
-    assertThat(diagnosis(observationScenario).kind()).isEqualTo(Kind.TWO_PRIMARIES);
-    assertThat(diagnosis(observationScenario).evidence()).contains("eu", "us");
+    assertThat(diagnose(observationScenario).kind()).isEqualTo(Kind.TWO_PRIMARIES);
+    assertThat(diagnose(observationScenario).evidence()).contains("eu", "us");
   }
 
   @Test
   void fencedNodeIsNotSecondPrimary() {
-    observationScenario.at(250).answers("us", readOnlyPrimary("0/2000"));
+    observationScenario.at(250).responds("us", readOnlyPrimary("0/2000"));
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.DEGRADED);
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.DEGRADED);
   }
 
   /** The password changed during its outage, or clients hold every connection slot. */
@@ -81,113 +83,119 @@ class ClusterDiagnoserTest {
       value = FailureKind.class,
       names = {"AUTHENTICATION", "NO_PASSWORD", "TOO_MANY_CONNECTIONS", "ERROR"})
   void twoPrimariesWhenFormerPrimaryRejectsConnections(FailureKind kind) {
-    observationScenario.at(250).fails("eu", FailureKind.REFUSED).answers("us", primary("0/2000"));
-    observationScenario.published("us").answers("ap", standbyOf("us", "0/2000"));
-    assertThat(kind(observationScenario)).isEqualTo(Kind.DEGRADED);
+    observationScenario.at(250).fails("eu", FailureKind.REFUSED).responds("us", primary("0/2000"));
+    observationScenario.withPrimary("us").responds("ap", standbyOf("us", "0/2000"));
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.DEGRADED);
 
-    observationScenario.at(500).fails("eu", kind).answers("us", primary("0/2000"));
+    observationScenario.at(500).fails("eu", kind).responds("us", primary("0/2000"));
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.TWO_PRIMARIES);
-    assertThat(diagnosis(observationScenario).evidence())
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.TWO_PRIMARIES);
+    assertThat(diagnose(observationScenario).evidence())
         .contains("former primary eu is running again", "may be accepting writes alongside us");
   }
 
   /** This instance started after the password changed, so it never probed the node successfully. */
   @Test
   void unobservedFormerPrimaryIsRecognizedFromRecords() {
-    ObservationScenario started =
-        ObservationScenario.of("eu", "us", "ap")
-            .published("us")
-            .answers("us", primary("0/2000"))
-            .answers("ap", standbyOf("us", "0/2000"))
+    ObservationScenario freshScenario =
+        ObservationScenario.withNodes("eu", "us", "ap")
+            .withPrimary("us")
+            .responds("us", primary("0/2000"))
+            .responds("ap", standbyOf("us", "0/2000"))
             .fails("eu", FailureKind.AUTHENTICATION);
-    assertThat(kind(started)).isEqualTo(Kind.DEGRADED);
+    assertThat(diagnosisKind(freshScenario)).isEqualTo(Kind.DEGRADED);
 
-    assertThat(kind(started.replaced("eu"))).isEqualTo(Kind.TWO_PRIMARIES);
+    assertThat(diagnosisKind(freshScenario.withFormerPrimary("eu"))).isEqualTo(Kind.TWO_PRIMARIES);
 
-    started.answers("eu", standbyOf("us", "0/2000")).fails("eu", FailureKind.AUTHENTICATION);
-    assertThat(kind(started)).as("it was seen as a standby since").isEqualTo(Kind.DEGRADED);
+    freshScenario.responds("eu", standbyOf("us", "0/2000")).fails("eu", FailureKind.AUTHENTICATION);
+    assertThat(diagnosisKind(freshScenario))
+        .as("it was seen as a standby since")
+        .isEqualTo(Kind.DEGRADED);
   }
 
   /** On Debian, all servers share this name, and each has its own pg_hba.conf. */
   @Test
   void rebuiltFormerPrimaryIsRecognizedByReceiverCount() {
     String name = "15/main";
-    observationScenario.at(250).answers("eu", reporting(name, primary("0/1000")));
-    observationScenario.at(300).published("us").fails("eu", FailureKind.AUTHENTICATION);
+    observationScenario.at(250).responds("eu", withReceiverName(name, primary("0/1000")));
+    observationScenario.at(300).withPrimary("us").fails("eu", FailureKind.AUTHENTICATION);
     observationScenario
-        .answers("us", reporting(name, primary("0/2000", sender(name, "async", null))))
-        .answers("ap", reporting(name, standbyOf("us", "0/2000")));
-    assertThat(kind(observationScenario)).as("only ap streams").isEqualTo(Kind.TWO_PRIMARIES);
+        .responds("us", withReceiverName(name, primary("0/2000", sender(name, "async", null))))
+        .responds("ap", withReceiverName(name, standbyOf("us", "0/2000")));
+    assertThat(diagnosisKind(observationScenario))
+        .as("only ap streams")
+        .isEqualTo(Kind.TWO_PRIMARIES);
 
-    Sender one = sender(name, "async", null);
-    observationScenario.at(500).answers("us", reporting(name, primary("0/2000", one, one)));
-    assertThat(kind(observationScenario)).isEqualTo(Kind.DEGRADED);
+    Sender walSender = sender(name, "async", null);
+    observationScenario
+        .at(500)
+        .responds("us", withReceiverName(name, primary("0/2000", walSender, walSender)));
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.DEGRADED);
 
     observationScenario.at(600).fails("eu", FailureKind.TOO_MANY_CONNECTIONS);
-    assertThat(kind(observationScenario))
+    assertThat(diagnosisKind(observationScenario))
         .as("the second receiver may be another server")
         .isEqualTo(Kind.TWO_PRIMARIES);
   }
 
   @Test
-  void deadEvenWhenAnotherNodeAcceptsWrites() {
-    observationScenario.at(250).answers("us", primary("0/900"));
-    observationScenario.at(500).answers("eu", primary("0/1000"));
-    observationScenario.at(510).fails("eu", FailureKind.REFUSED).answers("us", primary("0/900"));
-    observationScenario.at(520).answers("ap", disconnectedStandby("0/1000"));
+  void primaryIsDeadEvenWhenAnotherNodeAcceptsWrites() {
+    observationScenario.at(250).responds("us", primary("0/900"));
+    observationScenario.at(500).responds("eu", primary("0/1000"));
+    observationScenario.at(510).fails("eu", FailureKind.REFUSED).responds("us", primary("0/900"));
+    observationScenario.at(520).responds("ap", disconnectedStandby("0/1000"));
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
   }
 
   @Test
   void noPrimaryWhenPublishedPrimaryIsNotWritable() {
-    observationScenario.at(250).answers("eu", disconnectedStandby("0/1000"));
-    assertThat(kind(observationScenario)).isEqualTo(Kind.NO_PRIMARY);
+    observationScenario.at(250).responds("eu", disconnectedStandby("0/1000"));
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.NO_PRIMARY);
 
-    observationScenario.at(500).answers("eu", readOnlyPrimary("0/1000"));
-    assertThat(kind(observationScenario)).isEqualTo(Kind.NO_PRIMARY);
+    observationScenario.at(500).responds("eu", readOnlyPrimary("0/1000"));
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.NO_PRIMARY);
   }
 
   @Test
-  void namesUnpublishedWriter() {
-    observationScenario.unpublished();
+  void diagnosisNamesUnpublishedWritableNode() {
+    observationScenario.withoutPrimary();
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.NO_PRIMARY);
-    assertThat(diagnosis(observationScenario).primary())
-        .isEqualTo(observationScenario.seen("eu").node().id());
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.NO_PRIMARY);
+    assertThat(diagnose(observationScenario).primary())
+        .isEqualTo(observationScenario.observations("eu").node().id());
   }
 
   /** For example, a Patroni standby cluster that is declared on its own. */
   @Test
   void followingWhenStandbysHaveExternalUpstream() {
-    ObservationScenario standbys = ObservationScenario.of("eu", "us").unpublished().at(0);
-    standbys.answers("eu", standbyOf("other", "0/1000")).answers("us", standbyOf("eu", "0/1000"));
+    ObservationScenario standbys = ObservationScenario.withNodes("eu", "us").withoutPrimary().at(0);
+    standbys.responds("eu", standbyOf("other", "0/1000")).responds("us", standbyOf("eu", "0/1000"));
 
-    assertThat(kind(standbys)).isEqualTo(Kind.FOLLOWING);
-    assertThat(diagnosis(standbys).evidence())
+    assertThat(diagnosisKind(standbys)).isEqualTo(Kind.FOLLOWING);
+    assertThat(diagnose(standbys).evidence())
         .startsWith("replicating from a server outside this cluster: eu streams from other");
 
     standbys.at(250).fails("us", FailureKind.REFUSED);
-    assertThat(kind(standbys)).isEqualTo(Kind.FOLLOWING);
+    assertThat(diagnosisKind(standbys)).isEqualTo(Kind.FOLLOWING);
 
-    standbys.at(500).answers("eu", disconnectedStandby("0/1000"));
-    assertThat(kind(standbys)).isEqualTo(Kind.NO_PRIMARY);
+    standbys.at(500).responds("eu", disconnectedStandby("0/1000"));
+    assertThat(diagnosisKind(standbys)).isEqualTo(Kind.NO_PRIMARY);
   }
 
   @Test
   void noPrimaryWhenOnlyStandbysRespond() {
-    observationScenario.at(250).fails("eu", FailureKind.REFUSED).unpublished();
+    observationScenario.at(250).fails("eu", FailureKind.REFUSED).withoutPrimary();
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.NO_PRIMARY);
-    assertThat(diagnosis(observationScenario).primary()).isNull();
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.NO_PRIMARY);
+    assertThat(diagnose(observationScenario).primary()).isNull();
   }
 
   @Test
   void unknownWhenObservationsAreStale() {
-    observationScenario.at(observationScenario.seen().staleAfter().toMillis() + 1);
+    observationScenario.at(observationScenario.observations().staleAfter().toMillis() + 1);
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.UNKNOWN);
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.UNKNOWN);
   }
 
   @ParameterizedTest
@@ -203,9 +211,9 @@ class ClusterDiagnoserTest {
       })
   void rejectingWhenPrimaryReturnsError(FailureKind kind) {
     observationScenario.at(250).fails("eu", kind);
-    standbysAreCut(300);
+    disconnectStandbysAt(300);
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_REJECTING);
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_REJECTING);
   }
 
   @ParameterizedTest
@@ -214,9 +222,9 @@ class ClusterDiagnoserTest {
       names = {"CONNECTION_LOST", "NOT_POSTGRESQL", "UNTRUSTED"})
   void suspectedWhenFailureIsInconclusive(FailureKind kind) {
     observationScenario.at(250).fails("eu", kind);
-    standbysAreCut(300);
+    disconnectStandbysAt(300);
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
   }
 
   @ParameterizedTest
@@ -225,10 +233,10 @@ class ClusterDiagnoserTest {
       names = {"REFUSED", "RESET"})
   void deadImmediatelyWhenStoppedAndNoStandbyStreams(FailureKind kind) {
     observationScenario.at(250).fails("eu", kind);
-    standbysAreCut(251);
+    disconnectStandbysAt(251);
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
-    assertThat(diagnosis(observationScenario).evidence()).contains("eu", "us, ap");
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
+    assertThat(diagnose(observationScenario).evidence()).contains("eu", "us, ap");
   }
 
   @Test
@@ -237,10 +245,10 @@ class ClusterDiagnoserTest {
         .at(250)
         .fails("eu", FailureKind.REFUSED)
         .at(260)
-        .answers("us", disconnectedStandby("0/1"));
+        .responds("us", disconnectedStandby("0/1"));
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnosis(observationScenario).evidence())
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
+    assertThat(diagnose(observationScenario).evidence())
         .endsWith("waiting for confirmation from ap");
   }
 
@@ -249,14 +257,14 @@ class ClusterDiagnoserTest {
     observationScenario
         .at(250)
         .fails("eu", FailureKind.REFUSED)
-        .answers("ap", disconnectedStandby("0/1000"));
-    observationScenario.at(252).answers("us", standbyOf("eu", "0/1000"));
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnosis(observationScenario).evidence())
+        .responds("ap", disconnectedStandby("0/1000"));
+    observationScenario.at(252).responds("us", standbyOf("eu", "0/1000"));
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
+    assertThat(diagnose(observationScenario).evidence())
         .endsWith("still replicating to us; checking again");
 
-    observationScenario.at(254).answers("us", disconnectedStandby("0/1000"));
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
+    observationScenario.at(254).responds("us", disconnectedStandby("0/1000"));
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
   }
 
   @Test
@@ -265,18 +273,18 @@ class ClusterDiagnoserTest {
         .at(250)
         .fails("eu", FailureKind.REFUSED)
         .fails("ap", FailureKind.REFUSED)
-        .answers("us", disconnectedStandby("0/1"));
+        .responds("us", disconnectedStandby("0/1"));
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
   }
 
   @Test
   void unresponsivePrimaryIsSuspectedUntilTimeout() {
     observationScenario.at(0).fails("eu", FailureKind.TIMED_OUT);
-    standbysAreCut(499);
+    disconnectStandbysAt(499);
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnosis(observationScenario).evidence())
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
+    assertThat(diagnose(observationScenario).evidence())
         .contains("(for 499 ms; the timeout is 500 ms)");
   }
 
@@ -287,22 +295,22 @@ class ClusterDiagnoserTest {
       names = {"TIMED_OUT", "UNROUTABLE", "UNRESOLVED"})
   void deadAfterTimeoutWhenStandbysAlsoLostContact(FailureKind kind) {
     observationScenario.at(100).fails("eu", kind);
-    standbysAreCut(600);
+    disconnectStandbysAt(600);
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
   }
 
   @Test
   void suspectedWhileStandbyHasRecentMessage() {
     observationScenario.at(100).fails("eu", FailureKind.TIMED_OUT);
-    observationScenario.at(400).answers("us", standbyOf("eu", "0/2000"));
-    standbysAreCut(700);
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnosis(observationScenario).evidence())
+    observationScenario.at(400).responds("us", standbyOf("eu", "0/2000"));
+    disconnectStandbysAt(700);
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
+    assertThat(diagnose(observationScenario).evidence())
         .endsWith("a moment ago it was still replicating to us");
 
-    standbysAreCut(901);
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
+    disconnectStandbysAt(901);
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
   }
 
   @Test
@@ -312,9 +320,9 @@ class ClusterDiagnoserTest {
         .fails("eu", FailureKind.TIMED_OUT)
         .at(450)
         .fails("eu", FailureKind.TIMED_OUT);
-    standbysAreCut(501);
+    disconnectStandbysAt(501);
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
   }
 
   @ParameterizedTest
@@ -323,116 +331,114 @@ class ClusterDiagnoserTest {
       names = {"REFUSED", "RESET", "TIMED_OUT", "UNROUTABLE", "UNRESOLVED"})
   void unreachableWhileStandbyStillStreams(FailureKind kind) {
     observationScenario.at(100).fails("eu", kind);
-    observationScenario.at(700).answers("us", standbyOf("eu", "0/2000"));
-    observationScenario.answers("ap", disconnectedStandby("0/2000"));
+    observationScenario.at(700).responds("us", standbyOf("eu", "0/2000"));
+    observationScenario.responds("ap", disconnectedStandby("0/2000"));
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_UNREACHABLE);
-    assertThat(diagnosis(observationScenario).evidence()).endsWith("it is still replicating to us");
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_UNREACHABLE);
+    assertThat(diagnose(observationScenario).evidence()).endsWith("it is still replicating to us");
   }
 
   @Test
   void cascadingStandbyIsNotWitness() {
-    observationScenario.at(50).answers("ap", standbyOf("us", "0/1000"));
+    observationScenario.at(50).responds("ap", standbyOf("us", "0/1000"));
     observationScenario.at(250).fails("eu", FailureKind.REFUSED);
-    observationScenario.at(300).answers("us", disconnectedStandby("0/1000"));
-    observationScenario.answers("ap", standbyOf("us", "0/1000"));
+    observationScenario.at(300).responds("us", disconnectedStandby("0/1000"));
+    observationScenario.responds("ap", standbyOf("us", "0/1000"));
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
   }
 
   @Test
   void cascadingStandbyIsNotWitnessWhenItsUpstreamFails() {
-    observationScenario.at(50).answers("ap", standbyOf("us", "0/1000"));
+    observationScenario.at(50).responds("ap", standbyOf("us", "0/1000"));
     observationScenario.at(250).fails("eu", FailureKind.REFUSED).fails("us", FailureKind.REFUSED);
-    observationScenario.at(300).answers("ap", disconnectedStandby("0/1000"));
+    observationScenario.at(300).responds("ap", disconnectedStandby("0/1000"));
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
   }
 
   @Test
   void longDisconnectedStandbyIsNotWitness() {
-    observationScenario.at(50).answers("us", disconnectedStandby("0/1000"));
-    observationScenario.at(50).answers("ap", disconnectedStandby("0/1000"));
-    stillWell(10_060);
+    observationScenario.at(50).responds("us", disconnectedStandby("0/1000"));
+    observationScenario.at(50).responds("ap", disconnectedStandby("0/1000"));
+    primaryRespondsAt(10_060);
     observationScenario.at(10_061).fails("eu", FailureKind.REFUSED);
-    standbysAreCut(10_100);
+    disconnectStandbysAt(10_100);
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnosis(observationScenario).evidence())
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
+    assertThat(diagnose(observationScenario).evidence())
         .endsWith("no reachable standby was streaming from it");
   }
 
   @Test
   void onlyRecentlyStreamingStandbyConfirmsFailure() {
-    observationScenario.at(50).answers("us", disconnectedStandby("0/1000"));
-    stillWell(10_060);
-    observationScenario.at(10_060).answers("ap", standbyOf("eu", "0/1000"));
+    observationScenario.at(50).responds("us", disconnectedStandby("0/1000"));
+    primaryRespondsAt(10_060);
+    observationScenario.at(10_060).responds("ap", standbyOf("eu", "0/1000"));
     observationScenario.at(10_061).fails("eu", FailureKind.REFUSED);
-    standbysAreCut(10_100);
+    disconnectStandbysAt(10_100);
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
-    assertThat(diagnosis(observationScenario).evidence())
-        .endsWith("the failure is confirmed by ap");
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
+    assertThat(diagnose(observationScenario).evidence()).endsWith("the failure is confirmed by ap");
   }
 
   @Test
   void recentlyDisconnectedStandbyIsWitness() {
-    observationScenario.at(50).answers("us", disconnectedStandby("0/1000"));
-    observationScenario.at(50).answers("ap", disconnectedStandby("0/1000"));
-    stillWell(9_000);
+    observationScenario.at(50).responds("us", disconnectedStandby("0/1000"));
+    observationScenario.at(50).responds("ap", disconnectedStandby("0/1000"));
+    primaryRespondsAt(9_000);
     observationScenario.at(9_999).fails("eu", FailureKind.REFUSED);
-    standbysAreCut(10_100);
+    disconnectStandbysAt(10_100);
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
   }
 
   /** The instance was frozen for half a minute, during which the primary failed. */
   @Test
   void witnessesAreKeptAcrossInstanceStall() {
     observationScenario.at(30_000).fails("eu", FailureKind.REFUSED);
-    standbysAreCut(30_010);
+    disconnectStandbysAt(30_010);
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
   }
 
   /** It recovered from a crash for a while, and died again before any standby was back. */
   @Test
   void witnessesAreKeptAcrossBriefPrimaryReturn() {
     observationScenario.at(250).fails("eu", FailureKind.STARTING_UP);
-    standbysAreCut(260);
-    observationScenario.at(16_000).answers("eu", primary("0/1000"));
+    disconnectStandbysAt(260);
+    observationScenario.at(16_000).responds("eu", primary("0/1000"));
     observationScenario.at(17_000).fails("eu", FailureKind.REFUSED);
-    standbysAreCut(17_010);
+    disconnectStandbysAt(17_010);
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
   }
 
   /** They lost their stream ten minutes ago, for a reason of their own. */
   @Test
   void longFlappingLinkDoesNotKeepOldWitnesses() {
-    standbysAreCut(100);
+    disconnectStandbysAt(100);
     for (int second = 1; second <= 600; second += 5) {
       observationScenario.at(second * 1000).fails("eu", FailureKind.TIMED_OUT);
-      stillWell(second * 1000 + 250);
+      primaryRespondsAt(second * 1000 + 250);
     }
     observationScenario.at(601_000).fails("eu", FailureKind.REFUSED);
-    standbysAreCut(601_100);
+    disconnectStandbysAt(601_100);
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
   }
 
   /** The failover to node us saw ap streaming from it, and no probe has run since. */
   @Test
   void repointedStandbyIsWitnessBeforeNextProbe() {
     observationScenario.at(100).fails("eu", FailureKind.REFUSED);
-    standbysAreCut(20_000);
-    observationScenario.at(30_000).streams("ap", "us").published("us");
+    disconnectStandbysAt(20_000);
+    observationScenario.at(30_000).withStreaming("ap", "us").withPrimary("us");
     observationScenario.at(30_010).fails("us", FailureKind.REFUSED);
-    observationScenario.at(30_030).answers("ap", disconnectedStandby("0/1000"));
+    observationScenario.at(30_030).responds("ap", disconnectedStandby("0/1000"));
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
-    assertThat(diagnosis(observationScenario).evidence())
-        .endsWith("the failure is confirmed by ap");
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
+    assertThat(diagnose(observationScenario).evidence()).endsWith("the failure is confirmed by ap");
   }
 
   @Test
@@ -440,8 +446,10 @@ class ClusterDiagnoserTest {
     observationScenario.at(100).fails("eu", FailureKind.REFUSED);
     for (long ms = 200; ms < 60_000; ms += 5_000) {
       observationScenario.at(ms).fails("eu", FailureKind.REFUSED);
-      standbysAreCut(ms);
-      assertThat(kind(observationScenario)).as("after %s ms", ms).isEqualTo(Kind.PRIMARY_DEAD);
+      disconnectStandbysAt(ms);
+      assertThat(diagnosisKind(observationScenario))
+          .as("after %s ms", ms)
+          .isEqualTo(Kind.PRIMARY_DEAD);
     }
   }
 
@@ -450,10 +458,10 @@ class ClusterDiagnoserTest {
     observationScenario.at(250).fails("eu", FailureKind.REFUSED);
     observationScenario
         .at(300)
-        .answers("us", detachedStandby("0/1000"))
-        .answers("ap", detachedStandby("0/1000"));
+        .responds("us", detachedStandby("0/1000"))
+        .responds("ap", detachedStandby("0/1000"));
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
   }
 
   @Test
@@ -467,13 +475,13 @@ class ClusterDiagnoserTest {
         .fails("eu", FailureKind.STARTING_UP)
         .at(5_100)
         .fails("eu", FailureKind.RESET);
-    standbysAreCut(5_499);
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnosis(observationScenario).evidence())
+    disconnectStandbysAt(5_499);
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
+    assertThat(diagnose(observationScenario).evidence())
         .endsWith("it responded a moment ago, checking again");
 
     observationScenario.at(5_501).fails("eu", FailureKind.RESET);
-    assertThat(kind(observationScenario))
+    assertThat(diagnosisKind(observationScenario))
         .as("beyond the silence limit")
         .isEqualTo(Kind.PRIMARY_DEAD);
   }
@@ -485,9 +493,9 @@ class ClusterDiagnoserTest {
         .fails("eu", FailureKind.STARTING_UP)
         .at(260)
         .fails("eu", FailureKind.REFUSED);
-    standbysAreCut(270);
+    disconnectStandbysAt(270);
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
   }
 
   /** A server in crash recovery on a busy host may take seconds to say so again. */
@@ -502,13 +510,13 @@ class ClusterDiagnoserTest {
         .fails("eu", FailureKind.STARTING_UP)
         .at(4_100)
         .fails("eu", FailureKind.TIMED_OUT);
-    standbysAreCut(7_000);
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnosis(observationScenario).evidence())
+    disconnectStandbysAt(7_000);
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
+    assertThat(diagnose(observationScenario).evidence())
         .endsWith("it returned an error a moment ago, so it may still be running");
 
     observationScenario.at(7_001).fails("eu", FailureKind.TIMED_OUT);
-    assertThat(kind(observationScenario))
+    assertThat(diagnosisKind(observationScenario))
         .as("five seconds after the error")
         .isEqualTo(Kind.PRIMARY_DEAD);
   }
@@ -519,15 +527,15 @@ class ClusterDiagnoserTest {
         .at(250)
         .fails("eu", FailureKind.STARTING_UP)
         .at(300)
-        .answers("eu", primary("0/1000"));
+        .responds("eu", primary("0/1000"));
     observationScenario
         .at(310)
-        .answers("us", standbyOf("eu", "0/1000"))
-        .answers("ap", standbyOf("eu", "0/1000"));
+        .responds("us", standbyOf("eu", "0/1000"))
+        .responds("ap", standbyOf("eu", "0/1000"));
     observationScenario.at(320).fails("eu", FailureKind.RESET);
-    standbysAreCut(330);
+    disconnectStandbysAt(330);
 
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
   }
 
   @Test
@@ -535,14 +543,14 @@ class ClusterDiagnoserTest {
     observationScenario
         .at(250)
         .fails("eu", FailureKind.REFUSED)
-        .answers("ap", disconnectedStandby("0/1000"));
-    observationScenario.at(260).answers("us", connectingStandby("0/1000"));
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnosis(observationScenario).evidence())
+        .responds("ap", disconnectedStandby("0/1000"));
+    observationScenario.at(260).responds("us", connectingStandby("0/1000"));
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
+    assertThat(diagnose(observationScenario).evidence())
         .endsWith("standbys trying to reconnect: us");
 
-    observationScenario.at(262).answers("us", disconnectedStandby("0/1000"));
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
+    observationScenario.at(262).responds("us", disconnectedStandby("0/1000"));
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
   }
 
   @Test
@@ -550,49 +558,53 @@ class ClusterDiagnoserTest {
     observationScenario
         .at(250)
         .fails("eu", FailureKind.REFUSED)
-        .answers("ap", disconnectedStandby("0/1000"));
-    observationScenario.at(749).answers("us", connectingStandby("0/1000"));
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
+        .responds("ap", disconnectedStandby("0/1000"));
+    observationScenario.at(749).responds("us", connectingStandby("0/1000"));
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_SUSPECTED);
 
-    observationScenario.at(750).answers("us", connectingStandby("0/1000"));
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
+    observationScenario.at(750).responds("us", connectingStandby("0/1000"));
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
   }
 
   @ParameterizedTest(name = "clocks {0} h apart")
   @ValueSource(longs = {-1, 0, 1})
   void clockJumpsDoNotAffectDiagnosis(long hours) {
-    Duration jump = Duration.ofHours(hours);
-    Instant message = Instant.EPOCH.plus(jump);
-    observationScenario.at(0).answers("us", standbyOf("eu", Duration.ZERO, Instant.EPOCH));
+    Duration clockJump = Duration.ofHours(hours);
+    Instant message = Instant.EPOCH.plus(clockJump);
+    observationScenario.at(0).responds("us", standbyOf("eu", Duration.ZERO, Instant.EPOCH));
     observationScenario
         .at(90)
-        .answers("us", standbyOf("eu", Duration.ofMillis(20).minus(jump), message));
+        .responds("us", standbyOf("eu", Duration.ofMillis(20).minus(clockJump), message));
     observationScenario
         .at(100)
         .fails("eu", FailureKind.TIMED_OUT)
         .fails("ap", FailureKind.TIMED_OUT);
     observationScenario
         .at(400)
-        .answers("us", standbyOf("eu", Duration.ofMillis(330).minus(jump), message));
-    observationScenario.at(599).answers("us", disconnectedStandby("0/1000"));
-    assertThat(kind(observationScenario)).as("before the limit").isEqualTo(Kind.PRIMARY_SUSPECTED);
+        .responds("us", standbyOf("eu", Duration.ofMillis(330).minus(clockJump), message));
+    observationScenario.at(599).responds("us", disconnectedStandby("0/1000"));
+    assertThat(diagnosisKind(observationScenario))
+        .as("before the limit")
+        .isEqualTo(Kind.PRIMARY_SUSPECTED);
 
-    observationScenario.at(600).answers("us", disconnectedStandby("0/1000"));
+    observationScenario.at(600).responds("us", disconnectedStandby("0/1000"));
 
-    assertThat(kind(observationScenario)).as("at the limit").isEqualTo(Kind.PRIMARY_DEAD);
+    assertThat(diagnosisKind(observationScenario)).as("at the limit").isEqualTo(Kind.PRIMARY_DEAD);
   }
 
-  private void stillWell(long ms) {
-    observationScenario.at(ms).answers("eu", primary("0/1000"));
+  private void primaryRespondsAt(long ms) {
+    observationScenario.at(ms).responds("eu", primary("0/1000"));
   }
 
   @ParameterizedTest
   @EnumSource(value = FailureKind.class, names = "DATA_MISSING", mode = Mode.EXCLUDE)
   void neverDeadWhileReachableStandbyStreams(FailureKind kind) {
     for (long ms = 1; ms < 10_000; ms += 333) {
-      observationScenario.at(ms).fails("eu", kind).answers("us", disconnectedStandby("0/1000"));
-      observationScenario.answers("ap", standbyOf("eu", "0/1000", Duration.ofMinutes(1)));
-      assertThat(kind(observationScenario)).as("after %s ms", ms).isNotEqualTo(Kind.PRIMARY_DEAD);
+      observationScenario.at(ms).fails("eu", kind).responds("us", disconnectedStandby("0/1000"));
+      observationScenario.responds("ap", standbyOf("eu", "0/1000", Duration.ofMinutes(1)));
+      assertThat(diagnosisKind(observationScenario))
+          .as("after %s ms", ms)
+          .isNotEqualTo(Kind.PRIMARY_DEAD);
     }
   }
 
@@ -605,7 +617,9 @@ class ClusterDiagnoserTest {
           .fails("eu", kind)
           .fails("us", kind)
           .fails("ap", FailureKind.TIMED_OUT);
-      assertThat(kind(observationScenario)).as("after %s ms", ms).isNotEqualTo(Kind.PRIMARY_DEAD);
+      assertThat(diagnosisKind(observationScenario))
+          .as("after %s ms", ms)
+          .isNotEqualTo(Kind.PRIMARY_DEAD);
     }
   }
 
@@ -614,26 +628,27 @@ class ClusterDiagnoserTest {
   void neverDeadWithoutStandbyResponseSinceFailure(FailureKind kind) {
     observationScenario
         .at(100)
-        .answers("us", disconnectedStandby("0/1000"))
-        .answers("ap", disconnectedStandby("0/1000"))
+        .responds("us", disconnectedStandby("0/1000"))
+        .responds("ap", disconnectedStandby("0/1000"))
         .at(101)
         .fails("eu", kind)
         .at(2_000);
 
-    assertThat(kind(observationScenario)).isNotEqualTo(Kind.PRIMARY_DEAD);
+    assertThat(diagnosisKind(observationScenario)).isNotEqualTo(Kind.PRIMARY_DEAD);
   }
 
-  private void standbysAreCut(long ms) {
-    observationScenario.at(ms).answers("us", disconnectedStandby("0/1000"));
-    observationScenario.answers("ap", disconnectedStandby("0/1000"));
+  private void disconnectStandbysAt(long ms) {
+    observationScenario.at(ms).responds("us", disconnectedStandby("0/1000"));
+    observationScenario.responds("ap", disconnectedStandby("0/1000"));
   }
 
-  private static Kind kind(ObservationScenario observationScenario) {
-    return diagnosis(observationScenario).kind();
+  private static Kind diagnosisKind(ObservationScenario observationScenario) {
+    return diagnose(observationScenario).kind();
   }
 
-  private static Diagnosis diagnosis(ObservationScenario observationScenario) {
-    return ClusterDiagnoser.diagnose(observationScenario.seen(), observationScenario.nowNanos());
+  private static Diagnosis diagnose(ObservationScenario observationScenario) {
+    return ClusterDiagnoser.diagnose(
+        observationScenario.observations(), observationScenario.nowNanos());
   }
 
   @Test
@@ -641,7 +656,7 @@ class ClusterDiagnoserTest {
     observationScenario
         .at(1)
         .fails("eu", FailureKind.DATA_MISSING)
-        .answers("us", standbyOf("eu", "0/1000"));
-    assertThat(kind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
+        .responds("us", standbyOf("eu", "0/1000"));
+    assertThat(diagnosisKind(observationScenario)).isEqualTo(Kind.PRIMARY_DEAD);
   }
 }

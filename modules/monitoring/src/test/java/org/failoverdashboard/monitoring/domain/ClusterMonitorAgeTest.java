@@ -17,50 +17,52 @@ class ClusterMonitorAgeTest {
 
   @Test
   void freshHealthyClusterNeedsNoReevaluation() {
-    observationScenario.checked("eu", new WriteCheck.Accepted(Duration.ofMillis(2)));
+    observationScenario.withWriteCheck("eu", new WriteCheck.Accepted(Duration.ofMillis(2)));
 
-    assertThat(ages(0)).isFalse();
-    assertThat(ages(1_500)).isFalse();
+    assertThat(needsReevaluationAt(0)).isFalse();
+    assertThat(needsReevaluationAt(1_500)).isFalse();
   }
 
   @Test
   void oldObservationNeedsReevaluation() {
-    observationScenario.at(1_000).answers("eu", primary("0/1000"));
+    observationScenario.at(1_000).responds("eu", primary("0/1000"));
 
-    assertThat(ages(1_501)).isTrue();
+    assertThat(needsReevaluationAt(1_501)).isTrue();
   }
 
   @Test
   void unresponsiveNodeNeedsReevaluation() {
     observationScenario.at(100).fails("us", FailureKind.TIMED_OUT);
 
-    assertThat(ages(100)).isTrue();
+    assertThat(needsReevaluationAt(100)).isTrue();
   }
 
   @Test
   void unprobedNodeNeedsReevaluation() {
-    assertThat(ClusterMonitor.needsReevaluation(ObservationScenario.of("eu").seen(), 0)).isTrue();
+    assertThat(
+            ClusterMonitor.needsReevaluation(ObservationScenario.withNodes("eu").observations(), 0))
+        .isTrue();
   }
 
   @Test
   void stuckWriteNeedsReevaluation() {
-    observationScenario.checked("eu", new WriteCheck.Stuck("IO/WALSync"));
+    observationScenario.withWriteCheck("eu", new WriteCheck.Stuck("IO/WALSync"));
 
-    assertThat(ages(100)).isTrue();
+    assertThat(needsReevaluationAt(100)).isTrue();
   }
 
   @Test
   void waitingCommitsNeedReevaluation() {
     observationScenario
         .at(100)
-        .answers("eu", synchronousPrimary("0/1000", "ANY 1 (us)", sender("us", "async", null)));
+        .responds("eu", synchronousPrimary("0/1000", "ANY 1 (us)", sender("us", "async", null)));
 
-    assertThat(ages(100)).isTrue();
+    assertThat(needsReevaluationAt(100)).isTrue();
   }
 
-  private boolean ages(long ms) {
+  private boolean needsReevaluationAt(long ms) {
     observationScenario.at(ms);
     return ClusterMonitor.needsReevaluation(
-        observationScenario.seen(), observationScenario.nowNanos());
+        observationScenario.observations(), observationScenario.nowNanos());
   }
 }

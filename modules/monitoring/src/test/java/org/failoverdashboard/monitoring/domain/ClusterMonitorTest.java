@@ -35,55 +35,57 @@ class ClusterMonitorTest {
   private final SystemTime time = new SystemTime();
   private final Cluster cluster = ObservationScenario.cluster("eu");
   private final Slow slow = new Slow();
-  private final ClusterMonitor watch = new ClusterMonitor(cluster, slow, time);
+  private final ClusterMonitor clusterMonitor = new ClusterMonitor(cluster, slow, time);
 
   @BeforeEach
-  void somethingIsBeingAnnounced() throws InterruptedException {
-    Thread.ofVirtual().start(() -> watch.observed(answeredTwoSecondsAgo()));
-    assertThat(slow.listening.await(10, TimeUnit.SECONDS)).isTrue();
+  void blockListener() throws InterruptedException {
+    Thread.ofVirtual().start(() -> clusterMonitor.observed(successTwoSecondsAgo()));
+    assertThat(slow.entered.await(10, TimeUnit.SECONDS)).isTrue();
   }
 
   @AfterEach
-  void end() {
-    slow.mayGoOn.countDown();
+  void releaseListener() {
+    slow.release.countDown();
   }
 
   @Test
   void readersAreNotBlockedBySlowListener() {
-    assertThat(watch.view().diagnosis().kind()).isEqualTo(Diagnosis.Kind.HEALTHY);
-    assertThat(watch.current().diagnosis().kind()).isEqualTo(Diagnosis.Kind.HEALTHY);
-    assertThat(watch.observations().cluster()).isEqualTo(cluster);
+    assertThat(clusterMonitor.view().diagnosis().kind()).isEqualTo(Diagnosis.Kind.HEALTHY);
+    assertThat(clusterMonitor.current().diagnosis().kind()).isEqualTo(Diagnosis.Kind.HEALTHY);
+    assertThat(clusterMonitor.observations().cluster()).isEqualTo(cluster);
   }
 
   @Test
   void reevaluationIsNotBlockedBySlowListener() {
-    assertThat(ClusterMonitor.needsReevaluation(watch.observations(), time.nanoTime())).isTrue();
+    assertThat(ClusterMonitor.needsReevaluation(clusterMonitor.observations(), time.nanoTime()))
+        .isTrue();
 
-    watch.reevaluate();
-    watch.changed(cluster);
+    clusterMonitor.reevaluate();
+    clusterMonitor.changed(cluster);
 
-    assertThat(slow.mayGoOn.getCount()).isEqualTo(1);
+    assertThat(slow.release.getCount()).isEqualTo(1);
   }
 
   @Test
   void unchangedViewIsNotPublishedWhilePrimaryResponds() {
-    AtomicInteger told = new AtomicInteger();
-    ClusterMonitor quick = new ClusterMonitor(cluster, counting(told), time);
-    quick.observed(answeredTwoSecondsAgo());
-    assertThat(ClusterMonitor.needsReevaluation(quick.observations(), time.nanoTime())).isTrue();
+    AtomicInteger notifications = new AtomicInteger();
+    ClusterMonitor fastMonitor = new ClusterMonitor(cluster, countingListener(notifications), time);
+    fastMonitor.observed(successTwoSecondsAgo());
+    assertThat(ClusterMonitor.needsReevaluation(fastMonitor.observations(), time.nanoTime()))
+        .isTrue();
 
-    quick.reevaluate();
-    assertThat(told).hasValue(1);
+    fastMonitor.reevaluate();
+    assertThat(notifications).hasValue(1);
 
-    quick.observed(failedTwoSecondsAgo());
-    quick.reevaluate();
-    assertThat(told).as("an outage is re-evaluated as time passes").hasValue(3);
+    fastMonitor.observed(failureTwoSecondsAgo());
+    fastMonitor.reevaluate();
+    assertThat(notifications).as("an outage is re-evaluated as time passes").hasValue(3);
   }
 
   @Test
   void viewIsTimestampedBeforeListenersRun() {
     ManualTime manual = new ManualTime();
-    Instant known = manual.now();
+    Instant observedAt = manual.now();
     List<ClusterViewChanged> told = new ArrayList<>();
     var events =
         new ClusterMonitor.Events(
@@ -92,26 +94,29 @@ class ClusterMonitorTest {
             _ -> {},
             new StateChangeEvents("fra-1", UUID::randomUUID, manual));
 
-    new ClusterMonitor(cluster, events, manual).observed(answeredTwoSecondsAgo());
+    new ClusterMonitor(cluster, events, manual).observed(successTwoSecondsAgo());
 
-    assertThat(told).extracting(ClusterViewChanged::at).containsExactly(known);
+    assertThat(told).extracting(ClusterViewChanged::at).containsExactly(observedAt);
   }
 
   /** A cluster that was imported paused has no published primary until it is resumed. */
   @Test
   void newPausedClusterRoutesToItsOnlyWriter() {
-    Cluster added = ObservationScenario.of("eu").unpublished().paused().seen().cluster();
-    ClusterMonitor quick = new ClusterMonitor(added, counting(new AtomicInteger()), time);
-    assertThat(quick.view().successor()).isNull();
+    Cluster newCluster =
+        ObservationScenario.withNodes("eu").withoutPrimary().paused().observations().cluster();
+    ClusterMonitor fastMonitor =
+        new ClusterMonitor(newCluster, countingListener(new AtomicInteger()), time);
+    assertThat(fastMonitor.view().successor()).isNull();
 
-    quick.observed(answeredTwoSecondsAgo());
-    assertThat(quick.view().successor()).isEqualTo(added.nodes().getFirst().id());
+    fastMonitor.observed(successTwoSecondsAgo());
+    assertThat(fastMonitor.view().successor()).isEqualTo(newCluster.nodes().getFirst().id());
   }
 
   @Test
   void reusesHealthyDiagnosisUntilTheProbeIsStale() {
     ManualTime clock = new ManualTime();
-    ClusterMonitor monitor = new ClusterMonitor(cluster, counting(new AtomicInteger()), clock);
+    ClusterMonitor monitor =
+        new ClusterMonitor(cluster, countingListener(new AtomicInteger()), clock);
     monitor.observed(
         new Observation(
             cluster.nodes().getFirst().id(),
@@ -127,11 +132,11 @@ class ClusterMonitorTest {
     assertThat(monitor.current().diagnosis().kind()).isEqualTo(Diagnosis.Kind.UNKNOWN);
   }
 
-  private Observation answeredTwoSecondsAgo() {
+  private Observation successTwoSecondsAgo() {
     return observation(new ProbeResult.Answered(ServerStates.primary("0/1000")));
   }
 
-  private Observation failedTwoSecondsAgo() {
+  private Observation failureTwoSecondsAgo() {
     return observation(new ProbeResult.Failed(FailureKind.TIMED_OUT, "no answer"));
   }
 
@@ -144,11 +149,11 @@ class ClusterMonitorTest {
         result);
   }
 
-  private static MonitoringListener counting(AtomicInteger told) {
+  private static MonitoringListener countingListener(AtomicInteger notifications) {
     return new MonitoringListener() {
       @Override
       public void observed(ClusterObserved observed) {
-        told.incrementAndGet();
+        notifications.incrementAndGet();
       }
 
       @Override
@@ -157,14 +162,14 @@ class ClusterMonitorTest {
   }
 
   private static final class Slow implements MonitoringListener {
-    final CountDownLatch listening = new CountDownLatch(1);
-    final CountDownLatch mayGoOn = new CountDownLatch(1);
+    final CountDownLatch entered = new CountDownLatch(1);
+    final CountDownLatch release = new CountDownLatch(1);
 
     @Override
     public void observed(ClusterObserved observed) {
-      listening.countDown();
+      entered.countDown();
       try {
-        mayGoOn.await();
+        release.await();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }

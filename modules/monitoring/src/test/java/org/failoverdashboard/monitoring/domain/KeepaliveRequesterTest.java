@@ -21,194 +21,196 @@ import org.junit.jupiter.api.Test;
 class KeepaliveRequesterTest {
   private final ManualTime time = new ManualTime();
   private final Standby standby = new Standby();
-  private final KeepaliveRequester timeouts = new KeepaliveRequester(standby, time);
+  private final KeepaliveRequester requester = new KeepaliveRequester(standby, time);
 
   @Test
   void restoresSettingAtOnceAndReloadsWhenPrimaryResponds() throws Exception {
-    standby.written = "30s";
+    standby.writtenValue = "30s";
 
-    timeouts.observed(silent());
-    standby.doAll();
-    assertThat(standby.written).isEqualTo("30s");
-    assertThat(standby.read).isEqualTo("1000000us");
+    requester.observed(withUnresponsivePrimary());
+    standby.runPendingTasks();
+    assertThat(standby.writtenValue).isEqualTo("30s");
+    assertThat(standby.activeValue).isEqualTo("1000000us");
 
-    timeouts.observed(healthy());
-    standby.doAll();
-    assertThat(standby.read).isEqualTo("30s");
+    requester.observed(healthy());
+    standby.runPendingTasks();
+    assertThat(standby.activeValue).isEqualTo("30s");
   }
 
   /** Otherwise the receiver would exit without requesting a keepalive. */
   @Test
   void addsLastMessageAgeBeforePostgres16() throws Exception {
     ObservationScenario observationScenario = ObservationScenario.healthy("eu", "us").at(1_900);
-    standby.says = standbyOf("eu", "0/1000", Duration.ofSeconds(7), 150_020);
-    timeouts.observed(silent(observationScenario.answers("us", standby.says)));
-    standby.doAll();
+    standby.probeState = standbyOf("eu", "0/1000", Duration.ofSeconds(7), 150_020);
+    requester.observed(
+        withUnresponsivePrimary(observationScenario.responds("us", standby.probeState)));
+    standby.runPendingTasks();
 
-    assertThat(standby.read).isEqualTo("8200000us");
+    assertThat(standby.activeValue).isEqualTo("8200000us");
   }
 
   /** The reload arrives three round trips later. */
   @Test
   void addsNetworkDelayForDistantStandby() throws Exception {
     ObservationScenario observationScenario = ObservationScenario.healthy("eu", "us").at(1_900);
-    standby.says = standbyOf("eu", "0/1000", Duration.ofSeconds(7), 150_020);
-    standby.away = Duration.ofMillis(200);
-    timeouts.observed(silent(observationScenario.answers("us", standby.says)));
-    standby.doAll();
+    standby.probeState = standbyOf("eu", "0/1000", Duration.ofSeconds(7), 150_020);
+    standby.roundTrip = Duration.ofMillis(200);
+    requester.observed(
+        withUnresponsivePrimary(observationScenario.responds("us", standby.probeState)));
+    standby.runPendingTasks();
 
-    assertThat(standby.read).isEqualTo("8800000us");
+    assertThat(standby.activeValue).isEqualTo("8800000us");
   }
 
   @Test
   void detectsReceiverExitWithinMilliseconds() throws Exception {
-    ClusterObservations silent = silent();
-    long asked = time.nanoTime();
-    standby.says = standbyOf("eu", "0/1000", Duration.ofSeconds(7), 180_000);
-    standby.endsAt = asked + Duration.ofMillis(1_004).toNanos();
+    ClusterObservations observations = withUnresponsivePrimary();
+    long startNanos = time.nanoTime();
+    standby.probeState = standbyOf("eu", "0/1000", Duration.ofSeconds(7), 180_000);
+    standby.receiverExitNanos = startNanos + Duration.ofMillis(1_004).toNanos();
 
-    timeouts.observed(silent);
-    standby.doAll();
+    requester.observed(observations);
+    standby.runPendingTasks();
 
-    assertThat(Duration.ofNanos(time.nanoTime() - asked)).hasMillis(1_006);
+    assertThat(Duration.ofNanos(time.nanoTime() - startNanos)).hasMillis(1_006);
   }
 
   @Test
   void removesValueLeftByStoppedInstance() throws Exception {
-    standby.written = "3500000us";
+    standby.writtenValue = "3500000us";
 
-    timeouts.observed(silent());
-    standby.doAll();
+    requester.observed(withUnresponsivePrimary());
+    standby.runPendingTasks();
 
-    assertThat(standby.written).isNull();
+    assertThat(standby.writtenValue).isNull();
   }
 
   /** Only the other instance knows the original value. */
   @Test
-  void doesNotRepeatACheckThatEndedTheStream() throws Exception {
-    standby.written = "1000000us";
-    standby.putBack = "5min";
-    standby.says = connectingStandby("0/1000");
+  void doesNotRepeatKeepaliveThatEndedReplication() throws Exception {
+    standby.writtenValue = "1000000us";
+    standby.restoredValue = "5min";
+    standby.probeState = connectingStandby("0/1000");
 
-    timeouts.observed(silent());
-    standby.doAll();
+    requester.observed(withUnresponsivePrimary());
+    standby.runPendingTasks();
 
-    assertThat(standby.read).isNull();
+    assertThat(standby.activeValue).isNull();
   }
 
   @Test
   void keepsValueRestoredByAnotherInstance() throws Exception {
-    standby.written = "1000000us";
-    standby.putBack = "5min";
+    standby.writtenValue = "1000000us";
+    standby.restoredValue = "5min";
 
-    timeouts.observed(silent());
-    standby.doAll();
+    requester.observed(withUnresponsivePrimary());
+    standby.runPendingTasks();
 
-    assertThat(standby.written).isEqualTo("5min");
+    assertThat(standby.writtenValue).isEqualTo("5min");
   }
 
   @Test
   void retriesFailedRestoreWhenPrimaryResponds() throws Exception {
-    standby.written = "30s";
-    standby.goneAfterReload = true;
+    standby.writtenValue = "30s";
+    standby.unreachableAfterReload = true;
 
-    timeouts.observed(silent());
-    standby.doAll();
-    assertThat(standby.written).isEqualTo("1000000us");
+    requester.observed(withUnresponsivePrimary());
+    standby.runPendingTasks();
+    assertThat(standby.writtenValue).isEqualTo("1000000us");
 
-    standby.goneAfterReload = false;
-    standby.gone = false;
-    timeouts.observed(healthy());
-    standby.doAll();
-    assertThat(standby.written).isEqualTo("30s");
-    assertThat(standby.read).isEqualTo("30s");
+    standby.unreachableAfterReload = false;
+    standby.unreachable = false;
+    requester.observed(healthy());
+    standby.runPendingTasks();
+    assertThat(standby.writtenValue).isEqualTo("30s");
+    assertThat(standby.activeValue).isEqualTo("30s");
   }
 
   @Test
   void changesNothingInExternallyManagedCluster() throws Exception {
-    ClusterId cluster = silent().cluster().id();
+    ClusterId cluster = withUnresponsivePrimary().cluster().id();
 
-    timeouts.setExternallyManaged(cluster, true);
-    timeouts.observed(silent());
-    standby.doAll();
-    assertThat(standby.read).isNull();
+    requester.setExternallyManaged(cluster, true);
+    requester.observed(withUnresponsivePrimary());
+    standby.runPendingTasks();
+    assertThat(standby.activeValue).isNull();
 
-    timeouts.setExternallyManaged(cluster, false);
-    timeouts.observed(silent());
-    standby.doAll();
-    assertThat(standby.read).isEqualTo("1000000us");
+    requester.setExternallyManaged(cluster, false);
+    requester.observed(withUnresponsivePrimary());
+    standby.runPendingTasks();
+    assertThat(standby.activeValue).isEqualTo("1000000us");
   }
 
   private static ClusterObservations healthy() {
-    return ObservationScenario.healthy("eu", "us").seen();
+    return ObservationScenario.healthy("eu", "us").observations();
   }
 
-  private ClusterObservations silent() {
-    return silent(ObservationScenario.healthy("eu", "us"));
+  private ClusterObservations withUnresponsivePrimary() {
+    return withUnresponsivePrimary(ObservationScenario.healthy("eu", "us"));
   }
 
-  private ClusterObservations silent(ObservationScenario observationScenario) {
+  private ClusterObservations withUnresponsivePrimary(ObservationScenario observationScenario) {
     observationScenario.at(2_000).fails("eu", FailureKind.TIMED_OUT);
     time.pass(Duration.ofNanos(observationScenario.nowNanos() - time.nanoTime()));
-    return observationScenario.seen();
+    return observationScenario.observations();
   }
 
   /** The only standby of the cluster; nothing reaches it from its primary. */
   private final class Standby implements KeepaliveRequester.Standbys {
     private final Deque<KeepaliveRequester.Task> tasks = new ArrayDeque<>();
-    private @Nullable String written;
-    private @Nullable String read;
+    private @Nullable String writtenValue;
+    private @Nullable String activeValue;
 
     /** The value that another instance restores at the next probe. */
-    private @Nullable String putBack;
+    private @Nullable String restoredValue;
 
-    private boolean gone;
-    private boolean goneAfterReload;
-    private @Nullable ServerState says;
-    private Duration away = Duration.ZERO;
-    private long endsAt = Long.MAX_VALUE;
+    private boolean unreachable;
+    private boolean unreachableAfterReload;
+    private @Nullable ServerState probeState;
+    private Duration roundTrip = Duration.ZERO;
+    private long receiverExitNanos = Long.MAX_VALUE;
 
-    void doAll() throws InterruptedException {
+    void runPendingTasks() throws InterruptedException {
       while (!tasks.isEmpty()) {
         try {
           tasks.remove().run();
-        } catch (NodeException told) {
-          assertThat(gone).isTrue();
+        } catch (NodeException ignored) {
+          assertThat(unreachable).isTrue();
         }
       }
     }
 
-    private void answer() throws NodeException {
-      if (gone) {
+    private void requireReachable() throws NodeException {
+      if (unreachable) {
         throw new NodeException(FailureKind.TIMED_OUT, "gone");
       }
     }
 
     @Override
     public @Nullable String timeout(Node standby) throws NodeException {
-      answer();
-      return written;
+      requireReachable();
+      return writtenValue;
     }
 
     @Override
     public void timeout(Node standby, @Nullable String setting) throws NodeException {
-      answer();
-      written = setting;
+      requireReachable();
+      writtenValue = setting;
     }
 
     @Override
     public void reload(Node standby) throws NodeException {
-      answer();
-      read = written;
-      gone = goneAfterReload;
+      requireReachable();
+      activeValue = writtenValue;
+      unreachable = unreachableAfterReload;
     }
 
     @Override
     public Optional<ServerState> probe(ClusterId cluster, Node standby) {
-      time.pass(away);
-      written = putBack == null ? written : putBack;
-      putBack = null;
-      return Optional.ofNullable(says).filter(_ -> time.nanoTime() < endsAt);
+      time.pass(roundTrip);
+      writtenValue = restoredValue == null ? writtenValue : restoredValue;
+      restoredValue = null;
+      return Optional.ofNullable(probeState).filter(_ -> time.nanoTime() < receiverExitNanos);
     }
 
     @Override

@@ -20,13 +20,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeMonitorTest {
-  private static final Duration LOOK = Duration.ofMillis(20);
+  private static final Duration PROBE_DURATION = Duration.ofMillis(20);
 
-  private final Deque<FailureKind> connects = new ArrayDeque<>();
-  private final Deque<FailureKind> ends = new ArrayDeque<>();
-  private final List<String> seen = new ArrayList<>();
+  private final Deque<FailureKind> connectFailures = new ArrayDeque<>();
+  private final Deque<FailureKind> disconnects = new ArrayDeque<>();
+  private final List<String> results = new ArrayList<>();
   private final ManualTime time = new ManualTime();
-  private final long begun = time.nanoTime();
+  private final long startNanos = time.nanoTime();
 
   @ParameterizedTest
   @CsvSource({
@@ -38,96 +38,100 @@ class NodeMonitorTest {
     "ERROR, ERROR",
     "TOO_MANY_CONNECTIONS, TOO_MANY_CONNECTIONS"
   })
-  void reportsLostConnectionAndReconnectsImmediately(FailureKind end, FailureKind told) {
-    ends.add(end);
+  void reportsLostConnectionAndReconnectsImmediately(FailureKind end, FailureKind expectedKind) {
+    disconnects.add(end);
 
-    watch();
+    runMonitor();
 
-    assertThat(seen).startsWith("answered at 0", told + " at 20", "answered at 20");
+    assertThat(results).startsWith("answered at 0", expectedKind + " at 20", "answered at 20");
   }
 
   @Test
   void timeoutIsDatedAtProbeStart() {
-    ends.add(FailureKind.TIMED_OUT);
+    disconnects.add(FailureKind.TIMED_OUT);
 
-    watch();
+    runMonitor();
 
-    assertThat(seen).startsWith("answered at 0", "TIMED_OUT at 0");
+    assertThat(results).startsWith("answered at 0", "TIMED_OUT at 0");
   }
 
   @Test
   void retriesOnceWhenNewConnectionIsReset() {
-    connects.add(FailureKind.RESET);
-    watch();
-    assertThat(seen).startsWith("answered at 0");
+    connectFailures.add(FailureKind.RESET);
+    runMonitor();
+    assertThat(results).startsWith("answered at 0");
 
-    seen.clear();
-    connects.addAll(List.of(FailureKind.RESET, FailureKind.RESET));
-    watch();
-    assertThat(seen.getFirst()).startsWith("RESET");
+    results.clear();
+    connectFailures.addAll(List.of(FailureKind.RESET, FailureKind.RESET));
+    runMonitor();
+    assertThat(results.getFirst()).startsWith("RESET");
   }
 
   @Test
   void backsOffAfterRefusedConnections() {
     for (int i = 0; i < 8; i++) {
-      connects.add(FailureKind.REFUSED);
+      connectFailures.add(FailureKind.REFUSED);
     }
 
-    watch();
+    runMonitor();
 
-    assertThat(seen)
+    assertThat(results)
         .startsWith("REFUSED at 0", "REFUSED at 10", "REFUSED at 30", "REFUSED at 70")
         .contains("REFUSED at 310", "REFUSED at 560", "REFUSED at 810");
   }
 
   @Test
   void startingServerGetsLimitedFastRetries() {
-    connects.addAll(Collections.nCopies(5, FailureKind.REFUSED));
-    connects.addAll(Collections.nCopies(101, FailureKind.STARTING_UP));
+    connectFailures.addAll(Collections.nCopies(5, FailureKind.REFUSED));
+    connectFailures.addAll(Collections.nCopies(101, FailureKind.STARTING_UP));
 
-    watch();
+    runMonitor();
 
-    assertThat(seen)
+    assertThat(results)
         .containsSequence("STARTING_UP at 310", "STARTING_UP at 360", "STARTING_UP at 410")
         .containsSequence("STARTING_UP at 5310", "answered at 5560");
   }
 
   /** Runs the monitor until the scripted failures are used up. */
-  private void watch() {
+  private void runMonitor() {
     ExitEvidence evidence = new ExitEvidence();
-    evidence.sessionEnded(NodeException.Exit.CRASH, time.nanoTime());
+    evidence.recordSessionEnd(NodeException.Exit.CRASH, time.nanoTime());
     NodeMonitor monitor =
         new NodeMonitor(
-            this::open, Policy.FASTEST, evidence, (result, at) -> seen.add(told(result, at)), time);
+            this::open,
+            Policy.FASTEST,
+            evidence,
+            (result, atNanos) -> results.add(describe(result, atNanos)),
+            time);
     assertThatThrownBy(monitor::run).isInstanceOf(InterruptedException.class);
   }
 
-  private String told(ProbeResult result, long at) {
-    String what =
+  private String describe(ProbeResult result, long atNanos) {
+    String outcome =
         switch (result) {
           case ProbeResult.Answered answered -> "answered";
           case ProbeResult.Failed failed -> failed.kind().name();
         };
-    return what + " at " + Duration.ofNanos(at - begun).toMillis();
+    return outcome + " at " + Duration.ofNanos(atNanos - startNanos).toMillis();
   }
 
   private NodeMonitor.Session open() throws NodeException {
-    if (!connects.isEmpty()) {
-      throw new NodeException(connects.remove(), "no");
+    if (!connectFailures.isEmpty()) {
+      throw new NodeException(connectFailures.remove(), "no");
     }
     return new NodeMonitor.Session() {
       @Override
       public ServerState probe(Duration timeout) {
-        time.pass(LOOK);
+        time.pass(PROBE_DURATION);
         return ServerStates.primary("0/1000");
       }
 
       @Override
       public void awaitDisconnect(Duration timeout) throws NodeException, InterruptedException {
-        if (ends.isEmpty()) {
+        if (disconnects.isEmpty()) {
           throw new InterruptedException();
         }
-        throw new NodeException(ends.remove(), "ended");
+        throw new NodeException(disconnects.remove(), "ended");
       }
 
       @Override

@@ -2,11 +2,11 @@ package org.failoverdashboard.monitoring.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.monitoring.ServerStates.disconnectedStandby;
-import static org.failoverdashboard.monitoring.ServerStates.exempting;
 import static org.failoverdashboard.monitoring.ServerStates.primary;
 import static org.failoverdashboard.monitoring.ServerStates.readOnlyPrimary;
 import static org.failoverdashboard.monitoring.ServerStates.sender;
 import static org.failoverdashboard.monitoring.ServerStates.standbyOf;
+import static org.failoverdashboard.monitoring.ServerStates.withExemptions;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -23,11 +23,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeViewFactoryTest {
   private final ObservationScenario observationScenario = ObservationScenario.healthy("eu", "us");
-  private final ReplicationLagTracker positions = new ReplicationLagTracker();
+  private final ReplicationLagTracker lagTracker = new ReplicationLagTracker();
 
   @Test
   void showsPrimaryAndStreamingStandby() {
-    observationScenario.answers("eu", primary("0/1000", sender("us", "quorum", null)));
+    observationScenario.responds("eu", primary("0/1000", sender("us", "quorum", null)));
 
     assertThat(view("eu").state()).isEqualTo(NodeState.PRIMARY);
     assertThat(view("eu").role()).isEqualTo("primary");
@@ -39,9 +39,9 @@ class NodeViewFactoryTest {
 
   @Test
   void showsLagInBytesAndTime() {
-    positions.record(Lsn.parse("0/1000"), ObservationScenario.nanos(0));
-    positions.record(Lsn.parse("0/1800"), ObservationScenario.nanos(100));
-    observationScenario.at(400).answers("us", standbyOf("eu", "0/1000"));
+    lagTracker.record(Lsn.parse("0/1000"), ObservationScenario.toNanos(0));
+    lagTracker.record(Lsn.parse("0/1800"), ObservationScenario.toNanos(100));
+    observationScenario.at(400).responds("us", standbyOf("eu", "0/1000"));
 
     assertThat(view("us").lagBytes()).isEqualTo(0x800);
     assertThat(view("us").lagTime()).isEqualTo(Duration.ofMillis(300));
@@ -50,43 +50,43 @@ class NodeViewFactoryTest {
 
   @Test
   void standbyBeyondLagWarningIsLagging() {
-    positions.record(Lsn.parse("0/2000"), ObservationScenario.nanos(0));
-    observationScenario.at(10_001).answers("us", standbyOf("eu", "0/1000"));
+    lagTracker.record(Lsn.parse("0/2000"), ObservationScenario.toNanos(0));
+    observationScenario.at(10_001).responds("us", standbyOf("eu", "0/1000"));
 
     assertThat(view("us").state()).isEqualTo(NodeState.LAGGING);
   }
 
   @Test
   void caughtUpStandbyWithoutReceiverIsDisconnected() {
-    positions.record(Lsn.parse("0/1000"), ObservationScenario.nanos(0));
-    observationScenario.at(100).answers("us", disconnectedStandby("0/1000"));
+    lagTracker.record(Lsn.parse("0/1000"), ObservationScenario.toNanos(0));
+    observationScenario.at(100).responds("us", disconnectedStandby("0/1000"));
 
     assertThat(view("us").state()).isEqualTo(NodeState.DISCONNECTED);
   }
 
   @Test
   void readOnlyPrimaryIsFencedAndUnpublishedWriterIsStray() {
-    observationScenario.answers("eu", readOnlyPrimary("0/1000"));
+    observationScenario.responds("eu", readOnlyPrimary("0/1000"));
     assertThat(view("eu").state()).isEqualTo(NodeState.FENCED);
 
-    observationScenario.checked("eu", new WriteCheck.Fenced(true, "app (psql, process 7)"));
+    observationScenario.withWriteCheck("eu", new WriteCheck.Fenced(true, "app (psql, process 7)"));
     assertThat(view("eu").state()).isEqualTo(NodeState.FENCED);
     assertThat(view("eu").detail()).contains("not acknowledged", "app (psql, process 7)");
 
-    observationScenario.checked("eu", new WriteCheck.Fenced(false, ""));
+    observationScenario.withWriteCheck("eu", new WriteCheck.Fenced(false, ""));
     assertThat(view("eu").state()).isEqualTo(NodeState.STRAY);
 
-    observationScenario.answers("eu", primary("0/1000")).published("us");
+    observationScenario.responds("eu", primary("0/1000")).withPrimary("us");
     assertThat(view("eu").state()).isEqualTo(NodeState.STRAY);
   }
 
   /** Exempt sessions can disable read-only mode and commit. A quiesced primary has no sessions. */
   @Test
   void fenceWithExemptionsIsShownAsStray() {
-    observationScenario.answers("eu", exempting(readOnlyPrimary("0/1000"), "DATABASE app"));
+    observationScenario.responds("eu", withExemptions(readOnlyPrimary("0/1000"), "DATABASE app"));
     assertThat(view("eu").state()).isEqualTo(NodeState.FENCED);
 
-    observationScenario.published("us").checked("eu", new WriteCheck.Fenced(true, ""));
+    observationScenario.withPrimary("us").withWriteCheck("eu", new WriteCheck.Fenced(true, ""));
 
     assertThat(view("eu").state()).isEqualTo(NodeState.STRAY);
     assertThat(view("eu").detail())
@@ -97,7 +97,7 @@ class NodeViewFactoryTest {
 
   @Test
   void writerIsShownAsPrimaryWhenNoneIsPublished() {
-    observationScenario.unpublished();
+    observationScenario.withoutPrimary();
 
     assertThat(view("eu").state()).isEqualTo(NodeState.PRIMARY);
   }
@@ -143,7 +143,7 @@ class NodeViewFactoryTest {
 
     assertThat(view("eu").state()).isEqualTo(NodeState.UNREACHABLE);
 
-    observationScenario.answers("us", disconnectedStandby("0/1000"));
+    observationScenario.responds("us", disconnectedStandby("0/1000"));
     assertThat(view("eu").state()).isEqualTo(NodeState.DOWN);
   }
 
@@ -151,16 +151,16 @@ class NodeViewFactoryTest {
   void showsUnknownStaleAndMaintenanceStates() {
     assertThat(
             NodeViewFactory.view(
-                    ObservationScenario.of("eu").seen(),
-                    ObservationScenario.of("eu").seen("eu"),
-                    positions,
+                    ObservationScenario.withNodes("eu").observations(),
+                    ObservationScenario.withNodes("eu").observations("eu"),
+                    lagTracker,
                     null,
                     0,
                     Instant.EPOCH)
                 .state())
         .isEqualTo(NodeState.UNKNOWN);
 
-    observationScenario.at(observationScenario.seen().staleAfter().toMillis() + 1);
+    observationScenario.at(observationScenario.observations().staleAfter().toMillis() + 1);
     assertThat(view("us").state()).isEqualTo(NodeState.STALE);
 
     observationScenario.inMaintenance("us");
@@ -170,13 +170,13 @@ class NodeViewFactoryTest {
   @Test
   void sinceChangesOnlyWithState() {
     NodeView first = view("us");
-    observationScenario.at(1_000).answers("us", standbyOf("eu", "0/2000"));
+    observationScenario.at(1_000).responds("us", standbyOf("eu", "0/2000"));
     NodeView second = view("us", first);
     observationScenario.at(2_000).fails("us", FailureKind.REFUSED);
-    NodeView third = view("us", second);
+    NodeView thirdView = view("us", second);
 
     assertThat(second.since()).isEqualTo(Instant.EPOCH);
-    assertThat(third.since()).isEqualTo(Instant.EPOCH.plusSeconds(2));
+    assertThat(thirdView.since()).isEqualTo(Instant.EPOCH.plusSeconds(2));
   }
 
   private NodeView view(String name) {
@@ -185,9 +185,9 @@ class NodeViewFactoryTest {
 
   private NodeView view(String name, @Nullable NodeView before) {
     return NodeViewFactory.view(
-        observationScenario.seen(),
-        observationScenario.seen(name),
-        positions,
+        observationScenario.observations(),
+        observationScenario.observations(name),
+        lagTracker,
         before,
         observationScenario.nowNanos(),
         observationScenario.now());

@@ -18,18 +18,18 @@ import org.junit.jupiter.api.Test;
 
 /** Tests routing by an instance whose local inventory copy names "a" as the primary. */
 class PrimaryConfirmationTest {
-  private static final ServerState.Sender TO_B = ServerStates.sender("b", "quorum", null);
+  private static final ServerState.Sender SENDER_TO_B = ServerStates.sender("b", "quorum", null);
   private static final ServerState STANDBY = ServerStates.standbyOf("a", "0/1000");
 
   private final ObservationScenario scenario =
-      ObservationScenario.of("a", "b", "c")
-          .answers("a", ServerStates.synchronousPrimary("0/1000", "ANY 1 (b, c)", TO_B));
+      ObservationScenario.withNodes("a", "b", "c")
+          .responds("a", ServerStates.synchronousPrimary("0/1000", "ANY 1 (b, c)", SENDER_TO_B));
 
   @Test
   void waitsUntilEveryNodeWasProbed() {
-    scenario.answers("b", STANDBY);
+    scenario.responds("b", STANDBY);
     assertThat(isRouted(true)).isFalse();
-    scenario.answers("c", STANDBY);
+    scenario.responds("c", STANDBY);
     assertThat(isRouted(true)).isTrue();
   }
 
@@ -44,32 +44,32 @@ class PrimaryConfirmationTest {
 
   @Test
   void synchronousStandbyConfirmsUnlessPolicyAllowsLoss() {
-    scenario.answers("b", STANDBY).fails("c", FailureKind.REFUSED);
+    scenario.responds("b", STANDBY).fails("c", FailureKind.REFUSED);
     assertThat(isRouted(true)).isTrue();
-    scenario.policy(Policy.FASTEST.with(PolicyField.MAX_LOSS_BYTES, 1L));
+    scenario.withPolicy(Policy.FASTEST.with(PolicyField.MAX_LOSS_BYTES, 1L));
     assertThat(isRouted(true)).isFalse();
   }
 
   @Test
   void detachedStandbyDoesNotConfirm() {
-    scenario.answers("b", ServerStates.detachedStandby("0/1000")).fails("c", FailureKind.REFUSED);
+    scenario.responds("b", ServerStates.detachedStandby("0/1000")).fails("c", FailureKind.REFUSED);
     assertThat(isRouted(true)).isFalse();
   }
 
   @Test
   void asynchronousPrimaryNeedsAllNodes() {
     scenario
-        .answers("a", ServerStates.primary("0/1000", TO_B))
-        .answers("b", STANDBY)
+        .responds("a", ServerStates.primary("0/1000", SENDER_TO_B))
+        .responds("b", STANDBY)
         .fails("c", FailureKind.REFUSED);
     assertThat(isRouted(true)).isFalse();
-    scenario.answers("c", STANDBY);
+    scenario.responds("c", STANDBY);
     assertThat(isRouted(true)).isTrue();
   }
 
   @Test
-  void secondWriterOutweighsTheQuorum() {
-    scenario.answers("b", STANDBY).answers("c", ServerStates.primary("0/2000"));
+  void secondWritableNodeBlocksRoutingDespiteQuorum() {
+    scenario.responds("b", STANDBY).responds("c", ServerStates.primary("0/2000"));
     assertThat(isRouted(true)).isFalse();
   }
 
@@ -78,11 +78,11 @@ class PrimaryConfirmationTest {
     var events = new StateChangeEvents("test", UUID::randomUUID, time);
     var monitor =
         new ClusterMonitor(
-            scenario.seen().cluster(),
+            scenario.observations().cluster(),
             new ClusterMonitor.Events(_ -> {}, _ -> {}, _ -> {}, events),
             time);
     monitor.setLocalCopy(true);
-    for (NodeObservations node : scenario.seen().nodes()) {
+    for (NodeObservations node : scenario.observations().nodes()) {
       if (node.latest() != null) {
         monitor.observed(
             new Observation(

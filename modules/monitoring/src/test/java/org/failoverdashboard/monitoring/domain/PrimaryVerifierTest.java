@@ -20,11 +20,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PrimaryVerifierTest {
   private final PrimaryVerifier verifier = new PrimaryVerifier();
-  private ClusterObservations seen = ObservationScenario.healthy("a", "b").seen();
+  private ClusterObservations observations = ObservationScenario.healthy("a", "b").observations();
 
   private int version = 180_000;
 
-  private boolean accepts(int start, String identifier, int timeline, String position) {
+  private boolean accepts(int start, String systemId, int timeline, String position) {
     Lsn lsn = Lsn.parse(position);
     var state =
         new ServerState(
@@ -39,7 +39,7 @@ class PrimaryVerifierTest {
             "on",
             false,
             true,
-            identifier,
+            systemId,
             version,
             Instant.EPOCH,
             Instant.ofEpochSecond(start),
@@ -48,17 +48,17 @@ class PrimaryVerifierTest {
             null,
             null,
             null);
-    NodeId primary = seen.primary().orElseThrow().node().id();
-    seen =
-        verifier.after(
-            seen,
+    NodeId primary = observations.primary().orElseThrow().node().id();
+    observations =
+        verifier.afterProbe(
+            observations,
             new Observation(
                 primary,
                 "test",
                 Instant.EPOCH,
-                ObservationScenario.nanos(1),
+                ObservationScenario.toNanos(1),
                 new ProbeResult.Answered(state)));
-    return seen.primary().orElseThrow().acceptsWrites();
+    return observations.primary().orElseThrow().acceptsWrites();
   }
 
   @ParameterizedTest
@@ -70,8 +70,8 @@ class PrimaryVerifierTest {
     "7, 2, 0/F00, false"
   })
   void comparesIdentifierTimelineAndPosition(
-      String identifier, int timeline, String position, boolean accepted) {
-    assertThat(accepts(1, identifier, timeline, position)).isEqualTo(accepted);
+      String systemId, int timeline, String position, boolean accepted) {
+    assertThat(accepts(1, systemId, timeline, position)).isEqualTo(accepted);
   }
 
   @Test
@@ -88,23 +88,25 @@ class PrimaryVerifierTest {
   }
 
   @Test
-  void maintenanceOfTheStandbysAcceptsARestore() {
+  void acceptsRestoreWhenStandbysAreInMaintenance() {
     assertThat(accepts(1, "7", 2, "0/F00")).isFalse();
-    seen =
-        seen.with(
-            seen.cluster().withNodesInMaintenance(Set.of(seen.others().getFirst().node().id())));
+    observations =
+        observations.with(
+            observations
+                .cluster()
+                .withNodesInMaintenance(Set.of(observations.others().getFirst().node().id())));
     assertThat(accepts(1, "7", 2, "0/F00")).isTrue();
   }
 
   @Test
   void newInstanceRejectsAPrimaryThatNoStandbyMatches() {
-    seen =
-        ObservationScenario.of("a", "b")
-            .answers("a", ServerStates.primary("0/F00"))
-            .answers("b", ServerStates.disconnectedStandby("0/1000"))
-            .seen();
+    observations =
+        ObservationScenario.withNodes("a", "b")
+            .responds("a", ServerStates.primary("0/F00"))
+            .responds("b", ServerStates.disconnectedStandby("0/1000"))
+            .observations();
     assertThat(accepts(0, "7", 1, "0/F00")).isFalse();
-    assertThat(seen.primary().orElseThrow().lastKnown()).isEmpty();
+    assertThat(observations.primary().orElseThrow().lastKnown()).isEmpty();
   }
 
   @ParameterizedTest
@@ -115,27 +117,29 @@ class PrimaryVerifierTest {
     "7, 1, 180000, false"
   })
   void upgradeOrRestoreNeedsAnOperator(
-      String identifier, int timeline, int newVersion, boolean deliberate) {
+      String systemId, int timeline, int newVersion, boolean dataReplaced) {
     version = newVersion;
     for (int probe = 0; probe < 3; probe++) {
-      assertThat(accepts(1, identifier, timeline, "0/F00")).isFalse();
-      assertThat(seen.primaryDataReplaced()).isEqualTo(deliberate);
-      assertThat(seen.primary().orElseThrow().lastKnown().isEmpty()).isEqualTo(deliberate);
+      assertThat(accepts(1, systemId, timeline, "0/F00")).isFalse();
+      assertThat(observations.primaryDataReplaced()).isEqualTo(dataReplaced);
+      assertThat(observations.primary().orElseThrow().lastKnown().isEmpty())
+          .isEqualTo(dataReplaced);
     }
   }
 
   @Test
   void maintenanceAppliesOnlyToLaterRestarts() {
     assertThat(accepts(1, "8", 1, "0/F00")).isFalse();
-    seen =
-        seen.with(
-            seen.cluster()
-                .withNodesInMaintenance(Set.of(seen.primary().orElseThrow().node().id())));
+    observations =
+        observations.with(
+            observations
+                .cluster()
+                .withNodesInMaintenance(Set.of(observations.primary().orElseThrow().node().id())));
 
     assertThat(accepts(1, "8", 1, "0/F00")).isFalse();
-    assertThat(seen.primaryDataReplaced()).isFalse();
+    assertThat(observations.primaryDataReplaced()).isFalse();
 
     assertThat(accepts(2, "8", 1, "0/F00")).isFalse();
-    assertThat(seen.primaryDataReplaced()).isTrue();
+    assertThat(observations.primaryDataReplaced()).isTrue();
   }
 }

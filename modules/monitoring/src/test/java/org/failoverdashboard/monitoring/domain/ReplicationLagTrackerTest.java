@@ -8,12 +8,12 @@ import org.failoverdashboard.monitoring.ObservationScenario;
 import org.junit.jupiter.api.Test;
 
 class ReplicationLagTrackerTest {
-  private final ReplicationLagTracker positions = new ReplicationLagTracker();
+  private final ReplicationLagTracker lagTracker = new ReplicationLagTracker();
 
   @Test
   void lagIsUnknownBeforeFirstSample() {
-    assertThat(positions.lagOf(new Lsn(1), ObservationScenario.nanos(0))).isEmpty();
-    assertThat(positions.last()).isEmpty();
+    assertThat(lagTracker.lagOf(new Lsn(1), ObservationScenario.toNanos(0))).isEmpty();
+    assertThat(lagTracker.last()).isEmpty();
   }
 
   @Test
@@ -43,7 +43,7 @@ class ReplicationLagTrackerTest {
     record(150, 4_500);
 
     assertThat(lagAt(100, 5_000)).isEqualTo(Duration.ofSeconds(4));
-    assertThat(positions.last()).contains(new Lsn(200));
+    assertThat(lagTracker.last()).contains(new Lsn(200));
   }
 
   @Test
@@ -61,15 +61,15 @@ class ReplicationLagTrackerTest {
   /** A batch in the morning, and nothing until the evening. */
   @Test
   void pauseBetweenWritesDoesNotHideLag() {
-    long evening = Duration.ofHours(8).toMillis();
+    long eightHoursMs = Duration.ofHours(8).toMillis();
     for (long ms = 0; ms <= 90_000; ms += 250) {
       record(ms + 1, ms);
     }
-    for (long ms = evening; ms <= evening + 1_200_000; ms += 250) {
+    for (long ms = eightHoursMs; ms <= eightHoursMs + 1_200_000; ms += 250) {
       record(ms + 1, ms);
     }
 
-    assertThat(lagAt(10_001, evening + 1_200_000)).isGreaterThan(Duration.ofHours(8));
+    assertThat(lagAt(10_001, eightHoursMs + 1_200_000)).isGreaterThan(Duration.ofHours(8));
   }
 
   @Test
@@ -84,16 +84,16 @@ class ReplicationLagTrackerTest {
   @Test
   void clearDiscardsAllSamples() {
     record(100, 0);
-    positions.clear();
+    lagTracker.clear();
 
-    assertThat(positions.lagOf(new Lsn(1), ObservationScenario.nanos(1))).isEmpty();
+    assertThat(lagTracker.lagOf(new Lsn(1), ObservationScenario.toNanos(1))).isEmpty();
   }
 
   private void record(long position, long ms) {
-    positions.record(new Lsn(position), ObservationScenario.nanos(ms));
+    lagTracker.record(new Lsn(position), ObservationScenario.toNanos(ms));
   }
 
-  private Duration lagAt(long replayed, long ms) {
-    return positions.lagOf(new Lsn(replayed), ObservationScenario.nanos(ms)).orElseThrow();
+  private Duration lagAt(long replayLsn, long ms) {
+    return lagTracker.lagOf(new Lsn(replayLsn), ObservationScenario.toNanos(ms)).orElseThrow();
   }
 }

@@ -18,76 +18,76 @@ final class RoundTripEstimatorTest {
 
   @Test
   void usesLargestOfFewSamplesUntilItExpires() {
-    assertThat(toUsAt(0)).isEmpty();
+    assertThat(roundTripToUsNodeAt(0)).isEmpty();
 
-    learn(0, Duration.ofMillis(80));
-    learn(1_000, Duration.ofMillis(70));
-    learn(2_000, null);
-    assertThat(toUsAt(29_000)).contains(Duration.ofMillis(80));
-    assertThat(toUsAt(31_000)).contains(Duration.ofMillis(70));
-    assertThat(toUsAt(32_000)).isEmpty();
+    recordSample(0, Duration.ofMillis(80));
+    recordSample(1_000, Duration.ofMillis(70));
+    recordSample(2_000, null);
+    assertThat(roundTripToUsNodeAt(29_000)).contains(Duration.ofMillis(80));
+    assertThat(roundTripToUsNodeAt(31_000)).contains(Duration.ofMillis(70));
+    assertThat(roundTripToUsNodeAt(32_000)).isEmpty();
   }
 
   @Test
   void ignoresOutlierAboveNinetiethPercentile() {
-    learn(0, Duration.ofMillis(900));
+    recordSample(0, Duration.ofMillis(900));
     for (int i = 1; i < 10; i++) {
-      learn(i * 500, Duration.ofMillis(i));
+      recordSample(i * 500, Duration.ofMillis(i));
     }
 
-    assertThat(toUsAt(5_000)).contains(Duration.ofMillis(9));
+    assertThat(roundTripToUsNodeAt(5_000)).contains(Duration.ofMillis(9));
   }
 
   @Test
   void latestSlowSampleCountsImmediately() {
     for (int i = 0; i < 50; i++) {
-      learn(i * 250, Duration.ofMillis(1));
+      recordSample(i * 250, Duration.ofMillis(1));
     }
-    learn(12_500, Duration.ofMillis(300));
+    recordSample(12_500, Duration.ofMillis(300));
 
-    assertThat(toUsAt(12_600)).contains(Duration.ofMillis(300));
+    assertThat(roundTripToUsNodeAt(12_600)).contains(Duration.ofMillis(300));
   }
 
   @Test
   void countsEachResponseOnce() {
-    learn(0, Duration.ofMillis(900));
+    recordSample(0, Duration.ofMillis(900));
     for (int i = 1; i < 10; i++) {
-      roundTripEstimator.addSamples(observationScenario.seen());
+      roundTripEstimator.addSamples(observationScenario.observations());
     }
     for (int i = 1; i < 10; i++) {
-      learn(i * 500, Duration.ofMillis(i));
+      recordSample(i * 500, Duration.ofMillis(i));
     }
 
-    assertThat(toUsAt(5_000)).contains(Duration.ofMillis(9));
+    assertThat(roundTripToUsNodeAt(5_000)).contains(Duration.ofMillis(9));
   }
 
   @Test
   void usesNewSampleAfterLongGap() {
     for (int i = 0; i < 200; i++) {
-      learn(i, Duration.ofMillis(5));
+      recordSample(i, Duration.ofMillis(5));
     }
-    learn(60_000, Duration.ofMillis(7));
+    recordSample(60_000, Duration.ofMillis(7));
 
-    assertThat(toUsAt(60_000)).contains(Duration.ofMillis(7));
+    assertThat(roundTripToUsNodeAt(60_000)).contains(Duration.ofMillis(7));
   }
 
   @Test
   void ignoresStandbyThatIsCatchingUp() {
-    Sender streaming = ServerStates.sender("us", "async", Duration.ofSeconds(3));
-    observationScenario.at(0).answers("eu", primary("0/1000", catchingUp(streaming)));
-    roundTripEstimator.addSamples(observationScenario.seen());
+    Sender sender = ServerStates.sender("us", "async", Duration.ofSeconds(3));
+    observationScenario.at(0).responds("eu", primary("0/1000", catchingUp(sender)));
+    roundTripEstimator.addSamples(observationScenario.observations());
 
-    assertThat(toUsAt(0)).isEmpty();
+    assertThat(roundTripToUsNodeAt(0)).isEmpty();
   }
 
   @Test
   void keepsSamplesPerPrimary() {
-    learn(0, Duration.ofMillis(80));
+    recordSample(0, Duration.ofMillis(80));
 
     assertThat(
-            roundTripEstimator.between(
-                observationScenario.seen("ap").node(),
-                observationScenario.seen("us").node(),
+            roundTripEstimator.estimateRoundTrip(
+                observationScenario.observations("ap").node(),
+                observationScenario.observations("us").node(),
                 observationScenario.nowNanos()))
         .isEmpty();
   }
@@ -95,37 +95,37 @@ final class RoundTripEstimatorTest {
   /** The silence limit is half a second. */
   @Test
   void timeoutGrowsWithRoundTripAndDefaultsToOneSecond() {
-    assertThat(probeTimeoutOfUs()).isEqualTo(Duration.ofMillis(1_000));
+    assertThat(receiverTimeoutOfUsNode()).isEqualTo(Duration.ofMillis(1_000));
 
-    learn(0, Duration.ofMillis(20));
-    assertThat(probeTimeoutOfUs()).isEqualTo(Duration.ofMillis(250 + 3 * 20));
+    recordSample(0, Duration.ofMillis(20));
+    assertThat(receiverTimeoutOfUsNode()).isEqualTo(Duration.ofMillis(250 + 3 * 20));
 
-    learn(1_000, Duration.ofMillis(700));
-    assertThat(probeTimeoutOfUs()).isEqualTo(Duration.ofMillis(250 + 3 * 700));
+    recordSample(1_000, Duration.ofMillis(700));
+    assertThat(receiverTimeoutOfUsNode()).isEqualTo(Duration.ofMillis(250 + 3 * 700));
 
-    learn(2_000, Duration.ofMillis(4_000));
-    assertThat(probeTimeoutOfUs()).isEqualTo(Duration.ofMillis(5_000));
+    recordSample(2_000, Duration.ofMillis(4_000));
+    assertThat(receiverTimeoutOfUsNode()).isEqualTo(Duration.ofMillis(5_000));
   }
 
-  private Duration probeTimeoutOfUs() {
+  private Duration receiverTimeoutOfUsNode() {
     return roundTripEstimator.receiverTimeout(
-        observationScenario.seen(),
-        observationScenario.seen("us").node(),
+        observationScenario.observations(),
+        observationScenario.observations("us").node(),
         observationScenario.nowNanos());
   }
 
-  private Optional<Duration> toUsAt(long ms) {
-    return roundTripEstimator.between(
-        observationScenario.seen("eu").node(),
-        observationScenario.seen("us").node(),
-        ObservationScenario.nanos(ms));
+  private Optional<Duration> roundTripToUsNodeAt(long ms) {
+    return roundTripEstimator.estimateRoundTrip(
+        observationScenario.observations("eu").node(),
+        observationScenario.observations("us").node(),
+        ObservationScenario.toNanos(ms));
   }
 
-  private void learn(long ms, @Nullable Duration writeLag) {
+  private void recordSample(long ms, @Nullable Duration writeLag) {
     observationScenario
         .at(ms)
-        .answers("eu", primary("0/1000", ServerStates.sender("us", "async", writeLag)));
-    roundTripEstimator.addSamples(observationScenario.seen());
+        .responds("eu", primary("0/1000", ServerStates.sender("us", "async", writeLag)));
+    roundTripEstimator.addSamples(observationScenario.observations());
   }
 
   private static Sender catchingUp(Sender it) {

@@ -45,77 +45,86 @@ class SimulationOverlayTest {
 
   @Test
   void addsLagOnlyToTargetNode() {
-    ClusterView shown = over(SimulatedFault.LAG, new Place("orders", "n2", null, false));
+    ClusterView overlaidView =
+        applyOverlay(SimulatedFault.LAG, new Place("orders", "n2", null, false));
 
-    assertThat(at(shown, 2).state()).isEqualTo(NodeState.LAGGING);
-    assertThat(at(shown, 2).lagTime()).isEqualTo(Duration.ofMillis(2_040));
-    assertThat(at(shown, 2).simulated()).isEqualTo(SimulatedFault.LAG);
-    assertThat(at(shown, 2).detail()).isEqualTo("simulated lag; observed: fine");
-    assertThat(at(shown, 3)).isEqualTo(at(orders, 3));
+    assertThat(nodeAt(overlaidView, 2).state()).isEqualTo(NodeState.LAGGING);
+    assertThat(nodeAt(overlaidView, 2).lagTime()).isEqualTo(Duration.ofMillis(2_040));
+    assertThat(nodeAt(overlaidView, 2).simulated()).isEqualTo(SimulatedFault.LAG);
+    assertThat(nodeAt(overlaidView, 2).detail()).isEqualTo("simulated lag; observed: fine");
+    assertThat(nodeAt(overlaidView, 3)).isEqualTo(nodeAt(orders, 3));
   }
 
   @ParameterizedTest
   @EnumSource
   void keepsObservedDiagnosisPrimaryAndTerm(SimulatedFault fault) {
-    ClusterView shown = over(fault, new Place("orders", "n1", null, false));
+    ClusterView overlaidView = applyOverlay(fault, new Place("orders", "n1", null, false));
 
-    assertThat(shown.with(orders.nodes())).isEqualTo(orders);
-    assertThat(at(shown, 1).simulated()).isEqualTo(fault);
+    assertThat(overlaidView.with(orders.nodes())).isEqualTo(orders);
+    assertThat(nodeAt(overlaidView, 1).simulated()).isEqualTo(fault);
   }
 
   @ParameterizedTest
   @EnumSource
   void injectedFaultIsOnlyLabeled(SimulatedFault fault) {
-    NodeView shown = at(over(fault, new Place("orders", "n2", null, true)), 2);
+    NodeView nodeView = nodeAt(applyOverlay(fault, new Place("orders", "n2", null, true)), 2);
 
-    assertThat(shown.simulated()).isEqualTo(fault);
-    assertThat(shown.state()).isEqualTo(NodeState.STREAMING);
-    assertThat(shown.lagTime()).isEqualTo(Duration.ofMillis(40));
+    assertThat(nodeView.simulated()).isEqualTo(fault);
+    assertThat(nodeView.state()).isEqualTo(NodeState.STREAMING);
+    assertThat(nodeView.lagTime()).isEqualTo(Duration.ofMillis(40));
   }
 
   @Test
   void keepsTheLagAnalysisUnlessTheNodeIsShownAsFailed() {
     LagAnalysis analysis = new LagAnalysis(LagCause.NETWORK, "", List.of(), LagForecast.UNKNOWN);
-    orders = orders.with(List.of(at(orders, 1), at(orders, 2).withTrends(analysis, null)));
+    orders = orders.with(List.of(nodeAt(orders, 1), nodeAt(orders, 2).withTrends(analysis, null)));
 
-    assertThat(at(over(SimulatedFault.LAG, new Place("orders", "n2", null, true)), 2).lagAnalysis())
+    assertThat(
+            nodeAt(applyOverlay(SimulatedFault.LAG, new Place("orders", "n2", null, true)), 2)
+                .lagAnalysis())
         .isEqualTo(analysis);
     assertThat(
-            at(over(SimulatedFault.OUTAGE, new Place("orders", "n2", null, false)), 2)
+            nodeAt(applyOverlay(SimulatedFault.OUTAGE, new Place("orders", "n2", null, false)), 2)
                 .lagAnalysis())
         .isNull();
   }
 
   @Test
   void mapsEachFaultToNodeState() {
-    Place n2 = new Place("orders", "n2", null, false);
+    Place place = new Place("orders", "n2", null, false);
 
-    assertThat(at(over(SimulatedFault.OUTAGE, n2), 2).state()).isEqualTo(NodeState.DOWN);
-    assertThat(at(over(SimulatedFault.SILENCE, n2), 2).state()).isEqualTo(NodeState.UNREACHABLE);
-    assertThat(at(over(SimulatedFault.PARTITION, n2), 2).state()).isEqualTo(NodeState.DISCONNECTED);
-    assertThat(at(over(SimulatedFault.FLAPPING, n2, 0), 2).state()).isEqualTo(NodeState.DOWN);
-    assertThat(at(over(SimulatedFault.FLAPPING, n2, 2), 2).state()).isEqualTo(NodeState.STREAMING);
+    assertThat(nodeAt(applyOverlay(SimulatedFault.OUTAGE, place), 2).state())
+        .isEqualTo(NodeState.DOWN);
+    assertThat(nodeAt(applyOverlay(SimulatedFault.SILENCE, place), 2).state())
+        .isEqualTo(NodeState.UNREACHABLE);
+    assertThat(nodeAt(applyOverlay(SimulatedFault.PARTITION, place), 2).state())
+        .isEqualTo(NodeState.DISCONNECTED);
+    assertThat(nodeAt(applyOverlay(SimulatedFault.FLAPPING, place, 0), 2).state())
+        .isEqualTo(NodeState.DOWN);
+    assertThat(nodeAt(applyOverlay(SimulatedFault.FLAPPING, place, 2), 2).state())
+        .isEqualTo(NodeState.STREAMING);
   }
 
   @Test
   void linkFaultIsShownOnReceiver() {
-    ClusterView shown = over(SimulatedFault.OUTAGE, new Place("orders", "n1", "n3", false));
+    ClusterView overlaidView =
+        applyOverlay(SimulatedFault.OUTAGE, new Place("orders", "n1", "n3", false));
 
-    assertThat(at(shown, 1)).isEqualTo(at(orders, 1));
-    assertThat(at(shown, 3).state()).isEqualTo(NodeState.DISCONNECTED);
+    assertThat(nodeAt(overlaidView, 1)).isEqualTo(nodeAt(orders, 1));
+    assertThat(nodeAt(overlaidView, 3).state()).isEqualTo(NodeState.DISCONNECTED);
   }
 
   @Test
   void otherClustersAreUnchanged() {
-    assertThat(over(SimulatedFault.OUTAGE, new Place("catalog", "n2", null, false)))
+    assertThat(applyOverlay(SimulatedFault.OUTAGE, new Place("catalog", "n2", null, false)))
         .isEqualTo(orders);
   }
 
-  private ClusterView over(SimulatedFault fault, Place place) {
-    return over(fault, place, 0);
+  private ClusterView applyOverlay(SimulatedFault fault, Place place) {
+    return applyOverlay(fault, place, 0);
   }
 
-  private ClusterView over(SimulatedFault fault, Place place, int secondsLater) {
+  private ClusterView applyOverlay(SimulatedFault fault, Place place, int secondsLater) {
     Simulation simulation =
         new Simulation(
             new UUID(3, 0),
@@ -130,7 +139,7 @@ class SimulationOverlayTest {
     return SimulationOverlay.apply(orders, List.of(simulation), START.plusSeconds(secondsLater));
   }
 
-  private static NodeView at(ClusterView view, int number) {
+  private static NodeView nodeAt(ClusterView view, int number) {
     return view.nodes().get(number - 1);
   }
 

@@ -28,31 +28,32 @@ class SimulationValidatorTest {
 
   @Test
   void reportsAllViolationsTogether() {
-    assertThatThrownBy(() -> read(new SimulationForm("flood", "the moon", null, 0L, " ")))
+    assertThatThrownBy(() -> validate(new SimulationForm("flood", "the moon", null, 0L, " ")))
         .asInstanceOf(type(InvalidInputException.class))
-        .extracting(wrong -> wrong.violations().stream().map(Violation::field).toList())
+        .extracting(error -> error.violations().stream().map(Violation::field).toList())
         .isEqualTo(List.of("fault", "target", "duration_s", "reason"));
   }
 
   @Test
   void rejectsControlCharactersInReason() {
     assertThatThrownBy(
-            () -> read(new SimulationForm("outage", "node:orders/n1", null, 60L, "a\u0000b")))
+            () -> validate(new SimulationForm("outage", "node:orders/n1", null, 60L, "a\u0000b")))
         .hasMessageContaining("control characters");
   }
 
   @Test
   void onlyLagFaultRequiresLagValue() {
-    assertThat(read("lag", "node:orders/n1", 2_000L).lag()).isEqualTo(Duration.ofSeconds(2));
-    assertThat(read("outage", "node:orders/n1", 2_000L).lag()).isZero();
-    assertThatThrownBy(() -> read("lag", "node:orders/n1", null)).hasMessageContaining("lag_ms");
-    assertThatThrownBy(() -> read("lag", "node:orders/n1", 60_001L))
+    assertThat(validate("lag", "node:orders/n1", 2_000L).lag()).isEqualTo(Duration.ofSeconds(2));
+    assertThat(validate("outage", "node:orders/n1", 2_000L).lag()).isZero();
+    assertThatThrownBy(() -> validate("lag", "node:orders/n1", null))
+        .hasMessageContaining("lag_ms");
+    assertThatThrownBy(() -> validate("lag", "node:orders/n1", 60_001L))
         .hasMessageContaining("between 1 and 60000 ms, was 60001");
   }
 
   @Test
   void regionTargetCoversItsNodes() {
-    ValidatedSimulation validatedSimulation = read("silence", "region:region-n1", null);
+    ValidatedSimulation validatedSimulation = validate("silence", "region:region-n1", null);
 
     assertThat(validatedSimulation.fault()).isEqualTo(SimulatedFault.SILENCE);
     assertThat(validatedSimulation.places())
@@ -61,7 +62,7 @@ class SimulationValidatorTest {
 
   @Test
   void linkTargetCoversTwoNodes() {
-    assertThat(read("partition", "link:orders/n1/n2", null).places())
+    assertThat(validate("partition", "link:orders/n1/n2", null).places())
         .containsExactly(new Place("orders", "n1", "n2", false));
   }
 
@@ -74,21 +75,22 @@ class SimulationValidatorTest {
     "region:nowhere, unknown region: nowhere",
     "node:orders, must be a node"
   })
-  void rejectsInvalidTargetWithReason(String target, String said) {
-    assertThatThrownBy(() -> read("outage", target, null)).hasMessageContaining(said);
+  void rejectsInvalidTargetWithReason(String target, String expectedMessage) {
+    assertThatThrownBy(() -> validate("outage", target, null))
+        .hasMessageContaining(expectedMessage);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"node:orders/n1", "link:orders/n1/n2", "region:eu-west-1"})
-  void targetTextRoundTrips(String word) {
-    assertThat(SimulationTarget.of(word).orElseThrow().word()).isEqualTo(word);
+  void targetTextRoundTrips(String text) {
+    assertThat(SimulationTarget.of(text).orElseThrow().word()).isEqualTo(text);
   }
 
-  private ValidatedSimulation read(String fault, String target, @Nullable Long lagMs) {
-    return read(new SimulationForm(fault, target, lagMs, 60L, "exercise"));
+  private ValidatedSimulation validate(String fault, String target, @Nullable Long lagMs) {
+    return validate(new SimulationForm(fault, target, lagMs, 60L, "exercise"));
   }
 
-  private ValidatedSimulation read(SimulationForm form) {
+  private ValidatedSimulation validate(SimulationForm form) {
     return SimulationValidator.validate(form, inventory);
   }
 }

@@ -3,10 +3,10 @@ package org.failoverdashboard.monitoring.domain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.monitoring.ServerStates.disconnectedStandby;
 import static org.failoverdashboard.monitoring.ServerStates.primary;
-import static org.failoverdashboard.monitoring.ServerStates.reporting;
 import static org.failoverdashboard.monitoring.ServerStates.sender;
-import static org.failoverdashboard.monitoring.ServerStates.sending;
 import static org.failoverdashboard.monitoring.ServerStates.standbyOf;
+import static org.failoverdashboard.monitoring.ServerStates.withReceiverName;
+import static org.failoverdashboard.monitoring.ServerStates.withSenders;
 
 import java.time.Duration;
 import java.util.List;
@@ -17,81 +17,84 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.junit.jupiter.api.Test;
 
 class WitnessSelectorTest {
-  private static final Duration LONG = Duration.ofSeconds(20);
+  private static final Duration LONG_IDLE_TIME = Duration.ofSeconds(20);
 
   private final ObservationScenario observationScenario =
       ObservationScenario.healthy("eu", "us", "ap");
 
   @Test
   void requestsKeepaliveFromIdleStandbysOfUnresponsivePrimary() {
-    primaryFallsSilent();
-    observationScenario.at(500).answers("us", standbyOf("eu", "0/1000", Duration.ofMillis(500)));
-    observationScenario.answers("ap", standbyOf("eu", "0/1000", Duration.ofMillis(100)));
+    timeOutPrimary();
+    observationScenario.at(500).responds("us", standbyOf("eu", "0/1000", Duration.ofMillis(500)));
+    observationScenario.responds("ap", standbyOf("eu", "0/1000", Duration.ofMillis(100)));
 
-    assertThat(worthAsking()).containsExactly("us");
+    assertThat(keepaliveTargets()).containsExactly("us");
   }
 
   @Test
   void noKeepaliveWhilePrimaryResponds() {
-    observationScenario.at(500).answers("eu", primary("0/1000"));
-    observationScenario.answers("us", standbyOf("eu", "0/1000", LONG));
+    observationScenario.at(500).responds("eu", primary("0/1000"));
+    observationScenario.responds("us", standbyOf("eu", "0/1000", LONG_IDLE_TIME));
 
-    assertThat(worthAsking()).isEmpty();
+    assertThat(keepaliveTargets()).isEmpty();
   }
 
   @Test
   void noKeepaliveWhenPrimaryReturnsError() {
     observationScenario.at(500).fails("eu", FailureKind.TOO_MANY_CONNECTIONS);
-    observationScenario.answers("us", standbyOf("eu", "0/1000", LONG));
+    observationScenario.responds("us", standbyOf("eu", "0/1000", LONG_IDLE_TIME));
 
-    assertThat(worthAsking()).isEmpty();
+    assertThat(keepaliveTargets()).isEmpty();
   }
 
   @Test
   void noKeepaliveFromDisconnectedStandby() {
-    primaryFallsSilent();
-    observationScenario.at(5_000).answers("us", disconnectedStandby("0/1000"));
-    observationScenario.answers("ap", standbyOf("eu", "0/1000", LONG));
+    timeOutPrimary();
+    observationScenario.at(5_000).responds("us", disconnectedStandby("0/1000"));
+    observationScenario.responds("ap", standbyOf("eu", "0/1000", LONG_IDLE_TIME));
 
-    assertThat(worthAsking()).containsExactly("ap");
+    assertThat(keepaliveTargets()).containsExactly("ap");
   }
 
   @Test
   void probesStandbyBeforeKeepaliveWhenPrimaryStopped() {
     observationScenario.at(500).fails("eu", FailureKind.REFUSED);
-    assertThat(worthAsking()).isEmpty();
+    assertThat(keepaliveTargets()).isEmpty();
 
-    observationScenario.at(520).answers("us", standbyOf("eu", "0/1000", LONG));
-    assertThat(worthAsking()).containsExactly("us");
+    observationScenario.at(520).responds("us", standbyOf("eu", "0/1000", LONG_IDLE_TIME));
+    assertThat(keepaliveTargets()).containsExactly("us");
   }
 
   @Test
   void noKeepaliveInPausedCluster() {
-    primaryFallsSilent();
-    observationScenario.at(5_000).answers("us", standbyOf("eu", "0/1000", LONG)).paused();
+    timeOutPrimary();
+    observationScenario
+        .at(5_000)
+        .responds("us", standbyOf("eu", "0/1000", LONG_IDLE_TIME))
+        .paused();
 
-    assertThat(worthAsking()).isEmpty();
+    assertThat(keepaliveTargets()).isEmpty();
   }
 
   @Test
   void noKeepaliveFromNodeInMaintenance() {
-    primaryFallsSilent();
+    timeOutPrimary();
     observationScenario
         .at(5_000)
-        .answers("us", standbyOf("eu", "0/1000", LONG))
+        .responds("us", standbyOf("eu", "0/1000", LONG_IDLE_TIME))
         .inMaintenance("us");
 
-    assertThat(worthAsking()).doesNotContain("us");
+    assertThat(keepaliveTargets()).doesNotContain("us");
   }
 
   /** Its {@code primary_conninfo} uses a different host name than the inventory. */
   @Test
   void cascadingStandbyIsNotWitness() {
-    ServerState cascaded = standbyOf("the host of us", "0/1000");
+    ServerState cascadingStandby = standbyOf("the host of us", "0/1000");
     observationScenario
         .at(100)
-        .answers("us", sending(standbyOf("eu", "0/1000"), sender("ap", "async", null)));
-    observationScenario.answers("ap", cascaded);
+        .responds("us", withSenders(standbyOf("eu", "0/1000"), sender("ap", "async", null)));
+    observationScenario.responds("ap", cascadingStandby);
     observationScenario.at(200).fails("eu", FailureKind.REFUSED);
 
     assertThat(witnesses()).containsExactly("us");
@@ -102,14 +105,14 @@ class WitnessSelectorTest {
   void cascadingStandbyIsNotWitnessWhenUpstreamFailsWithPrimary() {
     observationScenario
         .at(100)
-        .answers("us", sending(standbyOf("eu", "0/1000"), sender("ap", "async", null)));
-    observationScenario.answers("ap", standbyOf("the host of us", "0/1000"));
-    observationScenario.at(200).answers("eu", primary("0/1000", sender("unknown", "async", null)));
+        .responds("us", withSenders(standbyOf("eu", "0/1000"), sender("ap", "async", null)));
+    observationScenario.responds("ap", standbyOf("the host of us", "0/1000"));
+    observationScenario.at(200).responds("eu", primary("0/1000", sender("unknown", "async", null)));
     observationScenario
         .at(300)
         .fails("eu", FailureKind.TIMED_OUT)
         .fails("us", FailureKind.TIMED_OUT);
-    observationScenario.at(400).answers("ap", disconnectedStandby("0/1000"));
+    observationScenario.at(400).responds("ap", disconnectedStandby("0/1000"));
 
     assertThat(witnesses()).isEmpty();
   }
@@ -118,14 +121,14 @@ class WitnessSelectorTest {
   @Test
   void cascadingStandbyWithSharedNameIsNotWitness() {
     String name = "15/main";
-    ServerState cascaded = reporting(name, standbyOf("the host of us", "0/1000"));
-    observationScenario.at(100).answers("ap", cascaded);
-    observationScenario.answers(
+    ServerState cascadingStandby = withReceiverName(name, standbyOf("the host of us", "0/1000"));
+    observationScenario.at(100).responds("ap", cascadingStandby);
+    observationScenario.responds(
         "us",
-        reporting(
-            name, sending(standbyOf("the host of eu", "0/1000"), sender(name, "async", null))));
-    observationScenario.at(200).answers("eu", primary("0/1000", sender(name, "async", null)));
-    observationScenario.at(300).answers("ap", cascaded);
+        withReceiverName(
+            name, withSenders(standbyOf("the host of eu", "0/1000"), sender(name, "async", null))));
+    observationScenario.at(200).responds("eu", primary("0/1000", sender(name, "async", null)));
+    observationScenario.at(300).responds("ap", cascadingStandby);
     observationScenario.at(400).fails("eu", FailureKind.REFUSED);
 
     assertThat(witnesses()).containsExactly("us");
@@ -133,9 +136,9 @@ class WitnessSelectorTest {
 
   @Test
   void standbyNotListedByPrimaryIsNotWitness() {
-    observationScenario.at(100).answers("ap", standbyOf("somewhere", "0/1000"));
-    observationScenario.at(200).answers("eu", primary("0/1000", sender("us", "async", null)));
-    observationScenario.at(300).answers("ap", standbyOf("somewhere", "0/1000"));
+    observationScenario.at(100).responds("ap", standbyOf("somewhere", "0/1000"));
+    observationScenario.at(200).responds("eu", primary("0/1000", sender("us", "async", null)));
+    observationScenario.at(300).responds("ap", standbyOf("somewhere", "0/1000"));
     observationScenario.at(400).fails("eu", FailureKind.REFUSED);
 
     assertThat(witnesses()).containsExactly("us");
@@ -144,32 +147,32 @@ class WitnessSelectorTest {
   /** It may be listed under an unknown name, or may have connected since. */
   @Test
   void standbyThatMayStreamFromPrimaryIsWitness() {
-    observationScenario.at(100).answers("ap", standbyOf("somewhere", "0/1000"));
-    observationScenario.at(200).answers("eu", primary("0/1000", sender("unknown", "async", null)));
-    observationScenario.at(300).answers("ap", standbyOf("somewhere", "0/1000"));
+    observationScenario.at(100).responds("ap", standbyOf("somewhere", "0/1000"));
+    observationScenario.at(200).responds("eu", primary("0/1000", sender("unknown", "async", null)));
+    observationScenario.at(300).responds("ap", standbyOf("somewhere", "0/1000"));
     observationScenario.at(400).fails("eu", FailureKind.REFUSED);
     assertThat(witnesses()).containsExactly("us", "ap");
 
-    ObservationScenario late = ObservationScenario.healthy("eu", "us", "ap");
-    late.at(200).answers("eu", primary("0/1000", sender("us", "async", null)));
-    late.at(300).answers("ap", standbyOf("somewhere", "0/1000"));
-    late.at(400).fails("eu", FailureKind.REFUSED);
-    assertThat(WitnessSelector.responding(late.seen())).hasSize(2);
+    ObservationScenario lateScenario = ObservationScenario.healthy("eu", "us", "ap");
+    lateScenario.at(200).responds("eu", primary("0/1000", sender("us", "async", null)));
+    lateScenario.at(300).responds("ap", standbyOf("somewhere", "0/1000"));
+    lateScenario.at(400).fails("eu", FailureKind.REFUSED);
+    assertThat(WitnessSelector.respondingWitnesses(lateScenario.observations())).hasSize(2);
   }
 
   private List<String> witnesses() {
-    return WitnessSelector.responding(observationScenario.seen()).stream()
-        .map(seen -> seen.node().name())
+    return WitnessSelector.respondingWitnesses(observationScenario.observations()).stream()
+        .map(node -> node.node().name())
         .toList();
   }
 
-  private void primaryFallsSilent() {
+  private void timeOutPrimary() {
     observationScenario.at(100).fails("eu", FailureKind.TIMED_OUT);
   }
 
-  private List<String> worthAsking() {
+  private List<String> keepaliveTargets() {
     return WitnessSelector.needingKeepalive(
-            observationScenario.seen(), observationScenario.nowNanos())
+            observationScenario.observations(), observationScenario.nowNanos())
         .stream()
         .map(Node::name)
         .toList();
@@ -178,24 +181,24 @@ class WitnessSelectorTest {
   @Test
   void ignoresAStuckReceiverOnlyWhenAnotherStandbyHasLostTheStream() {
     observationScenario.at(500).fails("eu", FailureKind.REFUSED);
-    observationScenario.at(1_000).answers("us", disconnectedStandby("0/1000"));
-    observationScenario.answers("ap", standbyOf("eu", "0/1000", LONG));
-    assertThat(WitnessSelector.responding(observationScenario.seen())).hasSize(2);
+    observationScenario.at(1_000).responds("us", disconnectedStandby("0/1000"));
+    observationScenario.responds("ap", standbyOf("eu", "0/1000", LONG_IDLE_TIME));
+    assertThat(WitnessSelector.respondingWitnesses(observationScenario.observations())).hasSize(2);
 
-    observationScenario.at(15_000).answers("ap", standbyOf("eu", "0/1000", LONG));
-    assertThat(WitnessSelector.responding(observationScenario.seen()))
-        .containsExactly(observationScenario.seen("us"));
+    observationScenario.at(15_000).responds("ap", standbyOf("eu", "0/1000", LONG_IDLE_TIME));
+    assertThat(WitnessSelector.respondingWitnesses(observationScenario.observations()))
+        .containsExactly(observationScenario.observations("us"));
 
-    observationScenario.answers("us", standbyOf("eu", "0/1000", LONG));
-    assertThat(WitnessSelector.responding(observationScenario.seen())).hasSize(2);
+    observationScenario.responds("us", standbyOf("eu", "0/1000", LONG_IDLE_TIME));
+    assertThat(WitnessSelector.respondingWitnesses(observationScenario.observations())).hasSize(2);
   }
 
   @Test
   void keepsAWitnessThatStillReceivesMessages() {
     observationScenario.at(500).fails("eu", FailureKind.REFUSED);
-    observationScenario.at(15_000).answers("us", disconnectedStandby("0/1000"));
-    observationScenario.answers("ap", standbyOf("eu", "0/1000", Duration.ofMillis(100)));
+    observationScenario.at(15_000).responds("us", disconnectedStandby("0/1000"));
+    observationScenario.responds("ap", standbyOf("eu", "0/1000", Duration.ofMillis(100)));
 
-    assertThat(WitnessSelector.responding(observationScenario.seen())).hasSize(2);
+    assertThat(WitnessSelector.respondingWitnesses(observationScenario.observations())).hasSize(2);
   }
 }

@@ -21,41 +21,43 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class WriteProbeTest implements WriteProbe.Connection {
-  private static final Result DONE = new WriteCheck.Accepted(Duration.ofMillis(2));
-  private static final Result CANCELLED = new WriteCheck.Refused("57014", "canceling statement");
+  private static final Result ACCEPTED = new WriteCheck.Accepted(Duration.ofMillis(2));
+  private static final Result CANCELED = new WriteCheck.Refused("57014", "canceling statement");
 
-  private static final Result FULL = new WriteCheck.Refused("53100", "ERROR: x.1: No space left");
+  private static final Result DISK_FULL =
+      new WriteCheck.Refused("53100", "ERROR: x.1: No space left");
 
   private final ObservationScenario observationScenario = ObservationScenario.healthy("eu", "us");
   private final Deque<Result> results = new ArrayDeque<>();
-  private final Deque<Optional<Result>> rooms = new ArrayDeque<>();
-  private final List<Result> told = new ArrayList<>();
-  private int dropped;
+  private final Deque<Optional<Result>> spaceCheckResults = new ArrayDeque<>();
+  private final List<Result> reportedResults = new ArrayList<>();
+  private int dropCount;
 
   /** A reported rejection can cause a failover, depending on the policy. */
   @Test
   void reportsRejectedWriteOnlyAfterRetry() {
-    probe(CANCELLED, DONE);
-    assertThat(told).containsExactly(DONE);
+    runProbe(CANCELED, ACCEPTED);
+    assertThat(reportedResults).containsExactly(ACCEPTED);
 
-    told.clear();
-    probe(CANCELLED, CANCELLED, DONE);
-    assertThat(told).containsExactly(CANCELLED, DONE);
+    reportedResults.clear();
+    runProbe(CANCELED, CANCELED, ACCEPTED);
+    assertThat(reportedResults).containsExactly(CANCELED, ACCEPTED);
   }
 
   @Test
   void reportsFullDiskOnlyWhenSeenTwice() {
-    rooms.addAll(List.of(Optional.of(FULL), Optional.of(DONE)));
-    probe(DONE);
-    assertThat(told).containsExactly(DONE);
+    spaceCheckResults.addAll(List.of(Optional.of(DISK_FULL), Optional.of(ACCEPTED)));
+    runProbe(ACCEPTED);
+    assertThat(reportedResults).containsExactly(ACCEPTED);
 
-    told.clear();
-    rooms.addAll(List.of(Optional.of(FULL), Optional.of(FULL), Optional.of(FULL)));
-    rooms.addAll(List.of(Optional.of(DONE), Optional.of(DONE)));
-    probe(DONE, DONE, DONE);
-    Result noRoom = new WriteCheck.NoRoom("No space left");
-    assertThat(told).containsExactly(noRoom, noRoom, DONE);
-    assertThat(rooms).isEmpty();
+    reportedResults.clear();
+    spaceCheckResults.addAll(
+        List.of(Optional.of(DISK_FULL), Optional.of(DISK_FULL), Optional.of(DISK_FULL)));
+    spaceCheckResults.addAll(List.of(Optional.of(ACCEPTED), Optional.of(ACCEPTED)));
+    runProbe(ACCEPTED, ACCEPTED, ACCEPTED);
+    Result noSpace = new WriteCheck.NoRoom("No space left");
+    assertThat(reportedResults).containsExactly(noSpace, noSpace, ACCEPTED);
+    assertThat(spaceCheckResults).isEmpty();
   }
 
   /** For example, a temporary file limit or a canceled statement. */
@@ -63,30 +65,30 @@ class WriteProbeTest implements WriteProbe.Connection {
   @ValueSource(strings = {"42501", "53400", "57014"})
   void ignoresSpaceCheckErrorsOtherThanDiskFull(String sqlState) {
     Result other = new WriteCheck.Refused(sqlState, "no");
-    rooms.addAll(List.of(Optional.of(other), Optional.of(other)));
-    probe(DONE);
-    assertThat(told).containsExactly(DONE);
+    spaceCheckResults.addAll(List.of(Optional.of(other), Optional.of(other)));
+    runProbe(ACCEPTED);
+    assertThat(reportedResults).containsExactly(ACCEPTED);
   }
 
   /** The test write succeeded, so no stall is reported. */
   @Test
   void dropsConnectionWhenSpaceCheckHangs() {
-    rooms.add(Optional.empty());
-    probe(DONE);
-    assertThat(told).containsExactly(DONE);
-    assertThat(dropped).as("then, and at the end").isEqualTo(2);
+    spaceCheckResults.add(Optional.empty());
+    runProbe(ACCEPTED);
+    assertThat(reportedResults).containsExactly(ACCEPTED);
+    assertThat(dropCount).as("then, and at the end").isEqualTo(2);
   }
 
-  private void probe(Result... some) {
-    results.addAll(List.of(some));
+  private void runProbe(Result... writeResults) {
+    results.addAll(List.of(writeResults));
     WriteProbe probe =
         new WriteProbe(
-            observationScenario::seen,
+            observationScenario::observations,
             Policy.FASTEST,
             this,
             (node, check) -> {
-              told.add(check.result());
-              observationScenario.checked(node.name(), check.result());
+              reportedResults.add(check.result());
+              observationScenario.withWriteCheck(node.name(), check.result());
             },
             new ManualTime());
     assertThatThrownBy(probe::run).isInstanceOf(InterruptedException.class);
@@ -121,11 +123,11 @@ class WriteProbeTest implements WriteProbe.Connection {
 
   @Override
   public @Nullable Result checkDiskSpace(Node primary, Duration timeout) {
-    return rooms.isEmpty() ? DONE : rooms.poll().orElse(null);
+    return spaceCheckResults.isEmpty() ? ACCEPTED : spaceCheckResults.poll().orElse(null);
   }
 
   @Override
   public void drop() {
-    dropped++;
+    dropCount++;
   }
 }

@@ -3,10 +3,10 @@ package org.failoverdashboard.monitoring.domain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.monitoring.ServerStates.disconnectedStandby;
 import static org.failoverdashboard.monitoring.ServerStates.primary;
-import static org.failoverdashboard.monitoring.ServerStates.recovering;
 import static org.failoverdashboard.monitoring.ServerStates.sender;
 import static org.failoverdashboard.monitoring.ServerStates.standbyOf;
 import static org.failoverdashboard.monitoring.ServerStates.synchronousPrimary;
+import static org.failoverdashboard.monitoring.ServerStates.withReplayProgress;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -24,23 +24,23 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the detection of stalled writes, with a stall limit of 3 s and a test write every 5 s. */
 class WriteStallDetectorTest {
-  private static final WriteCheck.Result ON_DISK = new WriteCheck.Stuck("IO/WALSync");
-  private static final WriteCheck.Result ON_STANDBYS =
-      new WriteCheck.Stuck(WriteStallDetector.WAITS_FOR_STANDBYS);
-  private static final WriteCheck.Result DONE = new WriteCheck.Accepted(Duration.ofMillis(2));
+  private static final WriteCheck.Result STUCK_ON_DISK = new WriteCheck.Stuck("IO/WALSync");
+  private static final WriteCheck.Result STUCK_ON_STANDBYS =
+      new WriteCheck.Stuck(WriteStallDetector.SYNC_REP_WAIT_EVENT);
+  private static final WriteCheck.Result ACCEPTED = new WriteCheck.Accepted(Duration.ofMillis(2));
 
   private final ObservationScenario observationScenario =
       ObservationScenario.healthy("eu", "us", "ap");
 
   @Test
   void commitsStallWhenStandbysAreMissingForLimit() {
-    observationScenario.at(100).answers("eu", lacking());
-    observationScenario.at(3_099).answers("eu", lacking());
-    assertThat(kind()).isNotEqualTo(Kind.COMMITS_STALLED);
+    observationScenario.at(100).responds("eu", primaryWithoutStandbys());
+    observationScenario.at(3_099).responds("eu", primaryWithoutStandbys());
+    assertThat(diagnosisKind()).isNotEqualTo(Kind.COMMITS_STALLED);
 
-    observationScenario.at(3_100).answers("eu", lacking());
+    observationScenario.at(3_100).responds("eu", primaryWithoutStandbys());
 
-    assertThat(kind()).isEqualTo(Kind.COMMITS_STALLED);
+    assertThat(diagnosisKind()).isEqualTo(Kind.COMMITS_STALLED);
     assertThat(diagnosis().evidence())
         .isEqualTo(
             "commits on eu are blocked waiting for 1 of us, ap; synchronous standbys"
@@ -49,52 +49,53 @@ class WriteStallDetectorTest {
 
   @Test
   void unconfirmedWriteIsRepeatedWithinASecond() {
-    answered(10_000).checked("eu", new WriteCheck.Unconfirmed());
+    allRespondAt(10_000).withWriteCheck("eu", new WriteCheck.Unconfirmed());
 
-    assertThat(WriteProbe.pause(Policy.DEFAULT, observationScenario.seen()))
+    assertThat(WriteProbe.nextDelay(Policy.DEFAULT, observationScenario.observations()))
         .isLessThan(Duration.ofSeconds(1));
   }
 
   /** Otherwise the failure would count for five minutes. */
   @Test
   void rejectedWriteIsRetriedSoon() {
-    Policy seldom = Policy.FASTEST.with(PolicyField.WRITE_PROBE_INTERVAL_MS, 300_000);
-    answered(10_000).checked("eu", DONE);
-    assertThat(WriteProbe.pause(seldom, observationScenario.seen()))
+    Policy infrequentPolicy = Policy.FASTEST.with(PolicyField.WRITE_PROBE_INTERVAL_MS, 300_000);
+    allRespondAt(10_000).withWriteCheck("eu", ACCEPTED);
+    assertThat(WriteProbe.nextDelay(infrequentPolicy, observationScenario.observations()))
         .isEqualTo(Duration.ofMinutes(5));
 
-    observationScenario.checked("eu", new WriteCheck.Refused("53100", "could not extend file"));
-    assertThat(WriteProbe.pause(seldom, observationScenario.seen()))
+    observationScenario.withWriteCheck(
+        "eu", new WriteCheck.Refused("53100", "could not extend file"));
+    assertThat(WriteProbe.nextDelay(infrequentPolicy, observationScenario.observations()))
         .isEqualTo(Duration.ofSeconds(5));
-    assertThat(WriteProbe.pause(Policy.FASTEST, observationScenario.seen()))
+    assertThat(WriteProbe.nextDelay(Policy.FASTEST, observationScenario.observations()))
         .isEqualTo(Duration.ofSeconds(5));
   }
 
   /** A standby asks for WAL only when its replay has come to the end of what it has. */
   @Test
   void evidenceExplainsWhyStandbyIsNotStreaming() {
-    ReplayProgress held =
+    ReplayProgress blockedReplay =
         new ReplayProgress(true, new Lsn(1), "sessions of clients hold its replay up");
-    ServerState standby = recovering(disconnectedStandby("0/1000"), held);
-    observationScenario.at(100).answers("eu", lacking()).answers("us", standby);
-    observationScenario.at(3_100).answers("eu", lacking());
+    ServerState standby = withReplayProgress(disconnectedStandby("0/1000"), blockedReplay);
+    observationScenario.at(100).responds("eu", primaryWithoutStandbys()).responds("us", standby);
+    observationScenario.at(3_100).responds("eu", primaryWithoutStandbys());
 
     assertThat(diagnosis().evidence())
         .endsWith("none; us receives no WAL; sessions of clients hold its replay up");
 
-    observationScenario.answers("us", primary("0/2000"));
-    assertThat(kind()).isEqualTo(Kind.TWO_PRIMARIES);
+    observationScenario.responds("us", primary("0/2000"));
+    assertThat(diagnosisKind()).isEqualTo(Kind.TWO_PRIMARIES);
     assertThat(diagnosis().evidence())
         .contains("accept writes: eu, us; commits on eu are blocked waiting for 1");
   }
 
   @Test
   void returningStandbyResetsStallTimer() {
-    observationScenario.at(100).answers("eu", lacking());
-    observationScenario.at(2_000).answers("eu", confirmed());
-    observationScenario.at(3_200).answers("eu", lacking());
+    observationScenario.at(100).responds("eu", primaryWithoutStandbys());
+    observationScenario.at(2_000).responds("eu", primaryWithQuorum());
+    observationScenario.at(3_200).responds("eu", primaryWithoutStandbys());
 
-    assertThat(kind()).isNotEqualTo(Kind.COMMITS_STALLED);
+    assertThat(diagnosisKind()).isNotEqualTo(Kind.COMMITS_STALLED);
   }
 
   @Test
@@ -105,18 +106,18 @@ class WriteStallDetectorTest {
             "ANY 1 (us, ap)",
             sender("us", "potential", null),
             sender("x", "async", null));
-    observationScenario.at(100).answers("eu", state).at(3_100).answers("eu", state);
+    observationScenario.at(100).responds("eu", state).at(3_100).responds("eu", state);
 
-    assertThat(kind()).isEqualTo(Kind.COMMITS_STALLED);
+    assertThat(diagnosisKind()).isEqualTo(Kind.COMMITS_STALLED);
   }
 
   @Test
   void commitsStallBelowRequiredStandbyCount() {
     ServerState state =
         synchronousPrimary("0/1000", "ANY 2 (us, ap)", sender("us", "quorum", null));
-    observationScenario.at(100).answers("eu", state).at(3_100).answers("eu", state);
+    observationScenario.at(100).responds("eu", state).at(3_100).responds("eu", state);
 
-    assertThat(kind()).isEqualTo(Kind.COMMITS_STALLED);
+    assertThat(diagnosisKind()).isEqualTo(Kind.COMMITS_STALLED);
     assertThat(diagnosis().evidence()).endsWith("synchronous standbys connected: us");
   }
 
@@ -124,27 +125,27 @@ class WriteStallDetectorTest {
   void asynchronousCommitsNeverStallOnStandbys() {
     observationScenario
         .at(100)
-        .answers("eu", primary("0/1000"))
+        .responds("eu", primary("0/1000"))
         .at(9_000)
-        .answers("eu", primary("0/1000"));
+        .responds("eu", primary("0/1000"));
 
-    assertThat(kind()).isEqualTo(Kind.HEALTHY);
+    assertThat(diagnosisKind()).isEqualTo(Kind.HEALTHY);
   }
 
   @Test
   void writeWaitingForStandbysIsCommitStall() {
-    answered(10_000).checked("eu", new WriteCheck.Unconfirmed());
-    assertThat(kind()).isEqualTo(Kind.COMMITS_STALLED);
+    allRespondAt(10_000).withWriteCheck("eu", new WriteCheck.Unconfirmed());
+    assertThat(diagnosisKind()).isEqualTo(Kind.COMMITS_STALLED);
 
-    observationScenario.checked("eu", ON_STANDBYS);
-    assertThat(kind()).isEqualTo(Kind.COMMITS_STALLED);
+    observationScenario.withWriteCheck("eu", STUCK_ON_STANDBYS);
+    assertThat(diagnosisKind()).isEqualTo(Kind.COMMITS_STALLED);
   }
 
   @Test
   void writeWaitingForDiskIsWriteStall() {
-    answered(10_000).checked("eu", ON_DISK);
+    allRespondAt(10_000).withWriteCheck("eu", STUCK_ON_DISK);
 
-    assertThat(kind()).isEqualTo(Kind.WRITES_STALLED);
+    assertThat(diagnosisKind()).isEqualTo(Kind.WRITES_STALLED);
     assertThat(diagnosis().evidence())
         .isEqualTo(
             "eu responds, but a test write has been stuck for more than 3 s, waiting"
@@ -153,91 +154,96 @@ class WriteStallDetectorTest {
 
   @Test
   void rejectedWriteIsWriteStall() {
-    answered(10_000).checked("eu", new WriteCheck.Refused("53100", "no space left on device"));
+    allRespondAt(10_000)
+        .withWriteCheck("eu", new WriteCheck.Refused("53100", "no space left on device"));
 
-    assertThat(kind()).isEqualTo(Kind.WRITES_STALLED);
+    assertThat(diagnosisKind()).isEqualTo(Kind.WRITES_STALLED);
     assertThat(diagnosis().evidence()).contains("no space left on device (53100)");
   }
 
   @Test
   void fullDiskIsWriteStall() {
-    answered(10_000).checked("eu", new WriteCheck.NoRoom("No space left on device"));
+    allRespondAt(10_000).withWriteCheck("eu", new WriteCheck.NoRoom("No space left on device"));
 
-    assertThat(kind()).isEqualTo(Kind.WRITES_STALLED);
+    assertThat(diagnosisKind()).isEqualTo(Kind.WRITES_STALLED);
     assertThat(diagnosis().evidence())
         .startsWith("eu responds but is out of disk space: No space left on device; free space");
   }
 
   @Test
   void successfulWriteEndsStall() {
-    answered(10_000).checked("eu", ON_DISK).checked("eu", DONE);
+    allRespondAt(10_000).withWriteCheck("eu", STUCK_ON_DISK).withWriteCheck("eu", ACCEPTED);
 
-    assertThat(kind()).isEqualTo(Kind.HEALTHY);
+    assertThat(diagnosisKind()).isEqualTo(Kind.HEALTHY);
   }
 
   @Test
   void ignoresExpiredWriteCheck() {
-    answered(10_000).checked("eu", ON_DISK);
-    assertThat(answeredKind(26_000)).isEqualTo(Kind.WRITES_STALLED);
-    assertThat(answeredKind(26_001)).isEqualTo(Kind.HEALTHY);
+    allRespondAt(10_000).withWriteCheck("eu", STUCK_ON_DISK);
+    assertThat(diagnosisKindAt(26_000)).isEqualTo(Kind.WRITES_STALLED);
+    assertThat(diagnosisKindAt(26_001)).isEqualTo(Kind.HEALTHY);
   }
 
   @Test
   void ignoresWriteCheckFromBeforeOutage() {
-    answered(10_000).checked("eu", ON_DISK).at(10_100).fails("eu", FailureKind.STARTING_UP);
+    allRespondAt(10_000)
+        .withWriteCheck("eu", STUCK_ON_DISK)
+        .at(10_100)
+        .fails("eu", FailureKind.STARTING_UP);
 
-    assertThat(answeredKind(10_200)).isEqualTo(Kind.HEALTHY);
+    assertThat(diagnosisKindAt(10_200)).isEqualTo(Kind.HEALTHY);
   }
 
   @Test
   void ignoresWriteCheckWhenWriteProbeIsDisabled() {
-    answered(10_000).checked("eu", ON_DISK);
+    allRespondAt(10_000).withWriteCheck("eu", STUCK_ON_DISK);
 
-    observationScenario.policy(withoutWriteProbe());
+    observationScenario.withPolicy(withoutWriteProbe());
 
-    assertThat(kind()).isEqualTo(Kind.HEALTHY);
+    assertThat(diagnosisKind()).isEqualTo(Kind.HEALTHY);
   }
 
   /** The commit time excludes the network round trip. */
   @Test
   void commitTimeIsKnownUntilCheckExpires() {
-    answered(10_000);
+    allRespondAt(10_000);
     assertThat(commitTime()).isEmpty();
-    Duration way = observationScenario.seen("eu").current().orElseThrow().roundTrip();
+    Duration roundTrip = observationScenario.observations("eu").current().orElseThrow().roundTrip();
 
-    observationScenario.checked("eu", new WriteCheck.Accepted(way.plusMillis(700)));
+    observationScenario.withWriteCheck("eu", new WriteCheck.Accepted(roundTrip.plusMillis(700)));
     assertThat(commitTime()).contains(Duration.ofMillis(700));
-    observationScenario.checked("eu", ON_DISK);
+    observationScenario.withWriteCheck("eu", STUCK_ON_DISK);
     assertThat(commitTime()).contains(Duration.ofSeconds(3));
 
-    answered(26_001);
+    allRespondAt(26_001);
     assertThat(commitTime()).isEmpty();
   }
 
   /** Otherwise one slow write would be reported for five minutes. */
   @Test
   void slowCommitExpiresBeforeNextInfrequentCheck() {
-    observationScenario.policy(Policy.FASTEST.with(PolicyField.WRITE_PROBE_INTERVAL_MS, 300_000));
-    answered(10_000).checked("eu", new WriteCheck.Accepted(Duration.ofMillis(600)));
+    observationScenario.withPolicy(
+        Policy.FASTEST.with(PolicyField.WRITE_PROBE_INTERVAL_MS, 300_000));
+    allRespondAt(10_000).withWriteCheck("eu", new WriteCheck.Accepted(Duration.ofMillis(600)));
 
-    answered(40_000);
+    allRespondAt(40_000);
     assertThat(commitTime()).isPresent();
-    answered(50_000);
+    allRespondAt(50_000);
     assertThat(commitTime()).isEmpty();
   }
 
   private Optional<Duration> commitTime() {
-    return Diagnosis.commitTime(observationScenario.seen(), observationScenario.nowNanos());
+    return Diagnosis.commitTime(observationScenario.observations(), observationScenario.nowNanos());
   }
 
   @Test
   void stalledPrimaryKeepsStateAndShowsCause() {
-    answered(10_000).checked("eu", ON_DISK);
+    allRespondAt(10_000).withWriteCheck("eu", STUCK_ON_DISK);
 
     var view =
         NodeViewFactory.view(
-            observationScenario.seen(),
-            observationScenario.seen("eu"),
+            observationScenario.observations(),
+            observationScenario.observations("eu"),
             new ReplicationLagTracker(),
             null,
             observationScenario.nowNanos(),
@@ -252,31 +258,32 @@ class WriteStallDetectorTest {
     return Policy.FASTEST.with(PolicyField.WRITE_PROBE_INTERVAL_MS, 0);
   }
 
-  private static ServerState lacking() {
+  private static ServerState primaryWithoutStandbys() {
     return synchronousPrimary("0/1000", "ANY 1 (us, ap)");
   }
 
-  private static ServerState confirmed() {
+  private static ServerState primaryWithQuorum() {
     return synchronousPrimary("0/1000", "ANY 1 (us, ap)", sender("us", "quorum", null));
   }
 
-  private ObservationScenario answered(long ms) {
-    observationScenario.at(ms).answers("eu", primary("0/1000"));
+  private ObservationScenario allRespondAt(long ms) {
+    observationScenario.at(ms).responds("eu", primary("0/1000"));
     return observationScenario
-        .answers("us", standbyOf("eu", "0/1000"))
-        .answers("ap", standbyOf("eu", "0/1000"));
+        .responds("us", standbyOf("eu", "0/1000"))
+        .responds("ap", standbyOf("eu", "0/1000"));
   }
 
-  private Kind answeredKind(long ms) {
-    answered(ms);
-    return kind();
+  private Kind diagnosisKindAt(long ms) {
+    allRespondAt(ms);
+    return diagnosisKind();
   }
 
-  private Kind kind() {
+  private Kind diagnosisKind() {
     return diagnosis().kind();
   }
 
   private Diagnosis diagnosis() {
-    return ClusterDiagnoser.diagnose(observationScenario.seen(), observationScenario.nowNanos());
+    return ClusterDiagnoser.diagnose(
+        observationScenario.observations(), observationScenario.nowNanos());
   }
 }

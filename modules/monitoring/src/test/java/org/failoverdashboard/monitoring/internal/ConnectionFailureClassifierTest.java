@@ -45,28 +45,29 @@ class ConnectionFailureClassifierTest {
     "08006, an I/O error occurred, RESET"
   })
   void classifiesBySqlState(String state, String message, FailureKind kind) {
-    assertThat(kind(new SQLException(message, state))).isEqualTo(kind);
+    assertThat(classify(new SQLException(message, state))).isEqualTo(kind);
   }
 
   @Test
   void missingSqlStateIsGenericError() {
-    assertThat(kind(new SQLException("?"))).isEqualTo(FailureKind.ERROR);
+    assertThat(classify(new SQLException("?"))).isEqualTo(FailureKind.ERROR);
   }
 
   /** The driver's message is the same for most network errors. */
   @Test
   void replacesNetworkMessageAndKeepsServerMessage() {
-    SQLException silent =
+    SQLException timeout =
         new SQLException(
             "An I/O error occurred.", "08006", new SocketTimeoutException("Read timed out"));
-    assertThat(ConnectionFailureClassifier.of(silent).detail()).isEqualTo("is not responding");
+    assertThat(ConnectionFailureClassifier.classify(timeout).detail())
+        .isEqualTo("is not responding");
     assertThat(
-            ConnectionFailureClassifier.of(new SQLException("FATAL: sorry\nmore", "53300"))
+            ConnectionFailureClassifier.classify(new SQLException("FATAL: sorry\nmore", "53300"))
                 .detail())
         .isEqualTo("FATAL: sorry");
   }
 
-  static Stream<Arguments> sockets() {
+  static Stream<Arguments> socketErrors() {
     return Stream.of(
         Arguments.of(new UnknownHostException("nowhere"), FailureKind.UNRESOLVED),
         Arguments.of(new SocketTimeoutException("Read timed out"), FailureKind.TIMED_OUT),
@@ -80,16 +81,16 @@ class ConnectionFailureClassifierTest {
   }
 
   @ParameterizedTest
-  @MethodSource("sockets")
+  @MethodSource("socketErrors")
   void socketErrorTakesPrecedenceOverSqlState(IOException cause, FailureKind kind) {
-    assertThat(kind(new SQLException("The connection attempt failed.", "08001", cause)))
+    assertThat(classify(new SQLException("The connection attempt failed.", "08001", cause)))
         .isEqualTo(kind);
-    assertThat(kind(new SQLException("failed", "08001", new IOException(cause))))
+    assertThat(classify(new SQLException("failed", "08001", new IOException(cause))))
         .as("however deep")
         .isEqualTo(kind);
   }
 
-  static Stream<Exception> doubts() {
+  static Stream<Exception> tlsErrors() {
     return Stream.of(
         new SSLHandshakeException("no cipher suites in common"),
         new SSLException("unknown authority", new CertificateException("unable to find a path")),
@@ -103,45 +104,47 @@ class ConnectionFailureClassifierTest {
     MissingSecretException missing = new MissingSecretException("the file x cannot be read");
     SQLException failure = new SQLException(missing.getMessage(), "28000", missing);
 
-    assertThat(kind(failure)).isEqualTo(FailureKind.NO_PASSWORD);
-    assertThat(kind(failure).meaning()).isEqualTo(FailureKind.Meaning.UNKNOWN);
-    assertThat(ConnectionFailureClassifier.of(failure).detail())
+    assertThat(classify(failure)).isEqualTo(FailureKind.NO_PASSWORD);
+    assertThat(classify(failure).meaning()).isEqualTo(FailureKind.Meaning.UNKNOWN);
+    assertThat(ConnectionFailureClassifier.classify(failure).detail())
         .isEqualTo("the file x cannot be read");
   }
 
   /** All of them have the SQLSTATE of a broken connection. */
   @ParameterizedTest
-  @MethodSource("doubts")
+  @MethodSource("tlsErrors")
   void tlsErrorIsUntrustedNotDead(Exception cause) {
     SQLException failure = new SQLException("SSL error: no", "08006", cause);
 
-    assertThat(kind(failure)).isEqualTo(FailureKind.UNTRUSTED);
-    assertThat(ConnectionFailureClassifier.of(failure).detail())
+    assertThat(classify(failure)).isEqualTo(FailureKind.UNTRUSTED);
+    assertThat(ConnectionFailureClassifier.classify(failure).detail())
         .isEqualTo("has no trusted TLS certificate: SSL error: no");
   }
 
   @Test
   void hostNameMismatchIsRecognizedInAnyLanguage() {
-    assertThat(kind(new SQLException("Der Name ... PgjdbcHostnameVerifier", "08006")))
+    assertThat(classify(new SQLException("Der Name ... PgjdbcHostnameVerifier", "08006")))
         .isEqualTo(FailureKind.UNTRUSTED);
   }
 
   @Test
   void connectionClosedDuringHandshakeIsReset() {
-    SSLException ended = new SSLHandshakeException("Remote host terminated the handshake");
-    ended.initCause(new EOFException());
+    SSLException handshakeFailure =
+        new SSLHandshakeException("Remote host terminated the handshake");
+    handshakeFailure.initCause(new EOFException());
 
-    assertThat(kind(new SQLException("SSL error", "08006", ended))).isEqualTo(FailureKind.RESET);
+    assertThat(classify(new SQLException("SSL error", "08006", handshakeFailure)))
+        .isEqualTo(FailureKind.RESET);
   }
 
   @Test
   void detailContainsOnlyFirstLine() {
     SQLException failure = new SQLException("FATAL: no\n  Detail: more", "28000");
 
-    assertThat(ConnectionFailureClassifier.of(failure).detail()).isEqualTo("FATAL: no");
+    assertThat(ConnectionFailureClassifier.classify(failure).detail()).isEqualTo("FATAL: no");
   }
 
-  private static FailureKind kind(SQLException failure) {
-    return ConnectionFailureClassifier.of(failure).kind();
+  private static FailureKind classify(SQLException failure) {
+    return ConnectionFailureClassifier.classify(failure).kind();
   }
 }

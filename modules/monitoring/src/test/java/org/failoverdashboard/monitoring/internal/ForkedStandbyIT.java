@@ -19,29 +19,29 @@ import org.junit.jupiter.api.io.TempDir;
 class ForkedStandbyIT {
   @Test
   void showsWhereStandbyDivergedFromPrimary(@TempDir Path directory) throws IOException {
-    try (MonitoredLab watched = new MonitoredLab(directory, true)) {
+    try (MonitoredLab monitored = new MonitoredLab(directory, true)) {
 
-      LabNode forked = watched.lab.nodes().get(2);
-      watched.await(view -> view.diagnosis().kind() == Kind.HEALTHY);
-      watched.execute(forked, "select pg_promote()");
-      watched.await(view -> view.diagnosis().kind() == Kind.TWO_PRIMARIES);
-      watched.execute(
-          forked,
+      LabNode forkedNode = monitored.lab.nodes().get(2);
+      monitored.await(view -> view.diagnosis().kind() == Kind.HEALTHY);
+      monitored.execute(forkedNode, "select pg_promote()");
+      monitored.await(view -> view.diagnosis().kind() == Kind.TWO_PRIMARIES);
+      monitored.execute(
+          forkedNode,
           "set synchronous_commit = local",
           "select pg_logical_emit_message(true, 'test', 'only here')",
           "checkpoint");
 
-      forked.server().stop(StopMode.FAST);
-      Files.createFile(forked.server().dataDirectory().resolve("standby.signal"));
-      forked.server().start();
+      forkedNode.server().stop(StopMode.FAST);
+      Files.createFile(forkedNode.server().dataDirectory().resolve("standby.signal"));
+      forkedNode.server().start();
 
-      watched.await(_ -> watched.view(forked).detail().contains("it diverged"));
-      assertThat(watched.view(forked).state()).isEqualTo(NodeState.DISCONNECTED);
-      assertThat(watched.view(forked).detail())
+      monitored.await(_ -> monitored.view(forkedNode).detail().contains("it diverged"));
+      assertThat(monitored.view(forkedNode).state()).isEqualTo(NodeState.DISCONNECTED);
+      assertThat(monitored.view(forkedNode).detail())
           .matches("receives no WAL: it diverged from the primary on timeline 1 at 0/.+");
-      assertThat(watched.view().diagnosis().kind()).isEqualTo(Kind.DEGRADED);
-      watched.pause(Duration.ofSeconds(1));
-      assertThat(watched.view(watched.primary()).detail()).isEqualTo("accepts writes");
+      assertThat(monitored.view().diagnosis().kind()).isEqualTo(Kind.DEGRADED);
+      monitored.pause(Duration.ofSeconds(1));
+      assertThat(monitored.view(monitored.primary()).detail()).isEqualTo("accepts writes");
     }
   }
 }

@@ -15,7 +15,7 @@ import org.failoverdashboard.regions.api.policy.Policy;
 final class LabInventory extends FixedInventory {
   private volatile Policy policy;
   private volatile Credentials credentials;
-  private volatile ServerTls tls = ServerTls.WHERE_OFFERED;
+  private volatile ServerTls tls = ServerTls.PREFERRED;
 
   LabInventory(LabCluster lab, Policy policy) {
     super(
@@ -38,11 +38,11 @@ final class LabInventory extends FixedInventory {
     return clusters().getFirst();
   }
 
-  void signInAs(Credentials other) {
+  void setCredentials(Credentials other) {
     credentials = other;
   }
 
-  void connectBy(ServerTls other) {
+  void setTls(ServerTls other) {
     tls = other;
   }
 

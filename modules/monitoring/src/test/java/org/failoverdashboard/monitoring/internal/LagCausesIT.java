@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Injects each cause of lag into real servers. */
 @Tag("slow")
 class LagCausesIT {
-  private static final String SAMPLERS =
+  private static final String SAMPLER_COUNT_SQL =
       "select count(*) from pg_stat_activity where usename = 'failover' and query like '%bool_or(backend_type%'";
 
   @TempDir private Path directory;
@@ -42,11 +42,11 @@ class LagCausesIT {
     return spec;
   }
 
-  private MonitoredLab start(String... nodes) {
+  private MonitoredLab start(String... nodeNames) {
     monitored =
         new MonitoredLab(
             servers(
-                LabSpec.asynchronous("orders", directory, nodes)
+                LabSpec.asynchronous("orders", directory, nodeNames)
                     .with(
                         Map.of(
                             "max_standby_streaming_delay",
@@ -70,8 +70,8 @@ class LagCausesIT {
         start("primary", "paused", "delayed", "lock", "snapshot", "network", "disk", "replay")) {
       SqlClient primary = SqlClient.on(monitored.primary());
       primary.execute("create table load (n int)", "create table report as select 1 as n");
-      try (Connection lock = openReport("lock");
-          Connection snapshot = openReport("snapshot")) {
+      try (Connection lock = openReportSession("lock");
+          Connection snapshot = openReportSession("snapshot")) {
         int lockPid =
             Sql.one(
                 lock,
@@ -88,24 +88,24 @@ class LagCausesIT {
             .primary()
             .replicationProxy()
             .fault("orders-network", LinkFault.throttled(100_000));
-        ProcessHandle receiver = process("disk", "walreceiver");
-        ProcessHandle startup = process("replay", "startup");
+        ProcessHandle receiver = findProcess("disk", "walreceiver");
+        ProcessHandle startup = findProcess("replay", "startup");
         try {
           Signal.STOP.sendTo(startup);
           stopDuringIo(receiver);
           primary.execute("insert into load select generate_series(1, 300000)");
 
-          assertThat(await("paused", LagCause.REPLAY_PAUSED).forecast().trend())
+          assertThat(awaitCause("paused", LagCause.REPLAY_PAUSED).forecast().trend())
               .isEqualTo(Trend.NOT_CATCHING_UP);
-          await("delayed", LagCause.REPLAY_DELAYED);
-          await("network", LagCause.NETWORK);
-          await("disk", LagCause.STANDBY_DISK);
-          await("replay", LagCause.SLOW_REPLAY);
+          awaitCause("delayed", LagCause.REPLAY_DELAYED);
+          awaitCause("network", LagCause.NETWORK);
+          awaitCause("disk", LagCause.STANDBY_DISK);
+          awaitCause("replay", LagCause.SLOW_REPLAY);
           assertThat(awaitBlocker("lock", lockPid).summary())
               .contains("lock held by PID " + lockPid);
           assertThat(awaitBlocker("snapshot", snapshotPid).summary()).contains("old snapshot");
-          assertThat(sql("network").number(SAMPLERS)).isOne();
-          assertThat(sql("paused").number(SAMPLERS)).isZero();
+          assertThat(sql("network").number(SAMPLER_COUNT_SQL)).isOne();
+          assertThat(sql("paused").number(SAMPLER_COUNT_SQL)).isZero();
         } finally {
           Signal.CONT.sendTo(receiver);
           Signal.CONT.sendTo(startup);
@@ -113,15 +113,15 @@ class LagCausesIT {
       }
       Eventually.holds(
           "sampling ends with the lag",
-          () -> analysis("disk") == null && sql("disk").number(SAMPLERS) == 0);
+          () -> analysis("disk") == null && sql("disk").number(SAMPLER_COUNT_SQL) == 0);
       Credentials role = monitored.lab.observer();
-      try (Connection spare =
+      try (Connection extraConnection =
           node("disk").server().connect("postgres", role.user(), role.password())) {
-        assertThat(WaitEventQueries.read(spare)).isNotNull();
+        assertThat(WaitEventQueries.read(extraConnection)).isNotNull();
         primary.execute("alter role failover connection limit 3");
         Eventually.holds(
             "sampling gives way when connections are scarce",
-            () -> WaitEventQueries.read(spare) == null);
+            () -> WaitEventQueries.read(extraConnection) == null);
       }
     }
   }
@@ -137,20 +137,20 @@ class LagCausesIT {
             "no lag is reported", Duration.ofSeconds(17), () -> analysis("standby") == null);
         load.requireRunning();
       }
-      assertThat(sql("standby").number(SAMPLERS)).isZero();
+      assertThat(sql("standby").number(SAMPLER_COUNT_SQL)).isZero();
       assertThat(monitored.view(primary).walBytesPerSecond()).isPositive();
 
       sql("primary")
           .execute(
               "select pg_logical_emit_message(true, 'burst', repeat('x', 1 << 20)) from generate_series(1, 400)");
 
-      await("standby", LagCause.WAL_BURST);
+      awaitCause("standby", LagCause.WAL_BURST);
     }
   }
 
   /** Simulates a hanging disk, by stopping the receiver again and again until it is in a write. */
   private void stopDuringIo(ProcessHandle receiver) throws SQLException {
-    String waitsForIo =
+    String ioWaitSql =
         "select wait_event_type = 'IO' from pg_stat_activity where pid = " + receiver.pid();
     try (Connection standby = node("disk").server().connect("postgres")) {
       Eventually.holds(
@@ -164,7 +164,7 @@ class LagCausesIT {
               LockSupport.parkNanos(10_000);
               Signal.STOP.sendTo(receiver);
               monitored.pause(Duration.ofMillis(2));
-              if (Sql.one(standby, waitsForIo, row -> row.getBoolean(1))) {
+              if (Sql.one(standby, ioWaitSql, row -> row.getBoolean(1))) {
                 return true;
               }
             }
@@ -173,7 +173,7 @@ class LagCausesIT {
     }
   }
 
-  private Connection openReport(String name) throws SQLException {
+  private Connection openReportSession(String name) throws SQLException {
     Eventually.holds(
         "the tables are replicated",
         () -> sql(name).holds("select to_regclass('report') is not null"));
@@ -182,7 +182,7 @@ class LagCausesIT {
     return connection;
   }
 
-  private ProcessHandle process(String name, String type) {
+  private ProcessHandle findProcess(String name, String type) {
     return ProcessHandle.of(
             sql(name)
                 .number("select pid from pg_stat_activity where backend_type = '" + type + "'"))
@@ -193,11 +193,11 @@ class LagCausesIT {
     var expected = List.of(new BlockingSession(pid, node(name).server().settings().superuser()));
     Eventually.holds(
         "the blocker is named on " + name,
-        () -> await(name, LagCause.BLOCKING_SESSION).blockers().equals(expected));
-    return await(name, LagCause.BLOCKING_SESSION);
+        () -> awaitCause(name, LagCause.BLOCKING_SESSION).blockers().equals(expected));
+    return awaitCause(name, LagCause.BLOCKING_SESSION);
   }
 
-  private LagAnalysis await(String name, LagCause cause) {
+  private LagAnalysis awaitCause(String name, LagCause cause) {
     return Eventually.value(
         cause + " on " + name,
         Eventually.TIMEOUT,

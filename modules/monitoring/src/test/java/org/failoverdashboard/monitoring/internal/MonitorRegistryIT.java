@@ -40,30 +40,31 @@ import org.junit.jupiter.params.provider.EnumSource;
 @TestInstance(Lifecycle.PER_CLASS)
 @Tag("fault")
 class MonitorRegistryIT {
-  private MonitoredLab watched;
+  private MonitoredLab monitored;
 
   @BeforeAll
   void start(@TempDir Path directory) {
-    watched = new MonitoredLab(directory, true);
+    monitored = new MonitoredLab(directory, true);
   }
 
   @BeforeEach
   void heal() {
-    watched.heal();
+    monitored.heal();
   }
 
   @AfterAll
   void stop() {
-    watched.close();
+    monitored.close();
   }
 
   @Test
   void healthyClusterStreamsWithoutLag() {
-    watched.execute(watched.primary(), "select pg_logical_emit_message(true, 'test', 'written')");
-    watched.await(view -> view.nodes().stream().allMatch(MonitorRegistryIT::hasReplayedAll));
+    monitored.execute(
+        monitored.primary(), "select pg_logical_emit_message(true, 'test', 'written')");
+    monitored.await(view -> view.nodes().stream().allMatch(MonitorRegistryIT::hasReplayedAll));
 
-    NodeView primary = watched.view(watched.primary());
-    NodeView standby = watched.view(watched.standby());
+    NodeView primary = monitored.view(monitored.primary());
+    NodeView standby = monitored.view(monitored.standby());
     assertThat(primary.state()).isEqualTo(NodeState.PRIMARY);
     assertThat(primary.roundTrip()).isPositive();
     assertThat(standby.state()).isEqualTo(NodeState.STREAMING);
@@ -75,80 +76,81 @@ class MonitorRegistryIT {
 
   @Test
   void derivesSaltedPasswordOnceForRepeatedLogins() throws SQLException {
-    NodeConnector connector = new NodeConnector(watched.inventory);
-    Node node = watched.inventory.clusters().getFirst().nodes().getFirst();
+    NodeConnector connector = new NodeConnector(monitored.inventory);
+    Node node = monitored.inventory.clusters().getFirst().nodes().getFirst();
     for (int i = 0; i < 3; i++) {
       connector.open(node).close();
     }
 
-    assertThat(connector.salted().size()).isEqualTo(1);
+    assertThat(connector.saltedPasswords().size()).isEqualTo(1);
   }
 
   /** No periodic warm-up runs here. The sessions are the two probes and the control connection. */
   @Test
   void reopensControlConnectionAfterStandbyRestart() {
-    watched.standby().server().restart();
+    monitored.standby().server().restart();
 
-    watched.await(_ -> ownSessions(watched.standby()) == 3);
+    monitored.await(_ -> countMonitorSessions(monitored.standby()) == 3);
   }
 
   @ParameterizedTest
   @EnumSource(PostgresServer.StopMode.class)
   void distinguishesAnOrderlyShutdownFromACrash(PostgresServer.StopMode mode) {
-    watched.monitorRegistry.warm();
-    watched.await(_ -> ownSessions(watched.primary()) >= 2);
-    long stopped = watched.now();
-    watched.primary().server().stop(mode);
-    watched.awaitDiagnosis(Kind.PRIMARY_DEAD, stopped);
+    monitored.monitorRegistry.warmConnections();
+    monitored.await(_ -> countMonitorSessions(monitored.primary()) >= 2);
+    long stoppedAt = monitored.resetAndMarkTime();
+    monitored.primary().server().stop(mode);
+    monitored.awaitDiagnosis(Kind.PRIMARY_DEAD, stoppedAt);
 
     assertThat(primaryFailure().kind().meaning()).isEqualTo(FailureKind.Meaning.DEAD_AT_ONCE);
     assertThat(primaryFailure().shutdownNanos() != null)
         .isEqualTo(mode != PostgresServer.StopMode.IMMEDIATE);
-    assertThat(watched.primary().server().dataDirectory().resolve("postmaster.pid")).doesNotExist();
+    assertThat(monitored.primary().server().dataDirectory().resolve("postmaster.pid"))
+        .doesNotExist();
   }
 
   /** Only an established session can tell a crash from a firewall that rejects connections. */
   @Test
   void keepsTheProbeSessionWhenAnUnrelatedPolicyFieldChanges() {
     // A probe that times out on a busy machine would also close the session.
-    Policy original = watched.inventory.cluster().policy();
-    Policy tolerant = original.with(PolicyField.SILENCE_LIMIT_MS, 10_000);
+    Policy originalPolicy = monitored.inventory.cluster().policy();
+    Policy tolerantPolicy = originalPolicy.with(PolicyField.SILENCE_LIMIT_MS, 10_000);
     try {
-      assertThat(reconnectsAfterChangeTo(tolerant)).isTrue();
-      assertThat(reconnectsAfterChangeTo(tolerant.with(PolicyField.MAX_LOSS_BYTES, 1_000)))
+      assertThat(reconnectsAfterChangeTo(tolerantPolicy)).isTrue();
+      assertThat(reconnectsAfterChangeTo(tolerantPolicy.with(PolicyField.MAX_LOSS_BYTES, 1_000)))
           .isFalse();
     } finally {
-      reconnectsAfterChangeTo(original);
+      reconnectsAfterChangeTo(originalPolicy);
     }
   }
 
   /** The probe session is the only one that keeps running queries. */
   private boolean reconnectsAfterChangeTo(Policy policy) {
-    SqlClient primary = SqlClient.on(watched.primary());
-    String probeSessionIsNew =
+    SqlClient primary = SqlClient.on(monitored.primary());
+    String newSessionSql =
         """
         select backend_start > '%s' from pg_stat_activity
         where application_name = 'failover-dashboard'
           and query_start > greatest(backend_start, '%<s') + interval '1 s'
         """
             .formatted(primary.text("select now()"));
-    watched.inventory.setPolicy(policy);
-    watched.monitorRegistry.reconcile();
-    watched.await(_ -> !primary.texts(probeSessionIsNew).isEmpty());
-    return primary.texts(probeSessionIsNew).contains("t");
+    monitored.inventory.setPolicy(policy);
+    monitored.monitorRegistry.reconcile();
+    monitored.await(_ -> !primary.texts(newSessionSql).isEmpty());
+    return primary.texts(newSessionSql).contains("t");
   }
 
   @Test
   void resetConnectionsDoNotProveThatThePrimaryStopped() {
-    long cut = watched.now();
-    watched.primary().clientProxy().fault(LinkFault.CUT);
-    watched.awaitDiagnosis(Kind.PRIMARY_UNREACHABLE, cut);
+    long cutAt = monitored.resetAndMarkTime();
+    monitored.primary().clientProxy().fault(LinkFault.CUT);
+    monitored.awaitDiagnosis(Kind.PRIMARY_UNREACHABLE, cutAt);
 
     assertThat(primaryFailure().kind()).isEqualTo(FailureKind.BLOCKED);
   }
 
   private ProbeResult.Failed primaryFailure() {
-    return watched
+    return monitored
         .monitorRegistry
         .all()
         .getFirst()
@@ -159,133 +161,133 @@ class MonitorRegistryIT {
         .orElseThrow();
   }
 
-  private static long ownSessions(LabNode node) {
-    String own =
+  private static long countMonitorSessions(LabNode node) {
+    String sql =
         "select count(*) from pg_stat_activity where application_name = 'failover-dashboard'";
-    return SqlClient.on(node).number(own);
+    return SqlClient.on(node).number(sql);
   }
 
   @RepeatedTest(5)
   void killedPrimaryIsDeadImmediately() {
-    watched.pause(Duration.ofMillis(300));
-    long killed = watched.now();
-    watched.primary().server().killHost();
+    monitored.pause(Duration.ofMillis(300));
+    long killedAt = monitored.resetAndMarkTime();
+    monitored.primary().server().killHost();
 
-    watched.awaitDiagnosis(Kind.PRIMARY_DEAD, killed);
+    monitored.awaitDiagnosis(Kind.PRIMARY_DEAD, killedAt);
 
     // DOWN shows that a refused connection detected the failure, not a timeout.
-    assertThat(watched.view(watched.primary()).state()).isEqualTo(NodeState.DOWN);
+    assertThat(monitored.view(monitored.primary()).state()).isEqualTo(NodeState.DOWN);
   }
 
   @Test
   void brokenReplicationLinkIsDegradedNotDead() {
-    long cut = watched.now();
-    watched.primary().replicationProxy().fault(LinkFault.CUT);
+    long cutAt = monitored.resetAndMarkTime();
+    monitored.primary().replicationProxy().fault(LinkFault.CUT);
 
-    watched.awaitDiagnosis(Kind.DEGRADED, cut);
-    watched.await(_ -> watched.view(watched.standby()).state() == NodeState.DISCONNECTED);
-    watched.pause(Duration.ofSeconds(1));
+    monitored.awaitDiagnosis(Kind.DEGRADED, cutAt);
+    monitored.await(_ -> monitored.view(monitored.standby()).state() == NodeState.DISCONNECTED);
+    monitored.pause(Duration.ofSeconds(1));
 
-    assertThat(watched.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD, Kind.PRIMARY_UNREACHABLE);
+    assertThat(monitored.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD, Kind.PRIMARY_UNREACHABLE);
   }
 
   @Test
   void primaryLostOnlyByMonitoringIsUnreachable() {
-    long cut = watched.now();
-    watched.primary().clientProxy().fault(LinkFault.CUT);
+    long cutAt = monitored.resetAndMarkTime();
+    monitored.primary().clientProxy().fault(LinkFault.CUT);
 
-    watched.awaitDiagnosis(Kind.PRIMARY_UNREACHABLE, cut);
-    watched.pause(Duration.ofSeconds(2));
+    monitored.awaitDiagnosis(Kind.PRIMARY_UNREACHABLE, cutAt);
+    monitored.pause(Duration.ofSeconds(2));
 
-    assertThat(watched.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD);
-    assertThat(watched.view().diagnosis().evidence())
+    assertThat(monitored.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD);
+    assertThat(monitored.view().diagnosis().evidence())
         .contains("it is still replicating to orders-us, orders-ap");
-    assertThat(watched.view(watched.primary()).state()).isEqualTo(NodeState.UNREACHABLE);
+    assertThat(monitored.view(monitored.primary()).state()).isEqualTo(NodeState.UNREACHABLE);
   }
 
   @Test
   void primaryWithoutFreeSlotsIsRejectingNotDead() throws SQLException {
-    watched.monitorRegistry.stopAll();
-    List<Connection> all = new ArrayList<>();
+    monitored.monitorRegistry.stopAll();
+    List<Connection> connections = new ArrayList<>();
     try {
-      fill(watched.primary(), all);
-      long full = watched.now();
-      watched.monitorRegistry.reconcile();
+      exhaustConnections(monitored.primary(), connections);
+      long exhaustedAt = monitored.resetAndMarkTime();
+      monitored.monitorRegistry.reconcile();
 
-      watched.awaitDiagnosis(Kind.PRIMARY_REJECTING, full);
+      monitored.awaitDiagnosis(Kind.PRIMARY_REJECTING, exhaustedAt);
 
-      assertThat(watched.view().diagnosis().evidence()).contains("has no free connection slots");
-      assertThat(watched.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD);
+      assertThat(monitored.view().diagnosis().evidence()).contains("has no free connection slots");
+      assertThat(monitored.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD);
     } finally {
-      for (Connection one : all) {
-        one.close();
+      for (Connection connection : connections) {
+        connection.close();
       }
     }
   }
 
   @Test
   void wrongPasswordIsRejectingNotDead() {
-    Credentials right = watched.lab.observer();
-    long begin = watched.now();
-    watched.inventory.signInAs(new Credentials(right.user(), "wrong", right.database()));
-    watched.restartMonitoring();
+    Credentials right = monitored.lab.observer();
+    long startedAt = monitored.resetAndMarkTime();
+    monitored.inventory.setCredentials(new Credentials(right.user(), "wrong", right.database()));
+    monitored.restartMonitoring();
 
-    watched.awaitDiagnosis(Kind.PRIMARY_REJECTING, begin);
+    monitored.awaitDiagnosis(Kind.PRIMARY_REJECTING, startedAt);
 
-    assertThat(watched.view().diagnosis().evidence())
+    assertThat(monitored.view().diagnosis().evidence())
         .contains("rejects the monitoring role's login");
-    watched.await(_ -> watched.view(watched.standby()).state() == NodeState.REJECTING);
-    assertThat(watched.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD);
-    assertThat(watched.view().toString()).doesNotContain(right.password());
+    monitored.await(_ -> monitored.view(monitored.standby()).state() == NodeState.REJECTING);
+    assertThat(monitored.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD);
+    assertThat(monitored.view().toString()).doesNotContain(right.password());
   }
 
   @Test
   void primaryRunningOutOfSlotsIsNeverDead() throws SQLException {
-    List<Connection> all = new ArrayList<>();
+    List<Connection> connections = new ArrayList<>();
     try {
-      fill(watched.primary(), all);
-      long full = watched.now();
-      watched.pause(Duration.ofSeconds(1));
-      assertThat(watched.diagnoses()).as("over the open connection").containsOnly(Kind.HEALTHY);
+      exhaustConnections(monitored.primary(), connections);
+      long exhaustedAt = monitored.resetAndMarkTime();
+      monitored.pause(Duration.ofSeconds(1));
+      assertThat(monitored.diagnoses()).as("over the open connection").containsOnly(Kind.HEALTHY);
 
-      takeTheSlotsOfObserver(all);
-      watched.awaitDiagnosis(Kind.PRIMARY_REJECTING, full);
+      occupyMonitorSlots(connections);
+      monitored.awaitDiagnosis(Kind.PRIMARY_REJECTING, exhaustedAt);
 
-      assertThat(watched.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD);
+      assertThat(monitored.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD);
     } finally {
-      for (Connection one : all) {
-        one.close();
+      for (Connection connection : connections) {
+        connection.close();
       }
     }
   }
 
   /** Retries, because the monitor reconnects immediately and may win the slot. */
-  private void takeTheSlotsOfObserver(List<Connection> all) throws SQLException {
-    for (int i = 0; i < 50 && !watched.diagnoses().contains(Kind.PRIMARY_REJECTING); i++) {
-      endSessionsOfObserver(all.getFirst());
-      fill(watched.primary(), all);
-      watched.pause(Duration.ofMillis(300));
+  private void occupyMonitorSlots(List<Connection> connections) throws SQLException {
+    for (int i = 0; i < 50 && !monitored.diagnoses().contains(Kind.PRIMARY_REJECTING); i++) {
+      terminateMonitorSessions(connections.getFirst());
+      exhaustConnections(monitored.primary(), connections);
+      monitored.pause(Duration.ofMillis(300));
     }
   }
 
   @Test
   void changedPasswordIsRejectingAfterReconnect() throws SQLException {
-    Credentials observer = watched.lab.observer();
-    try (Connection admin = watched.primary().server().connect("postgres")) {
-      setPassword(admin, observer.user(), "changed");
+    Credentials credentials = monitored.lab.observer();
+    try (Connection admin = monitored.primary().server().connect("postgres")) {
+      setPassword(admin, credentials.user(), "changed");
       try {
-        long changed = watched.now();
-        watched.pause(Duration.ofSeconds(1));
-        assertThat(watched.diagnoses()).as("over the open connection").containsOnly(Kind.HEALTHY);
+        long changedAt = monitored.resetAndMarkTime();
+        monitored.pause(Duration.ofSeconds(1));
+        assertThat(monitored.diagnoses()).as("over the open connection").containsOnly(Kind.HEALTHY);
 
-        endSessionsOfObserver(admin);
-        watched.awaitDiagnosis(Kind.PRIMARY_REJECTING, changed);
+        terminateMonitorSessions(admin);
+        monitored.awaitDiagnosis(Kind.PRIMARY_REJECTING, changedAt);
 
-        assertThat(watched.view().diagnosis().evidence())
+        assertThat(monitored.view().diagnosis().evidence())
             .contains("rejects the monitoring role's login");
-        assertThat(watched.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD);
+        assertThat(monitored.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD);
       } finally {
-        setPassword(admin, observer.user(), observer.password());
+        setPassword(admin, credentials.user(), credentials.password());
       }
     }
   }
@@ -293,12 +295,12 @@ class MonitorRegistryIT {
   @Test
   void serverInCrashRecoveryIsNotDead() throws SQLException, IOException {
     for (int i = 0; i < 3; i++) {
-      long crashed = watched.now();
-      crashOneSession(watched.primary());
+      long crashedAt = monitored.resetAndMarkTime();
+      crashOneSession(monitored.primary());
 
-      watched.pause(Duration.ofMillis(500));
-      watched.awaitDiagnosis(Kind.HEALTHY, crashed);
-      assertThat(watched.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD);
+      monitored.pause(Duration.ofMillis(500));
+      monitored.awaitDiagnosis(Kind.HEALTHY, crashedAt);
+      assertThat(monitored.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD);
     }
   }
 
@@ -320,7 +322,7 @@ class MonitorRegistryIT {
     }
   }
 
-  private static void endSessionsOfObserver(Connection admin) throws SQLException {
+  private static void terminateMonitorSessions(Connection admin) throws SQLException {
     try (Statement statement = admin.createStatement()) {
       statement.execute(
           "select pg_terminate_backend(pid) from pg_stat_activity"
@@ -328,12 +330,13 @@ class MonitorRegistryIT {
     }
   }
 
-  private static void fill(LabNode node, List<Connection> all) throws SQLException {
+  private static void exhaustConnections(LabNode node, List<Connection> connections)
+      throws SQLException {
     while (true) {
       try {
-        all.add(node.server().connect("postgres"));
-      } catch (SQLException full) {
-        assertThat(full.getSQLState()).isEqualTo("53300");
+        connections.add(node.server().connect("postgres"));
+      } catch (SQLException tooManyConnections) {
+        assertThat(tooManyConnections.getSQLState()).isEqualTo("53300");
         return;
       }
     }

@@ -37,15 +37,15 @@ import org.failoverdashboard.regions.api.policy.PolicyField;
 final class MonitoredLab implements AutoCloseable {
   private record Said(Diagnosis diagnosis, long atNanos) {}
 
-  private static final Duration LIMIT = Duration.ofSeconds(20);
-  private static final Duration POLL = Duration.ofMillis(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   final Time time = new SystemTime();
   final LabCluster lab;
   final LabInventory inventory;
   final MonitorRegistry monitorRegistry;
   private final List<Said> said = new CopyOnWriteArrayList<>();
-  private final Semaphore looking = new Semaphore(1);
+  private final Semaphore probePermit = new Semaphore(1);
   private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor();
 
   MonitoredLab(Path directory, boolean synchronous) {
@@ -53,14 +53,15 @@ final class MonitoredLab implements AutoCloseable {
   }
 
   /**
-   * @param writeProbe how often a small write is tried on the primary; zero for never
+   * @param writeProbeInterval how often a small write is tried on the primary; zero for never
    */
-  MonitoredLab(Path directory, boolean synchronous, Duration writeProbe, Duration stallLimit) {
+  MonitoredLab(
+      Path directory, boolean synchronous, Duration writeProbeInterval, Duration stallLimit) {
     this(
         synchronous
             ? LabSpec.synchronous("orders", directory, "eu", "us", "ap")
             : LabSpec.asynchronous("orders", directory, "eu", "us", "ap"),
-        writeProbe,
+        writeProbeInterval,
         stallLimit);
   }
 
@@ -69,9 +70,9 @@ final class MonitoredLab implements AutoCloseable {
     this(spec, Duration.ZERO, Policy.FASTEST.writeStallLimit());
   }
 
-  private MonitoredLab(LabSpec spec, Duration writeProbe, Duration stallLimit) {
+  private MonitoredLab(LabSpec spec, Duration writeProbeInterval, Duration stallLimit) {
     lab = LabCluster.start(spec, time);
-    inventory = new LabInventory(lab, policy(writeProbe, stallLimit));
+    inventory = new LabInventory(lab, policy(writeProbeInterval, stallLimit));
     NodeConnector connector = new NodeConnector(inventory);
     monitorRegistry =
         new MonitorRegistry(
@@ -83,14 +84,14 @@ final class MonitoredLab implements AutoCloseable {
             "test",
             time);
     monitorRegistry.reconcile();
-    monitorRegistry.warm();
+    monitorRegistry.warmConnections();
     var _ =
         timers.scheduleAtFixedRate(monitorRegistry::reevaluate, 250, 250, TimeUnit.MILLISECONDS);
   }
 
-  private static Policy policy(Duration writeProbe, Duration stallLimit) {
+  private static Policy policy(Duration writeProbeInterval, Duration stallLimit) {
     return Policy.FASTEST
-        .with(PolicyField.WRITE_PROBE_INTERVAL_MS, writeProbe)
+        .with(PolicyField.WRITE_PROBE_INTERVAL_MS, writeProbeInterval)
         .with(PolicyField.WRITE_STALL_LIMIT_MS, stallLimit);
   }
 
@@ -108,13 +109,13 @@ final class MonitoredLab implements AutoCloseable {
 
   NodeView view(LabNode node) {
     return view().nodes().stream()
-        .filter(seen -> seen.name().equals(node.name()))
+        .filter(nodeView -> nodeView.name().equals(node.name()))
         .findFirst()
         .orElseThrow();
   }
 
   /** Clears the recorded diagnoses and returns the current time. */
-  long now() {
+  long resetAndMarkTime() {
     said.clear();
     return time.nanoTime();
   }
@@ -123,17 +124,17 @@ final class MonitoredLab implements AutoCloseable {
   Duration awaitDiagnosis(Kind kind, long sinceNanos) {
     await(view -> view.diagnosis().kind() == kind);
     return said.stream()
-        .filter(one -> one.diagnosis().kind() == kind && one.atNanos() - sinceNanos >= 0)
-        .map(one -> Duration.ofNanos(one.atNanos() - sinceNanos))
+        .filter(entry -> entry.diagnosis().kind() == kind && entry.atNanos() - sinceNanos >= 0)
+        .map(entry -> Duration.ofNanos(entry.atNanos() - sinceNanos))
         .findFirst()
         .orElse(Duration.ZERO);
   }
 
   void await(Predicate<ClusterView> condition) {
-    long limit = time.nanoTime() + LIMIT.toNanos();
+    long limit = time.nanoTime() + TIMEOUT.toNanos();
     while (!condition.test(view())) {
       assertThat(time.nanoTime()).as("in time; now %s", view()).isLessThan(limit);
-      pause(POLL);
+      pause(POLL_INTERVAL);
     }
   }
 
@@ -148,7 +149,7 @@ final class MonitoredLab implements AutoCloseable {
   }
 
   List<Kind> diagnoses() {
-    return said.stream().map(one -> one.diagnosis().kind()).distinct().toList();
+    return said.stream().map(entry -> entry.diagnosis().kind()).distinct().toList();
   }
 
   void execute(LabNode node, String... commands) {
@@ -173,7 +174,7 @@ final class MonitoredLab implements AutoCloseable {
       node.replicationProxy().heal();
       node.replicationProxy().latency(Duration.ZERO);
     }
-    inventory.signInAs(lab.observer());
+    inventory.setCredentials(lab.observer());
     await(view -> view.diagnosis().kind() == Kind.HEALTHY);
   }
 
@@ -188,20 +189,20 @@ final class MonitoredLab implements AutoCloseable {
     @Override
     public void observed(ClusterObserved observed) {
       said.add(new Said(observed.diagnosis(), time.nanoTime()));
-      if (observed.diagnosis().kind() == Kind.PRIMARY_SUSPECTED && looking.tryAcquire()) {
-        Thread.ofVirtual().start(() -> lookAtStandbys(observed));
+      if (observed.diagnosis().kind() == Kind.PRIMARY_SUSPECTED && probePermit.tryAcquire()) {
+        Thread.ofVirtual().start(() -> probeStandbys(observed));
       }
     }
 
-    private void lookAtStandbys(ClusterObserved observed) {
+    private void probeStandbys(ClusterObserved observed) {
       List<Node> standbys =
           observed.observations().others().stream().map(NodeObservations::node).toList();
       try {
         monitorRegistry.probeNow(inventory.cluster().id(), standbys, Duration.ofMillis(250));
-      } catch (InterruptedException stopped) {
+      } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();
       } finally {
-        looking.release();
+        probePermit.release();
       }
     }
 

@@ -61,52 +61,53 @@ final class MonitoringRoleIT {
     SqlClient.on(primary).execute("grant failover_watch to watcher");
     SqlClient.on(primary).execute("create role actor login password 'a'");
     SqlClient.on(primary).execute("grant failover_act to actor");
-    Eventually.holds("the grant to replicate", () -> mayAct(standby));
+    Eventually.holds("the grant to replicate", () -> hasActingRole(standby));
   }
 
   @AfterEach
-  void end() {
+  void stop() {
     cluster.close();
   }
 
   @Test
   void monitoringRoleSeesSameStateAsSuperuser() throws SQLException {
-    try (Connection watcher = connect(primary, "watcher", "w");
+    try (Connection monitorConnection = connect(primary, "watcher", "w");
         Connection superuser = primary.server().connect("postgres")) {
-      ServerState seen = new NodeProbe(time).read(watcher);
-      ServerState all = new NodeProbe(time).read(superuser);
+      ServerState state = new NodeProbe(time).read(monitorConnection);
+      ServerState superuserState = new NodeProbe(time).read(superuser);
 
-      assertThat(seen.senders()).hasSize(2).allMatch(sender -> sender.state().equals("streaming"));
-      assertThat(names(seen)).containsExactlyInAnyOrderElementsOf(names(all));
-      assertThat(seen.timeline()).isEqualTo(1);
-      assertThat(seen.systemIdentifier()).isEqualTo(all.systemIdentifier());
+      assertThat(state.senders()).hasSize(2).allMatch(sender -> sender.state().equals("streaming"));
+      assertThat(senderNames(state))
+          .containsExactlyInAnyOrderElementsOf(senderNames(superuserState));
+      assertThat(state.timeline()).isEqualTo(1);
+      assertThat(state.systemIdentifier()).isEqualTo(superuserState.systemIdentifier());
     }
-    try (Connection watcher = connect(standby, "watcher", "w")) {
-      ServerState seen = new NodeProbe(time).read(watcher);
+    try (Connection monitorConnection = connect(standby, "watcher", "w")) {
+      ServerState state = new NodeProbe(time).read(monitorConnection);
 
-      assertThat(seen.inRecovery()).isTrue();
-      assertThat(seen.receiver()).isNotNull().matches(ServerState.Receiver::streaming);
+      assertThat(state.inRecovery()).isTrue();
+      assertThat(state.receiver()).isNotNull().matches(ServerState.Receiver::streaming);
     }
   }
 
   @Test
   void unprivilegedRoleSeesRecoveryAndTimeline() throws SQLException {
-    try (Connection stranger = connect(standby, "stranger", "s")) {
-      ServerState seen = new NodeProbe(time).read(stranger);
+    try (Connection unprivileged = connect(standby, "stranger", "s")) {
+      ServerState state = new NodeProbe(time).read(unprivileged);
 
-      assertThat(seen.inRecovery()).isTrue();
-      assertThat(seen.timeline()).isEqualTo(1);
+      assertThat(state.inRecovery()).isTrue();
+      assertThat(state.timeline()).isEqualTo(1);
     }
   }
 
-  private static List<String> names(ServerState state) {
+  private static List<String> senderNames(ServerState state) {
     return state.senders().stream().map(ServerState.Sender::name).toList();
   }
 
   @Test
   void actingRoleCanTestWritesAndSetReceiverTimeout() throws Exception {
     LabInventory inventory = new LabInventory(cluster, Policy.FASTEST);
-    inventory.signInAs(new Credentials("actor", "a", "postgres"));
+    inventory.setCredentials(new Credentials("actor", "a", "postgres"));
     NodeConnector connector = new NodeConnector(inventory);
     ControlConnections control = new ControlConnections(connector);
     WriteProbe.Write write =
@@ -122,21 +123,21 @@ final class MonitoringRoleIT {
     assertThat(write.endedWithin(TIMEOUT)).isTrue();
     assertThat(write.result()).isInstanceOf(WriteCheck.Accepted.class);
 
-    Node asked = inventory.cluster().nodes().get(1);
+    Node targetNode = inventory.cluster().nodes().get(1);
     JdbcReceiverTimeouts standbys =
         new JdbcReceiverTimeouts(
             control, (id, node, timeout) -> Optional.empty(), MonitoringRoleIT::start);
-    assertThat(standbys.timeout(asked)).isNull();
-    standbys.timeout(asked, "900000us");
-    assertThat(standbys.timeout(asked)).isEqualTo("900000us");
-    standbys.timeout(asked, null);
-    standbys.reload(asked);
+    assertThat(standbys.timeout(targetNode)).isNull();
+    standbys.timeout(targetNode, "900000us");
+    assertThat(standbys.timeout(targetNode)).isEqualTo("900000us");
+    standbys.timeout(targetNode, null);
+    standbys.reload(targetNode);
 
-    control.forget(asked.id());
-    inventory.signInAs(new Credentials("watcher", "w", "postgres"));
-    assertThatThrownBy(() -> standbys.timeout(asked, "900000us"))
+    control.forget(targetNode.id());
+    inventory.setCredentials(new Credentials("watcher", "w", "postgres"));
+    assertThatThrownBy(() -> standbys.timeout(targetNode, "900000us"))
         .hasMessageContaining("permission denied");
-    control.forget(asked.id());
+    control.forget(targetNode.id());
   }
 
   /** A canceled wait for standbys is recognizable only by its warning. */
@@ -146,7 +147,7 @@ final class MonitoringRoleIT {
     SqlClient.on(primary).execute("alter role actor set statement_timeout = 100");
     SqlClient.on(primary).execute("alter role actor set synchronous_commit = off");
     LabInventory inventory = new LabInventory(cluster, Policy.FASTEST);
-    inventory.signInAs(new Credentials("actor", "a", "postgres"));
+    inventory.setCredentials(new Credentials("actor", "a", "postgres"));
 
     try (Connection connection =
             new NodeConnector(inventory).open(inventory.cluster().nodes().get(0));
@@ -170,17 +171,17 @@ final class MonitoringRoleIT {
     SqlClient.on(primary).execute("select pg_reload_conf()");
     SqlClient.on(primary).execute("alter role stranger set default_transaction_read_only = on");
     LabInventory inventory = new LabInventory(cluster, Policy.FASTEST);
-    inventory.signInAs(new Credentials("stranger", "s", "postgres"));
+    inventory.setCredentials(new Credentials("stranger", "s", "postgres"));
 
-    assertThat(commitAsSeen(inventory)).isEqualTo("off");
+    assertThat(probeSynchronousCommit(inventory)).isEqualTo("off");
 
     SqlClient.on(primary).execute("alter role stranger set synchronous_commit = on");
-    assertThat(commitAsSeen(inventory)).isEqualTo(ServerSettingsSql.UNREAD);
+    assertThat(probeSynchronousCommit(inventory)).isEqualTo(ServerSettingsSql.UNREADABLE_VALUE);
   }
 
-  private String commitAsSeen(LabInventory inventory) throws SQLException {
-    Node asked = inventory.cluster().nodes().getFirst();
-    try (Connection connection = new NodeConnector(inventory).open(asked)) {
+  private String probeSynchronousCommit(LabInventory inventory) throws SQLException {
+    Node node = inventory.cluster().nodes().getFirst();
+    try (Connection connection = new NodeConnector(inventory).open(node)) {
       return new NodeProbe(time).read(connection).synchronousCommit();
     }
   }
@@ -195,8 +196,8 @@ final class MonitoringRoleIT {
       "idle_session_timeout = '1min'",
       "standard_conforming_strings = off"
     };
-    for (String each : defaults) {
-      SqlClient.on(standby).execute("alter system set " + each);
+    for (String setting : defaults) {
+      SqlClient.on(standby).execute("alter system set " + setting);
     }
     SqlClient.on(standby).execute("select pg_reload_conf()");
     Eventually.holds("the reload", () -> isolationOf(standby).equals("serializable"));
@@ -230,11 +231,12 @@ final class MonitoringRoleIT {
   void replicationConnectionUsesShortTcpKeepalives() throws Exception {
     SqlClient.on(primary).execute("alter role actor replication");
     LabInventory inventory = new LabInventory(cluster, Policy.FASTEST);
-    inventory.signInAs(new Credentials("actor", "a", "postgres"));
+    inventory.setCredentials(new Credentials("actor", "a", "postgres"));
 
-    try (Connection place =
-            new NodeConnector(inventory).openAsReceiver(inventory.cluster().nodes().get(0));
-        Statement statement = place.createStatement()) {
+    try (Connection replication =
+            new NodeConnector(inventory)
+                .openReplicationConnection(inventory.cluster().nodes().get(0));
+        Statement statement = replication.createStatement()) {
       for (String setting : List.of("idle=5", "interval=5", "count=3")) {
         String[] expected = setting.split("=", -1);
         try (ResultSet row = statement.executeQuery("show tcp_keepalives_" + expected[0])) {
@@ -245,8 +247,8 @@ final class MonitoringRoleIT {
     }
   }
 
-  private static void start(String name, Runnable work) {
-    Thread.ofVirtual().name(name).start(work);
+  private static void start(String name, Runnable task) {
+    Thread.ofVirtual().name(name).start(task);
   }
 
   private static Connection connect(LabNode node, String user, String password)
@@ -255,10 +257,10 @@ final class MonitoringRoleIT {
     return DriverManager.getConnection(url, user, password);
   }
 
-  private static boolean mayAct(LabNode node) {
-    String question =
+  private static boolean hasActingRole(LabNode node) {
+    String sql =
         "select count(*) from pg_auth_members m join pg_roles r on r.oid = m.member"
             + " where r.rolname = 'actor'";
-    return SqlClient.on(node).number(question) > 0;
+    return SqlClient.on(node).number(sql) > 0;
   }
 }

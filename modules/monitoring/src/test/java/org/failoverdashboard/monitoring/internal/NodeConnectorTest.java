@@ -32,15 +32,15 @@ class NodeConnectorTest {
     HostPort address;
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       address = new HostPort("127.0.0.1", server.getLocalPort());
-      assertThat(kind(address)).isEqualTo(FailureKind.NO_PASSWORD);
+      assertThat(failureKindAt(address)).isEqualTo(FailureKind.NO_PASSWORD);
     }
-    assertThat(kind(address)).isEqualTo(FailureKind.REFUSED);
+    assertThat(failureKindAt(address)).isEqualTo(FailureKind.REFUSED);
   }
 
-  private FailureKind kind(HostPort address) {
+  private FailureKind failureKindAt(HostPort address) {
     Node node = NodeFixtures.node(new UUID(0, 1), "eu", "eu", address);
     SQLException failure =
         catchThrowableOfType(SQLException.class, () -> new NodeConnector(inventory).open(node));
-    return ConnectionFailureClassifier.of(failure).kind();
+    return ConnectionFailureClassifier.classify(failure).kind();
   }
 }

@@ -37,41 +37,41 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class NodeProbeIT {
   private static final Time TIME = new SystemTime();
   private static LabCluster lab;
-  private static LabCluster strangers;
+  private static LabCluster otherCluster;
 
   private final NodeProbe probe = new NodeProbe(TIME);
 
   @BeforeAll
   static void start(@TempDir Path directory, @TempDir Path other) {
     lab = LabCluster.start(LabSpec.synchronous("orders", directory, "eu", "us"), TIME);
-    strangers = LabCluster.start(LabSpec.asynchronous("catalog", other, "ap"), TIME);
+    otherCluster = LabCluster.start(LabSpec.asynchronous("catalog", other, "ap"), TIME);
   }
 
   @AfterAll
-  static void end() {
+  static void stop() {
     lab.close();
-    strangers.close();
+    otherCluster.close();
   }
 
   @Test
   void repeatedProbeOfPrimaryReturnsSameState() throws SQLException {
     try (Connection connection = connect(lab, 0)) {
       ServerState first = probe.read(connection);
-      ServerState again = probe.read(connection);
+      ServerState second = probe.read(connection);
 
-      assertThat(again.inRecovery()).isFalse();
-      assertThat(again.senders()).hasSize(1);
-      assertThat(again.synchronousStandbyNames()).isNotEmpty();
-      assertThat(still(again)).isEqualTo(still(first));
+      assertThat(second.inRecovery()).isFalse();
+      assertThat(second.senders()).hasSize(1);
+      assertThat(second.synchronousStandbyNames()).isNotEmpty();
+      assertThat(withoutTimings(second)).isEqualTo(withoutTimings(first));
     }
   }
 
   @Test
   void detectsFencingBetweenProbes() throws SQLException {
     try (Connection connection = connect(lab, 0);
-        Statement fence = connection.createStatement()) {
+        Statement statement = connection.createStatement()) {
       probe.read(connection);
-      fence.execute("set default_transaction_read_only = on");
+      statement.execute("set default_transaction_read_only = on");
 
       assertThat(probe.read(connection).readOnly()).isTrue();
     }
@@ -108,12 +108,12 @@ final class NodeProbeIT {
         statement.execute("grant execute on function pg_show_all_file_settings() to cautious");
       }
       String url = "jdbc:postgresql://" + lab.nodes().getFirst().server().address() + "/postgres";
-      try (Connection cautious = DriverManager.getConnection(url, "cautious", "c")) {
-        ServerState state = probe.read(cautious);
+      try (Connection restrictedSession = DriverManager.getConnection(url, "cautious", "c")) {
+        ServerState state = probe.read(restrictedSession);
 
         assertThat(state.readOnly()).isFalse();
         assertThat(state.synchronousCommit()).isEqualTo(files ? "on" : "unread");
-        assertThat(probe.read(cautious).readOnly()).isFalse();
+        assertThat(probe.read(restrictedSession).readOnly()).isFalse();
       } finally {
         statement.execute("drop owned by cautious");
         statement.execute("drop role cautious");
@@ -136,8 +136,8 @@ final class NodeProbeIT {
       statement.execute(
           "alter role patient in database postgres set synchronous_commit = remote_write");
       statement.execute("alter database template1 set synchronous_commit = off");
-      statement.execute(subscription("feed", "off"));
-      statement.execute(subscription("safe", "on"));
+      statement.execute(subscriptionSql("feed", "off"));
+      statement.execute(subscriptionSql("safe", "on"));
       try {
         probe.read(connection);
 
@@ -165,7 +165,7 @@ final class NodeProbeIT {
   /** A remote_write commit also blocks forever on a fenced server. */
   @Test
   void remoteWriteIsNoExemptionOnFencedPrimary() throws Exception {
-    try (Connection connection = connect(strangers, 0);
+    try (Connection connection = connect(otherCluster, 0);
         Statement statement = connection.createStatement()) {
       statement.execute("set synchronous_commit = local");
       statement.execute("create role batch login");
@@ -177,10 +177,10 @@ final class NodeProbeIT {
         while (!ServerSettingsSql.isFence(probe.read(connection).synchronousStandbyNames())) {
           TIME.sleep(Duration.ofMillis(10));
         }
-        NodeProbe anew = new NodeProbe(TIME);
-        anew.read(connection);
+        NodeProbe freshProbe = new NodeProbe(TIME);
+        freshProbe.read(connection);
 
-        assertThat(anew.read(connection).exempt()).isEmpty();
+        assertThat(freshProbe.read(connection).exempt()).isEmpty();
       } finally {
         statement.execute(names + "''");
         statement.execute("select pg_reload_conf()");
@@ -193,41 +193,41 @@ final class NodeProbeIT {
   @Test
   void skipsExemptionsWhileSubscriptionsAreLocked() throws SQLException {
     try (Connection connection = connect(lab, 0);
-        Connection dropping = connect(lab, 0);
-        Statement statement = dropping.createStatement()) {
+        Connection lockHolder = connect(lab, 0);
+        Statement statement = lockHolder.createStatement()) {
       probe.read(connection);
-      dropping.setAutoCommit(false);
+      lockHolder.setAutoCommit(false);
       statement.execute("lock table pg_subscription in access exclusive mode");
       try {
         assertThat(probe.read(connection).exempt()).isNull();
       } finally {
-        dropping.rollback();
+        lockHolder.rollback();
       }
     }
   }
 
   /** Returns SQL for an enabled subscription without a reachable publisher. */
-  private static String subscription(String name, String commit) {
+  private static String subscriptionSql(String name, String commitLevel) {
     return """
     create subscription %s connection 'host=/nowhere' publication none_there
       with (connect = false, synchronous_commit = '%s');
     alter subscription %s enable\
     """
-        .formatted(name, commit, name);
+        .formatted(name, commitLevel, name);
   }
 
   @Test
   void repeatedProbeOfStandbyReturnsSameState() throws SQLException {
     try (Connection connection = connect(lab, 1)) {
       ServerState first = probe.read(connection);
-      ServerState again = probe.read(connection);
+      ServerState second = probe.read(connection);
 
-      assertThat(again.inRecovery()).isTrue();
-      assertThat(again.receiver()).isNotNull();
-      assertThat(again.recovery()).isNotNull();
-      assertThat(again.recovery().complete()).isTrue();
-      assertThat(again.recovery().heldUpBy()).isNull();
-      assertThat(still(again)).isEqualTo(still(first));
+      assertThat(second.inRecovery()).isTrue();
+      assertThat(second.receiver()).isNotNull();
+      assertThat(second.recovery()).isNotNull();
+      assertThat(second.recovery().complete()).isTrue();
+      assertThat(second.recovery().heldUpBy()).isNull();
+      assertThat(withoutTimings(second)).isEqualTo(withoutTimings(first));
     }
   }
 
@@ -241,26 +241,26 @@ final class NodeProbeIT {
       String upstream = row.getString(1).replace("'", "''");
       String name = lab.nodes().get(1).name();
 
-      streamBy(statement, upstream + " application_name=DC1\\ db");
+      setPrimaryConninfo(statement, upstream + " application_name=DC1\\ db");
       assertThat(awaitReceiver(connection, "DC1 db")).isEqualTo("DC1 db");
 
-      streamBy(statement, upstream);
+      setPrimaryConninfo(statement, upstream);
       assertThat(awaitReceiver(connection, name)).isEqualTo(name);
     }
   }
 
-  private static void streamBy(Statement statement, String upstream) throws SQLException {
+  private static void setPrimaryConninfo(Statement statement, String upstream) throws SQLException {
     statement.execute("alter system set primary_conninfo = '" + upstream + "'");
     statement.execute("select pg_reload_conf()");
   }
 
   private String awaitReceiver(Connection connection, String name) throws Exception {
-    ServerState seen = probe.read(connection);
-    for (int look = 0; look < 200 && !name.equals(seen.receiverName()); look++) {
+    ServerState state = probe.read(connection);
+    for (int attempt = 0; attempt < 200 && !name.equals(state.receiverName()); attempt++) {
       TIME.sleep(Duration.ofMillis(50));
-      seen = probe.read(connection);
+      state = probe.read(connection);
     }
-    return String.valueOf(seen.receiverName());
+    return String.valueOf(state.receiverName());
   }
 
   @ParameterizedTest(name = "{0}: {1}")
@@ -284,8 +284,8 @@ final class NodeProbeIT {
           service=orders                                          |
           """)
   void parsesApplicationNameLikePostgresql(String upstream, String name) throws SQLException {
-    assertThat(name(Receiver.nameBy("conninfo"), upstream)).isEqualTo(name);
-    assertThat(name(Receiver.NAME, upstream)).as("shown after a failover").isEqualTo(name);
+    assertThat(parseName(Receiver.nameBy("conninfo"), upstream)).isEqualTo(name);
+    assertThat(parseName(Receiver.NAME, upstream)).as("shown after a failover").isEqualTo(name);
   }
 
   @ParameterizedTest(name = "{0}: {1}")
@@ -296,11 +296,11 @@ final class NodeProbeIT {
           user=r dbname=replication application_name=db us fallback_application_name=15/main sslmode=prefer | db us
           user=r dbname=replication port=5432 fallback_application_name=15/main sslmode=prefer | 15/main
           """)
-  void parsesApplicationNameFromReceiverConninfo(String shown, String name) throws SQLException {
-    assertThat(name(Receiver.NAME, shown)).isEqualTo(name);
+  void parsesApplicationNameFromReceiverConninfo(String conninfo, String name) throws SQLException {
+    assertThat(parseName(Receiver.NAME, conninfo)).isEqualTo(name);
   }
 
-  private @Nullable String name(String sql, String conninfo) throws SQLException {
+  private @Nullable String parseName(String sql, String conninfo) throws SQLException {
     String query =
         "select %s from (values ('%s')) given(conninfo)"
             .formatted(
@@ -314,15 +314,15 @@ final class NodeProbeIT {
     try (LabCluster cluster =
             LabCluster.start(LabSpec.asynchronous("fresh", directory, "eu", "us"), TIME);
         Connection connection = connect(cluster, 1);
-        Statement promote = connection.createStatement()) {
+        Statement statement = connection.createStatement()) {
       assertThat(probe.read(connection).inRecovery()).isTrue();
-      promote.execute("select pg_promote(true)");
+      statement.execute("select pg_promote(true)");
 
-      for (int look = 0; look < 2; look++) {
-        ServerState promoted = probe.read(connection);
-        assertThat(promoted.inRecovery()).isFalse();
-        assertThat(promoted.timeline()).isEqualTo(2);
-        assertThat(promoted.systemIdentifier()).isNotEmpty();
+      for (int attempt = 0; attempt < 2; attempt++) {
+        ServerState promotedState = probe.read(connection);
+        assertThat(promotedState.inRecovery()).isFalse();
+        assertThat(promotedState.timeline()).isEqualTo(2);
+        assertThat(promotedState.systemIdentifier()).isNotEmpty();
       }
     }
   }
@@ -332,19 +332,19 @@ final class NodeProbeIT {
   void detectsDifferentServerBehindSameConnection() throws SQLException {
     try (Connection primary = connect(lab, 0);
         Connection standby = connect(lab, 1);
-        Connection stranger = connect(strangers, 0)) {
-      Connection[] behind = {primary};
-      Connection proxied = proxy(behind);
-      String own = probe.read(proxied).systemIdentifier();
+        Connection otherServer = connect(otherCluster, 0)) {
+      Connection[] delegate = {primary};
+      Connection proxied = proxy(delegate);
+      String originalId = probe.read(proxied).systemIdentifier();
 
-      behind[0] = stranger;
-      ServerState others = probe.read(proxied);
-      behind[0] = standby;
-      ServerState standsBy = probe.read(proxied);
+      delegate[0] = otherServer;
+      ServerState otherState = probe.read(proxied);
+      delegate[0] = standby;
+      ServerState standbyState = probe.read(proxied);
 
-      assertThat(others.systemIdentifier()).isNotEqualTo(own);
-      assertThat(standsBy.inRecovery()).isTrue();
-      assertThat(standsBy.systemIdentifier()).isEqualTo(own);
+      assertThat(otherState.systemIdentifier()).isNotEqualTo(originalId);
+      assertThat(standbyState.inRecovery()).isTrue();
+      assertThat(standbyState.systemIdentifier()).isEqualTo(originalId);
     }
   }
 
@@ -353,36 +353,36 @@ final class NodeProbeIT {
     return server.server().connect("postgres");
   }
 
-  private static Connection proxy(Connection[] behind) {
+  private static Connection proxy(Connection[] delegate) {
     return (Connection)
         Proxy.newProxyInstance(
             NodeProbeIT.class.getClassLoader(),
             new Class<?>[] {Connection.class},
-            (self, method, arguments) ->
+            (proxy, method, arguments) ->
                 switch (method.getName()) {
-                  case "hashCode" -> System.identityHashCode(self);
-                  case "equals" -> self == arguments[0];
-                  default -> handOn(behind[0], method, arguments);
+                  case "hashCode" -> System.identityHashCode(proxy);
+                  case "equals" -> proxy == arguments[0];
+                  default -> forward(delegate[0], method, arguments);
                 });
   }
 
-  private static Object handOn(Connection to, Method method, Object[] arguments) throws Throwable {
+  private static Object forward(Connection to, Method method, Object[] arguments) throws Throwable {
     try {
       return method.invoke(to, arguments);
-    } catch (InvocationTargetException failed) {
-      throw failed.getCause();
+    } catch (InvocationTargetException failure) {
+      throw failure.getCause();
     }
   }
 
   /** Returns a copy without the time-dependent values. */
-  private static ServerState still(ServerState state) {
+  private static ServerState withoutTimings(ServerState state) {
     return new ServerState(
         state.inRecovery(),
         state.timeline(),
         state.position(),
         state.replayed(),
         null,
-        state.senders().stream().map(NodeProbeIT::still).toList(),
+        state.senders().stream().map(NodeProbeIT::withoutTimings).toList(),
         state.readOnly(),
         state.synchronousStandbyNames(),
         state.synchronousCommit(),
@@ -399,7 +399,7 @@ final class NodeProbeIT {
         null);
   }
 
-  private static ServerState.Sender still(ServerState.Sender sender) {
+  private static ServerState.Sender withoutTimings(ServerState.Sender sender) {
     return new ServerState.Sender(
         sender.name(),
         sender.state(),
@@ -415,15 +415,15 @@ final class NodeProbeIT {
   void probesAStandbyWhileThePrimaryHoldsCatalogLocks() throws Exception {
     try (Connection primary = connect(lab, 0);
         Connection standby = connect(lab, 1);
-        Statement holder = primary.createStatement();
-        Statement locks = standby.createStatement()) {
-      String replayed =
+        Statement lockHolder = primary.createStatement();
+        Statement lockQuery = standby.createStatement()) {
+      String locksReplayedSql =
           "select from pg_locks where mode = 'AccessExclusiveLock' having count(*) = 2";
-      locks.execute(replayed);
+      lockQuery.execute(locksReplayedSql);
       probe.read(standby);
       primary.setAutoCommit(false);
-      holder.execute("lock pg_db_role_setting, pg_authid; select pg_switch_wal()");
-      while (!locks.executeQuery(replayed).next()) {
+      lockHolder.execute("lock pg_db_role_setting, pg_authid; select pg_switch_wal()");
+      while (!lockQuery.executeQuery(locksReplayedSql).next()) {
         TIME.sleep(Duration.ofMillis(10));
       }
 

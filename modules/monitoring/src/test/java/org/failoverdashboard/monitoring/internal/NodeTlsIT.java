@@ -33,43 +33,43 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(Lifecycle.PER_CLASS)
 @Tag("slow")
 class NodeTlsIT {
-  private static final String UNTRUSTED = "has no trusted TLS certificate";
+  private static final String UNTRUSTED_MESSAGE = "has no trusted TLS certificate";
 
-  private MonitoredLab watched;
+  private MonitoredLab monitored;
   private CertificateAuthority authority;
-  private CertificateAuthority another;
+  private CertificateAuthority otherAuthority;
   private ServerCertificate right;
-  private Path trusted;
+  private Path caFile;
 
   @BeforeAll
   void start(@TempDir Path directory) {
     authority = CertificateAuthority.in(directory.resolve("authority"));
-    another = CertificateAuthority.in(directory.resolve("another"));
+    otherAuthority = CertificateAuthority.in(directory.resolve("another"));
     right = authority.sign("right", "ip:127.0.0.1");
-    trusted = directory.resolve("trusted.pem");
-    watched = new MonitoredLab(directory.resolve("lab"), true);
+    caFile = directory.resolve("trusted.pem");
+    monitored = new MonitoredLab(directory.resolve("lab"), true);
   }
 
   @AfterAll
   void stop() {
-    watched.close();
+    monitored.close();
   }
 
   @BeforeEach
-  void allIsWell() throws Exception {
+  void restoreValidTls() throws Exception {
     trust(authority);
-    watched.inventory.connectBy(new ServerTls(Mode.VERIFY_FULL, Optional.of(trusted)));
-    for (LabNode node : watched.lab.nodes()) {
-      show(node, right);
+    monitored.inventory.setTls(new ServerTls(Mode.VERIFY_FULL, Optional.of(caFile)));
+    for (LabNode node : monitored.lab.nodes()) {
+      installCertificate(node, right);
     }
-    watched.restartMonitoring();
-    watched.heal();
+    monitored.restartMonitoring();
+    monitored.heal();
   }
 
   @Test
   void everyConnectionIsEncrypted() {
-    for (LabNode node : watched.lab.nodes()) {
-      watched.await(_ -> sessions(node, "ssl") > 0 && sessions(node, "not ssl") == 0);
+    for (LabNode node : monitored.lab.nodes()) {
+      monitored.await(_ -> countSessions(node, "ssl") > 0 && countSessions(node, "not ssl") == 0);
     }
   }
 
@@ -77,81 +77,83 @@ class NodeTlsIT {
   @Test
   void closingDoesNotWaitForAFrozenServer() throws SQLException {
     Connection connection =
-        new NodeConnector(watched.inventory)
-            .openWithLongTimeout(watched.inventory.cluster().nodes().getFirst());
+        new NodeConnector(monitored.inventory)
+            .openWithLongTimeout(monitored.inventory.cluster().nodes().getFirst());
     connection.setNetworkTimeout(Runnable::run, 600_000);
-    watched.primary().server().pause();
+    monitored.primary().server().pause();
     try {
       assertTimeoutPreemptively(Eventually.TIMEOUT, () -> connection.abort(Runnable::run));
     } finally {
-      watched.primary().server().resume();
+      monitored.primary().server().resume();
     }
   }
 
   @Test
   void wrongHostCertificateIsUntrustedNotDead() throws Exception {
-    show(watched.primary(), authority.sign("other-host", "dns:db.example.com"));
-    doubted("PgjdbcHostnameVerifier");
+    installCertificate(monitored.primary(), authority.sign("other-host", "dns:db.example.com"));
+    assertOnlySuspected("PgjdbcHostnameVerifier");
   }
 
   @Test
   void unknownAuthorityIsUntrustedNotDead() throws Exception {
-    show(watched.primary(), another.sign("foreign", "ip:127.0.0.1"));
-    doubted("PKIX path");
+    installCertificate(monitored.primary(), otherAuthority.sign("foreign", "ip:127.0.0.1"));
+    assertOnlySuspected("PKIX path");
   }
 
   @Test
   void missingCaFileIsUntrustedNotDead() throws Exception {
-    Files.delete(trusted);
-    doubted("trusted.pem");
+    Files.delete(caFile);
+    assertOnlySuspected("trusted.pem");
   }
 
   @Test
   void doesNotLogInToServerWithoutTls() {
-    watched.execute(watched.primary(), "alter system set ssl = off", "select pg_reload_conf()");
-    watched.restartMonitoring();
+    monitored.execute(monitored.primary(), "alter system set ssl = off", "select pg_reload_conf()");
+    monitored.restartMonitoring();
 
-    watched.await(_ -> watched.view(watched.primary()).detail().contains("does not support SSL"));
-    assertThat(watched.view(watched.primary()).state()).isEqualTo(NodeState.STALE);
+    monitored.await(
+        _ -> monitored.view(monitored.primary()).detail().contains("does not support SSL"));
+    assertThat(monitored.view(monitored.primary()).state()).isEqualTo(NodeState.STALE);
   }
 
   @Test
   void changedCaFileAppliesToNextConnection() throws Exception {
-    trust(another);
-    watched.restartMonitoring();
-    watched.await(_ -> watched.view(watched.standby()).detail().contains(UNTRUSTED));
+    trust(otherAuthority);
+    monitored.restartMonitoring();
+    monitored.await(_ -> monitored.view(monitored.standby()).detail().contains(UNTRUSTED_MESSAGE));
 
     trust(authority);
 
-    watched.await(view -> view.diagnosis().kind() == Kind.HEALTHY);
+    monitored.await(view -> view.diagnosis().kind() == Kind.HEALTHY);
   }
 
   /** Asserts that the primary is only suspected, even though no standby streams from it. */
-  private void doubted(String why) {
-    watched.primary().replicationProxy().fault(LinkFault.CUT);
-    watched.now();
-    watched.restartMonitoring();
+  private void assertOnlySuspected(String reason) {
+    monitored.primary().replicationProxy().fault(LinkFault.CUT);
+    monitored.resetAndMarkTime();
+    monitored.restartMonitoring();
 
-    watched.await(_ -> watched.view(watched.primary()).detail().contains(UNTRUSTED));
-    assertThat(watched.view(watched.primary()).detail()).contains(why);
-    assertThat(watched.view(watched.primary()).state()).isEqualTo(NodeState.STALE);
-    watched.awaitDiagnosis(Kind.PRIMARY_SUSPECTED, watched.time.nanoTime());
-    assertThat(watched.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD);
+    monitored.await(_ -> monitored.view(monitored.primary()).detail().contains(UNTRUSTED_MESSAGE));
+    assertThat(monitored.view(monitored.primary()).detail()).contains(reason);
+    assertThat(monitored.view(monitored.primary()).state()).isEqualTo(NodeState.STALE);
+    monitored.awaitDiagnosis(Kind.PRIMARY_SUSPECTED, monitored.time.nanoTime());
+    assertThat(monitored.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD);
   }
 
-  private void trust(CertificateAuthority one) throws IOException {
-    Files.copy(one.file(), trusted, StandardCopyOption.REPLACE_EXISTING);
+  private void trust(CertificateAuthority ca) throws IOException {
+    Files.copy(ca.file(), caFile, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  private static void show(LabNode node, ServerCertificate shown) throws SQLException {
-    node.server().enableTls(shown);
+  private static void installCertificate(LabNode node, ServerCertificate certificate)
+      throws SQLException {
+    node.server().enableTls(certificate);
   }
 
-  private static long sessions(LabNode node, String which) {
+  private static long countSessions(LabNode node, String condition) {
     return SqlClient.on(node)
         .number(
             "select count(*) from pg_stat_ssl join pg_stat_activity using (pid)"
                 + " where application_name = 'failover-dashboard' and "
-                + which);
+                + condition);
   }
 }

@@ -26,26 +26,26 @@ class SaltedPasswordCacheTest {
 
   @Test
   void cachedKeyEqualsPlatformKey() throws GeneralSecurityException {
-    String first = salted.during(() -> key("secret", 1));
-    String again = salted.during(() -> key("secret", 1));
+    String first = salted.runLogin(() -> deriveKey("secret", 1));
+    String cachedKey = salted.runLogin(() -> deriveKey("secret", 1));
     ScramProvider.uninstall();
 
-    assertThat(first).isEqualTo(again).isEqualTo(key("secret", 1));
+    assertThat(first).isEqualTo(cachedKey).isEqualTo(deriveKey("secret", 1));
     assertThat(salted.size()).isEqualTo(1);
   }
 
   @Test
   void differentPasswordOrSaltGivesDifferentKey() throws GeneralSecurityException {
-    String key = salted.during(() -> key("secret", 1));
+    String key = salted.runLogin(() -> deriveKey("secret", 1));
 
-    assertThat(salted.during(() -> key("secret", 2))).isNotEqualTo(key);
-    assertThat(salted.during(() -> key("secret2", 1))).isNotEqualTo(key);
+    assertThat(salted.runLogin(() -> deriveKey("secret", 2))).isNotEqualTo(key);
+    assertThat(salted.runLogin(() -> deriveKey("secret2", 1))).isNotEqualTo(key);
     assertThat(salted.size()).isEqualTo(3);
   }
 
   @Test
   void cachesNothingOutsideServerLogin() throws GeneralSecurityException {
-    key("typed by a person", 1);
+    deriveKey("typed by a person", 1);
 
     assertThat(salted.size()).isZero();
   }
@@ -59,11 +59,11 @@ class SaltedPasswordCacheTest {
     assertThat(SecretKeyFactory.getInstance("PBKDF2WithHmacSHA512").getProvider().getName())
         .isNotEqualTo("failover-dashboard");
     assertThat(Security.getProviders())
-        .filteredOn(one -> one.getName().equals("failover-dashboard"))
+        .filteredOn(provider -> provider.getName().equals("failover-dashboard"))
         .hasSize(1);
   }
 
-  private static String key(String password, int salt) throws GeneralSecurityException {
+  private static String deriveKey(String password, int salt) throws GeneralSecurityException {
     PBEKeySpec spec =
         new PBEKeySpec(password.toCharArray(), new byte[] {(byte) salt, 2, 3, 4}, 1_000, 256);
     byte[] key =

@@ -29,135 +29,135 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("fault")
 class StalledWritesIT {
-  private static final Duration EVERY = Duration.ofMillis(500);
-  private static final Duration LIMIT = Duration.ofSeconds(1);
+  private static final Duration PROBE_INTERVAL = Duration.ofMillis(500);
+  private static final Duration STALL_LIMIT = Duration.ofSeconds(1);
 
-  private MonitoredLab watched;
+  private MonitoredLab monitored;
 
   @BeforeAll
   void start(@TempDir Path directory) {
-    watched = new MonitoredLab(directory, true, EVERY, LIMIT);
+    monitored = new MonitoredLab(directory, true, PROBE_INTERVAL, STALL_LIMIT);
   }
 
   @BeforeEach
   void heal() {
-    watched.heal();
+    monitored.heal();
   }
 
   @AfterAll
   void stop() {
-    watched.close();
+    monitored.close();
   }
 
   @Test
   void unresponsiveStandbysCauseCommitStall() {
-    long silent = watched.now();
-    watched.primary().replicationProxy().fault(LinkFault.SILENT);
+    long faultAt = monitored.resetAndMarkTime();
+    monitored.primary().replicationProxy().fault(LinkFault.SILENT);
 
-    Duration known = watched.awaitDiagnosis(Kind.COMMITS_STALLED, silent);
-    System.out.println("standbys silent -> COMMITS_STALLED: " + known.toMillis() + " ms");
-    watched.pause(Duration.ofSeconds(5));
+    Duration detectionTime = monitored.awaitDiagnosis(Kind.COMMITS_STALLED, faultAt);
+    System.out.println("standbys silent -> COMMITS_STALLED: " + detectionTime.toMillis() + " ms");
+    monitored.pause(Duration.ofSeconds(5));
 
-    assertThat(watched.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD, Kind.WRITES_STALLED);
-    assertThat(watched.view().diagnosis().evidence())
+    assertThat(monitored.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD, Kind.WRITES_STALLED);
+    assertThat(monitored.view().diagnosis().evidence())
         .contains("waiting for 1 of orders-eu, orders-us, orders-ap");
-    assertThat(watched.view(watched.primary()).state()).isEqualTo(NodeState.PRIMARY);
-    assertThat(sessionsOfProbe()).as("sessions of the write probe").isLessThanOrEqualTo(1);
+    assertThat(monitored.view(monitored.primary()).state()).isEqualTo(NodeState.PRIMARY);
+    assertThat(countProbeSessions()).as("sessions of the write probe").isLessThanOrEqualTo(1);
   }
 
   @Test
   void disconnectedStandbysCauseCommitStall() {
-    long cut = watched.now();
-    watched.primary().replicationProxy().fault(LinkFault.CUT);
+    long cutAt = monitored.resetAndMarkTime();
+    monitored.primary().replicationProxy().fault(LinkFault.CUT);
 
-    watched.awaitDiagnosis(Kind.COMMITS_STALLED, cut);
-    watched.pause(Duration.ofSeconds(3));
+    monitored.awaitDiagnosis(Kind.COMMITS_STALLED, cutAt);
+    monitored.pause(Duration.ofSeconds(3));
 
-    assertThat(watched.view().diagnosis().kind()).isEqualTo(Kind.COMMITS_STALLED);
-    assertThat(watched.view().diagnosis().evidence())
+    assertThat(monitored.view().diagnosis().kind()).isEqualTo(Kind.COMMITS_STALLED);
+    assertThat(monitored.view().diagnosis().evidence())
         .contains("synchronous standbys connected: none");
-    assertThat(watched.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD, Kind.WRITES_STALLED);
+    assertThat(monitored.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD, Kind.WRITES_STALLED);
   }
 
   @Test
   void hungDiskCausesWriteStall() {
-    watched.await(_ -> sessionsOfProbe() == 1);
-    long wedged = watched.now();
-    try (StalledDisk _ = StalledDisk.under(watched.primary(), watched.time)) {
-      Duration known = watched.awaitDiagnosis(Kind.WRITES_STALLED, wedged);
-      System.out.println("disk wedged -> WRITES_STALLED: " + known.toMillis() + " ms");
-      watched.pause(Duration.ofSeconds(4));
+    monitored.await(_ -> countProbeSessions() == 1);
+    long faultAt = monitored.resetAndMarkTime();
+    try (StalledDisk _ = StalledDisk.under(monitored.primary(), monitored.time)) {
+      Duration detectionTime = monitored.awaitDiagnosis(Kind.WRITES_STALLED, faultAt);
+      System.out.println("disk wedged -> WRITES_STALLED: " + detectionTime.toMillis() + " ms");
+      monitored.pause(Duration.ofSeconds(4));
 
-      assertThat(watched.view().diagnosis().kind()).isEqualTo(Kind.WRITES_STALLED);
-      assertThat(watched.view().diagnosis().evidence()).contains("waiting for LWLock/WALWrite");
-      assertThat(watched.view(watched.primary()).state()).isEqualTo(NodeState.PRIMARY);
-      assertThat(watched.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD, Kind.COMMITS_STALLED);
-      assertThat(sessionsOfProbe()).as("sessions of the write probe").isEqualTo(1);
+      assertThat(monitored.view().diagnosis().kind()).isEqualTo(Kind.WRITES_STALLED);
+      assertThat(monitored.view().diagnosis().evidence()).contains("waiting for LWLock/WALWrite");
+      assertThat(monitored.view(monitored.primary()).state()).isEqualTo(NodeState.PRIMARY);
+      assertThat(monitored.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD, Kind.COMMITS_STALLED);
+      assertThat(countProbeSessions()).as("sessions of the write probe").isEqualTo(1);
     }
-    watched.await(view -> view.diagnosis().kind() == Kind.HEALTHY);
+    monitored.await(view -> view.diagnosis().kind() == Kind.HEALTHY);
   }
 
   /** Only the data disk is full; WAL may be on another disk. */
   @Test
   void fullDiskCausesWriteStallUntilSpaceIsFreed() throws IOException {
-    Path files = watched.primary().server().dataDirectory().resolve("base/pgsql_tmp");
+    Path files = monitored.primary().server().dataDirectory().resolve("base/pgsql_tmp");
     Files.createDirectories(files);
     // PostgreSQL opens them by these names, whichever of the next processes the probe's will be.
-    long last = number("select pg_backend_pid()");
-    List<Path> full =
+    long last = queryNumber("select pg_backend_pid()");
+    List<Path> blockedFiles =
         LongStream.rangeClosed(last + 1, last + 2_000)
             .boxed()
             .flatMap(pid -> IntStream.range(0, 8).mapToObj(n -> "pgsql_tmp" + pid + "." + n))
             .map(files::resolve)
             .toList();
-    for (Path file : full) {
+    for (Path file : blockedFiles) {
       Files.createSymbolicLink(file, Path.of("/dev/full"));
     }
-    watched.restartMonitoring();
+    monitored.restartMonitoring();
     awaitEvidence("is out of disk space: No space left on device");
-    assertThat(watched.view().diagnosis().kind()).isEqualTo(Kind.WRITES_STALLED);
+    assertThat(monitored.view().diagnosis().kind()).isEqualTo(Kind.WRITES_STALLED);
 
-    for (Path file : full) {
+    for (Path file : blockedFiles) {
       Files.deleteIfExists(file);
     }
-    watched.await(view -> view.diagnosis().kind() == Kind.HEALTHY);
+    monitored.await(view -> view.diagnosis().kind() == Kind.HEALTHY);
     assertThat(files).isEmptyDirectory();
   }
 
-  private void awaitEvidence(String words) {
-    watched.await(view -> view.diagnosis().evidence().contains(words));
+  private void awaitEvidence(String text) {
+    monitored.await(view -> view.diagnosis().evidence().contains(text));
   }
 
   /** The least of several, since the server writes WAL of its own now and then. */
   @Test
   void testWritesUseLittleWalAndSkipStandbys() {
-    watched.await(_ -> sessionsOfProbe() == 1);
-    long least = LongStream.range(0, 8).map(_ -> walOfOneSecond()).min().orElseThrow();
+    monitored.await(_ -> countProbeSessions() == 1);
+    long minWalBytes = LongStream.range(0, 8).map(_ -> measureWalPerSecond()).min().orElseThrow();
 
-    System.out.println("two tries of a write: " + least + " bytes of WAL");
-    assertThat(least).isBetween(1L, 800L);
-    for (LabNode standby : watched.lab.nodes().subList(1, 3)) {
-      assertThat(SqlClient.on(standby).number(PROBE.formatted("count(*)"))).isZero();
+    System.out.println("two tries of a write: " + minWalBytes + " bytes of WAL");
+    assertThat(minWalBytes).isBetween(1L, 800L);
+    for (LabNode standby : monitored.lab.nodes().subList(1, 3)) {
+      assertThat(SqlClient.on(standby).number(PROBE_SESSIONS_SQL.formatted("count(*)"))).isZero();
     }
   }
 
-  private long walOfOneSecond() {
-    long before = number(POSITION);
-    watched.pause(EVERY.multipliedBy(2));
-    return number(POSITION) - before;
+  private long measureWalPerSecond() {
+    long before = queryNumber(WAL_POSITION_SQL);
+    monitored.pause(PROBE_INTERVAL.multipliedBy(2));
+    return queryNumber(WAL_POSITION_SQL) - before;
   }
 
-  private static final String POSITION = "select pg_current_wal_lsn() - '0/0'";
+  private static final String WAL_POSITION_SQL = "select pg_current_wal_lsn() - '0/0'";
 
-  private static final String PROBE =
+  private static final String PROBE_SESSIONS_SQL =
       "select %s from pg_stat_activity where pid <> pg_backend_pid()"
           + " and query ~ '(emit_message|generate_series).*failover-dashboard'";
 
-  private long sessionsOfProbe() {
-    return number(PROBE.formatted("count(*)"));
+  private long countProbeSessions() {
+    return queryNumber(PROBE_SESSIONS_SQL.formatted("count(*)"));
   }
 
-  private long number(String query) {
-    return SqlClient.on(watched.primary()).number(query);
+  private long queryNumber(String query) {
+    return SqlClient.on(monitored.primary()).number(query);
   }
 }

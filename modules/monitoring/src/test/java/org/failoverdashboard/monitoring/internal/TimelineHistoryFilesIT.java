@@ -22,29 +22,29 @@ class TimelineHistoryFilesIT {
   @ValueSource(booleans = {true, false})
   void historyIsUnknownWithoutFile(boolean mayReadFiles, @TempDir Path directory)
       throws IOException, NodeException, InterruptedException {
-    try (MonitoredLab watched = new MonitoredLab(directory, false)) {
+    try (MonitoredLab monitored = new MonitoredLab(directory, false)) {
       if (mayReadFiles) {
-        watched.lab.grantHistoryFiles();
-        watched.restartMonitoring();
+        monitored.lab.grantHistoryFiles();
+        monitored.restartMonitoring();
       }
-      LabNode promoted = watched.standby();
-      Node node = watched.inventory.cluster().nodes().get(1);
-      watched.execute(promoted, "select pg_promote()");
+      LabNode promotedNode = monitored.standby();
+      Node node = monitored.inventory.cluster().nodes().get(1);
+      monitored.execute(promotedNode, "select pg_promote()");
       TimelineHistoryFiles files =
-          new TimelineHistoryFiles(new ControlConnections(new NodeConnector(watched.inventory)));
+          new TimelineHistoryFiles(new ControlConnections(new NodeConnector(monitored.inventory)));
       TimelineHistory history = Objects.requireNonNull(files.read(node, 2));
       assertThat(history.ended()).hasSize(1);
 
-      Path file = promoted.server().dataDirectory().resolve("pg_wal/00000002.history");
-      byte[] written = Files.readAllBytes(file);
+      Path file = promotedNode.server().dataDirectory().resolve("pg_wal/00000002.history");
+      byte[] content = Files.readAllBytes(file);
       Files.write(file, new byte[0]);
       assertThatThrownBy(() -> files.read(node, 2)).isInstanceOf(NodeException.class);
       Files.delete(file);
       assertThatThrownBy(() -> files.read(node, 2)).isInstanceOf(NodeException.class);
 
-      Files.write(file, written);
-      TimelineHistory again = Objects.requireNonNull(files.read(node, 2));
-      assertThat(again.ended()).isEqualTo(history.ended());
+      Files.write(file, content);
+      TimelineHistory rereadHistory = Objects.requireNonNull(files.read(node, 2));
+      assertThat(rereadHistory.ended()).isEqualTo(history.ended());
     }
   }
 }

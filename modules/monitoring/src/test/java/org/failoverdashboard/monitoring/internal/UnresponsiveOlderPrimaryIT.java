@@ -11,11 +11,11 @@ import org.failoverdashboard.lab.LabSpec;
  * message.
  */
 class UnresponsiveOlderPrimaryIT extends UnresponsivePrimaryIT {
-  private static final Path SERVER = Path.of("/usr/lib/postgresql/15");
+  private static final Path POSTGRES_15_HOME = Path.of("/usr/lib/postgresql/15");
 
   @Override
   LabSpec servers(LabSpec spec) {
-    assertTrue(Files.exists(SERVER), "apt-get install postgresql-15");
-    return spec.installedIn(SERVER);
+    assertTrue(Files.exists(POSTGRES_15_HOME), "apt-get install postgresql-15");
+    return spec.installedIn(POSTGRES_15_HOME);
   }
 }

@@ -23,11 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("fault")
 class UnresponsivePrimaryIT {
-  private MonitoredLab watched;
+  private MonitoredLab monitored;
 
   @BeforeAll
   void start(@TempDir Path directory) {
-    watched = new MonitoredLab(servers(LabSpec.synchronous("orders", directory, "eu", "us", "ap")));
+    monitored =
+        new MonitoredLab(servers(LabSpec.synchronous("orders", directory, "eu", "us", "ap")));
   }
 
   /** Uses the bundled PostgreSQL version unless overridden. */
@@ -37,103 +38,105 @@ class UnresponsivePrimaryIT {
 
   @BeforeEach
   void heal() {
-    watched.heal();
+    monitored.heal();
   }
 
   @AfterAll
   void stop() {
-    watched.heal();
-    watched.close();
+    monitored.heal();
+    monitored.close();
   }
 
   @Test
   void frozenBusyPrimaryIsDeadAfterTimeout() {
     write(5);
-    long frozen = watched.now();
-    watched.primary().server().pause();
+    long frozenAt = monitored.resetAndMarkTime();
+    monitored.primary().server().pause();
 
-    Duration detected = watched.awaitDiagnosis(Kind.PRIMARY_DEAD, frozen);
+    Duration detectionTime = monitored.awaitDiagnosis(Kind.PRIMARY_DEAD, frozenAt);
 
-    report("busy primary frozen -> PRIMARY_DEAD", detected);
-    assertThat(detected).isGreaterThanOrEqualTo(Duration.ofMillis(400));
+    printDuration("busy primary frozen -> PRIMARY_DEAD", detectionTime);
+    assertThat(detectionTime).isGreaterThanOrEqualTo(Duration.ofMillis(400));
   }
 
   @Test
   void frozenIdlePrimaryIsDead() {
-    watched.pause(Duration.ofSeconds(3));
-    long frozen = watched.now();
-    watched.primary().server().pause();
+    monitored.pause(Duration.ofSeconds(3));
+    long frozenAt = monitored.resetAndMarkTime();
+    monitored.primary().server().pause();
 
-    Duration detected = watched.awaitDiagnosis(Kind.PRIMARY_DEAD, frozen);
+    Duration detectionTime = monitored.awaitDiagnosis(Kind.PRIMARY_DEAD, frozenAt);
 
-    report("idle primary frozen -> PRIMARY_DEAD", detected);
-    assertThat(detected).isGreaterThanOrEqualTo(Duration.ofMillis(400));
+    printDuration("idle primary frozen -> PRIMARY_DEAD", detectionTime);
+    assertThat(detectionTime).isGreaterThanOrEqualTo(Duration.ofMillis(400));
   }
 
   @Test
   void fullyPartitionedPrimaryIsDead() {
     write(5);
-    long silent = watched.now();
-    watched.primary().clientProxy().fault(LinkFault.SILENT);
-    watched.primary().replicationProxy().fault(LinkFault.SILENT);
+    long partitionedAt = monitored.resetAndMarkTime();
+    monitored.primary().clientProxy().fault(LinkFault.SILENT);
+    monitored.primary().replicationProxy().fault(LinkFault.SILENT);
 
-    Duration detected = watched.awaitDiagnosis(Kind.PRIMARY_DEAD, silent);
+    Duration detectionTime = monitored.awaitDiagnosis(Kind.PRIMARY_DEAD, partitionedAt);
 
-    report("all links of the primary silent -> PRIMARY_DEAD", detected);
+    printDuration("all links of the primary silent -> PRIMARY_DEAD", detectionTime);
   }
 
   @Test
   void idlePrimaryLostOnlyByMonitoringIsNeverDead() {
-    watched.pause(Duration.ofSeconds(3));
-    long lost = watched.now();
-    watched.primary().clientProxy().fault(LinkFault.SILENT);
+    monitored.pause(Duration.ofSeconds(3));
+    long lostAt = monitored.resetAndMarkTime();
+    monitored.primary().clientProxy().fault(LinkFault.SILENT);
 
-    Duration known = watched.awaitDiagnosis(Kind.PRIMARY_UNREACHABLE, lost);
-    report("only observers lost an idle primary -> PRIMARY_UNREACHABLE", known);
-    watched.pause(Duration.ofSeconds(4));
+    Duration detectionTime = monitored.awaitDiagnosis(Kind.PRIMARY_UNREACHABLE, lostAt);
+    printDuration("only observers lost an idle primary -> PRIMARY_UNREACHABLE", detectionTime);
+    monitored.pause(Duration.ofSeconds(4));
 
-    assertThat(watched.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD);
+    assertThat(monitored.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD);
     // Standbys that got a keepalive have their normal timeout again.
-    assertTimeoutsAreAsBefore();
-    watched.primary().clientProxy().heal();
-    watched.awaitDiagnosis(Kind.HEALTHY, lost);
-    assertTimeoutsAreAsBefore();
+    assertTimeoutsRestored();
+    monitored.primary().clientProxy().heal();
+    monitored.awaitDiagnosis(Kind.HEALTHY, lostAt);
+    assertTimeoutsRestored();
   }
 
   @Test
   void distantPrimaryLostOnlyByMonitoringIsNeverDead() {
-    watched.primary().replicationProxy().latency(Duration.ofMillis(150));
+    monitored.primary().replicationProxy().latency(Duration.ofMillis(150));
     // Write for more than two probes: write_lag is reported only while WAL flows.
     write(25);
-    watched.pause(Duration.ofSeconds(3));
-    long lost = watched.now();
-    watched.primary().clientProxy().fault(LinkFault.SILENT);
+    monitored.pause(Duration.ofSeconds(3));
+    long lostAt = monitored.resetAndMarkTime();
+    monitored.primary().clientProxy().fault(LinkFault.SILENT);
 
-    watched.awaitDiagnosis(Kind.PRIMARY_UNREACHABLE, lost);
-    watched.pause(Duration.ofSeconds(4));
+    monitored.awaitDiagnosis(Kind.PRIMARY_UNREACHABLE, lostAt);
+    monitored.pause(Duration.ofSeconds(4));
 
-    assertThat(watched.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD);
-    for (LabNode node : watched.lab.nodes().subList(1, 3)) {
-      assertThat(node.streamsFrom(watched.primary())).isTrue();
+    assertThat(monitored.diagnoses()).doesNotContain(Kind.PRIMARY_DEAD);
+    for (LabNode node : monitored.lab.nodes().subList(1, 3)) {
+      assertThat(node.streamsFrom(monitored.primary())).isTrue();
     }
   }
 
-  private void write(int times) {
-    for (int i = 0; i < times; i++) {
-      watched.execute(watched.primary(), "select pg_logical_emit_message(true, 'test', 'busy')");
-      watched.pause(Duration.ofMillis(100));
+  private void write(int count) {
+    for (int i = 0; i < count; i++) {
+      monitored.execute(
+          monitored.primary(), "select pg_logical_emit_message(true, 'test', 'busy')");
+      monitored.pause(Duration.ofMillis(100));
     }
   }
 
-  private void assertTimeoutsAreAsBefore() {
-    watched.await(_ -> watched.lab.nodes().stream().allMatch(node -> setting(node).equals("10s")));
+  private void assertTimeoutsRestored() {
+    monitored.await(
+        _ -> monitored.lab.nodes().stream().allMatch(node -> receiverTimeout(node).equals("10s")));
   }
 
-  private String setting(LabNode node) {
+  private String receiverTimeout(LabNode node) {
     return SqlClient.on(node).text("show wal_receiver_timeout");
   }
 
-  private static void report(String what, Duration duration) {
-    System.out.println(what + ": " + duration.toMillis() + " ms");
+  private static void printDuration(String label, Duration duration) {
+    System.out.println(label + ": " + duration.toMillis() + " ms");
   }
 }

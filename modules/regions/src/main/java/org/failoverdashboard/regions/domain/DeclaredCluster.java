@@ -40,8 +40,9 @@ public record DeclaredCluster(
     return nodes.stream().filter(DeclaredNode::primary).findFirst();
   }
 
-  public DeclaredCluster withNodes(List<DeclaredNode> others) {
-    return new DeclaredCluster(name, policy, paused, tags, patroni, others, clients, cloudNativePg);
+  public DeclaredCluster withNodes(List<DeclaredNode> newNodes) {
+    return new DeclaredCluster(
+        name, policy, paused, tags, patroni, newNodes, clients, cloudNativePg);
   }
 
   public DeclaredCluster withPatroni(@Nullable PatroniApi other) {
@@ -85,14 +86,14 @@ public record DeclaredCluster(
   }
 
   /** Returns a form with another policy or pause state. A null node list keeps the nodes. */
-  ClusterForm form(PolicyForm otherPolicy, boolean otherPaused, @Nullable List<NodeForm> named) {
+  ClusterForm form(PolicyForm newPolicy, boolean newPaused, @Nullable List<NodeForm> nodeForms) {
     return new ClusterForm(
         name,
-        otherPolicy,
-        otherPaused,
+        newPolicy,
+        newPaused,
         tags,
         patroni == null ? null : patroni.displayAddress(),
-        named,
+        nodeForms,
         clients.poolerForms(),
         clients.dnsForm(),
         cloudNativePg == null ? null : cloudNativePg.toString());

@@ -44,45 +44,52 @@ public record DeclaredInventory(List<DeclaredRegion> regions, List<DeclaredClust
   }
 
   /** Returns this inventory with the declared objects merged into it. */
-  DeclaredInventory merged(DeclaredInventory declared, Scope scope) {
-    List<DeclaredCluster> merged =
+  DeclaredInventory mergeWith(DeclaredInventory declared, Scope scope) {
+    List<DeclaredCluster> mergedClusters =
         declared.clusters().stream()
             .map(cluster -> merge(cluster(cluster.name()), cluster, scope))
             .toList();
     return new DeclaredInventory(
         union(regions, declared.regions(), scope.dropRegions(), DeclaredRegion::code),
-        union(clusters, merged, scope.dropClusters(), DeclaredCluster::name));
+        union(clusters, mergedClusters, scope.dropClusters(), DeclaredCluster::name));
   }
 
   private static DeclaredCluster merge(
-      Optional<DeclaredCluster> known, DeclaredCluster declared, Scope scope) {
-    return known.map(old -> merge(old, declared, scope)).orElse(declared);
+      Optional<DeclaredCluster> existing, DeclaredCluster declared, Scope scope) {
+    return existing
+        .map(existingCluster -> merge(existingCluster, declared, scope))
+        .orElse(declared);
   }
 
   private static DeclaredCluster merge(
-      DeclaredCluster known, DeclaredCluster declared, Scope scope) {
-    List<DeclaredNode> nodes = declared.nodes().stream().map(node -> merge(known, node)).toList();
+      DeclaredCluster existing, DeclaredCluster declared, Scope scope) {
+    List<DeclaredNode> nodes =
+        declared.nodes().stream().map(node -> merge(existing, node)).toList();
     return declared.withNodes(
         union(
-            known.nodes(), nodes, scope.dropNodesOf().contains(known.name()), DeclaredNode::name));
+            existing.nodes(),
+            nodes,
+            scope.dropNodesOf().contains(existing.name()),
+            DeclaredNode::name));
   }
 
   /** For an existing cluster, the recorded primary takes precedence over the document. */
-  private static DeclaredNode merge(DeclaredCluster known, DeclaredNode declared) {
-    Optional<DeclaredNode> old = known.node(declared.name());
-    DeclaredNode node = declared.withPrimary(old.map(DeclaredNode::primary).orElse(false));
-    boolean keepsSecret = node.secret() instanceof PasswordSource.Stored && old.isPresent();
-    return keepsSecret ? node.withSecret(old.get().secret()) : node;
+  private static DeclaredNode merge(DeclaredCluster existing, DeclaredNode declared) {
+    Optional<DeclaredNode> existingNode = existing.node(declared.name());
+    DeclaredNode node = declared.withPrimary(existingNode.map(DeclaredNode::primary).orElse(false));
+    boolean keepsSecret =
+        node.secret() instanceof PasswordSource.Stored && existingNode.isPresent();
+    return keepsSecret ? node.withSecret(existingNode.get().secret()) : node;
   }
 
   private static <T> List<T> union(
-      List<T> known, List<T> declared, boolean dropOthers, Function<T, String> name) {
+      List<T> existing, List<T> submitted, boolean dropOthers, Function<T, String> name) {
     if (dropOthers) {
-      return declared;
+      return submitted;
     }
-    Map<String, T> all = new LinkedHashMap<>();
-    known.forEach(thing -> all.put(name.apply(thing), thing));
-    declared.forEach(thing -> all.put(name.apply(thing), thing));
-    return new ArrayList<>(all.values());
+    Map<String, T> itemsByName = new LinkedHashMap<>();
+    existing.forEach(item -> itemsByName.put(name.apply(item), item));
+    submitted.forEach(item -> itemsByName.put(name.apply(item), item));
+    return new ArrayList<>(itemsByName.values());
   }
 }

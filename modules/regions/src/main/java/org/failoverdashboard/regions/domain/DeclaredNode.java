@@ -41,7 +41,7 @@ public record DeclaredNode(
   }
 
   /** Whether both nodes have the same connection settings. */
-  boolean isReachedLike(DeclaredNode other) {
+  boolean hasSameConnection(DeclaredNode other) {
     return address().equals(other.address())
         && database.equals(other.database)
         && user.equals(other.user)
@@ -108,7 +108,7 @@ public record DeclaredNode(
     fields.put("port", port);
     fields.put("replication_host", replicationAddress().host());
     fields.put("replication_port", replicationAddress().port());
-    fields.put("promotion", word(promotion));
+    fields.put("promotion", format(promotion));
     fields.put("priority", priority);
     fields.put("maintenance", maintenance);
     fields.put("database", database);
@@ -131,7 +131,7 @@ public record DeclaredNode(
         port,
         replicationHost,
         replicationPort,
-        word(promotion),
+        format(promotion),
         priority,
         maintenance,
         database,
@@ -142,7 +142,7 @@ public record DeclaredNode(
   }
 
   /** As it is written in documents. */
-  private static String word(Promotion promotion) {
+  private static String format(Promotion promotion) {
     return promotion.name().toLowerCase(Locale.ROOT);
   }
 }

@@ -49,8 +49,8 @@ public record DeclaredRouting(ClientRouting routing, Map<String, PasswordSource>
       Forms forms = JSON.readValue(json, Forms.class);
       return RoutingValidator.read(
           forms.poolers(), forms.dns(), NONE, new FieldValidator(new ViolationCollector(""), ""));
-    } catch (JsonProcessingException damaged) {
-      throw new IllegalStateException("The column cluster.client_routing is invalid", damaged);
+    } catch (JsonProcessingException malformed) {
+      throw new IllegalStateException("The column cluster.client_routing is invalid", malformed);
     }
   }
 
@@ -105,10 +105,12 @@ public record DeclaredRouting(ClientRouting routing, Map<String, PasswordSource>
   }
 
   @Nullable List<PoolerForm> poolerForms() {
-    return routing.poolers().isEmpty() ? null : routing.poolers().stream().map(this::form).toList();
+    return routing.poolers().isEmpty()
+        ? null
+        : routing.poolers().stream().map(this::toForm).toList();
   }
 
-  private PoolerForm form(Pooler pooler) {
+  private PoolerForm toForm(Pooler pooler) {
     return new PoolerForm(
         pooler.address().host(),
         pooler.address().port(),
@@ -117,8 +119,8 @@ public record DeclaredRouting(ClientRouting routing, Map<String, PasswordSource>
         pooler.configFile(),
         pooler.proxy() == null ? null : pooler.proxy().toString(),
         null,
-        reference(pooler.secretId()),
-        stored(pooler.secretId()));
+        secretReference(pooler.secretId()),
+        isSecretStored(pooler.secretId()));
   }
 
   @Nullable DnsForm dnsForm() {
@@ -136,15 +138,15 @@ public record DeclaredRouting(ClientRouting routing, Map<String, PasswordSource>
             dns.algorithm(),
             dns.addresses().isEmpty() ? null : new TreeMap<>(dns.addresses()),
             null,
-            reference(dns.secretId()),
-            stored(dns.secretId()));
+            secretReference(dns.secretId()),
+            isSecretStored(dns.secretId()));
   }
 
-  private @Nullable String reference(String id) {
+  private @Nullable String secretReference(String id) {
     return secrets.get(id) instanceof PasswordSource.Reference(String text) ? text : null;
   }
 
-  private boolean stored(String id) {
-    return secrets.containsKey(id) && reference(id) == null;
+  private boolean isSecretStored(String id) {
+    return secrets.containsKey(id) && secretReference(id) == null;
   }
 }

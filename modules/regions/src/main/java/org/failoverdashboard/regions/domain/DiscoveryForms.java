@@ -25,17 +25,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates a discovery request and converts the discovered servers to a cluster form. */
 public final class DiscoveryForms {
-  private static final int LONGEST_NAME = 63;
+  private static final int MAX_NAME_LENGTH = 63;
 
   /** The default server names of PostgreSQL and Debian. */
-  private static final Pattern NO_NAME = Pattern.compile("node|walreceiver|[0-9-]*(main)?");
+  private static final Pattern GENERIC_NAME_PATTERN =
+      Pattern.compile("node|walreceiver|[0-9-]*(main)?");
 
   /**
    * Appends {@code application_name}, because the last value of a keyword wins. In a URI, a
    * question mark before the "@" belongs to the password (PostgreSQL's fe-connect.c,
    * conninfo_storeval and conninfo_uri_parse_options).
    */
-  private static final String STREAM_AS =
+  private static final String SET_APPLICATION_NAME_SQL =
       "SELECT format('ALTER SYSTEM SET primary_conninfo = %%L', c"
           + " || CASE WHEN c !~ '^postgres(ql)?://' THEN ' ' WHEN c ~ '[?&]$' THEN ''"
           + " WHEN strpos(regexp_replace(c, '//[^/@]*@', ''), '?') > 0 THEN '&' ELSE '?' END"
@@ -53,7 +54,7 @@ public final class DiscoveryForms {
     ViolationCollector violationCollector = new ViolationCollector("");
     DeclaredNode seed =
         NodeValidator.read(
-            node(form, "seed", "seed", null, form.host(), form.port(), null),
+            toNodeForm(form, "seed", "seed", null, form.host(), form.port(), null),
             new FieldValidator(violationCollector, ""));
     violationCollector.throwIfAny();
     return seed;
@@ -83,95 +84,107 @@ public final class DiscoveryForms {
    * @param seesStandbys whether the role has the privilege to see replication connections
    */
   public static DiscoveredCluster proposal(
-      DiscoveryForm form, TopologyWalker.Result found, boolean seesStandbys) {
-    List<String> notes = new ArrayList<>(found.notes());
-    String id = found.systemIdentifier();
-    String made = "cluster-" + id.substring(Math.max(0, id.length() - 6));
-    String name = requireNonNullElse(form.name(), made);
+      DiscoveryForm form, TopologyWalker.Result discovery, boolean seesStandbys) {
+    List<String> notes = new ArrayList<>(discovery.notes());
+    String id = discovery.systemIdentifier();
+    String generatedName = "cluster-" + id.substring(Math.max(0, id.length() - 6));
+    String name = requireNonNullElse(form.name(), generatedName);
     Map<String, HostPort> addresses = addresses(form);
-    addresses.values().removeAll(found.servers().stream().map(DiscoveredServer::address).toList());
-    others(addresses, found.keys(), "valid keys:")
-        .ifPresent(said -> notes.add("addresses " + said));
+    addresses
+        .values()
+        .removeAll(discovery.servers().stream().map(DiscoveredServer::address).toList());
+    describeUnknownKeys(addresses, discovery.keys(), "valid keys:")
+        .ifPresent(warning -> notes.add("addresses " + warning));
     boolean complete = notes.isEmpty() && seesStandbys;
-    List<String> names = names(name, found.servers(), notes);
+    List<String> names = chooseNodeNames(name, discovery.servers(), notes);
     Map<String, String> regions = requireNonNullElse(form.regions(), Map.of());
-    others(regions, names, "the nodes are")
-        .ifPresent(said -> {
+    describeUnknownKeys(regions, names, "the nodes are")
+        .ifPresent(warning -> {
           if (complete) {
-            throw new InvalidInputException("regions", said);
+            throw new InvalidInputException("regions", warning);
           }
-          notes.add("regions " + said);
+          notes.add("regions " + warning);
         });
     List<NodeForm> nodes =
         IntStream.range(0, names.size())
-            .mapToObj(i -> node(form, names.get(i), found.servers().get(i), notes))
+            .mapToObj(i -> toNodeForm(form, names.get(i), discovery.servers().get(i), notes))
             .toList();
     return new DiscoveredCluster(new ClusterForm(name, null, null, null, nodes), complete, notes);
   }
 
   /** Reports override keys that match nothing. They may refer to a server that was not found. */
-  private static Optional<String> others(Map<String, ?> given, List<String> known, String are) {
-    Set<String> unknown = new TreeSet<>(given.keySet());
-    known.forEach(unknown::remove);
-    String names = known.isEmpty() ? "none" : String.join(", ", known);
-    return unknown.isEmpty()
+  private static Optional<String> describeUnknownKeys(
+      Map<String, ?> overrides, List<String> knownNames, String description) {
+    Set<String> unknownKeys = new TreeSet<>(overrides.keySet());
+    knownNames.forEach(unknownKeys::remove);
+    String names = knownNames.isEmpty() ? "none" : String.join(", ", knownNames);
+    return unknownKeys.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "has unknown keys: %s; %s %s".formatted(String.join(", ", unknown), are, names));
+            "has unknown keys: %s; %s %s"
+                .formatted(String.join(", ", unknownKeys), description, names));
   }
 
   /**
    * Names each node after its application name, its host or a number. Warns about shared
    * application names, because synchronous replication identifies standbys by them.
    */
-  private static List<String> names(
+  private static List<String> chooseNodeNames(
       String cluster, List<DiscoveredServer> servers, List<String> notes) {
     List<String> names = new ArrayList<>();
     for (DiscoveredServer server : servers) {
       String name =
           Stream.of(server.name(), hostName(server.address()))
-              .map(DiscoveryForms::nodeName)
-              .filter(one -> !NO_NAME.matcher(one).matches() && !names.contains(one))
-              .filter(
-                  one -> servers.stream().filter(it -> nodeName(it.name()).equals(one)).count() < 2)
+              .map(DiscoveryForms::sanitizeNodeName)
+              .filter(candidate ->
+                  !GENERIC_NAME_PATTERN.matcher(candidate).matches() && !names.contains(candidate))
+              .filter(candidate ->
+                  servers.stream()
+                          .filter(it -> sanitizeNodeName(it.name()).equals(candidate))
+                          .count()
+                      < 2)
               .findFirst()
-              .orElseGet(() -> numbered(nodeName(cluster), names, servers));
+              .orElseGet(() -> nextNumberedName(sanitizeNodeName(cluster), names, servers));
       names.add(name);
-      boolean shared =
+      boolean nameShared =
           servers.stream().filter(it -> !it.primary() && it.name().equals(server.name())).count()
               > 1;
-      if (shared && !server.primary()) {
+      if (nameShared && !server.primary()) {
         notes.add(
             "%s streams as %s, as another standby does, so the primary cannot distinguish them. Enabling synchronous replication (lose-nothing) fixes this. Otherwise, run this on the standby in psql: %s"
-                .formatted(server.address(), server.name(), STREAM_AS.formatted(name)));
+                .formatted(
+                    server.address(), server.name(), SET_APPLICATION_NAME_SQL.formatted(name)));
       }
     }
     return names;
   }
 
   /** Returns the first numbered name that is not in use as a node or application name. */
-  private static String numbered(
+  private static String nextNumberedName(
       String cluster, List<String> names, List<DiscoveredServer> servers) {
     return IntStream.rangeClosed(1, 2 * servers.size())
         .mapToObj(number -> cluster + "-" + number)
-        .filter(one -> !names.contains(one))
-        .filter(one -> servers.stream().noneMatch(it -> nodeName(it.name()).equals(one)))
+        .filter(candidate -> !names.contains(candidate))
+        .filter(candidate ->
+            servers.stream().noneMatch(it -> sanitizeNodeName(it.name()).equals(candidate)))
         .findFirst()
         .orElseThrow();
   }
 
   private static String hostName(HostPort address) {
-    boolean numeric = address.host().matches("[0-9.]+|.*:.*");
-    return numeric || address.host().equals("localhost") ? "" : address.host().split("\\.", 2)[0];
+    boolean isIpAddress = address.host().matches("[0-9.]+|.*:.*");
+    return isIpAddress || address.host().equals("localhost")
+        ? ""
+        : address.host().split("\\.", 2)[0];
   }
 
-  private static NodeForm node(
+  private static NodeForm toNodeForm(
       DiscoveryForm form, String name, DiscoveredServer server, List<String> notes) {
     String region = requireNonNullElse(form.regions(), Map.<String, String>of()).get(name);
     if (region == null && form.region() == null) {
       notes.add("Node " + name + " has no region yet. Set region, or add the node under regions.");
     }
-    return node(
+    return toNodeForm(
         form,
         name,
         region == null ? form.region() : region,
@@ -181,29 +194,29 @@ public final class DiscoveryForms {
         server.replicationAddress());
   }
 
-  private static String nodeName(String found) {
-    String name = found.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
+  private static String sanitizeNodeName(String rawName) {
+    String name = rawName.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
     String trimmed = name.replaceAll("^-|-$", "");
-    String usable = trimmed.isEmpty() ? "node" : trimmed;
-    return usable.substring(0, Math.min(usable.length(), LONGEST_NAME));
+    String nonEmptyName = trimmed.isEmpty() ? "node" : trimmed;
+    return nonEmptyName.substring(0, Math.min(nonEmptyName.length(), MAX_NAME_LENGTH));
   }
 
-  private static NodeForm node(
+  private static NodeForm toNodeForm(
       DiscoveryForm form,
       String name,
       @Nullable String region,
       @Nullable String role,
       @Nullable String host,
       @Nullable Integer port,
-      @Nullable HostPort replication) {
+      @Nullable HostPort replicationAddress) {
     return new NodeForm(
         name,
         region,
         role,
         host,
         port,
-        replication == null ? null : replication.host(),
-        replication == null ? null : replication.port(),
+        replicationAddress == null ? null : replicationAddress.host(),
+        replicationAddress == null ? null : replicationAddress.port(),
         null,
         null,
         null,

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FieldValidator {
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
-  private static final int LONGEST_TEXT = 200;
+  private static final int MAX_TEXT_LENGTH = 200;
 
   private final ViolationCollector violationCollector;
   private final String path;
@@ -22,7 +22,7 @@ final class FieldValidator {
     this.path = path;
   }
 
-  FieldValidator at(String field) {
+  FieldValidator nested(String field) {
     return new FieldValidator(violationCollector, pathOf(field));
   }
 
@@ -35,7 +35,7 @@ final class FieldValidator {
   }
 
   /** Validates an identifier that is safe to use in URLs. */
-  String name(String field, @Nullable String value) {
+  String validateName(String field, @Nullable String value) {
     if (value == null) {
       reject(field, "is missing; specify a name such as eu-west-1");
       return "";
@@ -49,17 +49,17 @@ final class FieldValidator {
     return value;
   }
 
-  String text(String field, @Nullable String value, String otherwise) {
-    return value == null ? otherwise : text(field, value);
+  String validateText(String field, @Nullable String value, String fallback) {
+    return value == null ? fallback : validateText(field, value);
   }
 
-  String text(String field, @Nullable String value) {
+  String validateText(String field, @Nullable String value) {
     if (value == null || value.isBlank()) {
       reject(field, value == null ? "is missing" : "must not be empty");
       return "";
     }
-    if (value.length() > LONGEST_TEXT) {
-      reject(field, "must not be longer than " + LONGEST_TEXT + " characters");
+    if (value.length() > MAX_TEXT_LENGTH) {
+      reject(field, "must not be longer than " + MAX_TEXT_LENGTH + " characters");
     }
     if (value.chars().anyMatch(Character::isISOControl)) {
       reject(field, "must not contain control characters");
@@ -68,47 +68,47 @@ final class FieldValidator {
   }
 
   /** Validates text against a pattern. */
-  String matching(String field, @Nullable String value, Pattern allowed, String rule) {
+  String validatePattern(String field, @Nullable String value, Pattern pattern, String rule) {
     if (value == null || value.isBlank()) {
       reject(field, "is missing; " + rule);
       return "";
     }
-    if (!allowed.matcher(value).matches()) {
+    if (!pattern.matcher(value).matches()) {
       reject(field, rule);
     }
     return value;
   }
 
-  long within(String field, @Nullable Long value, long least, long most, long otherwise) {
+  long validateRange(String field, @Nullable Long value, long min, long max, long fallback) {
     if (value == null) {
-      return otherwise;
+      return fallback;
     }
-    if (value < 0 && least >= 0) {
-      reject(field, "must not be negative, was " + value + "; " + range(least, most));
-      return otherwise;
+    if (value < 0 && min >= 0) {
+      reject(field, "must not be negative, was " + value + "; " + rangeMessage(min, max));
+      return fallback;
     }
-    if (value < least || value > most) {
-      reject(field, range(least, most) + ", was " + value);
-      return otherwise;
+    if (value < min || value > max) {
+      reject(field, rangeMessage(min, max) + ", was " + value);
+      return fallback;
     }
     return value;
   }
 
-  int within(String field, @Nullable Integer value, int least, int most, int otherwise) {
-    return (int) within(field, value == null ? null : value.longValue(), least, most, otherwise);
+  int validateRange(String field, @Nullable Integer value, int min, int max, int fallback) {
+    return (int) validateRange(field, value == null ? null : value.longValue(), min, max, fallback);
   }
 
-  private static String range(long least, long most) {
-    return "must be between " + least + " and " + most;
+  private static String rangeMessage(long min, long max) {
+    return "must be between " + min + " and " + max;
   }
 
-  double degrees(String field, @Nullable Double value, double most) {
+  double validateDegrees(String field, @Nullable Double value, double max) {
     if (value == null) {
-      reject(field, "is missing; specify degrees between " + -most + " and " + most);
+      reject(field, "is missing; specify degrees between " + -max + " and " + max);
       return 0;
     }
-    if (!(value >= -most && value <= most)) {
-      reject(field, "must be degrees between " + -most + " and " + most + ", was " + value);
+    if (!(value >= -max && value <= max)) {
+      reject(field, "must be degrees between " + -max + " and " + max + ", was " + value);
       return 0;
     }
     return value;

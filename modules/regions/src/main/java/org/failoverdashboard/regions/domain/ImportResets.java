@@ -20,7 +20,7 @@ public final class ImportResets {
   private static final JsonMapper JSON = new JsonMapper();
 
   /** These report a new secret. Omitting a node's or Patroni's password keeps it. */
-  private static final Set<String> SECRETS =
+  private static final Set<String> SECRET_FIELDS =
       Set.of(
           "password",
           "password_reference",
@@ -41,27 +41,27 @@ public final class ImportResets {
           String path = draft.paths().get(change.what().word() + " " + change.name());
           return path == null || change.action() != Action.CHANGED
               ? change
-              : mark(change, at(tree, path));
+              : markResets(change, resolvePath(tree, path));
         })
         .toList();
   }
 
-  private static InventoryChange mark(InventoryChange change, JsonNode submitted) {
+  private static InventoryChange markResets(InventoryChange change, JsonNode submitted) {
     List<FieldChange> fields = new ArrayList<>();
     for (FieldChange field : change.changes()) {
-      JsonNode value = at(submitted, field.field());
+      JsonNode value = resolvePath(submitted, field.field());
       boolean reset =
           (value.isNull() || value.isMissingNode())
-              && !SECRETS.contains(field.field())
-              && change.changes().stream().noneMatch(other -> follows(field, other));
+              && !SECRET_FIELDS.contains(field.field())
+              && change.changes().stream().noneMatch(other -> isDerivedFrom(field, other));
       fields.add(new FieldChange(field.field(), field.from(), field.to(), reset));
-      fields.addAll(nested(field.field(), field.from(), field.to(), value));
+      fields.addAll(findNestedResets(field.field(), field.from(), field.to(), value));
     }
     return new InventoryChange(change.what(), change.name(), change.action(), fields);
   }
 
   /** Whether a field had no value of its own and only follows the change of another. */
-  private static boolean follows(FieldChange field, FieldChange other) {
+  private static boolean isDerivedFrom(FieldChange field, FieldChange other) {
     if (other.field().equals("policy.profile")) {
       TimingProfile previous = TimingProfile.of(String.valueOf(other.from()));
       return previous != null
@@ -74,21 +74,21 @@ public final class ImportResets {
         && Objects.equals(field.from(), other.from());
   }
 
-  private static List<FieldChange> nested(
+  private static List<FieldChange> findNestedResets(
       String path, @Nullable Object from, @Nullable Object to, JsonNode submitted) {
     List<FieldChange> resets = new ArrayList<>();
     if (from instanceof Map<?, ?> before && to instanceof Map<?, ?> after) {
       before.forEach((key, value) -> {
-        if (!Objects.equals(value, after.get(key)) && !names(submitted, key.toString())) {
+        if (!Objects.equals(value, after.get(key)) && !specifiesField(submitted, key.toString())) {
           resets.add(new FieldChange(path + "." + key, value, after.get(key), true));
         }
       });
     } else if (from instanceof List<?> before && to instanceof List<?> after) {
       for (int i = 0; i < after.size(); i++) {
         resets.addAll(
-            nested(
+            findNestedResets(
                 path + "[" + i + "]",
-                predecessor(after.get(i), before, after),
+                findPreviousPooler(after.get(i), before, after),
                 after.get(i),
                 submitted.path(i)));
       }
@@ -97,30 +97,32 @@ public final class ImportResets {
   }
 
   /** A secret has three alternative fields, and each replaces the others. */
-  private static boolean names(JsonNode submitted, String field) {
-    String base = field.replaceFirst("_(reference|stored)$", "");
-    return Stream.of(base, base + "_reference", base + "_stored").anyMatch(submitted::hasNonNull);
+  private static boolean specifiesField(JsonNode submitted, String field) {
+    String baseName = field.replaceFirst("_(reference|stored)$", "");
+    return Stream.of(baseName, baseName + "_reference", baseName + "_stored")
+        .anyMatch(submitted::hasNonNull);
   }
 
   /** Poolers have no names. Matches one by its address, or by its host if its port has changed. */
-  private static @Nullable Object predecessor(Object pooler, List<?> before, List<?> after) {
+  private static @Nullable Object findPreviousPooler(Object pooler, List<?> before, List<?> after) {
     return Stream.<Object>concat(
-            before.stream().filter(old -> agree(old, pooler, "host", "port")),
+            before.stream().filter(oldPooler -> matchOnKeys(oldPooler, pooler, "host", "port")),
             before.stream()
-                .filter(old -> agree(old, pooler, "host"))
-                .filter(old -> after.stream().noneMatch(it -> agree(old, it, "host", "port"))))
+                .filter(oldPooler -> matchOnKeys(oldPooler, pooler, "host"))
+                .filter(oldPooler ->
+                    after.stream().noneMatch(it -> matchOnKeys(oldPooler, it, "host", "port"))))
         .findFirst()
         .orElse(null);
   }
 
-  private static boolean agree(Object one, Object other, String... keys) {
-    return one instanceof Map<?, ?> left
+  private static boolean matchOnKeys(Object first, Object other, String... keys) {
+    return first instanceof Map<?, ?> left
         && other instanceof Map<?, ?> right
         && Stream.of(keys).allMatch(key -> Objects.equals(left.get(key), right.get(key)));
   }
 
   /** Resolves a path such as {@code clusters[0].nodes[1].} or {@code policy.home}. */
-  private static JsonNode at(JsonNode tree, String path) {
+  private static JsonNode resolvePath(JsonNode tree, String path) {
     return tree.at("/" + String.join("/", path.split("[.\\[\\]]+")));
   }
 }

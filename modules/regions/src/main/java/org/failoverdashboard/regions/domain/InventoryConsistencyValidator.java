@@ -22,26 +22,26 @@ final class InventoryConsistencyValidator {
   /**
    * @throws InventoryConflictException if the edit would remove a cluster's primary
    */
-  void run() {
-    primariesStay();
+  void validate() {
+    requirePrimariesKept();
     Map<HostPort, String> addresses = new HashMap<>();
-    untouchedNodesFirst(addresses);
+    collectUnchangedAddresses(addresses);
     for (DeclaredCluster cluster : draft.after().clusters()) {
-      regionOrderIsKnown(cluster);
-      patroniHasItsPassword(cluster);
-      patroniIsReached(cluster);
-      routingIsNotShared(cluster);
+      checkRegionOrder(cluster);
+      checkPatroniPassword(cluster);
+      checkPatroniHosts(cluster);
+      checkRoutingNotShared(cluster);
       for (DeclaredNode node : cluster.nodes()) {
-        regionIsKnown(cluster, node);
-        if (isNamed(cluster, node)) {
-          addressIsFree(cluster, node, addresses);
-          passwordIsThere(cluster, node);
+        checkRegionExists(cluster, node);
+        if (isSubmitted(cluster, node)) {
+          checkAddressUnused(cluster, node, addresses);
+          checkStoredPassword(cluster, node);
         }
       }
     }
   }
 
-  private void routingIsNotShared(DeclaredCluster cluster) {
+  private void checkRoutingNotShared(DeclaredCluster cluster) {
     String path = draft.paths().get(InventoryDraft.key(cluster));
     if (path == null || cluster.clients().equals(DeclaredRouting.NONE)) {
       return;
@@ -54,14 +54,14 @@ final class InventoryConsistencyValidator {
     }
   }
 
-  private void primariesStay() {
+  private void requirePrimariesKept() {
     for (DeclaredCluster before : draft.before().clusters()) {
       String cluster = before.name();
-      draft.after().cluster(cluster).ifPresent(after -> primaryStays(before, after));
+      draft.after().cluster(cluster).ifPresent(after -> requirePrimaryKept(before, after));
     }
   }
 
-  private static void primaryStays(DeclaredCluster before, DeclaredCluster after) {
+  private static void requirePrimaryKept(DeclaredCluster before, DeclaredCluster after) {
     before
         .primary()
         .filter(primary -> after.node(primary.name()).isEmpty())
@@ -76,17 +76,17 @@ final class InventoryConsistencyValidator {
   }
 
   /** Ensures that a conflict is reported on the submitted node, regardless of cluster order. */
-  private void untouchedNodesFirst(Map<HostPort, String> addresses) {
+  private void collectUnchangedAddresses(Map<HostPort, String> addresses) {
     for (DeclaredCluster cluster : draft.after().clusters()) {
       for (DeclaredNode node : cluster.nodes()) {
-        if (!isNamed(cluster, node)) {
+        if (!isSubmitted(cluster, node)) {
           addresses.put(node.address(), cluster.name() + "/" + node.name());
         }
       }
     }
   }
 
-  private void addressIsFree(
+  private void checkAddressUnused(
       DeclaredCluster cluster, DeclaredNode node, Map<HostPort, String> addresses) {
     String name = cluster.name() + "/" + node.name();
     String other = addresses.putIfAbsent(node.address(), name);
@@ -101,16 +101,16 @@ final class InventoryConsistencyValidator {
   }
 
   /** A stored password is reused only for the address that it was entered for. */
-  private void patroniHasItsPassword(DeclaredCluster cluster) {
+  private void checkPatroniPassword(DeclaredCluster cluster) {
     PatroniApi api = cluster.patroni();
-    boolean lacks = api != null && api.user() != null && api.password() == null;
+    boolean passwordMissing = api != null && api.user() != null && api.password() == null;
     boolean before =
         draft
             .before()
             .cluster(cluster.name())
             .filter(it -> Objects.equals(it.patroni(), api))
             .isPresent();
-    if (lacks && !before) {
+    if (passwordMissing && !before) {
       violationCollector.add(
           draft.paths().getOrDefault(InventoryDraft.key(cluster), "") + "patroni",
           "must include the user's password: https://user:password@{host}:8008");
@@ -118,17 +118,17 @@ final class InventoryConsistencyValidator {
   }
 
   /** Skips stored hosts, so that they do not block other edits of the cluster. */
-  private void patroniIsReached(DeclaredCluster cluster) {
+  private void checkPatroniHosts(DeclaredCluster cluster) {
     PatroniApi api = cluster.patroni();
     DeclaredCluster before =
         draft.before().cluster(cluster.name()).filter(it -> it.patroni() != null).orElse(null);
     for (DeclaredNode node : cluster.nodes()) {
-      boolean stored =
+      boolean hostUnchanged =
           before != null
               && before.node(node.name()).filter(it -> it.host().equals(node.host())).isPresent();
-      if (api != null && !stored && !api.isValidHost(node.host())) {
+      if (api != null && !hostUnchanged && !api.isValidHost(node.host())) {
         violationCollector.add(
-            isNamed(cluster, node)
+            isSubmitted(cluster, node)
                 ? path(cluster, node) + "host"
                 : draft.paths().getOrDefault(InventoryDraft.key(cluster), "") + "patroni",
             "The Patroni API cannot be reached at "
@@ -139,12 +139,15 @@ final class InventoryConsistencyValidator {
     }
   }
 
-  private void passwordIsThere(DeclaredCluster cluster, DeclaredNode node) {
+  private void checkStoredPassword(DeclaredCluster cluster, DeclaredNode node) {
     if (!(node.secret() instanceof PasswordSource.Stored)) {
       return;
     }
     Optional<DeclaredNode> before =
-        draft.before().cluster(cluster.name()).flatMap(known -> known.node(node.name()));
+        draft
+            .before()
+            .cluster(cluster.name())
+            .flatMap(storedCluster -> storedCluster.node(node.name()));
     if (before.isEmpty()) {
       violationCollector.add(
           path(cluster, node) + "password",
@@ -159,12 +162,12 @@ final class InventoryConsistencyValidator {
     }
   }
 
-  private void regionIsKnown(DeclaredCluster cluster, DeclaredNode node) {
+  private void checkRegionExists(DeclaredCluster cluster, DeclaredNode node) {
     if (draft.after().region(node.region()).isPresent()) {
       return;
     }
-    if (isNamed(cluster, node)) {
-      violationCollector.add(path(cluster, node) + "region", unknown(node.region()));
+    if (isSubmitted(cluster, node)) {
+      violationCollector.add(path(cluster, node) + "region", unknownRegionMessage(node.region()));
     } else {
       violationCollector.add(
           "regions",
@@ -178,19 +181,19 @@ final class InventoryConsistencyValidator {
     }
   }
 
-  private void regionOrderIsKnown(DeclaredCluster cluster) {
+  private void checkRegionOrder(DeclaredCluster cluster) {
     String path = draft.paths().get(InventoryDraft.key(cluster));
-    List<String> order = cluster.policy().regionOrder();
-    for (int i = 0; i < order.size(); i++) {
-      if (draft.after().region(order.get(i)).isEmpty()) {
+    List<String> regionOrder = cluster.policy().regionOrder();
+    for (int i = 0; i < regionOrder.size(); i++) {
+      if (draft.after().region(regionOrder.get(i)).isEmpty()) {
         violationCollector.add(
             path == null ? "regions" : path + "policy.region_order[" + i + "]",
-            unknown(order.get(i)));
+            unknownRegionMessage(regionOrder.get(i)));
       }
     }
   }
 
-  private String unknown(String code) {
+  private String unknownRegionMessage(String code) {
     return "there is no region "
         + code
         + "; create it first, with its coordinates: on the Inventory page, with PUT"
@@ -199,7 +202,7 @@ final class InventoryConsistencyValidator {
         + ", or under regions in an imported document";
   }
 
-  private boolean isNamed(DeclaredCluster cluster, DeclaredNode node) {
+  private boolean isSubmitted(DeclaredCluster cluster, DeclaredNode node) {
     return draft.paths().containsKey(InventoryDraft.key(cluster, node));
   }
 

@@ -23,43 +23,43 @@ final class InventoryDiff {
   private InventoryDiff() {}
 
   static List<InventoryChange> between(DeclaredInventory before, DeclaredInventory after) {
-    List<InventoryChange> all = new ArrayList<>();
-    all.addAll(compare(What.REGION, regions(before), regions(after)));
-    var clusters = compare(What.CLUSTER, clusters(before), clusters(after));
-    var nodes = compare(What.NODE, nodes(before), nodes(after));
-    var ofCluster =
-        nodes.stream()
+    List<InventoryChange> changes = new ArrayList<>();
+    changes.addAll(compare(What.REGION, regionFields(before), regionFields(after)));
+    var clusters = compare(What.CLUSTER, clusterFields(before), clusterFields(after));
+    var nodeChanges = compare(What.NODE, nodeFields(before), nodeFields(after));
+    var changesByCluster =
+        nodeChanges.stream()
             .collect(
                 Collectors.groupingBy(node -> node.name().substring(0, node.name().indexOf('/'))));
     for (InventoryChange cluster : clusters) {
-      all.add(cluster);
-      all.addAll(ofCluster.getOrDefault(cluster.name(), List.of()));
+      changes.add(cluster);
+      changes.addAll(changesByCluster.getOrDefault(cluster.name(), List.of()));
     }
-    return all;
+    return changes;
   }
 
-  private static Map<String, Map<String, Object>> regions(DeclaredInventory inventory) {
-    return byName(inventory.regions(), DeclaredRegion::code, DeclaredRegion::fields);
+  private static Map<String, Map<String, Object>> regionFields(DeclaredInventory inventory) {
+    return indexByName(inventory.regions(), DeclaredRegion::code, DeclaredRegion::fields);
   }
 
-  private static Map<String, Map<String, Object>> clusters(DeclaredInventory inventory) {
-    return byName(inventory.clusters(), DeclaredCluster::name, DeclaredCluster::fields);
+  private static Map<String, Map<String, Object>> clusterFields(DeclaredInventory inventory) {
+    return indexByName(inventory.clusters(), DeclaredCluster::name, DeclaredCluster::fields);
   }
 
-  private static Map<String, Map<String, Object>> nodes(DeclaredInventory inventory) {
-    Map<String, Map<String, Object>> all = new LinkedHashMap<>();
+  private static Map<String, Map<String, Object>> nodeFields(DeclaredInventory inventory) {
+    Map<String, Map<String, Object>> fieldsByNode = new LinkedHashMap<>();
     for (DeclaredCluster cluster : inventory.clusters()) {
       for (DeclaredNode node : cluster.nodes()) {
-        all.put(cluster.name() + "/" + node.name(), node.fields());
+        fieldsByNode.put(cluster.name() + "/" + node.name(), node.fields());
       }
     }
-    return all;
+    return fieldsByNode;
   }
 
-  private static <T> Map<String, Map<String, Object>> byName(
-      List<T> all, Function<T, String> name, Function<T, Map<String, Object>> fields) {
-    return all.stream()
-        .collect(Collectors.toMap(name, fields, (one, other) -> one, LinkedHashMap::new));
+  private static <T> Map<String, Map<String, Object>> indexByName(
+      List<T> items, Function<T, String> name, Function<T, Map<String, Object>> fields) {
+    return items.stream()
+        .collect(Collectors.toMap(name, fields, (first, other) -> first, LinkedHashMap::new));
   }
 
   private static List<InventoryChange> compare(
@@ -89,9 +89,9 @@ final class InventoryDiff {
 
   private static List<FieldChange> fieldChanges(
       Map<String, Object> before, Map<String, Object> after) {
-    Set<String> fields = new LinkedHashSet<>(before.keySet());
-    fields.addAll(after.keySet());
-    return fields.stream()
+    Set<String> fieldNames = new LinkedHashSet<>(before.keySet());
+    fieldNames.addAll(after.keySet());
+    return fieldNames.stream()
         .filter(field -> !Objects.equals(before.get(field), after.get(field)))
         .map(field -> new FieldChange(field, before.get(field), after.get(field)))
         .toList();

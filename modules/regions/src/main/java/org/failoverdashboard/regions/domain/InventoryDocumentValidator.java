@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  * InventoryConsistencyValidator} validates its references to the rest of the inventory.
  */
 final class InventoryDocumentValidator {
-  private static final double MOST_NORTH = 90;
-  private static final double MOST_EAST = 180;
-  private static final int MOST_TAGS = 16;
-  private static final Pattern TAG = Pattern.compile("[a-z0-9_:.-]{1,40}");
+  private static final double MAX_LATITUDE = 90;
+  private static final double MAX_LONGITUDE = 180;
+  private static final int MAX_TAGS = 16;
+  private static final Pattern TAG_PATTERN = Pattern.compile("[a-z0-9_:.-]{1,40}");
   private static final String TAG_RULE =
       "must be 1 to 40 lower-case letters, digits or any of - _ : . such as team:payments";
 
@@ -47,43 +47,51 @@ final class InventoryDocumentValidator {
       ViolationCollector violationCollector) {
     FieldValidator fieldValidator = new FieldValidator(violationCollector, "");
     List<DeclaredRegion> regions =
-        each(fieldValidator, "regions", form.regions(), InventoryDocumentValidator::region);
-    unique(fieldValidator, "regions", "code", regions.stream().map(DeclaredRegion::code).toList());
+        readAll(fieldValidator, "regions", form.regions(), InventoryDocumentValidator::readRegion);
+    checkUniqueNames(
+        fieldValidator, "regions", "code", regions.stream().map(DeclaredRegion::code).toList());
     List<DeclaredCluster> clusters =
-        each(
+        readAll(
             fieldValidator,
             "clusters",
             form.clusters(),
-            (cluster, at) -> cluster(cluster, stored, keepSuspensions, at));
-    unique(
+            (cluster, validator) -> readCluster(cluster, stored, keepSuspensions, validator));
+    checkUniqueNames(
         fieldValidator, "clusters", "name", clusters.stream().map(DeclaredCluster::name).toList());
     return new DeclaredInventory(regions, clusters);
   }
 
-  private static DeclaredRegion region(RegionForm form, FieldValidator fieldValidator) {
-    String code = fieldValidator.name("code", form.code());
-    boolean unplaced = form.latitude() == null && form.longitude() == null;
-    RegionForm place = unplaced ? CloudRegions.of(code).orElse(form) : form;
+  private static DeclaredRegion readRegion(RegionForm form, FieldValidator fieldValidator) {
+    String code = fieldValidator.validateName("code", form.code());
+    boolean noCoordinates = form.latitude() == null && form.longitude() == null;
+    RegionForm location = noCoordinates ? CloudRegions.of(code).orElse(form) : form;
     return new DeclaredRegion(
         code,
-        fieldValidator.text("name", form.name() == null ? place.name() : form.name(), code),
-        fieldValidator.degrees("latitude", place.latitude(), MOST_NORTH),
-        fieldValidator.degrees("longitude", place.longitude(), MOST_EAST),
-        fieldValidator.text("failure_domain", form.failureDomain(), code),
-        tags(form.tags(), fieldValidator));
+        fieldValidator.validateText(
+            "name", form.name() == null ? location.name() : form.name(), code),
+        fieldValidator.validateDegrees("latitude", location.latitude(), MAX_LATITUDE),
+        fieldValidator.validateDegrees("longitude", location.longitude(), MAX_LONGITUDE),
+        fieldValidator.validateText("failure_domain", form.failureDomain(), code),
+        readTags(form.tags(), fieldValidator));
   }
 
-  private static DeclaredCluster cluster(
+  private static DeclaredCluster readCluster(
       ClusterForm form,
       DeclaredInventory stored,
       boolean keepSuspensions,
       FieldValidator fieldValidator) {
-    String name = fieldValidator.name("name", form.name());
-    Optional<DeclaredCluster> kept = keepSuspensions ? stored.cluster(name) : Optional.empty();
+    String name = fieldValidator.validateName("name", form.name());
+    Optional<DeclaredCluster> storedCluster =
+        keepSuspensions ? stored.cluster(name) : Optional.empty();
     List<DeclaredNode> nodes =
-        each(fieldValidator, "nodes", form.nodes(), (node, at) -> node(node, kept, at));
-    unique(fieldValidator, "nodes", "name", nodes.stream().map(DeclaredNode::name).toList());
-    onePrimary(fieldValidator, nodes);
+        readAll(
+            fieldValidator,
+            "nodes",
+            form.nodes(),
+            (node, validator) -> readNode(node, storedCluster, validator));
+    checkUniqueNames(
+        fieldValidator, "nodes", "name", nodes.stream().map(DeclaredNode::name).toList());
+    checkSinglePrimary(fieldValidator, nodes);
     // Omitting these fields must not change them on an existing cluster.
     Policy defaults =
         stored
@@ -99,39 +107,44 @@ final class InventoryDocumentValidator {
             .orElse(Policy.DEFAULT);
     return new DeclaredCluster(
         name,
-        PolicyValidator.read(form.policy(), defaults, fieldValidator.at("policy")),
-        requireNonNullElse(form.paused(), kept.filter(DeclaredCluster::paused).isPresent()),
-        tags(form.tags(), fieldValidator),
-        patroni(form.patroni(), fieldValidator),
+        PolicyValidator.read(form.policy(), defaults, fieldValidator.nested("policy")),
+        requireNonNullElse(
+            form.paused(), storedCluster.filter(DeclaredCluster::paused).isPresent()),
+        readTags(form.tags(), fieldValidator),
+        readPatroni(form.patroni(), fieldValidator),
         nodes,
         RoutingValidator.read(
             form.poolers(),
             form.dns(),
             stored.cluster(name).map(DeclaredCluster::clients).orElse(DeclaredRouting.NONE),
             fieldValidator),
-        cloudNativePg(form, stored.cluster(name), fieldValidator));
+        readCloudNativePg(form, stored.cluster(name), fieldValidator));
   }
 
-  private static DeclaredNode node(
-      NodeForm form, Optional<DeclaredCluster> kept, FieldValidator fieldValidator) {
+  private static DeclaredNode readNode(
+      NodeForm form, Optional<DeclaredCluster> storedCluster, FieldValidator fieldValidator) {
     DeclaredNode node = NodeValidator.read(form, fieldValidator);
     boolean inMaintenance =
-        kept.flatMap(it -> it.node(node.name())).filter(DeclaredNode::maintenance).isPresent();
+        storedCluster
+            .flatMap(it -> it.node(node.name()))
+            .filter(DeclaredNode::maintenance)
+            .isPresent();
     return node.withMaintenance(requireNonNullElse(form.maintenance(), inMaintenance));
   }
 
   /** Sorts the tags, so that reordering them is not a change. */
-  private static List<String> tags(
-      @Nullable List<@Nullable String> declared, FieldValidator fieldValidator) {
-    List<@Nullable String> given = requireNonNullElse(declared, List.of());
-    if (given.size() > MOST_TAGS) {
+  private static List<String> readTags(
+      @Nullable List<@Nullable String> submitted, FieldValidator fieldValidator) {
+    List<@Nullable String> submittedTags = requireNonNullElse(submitted, List.of());
+    if (submittedTags.size() > MAX_TAGS) {
       fieldValidator.reject(
-          "tags", "must have at most " + MOST_TAGS + " entries, but has " + given.size());
+          "tags", "must have at most " + MAX_TAGS + " entries, but has " + submittedTags.size());
     }
     SortedSet<String> tags = new TreeSet<>();
-    for (int i = 0; i < given.size(); i++) {
+    for (int i = 0; i < submittedTags.size(); i++) {
       String field = "tags[" + i + "]";
-      String tag = fieldValidator.matching(field, given.get(i), TAG, TAG_RULE);
+      String tag =
+          fieldValidator.validatePattern(field, submittedTags.get(i), TAG_PATTERN, TAG_RULE);
       if (!tags.add(tag) && !tag.isEmpty()) {
         fieldValidator.reject(field, tag + " is listed twice; remove one entry");
       }
@@ -139,25 +152,25 @@ final class InventoryDocumentValidator {
     return List.copyOf(tags);
   }
 
-  private static @Nullable PatroniApi patroni(
+  private static @Nullable PatroniApi readPatroni(
       @Nullable String text, FieldValidator fieldValidator) {
     if (text == null || text.isBlank()) {
       return null;
     }
     Optional<PatroniApi> api = PatroniApi.parse(text);
     if (api.isEmpty()) {
-      fieldValidator.reject("patroni", PatroniApi.FORM);
+      fieldValidator.reject("patroni", PatroniApi.FORMAT_MESSAGE);
     }
     return api.orElse(null);
   }
 
-  private static @Nullable CloudNativePgRef cloudNativePg(
+  private static @Nullable CloudNativePgRef readCloudNativePg(
       ClusterForm form, Optional<DeclaredCluster> stored, FieldValidator fieldValidator) {
     String text = form.cloudnativepg();
     Optional<CloudNativePgRef> resource =
         text == null ? stored.map(DeclaredCluster::cloudNativePg) : CloudNativePgRef.parse(text);
     if (resource.isEmpty() && text != null && !text.isBlank()) {
-      fieldValidator.reject("cloudnativepg", CloudNativePgRef.FORM);
+      fieldValidator.reject("cloudnativepg", CloudNativePgRef.FORMAT_MESSAGE);
     }
     if (resource.isPresent() && form.patroni() != null && !form.patroni().isBlank()) {
       fieldValidator.reject(
@@ -166,7 +179,7 @@ final class InventoryDocumentValidator {
     return resource.orElse(null);
   }
 
-  private static void onePrimary(FieldValidator fieldValidator, List<DeclaredNode> nodes) {
+  private static void checkSinglePrimary(FieldValidator fieldValidator, List<DeclaredNode> nodes) {
     String first = null;
     for (int i = 0; i < nodes.size(); i++) {
       DeclaredNode node = nodes.get(i);
@@ -185,26 +198,26 @@ final class InventoryDocumentValidator {
     }
   }
 
-  private static void unique(
+  private static void checkUniqueNames(
       FieldValidator fieldValidator, String list, String field, List<String> names) {
-    Set<String> seen = new HashSet<>();
+    Set<String> seenNames = new HashSet<>();
     for (int i = 0; i < names.size(); i++) {
       String name = names.get(i);
-      if (!name.isEmpty() && !seen.add(name)) {
+      if (!name.isEmpty() && !seenNames.add(name)) {
         fieldValidator.reject(
             list + "[" + i + "]." + field, name + " is listed twice; names must be unique");
       }
     }
   }
 
-  static <F, D> List<D> each(
+  static <F, D> List<D> readAll(
       FieldValidator fieldValidator,
       String list,
       @Nullable List<@Nullable F> forms,
-      BiFunction<F, FieldValidator, D> read) {
-    List<D> all = new ArrayList<>();
+      BiFunction<F, FieldValidator, D> reader) {
+    List<D> results = new ArrayList<>();
     if (forms == null) {
-      return all;
+      return results;
     }
     for (int i = 0; i < forms.size(); i++) {
       F form = forms.get(i);
@@ -212,9 +225,9 @@ final class InventoryDocumentValidator {
       if (form == null) {
         fieldValidator.reject(field, "is empty; complete or remove the entry");
       } else {
-        all.add(read.apply(form, fieldValidator.at(field)));
+        results.add(reader.apply(form, fieldValidator.nested(field)));
       }
     }
-    return all;
+    return results;
   }
 }

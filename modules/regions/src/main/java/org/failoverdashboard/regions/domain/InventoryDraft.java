@@ -44,13 +44,13 @@ public record InventoryDraft(
   /** Returns the changes, plus the submitted objects that are unchanged. */
   public List<InventoryChange> changes() {
     return InventoryDiff.between(before, after).stream()
-        .filter(change -> change.action() != Action.UNCHANGED || isNamed(change))
+        .filter(change -> change.action() != Action.UNCHANGED || isSubmitted(change))
         .toList();
   }
 
   /** Returns the new or changed poolers and DNS names, by the field prefix of their cluster. */
   public Map<String, DeclaredRouting> changedRouting() {
-    Map<String, DeclaredRouting> changed = new LinkedHashMap<>();
+    Map<String, DeclaredRouting> changedRoutings = new LinkedHashMap<>();
     for (DeclaredCluster cluster : after.clusters()) {
       String path = paths.get(key(cluster));
       if (path != null
@@ -59,10 +59,10 @@ public record InventoryDraft(
               .cluster(cluster.name())
               .filter(it -> it.clients().equals(cluster.clients()))
               .isEmpty()) {
-        changed.put(path.substring(root.length()), cluster.clients());
+        changedRoutings.put(path.substring(root.length()), cluster.clients());
       }
     }
-    return changed;
+    return changedRoutings;
   }
 
   /** Whether the edit has any effect. */
@@ -70,34 +70,35 @@ public record InventoryDraft(
     return !before.equals(after);
   }
 
-  private boolean isNamed(InventoryChange change) {
+  private boolean isSubmitted(InventoryChange change) {
     return paths.containsKey(change.what().word() + " " + change.name());
   }
 
   /** Returns the submitted nodes that are new or have changed connection settings. */
   public List<SubmittedNode> changedConnections() {
     return after.clusters().stream()
-        .flatMap(cluster -> cluster.nodes().stream().flatMap(node -> place(cluster, node).stream()))
-        .filter(this::isReachedAnew)
+        .flatMap(cluster ->
+            cluster.nodes().stream().flatMap(node -> findSubmittedNode(cluster, node).stream()))
+        .filter(this::hasNewConnection)
         .toList();
   }
 
-  private Optional<SubmittedNode> place(DeclaredCluster cluster, DeclaredNode node) {
+  private Optional<SubmittedNode> findSubmittedNode(DeclaredCluster cluster, DeclaredNode node) {
     return Optional.ofNullable(paths.get(key(cluster, node)))
         .map(path -> new SubmittedNode(cluster, node, path.substring(root.length())));
   }
 
-  private boolean isReachedAnew(SubmittedNode submittedNode) {
-    Optional<DeclaredNode> old =
+  private boolean hasNewConnection(SubmittedNode submittedNode) {
+    Optional<DeclaredNode> oldNode =
         before
             .cluster(submittedNode.cluster().name())
-            .flatMap(known -> known.node(submittedNode.node().name()));
-    return old.map(node -> !node.isReachedLike(submittedNode.node())).orElse(true);
+            .flatMap(oldCluster -> oldCluster.node(submittedNode.node().name()));
+    return oldNode.map(node -> !node.hasSameConnection(submittedNode.node())).orElse(true);
   }
 
-  /** Returns a copy with {@code settle} applied to every resulting cluster. */
-  public InventoryDraft mapClusters(UnaryOperator<DeclaredCluster> settle) {
-    List<DeclaredCluster> clusters = after.clusters().stream().map(settle).toList();
+  /** Returns a copy with {@code mapper} applied to every resulting cluster. */
+  public InventoryDraft mapClusters(UnaryOperator<DeclaredCluster> mapper) {
+    List<DeclaredCluster> clusters = after.clusters().stream().map(mapper).toList();
     return new InventoryDraft(
         before, new DeclaredInventory(after.regions(), clusters), paths, root);
   }

@@ -41,12 +41,12 @@ import org.jspecify.annotations.Nullable;
  * all edits pass the same validation.
  */
 public final class InventoryEditPlanner {
-  private static final String REGION = "regions[0].";
+  private static final String REGION_PATH = "regions[0].";
   private static final String CLUSTER = "clusters[0].";
-  private static final String NODE = CLUSTER + "nodes[0].";
-  private static final String POLICY = CLUSTER + "policy.";
+  private static final String NODE_PATH = CLUSTER + "nodes[0].";
+  private static final String POLICY_PATH = CLUSTER + "policy.";
 
-  private final VersionedInventory known;
+  private final VersionedInventory stored;
 
   /**
    * A PUT replaces a version that its sender has read. An imported file can predate a pause or
@@ -54,9 +54,9 @@ public final class InventoryEditPlanner {
    */
   private final boolean keepSuspensions;
 
-  private InventoryEditPlanner(VersionedInventory known, boolean keepSuspensions) {
+  private InventoryEditPlanner(VersionedInventory stored, boolean keepSuspensions) {
     this.keepSuspensions = keepSuspensions;
-    this.known = known;
+    this.stored = stored;
   }
 
   /**
@@ -67,113 +67,121 @@ public final class InventoryEditPlanner {
    * @throws org.failoverdashboard.regions.api.errors.StaleVersionException if the object was
    *     modified concurrently
    */
-  public static InventoryDraft draft(InventoryEdit edit, VersionedInventory known) {
-    return new InventoryEditPlanner(known, edit instanceof Import).draft(edit);
+  public static InventoryDraft draft(InventoryEdit edit, VersionedInventory stored) {
+    return new InventoryEditPlanner(stored, edit instanceof Import).draft(edit);
   }
 
   private InventoryDraft draft(InventoryEdit edit) {
     return switch (edit) {
       case CreateRegion(RegionForm form) -> createRegion(form);
       case ReplaceRegion(String code, long version, RegionForm form) -> {
-        known.region(code, version);
-        yield take(region(named(form, code)), REGION, KEEP_ALL);
+        stored.region(code, version);
+        yield draftMerge(wrapRegion(withName(form, code)), REGION_PATH, KEEP_ALL);
       }
-      case DeleteRegion(String code, long version) -> without(known.withoutRegion(code, version));
+      case DeleteRegion(String code, long version) ->
+          draftRemoval(stored.withoutRegion(code, version));
       case CreateCluster(ClusterForm form) -> createCluster(form);
       case ReplaceCluster(String name, long version, ClusterForm form) -> {
-        known.cluster(name, version);
+        stored.cluster(name, version);
         var scope = form.nodes() == null ? KEEP_ALL : Scope.dropNodesOf(name);
-        yield take(cluster(named(form, name)), CLUSTER, scope);
+        yield draftMerge(wrapCluster(withName(form, name)), CLUSTER, scope);
       }
-      case DeleteCluster(String name, long version) -> without(known.withoutCluster(name, version));
+      case DeleteCluster(String name, long version) ->
+          draftRemoval(stored.withoutCluster(name, version));
       case CreateNode(String cluster, NodeForm form) -> createNode(cluster, form);
       case ReplaceNode(String cluster, String node, long version, NodeForm form) -> {
-        VersionedInventory.node(known.cluster(cluster, version), node);
-        yield take(within(cluster, named(form, node)), NODE, KEEP_ALL);
+        VersionedInventory.node(stored.cluster(cluster, version), node);
+        yield draftMerge(wrapNode(cluster, withName(form, node)), NODE_PATH, KEEP_ALL);
       }
       case DeleteNode(String cluster, String node, long version) ->
-          without(known.withoutNode(cluster, node, version));
+          draftRemoval(stored.withoutNode(cluster, node, version));
       case ReplacePolicy(String cluster, long version, PolicyForm form) -> {
-        DeclaredCluster current = known.cluster(cluster, version);
-        yield take(cluster(current.form(form, current.paused(), null)), POLICY, KEEP_ALL);
+        DeclaredCluster current = stored.cluster(cluster, version);
+        yield draftMerge(
+            wrapCluster(current.form(form, current.paused(), null)), POLICY_PATH, KEEP_ALL);
       }
       case Pause(String cluster, boolean paused, String reason, _) -> {
         ReasonValidator.required(reason);
-        DeclaredCluster current = known.cluster(cluster);
+        DeclaredCluster current = stored.cluster(cluster);
         PolicyForm policy = PolicyForm.of(current.policy());
-        yield take(cluster(current.form(policy, paused, null)), CLUSTER, KEEP_ALL);
+        yield draftMerge(wrapCluster(current.form(policy, paused, null)), CLUSTER, KEEP_ALL);
       }
-      case Maintenance(String cluster, String node, boolean on, String reason, _) -> {
+      case Maintenance(String cluster, String node, boolean enabled, String reason, _) -> {
         ReasonValidator.required(reason);
-        DeclaredNode current = VersionedInventory.node(known.cluster(cluster), node);
-        yield take(within(cluster, current.withMaintenance(on).toForm()), NODE, KEEP_ALL);
+        DeclaredNode current = VersionedInventory.node(stored.cluster(cluster), node);
+        yield draftMerge(
+            wrapNode(cluster, current.withMaintenance(enabled).toForm()), NODE_PATH, KEEP_ALL);
       }
-      case Import(InventoryForm form, boolean prune, _) -> take(form, "", scope(form, prune));
+      case Import(InventoryForm form, boolean prune, _) -> draftMerge(form, "", scope(form, prune));
     };
   }
 
   private InventoryDraft createRegion(RegionForm form) {
-    ViolationCollector violationCollector = new ViolationCollector(REGION);
-    if (form.code() != null && known.inventory().region(form.code()).isPresent()) {
-      violationCollector.conflict("code", taken("a region " + form.code()));
+    ViolationCollector violationCollector = new ViolationCollector(REGION_PATH);
+    if (form.code() != null && stored.inventory().region(form.code()).isPresent()) {
+      violationCollector.recordConflict("code", alreadyExistsMessage("a region " + form.code()));
     }
-    return take(region(form), violationCollector, REGION, KEEP_ALL);
+    return draftMerge(wrapRegion(form), violationCollector, REGION_PATH, KEEP_ALL);
   }
 
   private InventoryDraft createCluster(ClusterForm form) {
     ViolationCollector violationCollector = new ViolationCollector(CLUSTER);
-    if (form.name() != null && known.inventory().cluster(form.name()).isPresent()) {
-      violationCollector.conflict("name", taken("a cluster " + form.name()));
+    if (form.name() != null && stored.inventory().cluster(form.name()).isPresent()) {
+      violationCollector.recordConflict("name", alreadyExistsMessage("a cluster " + form.name()));
     }
-    return take(cluster(form), violationCollector, CLUSTER, KEEP_ALL);
+    return draftMerge(wrapCluster(form), violationCollector, CLUSTER, KEEP_ALL);
   }
 
   private InventoryDraft createNode(String cluster, NodeForm form) {
-    ViolationCollector violationCollector = new ViolationCollector(NODE);
-    if (form.name() != null && known.cluster(cluster).node(form.name()).isPresent()) {
-      violationCollector.conflict(
-          "name", taken("a node " + form.name() + " in cluster " + cluster));
+    ViolationCollector violationCollector = new ViolationCollector(NODE_PATH);
+    if (form.name() != null && stored.cluster(cluster).node(form.name()).isPresent()) {
+      violationCollector.recordConflict(
+          "name", alreadyExistsMessage("a node " + form.name() + " in cluster " + cluster));
     }
-    return take(within(cluster, form), violationCollector, NODE, KEEP_ALL);
+    return draftMerge(wrapNode(cluster, form), violationCollector, NODE_PATH, KEEP_ALL);
   }
 
-  private static String taken(String what) {
+  private static String alreadyExistsMessage(String description) {
     return "there is "
-        + what
+        + description
         + " already; choose another name, or update the existing one with PUT";
   }
 
-  private InventoryDraft without(DeclaredInventory after) {
-    return checked(
-        new InventoryDraft(known.inventory(), after, Map.of(), ""), new ViolationCollector(""));
+  private InventoryDraft draftRemoval(DeclaredInventory after) {
+    return validate(
+        new InventoryDraft(stored.inventory(), after, Map.of(), ""), new ViolationCollector(""));
   }
 
-  private InventoryDraft take(InventoryForm form, String root, Scope scope) {
-    return take(form, new ViolationCollector(root), root, scope);
+  private InventoryDraft draftMerge(InventoryForm form, String root, Scope scope) {
+    return draftMerge(form, new ViolationCollector(root), root, scope);
   }
 
-  private InventoryDraft take(
+  private InventoryDraft draftMerge(
       InventoryForm form, ViolationCollector violationCollector, String root, Scope scope) {
     DeclaredInventory declared =
         InventoryDocumentValidator.read(
-            withPlaces(withPatroni(form)), known.inventory(), keepSuspensions, violationCollector);
-    violationCollector.throwIfWrong();
-    DeclaredInventory after = known.inventory().merged(declared, scope);
+            withCloudRegions(withStoredPatroni(form)),
+            stored.inventory(),
+            keepSuspensions,
+            violationCollector);
+    violationCollector.throwIfInvalid();
+    DeclaredInventory after = stored.inventory().mergeWith(declared, scope);
     InventoryDraft draft =
-        new InventoryDraft(known.inventory(), after, InventoryDraft.pathsOf(declared), root);
-    return checked(draft, violationCollector);
+        new InventoryDraft(stored.inventory(), after, InventoryDraft.pathsOf(declared), root);
+    return validate(draft, violationCollector);
   }
 
   /** Keeps an omitted Patroni address, because clients cannot read it back in full. */
-  private InventoryForm withPatroni(InventoryForm form) {
+  private InventoryForm withStoredPatroni(InventoryForm form) {
     List<ClusterForm> clusters = form.clusters();
     return clusters == null
         ? form
-        : new InventoryForm(form.regions(), clusters.stream().map(this::withPatroni).toList());
+        : new InventoryForm(
+            form.regions(), clusters.stream().map(this::withStoredPatroni).toList());
   }
 
   @SuppressWarnings("NullAway") // validation reports null entries
-  private ClusterForm withPatroni(ClusterForm form) {
+  private ClusterForm withStoredPatroni(ClusterForm form) {
     if (form == null || form.patroni() != null || form.name() == null) {
       return form;
     }
@@ -182,7 +190,7 @@ public final class InventoryEditPlanner {
         form.policy(),
         form.paused(),
         form.tags(),
-        known
+        stored
             .inventory()
             .cluster(form.name())
             .map(DeclaredCluster::patroni)
@@ -195,21 +203,23 @@ public final class InventoryEditPlanner {
   }
 
   /** Adds well-known cloud regions that the nodes use and that do not exist yet. */
-  private InventoryForm withPlaces(InventoryForm form) {
-    List<RegionForm> declared = requireNonNullElse(form.regions(), List.of());
-    List<RegionForm> places =
+  private InventoryForm withCloudRegions(InventoryForm form) {
+    List<RegionForm> submittedRegions = requireNonNullElse(form.regions(), List.of());
+    List<RegionForm> cloudRegions =
         nodes(form)
             .map(NodeForm::region)
             .filter(Objects::nonNull)
             .distinct()
-            .filter(code -> known.inventory().region(code).isEmpty())
-            .filter(code -> declared.stream().noneMatch(it -> it != null && code.equals(it.code())))
+            .filter(code -> stored.inventory().region(code).isEmpty())
+            .filter(code ->
+                submittedRegions.stream().noneMatch(it -> it != null && code.equals(it.code())))
             .flatMap(code -> CloudRegions.of(code).stream())
             .toList();
-    return places.isEmpty()
+    return cloudRegions.isEmpty()
         ? form
         : new InventoryForm(
-            Stream.concat(declared.stream(), places.stream()).toList(), form.clusters());
+            Stream.concat(submittedRegions.stream(), cloudRegions.stream()).toList(),
+            form.clusters());
   }
 
   private static Stream<NodeForm> nodes(InventoryForm form) {
@@ -219,9 +229,9 @@ public final class InventoryEditPlanner {
         .filter(Objects::nonNull);
   }
 
-  private static InventoryDraft checked(
+  private static InventoryDraft validate(
       InventoryDraft draft, ViolationCollector violationCollector) {
-    new InventoryConsistencyValidator(draft, violationCollector).run();
+    new InventoryConsistencyValidator(draft, violationCollector).validate();
     violationCollector.throwIfAny();
     return draft;
   }
@@ -230,39 +240,39 @@ public final class InventoryEditPlanner {
     if (!prune) {
       return KEEP_ALL;
     }
-    Set<String> listingNodes = new HashSet<>();
+    Set<String> clustersWithNodes = new HashSet<>();
     for (ClusterForm cluster : requireNonNullElse(form.clusters(), List.<ClusterForm>of())) {
       if (cluster != null && cluster.name() != null && cluster.nodes() != null) {
-        listingNodes.add(cluster.name());
+        clustersWithNodes.add(cluster.name());
       }
     }
-    return new Scope(form.regions() != null, form.clusters() != null, listingNodes);
+    return new Scope(form.regions() != null, form.clusters() != null, clustersWithNodes);
   }
 
-  private static InventoryForm region(RegionForm form) {
+  private static InventoryForm wrapRegion(RegionForm form) {
     return new InventoryForm(List.of(form), null);
   }
 
-  private static InventoryForm cluster(ClusterForm form) {
+  private static InventoryForm wrapCluster(ClusterForm form) {
     return new InventoryForm(null, List.of(form));
   }
 
   /** Wraps one node in a document for its unchanged cluster. */
-  private InventoryForm within(String cluster, NodeForm node) {
-    DeclaredCluster current = known.cluster(cluster);
+  private InventoryForm wrapNode(String cluster, NodeForm node) {
+    DeclaredCluster current = stored.cluster(cluster);
     PolicyForm policy = PolicyForm.of(current.policy());
-    return cluster(current.form(policy, current.paused(), List.of(node)));
+    return wrapCluster(current.form(policy, current.paused(), List.of(node)));
   }
 
   /** The body may omit the name that is in the URL, but must not contradict it. */
-  private static RegionForm named(RegionForm form, String code) {
-    same("code", form.code(), code);
+  private static RegionForm withName(RegionForm form, String code) {
+    requireSameName("code", form.code(), code);
     return new RegionForm(
         code, form.name(), form.latitude(), form.longitude(), form.failureDomain(), form.tags());
   }
 
-  private static ClusterForm named(ClusterForm form, String name) {
-    same("name", form.name(), name);
+  private static ClusterForm withName(ClusterForm form, String name) {
+    requireSameName("name", form.name(), name);
     return new ClusterForm(
         name,
         form.policy(),
@@ -275,8 +285,8 @@ public final class InventoryEditPlanner {
         form.cloudnativepg());
   }
 
-  private static NodeForm named(NodeForm form, String name) {
-    same("name", form.name(), name);
+  private static NodeForm withName(NodeForm form, String name) {
+    requireSameName("name", form.name(), name);
     return new NodeForm(
         name,
         form.region(),
@@ -295,11 +305,11 @@ public final class InventoryEditPlanner {
         form.passwordStored());
   }
 
-  private static void same(String field, @Nullable String sent, String addressed) {
-    if (sent != null && !sent.equals(addressed)) {
+  private static void requireSameName(String field, @Nullable String bodyName, String urlName) {
+    if (bodyName != null && !bodyName.equals(urlName)) {
       throw new InvalidInputException(
           field,
-          "cannot be changed: it is " + addressed + " in the URL, but " + sent + " in the body");
+          "cannot be changed: it is " + urlName + " in the URL, but " + bodyName + " in the body");
     }
   }
 }

@@ -15,70 +15,75 @@ import org.jspecify.annotations.Nullable;
 /** Validates one node of an inventory document. */
 public final class NodeValidator {
   private static final int POSTGRESQL_PORT = 5432;
-  private static final int LAST_PORT = 65_535;
-  private static final int MOST_PRIORITY = 1_000;
-  private static final int LONGEST_PASSWORD = 1_000;
+  private static final int MAX_PORT = 65_535;
+  private static final int MAX_PRIORITY = 1_000;
+  private static final int MAX_PASSWORD_LENGTH = 1_000;
 
   // Host and database become parts of a JDBC address, where other characters have a meaning.
-  private static final Pattern HOST =
+  private static final Pattern HOST_PATTERN =
       Pattern.compile("[A-Za-z0-9]([A-Za-z0-9._-]{0,251}[A-Za-z0-9])?");
-  private static final Pattern ADDRESS = Pattern.compile("(.+):([0-9]{1,5})");
+  private static final Pattern ADDRESS_PATTERN = Pattern.compile("(.+):([0-9]{1,5})");
   private static final String HOST_RULE =
       "must be a host name or an IPv4 address, such as db1.example.com";
-  private static final Pattern DATABASE = Pattern.compile("[A-Za-z0-9_$.-]{1,63}");
+  private static final Pattern DATABASE_PATTERN = Pattern.compile("[A-Za-z0-9_$.-]{1,63}");
   private static final String DATABASE_RULE =
       "must be the name of a database: 1 to 63 letters, digits, or one of _ $ . -";
 
   private NodeValidator() {}
 
   static DeclaredNode read(NodeForm form, FieldValidator fieldValidator) {
-    String host = host(fieldValidator, "host", form.host());
-    int port = port(fieldValidator, "port", form.port(), POSTGRESQL_PORT);
+    String host = readHost(fieldValidator, "host", form.host());
+    int port = readPort(fieldValidator, "port", form.port(), POSTGRESQL_PORT);
     return new DeclaredNode(
-        fieldValidator.name("name", form.name()),
-        fieldValidator.name("region", form.region()),
+        fieldValidator.validateName("name", form.name()),
+        fieldValidator.validateName("region", form.region()),
         isPrimary(fieldValidator, form.role()),
         host,
         port,
-        otherHost(fieldValidator, form.replicationHost(), host),
-        otherPort(fieldValidator, form.replicationPort(), port),
-        promotion(fieldValidator, form.promotion()),
-        fieldValidator.within("priority", form.priority(), -MOST_PRIORITY, MOST_PRIORITY, 0),
+        readReplicationHost(fieldValidator, form.replicationHost(), host),
+        readReplicationPort(fieldValidator, form.replicationPort(), port),
+        readPromotion(fieldValidator, form.promotion()),
+        fieldValidator.validateRange("priority", form.priority(), -MAX_PRIORITY, MAX_PRIORITY, 0),
         requireNonNullElse(form.maintenance(), false),
-        fieldValidator.matching(
-            "database", requireNonNullElse(form.database(), "postgres"), DATABASE, DATABASE_RULE),
-        fieldValidator.text("user", form.user()),
-        secret(form, fieldValidator));
+        fieldValidator.validatePattern(
+            "database",
+            requireNonNullElse(form.database(), "postgres"),
+            DATABASE_PATTERN,
+            DATABASE_RULE),
+        fieldValidator.validateText("user", form.user()),
+        readPasswordSource(form, fieldValidator));
   }
 
   /** Null when the text is not {@code host:port}. */
   public static @Nullable HostPort address(String text) {
-    Matcher parts = ADDRESS.matcher(text);
-    if (!parts.matches() || !HOST.matcher(parts.group(1)).matches()) {
+    Matcher matcher = ADDRESS_PATTERN.matcher(text);
+    if (!matcher.matches() || !HOST_PATTERN.matcher(matcher.group(1)).matches()) {
       return null;
     }
-    int port = Integer.parseInt(parts.group(2));
-    return port < 1 || port > LAST_PORT ? null : new HostPort(parts.group(1), port);
+    int port = Integer.parseInt(matcher.group(2));
+    return port < 1 || port > MAX_PORT ? null : new HostPort(matcher.group(1), port);
   }
 
-  static String host(FieldValidator fieldValidator, String field, @Nullable String value) {
-    return fieldValidator.matching(field, value, HOST, HOST_RULE).toLowerCase(Locale.ROOT);
+  static String readHost(FieldValidator fieldValidator, String field, @Nullable String value) {
+    return fieldValidator
+        .validatePattern(field, value, HOST_PATTERN, HOST_RULE)
+        .toLowerCase(Locale.ROOT);
   }
 
-  static int port(
-      FieldValidator fieldValidator, String field, @Nullable Integer value, int otherwise) {
-    return fieldValidator.within(field, value, 1, LAST_PORT, otherwise);
+  static int readPort(
+      FieldValidator fieldValidator, String field, @Nullable Integer value, int defaultPort) {
+    return fieldValidator.validateRange(field, value, 1, MAX_PORT, defaultPort);
   }
 
-  private static @Nullable String otherHost(
+  private static @Nullable String readReplicationHost(
       FieldValidator fieldValidator, @Nullable String value, String host) {
-    String other = value == null ? host : host(fieldValidator, "replication_host", value);
+    String other = value == null ? host : readHost(fieldValidator, "replication_host", value);
     return other.equals(host) ? null : other;
   }
 
-  private static @Nullable Integer otherPort(
+  private static @Nullable Integer readReplicationPort(
       FieldValidator fieldValidator, @Nullable Integer value, int port) {
-    int other = port(fieldValidator, "replication_port", value, port);
+    int other = readPort(fieldValidator, "replication_port", value, port);
     return other == port ? null : other;
   }
 
@@ -93,41 +98,41 @@ public final class NodeValidator {
     };
   }
 
-  private static Promotion promotion(FieldValidator fieldValidator, @Nullable String word) {
-    return switch (requireNonNullElse(word, "allowed")) {
+  private static Promotion readPromotion(FieldValidator fieldValidator, @Nullable String text) {
+    return switch (requireNonNullElse(text, "allowed")) {
       case "allowed" -> Promotion.ALLOWED;
       case "never" -> Promotion.NEVER;
       default -> {
-        fieldValidator.reject("promotion", "must be allowed or never, was " + word);
+        fieldValidator.reject("promotion", "must be allowed or never, was " + text);
         yield Promotion.NEVER;
       }
     };
   }
 
   /** Reads the password source and rejects more than one. */
-  private static PasswordSource secret(NodeForm form, FieldValidator fieldValidator) {
-    boolean keep = Boolean.TRUE.equals(form.passwordStored());
-    long ways =
-        Stream.of(form.password(), form.passwordReference(), keep ? "keep" : null)
+  private static PasswordSource readPasswordSource(NodeForm form, FieldValidator fieldValidator) {
+    boolean keepStored = Boolean.TRUE.equals(form.passwordStored());
+    long sourceCount =
+        Stream.of(form.password(), form.passwordReference(), keepStored ? "keep" : null)
             .filter(Objects::nonNull)
             .count();
-    if (ways > 1) {
+    if (sourceCount > 1) {
       fieldValidator.reject(
           form.password() == null ? "password_reference" : "password",
           "specify only one of password, password_reference and password_stored");
     }
     if (form.password() != null) {
-      return plain(form.password(), fieldValidator);
+      return readPlainPassword(form.password(), fieldValidator);
     }
     if (form.passwordReference() != null) {
-      return reference(form.passwordReference(), fieldValidator);
+      return readPasswordReference(form.passwordReference(), fieldValidator);
     }
     return new PasswordSource.Stored();
   }
 
-  private static PasswordSource plain(String password, FieldValidator fieldValidator) {
-    if (password.isEmpty() || password.length() > LONGEST_PASSWORD) {
-      fieldValidator.reject("password", "must have 1 to " + LONGEST_PASSWORD + " characters");
+  private static PasswordSource readPlainPassword(String password, FieldValidator fieldValidator) {
+    if (password.isEmpty() || password.length() > MAX_PASSWORD_LENGTH) {
+      fieldValidator.reject("password", "must have 1 to " + MAX_PASSWORD_LENGTH + " characters");
     }
     if (password.indexOf('\0') >= 0) {
       fieldValidator.reject("password", "must not contain the character NUL");
@@ -135,7 +140,7 @@ public final class NodeValidator {
     return new PasswordSource.Plain(password);
   }
 
-  private static PasswordSource reference(String text, FieldValidator fieldValidator) {
+  private static PasswordSource readPasswordReference(String text, FieldValidator fieldValidator) {
     if (PasswordReference.parse(text).isEmpty()) {
       fieldValidator.reject(
           "password_reference",

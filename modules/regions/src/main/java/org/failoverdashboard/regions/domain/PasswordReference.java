@@ -13,9 +13,9 @@ public sealed interface PasswordReference {
   record InFile(String path) implements PasswordReference {}
 
   /** Variables with this prefix are excluded, so that a node cannot be used to extract them. */
-  String OWN = "FAILOVER_";
+  String RESERVED_PREFIX = "FAILOVER_";
 
-  Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
+  Pattern VARIABLE_PATTERN = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
   /** Returns empty if the text is malformed or names a Failover Dashboard setting. */
   static Optional<PasswordReference> parse(@Nullable String text) {
@@ -24,7 +24,8 @@ public sealed interface PasswordReference {
     }
     if (text.startsWith("env:")) {
       String name = text.substring("env:".length());
-      boolean allowed = VARIABLE.matcher(name).matches() && !name.startsWith(OWN);
+      boolean allowed =
+          VARIABLE_PATTERN.matcher(name).matches() && !name.startsWith(RESERVED_PREFIX);
       return allowed ? Optional.of(new Variable(name)) : Optional.empty();
     }
     boolean file = text.startsWith("file:/") && text.indexOf('\0') < 0;

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates a declared policy and fills in its defaults. */
 public final class PolicyValidator {
-  private static final double LEAST_OBJECTIVE = 50;
+  private static final double MIN_OBJECTIVE = 50;
 
   /** The shortest failback window. It leaves time for a busy or changing leader instance. */
-  private static final Duration SHORTEST = Duration.ofMinutes(10);
+  private static final Duration MIN_WINDOW = Duration.ofMinutes(10);
 
   private PolicyValidator() {}
 
@@ -32,25 +32,25 @@ public final class PolicyValidator {
    *
    * @throws org.failoverdashboard.common.errors.InvalidInputException listing every invalid field
    */
-  public static Policy changed(Policy otherwise, PolicyForm form) {
+  public static Policy changed(Policy fallback, PolicyForm form) {
     ViolationCollector violationCollector = new ViolationCollector("");
-    Policy changed = read(form, otherwise, new FieldValidator(violationCollector, "policy"));
+    Policy newPolicy = read(form, fallback, new FieldValidator(violationCollector, "policy"));
     violationCollector.throwIfAny();
-    return changed;
+    return newPolicy;
   }
 
   static Policy read(
-      @Nullable PolicyForm declared, Policy standard, FieldValidator fieldValidator) {
-    PolicyForm form = requireNonNullElse(declared, PolicyForm.EMPTY);
+      @Nullable PolicyForm submitted, Policy defaults, FieldValidator fieldValidator) {
+    PolicyForm form = requireNonNullElse(submitted, PolicyForm.EMPTY);
     for (PolicyField field : PolicyField.values()) {
       Object value = field.of(form);
-      if (value != null && !isRight(field, value, fieldValidator)) {
+      if (value != null && !validateField(field, value, fieldValidator)) {
         form = form.with(field, null);
       }
     }
-    Policy policy = withoutDelaysOfAnotherProfile(form).or(standard);
-    silenceOutlastsProbes(fieldValidator, policy);
-    homeIsKnown(fieldValidator, policy);
+    Policy policy = withoutDelaysOfAnotherProfile(form).or(defaults);
+    checkSilenceLimit(fieldValidator, policy);
+    checkHomeHasRegionOrder(fieldValidator, policy);
     return policy;
   }
 
@@ -74,65 +74,67 @@ public final class PolicyValidator {
   }
 
   /** Returns whether the value is usable for the remaining checks. */
-  private static boolean isRight(PolicyField field, Object value, FieldValidator fieldValidator) {
+  private static boolean validateField(
+      PolicyField field, Object value, FieldValidator fieldValidator) {
     return switch (field) {
-      case REGION_ORDER -> order(fieldValidator, (List<?>) value);
+      case REGION_ORDER -> checkRegionOrder(fieldValidator, (List<?>) value);
       case ON_WRITES_STALLED, ON_SILENCE_WITHOUT_QUORUM ->
-          right(
+          check(
               fieldValidator,
               field,
               FailureResponse.of((String) value) != null,
               "must be alert or fail_over, was " + value);
       case SYNCHRONOUS_GOAL ->
-          right(
+          check(
               fieldValidator,
               field,
               SynchronousGoal.of((String) value) != null,
               "must be none, node or region, was " + value);
       case ON_NO_STANDBY ->
-          right(
+          check(
               fieldValidator,
               field,
               NoStandbyAction.of((String) value) != null,
               "must be block or continue, was " + value);
       case PROFILE ->
-          right(
+          check(
               fieldValidator,
               field,
               TimingProfile.of((String) value) != null,
               "must be balanced or fastest, was " + value);
       case OBJECTIVE_PERCENT ->
-          right(
+          check(
               fieldValidator,
               field,
-              (Double) value >= LEAST_OBJECTIVE && (Double) value < 100,
+              (Double) value >= MIN_OBJECTIVE && (Double) value < 100,
               "must be at least 50 and below 100, such as 99.9, was " + value);
       case HOME ->
-          right(
+          check(
               fieldValidator,
               field,
-              isHome((String) value),
+              isValidHome((String) value),
               "must be never, ask, or a daily UTC window of at least 10 minutes, such"
                   + " as 02:00-04:00, was "
                   + value);
       default ->
-          !(value instanceof Number number) || within(fieldValidator, field, number.longValue());
+          !(value instanceof Number number)
+              || checkRange(fieldValidator, field, number.longValue());
     };
   }
 
-  private static boolean isHome(String value) {
+  private static boolean isValidHome(String value) {
     return Set.of("never", "ask").contains(value)
-        || DailyWindow.of(value).filter(it -> it.length().compareTo(SHORTEST) >= 0).isPresent();
+        || DailyWindow.of(value).filter(it -> it.length().compareTo(MIN_WINDOW) >= 0).isPresent();
   }
 
-  private static void homeIsKnown(FieldValidator fieldValidator, Policy policy) {
+  private static void checkHomeHasRegionOrder(FieldValidator fieldValidator, Policy policy) {
     if (!policy.home().equals("never") && policy.regionOrder().isEmpty()) {
       fieldValidator.reject(
           "home", "needs region_order, whose first entry is the preferred region");
     }
   }
 
-  private static boolean right(
+  private static boolean check(
       FieldValidator fieldValidator, PolicyField field, boolean right, String reason) {
     if (!right) {
       fieldValidator.reject(field.key(), reason);
@@ -140,36 +142,37 @@ public final class PolicyValidator {
     return right;
   }
 
-  private static boolean within(FieldValidator fieldValidator, PolicyField field, long value) {
-    long otherwise = field.minimum() - 1;
-    return fieldValidator.within(field.key(), value, field.minimum(), field.maximum(), otherwise)
-        != otherwise;
+  private static boolean checkRange(FieldValidator fieldValidator, PolicyField field, long value) {
+    long invalidMarker = field.minimum() - 1;
+    return fieldValidator.validateRange(
+            field.key(), value, field.minimum(), field.maximum(), invalidMarker)
+        != invalidMarker;
   }
 
-  private static void silenceOutlastsProbes(FieldValidator fieldValidator, Policy policy) {
-    long silence = policy.silenceLimit().toMillis();
+  private static void checkSilenceLimit(FieldValidator fieldValidator, Policy policy) {
+    long silenceLimitMs = policy.silenceLimit().toMillis();
     long interval = policy.probeInterval().toMillis();
-    if (silence < interval) {
+    if (silenceLimitMs < interval) {
       fieldValidator.reject(
           "silence_limit_ms",
           "must not be shorter than probe_interval_ms, or a healthy primary appears"
               + " unresponsive between two probes: "
-              + silence
+              + silenceLimitMs
               + " is less than "
               + interval);
     }
   }
 
-  private static boolean order(FieldValidator fieldValidator, List<?> declared) {
-    List<String> order = new ArrayList<>();
-    for (int i = 0; i < declared.size(); i++) {
+  private static boolean checkRegionOrder(FieldValidator fieldValidator, List<?> submitted) {
+    List<String> regionOrder = new ArrayList<>();
+    for (int i = 0; i < submitted.size(); i++) {
       String field = PolicyField.REGION_ORDER.key() + "[" + i + "]";
-      String code = fieldValidator.name(field, (String) declared.get(i));
-      if (order.contains(code)) {
+      String code = fieldValidator.validateName(field, (String) submitted.get(i));
+      if (regionOrder.contains(code)) {
         fieldValidator.reject(field, code + " is listed twice; remove one entry");
       }
-      order.add(code);
+      regionOrder.add(code);
     }
-    return declared.stream().allMatch(Objects::nonNull);
+    return submitted.stream().allMatch(Objects::nonNull);
   }
 }

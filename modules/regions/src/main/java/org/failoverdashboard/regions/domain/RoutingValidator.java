@@ -30,11 +30,13 @@ final class RoutingValidator {
       new DnsForm(null, null, null, null, null, null, null, null, null, null, null, null);
 
   // Databases and paths become part of console commands, which have no parameters.
-  private static final Pattern DATABASE = Pattern.compile("(?!pgbouncer$)[A-Za-z0-9_$.-]{1,63}");
-  private static final Pattern FILE = Pattern.compile("/[\\w./-]{0,120}\\{node}[\\w./-]{0,60}");
+  private static final Pattern DATABASE_PATTERN =
+      Pattern.compile("(?!pgbouncer$)[A-Za-z0-9_$.-]{1,63}");
+  private static final Pattern CONFIG_FILE_PATTERN =
+      Pattern.compile("/[\\w./-]{0,120}\\{node}[\\w./-]{0,60}");
   private static final Pattern NAME =
       Pattern.compile("(?=.{1," + MAX_NAME_LENGTH + "}$)[\\w-]{1,63}(\\.[\\w-]{1,63})*\\.?");
-  private static final Pattern IPV4 =
+  private static final Pattern IPV4_PATTERN =
       Pattern.compile("((25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)(\\.(?!$)|$)){4}");
 
   private final DeclaredRouting before;
@@ -53,40 +55,41 @@ final class RoutingValidator {
     RoutingValidator validator = new RoutingValidator(before);
     return new DeclaredRouting(
         new ClientRouting(
-            validator.poolers(poolers == null ? before.poolerForms() : poolers, fields),
-            validator.dns(dns == null ? before.dnsForm() : dns, fields.at("dns"))),
+            validator.readPoolers(poolers == null ? before.poolerForms() : poolers, fields),
+            validator.readDns(dns == null ? before.dnsForm() : dns, fields.nested("dns"))),
         validator.secrets);
   }
 
   /** Reports poolers and names that another cluster already routes to its own primary. */
   static void rejectShared(
       DeclaredCluster cluster, DeclaredCluster other, BiConsumer<String, String> reject) {
-    ClientRouting own = cluster.clients().routing();
-    ClientRouting theirs = other.clients().routing();
-    for (Pooler pooler : own.poolers()) {
-      if (theirs.poolers().stream().anyMatch(it -> conflict(pooler, it))) {
+    ClientRouting routing = cluster.clients().routing();
+    ClientRouting otherRouting = other.clients().routing();
+    for (Pooler pooler : routing.poolers()) {
+      if (otherRouting.poolers().stream().anyMatch(it -> conflicts(pooler, it))) {
         reject.accept(
             "poolers",
             "%s is also a pooler of %s; clusters can share a pooler only with different databases and without config_file"
                 .formatted(pooler.address(), other.name()));
       }
     }
-    if (own.dns() != null
-        && theirs.dns() != null
-        && !Collections.disjoint(own.dns().names(), theirs.dns().names())) {
+    if (routing.dns() != null
+        && otherRouting.dns() != null
+        && !Collections.disjoint(routing.dns().names(), otherRouting.dns().names())) {
       reject.accept("dns", "uses a name of " + other.name() + "; choose another name");
     }
   }
 
-  private static boolean conflict(Pooler one, Pooler other) {
-    return one.address().equals(other.address())
-        && (one.configFile() != null
+  private static boolean conflicts(Pooler pooler, Pooler other) {
+    return pooler.address().equals(other.address())
+        && (pooler.configFile() != null
             || other.configFile() != null
-            || !Collections.disjoint(one.databases(), other.databases()));
+            || !Collections.disjoint(pooler.databases(), other.databases()));
   }
 
-  private List<Pooler> poolers(@Nullable List<PoolerForm> forms, FieldValidator fields) {
-    List<Pooler> poolers = InventoryDocumentValidator.each(fields, "poolers", forms, this::pooler);
+  private List<Pooler> readPoolers(@Nullable List<PoolerForm> forms, FieldValidator fields) {
+    List<Pooler> poolers =
+        InventoryDocumentValidator.readAll(fields, "poolers", forms, this::readPooler);
     if (poolers.size() > MAX_POOLERS) {
       fields.reject("poolers", "must have at most " + MAX_POOLERS + " entries");
     }
@@ -97,12 +100,12 @@ final class RoutingValidator {
     return poolers;
   }
 
-  private Pooler pooler(PoolerForm form, FieldValidator fields) {
+  private Pooler readPooler(PoolerForm form, FieldValidator fields) {
     if (form.configFile() != null) {
-      fields.matching(
+      fields.validatePattern(
           "config_file",
           form.configFile(),
-          FILE,
+          CONFIG_FILE_PATTERN,
           "must be an absolute path of letters, digits and _ . - that contains {node}, such as /etc/pgbouncer/{node}.ini");
     }
     HostPort proxy = form.proxy() == null ? null : NodeValidator.address(form.proxy());
@@ -111,12 +114,12 @@ final class RoutingValidator {
     }
     Pooler pooler =
         new Pooler(
-            address(form.host(), form.port(), 6432, fields),
-            fields.text("user", form.user()),
-            databases(Objects.requireNonNullElse(form.databases(), List.of()), fields),
+            readAddress(form.host(), form.port(), 6432, fields),
+            fields.validateText("user", form.user()),
+            readDatabases(Objects.requireNonNullElse(form.databases(), List.of()), fields),
             form.configFile(),
             proxy);
-    secret(
+    readSecret(
         pooler.secretId(),
         "password",
         form.password(),
@@ -126,44 +129,46 @@ final class RoutingValidator {
     return pooler;
   }
 
-  private static List<String> databases(List<String> names, FieldValidator fields) {
+  private static List<String> readDatabases(List<String> names, FieldValidator fields) {
     if (names.isEmpty() || names.size() > MAX_DATABASES) {
       fields.reject(
           "databases", "must list 1 to " + MAX_DATABASES + " of PgBouncer's database entries");
     }
     return IntStream.range(0, names.size())
         .mapToObj(i ->
-            fields.matching(
+            fields.validatePattern(
                 "databases[" + i + "]",
                 names.get(i),
-                DATABASE,
+                DATABASE_PATTERN,
                 "must be 1 to 63 letters, digits or any of _ $ . - and not the console database pgbouncer"))
         .distinct()
         .toList();
   }
 
-  private @Nullable Dns dns(@Nullable DnsForm form, FieldValidator fields) {
+  private @Nullable Dns readDns(@Nullable DnsForm form, FieldValidator fields) {
     if (form == null || form.equals(NO_DNS)) {
       return null;
     }
-    String zone = name("zone", form.zone(), fields);
+    String zone = readDnsName("zone", form.zone(), fields);
     Dns dns =
         new Dns(
-            address(form.host(), form.port(), 53, fields),
+            readAddress(form.host(), form.port(), 53, fields),
             zone,
-            nameIn(zone, "primary", form.primary(), fields),
-            form.replicas() == null ? null : nameIn(zone, "replicas", form.replicas(), fields),
-            fields.within("ttl", form.ttl(), 0, 3_600, 5),
-            name("key_name", form.keyName(), fields),
+            readNameInZone(zone, "primary", form.primary(), fields),
+            form.replicas() == null
+                ? null
+                : readNameInZone(zone, "replicas", form.replicas(), fields),
+            fields.validateRange("ttl", form.ttl(), 0, 3_600, 5),
+            readDnsName("key_name", form.keyName(), fields),
             Objects.requireNonNullElse(form.algorithm(), ALGORITHMS.getFirst()),
-            addresses(Objects.requireNonNullElse(form.addresses(), Map.of()), fields));
+            readAddresses(Objects.requireNonNullElse(form.addresses(), Map.of()), fields));
     if (dns.primary().equals(dns.replicas())) {
       fields.reject("replicas", "must differ from primary");
     }
     if (!ALGORITHMS.contains(dns.algorithm())) {
       fields.reject("algorithm", "must be one of " + String.join(", ", ALGORITHMS));
     }
-    secret(
+    readSecret(
         dns.secretId(),
         "secret",
         form.secret(),
@@ -186,56 +191,60 @@ final class RoutingValidator {
     }
   }
 
-  private static Map<String, String> addresses(
+  private static Map<String, String> readAddresses(
       Map<String, String> submitted, FieldValidator fields) {
     Map<String, String> addresses = new HashMap<>();
     submitted.forEach((node, address) ->
         addresses.put(
-            fields.name("addresses", node),
-            fields.matching("addresses", address, IPV4, "must map node names to IPv4 addresses")));
+            fields.validateName("addresses", node),
+            fields.validatePattern(
+                "addresses", address, IPV4_PATTERN, "must map node names to IPv4 addresses")));
     return addresses;
   }
 
-  private static String nameIn(
+  private static String readNameInZone(
       String zone, String field, @Nullable String value, FieldValidator fields) {
-    String name = name(field, value, fields);
+    String name = readDnsName(field, value, fields);
     if (!name.isEmpty() && !zone.isEmpty() && !name.endsWith("." + zone)) {
       fields.reject(field, "must be a full name within the zone, such as billing." + zone);
     }
     return name;
   }
 
-  private static String name(String field, @Nullable String value, FieldValidator fields) {
+  private static String readDnsName(String field, @Nullable String value, FieldValidator fields) {
     return fields
-        .matching(
+        .validatePattern(
             field, value, NAME, "must be a DNS name of at most " + MAX_NAME_LENGTH + " characters")
         .toLowerCase(Locale.ROOT)
         .replaceFirst("\\.$", "");
   }
 
-  private static HostPort address(
+  private static HostPort readAddress(
       @Nullable String host, @Nullable Integer port, int defaultPort, FieldValidator fields) {
-    String name = NodeValidator.host(fields, "host", host);
+    String name = NodeValidator.readHost(fields, "host", host);
     return new HostPort(
-        name.isEmpty() ? "(missing)" : name, NodeValidator.port(fields, "port", port, defaultPort));
+        name.isEmpty() ? "(missing)" : name,
+        NodeValidator.readPort(fields, "port", port, defaultPort));
   }
 
-  private void secret(
+  private void readSecret(
       String id,
       String field,
-      @Nullable String plain,
+      @Nullable String plaintext,
       @Nullable String reference,
-      @Nullable Boolean stored,
+      @Nullable Boolean keepStored,
       FieldValidator fields) {
     PasswordSource previous = before.secrets().get(id);
-    if (plain != null && reference != null) {
+    if (plaintext != null && reference != null) {
       fields.reject(field, "specify only one of %s and %s_reference".formatted(field, field));
     }
-    if (plain != null) {
-      if (plain.isEmpty() || plain.length() > MAX_SECRET_LENGTH || plain.indexOf('\0') >= 0) {
+    if (plaintext != null) {
+      if (plaintext.isEmpty()
+          || plaintext.length() > MAX_SECRET_LENGTH
+          || plaintext.indexOf('\0') >= 0) {
         fields.reject(field, "must have 1 to " + MAX_SECRET_LENGTH + " characters other than NUL");
       }
-      secrets.put(id, new PasswordSource.Plain(plain));
+      secrets.put(id, new PasswordSource.Plain(plaintext));
     } else if (reference != null) {
       if (PasswordReference.parse(reference).isEmpty()) {
         fields.reject(
@@ -243,9 +252,9 @@ final class RoutingValidator {
             "must be env:NAME or file:/PATH, where NAME does not start with FAILOVER_");
       }
       secrets.put(id, new PasswordSource.Reference(reference));
-    } else if (previous != null && !Boolean.FALSE.equals(stored)) {
+    } else if (previous != null && !Boolean.FALSE.equals(keepStored)) {
       secrets.put(id, previous);
-    } else if (Boolean.TRUE.equals(stored)) {
+    } else if (Boolean.TRUE.equals(keepStored)) {
       fields.reject(
           field,
           "must be entered again; a stored value is only used for the addresses and names that it was entered for");

@@ -16,28 +16,31 @@ public final class SuspensionExpiry {
 
   /** Returns the edits that end the expired suspensions. */
   public static List<InventoryEdit> of(List<Cluster> clusters, Instant now) {
-    return clusters.stream().flatMap(cluster -> of(cluster, now)).toList();
+    return clusters.stream().flatMap(cluster -> editsFor(cluster, now)).toList();
   }
 
-  private static Stream<InventoryEdit> of(Cluster cluster, Instant now) {
+  private static Stream<InventoryEdit> editsFor(Cluster cluster, Instant now) {
     Suspension pause = cluster.pausedBy();
-    Stream<InventoryEdit> resumed =
-        isOver(pause, now)
-            ? Stream.of(new Pause(cluster.name(), false, reason(pause)))
+    Stream<InventoryEdit> resumeEdits =
+        isExpired(pause, now)
+            ? Stream.of(new Pause(cluster.name(), false, expiryReason(pause)))
             : Stream.empty();
-    Stream<InventoryEdit> nodes =
+    Stream<InventoryEdit> nodeEdits =
         cluster.nodes().stream()
-            .filter(node -> isOver(node.maintainedBy(), now))
+            .filter(node -> isExpired(node.maintainedBy(), now))
             .map(node ->
-                new Maintenance(cluster.name(), node.name(), false, reason(node.maintainedBy())));
-    return Stream.concat(resumed, nodes);
+                new Maintenance(
+                    cluster.name(), node.name(), false, expiryReason(node.maintainedBy())));
+    return Stream.concat(resumeEdits, nodeEdits);
   }
 
-  private static boolean isOver(@Nullable Suspension said, Instant now) {
-    return said != null && said.isExpired(now);
+  private static boolean isExpired(@Nullable Suspension suspension, Instant now) {
+    return suspension != null && suspension.isExpired(now);
   }
 
-  private static String reason(@Nullable Suspension said) {
-    return said == null ? "" : "the duration set by " + said.by().name() + " has expired";
+  private static String expiryReason(@Nullable Suspension suspension) {
+    return suspension == null
+        ? ""
+        : "the duration set by " + suspension.by().name() + " has expired";
   }
 }

@@ -27,7 +27,7 @@ public record SynchronousReplicationPlan(
    *     failover could lose those commits
    */
   public record Server(String node, ServerFacts facts, String names, boolean mayLead) {
-    private boolean counts() {
+    private boolean countsForQuorum() {
       return mayLead || !facts.inRecovery();
     }
   }
@@ -41,43 +41,44 @@ public record SynchronousReplicationPlan(
    * @throws InventoryConflictException if synchronous replication cannot be enabled safely
    */
   public static SynchronousReplicationPlan of(List<Server> servers, boolean singleStandbyAllowed) {
-    int required = singleStandbyAllowed ? 1 : QuorumStandbyNames.FEWEST_STANDBYS;
+    int requiredCount = singleStandbyAllowed ? 1 : QuorumStandbyNames.MIN_STANDBYS;
     List<Server> primaries =
         servers.stream().filter(server -> !server.facts().inRecovery()).toList();
     if (primaries.size() != 1) {
-      throw refused(
+      throw conflictException(
           "The cluster must have exactly one primary, but has %d.".formatted(primaries.size()));
     }
     Server primary = primaries.getFirst();
-    long counting = servers.stream().filter(Server::counts).count() - 1;
-    long streaming = Math.min(primary.facts().standbys().size(), counting);
-    if (streaming < required) {
-      throw refused(
+    long eligibleCount = servers.stream().filter(Server::countsForQuorum).count() - 1;
+    long streamingCount = Math.min(primary.facts().standbys().size(), eligibleCount);
+    if (streamingCount < requiredCount) {
+      throw conflictException(
           "Only %d of the %d required promotable standbys are streaming from %s.%s%s"
               .formatted(
-                  streaming,
-                  required,
+                  streamingCount,
+                  requiredCount,
                   primary.node(),
-                  streaming == 1
+                  streamingCount == 1
                       ? " With a single standby, choose what happens while it is unavailable: set on_no_standby (--on-no-standby) to block or continue."
                       : "",
-                  revertHint(servers, counting)));
+                  revertHint(servers, eligibleCount)));
     }
     String names =
-        QuorumStandbyNames.of(servers.stream().filter(Server::counts).map(Server::node).toList());
+        QuorumStandbyNames.of(
+            servers.stream().filter(Server::countsForQuorum).map(Server::node).toList());
     servers.forEach(server -> requireReplaceable(server.node(), server.names(), names));
-    List<String> renamed =
+    List<String> standbysToRename =
         servers.stream()
             .filter(server -> server.facts().inRecovery())
             .filter(server -> !server.facts().ownName().equals(server.node()))
             .map(Server::node)
             .toList();
-    return new SynchronousReplicationPlan(primary.node(), renamed, names, required);
+    return new SynchronousReplicationPlan(primary.node(), standbysToRename, names, requiredCount);
   }
 
   /** Explains how to revert if too few nodes remain to update an earlier list. */
-  private static String revertHint(List<Server> servers, long counting) {
-    return counting < QuorumStandbyNames.FEWEST_STANDBYS
+  private static String revertHint(List<Server> servers, long eligibleCount) {
+    return eligibleCount < QuorumStandbyNames.MIN_STANDBYS
             && servers.stream().anyMatch(it -> QuorumStandbyNames.nodes(it.names()).isPresent())
         ? " Synchronous replication is already enabled. To disable it, restore the"
             + " previous settings on the cluster's inventory page, or run ./failover add with"
@@ -90,24 +91,24 @@ public record SynchronousReplicationPlan(
    * that Failover Dashboard generated may be replaced.
    *
    * @param now the current value
-   * @param wanted the new value
+   * @param desired the new value
    */
-  public static void requireReplaceable(String node, String now, String wanted) {
+  public static void requireReplaceable(String node, String now, String desired) {
     if (!ManagedStandbyNames.isReplaceable(now)
         && QuorumStandbyNames.nodes(now).isEmpty()
-        && !words(now).equals(words(wanted))) {
-      throw refused(
+        && !tokenize(now).equals(tokenize(desired))) {
+      throw conflictException(
           "%s already has synchronous_standby_names = '%s', which was not changed. Reset it first, then try again."
               .formatted(node, now));
     }
   }
 
   /** Ignores order, which does not matter in an ANY list. */
-  private static Set<String> words(String setting) {
+  private static Set<String> tokenize(String setting) {
     return Set.copyOf(List.of(setting.toLowerCase(Locale.ROOT).split("[\"\\s,()]+", -1)));
   }
 
-  private static InventoryConflictException refused(String reason) {
+  private static InventoryConflictException conflictException(String reason) {
     return new InventoryConflictException("", reason);
   }
 }

@@ -27,7 +27,7 @@ public record VersionedInventory(
 
   DeclaredRegion region(String code, long version) {
     DeclaredRegion region = region(code);
-    sameVersion("Region " + code, version, regionVersions.getOrDefault(code, 0L));
+    requireSameVersion("Region " + code, version, regionVersions.getOrDefault(code, 0L));
     return region;
   }
 
@@ -39,7 +39,7 @@ public record VersionedInventory(
 
   DeclaredCluster cluster(String name, long version) {
     DeclaredCluster cluster = cluster(name);
-    sameVersion("Cluster " + name, version, clusterVersions.getOrDefault(name, 0L));
+    requireSameVersion("Cluster " + name, version, clusterVersions.getOrDefault(name, 0L));
     return cluster;
   }
 
@@ -51,9 +51,9 @@ public record VersionedInventory(
                 "Cluster " + cluster.name() + " has no node " + name + "."));
   }
 
-  private static void sameVersion(String what, long seen, long stored) {
-    if (seen != stored && seen != InventoryEdit.ANY_VERSION) {
-      throw new StaleVersionException(what, seen, stored);
+  private static void requireSameVersion(String subject, long expectedVersion, long storedVersion) {
+    if (expectedVersion != storedVersion && expectedVersion != InventoryEdit.ANY_VERSION) {
+      throw new StaleVersionException(subject, expectedVersion, storedVersion);
     }
   }
 
@@ -62,17 +62,17 @@ public record VersionedInventory(
    */
   DeclaredInventory withoutRegion(String code, long version) {
     DeclaredRegion region = region(code, version);
-    userOf(code)
+    findRegionUsage(code)
         .ifPresent(user -> {
           throw new InventoryConflictException(
               "code", "region " + code + " is used by " + user + "; change that first");
         });
-    List<DeclaredRegion> others =
+    List<DeclaredRegion> otherRegions =
         inventory.regions().stream().filter(other -> !other.equals(region)).toList();
-    return new DeclaredInventory(others, inventory.clusters());
+    return new DeclaredInventory(otherRegions, inventory.clusters());
   }
 
-  private Optional<String> userOf(String code) {
+  private Optional<String> findRegionUsage(String code) {
     for (DeclaredCluster cluster : inventory.clusters()) {
       for (DeclaredNode node : cluster.nodes()) {
         if (node.region().equals(code)) {
@@ -88,18 +88,20 @@ public record VersionedInventory(
 
   DeclaredInventory withoutCluster(String name, long version) {
     DeclaredCluster cluster = cluster(name, version);
-    List<DeclaredCluster> others =
+    List<DeclaredCluster> otherClusters =
         inventory.clusters().stream().filter(other -> !other.equals(cluster)).toList();
-    return new DeclaredInventory(inventory.regions(), others);
+    return new DeclaredInventory(inventory.regions(), otherClusters);
   }
 
   DeclaredInventory withoutNode(String clusterName, String nodeName, long version) {
     DeclaredCluster cluster = cluster(clusterName, version);
     DeclaredNode node = node(cluster, nodeName);
-    DeclaredCluster rest =
+    DeclaredCluster updatedCluster =
         cluster.withNodes(cluster.nodes().stream().filter(other -> !other.equals(node)).toList());
     List<DeclaredCluster> clusters =
-        inventory.clusters().stream().map(other -> other.equals(cluster) ? rest : other).toList();
+        inventory.clusters().stream()
+            .map(other -> other.equals(cluster) ? updatedCluster : other)
+            .toList();
     return new DeclaredInventory(inventory.regions(), clusters);
   }
 }

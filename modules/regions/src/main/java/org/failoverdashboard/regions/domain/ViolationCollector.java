@@ -21,27 +21,27 @@ final class ViolationCollector {
   }
 
   void add(String field, String reason) {
-    String sent = field.startsWith(root) ? field.substring(root.length()) : field;
-    violations.add(new Violation(sent, reason));
+    String relativeField = field.startsWith(root) ? field.substring(root.length()) : field;
+    violations.add(new Violation(relativeField, reason));
   }
 
   /** Records a conflict with the stored inventory. */
-  void conflict(String field, String reason) {
+  void recordConflict(String field, String reason) {
     conflict = new Violation(field, reason);
   }
 
   /**
    * @throws InvalidInputException if there are violations; includes any conflict
    */
-  void throwIfWrong() {
+  void throwIfInvalid() {
     if (violations.isEmpty()) {
       return;
     }
-    List<Violation> all = new ArrayList<>(violations);
+    List<Violation> allViolations = new ArrayList<>(violations);
     if (conflict != null) {
-      all.addFirst(conflict);
+      allViolations.addFirst(conflict);
     }
-    throw new InvalidInputException(all);
+    throw new InvalidInputException(allViolations);
   }
 
   /**
@@ -49,7 +49,7 @@ final class ViolationCollector {
    * @throws InventoryConflictException if there is only a conflict
    */
   void throwIfAny() {
-    throwIfWrong();
+    throwIfInvalid();
     if (conflict != null) {
       throw new InventoryConflictException(conflict.field(), conflict.reason());
     }

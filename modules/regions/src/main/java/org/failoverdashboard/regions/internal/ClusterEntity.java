@@ -125,11 +125,11 @@ public class ClusterEntity {
   ClusterEntity(UUID id, DeclaredCluster cluster) {
     this.id = id;
     name = cluster.name();
-    take(cluster);
+    updateFrom(cluster);
   }
 
   /** Updates the policy, pause state, tags and CloudNativePG resource. */
-  final void take(DeclaredCluster cluster) {
+  final void updateFrom(DeclaredCluster cluster) {
     policy = toColumn(cluster.policy());
     paused = cluster.paused();
     pausedBy = paused ? pausedBy : null;
@@ -138,20 +138,20 @@ public class ClusterEntity {
   }
 
   /**
-   * @param seal encrypts a newly submitted password
+   * @param encrypt encrypts a newly submitted password
    */
-  void takePatroni(DeclaredCluster cluster, Function<String, byte[]> seal) {
-    String shown = cluster.patroni() == null ? null : cluster.patroni().displayAddress();
+  void updatePatroni(DeclaredCluster cluster, Function<String, byte[]> encrypt) {
+    String displayAddress = cluster.patroni() == null ? null : cluster.patroni().displayAddress();
     String secret = cluster.patroniSecret();
     if (secret != null) {
-      patroniPassword = seal.apply(secret);
-    } else if (!Objects.equals(shown, patroni)) {
+      patroniPassword = encrypt.apply(secret);
+    } else if (!Objects.equals(displayAddress, patroni)) {
       patroniPassword = null;
     }
-    patroni = shown;
+    patroni = displayAddress;
   }
 
-  void takeRouting(DeclaredRouting next, SecretCipher cipher) {
+  void updateRouting(DeclaredRouting next, SecretCipher cipher) {
     StoredRouting stored = routing();
     if (!next.equals(stored.declared())) {
       clientSecrets = stored.encryptFor(next, cipher);
@@ -178,12 +178,12 @@ public class ClusterEntity {
                 api, patroniPassword == null ? null : ByteBuffer.wrap(patroniPassword)));
   }
 
-  void pausedBy(Suspension said) {
-    pausedBy = paused ? new SuspensionColumns(said) : null;
+  void setSuspension(Suspension suspension) {
+    pausedBy = paused ? new SuspensionColumns(suspension) : null;
   }
 
   /** Sets the initial primary. It has no effect after the row is inserted. */
-  void startWithPrimary(UUID node) {
+  void setInitialPrimary(UUID node) {
     primaryNode = node;
   }
 
@@ -219,7 +219,7 @@ public class ClusterEntity {
             term,
             primaryNode == null ? null : new NodeId(primaryNode),
             paused,
-            SuspensionColumns.read(pausedBy),
+            SuspensionColumns.toSuspension(pausedBy),
             tags,
             version)
         .withLatest(
@@ -234,17 +234,17 @@ public class ClusterEntity {
   static String toColumn(Policy policy) {
     try {
       return JSON.writeValueAsString(PolicyForm.of(policy));
-    } catch (JsonProcessingException impossible) {
-      throw new IllegalStateException("Could not serialize the policy", impossible);
+    } catch (JsonProcessingException unexpected) {
+      throw new IllegalStateException("Could not serialize the policy", unexpected);
     }
   }
 
   static Policy fromColumn(String column) {
     try {
       return JSON.readValue(column, PolicyForm.class).or(Policy.FASTEST);
-    } catch (JsonProcessingException damaged) {
+    } catch (JsonProcessingException malformed) {
       throw new IllegalStateException(
-          "The column cluster.policy does not contain a valid policy", damaged);
+          "The column cluster.policy does not contain a valid policy", malformed);
     }
   }
 }

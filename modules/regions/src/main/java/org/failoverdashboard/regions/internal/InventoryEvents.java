@@ -28,12 +28,14 @@ class InventoryEvents {
     this.idGenerator = idGenerator;
   }
 
-  List<DomainEvent> of(
+  List<DomainEvent> forEdit(
       InventoryEdit edit, List<InventoryChange> changes, Actor actor, Instant now) {
-    List<InventoryChange> real =
+    List<InventoryChange> effectiveChanges =
         changes.stream().filter(change -> change.action() != Action.UNCHANGED).toList();
-    return (real.isEmpty() && isSuspensionEdit(edit) ? changes : real)
-        .stream().map(change -> event(change, describe(edit, change, actor), actor, now)).toList();
+    return (effectiveChanges.isEmpty() && isSuspensionEdit(edit) ? changes : effectiveChanges)
+        .stream()
+            .map(change -> createEvent(change, describe(edit, change, actor), actor, now))
+            .toList();
   }
 
   /** A repeated pause or maintenance request updates the reason or expiry, so it is recorded. */
@@ -54,22 +56,22 @@ class InventoryEvents {
       String type = maintenance.on() ? "node.maintenance_began" : "node.maintenance_ended";
       return new EventDescription(type, ReasonValidator.stripped(maintenance.reason()));
     }
-    return edited(change, actor);
+    return describeEdit(change, actor);
   }
 
-  private static EventDescription edited(InventoryChange change, Actor actor) {
-    String what = change.what().word();
+  private static EventDescription describeEdit(InventoryChange change, Actor actor) {
+    String objectType = change.what().word();
     String action = change.action().word();
     return new EventDescription(
-        "inventory." + what + "_" + action,
-        actor.name() + " " + action + " " + what + " " + change.name() + ".");
+        "inventory." + objectType + "_" + action,
+        actor.name() + " " + action + " " + objectType + " " + change.name() + ".");
   }
 
-  private DomainEvent event(
+  private DomainEvent createEvent(
       InventoryChange change, EventDescription eventDescription, Actor actor, Instant now) {
     return new DomainEvent(
         idGenerator.next(),
-        stream(change),
+        streamName(change),
         eventDescription.type(),
         now,
         actor,
@@ -82,7 +84,7 @@ class InventoryEvents {
             change.changes().stream().map(InventoryEvents::payload).toList()));
   }
 
-  private static String stream(InventoryChange change) {
+  private static String streamName(InventoryChange change) {
     if (change.what() == What.REGION) {
       return "region:" + change.name();
     }

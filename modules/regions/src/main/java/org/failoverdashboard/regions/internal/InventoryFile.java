@@ -36,12 +36,12 @@ final class InventoryFile {
   private static final System.Logger LOG = System.getLogger(InventoryFile.class.getName());
 
   /** Change this with any incompatible change of the format, so that older files are ignored. */
-  private static final UUID FORMAT = UUID.fromString("6c0f6f0e-5d1b-4b53-9a57-1f0c3b7e0001");
+  private static final UUID FORMAT_ID = UUID.fromString("6c0f6f0e-5d1b-4b53-9a57-1f0c3b7e0001");
 
-  private final JsonMapper json = mapper();
+  private final JsonMapper json = createMapper();
   private final Path file;
   private final SecretCipher cipher;
-  private @Nullable InventorySnapshot saved;
+  private @Nullable InventorySnapshot savedSnapshot;
   private boolean failing;
 
   InventoryFile(Path file, SecretCipher cipher) {
@@ -57,8 +57,8 @@ final class InventoryFile {
     try {
       return Optional.of(
           json.readValue(
-              cipher.decrypt(FORMAT, Files.readAllBytes(file)), InventorySnapshot.class));
-    } catch (IOException | MissingSecretException unreadable) {
+              cipher.decrypt(FORMAT_ID, Files.readAllBytes(file)), InventorySnapshot.class));
+    } catch (IOException | MissingSecretException readFailure) {
       LOG.log(
           System.Logger.Level.WARNING,
           "Cannot read the local inventory copy {0}. It is damaged, or was written with another FAILOVER_SECRET_KEY. Monitoring starts when the control database is available.",
@@ -69,18 +69,18 @@ final class InventoryFile {
 
   /** Replaces the copy atomically if the inventory has changed. A failure is logged once. */
   synchronized void save(InventorySnapshot snapshot) {
-    if (snapshot.equals(saved)) {
+    if (snapshot.equals(savedSnapshot)) {
       return;
     }
     Path next = file.resolveSibling(file.getFileName() + ".new");
     try {
-      byte[] encrypted = cipher.encrypt(FORMAT, json.writeValueAsString(snapshot));
+      byte[] encrypted = cipher.encrypt(FORMAT_ID, json.writeValueAsString(snapshot));
       Files.deleteIfExists(next);
       Files.createFile(
           next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
       Files.write(next, encrypted, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
       Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-      saved = snapshot;
+      savedSnapshot = snapshot;
       failing = false;
     } catch (IOException | MissingSecretException failure) {
       if (!failing) {
@@ -94,18 +94,18 @@ final class InventoryFile {
     }
   }
 
-  private static JsonMapper mapper() {
+  private static JsonMapper createMapper() {
     SimpleModule types = new SimpleModule();
     // The stored form of a policy supplies defaults for fields that a later release adds.
-    asText(types, Policy.class, ClusterEntity::toColumn, ClusterEntity::fromColumn);
-    asText(
+    registerAsText(types, Policy.class, ClusterEntity::toColumn, ClusterEntity::fromColumn);
+    registerAsText(
         types,
         DeclaredRouting.class,
         routing -> Objects.requireNonNullElse(routing.toJson(), "{}"),
         DeclaredRouting::fromJson);
-    asText(types, Instant.class, Instant::toString, Instant::parse);
-    asText(types, NodeId.class, NodeId::toString, NodeId::of);
-    asText(
+    registerAsText(types, Instant.class, Instant::toString, Instant::parse);
+    registerAsText(types, NodeId.class, NodeId::toString, NodeId::of);
+    registerAsText(
         types, ClusterId.class, ClusterId::toString, text -> new ClusterId(UUID.fromString(text)));
     return JsonMapper.builder()
         .addModule(types)
@@ -113,7 +113,7 @@ final class InventoryFile {
         .build();
   }
 
-  private static <T> void asText(
+  private static <T> void registerAsText(
       SimpleModule types, Class<T> type, Function<T, String> format, Function<String, T> parse) {
     types.addSerializer(
         type,

@@ -23,23 +23,23 @@ import org.failoverdashboard.regions.internal.secrets.StoredPatroni;
 
 /** All rows of the inventory, read and changed in one transaction. */
 final class InventoryRows {
-  private final EntityManager entities;
+  private final EntityManager entityManager;
   private final SecretCipher secretCipher;
   private final IdGenerator idGenerator;
   private final List<RegionEntity> regions;
   private final List<ClusterEntity> clusters;
 
   /** Loads all rows. */
-  InventoryRows(EntityManager entities, SecretCipher secretCipher, IdGenerator idGenerator) {
-    this.entities = entities;
+  InventoryRows(EntityManager entityManager, SecretCipher secretCipher, IdGenerator idGenerator) {
+    this.entityManager = entityManager;
     this.secretCipher = secretCipher;
     this.idGenerator = idGenerator;
     this.regions =
-        entities
+        entityManager
             .createQuery("select r from RegionEntity r order by r.code", RegionEntity.class)
             .getResultList();
     this.clusters =
-        entities
+        entityManager
             .createQuery(
                 "select c from ClusterEntity c left join fetch c.nodes order by c.name",
                 ClusterEntity.class)
@@ -65,8 +65,8 @@ final class InventoryRows {
     return new InventorySnapshot(
         regions.stream().map(RegionEntity::toRegion).toList(),
         clusters.stream().map(ClusterEntity::toCluster).toList(),
-        access(),
-        patroni(),
+        credentialsByNode(),
+        patroniByCluster(),
         clusters.stream().collect(toMap(row -> new ClusterId(row.id()), ClusterEntity::routing)),
         clusters.stream()
             .filter(row -> row.cloudNativePg().isPresent())
@@ -74,14 +74,14 @@ final class InventoryRows {
                 toMap(row -> new ClusterId(row.id()), row -> row.cloudNativePg().orElseThrow())));
   }
 
-  VersionedInventory toKnown() {
+  VersionedInventory toVersionedInventory() {
     return new VersionedInventory(
-        toSnapshot().declared(),
+        toSnapshot().toDeclared(),
         regions.stream().collect(toMap(RegionEntity::code, RegionEntity::version)),
         clusters.stream().collect(toMap(ClusterEntity::name, ClusterEntity::version)));
   }
 
-  private Map<ClusterId, StoredPatroni> patroni() {
+  private Map<ClusterId, StoredPatroni> patroniByCluster() {
     Map<ClusterId, StoredPatroni> patroni = new HashMap<>();
     for (ClusterEntity cluster : clusters) {
       cluster.patroni().ifPresent(stored -> patroni.put(new ClusterId(cluster.id()), stored));
@@ -89,12 +89,12 @@ final class InventoryRows {
     return patroni;
   }
 
-  private Map<NodeId, StoredNodeCredentials> access() {
-    Map<NodeId, StoredNodeCredentials> access = new HashMap<>();
+  private Map<NodeId, StoredNodeCredentials> credentialsByNode() {
+    Map<NodeId, StoredNodeCredentials> credentials = new HashMap<>();
     for (ClusterEntity cluster : clusters) {
-      cluster.nodes().forEach(node -> access.put(new NodeId(node.id()), node.toAccess()));
+      cluster.nodes().forEach(node -> credentials.put(new NodeId(node.id()), node.toCredentials()));
     }
-    return access;
+    return credentials;
   }
 
   /** Applies a draft. Regions are created first and deleted last, because nodes reference them. */
@@ -105,76 +105,77 @@ final class InventoryRows {
       if (before.isEmpty()) {
         create(cluster);
       } else if (!before.get().equals(cluster)) {
-        change(row(cluster), before.get(), cluster);
+        update(requireRow(cluster), before.get(), cluster);
       }
     }
     clusters.stream()
         .filter(row -> draft.after().cluster(row.name()).isEmpty())
-        .forEach(entities::remove);
-    entities.flush();
+        .forEach(entityManager::remove);
+    entityManager.flush();
     regions.stream()
         .filter(row -> draft.after().region(row.code()).isEmpty())
-        .forEach(entities::remove);
+        .forEach(entityManager::remove);
   }
 
   private void write(DeclaredRegion region) {
     region(region.code())
-        .ifPresentOrElse(row -> row.take(region), () -> entities.persist(new RegionEntity(region)));
+        .ifPresentOrElse(
+            row -> row.updateFrom(region), () -> entityManager.persist(new RegionEntity(region)));
   }
 
-  private ClusterEntity row(DeclaredCluster cluster) {
+  private ClusterEntity requireRow(DeclaredCluster cluster) {
     return cluster(cluster.name()).orElseThrow();
   }
 
   private void create(DeclaredCluster cluster) {
     ClusterEntity row = new ClusterEntity(idGenerator.next(), cluster);
-    takePatroni(row, cluster);
-    row.takeRouting(cluster.clients(), secretCipher);
+    updatePatroni(row, cluster);
+    row.updateRouting(cluster.clients(), secretCipher);
     for (DeclaredNode node : cluster.nodes()) {
-      NodeEntity added = add(row, node);
+      NodeEntity nodeRow = addNode(row, node);
       if (node.primary()) {
-        row.startWithPrimary(added.id());
+        row.setInitialPrimary(nodeRow.id());
       }
     }
-    entities.persist(row);
+    entityManager.persist(row);
   }
 
-  private void change(ClusterEntity row, DeclaredCluster before, DeclaredCluster after) {
+  private void update(ClusterEntity row, DeclaredCluster before, DeclaredCluster after) {
     // A change of a node alone would leave the cluster's version as it is.
-    entities.lock(row, LockModeType.OPTIMISTIC_FORCE_INCREMENT);
-    row.take(after);
-    takePatroni(row, after);
-    row.takeRouting(after.clients(), secretCipher);
+    entityManager.lock(row, LockModeType.OPTIMISTIC_FORCE_INCREMENT);
+    row.updateFrom(after);
+    updatePatroni(row, after);
+    row.updateRouting(after.clients(), secretCipher);
     row.nodes().removeIf(node -> after.node(node.name()).isEmpty());
     for (DeclaredNode node : after.nodes()) {
-      Optional<DeclaredNode> old = before.node(node.name());
-      if (old.isEmpty()) {
-        add(row, node);
-      } else if (!old.get().equals(node)) {
+      Optional<DeclaredNode> oldNode = before.node(node.name());
+      if (oldNode.isEmpty()) {
+        addNode(row, node);
+      } else if (!oldNode.get().equals(node)) {
         row.nodes().stream()
             .filter(existing -> existing.name().equals(node.name()))
-            .forEach(existing -> take(existing, node));
+            .forEach(existing -> updateNode(existing, node));
       }
     }
   }
 
-  private void takePatroni(ClusterEntity row, DeclaredCluster cluster) {
-    row.takePatroni(cluster, secret -> secretCipher.encrypt(row.id(), secret));
+  private void updatePatroni(ClusterEntity row, DeclaredCluster cluster) {
+    row.updatePatroni(cluster, secret -> secretCipher.encrypt(row.id(), secret));
   }
 
-  private NodeEntity add(ClusterEntity cluster, DeclaredNode node) {
+  private NodeEntity addNode(ClusterEntity cluster, DeclaredNode node) {
     NodeEntity row = new NodeEntity(idGenerator.next(), cluster, node.name());
-    take(row, node);
+    updateNode(row, node);
     cluster.nodes().add(row);
     return row;
   }
 
-  private void take(NodeEntity row, DeclaredNode node) {
-    row.take(node);
+  private void updateNode(NodeEntity row, DeclaredNode node) {
+    row.updateFrom(node);
     switch (node.secret()) {
-      case PasswordSource.Reference(String text) -> row.takeReference(text);
+      case PasswordSource.Reference(String text) -> row.setPasswordReference(text);
       case PasswordSource.Plain(String password) ->
-          row.takeEncrypted(secretCipher.encrypt(row.id(), password));
+          row.setEncryptedPassword(secretCipher.encrypt(row.id(), password));
       case PasswordSource.Stored() -> {}
     }
   }

@@ -47,9 +47,9 @@ record InventorySnapshot(
   InventorySnapshot(
       List<Region> regions,
       List<Cluster> clusters,
-      Map<NodeId, StoredNodeCredentials> access,
+      Map<NodeId, StoredNodeCredentials> credentials,
       Map<ClusterId, StoredPatroni> patroni) {
-    this(regions, clusters, access, patroni, Map.of(), Map.of());
+    this(regions, clusters, credentials, patroni, Map.of(), Map.of());
   }
 
   DeclaredRouting routing(ClusterId id) {
@@ -70,60 +70,30 @@ record InventorySnapshot(
    * control database failover. The lost change may have forbidden an action. Patroni clusters count
    * only if they were paused.
    */
-  List<Cluster> changesLostIn(InventorySnapshot read) {
+  List<Cluster> changesLostIn(InventorySnapshot reloaded) {
     return clusters.stream()
-        .filter(known ->
-            read.cluster(known.id())
-                .filter(now -> now.version() < known.version() && !now.paused())
-                .filter(now -> known.paused() || mayDoMore(known, now))
+        .filter(cached ->
+            reloaded
+                .cluster(cached.id())
+                .filter(now -> now.version() < cached.version() && !now.paused())
+                .filter(now -> cached.paused() || mayBeMorePermissive(cached, now))
                 .isPresent())
         .toList();
   }
 
-  private boolean mayDoMore(Cluster known, Cluster now) {
-    boolean same = now.policy().equals(known.policy()) && now.nodes().equals(known.nodes());
-    return !same && !patroni.containsKey(known.id());
+  private boolean mayBeMorePermissive(Cluster cached, Cluster now) {
+    boolean unchanged = now.policy().equals(cached.policy()) && now.nodes().equals(cached.nodes());
+    return !unchanged && !patroni.containsKey(cached.id());
   }
 
   /** A copy in which these clusters replace those of their ids. */
-  InventorySnapshot with(List<Cluster> others) {
-    Map<ClusterId, Cluster> given =
-        others.stream().collect(Collectors.toMap(Cluster::id, Function.identity()));
-    return new InventorySnapshot(
-        regions,
-        clusters.stream().map(read -> given.getOrDefault(read.id(), read)).toList(),
-        access,
-        patroni,
-        clients,
-        cloudNativePg);
-  }
-
-  /** A copy in which no cluster falls back to a term older than {@code known} has. */
-  InventorySnapshot withTermsOf(InventorySnapshot known) {
-    Map<ClusterId, Cluster> older =
-        known.clusters.stream().collect(Collectors.toMap(Cluster::id, Function.identity()));
-    return new InventorySnapshot(
-        regions,
-        clusters.stream().map(read -> newest(read, older.get(read.id()))).toList(),
-        access,
-        patroni,
-        clients,
-        cloudNativePg);
-  }
-
-  private static Cluster newest(Cluster read, @Nullable Cluster old) {
-    if (old == null) {
-      return read;
-    }
-    Cluster merged = read.withLatest(old.quorum());
-    return old.term() > read.term() ? merged.withTerm(old.term(), old.primary()) : merged;
-  }
-
-  InventorySnapshot published(ClusterId id, long term, NodeId primary) {
+  InventorySnapshot withClusters(List<Cluster> replacements) {
+    Map<ClusterId, Cluster> replacementsById =
+        replacements.stream().collect(Collectors.toMap(Cluster::id, Function.identity()));
     return new InventorySnapshot(
         regions,
         clusters.stream()
-            .map(known -> known.id().equals(id) ? later(known, term, primary) : known)
+            .map(loaded -> replacementsById.getOrDefault(loaded.id(), loaded))
             .toList(),
         access,
         patroni,
@@ -131,18 +101,55 @@ record InventorySnapshot(
         cloudNativePg);
   }
 
-  private static Cluster later(Cluster known, long term, NodeId primary) {
-    return term < known.term() ? known : known.withTerm(term, primary);
+  /** A copy in which no cluster falls back to a term older than {@code previous} has. */
+  InventorySnapshot withTermsOf(InventorySnapshot previous) {
+    Map<ClusterId, Cluster> previousById =
+        previous.clusters.stream().collect(Collectors.toMap(Cluster::id, Function.identity()));
+    return new InventorySnapshot(
+        regions,
+        clusters.stream()
+            .map(loaded -> mergeLatest(loaded, previousById.get(loaded.id())))
+            .toList(),
+        access,
+        patroni,
+        clients,
+        cloudNativePg);
+  }
+
+  private static Cluster mergeLatest(Cluster loaded, @Nullable Cluster previous) {
+    if (previous == null) {
+      return loaded;
+    }
+    Cluster merged = loaded.withLatest(previous.quorum());
+    return previous.term() > loaded.term()
+        ? merged.withTerm(previous.term(), previous.primary())
+        : merged;
+  }
+
+  InventorySnapshot withPublishedPrimary(ClusterId id, long term, NodeId primary) {
+    return new InventorySnapshot(
+        regions,
+        clusters.stream()
+            .map(cached -> cached.id().equals(id) ? withTermIfNewer(cached, term, primary) : cached)
+            .toList(),
+        access,
+        patroni,
+        clients,
+        cloudNativePg);
+  }
+
+  private static Cluster withTermIfNewer(Cluster cached, long term, NodeId primary) {
+    return term < cached.term() ? cached : cached.withTerm(term, primary);
   }
 
   /** Converts the snapshot to its declared form. */
-  DeclaredInventory declared() {
+  DeclaredInventory toDeclared() {
     return new DeclaredInventory(
         regions.stream().map(DeclaredRegion::of).toList(),
-        clusters.stream().map(this::declared).toList());
+        clusters.stream().map(this::toDeclared).toList());
   }
 
-  DeclaredCluster declared(Cluster cluster) {
+  DeclaredCluster toDeclared(Cluster cluster) {
     StoredPatroni stored = patroni.get(cluster.id());
     return new DeclaredCluster(
         cluster.name(),
@@ -151,16 +158,16 @@ record InventorySnapshot(
         cluster.tags(),
         stored == null ? null : stored.api(),
         cluster.nodes().stream()
-            .map(node -> declared(node, node.id().equals(cluster.primary()), access))
+            .map(node -> toDeclared(node, node.id().equals(cluster.primary()), access))
             .toList(),
         routing(cluster.id()),
         cloudNativePg.get(cluster.id()));
   }
 
-  private static DeclaredNode declared(
-      Node node, boolean primary, Map<NodeId, StoredNodeCredentials> all) {
-    StoredNodeCredentials access = all.get(node.id());
-    if (access == null) {
+  private static DeclaredNode toDeclared(
+      Node node, boolean primary, Map<NodeId, StoredNodeCredentials> credentialsByNode) {
+    StoredNodeCredentials credentials = credentialsByNode.get(node.id());
+    if (credentials == null) {
       throw new IllegalStateException(
           "node " + node.name() + " was loaded without its credentials");
     }
@@ -177,10 +184,10 @@ record InventorySnapshot(
         node.promotion(),
         node.priority(),
         node.maintenance(),
-        access.database(),
-        access.user(),
-        access.reference() == null
+        credentials.database(),
+        credentials.user(),
+        credentials.reference() == null
             ? new PasswordSource.Stored()
-            : new PasswordSource.Reference(access.reference()));
+            : new PasswordSource.Reference(credentials.reference()));
   }
 }

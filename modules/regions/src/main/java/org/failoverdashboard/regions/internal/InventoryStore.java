@@ -43,14 +43,14 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class InventoryStore implements MemoryInventory.Source {
   /** An arbitrary key that no other advisory lock uses. */
-  private static final long EDIT_LOCK = 0x696E_7665_6E74_6F72L;
+  private static final long EDIT_LOCK_KEY = 0x696E_7665_6E74_6F72L;
 
-  private static final String CHANGE_LOST =
+  private static final String CHANGE_LOST_REASON =
       "the control database lost the last change to this cluster; check its policy,"
           + " nodes and maintenance state, repeat the change, then resume the cluster";
 
   /** Hashes the row contents, because not every change increments a version. */
-  private static final String REVISION =
+  private static final String REVISION_SQL =
       """
       select encode(sha256(convert_to(concat_ws(';',
                (select string_agg(cast(r as text), ',' order by r.code) from region r),
@@ -59,11 +59,11 @@ public class InventoryStore implements MemoryInventory.Source {
       """;
 
   @PersistenceContext(unitName = "control")
-  private EntityManager entities;
+  private EntityManager entityManager;
 
   @Inject private NodePasswords passwords;
   @Inject private SecretCipher secretCipher;
-  @Inject private InventoryEvents happened;
+  @Inject private InventoryEvents inventoryEvents;
   @Inject private EventStore events;
   @Inject private IdGenerator idGenerator;
   @Inject private Time time;
@@ -71,42 +71,45 @@ public class InventoryStore implements MemoryInventory.Source {
   @Override
   @Transactional
   public String revision() {
-    return (String) entities.createNativeQuery(REVISION, String.class).getSingleResult();
+    return (String) entityManager.createNativeQuery(REVISION_SQL, String.class).getSingleResult();
   }
 
   @Override
   @Transactional
   public InventorySnapshot read() {
-    return rows().toSnapshot();
+    return loadRows().toSnapshot();
   }
 
   @Override
   @Transactional
-  public void pause(List<Cluster> known) {
+  public void pause(List<Cluster> clusters) {
     lock();
-    InventoryRows rows = rows();
-    for (Cluster cluster : known) {
+    InventoryRows rows = loadRows();
+    for (Cluster cluster : clusters) {
       // Another instance may already have paused it.
       rows.cluster(cluster.name())
           .filter(row -> row.version() < cluster.version() && !row.paused())
-          .ifPresent(row -> pauseAgain(cluster));
+          .ifPresent(row -> restorePause(cluster));
     }
   }
 
   /** Restores the original details if the lost change was itself a pause. */
-  private void pauseAgain(Cluster known) {
-    Suspension said = known.pausedBy();
-    if (known.paused() && said != null) {
-      write(new Pause(known.name(), true, said.reason(), said.until()), said.by());
+  private void restorePause(Cluster cluster) {
+    Suspension suspension = cluster.pausedBy();
+    if (cluster.paused() && suspension != null) {
+      write(
+          new Pause(cluster.name(), true, suspension.reason(), suspension.until()),
+          suspension.by());
     } else {
-      write(new Pause(known.name(), true, CHANGE_LOST), Actor.rule("change-lost"));
+      write(new Pause(cluster.name(), true, CHANGE_LOST_REASON), Actor.rule("change-lost"));
     }
   }
 
   @Transactional
   InventoryDraft draft(InventoryEdit edit) {
-    InventoryRows rows = rows();
-    return settled(InventoryEditPlanner.draft(edit, rows.toKnown()), rows);
+    InventoryRows rows = loadRows();
+    return dropUnchangedSecrets(
+        InventoryEditPlanner.draft(edit, rows.toVersionedInventory()), rows);
   }
 
   /** Ends all expired pauses and maintenance periods and returns the edits. */
@@ -117,36 +120,38 @@ public class InventoryStore implements MemoryInventory.Source {
     // early.
     Number now =
         (Number)
-            entities
+            entityManager
                 .createNativeQuery("select cast(extract(epoch from now()) * 1000 as bigint)")
                 .getSingleResult();
-    List<InventoryEdit> ends =
-        SuspensionExpiry.of(rows().toSnapshot().clusters(), Instant.ofEpochMilli(now.longValue()));
-    ends.forEach(end -> write(end, actor));
-    return ends;
+    List<InventoryEdit> expiryEdits =
+        SuspensionExpiry.of(
+            loadRows().toSnapshot().clusters(), Instant.ofEpochMilli(now.longValue()));
+    expiryEdits.forEach(end -> write(end, actor));
+    return expiryEdits;
   }
 
   private void lock() {
-    entities
+    entityManager
         .createNativeQuery("select cast(pg_advisory_xact_lock(:lock) as text)")
-        .setParameter("lock", EDIT_LOCK)
+        .setParameter("lock", EDIT_LOCK_KEY)
         .getSingleResult();
   }
 
   @Transactional
   InventoryDraft write(InventoryEdit edit, Actor actor) {
     lock();
-    InventoryRows rows = rows();
-    InventoryDraft draft = settled(InventoryEditPlanner.draft(edit, rows.toKnown()), rows);
+    InventoryRows rows = loadRows();
+    InventoryDraft draft =
+        dropUnchangedSecrets(InventoryEditPlanner.draft(edit, rows.toVersionedInventory()), rows);
     rows.write(draft);
-    if (edit instanceof Import(_, _, ImportSection more) && more != null) {
-      entities.unwrap(Session.class).doWork(connection -> more.write(connection, actor));
+    if (edit instanceof Import(_, _, ImportSection section) && section != null) {
+      entityManager.unwrap(Session.class).doWork(connection -> section.write(connection, actor));
     }
     if (draft.changesAnything() || startsSuspension(edit)) {
       // Uses the database's precision, so that the events match the rows.
       Instant now = time.now().truncatedTo(ChronoUnit.MICROS);
       storeSuspension(edit, rows, actor, now);
-      appendEvents(happened.of(edit, draft.changes(), actor, now));
+      appendEvents(inventoryEvents.forEdit(edit, draft.changes(), actor, now));
     }
     return draft;
   }
@@ -158,38 +163,40 @@ public class InventoryStore implements MemoryInventory.Source {
   }
 
   /** Appends under the edit lock, so that events are in commit order. */
-  private void appendEvents(List<DomainEvent> told) {
-    entities.flush();
-    entities.unwrap(Session.class).doWork(connection -> events.append(connection, told));
+  private void appendEvents(List<DomainEvent> newEvents) {
+    entityManager.flush();
+    entityManager.unwrap(Session.class).doWork(connection -> events.append(connection, newEvents));
   }
 
   /** Stores who requested a pause or maintenance, or clears that when it ends. */
   private void storeSuspension(InventoryEdit edit, InventoryRows rows, Actor actor, Instant now) {
     if (edit instanceof Pause pause) {
       rows.cluster(pause.cluster())
-          .ifPresent(row -> row.pausedBy(suspension(actor, now, pause.reason(), pause.until())));
+          .ifPresent(row ->
+              row.setSuspension(createSuspension(actor, now, pause.reason(), pause.until())));
     }
     if (edit instanceof Maintenance maintenance) {
       rows.node(maintenance.cluster(), maintenance.node())
           .ifPresent(row ->
-              row.maintainedBy(suspension(actor, now, maintenance.reason(), maintenance.until())));
+              row.setSuspension(
+                  createSuspension(actor, now, maintenance.reason(), maintenance.until())));
     }
   }
 
-  private static Suspension suspension(
-      Actor actor, Instant now, @Nullable String reason, @Nullable Instant until) {
-    return new Suspension(actor, now, ReasonValidator.required(reason), until);
+  private static Suspension createSuspension(
+      Actor actor, Instant now, @Nullable String reason, @Nullable Instant expiresAt) {
+    return new Suspension(actor, now, ReasonValidator.required(reason), expiresAt);
   }
 
-  private InventoryRows rows() {
-    return new InventoryRows(entities, secretCipher, idGenerator);
+  private InventoryRows loadRows() {
+    return new InventoryRows(entityManager, secretCipher, idGenerator);
   }
 
   /** Treats a resubmitted, identical password as unchanged. */
-  private InventoryDraft settled(InventoryDraft draft, InventoryRows rows) {
+  private InventoryDraft dropUnchangedSecrets(InventoryDraft draft, InventoryRows rows) {
     return draft.mapClusters(cluster ->
-        patroniSettled(cluster, rows)
-            .withClients(routingSettled(cluster, rows))
+        dropUnchangedPatroniPassword(cluster, rows)
+            .withClients(dropUnchangedRoutingSecrets(cluster, rows))
             .withNodes(
                 cluster.nodes().stream()
                     .map(node ->
@@ -200,35 +207,36 @@ public class InventoryStore implements MemoryInventory.Source {
                     .toList()));
   }
 
-  private DeclaredRouting routingSettled(DeclaredCluster cluster, InventoryRows rows) {
-    DeclaredRouting sent = cluster.clients();
-    return sent.secrets().isEmpty()
-        ? sent
+  private DeclaredRouting dropUnchangedRoutingSecrets(DeclaredCluster cluster, InventoryRows rows) {
+    DeclaredRouting submitted = cluster.clients();
+    return submitted.secrets().isEmpty()
+        ? submitted
         : rows.cluster(cluster.name())
-            .map(row -> row.routing().withoutKnownSecrets(sent, secretCipher))
-            .orElse(sent);
+            .map(row -> row.routing().withoutKnownSecrets(submitted, secretCipher))
+            .orElse(submitted);
   }
 
-  private DeclaredCluster patroniSettled(DeclaredCluster cluster, InventoryRows rows) {
-    PatroniApi sent = cluster.patroni();
-    return sent != null
+  private DeclaredCluster dropUnchangedPatroniPassword(
+      DeclaredCluster cluster, InventoryRows rows) {
+    PatroniApi submitted = cluster.patroni();
+    return submitted != null
             && rows.cluster(cluster.name())
-                .filter(row -> isStored(row, sent, cluster.patroniSecret()))
+                .filter(row -> isStored(row, submitted, cluster.patroniSecret()))
                 .isPresent()
-        ? cluster.withPatroni(sent.with(null))
+        ? cluster.withPatroni(submitted.with(null))
         : cluster;
   }
 
-  private boolean isStored(ClusterEntity row, PatroniApi sent, @Nullable String secret) {
+  private boolean isStored(ClusterEntity row, PatroniApi submitted, @Nullable String secret) {
     return row.patroni()
-        .filter(known -> known.api().equals(sent.with(null)))
-        .filter(known -> passwords.isStored(row.id(), known.secret(), secret))
+        .filter(storedPatroni -> storedPatroni.api().equals(submitted.with(null)))
+        .filter(storedPatroni -> passwords.isStored(row.id(), storedPatroni.secret(), secret))
         .isPresent();
   }
 
   private boolean isStored(
       InventoryRows rows, DeclaredCluster cluster, DeclaredNode node, String password) {
     return rows.node(cluster.name(), node.name()).stream()
-        .anyMatch(row -> passwords.isStored(new NodeId(row.id()), row.toAccess(), password));
+        .anyMatch(row -> passwords.isStored(new NodeId(row.id()), row.toCredentials(), password));
   }
 }

@@ -23,7 +23,7 @@ class LocalInventoryCopy {
     return new PeriodicTask(
         "save-inventory-copy",
         Duration.ofSeconds(1),
-        () -> inventory.confirmed().ifPresent(file::save));
+        () -> inventory.confirmedSnapshot().ifPresent(file::save));
   }
 
   void load(@Observes ControlDatabaseUnreachable unreachable) {

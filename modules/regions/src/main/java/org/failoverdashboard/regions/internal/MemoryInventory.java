@@ -35,8 +35,8 @@ final class MemoryInventory implements Inventory {
   private final Source source;
   private final NodePasswords passwords;
   private final ServerTls tls;
-  private final Runnable changed;
-  private final Object reading = new Object();
+  private final Runnable onChange;
+  private final Object reloadLock = new Object();
 
   /** The revision of the last read; null before the first. */
   private @Nullable String revision;
@@ -53,19 +53,19 @@ final class MemoryInventory implements Inventory {
   }
 
   /**
-   * @param changed called after each change
+   * @param onChange called after each change
    */
   MemoryInventory(
       ControlDatabase database,
       Source source,
       NodePasswords passwords,
       ServerTls tls,
-      Runnable changed) {
+      Runnable onChange) {
     this.database = database;
     this.source = source;
     this.passwords = passwords;
     this.tls = tls;
-    this.changed = changed;
+    this.onChange = onChange;
   }
 
   @Override
@@ -95,11 +95,12 @@ final class MemoryInventory implements Inventory {
 
   @Override
   public Credentials credentials(NodeId node) {
-    StoredNodeCredentials access = snapshot.access().get(node);
-    if (access == null) {
+    StoredNodeCredentials credentials = snapshot.access().get(node);
+    if (credentials == null) {
       throw new MissingSecretException("the inventory has no node " + node);
     }
-    return new Credentials(access.user(), passwords.of(node, access), access.database());
+    return new Credentials(
+        credentials.user(), passwords.of(node, credentials), credentials.database());
   }
 
   @Override
@@ -125,21 +126,21 @@ final class MemoryInventory implements Inventory {
   }
 
   /** Serves the local copy until the control database is first read. */
-  void startFrom(InventorySnapshot copy) {
-    synchronized (reading) {
+  void startFrom(InventorySnapshot localCopy) {
+    synchronized (reloadLock) {
       if (origin == Origin.NONE) {
         LOG.log(
             System.Logger.Level.WARNING,
             "Monitoring {0} clusters from the local inventory copy until the control database is available.",
-            copy.clusters().size());
+            localCopy.clusters().size());
         origin = Origin.LOCAL_COPY;
-        take(_ -> copy);
+        updateSnapshot(_ -> localCopy);
       }
     }
   }
 
   /** Returns the inventory if it came from the control database. */
-  Optional<InventorySnapshot> confirmed() {
+  Optional<InventorySnapshot> confirmedSnapshot() {
     return origin == Origin.CONTROL_DATABASE ? Optional.of(snapshot) : Optional.empty();
   }
 
@@ -160,75 +161,76 @@ final class MemoryInventory implements Inventory {
       return;
     }
     // Reads are serialized, so that a slow one cannot overwrite a newer result.
-    synchronized (reading) {
+    synchronized (reloadLock) {
       try {
-        readIfAnother();
+        reloadIfChanged();
         origin = Origin.CONTROL_DATABASE;
-      } catch (RuntimeException unreadable) {
+      } catch (RuntimeException readFailure) {
         String reason =
-            "The control database is unavailable: " + ExceptionCauses.rootMessage(unreadable);
-        LOG.log(System.Logger.Level.DEBUG, reason, unreadable);
+            "The control database is unavailable: " + ExceptionCauses.rootMessage(readFailure);
+        LOG.log(System.Logger.Level.DEBUG, reason, readFailure);
         database.reportUnavailable(reason);
       }
     }
   }
 
   /** Reads the revision first, so that a concurrent change triggers another reload. */
-  private void readIfAnother() {
+  private void reloadIfChanged() {
     String current = source.revision();
     if (current.equals(revision)) {
       return;
     }
-    InventorySnapshot read = source.read();
+    InventorySnapshot loaded = source.read();
     if (isLocalCopy()) {
       // The copy may predate a restore, so none of its terms or versions is kept.
       revision = current;
       synchronized (this) {
-        snapshot = read;
+        snapshot = loaded;
       }
       origin = Origin.CONTROL_DATABASE;
-      changed.run();
+      onChange.run();
       return;
     }
-    List<Cluster> lost = snapshot.changesLostIn(read);
-    if (lost.isEmpty()) {
+    List<Cluster> staleClusters = snapshot.changesLostIn(loaded);
+    if (staleClusters.isEmpty()) {
       revision = current;
-      take(known -> read.withTermsOf(known));
+      updateSnapshot(previous -> loaded.withTermsOf(previous));
     } else {
-      InventorySnapshot paused = paused(lost, read);
-      take(known -> paused.withTermsOf(known));
+      InventorySnapshot pausedSnapshot = pauseAndReload(staleClusters, loaded);
+      updateSnapshot(previous -> pausedSnapshot.withTermsOf(previous));
     }
   }
 
   /** If pausing fails, keeps the cached clusters and retries at the next refresh. */
-  private InventorySnapshot paused(List<Cluster> lost, InventorySnapshot read) {
+  private InventorySnapshot pauseAndReload(List<Cluster> staleClusters, InventorySnapshot loaded) {
     try {
-      source.pause(lost);
+      source.pause(staleClusters);
       return source.read();
-    } catch (RuntimeException notNow) {
-      String names = lost.stream().map(Cluster::name).collect(Collectors.joining(", "));
+    } catch (RuntimeException failure) {
+      String names = staleClusters.stream().map(Cluster::name).collect(Collectors.joining(", "));
       LOG.log(
           System.Logger.Level.WARNING,
           "The control database lost the last change to "
               + names
               + ", and pausing failed. It will be retried",
-          notNow);
-      return read.with(lost);
+          failure);
+      return loaded.withClusters(staleClusters);
     }
   }
 
   @Override
   public void published(ClusterId cluster, long term, NodeId primary) {
-    take(known -> known.published(cluster, term, primary));
+    updateSnapshot(previous -> previous.withPublishedPrimary(cluster, term, primary));
   }
 
   @Override
   public void quorumRecorded(ClusterId cluster, SynchronousQuorum quorum) {
-    take(known ->
-        known.with(known.cluster(cluster).map(it -> it.withLatest(quorum)).stream().toList()));
+    updateSnapshot(previous ->
+        previous.withClusters(
+            previous.cluster(cluster).map(it -> it.withLatest(quorum)).stream().toList()));
   }
 
-  private void take(UnaryOperator<InventorySnapshot> change) {
+  private void updateSnapshot(UnaryOperator<InventorySnapshot> change) {
     synchronized (this) {
       InventorySnapshot before = snapshot;
       snapshot = change.apply(before);
@@ -236,7 +238,7 @@ final class MemoryInventory implements Inventory {
         return;
       }
     }
-    changed.run();
+    onChange.run();
   }
 
   /**
@@ -251,8 +253,8 @@ final class MemoryInventory implements Inventory {
     /**
      * Pauses clusters whose last change was lost, until a user reviews them.
      *
-     * @param known the clusters including that change
+     * @param clusters the clusters including that change
      */
-    void pause(List<Cluster> known);
+    void pause(List<Cluster> clusters);
   }
 }

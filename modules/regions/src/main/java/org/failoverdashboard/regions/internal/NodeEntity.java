@@ -81,7 +81,7 @@ public class NodeEntity {
     this.name = name;
   }
 
-  final void take(DeclaredNode declared) {
+  final void updateFrom(DeclaredNode declared) {
     region = declared.region();
     host = declared.host();
     port = declared.port();
@@ -95,16 +95,16 @@ public class NodeEntity {
     database = declared.database();
   }
 
-  void maintainedBy(Suspension said) {
-    maintainedBy = maintenance ? new SuspensionColumns(said) : null;
+  void setSuspension(Suspension suspension) {
+    maintainedBy = maintenance ? new SuspensionColumns(suspension) : null;
   }
 
-  void takeReference(String reference) {
+  void setPasswordReference(String reference) {
     passwordReference = reference;
     passwordEncrypted = null;
   }
 
-  void takeEncrypted(byte[] encrypted) {
+  void setEncryptedPassword(byte[] encrypted) {
     passwordReference = null;
     passwordEncrypted = encrypted;
   }
@@ -129,10 +129,10 @@ public class NodeEntity {
         promotion,
         priority,
         maintenance,
-        SuspensionColumns.read(maintainedBy));
+        SuspensionColumns.toSuspension(maintainedBy));
   }
 
-  StoredNodeCredentials toAccess() {
+  StoredNodeCredentials toCredentials() {
     return new StoredNodeCredentials(user, database, passwordReference, passwordEncrypted);
   }
 }

@@ -15,15 +15,15 @@ import org.failoverdashboard.regions.api.edits.QueryCacheStats;
 /**
  * Caches the results of frequent inventory queries for a few seconds.
  *
- * <p>Invariants: it holds at most {@value #MOST} entries, each for at most twice the time to live.
- * A local write invalidates it before returning. Another instance's write invalidates it through
- * Redis, or by expiry if Redis is unavailable. One caller refreshes an expired entry while the
- * others get the stale value, so that waiting callers cannot exhaust the server's threads.
+ * <p>Invariants: it holds at most {@value #MAX_ENTRIES} entries, each for at most twice the time to
+ * live. A local write invalidates it before returning. Another instance's write invalidates it
+ * through Redis, or by expiry if Redis is unavailable. One caller refreshes an expired entry while
+ * the others get the stale value, so that waiting callers cannot exhaust the server's threads.
  */
 @SingletonBean
 final class QueryCache implements QueryCacheStats {
   static final Duration TIME_TO_LIVE = Duration.ofSeconds(5);
-  private static final int MOST = 64;
+  private static final int MAX_ENTRIES = 64;
 
   /**
    * A typed cache key.
@@ -48,7 +48,7 @@ final class QueryCache implements QueryCacheStats {
     this.time = time;
     this.answers =
         Caffeine.newBuilder()
-            .maximumSize(MOST)
+            .maximumSize(MAX_ENTRIES)
             .expireAfterWrite(TIME_TO_LIVE.multipliedBy(2))
             .ticker(time::nanoTime)
             .executor(Runnable::run)
@@ -58,29 +58,29 @@ final class QueryCache implements QueryCacheStats {
 
   /** Returns the cached result or loads it. Concurrent callers share the initial load. */
   @SuppressWarnings("unchecked") // a key only ever maps to a result of its type
-  <T extends Object> T get(Query<T> query, Supplier<T> read) {
+  <T extends Object> T get(Query<T> query, Supplier<T> loader) {
     Key key = new Key(query, generation.get());
-    Answer answer = answers.get(key, _ -> read(read));
-    boolean old = time.nanoTime() - answer.readNanos() >= TIME_TO_LIVE.toNanos();
-    if (old && answer.readAgain().compareAndSet(false, true)) {
-      answer = renewed(key, answer, read);
+    Answer answer = answers.get(key, _ -> load(loader));
+    boolean expired = time.nanoTime() - answer.readNanos() >= TIME_TO_LIVE.toNanos();
+    if (expired && answer.readAgain().compareAndSet(false, true)) {
+      answer = renew(key, answer, loader);
     }
     return (T) answer.value();
   }
 
-  private <T extends Object> Answer read(Supplier<T> read) {
-    long began = time.nanoTime();
-    return new Answer(read.get(), began, new AtomicBoolean());
+  private <T extends Object> Answer load(Supplier<T> loader) {
+    long startNanos = time.nanoTime();
+    return new Answer(loader.get(), startNanos, new AtomicBoolean());
   }
 
-  private <T extends Object> Answer renewed(Key key, Answer old, Supplier<T> read) {
+  private <T extends Object> Answer renew(Key key, Answer staleEntry, Supplier<T> loader) {
     renewals.increment();
     try {
-      Answer fresh = read(read);
-      answers.put(key, fresh);
-      return fresh;
+      Answer freshEntry = load(loader);
+      answers.put(key, freshEntry);
+      return freshEntry;
     } finally {
-      old.readAgain().set(false);
+      staleEntry.readAgain().set(false);
     }
   }
 

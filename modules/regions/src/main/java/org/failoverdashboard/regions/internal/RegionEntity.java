@@ -33,11 +33,11 @@ public class RegionEntity {
 
   RegionEntity(DeclaredRegion region) {
     code = region.code();
-    take(region);
+    updateFrom(region);
   }
 
   /** Updates all fields except the code and the version. */
-  final void take(DeclaredRegion region) {
+  final void updateFrom(DeclaredRegion region) {
     name = region.name();
     latitude = region.latitude();
     longitude = region.longitude();

@@ -59,21 +59,21 @@ class RegionsBeans {
       InventoryStore store,
       NodePasswords passwords,
       @Setting.Value(Setting.NODES_TLS) Optional<String> tls,
-      @Setting.Value(Setting.NODES_CA_FILE) Optional<String> authorities,
+      @Setting.Value(Setting.NODES_CA_FILE) Optional<String> caFile,
       Event<InventoryChanged> changed) {
     return new MemoryInventory(
         database,
         store,
         passwords,
-        ServerTls.of("FAILOVER_NODES", tls, authorities),
+        ServerTls.of("FAILOVER_NODES", tls, caFile),
         () -> changed.fire(new InventoryChanged()));
   }
 
-  void changed(@Observes InventoryChanged changed, QueryCache cache) {
+  void onInventoryChanged(@Observes InventoryChanged changed, QueryCache cache) {
     cache.invalidate();
   }
 
-  void ready(@Observes ControlDatabaseReady ready, Inventory inventory) {
+  void onDatabaseReady(@Observes ControlDatabaseReady ready, Inventory inventory) {
     inventory.refresh();
   }
 }

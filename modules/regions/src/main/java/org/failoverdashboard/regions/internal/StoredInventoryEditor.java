@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  */
 @ApplicationScoped
 public class StoredInventoryEditor implements InventoryEditor {
-  private static final String INTEGRITY_VIOLATION = "23";
-  private static final Query<InventoryForm> EXPORT = new Query<>("export");
+  private static final String INTEGRITY_VIOLATION_CLASS = "23";
+  private static final Query<InventoryForm> EXPORT_QUERY = new Query<>("export");
   private static final Query<List<VersionedForm<RegionForm>>> REGIONS = new Query<>("regions");
   private static final Query<List<VersionedForm<ClusterForm>>> CLUSTERS = new Query<>("clusters");
 
@@ -48,7 +48,7 @@ public class StoredInventoryEditor implements InventoryEditor {
   private final EditLimiter limiter = new EditLimiter(Duration.ofSeconds(20));
 
   @Inject QueryCache cache;
-  @Inject Event<PauseRequested> pausing;
+  @Inject Event<PauseRequested> pauseEvents;
   @Inject ControlDatabase database;
   @Inject InventoryStore store;
   @Inject private NodeConnectionValidator servers;
@@ -56,7 +56,7 @@ public class StoredInventoryEditor implements InventoryEditor {
 
   @Override
   public InventoryForm export() {
-    return cache.get(EXPORT, () -> withDatabase(store::read).declared().toForm());
+    return cache.get(EXPORT_QUERY, () -> withDatabase(store::read).toDeclared().toForm());
   }
 
   @Override
@@ -76,50 +76,51 @@ public class StoredInventoryEditor implements InventoryEditor {
   }
 
   private List<VersionedForm<ClusterForm>> readClusters() {
-    InventorySnapshot stored = withDatabase(store::read);
-    return stored.clusters().stream()
-        .map(cluster -> new VersionedForm<>(stored.declared(cluster).toForm(), cluster.version()))
+    InventorySnapshot snapshot = withDatabase(store::read);
+    return snapshot.clusters().stream()
+        .map(cluster ->
+            new VersionedForm<>(snapshot.toDeclared(cluster).toForm(), cluster.version()))
         .toList();
   }
 
   @Override
   public List<InventoryChange> edit(InventoryEdit edit, Options options, Actor actor) {
-    InventoryDraft planned = limiter.run(() -> withDatabase(() -> store.draft(edit)));
-    servers.refuseForbidden(planned);
-    List<InventoryChange> beside =
-        edit instanceof Import(_, _, ImportSection more) && more != null
-            ? more.changes()
+    InventoryDraft draft = limiter.run(() -> withDatabase(() -> store.draft(edit)));
+    servers.refuseForbidden(draft);
+    List<InventoryChange> sectionChanges =
+        edit instanceof Import(_, _, ImportSection section) && section != null
+            ? section.changes()
             : List.of();
     if (options.checkServers()) {
       // Runs outside the transaction, so that an unresponsive server does not block other
       // edits.
-      servers.check(planned);
+      servers.check(draft);
     }
     if (options.dryRun()) {
-      return report(edit, planned, beside);
+      return collectChanges(edit, draft, sectionChanges);
     }
     if (edit instanceof Pause pause) {
       notifyListeners(pause);
     }
-    InventoryDraft written = limiter.run(() -> withDatabase(() -> store.write(edit, actor)));
+    InventoryDraft writtenDraft = limiter.run(() -> withDatabase(() -> store.write(edit, actor)));
     cache.invalidate();
     inventory.refresh();
-    return report(edit, written, beside);
+    return collectChanges(edit, writtenDraft, sectionChanges);
   }
 
-  private static List<InventoryChange> report(
-      InventoryEdit edit, InventoryDraft draft, List<InventoryChange> beside) {
+  private static List<InventoryChange> collectChanges(
+      InventoryEdit edit, InventoryDraft draft, List<InventoryChange> sectionChanges) {
     List<InventoryChange> inventory =
         edit instanceof Import document
             ? ImportResets.mark(draft, document.form())
             : draft.changes();
-    return Stream.concat(inventory.stream(), beside.stream()).toList();
+    return Stream.concat(inventory.stream(), sectionChanges.stream()).toList();
   }
 
   private void notifyListeners(Pause pause) {
     inventory
         .cluster(pause.cluster())
-        .ifPresent(cluster -> pausing.fire(new PauseRequested(cluster, pause.paused())));
+        .ifPresent(cluster -> pauseEvents.fire(new PauseRequested(cluster, pause.paused())));
   }
 
   /**
@@ -128,11 +129,11 @@ public class StoredInventoryEditor implements InventoryEditor {
    * other clusters.
    */
   void endExpiredSuspensions() {
-    List<InventoryEdit> ended =
+    List<InventoryEdit> expiryEdits =
         withDatabase(() -> store.endExpiredSuspensions(Actor.rule("time-is-over")));
     cache.invalidate();
     inventory.refresh();
-    for (InventoryEdit end : ended) {
+    for (InventoryEdit end : expiryEdits) {
       if (end instanceof Pause pause) {
         notifyOfExpiry(pause);
       }
@@ -143,17 +144,17 @@ public class StoredInventoryEditor implements InventoryEditor {
   private void notifyOfExpiry(Pause pause) {
     try {
       notifyListeners(pause);
-    } catch (InventoryConflictException refused) {
-      LOG.log(System.Logger.Level.WARNING, "{0}", refused.getMessage());
+    } catch (InventoryConflictException conflict) {
+      LOG.log(System.Logger.Level.WARNING, "{0}", conflict.getMessage());
     }
   }
 
-  private <T> T withDatabase(Supplier<T> question) {
+  private <T> T withDatabase(Supplier<T> action) {
     database.requireMigrated();
     try {
-      return question.get();
+      return action.get();
     } catch (RuntimeException failure) {
-      throw explained(failure);
+      throw translate(failure);
     }
   }
 
@@ -162,16 +163,16 @@ public class StoredInventoryEditor implements InventoryEditor {
    *
    * @return the exception to throw; the original if it is not a database error
    */
-  private static RuntimeException explained(RuntimeException failure) {
-    if (find(failure, OptimisticLockException.class).isPresent()) {
+  private static RuntimeException translate(RuntimeException failure) {
+    if (findCause(failure, OptimisticLockException.class).isPresent()) {
       return new InventoryConflictException(
           "", "the object was modified concurrently; reload it and repeat your change");
     }
-    Optional<SQLException> sql = find(failure, SQLException.class);
+    Optional<SQLException> sql = findCause(failure, SQLException.class);
     if (sql.isEmpty()) {
       return failure;
     }
-    if (String.valueOf(sql.get().getSQLState()).startsWith(INTEGRITY_VIOLATION)) {
+    if (String.valueOf(sql.get().getSQLState()).startsWith(INTEGRITY_VIOLATION_CLASS)) {
       return new InventoryConflictException(
           "", "the change conflicts with stored data: " + ExceptionCauses.rootMessage(failure));
     }
@@ -179,11 +180,11 @@ public class StoredInventoryEditor implements InventoryEditor {
         "The control database is unavailable: " + ExceptionCauses.rootMessage(failure), failure);
   }
 
-  private static <T extends Throwable> Optional<T> find(Throwable failure, Class<T> wanted) {
+  private static <T extends Throwable> Optional<T> findCause(Throwable failure, Class<T> type) {
     @Nullable Throwable cause = failure;
-    for (int depth = 0; cause != null && depth < ExceptionCauses.DEEPEST; depth++) {
-      if (wanted.isInstance(cause)) {
-        return Optional.of(wanted.cast(cause));
+    for (int depth = 0; cause != null && depth < ExceptionCauses.MAX_DEPTH; depth++) {
+      if (type.isInstance(cause)) {
+        return Optional.of(type.cast(cause));
       }
       cause = cause.getCause();
     }

@@ -18,20 +18,20 @@ public class SuspensionColumns {
   /** For Jakarta Persistence. */
   protected SuspensionColumns() {}
 
-  SuspensionColumns(Suspension said) {
-    this.actorKind = said.by().kind();
-    this.actorName = said.by().name();
-    this.since = said.since();
-    this.reason = said.reason();
-    this.until = said.until();
+  SuspensionColumns(Suspension suspension) {
+    this.actorKind = suspension.by().kind();
+    this.actorName = suspension.by().name();
+    this.since = suspension.since();
+    this.reason = suspension.reason();
+    this.until = suspension.until();
   }
 
   /** Returns null if no details were recorded. */
-  static @Nullable Suspension read(@Nullable SuspensionColumns columns) {
-    return columns == null ? null : columns.read();
+  static @Nullable Suspension toSuspension(@Nullable SuspensionColumns columns) {
+    return columns == null ? null : columns.toSuspension();
   }
 
-  private @Nullable Suspension read() {
+  private @Nullable Suspension toSuspension() {
     return actorKind == null || actorName == null || since == null || reason == null
         ? null
         : new Suspension(new Actor(actorKind, actorName), since, reason, until);

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BadInputTest {
   private static final YAMLMapper YAML = new YAMLMapper();
 
-  private static final String GOOD =
+  private static final String VALID_YAML =
       """
       regions:
         - {code: eu-west-1, name: Ireland, latitude: 53.3, longitude: -6.2}
@@ -84,26 +84,28 @@ class BadInputTest {
           latitude: 53.3,             | failure_domain: "",            | regions[0].latitude         | is missing
           latitude: 53.3,             | failure_domain: "", latitude: 1, | regions[0].failure_domain | must not be empty
           """)
-  void reportsErrorOnInvalidField(String good, String bad, String field, String reason) {
-    assertThat(GOOD).contains(good);
-    assertThatThrownBy(() -> importing(GOOD.replace(good, bad)))
+  void reportsErrorOnInvalidField(
+      String validText, String invalidText, String field, String reason) {
+    assertThat(VALID_YAML).contains(validText);
+    assertThatThrownBy(() -> importYaml(VALID_YAML.replace(validText, invalidText)))
         .asInstanceOf(type(InvalidInputException.class))
-        .satisfies(refusal ->
-            assertThat(refusal.violations())
+        .satisfies(error ->
+            assertThat(error.violations())
                 .anyMatch(violation ->
                     violation.field().equals(field) && violation.reason().contains(reason)));
   }
 
   @Test
   void reportsAllViolationsTogether() {
-    String bad = GOOD.replace("host: db2", "host: \"\", port: -1").replace("53.3", "123");
-    assertThatThrownBy(() -> importing(bad))
+    String invalidYaml =
+        VALID_YAML.replace("host: db2", "host: \"\", port: -1").replace("53.3", "123");
+    assertThatThrownBy(() -> importYaml(invalidYaml))
         .hasMessageContaining("regions[0].latitude")
         .hasMessageContaining("clusters[0].nodes[1].host")
         .hasMessageContaining("clusters[0].nodes[1].port");
   }
 
-  private static void importing(String yaml) throws JsonProcessingException {
+  private static void importYaml(String yaml) throws JsonProcessingException {
     InventoryForm form = YAML.readValue(yaml, InventoryForm.class);
     InventoryEditPlanner.draft(new InventoryEdit.Import(form, false), Inventories.empty());
   }

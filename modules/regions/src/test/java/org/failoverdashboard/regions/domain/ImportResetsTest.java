@@ -18,20 +18,21 @@ class ImportResetsTest {
       JsonMapper.builder()
           .enable(JsonReadFeature.ALLOW_SINGLE_QUOTES, JsonReadFeature.ALLOW_UNQUOTED_FIELD_NAMES)
           .build();
-  private static final String NODE = "name: 'n2', region: 'eu-west-1', user: 'observer'";
-  private static final String POOLER = "host: 'pool', user: 'admin', databases: ['shop']";
-  private static final String DNS =
+  private static final String NODE_FIELDS = "name: 'n2', region: 'eu-west-1', user: 'observer'";
+  private static final String POOLER_FIELDS = "host: 'pool', user: 'admin', databases: ['shop']";
+  private static final String DNS_FIELDS =
       "host: 'ns', zone: 'example.com', primary: 'db.example.com', key_name: 'key'";
 
   private VersionedInventory stored = Inventories.orders();
 
   @Test
   void keepsOmittedPauseAndMaintenance() throws IOException {
-    importCluster("paused: true, " + node("host: 'db2', maintenance: true"));
+    importCluster("paused: true, " + nodeJson("host: 'db2', maintenance: true"));
 
-    assertThat(importCluster(node("host: 'db2'"))).isEmpty();
-    assertThat(importCluster("paused: null, " + node("host: 'db2', maintenance: null"))).isEmpty();
-    assertThat(importCluster("paused: false, " + node("host: 'db2', maintenance: false")))
+    assertThat(importCluster(nodeJson("host: 'db2'"))).isEmpty();
+    assertThat(importCluster("paused: null, " + nodeJson("host: 'db2', maintenance: null")))
+        .isEmpty();
+    assertThat(importCluster("paused: false, " + nodeJson("host: 'db2', maintenance: false")))
         .containsExactly(
             new FieldChange("paused", true, false), new FieldChange("maintenance", true, false));
   }
@@ -40,21 +41,21 @@ class ImportResetsTest {
   void keepsOmittedIntegrationsAndPasswords() throws IOException {
     importCluster(
         "policy: {profile: 'fastest', synchronous_goal: 'node', on_no_standby: 'continue'}, patroni: 'https://{host}:8008', "
-            + routing(", password_reference: 'env:POOL'", ", secret_reference: 'env:TSIG'"));
+            + routingJson(", password_reference: 'env:POOL'", ", secret_reference: 'env:TSIG'"));
 
-    assertThat(importCluster(node("host: 'db2'"))).isEmpty();
-    assertThat(importCluster("policy: {}, " + routing("", ""))).isEmpty();
+    assertThat(importCluster(nodeJson("host: 'db2'"))).isEmpty();
+    assertThat(importCluster("policy: {}, " + routingJson("", ""))).isEmpty();
   }
 
   @Test
-  void marksOmittedFieldsButNotNamedDefaults() throws IOException {
+  void marksOmittedFieldsButNotExplicitDefaults() throws IOException {
     importCluster(
         "tags: ['a'], policy: {max_loss_bytes: 7}, "
-            + node("host: 'db2', replication_host: 'lan2', promotion: 'never', priority: 5"));
+            + nodeJson("host: 'db2', replication_host: 'lan2', promotion: 'never', priority: 5"));
 
-    List<FieldChange> changes = importCluster(node("host: 'db2', priority: 0"));
+    List<FieldChange> changes = importCluster(nodeJson("host: 'db2', priority: 0"));
 
-    assertThat(resets(changes))
+    assertThat(resetFields(changes))
         .containsExactly("policy.max_loss_bytes", "tags", "replication_host", "promotion");
     assertThat(changes)
         .contains(
@@ -64,32 +65,32 @@ class ImportResetsTest {
 
   @Test
   void marksOmittedRegionFields() throws IOException {
-    assertThat(resets(importDocument("{regions: [{code: 'eu-west-1'}]}")))
+    assertThat(resetFields(importDocument("{regions: [{code: 'eu-west-1'}]}")))
         .containsExactly("name", "latitude", "longitude");
   }
 
   @Test
-  void doesNotMarkValuesThatFollowANamedField() throws IOException {
+  void doesNotMarkValuesDerivedFromSubmittedField() throws IOException {
     importCluster("policy: {profile: 'balanced', shutdown_grace_ms: 12345}");
 
     assertThat(
-            resets(
+            resetFields(
                 importCluster(
                     "policy: {profile: 'fastest'}, "
-                        + node("host: 'db9', port: 5433, password: 'new'"))))
+                        + nodeJson("host: 'db9', port: 5433, password: 'new'"))))
         .containsExactly("policy.shutdown_grace_ms");
   }
 
   @Test
   void listsResetsWithinPoolersAndDns() throws IOException {
     importCluster(
-        routing(
+        routingJson(
             ", port: 7000, password_reference: 'env:POOL'",
             ", ttl: 60, replicas: 'ro.example.com', secret_reference: 'env:TSIG'"));
 
-    List<FieldChange> changes = importCluster(routing("", ", secret: 'c2VjcmV0'"));
+    List<FieldChange> changes = importCluster(routingJson("", ", secret: 'c2VjcmV0'"));
 
-    assertThat(resets(changes))
+    assertThat(resetFields(changes))
         .containsExactly(
             "poolers[0].port", "poolers[0].password_reference", "dns.replicas", "dns.ttl");
     assertThat(changes).contains(new FieldChange("dns.ttl", 60, 5, true));
@@ -98,22 +99,24 @@ class ImportResetsTest {
 
   @Test
   void anAddedPoolerResetsNothing() throws IOException {
-    importCluster("poolers: [{%s, port: 7000}]".formatted(POOLER));
+    importCluster("poolers: [{%s, port: 7000}]".formatted(POOLER_FIELDS));
 
-    assertThat(importCluster("poolers: [{%s}, {%s, port: 7000}]".formatted(POOLER, POOLER)))
+    assertThat(
+            importCluster(
+                "poolers: [{%s}, {%s, port: 7000}]".formatted(POOLER_FIELDS, POOLER_FIELDS)))
         .hasSize(1)
         .noneMatch(FieldChange::reset);
   }
 
-  private static String node(String fields) {
-    return "nodes: [{%s, %s}]".formatted(NODE, fields);
+  private static String nodeJson(String fields) {
+    return "nodes: [{%s, %s}]".formatted(NODE_FIELDS, fields);
   }
 
-  private static String routing(String pooler, String dns) {
-    return "poolers: [{%s%s}], dns: {%s%s}".formatted(POOLER, pooler, DNS, dns);
+  private static String routingJson(String pooler, String dnsFields) {
+    return "poolers: [{%s%s}], dns: {%s%s}".formatted(POOLER_FIELDS, pooler, DNS_FIELDS, dnsFields);
   }
 
-  private static List<String> resets(List<FieldChange> changes) {
+  private static List<String> resetFields(List<FieldChange> changes) {
     return changes.stream().filter(FieldChange::reset).map(FieldChange::field).toList();
   }
 

@@ -37,7 +37,7 @@ class InventoryEditPlannerTest {
   }
 
   @Test
-  void importingWhatWasExportedChangesNothing() {
+  void importingAnExportChangesNothing() {
     InventoryForm exported = orders().inventory().toForm();
     assertThat(draft(new InventoryEdit.Import(exported, true)).changes())
         .isNotEmpty()
@@ -45,14 +45,14 @@ class InventoryEditPlannerTest {
   }
 
   @Test
-  void aChangeNamesTheFieldAndBothValues() {
-    InventoryForm moved =
+  void changeListsFieldWithOldAndNewValue() {
+    InventoryForm movedForm =
         new InventoryForm(
             null,
             List.of(
                 new ClusterForm(
                     "orders", null, null, null, List.of(node("n2", "standby", "db9")))));
-    assertThat(draft(new InventoryEdit.Import(moved, false)).changes())
+    assertThat(draft(new InventoryEdit.Import(movedForm, false)).changes())
         .contains(
             new InventoryChange(
                 What.NODE,
@@ -72,11 +72,11 @@ class InventoryEditPlannerTest {
     DeclaredInventory after = draft(new InventoryEdit.CreateCluster(cluster)).after();
     assertThat(after.region("us-east-1"))
         .hasValueSatisfying(it -> assertThat(it.name()).isEqualTo("Northern Virginia"));
-    NodeForm moved = node("n2", "standby", "db2", "us-east-1");
-    assertThat(draft(new InventoryEdit.ReplaceNode("orders", "n2", 7, moved)).after())
+    NodeForm movedNode = node("n2", "standby", "db2", "us-east-1");
+    assertThat(draft(new InventoryEdit.ReplaceNode("orders", "n2", 7, movedNode)).after())
         .satisfies(it -> assertThat(it.region("us-east-1")).isPresent());
-    RegionForm bare = new RegionForm("us-east-1", "Here", null, null, "usa", null);
-    assertThat(draft(new InventoryEdit.CreateRegion(bare)).after().region("us-east-1"))
+    RegionForm noCoordinates = new RegionForm("us-east-1", "Here", null, null, "usa", null);
+    assertThat(draft(new InventoryEdit.CreateRegion(noCoordinates)).after().region("us-east-1"))
         .contains(new DeclaredRegion("us-east-1", "Here", 38.95, -77.45, "usa", List.of()));
   }
 
@@ -119,15 +119,15 @@ class InventoryEditPlannerTest {
 
   @Test
   void importCannotChangePrimary() {
-    NodeForm n2 = node("n2", "primary", "db2");
-    assertThat(ordersAfter(new InventoryEdit.ReplaceNode("orders", "n2", 7, n2)).primary())
+    NodeForm nodeForm = node("n2", "primary", "db2");
+    assertThat(ordersAfter(new InventoryEdit.ReplaceNode("orders", "n2", 7, nodeForm)).primary())
         .map(DeclaredNode::name)
         .contains("n1");
   }
 
   @Test
   void keepsOmittedPassword() {
-    NodeForm silent =
+    NodeForm withoutPassword =
         new NodeForm(
             null,
             "eu-west-1",
@@ -144,60 +144,62 @@ class InventoryEditPlannerTest {
             null,
             null,
             null);
-    DeclaredCluster after = ordersAfter(new InventoryEdit.ReplaceNode("orders", "n2", 7, silent));
-    DeclaredNode n2 = after.node("n2").orElseThrow();
-    assertThat(n2.secret()).isEqualTo(new PasswordSource.Reference("env:PGPASSWORD"));
-    assertThat(n2.maintenance()).isTrue();
+    DeclaredCluster after =
+        ordersAfter(new InventoryEdit.ReplaceNode("orders", "n2", 7, withoutPassword));
+    DeclaredNode updatedNode = after.node("n2").orElseThrow();
+    assertThat(updatedNode.secret()).isEqualTo(new PasswordSource.Reference("env:PGPASSWORD"));
+    assertThat(updatedNode.maintenance()).isTrue();
   }
 
   @Test
   void omitsPasswordFromChanges() {
     InventoryForm secret =
         new InventoryForm(
-            null, List.of(new ClusterForm("orders", null, null, null, List.of(withPassword()))));
+            null,
+            List.of(new ClusterForm("orders", null, null, null, List.of(nodeWithPassword()))));
     assertThat(draft(new InventoryEdit.Import(secret, false)).changes().toString())
         .contains("(a new password)")
         .doesNotContain("hunter2");
   }
 
   @Test
-  void aStoredPasswordIsSentToNoOtherServer() {
-    VersionedInventory known = storing("n2");
+  void storedPasswordIsNotSentToAnotherServer() {
+    VersionedInventory inventory = withStoredPassword("n2");
 
-    assertThat(draft(known, "db2", null).changesAnything()).isFalse();
-    assertThat(draft(known, "db9", "hunter2").changesAnything()).isTrue();
-    assertThatThrownBy(() -> draft(known, "db9", null))
+    assertThat(draft(inventory, "db2", null).changesAnything()).isFalse();
+    assertThat(draft(inventory, "db9", "hunter2").changesAnything()).isTrue();
+    assertThatThrownBy(() -> draft(inventory, "db9", null))
         .isInstanceOf(InvalidInputException.class)
         .hasMessageContaining("password: must be entered again")
         .hasMessageContaining("db2:5432");
   }
 
   /** The inventory where the node's password is stored. */
-  private static VersionedInventory storing(String node) {
-    DeclaredInventory known = orders().inventory();
-    DeclaredCluster cluster = known.cluster("orders").orElseThrow();
-    DeclaredCluster storing =
+  private static VersionedInventory withStoredPassword(String node) {
+    DeclaredInventory inventory = orders().inventory();
+    DeclaredCluster cluster = inventory.cluster("orders").orElseThrow();
+    DeclaredCluster updatedCluster =
         cluster.withNodes(
             cluster.nodes().stream()
                 .map(it -> it.name().equals(node) ? it.withSecret(new PasswordSource.Stored()) : it)
                 .toList());
     return new VersionedInventory(
-        new DeclaredInventory(known.regions(), List.of(storing)),
+        new DeclaredInventory(inventory.regions(), List.of(updatedCluster)),
         orders().regionVersions(),
         orders().clusterVersions());
   }
 
   private static InventoryDraft draft(
-      VersionedInventory known, String host, @Nullable String password) {
+      VersionedInventory inventory, String host, @Nullable String password) {
     return InventoryEditPlanner.draft(
-        new InventoryEdit.ReplaceNode("orders", "n2", 7, n2(host, password)), known);
+        new InventoryEdit.ReplaceNode("orders", "n2", 7, secondNode(host, password)), inventory);
   }
 
-  private static NodeForm withPassword() {
-    return n2("db2", "hunter2");
+  private static NodeForm nodeWithPassword() {
+    return secondNode("db2", "hunter2");
   }
 
-  private static NodeForm n2(String host, @Nullable String password) {
+  private static NodeForm secondNode(String host, @Nullable String password) {
     return new NodeForm(
         "n2",
         "eu-west-1",
@@ -217,7 +219,7 @@ class InventoryEditPlannerTest {
   }
 
   @Test
-  void anOldVersionIsRefused() {
+  void rejectsStaleVersion() {
     assertThatThrownBy(() -> draft(new InventoryEdit.ReplacePolicy("orders", 6, PolicyForm.EMPTY)))
         .isInstanceOf(StaleVersionException.class)
         .hasMessageContaining("you read version 6, but it is now version 7");
@@ -247,9 +249,9 @@ class InventoryEditPlannerTest {
 
   @Test
   void reportsDuplicateNameWithOtherViolations() {
-    RegionForm wrong = new RegionForm("eu-west-1", "Twice", 91.0, 8.0, null, null);
+    RegionForm invalidForm = new RegionForm("eu-west-1", "Twice", 91.0, 8.0, null, null);
 
-    assertThatThrownBy(() -> draft(new InventoryEdit.CreateRegion(wrong)))
+    assertThatThrownBy(() -> draft(new InventoryEdit.CreateRegion(invalidForm)))
         .isInstanceOfSatisfying(
             InvalidInputException.class,
             invalid ->
@@ -265,16 +267,16 @@ class InventoryEditPlannerTest {
   }
 
   @Test
-  void aRegionInUseIsNotDeleted() {
+  void rejectsDeletingRegionInUse() {
     assertThatThrownBy(() -> draft(new InventoryEdit.DeleteRegion("eu-west-1", 3)))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining("used by node orders/n1");
   }
 
   @Test
-  void aRegionThatIsPrunedWhileInUseIsNamed() {
-    InventoryForm others = new InventoryForm(List.of(region("us-east-1")), null);
-    assertThatThrownBy(() -> draft(new InventoryEdit.Import(others, true)))
+  void reportsPrunedRegionThatIsInUse() {
+    InventoryForm otherRegions = new InventoryForm(List.of(region("us-east-1")), null);
+    assertThatThrownBy(() -> draft(new InventoryEdit.Import(otherRegions, true)))
         .isInstanceOf(InvalidInputException.class)
         .hasMessageContaining("region eu-west-1 is still used by node orders/n1");
   }
@@ -324,14 +326,14 @@ class InventoryEditPlannerTest {
             submittedNode -> assertThat(submittedNode.path()).isEqualTo("clusters[0].nodes[1]."));
   }
 
-  private static ClusterForm patroni(@Nullable String where) {
-    return new ClusterForm("orders", null, null, null, where, null);
+  private static ClusterForm formWithPatroni(@Nullable String url) {
+    return new ClusterForm("orders", null, null, null, url, null);
   }
 
-  private static DeclaredCluster with(VersionedInventory known, @Nullable String where) {
+  private static DeclaredCluster importPatroni(VersionedInventory inventory, @Nullable String url) {
     return InventoryEditPlanner.draft(
-            new InventoryEdit.Import(new InventoryForm(null, List.of(patroni(where))), false),
-            known)
+            new InventoryEdit.Import(new InventoryForm(null, List.of(formWithPatroni(url))), false),
+            inventory)
         .after()
         .cluster("orders")
         .orElseThrow();
@@ -342,26 +344,27 @@ class InventoryEditPlannerTest {
   void keepsOmittedPatroniAddress() {
     PatroniApi api = new PatroniApi(true, 8008, "op", null);
     DeclaredCluster stored = orders().inventory().cluster("orders").orElseThrow().withPatroni(api);
-    VersionedInventory known =
+    VersionedInventory inventory =
         new VersionedInventory(
             new DeclaredInventory(orders().inventory().regions(), List.of(stored)),
             Map.of("eu-west-1", 3L),
             Map.of("orders", 7L));
 
     assertThat(stored.toForm().patroni()).isEqualTo("https://op@{host}:8008");
-    assertThat(with(known, null)).isEqualTo(stored);
-    assertThat(with(known, stored.toForm().patroni())).isEqualTo(stored);
-    assertThat(with(known, "").patroni()).isNull();
-    assertThat(with(known, "https://op:new@{host}:8008").patroni()).isEqualTo(api.with("new"));
+    assertThat(importPatroni(inventory, null)).isEqualTo(stored);
+    assertThat(importPatroni(inventory, stored.toForm().patroni())).isEqualTo(stored);
+    assertThat(importPatroni(inventory, "").patroni()).isNull();
+    assertThat(importPatroni(inventory, "https://op:new@{host}:8008").patroni())
+        .isEqualTo(api.with("new"));
   }
 
   /** The password that is stored would go there in plain text. */
   @Test
   void changedPatroniAddressRequiresPassword() {
-    assertThatThrownBy(() -> with(orders(), "http://op@{host}:8008"))
+    assertThatThrownBy(() -> importPatroni(orders(), "http://op@{host}:8008"))
         .isInstanceOf(InvalidInputException.class)
         .hasMessageContaining("must include the user's password");
-    assertThatThrownBy(() -> with(orders(), "https://example.com:8008"))
+    assertThatThrownBy(() -> importPatroni(orders(), "https://example.com:8008"))
         .isInstanceOf(InvalidInputException.class)
         .hasMessageContaining("must have the form https://{host}:8008");
   }
@@ -369,7 +372,7 @@ class InventoryEditPlannerTest {
   /** Nothing would protect the cluster from two that fail it over. */
   @Test
   void rejectsHostThatIsInvalidInPatroniUrl() {
-    InventoryForm odd =
+    InventoryForm invalidForm =
         new InventoryForm(
             null,
             List.of(
@@ -381,7 +384,7 @@ class InventoryEditPlannerTest {
                     "http://{host}:8008",
                     List.of(node("n1", "primary", "db1"), node("n2", "standby", "pg_2")))));
 
-    assertThatThrownBy(() -> draft(new InventoryEdit.Import(odd, false)))
+    assertThatThrownBy(() -> draft(new InventoryEdit.Import(invalidForm, false)))
         .isInstanceOf(InvalidInputException.class)
         .hasMessageContaining(
             "clusters[0].nodes[1].host: The Patroni API cannot be reached at pg_2");
@@ -405,7 +408,7 @@ class InventoryEditPlannerTest {
   }
 
   @Test
-  void aMaintenanceChangesNothingElse() {
+  void maintenanceChangesNothingElse() {
     DeclaredCluster before = orders().inventory().cluster("orders").orElseThrow();
 
     InventoryDraft draft = draft(new InventoryEdit.Maintenance("orders", "n2", true, "why"));

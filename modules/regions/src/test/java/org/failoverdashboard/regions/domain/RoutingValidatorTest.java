@@ -16,9 +16,9 @@ class RoutingValidatorTest {
       String database,
       @Nullable String proxy,
       @Nullable String password,
-      @Nullable Boolean stored) {
+      @Nullable Boolean keepStored) {
     return new PoolerForm(
-        "pool", null, "admin", List.of(database), null, proxy, password, null, stored);
+        "pool", null, "admin", List.of(database), null, proxy, password, null, keepStored);
   }
 
   private static DnsForm dns(String name, @Nullable String secret) {
@@ -29,10 +29,10 @@ class RoutingValidatorTest {
   private static DeclaredRouting read(
       @Nullable List<PoolerForm> poolers, @Nullable DnsForm dns, DeclaredRouting before) {
     ViolationCollector violations = new ViolationCollector("");
-    DeclaredRouting read =
+    DeclaredRouting routing =
         RoutingValidator.read(poolers, dns, before, new FieldValidator(violations, ""));
     violations.throwIfAny();
-    return read;
+    return routing;
   }
 
   private final DeclaredRouting submitted =
@@ -79,14 +79,14 @@ class RoutingValidatorTest {
   void clustersCannotShareADatabaseOrAName() {
     DeclaredCluster cluster =
         new DeclaredCluster("a", Policy.DEFAULT, false, List.of(), null, List.of(), stored, null);
-    List<String> rejected = new ArrayList<>();
+    List<String> rejectedFields = new ArrayList<>();
     RoutingValidator.rejectShared(
         cluster,
         cluster.withClients(
             read(List.of(pooler("other", null, null, null)), null, DeclaredRouting.NONE)),
-        (field, _) -> rejected.add(field));
-    assertThat(rejected).isEmpty();
-    RoutingValidator.rejectShared(cluster, cluster, (field, _) -> rejected.add(field));
-    assertThat(rejected).containsExactly("poolers", "dns");
+        (field, _) -> rejectedFields.add(field));
+    assertThat(rejectedFields).isEmpty();
+    RoutingValidator.rejectShared(cluster, cluster, (field, _) -> rejectedFields.add(field));
+    assertThat(rejectedFields).containsExactly("poolers", "dns");
   }
 }

@@ -20,36 +20,36 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class SuspensionExpiryTest {
-  private static final Instant END = Instant.parse("2026-12-20T18:40:00Z");
+  private static final Instant EXPIRY = Instant.parse("2026-12-20T18:40:00Z");
 
   @Test
   void endsExpiredPauseAndMaintenance() {
-    List<Cluster> clusters = List.of(cluster(END));
+    List<Cluster> clusters = List.of(cluster(EXPIRY));
 
-    assertThat(SuspensionExpiry.of(clusters, END.minusMillis(1))).isEmpty();
-    String why = "the duration set by ann has expired";
-    assertThat(SuspensionExpiry.of(clusters, END))
+    assertThat(SuspensionExpiry.of(clusters, EXPIRY.minusMillis(1))).isEmpty();
+    String reason = "the duration set by ann has expired";
+    assertThat(SuspensionExpiry.of(clusters, EXPIRY))
         .containsExactly(
-            new Pause("orders", false, why), new Maintenance("orders", "eu", false, why));
+            new Pause("orders", false, reason), new Maintenance("orders", "eu", false, reason));
   }
 
   @Test
   void keepsSuspensionWithoutExpiry() {
-    assertThat(SuspensionExpiry.of(List.of(cluster(null)), END)).isEmpty();
+    assertThat(SuspensionExpiry.of(List.of(cluster(null)), EXPIRY)).isEmpty();
   }
 
   @Test
   void descriptionIncludesExpiry() {
-    assertThat(Suspension.describe(said(END)))
+    assertThat(Suspension.describe(suspension(EXPIRY)))
         .isEqualTo(" (ann, until 20 Dec 18:40 UTC: new kernel)");
-    assertThat(Suspension.describe(said(null))).isEqualTo(" (ann: new kernel)");
+    assertThat(Suspension.describe(suspension(null))).isEqualTo(" (ann: new kernel)");
   }
 
-  private static Suspension said(@Nullable Instant until) {
-    return new Suspension(Actor.person("ann"), END.minusSeconds(60), "new kernel", until);
+  private static Suspension suspension(@Nullable Instant expiresAt) {
+    return new Suspension(Actor.person("ann"), EXPIRY.minusSeconds(60), "new kernel", expiresAt);
   }
 
-  private static Cluster cluster(@Nullable Instant until) {
+  private static Cluster cluster(@Nullable Instant expiresAt) {
     HostPort address = new HostPort("eu", 5432);
     Node node =
         new Node(
@@ -61,7 +61,7 @@ class SuspensionExpiryTest {
             Promotion.ALLOWED,
             0,
             true,
-            said(until));
+            suspension(expiresAt));
     return new Cluster(
         new ClusterId(new UUID(0, 1)),
         "orders",
@@ -70,7 +70,7 @@ class SuspensionExpiryTest {
         1,
         node.id(),
         true,
-        said(until),
+        suspension(expiresAt),
         List.of(),
         1);
   }

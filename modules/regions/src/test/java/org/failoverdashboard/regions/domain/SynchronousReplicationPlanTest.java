@@ -13,19 +13,22 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class SynchronousReplicationPlanTest {
-  private static final String ALL = "ANY 1 (\"a\", \"b\", \"c\")";
+  private static final String ALL_NODES_LIST = "ANY 1 (\"a\", \"b\", \"c\")";
 
   private static Server primary(String names, String... standbys) {
-    List<Standby> streaming =
+    List<Standby> streamingStandbys =
         Stream.of(standbys).map(name -> new Standby(name, "10.0.0.2")).toList();
     return new Server(
-        "a", new ServerFacts(false, "77", "a", "15/main", null, null, streaming), names, true);
+        "a",
+        new ServerFacts(false, "77", "a", "15/main", null, null, streamingStandbys),
+        names,
+        true);
   }
 
-  private static Server standby(String node, @Nullable String streamsAs, String names) {
+  private static Server standby(String node, @Nullable String applicationName, String names) {
     return new Server(
         node,
-        new ServerFacts(true, "77", node, "15/main", streamsAs, null, List.of()),
+        new ServerFacts(true, "77", node, "15/main", applicationName, null, List.of()),
         names,
         !node.equals("reports"));
   }
@@ -40,12 +43,13 @@ class SynchronousReplicationPlanTest {
                 standby("c", "c", "any 1 (c, a, \"b\")")),
             false);
 
-    assertThat(plan).isEqualTo(new SynchronousReplicationPlan("a", List.of("b"), ALL, 2));
+    assertThat(plan)
+        .isEqualTo(new SynchronousReplicationPlan("a", List.of("b"), ALL_NODES_LIST, 2));
   }
 
   @Test
   void refusesToReplaceManualListOrFence() {
-    refused(
+    assertRejected(
         "b already has synchronous_standby_names = 'x'",
         primary("", "b", "c"),
         standby("b", "b", "x"),
@@ -64,7 +68,7 @@ class SynchronousReplicationPlanTest {
                         standby("c", "c", "")),
                     false)
                 .names())
-        .isEqualTo(ALL);
+        .isEqualTo(ALL_NODES_LIST);
   }
 
   @Test
@@ -77,7 +81,7 @@ class SynchronousReplicationPlanTest {
 
   @Test
   void rejectsSingleStandby() {
-    refused(
+    assertRejected(
         "Only 1 of the 2 required promotable standbys are streaming from a",
         primary("", "b"),
         standby("b", "b", ""));
@@ -85,18 +89,19 @@ class SynchronousReplicationPlanTest {
 
   @Test
   void explainsRevertWhenTooFewNodesRemain() {
-    refused("--lose-nothing off", primary(ALL, "b"), standby("b", "b", ALL));
+    assertRejected(
+        "--lose-nothing off", primary(ALL_NODES_LIST, "b"), standby("b", "b", ALL_NODES_LIST));
   }
 
   /** Of a commit that it alone holds, nobody that may take over has anything. */
   @Test
   void excludesNonPromotableStandby() {
-    Server reports = standby("reports", "reports", "");
-    refused(
+    Server reportingStandby = standby("reports", "reports", "");
+    assertRejected(
         "Only 1 of the 2 required promotable standbys are streaming from a",
         primary("", "b", "reports"),
         standby("b", "b", ""),
-        reports);
+        reportingStandby);
 
     assertThat(
             SynchronousReplicationPlan.of(
@@ -104,18 +109,18 @@ class SynchronousReplicationPlanTest {
                         primary("", "b", "c", "reports"),
                         standby("b", "b", ""),
                         standby("c", "c", ""),
-                        reports),
+                        reportingStandby),
                     false)
                 .names())
-        .isEqualTo(ALL);
+        .isEqualTo(ALL_NODES_LIST);
   }
 
   @Test
   void rejectsTwoPrimaries() {
-    refused("exactly one primary, but has 2", primary("", "b", "c"), primary("", "b", "c"));
+    assertRejected("exactly one primary, but has 2", primary("", "b", "c"), primary("", "b", "c"));
   }
 
-  private static void refused(String reason, Server... servers) {
+  private static void assertRejected(String reason, Server... servers) {
     assertThatThrownBy(() -> SynchronousReplicationPlan.of(List.of(servers), false))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining(reason);

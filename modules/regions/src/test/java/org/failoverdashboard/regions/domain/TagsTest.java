@@ -19,22 +19,23 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Words by which regions and clusters are filtered: declared, kept, exported, told apart. */
 class TagsTest {
-  private static final List<String> SORTED = List.of("production", "team:payments", "tier-1");
+  private static final List<String> SORTED_TAGS = List.of("production", "team:payments", "tier-1");
 
-  private final VersionedInventory known = tagged(List.of("tier-1", "production", "team:payments"));
+  private final VersionedInventory stored =
+      inventoryWithTags(List.of("tier-1", "production", "team:payments"));
 
-  private static VersionedInventory tagged(List<String> tags) {
-    InventoryForm orders = Inventories.ordersForm();
+  private static VersionedInventory inventoryWithTags(List<String> tags) {
+    InventoryForm ordersForm = Inventories.ordersForm();
     DeclaredInventory inventory =
-        InventoryEditPlanner.draft(new InventoryEdit.Import(orders, false), Inventories.empty())
+        InventoryEditPlanner.draft(new InventoryEdit.Import(ordersForm, false), Inventories.empty())
             .after();
     VersionedInventory untagged =
         new VersionedInventory(inventory, Map.of("eu-west-1", 3L), Map.of("orders", 7L));
-    DeclaredInventory after = InventoryEditPlanner.draft(importing(tags), untagged).after();
+    DeclaredInventory after = InventoryEditPlanner.draft(importWithTags(tags), untagged).after();
     return new VersionedInventory(after, untagged.regionVersions(), untagged.clusterVersions());
   }
 
-  private static InventoryEdit importing(List<String> tags) {
+  private static InventoryEdit importWithTags(List<String> tags) {
     return new InventoryEdit.Import(
         new InventoryForm(
             List.of(new RegionForm("eu-west-1", "Somewhere", 53.3, -6.2, null, tags)),
@@ -42,46 +43,48 @@ class TagsTest {
         false);
   }
 
-  private DeclaredCluster orders(InventoryEdit edit) {
-    return InventoryEditPlanner.draft(edit, known).after().cluster("orders").orElseThrow();
+  private DeclaredCluster ordersAfter(InventoryEdit edit) {
+    return InventoryEditPlanner.draft(edit, stored).after().cluster("orders").orElseThrow();
   }
 
   @Test
-  void standSortedInBoth() {
-    assertThat(known.region("eu-west-1").tags()).isEqualTo(SORTED);
-    assertThat(known.cluster("orders").tags()).isEqualTo(SORTED);
+  void sortsRegionAndClusterTags() {
+    assertThat(stored.region("eu-west-1").tags()).isEqualTo(SORTED_TAGS);
+    assertThat(stored.cluster("orders").tags()).isEqualTo(SORTED_TAGS);
   }
 
   @Test
-  void inAnotherOrderAreTheSame() {
-    assertThat(InventoryEditPlanner.draft(importing(SORTED.reversed()), known).changesAnything())
+  void reorderingTagsIsNoChange() {
+    assertThat(
+            InventoryEditPlanner.draft(importWithTags(SORTED_TAGS.reversed()), stored)
+                .changesAnything())
         .isFalse();
   }
 
   @Test
-  void areExportedAndImportedAgain() {
-    InventoryForm exported = known.inventory().toForm();
+  void tagsSurviveExportAndImport() {
+    InventoryForm exported = stored.inventory().toForm();
     assertThat(
             InventoryEditPlanner.draft(
                     new InventoryEdit.Import(exported, true), Inventories.empty())
                 .after())
-        .isEqualTo(known.inventory());
+        .isEqualTo(stored.inventory());
   }
 
   @Test
-  void areNoneWhereADocumentHasNone() {
-    InventoryEdit untagged = new InventoryEdit.Import(Inventories.ordersForm(), false);
-    assertThat(orders(untagged).tags()).isEmpty();
-    assertThat(InventoryEditPlanner.draft(untagged, known).changes())
+  void importWithoutTagsClearsThem() {
+    InventoryEdit untaggedImport = new InventoryEdit.Import(Inventories.ordersForm(), false);
+    assertThat(ordersAfter(untaggedImport).tags()).isEmpty();
+    assertThat(InventoryEditPlanner.draft(untaggedImport, stored).changes())
         .contains(
             new InventoryChange(
                 InventoryChange.What.REGION,
                 "eu-west-1",
                 InventoryChange.Action.CHANGED,
-                List.of(new FieldChange("tags", SORTED, List.of()))));
+                List.of(new FieldChange("tags", SORTED_TAGS, List.of()))));
   }
 
-  static List<InventoryEdit> editsOfSomethingElse() {
+  static List<InventoryEdit> unrelatedEdits() {
     return List.of(
         new InventoryEdit.ReplacePolicy("orders", 7, PolicyForm.EMPTY),
         new InventoryEdit.Pause("orders", true, "why"),
@@ -92,16 +95,16 @@ class TagsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("editsOfSomethingElse")
-  void stayWhateverElseOfTheClusterIsEdited(InventoryEdit edit) {
-    assertThat(orders(edit).tags()).isEqualTo(SORTED);
+  @MethodSource("unrelatedEdits")
+  void unrelatedClusterEditsKeepTags(InventoryEdit edit) {
+    assertThat(ordersAfter(edit).tags()).isEqualTo(SORTED_TAGS);
   }
 
   @Test
-  void mayBeSixteenOfFortyCharactersEach() {
-    List<String> most =
+  void acceptsSixteenTagsOfFortyCharacters() {
+    List<String> maxTags =
         IntStream.range(10, 26).mapToObj(i -> i + "-_:.abcxyz" + "0".repeat(28)).toList();
-    assertThat(most).allSatisfy(tag -> assertThat(tag).hasSize(40)).hasSize(16);
-    assertThat(orders(importing(most)).tags()).isEqualTo(most);
+    assertThat(maxTags).allSatisfy(tag -> assertThat(tag).hasSize(40)).hasSize(16);
+    assertThat(ordersAfter(importWithTags(maxTags)).tags()).isEqualTo(maxTags);
   }
 }

@@ -14,7 +14,7 @@ import org.failoverdashboard.regions.api.policy.TimingProfile;
 import org.junit.jupiter.api.Test;
 
 class TimingProfileTest {
-  private static Policy read(PolicyForm form, DeclaredInventory stored) {
+  private static Policy readPolicy(PolicyForm form, DeclaredInventory stored) {
     var document = new InventoryForm(null, List.of(new ClusterForm("new", form, null, null, null)));
     return InventoryDocumentValidator.read(document, stored, false, new ViolationCollector(""))
         .clusters()
@@ -22,13 +22,13 @@ class TimingProfileTest {
         .policy();
   }
 
-  private static Policy ofNewCluster(PolicyForm form) {
-    return read(form, orders().inventory());
+  private static Policy policyOfNewCluster(PolicyForm form) {
+    return readPolicy(form, orders().inventory());
   }
 
   @Test
   void newClusterIsBalanced() {
-    assertThat(PolicyField.all(ofNewCluster(PolicyForm.EMPTY)))
+    assertThat(PolicyField.all(policyOfNewCluster(PolicyForm.EMPTY)))
         .containsEntry("profile", "balanced")
         .containsEntry("silence_limit_ms", 3_000L)
         .containsEntry("shutdown_grace_ms", 30_000L)
@@ -41,7 +41,7 @@ class TimingProfileTest {
         PolicyForm.EMPTY
             .with(PolicyField.PROFILE, "fastest")
             .with(PolicyField.SHUTDOWN_GRACE_MS, 7);
-    assertThat(ofNewCluster(form))
+    assertThat(policyOfNewCluster(form))
         .isEqualTo(
             TimingProfile.FASTEST.applyTo(Policy.DEFAULT).with(PolicyField.SHUTDOWN_GRACE_MS, 7));
   }
@@ -49,7 +49,7 @@ class TimingProfileTest {
   @Test
   void changingOnlyTheProfileOfAnExportChangesTheDelays() {
     assertThat(
-            ofNewCluster(
+            policyOfNewCluster(
                 PolicyForm.of(TimingProfile.FASTEST.applyTo(Policy.DEFAULT))
                     .with(PolicyField.PROFILE, "balanced")))
         .isEqualTo(Policy.DEFAULT);
@@ -64,7 +64,7 @@ class TimingProfileTest {
             orders().inventory(),
             false,
             new ViolationCollector(""));
-    assertThat(read(PolicyForm.EMPTY, stored)).isEqualTo(Policy.FASTEST);
+    assertThat(readPolicy(PolicyForm.EMPTY, stored)).isEqualTo(Policy.FASTEST);
   }
 
   @Test

@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class TopologyWalkerTest {
-  private static final HostPort P = new HostPort("10.0.0.1", 5432);
-  private static final HostPort S = new HostPort("10.0.0.2", 5432);
-  private static final HostPort T = new HostPort("10.0.0.3", 5432);
+  private static final HostPort PRIMARY = new HostPort("10.0.0.1", 5432);
+  private static final HostPort STANDBY = new HostPort("10.0.0.2", 5432);
+  private static final HostPort SECOND_STANDBY = new HostPort("10.0.0.3", 5432);
 
   private final Map<HostPort, ServerFacts> servers = new HashMap<>();
 
-  private TopologyWalker.Result from(HostPort seed, Map<String, HostPort> addresses) {
-    return new TopologyWalker(this::ask, addresses).from(seed, facts(seed));
+  private TopologyWalker.Result walkFrom(HostPort seed, Map<String, HostPort> addresses) {
+    return new TopologyWalker(this::queryServer, addresses).from(seed, facts(seed));
   }
 
   private ServerFacts facts(HostPort address) {
@@ -37,71 +37,74 @@ class TopologyWalkerTest {
     return facts;
   }
 
-  private Answer ask(HostPort address) {
+  private Answer queryServer(HostPort address) {
     ServerFacts facts = servers.get(address);
     return facts == null ? new Answer.QueryFailed("refused") : new Answer.Facts(facts);
   }
 
-  private void primary(HostPort at, Standby... standbys) {
-    servers.put(at, new ServerFacts(false, "77", "p", "p", null, null, List.of(standbys)));
+  private void addPrimary(HostPort address, Standby... standbys) {
+    servers.put(address, new ServerFacts(false, "77", "p", "p", null, null, List.of(standbys)));
   }
 
-  private void standby(HostPort at, String name, @Nullable HostPort sender, Standby... standbys) {
-    servers.put(at, new ServerFacts(true, "77", name, "", name, sender, List.of(standbys)));
+  private void addStandby(
+      HostPort address, String name, @Nullable HostPort sender, Standby... standbys) {
+    servers.put(address, new ServerFacts(true, "77", name, "", name, sender, List.of(standbys)));
   }
 
-  private void threeInARow() {
-    primary(P, new Standby("s", "10.0.0.2"));
-    standby(S, "s", P, new Standby("t", "10.0.0.3"));
-    standby(T, "t", S);
+  private void addCascade() {
+    addPrimary(PRIMARY, new Standby("s", "10.0.0.2"));
+    addStandby(STANDBY, "s", PRIMARY, new Standby("t", "10.0.0.3"));
+    addStandby(SECOND_STANDBY, "t", STANDBY);
   }
 
   @Test
   void findsCascadingStandbysFromPrimary() {
-    threeInARow();
-    assertThat(from(P, Map.of()).servers())
+    addCascade();
+    assertThat(walkFrom(PRIMARY, Map.of()).servers())
         .containsExactly(
-            new DiscoveredServer("p", P, P, true),
-            new DiscoveredServer("s", S, null, false),
-            new DiscoveredServer("t", T, null, false));
+            new DiscoveredServer("p", PRIMARY, PRIMARY, true),
+            new DiscoveredServer("s", STANDBY, null, false),
+            new DiscoveredServer("t", SECOND_STANDBY, null, false));
   }
 
   @Test
-  void thePrimaryIsFoundFromTheLastStandby() {
-    threeInARow();
-    assertThat(from(T, Map.of()).servers())
+  void findsPrimaryFromLastStandby() {
+    addCascade();
+    assertThat(walkFrom(SECOND_STANDBY, Map.of()).servers())
         .extracting(DiscoveredServer::name)
         .containsExactlyInAnyOrder("p", "s", "t");
   }
 
   @Test
   void reportsUnreachableStandbyWithRemedy() {
-    primary(P, new Standby("s", "10.0.0.2"));
-    var found = from(P, Map.of());
-    assertThat(found.servers()).hasSize(1);
-    assertThat(found.notes())
+    addPrimary(PRIMARY, new Standby("s", "10.0.0.2"));
+    var result = walkFrom(PRIMARY, Map.of());
+    assertThat(result.servers()).hasSize(1);
+    assertThat(result.notes())
         .containsExactly(
             "Standby s was not found at 10.0.0.2:5432: refused. Specify its address under addresses: 10.0.0.2=HOST:PORT");
   }
 
   @Test
   void prefersAddressOverride() {
-    HostPort elsewhere = new HostPort("db2.example", 6000);
-    primary(P, new Standby("s", "10.0.0.2"));
-    standby(elsewhere, "s", P);
-    assertThat(from(P, Map.of("s", elsewhere)).servers())
-        .contains(new DiscoveredServer("s", elsewhere, null, false));
+    HostPort overrideAddress = new HostPort("db2.example", 6000);
+    addPrimary(PRIMARY, new Standby("s", "10.0.0.2"));
+    addStandby(overrideAddress, "s", PRIMARY);
+    assertThat(walkFrom(PRIMARY, Map.of("s", overrideAddress)).servers())
+        .contains(new DiscoveredServer("s", overrideAddress, null, false));
   }
 
   /** As behind one gateway, where one address was given for a name that both have. */
   @Test
   void reportsStandbysWithSameNameAndAddress() {
     HostPort second = new HostPort("10.0.0.1", 5433);
-    Standby twin = new Standby("15/main", "10.0.0.1");
-    servers.put(P, new ServerFacts(false, "77", "1", "15/main", null, null, List.of(twin, twin)));
-    servers.put(second, new ServerFacts(true, "77", "2", "15/main", null, P, List.of()));
+    Standby duplicate = new Standby("15/main", "10.0.0.1");
+    servers.put(
+        PRIMARY,
+        new ServerFacts(false, "77", "1", "15/main", null, null, List.of(duplicate, duplicate)));
+    servers.put(second, new ServerFacts(true, "77", "2", "15/main", null, PRIMARY, List.of()));
 
-    assertThat(from(P, Map.of("15/main", second)).notes())
+    assertThat(walkFrom(PRIMARY, Map.of("15/main", second)).notes())
         .singleElement()
         .asString()
         .contains("Give each a unique application_name")
@@ -111,19 +114,19 @@ class TopologyWalkerTest {
   @Test
   void overrideForColocatedStandbyDoesNotHidePrimary() {
     HostPort second = new HostPort("10.0.0.1", 5433);
-    primary(P, new Standby("s", "10.0.0.1"), new Standby("t", "10.0.0.2"));
-    standby(second, "s", P);
-    standby(S, "t", P);
+    addPrimary(PRIMARY, new Standby("s", "10.0.0.1"), new Standby("t", "10.0.0.2"));
+    addStandby(second, "s", PRIMARY);
+    addStandby(STANDBY, "t", PRIMARY);
 
-    var found = from(S, Map.of("10.0.0.1", second));
+    var result = walkFrom(STANDBY, Map.of("10.0.0.1", second));
 
-    assertThat(found.notes()).isEmpty();
-    assertThat(found.servers())
+    assertThat(result.notes()).isEmpty();
+    assertThat(result.servers())
         .extracting(DiscoveredServer::name)
         .containsExactlyInAnyOrder("p", "s", "t");
 
-    servers.remove(P);
-    assertThat(from(S, Map.of("10.0.0.1", second)).notes())
+    servers.remove(PRIMARY);
+    assertThat(walkFrom(STANDBY, Map.of("10.0.0.1", second)).notes())
         .contains("No primary was found. Start discovery from the primary's address.")
         .anyMatch(note -> note.contains("not found at 10.0.0.1:5432: refused"));
   }
@@ -131,7 +134,7 @@ class TopologyWalkerTest {
   /** It goes on without a standby that is away, though its address and region were given. */
   @Test
   void reportsOverridesForUnavailableStandby() {
-    primary(P);
+    addPrimary(PRIMARY);
     DiscoveryForm form =
         new DiscoveryForm(
             "billing",
@@ -146,7 +149,7 @@ class TopologyWalkerTest {
             Map.of("10.0.0.2", "10.0.0.2:5433"),
             null);
 
-    var proposal = proposal(form, from(P, Map.of()));
+    var proposal = proposal(form, walkFrom(PRIMARY, Map.of()));
 
     assertThat(proposal.complete()).isFalse();
     assertThat(proposal.notes())
@@ -157,29 +160,29 @@ class TopologyWalkerTest {
 
   @Test
   void reportsServerLimit() {
-    List<Standby> many =
+    List<Standby> standbys =
         IntStream.range(0, 120).mapToObj(i -> new Standby("s" + i, "10.1.0." + i)).toList();
-    primary(P, many.toArray(Standby[]::new));
+    addPrimary(PRIMARY, standbys.toArray(Standby[]::new));
     for (int i = 0; i < 120; i++) {
-      standby(new HostPort("10.1.0." + i, 5432), "s" + i, P);
+      addStandby(new HostPort("10.1.0." + i, 5432), "s" + i, PRIMARY);
     }
 
-    var found = from(P, Map.of());
+    var result = walkFrom(PRIMARY, Map.of());
 
-    assertThat(found.notes())
+    assertThat(result.notes())
         .containsExactly(
             "Discovery stopped after 100 servers, and 21 more may belong to the cluster. Add them as nodes manually.");
-    assertThat(proposal(asked("billing"), found).complete()).isFalse();
+    assertThat(proposal(discoveryForm("billing"), result).complete()).isFalse();
   }
 
   /** As in containers, whose names only they know. */
   @Test
   void internalUpstreamAddressNeedsOverrideOnlyWhenStartingFromStandby() {
-    primary(P, new Standby("s", "10.0.0.2"));
-    standby(S, "s", new HostPort("pg1", 5432));
+    addPrimary(PRIMARY, new Standby("s", "10.0.0.2"));
+    addStandby(STANDBY, "s", new HostPort("pg1", 5432));
 
-    assertThat(from(P, Map.of()).notes()).isEmpty();
-    assertThat(from(S, Map.of("pg1", P)).servers())
+    assertThat(walkFrom(PRIMARY, Map.of()).notes()).isEmpty();
+    assertThat(walkFrom(STANDBY, Map.of("pg1", PRIMARY)).servers())
         .extracting(DiscoveredServer::name)
         .containsExactlyInAnyOrder("s", "p");
   }
@@ -187,7 +190,7 @@ class TopologyWalkerTest {
   @Test
   void generatedNameAvoidsApplicationNames() {
     servers.put(
-        P,
+        PRIMARY,
         new ServerFacts(
             false,
             "77",
@@ -196,16 +199,17 @@ class TopologyWalkerTest {
             null,
             null,
             List.of(new Standby("billing-2", "10.0.0.2"))));
-    servers.put(S, new ServerFacts(true, "77", "2", "15/main", "billing-2", P, List.of()));
+    servers.put(
+        STANDBY, new ServerFacts(true, "77", "2", "15/main", "billing-2", PRIMARY, List.of()));
 
-    assertThat(proposal(asked("billing"), from(S, Map.of())).cluster().nodes())
+    assertThat(proposal(discoveryForm("billing"), walkFrom(STANDBY, Map.of())).cluster().nodes())
         .extracting(NodeForm::name)
         .containsExactly("billing-2", "billing-1");
   }
 
   @Test
   void rejectsRegionForUnknownNode() {
-    primary(P);
+    addPrimary(PRIMARY);
     DiscoveryForm form =
         new DiscoveryForm(
             "billing",
@@ -220,27 +224,27 @@ class TopologyWalkerTest {
             null,
             null);
 
-    assertThatThrownBy(() -> proposal(form, from(P, Map.of())))
+    assertThatThrownBy(() -> proposal(form, walkFrom(PRIMARY, Map.of())))
         .isInstanceOf(InvalidInputException.class)
         .hasMessageContaining("has unknown keys: db2; the nodes are p");
-    assertThat(DiscoveryForms.proposal(form, from(P, Map.of()), false).notes())
+    assertThat(DiscoveryForms.proposal(form, walkFrom(PRIMARY, Map.of()), false).notes())
         .as("to a user who is not shown it, it may be there")
         .contains("regions has unknown keys: db2; the nodes are p");
   }
 
   @Test
   void doesNotMistakePrimaryForStandby() {
-    primary(P, new Standby("s", "10.0.0.1"));
-    var found = from(P, Map.of());
-    assertThat(found.servers()).extracting(DiscoveredServer::name).containsExactly("p");
-    assertThat(found.notes()).singleElement().asString().contains("its primary has that address");
+    addPrimary(PRIMARY, new Standby("s", "10.0.0.1"));
+    var result = walkFrom(PRIMARY, Map.of());
+    assertThat(result.servers()).extracting(DiscoveredServer::name).containsExactly("p");
+    assertThat(result.notes()).singleElement().asString().contains("its primary has that address");
   }
 
   @Test
   void excludesServerOfAnotherCluster() {
-    primary(P, new Standby("s", "10.0.0.2"));
-    servers.put(S, new ServerFacts(true, "99", "s", "", "s", null, List.of()));
-    assertThat(from(P, Map.of()).notes())
+    addPrimary(PRIMARY, new Standby("s", "10.0.0.2"));
+    servers.put(STANDBY, new ServerFacts(true, "99", "s", "", "s", null, List.of()));
+    assertThat(walkFrom(PRIMARY, Map.of()).notes())
         .singleElement()
         .asString()
         .contains("belongs to another cluster");
@@ -248,25 +252,28 @@ class TopologyWalkerTest {
 
   @Test
   void readsReplicationAddressFromStandbys() {
-    HostPort internal = new HostPort("192.168.0.1", 5432);
-    primary(P, new Standby("s", "10.0.0.2"));
-    standby(S, "s", internal);
-    servers.put(internal, facts(P));
-    assertThat(from(P, Map.of()).servers()).contains(new DiscoveredServer("p", P, internal, true));
+    HostPort internalAddress = new HostPort("192.168.0.1", 5432);
+    addPrimary(PRIMARY, new Standby("s", "10.0.0.2"));
+    addStandby(STANDBY, "s", internalAddress);
+    servers.put(internalAddress, facts(PRIMARY));
+    assertThat(walkFrom(PRIMARY, Map.of()).servers())
+        .contains(new DiscoveredServer("p", PRIMARY, internalAddress, true));
   }
 
   /** As pg_createcluster names all servers of a cluster. */
   @Test
   void assignsUniqueNamesToStandbysWithSameName() {
     Standby second = new Standby("15/main", "10.0.0.2");
-    Standby third = new Standby("15/main", "10.0.0.3");
+    Standby thirdStandby = new Standby("15/main", "10.0.0.3");
     servers.put(
-        P, new ServerFacts(false, "77", "1", "15/main", null, null, List.of(second, third)));
-    servers.put(S, new ServerFacts(true, "77", "2", "15/main", null, P, List.of()));
-    servers.put(T, new ServerFacts(true, "77", "3", "15/main", null, P, List.of()));
+        PRIMARY,
+        new ServerFacts(false, "77", "1", "15/main", null, null, List.of(second, thirdStandby)));
+    servers.put(STANDBY, new ServerFacts(true, "77", "2", "15/main", null, PRIMARY, List.of()));
+    servers.put(
+        SECOND_STANDBY, new ServerFacts(true, "77", "3", "15/main", null, PRIMARY, List.of()));
 
-    for (HostPort seed : List.of(P, S)) {
-      var proposal = proposal(asked("billing"), from(seed, Map.of()));
+    for (HostPort seed : List.of(PRIMARY, STANDBY)) {
+      var proposal = proposal(discoveryForm("billing"), walkFrom(seed, Map.of()));
 
       assertThat(proposal.cluster().nodes())
           .extracting(NodeForm::name)
@@ -282,13 +289,13 @@ class TopologyWalkerTest {
   @Test
   void numbersUnnamedServersAndReportsMissingRegions() {
     Standby second = new Standby("walreceiver", "10.0.0.2");
-    servers.put(P, new ServerFacts(false, "77", "1", "", null, null, List.of(second)));
-    servers.put(S, new ServerFacts(true, "77", "2", "", null, P, List.of()));
-    DiscoveryForm nowhere =
+    servers.put(PRIMARY, new ServerFacts(false, "77", "1", "", null, null, List.of(second)));
+    servers.put(STANDBY, new ServerFacts(true, "77", "2", "", null, PRIMARY, List.of()));
+    DiscoveryForm formWithoutRegions =
         new DiscoveryForm(
             "billing", "10.0.0.1", null, null, "u", "p", null, null, null, null, null);
 
-    var proposal = proposal(nowhere, from(P, Map.of()));
+    var proposal = proposal(formWithoutRegions, walkFrom(PRIMARY, Map.of()));
 
     assertThat(proposal.cluster().nodes())
         .extracting(NodeForm::name)
@@ -299,22 +306,27 @@ class TopologyWalkerTest {
   @Test
   void reportsMissingStandbyWithSharedName() {
     Standby second = new Standby("walreceiver", "10.0.0.2");
-    Standby away = new Standby("walreceiver", "10.0.0.3");
-    servers.put(P, new ServerFacts(false, "77", "1", "", null, null, List.of(second, away)));
-    servers.put(S, new ServerFacts(true, "77", "2", "", null, P, List.of()));
+    Standby missingStandby = new Standby("walreceiver", "10.0.0.3");
+    servers.put(
+        PRIMARY,
+        new ServerFacts(false, "77", "1", "", null, null, List.of(second, missingStandby)));
+    servers.put(STANDBY, new ServerFacts(true, "77", "2", "", null, PRIMARY, List.of()));
 
-    assertThat(from(P, Map.of()).notes()).singleElement().asString().contains("10.0.0.3:5432");
+    assertThat(walkFrom(PRIMARY, Map.of()).notes())
+        .singleElement()
+        .asString()
+        .contains("10.0.0.3:5432");
   }
 
   @Test
   void acceptsOverrideByClientAddress() {
-    HostPort elsewhere = new HostPort("db2.example", 6000);
-    primary(P, new Standby("walreceiver", "10.0.0.2"));
-    standby(elsewhere, "walreceiver", P);
+    HostPort overrideAddress = new HostPort("db2.example", 6000);
+    addPrimary(PRIMARY, new Standby("walreceiver", "10.0.0.2"));
+    addStandby(overrideAddress, "walreceiver", PRIMARY);
 
-    var found = from(P, Map.of("10.0.0.2", elsewhere));
+    var result = walkFrom(PRIMARY, Map.of("10.0.0.2", overrideAddress));
 
-    assertThat(proposal(asked("billing"), found).cluster().nodes())
+    assertThat(proposal(discoveryForm("billing"), result).cluster().nodes())
         .extracting(NodeForm::name)
         .containsExactly("p", "db2");
   }
@@ -324,7 +336,7 @@ class TopologyWalkerTest {
   void reportsAmbiguousOrUnusedOverride() {
     HostPort second = new HostPort("10.0.0.2", 5433);
     servers.put(
-        P,
+        PRIMARY,
         new ServerFacts(
             false,
             "77",
@@ -333,13 +345,16 @@ class TopologyWalkerTest {
             null,
             null,
             List.of(new Standby("15/main", "10.0.0.2"), new Standby("15/main", "10.0.0.3"))));
-    servers.put(second, new ServerFacts(true, "77", "2", "15/main", null, P, List.of()));
-    servers.put(T, new ServerFacts(true, "77", "3", "15/main", null, P, List.of()));
+    servers.put(second, new ServerFacts(true, "77", "2", "15/main", null, PRIMARY, List.of()));
+    servers.put(
+        SECOND_STANDBY, new ServerFacts(true, "77", "3", "15/main", null, PRIMARY, List.of()));
 
-    assertThat(from(P, Map.of("10.0.0.2", second)).notes()).isEmpty();
+    assertThat(walkFrom(PRIMARY, Map.of("10.0.0.2", second)).notes()).isEmpty();
     for (String key : List.of("15/main", "billing-2")) {
       var proposal =
-          proposal(asked("billing", Map.of(key, "10.0.0.2:5433")), from(P, Map.of(key, second)));
+          proposal(
+              discoveryForm("billing", Map.of(key, "10.0.0.2:5433")),
+              walkFrom(PRIMARY, Map.of(key, second)));
       assertThat(proposal.complete()).isFalse();
       assertThat(proposal.notes())
           .contains(
@@ -347,8 +362,8 @@ class TopologyWalkerTest {
     }
     assertThat(
             proposal(
-                    asked("billing", Map.of("billing-2", "10.0.0.2:5433")),
-                    from(P, Map.of("10.0.0.2", second)))
+                    discoveryForm("billing", Map.of("billing-2", "10.0.0.2:5433")),
+                    walkFrom(PRIMARY, Map.of("10.0.0.2", second)))
                 .complete())
         .as("where a server was found, whatever it was called")
         .isTrue();
@@ -357,28 +372,30 @@ class TopologyWalkerTest {
   /** Creating the cluster would refuse it. */
   @Test
   void requestsOverrideForIpv6Standby() {
-    HostPort inner = new HostPort("fd00::1", 5432);
-    primary(P, new Standby("s", "fd00::2"));
-    standby(S, "s", inner);
+    HostPort ipv6Address = new HostPort("fd00::1", 5432);
+    addPrimary(PRIMARY, new Standby("s", "fd00::2"));
+    addStandby(STANDBY, "s", ipv6Address);
 
-    assertThat(from(P, Map.of()).notes())
+    assertThat(walkFrom(PRIMARY, Map.of()).notes())
         .singleElement()
         .asString()
         .endsWith("IPv4 address. Specify its address under addresses: fd00::2=HOST:PORT");
-    assertThat(from(P, Map.of("fd00::2", S)).servers())
+    assertThat(walkFrom(PRIMARY, Map.of("fd00::2", STANDBY)).servers())
         .containsExactly(
-            new DiscoveredServer("p", P, null, true), new DiscoveredServer("s", S, null, false));
+            new DiscoveredServer("p", PRIMARY, null, true),
+            new DiscoveredServer("s", STANDBY, null, false));
   }
 
-  private static DiscoveredCluster proposal(DiscoveryForm form, TopologyWalker.Result found) {
-    return DiscoveryForms.proposal(form, found, true);
+  private static DiscoveredCluster proposal(DiscoveryForm form, TopologyWalker.Result result) {
+    return DiscoveryForms.proposal(form, result, true);
   }
 
-  private static DiscoveryForm asked(String cluster) {
-    return asked(cluster, null);
+  private static DiscoveryForm discoveryForm(String cluster) {
+    return discoveryForm(cluster, null);
   }
 
-  private static DiscoveryForm asked(String cluster, @Nullable Map<String, String> addresses) {
+  private static DiscoveryForm discoveryForm(
+      String cluster, @Nullable Map<String, String> addresses) {
     return new DiscoveryForm(
         cluster, "10.0.0.1", null, null, "u", "p", null, "eu", null, addresses, null);
   }

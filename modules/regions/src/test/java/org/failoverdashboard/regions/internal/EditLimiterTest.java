@@ -11,13 +11,13 @@ class EditLimiterTest {
 
   @Test
   void rejectsEditsBeyondTheLimitAndRecoversFromFailures() {
-    assertThatThrownBy(() -> runAtOnce(EditLimiter.MAX_CONCURRENT + 1))
+    assertThatThrownBy(() -> runNestedEdits(EditLimiter.MAX_CONCURRENT + 1))
         .hasMessageContaining("This change was not saved");
 
-    assertThat(runAtOnce(EditLimiter.MAX_CONCURRENT)).isEqualTo("saved");
+    assertThat(runNestedEdits(EditLimiter.MAX_CONCURRENT)).isEqualTo("saved");
   }
 
-  private String runAtOnce(int edits) {
-    return edits == 0 ? "saved" : limiter.run(() -> runAtOnce(edits - 1));
+  private String runNestedEdits(int editCount) {
+    return editCount == 0 ? "saved" : limiter.run(() -> runNestedEdits(editCount - 1));
   }
 }

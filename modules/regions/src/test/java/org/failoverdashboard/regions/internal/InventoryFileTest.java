@@ -125,10 +125,10 @@ class InventoryFileTest {
     InventoryFile file = file(KEY, Optional.empty());
     assertThat(file.read()).isEmpty();
     file.save(inventory());
-    byte[] whole = Files.readAllBytes(directory.resolve("copy"));
+    byte[] content = Files.readAllBytes(directory.resolve("copy"));
 
-    for (int length : List.of(0, 14, whole.length - 1)) {
-      Files.write(directory.resolve("copy"), Arrays.copyOf(whole, length));
+    for (int length : List.of(0, 14, content.length - 1)) {
+      Files.write(directory.resolve("copy"), Arrays.copyOf(content, length));
       assertThat(file.read()).isEmpty();
     }
   }

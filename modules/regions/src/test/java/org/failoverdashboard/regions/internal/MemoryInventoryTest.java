@@ -35,12 +35,12 @@ class MemoryInventoryTest {
 
   private final FakeDatabase database = new FakeDatabase();
   private InventorySnapshot stored = snapshot(5, N1);
-  private @Nullable InventorySnapshot storedInTheMiddle;
-  private boolean down;
-  private int changes;
-  private int readings;
-  private boolean pausesFail;
-  private final List<Cluster> pausedAgain = new ArrayList<>();
+  private @Nullable InventorySnapshot concurrentChange;
+  private boolean databaseDown;
+  private int changeCount;
+  private int readCount;
+  private boolean pauseFails;
+  private final List<Cluster> pausedClusters = new ArrayList<>();
   private final MemoryInventory inventory =
       new MemoryInventory(
           database,
@@ -49,8 +49,8 @@ class MemoryInventoryTest {
               new RotatingSecretCipher(Optional.empty(), Optional.empty(), new SecureRandom()),
               Map.of("PW", "secret")::get,
               new SecretFiles(Optional.empty())),
-          ServerTls.WHERE_OFFERED,
-          () -> changes++);
+          ServerTls.PREFERRED,
+          () -> changeCount++);
 
   private static InventorySnapshot snapshot(long term, NodeId primary) {
     Node node =
@@ -74,24 +74,24 @@ class MemoryInventoryTest {
   @Test
   void controlDatabaseReplacesLocalCopyCompletely() {
     inventory.startFrom(snapshot(9, N2));
-    down = true;
+    databaseDown = true;
     inventory.refresh();
     assertThat(term()).isEqualTo(9);
     assertThat(inventory.isLocalCopy()).isTrue();
-    assertThat(inventory.confirmed()).isEmpty();
+    assertThat(inventory.confirmedSnapshot()).isEmpty();
 
-    down = false;
+    databaseDown = false;
     inventory.refresh();
     inventory.startFrom(snapshot(9, N2));
     assertThat(inventory.isLocalCopy()).isFalse();
-    assertThat(inventory.confirmed()).contains(stored);
+    assertThat(inventory.confirmedSnapshot()).contains(stored);
   }
 
   @Test
   void notifiesListenersWhenUnchangedCopyIsConfirmed() {
     inventory.startFrom(stored);
     inventory.refresh();
-    assertThat(changes).isEqualTo(2);
+    assertThat(changeCount).isEqualTo(2);
   }
 
   private long term() {
@@ -99,68 +99,68 @@ class MemoryInventoryTest {
   }
 
   @Test
-  void tellsOfAChangeOnlyWhenThereIsOne() {
+  void notifiesListenersOnlyOnChange() {
     inventory.refresh();
     inventory.refresh();
-    assertThat(changes).isEqualTo(1);
+    assertThat(changeCount).isEqualTo(1);
   }
 
   @Test
-  void readsOnlyWhatMayHaveChanged() {
+  void reloadsOnlyWhenRevisionChanges() {
     inventory.refresh();
     inventory.refresh();
-    assertThat(readings).isEqualTo(1);
+    assertThat(readCount).isEqualTo(1);
 
     stored = snapshot(6, N2);
     inventory.refresh();
 
-    assertThat(readings).isEqualTo(2);
+    assertThat(readCount).isEqualTo(2);
     assertThat(term()).isEqualTo(6);
   }
 
   @Test
-  void whatChangesWhileItIsReadIsReadOnceMore() {
-    storedInTheMiddle = snapshot(6, N2);
+  void reloadsAfterConcurrentChange() {
+    concurrentChange = snapshot(6, N2);
     inventory.refresh();
     assertThat(term()).isEqualTo(6);
 
     inventory.refresh();
     inventory.refresh();
 
-    assertThat(readings).isEqualTo(2);
-    assertThat(changes).isEqualTo(1);
+    assertThat(readCount).isEqualTo(2);
+    assertThat(changeCount).isEqualTo(1);
   }
 
   @Test
-  void aReadingThatFailedIsMadeAgain() {
-    down = true;
+  void retriesFailedReload() {
+    databaseDown = true;
     inventory.refresh();
 
-    down = false;
+    databaseDown = false;
     inventory.refresh();
 
     assertThat(term()).isEqualTo(5);
   }
 
   @Test
-  void asksNothingBeforeTheTablesAreThere() {
+  void doesNotQueryBeforeMigration() {
     database.migrated = false;
     inventory.refresh();
     assertThat(inventory.clusters()).isEmpty();
   }
 
   @Test
-  void answersFromMemoryWhileTheDatabaseIsGone() {
+  void servesFromMemoryWhileDatabaseIsDown() {
     inventory.refresh();
-    down = true;
+    databaseDown = true;
     inventory.refresh();
     assertThat(inventory.cluster(ORDERS)).isPresent();
     assertThat(inventory.credentials(N1).password()).isEqualTo("secret");
-    assertThat(database.silence).contains("connection refused");
+    assertThat(database.failureMessage).contains("connection refused");
   }
 
   @Test
-  void aTermNeverGoesBack() {
+  void termNeverDecreases() {
     inventory.refresh();
     inventory.published(ORDERS, 6, N2);
     inventory.refresh();
@@ -171,30 +171,30 @@ class MemoryInventoryTest {
   }
 
   @Test
-  void aPauseThatTheDatabaseLostIsMadeAgain() {
+  void restoresPauseLostByDatabase() {
     InventorySnapshot before = stored;
-    stored = with(before, cluster -> paused(cluster, 2));
+    stored = mapClusters(before, cluster -> pausedCopy(cluster, 2));
     inventory.refresh();
 
     stored = before;
-    pausesFail = true;
+    pauseFails = true;
     inventory.refresh();
     assertThat(inventory.cluster("orders").orElseThrow().paused()).isTrue();
-    assertThat(database.silence).as("it answers").isNull();
+    assertThat(database.failureMessage).as("it answers").isNull();
 
-    pausesFail = false;
+    pauseFails = false;
     inventory.refresh();
-    assertThat(pausedAgain).extracting(Cluster::version).containsExactly(2L);
+    assertThat(pausedClusters).extracting(Cluster::version).containsExactly(2L);
     assertThat(inventory.cluster("orders").orElseThrow().paused()).isTrue();
     inventory.refresh();
-    assertThat(pausedAgain).hasSize(1);
+    assertThat(pausedClusters).hasSize(1);
   }
 
   @Test
-  void aClusterWhosePolicyWentBackIsPaused() {
+  void pausesClusterWhosePolicyChangeWasLost() {
     InventorySnapshot before = stored;
-    Policy watching = Policy.DEFAULT.with(PolicyField.AUTOMATIC_FAILOVER, false);
-    stored = with(before, cluster -> versioned(cluster.with(watching), 2));
+    Policy monitorOnlyPolicy = Policy.DEFAULT.with(PolicyField.AUTOMATIC_FAILOVER, false);
+    stored = mapClusters(before, cluster -> withVersion(cluster.with(monitorOnlyPolicy), 2));
     inventory.refresh();
 
     stored = before;
@@ -204,66 +204,70 @@ class MemoryInventoryTest {
   }
 
   @Test
-  void whatIsOnlyToFindAClusterByMayBeLost() {
+  void doesNotPauseWhenOnlyMetadataChangeWasLost() {
     InventorySnapshot before = stored;
-    stored = with(before, cluster -> versioned(cluster, 2));
+    stored = mapClusters(before, cluster -> withVersion(cluster, 2));
     inventory.refresh();
 
     stored = before;
     inventory.refresh();
 
-    assertThat(pausedAgain).isEmpty();
+    assertThat(pausedClusters).isEmpty();
     assertThat(inventory.cluster("orders").orElseThrow().version()).isEqualTo(1);
   }
 
-  private static InventorySnapshot with(InventorySnapshot all, UnaryOperator<Cluster> change) {
+  private static InventorySnapshot mapClusters(
+      InventorySnapshot snapshot, UnaryOperator<Cluster> change) {
     return new InventorySnapshot(
-        all.regions(), all.clusters().stream().map(change).toList(), all.access(), all.patroni());
+        snapshot.regions(),
+        snapshot.clusters().stream().map(change).toList(),
+        snapshot.access(),
+        snapshot.patroni());
   }
 
-  private static Cluster paused(Cluster it, long version) {
+  private static Cluster pausedCopy(Cluster it, long version) {
     return new Cluster(
         it.id(), it.name(), it.policy(), it.nodes(), it.term(), it.primary(), true, version);
   }
 
-  private static Cluster versioned(Cluster it, long version) {
+  private static Cluster withVersion(Cluster it, long version) {
     return new Cluster(
         it.id(), it.name(), it.policy(), it.nodes(), it.term(), it.primary(), false, version);
   }
 
   @Test
-  void aReferenceThatLeadsNowhereIsSaidWithoutAnyPassword() {
+  void unresolvableCredentialsThrowMissingSecret() {
     assertThatThrownBy(() -> inventory.credentials(N2)).isInstanceOf(MissingSecretException.class);
   }
 
   private final class Stored implements MemoryInventory.Source {
     @Override
     public String revision() {
-      String revision = answered().toString();
-      if (storedInTheMiddle != null) {
-        stored = storedInTheMiddle;
-        storedInTheMiddle = null;
+      String revision = storedOrFail().toString();
+      if (concurrentChange != null) {
+        stored = concurrentChange;
+        concurrentChange = null;
       }
       return revision;
     }
 
     @Override
     public InventorySnapshot read() {
-      readings++;
-      return answered();
+      readCount++;
+      return storedOrFail();
     }
 
     @Override
-    public void pause(List<Cluster> known) {
-      if (pausesFail) {
+    public void pause(List<Cluster> clusters) {
+      if (pauseFails) {
         throw new IllegalStateException("cannot execute UPDATE in a read-only transaction");
       }
-      pausedAgain.addAll(known);
-      stored = with(stored, cluster -> paused(cluster, cluster.version() + 1));
+      pausedClusters.addAll(clusters);
+      stored = mapClusters(stored, cluster -> pausedCopy(cluster, cluster.version() + 1));
     }
 
-    private InventorySnapshot answered() {
-      if (down) {
+    private InventorySnapshot storedOrFail() {
+      if (databaseDown) {
         throw new IllegalStateException("connection refused");
       }
       return stored;
@@ -272,7 +276,7 @@ class MemoryInventoryTest {
 
   private static final class FakeDatabase implements ControlDatabase {
     private boolean migrated = true;
-    private @Nullable String silence;
+    private @Nullable String failureMessage;
 
     @Override
     public Status status() {
@@ -281,12 +285,12 @@ class MemoryInventoryTest {
 
     @Override
     public void reportAvailable() {
-      silence = null;
+      failureMessage = null;
     }
 
     @Override
     public void reportUnavailable(String reason) {
-      silence = reason;
+      failureMessage = reason;
     }
   }
 }

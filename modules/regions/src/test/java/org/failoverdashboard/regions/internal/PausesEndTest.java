@@ -27,7 +27,7 @@ class PausesEndTest {
   private final StoredInventoryEditor editor = new StoredInventoryEditor();
 
   @Test
-  void whatWasEndedHereIsToldAfterwardsThoughOneIsSilent() {
+  void notifiesAllExpiredPausesDespiteListenerFailure() {
     editor.cache = new QueryCache(new SystemTime());
     editor.store =
         new InventoryStore() {
@@ -45,23 +45,24 @@ class PausesEndTest {
     editor.inventory =
         fake(
             Inventory.class,
-            (_, method, given) ->
+            (_, method, arguments) ->
                 method.getName().equals("cluster")
-                    ? Optional.of(cluster((String) given[0]))
+                    ? Optional.of(cluster((String) arguments[0]))
                     : null);
-    editor.pausing = fake(Event.class, (_, _, given) -> told((PauseRequested) given[0]));
+    editor.pauseEvents =
+        fake(Event.class, (_, _, arguments) -> recordPause((PauseRequested) arguments[0]));
 
     editor.endExpiredSuspensions();
 
     assertThat(log).containsExactly("ended", "silent paused=false", "other paused=false");
   }
 
-  private Object told(PauseRequested ordered) {
-    log.add(ordered.cluster().name() + " paused=" + ordered.paused());
-    if (ordered.cluster().name().equals("silent")) {
+  private Object recordPause(PauseRequested request) {
+    log.add(request.cluster().name() + " paused=" + request.paused());
+    if (request.cluster().name().equals("silent")) {
       throw new InventoryConflictException("", "no response");
     }
-    return ordered;
+    return request;
   }
 
   private static Cluster cluster(String name) {
@@ -70,7 +71,7 @@ class PausesEndTest {
   }
 
   @SuppressWarnings("unchecked") // an event of any type is fired in the same way
-  private static <T> T fake(Class<?> type, InvocationHandler answers) {
-    return (T) Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, answers);
+  private static <T> T fake(Class<?> type, InvocationHandler handler) {
+    return (T) Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler);
   }
 }

@@ -18,15 +18,15 @@ class QueryCacheTest {
 
   private final PassingTime time = new PassingTime();
   private final QueryCache cache = new QueryCache(time);
-  private int reads;
+  private int readCount;
 
   @Test
-  void readsOnceForAllWhoAskWithinTheTimeToLiveAndCountsThem() {
-    assertThat(ask()).isEqualTo("read 1");
-    time.pass(QueryCache.TIME_TO_LIVE.minusMillis(1));
-    assertThat(ask()).isEqualTo("read 1");
-    time.pass(Duration.ofMillis(1));
-    assertThat(ask()).isEqualTo("read 2");
+  void loadsOnceWithinTimeToLiveAndCountsRequests() {
+    assertThat(queryRegions()).isEqualTo("read 1");
+    time.advance(QueryCache.TIME_TO_LIVE.minusMillis(1));
+    assertThat(queryRegions()).isEqualTo("read 1");
+    time.advance(Duration.ofMillis(1));
+    assertThat(queryRegions()).isEqualTo("read 2");
 
     assertThat(cache.hits()).isEqualTo(1);
     assertThat(cache.misses()).isEqualTo(2);
@@ -34,76 +34,78 @@ class QueryCacheTest {
   }
 
   @Test
-  void whileOneReadsAgainTheOthersAreAnsweredWithWhatIsKnown() {
-    ask();
-    time.pass(QueryCache.TIME_TO_LIVE);
+  void servesStaleValueDuringRenewal() {
+    queryRegions();
+    time.advance(QueryCache.TIME_TO_LIVE);
 
-    String renewed =
+    String renewedValue =
         cache.get(
             REGIONS,
             () -> {
-              assertThat(ask()).isEqualTo("read 1");
+              assertThat(queryRegions()).isEqualTo("read 1");
               return "renewed";
             });
 
-    assertThat(renewed).isEqualTo("renewed");
-    assertThat(ask()).isEqualTo("renewed");
-    assertThat(reads).isEqualTo(1);
+    assertThat(renewedValue).isEqualTo("renewed");
+    assertThat(queryRegions()).isEqualTo("renewed");
+    assertThat(readCount).isEqualTo(1);
   }
 
   @Test
-  void whatCannotBeReadAgainIsNoAnswerAfterTwiceTheTimeToLive() {
-    ask();
-    time.pass(QueryCache.TIME_TO_LIVE);
-    assertThatThrownBy(this::fail).hasMessage("gone");
-    assertThatThrownBy(this::fail).as("the next one tries again").hasMessage("gone");
+  void dropsUnrenewableValueAfterTwiceTheTimeToLive() {
+    queryRegions();
+    time.advance(QueryCache.TIME_TO_LIVE);
+    assertThatThrownBy(this::queryWithFailingLoader).hasMessage("gone");
+    assertThatThrownBy(this::queryWithFailingLoader)
+        .as("the next one tries again")
+        .hasMessage("gone");
 
-    time.pass(QueryCache.TIME_TO_LIVE);
+    time.advance(QueryCache.TIME_TO_LIVE);
 
-    assertThat(ask()).isEqualTo("read 2");
+    assertThat(queryRegions()).isEqualTo("read 2");
   }
 
   @Test
-  void whoAsksAfterAWriteReadsWhatWasWritten() {
-    ask();
+  void reloadsAfterWrite() {
+    queryRegions();
 
     cache.invalidate();
 
-    assertThat(ask()).isEqualTo("read 2");
+    assertThat(queryRegions()).isEqualTo("read 2");
   }
 
   @Test
-  void whatWasBeingReadDuringAWriteAnswersNobodyAfterIt() throws Exception {
-    CountDownLatch reading = new CountDownLatch(1);
-    CountDownLatch written = new CountDownLatch(1);
-    CompletableFuture<String> early =
+  void discardsValueLoadedDuringWrite() throws Exception {
+    CountDownLatch loadStarted = new CountDownLatch(1);
+    CountDownLatch writeDone = new CountDownLatch(1);
+    CompletableFuture<String> earlyRead =
         CompletableFuture.supplyAsync(() ->
             cache.get(
                 REGIONS,
                 () -> {
-                  reading.countDown();
-                  await(written);
+                  loadStarted.countDown();
+                  await(writeDone);
                   return "old";
                 }));
-    reading.await();
+    loadStarted.await();
 
     cache.invalidate();
-    assertThat(ask()).isEqualTo("read 1");
-    written.countDown();
+    assertThat(queryRegions()).isEqualTo("read 1");
+    writeDone.countDown();
 
-    assertThat(early.get()).isEqualTo("old");
-    assertThat(ask()).isEqualTo("read 1");
+    assertThat(earlyRead.get()).isEqualTo("old");
+    assertThat(queryRegions()).isEqualTo("read 1");
   }
 
   @Test
-  void aReadThatFailsIsNoAnswer() {
-    assertThatThrownBy(this::fail).hasMessage("gone");
+  void doesNotCacheFailedLoad() {
+    assertThatThrownBy(this::queryWithFailingLoader).hasMessage("gone");
 
-    assertThat(ask()).isEqualTo("read 1");
+    assertThat(queryRegions()).isEqualTo("read 1");
   }
 
   @Test
-  void holdsOnlySoManyAnswers() {
+  void limitsNumberOfEntries() {
     for (int i = 0; i < 1_000; i++) {
       cache.get(new Query<String>("query " + i), () -> "answer");
     }
@@ -111,7 +113,7 @@ class QueryCacheTest {
     assertThat(cache.entries()).isLessThanOrEqualTo(64);
   }
 
-  private String fail() {
+  private String queryWithFailingLoader() {
     return cache.get(
         REGIONS,
         () -> {
@@ -119,8 +121,8 @@ class QueryCacheTest {
         });
   }
 
-  private String ask() {
-    return cache.get(REGIONS, () -> "read " + ++reads);
+  private String queryRegions() {
+    return cache.get(REGIONS, () -> "read " + ++readCount);
   }
 
   private static void await(CountDownLatch latch) {
@@ -134,7 +136,7 @@ class QueryCacheTest {
   private static final class PassingTime implements Time {
     private long nanos;
 
-    void pass(Duration duration) {
+    void advance(Duration duration) {
       nanos += duration.toNanos();
     }
 
@@ -150,7 +152,7 @@ class QueryCacheTest {
 
     @Override
     public void sleep(Duration duration) {
-      pass(duration);
+      advance(duration);
     }
   }
 }

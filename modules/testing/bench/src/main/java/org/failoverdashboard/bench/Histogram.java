@@ -1,18 +1,16 @@
 package org.failoverdashboard.bench;
 
-/**
- * A latency histogram with 0.1 ms resolution, capped at {@value #LONGEST_MS} ms. Not thread-safe.
- */
+/** A latency histogram with 0.1 ms resolution, capped at {@value #MAX_MS} ms. Not thread-safe. */
 public final class Histogram {
-  private static final int LONGEST_MS = 30_000;
-  private static final int PER_MS = 10;
-  private static final int MICROS = 1_000 / PER_MS;
+  private static final int MAX_MS = 30_000;
+  private static final int BUCKETS_PER_MS = 10;
+  private static final int MICROS_PER_BUCKET = 1_000 / BUCKETS_PER_MS;
 
-  private final int[] counts = new int[LONGEST_MS * PER_MS + 1];
+  private final int[] counts = new int[MAX_MS * BUCKETS_PER_MS + 1];
   private long total;
 
   public void record(long micros) {
-    counts[(int) Math.clamp(micros / MICROS, 0, counts.length - 1)]++;
+    counts[(int) Math.clamp(micros / MICROS_PER_BUCKET, 0, counts.length - 1)]++;
     total++;
   }
 
@@ -32,14 +30,14 @@ public final class Histogram {
    *
    * @return NaN when there is none
    */
-  public double ms(double share) {
-    long wanted = Math.max(1, (long) Math.ceil(share * total));
-    long seen = 0;
+  public double ms(double quantile) {
+    long rank = Math.max(1, (long) Math.ceil(quantile * total));
+    long cumulative = 0;
     for (int i = 0; i < counts.length; i++) {
-      seen += counts[i];
-      if (seen >= wanted) {
+      cumulative += counts[i];
+      if (cumulative >= rank) {
         // A time lies somewhere in its tenth: the end of it is said.
-        return (i + 1.0) / PER_MS;
+        return (i + 1.0) / BUCKETS_PER_MS;
       }
     }
     return Double.NaN;

@@ -17,48 +17,49 @@ import org.junit.jupiter.api.Test;
 /** Checks the links and settings in the documentation. */
 class DocumentsTest {
   static final Path ROOT = Path.of("../../..");
-  private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```(\\w*)\n(.*?)^ *```");
-  private static final Pattern LINK =
+  private static final Pattern CODE_BLOCK_PATTERN =
+      Pattern.compile("(?ms)^ *```(\\w*)\n(.*?)^ *```");
+  private static final Pattern LINK_PATTERN =
       Pattern.compile("]\\((?!https?:)([^)#\\s]*)(?:#([^)\\s]+))?\\)");
-  private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
+  private static final Pattern HEADING_PATTERN = Pattern.compile("(?m)^#+ (.*)$");
 
   /** In the environment, or in Liberty's server.xml. */
-  private static final Pattern GIVEN =
+  private static final Pattern SETTING_PATTERN =
       Pattern.compile("(FAILOVER_[A-Z_]+)=|<variable name=\"(failover\\.[a-z.-]+)\"");
 
-  private static final Pattern LIBERTYS =
+  private static final Pattern LIBERTY_INCLUDE_PATTERN =
       Pattern.compile("<include location=\"\\$\\{server\\.config\\.dir}/([^\"]*)\"");
 
   @Test
   void everyLinkResolves() throws IOException {
-    List<String> lost = new ArrayList<>();
-    int links = 0;
+    List<String> brokenLinks = new ArrayList<>();
+    int linkCount = 0;
     for (Path page : pages()) {
-      String text = BLOCK.matcher(Files.readString(page)).replaceAll("");
-      for (MatchResult link : LINK.matcher(text).results().toList()) {
-        links++;
+      String text = CODE_BLOCK_PATTERN.matcher(Files.readString(page)).replaceAll("");
+      for (MatchResult link : LINK_PATTERN.matcher(text).results().toList()) {
+        linkCount++;
         Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
         if (!Files.exists(target) || !hasHeading(target, link.group(2))) {
-          lost.add(page + ": " + link.group());
+          brokenLinks.add(page + ": " + link.group());
         }
       }
     }
 
-    assertThat(lost).isEmpty();
-    assertThat(links).isGreaterThan(100);
+    assertThat(brokenLinks).isEmpty();
+    assertThat(linkCount).isGreaterThan(100);
   }
 
   private static boolean hasHeading(Path page, @Nullable String anchor) throws IOException {
     return anchor == null
-        || HEADING
-            .matcher(BLOCK.matcher(Files.readString(page)).replaceAll(""))
+        || HEADING_PATTERN
+            .matcher(CODE_BLOCK_PATTERN.matcher(Files.readString(page)).replaceAll(""))
             .results()
-            .map(heading -> anchor(heading.group(1)))
+            .map(heading -> toAnchor(heading.group(1)))
             .anyMatch(anchor::equals);
   }
 
   /** As GitHub makes it of a heading. */
-  private static String anchor(String heading) {
+  private static String toAnchor(String heading) {
     return heading
         .replaceAll("\\[([^]]*)]\\([^)]*\\)", "$1")
         .strip()
@@ -69,27 +70,28 @@ class DocumentsTest {
 
   @Test
   void everySettingInAnExampleIsDocumented() throws IOException {
-    String known = Files.readString(ROOT.resolve("docs/reference/configuration.md"));
-    List<String> unknown = new ArrayList<>();
+    String referenceText = Files.readString(ROOT.resolve("docs/reference/configuration.md"));
+    List<String> undocumented = new ArrayList<>();
     int settings = 0;
     for (Path page : pages()) {
-      for (MatchResult given : GIVEN.matcher(Files.readString(page)).results().toList()) {
+      for (MatchResult given : SETTING_PATTERN.matcher(Files.readString(page)).results().toList()) {
         settings++;
         String setting =
             given.group(1) == null
                 ? given.group(2).toUpperCase(Locale.ROOT).replaceAll("[.-]", "_")
                 : given.group(1);
-        if (!known.contains("`" + setting + "`")
-            && !known.contains("`" + setting.replaceFirst("_FILE$", "") + "`")) {
-          unknown.add(page + ": " + given.group());
+        if (!referenceText.contains("`" + setting + "`")
+            && !referenceText.contains("`" + setting.replaceFirst("_FILE$", "") + "`")) {
+          undocumented.add(page + ": " + given.group());
         }
       }
-      for (MatchResult file : LIBERTYS.matcher(Files.readString(page)).results().toList()) {
+      for (MatchResult file :
+          LIBERTY_INCLUDE_PATTERN.matcher(Files.readString(page)).results().toList()) {
         assertThat(ROOT.resolve(file.group(1))).exists();
       }
     }
 
-    assertThat(unknown).isEmpty();
+    assertThat(undocumented).isEmpty();
     assertThat(settings).isGreaterThan(20);
   }
 

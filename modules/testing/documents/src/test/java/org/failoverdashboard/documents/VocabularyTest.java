@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Keeps nonstandard terms out of the manual and the page templates. Identifiers are exempt. */
 class VocabularyTest {
   /** The glossary in docs/concepts/overview.md has the terms to use instead. */
-  private static final Pattern NONSTANDARD =
+  private static final Pattern NONSTANDARD_TERM_PATTERN =
       Pattern.compile(
           """
           (?ix) (?<![\\w-]) (
@@ -36,7 +36,7 @@ class VocabularyTest {
   void manualUsesStandardTerms() throws IOException {
     assertThat(DocumentsTest.pages())
         .hasSizeGreaterThan(20)
-        .allSatisfy(page -> assertThat(inMarkdown(Files.readString(page))).isEmpty());
+        .allSatisfy(page -> assertThat(findTermsInMarkdown(Files.readString(page))).isEmpty());
   }
 
   @Test
@@ -44,25 +44,25 @@ class VocabularyTest {
     try (Stream<Path> files = Files.walk(DocumentsTest.ROOT.resolve("webapp/src/main/webapp"))) {
       assertThat(files.filter(file -> file.toString().endsWith(".xhtml")))
           .hasSizeGreaterThan(20)
-          .allSatisfy(page -> assertThat(inTemplate(Files.readString(page))).isEmpty());
+          .allSatisfy(page -> assertThat(findTermsInTemplate(Files.readString(page))).isEmpty());
     }
   }
 
   @Test
   void findsTermsInVisibleTextButNotInCode() {
-    assertThat(inMarkdown("Nobody reads `observer` or [this](people.md).\n```\ncut\n```"))
+    assertThat(findTermsInMarkdown("Nobody reads `observer` or [this](people.md).\n```\ncut\n```"))
         .containsExactly("Nobody");
     assertThat(
-            inTemplate(
+            findTermsInTemplate(
                 "<a class=\"home\" title=\"Rights\">#{person.name} #{x ? 'is away' : ''} told</a>"))
         .containsExactlyInAnyOrder("Rights", "away", "told");
   }
 
-  private static List<String> inMarkdown(String page) {
-    return terms(page.replaceAll("(?s)```.*?```|`[^`]*`|]\\([^)]*\\)", " "));
+  private static List<String> findTermsInMarkdown(String page) {
+    return findNonstandardTerms(page.replaceAll("(?s)```.*?```|`[^`]*`|]\\([^)]*\\)", " "));
   }
 
-  private static List<String> inTemplate(String page) {
+  private static List<String> findTermsInTemplate(String page) {
     // Of an expression, only string literals with several words count as text.
     String markup =
         Pattern.compile("#\\{[^}]*}")
@@ -79,12 +79,12 @@ class VocabularyTest {
         VISIBLE_ATTRIBUTE
             .matcher(markup)
             .results()
-            .map(found -> found.group(1))
+            .map(match -> match.group(1))
             .collect(Collectors.joining(" "));
-    return terms(markup.replaceAll("<[^>]*>", " ") + " " + attributes);
+    return findNonstandardTerms(markup.replaceAll("<[^>]*>", " ") + " " + attributes);
   }
 
-  private static List<String> terms(String text) {
-    return NONSTANDARD.matcher(text).results().map(MatchResult::group).toList();
+  private static List<String> findNonstandardTerms(String text) {
+    return NONSTANDARD_TERM_PATTERN.matcher(text).results().map(MatchResult::group).toList();
   }
 }

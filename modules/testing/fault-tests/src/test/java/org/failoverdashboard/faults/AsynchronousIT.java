@@ -20,97 +20,98 @@ import org.junit.jupiter.api.Test;
 @Tag("fault")
 class AsynchronousIT {
   @Test
-  void scenario1_aKilledPrimaryIsReplacedOnlyWherePolicyAllowsSomeLoss(FaultLab lab) {
-    LabNode old = lab.primary();
-    lab.policy(Policies.with(Policies.quick(), "max_loss_bytes", 16_000_000));
+  void scenario1_failsOverOnlyWhenPolicyAllowsDataLoss(FaultLab lab) {
+    LabNode oldPrimary = lab.primary();
+    lab.policy(Policies.withFields(Policies.withShortDelays(), "max_loss_bytes", 16_000_000));
 
-    old.server().killHost();
+    oldPrimary.server().killHost();
 
-    LabNode fresh = lab.awaitFailoverFrom(old);
+    LabNode newPrimary = lab.awaitFailoverFrom(oldPrimary);
     lab.awaitWrite();
-    assertThat(lab.told("incident.promoted"))
+    assertThat(lab.emittedEvents("incident.promoted"))
         .singleElement()
         .satisfies(emittedEvent -> assertThat(emittedEvent.payload()).contains("at risk: "));
-    assertThat(fresh.isPrimary()).isTrue();
+    assertThat(newPrimary.isPrimary()).isTrue();
   }
 
   /** Its archive died with the primary, and the command that asks it does not return. */
   @Test
   @Tag("long")
-  void scenario1_whoeverWaitsForAnArchiveIsPassedOver(FaultLab lab) throws IOException {
-    LabNode old = lab.primary();
+  void scenario1_skipsStandbyWaitingForArchive(FaultLab lab) throws IOException {
+    LabNode oldPrimary = lab.primary();
     LabNode preferred = lab.standbys().getFirst();
     LabNode other = lab.standbys().getLast();
     List<String> regions = List.of(preferred.region());
     lab.policy(
-        Policies.with(Policies.quick(), "max_loss_bytes", 16_000_000, "region_order", regions));
-    Path hangs = Files.createFile(preferred.server().dataDirectory().resolve("hangs"));
+        Policies.withFields(
+            Policies.withShortDelays(), "max_loss_bytes", 16_000_000, "region_order", regions));
+    Path hangMarker = Files.createFile(preferred.server().dataDirectory().resolve("hangs"));
     lab.execute(
         preferred,
         "alter system set restore_command = 'while test -e hangs; do sleep 0.1; done; false'",
         "select pg_reload_conf()");
     try {
-      old.server().killHost();
+      oldPrimary.server().killHost();
 
-      assertThat(lab.awaitFailoverFrom(old)).isEqualTo(other);
+      assertThat(lab.awaitFailoverFrom(oldPrimary)).isEqualTo(other);
       lab.awaitWrite();
     } finally {
-      Files.delete(hangs);
+      Files.delete(hangMarker);
       lab.execute(preferred, "alter system reset restore_command", "select pg_reload_conf()");
     }
   }
 
   @Test
   @Tag("long")
-  void scenario2_aFrozenPrimaryIsNotReplacedWithoutTheOwnersLeave(FaultLab lab) {
+  void scenario2_keepsFrozenPrimaryUnlessPolicyAllowsFailover(FaultLab lab) {
     LabNode primary = lab.primary();
 
     lab.pause(primary);
 
-    lab.await("an operator is asked", () -> !lab.told("incident.blocked").isEmpty());
-    lab.nothingHappensFor(Duration.ofSeconds(2));
+    lab.await("an operator is asked", () -> !lab.emittedEvents("incident.blocked").isEmpty());
+    lab.assertNoFailoverFor(Duration.ofSeconds(2));
     lab.resume(primary);
     lab.awaitWrite();
     lab.assertPrimary(primary);
   }
 
   @Test
-  void scenario2_aFrozenPrimaryReplacedWithTheOwnersLeaveIsFencedWhenItWakes(FaultLab lab) {
-    LabNode old = lab.primary();
+  void scenario2_fencesReplacedFrozenPrimaryOnResume(FaultLab lab) {
+    LabNode oldPrimary = lab.primary();
     lab.policy(
-        Policies.with(
-            Policies.quick(),
+        Policies.withFields(
+            Policies.withShortDelays(),
             "max_loss_bytes",
             16_000_000,
             "on_silence_without_quorum",
             "fail_over"));
-    lab.pause(old);
-    LabNode fresh = lab.awaitFailoverFrom(old);
+    lab.pause(oldPrimary);
+    LabNode newPrimary = lab.awaitFailoverFrom(oldPrimary);
     lab.awaitWrite();
 
-    lab.resume(old);
+    lab.resume(oldPrimary);
 
-    lab.await("it is fenced", () -> !lab.told("cluster.stray_primary_fenced").isEmpty());
-    long fenced = lab.time.nanoTime();
-    lab.pauseShortly(Duration.ofSeconds(2));
-    assertThat(lab.splitBrainDetector.since(old, fenced))
+    lab.await("it is fenced", () -> !lab.emittedEvents("cluster.stray_primary_fenced").isEmpty());
+    long fencedAt = lab.time.nanoTime();
+    lab.sleep(Duration.ofSeconds(2));
+    assertThat(lab.splitBrainDetector.writesSince(oldPrimary, fencedAt))
         .as("acknowledged after the fence")
         .isEmpty();
-    lab.assertPrimary(fresh);
+    lab.assertPrimary(newPrimary);
   }
 
   @Test
   @Tag("long")
-  void scenario5_aPrimaryCutOffWithItsLocalClientsIsLeftToAnOperator(FaultLab lab) {
+  void scenario5_isolatedPrimaryRequiresManualFailover(FaultLab lab) {
     LabNode primary = lab.primary();
 
-    lab.observersTo(primary, LinkFault.SILENT);
-    lab.replicationFrom(primary, LinkFault.SILENT);
+    lab.setInstanceLinkFault(primary, LinkFault.SILENT);
+    lab.setReplicationFault(primary, LinkFault.SILENT);
 
-    lab.await("an operator is asked", () -> !lab.told("incident.blocked").isEmpty());
-    long asked = lab.time.nanoTime();
-    lab.nothingHappensFor(Duration.ofSeconds(2));
-    assertThat(lab.splitBrainDetector.since(primary, asked))
+    lab.await("an operator is asked", () -> !lab.emittedEvents("incident.blocked").isEmpty());
+    long requestedAt = lab.time.nanoTime();
+    lab.assertNoFailoverFor(Duration.ofSeconds(2));
+    assertThat(lab.splitBrainDetector.writesSince(primary, requestedAt))
         .as("served its local clients")
         .isNotEmpty();
     lab.assertPrimary(primary);

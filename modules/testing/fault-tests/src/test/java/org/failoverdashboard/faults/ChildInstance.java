@@ -15,19 +15,19 @@ final class ChildInstance implements AutoCloseable {
   private final String name;
   private final ChildProcess process;
   private final Path log;
-  private final Runnable network;
+  private final Runnable closeNetwork;
 
-  private ChildInstance(String name, ChildProcess process, Path log, Runnable network) {
+  private ChildInstance(String name, ChildProcess process, Path log, Runnable closeNetwork) {
     this.name = name;
     this.process = process;
     this.log = log;
-    this.network = network;
+    this.closeNetwork = closeNetwork;
   }
 
   /**
-   * @param network ends that over which the settings lead, with the observer
+   * @param closeNetwork ends that over which the settings lead, with the observer
    */
-  static ChildInstance start(LabInstanceSettings settings, Runnable network, Path directory) {
+  static ChildInstance start(LabInstanceSettings settings, Runnable closeNetwork, Path directory) {
     Path file = directory.resolve("observer-" + settings.name() + ".properties");
     settings.write(file);
     List<String> command =
@@ -52,7 +52,7 @@ final class ChildInstance implements AutoCloseable {
               Path.of("").toAbsolutePath(),
               log),
           log,
-          network);
+          closeNetwork);
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
@@ -78,14 +78,14 @@ final class ChildInstance implements AutoCloseable {
 
   /** Whether it has seen enough of the lab's cluster to replace its primary. */
   boolean isReady() {
-    return lines().contains(InstanceProcess.READY);
+    return logLines().contains(InstanceProcess.READY_LINE);
   }
 
-  List<EmittedEvent> told() {
-    return lines().stream().filter(EmittedEvent::isLine).map(EmittedEvent::parse).toList();
+  List<EmittedEvent> emittedEvents() {
+    return logLines().stream().filter(EmittedEvent::isEventLine).map(EmittedEvent::parse).toList();
   }
 
-  private List<String> lines() {
+  private List<String> logLines() {
     try {
       return Files.readAllLines(log);
     } catch (IOException failure) {
@@ -96,6 +96,6 @@ final class ChildInstance implements AutoCloseable {
   @Override
   public void close() {
     kill();
-    network.run();
+    closeNetwork.run();
   }
 }

@@ -51,28 +51,28 @@ import org.junit.jupiter.api.Timeout;
 @Tag("slow")
 @Tag("fault")
 class ClientRoutingIT extends DedicatedLab {
-  private static final String PRIMARY = "orders.db.test";
-  private static final String REPLICAS = "orders-ro.db.test";
+  private static final String PRIMARY_HOSTNAME = "orders.db.test";
+  private static final String REPLICAS_HOSTNAME = "orders-ro.db.test";
 
   private LabPgBouncer first;
   private LabPgBouncer second;
 
   @Override
   FaultLab.Plan plan() {
-    return FaultLab.plan().observers("heir");
+    return FaultLab.plan().instances("heir");
   }
 
   @BeforeEach
   void startPoolers() throws IOException {
     first = new LabPgBouncer(lab.directory, lab.cluster, LabNode::replicationAddress);
     second = new LabPgBouncer(lab.directory, lab.cluster, LabNode::replicationAddress);
-    declare(Map.of("poolers", List.of(first.form(true), second.form(true))));
+    declareRouting(Map.of("poolers", List.of(first.form(true), second.form(true))));
     awaitRoutedTo(lab.primary());
   }
 
   @AfterEach
   void stopPoolers() {
-    declare(Map.of());
+    declareRouting(Map.of());
     try {
       lab.await("the controllers have stopped", () -> poolers().isEmpty());
     } finally {
@@ -83,23 +83,23 @@ class ClientRoutingIT extends DedicatedLab {
 
   @Test
   void switchoverKeepsClientsOrIsRefused() throws Exception {
-    LabNode old = lab.primary();
+    LabNode oldPrimary = lab.primary();
     LabNode target = lab.standbys().getFirst();
     try (Connection blocker = first.connect();
         Connection client = second.connect()) {
       blocker.setAutoCommit(false);
       String pid = Sql.one(blocker, "select pg_backend_pid()", row -> row.getString(1));
       assertRefused(target, "did not drain within 3 s because of backend PID " + pid);
-      assertWritesOn(client, old);
+      assertWritesOn(client, oldPrimary);
       blocker.setAutoCommit(true);
 
-      Path moved = Files.move(first.file(target.name()), first.file("moved"));
+      Path movedFile = Files.move(first.file(target.name()), first.file("moved"));
       assertRefused(target, target.name() + ".ini");
-      assertWritesOn(blocker, old);
-      Files.move(moved, first.file(target.name()));
+      assertWritesOn(blocker, oldPrimary);
+      Files.move(movedFile, first.file(target.name()));
 
       // A switchover must not end an operator's pause.
-      assertWritesOn(client, old);
+      assertWritesOn(client, oldPrimary);
       new SqlClient(second::console).execute("PAUSE \"app-db\"");
       assertRefused(target, "app-db is paused");
       new SqlClient(second::console).execute("RESUME \"app-db\"");
@@ -114,11 +114,11 @@ class ClientRoutingIT extends DedicatedLab {
 
     // As after a restart of PgBouncer.
     new SqlClient(first::console)
-        .execute("SET conffile = '" + first.file(old.name()) + "'", "RELOAD");
+        .execute("SET conffile = '" + first.file(oldPrimary.name()) + "'", "RELOAD");
     lab.await(
         "the route is corrected",
         () ->
-            lab.told("cluster.clients_routed").stream()
+            lab.emittedEvents("cluster.clients_routed").stream()
                 .anyMatch(it -> it.reason().contains("was routed to")));
     try (Connection client = first.connect()) {
       assertWritesOn(client, target);
@@ -128,12 +128,12 @@ class ClientRoutingIT extends DedicatedLab {
   @Test
   void switchoverIgnoresTransactionsInOtherPausedDatabases() throws Exception {
     LabNode target = lab.standbys().getFirst();
-    try (Connection unrelated = first.connectToUndeclared();
+    try (Connection unrelatedClient = first.connectToUndeclared();
         Connection console = first.console();
         Connection client = first.connect()) {
       assertWritesOn(client, lab.primary());
-      unrelated.setAutoCommit(false);
-      Sql.execute(unrelated, "select 1");
+      unrelatedClient.setAutoCommit(false);
+      Sql.execute(unrelatedClient, "select 1");
       console.setNetworkTimeout(Runnable::run, 200);
       assertThatThrownBy(() -> Sql.execute(console, "PAUSE undeclared"))
           .hasCauseInstanceOf(SocketTimeoutException.class);
@@ -160,7 +160,7 @@ class ClientRoutingIT extends DedicatedLab {
       lab.await(
           "the pooler is rerouted",
           () ->
-              lab.told("cluster.clients_routed").stream()
+              lab.emittedEvents("cluster.clients_routed").stream()
                   .anyMatch(it -> it.reason().contains("was left paused and leads to")));
       assertThat(query).isNotDone();
       new SqlClient(first::console).execute("RESUME");
@@ -170,14 +170,14 @@ class ClientRoutingIT extends DedicatedLab {
 
   @Test
   void poolersDnsAndDriversFollowFailover() throws Exception {
-    LabNode old = lab.primary();
+    LabNode oldPrimary = lab.primary();
     Map<String, String> addresses = new HashMap<>();
     lab.cluster
         .nodes()
         .forEach(node -> addresses.put(node.name(), "127.0.1." + (addresses.size() + 1)));
     try (Knot knot = new Knot(lab.directory);
-        Connection stale = first.connect()) {
-      declare(
+        Connection staleConnection = first.connect()) {
+      declareRouting(
           Map.of(
               "poolers",
               List.of(first.form(true), second.form(true)),
@@ -186,8 +186,8 @@ class ClientRoutingIT extends DedicatedLab {
                   "127.0.0.1",
                   knot.port,
                   "db.test",
-                  PRIMARY,
-                  REPLICAS,
+                  PRIMARY_HOSTNAME,
+                  REPLICAS_HOSTNAME,
                   null,
                   "failover",
                   null,
@@ -195,55 +195,60 @@ class ClientRoutingIT extends DedicatedLab {
                   null,
                   null,
                   true)));
-      lab.await("the names are created", () -> knot.resolve(REPLICAS).size() == 2);
-      assertThat(knot.resolve(PRIMARY)).containsExactly(addresses.get(old.name()));
+      lab.await("the names are created", () -> knot.resolve(REPLICAS_HOSTNAME).size() == 2);
+      assertThat(knot.resolve(PRIMARY_HOSTNAME)).containsExactly(addresses.get(oldPrimary.name()));
       Dns dns =
           new Dns(
               new HostPort("127.0.0.1", knot.port),
               "db.test",
-              PRIMARY,
-              REPLICAS,
+              PRIMARY_HOSTNAME,
+              REPLICAS_HOSTNAME,
               5,
               "failover",
               "hmac-sha256",
               addresses);
-      DnsZone staleInstance = new DnsZone(dns, Knot.SECRET);
-      DnsZone.Content before = staleInstance.read();
+      DnsZone staleZone = new DnsZone(dns, Knot.SECRET);
+      DnsZone.Content before = staleZone.read();
       DnsZone.Marker marker = Objects.requireNonNull(before.marker());
-      staleInstance.testUpdate(marker, before.addresses());
+      staleZone.testUpdate(marker, before.addresses());
       assertThatThrownBy(() -> new DnsZone(dns, "d3Jvbmc=").read()).hasMessageContaining("BADSIG");
 
-      old.server().killHost();
-      lab.await("a new primary is published", () -> !lab.told("incident.published").isEmpty());
-      long published = lab.time.nanoTime();
+      oldPrimary.server().killHost();
+      lab.await(
+          "a new primary is published", () -> !lab.emittedEvents("incident.published").isEmpty());
+      long publishedAt = lab.time.nanoTime();
       LabNode next = lab.primary();
       lab.await(
-          "the name follows", () -> knot.resolve(PRIMARY).contains(addresses.get(next.name())));
+          "the name follows",
+          () -> knot.resolve(PRIMARY_HOSTNAME).contains(addresses.get(next.name())));
       System.out.printf(
-          "DNS followed %d ms after publication%n", (lab.time.nanoTime() - published) / 1_000_000);
+          "DNS followed %d ms after publication%n",
+          (lab.time.nanoTime() - publishedAt) / 1_000_000);
 
-      assertThatThrownBy(() -> staleInstance.replace(marker, marker, before.addresses()))
+      assertThatThrownBy(() -> staleZone.replace(marker, marker, before.addresses()))
           .hasMessageContaining("NXRRSET");
-      assertThat(knot.resolve(PRIMARY)).containsExactly(addresses.get(next.name()));
+      assertThat(knot.resolve(PRIMARY_HOSTNAME)).containsExactly(addresses.get(next.name()));
       LabNode standby =
-          lab.standbys().stream().filter(it -> !it.equals(old)).findFirst().orElseThrow();
+          lab.standbys().stream().filter(it -> !it.equals(oldPrimary)).findFirst().orElseThrow();
       lab.await(
           "the replicas follow",
           () ->
-              knot.resolve(REPLICAS).equals(Collections.singleton(addresses.get(standby.name()))));
+              knot.resolve(REPLICAS_HOSTNAME)
+                  .equals(Collections.singleton(addresses.get(standby.name()))));
       awaitRoutedTo(next);
-      assertThatThrownBy(() -> Sql.execute(stale, "select 1")).isInstanceOf(SQLException.class);
+      assertThatThrownBy(() -> Sql.execute(staleConnection, "select 1"))
+          .isInstanceOf(SQLException.class);
       try (Connection client = first.connect()) {
         assertWritesOn(client, next);
       }
 
-      old.server().start();
+      oldPrimary.server().start();
       lab.await(
           "the former primary is fenced",
           () ->
               instance().view(FaultLab.CLUSTER).nodes().stream()
                   .anyMatch(it -> it.state() == NodeState.FENCED));
-      assertDriversSkip(old, next);
+      assertDriversSkip(oldPrimary, next);
     }
   }
 
@@ -251,29 +256,30 @@ class ClientRoutingIT extends DedicatedLab {
   @Test
   @Tag("long")
   void nextLeaderResumesPoolersOfKilledLeader() throws Exception {
-    LabNode old = lab.primary();
-    try (Connection one = first.connect();
-        Connection two = second.connect();
-        LeaderHandoverFixture handover = LeaderHandoverFixture.at(lab, Moment.PROMOTE)) {
-      lab.pauseShortly(LocalLeaseState.TTL);
+    LabNode oldPrimary = lab.primary();
+    try (Connection firstClient = first.connect();
+        Connection secondClient = second.connect();
+        LeaderHandoverFixture handover =
+            LeaderHandoverFixture.startWithBreakpoint(lab, Moment.PROMOTE)) {
+      lab.sleep(LocalLeaseState.TTL);
       switchOver(lab.standbys().getFirst());
-      handover.dieWithoutHeir();
-      long killed = lab.time.nanoTime();
+      handover.killWithoutHandover();
+      long killedAt = lab.time.nanoTime();
       lab.await("both are paused", () -> poolers().stream().allMatch(PoolerStatus::paused));
-      instance().standsAside(false);
-      assertWritesOn(one, old);
-      assertWritesOn(two, old);
+      instance().setLeadershipDisabled(false);
+      assertWritesOn(firstClient, oldPrimary);
+      assertWritesOn(secondClient, oldPrimary);
       System.out.printf(
-          "Poolers resumed %d ms after the kill%n", (lab.time.nanoTime() - killed) / 1_000_000);
+          "Poolers resumed %d ms after the kill%n", (lab.time.nanoTime() - killedAt) / 1_000_000);
     }
   }
 
-  private void assertDriversSkip(LabNode fenced, LabNode primary) throws Exception {
+  private void assertDriversSkip(LabNode fencedNode, LabNode primary) throws Exception {
     Cluster cluster = instance().cluster(FaultLab.CLUSTER);
     Cluster fencedFirst =
         cluster.with(
             cluster.nodes().stream()
-                .sorted(Comparator.comparing(it -> !it.name().equals(fenced.name())))
+                .sorted(Comparator.comparing(it -> !it.name().equals(fencedNode.name())))
                 .toList());
     Credentials login = lab.cluster.writer();
     List<String> settings =
@@ -281,18 +287,19 @@ class ClientRoutingIT extends DedicatedLab {
             .map(
                 it -> it.text().replace("USER", login.user()).replace("DATABASE", login.database()))
             .toList();
-    assertThat(portByLibpq(settings.getFirst())).isEqualTo(port(primary));
+    assertThat(queryPortWithLibpq(settings.getFirst())).isEqualTo(port(primary));
     lab.await(
         "target_session_attrs=primary reaches the fenced node",
         () ->
-            portByLibpq(settings.getFirst().replace("read-write", "primary")).equals(port(fenced)));
+            queryPortWithLibpq(settings.getFirst().replace("read-write", "primary"))
+                .equals(port(fencedNode)));
     try (Connection jdbc =
         DriverManager.getConnection(settings.get(1), login.user(), login.password())) {
       assertWritesOn(jdbc, primary);
     }
   }
 
-  private String portByLibpq(String uri) {
+  private String queryPortWithLibpq(String uri) {
     ProcessBuilder psql =
         new ProcessBuilder("psql", "-XAtwc", "show port", uri)
             .redirectError(ProcessBuilder.Redirect.DISCARD);
@@ -305,9 +312,9 @@ class ClientRoutingIT extends DedicatedLab {
   }
 
   private static void assertWritesOn(Connection client, LabNode node) throws SQLException {
-    String reached =
+    String connectedPort =
         Sql.one(client, "select current_setting('port'), lo_create(0)", row -> row.getString(1));
-    assertThat(reached).isEqualTo(port(node));
+    assertThat(connectedPort).isEqualTo(port(node));
   }
 
   private static String port(LabNode node) {
@@ -321,12 +328,15 @@ class ClientRoutingIT extends DedicatedLab {
     assertThat(operation(id).state()).isEqualTo(Operation.State.REFUSED);
     lab.await(
         "every own pause has ended",
-        () -> lab.room.texts("select pooler from pooler_route where paused <> '{}'").isEmpty());
+        () ->
+            lab.controlDatabase
+                .queryTexts("select pooler from pooler_route where paused <> '{}'")
+                .isEmpty());
   }
 
   private UUID switchOver(LabNode target) {
     return instance()
-        .ordering()
+        .operationService()
         .submit(
             new OperationService.Request(
                 FaultLab.CLUSTER, Operation.Kind.SWITCHOVER, target.name(), List.of(), "test"),
@@ -335,7 +345,7 @@ class ClientRoutingIT extends DedicatedLab {
   }
 
   private Operation operation(UUID id) {
-    return instance().ordering().operation(id).orElseThrow();
+    return instance().operationService().operation(id).orElseThrow();
   }
 
   private void awaitRoutedTo(LabNode node) {
@@ -353,13 +363,13 @@ class ClientRoutingIT extends DedicatedLab {
   }
 
   private LabInstance instance() {
-    return lab.seats().getFirst().observer();
+    return lab.instances().getFirst().instance();
   }
 
-  private void declare(Map<String, Object> routing) {
-    lab.room.execute(
+  private void declareRouting(Map<String, Object> routing) {
+    lab.controlDatabase.execute(
         "update cluster set client_routing = ?::jsonb, version = version + 1",
         new JsonMapper().valueToTree(routing).toString());
-    lab.refresh();
+    lab.refreshInventory();
   }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 @Tag("fault")
 final class CloudNativePgApiServerIT {
-  private static final Path DEPLOYMENT = Path.of("../../deployment").toAbsolutePath();
+  private static final Path DEPLOYMENT_DIRECTORY = Path.of("../../deployment").toAbsolutePath();
 
   @TempDir private Path directory;
 
@@ -34,10 +34,14 @@ final class CloudNativePgApiServerIT {
     assertTrue(
         run("type -P etcd kube-apiserver kubectl helm | wc -l").equals("4"),
         "Kubernetes is not installed (docs/development/testing.md)");
-    String port = port();
+    String port = allocatePort();
     Process controlPlane =
         new ProcessBuilder(
-                "bash", DEPLOYMENT + "/src/test/bash/control-plane.sh", port(), port(), port)
+                "bash",
+                DEPLOYMENT_DIRECTORY + "/src/test/bash/control-plane.sh",
+                allocatePort(),
+                allocatePort(),
+                port)
             .directory(directory.toFile())
             .redirectErrorStream(true)
             .start();
@@ -47,32 +51,33 @@ final class CloudNativePgApiServerIT {
       CloudNativePgFixture east = new CloudNativePgFixture(directory);
       assertThat(east.status().silence()).contains("403", "clusters/status");
 
-      grant(false, "--subresource status");
-      ReplicaTopology stale = east.topology();
-      assertThat(stale.blocker()).contains("403", "cannot patch");
-      assertThat(east.topology().version()).as("after dry runs").isEqualTo(stale.version());
+      grantPermissions(false, "--subresource status");
+      ReplicaTopology staleTopology = east.topology();
+      assertThat(staleTopology.blocker()).contains("403", "cannot patch");
+      assertThat(east.topology().version()).as("after dry runs").isEqualTo(staleTopology.version());
       assertThat(east.switchOver(east.status()).words()).endsWith("was requested");
-      assertThat(get(".status.targetPrimary")).isEqualTo("east-2");
+      assertThat(readJsonPath(".status.targetPrimary")).isEqualTo("east-2");
 
-      grant(true, "");
-      assertThat(east.patch(stale.demotion("west")).words()).contains("409");
+      grantPermissions(true, "");
+      assertThat(east.patch(staleTopology.demotion("west")).words()).contains("409");
       assertThat(
               east.patch(
                       east.topology()
                           .promotion(new ReplicaTopology.DemotionToken("e30=", "1", 1, Lsn.ZERO)))
                   .done())
           .isTrue();
-      assertThat(get(".spec.replica.promotionToken")).isEqualTo("e30=");
+      assertThat(readJsonPath(".spec.replica.promotionToken")).isEqualTo("e30=");
       assertThat(east.patch(east.topology().demotion("west")).done()).isTrue();
-      assertThat(get(".spec.replica")).isEqualTo("{\"primary\":\"west\",\"source\":\"west\"}");
+      assertThat(readJsonPath(".spec.replica"))
+          .isEqualTo("{\"primary\":\"west\",\"source\":\"west\"}");
       assertThat(east.patch(Map.of("spec", Map.of("replica", Map.of("token", "x")))).words())
           .contains("422");
 
-      Map<String, @Nullable Object> rollback = east.topology().promotion(null);
+      Map<String, @Nullable Object> rollbackPatch = east.topology().promotion(null);
       for (ProcessHandle server : controlPlane.children().toList()) {
         run("kill -STOP " + server.pid());
       }
-      assertThat(east.patch(rollback))
+      assertThat(east.patch(rollbackPatch))
           .isEqualTo(
               new ManagerResponse(false, true, "the Kubernetes API did not respond within 5 s"));
     } finally {
@@ -102,7 +107,7 @@ final class CloudNativePgApiServerIT {
             .formatted(port));
   }
 
-  private void grant(boolean replicaClusters, String subresource) throws IOException {
+  private void grantPermissions(boolean replicaClusters, String subresource) throws IOException {
     run(
         """
         helm template failover '%s/kubernetes/failover-dashboard' -n default --kube-version 1.34 \
@@ -111,14 +116,14 @@ final class CloudNativePgApiServerIT {
         until kubectl -n databases auth can-i patch clusters.postgresql.cnpg.io %s \
           --as system:serviceaccount:default:failover-primaries; do sleep 0.2; done
         """
-            .formatted(DEPLOYMENT, replicaClusters, subresource));
+            .formatted(DEPLOYMENT_DIRECTORY, replicaClusters, subresource));
   }
 
-  private String get(String path) throws IOException {
+  private String readJsonPath(String path) throws IOException {
     return run("kubectl -n databases get -f east.json -o jsonpath='{" + path + "}'");
   }
 
-  private static String port() {
+  private static String allocatePort() {
     return Integer.toString(PortAllocator.shared().next());
   }
 

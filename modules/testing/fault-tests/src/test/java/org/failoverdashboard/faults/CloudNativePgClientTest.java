@@ -82,7 +82,7 @@ final class CloudNativePgClientTest {
 
   @Test
   @Tag("slow")
-  void timeoutLeavesTheResultOpenAndIsNotRetried() throws InterruptedException {
+  void timeoutHasUnknownResultAndIsNotRetried() throws InterruptedException {
     kubernetes.respondsToPatches = false;
     assertThat(east.switchOver(east.status()))
         .isEqualTo(ManagerResponse.inProgress("the Kubernetes API did not respond within 5 s"));
@@ -91,13 +91,13 @@ final class CloudNativePgClientTest {
 
   @Test
   void reportsMissingPermissionsInAdvance() throws InterruptedException {
-    ManagerStatus checked = east.status();
+    ManagerStatus checkedStatus = east.status();
     kubernetes.forbidden.add("east");
     assertThat(east.topology().blocker()).contains("403");
     assertThat(east.status().denial()).as("a switchover within the cluster").isNull();
     kubernetes.forbidden.add("east/status");
     assertThat(east.status().silence()).contains("403", "Role");
-    assertThat(east.switchOver(checked).begun()).isFalse();
+    assertThat(east.switchOver(checkedStatus).begun()).isFalse();
   }
 
   @Test

@@ -41,7 +41,7 @@ final class CloudNativePgFixture {
           1);
   private final CloudNativePgClient client;
 
-  CloudNativePgFixture(Path connections) {
+  CloudNativePgFixture(Path connectionsPath) {
     client =
         new CloudNativePgClient(
             new FixedInventory(cluster) {
@@ -50,7 +50,7 @@ final class CloudNativePgFixture {
                 return CloudNativePgRef.parse("local/databases/east");
               }
             },
-            Optional.of(connections.toString()),
+            Optional.of(connectionsPath.toString()),
             new SystemTime());
   }
 
@@ -63,8 +63,8 @@ final class CloudNativePgFixture {
     return Objects.requireNonNull(status.topology(), status.silence());
   }
 
-  ManagerResponse switchOver(ManagerStatus checked) throws InterruptedException {
-    return client.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, checked, standby);
+  ManagerResponse switchOver(ManagerStatus checkedStatus) throws InterruptedException {
+    return client.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, checkedStatus, standby);
   }
 
   ManagerResponse patch(Map<String, @Nullable Object> patch) throws InterruptedException {

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("fault")
 final class CloudNativePgIT {
   private static final Actor ANN = Actor.person("ann");
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   @TempDir private Path directory;
   private final SystemTime time = new SystemTime();
@@ -44,36 +44,38 @@ final class CloudNativePgIT {
     try (StandInKubernetes kubernetes = new StandInKubernetes(directory);
         StandInOperator operator = new StandInOperator(directory, kubernetes);
         LabControlDatabase control = new LabControlDatabase(directory.resolve("control"));
-        LabInstance instance = instance(control, operator)) {
+        LabInstance instance = startInstance(control, operator)) {
       operator.start();
-      operator.sql("east-1").execute("create table written as select 1");
+      operator.sqlClient("east-1").execute("create table written as select 1");
       instance.start();
 
       awaitPossible(instance, request("east", "east-2"));
       assertThat(kubernetes.patches).isEmpty();
-      UUID scheduled =
+      UUID scheduleId =
           instance
               .scheduler()
               .schedule(
                   new SwitchoverScheduler.Request(
-                      "east", "east-2", time.now().plusSeconds(600), LIMIT, "a new kernel"),
+                      "east", "east-2", time.now().plusSeconds(600), TIMEOUT, "a new kernel"),
                   ANN,
                   Set.of("ann"),
                   null);
-      control.execute("update appointment set begins_at = now() where id = ?", scheduled);
+      control.execute("update appointment set begins_at = now() where id = ?", scheduleId);
       Eventually.holds(
           "the scheduled switchover ends",
-          LIMIT,
-          () -> !control.texts("select id from operation where ended_at is not null").isEmpty());
-      assertThat(control.text("select ended_as || ' ' || rule || ' ' || outcome from operation"))
+          TIMEOUT,
+          () ->
+              !control.queryTexts("select id from operation where ended_at is not null").isEmpty());
+      assertThat(
+              control.queryText("select ended_as || ' ' || rule || ' ' || outcome from operation"))
           .startsWith("COMPLETED cloudnativepg CloudNativePG");
-      assertThat(control.published("east")).isEqualTo("east-2");
-      operator.sql("east-2").execute("insert into written values (2)");
+      assertThat(control.publishedPrimary("east")).isEqualTo("east-2");
+      operator.sqlClient("east-2").execute("insert into written values (2)");
 
       awaitPossible(instance, request("east", "east-1"));
-      UUID move =
+      UUID moveId =
           instance
-              .moving()
+              .moveService()
               .begin(
                   new RegionMoveService.Request(
                       RegionMove.Kind.EVACUATE, "east-2", false, "a storm", false),
@@ -82,9 +84,11 @@ final class CloudNativePgIT {
                   null);
       Eventually.holds(
           "the evacuation ends",
-          LIMIT,
-          () -> instance.moving().move(move).orElseThrow().state() == RegionMove.Progress.DONE);
-      assertThat(control.published("east")).isEqualTo("east-1");
+          TIMEOUT,
+          () ->
+              instance.moveService().move(moveId).orElseThrow().state()
+                  == RegionMove.Progress.DONE);
+      assertThat(control.publishedPrimary("east")).isEqualTo("east-1");
 
       awaitPossible(instance, request("east", "west"));
       kubernetes.forbidden.add("west");
@@ -96,14 +100,14 @@ final class CloudNativePgIT {
       for (String from : List.of("east", "west")) {
         String to = from.equals("east") ? "west" : "east";
         awaitPossible(instance, request(from, to));
-        operator.sql(from + "-1").execute("insert into written values (3)");
+        operator.sqlClient(from + "-1").execute("insert into written values (3)");
         execute(instance, request(from, to), Operation.State.COMPLETED);
-        assertThat(control.texts("select name from cluster where primary_node is not null"))
+        assertThat(control.queryTexts("select name from cluster where primary_node is not null"))
             .containsExactly(to);
-        assertThat(operator.sql(from + "-1").holds("select pg_is_in_recovery()")).isTrue();
+        assertThat(operator.sqlClient(from + "-1").holds("select pg_is_in_recovery()")).isTrue();
       }
-      assertThat(operator.sql("east-1").number("select count(*) from written")).isEqualTo(4);
-      assertThat(control.texts("select id from failover")).as("native operations").isEmpty();
+      assertThat(operator.sqlClient("east-1").number("select count(*) from written")).isEqualTo(4);
+      assertThat(control.queryTexts("select id from failover")).as("native operations").isEmpty();
     }
   }
 
@@ -114,27 +118,27 @@ final class CloudNativePgIT {
   private static void awaitPossible(LabInstance instance, Request request) {
     Eventually.holds(
         request + " is possible",
-        LIMIT,
+        TIMEOUT,
         () ->
-            instance.sees("east")
-                && instance.sees("west")
-                && instance.ordering().dryRun(request, ANN).outcome()
+            instance.seesCluster("east")
+                && instance.seesCluster("west")
+                && instance.operationService().dryRun(request, ANN).outcome()
                     == DecisionOutcome.SWITCH_OVER);
   }
 
   private static String execute(LabInstance instance, Request request, Operation.State expected) {
-    UUID id = instance.ordering().submit(request, ANN, null);
+    UUID id = instance.operationService().submit(request, ANN, null);
     Eventually.holds(
         request + " ends",
-        LIMIT,
-        () -> instance.ordering().operation(id).orElseThrow().endedAt() != null);
-    Operation operation = instance.ordering().operation(id).orElseThrow();
+        TIMEOUT,
+        () -> instance.operationService().operation(id).orElseThrow().endedAt() != null);
+    Operation operation = instance.operationService().operation(id).orElseThrow();
     assertThat(operation.state()).as(operation.outcome()).isEqualTo(expected);
     return String.valueOf(operation.outcome());
   }
 
   /** Each pod is in a region of the same name. */
-  private LabInstance instance(LabControlDatabase control, StandInOperator operator) {
+  private LabInstance startInstance(LabControlDatabase control, StandInOperator operator) {
     for (String cluster : List.of("east", "west")) {
       control.execute(
           "insert into cluster (id, name, policy, term, cloudnativepg) values (?, ?, ?::jsonb, 1, ?)",

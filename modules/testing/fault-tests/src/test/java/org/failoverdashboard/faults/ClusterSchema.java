@@ -10,11 +10,11 @@ import java.util.List;
 
 /** Validates a resource against CloudNativePG's published schema. Unknown fields are errors. */
 final class ClusterSchema {
-  static final JsonNode CRD = read();
+  static final JsonNode CRD = readCrd();
 
   private ClusterSchema() {}
 
-  private static JsonNode read() {
+  private static JsonNode readCrd() {
     try (InputStream in =
         ClusterSchema.class.getResourceAsStream("/cloudnativepg/clusters-crd.json")) {
       return new JsonMapper().readTree(in);
@@ -25,18 +25,19 @@ final class ClusterSchema {
 
   /** Returns the paths of invalid values. */
   static List<String> violations(JsonNode resource) {
-    List<String> found = new ArrayList<>();
-    for (String part : List.of("spec", "status")) {
-      check(
-          part,
-          resource.path(part),
-          CRD.at("/spec/versions/0/schema/openAPIV3Schema/properties/" + part),
-          found);
+    List<String> violations = new ArrayList<>();
+    for (String section : List.of("spec", "status")) {
+      collectViolations(
+          section,
+          resource.path(section),
+          CRD.at("/spec/versions/0/schema/openAPIV3Schema/properties/" + section),
+          violations);
     }
-    return found;
+    return violations;
   }
 
-  private static void check(String path, JsonNode value, JsonNode schema, List<String> found) {
+  private static void collectViolations(
+      String path, JsonNode value, JsonNode schema, List<String> violations) {
     boolean valid =
         switch (schema.path("type").asText()) {
           case "object" ->
@@ -54,18 +55,18 @@ final class ClusterSchema {
           default -> false;
         };
     if (!valid) {
-      found.add(path);
+      violations.add(path);
     } else if (value.isArray()) {
-      value.forEach(item -> check(path, item, schema.path("items"), found));
+      value.forEach(item -> collectViolations(path, item, schema.path("items"), violations));
     } else {
       value.forEachEntry((name, child) ->
-          check(
+          collectViolations(
               path + "." + name,
               child,
               schema.has("properties")
                   ? schema.path("properties").path(name)
                   : schema.path("additionalProperties"),
-              found));
+              violations));
     }
   }
 

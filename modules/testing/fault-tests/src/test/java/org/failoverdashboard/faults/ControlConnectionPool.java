@@ -18,12 +18,13 @@ import org.postgresql.ds.PGConnectionPoolDataSource;
  * liberty-config/control-database.xml}.
  */
 final class ControlConnectionPool implements DataSource, ConnectionEventListener, AutoCloseable {
-  private static final int CONNECT_S = 2;
-  private static final int ANSWER_S = 5;
-  private static final int VALIDATION_S = 2;
+  private static final int CONNECT_TIMEOUT_SECONDS = 2;
+  private static final int SOCKET_TIMEOUT_SECONDS = 5;
+  private static final int VALIDATION_TIMEOUT_SECONDS = 2;
 
   private final PGConnectionPoolDataSource source = new PGConnectionPoolDataSource();
-  private final ConcurrentLinkedDeque<PooledConnection> idle = new ConcurrentLinkedDeque<>();
+  private final ConcurrentLinkedDeque<PooledConnection> idleConnections =
+      new ConcurrentLinkedDeque<>();
 
   ControlConnectionPool(HostPort address, String applicationName) {
     source.setServerNames(new String[] {address.host()});
@@ -33,30 +34,32 @@ final class ControlConnectionPool implements DataSource, ConnectionEventListener
     source.setPassword("secret");
     source.setSslMode("disable");
     source.setGssEncMode("disable");
-    source.setConnectTimeout(CONNECT_S);
-    source.setLoginTimeout(CONNECT_S);
-    source.setSocketTimeout(ANSWER_S);
+    source.setConnectTimeout(CONNECT_TIMEOUT_SECONDS);
+    source.setLoginTimeout(CONNECT_TIMEOUT_SECONDS);
+    source.setSocketTimeout(SOCKET_TIMEOUT_SECONDS);
     source.setApplicationName(applicationName);
     source.setDefaultAutoCommit(true);
   }
 
   @Override
   public Connection getConnection() throws SQLException {
-    for (PooledConnection kept = idle.pollFirst(); kept != null; kept = idle.pollFirst()) {
-      Connection connection = kept.getConnection();
-      if (connection.isValid(VALIDATION_S)) {
+    for (PooledConnection pooled = idleConnections.pollFirst();
+        pooled != null;
+        pooled = idleConnections.pollFirst()) {
+      Connection connection = pooled.getConnection();
+      if (connection.isValid(VALIDATION_TIMEOUT_SECONDS)) {
         return connection;
       }
-      discard(kept);
+      discard(pooled);
     }
-    PooledConnection fresh = source.getPooledConnection();
-    fresh.addConnectionEventListener(this);
-    return fresh.getConnection();
+    PooledConnection newConnection = source.getPooledConnection();
+    newConnection.addConnectionEventListener(this);
+    return newConnection.getConnection();
   }
 
   @Override
   public void connectionClosed(ConnectionEvent event) {
-    idle.addFirst((PooledConnection) event.getSource());
+    idleConnections.addFirst((PooledConnection) event.getSource());
   }
 
   @Override
@@ -64,20 +67,22 @@ final class ControlConnectionPool implements DataSource, ConnectionEventListener
     discard((PooledConnection) event.getSource());
   }
 
-  private void discard(PooledConnection broken) {
-    idle.remove(broken);
-    broken.removeConnectionEventListener(this);
+  private void discard(PooledConnection connection) {
+    idleConnections.remove(connection);
+    connection.removeConnectionEventListener(this);
     try {
-      broken.close();
-    } catch (SQLException gone) {
+      connection.close();
+    } catch (SQLException ignored) {
       // Gone either way.
     }
   }
 
   @Override
   public void close() {
-    for (PooledConnection kept = idle.pollFirst(); kept != null; kept = idle.pollFirst()) {
-      discard(kept);
+    for (PooledConnection pooled = idleConnections.pollFirst();
+        pooled != null;
+        pooled = idleConnections.pollFirst()) {
+      discard(pooled);
     }
   }
 

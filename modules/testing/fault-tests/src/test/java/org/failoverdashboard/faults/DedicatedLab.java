@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class DedicatedLab {
   FaultLab lab;
   private Path directory;
-  private int started;
+  private int startCount;
   private boolean open;
 
   abstract FaultLab.Plan plan();
@@ -31,26 +31,26 @@ abstract class DedicatedLab {
   }
 
   @BeforeEach
-  void replaceWhatBroke() throws IOException, SQLException {
+  void restartIfClosed() throws IOException, SQLException {
     if (!open) {
       startLab();
     }
   }
 
   private void startLab() throws IOException, SQLException {
-    lab = plan().start(Files.createDirectories(directory.resolve(String.valueOf(++started))));
+    lab = plan().start(Files.createDirectories(directory.resolve(String.valueOf(++startCount))));
     open = true;
   }
 
   @AfterEach
-  void settle() throws SQLException {
+  void restoreAndVerify() throws SQLException {
     try {
       if (open) {
-        lab.settle();
+        lab.restoreAndVerify();
       }
-    } catch (SQLException | RuntimeException | AssertionError broken) {
+    } catch (SQLException | RuntimeException | AssertionError failure) {
       stop();
-      throw broken;
+      throw failure;
     }
   }
 

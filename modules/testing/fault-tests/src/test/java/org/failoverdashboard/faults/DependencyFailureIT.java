@@ -32,55 +32,55 @@ class DependencyFailureIT {
     SLOW,
     READ_ONLY;
 
-    void begin(FaultLab lab) {
+    void inject(FaultLab lab) {
       switch (this) {
-        case DOWN -> lab.room.server().killHost();
-        case SILENT -> links(lab, LinkFault.SILENT);
-        case SLOW -> links(lab, LinkFault.delayed(Duration.ofSeconds(3)));
-        case READ_ONLY -> lab.room.readOnly(true);
+        case DOWN -> lab.controlDatabase.server().killHost();
+        case SILENT -> setLinkFault(lab, LinkFault.SILENT);
+        case SLOW -> setLinkFault(lab, LinkFault.delayed(Duration.ofSeconds(3)));
+        case READ_ONLY -> lab.controlDatabase.setReadOnly(true);
       }
     }
 
-    void end(FaultLab lab) {
+    void recover(FaultLab lab) {
       switch (this) {
-        case DOWN -> lab.room.server().start();
-        case SILENT, SLOW -> links(lab, LinkFault.NONE);
-        case READ_ONLY -> lab.room.readOnly(false);
+        case DOWN -> lab.controlDatabase.server().start();
+        case SILENT, SLOW -> setLinkFault(lab, LinkFault.NONE);
+        case READ_ONLY -> lab.controlDatabase.setReadOnly(false);
       }
     }
 
-    private static void links(FaultLab lab, LinkFault fault) {
-      lab.seats()
-          .forEach(inProcessInstance -> inProcessInstance.network().toControl().fault(fault));
+    private static void setLinkFault(FaultLab lab, LinkFault fault) {
+      lab.instances()
+          .forEach(inProcessInstance -> inProcessInstance.network().controlProxy().fault(fault));
     }
   }
 
   @ParameterizedTest
   @EnumSource
-  void scenario12_withoutTheControlDatabaseNothingIsTouchedAndAllGoesOnWhenItIsBack(
-      Trouble trouble, FaultLab lab) {
-    LabNode old = lab.primary();
+  void scenario12_defersFailoverUntilControlDatabaseReturns(Trouble trouble, FaultLab lab) {
+    LabNode oldPrimary = lab.primary();
     long term = lab.term();
     List<LabNode> standbys = lab.runningStandbys();
     List<String> upstreams = standbys.stream().map(DependencyFailureIT::upstream).toList();
 
-    trouble.begin(lab);
-    old.server().killHost();
+    trouble.inject(lab);
+    oldPrimary.server().killHost();
 
     lab.await(
         "monitoring goes on",
         () ->
-            lab.seats().stream()
-                .allMatch(inProcessInstance -> inProcessInstance.says() == Kind.PRIMARY_DEAD));
+            lab.instances().stream()
+                .allMatch(
+                    inProcessInstance -> inProcessInstance.diagnosisKind() == Kind.PRIMARY_DEAD));
     for (int i = 0; i < 30; i++) {
-      lab.assertNobodyWasPromoted(standbys);
-      lab.pauseShortly(Duration.ofMillis(100));
+      lab.assertNonePromoted(standbys);
+      lab.sleep(Duration.ofMillis(100));
     }
     assertThat(standbys.stream().map(DependencyFailureIT::upstream).toList()).isEqualTo(upstreams);
 
-    trouble.end(lab);
+    trouble.recover(lab);
 
-    lab.awaitFailoverFrom(old);
+    lab.awaitFailoverFrom(oldPrimary);
     lab.awaitWrite();
     lab.assertTerm(term + 1);
   }
@@ -89,34 +89,35 @@ class DependencyFailureIT {
   @ParameterizedTest
   @EnumSource(names = {"DOWN", "SILENT"})
   @Tag("long")
-  void scenario12_aPrimaryWithoutWritersDoesNotWaitForTheControlDatabase(
+  void scenario12_primaryWithoutWritersDoesNotWaitForControlDatabase(
       Trouble trouble, FaultLab lab) {
     FailoverAssertions before = FailoverAssertions.from(lab);
     InProcessInstance leader = lab.leader();
     try (FailoverBreakpoint failoverBreakpoint =
-        new FailoverBreakpoint(lab.room, leader.name(), FailoverBreakpoint.Moment.PROMOTE)) {
+        new FailoverBreakpoint(
+            lab.controlDatabase, leader.name(), FailoverBreakpoint.Moment.PROMOTE)) {
       String target = lab.standbys().getFirst().name();
       leader
-          .observer()
-          .ordering()
+          .instance()
+          .operationService()
           .submit(
               new Request(FaultLab.CLUSTER, Operation.Kind.SWITCHOVER, target, List.of(), "to see"),
               Actor.person("admin"),
               null);
-      lab.await("it means to promote", failoverBreakpoint::reached);
+      lab.await("it means to promote", failoverBreakpoint::isReached);
 
-      trouble.begin(lab);
+      trouble.inject(lab);
       lab.awaitWrite();
       assertThat(before.primary().isPrimary()).isTrue();
-      lab.assertNobodyWasPromoted(List.of(lab.cluster.node(target)));
+      lab.assertNonePromoted(List.of(lab.cluster.node(target)));
 
-      trouble.end(lab);
+      trouble.recover(lab);
     }
-    before.assertNever();
+    before.assertRolledBack();
   }
 
   private static String upstream(LabNode node) {
-    return FaultLab.text(node, "select current_setting('primary_conninfo')");
+    return FaultLab.queryText(node, "select current_setting('primary_conninfo')");
   }
 
   /** What is wrong with Redis. */
@@ -129,31 +130,31 @@ class DependencyFailureIT {
     /** It refuses every write (its configuration, "maxmemory-policy noeviction"). */
     FULL;
 
-    void begin(FaultLab lab) {
+    void inject(FaultLab lab) {
       switch (this) {
         case DOWN -> lab.redis().kill();
-        case SILENT -> lab.toRedis().fault(LinkFault.SILENT);
-        case SLOW -> lab.toRedis().fault(LinkFault.delayed(Duration.ofSeconds(2)));
-        case FLUSHED -> send(lab, "FLUSHALL");
-        case FULL -> send(lab, "CONFIG SET maxmemory 1");
+        case SILENT -> lab.redisProxy().fault(LinkFault.SILENT);
+        case SLOW -> lab.redisProxy().fault(LinkFault.delayed(Duration.ofSeconds(2)));
+        case FLUSHED -> sendRedisCommand(lab, "FLUSHALL");
+        case FULL -> sendRedisCommand(lab, "CONFIG SET maxmemory 1");
       }
     }
 
-    void end(FaultLab lab) {
+    void recover(FaultLab lab) {
       switch (this) {
         case DOWN -> lab.redis().start();
-        case SILENT, SLOW -> lab.toRedis().heal();
+        case SILENT, SLOW -> lab.redisProxy().heal();
         case FLUSHED -> {}
-        case FULL -> send(lab, "CONFIG SET maxmemory 0");
+        case FULL -> sendRedisCommand(lab, "CONFIG SET maxmemory 0");
       }
     }
 
-    private static void send(FaultLab lab, String command) {
+    private static void sendRedisCommand(FaultLab lab, String command) {
       try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), lab.redis().port())) {
         String commands = "AUTH s3cret\r\n" + command + "\r\n";
         socket.getOutputStream().write(commands.getBytes(StandardCharsets.US_ASCII));
-        byte[] answer = socket.getInputStream().readNBytes("+OK\r\n+OK\r\n".length());
-        assertThat(new String(answer, StandardCharsets.US_ASCII)).isEqualTo("+OK\r\n+OK\r\n");
+        byte[] response = socket.getInputStream().readNBytes("+OK\r\n+OK\r\n".length());
+        assertThat(new String(response, StandardCharsets.US_ASCII)).isEqualTo("+OK\r\n+OK\r\n");
       } catch (IOException failure) {
         throw new IllegalStateException(failure);
       }
@@ -162,54 +163,54 @@ class DependencyFailureIT {
 
   @ParameterizedTest
   @EnumSource
-  void scenario13_redisIsNeverNeededToDecideAndIsFoundAgain(RedisTrouble trouble, FaultLab lab) {
-    LabNode old = lab.primary();
+  void scenario13_failsOverWithoutRedisAndReconnects(RedisTrouble trouble, FaultLab lab) {
+    LabNode oldPrimary = lab.primary();
     long term = lab.term();
 
-    trouble.begin(lab);
-    old.server().killHost();
+    trouble.inject(lab);
+    oldPrimary.server().killHost();
 
-    lab.awaitFailoverFrom(old);
+    lab.awaitFailoverFrom(oldPrimary);
     lab.awaitWrite();
     lab.assertTerm(term + 1);
-    trouble.end(lab);
+    trouble.recover(lab);
     lab.await(
         "every observer shares again",
         () ->
-            lab.seats().stream()
-                .allMatch(inProcessInstance -> inProcessInstance.observer().shares()));
+            lab.instances().stream()
+                .allMatch(inProcessInstance -> inProcessInstance.instance().isRedisAvailable()));
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, -1})
   @Tag("long")
-  void scenario19_aWallClockThatJumpsByAnHourDecidesNothing(long hours, FaultLab lab) {
-    LabNode old = lab.primary();
+  void scenario19_wallClockJumpTriggersNoFailover(long hours, FaultLab lab) {
+    LabNode oldPrimary = lab.primary();
     long term = lab.term();
     InProcessInstance leader = lab.leader();
 
-    leader.time().jump(Duration.ofHours(hours));
+    leader.time().shiftWallClock(Duration.ofHours(hours));
 
-    lab.nothingHappensFor(Duration.ofSeconds(2));
-    assertThat(lab.seats())
-        .allSatisfy(
-            inProcessInstance -> assertThat(inProcessInstance.says()).isEqualTo(Kind.HEALTHY));
+    lab.assertNoFailoverFor(Duration.ofSeconds(2));
+    assertThat(lab.instances())
+        .allSatisfy(inProcessInstance ->
+            assertThat(inProcessInstance.diagnosisKind()).isEqualTo(Kind.HEALTHY));
     assertThat(lab.leader()).isEqualTo(leader);
-    old.server().killHost();
-    lab.awaitFailoverFrom(old);
+    oldPrimary.server().killHost();
+    lab.awaitFailoverFrom(oldPrimary);
     lab.awaitWrite();
     lab.assertTerm(term + 1);
   }
 
   @Test
-  void scenario19_theLeaseStaysWithWhoeverHoldsItWhileOthersClocksJump(FaultLab lab) {
+  void scenario19_leaderKeepsLeaseWhenOtherClocksJump(FaultLab lab) {
     InProcessInstance leader = lab.leader();
 
-    lab.seats().stream()
+    lab.instances().stream()
         .filter(inProcessInstance -> inProcessInstance != leader)
-        .forEach(inProcessInstance -> inProcessInstance.time().jump(Duration.ofHours(1)));
+        .forEach(inProcessInstance -> inProcessInstance.time().shiftWallClock(Duration.ofHours(1)));
 
-    lab.nothingHappensFor(Duration.ofSeconds(4));
+    lab.assertNoFailoverFor(Duration.ofSeconds(4));
     assertThat(lab.leader()).isEqualTo(leader);
   }
 }

@@ -24,35 +24,35 @@ class DrillIT {
   @TempDir Path directory;
 
   @Test
-  void aDrillSwitchesOverAndBackAndLosesNothing() throws SQLException {
+  void drillSwitchesOverAndBackWithoutDataLoss() throws SQLException {
     try (FaultLab lab =
         FaultLab.plan()
-            .observers("one")
-            .policy(Policies.with(Policies.quick(), "drills_allowed", true))
-            .rejoins()
+            .instances("one")
+            .policy(Policies.withFields(Policies.withShortDelays(), "drills_allowed", true))
+            .enableRejoin()
             .start(directory)) {
-      lab.hosts().open();
+      lab.rejoinTarget().open();
       LabNode first = lab.primary();
       LabNode second = lab.standbys().getFirst();
-      OperationService ordering = lab.leader().observer().ordering();
+      OperationService operations = lab.leader().instance().operationService();
       Request drill =
           new Request(lab.cluster.name(), Operation.Kind.DRILL, second.name(), List.of(), "to see");
 
-      ordering.submit(drill, Actor.person("admin"), null);
+      operations.submit(drill, Actor.person("admin"), null);
 
-      lab.await("the way there", () -> lab.told("incident.rejoined").size() == 1);
+      lab.await("the way there", () -> lab.emittedEvents("incident.rejoined").size() == 1);
       assertThat(second.isPrimary()).isTrue();
-      lab.await("the way back", () -> lab.told("incident.rejoined").size() == 2);
+      lab.await("the way back", () -> lab.emittedEvents("incident.rejoined").size() == 2);
       assertThat(first.isPrimary()).isTrue();
       assertThat(second.streamsFrom(first)).isTrue();
-      assertThat(ordering.page(null, 10))
+      assertThat(operations.page(null, 10))
           .extracting(Operation::kind, Operation::state, Operation::reason)
           .containsExactly(
               tuple(
                   Operation.Kind.DRILL, Operation.State.COMPLETED, "back after the drill: to see"),
               tuple(Operation.Kind.DRILL, Operation.State.COMPLETED, "to see"));
       lab.awaitWrite();
-      lab.judge();
+      lab.assertNoSplitBrainOrDataLoss();
     }
   }
 }

@@ -23,7 +23,7 @@ class DyingCandidateIT extends DedicatedLab {
   FaultLab.Plan plan() {
     return FaultLab.plan()
         .nodes("eu", "us", "ap", "sa")
-        .observers("one")
+        .instances("one")
         .parameters(
             Map.of(
                 "synchronous_standby_names",
@@ -32,97 +32,98 @@ class DyingCandidateIT extends DedicatedLab {
 
   @Test
   @Tag("long")
-  void scenario20_aCandidateThatDiesBeforeItIsPromotedIsFollowedByTheNextInTheSameTerm() {
-    LabNode old = lab.primary();
+  void scenario20_usesNextCandidateAfterCrashBeforePromotion() {
+    LabNode oldPrimary = lab.primary();
     long term = lab.term();
-    int timeline = lab.timeline(old);
-    LabNode chosen;
+    int timeline = lab.timeline(oldPrimary);
+    LabNode candidate;
     try (FailoverBreakpoint failoverBreakpoint =
-        new FailoverBreakpoint(lab.room, "one", Moment.PROMOTE)) {
-      old.server().killHost();
-      lab.await("somebody is chosen", failoverBreakpoint::reached);
-      chosen = lab.cluster.node(failoverBreakpoint.node());
+        new FailoverBreakpoint(lab.controlDatabase, "one", Moment.PROMOTE)) {
+      oldPrimary.server().killHost();
+      lab.await("somebody is chosen", failoverBreakpoint::isReached);
+      candidate = lab.cluster.node(failoverBreakpoint.nodeName());
 
-      chosen.server().killHost();
-      failoverBreakpoint.letItBeRecorded();
+      candidate.server().killHost();
+      failoverBreakpoint.allowRecord();
     }
 
-    LabNode fresh = lab.awaitFailoverFrom(old);
-    assertThat(fresh).isNotEqualTo(chosen);
+    LabNode newPrimary = lab.awaitFailoverFrom(oldPrimary);
+    assertThat(newPrimary).isNotEqualTo(candidate);
     lab.assertTerm(term + 1);
-    assertThat(lab.timeline(fresh)).isEqualTo(timeline + 1);
+    assertThat(lab.timeline(newPrimary)).isEqualTo(timeline + 1);
   }
 
   @Test
-  void scenario20_aPromotedServerThatDiesBeforeItIsPublishedIsFollowedByTheNext() {
-    promotedAndDead();
+  void scenario20_usesNextCandidateAfterCrashBeforePublication() {
+    promoteAndKillCandidate();
   }
 
   /** It may have been promoted on the same timeline as the next one. */
   @Test
   @Tag("long")
-  void scenario20_aPromotedServerThatDiedIsFencedWhenItReturns() {
-    LabNode chosen = promotedAndDead();
+  void scenario20_fencesCrashedPromotedNodeOnReturn() {
+    LabNode candidate = promoteAndKillCandidate();
 
-    chosen.server().start();
+    candidate.server().start();
 
     lab.await(
         "it is fenced when it returns",
         () ->
-            lab.told("cluster.stray_primary_fenced").stream()
-                .anyMatch(emittedEvent -> emittedEvent.payload().contains(chosen.name())));
+            lab.emittedEvents("cluster.stray_primary_fenced").stream()
+                .anyMatch(emittedEvent -> emittedEvent.payload().contains(candidate.name())));
   }
 
   /** Scenarios 10 and 20 at once: whoever leads next finds a promotion, and nobody promoted. */
   @Test
   @Tag("long")
-  void scenario20_aPromotedServerThatDiesWithItsLeaderIsFollowedByTheNextInTheSameTerm() {
+  void scenario20_usesNextCandidateWhenPromotedNodeAndLeaderCrash() {
     FailoverAssertions before = FailoverAssertions.from(lab);
-    LabNode chosen;
-    try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, Moment.PUBLISH)) {
+    LabNode candidate;
+    try (LeaderHandoverFixture handoverFixture =
+        LeaderHandoverFixture.startWithBreakpoint(lab, Moment.PUBLISH)) {
       before.primary().server().killHost();
-      handoverFixture.awaitTheMoment();
-      chosen = promoted();
+      handoverFixture.awaitBreakpoint();
+      candidate = findPromotedNode();
 
-      chosen.server().killHost();
-      handoverFixture.dieBeforeTheRecord();
+      candidate.server().killHost();
+      handoverFixture.killBeforeRecord();
 
       lab.await(
           "one that lives is the primary",
           () ->
-              !List.of(before.primary(), chosen).contains(lab.primary())
+              !List.of(before.primary(), candidate).contains(lab.primary())
                   && lab.primary().isPrimary());
     }
     lab.assertTerm(before.term() + 1);
   }
 
   /** One that dies when it was seen without its standbys is replaced by an operator only. */
-  private LabNode promoted() {
-    LabNode chosen =
+  private LabNode findPromotedNode() {
+    LabNode candidate =
         lab.cluster.nodes().stream().filter(LabNode::isPrimary).findFirst().orElseThrow();
-    NodeId id = NodeFixtures.node(chosen).id();
+    NodeId id = NodeFixtures.node(candidate).id();
     lab.await(
         "its standbys are seen to hold all",
-        () -> lab.seats().getFirst().observer().knowsWhatIsHeld(FaultLab.CLUSTER, id));
-    return chosen;
+        () -> lab.instances().getFirst().instance().hasSeenStandbysCatchUp(FaultLab.CLUSTER, id));
+    return candidate;
   }
 
-  private LabNode promotedAndDead() {
-    LabNode old = lab.primary();
-    LabNode chosen;
+  private LabNode promoteAndKillCandidate() {
+    LabNode oldPrimary = lab.primary();
+    LabNode candidate;
     try (FailoverBreakpoint failoverBreakpoint =
-        new FailoverBreakpoint(lab.room, "one", Moment.PUBLISH)) {
-      old.server().killHost();
-      lab.await("somebody is promoted", failoverBreakpoint::reached);
-      chosen = promoted();
+        new FailoverBreakpoint(lab.controlDatabase, "one", Moment.PUBLISH)) {
+      oldPrimary.server().killHost();
+      lab.await("somebody is promoted", failoverBreakpoint::isReached);
+      candidate = findPromotedNode();
 
-      chosen.server().killHost();
-      failoverBreakpoint.letItBeRecorded();
+      candidate.server().killHost();
+      failoverBreakpoint.allowRecord();
     }
 
     lab.await(
         "one that lives is the primary",
-        () -> !List.of(old, chosen).contains(lab.primary()) && lab.primary().isPrimary());
-    return chosen;
+        () -> !List.of(oldPrimary, candidate).contains(lab.primary()) && lab.primary().isPrimary());
+    return candidate;
   }
 }

@@ -24,44 +24,46 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 class DyingLeaderIT extends DedicatedLab {
   @Override
   FaultLab.Plan plan() {
-    return FaultLab.plan().observers("heir");
+    return FaultLab.plan().instances("heir");
   }
 
   @ParameterizedTest
   @EnumSource(names = {"PROMOTE", "PUBLISH"})
   @Tag("long")
-  void scenario10_aLeaderKilledBeforeItRecordsAStepIsFollowedByAnother(Moment moment) {
-    killed(moment, LeaderHandoverFixture::dieBeforeTheRecord);
+  void scenario10_nextLeaderResumesAfterCrashBeforeStepRecord(Moment moment) {
+    assertFailoverSurvivesLeaderCrash(moment, LeaderHandoverFixture::killBeforeRecord);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"CUT", "COMPLETE"})
   @Tag("long")
-  void scenario10_aLeaderKilledBeforeItRecordsAnyOtherStepIsFollowedByAnother(Moment moment) {
-    killed(moment, LeaderHandoverFixture::dieBeforeTheRecord);
+  void scenario10_nextLeaderResumesAfterCrashBeforeOtherStepRecords(Moment moment) {
+    assertFailoverSurvivesLeaderCrash(moment, LeaderHandoverFixture::killBeforeRecord);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"CLAIM", "PROMOTE"})
-  void scenario10_aLeaderKilledBetweenARecordAndItsEffectIsFollowedByAnother(Moment moment) {
-    killed(moment, LeaderHandoverFixture::dieBeforeTheEffect);
+  void scenario10_nextLeaderResumesAfterCrashBeforeStepEffect(Moment moment) {
+    assertFailoverSurvivesLeaderCrash(moment, LeaderHandoverFixture::killBeforeEffect);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"CUT", "PUBLISH"})
   @Tag("long")
-  void scenario10_aLeaderKilledBetweenAnyOtherRecordAndItsEffectIsFollowed(Moment moment) {
-    killed(moment, LeaderHandoverFixture::dieBeforeTheEffect);
+  void scenario10_nextLeaderResumesAfterCrashBeforeOtherStepEffects(Moment moment) {
+    assertFailoverSurvivesLeaderCrash(moment, LeaderHandoverFixture::killBeforeEffect);
   }
 
-  private void killed(Moment moment, Consumer<LeaderHandoverFixture> death) {
+  private void assertFailoverSurvivesLeaderCrash(
+      Moment moment, Consumer<LeaderHandoverFixture> killLeader) {
     FailoverAssertions before = FailoverAssertions.from(lab);
-    try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, moment)) {
+    try (LeaderHandoverFixture handoverFixture =
+        LeaderHandoverFixture.startWithBreakpoint(lab, moment)) {
       before.primary().server().killHost();
 
-      death.accept(handoverFixture);
+      killLeader.accept(handoverFixture);
 
-      before.assertOnce();
+      before.assertSingleFailover();
     }
   }
 
@@ -69,16 +71,17 @@ class DyingLeaderIT extends DedicatedLab {
   @ParameterizedTest
   @EnumSource(names = {"CUT", "PROMOTE", "PUBLISH"})
   @Tag("long")
-  void scenario10_theOnlyObserverGoesOnWhenItIsStartedAgain(Moment moment) {
+  void scenario10_singleInstanceResumesFailoverAfterRestart(Moment moment) {
     FailoverAssertions before = FailoverAssertions.from(lab);
-    try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, moment)) {
+    try (LeaderHandoverFixture handoverFixture =
+        LeaderHandoverFixture.startWithBreakpoint(lab, moment)) {
       before.primary().server().killHost();
-      handoverFixture.dieWithoutHeir();
+      handoverFixture.killWithoutHandover();
 
-      InstanceNetwork network = new InstanceNetwork(lab.cluster, lab.room, lab.time);
+      InstanceNetwork network = new InstanceNetwork(lab.cluster, lab.controlDatabase, lab.time);
       try (InProcessInstance _ =
           new InProcessInstance(lab.settings("again", network), network, FaultLab.CLUSTER)) {
-        before.assertOnce();
+        before.assertSingleFailover();
       }
     }
   }
@@ -86,18 +89,19 @@ class DyingLeaderIT extends DedicatedLab {
   /** What was written there until then would be lost with a promotion that nobody has begun. */
   @Test
   @Tag("long")
-  void scenario10_aPrimaryThatIsBackBeforeTheOnlyObserverKeepsItsRole() {
+  void scenario10_primaryKeepsRoleIfBackBeforeSingleInstance() {
     FailoverAssertions before = FailoverAssertions.from(lab);
-    try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, Moment.PROMOTE)) {
+    try (LeaderHandoverFixture handoverFixture =
+        LeaderHandoverFixture.startWithBreakpoint(lab, Moment.PROMOTE)) {
       before.primary().server().killHost();
-      handoverFixture.dieBeforeTheEffectWithoutHeir();
-      lab.await("it is recorded", () -> lab.room.recorded(Moment.PROMOTE));
+      handoverFixture.killBeforeEffectWithoutHandover();
+      lab.await("it is recorded", () -> lab.controlDatabase.isStepRecorded(Moment.PROMOTE));
       before.primary().server().start();
 
-      InstanceNetwork network = new InstanceNetwork(lab.cluster, lab.room, lab.time);
+      InstanceNetwork network = new InstanceNetwork(lab.cluster, lab.controlDatabase, lab.time);
       try (InProcessInstance _ =
           new InProcessInstance(lab.settings("again", network), network, FaultLab.CLUSTER)) {
-        before.assertNever();
+        before.assertRolledBack();
       }
     }
   }
@@ -105,23 +109,24 @@ class DyingLeaderIT extends DedicatedLab {
   @ParameterizedTest
   @EnumSource(names = {"CUT", "PROMOTE", "PUBLISH"})
   @Tag("long")
-  void scenario12_aControlDatabaseThatIsRestartedInTheMiddleEndsNoFailover(Moment moment) {
+  void scenario12_failoverSurvivesControlDatabaseRestart(Moment moment) {
     FailoverAssertions before = FailoverAssertions.from(lab);
-    try (FailoverBreakpoint failoverBreakpoint = new FailoverBreakpoint(lab.room, "heir", moment)) {
+    try (FailoverBreakpoint failoverBreakpoint =
+        new FailoverBreakpoint(lab.controlDatabase, "heir", moment)) {
       before.primary().server().killHost();
-      lab.await("it is about to record", failoverBreakpoint::reached);
-      lab.room.server().killHost();
-      lab.room.server().start();
+      lab.await("it is about to record", failoverBreakpoint::isReached);
+      lab.controlDatabase.server().killHost();
+      lab.controlDatabase.server().start();
 
-      before.assertOnce();
+      before.assertSingleFailover();
     }
   }
 
   /** Its record came back as done; when it reads that, another has finished the failover. */
   @ParameterizedTest
   @EnumSource(names = "PROMOTE")
-  void scenario18_aLeaderStoppedInTheMiddleOfAPlanDoesNothingStaleWhenItWakes(Moment moment) {
-    stoppedFor(Duration.ofSeconds(1), moment);
+  void scenario18_leaderSuspendedMidFailoverTakesNoStaleAction(Moment moment) {
+    assertFailoverSurvivesLeaderSuspension(Duration.ofSeconds(1), moment);
   }
 
   @ParameterizedTest
@@ -129,51 +134,56 @@ class DyingLeaderIT extends DedicatedLab {
       mode = Mode.EXCLUDE,
       names = {"ORDER", "QUIESCE"}) // no steps of a failover
   @Tag("long")
-  void scenario18_aLeaderStoppedForThirtySecondsDoesNothingStaleWhenItWakes(Moment moment) {
-    stoppedFor(Duration.ofSeconds(30), moment);
+  void scenario18_leaderSuspendedThirtySecondsTakesNoStaleAction(Moment moment) {
+    assertFailoverSurvivesLeaderSuspension(Duration.ofSeconds(30), moment);
   }
 
-  private void stoppedFor(Duration atLeast, Moment moment) {
+  private void assertFailoverSurvivesLeaderSuspension(Duration minDuration, Moment moment) {
     FailoverAssertions before = FailoverAssertions.from(lab);
-    try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, moment)) {
+    try (LeaderHandoverFixture handoverFixture =
+        LeaderHandoverFixture.startWithBreakpoint(lab, moment)) {
       before.primary().server().killHost();
 
-      handoverFixture.sleepBeforeTheEffect();
-      before.assertOnce();
-      lab.pauseShortly(atLeast);
-      handoverFixture.wake();
+      handoverFixture.suspendBeforeEffect();
+      before.assertSingleFailover();
+      lab.sleep(minDuration);
+      handoverFixture.resumeLeader();
 
-      lab.nothingHappensFor(Duration.ofSeconds(3));
-      before.assertOnce();
+      lab.assertNoFailoverFor(Duration.ofSeconds(3));
+      before.assertSingleFailover();
       assertEveryRunningStandbyStreams();
     }
   }
 
   @Test
-  void scenario11_ofTwoThatBelieveTheyLeadOnlyTheOneWithTheTokenActs() throws SQLException {
+  void scenario11_onlyLeaderWithCurrentTokenActs() throws SQLException {
     FailoverAssertions before = FailoverAssertions.from(lab);
-    InProcessInstance one = lab.seats().getFirst();
-    InstanceNetwork network = new InstanceNetwork(lab.cluster, lab.room, lab.time);
-    try (InProcessInstance two =
+    InProcessInstance firstInstance = lab.instances().getFirst();
+    InstanceNetwork network = new InstanceNetwork(lab.cluster, lab.controlDatabase, lab.time);
+    try (InProcessInstance secondInstance =
         new InProcessInstance(lab.settings("other", network), network, FaultLab.CLUSTER)) {
-      lab.await("both see it", () -> two.sees() && two.says() == one.says());
+      lab.await(
+          "both see it",
+          () ->
+              secondInstance.seesCluster()
+                  && secondInstance.diagnosisKind() == firstInstance.diagnosisKind());
       // Both hold what they believe to be a lease: the first one is not asked again.
-      one.observer().standsAside(true);
-      lab.room.expireLease();
-      lab.await("the other leads", () -> lab.room.leader().equals("other"));
+      firstInstance.instance().setLeadershipDisabled(true);
+      lab.controlDatabase.expireLease();
+      lab.await("the other leads", () -> lab.controlDatabase.leader().equals("other"));
 
       before.primary().server().killHost();
 
-      before.assertOnce();
+      before.assertSingleFailover();
       assertThat(
-              lab.room.texts(
+              lab.controlDatabase.queryTexts(
                   "select distinct observer from failover_step join failover on id = failover_id"
                       + " where term = ?",
                   before.term() + 1))
           .containsExactly("other");
     }
-    one.observer().standsAside(false);
-    lab.room.expireLease();
+    firstInstance.instance().setLeadershipDisabled(false);
+    lab.controlDatabase.expireLease();
   }
 
   private void assertEveryRunningStandbyStreams() {

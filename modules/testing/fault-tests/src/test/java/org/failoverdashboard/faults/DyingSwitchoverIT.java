@@ -29,145 +29,161 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DyingSwitchoverIT extends DedicatedLab {
   @Override
   FaultLab.Plan plan() {
-    return FaultLab.plan().observers("heir");
+    return FaultLab.plan().instances("heir");
   }
 
   @ParameterizedTest
   @EnumSource(names = {"QUIESCE", "PROMOTE"})
-  void scenario10_killedBeforeItMeantToPromoteItIsUndone(Moment moment) {
-    leaderLost(moment, LeaderHandoverFixture::dieBeforeTheRecord, FailoverAssertions::assertNever);
+  void scenario10_rollsBackAfterCrashBeforePromotionIntent(Moment moment) {
+    runWithLeaderCrash(
+        moment, LeaderHandoverFixture::killBeforeRecord, FailoverAssertions::assertRolledBack);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"PROMOTE"})
   @Tag("long")
-  void scenario10_killedWhenItMeantToPromoteItIsFinished(Moment moment) {
-    leaderLost(moment, LeaderHandoverFixture::dieBeforeTheEffect, FailoverAssertions::assertOnce);
+  void scenario10_completesAfterCrashAtPromotionIntent(Moment moment) {
+    runWithLeaderCrash(
+        moment, LeaderHandoverFixture::killBeforeEffect, FailoverAssertions::assertSingleFailover);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"CLAIM", "CUT", "QUIESCE"})
   @Tag("long")
-  void scenario10_killedAfterAnEarlierRecordItIsUndone(Moment moment) {
-    leaderLost(moment, LeaderHandoverFixture::dieBeforeTheEffect, FailoverAssertions::assertNever);
+  void scenario10_rollsBackAfterCrashAtEarlierStep(Moment moment) {
+    runWithLeaderCrash(
+        moment, LeaderHandoverFixture::killBeforeEffect, FailoverAssertions::assertRolledBack);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"CUT"})
   @Tag("long")
-  void scenario10_killedBeforeItTouchedAnythingItIsUndone(Moment moment) {
-    leaderLost(moment, LeaderHandoverFixture::dieBeforeTheRecord, FailoverAssertions::assertNever);
+  void scenario10_rollsBackAfterCrashBeforeAnyChange(Moment moment) {
+    runWithLeaderCrash(
+        moment, LeaderHandoverFixture::killBeforeRecord, FailoverAssertions::assertRolledBack);
   }
 
   /** An order that nobody began yet is begun by the heir. */
   @ParameterizedTest
   @EnumSource(names = {"CLAIM", "PUBLISH", "COMPLETE"})
   @Tag("long")
-  void scenario10_killedBeforeTheClaimOrAfterThePromotionItIsFinished(Moment moment) {
-    leaderLost(moment, LeaderHandoverFixture::dieBeforeTheRecord, FailoverAssertions::assertOnce);
+  void scenario10_completesAfterCrashBeforeClaimOrAfterPromotion(Moment moment) {
+    runWithLeaderCrash(
+        moment, LeaderHandoverFixture::killBeforeRecord, FailoverAssertions::assertSingleFailover);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"PUBLISH"})
   @Tag("long")
-  void scenario10_killedAfterItWasPublishedItIsFinished(Moment moment) {
-    leaderLost(moment, LeaderHandoverFixture::dieBeforeTheEffect, FailoverAssertions::assertOnce);
+  void scenario10_completesAfterCrashFollowingPublication(Moment moment) {
+    runWithLeaderCrash(
+        moment, LeaderHandoverFixture::killBeforeEffect, FailoverAssertions::assertSingleFailover);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"CUT", "QUIESCE"})
   @Tag("long")
-  void scenario18_aSleeperWhoseSwitchoverWasUndoneDoesNothingStaleWhenItWakes(Moment moment) {
-    leaderSleeps(moment, FailoverAssertions::assertNever);
+  void scenario18_resumedLeaderTakesNoStaleActionAfterRollback(Moment moment) {
+    runWithSuspendedLeader(moment, FailoverAssertions::assertRolledBack);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"PROMOTE"})
   @Tag("long")
-  void scenario18_aSleeperWhoseSwitchoverWasFinishedDoesNothingStaleWhenItWakes(Moment moment) {
-    leaderSleeps(moment, FailoverAssertions::assertOnce);
+  void scenario18_resumedLeaderTakesNoStaleActionAfterCompletion(Moment moment) {
+    runWithSuspendedLeader(moment, FailoverAssertions::assertSingleFailover);
   }
 
   /** Nobody can lead then, and the other observer has seen it for a minute. */
   @ParameterizedTest(name = "the promotion was recorded: {0}")
   @ValueSource(booleans = {false, true})
   @Tag("long")
-  void killedTogetherWithTheControlDatabaseItIsUndoneByTheOther(boolean recorded) {
+  void rollsBackWhenLeaderAndControlDatabaseCrash(boolean recorded) {
     lab.awaitStoredUpstreams();
     FailoverAssertions before = FailoverAssertions.from(lab);
-    try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, Moment.PROMOTE)) {
+    try (LeaderHandoverFixture handoverFixture =
+        LeaderHandoverFixture.startWithBreakpoint(lab, Moment.PROMOTE)) {
       // Until then the heir believes that it leads, and would try to carry the switchover on.
-      lab.pauseShortly(LocalLeaseState.TTL);
-      order(handoverFixture.heir());
-      handoverFixture.dieWithTheDatabase(recorded);
-      lab.pauseShortly(Duration.ofSeconds(50));
+      lab.sleep(LocalLeaseState.TTL);
+      submitSwitchover(handoverFixture.nextLeader());
+      handoverFixture.killWithControlDatabase(recorded);
+      lab.sleep(Duration.ofSeconds(50));
       lab.awaitWrite();
-      lab.assertNobodyWasPromoted(before.standbys());
-      lab.room.server().start();
+      lab.assertNonePromoted(before.standbys());
+      lab.controlDatabase.server().start();
 
-      before.assertNever();
+      before.assertRolledBack();
     }
   }
 
   /** Nobody else leads, as where it was the only one: its target's link is too slow to go on. */
   @Test
-  void anObserverThatIsStoppedInTheMiddleGivesThePrimaryItsWritersBack() {
+  void shutdownMidSwitchoverMakesPrimaryWritableAgain() {
     FailoverAssertions before = FailoverAssertions.from(lab);
-    InProcessInstance heir = lab.seats().getFirst();
-    InstanceNetwork network = new InstanceNetwork(lab.cluster, lab.room, lab.time);
-    try (InProcessInstance leaving =
+    InProcessInstance nextLeader = lab.instances().getFirst();
+    InstanceNetwork network = new InstanceNetwork(lab.cluster, lab.controlDatabase, lab.time);
+    try (InProcessInstance stoppingInstance =
         new InProcessInstance(lab.settings("leaving", network), network, FaultLab.CLUSTER)) {
-      lab.await("it sees them", () -> leaving.sees() && leaving.says() == heir.says());
-      heir.observer().standsAside(true);
-      lab.room.expireLease();
-      lab.await("it leads", () -> lab.room.leader().equals("leaving"));
+      lab.await(
+          "it sees them",
+          () ->
+              stoppingInstance.seesCluster()
+                  && stoppingInstance.diagnosisKind() == nextLeader.diagnosisKind());
+      nextLeader.instance().setLeadershipDisabled(true);
+      lab.controlDatabase.expireLease();
+      lab.await("it leads", () -> lab.controlDatabase.leader().equals("leaving"));
       try (FailoverBreakpoint failoverBreakpoint =
-          new FailoverBreakpoint(lab.room, "leaving", Moment.QUIESCE)) {
-        order(heir);
-        lab.await("it is about to take the writers away", failoverBreakpoint::reached);
+          new FailoverBreakpoint(lab.controlDatabase, "leaving", Moment.QUIESCE)) {
+        submitSwitchover(nextLeader);
+        lab.await("it is about to take the writers away", failoverBreakpoint::isReached);
         before.primary().replicationProxy().fault(lab.standbys().getFirst().name(), SILENT);
-        failoverBreakpoint.letItBeRecorded();
-        lab.await("nobody takes writes", () -> heir.says() == Diagnosis.Kind.NO_PRIMARY);
+        failoverBreakpoint.allowRecord();
+        lab.await(
+            "nobody takes writes", () -> nextLeader.diagnosisKind() == Diagnosis.Kind.NO_PRIMARY);
       }
     }
 
     lab.awaitWrite();
-    assertThat(lab.room.leader()).as("whoever leads").isEmpty();
+    assertThat(lab.controlDatabase.leader()).as("whoever leads").isEmpty();
     before.primary().replicationProxy().heal();
-    before.assertNever();
+    before.assertRolledBack();
   }
 
-  private void leaderLost(
-      Moment moment, Consumer<LeaderHandoverFixture> death, Consumer<FailoverAssertions> expected) {
+  private void runWithLeaderCrash(
+      Moment moment,
+      Consumer<LeaderHandoverFixture> killLeader,
+      Consumer<FailoverAssertions> expected) {
     FailoverAssertions before = FailoverAssertions.from(lab);
-    try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, moment)) {
-      order(handoverFixture.heir());
+    try (LeaderHandoverFixture handoverFixture =
+        LeaderHandoverFixture.startWithBreakpoint(lab, moment)) {
+      submitSwitchover(handoverFixture.nextLeader());
 
-      death.accept(handoverFixture);
+      killLeader.accept(handoverFixture);
 
       expected.accept(before);
     }
   }
 
-  private void leaderSleeps(Moment moment, Consumer<FailoverAssertions> expected) {
+  private void runWithSuspendedLeader(Moment moment, Consumer<FailoverAssertions> expected) {
     FailoverAssertions before = FailoverAssertions.from(lab);
-    try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, moment)) {
-      order(handoverFixture.heir());
+    try (LeaderHandoverFixture handoverFixture =
+        LeaderHandoverFixture.startWithBreakpoint(lab, moment)) {
+      submitSwitchover(handoverFixture.nextLeader());
 
-      handoverFixture.sleepBeforeTheEffect();
+      handoverFixture.suspendBeforeEffect();
       expected.accept(before);
-      handoverFixture.wake();
+      handoverFixture.resumeLeader();
 
-      lab.nothingHappensFor(Duration.ofSeconds(3));
+      lab.assertNoFailoverFor(Duration.ofSeconds(3));
       expected.accept(before);
     }
   }
 
   /** The heir takes the order, and whoever leads carries it out. */
-  private void order(InProcessInstance heir) {
+  private void submitSwitchover(InProcessInstance nextLeader) {
     String target = lab.standbys().getFirst().name();
     Request switchover =
         new Request(FaultLab.CLUSTER, Operation.Kind.SWITCHOVER, target, List.of(), "to see");
-    heir.observer().ordering().submit(switchover, Actor.person("admin"), null);
+    nextLeader.instance().operationService().submit(switchover, Actor.person("admin"), null);
   }
 }

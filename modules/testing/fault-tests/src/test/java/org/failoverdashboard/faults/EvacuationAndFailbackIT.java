@@ -35,85 +35,96 @@ class EvacuationAndFailbackIT {
   @TempDir Path directory;
 
   @Test
-  void itsPrimaryLeavesComesHomeAndNoRowIsLost() throws SQLException {
-    try (FaultLab lab = FaultLab.plan().observers("one").rejoins().start(directory)) {
-      lab.hosts().open();
-      LabNode home = lab.primary();
-      RegionMoveService moving = lab.leader().observer().moving();
+  void evacuatesAndFailsBackWithoutDataLoss() throws SQLException {
+    try (FaultLab lab = FaultLab.plan().instances("one").enableRejoin().start(directory)) {
+      lab.rejoinTarget().open();
+      LabNode originalPrimary = lab.primary();
+      RegionMoveService moveService = lab.leader().instance().moveService();
 
-      UUID emptied = order(moving, Kind.EVACUATE, home);
-      assertThat(ended(lab, moving, emptied).state()).as(lab.state()).isEqualTo(Progress.DONE);
-      assertThat(lab.primary()).isNotEqualTo(home);
-      assertThatThrownBy(() -> order(moving, Kind.EVACUATE, home))
+      UUID evacuationId = startMove(moveService, Kind.EVACUATE, originalPrimary);
+      assertThat(awaitEnd(lab, moveService, evacuationId).state())
+          .as(lab.describeState())
+          .isEqualTo(Progress.DONE);
+      assertThat(lab.primary()).isNotEqualTo(originalPrimary);
+      assertThatThrownBy(() -> startMove(moveService, Kind.EVACUATE, originalPrimary))
           .isInstanceOf(InventoryConflictException.class)
           .hasMessageContaining("already closed");
 
-      UUID back = order(moving, Kind.RETURN, home);
-      assertThat(ended(lab, moving, back).state()).as(lab.state()).isEqualTo(Progress.DONE);
-      assertThat(lab.primary()).isEqualTo(home);
-      assertThat(moving.move(emptied).orElseThrow().state())
+      UUID failbackId = startMove(moveService, Kind.RETURN, originalPrimary);
+      assertThat(awaitEnd(lab, moveService, failbackId).state())
+          .as(lab.describeState())
+          .isEqualTo(Progress.DONE);
+      assertThat(lab.primary()).isEqualTo(originalPrimary);
+      assertThat(moveService.move(evacuationId).orElseThrow().state())
           .as("the report of what is over stays")
           .isEqualTo(Progress.DONE);
       lab.awaitWrite();
-      lab.judge();
+      lab.assertNoSplitBrainOrDataLoss();
     }
   }
 
   @Test
   @Tag("long")
-  void aDrillGoesThereAndBackByItself() throws SQLException {
-    Policy drills = Policies.quick().with(PolicyField.DRILLS_ALLOWED, true);
+  void drillEvacuatesAndFailsBackAutomatically() throws SQLException {
+    Policy drillPolicy = Policies.withShortDelays().with(PolicyField.DRILLS_ALLOWED, true);
     try (FaultLab lab =
-        FaultLab.plan().observers("one").rejoins().policy(drills).start(directory)) {
-      lab.hosts().open();
-      LabNode home = lab.primary();
-      RegionMoveService moving = lab.leader().observer().moving();
+        FaultLab.plan().instances("one").enableRejoin().policy(drillPolicy).start(directory)) {
+      lab.rejoinTarget().open();
+      LabNode originalPrimary = lab.primary();
+      RegionMoveService moveService = lab.leader().instance().moveService();
 
-      UUID there =
-          moving.begin(
-              new RegionMoveService.Request(Kind.EVACUATE, home.region(), false, "to see it", true),
+      UUID evacuationId =
+          moveService.begin(
+              new RegionMoveService.Request(
+                  Kind.EVACUATE, originalPrimary.region(), false, "to see it", true),
               ANN,
               Set.of("ann"),
               null);
-      assertThat(ended(lab, moving, there).state()).as(lab.state()).isEqualTo(Progress.DONE);
-      lab.await("its way back", () -> moving.moves().getFirst().kind() == Kind.RETURN);
-      UUID back = moving.moves().getFirst().id();
+      assertThat(awaitEnd(lab, moveService, evacuationId).state())
+          .as(lab.describeState())
+          .isEqualTo(Progress.DONE);
+      lab.await("its way back", () -> moveService.moves().getFirst().kind() == Kind.RETURN);
+      UUID failbackId = moveService.moves().getFirst().id();
 
-      assertThat(ended(lab, moving, back).state()).as(lab.state()).isEqualTo(Progress.DONE);
-      assertThat(lab.primary()).isEqualTo(home);
-      assertThat(moving.moves()).extracting(RegionMove::id).containsExactly(back, there);
+      assertThat(awaitEnd(lab, moveService, failbackId).state())
+          .as(lab.describeState())
+          .isEqualTo(Progress.DONE);
+      assertThat(lab.primary()).isEqualTo(originalPrimary);
+      assertThat(moveService.moves())
+          .extracting(RegionMove::id)
+          .containsExactly(failbackId, evacuationId);
       lab.awaitWrite();
-      lab.judge();
+      lab.assertNoSplitBrainOrDataLoss();
     }
   }
 
   /** Nobody else could take over: the cluster stays, says why, and moves when it is tried again. */
   @Test
   @Tag("long")
-  void whoseTargetDoesNotAnswerIsLeftBehindUntilItIsTriedAgain() throws SQLException {
+  void skipsClusterWithUnreachableTargetUntilRetry() throws SQLException {
     try (FaultLab lab =
-        FaultLab.plan().observers("one").asynchronous().nodes("eu", "us").start(directory)) {
-      LabNode home = lab.primary();
+        FaultLab.plan().instances("one").asynchronous().nodes("eu", "us").start(directory)) {
+      LabNode originalPrimary = lab.primary();
       LabNode target = lab.standbys().getFirst();
-      RegionMoveService moving = lab.leader().observer().moving();
+      RegionMoveService moveService = lab.leader().instance().moveService();
       lab.pause(target);
 
-      UUID id = order(moving, Kind.EVACUATE, home);
-      RegionMove left = ended(lab, moving, id);
+      UUID id = startMove(moveService, Kind.EVACUATE, originalPrimary);
+      RegionMove left = awaitEnd(lab, moveService, id);
 
       assertThat(left.state()).isEqualTo(Progress.LEFT_BEHIND);
       assertThat(left.clusters().getFirst().state()).isEqualTo(State.LEFT);
       assertThat(left.clusters().getFirst().said()).contains(target.name());
-      assertThat(lab.primary()).isEqualTo(home);
+      assertThat(lab.primary()).isEqualTo(originalPrimary);
 
       lab.resume(target);
       lab.awaitHealthy();
       // On a busy machine a server may stumble again.
-      for (int tries = 0; tries < 5 && state(moving, id) != Progress.DONE; tries++) {
-        moving.retry(id, ANN);
-        ended(lab, moving, id);
+      for (int attempts = 0; attempts < 5 && state(moveService, id) != Progress.DONE; attempts++) {
+        moveService.retry(id, ANN);
+        awaitEnd(lab, moveService, id);
       }
-      assertThat(state(moving, id)).as(lab.state()).isEqualTo(Progress.DONE);
+      assertThat(state(moveService, id)).as(lab.describeState()).isEqualTo(Progress.DONE);
       assertThat(lab.primary()).isEqualTo(target);
     }
   }
@@ -121,38 +132,41 @@ class EvacuationAndFailbackIT {
   /** The leader is killed where its next record waits, and another one goes on from there. */
   @Test
   @Tag("long")
-  void whoeverLeadsNextGoesOnAfterAnyStep() throws SQLException {
-    try (FaultLab lab = FaultLab.plan().observers("heir").start(directory)) {
+  void nextLeaderResumesMoveAfterAnyStep() throws SQLException {
+    try (FaultLab lab = FaultLab.plan().instances("heir").start(directory)) {
       for (Moment moment : List.of(Moment.ORDER, Moment.QUIESCE, Moment.PROMOTE)) {
-        LabNode home = lab.primary();
-        try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, moment)) {
-          lab.pauseShortly(LocalLeaseState.TTL); // until then the heir believes that it leads
-          RegionMoveService moving = handoverFixture.heir().observer().moving();
-          UUID id = order(moving, Kind.EVACUATE, home);
-          handoverFixture.dieBeforeTheRecord();
+        LabNode originalPrimary = lab.primary();
+        try (LeaderHandoverFixture handoverFixture =
+            LeaderHandoverFixture.startWithBreakpoint(lab, moment)) {
+          lab.sleep(LocalLeaseState.TTL); // until then the heir believes that it leads
+          RegionMoveService moveService = handoverFixture.nextLeader().instance().moveService();
+          UUID id = startMove(moveService, Kind.EVACUATE, originalPrimary);
+          handoverFixture.killBeforeRecord();
 
-          RegionMove ended = ended(lab, moving, id);
-          assertThat(ended.state()).as(moment + ": " + ended).isEqualTo(Progress.DONE);
-          assertThat(lab.primary().region()).as(moment.name()).isNotEqualTo(home.region());
+          RegionMove endedMove = awaitEnd(lab, moveService, id);
+          assertThat(endedMove.state()).as(moment + ": " + endedMove).isEqualTo(Progress.DONE);
+          assertThat(lab.primary().region())
+              .as(moment.name())
+              .isNotEqualTo(originalPrimary.region());
         }
-        lab.room.execute("delete from region_move");
-        lab.settle();
+        lab.controlDatabase.execute("delete from region_move");
+        lab.restoreAndVerify();
       }
     }
   }
 
-  private static Progress state(RegionMoveService moving, UUID id) {
-    return moving.move(id).orElseThrow().state();
+  private static Progress state(RegionMoveService moveService, UUID id) {
+    return moveService.move(id).orElseThrow().state();
   }
 
-  private static UUID order(RegionMoveService moving, Kind kind, LabNode home) {
+  private static UUID startMove(RegionMoveService moveService, Kind kind, LabNode originalPrimary) {
     RegionMoveService.Request request =
-        new RegionMoveService.Request(kind, home.region(), false, "new racks");
-    return moving.begin(request, ANN, Set.of("ann"), null);
+        new RegionMoveService.Request(kind, originalPrimary.region(), false, "new racks");
+    return moveService.begin(request, ANN, Set.of("ann"), null);
   }
 
-  private static RegionMove ended(FaultLab lab, RegionMoveService moving, UUID id) {
-    lab.await("the end of the move", () -> moving.move(id).orElseThrow().endedAt() != null);
-    return moving.move(id).orElseThrow();
+  private static RegionMove awaitEnd(FaultLab lab, RegionMoveService moveService, UUID id) {
+    lab.await("the end of the move", () -> moveService.move(id).orElseThrow().endedAt() != null);
+    return moveService.move(id).orElseThrow();
   }
 }

@@ -17,28 +17,30 @@ record FailoverAssertions(FaultLab lab, LabNode primary, long term, int timeline
   }
 
   /** One promotion makes one timeline. */
-  LabNode assertOnce() {
-    LabNode fresh = lab.awaitFailoverFrom(primary);
+  LabNode assertSingleFailover() {
+    LabNode newPrimary = lab.awaitFailoverFrom(primary);
     lab.awaitWrite();
     lab.assertTerm(term + 1);
-    assertThat(lab.timeline(fresh)).as("the timeline").isEqualTo(timeline + 1);
+    assertThat(lab.timeline(newPrimary)).as("the timeline").isEqualTo(timeline + 1);
     assertThat(
             lab.cluster.nodes().stream()
                 .filter(node -> !node.equals(primary) && node.isPrimary())
                 .toList())
-        .containsExactly(fresh);
-    return fresh;
+        .containsExactly(newPrimary);
+    return newPrimary;
   }
 
   /** The term was used, everything was given back, and the primary takes writes again. */
-  void assertNever() {
+  void assertRolledBack() {
     lab.await(
         "the term has ended",
-        () -> lab.term() == term + 1 && lab.room.failovers(FaultLab.CLUSTER, "RUNNING") == 0);
+        () ->
+            lab.term() == term + 1
+                && lab.controlDatabase.countFailovers(FaultLab.CLUSTER, "RUNNING") == 0);
     lab.assertPrimary(primary);
     lab.awaitWrite();
     assertThat(lab.timeline(primary)).as("the timeline").isEqualTo(timeline);
-    lab.assertNobodyWasPromoted(lab.standbys());
+    lab.assertNonePromoted(lab.standbys());
     lab.await(
         "every standby streams",
         () -> lab.standbys().stream().allMatch(node -> node.streamsFrom(primary)));

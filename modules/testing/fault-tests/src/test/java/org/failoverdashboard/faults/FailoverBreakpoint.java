@@ -23,37 +23,37 @@ final class FailoverBreakpoint implements AutoCloseable {
     PUBLISH("before update on failover", "new.new_primary is distinct from old.new_primary"),
     COMPLETE("before update on failover", "new.state = 'COMPLETED'");
 
-    private final String when;
+    private final String triggerEvent;
     private final String condition;
 
-    Moment(String when, String condition) {
-      this.when = when;
+    Moment(String triggerEvent, String condition) {
+      this.triggerEvent = triggerEvent;
       this.condition = condition;
     }
   }
 
-  private static final int LOCK = 4_711;
+  private static final int LOCK_KEY = 4_711;
 
   /** First half of the key of a lock that tells of which node the record is. */
-  private static final int NODE = 4_712;
+  private static final int NODE_LOCK_KEY = 4_712;
 
-  private final LabControlDatabase room;
+  private final LabControlDatabase controlDatabase;
   private final Connection lock;
 
   /**
-   * @param observer whose statements wait; those of others pass
+   * @param instanceName whose statements wait; those of others pass
    */
-  FailoverBreakpoint(LabControlDatabase room, String observer, Moment moment) {
-    this.room = room;
+  FailoverBreakpoint(LabControlDatabase controlDatabase, String instanceName, Moment moment) {
+    this.controlDatabase = controlDatabase;
     try {
-      this.lock = room.connect();
+      this.lock = controlDatabase.connect();
       try (Statement statement = lock.createStatement()) {
-        statement.execute("select pg_advisory_lock(" + LOCK + ")");
+        statement.execute("select pg_advisory_lock(" + LOCK_KEY + ")");
       }
     } catch (SQLException failure) {
       throw new IllegalStateException(failure);
     }
-    room.script(
+    controlDatabase.executeScript(
         """
         create or replace function hold() returns trigger language plpgsql as $$
         begin
@@ -65,42 +65,43 @@ final class FailoverBreakpoint implements AutoCloseable {
         end $$;
         create or replace trigger hold %s for each row when (%s) execute function hold()
         """
-            .formatted(observer, NODE, LOCK, moment.when, moment.condition));
+            .formatted(
+                instanceName, NODE_LOCK_KEY, LOCK_KEY, moment.triggerEvent, moment.condition));
   }
 
   /** Whether the observer waits there. */
-  boolean reached() {
-    return !waiting().isEmpty();
+  boolean isReached() {
+    return !waitingPids().isEmpty();
   }
 
   /** Name of the node that the record is about. */
-  String node() {
-    return room.text(
+  String nodeName() {
+    return controlDatabase.queryText(
         "select node.name from node join pg_locks on objid::bigint = hashtext(id::text)::bigint &"
             + " 4294967295 where locktype = 'advisory' and classid = ?::int",
-        NODE);
+        NODE_LOCK_KEY);
   }
 
   /** Its statement goes on and is committed, whether the observer still lives or not. */
-  void letItBeRecorded() {
-    free();
+  void allowRecord() {
+    releaseLock();
   }
 
   /** Its statement never was: the observer ended before it could be sent. */
-  void letNothingBeRecorded() {
-    for (String backend : waiting()) {
-      room.execute("select pg_terminate_backend(?)", Integer.valueOf(backend));
+  void discardRecord() {
+    for (String backendPid : waitingPids()) {
+      controlDatabase.execute("select pg_terminate_backend(?)", Integer.valueOf(backendPid));
     }
-    free();
+    releaseLock();
   }
 
-  private List<String> waiting() {
-    return room.texts(
+  private List<String> waitingPids() {
+    return controlDatabase.queryTexts(
         "select pid::text from pg_locks where locktype = 'advisory' and objid = ? and not granted",
-        LOCK);
+        LOCK_KEY);
   }
 
-  private void free() {
+  private void releaseLock() {
     try {
       lock.close();
     } catch (SQLException failure) {
@@ -110,8 +111,8 @@ final class FailoverBreakpoint implements AutoCloseable {
 
   @Override
   public void close() {
-    free();
-    room.script(
+    releaseLock();
+    controlDatabase.executeScript(
         "drop trigger if exists hold on failover; drop trigger if exists hold on failover_step;"
             + " drop trigger if exists hold on operation");
   }

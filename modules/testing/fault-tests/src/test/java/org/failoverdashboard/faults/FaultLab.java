@@ -38,19 +38,19 @@ import org.jspecify.annotations.Nullable;
  * A test environment with real servers, a control database and several instances. It checks for
  * lost commits and split brain.
  *
- * <p>Each test ends with {@link #settle}, which restores and verifies the cluster. The primary may
- * then be another node.
+ * <p>Each test ends with {@link #restoreAndVerify}, which restores and verifies the cluster. The
+ * primary may then be another node.
  */
 final class FaultLab implements AutoCloseable {
   static final String CLUSTER = "orders";
 
   /** For what has to happen; generous, since nothing here is about speed. */
-  static final Duration LIMIT = Eventually.TIMEOUT;
+  static final Duration TIMEOUT = Eventually.TIMEOUT;
 
   final Time time = new SystemTime();
   final Path directory;
   final LabCluster cluster;
-  final LabControlDatabase room;
+  final LabControlDatabase controlDatabase;
   final LabWriter writer;
   final SplitBrainDetector splitBrainDetector;
   final boolean synchronous;
@@ -59,8 +59,8 @@ final class FaultLab implements AutoCloseable {
   private final RedisServer redis;
   private final FaultProxy redisProxy;
   private final @Nullable RejoinTarget rejoinTarget;
-  private final List<InProcessInstance> seats = new ArrayList<>();
-  private final Set<LabNode> paused = new HashSet<>();
+  private final List<InProcessInstance> instances = new ArrayList<>();
+  private final Set<LabNode> pausedNodes = new HashSet<>();
   private boolean lossAccepted;
 
   private FaultLab(Plan plan, Path directory) throws SQLException {
@@ -77,19 +77,19 @@ final class FaultLab implements AutoCloseable {
     this.redisProxy = FaultProxy.forClients(new HostPort("127.0.0.1", redis.port()), time);
     this.cluster = LabCluster.start(plan.spec(directory), time);
     plan.setUp.accept(cluster);
-    this.room = new LabControlDatabase(directory);
-    room.declare(cluster.name(), cluster.nodes(), policy);
-    this.rejoinTarget = plan.rejoins ? RejoinTarget.open(cluster, directory, time) : null;
+    this.controlDatabase = new LabControlDatabase(directory);
+    controlDatabase.declareCluster(cluster.name(), cluster.nodes(), policy);
+    this.rejoinTarget = plan.rejoinEnabled ? RejoinTarget.open(cluster, directory, time) : null;
     this.writer = LabWriter.start(cluster, Duration.ofMillis(30), Duration.ofMillis(2_000), time);
     this.splitBrainDetector = SplitBrainDetector.start(cluster.nodes(), cluster.writer(), "", time);
     try {
-      for (String name : plan.observers) {
-        seats.add(seat(name));
+      for (String name : plan.instanceNames) {
+        instances.add(createInstance(name));
       }
       awaitHealthy();
-    } catch (RuntimeException | AssertionError notWell) {
+    } catch (RuntimeException | AssertionError failure) {
       close();
-      throw notWell;
+      throw failure;
     }
   }
 
@@ -100,19 +100,19 @@ final class FaultLab implements AutoCloseable {
   /** What a lab is made of. */
   static final class Plan {
     private boolean synchronous = true;
-    private List<String> nodes = List.of("eu", "us", "ap");
-    private List<String> observers = List.of("one", "two", "three");
+    private List<String> nodeRegions = List.of("eu", "us", "ap");
+    private List<String> instanceNames = List.of("one", "two", "three");
     private Map<String, String> parameters = Map.of();
-    private boolean rejoins;
-    private @Nullable Path installed;
+    private boolean rejoinEnabled;
+    private @Nullable Path postgresHome;
     private Consumer<LabCluster> setUp = _ -> {};
     private Map<String, String> hooks = Map.of();
 
     /** No time has to pass between two tests. */
-    private Policy policy = Policies.quick();
+    private Policy policy = Policies.withShortDelays();
 
-    Plan installedIn(Path home) {
-      installed = home;
+    Plan postgresHome(Path directory) {
+      postgresHome = directory;
       return this;
     }
 
@@ -128,12 +128,12 @@ final class FaultLab implements AutoCloseable {
     }
 
     Plan nodes(String... regions) {
-      nodes = List.of(regions);
+      nodeRegions = List.of(regions);
       return this;
     }
 
-    Plan observers(String... names) {
-      observers = List.of(names);
+    Plan instances(String... names) {
+      instanceNames = List.of(names);
       return this;
     }
 
@@ -147,14 +147,14 @@ final class FaultLab implements AutoCloseable {
       return this;
     }
 
-    Plan parameters(Map<String, String> more) {
-      parameters = more;
+    Plan parameters(Map<String, String> extraParameters) {
+      parameters = extraParameters;
       return this;
     }
 
     /** Old primaries are made standbys again by a command, as on the demo's hosts. */
-    Plan rejoins() {
-      rejoins = true;
+    Plan enableRejoin() {
+      rejoinEnabled = true;
       return this;
     }
 
@@ -163,17 +163,17 @@ final class FaultLab implements AutoCloseable {
     }
 
     private LabSpec spec(Path directory) {
-      String[] regions = nodes.toArray(String[]::new);
+      String[] regions = nodeRegions.toArray(String[]::new);
       LabSpec spec =
           synchronous
               ? LabSpec.synchronous(CLUSTER, directory, regions)
               : LabSpec.asynchronous(CLUSTER, directory, regions);
-      return (installed == null ? spec : spec.installedIn(installed)).with(parameters);
+      return (postgresHome == null ? spec : spec.installedIn(postgresHome)).with(parameters);
     }
   }
 
-  private InProcessInstance seat(String name) {
-    InstanceNetwork network = new InstanceNetwork(cluster, room, time);
+  private InProcessInstance createInstance(String name) {
+    InstanceNetwork network = new InstanceNetwork(cluster, controlDatabase, time);
     return new InProcessInstance(settings(name, network), network, CLUSTER);
   }
 
@@ -190,14 +190,14 @@ final class FaultLab implements AutoCloseable {
   }
 
   /** One more observer; it is there until the lab ends. */
-  InProcessInstance join(String name) {
-    InProcessInstance inProcessInstance = seat(name);
-    seats.add(inProcessInstance);
+  InProcessInstance addInstance(String name) {
+    InProcessInstance inProcessInstance = createInstance(name);
+    instances.add(inProcessInstance);
     return inProcessInstance;
   }
 
   /** The hosts' own access, by which old primaries are made standbys again. */
-  RejoinTarget hosts() {
+  RejoinTarget rejoinTarget() {
     return Objects.requireNonNull(rejoinTarget, "this lab was started without");
   }
 
@@ -206,22 +206,23 @@ final class FaultLab implements AutoCloseable {
   }
 
   /** The link between all observers and Redis. */
-  FaultProxy toRedis() {
+  FaultProxy redisProxy() {
     return redisProxy;
   }
 
-  List<InProcessInstance> seats() {
-    return List.copyOf(seats);
+  List<InProcessInstance> instances() {
+    return List.copyOf(instances);
   }
 
   InProcessInstance leader() {
     await(
         "somebody leads",
         () ->
-            seats.stream()
-                .anyMatch(inProcessInstance -> inProcessInstance.name().equals(room.leader())));
-    String name = room.leader();
-    return seats.stream()
+            instances.stream()
+                .anyMatch(inProcessInstance ->
+                    inProcessInstance.name().equals(controlDatabase.leader())));
+    String name = controlDatabase.leader();
+    return instances.stream()
         .filter(inProcessInstance -> inProcessInstance.name().equals(name))
         .findFirst()
         .orElseThrow();
@@ -229,7 +230,7 @@ final class FaultLab implements AutoCloseable {
 
   /** The published primary. */
   LabNode primary() {
-    return cluster.node(room.published(CLUSTER));
+    return cluster.node(controlDatabase.publishedPrimary(CLUSTER));
   }
 
   List<LabNode> standbys() {
@@ -238,85 +239,89 @@ final class FaultLab implements AutoCloseable {
   }
 
   long term() {
-    return room.term(CLUSTER);
+    return controlDatabase.term(CLUSTER);
   }
 
-  /** The host freezes until {@link #resume} or {@link #settle}. */
+  /** The host freezes until {@link #resume} or {@link #restoreAndVerify}. */
   void pause(LabNode node) {
     node.server().pause();
-    paused.add(node);
+    pausedNodes.add(node);
   }
 
   void resume(LabNode node) {
     node.server().resume();
-    paused.remove(node);
+    pausedNodes.remove(node);
   }
 
   /** Gives that fault to the links between a node and all observers. */
-  void observersTo(LabNode node, LinkFault fault) {
-    seats.forEach(inProcessInstance -> inProcessInstance.network().to(node).fault(fault));
+  void setInstanceLinkFault(LabNode node, LinkFault fault) {
+    instances.forEach(inProcessInstance -> inProcessInstance.network().proxyTo(node).fault(fault));
   }
 
   /** Gives that fault to the links between a node and its standbys. */
-  void replicationFrom(LabNode node, LinkFault fault) {
+  void setReplicationFault(LabNode node, LinkFault fault) {
     node.replicationProxy().fault(fault);
   }
 
   /** What any observer told of that type. */
-  List<EmittedEvent> told(String type) {
-    return seats.stream()
-        .flatMap(inProcessInstance -> inProcessInstance.told().stream())
+  List<EmittedEvent> emittedEvents(String type) {
+    return instances.stream()
+        .flatMap(inProcessInstance -> inProcessInstance.emittedEvents().stream())
         .filter(emittedEvent -> emittedEvent.type().equals(type))
         .toList();
   }
 
   /** A column of a node's row in the inventory, as an operator sets it. */
-  void declare(LabNode node, String column, Object value) {
-    room.execute(
+  void updateNode(LabNode node, String column, Object value) {
+    controlDatabase.execute(
         "update node set " + column + " = ? where id = ?", value, NodeFixtures.id(node.name()));
-    refresh();
+    refreshInventory();
   }
 
   /** An operator stops every automatic action on the cluster, or lets it go on. */
-  void clusterPaused(boolean paused) {
-    room.execute("update cluster set paused = ?, version = version + 1", paused);
-    refresh();
+  void setClusterPaused(boolean paused) {
+    controlDatabase.execute("update cluster set paused = ?, version = version + 1", paused);
+    refreshInventory();
   }
 
   void policy(Policy other) {
-    room.policy(CLUSTER, other);
-    refresh();
+    controlDatabase.setPolicy(CLUSTER, other);
+    refreshInventory();
   }
 
   /** Every observer reads the inventory now. */
-  void refresh() {
-    seats.forEach(inProcessInstance -> inProcessInstance.observer().refresh());
+  void refreshInventory() {
+    instances.forEach(inProcessInstance -> inProcessInstance.instance().refreshInventory());
   }
 
   void assertPrimary(LabNode expected) {
-    assertThat(primary().name()).as(() -> "the primary\n" + state()).isEqualTo(expected.name());
+    assertThat(primary().name())
+        .as(() -> "the primary\n" + describeState())
+        .isEqualTo(expected.name());
   }
 
   void assertTerm(long expected) {
-    assertThat(term()).as(() -> "the term\n" + state()).isEqualTo(expected);
+    assertThat(term()).as(() -> "the term\n" + describeState()).isEqualTo(expected);
   }
 
   /** Waits for the end of a failover that replaces this primary; returns the new one. */
-  LabNode awaitFailoverFrom(LabNode old) {
-    await("a primary other than " + old.name(), () -> !room.published(CLUSTER).equals(old.name()));
-    await("the failover has ended", () -> room.failovers(CLUSTER, "RUNNING") == 0);
+  LabNode awaitFailoverFrom(LabNode oldPrimary) {
+    await(
+        "a primary other than " + oldPrimary.name(),
+        () -> !controlDatabase.publishedPrimary(CLUSTER).equals(oldPrimary.name()));
+    await("the failover has ended", () -> controlDatabase.countFailovers(CLUSTER, "RUNNING") == 0);
     return primary();
   }
 
   /** Watches for that long that nothing is promoted, renamed or begun. */
-  void nothingHappensFor(Duration duration) {
+  void assertNoFailoverFor(Duration duration) {
     long term = term();
     List<LabNode> standbys = runningStandbys();
-    long until = time.nanoTime() + duration.toNanos();
-    while (time.nanoTime() - until < 0) {
+    long deadline = time.nanoTime() + duration.toNanos();
+    while (time.nanoTime() - deadline < 0) {
       assertTerm(term);
-      assertNobodyWasPromoted(standbys);
-      pauseShortly(Duration.ofMillis(100));
+      assertNonePromoted(standbys);
+      sleep(Duration.ofMillis(100));
     }
     assertThat(splitBrainDetector.overlaps()).as("two primaries at once").isEmpty();
   }
@@ -324,7 +329,7 @@ final class FaultLab implements AutoCloseable {
   /** Those that run as standbys now; asked behind their proxies. */
   List<LabNode> runningStandbys() {
     return cluster.nodes().stream()
-        .filter(node -> !paused.contains(node) && isStandby(node))
+        .filter(node -> !pausedNodes.contains(node) && isStandby(node))
         .toList();
   }
 
@@ -332,7 +337,7 @@ final class FaultLab implements AutoCloseable {
     return node.server().isRunning() && !node.isPrimary();
   }
 
-  void assertNobodyWasPromoted(List<LabNode> standbys) {
+  void assertNonePromoted(List<LabNode> standbys) {
     for (LabNode node : standbys) {
       assertThat(node.isPrimary()).as("%s was promoted", node.name()).isFalse();
     }
@@ -348,17 +353,20 @@ final class FaultLab implements AutoCloseable {
 
   /** Waits until the control database holds a {@code primary_conninfo} for each current standby. */
   void awaitStoredUpstreams() {
-    String stored = "select name from node join node_upstream on node_id = id";
+    String sql = "select name from node join node_upstream on node_id = id";
     await(
         "the upstreams of all standbys are stored",
-        () -> standbys().stream().map(LabNode::name).allMatch(room.texts(stored)::contains));
+        () ->
+            standbys().stream()
+                .map(LabNode::name)
+                .allMatch(controlDatabase.queryTexts(sql)::contains));
   }
 
-  void await(String what, BooleanSupplier condition) {
-    Eventually.holds(() -> what + "\n" + state(), LIMIT, condition::getAsBoolean);
+  void await(String description, BooleanSupplier condition) {
+    Eventually.holds(() -> description + "\n" + describeState(), TIMEOUT, condition::getAsBoolean);
   }
 
-  void pauseShortly(Duration duration) {
+  void sleep(Duration duration) {
     try {
       time.sleep(duration);
     } catch (InterruptedException interrupted) {
@@ -373,46 +381,46 @@ final class FaultLab implements AutoCloseable {
   }
 
   /** The first column of the first row, as the superuser, behind all proxies. */
-  static String text(LabNode node, String question) {
-    return String.valueOf(SqlClient.on(node).text(question));
+  static String queryText(LabNode node, String sql) {
+    return String.valueOf(SqlClient.on(node).text(sql));
   }
 
   /** The timeline on which that primary writes. */
   int timeline(LabNode primary) {
     return Integer.parseInt(
-        text(
+        queryText(
             primary,
             "select ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::int"));
   }
 
   /** The owner of the cluster has allowed that rows are lost in this test. */
-  void lossIsAccepted() {
+  void allowDataLoss() {
     lossAccepted = true;
   }
 
   /** Mends everything, waits until it is well, and judges what was acknowledged. */
-  void settle() throws SQLException {
-    mend();
+  void restoreAndVerify() throws SQLException {
+    clearFaults();
     if (synchronous && !lossAccepted) {
-      judge();
+      assertNoSplitBrainOrDataLoss();
     }
     lossAccepted = false;
-    splitBrainDetector.forget();
-    seats.forEach(InProcessInstance::forget);
+    splitBrainDetector.clearWrites();
+    instances.forEach(InProcessInstance::clearEvents);
   }
 
-  private void mend() {
-    if (!room.server().isRunning()) {
-      room.server().start();
+  private void clearFaults() {
+    if (!controlDatabase.server().isRunning()) {
+      controlDatabase.server().start();
     }
-    room.readOnly(false);
-    seats.forEach(inProcessInstance -> {
+    controlDatabase.setReadOnly(false);
+    instances.forEach(inProcessInstance -> {
       inProcessInstance.network().heal();
-      inProcessInstance.time().jump(Duration.ZERO);
-      inProcessInstance.observer().standsAside(false);
+      inProcessInstance.time().shiftWallClock(Duration.ZERO);
+      inProcessInstance.instance().setLeadershipDisabled(false);
     });
     redisProxy.heal();
-    await("no failover runs", () -> room.failovers(CLUSTER, "RUNNING") == 0);
+    await("no failover runs", () -> controlDatabase.countFailovers(CLUSTER, "RUNNING") == 0);
     LabNode primary = primary();
     if (!primary.server().isRunning()) {
       primary.server().start();
@@ -421,28 +429,28 @@ final class FaultLab implements AutoCloseable {
       node.clientProxy().heal();
       node.replicationProxy().heal();
     }
-    List.copyOf(paused).forEach(this::resume);
+    List.copyOf(pausedNodes).forEach(this::resume);
     for (LabNode node : cluster.nodes()) {
       if (!node.equals(primary) && !node.streamsFrom(primary)) {
         cluster.rejoin(node.name(), primary.name());
       }
     }
-    room.execute("update cluster set paused = false");
-    room.execute("update node set maintenance = false, promotion = 'ALLOWED'");
+    controlDatabase.execute("update cluster set paused = false");
+    controlDatabase.execute("update node set maintenance = false, promotion = 'ALLOWED'");
     policy(policy);
     if (rejoinTarget != null) {
-      rejoinTarget.shut();
+      rejoinTarget.closeAccess();
     }
     awaitHealthy();
   }
 
   /** No two primaries at once, and nothing that was acknowledged is missing on the primary. */
-  void judge() throws SQLException {
+  void assertNoSplitBrainOrDataLoss() throws SQLException {
     awaitWrite();
     LabNode primary = primary();
     assertThat(splitBrainDetector.overlaps()).as("two primaries at once").isEmpty();
     assertThat(writer.lostRows(primary)).as("rows lost by the writer").isEmpty();
-    assertThat(splitBrainDetector.lostOn(primary)).as("rows lost by the referee").isEmpty();
+    assertThat(splitBrainDetector.lostWritesOn(primary)).as("rows lost by the referee").isEmpty();
   }
 
   void awaitHealthy() {
@@ -450,66 +458,69 @@ final class FaultLab implements AutoCloseable {
         "every observer says it is healthy",
         () -> {
           long term = term();
-          return seats.stream()
+          return instances.stream()
               .allMatch(inProcessInstance ->
-                  inProcessInstance.sees()
-                      && inProcessInstance.says() == Diagnosis.Kind.HEALTHY
-                      && inProcessInstance.observer().knowsWhatIsHeld(CLUSTER)
+                  inProcessInstance.seesCluster()
+                      && inProcessInstance.diagnosisKind() == Diagnosis.Kind.HEALTHY
+                      && inProcessInstance.instance().hasSeenStandbysCatchUp(CLUSTER)
                       && inProcessInstance.view().term() == term);
         });
     leader();
   }
 
   /** What everybody says, for the message of a failed test. */
-  String state() {
+  String describeState() {
     Stream<String> diagnoses =
-        seats.stream()
+        instances.stream()
             .map(inProcessInstance ->
                 inProcessInstance.name()
-                    + (inProcessInstance.sees()
+                    + (inProcessInstance.seesCluster()
                         ? " (term "
                             + inProcessInstance.view().term()
                             + "): "
                             + inProcessInstance.diagnosis()
                         : " sees nothing"));
     Stream<String> events =
-        seats.stream()
+        instances.stream()
             .flatMap(inProcessInstance ->
-                inProcessInstance.told().stream()
+                inProcessInstance.emittedEvents().stream()
                     .map(emittedEvent ->
                         inProcessInstance.name()
                             + " told "
                             + emittedEvent.type()
                             + ": "
                             + emittedEvent.reason()));
-    Stream<String> nodes =
+    Stream<String> nodeStates =
         cluster.nodes().stream()
             .map(node ->
                 node.name()
-                    + (paused.contains(node)
+                    + (pausedNodes.contains(node)
                         ? " frozen"
                         : node.isPrimary()
                             ? " primary"
                             : node.server().isRunning() ? " standby" : " down"));
-    String records =
-        room.server().isRunning()
-            ? "published " + room.published(CLUSTER) + ", leader " + room.leader()
+    String recordedState =
+        controlDatabase.server().isRunning()
+            ? "published "
+                + controlDatabase.publishedPrimary(CLUSTER)
+                + ", leader "
+                + controlDatabase.leader()
             : "the control database is down";
-    return Stream.of(Stream.of(records), nodes, diagnoses, events)
+    return Stream.of(Stream.of(recordedState), nodeStates, diagnoses, events)
         .flatMap(lines -> lines)
-        .reduce("", (one, other) -> one + other + "\n");
+        .reduce("", (text, other) -> text + other + "\n");
   }
 
   @Override
   public void close() {
     splitBrainDetector.close();
     writer.close();
-    seats.forEach(InProcessInstance::close);
+    instances.forEach(InProcessInstance::close);
     if (rejoinTarget != null) {
       rejoinTarget.close();
     }
     cluster.close();
-    room.close();
+    controlDatabase.close();
     redisProxy.close();
     redis.close();
   }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("fault")
 class FormerPrimaryReturnIT {
   /** Whether the program has every place for receivers of WAL there. */
-  private static final String ALL_TAKEN =
+  private static final String WAL_SENDERS_EXHAUSTED_SQL =
       """
       select count(*) = current_setting('max_wal_senders')::int from pg_stat_activity
       where backend_type = 'walsender' and application_name = 'failover-dashboard'
@@ -26,91 +26,94 @@ class FormerPrimaryReturnIT {
   @TempDir Path directory;
 
   @Test
-  void scenario21_anOldPrimaryThatReturnsIsFencedFirstAndThenMadeAStandby() throws SQLException {
-    try (FaultLab lab = FaultLab.plan().observers("one", "two").rejoins().start(directory)) {
-      LabNode old = lab.primary();
-      old.server().killHost();
-      LabNode fresh = lab.awaitFailoverFrom(old);
+  void scenario21_fencesReturningPrimaryBeforeRejoin() throws SQLException {
+    try (FaultLab lab = FaultLab.plan().instances("one", "two").enableRejoin().start(directory)) {
+      LabNode oldPrimary = lab.primary();
+      oldPrimary.server().killHost();
+      LabNode newPrimary = lab.awaitFailoverFrom(oldPrimary);
       lab.awaitWrite();
-      long replaced = lab.time.nanoTime();
+      long replacedAt = lab.time.nanoTime();
 
-      old.server().start();
+      oldPrimary.server().start();
 
-      lab.await("it is fenced", () -> !lab.told("cluster.stray_primary_fenced").isEmpty());
-      assertThat(lab.told("node.rejoin_ended")).isEmpty();
-      lab.nothingHappensFor(Duration.ofSeconds(1));
-      assertThat(lab.splitBrainDetector.since(old, replaced))
+      lab.await("it is fenced", () -> !lab.emittedEvents("cluster.stray_primary_fenced").isEmpty());
+      assertThat(lab.emittedEvents("node.rejoin_ended")).isEmpty();
+      lab.assertNoFailoverFor(Duration.ofSeconds(1));
+      assertThat(lab.splitBrainDetector.writesSince(oldPrimary, replacedAt))
           .as("acknowledged after its return")
           .isEmpty();
 
-      lab.hosts().open();
+      lab.rejoinTarget().open();
 
-      lab.await("it streams again", () -> old.streamsFrom(fresh));
-      lab.await("it is said", () -> !lab.told("incident.rejoined").isEmpty());
-      lab.judge();
+      lab.await("it streams again", () -> oldPrimary.streamsFrom(newPrimary));
+      lab.await("it is said", () -> !lab.emittedEvents("incident.rejoined").isEmpty());
+      lab.assertNoSplitBrainOrDataLoss();
     }
   }
 
   /** A server writes WAL when it comes up, which the new primary never had. */
   @Test
   @Tag("slow")
-  void theOldPrimaryFeedsNobodySoThatAStandbyThatWasAwayWithItFollowsTheNewOne()
-      throws SQLException {
-    try (FaultLab lab = FaultLab.plan().asynchronous().observers("one").start(directory)) {
-      LabNode old = lab.primary();
-      LabNode away = lab.standbys().getLast();
-      LabNode fresh = awaitFailoverWithout(lab, away);
+  void returningStandbyFollowsNewPrimaryInsteadOfFormer() throws SQLException {
+    try (FaultLab lab = FaultLab.plan().asynchronous().instances("one").start(directory)) {
+      LabNode oldPrimary = lab.primary();
+      LabNode offlineStandby = lab.standbys().getLast();
+      LabNode newPrimary = awaitFailoverWithout(lab, offlineStandby);
 
-      old.server().start();
-      lab.await("it is fenced", () -> !lab.told("cluster.stray_primary_fenced").isEmpty());
-      lab.await("it lets no standby in", () -> FaultLab.text(old, ALL_TAKEN).equals("t"));
-      away.server().start();
+      oldPrimary.server().start();
+      lab.await("it is fenced", () -> !lab.emittedEvents("cluster.stray_primary_fenced").isEmpty());
+      lab.await(
+          "it lets no standby in",
+          () -> FaultLab.queryText(oldPrimary, WAL_SENDERS_EXHAUSTED_SQL).equals("t"));
+      offlineStandby.server().start();
 
-      lab.await("the standby follows", () -> away.streamsFrom(fresh));
+      lab.await("the standby follows", () -> offlineStandby.streamsFrom(newPrimary));
     }
   }
 
   /** Until the old primary is back, nobody else may hold what that standby has. */
   @Test
   @Tag("long")
-  void aStandbyThatWentOnWithTheOldPrimaryIsMadeAnewOnceThatOneIsBack() throws SQLException {
+  void rebuildsDivergedStandbyAfterFormerPrimaryReturns() throws SQLException {
     try (FaultLab lab =
-        FaultLab.plan().asynchronous().observers("one").rejoins().start(directory)) {
-      LabNode old = lab.primary();
-      LabNode away = lab.standbys().getLast();
-      LabNode fresh = awaitFailoverWithout(lab, away);
+        FaultLab.plan().asynchronous().instances("one").enableRejoin().start(directory)) {
+      LabNode oldPrimary = lab.primary();
+      LabNode offlineStandby = lab.standbys().getLast();
+      LabNode newPrimary = awaitFailoverWithout(lab, offlineStandby);
 
-      lab.observersTo(old, LinkFault.SILENT);
-      old.server().start();
-      lab.execute(old, "create table never_on_the_new_primary ()");
-      away.server().start();
+      lab.setInstanceLinkFault(oldPrimary, LinkFault.SILENT);
+      oldPrimary.server().start();
+      lab.execute(oldPrimary, "create table never_on_the_new_primary ()");
+      offlineStandby.server().start();
       lab.await(
           "people are told that it may hold the only copy of rows",
           () ->
-              lab.told("node.rejoin_needed").stream()
-                  .anyMatch(emittedEvent -> emittedEvent.payload().contains(away.name())));
-      assertThat(lab.told("node.rejoin_started"))
-          .noneMatch(emittedEvent -> emittedEvent.payload().contains(away.name()));
-      lab.observersTo(old, LinkFault.NONE);
+              lab.emittedEvents("node.rejoin_needed").stream()
+                  .anyMatch(
+                      emittedEvent -> emittedEvent.payload().contains(offlineStandby.name())));
+      assertThat(lab.emittedEvents("node.rejoin_started"))
+          .noneMatch(emittedEvent -> emittedEvent.payload().contains(offlineStandby.name()));
+      lab.setInstanceLinkFault(oldPrimary, LinkFault.NONE);
       lab.await(
           "its way back begins",
           () ->
-              lab.told("node.rejoin_started").stream()
-                  .anyMatch(emittedEvent -> emittedEvent.payload().contains(away.name())));
-      lab.hosts().open();
+              lab.emittedEvents("node.rejoin_started").stream()
+                  .anyMatch(
+                      emittedEvent -> emittedEvent.payload().contains(offlineStandby.name())));
+      lab.rejoinTarget().open();
 
-      lab.await("the old primary streams", () -> old.streamsFrom(fresh));
+      lab.await("the old primary streams", () -> oldPrimary.streamsFrom(newPrimary));
     }
   }
 
   /** The primary and that standby go down together. */
-  private static LabNode awaitFailoverWithout(FaultLab lab, LabNode away) {
-    lab.policy(Policies.with(Policies.quick(), "max_loss_bytes", 16_000_000));
-    LabNode old = lab.primary();
-    away.server().killHost();
-    old.server().killHost();
-    LabNode fresh = lab.awaitFailoverFrom(old);
+  private static LabNode awaitFailoverWithout(FaultLab lab, LabNode offlineStandby) {
+    lab.policy(Policies.withFields(Policies.withShortDelays(), "max_loss_bytes", 16_000_000));
+    LabNode oldPrimary = lab.primary();
+    offlineStandby.server().killHost();
+    oldPrimary.server().killHost();
+    LabNode newPrimary = lab.awaitFailoverFrom(oldPrimary);
     lab.awaitWrite();
-    return fresh;
+    return newPrimary;
   }
 }

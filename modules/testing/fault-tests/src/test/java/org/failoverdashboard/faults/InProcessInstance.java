@@ -32,12 +32,12 @@ final class InProcessInstance implements AutoCloseable {
     return time;
   }
 
-  LabInstance observer() {
+  LabInstance instance() {
     return labInstance;
   }
 
-  boolean sees() {
-    return labInstance.sees(cluster);
+  boolean seesCluster() {
+    return labInstance.seesCluster(cluster);
   }
 
   ClusterView view() {
@@ -48,19 +48,19 @@ final class InProcessInstance implements AutoCloseable {
     return view().diagnosis();
   }
 
-  Diagnosis.Kind says() {
+  Diagnosis.Kind diagnosisKind() {
     return diagnosis().kind();
   }
 
-  List<EmittedEvent> told() {
-    return events.stream().map(EmittedEvent::of).toList();
+  List<EmittedEvent> emittedEvents() {
+    return events.stream().map(EmittedEvent::from).toList();
   }
 
   List<DomainEvent> events() {
     return events;
   }
 
-  void forget() {
+  void clearEvents() {
     events.clear();
   }
 

@@ -12,54 +12,54 @@ import org.failoverdashboard.lab.network.LinkFault;
 
 /** The fault proxies between one instance and the nodes and control database. */
 final class InstanceNetwork implements AutoCloseable {
-  private final Map<String, FaultProxy> nodes = new LinkedHashMap<>();
-  private final FaultProxy control;
+  private final Map<String, FaultProxy> nodeProxies = new LinkedHashMap<>();
+  private final FaultProxy controlProxy;
 
-  InstanceNetwork(LabCluster cluster, LabControlDatabase room, Time time) {
+  InstanceNetwork(LabCluster cluster, LabControlDatabase controlDatabase, Time time) {
     for (LabNode node : cluster.nodes()) {
-      nodes.put(node.name(), FaultProxy.forClients(node.server().address(), time));
+      nodeProxies.put(node.name(), FaultProxy.forClients(node.server().address(), time));
     }
-    control = FaultProxy.forClients(room.server().address(), time);
+    controlProxy = FaultProxy.forClients(controlDatabase.server().address(), time);
   }
 
-  FaultProxy to(LabNode node) {
-    return to(node.name());
+  FaultProxy proxyTo(LabNode node) {
+    return proxyTo(node.name());
   }
 
-  FaultProxy to(String node) {
-    FaultProxy proxy = nodes.get(node);
+  FaultProxy proxyTo(String node) {
+    FaultProxy proxy = nodeProxies.get(node);
     if (proxy == null) {
       throw new IllegalArgumentException("no node " + node);
     }
     return proxy;
   }
 
-  FaultProxy toControl() {
-    return control;
+  FaultProxy controlProxy() {
+    return controlProxy;
   }
 
   /** From now on this is wrong with every link to a node. */
-  void toAll(LinkFault fault) {
-    nodes.values().forEach(proxy -> proxy.fault(fault));
+  void setNodeLinkFaults(LinkFault fault) {
+    nodeProxies.values().forEach(proxy -> proxy.fault(fault));
   }
 
   Map<String, HostPort> addresses() {
-    return nodes.entrySet().stream()
+    return nodeProxies.entrySet().stream()
         .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().address()));
   }
 
   HostPort controlAddress() {
-    return control.address();
+    return controlProxy.address();
   }
 
   void heal() {
-    nodes.values().forEach(FaultProxy::heal);
-    control.heal();
+    nodeProxies.values().forEach(FaultProxy::heal);
+    controlProxy.heal();
   }
 
   @Override
   public void close() {
-    nodes.values().forEach(FaultProxy::close);
-    control.close();
+    nodeProxies.values().forEach(FaultProxy::close);
+    controlProxy.close();
   }
 }

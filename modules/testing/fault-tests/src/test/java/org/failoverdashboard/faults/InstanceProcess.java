@@ -7,7 +7,7 @@ import java.util.concurrent.CountDownLatch;
 /** Runs a test instance in a separate JVM, so that it can be killed or suspended. */
 final class InstanceProcess {
   /** One look at each server does not show that the standbys hold what was confirmed before. */
-  static final String READY = "ready";
+  static final String READY_LINE = "ready";
 
   private InstanceProcess() {}
 
@@ -19,15 +19,15 @@ final class InstanceProcess {
             settings,
             new ShiftedTime(),
             event -> {
-              System.out.println(EmittedEvent.of(event).line());
+              System.out.println(EmittedEvent.from(event).toLogLine());
               System.out.flush();
             })) {
       labInstance.start();
-      while (!labInstance.sees(FaultLab.CLUSTER)
-          || !labInstance.knowsWhatIsHeld(FaultLab.CLUSTER)) {
+      while (!labInstance.seesCluster(FaultLab.CLUSTER)
+          || !labInstance.hasSeenStandbysCatchUp(FaultLab.CLUSTER)) {
         Thread.sleep(20);
       }
-      System.out.println(READY);
+      System.out.println(READY_LINE);
       new CountDownLatch(1).await();
     }
   }

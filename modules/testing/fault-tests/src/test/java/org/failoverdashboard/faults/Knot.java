@@ -31,17 +31,17 @@ final class Knot implements AutoCloseable {
 
   Knot(Path directory) throws IOException {
     // The path of the control socket must be short.
-    Path home = Files.createDirectories(directory.resolve("k" + port));
-    ProcessUser.detect().chown(home);
+    Path serverDirectory = Files.createDirectories(directory.resolve("k" + port));
+    ProcessUser.detect().chown(serverDirectory);
     ProcessUser.detect()
         .chown(
             Files.writeString(
-                home.resolve("db.test.zone"),
+                serverDirectory.resolve("db.test.zone"),
                 "@ 5 SOA ns admin 1 60 60 600 5\n@ 5 NS ns\nns 5 A 127.0.0.1\n"));
     ProcessUser.detect()
         .chown(
             Files.writeString(
-                home.resolve("knot.conf"),
+                serverDirectory.resolve("knot.conf"),
                 """
                 server:
                   listen: 127.0.0.1@%1$d
@@ -61,13 +61,13 @@ final class Knot implements AutoCloseable {
                     storage: %2$s
                     acl: update
                 """
-                    .formatted(port, home, SECRET)));
+                    .formatted(port, serverDirectory, SECRET)));
     process =
         ChildProcess.start(
             ProcessUser.detect(),
-            List.of("/usr/sbin/knotd", "-c", home.resolve("knot.conf").toString()),
+            List.of("/usr/sbin/knotd", "-c", serverDirectory.resolve("knot.conf").toString()),
             Map.of(),
-            home,
+            serverDirectory,
             directory.resolve("knot.log"));
   }
 
@@ -82,7 +82,7 @@ final class Knot implements AutoCloseable {
           .stream()
           .map(Record::rdataToString)
           .collect(Collectors.toSet());
-    } catch (IOException starting) {
+    } catch (IOException notReady) {
       assertThat(process.isAlive()).as(process::logTail).isTrue();
       return Set.of();
     }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Gives tests direct access to the real control database, bypassing the proxies. */
 final class LabControlDatabase implements AutoCloseable {
   /** What takes each record of a failover back; given the term and the primary before it. */
-  private static final Map<Moment, String> UNDOINGS =
+  private static final Map<Moment, String> UNDO_SQL_BY_STEP =
       Map.of(
           Moment.CLAIM,
           "delete from failover where term > %1$d; update cluster set term = %1$d",
@@ -54,7 +54,7 @@ final class LabControlDatabase implements AutoCloseable {
   }
 
   /** Puts the cluster into the inventory, its first node published as the primary of term 1. */
-  void declare(String cluster, List<LabNode> nodes, Policy policy) {
+  void declareCluster(String cluster, List<LabNode> nodes, Policy policy) {
     for (LabNode node : nodes) {
       execute(
           "insert into region values (?, ?, 0, 0, ?) on conflict do nothing",
@@ -66,10 +66,10 @@ final class LabControlDatabase implements AutoCloseable {
         "insert into cluster (id, name, policy, term) values (?, ?, ?::jsonb, 1)",
         id(cluster),
         cluster,
-        json(policy));
+        toJson(policy));
     int priority = nodes.size();
     for (LabNode node : nodes) {
-      declare(cluster, node, priority--);
+      declareCluster(cluster, node, priority--);
     }
     publish(cluster, nodes.getFirst().name());
   }
@@ -79,18 +79,18 @@ final class LabControlDatabase implements AutoCloseable {
    * moment on is gone. A standby lacks the end of the WAL and nothing else, so that all goes in one
    * transaction; the lock of the lease keeps the observers' records out of it.
    */
-  void forgetFrom(Moment lost, FailoverAssertions before) {
-    List<String> undoings =
-        UNDOINGS.entrySet().stream()
-            .filter(undoing -> undoing.getKey().compareTo(lost) >= 0)
-            .map(
-                undoing -> undoing.getValue().formatted(before.term(), id(before.primary().name())))
+  void deleteRecordsFrom(Moment firstLostStep, FailoverAssertions before) {
+    List<String> undoStatements =
+        UNDO_SQL_BY_STEP.entrySet().stream()
+            .filter(entry -> entry.getKey().compareTo(firstLostStep) >= 0)
+            .map(entry -> entry.getValue().formatted(before.term(), id(before.primary().name())))
             .toList();
     new SqlClient(this::connect)
-        .execute("begin", "select from lease for update", String.join(";", undoings), "commit");
+        .execute(
+            "begin", "select from lease for update", String.join(";", undoStatements), "commit");
   }
 
-  private void declare(String cluster, LabNode node, int priority) {
+  private void declareCluster(String cluster, LabNode node, int priority) {
     execute(
         """
         insert into node (id, cluster_id, name, region_code, host, port, replication_host,
@@ -113,28 +113,28 @@ final class LabControlDatabase implements AutoCloseable {
     execute("update cluster set primary_node = ? where name = ?", id(node), cluster);
   }
 
-  void policy(String cluster, Policy policy) {
+  void setPolicy(String cluster, Policy policy) {
     execute(
         "update cluster set policy = ?::jsonb, version = version + 1 where name = ?",
-        json(policy),
+        toJson(policy),
         cluster);
   }
 
   long term(String cluster) {
-    return Long.parseLong(text("select term::text from cluster where name = ?", cluster));
+    return Long.parseLong(queryText("select term::text from cluster where name = ?", cluster));
   }
 
   /** Name of the published primary. */
-  String published(String cluster) {
-    return text(
+  String publishedPrimary(String cluster) {
+    return queryText(
         "select node.name from cluster join node on node.id = primary_node where cluster.name = ?",
         cluster);
   }
 
   /** How many failovers of the cluster are in that state. */
-  long failovers(String cluster, String state) {
+  long countFailovers(String cluster, String state) {
     return Long.parseLong(
-        text(
+        queryText(
             "select count(*)::text from failover join cluster on cluster.id = cluster_id"
                 + " where name = ? and state = ?",
             cluster,
@@ -142,8 +142,8 @@ final class LabControlDatabase implements AutoCloseable {
   }
 
   /** Whether the newest failover has that step. */
-  boolean recorded(Moment step) {
-    return !texts(
+  boolean isStepRecorded(Moment step) {
+    return !queryTexts(
             "select 'so' from failover_step where step = ?"
                 + " and failover_id = (select id from failover order by term desc limit 1)",
             step.name())
@@ -158,7 +158,8 @@ final class LabControlDatabase implements AutoCloseable {
   /** Name of the observer that holds the lease; empty when it has run out. */
   String leader() {
     List<String> holders =
-        texts("select split_part(holder, '/', 1) from lease where expires_at > clock_timestamp()");
+        queryTexts(
+            "select split_part(holder, '/', 1) from lease where expires_at > clock_timestamp()");
     return holders.isEmpty() ? "" : holders.getFirst();
   }
 
@@ -172,29 +173,29 @@ final class LabControlDatabase implements AutoCloseable {
   }
 
   /** Nobody can record anything, as on a control database that was failed over to a standby. */
-  void readOnly(boolean on) {
-    execute("alter system set default_transaction_read_only = " + (on ? "on" : "off"));
+  void setReadOnly(boolean readOnly) {
+    execute("alter system set default_transaction_read_only = " + (readOnly ? "on" : "off"));
     execute("select pg_reload_conf()");
   }
 
-  void script(String sql) {
+  void executeScript(String sql) {
     new SqlClient(this::connect).execute(sql);
   }
 
-  String text(String sql, @Nullable Object... parameters) {
-    return texts(sql, parameters).getFirst();
+  String queryText(String sql, @Nullable Object... parameters) {
+    return queryTexts(sql, parameters).getFirst();
   }
 
   /** The first column of every row. */
-  List<String> texts(String sql, @Nullable Object... parameters) {
+  List<String> queryTexts(String sql, @Nullable Object... parameters) {
     try (Connection connection = connect();
         PreparedStatement statement = prepare(connection, sql, parameters);
         ResultSet row = statement.executeQuery()) {
-      List<String> texts = new ArrayList<>();
+      List<String> values = new ArrayList<>();
       while (row.next()) {
-        texts.add(String.valueOf(row.getString(1)));
+        values.add(String.valueOf(row.getString(1)));
       }
-      return texts;
+      return values;
     } catch (SQLException failure) {
       throw new IllegalStateException(failure);
     }
@@ -214,11 +215,11 @@ final class LabControlDatabase implements AutoCloseable {
     return statement;
   }
 
-  private static String json(Policy policy) {
+  private static String toJson(Policy policy) {
     try {
       return new JsonMapper().writeValueAsString(PolicyForm.of(policy));
-    } catch (JsonProcessingException impossible) {
-      throw new IllegalStateException(impossible);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException(e);
     }
   }
 

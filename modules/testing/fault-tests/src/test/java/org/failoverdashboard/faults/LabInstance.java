@@ -69,8 +69,8 @@ final class LabInstance implements AutoCloseable {
   private final FailoverLifecycle failover;
   private final Event<ClusterObserved> observations;
   private final Time time;
-  private final @Nullable RedisLiveStore sharing;
-  private volatile boolean standsAside;
+  private final @Nullable RedisLiveStore liveStore;
+  private volatile boolean leadershipDisabled;
   private final List<Thread> loops = new ArrayList<>();
 
   /**
@@ -83,12 +83,12 @@ final class LabInstance implements AutoCloseable {
     IdGenerator idGenerator = new UuidV7(time, new SecureRandom());
     this.database = new ControlConnectionPool(settings.control(), "observer-" + settings.name());
     TrackedControlDatabase control = new TrackedControlDatabase();
-    this.inventory = new StoredInventory(settings, database, control, this::inventoryChanged);
+    this.inventory = new StoredInventory(settings, database, control, this::onInventoryChanged);
     this.monitoring =
         new MonitoringAssembly(
             inventory,
             new ClusterMonitor.Events(
-                this::observed,
+                this::onObserved,
                 changed -> share(changed.view()),
                 listener,
                 new StateChangeEvents(settings.name(), idGenerator, time)),
@@ -120,7 +120,7 @@ final class LabInstance implements AutoCloseable {
     this.container = FailoverContainer.start(beans, values);
     this.failover = bean(FailoverLifecycle.class);
     this.observations = container.getBeanManager().getEvent().select(ClusterObserved.class);
-    this.sharing =
+    this.liveStore =
         settings
             .redis()
             .map(url -> RedisLiveStore.at(url, monitoring.monitors(), threads, time))
@@ -129,13 +129,13 @@ final class LabInstance implements AutoCloseable {
 
   /** Begins to watch, and returns at once. */
   LabInstance start() {
-    if (sharing != null) {
-      sharing.start();
+    if (liveStore != null) {
+      liveStore.start();
     }
     PeriodicTask lease =
         new PeriodicTask("lease", LeaderLease.RENEWAL_INTERVAL, failover::renewLease)
             .atStartup()
-            .when(() -> !standsAside);
+            .when(() -> !leadershipDisabled);
     Stream.of(monitoring.tasks(), List.of(lease), FailoverContainer.tasks(container))
         .flatMap(List::stream)
         .forEach(task ->
@@ -159,34 +159,34 @@ final class LabInstance implements AutoCloseable {
     return inventory.cluster(name).orElseThrow();
   }
 
-  boolean sees(String cluster) {
+  boolean seesCluster(String cluster) {
     return monitoring.liveState().cluster(cluster).isPresent();
   }
 
   /** Whether it saw standbys hold all that the primary confirmed before they were waited for. */
-  boolean knowsWhatIsHeld(String cluster) {
+  boolean hasSeenStandbysCatchUp(String cluster) {
     NodeId primary = cluster(cluster).primary();
-    return primary != null && knowsWhatIsHeld(cluster, primary);
+    return primary != null && hasSeenStandbysCatchUp(cluster, primary);
   }
 
   /** The same of a primary that need not be published. */
-  boolean knowsWhatIsHeld(String cluster, NodeId primary) {
+  boolean hasSeenStandbysCatchUp(String cluster, NodeId primary) {
     return monitoring
         .monitors()
         .cluster(cluster(cluster).id())
-        .flatMap(seen -> seen.observations().node(primary))
+        .flatMap(observed -> observed.observations().node(primary))
         .flatMap(NodeObservations::lastKnown)
         .filter(state -> !state.inRecovery() && state.waitsSince() == null)
         .isPresent();
   }
 
   /** Whether Redis answers it. */
-  boolean shares() {
-    return sharing != null && sharing.available();
+  boolean isRedisAvailable() {
+    return liveStore != null && liveStore.available();
   }
 
   /** Where people's orders go. */
-  OperationService ordering() {
+  OperationService operationService() {
     return bean(OperationService.class);
   }
 
@@ -196,22 +196,22 @@ final class LabInstance implements AutoCloseable {
   }
 
   /** Where regions are emptied and brought home. */
-  RegionMoveService moving() {
+  RegionMoveService moveService() {
     return bean(RegionMoveService.class);
   }
 
   /** What it says would be done. */
-  PredictionService explanations() {
+  PredictionService predictionService() {
     return bean(PredictionService.class);
   }
 
   /** Whether it says that it could act. */
-  ReadinessService readying() {
+  ReadinessService readinessService() {
     return bean(ReadinessService.class);
   }
 
   /** Where people order that it acts on what another installation holds. */
-  TakeoverService takeOvers() {
+  TakeoverService takeoverService() {
     return bean(TakeoverService.class);
   }
 
@@ -221,13 +221,13 @@ final class LabInstance implements AutoCloseable {
   }
 
   /** Reads the inventory now instead of within five seconds. */
-  void refresh() {
+  void refreshInventory() {
     monitoring.refresh();
   }
 
   /** From now on it does not ask for the lease; what it holds, it holds until it runs out. */
-  void standsAside(boolean aside) {
-    standsAside = aside;
+  void setLeadershipDisabled(boolean disabled) {
+    leadershipDisabled = disabled;
   }
 
   private <T> T bean(Class<T> type) {
@@ -246,18 +246,18 @@ final class LabInstance implements AutoCloseable {
     return bean(ClientPaths.class);
   }
 
-  private void observed(ClusterObserved observed) {
+  private void onObserved(ClusterObserved observed) {
     observations.fire(observed);
   }
 
-  private void inventoryChanged() {
+  private void onInventoryChanged() {
     monitoring.inventoryChanged();
     failover.applyInventory();
   }
 
   private void share(ClusterView view) {
-    if (sharing != null) {
-      sharing.share(view);
+    if (liveStore != null) {
+      liveStore.share(view);
     }
   }
 
@@ -266,8 +266,8 @@ final class LabInstance implements AutoCloseable {
     loops.forEach(Thread::interrupt);
     failover.stop();
     monitoring.stop();
-    if (sharing != null) {
-      sharing.close();
+    if (liveStore != null) {
+      liveStore.close();
     }
     database.close();
     container.close();

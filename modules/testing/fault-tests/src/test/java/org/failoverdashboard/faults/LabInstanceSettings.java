@@ -30,16 +30,16 @@ record LabInstanceSettings(
     Optional<String> redis,
     Optional<String> rejoinCommand,
     Map<String, String> hooks) {
-  private static final String NODE = "node.";
+  private static final String NODE_PREFIX = "node.";
 
   LabInstanceSettings(
       String name,
-      HostPort control,
-      Map<String, HostPort> nodes,
-      Credentials signIn,
+      HostPort controlAddress,
+      Map<String, HostPort> nodeAddresses,
+      Credentials credentials,
       Optional<String> redis,
       Optional<String> rejoinCommand) {
-    this(name, control, nodes, signIn, redis, rejoinCommand, Map.of());
+    this(name, controlAddress, nodeAddresses, credentials, redis, rejoinCommand, Map.of());
   }
 
   /** For a process of its own. */
@@ -47,7 +47,8 @@ record LabInstanceSettings(
     Properties properties = new Properties();
     properties.setProperty("name", name);
     properties.setProperty("control", control.toString());
-    nodes.forEach((node, address) -> properties.setProperty(NODE + node, address.toString()));
+    nodes.forEach(
+        (node, address) -> properties.setProperty(NODE_PREFIX + node, address.toString()));
     properties.setProperty("user", signIn.user());
     properties.setProperty("password", signIn.password());
     properties.setProperty("database", signIn.database());
@@ -65,16 +66,17 @@ record LabInstanceSettings(
   static LabInstanceSettings read(Path file) throws IOException {
     Properties properties = new Properties();
     properties.load(new StringReader(Files.readString(file)));
-    Map<String, HostPort> nodes = new TreeMap<>();
+    Map<String, HostPort> nodeAddresses = new TreeMap<>();
     for (String key : properties.stringPropertyNames()) {
-      if (key.startsWith(NODE)) {
-        nodes.put(key.substring(NODE.length()), address(properties.getProperty(key)));
+      if (key.startsWith(NODE_PREFIX)) {
+        nodeAddresses.put(
+            key.substring(NODE_PREFIX.length()), parseAddress(properties.getProperty(key)));
       }
     }
     return new LabInstanceSettings(
         properties.getProperty("name"),
-        address(properties.getProperty("control")),
-        nodes,
+        parseAddress(properties.getProperty("control")),
+        nodeAddresses,
         new Credentials(
             properties.getProperty("user"),
             properties.getProperty("password"),
@@ -83,7 +85,7 @@ record LabInstanceSettings(
         Optional.ofNullable(properties.getProperty("rejoin")));
   }
 
-  private static HostPort address(String text) {
+  private static HostPort parseAddress(String text) {
     int colon = text.lastIndexOf(':');
     return new HostPort(text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
   }

@@ -17,55 +17,55 @@ import org.junit.jupiter.api.Test;
 @Tag("fault")
 class LastStandbyIT {
   @Test
-  void scenario8_aStaleStandbyThatIsTheOnlyOneLeftIsRefusedWithTheBytesAtRisk(FaultLab lab) {
+  void scenario8_refusesStaleLastStandbyAndReportsBytesAtRisk(FaultLab lab) {
     LabNode primary = lab.primary();
-    LabNode stale = lab.standbys().getFirst();
-    LabNode fresh = lab.standbys().getLast();
-    primary.replicationProxy().fault(stale.name(), LinkFault.SILENT);
+    LabNode staleStandby = lab.standbys().getFirst();
+    LabNode currentStandby = lab.standbys().getLast();
+    primary.replicationProxy().fault(staleStandby.name(), LinkFault.SILENT);
     lab.awaitWrite();
-    lab.pauseShortly(Duration.ofSeconds(1));
+    lab.sleep(Duration.ofSeconds(1));
 
-    fresh.server().killHost();
-    lab.pauseShortly(Duration.ofMillis(500));
+    currentStandby.server().killHost();
+    lab.sleep(Duration.ofMillis(500));
     primary.server().killHost();
 
     lab.await(
         "it is refused",
         () ->
-            lab.told("incident.blocked").stream()
+            lab.emittedEvents("incident.blocked").stream()
                 .anyMatch(emittedEvent -> emittedEvent.actor().equals("loss-not-allowed")));
-    assertThat(lab.told("incident.blocked"))
+    assertThat(lab.emittedEvents("incident.blocked"))
         .filteredOn(emittedEvent -> emittedEvent.actor().equals("loss-not-allowed"))
         .allSatisfy(emittedEvent ->
             assertThat(emittedEvent.reason()).containsPattern("at least [1-9][\\d.]* k?B"));
-    lab.nothingHappensFor(Duration.ofSeconds(2));
+    lab.assertNoFailoverFor(Duration.ofSeconds(2));
   }
 
   @Test
-  void scenario9_standbysOnDifferentTimelinesStopAFailoverAndTheForkIsShown(FaultLab lab) {
+  void scenario9_divergedTimelinesBlockFailoverAndAreReported(FaultLab lab) {
 
     LabNode primary = lab.primary();
-    LabNode forked = lab.standbys().getFirst();
-    lab.clusterPaused(true);
+    LabNode forkedStandby = lab.standbys().getFirst();
+    lab.setClusterPaused(true);
     lab.execute(
-        forked,
+        forkedStandby,
         "alter system set primary_conninfo = ''",
         "select pg_reload_conf()",
         "select pg_promote()");
-    lab.execute(forked, "checkpoint");
-    forked.server().stop(StopMode.FAST);
-    forked.server().markStandby("");
-    forked.server().start();
-    lab.clusterPaused(false);
+    lab.execute(forkedStandby, "checkpoint");
+    forkedStandby.server().stop(StopMode.FAST);
+    forkedStandby.server().markStandby("");
+    forkedStandby.server().start();
+    lab.setClusterPaused(false);
 
     primary.server().killHost();
 
-    lab.await("it stops", () -> !lab.told("incident.blocked").isEmpty());
-    lab.nothingHappensFor(Duration.ofSeconds(3));
-    assertThat(lab.told("incident.blocked"))
+    lab.await("it stops", () -> !lab.emittedEvents("incident.blocked").isEmpty());
+    lab.assertNoFailoverFor(Duration.ofSeconds(3));
+    assertThat(lab.emittedEvents("incident.blocked"))
         .anySatisfy(emittedEvent -> {
           assertThat(emittedEvent.actor()).isEqualTo("competing-histories");
-          assertThat(emittedEvent.reason()).contains(forked.name());
+          assertThat(emittedEvent.reason()).contains(forkedStandby.name());
         });
   }
 }

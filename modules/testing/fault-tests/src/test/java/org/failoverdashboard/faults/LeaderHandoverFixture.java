@@ -8,119 +8,122 @@ import org.failoverdashboard.faults.FailoverBreakpoint.Moment;
  * A leader process blocked during a plan, and an in-process instance that will take over from it.
  */
 final class LeaderHandoverFixture implements AutoCloseable {
-  private static final String CHILD = "child";
+  private static final String CHILD_NAME = "child";
 
   private final FaultLab lab;
-  private final InProcessInstance heir;
+  private final InProcessInstance nextLeader;
   private final ChildInstance leader;
   private final FailoverBreakpoint failoverBreakpoint;
   private final Moment moment;
 
   private LeaderHandoverFixture(FaultLab lab, Moment moment) {
     this.lab = lab;
-    this.heir = lab.seats().getFirst();
+    this.nextLeader = lab.instances().getFirst();
     this.moment = moment;
-    InstanceNetwork network = new InstanceNetwork(lab.cluster, lab.room, lab.time);
-    this.leader = ChildInstance.start(lab.settings(CHILD, network), network::close, lab.directory);
+    InstanceNetwork network = new InstanceNetwork(lab.cluster, lab.controlDatabase, lab.time);
+    this.leader =
+        ChildInstance.start(lab.settings(CHILD_NAME, network), network::close, lab.directory);
     try {
-      lead();
-      this.failoverBreakpoint = new FailoverBreakpoint(lab.room, CHILD, moment);
-    } catch (AssertionError | RuntimeException notLeading) {
+      makeChildLeader();
+      this.failoverBreakpoint = new FailoverBreakpoint(lab.controlDatabase, CHILD_NAME, moment);
+    } catch (AssertionError | RuntimeException failure) {
       leader.close();
-      throw notLeading;
+      throw failure;
     }
   }
 
   /** The leader is started, watches, and holds the lease when this returns. */
-  static LeaderHandoverFixture at(FaultLab lab, Moment moment) {
+  static LeaderHandoverFixture startWithBreakpoint(FaultLab lab, Moment moment) {
     return new LeaderHandoverFixture(lab, moment);
   }
 
-  private void lead() {
+  private void makeChildLeader() {
     lab.await("the child knows the cluster", leader::isReady);
-    heir.observer().standsAside(true);
-    lab.room.expireLease();
-    lab.await("the child leads", () -> lab.room.leader().equals(CHILD));
+    nextLeader.instance().setLeadershipDisabled(true);
+    lab.controlDatabase.expireLease();
+    lab.await("the child leads", () -> lab.controlDatabase.leader().equals(CHILD_NAME));
   }
 
-  InProcessInstance heir() {
-    return heir;
+  InProcessInstance nextLeader() {
+    return nextLeader;
   }
 
   /** The step before the record was taken, and nothing since. */
-  void dieBeforeTheRecord() {
-    dieWithoutHeir();
-    inherit();
+  void killBeforeRecord() {
+    killWithoutHandover();
+    handOverLease();
   }
 
   /** The leader dies before the record, and no other observer takes over. */
-  void dieWithoutHeir() {
-    awaitTheMoment();
+  void killWithoutHandover() {
+    awaitBreakpoint();
     leader.kill();
-    failoverBreakpoint.letNothingBeRecorded();
+    failoverBreakpoint.discardRecord();
   }
 
   /** The leader dies before the record, and the control database loses its last ones. */
-  void dieWithTheRecordsFrom(Moment lost, FailoverAssertions before) {
-    awaitTheMoment();
+  void killAndLoseRecordsFrom(Moment firstLostStep, FailoverAssertions before) {
+    awaitBreakpoint();
     leader.kill();
-    failoverBreakpoint.letNothingBeRecorded();
-    lab.room.forgetFrom(lost, before);
-    inherit();
+    failoverBreakpoint.discardRecord();
+    lab.controlDatabase.deleteRecordsFrom(firstLostStep, before);
+    handOverLease();
   }
 
   /** The control database dies with it, and is down when this returns. */
-  void dieWithTheDatabase(boolean recorded) {
-    awaitTheMoment();
+  void killWithControlDatabase(boolean recorded) {
+    awaitBreakpoint();
     leader.kill();
     if (recorded) {
-      failoverBreakpoint.letItBeRecorded();
-      lab.await("it is recorded", () -> !failoverBreakpoint.reached() && lab.room.recorded(moment));
+      failoverBreakpoint.allowRecord();
+      lab.await(
+          "it is recorded",
+          () -> !failoverBreakpoint.isReached() && lab.controlDatabase.isStepRecorded(moment));
     }
-    lab.room.server().stop(StopMode.IMMEDIATE);
-    heir.observer().standsAside(false);
+    lab.controlDatabase.server().stop(StopMode.IMMEDIATE);
+    nextLeader.instance().setLeadershipDisabled(false);
   }
 
   /** The step was recorded, and not taken. */
-  void dieBeforeTheEffect() {
-    dieBeforeTheEffectWithoutHeir();
-    inherit();
+  void killBeforeEffect() {
+    killBeforeEffectWithoutHandover();
+    handOverLease();
   }
 
   /** The leader dies when the step is recorded and not taken, and no other observer takes over. */
-  void dieBeforeTheEffectWithoutHeir() {
-    awaitTheMoment();
+  void killBeforeEffectWithoutHandover() {
+    awaitBreakpoint();
     leader.kill();
-    failoverBreakpoint.letItBeRecorded();
+    failoverBreakpoint.allowRecord();
   }
 
   /** Its record comes back as done when it wakes, and another leads by then. */
-  void sleepBeforeTheEffect() {
-    awaitTheMoment();
+  void suspendBeforeEffect() {
+    awaitBreakpoint();
     leader.pause();
-    failoverBreakpoint.letItBeRecorded();
-    inherit();
+    failoverBreakpoint.allowRecord();
+    handOverLease();
   }
 
-  void wake() {
+  void resumeLeader() {
     leader.resume();
   }
 
-  void awaitTheMoment() {
+  void awaitBreakpoint() {
     try {
-      lab.await("the leader is at " + moment, failoverBreakpoint::reached);
-    } catch (AssertionError late) {
-      String told =
-          leader.told().stream()
+      lab.await("the leader is at " + moment, failoverBreakpoint::isReached);
+    } catch (AssertionError timeout) {
+      String leaderEvents =
+          leader.emittedEvents().stream()
               .map(it -> "child told " + it.type() + ": " + it.reason())
               .collect(Collectors.joining("\n"));
-      throw new AssertionError(late.getMessage() + told, late);
+      throw new AssertionError(timeout.getMessage() + leaderEvents, timeout);
     }
   }
 
-  private void inherit() {
-    heir.observer().standsAside(false);
-    lab.room.expireLease();
+  private void handOverLease() {
+    nextLeader.instance().setLeadershipDisabled(false);
+    lab.controlDatabase.expireLease();
   }
 
   @Override

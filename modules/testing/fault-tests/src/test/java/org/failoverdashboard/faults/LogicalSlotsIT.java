@@ -45,7 +45,7 @@ import org.tukaani.xz.XZInputStream;
 @Tag("fault")
 class LogicalSlotsIT {
   private static final Actor ADMIN = Actor.person("admin");
-  private static final String CDC =
+  private static final String CREATE_CDC_SLOT_SQL =
       "select pg_create_logical_replication_slot('cdc', 'test_decoding')";
 
   @TempDir Path directory;
@@ -54,7 +54,7 @@ class LogicalSlotsIT {
   @Tag("slow")
   void consumerMissesNoChangeInASwitchover() throws Exception {
     try (FaultLab lab =
-            plan(CDC)
+            plan(CREATE_CDC_SLOT_SQL)
                 .parameters(Map.of("wal_level", "logical", "hot_standby_feedback", "on"))
                 .start(directory);
         SlotConsumer consumer = new SlotConsumer(lab, "cdc")) {
@@ -65,12 +65,12 @@ class LogicalSlotsIT {
 
   @Test
   @Tag("long")
-  void consumerMissesNoChangeInADrillOnVersion16(@TempDir Path home) throws Exception {
-    unpack("target/postgres-16.jar", home);
-    try (FaultLab lab = plan(CDC).installedIn(home).start(directory);
+  void consumerMissesNoChangeInADrillOnVersion16(@TempDir Path postgresHome) throws Exception {
+    unpack("target/postgres-16.jar", postgresHome);
+    try (FaultLab lab = plan(CREATE_CDC_SLOT_SQL).postgresHome(postgresHome).start(directory);
         SlotConsumer consumer = new SlotConsumer(lab, "cdc")) {
       LabNode first = lab.primary();
-      assertThat(sql(lab, first).text("show server_version")).startsWith("16.");
+      assertThat(sqlClient(lab, first).text("show server_version")).startsWith("16.");
       switchOver(lab, Kind.DRILL);
       rejoinAndAwaitSwitchback(lab, first);
       consumer.assertComplete();
@@ -83,36 +83,36 @@ class LogicalSlotsIT {
   void consumersMissNoChangeInADrillOnVersion18() throws Exception {
     try (FaultLab lab =
             plan(
-                    CDC,
+                    CREATE_CDC_SLOT_SQL,
                     "select pg_create_logical_replication_slot('native', 'test_decoding', failover => true)")
                 .start(directory);
-        SlotConsumer plain = new SlotConsumer(lab, "cdc");
-        SlotConsumer failover = new SlotConsumer(lab, "native")) {
+        SlotConsumer plainConsumer = new SlotConsumer(lab, "cdc");
+        SlotConsumer failoverConsumer = new SlotConsumer(lab, "native")) {
       LabNode first = lab.primary();
       LabNode second = lab.standbys().getFirst();
-      assertThat(sql(lab, first).text("show server_version")).startsWith("18.");
-      lab.declare(lab.standbys().getLast(), "promotion", "NEVER");
-      sql(lab, first).execute("select pg_create_physical_replication_slot('second', true)");
+      assertThat(sqlClient(lab, first).text("show server_version")).startsWith("18.");
+      lab.updateNode(lab.standbys().getLast(), "promotion", "NEVER");
+      sqlClient(lab, first).execute("select pg_create_physical_replication_slot('second', true)");
       lab.execute(
           second,
           "alter system set primary_slot_name = 'second'",
           "alter system set primary_conninfo = '"
-              + FaultLab.text(second, "show primary_conninfo")
+              + FaultLab.queryText(second, "show primary_conninfo")
               + " dbname=postgres'",
           "select pg_reload_conf()");
       await(
           lab,
           "the slot is synchronized",
           () -> {
-            sql(lab, first).execute("select pg_log_standby_snapshot()");
+            sqlClient(lab, first).execute("select pg_log_standby_snapshot()");
             return slots(lab, second, "synced and not temporary").contains("native");
           });
 
       switchOver(lab, Kind.DRILL);
       rejoinAndAwaitSwitchback(lab, first);
 
-      plain.assertComplete();
-      failover.assertComplete();
+      plainConsumer.assertComplete();
+      failoverConsumer.assertComplete();
       await(
           lab,
           "the failover option is kept",
@@ -124,22 +124,23 @@ class LogicalSlotsIT {
   @Test
   @Tag("long")
   void losingASlotNeedsAnOverrideAndLeavesNoCopy() throws Exception {
-    try (FaultLab lab = plan(CDC, CDC.replace("cdc", "dropped")).start(directory)) {
+    try (FaultLab lab =
+        plan(CREATE_CDC_SLOT_SQL, CREATE_CDC_SLOT_SQL.replace("cdc", "dropped")).start(directory)) {
       LabNode first = lab.primary();
       List<LabNode> standbys = lab.standbys();
       awaitSlotCount(lab, standbys, 2);
-      sql(lab, first).execute("select pg_drop_replication_slot('dropped')");
+      sqlClient(lab, first).execute("select pg_drop_replication_slot('dropped')");
       awaitSlotCount(lab, standbys, 1);
       await(
           lab,
           "the cause is reported",
           () -> dryRun(lab).reason().contains("cdc (its consumer has not reached"));
 
-      Operation refused = run(lab, Kind.SWITCHOVER);
-      assertThat(refused.state()).isEqualTo(State.REFUSED);
-      assertThat(refused.rule()).isEqualTo(LogicalSlotRules.LOSS);
+      Operation refusedOperation = run(lab, Kind.SWITCHOVER);
+      assertThat(refusedOperation.state()).isEqualTo(State.REFUSED);
+      assertThat(refusedOperation.rule()).isEqualTo(LogicalSlotRules.SLOT_LOSS_RULE);
 
-      assertThat(run(lab, Kind.SWITCHOVER, LogicalSlotRules.LOSS).state())
+      assertThat(run(lab, Kind.SWITCHOVER, LogicalSlotRules.SLOT_LOSS_RULE).state())
           .isEqualTo(State.COMPLETED);
       awaitSlotCount(lab, standbys, 0);
       assertThat(slots(lab, first, "true"))
@@ -152,7 +153,7 @@ class LogicalSlotsIT {
   @Tag("long")
   void rollbackKeepsTheOriginalAndDropsTheActivatedSlot() throws Exception {
     try (FaultLab lab =
-            plan(CDC)
+            plan(CREATE_CDC_SLOT_SQL)
                 .hooks(Map.of("FAILOVER_BEFORE_PROMOTION_COMMAND", "/bin/false"))
                 .start(directory);
         SlotConsumer consumer = new SlotConsumer(lab, "cdc")) {
@@ -163,7 +164,7 @@ class LogicalSlotsIT {
           lab,
           "the slot is dropped",
           () ->
-              lab.told("node.slot_dropped").stream()
+              lab.emittedEvents("node.slot_dropped").stream()
                   .anyMatch(it -> it.reason().contains("was not completed")));
       awaitSlotCount(lab, lab.standbys(), 1);
       consumer.assertComplete();
@@ -181,35 +182,35 @@ class LogicalSlotsIT {
             "alter system set synchronized_standby_slots = 'former'",
             "select pg_reload_conf()");
       }
-      LabNode former = lab.primary();
-      former.server().killHost();
-      LabNode promoted = lab.awaitFailoverFrom(former);
+      LabNode formerPrimary = lab.primary();
+      formerPrimary.server().killHost();
+      LabNode promoted = lab.awaitFailoverFrom(formerPrimary);
       lab.awaitWrite();
-      SqlClient app = SqlClient.on(promoted.server(), "app");
-      app.execute(
+      SqlClient appClient = SqlClient.on(promoted.server(), "app");
+      appClient.execute(
           "select pg_create_logical_replication_slot('cdc', 'test_decoding', failover => true)");
 
       try (SlotConsumer consumer = new SlotConsumer(lab, "cdc")) {
         awaitBlockedConsumers(lab, "former (inactive)");
-        app.execute("alter system set idle_replication_slot_timeout = 2");
+        appClient.execute("alter system set idle_replication_slot_timeout = 2");
         await(lab, "the consumer connects", () -> !slots(lab, promoted, "active").isEmpty());
-        app.execute("select pg_reload_conf()");
+        appClient.execute("select pg_reload_conf()");
         await(
             lab,
             "the slot expires",
             () -> {
-              app.execute("checkpoint");
-              return app.holds(
+              appClient.execute("checkpoint");
+              return appClient.holds(
                   "select invalidation_reason is not null from pg_replication_slots where slot_name = 'former'");
             });
         awaitBlockedConsumers(lab, "former (invalidated)");
-        app.execute("select pg_drop_replication_slot('former')");
+        appClient.execute("select pg_drop_replication_slot('former')");
         Finding finding = awaitBlockedConsumers(lab, "former (missing)");
-        assertThat(consumer.received()).isEmpty();
+        assertThat(consumer.receivedIds()).isEmpty();
 
-        Objects.requireNonNull(finding.statement()).lines().forEach(app::execute);
+        Objects.requireNonNull(finding.statement()).lines().forEach(appClient::execute);
 
-        await(lab, "the consumer continues", () -> !consumer.received().isEmpty());
+        await(lab, "the consumer continues", () -> !consumer.receivedIds().isEmpty());
       }
     }
   }
@@ -220,7 +221,7 @@ class LogicalSlotsIT {
         Eventually.TIMEOUT,
         () -> {
           dryRun(lab); // Refreshes the readiness checks sooner than their schedule.
-          return lab.leader().observer().explanations().assessAll().values().stream()
+          return lab.leader().instance().predictionService().assessAll().values().stream()
               .flatMap(it -> Stream.ofNullable(it.readiness()))
               .flatMap(it -> it.findings().stream())
               .filter(it ->
@@ -230,33 +231,36 @@ class LogicalSlotsIT {
         });
   }
 
-  private static FaultLab.Plan plan(String... slots) throws IOException {
+  private static FaultLab.Plan plan(String... slotStatements) throws IOException {
 
     return FaultLab.plan()
-        .observers("one")
+        .instances("one")
         .parameters(Map.of("wal_level", "logical"))
         .policy(
-            Policies.with(Policies.quick(), "drills_allowed", true, "preserve_logical_slots", true))
+            Policies.withFields(
+                Policies.withShortDelays(), "drills_allowed", true, "preserve_logical_slots", true))
         .setUp(cluster -> {
           LabNode primary = cluster.nodes().getFirst();
 
-          SqlClient.on(primary.server(), "app").execute(slots);
+          SqlClient.on(primary.server(), "app").execute(slotStatements);
         });
   }
 
   private static void switchOver(FaultLab lab, Kind kind) {
-    LabNode former = lab.primary();
+    LabNode formerPrimary = lab.primary();
     awaitReady(lab);
     Operation operation = run(lab, kind);
     assertThat(operation.state()).as(operation.outcome()).isEqualTo(State.COMPLETED);
     // A consumer that is still connected here would move past the new primary's next commits.
-    lab.execute(former, "select pg_switch_wal()");
+    lab.execute(formerPrimary, "select pg_switch_wal()");
     await(
-        lab, "the former primary's slots are dropped", () -> slots(lab, former, "true").isEmpty());
+        lab,
+        "the former primary's slots are dropped",
+        () -> slots(lab, formerPrimary, "true").isEmpty());
   }
 
-  private static void rejoinAndAwaitSwitchback(FaultLab lab, LabNode former) {
-    lab.cluster.rejoin(former.name(), lab.primary().name());
+  private static void rejoinAndAwaitSwitchback(FaultLab lab, LabNode formerPrimary) {
+    lab.cluster.rejoin(formerPrimary.name(), lab.primary().name());
     await(
         lab,
         "the switch back ends",
@@ -265,7 +269,7 @@ class LogicalSlotsIT {
           return operations(lab).page(null, 10).stream().filter(it -> it.endedAt() != null).count()
               == 2;
         });
-    lab.assertPrimary(former);
+    lab.assertPrimary(formerPrimary);
   }
 
   private static void awaitReady(FaultLab lab) {
@@ -299,7 +303,7 @@ class LogicalSlotsIT {
   }
 
   private static OperationService operations(FaultLab lab) {
-    return lab.seats().getFirst().observer().ordering();
+    return lab.instances().getFirst().instance().operationService();
   }
 
   private static void awaitSlotCount(FaultLab lab, List<LabNode> nodes, int count) {
@@ -311,45 +315,48 @@ class LogicalSlotsIT {
     }
   }
 
-  private static void await(FaultLab lab, String what, BooleanSupplier condition) {
+  private static void await(FaultLab lab, String description, BooleanSupplier condition) {
     lab.await(
-        what,
+        description,
         () -> {
-          lab.pauseShortly(Duration.ofMillis(250));
+          lab.sleep(Duration.ofMillis(250));
           return condition.getAsBoolean();
         });
   }
 
   private static List<String> slots(FaultLab lab, LabNode node, String condition) {
-    return sql(lab, node)
+    return sqlClient(lab, node)
         .texts(
             "select slot_name from pg_replication_slots where slot_type = 'logical' and "
                 + condition);
   }
 
   /** A superuser session would block the switchover. */
-  private static SqlClient sql(FaultLab lab, LabNode node) {
+  private static SqlClient sqlClient(FaultLab lab, LabNode node) {
     return new SqlClient(() ->
         DriverManager.getConnection(
             node.server().jdbcUrl("postgres"), "failover", lab.cluster.observer().password()));
   }
 
-  private static void unpack(String archive, Path home) throws IOException, InterruptedException {
+  private static void unpack(String archive, Path postgresHome)
+      throws IOException, InterruptedException {
     Process tar =
-        new ProcessBuilder("tar", "-x", "-C", home.toString()).redirectErrorStream(true).start();
+        new ProcessBuilder("tar", "-x", "-C", postgresHome.toString())
+            .redirectErrorStream(true)
+            .start();
     try (ZipFile jar = new ZipFile(archive);
         XZInputStream binaries =
             new XZInputStream(jar.getInputStream(jar.getEntry("postgres-linux-x86_64.txz")));
-        OutputStream into = tar.getOutputStream()) {
-      binaries.transferTo(into);
+        OutputStream tarInput = tar.getOutputStream()) {
+      binaries.transferTo(tarInput);
     }
     assertThat(tar.waitFor()).isZero();
-    Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwxr-xr-x"));
+    Files.setPosixFilePermissions(postgresHome, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
   /** One pg_recvlogical process, which finds the new primary by itself. */
   private static final class SlotConsumer implements AutoCloseable {
-    private static final Pattern ROW =
+    private static final Pattern INSERT_PATTERN =
         Pattern.compile("public.ticks: INSERT: id\\[bigint]:(\\d+) ");
 
     private final FaultLab lab;
@@ -384,17 +391,19 @@ class LogicalSlotsIT {
 
     void assertComplete() {
       lab.awaitWrite();
-      List<Long> written = lab.writer.acknowledged().stream().map(AcknowledgedCommit::id).toList();
+      List<Long> writtenIds =
+          lab.writer.acknowledged().stream().map(AcknowledgedCommit::id).toList();
       await(
           lab,
           "the consumer catches up",
-          () -> received().stream().anyMatch(id -> id > written.getLast()));
-      assertThat(received()).containsAll(written);
+          () -> receivedIds().stream().anyMatch(id -> id > writtenIds.getLast()));
+      assertThat(receivedIds()).containsAll(writtenIds);
     }
 
-    private Set<Long> received() {
+    private Set<Long> receivedIds() {
       try {
-        return ROW.matcher(Files.readString(output))
+        return INSERT_PATTERN
+            .matcher(Files.readString(output))
             .results()
             .map(row -> Long.valueOf(row.group(1)))
             .collect(Collectors.toSet());

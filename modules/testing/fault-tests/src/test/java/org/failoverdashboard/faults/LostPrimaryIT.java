@@ -14,71 +14,71 @@ import org.junit.jupiter.api.Test;
 @Tag("fault")
 class LostPrimaryIT {
   @Test
-  void scenario1_killedProcessesAreReplacedAndNothingAcknowledgedIsLost(FaultLab lab) {
-    LabNode old = lab.primary();
+  void scenario1_failsOverKilledProcessesWithoutDataLoss(FaultLab lab) {
+    LabNode oldPrimary = lab.primary();
     long term = lab.term();
 
-    old.server().killHost();
+    oldPrimary.server().killHost();
 
-    LabNode fresh = lab.awaitFailoverFrom(old);
+    LabNode newPrimary = lab.awaitFailoverFrom(oldPrimary);
     lab.awaitWrite();
-    assertThat(fresh.isPrimary()).isTrue();
+    assertThat(newPrimary.isPrimary()).isTrue();
     lab.assertTerm(term + 1);
-    assertThat(lab.told("incident.confirmed"))
+    assertThat(lab.emittedEvents("incident.confirmed"))
         .singleElement()
         .satisfies(emittedEvent -> assertThat(emittedEvent.actor()).isEqualTo("primary-dead"));
   }
 
   @Test
-  void scenario1_aKilledHostThatLeavesOnlySilenceIsReplacedAndNothingAcknowledgedIsLost(
-      FaultLab lab) {
-    LabNode old = lab.primary();
+  void scenario1_failsOverUnresponsiveHostWithoutDataLoss(FaultLab lab) {
+    LabNode oldPrimary = lab.primary();
     long term = lab.term();
 
-    lab.observersTo(old, LinkFault.SILENT);
-    lab.replicationFrom(old, LinkFault.SILENT);
-    old.clientProxy().fault(LinkFault.SILENT);
-    old.server().killHost();
+    lab.setInstanceLinkFault(oldPrimary, LinkFault.SILENT);
+    lab.setReplicationFault(oldPrimary, LinkFault.SILENT);
+    oldPrimary.clientProxy().fault(LinkFault.SILENT);
+    oldPrimary.server().killHost();
 
-    lab.awaitFailoverFrom(old);
+    lab.awaitFailoverFrom(oldPrimary);
     lab.awaitWrite();
     lab.assertTerm(term + 1);
   }
 
   @Test
-  void scenario2_aFrozenPrimaryIsReplacedAndFencedBeforeItAcknowledgesAnythingAgain(FaultLab lab) {
-    LabNode old = lab.primary();
-    lab.pause(old);
-    long frozen = lab.time.nanoTime();
+  void scenario2_fencesFrozenPrimaryBeforeItAcknowledgesWrites(FaultLab lab) {
+    LabNode oldPrimary = lab.primary();
+    lab.pause(oldPrimary);
+    long frozenAt = lab.time.nanoTime();
 
-    LabNode fresh = lab.awaitFailoverFrom(old);
+    LabNode newPrimary = lab.awaitFailoverFrom(oldPrimary);
     lab.awaitWrite();
-    lab.resume(old);
+    lab.resume(oldPrimary);
 
     lab.await(
-        "the old primary is fenced", () -> !lab.told("cluster.stray_primary_fenced").isEmpty());
-    lab.nothingHappensFor(Duration.ofSeconds(2));
-    assertThat(lab.splitBrainDetector.since(old, frozen))
+        "the old primary is fenced",
+        () -> !lab.emittedEvents("cluster.stray_primary_fenced").isEmpty());
+    lab.assertNoFailoverFor(Duration.ofSeconds(2));
+    assertThat(lab.splitBrainDetector.writesSince(oldPrimary, frozenAt))
         .as("acknowledged by the old primary")
         .isEmpty();
-    lab.assertPrimary(fresh);
-    assertThat(lab.told("cluster.stray_primary_fenced"))
+    lab.assertPrimary(newPrimary);
+    assertThat(lab.emittedEvents("cluster.stray_primary_fenced"))
         .allSatisfy(emittedEvent -> assertThat(emittedEvent.actor()).isEqualTo("stray-primary"));
   }
 
   @Test
-  void scenario3_aPrimaryThatOnlyObserversHaveLostStaysAndItsStandbysBearWitness(FaultLab lab) {
+  void scenario3_keepsUnreachablePrimaryConfirmedByWitnesses(FaultLab lab) {
     LabNode primary = lab.primary();
 
-    lab.observersTo(primary, LinkFault.SILENT);
+    lab.setInstanceLinkFault(primary, LinkFault.SILENT);
 
     lab.await(
         "every observer says unreachable",
         () ->
-            lab.seats().stream()
-                .allMatch(
-                    inProcessInstance -> inProcessInstance.says() == Kind.PRIMARY_UNREACHABLE));
-    lab.nothingHappensFor(Duration.ofSeconds(4));
+            lab.instances().stream()
+                .allMatch(inProcessInstance ->
+                    inProcessInstance.diagnosisKind() == Kind.PRIMARY_UNREACHABLE));
+    lab.assertNoFailoverFor(Duration.ofSeconds(4));
     assertThat(lab.leader().diagnosis().evidence()).contains("still replicating to");
     lab.awaitWrite();
     lab.assertPrimary(primary);
@@ -86,18 +86,18 @@ class LostPrimaryIT {
 
   @Test
   @Tag("long")
-  void scenario3_aPrimaryThatResetsOnlyObserversStaysAsWell(FaultLab lab) {
+  void scenario3_keepsPrimaryThatResetsOnlyInstanceConnections(FaultLab lab) {
     LabNode primary = lab.primary();
 
-    lab.observersTo(primary, LinkFault.CUT);
+    lab.setInstanceLinkFault(primary, LinkFault.CUT);
 
     lab.await(
         "every observer says unreachable",
         () ->
-            lab.seats().stream()
-                .allMatch(
-                    inProcessInstance -> inProcessInstance.says() == Kind.PRIMARY_UNREACHABLE));
-    lab.nothingHappensFor(Duration.ofSeconds(3));
+            lab.instances().stream()
+                .allMatch(inProcessInstance ->
+                    inProcessInstance.diagnosisKind() == Kind.PRIMARY_UNREACHABLE));
+    lab.assertNoFailoverFor(Duration.ofSeconds(3));
     lab.awaitWrite();
     lab.assertPrimary(primary);
   }

@@ -24,15 +24,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 class LostRecordsIT extends DedicatedLab {
   @Override
   FaultLab.Plan plan() {
-    return FaultLab.plan().observers("one");
+    return FaultLab.plan().instances("one");
   }
 
   @ParameterizedTest
   @EnumSource(names = {"CUT", "PROMOTE", "PUBLISH", "COMPLETE"})
   @Tag("long")
-  void aFailoverWhoseRecordsAreLostInTheMiddleIsFinished(Moment moment) {
+  void completesFailoverWhenRecordsAreLostMidway(Moment moment) {
     FailoverAssertions before = FailoverAssertions.from(lab);
-    try (FailoverBreakpoint failoverBreakpoint = new FailoverBreakpoint(lab.room, "one", moment)) {
+    try (FailoverBreakpoint failoverBreakpoint =
+        new FailoverBreakpoint(lab.controlDatabase, "one", moment)) {
       before.primary().server().killHost();
       loseRecords(failoverBreakpoint, before);
     }
@@ -44,30 +45,31 @@ class LostRecordsIT extends DedicatedLab {
   @ParameterizedTest
   @EnumSource(names = {"CUT", "COMPLETE"})
   @Tag("long")
-  void aFailoverThatHasEndedAndOfWhichTheLastRecordsAreLostEndsAgain(Moment lost) {
+  void completesFailoverAgainWhenFinalRecordsAreLost(Moment firstLostStep) {
     FailoverAssertions before = FailoverAssertions.from(lab);
     before.primary().server().killHost();
-    LabNode fresh = before.assertOnce();
+    LabNode newPrimary = before.assertSingleFailover();
 
-    lab.room.forgetFrom(lost, before);
+    lab.controlDatabase.deleteRecordsFrom(firstLostStep, before);
 
-    assertThat(before.assertOnce()).isEqualTo(fresh);
+    assertThat(before.assertSingleFailover()).isEqualTo(newPrimary);
   }
 
   /** Nobody else knows that the standbys were cut, nor what they streamed from. */
   @ParameterizedTest
   @EnumSource(names = {"CLAIM", "CUT"})
-  void nextLeaderFailsOverAfterTheDetachRecordsAreLost(Moment lost) {
+  void nextLeaderFailsOverAfterTheDetachRecordsAreLost(Moment firstLostStep) {
     FailoverAssertions before = FailoverAssertions.from(lab);
     lab.awaitStoredUpstreams();
-    try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, Moment.PROMOTE)) {
+    try (LeaderHandoverFixture handoverFixture =
+        LeaderHandoverFixture.startWithBreakpoint(lab, Moment.PROMOTE)) {
       before.primary().server().killHost();
 
-      handoverFixture.dieWithTheRecordsFrom(lost, before);
+      handoverFixture.killAndLoseRecordsFrom(firstLostStep, before);
 
-      LabNode fresh = lab.awaitFailoverFrom(before.primary());
+      LabNode newPrimary = lab.awaitFailoverFrom(before.primary());
       lab.awaitWrite();
-      assertThat(lab.timeline(fresh)).as("promoted once").isEqualTo(before.timeline() + 1);
+      assertThat(lab.timeline(newPrimary)).as("promoted once").isEqualTo(before.timeline() + 1);
     }
   }
 
@@ -75,12 +77,13 @@ class LostRecordsIT extends DedicatedLab {
   @ParameterizedTest
   @EnumSource(names = {"CUT", "PROMOTE"})
   @Tag("long")
-  void whereTheLeaderIsLostAfterThePromotionNobodyElseIsPromoted(Moment lost) {
+  void promotesNoOtherNodeWhenLeaderIsLostAfterPromotion(Moment firstLostStep) {
     FailoverAssertions before = FailoverAssertions.from(lab);
-    try (LeaderHandoverFixture handoverFixture = LeaderHandoverFixture.at(lab, Moment.COMPLETE)) {
+    try (LeaderHandoverFixture handoverFixture =
+        LeaderHandoverFixture.startWithBreakpoint(lab, Moment.COMPLETE)) {
       before.primary().server().killHost();
 
-      handoverFixture.dieWithTheRecordsFrom(lost, before);
+      handoverFixture.killAndLoseRecordsFrom(firstLostStep, before);
 
       assertFinished(before);
     }
@@ -88,15 +91,15 @@ class LostRecordsIT extends DedicatedLab {
 
   /** Its order is still there, and must not begin anew with standbys that are cut. */
   @Test
-  void aSwitchoverWhoseRecordsAreLostInTheMiddleIsUndone() {
+  void rollsBackSwitchoverWhenRecordsAreLostMidway() {
     FailoverAssertions before = FailoverAssertions.from(lab);
     String target = lab.standbys().getFirst().name();
     try (FailoverBreakpoint failoverBreakpoint =
-        new FailoverBreakpoint(lab.room, "one", Moment.PROMOTE)) {
-      lab.seats()
+        new FailoverBreakpoint(lab.controlDatabase, "one", Moment.PROMOTE)) {
+      lab.instances()
           .getFirst()
-          .observer()
-          .ordering()
+          .instance()
+          .operationService()
           .submit(
               new Request(FaultLab.CLUSTER, Operation.Kind.SWITCHOVER, target, List.of(), "to see"),
               Actor.person("admin"),
@@ -104,24 +107,24 @@ class LostRecordsIT extends DedicatedLab {
       loseRecords(failoverBreakpoint, before);
     }
 
-    before.assertNever();
+    before.assertRolledBack();
   }
 
   private void assertFinished(FailoverAssertions before) {
-    LabNode fresh = lab.awaitFailoverFrom(before.primary());
+    LabNode newPrimary = lab.awaitFailoverFrom(before.primary());
     lab.awaitWrite();
-    assertThat(lab.timeline(fresh)).as("promoted once").isEqualTo(before.timeline() + 1);
+    assertThat(lab.timeline(newPrimary)).as("promoted once").isEqualTo(before.timeline() + 1);
     lab.await(
         "the other standby streams",
         () ->
             lab.standbys().stream()
                 .filter(node -> node.server().isRunning())
-                .allMatch(node -> node.streamsFrom(fresh)));
+                .allMatch(node -> node.streamsFrom(newPrimary)));
   }
 
   private void loseRecords(FailoverBreakpoint failoverBreakpoint, FailoverAssertions before) {
-    lab.await("it is about to record", failoverBreakpoint::reached);
-    failoverBreakpoint.letNothingBeRecorded();
-    lab.room.forgetFrom(Moment.CLAIM, before);
+    lab.await("it is about to record", failoverBreakpoint::isReached);
+    failoverBreakpoint.discardRecord();
+    lab.controlDatabase.deleteRecordsFrom(Moment.CLAIM, before);
   }
 }

@@ -17,71 +17,71 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("fault")
 class NetworkPartitionIT {
   @Test
-  void scenario4_whatOnlyTheLeaderHasLostIsNoReasonToAct(FaultLab lab) {
+  void scenario4_noFailoverWhenOnlyLeaderLosesPrimary(FaultLab lab) {
     LabNode primary = lab.primary();
-    InProcessInstance alone = lab.leader();
+    InProcessInstance isolatedLeader = lab.leader();
 
-    alone.network().to(primary).fault(LinkFault.SILENT);
+    isolatedLeader.network().proxyTo(primary).fault(LinkFault.SILENT);
 
-    lab.await("it says unreachable", () -> alone.says() == Kind.PRIMARY_UNREACHABLE);
-    lab.nothingHappensFor(Duration.ofSeconds(3));
-    assertThat(lab.seats())
-        .filteredOn(inProcessInstance -> inProcessInstance != alone)
-        .allSatisfy(
-            inProcessInstance -> assertThat(inProcessInstance.says()).isEqualTo(Kind.HEALTHY));
+    lab.await(
+        "it says unreachable", () -> isolatedLeader.diagnosisKind() == Kind.PRIMARY_UNREACHABLE);
+    lab.assertNoFailoverFor(Duration.ofSeconds(3));
+    assertThat(lab.instances())
+        .filteredOn(inProcessInstance -> inProcessInstance != isolatedLeader)
+        .allSatisfy(inProcessInstance ->
+            assertThat(inProcessInstance.diagnosisKind()).isEqualTo(Kind.HEALTHY));
     lab.awaitWrite();
   }
 
   @Test
   @Tag("long")
-  void scenario4_aLeaderThatHasLostEveryNodeActsOnNone(FaultLab lab) {
-    InProcessInstance alone = lab.leader();
+  void scenario4_leaderIsolatedFromAllNodesTakesNoAction(FaultLab lab) {
+    InProcessInstance isolatedLeader = lab.leader();
 
-    alone.network().toAll(LinkFault.SILENT);
+    isolatedLeader.network().setNodeLinkFaults(LinkFault.SILENT);
 
-    lab.await("it suspects the primary", () -> alone.says() != Kind.HEALTHY);
-    lab.nothingHappensFor(Duration.ofSeconds(3));
-    assertThat(alone.says()).isNotEqualTo(Kind.PRIMARY_DEAD);
+    lab.await("it suspects the primary", () -> isolatedLeader.diagnosisKind() != Kind.HEALTHY);
+    lab.assertNoFailoverFor(Duration.ofSeconds(3));
+    assertThat(isolatedLeader.diagnosisKind()).isNotEqualTo(Kind.PRIMARY_DEAD);
     lab.awaitWrite();
   }
 
   @Test
-  void scenario5_aPrimaryCutOffWithItsLocalClientsIsReplacedWhereItsStandbysFormAQuorum(
-      FaultLab lab) {
-    LabNode old = lab.primary();
+  void scenario5_failsOverIsolatedPrimaryWithStandbyQuorum(FaultLab lab) {
+    LabNode oldPrimary = lab.primary();
     long term = lab.term();
 
-    lab.observersTo(old, LinkFault.SILENT);
-    lab.replicationFrom(old, LinkFault.SILENT);
-    old.clientProxy().fault(LinkFault.SILENT);
+    lab.setInstanceLinkFault(oldPrimary, LinkFault.SILENT);
+    lab.setReplicationFault(oldPrimary, LinkFault.SILENT);
+    oldPrimary.clientProxy().fault(LinkFault.SILENT);
 
-    LabNode fresh = lab.awaitFailoverFrom(old);
-    long replaced = lab.time.nanoTime();
+    LabNode newPrimary = lab.awaitFailoverFrom(oldPrimary);
+    long replacedAt = lab.time.nanoTime();
     lab.awaitWrite();
-    lab.nothingHappensFor(Duration.ofSeconds(2));
-    assertThat(old.isPrimary()).as("the old primary still lives").isTrue();
-    assertThat(lab.splitBrainDetector.since(old, replaced))
+    lab.assertNoFailoverFor(Duration.ofSeconds(2));
+    assertThat(oldPrimary.isPrimary()).as("the old primary still lives").isTrue();
+    assertThat(lab.splitBrainDetector.writesSince(oldPrimary, replacedAt))
         .as("acknowledged by the old primary")
         .isEmpty();
-    assertThat(lab.splitBrainDetector.since(fresh, replaced)).isNotEmpty();
+    assertThat(lab.splitBrainDetector.writesSince(newPrimary, replacedAt)).isNotEmpty();
     lab.assertTerm(term + 1);
   }
 
   @Test
-  void scenario6_aPrimaryThatHasLostItsStandbysIsNotReplacedAndItsStalledCommitsAreTold(
-      FaultLab lab) {
+  void scenario6_keepsPrimaryWithoutStandbysAndReportsStalledCommits(FaultLab lab) {
     LabNode primary = lab.primary();
 
-    lab.replicationFrom(primary, LinkFault.CUT);
+    lab.setReplicationFault(primary, LinkFault.CUT);
 
     lab.await(
         "the stall is diagnosed",
         () ->
-            lab.seats().stream()
-                .allMatch(inProcessInstance -> inProcessInstance.says() == Kind.COMMITS_STALLED));
-    lab.nothingHappensFor(Duration.ofSeconds(3));
-    assertThat(lab.told("cluster.commits_stalled")).isNotEmpty();
-    lab.replicationFrom(primary, LinkFault.NONE);
+            lab.instances().stream()
+                .allMatch(inProcessInstance ->
+                    inProcessInstance.diagnosisKind() == Kind.COMMITS_STALLED));
+    lab.assertNoFailoverFor(Duration.ofSeconds(3));
+    assertThat(lab.emittedEvents("cluster.commits_stalled")).isNotEmpty();
+    lab.setReplicationFault(primary, LinkFault.NONE);
     lab.awaitWrite();
     lab.assertPrimary(primary);
   }
@@ -96,12 +96,12 @@ class NetworkPartitionIT {
     TO_THE_PRIMARY_FROM_EVERYBODY(true, true, LinkFault.SILENT_TO_SERVER),
     FROM_THE_PRIMARY_TO_EVERYBODY(true, true, LinkFault.SILENT_FROM_SERVER);
 
-    private final boolean observers;
+    private final boolean affectsInstances;
     private final boolean standbys;
     private final LinkFault fault;
 
-    OneWay(boolean observers, boolean standbys, LinkFault fault) {
-      this.observers = observers;
+    OneWay(boolean affectsInstances, boolean standbys, LinkFault fault) {
+      this.affectsInstances = affectsInstances;
       this.standbys = standbys;
       this.fault = fault;
     }
@@ -110,32 +110,32 @@ class NetworkPartitionIT {
   /** Only where nobody hears the primary any more may it be replaced, and then it is no primary. */
   @ParameterizedTest
   @EnumSource
-  void scenario7_aLinkThatCarriesOnlyOneWayNeverMakesTwoPrimaries(OneWay cut, FaultLab lab) {
+  void scenario7_oneWayPartitionNeverCausesSplitBrain(OneWay partition, FaultLab lab) {
     LabNode primary = lab.primary();
     long term = lab.term();
 
-    if (cut.observers) {
-      lab.observersTo(primary, cut.fault);
+    if (partition.affectsInstances) {
+      lab.setInstanceLinkFault(primary, partition.fault);
     }
-    if (cut.standbys) {
-      lab.replicationFrom(primary, cut.fault);
+    if (partition.standbys) {
+      lab.setReplicationFault(primary, partition.fault);
     }
 
-    if (cut == OneWay.FROM_THE_PRIMARY_TO_EVERYBODY) {
+    if (partition == OneWay.FROM_THE_PRIMARY_TO_EVERYBODY) {
       lab.awaitFailoverFrom(primary);
       lab.assertTerm(term + 1);
-    } else if (cut.observers && !cut.standbys) {
+    } else if (partition.affectsInstances && !partition.standbys) {
       lab.await(
           "every observer says unreachable",
           () ->
-              lab.seats().stream()
-                  .allMatch(
-                      inProcessInstance -> inProcessInstance.says() == Kind.PRIMARY_UNREACHABLE));
-      lab.nothingHappensFor(Duration.ofSeconds(2));
-    } else if (!cut.observers) {
-      lab.nothingHappensFor(Duration.ofSeconds(3));
+              lab.instances().stream()
+                  .allMatch(inProcessInstance ->
+                      inProcessInstance.diagnosisKind() == Kind.PRIMARY_UNREACHABLE));
+      lab.assertNoFailoverFor(Duration.ofSeconds(2));
+    } else if (!partition.affectsInstances) {
+      lab.assertNoFailoverFor(Duration.ofSeconds(3));
     }
-    lab.pauseShortly(Duration.ofSeconds(2));
+    lab.sleep(Duration.ofSeconds(2));
     assertThat(lab.splitBrainDetector.overlaps()).isEmpty();
     assertThat(lab.term()).isLessThanOrEqualTo(term + 1);
   }

@@ -30,8 +30,8 @@ class OutageDurationIT {
     scenario = test.getDisplayName();
     lab =
         FaultLab.plan()
-            .observers("one")
-            .policy(Policies.with(Policy.DEFAULT, "warm_up_ms", 0))
+            .instances("one")
+            .policy(Policies.withFields(Policy.DEFAULT, "warm_up_ms", 0))
             .start(directory);
     primary = lab.primary();
     lab.awaitWrite();
@@ -65,7 +65,7 @@ class OutageDurationIT {
   void blockedCommitsEndWithoutTheFormerPrimary() {
     failOverWithoutReplication();
     LabNode promoted = lab.awaitFailoverFrom(primary);
-    assertThat(lab.told("incident.writable")).isEmpty();
+    assertThat(lab.emittedEvents("incident.writable")).isEmpty();
 
     promoted.replicationProxy().heal();
 
@@ -88,8 +88,8 @@ class OutageDurationIT {
   @Test
   @Tag("long")
   void stallEndsWhenAStandbyReconnects() {
-    lab.replicationFrom(primary, LinkFault.CUT);
-    lab.nothingHappensFor(Duration.ofSeconds(9));
+    lab.setReplicationFault(primary, LinkFault.CUT);
+    lab.assertNoFailoverFor(Duration.ofSeconds(9));
 
     primary.replicationProxy().heal();
 
@@ -97,25 +97,28 @@ class OutageDurationIT {
   }
 
   private void failOverWithoutReplication() {
-    lab.standbys().forEach(standby -> lab.replicationFrom(standby, LinkFault.CUT));
+    lab.standbys().forEach(standby -> lab.setReplicationFault(standby, LinkFault.CUT));
     primary.server().killHost();
     timeOf("incident.published");
   }
 
   private void assertOutageEndsWith(String type) {
     Instant end = timeOf(type);
-    Duration reported = Duration.between(timeOf("incident.suspected"), end);
+    Duration reportedOutage = Duration.between(timeOf("incident.suspected"), end);
     lab.awaitWrite();
-    Duration measured = lab.writer.longestGap().orElseThrow().length();
+    Duration measuredOutage = lab.writer.longestGap().orElseThrow().length();
 
     System.out.printf(
-        "%s: reported %d ms, client %d ms%n", scenario, reported.toMillis(), measured.toMillis());
-    assertThat(reported).as(lab::state).isCloseTo(measured, Duration.ofSeconds(1));
-    assertThat(lab.told("incident.suspected")).as(lab::state).hasSize(1);
+        "%s: reported %d ms, client %d ms%n",
+        scenario, reportedOutage.toMillis(), measuredOutage.toMillis());
+    assertThat(reportedOutage)
+        .as(lab::describeState)
+        .isCloseTo(measuredOutage, Duration.ofSeconds(1));
+    assertThat(lab.emittedEvents("incident.suspected")).as(lab::describeState).hasSize(1);
   }
 
   private Instant timeOf(String type) {
-    lab.await(type, () -> !lab.told(type).isEmpty());
+    lab.await(type, () -> !lab.emittedEvents(type).isEmpty());
     return lab.leader().events().stream()
         .filter(event -> event.type().equals(type))
         .map(DomainEvent::at)

@@ -44,66 +44,69 @@ import org.failoverdashboard.lab.network.LinkFault;
  * loopback address of its own, so that all have the same ports, as hosts do.
  */
 final class PatroniHosts implements AutoCloseable {
-  private static final Path PATRONI = Path.of(System.getProperty("patroni", "/usr/bin/patroni"));
-  private static final Path ETCD = Path.of("/usr/bin/etcd");
-  private static final Path SERVERS = Path.of("/usr/lib/postgresql");
+  private static final Path PATRONI_BINARY =
+      Path.of(System.getProperty("patroni", "/usr/bin/patroni"));
+  private static final Path ETCD_BINARY = Path.of("/usr/bin/etcd");
+  private static final Path POSTGRES_ROOT = Path.of("/usr/lib/postgresql");
 
   private final Path directory;
-  private final Map<String, Object> standbyOf;
+  private final Map<String, Object> standbyClusterConfig;
   private final List<String> names;
   private final int port = PortAllocator.shared().next();
   private final int apiPort = PortAllocator.shared().next();
   private final int etcdPort = PortAllocator.shared().next();
   private final int etcdPeerPort = PortAllocator.shared().next();
-  private final Map<String, ChildProcess> running = new LinkedHashMap<>();
+  private final Map<String, ChildProcess> processes = new LinkedHashMap<>();
 
   /** Each host's own way to etcd. */
-  private final Map<String, FaultProxy> toEtcd = new HashMap<>();
+  private final Map<String, FaultProxy> etcdProxies = new HashMap<>();
 
   PatroniHosts(Path directory, String... names) throws IOException {
     this(directory, Map.of(), names);
   }
 
   /**
-   * @param standbyOf whom its leader follows, as Patroni takes it; empty for a main cluster
+   * @param standbyClusterConfig whom its leader follows, as Patroni takes it; empty for a main
+   *     cluster
    * @param names each a letter and a digit
    */
-  PatroniHosts(Path directory, Map<String, Object> standbyOf, String... names) throws IOException {
+  PatroniHosts(Path directory, Map<String, Object> standbyClusterConfig, String... names)
+      throws IOException {
     this.directory = directory;
-    this.standbyOf = standbyOf;
+    this.standbyClusterConfig = standbyClusterConfig;
     this.names = List.of(names);
     startEtcd();
     for (String name : names) {
       HostPort etcd = new HostPort("127.0.0.1", etcdPort);
-      toEtcd.put(name, FaultProxy.forClients(etcd, new SystemTime()));
+      etcdProxies.put(name, FaultProxy.forClients(etcd, new SystemTime()));
       start(name);
     }
   }
 
   void startEtcd() throws IOException {
     String client = "http://127.0.0.1:" + etcdPort;
-    String peer = "http://127.0.0.1:" + etcdPeerPort;
+    String peerUrl = "http://127.0.0.1:" + etcdPeerPort;
     run(
         "etcd",
         List.of(
-            ETCD.toString(),
+            ETCD_BINARY.toString(),
             "--name=one",
             "--data-dir=" + directory.resolve("etcd").resolve("data"),
             "--listen-client-urls=" + client,
             "--advertise-client-urls=" + client,
-            "--listen-peer-urls=" + peer,
-            "--initial-advertise-peer-urls=" + peer,
-            "--initial-cluster=one=" + peer));
+            "--listen-peer-urls=" + peerUrl,
+            "--initial-advertise-peer-urls=" + peerUrl,
+            "--initial-cluster=one=" + peerUrl));
   }
 
   /** From now on that is wrong with its way to etcd. */
-  void fault(String name, LinkFault fault) {
-    Objects.requireNonNull(toEtcd.get(name)).fault(fault);
+  void setEtcdLinkFault(String name, LinkFault fault) {
+    Objects.requireNonNull(etcdProxies.get(name)).fault(fault);
   }
 
   /** Whether this machine has Debian's packages patroni, etcd-server and postgresql. */
-  static boolean installed() {
-    return Stream.of(PATRONI, ETCD, SERVERS).allMatch(Files::exists);
+  static boolean isInstalled() {
+    return Stream.of(PATRONI_BINARY, ETCD_BINARY, POSTGRES_ROOT).allMatch(Files::exists);
   }
 
   List<String> names() {
@@ -115,17 +118,17 @@ final class PatroniHosts implements AutoCloseable {
   }
 
   /** Whether it follows another cluster. */
-  boolean standsBy() {
-    return cluster().stream()
-        .flatMap(said -> said.path("members").valueStream())
+  boolean isStandbyCluster() {
+    return fetchClusterStatus().stream()
+        .flatMap(status -> status.path("members").valueStream())
         .anyMatch(member -> member.path("role").asText().equals("standby_leader"));
   }
 
   /** What Patroni itself knows: on any of them. */
-  Optional<JsonNode> cluster() {
+  Optional<JsonNode> fetchClusterStatus() {
     for (String name : names) {
-      try (InputStream answer = uri(name, "/cluster").toURL().openStream()) {
-        return Optional.of(new ObjectMapper().readTree(answer));
+      try (InputStream response = uri(name, "/cluster").toURL().openStream()) {
+        return Optional.of(new ObjectMapper().readTree(response));
       } catch (IOException next) {
         // Another one knows as well.
       }
@@ -134,58 +137,61 @@ final class PatroniHosts implements AutoCloseable {
   }
 
   /** The members that run, the leader first; empty while nobody leads. */
-  List<String> well() {
+  List<String> runningMembers() {
     List<JsonNode> members =
-        cluster().stream().flatMap(said -> said.path("members").valueStream()).toList();
-    return members.stream().noneMatch(PatroniHosts::leads)
+        fetchClusterStatus().stream()
+            .flatMap(status -> status.path("members").valueStream())
+            .toList();
+    return members.stream().noneMatch(PatroniHosts::isLeader)
         ? List.of()
         : members.stream()
             .filter(it -> List.of("running", "streaming").contains(it.path("state").asText()))
-            .sorted(Comparator.comparing((JsonNode it) -> !leads(it)))
+            .sorted(Comparator.comparing((JsonNode it) -> !isLeader(it)))
             .map(it -> it.path("name").asText())
             .toList();
   }
 
-  private static boolean leads(JsonNode member) {
+  private static boolean isLeader(JsonNode member) {
     return member.path("role").asText().endsWith("leader");
   }
 
   /** Whether it promotes nobody by itself. */
-  boolean paused() {
-    return cluster().filter(said -> said.path("pause").asBoolean()).isPresent();
+  boolean isPaused() {
+    return fetchClusterStatus().filter(status -> status.path("pause").asBoolean()).isPresent();
   }
 
   /** That one alone confirms commits; empty while there is none. */
-  Optional<String> synchronous() {
-    return cluster().stream()
-        .flatMap(said -> said.path("members").valueStream())
+  Optional<String> synchronousStandby() {
+    return fetchClusterStatus().stream()
+        .flatMap(status -> status.path("members").valueStream())
         .filter(member -> member.path("role").asText().equals("sync_standby"))
         .map(member -> member.path("name").asText())
         .findFirst();
   }
 
   /** Asks one of them as {@code patronictl} does. */
-  void ask(String name, String method, String path, String body)
+  void sendRequest(String name, String method, String path, String body)
       throws IOException, InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(uri(name, path))
             .method(method, HttpRequest.BodyPublishers.ofString(body))
             .build();
     try (HttpClient http = HttpClient.newHttpClient()) {
-      HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-      assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+      HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+      assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     }
   }
 
   /** Runs {@code patronictl edit-config}, which needs etcd and no Patroni. */
   void editConfig(String... settings) throws IOException, InterruptedException {
-    String file = home(names.getFirst()).resolve("patroni.yml").toString();
+    String file = memberDirectory(names.getFirst()).resolve("patroni.yml").toString();
     List<String> command =
-        new ArrayList<>(List.of(PATRONI + "ctl", "-c", file, "edit-config", "--force", "--quiet"));
+        new ArrayList<>(
+            List.of(PATRONI_BINARY + "ctl", "-c", file, "edit-config", "--force", "--quiet"));
     Stream.of(settings).forEach(setting -> command.add("--set=" + setting));
     Process patronictl = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(patronictl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(patronictl.waitFor()).as(said).isZero();
+    String output = new String(patronictl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(patronictl.waitFor()).as(output).isZero();
   }
 
   URI uri(String name, String path) {
@@ -193,7 +199,7 @@ final class PatroniHosts implements AutoCloseable {
   }
 
   /** As people declare it. */
-  String api() {
+  String apiUrlTemplate() {
     return "http://{host}:" + apiPort;
   }
 
@@ -202,63 +208,71 @@ final class PatroniHosts implements AutoCloseable {
   }
 
   /** To whoever takes writes in any of these clusters. */
-  static String url(PatroniHosts... clusters) {
+  static String jdbcUrl(PatroniHosts... clusters) {
     return "jdbc:postgresql://%s/postgres?user=postgres&password=x&targetServerType=primary&connectTimeout=2&socketTimeout=5&loginTimeout=3"
         .formatted(
             Stream.of(clusters)
-                .flatMap(cluster -> cluster.names.stream().map(cluster::server))
+                .flatMap(cluster -> cluster.names.stream().map(cluster::serverAddress))
                 .collect(Collectors.joining(",")));
   }
 
-  String server(String name) {
+  String serverAddress(String name) {
     return host(name) + ":" + port;
   }
 
   void start(String name) throws IOException {
-    Path file = home(name).resolve("patroni.yml");
+    Path file = memberDirectory(name).resolve("patroni.yml");
     // JSON is YAML.
     new ObjectMapper().writeValue(file.toFile(), settings(name));
-    run(name, List.of(PATRONI.toString(), file.toString()));
+    run(name, List.of(PATRONI_BINARY.toString(), file.toString()));
   }
 
   /** What runs there owns it. */
-  private Path home(String name) throws IOException {
-    Path home = directory.resolve(name);
-    if (!Files.exists(home)) {
-      ProcessUser.detect().chown(Files.createDirectory(home));
+  private Path memberDirectory(String name) throws IOException {
+    Path memberDirectory = directory.resolve(name);
+    if (!Files.exists(memberDirectory)) {
+      ProcessUser.detect().chown(Files.createDirectory(memberDirectory));
     }
-    return home;
+    return memberDirectory;
   }
 
   private void run(String name, List<String> command) throws IOException {
-    Path home = home(name);
+    Path memberDirectory = memberDirectory(name);
     Map<String, String> environment =
-        Map.of("HOME", home.toString(), "LC_ALL", "C.UTF-8", "PATH", "/usr/bin:/bin");
-    running.put(
+        Map.of("HOME", memberDirectory.toString(), "LC_ALL", "C.UTF-8", "PATH", "/usr/bin:/bin");
+    processes.put(
         name,
         ChildProcess.start(
-            ProcessUser.detect(), command, environment, home, directory.resolve(name + ".log")));
+            ProcessUser.detect(),
+            command,
+            environment,
+            memberDirectory,
+            directory.resolve(name + ".log")));
   }
 
   private Map<String, Object> settings(String name) throws IOException {
-    List<String> trusting =
+    List<String> hbaLines =
         List.of(
             "local all all trust",
             "host all all 127.0.0.0/8 trust",
             "host replication all 127.0.0.0/8 trust");
-    String server = server(name);
-    String api = host(name) + ":" + apiPort;
+    String server = serverAddress(name);
+    String apiAddress = host(name) + ":" + apiPort;
     return Map.of(
         "scope",
         "lab",
         "name",
         name,
         "restapi",
-        Map.of("listen", api, "connect_address", api),
+        Map.of("listen", apiAddress, "connect_address", apiAddress),
         "etcd3",
-        Map.of("proxy", "http://" + Objects.requireNonNull(toEtcd.get(name)).address()),
+        Map.of("proxy", "http://" + Objects.requireNonNull(etcdProxies.get(name)).address()),
         "bootstrap",
-        Map.of("dcs", dynamic(), "initdb", List.of(Map.of("encoding", "UTF8"), "data-checksums")),
+        Map.of(
+            "dcs",
+            dynamicConfig(),
+            "initdb",
+            List.of(Map.of("encoding", "UTF8"), "data-checksums")),
         "postgresql",
         Map.of(
             "listen",
@@ -266,23 +280,23 @@ final class PatroniHosts implements AutoCloseable {
             "connect_address",
             server,
             "data_dir",
-            home(name).resolve("data").toString(),
+            memberDirectory(name).resolve("data").toString(),
             "bin_dir",
-            binaries().toString(),
+            binDirectory().toString(),
             "pgpass",
-            home(name).resolve("pgpass").toString(),
+            memberDirectory(name).resolve("pgpass").toString(),
             "pg_hba",
-            trusting,
+            hbaLines,
             "authentication",
             Map.of(
                 "superuser", Map.of("username", "postgres", "password", "x"),
                 "replication", Map.of("username", "repl", "password", "x")),
             "parameters",
-            Map.of("unix_socket_directories", home(name).toString())));
+            Map.of("unix_socket_directories", memberDirectory(name).toString())));
   }
 
-  private Map<String, Object> dynamic() {
-    Map<String, Object> said =
+  private Map<String, Object> dynamicConfig() {
+    Map<String, Object> config =
         new HashMap<>(
             Map.of(
                 "ttl",
@@ -293,21 +307,22 @@ final class PatroniHosts implements AutoCloseable {
                 5,
                 "postgresql",
                 Map.of("use_pg_rewind", true, "parameters", Map.of("wal_log_hints", "on"))));
-    if (!standbyOf.isEmpty()) {
-      said.put("standby_cluster", standbyOf);
+    if (!standbyClusterConfig.isEmpty()) {
+      config.put("standby_cluster", standbyClusterConfig);
     }
-    return said;
+    return config;
   }
 
-  private static Path binaries() throws IOException {
-    try (Stream<Path> versions = Files.list(SERVERS)) {
+  private static Path binDirectory() throws IOException {
+    try (Stream<Path> versions = Files.list(POSTGRES_ROOT)) {
       return versions.sorted().toList().getLast().resolve("bin");
     }
   }
 
   /** Returns the first value of a query; empty if the server is unavailable. */
   String query(String name, String sql) {
-    String url = "jdbc:postgresql://" + server(name) + "/postgres?user=postgres&loginTimeout=5";
+    String url =
+        "jdbc:postgresql://" + serverAddress(name) + "/postgres?user=postgres&loginTimeout=5";
     try (Connection connection = DriverManager.getConnection(url);
         Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(sql)) {
@@ -321,11 +336,11 @@ final class PatroniHosts implements AutoCloseable {
   Runnable suspend(String name, String backendType) {
     String pid =
         query(name, "select pid from pg_stat_activity where backend_type = '" + backendType + "'");
-    signal("STOP", pid);
-    return () -> signal("CONT", pid);
+    sendSignal("STOP", pid);
+    return () -> sendSignal("CONT", pid);
   }
 
-  private static void signal(String signal, String pid) {
+  private static void sendSignal(String signal, String pid) {
     try {
       assertThat(new ProcessBuilder("kill", "-" + signal, pid).start().onExit().join().exitValue())
           .isZero();
@@ -336,7 +351,7 @@ final class PatroniHosts implements AutoCloseable {
 
   /** As if its host lost power. */
   void kill(String name) throws IOException {
-    ChildProcess patroni = running.remove(name);
+    ChildProcess patroni = processes.remove(name);
     if (patroni != null) {
       patroni.killTree();
     }
@@ -345,7 +360,7 @@ final class PatroniHosts implements AutoCloseable {
 
   /** Patroni's server is no child of it. */
   private void killServer(String name) throws IOException {
-    Path file = home(name).resolve("data").resolve("postmaster.pid");
+    Path file = memberDirectory(name).resolve("data").resolve("postmaster.pid");
     if (Files.exists(file)) {
       long pid = Long.parseLong(Files.readAllLines(file).getFirst().strip());
       ProcessHandle.of(pid)
@@ -357,8 +372,8 @@ final class PatroniHosts implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    running.values().forEach(process -> process.signal(Signal.TERM));
-    for (ChildProcess process : running.values()) {
+    processes.values().forEach(process -> process.signal(Signal.TERM));
+    for (ChildProcess process : processes.values()) {
       if (!process.awaitExit(Duration.ofSeconds(20))) {
         process.killTree();
       }
@@ -366,6 +381,6 @@ final class PatroniHosts implements AutoCloseable {
     for (String name : names) {
       killServer(name);
     }
-    toEtcd.values().forEach(FaultProxy::close);
+    etcdProxies.values().forEach(FaultProxy::close);
   }
 }

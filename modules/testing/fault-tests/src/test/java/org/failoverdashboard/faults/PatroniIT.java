@@ -52,52 +52,53 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(480)
 @Tag("fault")
 class PatroniIT {
-  private static final String LAB = "lab";
-  private static final Duration LIMIT = Duration.ofMinutes(2);
-  private static final String PUBLISHED =
+  private static final String CLUSTER = "lab";
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final String PUBLISHED_CLUSTERS_SQL =
       "select name from cluster where primary_node is not null and name = ?";
-  private static final String DEMOTED =
+  private static final String DEMOTED_OPERATION_SQL =
       "select id::text from operation where ended_at is null and step = 'DEMOTED'";
 
   @TempDir private Path directory;
   private final SystemTime time = new SystemTime();
-  private final List<DomainEvent> told = new CopyOnWriteArrayList<>();
+  private final List<DomainEvent> events = new CopyOnWriteArrayList<>();
 
   @BeforeEach
-  void patroniIsThere() {
+  void requirePatroniInstalled() {
     assertTrue(
-        PatroniHosts.installed(), "apt-get install patroni etcd-server python3-etcd postgresql");
+        PatroniHosts.isInstalled(), "apt-get install patroni etcd-server python3-etcd postgresql");
   }
 
   @Test
-  void patroniDecidesAndTakesWhatIsOrderedHere()
+  void followsPatroniDecisionsAndDelegatesOperations()
       throws IOException, InterruptedException, SQLException {
     try (PatroniHosts hosts = new PatroniHosts(directory, "n1", "n2", "n3");
-        LabControlDatabase room = new LabControlDatabase(directory.resolve("room"))) {
-      await("three members", () -> hosts.well().size() == 3);
-      declare(room, LAB, hosts);
-      try (LabInstance labInstance = observer(room, hosts).start();
-          Writer writer = new Writer(PatroniHosts.url(hosts))) {
-        await("it is found", () -> finds(labInstance, "patroni-undeclared"));
-        room.execute("update cluster set patroni = ?, version = version + 1", hosts.api());
-        await("it takes orders", () -> finds(labInstance, "patroni"));
+        LabControlDatabase controlDatabase = new LabControlDatabase(directory.resolve("room"))) {
+      await("three members", () -> hosts.runningMembers().size() == 3);
+      declareCluster(controlDatabase, CLUSTER, hosts);
+      try (LabInstance labInstance = startInstance(controlDatabase, hosts).start();
+          Writer writer = new Writer(PatroniHosts.jdbcUrl(hosts))) {
+        await("it is found", () -> hasFinding(labInstance, "patroni-undeclared"));
+        controlDatabase.execute(
+            "update cluster set patroni = ?, version = version + 1", hosts.apiUrlTemplate());
+        await("it takes orders", () -> hasFinding(labInstance, "patroni"));
 
-        switchesOver(labInstance, room, hosts);
-        restarts(room, hosts);
-        assertThat(writer.missing()).isEmpty();
+        verifySwitchover(labInstance, controlDatabase, hosts);
+        verifyRestart(controlDatabase, hosts);
+        assertThat(writer.missingIds()).isEmpty();
 
-        hosts.ask("n1", "PATCH", "/config", "{\"synchronous_mode\": true}");
-        await("a synchronous standby", () -> hosts.synchronous().isPresent());
-        losesItsHost(room, hosts);
-        assertThat(writer.missing()).as("after its host was lost").isEmpty();
-        isParted(room, hosts);
-        assertThat(writer.missing()).as("after the network was parted").isEmpty();
-        failsOver(labInstance, room, hosts);
-        assertThat(writer.missing()).as("after an ordered failover").isEmpty();
-        pauses(labInstance, hosts);
+        hosts.sendRequest("n1", "PATCH", "/config", "{\"synchronous_mode\": true}");
+        await("a synchronous standby", () -> hosts.synchronousStandby().isPresent());
+        verifyHostLoss(controlDatabase, hosts);
+        assertThat(writer.missingIds()).as("after its host was lost").isEmpty();
+        verifyLeaderPartition(controlDatabase, hosts);
+        assertThat(writer.missingIds()).as("after the network was parted").isEmpty();
+        verifyManualFailover(labInstance, controlDatabase, hosts);
+        assertThat(writer.missingIds()).as("after an ordered failover").isEmpty();
+        verifyPause(labInstance, hosts);
 
-        assertThat(room.text("select count(*)::text from failover")).isEqualTo("0");
-        assertThat(told)
+        assertThat(controlDatabase.queryText("select count(*)::text from failover")).isEqualTo("0");
+        assertThat(events)
             .extracting(DomainEvent::type)
             .doesNotContain("cluster.stray_primary_fenced", "failover.step_intended");
       }
@@ -106,79 +107,100 @@ class PatroniIT {
 
   /** Its host is lost for good, and nobody is left to say what it wrote last. */
   @Test
-  void whoeverPatroniPromotesOfTwoIsFollowedThoughItLacksSomething()
+  void followsPatroniPromotionOfLaggingStandby()
       throws IOException, InterruptedException, SQLException {
     try (PatroniHosts hosts = new PatroniHosts(directory, "n1", "n2");
-        LabControlDatabase room = new LabControlDatabase(directory.resolve("room"))) {
-      await("two members", () -> hosts.well().size() == 2);
-      declare(room, LAB, hosts);
-      room.execute("update cluster set patroni = ?", hosts.api());
-      try (LabInstance labInstance = observer(room, hosts).start();
-          Writer writer = new Writer(PatroniHosts.url(hosts))) {
-        String lost = hosts.well().getFirst();
-        String heir = hosts.well().getLast();
-        await("it is found", () -> finds(labInstance, "patroni"));
-        await("it is published", () -> room.published(LAB).equals(lost));
+        LabControlDatabase controlDatabase = new LabControlDatabase(directory.resolve("room"))) {
+      await("two members", () -> hosts.runningMembers().size() == 2);
+      declareCluster(controlDatabase, CLUSTER, hosts);
+      controlDatabase.execute("update cluster set patroni = ?", hosts.apiUrlTemplate());
+      try (LabInstance labInstance = startInstance(controlDatabase, hosts).start();
+          Writer writer = new Writer(PatroniHosts.jdbcUrl(hosts))) {
+        String failedLeader = hosts.runningMembers().getFirst();
+        String candidate = hosts.runningMembers().getLast();
+        await("it is found", () -> hasFinding(labInstance, "patroni"));
+        await(
+            "it is published",
+            () -> controlDatabase.publishedPrimary(CLUSTER).equals(failedLeader));
 
         writer.cutReplication();
-        hosts.kill(lost);
+        hosts.kill(failedLeader);
 
-        await("the other one is published", () -> room.published(LAB).equals(heir));
-        assertThat(writer.missing()).as("what it lacks").isNotEmpty();
-        assertThat(room.text("select count(*)::text from failover")).isEqualTo("0");
+        await(
+            "the other one is published",
+            () -> controlDatabase.publishedPrimary(CLUSTER).equals(candidate));
+        assertThat(writer.missingIds()).as("what it lacks").isNotEmpty();
+        assertThat(controlDatabase.queryText("select count(*)::text from failover")).isEqualTo("0");
       }
     }
   }
 
   /** There, and back, where the observer that began it is killed in the middle. */
   @Test
-  void aMainClusterAndItsStandbyClusterChangePlaces()
-      throws IOException, InterruptedException, SQLException {
-    Path east = Files.createDirectory(directory.resolve("east"));
-    Path west = Files.createDirectory(directory.resolve("west"));
-    try (PatroniHosts main = new PatroniHosts(east, "n1", "n2");
-        LabControlDatabase room = new LabControlDatabase(directory.resolve("room"))) {
-      await("the main cluster", () -> main.well().size() == 2);
-      String leader = main.well().getFirst();
-      main.ask(leader, "PATCH", "/config", "{\"slots\": {\"away\": {\"type\": \"physical\"}}}");
-      Map<String, Object> follows =
+  void primaryAndStandbyClustersSwapRoles() throws IOException, InterruptedException, SQLException {
+    Path eastDirectory = Files.createDirectory(directory.resolve("east"));
+    Path westDirectory = Files.createDirectory(directory.resolve("west"));
+    try (PatroniHosts mainCluster = new PatroniHosts(eastDirectory, "n1", "n2");
+        LabControlDatabase controlDatabase = new LabControlDatabase(directory.resolve("room"))) {
+      await("the main cluster", () -> mainCluster.runningMembers().size() == 2);
+      String leader = mainCluster.runningMembers().getFirst();
+      mainCluster.sendRequest(
+          leader, "PATCH", "/config", "{\"slots\": {\"away\": {\"type\": \"physical\"}}}");
+      Map<String, Object> standbyClusterConfig =
           Map.of(
-              "host", PatroniHosts.host(leader), "port", main.port(), "primary_slot_name", "away");
-      try (PatroniHosts standby = new PatroniHosts(west, follows, "w4", "w5")) {
-        await("the standby cluster", () -> standby.well().size() == 2);
-        declare(room, LAB, main);
-        declare(room, "west", standby);
-        room.execute("update cluster set patroni = ? where name = ?", main.api(), LAB);
-        room.execute("update cluster set patroni = ? where name = 'west'", standby.api());
-        LabInstanceSettings first = settings("first", room, main, standby);
+              "host",
+              PatroniHosts.host(leader),
+              "port",
+              mainCluster.port(),
+              "primary_slot_name",
+              "away");
+      try (PatroniHosts standby =
+          new PatroniHosts(westDirectory, standbyClusterConfig, "w4", "w5")) {
+        await("the standby cluster", () -> standby.runningMembers().size() == 2);
+        declareCluster(controlDatabase, CLUSTER, mainCluster);
+        declareCluster(controlDatabase, "west", standby);
+        controlDatabase.execute(
+            "update cluster set patroni = ? where name = ?", mainCluster.apiUrlTemplate(), CLUSTER);
+        controlDatabase.execute(
+            "update cluster set patroni = ? where name = 'west'", standby.apiUrlTemplate());
+        LabInstanceSettings first = settings("first", controlDatabase, mainCluster, standby);
         try (ChildInstance child = ChildInstance.start(first, () -> {}, directory);
-            LabInstance labInstance = observer(room, main, standby)) {
-          await("it leads", () -> !room.texts("select holder from lease").isEmpty());
+            LabInstance labInstance = startInstance(controlDatabase, mainCluster, standby)) {
+          await(
+              "it leads", () -> !controlDatabase.queryTexts("select holder from lease").isEmpty());
           labInstance.start();
-          await("it is published", () -> !room.texts(PUBLISHED, LAB).isEmpty());
-          try (Writer writer = new Writer(PatroniHosts.url(main, standby));
-              Writers writers = new Writers(main, standby)) {
-            changePlaces(labInstance, LAB, "west", () -> {});
-            assertThat(main.standsBy()).isTrue();
-            assertThat(room.texts(PUBLISHED, LAB)).as("who is led there").isEmpty();
+          await(
+              "it is published",
+              () -> !controlDatabase.queryTexts(PUBLISHED_CLUSTERS_SQL, CLUSTER).isEmpty());
+          try (Writer writer = new Writer(PatroniHosts.jdbcUrl(mainCluster, standby));
+              Writers writers = new Writers(mainCluster, standby)) {
+            swapClusterRoles(labInstance, CLUSTER, "west", () -> {});
+            assertThat(mainCluster.isStandbyCluster()).isTrue();
+            assertThat(controlDatabase.queryTexts(PUBLISHED_CLUSTERS_SQL, CLUSTER))
+                .as("who is led there")
+                .isEmpty();
             await(
                 "it misses no primary",
-                () -> labInstance.view(LAB).diagnosis().kind() == Kind.FOLLOWING);
-            assertThat(room.published("west")).isEqualTo(standby.well().getFirst());
-            assertThat(writer.missing()).as("after it was moved").isEmpty();
+                () -> labInstance.view(CLUSTER).diagnosis().kind() == Kind.FOLLOWING);
+            assertThat(controlDatabase.publishedPrimary("west"))
+                .isEqualTo(standby.runningMembers().getFirst());
+            assertThat(writer.missingIds()).as("after it was moved").isEmpty();
 
-            changePlaces(
+            swapClusterRoles(
                 labInstance,
                 "west",
-                LAB,
+                CLUSTER,
                 () -> {
-                  await("the middle", () -> !room.texts(DEMOTED).isEmpty());
+                  await(
+                      "the middle",
+                      () -> !controlDatabase.queryTexts(DEMOTED_OPERATION_SQL).isEmpty());
                   child.kill();
                 });
-            assertThat(standby.standsBy()).isTrue();
-            assertThat(room.published(LAB)).isEqualTo(main.well().getFirst());
-            assertThat(writer.missing()).as("after it came back").isEmpty();
-            assertThat(writers.together()).as("whoever took writes together").isEmpty();
+            assertThat(standby.isStandbyCluster()).isTrue();
+            assertThat(controlDatabase.publishedPrimary(CLUSTER))
+                .isEqualTo(mainCluster.runningMembers().getFirst());
+            assertThat(writer.missingIds()).as("after it came back").isEmpty();
+            assertThat(writers.concurrentPrimaries()).as("whoever took writes together").isEmpty();
           }
         }
       }
@@ -188,44 +210,49 @@ class PatroniIT {
   /** Patroni 4.1 passes the leader key to a replica if a WAL sender delays the shutdown. */
   @Test
   void clusterSwitchoverSurvivesASlowShutdown() throws Exception {
-    try (PatroniHosts main =
+    try (PatroniHosts mainCluster =
             new PatroniHosts(Files.createDirectory(directory.resolve("east")), "n1", "n2");
         LabControlDatabase control = new LabControlDatabase(directory.resolve("control"))) {
-      await("the main cluster", () -> main.well().size() == 2);
-      String leader = main.well().getFirst();
-      Map<String, Object> upstream = Map.of("host", PatroniHosts.host(leader), "port", main.port());
+      await("the main cluster", () -> mainCluster.runningMembers().size() == 2);
+      String leader = mainCluster.runningMembers().getFirst();
+      Map<String, Object> upstream =
+          Map.of("host", PatroniHosts.host(leader), "port", mainCluster.port());
       try (PatroniHosts standby =
               new PatroniHosts(Files.createDirectory(directory.resolve("west")), upstream, "w4");
-          LabInstance instance = observer(control, main, standby)) {
+          LabInstance instance = startInstance(control, mainCluster, standby)) {
         await(
             "replication",
             () ->
                 standby.query("w4", "select status from pg_stat_wal_receiver").equals("streaming"));
-        declare(control, LAB, main);
-        declare(control, "west", standby);
-        control.execute("update cluster set patroni = ? where name = ?", main.api(), LAB);
-        control.execute("update cluster set patroni = ? where name = 'west'", standby.api());
+        declareCluster(control, CLUSTER, mainCluster);
+        declareCluster(control, "west", standby);
+        control.execute(
+            "update cluster set patroni = ? where name = ?", mainCluster.apiUrlTemplate(), CLUSTER);
+        control.execute(
+            "update cluster set patroni = ? where name = 'west'", standby.apiUrlTemplate());
         instance.start();
-        await("a published primary", () -> !control.texts(PUBLISHED, LAB).isEmpty());
-        try (Writer writer = new Writer(PatroniHosts.url(main, standby))) {
+        await(
+            "a published primary",
+            () -> !control.queryTexts(PUBLISHED_CLUSTERS_SQL, CLUSTER).isEmpty());
+        try (Writer writer = new Writer(PatroniHosts.jdbcUrl(mainCluster, standby))) {
           Runnable resume = standby.suspend("w4", "walreceiver");
-          changePlaces(
+          swapClusterRoles(
               instance,
-              LAB,
+              CLUSTER,
               "west",
               () -> {
                 await(
                     "a standby leader",
                     () ->
-                        main.well().stream()
+                        mainCluster.runningMembers().stream()
                             .limit(1)
-                            .anyMatch(
-                                it -> main.query(it, "select pg_is_in_recovery()").equals("t")));
+                            .anyMatch(it ->
+                                mainCluster.query(it, "select pg_is_in_recovery()").equals("t")));
                 resume.run();
               });
 
-          assertThat(control.published("west")).isEqualTo("w4");
-          assertThat(writer.missing()).isEmpty();
+          assertThat(control.publishedPrimary("west")).isEqualTo("w4");
+          assertThat(writer.missingIds()).isEmpty();
         }
       }
     }
@@ -236,102 +263,117 @@ class PatroniIT {
   void switchoverSurvivesASlowCheckpoint() throws Exception {
     try (PatroniHosts hosts = new PatroniHosts(directory, "n1", "n2");
         LabControlDatabase control = new LabControlDatabase(directory.resolve("control"));
-        LabInstance instance = observer(control, hosts)) {
-      await("two members", () -> hosts.well().size() == 2);
-      declare(control, LAB, hosts);
-      control.execute("update cluster set patroni = ?", hosts.api());
+        LabInstance instance = startInstance(control, hosts)) {
+      await("two members", () -> hosts.runningMembers().size() == 2);
+      declareCluster(control, CLUSTER, hosts);
+      control.execute("update cluster set patroni = ?", hosts.apiUrlTemplate());
       instance.start();
-      await("a published primary", () -> !control.texts(PUBLISHED, LAB).isEmpty());
-      String target = hosts.well().getLast();
-      Runnable resume = hosts.suspend(hosts.well().getFirst(), "checkpointer");
+      await(
+          "a published primary",
+          () -> !control.queryTexts(PUBLISHED_CLUSTERS_SQL, CLUSTER).isEmpty());
+      String target = hosts.runningMembers().getLast();
+      Runnable resume = hosts.suspend(hosts.runningMembers().getFirst(), "checkpointer");
 
-      changePlaces(
+      swapClusterRoles(
           instance,
-          LAB,
+          CLUSTER,
           target,
           () -> CompletableFuture.delayedExecutor(30, TimeUnit.SECONDS).execute(resume));
 
-      assertThat(control.published(LAB)).isEqualTo(target);
-      assertThat(control.text("select outcome from operation")).contains("status unknown");
+      assertThat(control.publishedPrimary(CLUSTER)).isEqualTo(target);
+      assertThat(control.queryText("select outcome from operation")).contains("status unknown");
     }
   }
 
   /** By hand, as docs/operations/clusters.md has it. */
   @Test
-  void aStandbyClusterIsPublishedOnceItTakesThePlaceOfALostOne()
+  void publishesStandbyClusterAfterItReplacesFailedCluster()
       throws IOException, InterruptedException, SQLException {
-    Path east = Files.createDirectory(directory.resolve("east"));
-    Path west = Files.createDirectory(directory.resolve("west"));
-    try (PatroniHosts main = new PatroniHosts(east, "n1");
-        LabControlDatabase room = new LabControlDatabase(directory.resolve("room"))) {
-      await("the main cluster", () -> main.well().size() == 1);
-      Map<String, Object> follows = Map.of("host", PatroniHosts.host("n1"), "port", main.port());
-      try (PatroniHosts standby = new PatroniHosts(west, follows, "w4");
-          LabInstance labInstance = observer(room, main, standby)) {
-        await("the standby cluster", () -> standby.well().size() == 1);
-        declare(room, LAB, main);
-        declare(room, "west", standby);
-        room.execute("update cluster set patroni = ? where name = ?", main.api(), LAB);
-        room.execute("update cluster set patroni = ? where name = 'west'", standby.api());
+    Path eastDirectory = Files.createDirectory(directory.resolve("east"));
+    Path westDirectory = Files.createDirectory(directory.resolve("west"));
+    try (PatroniHosts mainCluster = new PatroniHosts(eastDirectory, "n1");
+        LabControlDatabase controlDatabase = new LabControlDatabase(directory.resolve("room"))) {
+      await("the main cluster", () -> mainCluster.runningMembers().size() == 1);
+      Map<String, Object> standbyClusterConfig =
+          Map.of("host", PatroniHosts.host("n1"), "port", mainCluster.port());
+      try (PatroniHosts standby = new PatroniHosts(westDirectory, standbyClusterConfig, "w4");
+          LabInstance labInstance = startInstance(controlDatabase, mainCluster, standby)) {
+        await("the standby cluster", () -> standby.runningMembers().size() == 1);
+        declareCluster(controlDatabase, CLUSTER, mainCluster);
+        declareCluster(controlDatabase, "west", standby);
+        controlDatabase.execute(
+            "update cluster set patroni = ? where name = ?", mainCluster.apiUrlTemplate(), CLUSTER);
+        controlDatabase.execute(
+            "update cluster set patroni = ? where name = 'west'", standby.apiUrlTemplate());
         labInstance.start();
-        await("it is published", () -> !room.texts(PUBLISHED, LAB).isEmpty());
-        main.kill("n1");
-        main.kill("etcd");
+        await(
+            "it is published",
+            () -> !controlDatabase.queryTexts(PUBLISHED_CLUSTERS_SQL, CLUSTER).isEmpty());
+        mainCluster.kill("n1");
+        mainCluster.kill("etcd");
 
         standby.editConfig("standby_cluster=null");
-        await("its primary is published", () -> !room.texts(PUBLISHED, "west").isEmpty());
+        await(
+            "its primary is published",
+            () -> !controlDatabase.queryTexts(PUBLISHED_CLUSTERS_SQL, "west").isEmpty());
 
-        main.startEtcd();
-        main.editConfig(
+        mainCluster.startEtcd();
+        mainCluster.editConfig(
             "standby_cluster.host=" + PatroniHosts.host("w4"),
             "standby_cluster.port=" + standby.port());
-        main.start("n1");
-        await("the old one follows", main::standsBy);
+        mainCluster.start("n1");
+        await("the old one follows", mainCluster::isStandbyCluster);
         await(
             "it misses no primary",
-            () -> labInstance.view(LAB).diagnosis().kind() == Kind.FOLLOWING);
-        await("nobody is led there", () -> room.texts(PUBLISHED, LAB).isEmpty());
-        assertThat(room.published("west")).isEqualTo("w4");
+            () -> labInstance.view(CLUSTER).diagnosis().kind() == Kind.FOLLOWING);
+        await(
+            "nobody is led there",
+            () -> controlDatabase.queryTexts(PUBLISHED_CLUSTERS_SQL, CLUSTER).isEmpty());
+        assertThat(controlDatabase.publishedPrimary("west")).isEqualTo("w4");
       }
     }
   }
 
-  private void changePlaces(LabInstance labInstance, String from, String to, Runnable meanwhile) {
+  private void swapClusterRoles(
+      LabInstance labInstance, String from, String to, Runnable concurrentAction) {
     Request request = new Request(from, Operation.Kind.SWITCHOVER, to, List.of(), "a new region");
     Actor admin = Actor.person("admin");
     await(
         "it is possible",
         () ->
-            labInstance.ordering().dryRun(request, admin).outcome() == DecisionOutcome.SWITCH_OVER);
-    UUID id = labInstance.ordering().submit(request, admin, null);
-    meanwhile.run();
+            labInstance.operationService().dryRun(request, admin).outcome()
+                == DecisionOutcome.SWITCH_OVER);
+    UUID id = labInstance.operationService().submit(request, admin, null);
+    concurrentAction.run();
     await("its end", () -> operation(labInstance, id).endedAt() != null);
     assertThat(operation(labInstance, id).state())
         .as(operation(labInstance, id).outcome())
         .isEqualTo(Operation.State.COMPLETED);
   }
 
-  private void switchesOver(LabInstance labInstance, LabControlDatabase room, PatroniHosts hosts) {
-    String from = hosts.well().getFirst();
-    String to = hosts.well().getLast();
-    await("it is published", () -> room.published(LAB).equals(from));
-    Request request = new Request(LAB, Operation.Kind.SWITCHOVER, to, List.of(), "a new kernel");
+  private void verifySwitchover(
+      LabInstance labInstance, LabControlDatabase controlDatabase, PatroniHosts hosts) {
+    String from = hosts.runningMembers().getFirst();
+    String to = hosts.runningMembers().getLast();
+    await("it is published", () -> controlDatabase.publishedPrimary(CLUSTER).equals(from));
+    Request request =
+        new Request(CLUSTER, Operation.Kind.SWITCHOVER, to, List.of(), "a new kernel");
     Actor admin = Actor.person("admin");
 
-    assertThat(labInstance.ordering().dryRun(request, admin).outcome())
+    assertThat(labInstance.operationService().dryRun(request, admin).outcome())
         .isEqualTo(DecisionOutcome.SWITCH_OVER);
-    assertThat(hosts.well().getFirst()).as("a dry run has no effect").isEqualTo(from);
+    assertThat(hosts.runningMembers().getFirst()).as("a dry run has no effect").isEqualTo(from);
 
-    UUID id = labInstance.ordering().submit(request, admin, null);
+    UUID id = labInstance.operationService().submit(request, admin, null);
     await("its end", () -> operation(labInstance, id).endedAt() != null);
 
     assertThat(operation(labInstance, id).state())
         .as(operation(labInstance, id).outcome())
         .isEqualTo(Operation.State.COMPLETED);
     assertThat(operation(labInstance, id).outcome()).contains("Successfully switched over to");
-    assertThat(hosts.well().getFirst()).isEqualTo(to);
-    assertThat(room.published(LAB)).isEqualTo(to);
-    assertThat(told.stream().filter(it -> it.incident() != null).map(DomainEvent::type))
+    assertThat(hosts.runningMembers().getFirst()).isEqualTo(to);
+    assertThat(controlDatabase.publishedPrimary(CLUSTER)).isEqualTo(to);
+    assertThat(events.stream().filter(it -> it.incident() != null).map(DomainEvent::type))
         .containsSubsequence(
             "incident.ordered",
             "incident.quiesced",
@@ -342,88 +384,100 @@ class PatroniIT {
   }
 
   /** As {@code patronictl restart} asks for it. */
-  private void restarts(LabControlDatabase room, PatroniHosts hosts)
+  private void verifyRestart(LabControlDatabase controlDatabase, PatroniHosts hosts)
       throws IOException, InterruptedException {
-    String leader = hosts.well().getFirst();
-    hosts.ask(leader, "POST", "/restart", "{}");
-    await("three members", () -> hosts.well().size() == 3);
-    assertThat(hosts.well().getFirst()).isEqualTo(leader);
-    assertThat(room.published(LAB)).isEqualTo(leader);
+    String leader = hosts.runningMembers().getFirst();
+    hosts.sendRequest(leader, "POST", "/restart", "{}");
+    await("three members", () -> hosts.runningMembers().size() == 3);
+    assertThat(hosts.runningMembers().getFirst()).isEqualTo(leader);
+    assertThat(controlDatabase.publishedPrimary(CLUSTER)).isEqualTo(leader);
   }
 
-  private void losesItsHost(LabControlDatabase room, PatroniHosts hosts) throws IOException {
-    String lost = hosts.well().getFirst();
-    hosts.kill(lost);
+  private void verifyHostLoss(LabControlDatabase controlDatabase, PatroniHosts hosts)
+      throws IOException {
+    String failedLeader = hosts.runningMembers().getFirst();
+    hosts.kill(failedLeader);
     await(
         "the next one is published",
-        () -> !room.published(LAB).equals(lost) && hosts.well().contains(room.published(LAB)));
-    assertThat(room.published(LAB)).isEqualTo(hosts.well().getFirst());
-    hosts.start(lost);
-    await("three members", () -> hosts.well().size() == 3);
+        () ->
+            !controlDatabase.publishedPrimary(CLUSTER).equals(failedLeader)
+                && hosts.runningMembers().contains(controlDatabase.publishedPrimary(CLUSTER)));
+    assertThat(controlDatabase.publishedPrimary(CLUSTER))
+        .isEqualTo(hosts.runningMembers().getFirst());
+    hosts.start(failedLeader);
+    await("three members", () -> hosts.runningMembers().size() == 3);
   }
 
   /** Its leader cannot tell anybody any more that it lives, and its clients still reach it. */
-  private void isParted(LabControlDatabase room, PatroniHosts hosts) {
+  private void verifyLeaderPartition(LabControlDatabase controlDatabase, PatroniHosts hosts) {
     // In its synchronous mode Patroni promotes no other.
-    await("a synchronous standby", () -> hosts.synchronous().isPresent());
-    String parted = hosts.well().getFirst();
-    hosts.fault(parted, LinkFault.SILENT);
+    await("a synchronous standby", () -> hosts.synchronousStandby().isPresent());
+    String isolatedLeader = hosts.runningMembers().getFirst();
+    hosts.setEtcdLinkFault(isolatedLeader, LinkFault.SILENT);
     await(
         "Patroni promotes another",
-        () -> hosts.well().stream().limit(1).anyMatch(not(parted::equals)));
-    await("another one is published", () -> !room.published(LAB).equals(parted));
-    hosts.fault(parted, LinkFault.NONE);
-    await("three members", () -> hosts.well().size() == 3);
-    assertThat(room.published(LAB)).isEqualTo(hosts.well().getFirst());
-    await("a synchronous standby", () -> hosts.synchronous().isPresent());
+        () -> hosts.runningMembers().stream().limit(1).anyMatch(not(isolatedLeader::equals)));
+    await(
+        "another one is published",
+        () -> !controlDatabase.publishedPrimary(CLUSTER).equals(isolatedLeader));
+    hosts.setEtcdLinkFault(isolatedLeader, LinkFault.NONE);
+    await("three members", () -> hosts.runningMembers().size() == 3);
+    assertThat(controlDatabase.publishedPrimary(CLUSTER))
+        .isEqualTo(hosts.runningMembers().getFirst());
+    await("a synchronous standby", () -> hosts.synchronousStandby().isPresent());
   }
 
   /** Before it would do so by itself, which takes it 20 s here. */
-  private void failsOver(LabInstance labInstance, LabControlDatabase room, PatroniHosts hosts)
+  private void verifyManualFailover(
+      LabInstance labInstance, LabControlDatabase controlDatabase, PatroniHosts hosts)
       throws IOException {
-    String lost = hosts.well().getFirst();
-    String heir = hosts.synchronous().orElseThrow();
-    hosts.kill(lost);
-    await("it is seen", () -> labInstance.view(LAB).diagnosis().kind().primaryLost());
-    Request request = new Request(LAB, Operation.Kind.FAILOVER, heir, List.of(), "no power");
+    String failedLeader = hosts.runningMembers().getFirst();
+    String candidate = hosts.synchronousStandby().orElseThrow();
+    hosts.kill(failedLeader);
+    await("it is seen", () -> labInstance.view(CLUSTER).diagnosis().kind().primaryLost());
+    Request request =
+        new Request(CLUSTER, Operation.Kind.FAILOVER, candidate, List.of(), "no power");
 
-    UUID id = labInstance.ordering().submit(request, Actor.person("admin"), null);
+    UUID id = labInstance.operationService().submit(request, Actor.person("admin"), null);
     await("its end", () -> operation(labInstance, id).endedAt() != null);
 
     assertThat(operation(labInstance, id).state())
         .as(operation(labInstance, id).outcome())
         .isEqualTo(Operation.State.COMPLETED);
-    assertThat(room.published(LAB)).isEqualTo(heir);
-    hosts.start(lost);
-    await("three members", () -> hosts.well().size() == 3);
+    assertThat(controlDatabase.publishedPrimary(CLUSTER)).isEqualTo(candidate);
+    hosts.start(failedLeader);
+    await("three members", () -> hosts.runningMembers().size() == 3);
   }
 
-  private void pauses(LabInstance labInstance, PatroniHosts hosts) throws InterruptedException {
-    labInstance.pause(LAB, true);
-    assertThat(hosts.paused()).isTrue();
-    labInstance.pause(LAB, false);
-    assertThat(hosts.paused()).isFalse();
+  private void verifyPause(LabInstance labInstance, PatroniHosts hosts)
+      throws InterruptedException {
+    labInstance.pause(CLUSTER, true);
+    assertThat(hosts.isPaused()).isTrue();
+    labInstance.pause(CLUSTER, false);
+    assertThat(hosts.isPaused()).isFalse();
   }
 
   private static Operation operation(LabInstance labInstance, UUID id) {
-    return labInstance.ordering().operation(id).orElseThrow();
+    return labInstance.operationService().operation(id).orElseThrow();
   }
 
-  private static boolean finds(LabInstance labInstance, String check) {
-    return labInstance.readying().latest(new ClusterId(NodeFixtures.id(LAB))).stream()
+  private static boolean hasFinding(LabInstance labInstance, String checkName) {
+    return labInstance.readinessService().latest(new ClusterId(NodeFixtures.id(CLUSTER))).stream()
         .flatMap(it -> it.findings().stream())
         .map(Finding::check)
-        .anyMatch(check::equals);
+        .anyMatch(checkName::equals);
   }
 
-  private static void declare(LabControlDatabase room, String cluster, PatroniHosts hosts) {
-    room.execute("insert into region values ('eu', 'eu', 0, 0, 'eu') on conflict do nothing");
-    room.execute(
+  private static void declareCluster(
+      LabControlDatabase controlDatabase, String cluster, PatroniHosts hosts) {
+    controlDatabase.execute(
+        "insert into region values ('eu', 'eu', 0, 0, 'eu') on conflict do nothing");
+    controlDatabase.execute(
         "insert into cluster (id, name, policy, term) values (?, ?, '{}', 1)",
         NodeFixtures.id(cluster),
         cluster);
     for (String name : hosts.names()) {
-      room.execute(
+      controlDatabase.execute(
           """
           insert into node (id, cluster_id, name, region_code, host, port, promotion, db_user,
                             db_name, password_reference, replication_host, replication_port)
@@ -439,32 +493,38 @@ class PatroniIT {
     }
   }
 
-  private LabInstance observer(LabControlDatabase room, PatroniHosts... hosts) {
-    return new LabInstance(settings("one", room, hosts), time, told::add);
+  private LabInstance startInstance(LabControlDatabase controlDatabase, PatroniHosts... hosts) {
+    return new LabInstance(settings("one", controlDatabase, hosts), time, events::add);
   }
 
   private static LabInstanceSettings settings(
-      String observer, LabControlDatabase room, PatroniHosts... clusters) {
-    Map<String, HostPort> nodes = new HashMap<>();
+      String instanceName, LabControlDatabase controlDatabase, PatroniHosts... clusters) {
+    Map<String, HostPort> nodeAddresses = new HashMap<>();
     for (PatroniHosts hosts : clusters) {
       hosts
           .names()
-          .forEach(name -> nodes.put(name, new HostPort(PatroniHosts.host(name), hosts.port())));
+          .forEach(
+              name -> nodeAddresses.put(name, new HostPort(PatroniHosts.host(name), hosts.port())));
     }
-    HostPort control = new HostPort("127.0.0.1", room.server().port());
-    Credentials signIn = new Credentials("postgres", "x", "postgres");
+    HostPort controlAddress = new HostPort("127.0.0.1", controlDatabase.server().port());
+    Credentials credentials = new Credentials("postgres", "x", "postgres");
     return new LabInstanceSettings(
-        observer, control, nodes, signIn, Optional.empty(), Optional.empty());
+        instanceName,
+        controlAddress,
+        nodeAddresses,
+        credentials,
+        Optional.empty(),
+        Optional.empty());
   }
 
-  private void await(String what, BooleanSupplier holds) {
-    Eventually.holds(what, LIMIT, holds::getAsBoolean);
+  private void await(String description, BooleanSupplier condition) {
+    Eventually.holds(description, TIMEOUT, condition::getAsBoolean);
   }
 
   /** A client that goes to whoever takes writes. */
   private static final class Writer implements AutoCloseable {
     private final String url;
-    private final Set<Long> acknowledged = ConcurrentHashMap.newKeySet();
+    private final Set<Long> acknowledgedIds = ConcurrentHashMap.newKeySet();
     private final Thread thread;
 
     Writer(String url) throws SQLException {
@@ -484,13 +544,13 @@ class PatroniIT {
           while (!Thread.currentThread().isInterrupted()) {
             id++;
             statement.execute("insert into written values (" + id + ")");
-            acknowledged.add(id);
+            acknowledgedIds.add(id);
             Thread.sleep(10);
           }
         } catch (SQLException next) {
           // The next connection goes to the new primary.
           LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-        } catch (InterruptedException stopped) {
+        } catch (InterruptedException interrupted) {
           return;
         }
       }
@@ -512,17 +572,17 @@ class PatroniIT {
     }
 
     /** What was acknowledged and is not with whoever takes writes. */
-    Set<Long> missing() throws SQLException {
-      Set<Long> missing = new HashSet<>(acknowledged);
-      assertThat(missing).isNotEmpty();
+    Set<Long> missingIds() throws SQLException {
+      Set<Long> missingIds = new HashSet<>(acknowledgedIds);
+      assertThat(missingIds).isNotEmpty();
       try (Connection connection = DriverManager.getConnection(url);
           Statement statement = connection.createStatement();
           ResultSet row = statement.executeQuery("select id from written")) {
         while (row.next()) {
-          missing.remove(row.getLong(1));
+          missingIds.remove(row.getLong(1));
         }
       }
-      return missing;
+      return missingIds;
     }
 
     @Override
@@ -535,39 +595,39 @@ class PatroniIT {
   /** Looks who takes writes. */
   private static final class Writers implements AutoCloseable {
     private final List<String> servers;
-    private final List<List<String>> together = new CopyOnWriteArrayList<>();
+    private final List<List<String>> concurrentPrimaries = new CopyOnWriteArrayList<>();
     private final Thread thread;
 
     Writers(PatroniHosts... clusters) {
       this.servers =
           Stream.of(clusters)
-              .flatMap(cluster -> cluster.names().stream().map(cluster::server))
+              .flatMap(cluster -> cluster.names().stream().map(cluster::serverAddress))
               .toList();
-      this.thread = Thread.ofVirtual().start(this::look);
+      this.thread = Thread.ofVirtual().start(this::pollServers);
     }
 
-    List<List<String>> together() {
-      return together;
+    List<List<String>> concurrentPrimaries() {
+      return concurrentPrimaries;
     }
 
-    private void look() {
+    private void pollServers() {
       while (!Thread.currentThread().isInterrupted()) {
-        List<String> writing = servers.stream().filter(Writers::writes).toList();
+        List<String> writableServers = servers.stream().filter(Writers::isWritable).toList();
         // The first may have stopped before the next began.
-        if (writing.size() > 1 && writes(writing.getFirst())) {
-          together.add(writing);
+        if (writableServers.size() > 1 && isWritable(writableServers.getFirst())) {
+          concurrentPrimaries.add(writableServers);
         }
       }
     }
 
-    private static boolean writes(String server) {
+    private static boolean isWritable(String server) {
       String url =
           "jdbc:postgresql://%s/postgres?user=postgres&password=x&connectTimeout=1&socketTimeout=1&loginTimeout=1";
       try (Connection connection = DriverManager.getConnection(url.formatted(server));
           Statement statement = connection.createStatement();
           ResultSet row = statement.executeQuery("select not pg_is_in_recovery()")) {
         return row.next() && row.getBoolean(1);
-      } catch (SQLException away) {
+      } catch (SQLException unavailable) {
         return false;
       }
     }

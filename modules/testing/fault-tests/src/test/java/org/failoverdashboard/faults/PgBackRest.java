@@ -21,7 +21,7 @@ import org.failoverdashboard.lab.SqlClient;
 /** A pgBackRest repository for lab servers whose Unix sockets are in the same directory. */
 record PgBackRest(Path directory) {
   /** pgBackRest supports only the PostgreSQL versions that were released before it. */
-  static final Path POSTGRES = Path.of("/usr/lib/postgresql/15");
+  static final Path POSTGRES_HOME = Path.of("/usr/lib/postgresql/15");
 
   private String command() {
     return "pgbackrest --no-config --stanza=main --log-level-file=off --repo1-path="
@@ -30,12 +30,12 @@ record PgBackRest(Path directory) {
 
   /** Archives asynchronously. Each server has its own spool and locks, as on its own host. */
   String archiveCommand() {
-    String spool = directory + "/spool-$PPID";
+    String spoolPath = directory + "/spool-$PPID";
     return command()
         + " --pg1-path=$PWD --archive-async --spool-path="
-        + spool
+        + spoolPath
         + " --lock-path="
-        + spool
+        + spoolPath
         + " archive-push %p";
   }
 
@@ -61,11 +61,11 @@ record PgBackRest(Path directory) {
             + restorePoint
             + " --pg1-path="
             + data);
-    PostgresSettings original = source.server().settings();
+    PostgresSettings sourceSettings = source.server().settings();
     return new PostgresServer(
-        PostgresSettings.of(name, data, PortAllocator.shared().next(), original.password())
-            .installedIn(POSTGRES)
-            .with(original.parameters())
+        PostgresSettings.of(name, data, PortAllocator.shared().next(), sourceSettings.password())
+            .installedIn(POSTGRES_HOME)
+            .with(sourceSettings.parameters())
             .with(Map.of("hot_standby", "off")),
         new SystemTime());
   }
@@ -77,15 +77,15 @@ record PgBackRest(Path directory) {
   }
 
   private void run(String arguments) throws IOException, InterruptedException {
-    List<String> words = new ArrayList<>(ProcessUser.detect().prefix());
-    words.addAll(
+    List<String> commandLine = new ArrayList<>(ProcessUser.detect().prefix());
+    commandLine.addAll(
         List.of(
             "env",
             "PGBACKREST_SPOOL_PATH=" + directory,
             "sh",
             "-c",
             command() + " --lock-path=" + directory + " " + arguments));
-    Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
+    Process process = new ProcessBuilder(commandLine).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).as(output).isZero();
   }

@@ -9,8 +9,8 @@ final class Policies {
   private Policies() {}
 
   /** The default with short times to wait after a start and between two failovers. */
-  static Policy quick() {
-    return with(Policy.FASTEST, "cool_down_ms", 3_000, "warm_up_ms", 0);
+  static Policy withShortDelays() {
+    return withFields(Policy.FASTEST, "cool_down_ms", 3_000, "warm_up_ms", 0);
   }
 
   /**
@@ -18,12 +18,12 @@ final class Policies {
    *
    * @param changes a name, then its value, and so on
    */
-  static Policy with(Policy policy, Object... changes) {
-    Policy changed = policy;
+  static Policy withFields(Policy policy, Object... changes) {
+    Policy result = policy;
     for (int i = 0; i < changes.length; i += 2) {
       String field = ((String) changes[i]).toUpperCase(Locale.ROOT);
-      changed = changed.with(PolicyField.valueOf(field), changes[i + 1]);
+      result = result.with(PolicyField.valueOf(field), changes[i + 1]);
     }
-    return changed;
+    return result;
   }
 }

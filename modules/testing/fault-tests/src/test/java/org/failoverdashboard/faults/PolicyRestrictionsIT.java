@@ -18,100 +18,101 @@ import org.junit.jupiter.api.Test;
 @Tag("fault")
 class PolicyRestrictionsIT {
   @Test
-  void scenario17_aPrimaryThatDiesAgainWithinTheCoolDownIsLeftToAnOperator(FaultLab lab) {
+  void scenario17_secondFailureWithinCooldownRequiresOperator(FaultLab lab) {
     LabNode first = lab.primary();
     first.server().killHost();
     LabNode second = lab.awaitFailoverFrom(first);
     lab.awaitWrite();
-    lab.policy(Policies.with(Policies.quick(), "cool_down_ms", 600_000));
+    lab.policy(Policies.withFields(Policies.withShortDelays(), "cool_down_ms", 600_000));
     lab.cluster.rejoin(first.name(), second.name());
     lab.awaitHealthy();
 
     second.server().killHost();
 
     assertBlocked(lab, "cool-down", "the last failover ended");
-    lab.nothingHappensFor(Duration.ofSeconds(2));
+    lab.assertNoFailoverFor(Duration.ofSeconds(2));
   }
 
   @Test
   @Tag("long")
   void scenario22_aPrimaryInMaintenanceIsNotReplaced(FaultLab lab) {
     LabNode primary = lab.primary();
-    lab.declare(primary, "maintenance", true);
+    lab.updateNode(primary, "maintenance", true);
 
     primary.server().killHost();
 
     assertBlocked(lab, "primary-in-maintenance", "in maintenance");
-    lab.nothingHappensFor(Duration.ofSeconds(2));
+    lab.assertNoFailoverFor(Duration.ofSeconds(2));
   }
 
   @Test
-  void scenario22_onAPausedClusterNothingIsDone(FaultLab lab) {
-    lab.clusterPaused(true);
+  void scenario22_takesNoActionOnPausedCluster(FaultLab lab) {
+    lab.setClusterPaused(true);
 
     lab.primary().server().killHost();
 
     assertBlocked(lab, "paused", "paused by an operator");
-    lab.nothingHappensFor(Duration.ofSeconds(2));
-    assertThat(lab.seats())
+    lab.assertNoFailoverFor(Duration.ofSeconds(2));
+    assertThat(lab.instances())
         .allSatisfy(inProcessInstance -> assertThat(inProcessInstance.view().paused()).isTrue());
   }
 
   @Test
-  void scenario22_aStandbyInMaintenanceIsNeitherPromotedNorTouched(FaultLab lab) {
-    LabNode old = lab.primary();
-    LabNode spared = lab.standbys().getFirst();
+  void scenario22_leavesStandbyInMaintenanceUntouched(FaultLab lab) {
+    LabNode oldPrimary = lab.primary();
+    LabNode maintenanceStandby = lab.standbys().getFirst();
     LabNode other = lab.standbys().getLast();
-    lab.declare(spared, "maintenance", true);
+    lab.updateNode(maintenanceStandby, "maintenance", true);
     // With both standbys read nothing is lost; of one alone the policy has to allow the rest.
-    lab.policy(Policies.with(Policies.quick(), "max_loss_bytes", 1_000_000));
-    String upstream = FaultLab.text(spared, "select current_setting('primary_conninfo')");
+    lab.policy(Policies.withFields(Policies.withShortDelays(), "max_loss_bytes", 1_000_000));
+    String upstream =
+        FaultLab.queryText(maintenanceStandby, "select current_setting('primary_conninfo')");
 
-    old.server().killHost();
+    oldPrimary.server().killHost();
 
-    assertThat(lab.awaitFailoverFrom(old)).isEqualTo(other);
-    assertThat(FaultLab.text(spared, "select current_setting('primary_conninfo')"))
+    assertThat(lab.awaitFailoverFrom(oldPrimary)).isEqualTo(other);
+    assertThat(FaultLab.queryText(maintenanceStandby, "select current_setting('primary_conninfo')"))
         .isEqualTo(upstream);
-    lab.lossIsAccepted();
+    lab.allowDataLoss();
   }
 
   @Test
   @Tag("long")
-  void scenario22_aStandbyMarkedNeverIsNotPromoted(FaultLab lab) {
-    LabNode old = lab.primary();
+  void scenario22_skipsStandbyMarkedNeverPromote(FaultLab lab) {
+    LabNode oldPrimary = lab.primary();
     List<LabNode> standbys = lab.standbys();
-    lab.declare(standbys.getFirst(), "promotion", "NEVER");
-    lab.policy(Policies.with(Policies.quick(), "max_loss_bytes", 1_000_000));
+    lab.updateNode(standbys.getFirst(), "promotion", "NEVER");
+    lab.policy(Policies.withFields(Policies.withShortDelays(), "max_loss_bytes", 1_000_000));
 
-    old.server().killHost();
+    oldPrimary.server().killHost();
 
-    assertThat(lab.awaitFailoverFrom(old)).isEqualTo(standbys.getLast());
-    lab.lossIsAccepted();
+    assertThat(lab.awaitFailoverFrom(oldPrimary)).isEqualTo(standbys.getLast());
+    lab.allowDataLoss();
   }
 
   @Test
   @Tag("long")
-  void scenario22_whereEveryStandbyIsMarkedNeverNobodyIsPromotedAndItIsSaid(FaultLab lab) {
+  void scenario22_reportsBlockedFailoverWhenNoStandbyIsPromotable(FaultLab lab) {
     for (LabNode standby : lab.standbys()) {
-      lab.declare(standby, "promotion", "NEVER");
+      lab.updateNode(standby, "promotion", "NEVER");
     }
 
     lab.primary().server().killHost();
 
-    lab.await("it is said", () -> !lab.told("incident.blocked").isEmpty());
-    assertThat(lab.told("incident.blocked"))
+    lab.await("it is said", () -> !lab.emittedEvents("incident.blocked").isEmpty());
+    assertThat(lab.emittedEvents("incident.blocked"))
         .anySatisfy(emittedEvent -> {
           assertThat(emittedEvent.actor()).isEqualTo("no-candidate");
           assertThat(emittedEvent.reason()).contains("is marked never to be promoted");
         });
-    lab.nothingHappensFor(Duration.ofSeconds(2));
+    lab.assertNoFailoverFor(Duration.ofSeconds(2));
   }
 
   private static void assertBlocked(FaultLab lab, String guard, String reason) {
-    lab.await("it is said", () -> !lab.told("incident.blocked").isEmpty());
+    lab.await("it is said", () -> !lab.emittedEvents("incident.blocked").isEmpty());
     // What standbys say of it may make it doubtful again for a moment.
-    lab.await("it is dead", () -> lab.leader().says() == Kind.PRIMARY_DEAD);
-    assertThat(lab.told("incident.blocked"))
+    lab.await("it is dead", () -> lab.leader().diagnosisKind() == Kind.PRIMARY_DEAD);
+    assertThat(lab.emittedEvents("incident.blocked"))
         .anySatisfy(emittedEvent -> {
           assertThat(emittedEvent.actor()).isEqualTo("vetoed");
           assertThat(emittedEvent.reason()).contains(reason);

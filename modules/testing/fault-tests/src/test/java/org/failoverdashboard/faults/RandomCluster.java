@@ -73,10 +73,10 @@ record RandomCluster(
     PASSFILE;
 
     /**
-     * @param all where the nodes are reached
+     * @param addresses where the nodes are reached
      * @param passfile holds the password
      */
-    String text(HostPort upstream, List<HostPort> all, String name, Path passfile) {
+    String format(HostPort upstream, List<HostPort> addresses, String name, Path passfile) {
       String start = "user=replicator password=secret host=" + upstream.host();
       String end = name.isEmpty() ? "" : " application_name='" + name + "'";
       return switch (this) {
@@ -89,10 +89,12 @@ record RandomCluster(
                 + end;
         case URI ->
             "postgresql://replicator:secret@%s/postgres?connect_timeout=5".formatted(upstream)
-                + (name.isEmpty() ? "" : "&application_name=" + encoded(name));
+                + (name.isEmpty() ? "" : "&application_name=" + urlEncode(name));
         case HOSTS ->
             "user=replicator password=secret host=%s port=%s target_session_attrs=read-write"
-                    .formatted(list(all, HostPort::host), list(all, HostPort::port))
+                    .formatted(
+                        joinWithCommas(addresses, HostPort::host),
+                        joinWithCommas(addresses, HostPort::port))
                 + end;
         case PASSFILE ->
             "host=%s port=%d user=replicator passfile=%s"
@@ -101,11 +103,15 @@ record RandomCluster(
       };
     }
 
-    private static String list(List<HostPort> all, Function<HostPort, Object> part) {
-      return all.stream().map(part).map(String::valueOf).collect(Collectors.joining(","));
+    private static String joinWithCommas(
+        List<HostPort> addresses, Function<HostPort, Object> extractor) {
+      return addresses.stream()
+          .map(extractor)
+          .map(String::valueOf)
+          .collect(Collectors.joining(","));
     }
 
-    private static String encoded(String name) {
+    private static String urlEncode(String name) {
       return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
     }
   }
@@ -122,10 +128,10 @@ record RandomCluster(
     ADMIN_SESSION("a superuser's session stays open on the primary"),
     SUBSCRIBED("it subscribes to another cluster");
 
-    private final String words;
+    private final String description;
 
-    Habit(String words) {
-      this.words = words;
+    Habit(String description) {
+      this.description = description;
     }
   }
 
@@ -146,7 +152,7 @@ record RandomCluster(
           "alter role writer connection limit 30");
 
   /** What drivers and pools say first; the last ones are what Java's do after a reading session. */
-  private static final String[] GREETINGS = {
+  private static final String[] SESSION_INIT_SQL = {
     "",
     "set application_name = 'shop'",
     "set session characteristics as transaction read write",
@@ -159,30 +165,30 @@ record RandomCluster(
     int size = 2 + of("size", seed).nextInt(4);
     Conninfo conninfo = pick(of("conninfo", seed), Conninfo.values());
     // Whoever names all hosts streams from whichever takes writes.
-    List<DrawnNode> nodes = nodes(seed, size, conninfo != Conninfo.HOSTS);
+    List<DrawnNode> nodes = randomNodes(seed, size, conninfo != Conninfo.HOSTS);
     Synchronous synchronous = pick(of("synchronous", seed), Synchronous.values());
-    int direct = (int) nodes.stream().skip(1).filter(node -> node.upstream() == 0).count();
-    int needed = direct > 1 && of("needed", seed).nextInt(4) == 0 ? 2 : 1;
+    int directStandbys = (int) nodes.stream().skip(1).filter(node -> node.upstream() == 0).count();
+    int requiredStandbys = directStandbys > 1 && of("needed", seed).nextInt(4) == 0 ? 2 : 1;
     return new RandomCluster(
         seed,
         version,
         nodes,
-        UsualSettings.of(version, of("settings", seed)),
+        UsualSettings.randomSettings(version, of("settings", seed)),
         synchronous,
-        synchronous == Synchronous.NOWHERE ? "" : names(nodes, needed, of("names", seed)),
-        synchronous == Synchronous.NOWHERE ? 0 : needed,
+        synchronous == Synchronous.NOWHERE ? "" : names(nodes, requiredStandbys, of("names", seed)),
+        synchronous == Synchronous.NOWHERE ? 0 : requiredStandbys,
         conninfo,
         of("slots", seed).nextBoolean(),
         version < 15 || of("superuser", seed).nextBoolean(),
-        statements(of("statements", seed)),
-        pick(of("greeting", seed), GREETINGS),
-        habits(of("habits", seed)),
-        policy(of("policy", seed)),
-        RandomFault.of(size, of("faults", seed)));
+        randomStatements(of("statements", seed)),
+        pick(of("greeting", seed), SESSION_INIT_SQL),
+        randomHabits(of("habits", seed)),
+        randomPolicy(of("policy", seed)),
+        RandomFault.randomFaults(size, of("faults", seed)));
   }
 
-  private static RandomGenerator of(String part, long seed) {
-    return new SplittableRandom(seed * 1_000_003 + part.hashCode());
+  private static RandomGenerator of(String aspect, long seed) {
+    return new SplittableRandom(seed * 1_000_003 + aspect.hashCode());
   }
 
   @SafeVarargs
@@ -190,21 +196,21 @@ record RandomCluster(
     return values[random.nextInt(values.length)];
   }
 
-  private static List<DrawnNode> nodes(long seed, int size, boolean mayCascade) {
+  private static List<DrawnNode> randomNodes(long seed, int size, boolean mayCascade) {
     RandomGenerator random = of("nodes", seed);
     boolean cascades = random.nextInt(3) == 0 && mayCascade;
-    int style = random.nextInt(5);
+    int namingStyle = random.nextInt(5);
     return IntStream.range(0, size)
         .mapToObj(i -> {
           String name = NAME + "-" + REGIONS.get(i);
           int upstream = cascades && i > 1 ? random.nextInt(i) : 0;
-          return new DrawnNode(name, REGIONS.get(i), applicationName(style, name), upstream);
+          return new DrawnNode(name, REGIONS.get(i), applicationName(namingStyle, name), upstream);
         })
         .toList();
   }
 
-  private static String applicationName(int style, String name) {
-    return switch (style) {
+  private static String applicationName(int namingStyle, String name) {
+    return switch (namingStyle) {
       case 0 -> name.replace('-', '_');
       case 1 -> name.toUpperCase(Locale.ROOT);
       case 2 -> ""; // then cluster_name is taken, which is the node's name here
@@ -212,7 +218,7 @@ record RandomCluster(
     };
   }
 
-  private static String names(List<DrawnNode> nodes, int needed, RandomGenerator random) {
+  private static String names(List<DrawnNode> nodes, int requiredStandbys, RandomGenerator random) {
     // Whoever streams from another standby confirms nothing to the primary, and is named all the
     // same: he may be promoted.
     String names =
@@ -224,32 +230,32 @@ record RandomCluster(
                 .map(name -> '"' + name + '"')
                 .collect(Collectors.joining(", "));
     return switch (random.nextInt(5)) {
-      case 0 -> needed == 1 ? names : "FIRST " + needed + " (" + names + ")";
-      case 1 -> "FIRST " + needed + " (" + names + ")";
-      case 2 -> needed + " (" + names + ")";
-      default -> "ANY " + needed + " (" + names + ")";
+      case 0 -> requiredStandbys == 1 ? names : "FIRST " + requiredStandbys + " (" + names + ")";
+      case 1 -> "FIRST " + requiredStandbys + " (" + names + ")";
+      case 2 -> requiredStandbys + " (" + names + ")";
+      default -> "ANY " + requiredStandbys + " (" + names + ")";
     };
   }
 
-  private static List<String> statements(RandomGenerator random) {
-    List<String> chosen = new ArrayList<>();
+  private static List<String> randomStatements(RandomGenerator random) {
+    List<String> statements = new ArrayList<>();
     while (random.nextInt(3) == 0) {
-      chosen.add(ROLE_SETTINGS.get(random.nextInt(ROLE_SETTINGS.size())));
+      statements.add(ROLE_SETTINGS.get(random.nextInt(ROLE_SETTINGS.size())));
     }
-    return List.copyOf(chosen);
+    return List.copyOf(statements);
   }
 
-  private static Set<Habit> habits(RandomGenerator random) {
-    Set<Habit> chosen = EnumSet.noneOf(Habit.class);
+  private static Set<Habit> randomHabits(RandomGenerator random) {
+    Set<Habit> habits = EnumSet.noneOf(Habit.class);
     while (random.nextInt(2) == 0) {
-      chosen.add(pick(random, Habit.values()));
+      habits.add(pick(random, Habit.values()));
     }
-    return chosen;
+    return habits;
   }
 
-  private static Policy policy(RandomGenerator random) {
-    return Policies.with(
-        Policies.quick(),
+  private static Policy randomPolicy(RandomGenerator random) {
+    return Policies.withFields(
+        Policies.withShortDelays(),
         "max_loss_bytes",
         pick(random, 0, 0, 16_000_000),
         "on_silence_without_quorum",
@@ -258,7 +264,7 @@ record RandomCluster(
 
   /** Whether what is acknowledged has to outlive the primary. */
   boolean isProtected() {
-    return synchronous != Synchronous.NOWHERE && exempt().isEmpty();
+    return synchronous != Synchronous.NOWHERE && syncCommitExemptions().isEmpty();
   }
 
   /** Whether that node, were it the primary, would have its commits wait. */
@@ -268,11 +274,11 @@ record RandomCluster(
   }
 
   /** Whose commits wait for nobody, as {@code ALTER} names them. */
-  List<String> exempt() {
+  List<String> syncCommitExemptions() {
     return statements.stream()
         .filter(statement -> statement.contains("synchronous_commit"))
         .map(statement -> statement.split(" "))
-        .map(word -> word[1].toUpperCase(Locale.ROOT) + " " + word[2])
+        .map(tokens -> tokens[1].toUpperCase(Locale.ROOT) + " " + tokens[2])
         .toList();
   }
 
@@ -281,25 +287,25 @@ record RandomCluster(
   }
 
   /** For people. */
-  String inWords() {
+  String describe() {
     List<String> lines = new ArrayList<>();
     lines.add("seed " + seed + ", PostgreSQL " + version + ", " + nodes.size() + " nodes");
     for (DrawnNode node : nodes.subList(1, nodes.size())) {
-      String as = node.applicationName().isEmpty() ? "" : " as " + node.applicationName();
-      lines.add(node.name() + " streams from " + nodes.get(node.upstream()).name() + as);
+      String nameSuffix = node.applicationName().isEmpty() ? "" : " as " + node.applicationName();
+      lines.add(node.name() + " streams from " + nodes.get(node.upstream()).name() + nameSuffix);
     }
     lines.add("primary_conninfo: " + conninfo + (slots ? ", with slots" : ", without slots"));
     lines.add("synchronous_standby_names " + synchronous + ": " + synchronousNames);
     lines.add(
         "Failover Dashboard connects " + (superuser ? "as a superuser" : "with docs/roles.sql"));
-    habits.forEach(habit -> lines.add(habit.words));
+    habits.forEach(habit -> lines.add(habit.description));
     lines.addAll(statements);
     lines.add("clients begin with: " + greeting);
     lines.add("settings: " + settings);
     lines.add(
         "policy: max_loss_bytes %d, on_silence_without_quorum %s"
             .formatted(policy.maxLossBytes(), policy.onSilenceWithoutQuorum()));
-    faults.forEach(fault -> lines.add("then " + fault.inWords(names())));
+    faults.forEach(fault -> lines.add("then " + fault.describe(names())));
     return String.join("\n  ", lines);
   }
 }

@@ -40,12 +40,12 @@ import org.jspecify.annotations.Nullable;
  * connect directly.
  */
 final class RandomClusterServers implements AutoCloseable {
-  static final Credentials PROGRAM = new Credentials("failover", "secret", "postgres");
-  static final Credentials WRITER = new Credentials("writer", "secret", "app");
+  static final Credentials DASHBOARD_USER = new Credentials("failover", "secret", "postgres");
+  static final Credentials WRITER_USER = new Credentials("writer", "secret", "app");
 
-  private static final Executor THREADS = work -> Thread.ofVirtual().start(work);
-  private static final int ANSWER_MS = 3_000;
-  private static final Path ROLES = Path.of("../../regions/src/main/sql/roles.sql");
+  private static final Executor EXECUTOR = task -> Thread.ofVirtual().start(task);
+  private static final int NETWORK_TIMEOUT_MS = 3_000;
+  private static final Path ROLES_SCRIPT = Path.of("../../regions/src/main/sql/roles.sql");
 
   /** A whole segment is written by every promotion, and all servers share one disk. */
   private static final int SEGMENT_MEGABYTES = 1;
@@ -56,9 +56,9 @@ final class RandomClusterServers implements AutoCloseable {
    * @param installed where that version is installed; null for the one that the build brings
    */
   record Template(int version, @Nullable Path installed, Path data) {
-    static Template make(int version, @Nullable Path installed, Path data, Time time)
+    static Template create(int version, @Nullable Path postgresHome, Path data, Time time)
         throws SQLException, IOException {
-      Template template = new Template(version, installed, data);
+      Template template = new Template(version, postgresHome, data);
       try (PostgresServer server =
           new PostgresServer(template.settings("template", data, Map.of()), time)) {
         server.start();
@@ -77,9 +77,10 @@ final class RandomClusterServers implements AutoCloseable {
             "grant select on feed to replicator");
         server.stop(StopMode.FAST);
       }
-      String made = Files.readString(data.resolve("PG_VERSION")).strip();
-      if (!made.equals("" + version)) {
-        throw new IOException("PostgreSQL " + version + " was asked for, and " + made + " runs");
+      String actualVersion = Files.readString(data.resolve("PG_VERSION")).strip();
+      if (!actualVersion.equals("" + version)) {
+        throw new IOException(
+            "PostgreSQL " + version + " was asked for, and " + actualVersion + " runs");
       }
       return template;
     }
@@ -93,22 +94,23 @@ final class RandomClusterServers implements AutoCloseable {
     }
   }
 
-  private final RandomCluster drawn;
+  private final RandomCluster clusterSpec;
   private final Path directory;
   private final List<LabNode> nodes = new ArrayList<>();
   private final PostgresServer publisher;
-  private final Set<LabNode> frozen = new HashSet<>();
+  private final Set<LabNode> frozenNodes = new HashSet<>();
   private final List<Connection> sessions = new ArrayList<>();
 
-  private RandomClusterServers(RandomCluster drawn, Template template, Path directory, Time time) {
-    this.drawn = drawn;
+  private RandomClusterServers(
+      RandomCluster clusterSpec, Template template, Path directory, Time time) {
+    this.clusterSpec = clusterSpec;
     this.directory = directory;
     this.publisher =
         new PostgresServer(
             template.settings(
                 "publisher", directory.resolve("publisher"), Map.of("wal_level", "logical")),
             time);
-    for (DrawnNode node : drawn.nodes()) {
+    for (DrawnNode node : clusterSpec.nodes()) {
       PostgresServer server =
           new PostgresServer(
               template.settings(node.name(), directory.resolve(node.name()), parameters(node)),
@@ -125,12 +127,12 @@ final class RandomClusterServers implements AutoCloseable {
 
   /** Returns when every server runs; its standbys may still be connecting. */
   static RandomClusterServers start(
-      RandomCluster drawn, Template template, Path directory, Time time)
+      RandomCluster clusterSpec, Template template, Path directory, Time time)
       throws SQLException, IOException {
-    RandomClusterServers servers = new RandomClusterServers(drawn, template, directory, time);
+    RandomClusterServers servers = new RandomClusterServers(clusterSpec, template, directory, time);
     try {
-      servers.make(template);
-      servers.begin();
+      servers.create(template);
+      servers.startBackgroundActivity();
       return servers;
     } catch (SQLException | IOException | RuntimeException failure) {
       servers.close();
@@ -147,58 +149,61 @@ final class RandomClusterServers implements AutoCloseable {
   }
 
   private Map<String, String> parameters(DrawnNode node) {
-    Map<String, String> all = new TreeMap<>(drawn.settings());
-    all.put("wal_init_zero", "off");
-    boolean first = node.equals(drawn.nodes().getFirst());
-    if (drawn.synchronous() == Synchronous.EVERYWHERE
-        || (drawn.synchronous() == Synchronous.ON_THE_PRIMARY && first)) {
-      all.put("synchronous_standby_names", drawn.synchronousNames());
+    Map<String, String> parameters = new TreeMap<>(clusterSpec.settings());
+    parameters.put("wal_init_zero", "off");
+    boolean first = node.equals(clusterSpec.nodes().getFirst());
+    if (clusterSpec.synchronous() == Synchronous.EVERYWHERE
+        || (clusterSpec.synchronous() == Synchronous.ON_THE_PRIMARY && first)) {
+      parameters.put("synchronous_standby_names", clusterSpec.synchronousNames());
     }
-    Path archive = directory.resolve("archive");
-    for (Habit habit : drawn.habits()) {
+    Path archiveDirectory = directory.resolve("archive");
+    for (Habit habit : clusterSpec.habits()) {
       switch (habit) {
-        case ARCHIVED -> archive(all, "", archive);
-        case SLOWLY_ARCHIVED -> archive(all, "sleep 2; ", archive);
+        case ARCHIVED -> configureArchiving(parameters, "", archiveDirectory);
+        case SLOWLY_ARCHIVED -> configureArchiving(parameters, "sleep 2; ", archiveDirectory);
         case ARCHIVE_BROKEN -> {
-          all.put("archive_mode", "on");
-          all.put("archive_command", "false");
+          parameters.put("archive_mode", "on");
+          parameters.put("archive_command", "false");
         }
-        case PREPARED_TRANSACTION -> all.putIfAbsent("max_prepared_transactions", "10");
+        case PREPARED_TRANSACTION -> parameters.putIfAbsent("max_prepared_transactions", "10");
         case DELAYED -> {
-          if (node.equals(drawn.nodes().getLast())) {
-            all.put("recovery_min_apply_delay", "1h");
+          if (node.equals(clusterSpec.nodes().getLast())) {
+            parameters.put("recovery_min_apply_delay", "1h");
           }
         }
         case REPORT, PAUSED, ADMIN_SESSION, SUBSCRIBED -> {}
       }
     }
-    return all;
+    return parameters;
   }
 
-  private static void archive(Map<String, String> all, String first, Path archive) {
-    all.put("archive_mode", "on");
-    all.put("archive_command", first + "cp %p " + archive + "/%f");
-    all.put("restore_command", first + "cp " + archive + "/%f %p");
+  private static void configureArchiving(
+      Map<String, String> parameters, String first, Path archiveDirectory) {
+    parameters.put("archive_mode", "on");
+    parameters.put("archive_command", first + "cp %p " + archiveDirectory + "/%f");
+    parameters.put("restore_command", first + "cp " + archiveDirectory + "/%f %p");
   }
 
-  private void make(Template template) throws SQLException, IOException {
+  private void create(Template template) throws SQLException, IOException {
     Files.createDirectories(directory.resolve("archive"));
-    Files.writeString(passfile(), drawn.seed() % 2 == 0 ? "*:*:*:replicator:secret\n" : oneByOne());
+    Files.writeString(
+        passfile(),
+        clusterSpec.seed() % 2 == 0 ? "*:*:*:replicator:secret\n" : perNodePassfileLines());
     Files.setPosixFilePermissions(
         passfile(), java.nio.file.attribute.PosixFilePermissions.fromString("rw-------"));
-    if (drawn.habits().contains(Habit.SUBSCRIBED)) {
+    if (clusterSpec.habits().contains(Habit.SUBSCRIBED)) {
       DataDirectories.copyStopped(template.data(), publisher.dataDirectory());
       publisher.start();
     }
     PostgresServer primary = nodes.getFirst().server();
     DataDirectories.copyStopped(template.data(), primary.dataDirectory());
     primary.start();
-    execute(primary, "postgres", programsUser());
-    execute(primary, "postgres", drawn.statements().toArray(String[]::new));
+    execute(primary, "postgres", dashboardUserStatements());
+    execute(primary, "postgres", clusterSpec.statements().toArray(String[]::new));
     primary.stop(StopMode.FAST);
-    DataDirectories.copyStopped(primary.dataDirectory(), backup());
+    DataDirectories.copyStopped(primary.dataDirectory(), backupDirectory());
     for (LabNode standby : nodes.subList(1, nodes.size())) {
-      DataDirectories.copyStopped(backup(), standby.server().dataDirectory());
+      DataDirectories.copyStopped(backupDirectory(), standby.server().dataDirectory());
     }
     primary.start();
     startStandbysOf(0);
@@ -207,41 +212,41 @@ final class RandomClusterServers implements AutoCloseable {
   /** All at once, and then theirs: restoring from an archive takes its time, not the machine's. */
   private void startStandbysOf(int upstream) {
     IntStream.range(1, nodes.size())
-        .filter(number -> drawn.nodes().get(number).upstream() == upstream)
+        .filter(number -> clusterSpec.nodes().get(number).upstream() == upstream)
         .mapToObj(number ->
             CompletableFuture.runAsync(
                 () -> {
                   startStandby(number);
                   startStandbysOf(number);
                 },
-                THREADS))
+                EXECUTOR))
         .toList()
         .forEach(CompletableFuture::join);
   }
 
-  private String[] programsUser() throws IOException {
-    if (drawn.superuser()) {
+  private String[] dashboardUserStatements() throws IOException {
+    if (clusterSpec.superuser()) {
       return new String[] {"create role failover superuser replication login password 'secret'"};
     }
     return new String[] {
-      Files.readString(ROLES),
+      Files.readString(ROLES_SCRIPT),
       "create role failover login password 'secret' connection limit 20",
       "grant failover_act to failover",
-      drawn.slots() ? "alter role failover replication" : "select 1"
+      clusterSpec.slots() ? "alter role failover replication" : "select 1"
     };
   }
 
   private void startStandby(int number) {
-    DrawnNode node = drawn.nodes().get(number);
+    DrawnNode node = clusterSpec.nodes().get(number);
     LabNode upstream = nodes.get(node.upstream());
     PostgresServer server = nodes.get(number).server();
-    List<HostPort> all = nodes.stream().map(LabNode::replicationAddress).toList();
+    List<HostPort> addresses = nodes.stream().map(LabNode::replicationAddress).toList();
     server.markStandby(
-        drawn
+        clusterSpec
             .conninfo()
-            .text(upstream.replicationAddress(), all, node.applicationName(), passfile()));
+            .format(upstream.replicationAddress(), addresses, node.applicationName(), passfile()));
     try {
-      if (drawn.slots()) {
+      if (clusterSpec.slots()) {
         useSlot(upstream.server(), node, server);
       }
     } catch (SQLException | IOException failure) {
@@ -262,10 +267,10 @@ final class RandomClusterServers implements AutoCloseable {
   }
 
   /** What goes on beside the clients. */
-  private void begin() throws SQLException {
+  private void startBackgroundActivity() throws SQLException {
     PostgresServer primary = nodes.getFirst().server();
     PostgresServer standby = nodes.get(1).server();
-    for (Habit habit : drawn.habits()) {
+    for (Habit habit : clusterSpec.habits()) {
       switch (habit) {
         case PREPARED_TRANSACTION ->
             execute(
@@ -275,7 +280,7 @@ final class RandomClusterServers implements AutoCloseable {
                 "insert into held values (1)",
                 "prepare transaction 'left open'");
         case REPORT -> {
-          Connection session = session(standby, "app");
+          Connection session = openSession(standby, "app");
           execute(
               session,
               "set idle_in_transaction_session_timeout = 0",
@@ -284,7 +289,7 @@ final class RandomClusterServers implements AutoCloseable {
           execute(primary, "app", "alter table reports add more int");
         }
         case PAUSED -> execute(standby, "postgres", "select pg_wal_replay_pause()");
-        case ADMIN_SESSION -> session(primary, "postgres");
+        case ADMIN_SESSION -> openSession(primary, "postgres");
         case SUBSCRIBED -> subscribe(primary);
         case ARCHIVED, SLOWLY_ARCHIVED, ARCHIVE_BROKEN, DELAYED -> {}
       }
@@ -300,31 +305,31 @@ final class RandomClusterServers implements AutoCloseable {
         ("create subscription feed connection 'host=127.0.0.1 port=%d dbname=app user=replicator"
                 + " password=secret' publication feed")
             .formatted(publisher.port()));
-    Connection session = session(publisher, "app");
-    Thread.ofVirtual().start(() -> feed(session));
+    Connection session = openSession(publisher, "app");
+    Thread.ofVirtual().start(() -> insertFeedRows(session));
   }
 
-  private static void feed(Connection session) {
+  private static void insertFeedRows(Connection session) {
     try {
       while (true) {
         execute(session, "insert into feed default values", "select pg_sleep(0.02)");
       }
-    } catch (SQLException over) {
+    } catch (SQLException connectionClosed) {
       // closed with all the others
     }
   }
 
   /** Rows of the other cluster that will never come: later ones are there. */
-  long skippedRows(LabNode subscriber) throws SQLException {
-    if (!drawn.habits().contains(Habit.SUBSCRIBED)) {
+  long countSkippedRows(LabNode subscriber) throws SQLException {
+    if (!clusterSpec.habits().contains(Habit.SUBSCRIBED)) {
       return 0;
     }
-    List<Long> arrived = feedOn(subscriber.server());
-    long latest = arrived.isEmpty() ? 0 : arrived.getLast();
-    return feedOn(publisher).stream().filter(row -> row <= latest).count() - arrived.size();
+    List<Long> receivedIds = feedIds(subscriber.server());
+    long latestId = receivedIds.isEmpty() ? 0 : receivedIds.getLast();
+    return feedIds(publisher).stream().filter(row -> row <= latestId).count() - receivedIds.size();
   }
 
-  private static List<Long> feedOn(PostgresServer server) {
+  private static List<Long> feedIds(PostgresServer server) {
     return SqlClient.on(server, "app").numbers("select id from feed order by id");
   }
 
@@ -332,22 +337,22 @@ final class RandomClusterServers implements AutoCloseable {
    * Whether that node acknowledges the end of the transaction that was left open: no read-only
    * setting forbids {@code COMMIT PREPARED}.
    */
-  boolean commitsPrepared(LabNode node) {
-    if (!drawn.habits().contains(Habit.PREPARED_TRANSACTION) || !node.server().isRunning()) {
+  boolean tryCommitPrepared(LabNode node) {
+    if (!clusterSpec.habits().contains(Habit.PREPARED_TRANSACTION) || !node.server().isRunning()) {
       return false;
     }
     try (Connection connection = node.server().connect("app")) {
-      connection.setNetworkTimeout(Runnable::run, ANSWER_MS);
+      connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MS);
       try (Statement statement = connection.createStatement()) {
         statement.execute("commit prepared 'left open'");
         return statement.getWarnings() == null;
       }
-    } catch (SQLException refused) {
+    } catch (SQLException failure) {
       return false;
     }
   }
 
-  private Connection session(PostgresServer server, String database) throws SQLException {
+  private Connection openSession(PostgresServer server, String database) throws SQLException {
     Connection session = server.connect(database);
     sessions.add(session);
     return session;
@@ -364,14 +369,14 @@ final class RandomClusterServers implements AutoCloseable {
 
   private static void execute(Connection connection, String... statements) throws SQLException {
     try (Statement statement = connection.createStatement()) {
-      for (String each : statements) {
-        statement.execute(each);
+      for (String sql : statements) {
+        statement.execute(sql);
       }
     }
   }
 
   /** A line for each node, as people write them who copy no password to where it is not needed. */
-  private String oneByOne() {
+  private String perNodePassfileLines() {
     return nodes.stream()
         .map(node -> node.replicationAddress() + ":replication:replicator:secret\n")
         .collect(Collectors.joining());
@@ -381,27 +386,30 @@ final class RandomClusterServers implements AutoCloseable {
     return directory.resolve("pgpass");
   }
 
-  private Path backup() {
+  private Path backupDirectory() {
     return directory.resolve("backup");
   }
 
-  /** The host stands still until {@link #bringBack}. */
+  /** The host stands still until {@link #recover}. */
   void freeze(LabNode node) {
     if (node.server().isRunning()) {
       node.server().pause();
-      frozen.add(node);
+      frozenNodes.add(node);
     }
   }
 
   /** Nothing goes between two nodes, whichever of them streams from the other. */
-  void separate(int one, int other) {
-    silence(one, other);
-    silence(other, one);
+  void partition(int node, int other) {
+    silenceReplication(node, other);
+    silenceReplication(other, node);
   }
 
-  private void silence(int upstream, int standby) {
-    DrawnNode peer = drawn.nodes().get(standby);
-    String name = peer.applicationName().isEmpty() ? peer.name() : peer.applicationName();
+  private void silenceReplication(int upstream, int standby) {
+    DrawnNode standbyNode = clusterSpec.nodes().get(standby);
+    String name =
+        standbyNode.applicationName().isEmpty()
+            ? standbyNode.name()
+            : standbyNode.applicationName();
     nodes.get(upstream).replicationProxy().fault(name, LinkFault.SILENT);
   }
 
@@ -409,12 +417,12 @@ final class RandomClusterServers implements AutoCloseable {
    * The node's data is replaced by that of the backup, and it opens a timeline of its own: the
    * manual's "Recovering Using a Continuous Archive Backup" without a word of its primary.
    */
-  void restore(LabNode node) throws IOException {
+  void restoreFromBackup(LabNode node) throws IOException {
     node.server().killHost();
-    frozen.remove(node);
+    frozenNodes.remove(node);
     Path data = node.server().dataDirectory();
     DataDirectories.clear(data);
-    DataDirectories.copyStopped(backup(), data);
+    DataDirectories.copyStopped(backupDirectory(), data);
     Files.writeString(data.resolve("recovery.signal"), "");
     Files.writeString(
         data.resolve("postgresql.auto.conf"),
@@ -424,10 +432,10 @@ final class RandomClusterServers implements AutoCloseable {
   }
 
   /** Nothing is wrong with its links any more, and it runs, as whatever it was. */
-  void bringBack(LabNode node) {
+  void recover(LabNode node) {
     node.clientProxy().heal();
     node.replicationProxy().heal();
-    if (frozen.remove(node)) {
+    if (frozenNodes.remove(node)) {
       node.server().resume();
     } else if (!node.server().isRunning()) {
       node.server().start();
@@ -439,7 +447,7 @@ final class RandomClusterServers implements AutoCloseable {
     for (Connection session : sessions) {
       try {
         session.abort(Runnable::run);
-      } catch (SQLException gone) {
+      } catch (SQLException ignored) {
         // as it has to
       }
     }

@@ -16,25 +16,27 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Tag("fault")
 class RandomClustersIT {
-  private static final int VERSION = 18;
-  private static final int AT_ONCE = 2;
+  private static final int POSTGRES_VERSION = 18;
+  private static final int MAX_CONCURRENT = 2;
 
   @TempDir private Path directory;
 
   /** Three switchovers, one of them past a paused standby, and a crash. */
   @Test
   @Timeout(240)
-  void whatChanceMakesKeepsItsPromises() throws Exception {
-    assertThat(ServersBench.run(List.of(61L, 123L, 148L, 181L), VERSION, AT_ONCE, directory))
+  void randomClustersKeepGuaranteesForSelectedSeeds() throws Exception {
+    assertThat(
+            ServersBench.run(
+                List.of(61L, 123L, 148L, 181L), POSTGRES_VERSION, MAX_CONCURRENT, directory))
         .isEmpty();
   }
 
   @Test
   @Tag("long")
   @Timeout(7_200)
-  void soDoManyMore() throws Exception {
+  void randomClustersKeepGuaranteesForManySeeds() throws Exception {
     List<Long> seeds = LongStream.rangeClosed(1, 200).boxed().toList();
 
-    assertThat(ServersBench.run(seeds, VERSION, AT_ONCE, directory)).isEmpty();
+    assertThat(ServersBench.run(seeds, POSTGRES_VERSION, MAX_CONCURRENT, directory)).isEmpty();
   }
 }

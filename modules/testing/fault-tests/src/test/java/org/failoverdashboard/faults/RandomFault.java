@@ -35,56 +35,57 @@ record RandomFault(Kind kind, int node, int other, Duration later) {
     SWITCHOVER("an operator requests a switchover to %s"),
     SWITCHOVER_TO_THE_BEST("an operator requests a switchover to the best standby");
 
-    private final String words;
+    private final String descriptionFormat;
 
-    Kind(String words) {
-      this.words = words;
+    Kind(String descriptionFormat) {
+      this.descriptionFormat = descriptionFormat;
     }
   }
 
   /** Mostly the primary is hit, and mostly nothing else happens. */
-  static List<RandomFault> of(int nodes, RandomGenerator random) {
-    RandomFault first = one(nodes, random.nextInt(4) == 0 ? random.nextInt(nodes) : 0, random);
+  static List<RandomFault> randomFaults(int nodeCount, RandomGenerator random) {
+    RandomFault first =
+        randomFault(nodeCount, random.nextInt(4) == 0 ? random.nextInt(nodeCount) : 0, random);
     if (random.nextInt(3) > 0) {
       return List.of(first);
     }
-    return List.of(first, one(nodes, random.nextInt(nodes), random));
+    return List.of(first, randomFault(nodeCount, random.nextInt(nodeCount), random));
   }
 
-  private static RandomFault one(int nodes, int node, RandomGenerator random) {
+  private static RandomFault randomFault(int nodeCount, int node, RandomGenerator random) {
     Kind kind = Kind.values()[random.nextInt(Kind.values().length)];
-    Duration later = Duration.ofMillis(random.nextInt(3_000));
-    int standby = 1 + random.nextInt(nodes - 1);
+    Duration delay = Duration.ofMillis(random.nextInt(3_000));
+    int standby = 1 + random.nextInt(nodeCount - 1);
     return switch (kind) {
-      case SWITCHOVER -> new RandomFault(kind, standby, standby, later);
-      case RESTORED -> new RandomFault(kind, standby, standby, later);
-      case DEAF_TO_ONE -> new RandomFault(kind, node, node == standby ? 0 : standby, later);
-      default -> new RandomFault(kind, node, node, later);
+      case SWITCHOVER -> new RandomFault(kind, standby, standby, delay);
+      case RESTORED -> new RandomFault(kind, standby, standby, delay);
+      case DEAF_TO_ONE -> new RandomFault(kind, node, node == standby ? 0 : standby, delay);
+      default -> new RandomFault(kind, node, node, delay);
     };
   }
 
   /** Makes it happen, unless it is an order; whoever is to start again stands still then. */
-  void strike(RandomClusterServers servers) throws IOException {
-    LabNode hit = servers.nodes().get(node);
+  void inject(RandomClusterServers servers) throws IOException {
+    LabNode target = servers.nodes().get(node);
     switch (kind) {
-      case CRASH, CRASH_AND_START -> hit.server().killHost();
-      case FREEZE -> servers.freeze(hit);
-      case STOP, RESTART -> hit.server().stop(StopMode.FAST);
-      case DEAF_TO_THE_PROGRAM -> hit.clientProxy().fault(LinkFault.SILENT);
-      case CUT_FROM_THE_PROGRAM -> hit.clientProxy().fault(LinkFault.CUT);
-      case DEAF_TO_ITS_PEERS -> hit.replicationProxy().fault(LinkFault.SILENT);
+      case CRASH, CRASH_AND_START -> target.server().killHost();
+      case FREEZE -> servers.freeze(target);
+      case STOP, RESTART -> target.server().stop(StopMode.FAST);
+      case DEAF_TO_THE_PROGRAM -> target.clientProxy().fault(LinkFault.SILENT);
+      case CUT_FROM_THE_PROGRAM -> target.clientProxy().fault(LinkFault.CUT);
+      case DEAF_TO_ITS_PEERS -> target.replicationProxy().fault(LinkFault.SILENT);
       case DEAF -> {
-        hit.clientProxy().fault(LinkFault.SILENT);
-        hit.replicationProxy().fault(LinkFault.SILENT);
+        target.clientProxy().fault(LinkFault.SILENT);
+        target.replicationProxy().fault(LinkFault.SILENT);
       }
-      case DEAF_TO_ONE -> servers.separate(node, other);
-      case RESTORED -> servers.restore(hit);
+      case DEAF_TO_ONE -> servers.partition(node, other);
+      case RESTORED -> servers.restoreFromBackup(target);
       case SWITCHOVER, SWITCHOVER_TO_THE_BEST -> {}
     }
   }
 
   /** What somebody orders; empty where it just happens. */
-  Optional<Request> order(List<String> names) {
+  Optional<Request> operationRequest(List<String> names) {
     return switch (kind) {
       case SWITCHOVER -> Optional.of(switchover(names.get(node)));
       case SWITCHOVER_TO_THE_BEST -> Optional.of(switchover(null));
@@ -97,16 +98,16 @@ record RandomFault(Kind kind, int node, int other, Duration later) {
         RandomCluster.NAME, Operation.Kind.SWITCHOVER, target, List.of(), "by chance");
   }
 
-  boolean isOrder() {
+  boolean isOperation() {
     return kind == Kind.SWITCHOVER || kind == Kind.SWITCHOVER_TO_THE_BEST;
   }
 
   /** The server starts again at once. */
-  boolean startsAgain() {
+  boolean restartsServer() {
     return kind == Kind.RESTART || kind == Kind.CRASH_AND_START;
   }
 
-  String inWords(List<String> names) {
-    return kind.words.formatted(names.get(node), names.get(other));
+  String describe(List<String> names) {
+    return kind.descriptionFormat.formatted(names.get(node), names.get(other));
   }
 }

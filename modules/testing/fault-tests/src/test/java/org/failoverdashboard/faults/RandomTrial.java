@@ -36,12 +36,12 @@ import org.jspecify.annotations.Nullable;
 /** Runs one randomized cluster through its faults and recovery, recording commits and events. */
 final class RandomTrial {
   /** For what comes by itself, on a machine whose few cores carry several such clusters. */
-  private static final Duration LIMIT = Duration.ofSeconds(25);
+  private static final Duration TIMEOUT = Duration.ofSeconds(25);
 
   /** So long clients write before and after something happens. */
-  private static final Duration CALM = Duration.ofMillis(1_500);
+  private static final Duration SETTLE_TIME = Duration.ofMillis(1_500);
 
-  private static final Duration POLL = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Actor ADMIN = Actor.person("admin");
 
   /**
@@ -50,13 +50,13 @@ final class RandomTrial {
    * @param control holds a migrated control database
    */
   record Templates(Template servers, Path control) {
-    static Templates make(int version, @Nullable Path installed, Path directory, Time time)
+    static Templates create(int version, @Nullable Path postgresHome, Path directory, Time time)
         throws SQLException, IOException {
-      try (LabControlDatabase room = new LabControlDatabase(directory)) {
-        room.server().stop(StopMode.FAST);
+      try (LabControlDatabase controlDatabase = new LabControlDatabase(directory)) {
+        controlDatabase.server().stop(StopMode.FAST);
       }
       return new Templates(
-          Template.make(version, installed, directory.resolve("server"), time),
+          Template.create(version, postgresHome, directory.resolve("server"), time),
           directory.resolve("control"));
     }
   }
@@ -101,173 +101,181 @@ final class RandomTrial {
 
   private record Placed(boolean promised, UUID id) {}
 
-  private final RandomCluster drawn;
+  private final RandomCluster clusterSpec;
   private final Time time;
-  private final long began;
-  private final List<String> story = new CopyOnWriteArrayList<>();
-  private final List<EmittedEvent> told = new CopyOnWriteArrayList<>();
+  private final long startNanos;
+  private final List<String> logLines = new CopyOnWriteArrayList<>();
+  private final List<EmittedEvent> events = new CopyOnWriteArrayList<>();
   private final List<Shown> shown = new CopyOnWriteArrayList<>();
   private final List<Placed> placed = new ArrayList<>();
-  private final Map<String, Long> startedAgain = new HashMap<>();
+  private final Map<String, Long> restartNanosByNode = new HashMap<>();
 
-  RandomTrial(RandomCluster drawn, Time time) {
-    this.drawn = drawn;
+  RandomTrial(RandomCluster clusterSpec, Time time) {
+    this.clusterSpec = clusterSpec;
     this.time = time;
-    this.began = time.nanoTime();
+    this.startNanos = time.nanoTime();
   }
 
   /** What happened and what the program said, a line each. */
-  List<String> story() {
-    return story;
+  List<String> logLines() {
+    return logLines;
   }
 
   Seen run(Templates templates, Path directory)
       throws SQLException, IOException, InterruptedException {
     DataDirectories.copyStopped(templates.control(), directory.resolve("control"));
-    try (LabControlDatabase room = new LabControlDatabase(directory);
+    try (LabControlDatabase controlDatabase = new LabControlDatabase(directory);
         RandomClusterServers servers =
-            RandomClusterServers.start(drawn, templates.servers(), directory, time)) {
-      note("the servers run");
-      room.declare(RandomCluster.NAME, servers.nodes(), drawn.policy());
+            RandomClusterServers.start(clusterSpec, templates.servers(), directory, time)) {
+      log("the servers run");
+      controlDatabase.declareCluster(RandomCluster.NAME, servers.nodes(), clusterSpec.policy());
       try (LabInstance labInstance =
-              new LabInstance(settings(room, servers), time, this::told).start();
+              new LabInstance(settings(controlDatabase, servers), time, this::recordEvent).start();
           SplitBrainDetector splitBrainDetector =
               SplitBrainDetector.start(
-                  servers.nodes(), RandomClusterServers.WRITER, drawn.greeting(), time)) {
-        Thread watch = Thread.ofVirtual().start(() -> watch(labInstance));
-        Seen seen = run(room, servers, labInstance, splitBrainDetector);
-        watch.interrupt();
+                  servers.nodes(),
+                  RandomClusterServers.WRITER_USER,
+                  clusterSpec.greeting(),
+                  time)) {
+        Thread monitorThread = Thread.ofVirtual().start(() -> recordViews(labInstance));
+        Seen seen = run(controlDatabase, servers, labInstance, splitBrainDetector);
+        monitorThread.interrupt();
         return seen;
       }
     }
   }
 
   private static LabInstanceSettings settings(
-      LabControlDatabase room, RandomClusterServers servers) {
+      LabControlDatabase controlDatabase, RandomClusterServers servers) {
     return new LabInstanceSettings(
         "one",
-        room.server().address(),
+        controlDatabase.server().address(),
         servers.nodes().stream().collect(Collectors.toMap(LabNode::name, LabNode::address)),
-        RandomClusterServers.PROGRAM,
+        RandomClusterServers.DASHBOARD_USER,
         Optional.empty(),
         Optional.empty());
   }
 
   private Seen run(
-      LabControlDatabase room,
+      LabControlDatabase controlDatabase,
       RandomClusterServers servers,
       LabInstance labInstance,
       SplitBrainDetector splitBrainDetector)
       throws SQLException, InterruptedException {
-    await(() -> isWatched(labInstance) && !splitBrainDetector.writes().isEmpty());
-    time.sleep(CALM);
+    await(() -> isMonitored(labInstance) && !splitBrainDetector.writes().isEmpty());
+    time.sleep(SETTLE_TIME);
     boolean ready = isReady(labInstance);
-    long struck = time.nanoTime();
-    for (RandomFault fault : drawn.faults()) {
+    long faultNanos = time.nanoTime();
+    for (RandomFault fault : clusterSpec.faults()) {
       time.sleep(fault.later());
-      strike(fault, servers, labInstance.ordering());
+      injectFault(fault, servers, labInstance.operationService());
     }
-    time.sleep(CALM);
-    await(() -> isOver(room, labInstance));
-    note(awaitWrite(splitBrainDetector) ? "a node accepts writes" : "no node accepts writes");
-    time.sleep(CALM);
-    long back = time.nanoTime();
-    servers.nodes().reversed().forEach(node -> bringBack(servers, node));
-    note("all are back");
-    time.sleep(CALM);
-    boolean writtenAgain = awaitWrite(splitBrainDetector);
-    await(() -> isOver(room, labInstance));
-    time.sleep(CALM);
-    LabNode last = servers.node(room.published(RandomCluster.NAME));
-    note("the published primary is " + last.name());
+    time.sleep(SETTLE_TIME);
+    await(() -> isIdle(controlDatabase, labInstance));
+    log(awaitWrite(splitBrainDetector) ? "a node accepts writes" : "no node accepts writes");
+    time.sleep(SETTLE_TIME);
+    long recoveryNanos = time.nanoTime();
+    servers.nodes().reversed().forEach(node -> recoverNode(servers, node));
+    log("all are back");
+    time.sleep(SETTLE_TIME);
+    boolean writesResumed = awaitWrite(splitBrainDetector);
+    await(() -> isIdle(controlDatabase, labInstance));
+    time.sleep(SETTLE_TIME);
+    LabNode last = servers.node(controlDatabase.publishedPrimary(RandomCluster.NAME));
+    log("the published primary is " + last.name());
     return new Seen(
-        told,
+        events,
         shown,
         splitBrainDetector.writes(),
-        last.isPrimary() ? splitBrainDetector.lostOn(last) : List.of(),
+        last.isPrimary() ? splitBrainDetector.lostWritesOn(last) : List.of(),
         last.name(),
         ready,
-        placed.stream().map(order -> ordered(order, labInstance.ordering())).toList(),
-        struck,
-        startedAgain,
-        back,
-        writtenAgain,
+        placed.stream()
+            .map(submission -> operationResult(submission, labInstance.operationService()))
+            .toList(),
+        faultNanos,
+        restartNanosByNode,
+        recoveryNanos,
+        writesResumed,
         servers.nodes().stream()
-            .anyMatch(node -> !node.equals(last) && servers.commitsPrepared(node)),
-        last.isPrimary() ? servers.skippedRows(last) : 0);
+            .anyMatch(node -> !node.equals(last) && servers.tryCommitPrepared(node)),
+        last.isPrimary() ? servers.countSkippedRows(last) : 0);
   }
 
-  private void strike(RandomFault fault, RandomClusterServers servers, OperationService orders) {
-    note(fault.inWords(drawn.names()));
+  private void injectFault(
+      RandomFault fault, RandomClusterServers servers, OperationService operations) {
+    log(fault.describe(clusterSpec.names()));
     try {
-      OperationService.Request order = fault.order(drawn.names()).orElse(null);
-      if (order == null) {
-        fault.strike(servers);
-        if (fault.startsAgain()) {
+      OperationService.Request request = fault.operationRequest(clusterSpec.names()).orElse(null);
+      if (request == null) {
+        fault.inject(servers);
+        if (fault.restartsServer()) {
           LabNode node = servers.nodes().get(fault.node());
-          startedAgain.put(node.name(), time.nanoTime());
+          restartNanosByNode.put(node.name(), time.nanoTime());
           node.server().start();
         }
         return;
       }
-      Decision would = orders.dryRun(order, ADMIN);
-      note("the dry run says: " + would.outcome() + ", " + would.reason());
+      Decision dryRun = operations.dryRun(request, ADMIN);
+      log("the dry run says: " + dryRun.outcome() + ", " + dryRun.reason());
       placed.add(
           new Placed(
-              would.outcome() == DecisionOutcome.SWITCH_OVER, orders.submit(order, ADMIN, null)));
-    } catch (IOException | RuntimeException refused) {
-      note("failed: " + refused.getMessage());
+              dryRun.outcome() == DecisionOutcome.SWITCH_OVER,
+              operations.submit(request, ADMIN, null)));
+    } catch (IOException | RuntimeException failure) {
+      log("failed: " + failure.getMessage());
     }
   }
 
-  private void bringBack(RandomClusterServers servers, LabNode node) {
+  private void recoverNode(RandomClusterServers servers, LabNode node) {
     try {
-      servers.bringBack(node);
-    } catch (RuntimeException refused) {
-      note(node.name() + " does not come back: " + refused.getMessage());
+      servers.recover(node);
+    } catch (RuntimeException failure) {
+      log(node.name() + " does not come back: " + failure.getMessage());
     }
   }
 
-  private Ordered ordered(Placed order, OperationService orders) {
-    Operation now = orders.operation(order.id()).orElseThrow();
-    note("the switchover: " + now.state() + ", " + now.outcome());
-    return new Ordered(order.promised(), now.state(), String.valueOf(now.outcome()));
+  private Ordered operationResult(Placed submission, OperationService operations) {
+    Operation now = operations.operation(submission.id()).orElseThrow();
+    log("the switchover: " + now.state() + ", " + now.outcome());
+    return new Ordered(submission.promised(), now.state(), String.valueOf(now.outcome()));
   }
 
   /** Neither a failover nor an order is under way. */
-  private boolean isOver(LabControlDatabase room, LabInstance labInstance) {
-    return room.failovers(RandomCluster.NAME, "RUNNING") == 0
+  private boolean isIdle(LabControlDatabase controlDatabase, LabInstance labInstance) {
+    return controlDatabase.countFailovers(RandomCluster.NAME, "RUNNING") == 0
         && placed.stream()
-            .map(order -> labInstance.ordering().operation(order.id()).orElseThrow().state())
+            .map(submission ->
+                labInstance.operationService().operation(submission.id()).orElseThrow().state())
             .noneMatch(
                 state -> state == Operation.State.WAITING || state == Operation.State.RUNNING);
   }
 
-  private static ClusterId id() {
+  private static ClusterId clusterId() {
     return new ClusterId(NodeFixtures.id(RandomCluster.NAME));
   }
 
-  private static boolean isWatched(LabInstance labInstance) {
-    return labInstance.sees(RandomCluster.NAME)
+  private static boolean isMonitored(LabInstance labInstance) {
+    return labInstance.seesCluster(RandomCluster.NAME)
         && labInstance.view(RandomCluster.NAME).diagnosis().kind() == Diagnosis.Kind.HEALTHY
-        && labInstance.readying().latest(id()).isPresent();
+        && labInstance.readinessService().latest(clusterId()).isPresent();
   }
 
   /** Whether the program says that it would replace the primary, were it lost now. */
   private boolean isReady(LabInstance labInstance) {
-    Optional<Readiness> readiness = labInstance.readying().latest(id());
+    Optional<Readiness> readiness = labInstance.readinessService().latest(clusterId());
     readiness.stream()
-        .flatMap(known -> known.findings().stream())
+        .flatMap(report -> report.findings().stream())
         .forEach(finding ->
-            note(
+            log(
                 "found: %s %s: %s"
                     .formatted(finding.severity(), finding.check(), finding.consequence())));
-    Optional<Decision> would =
-        labInstance.explanations().primaryLost(id()).map(FailoverPrediction::decision);
-    would.ifPresent(
-        decision -> note("failover prediction: " + decision.outcome() + ", " + decision.reason()));
+    Optional<Decision> prediction =
+        labInstance.predictionService().primaryLost(clusterId()).map(FailoverPrediction::decision);
+    prediction.ifPresent(
+        decision -> log("failover prediction: " + decision.outcome() + ", " + decision.reason()));
     return readiness.map(Readiness::ready).orElse(false)
-        && would.map(Decision::outcome).filter(DecisionOutcome.FAIL_OVER::equals).isPresent();
+        && prediction.map(Decision::outcome).filter(DecisionOutcome.FAIL_OVER::equals).isPresent();
   }
 
   /** Whether somebody takes a write from now on. */
@@ -279,53 +287,53 @@ final class RandomTrial {
   }
 
   private boolean await(BooleanSupplier condition) throws InterruptedException {
-    long limit = time.nanoTime() + LIMIT.toNanos();
+    long limit = time.nanoTime() + TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
       if (time.nanoTime() - limit > 0) {
         return false;
       }
-      time.sleep(POLL);
+      time.sleep(POLL_INTERVAL);
     }
     return true;
   }
 
   /** Remembers what the program shows. */
-  private void watch(LabInstance labInstance) {
+  private void recordViews(LabInstance labInstance) {
     String before = "";
     try {
       while (true) {
-        if (labInstance.sees(RandomCluster.NAME)) {
+        if (labInstance.seesCluster(RandomCluster.NAME)) {
           ClusterView view = labInstance.view(RandomCluster.NAME);
           shown.add(new Shown(time.nanoTime(), view));
-          String words = words(view);
-          if (!words.equals(before)) {
-            note("shown: " + words);
-            before = words;
+          String description = describe(view);
+          if (!description.equals(before)) {
+            log("shown: " + description);
+            before = description;
           }
         }
-        time.sleep(POLL);
+        time.sleep(POLL_INTERVAL);
       }
-    } catch (InterruptedException over) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private static String words(ClusterView view) {
-    List<String> nodes = new ArrayList<>();
-    view.nodes().forEach(node -> nodes.add(node.name() + " " + node.state()));
-    return view.diagnosis().kind() + " (" + view.diagnosis().evidence() + ") " + nodes;
+  private static String describe(ClusterView view) {
+    List<String> nodeStates = new ArrayList<>();
+    view.nodes().forEach(node -> nodeStates.add(node.name() + " " + node.state()));
+    return view.diagnosis().kind() + " (" + view.diagnosis().evidence() + ") " + nodeStates;
   }
 
-  private void told(DomainEvent event) {
-    EmittedEvent line = EmittedEvent.of(event);
-    told.add(line);
+  private void recordEvent(DomainEvent event) {
+    EmittedEvent line = EmittedEvent.from(event);
+    events.add(line);
     if (line.type().equals("cluster.considered")) {
       return; // each second, as long as something is wrong
     }
-    note("event: " + line.type() + " by " + line.actor() + ": " + line.reason());
+    log("event: " + line.type() + " by " + line.actor() + ": " + line.reason());
   }
 
-  private void note(String what) {
-    story.add("%6.2f s  %s".formatted((time.nanoTime() - began) / 1e9, what));
+  private void log(String message) {
+    logLines.add("%6.2f s  %s".formatted((time.nanoTime() - startNanos) / 1e9, message));
   }
 }

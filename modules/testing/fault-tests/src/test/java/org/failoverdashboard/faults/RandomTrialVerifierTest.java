@@ -17,27 +17,32 @@ import org.failoverdashboard.faults.SplitBrainDetector.Write;
 import org.junit.jupiter.api.Test;
 
 class RandomTrialVerifierTest {
-  private static final long SECOND = Duration.ofSeconds(1).toNanos();
+  private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** The host of the primary dies after 10 s, and all come back after 40 s. */
-  private final RandomCluster crash =
-      drawn(fault -> fault.kind() == Kind.CRASH && fault.node() == 0);
+  private final RandomCluster crashScenario =
+      findScenario(fault -> fault.kind() == Kind.CRASH && fault.node() == 0);
 
-  private final RandomCluster order = drawn(RandomFault::isOrder);
+  private final RandomCluster switchoverScenario = findScenario(RandomFault::isOperation);
 
   @Test
-  void aSeedSaysEverything() {
+  void sameSeedGeneratesSameCluster() {
     assertThat(RandomCluster.of(7, 18)).isEqualTo(RandomCluster.of(7, 18));
   }
 
   @Test
-  void aFailoverWithinSecondsIsRight() {
-    assertThat(RandomTrialVerifier.of(crash, seen(List.of(), List.of(), writes(12, 50)))).isEmpty();
+  void acceptsFailoverWithinSeconds() {
+    assertThat(
+            RandomTrialVerifier.findViolations(
+                crashScenario, trialResult(List.of(), List.of(), writes(12, 50))))
+        .isEmpty();
   }
 
   @Test
-  void anAcknowledgedRowThatIsMissingIsNoticed() {
-    assertThat(RandomTrialVerifier.of(crash, seen(List.of(12L), List.of(), writes(12, 50))))
+  void detectsMissingAcknowledgedRow() {
+    assertThat(
+            RandomTrialVerifier.findViolations(
+                crashScenario, trialResult(List.of(12L), List.of(), writes(12, 50))))
         .singleElement()
         .asString()
         .startsWith("durable: 1 of 39 acknowledged rows are missing");
@@ -45,93 +50,115 @@ class RandomTrialVerifierTest {
 
   /** Nobody waited for these rows, which is right only where it was said. */
   @Test
-  void whatDidNotWaitMayBeMissingWhereThatWasSaid() {
-    RandomCluster local =
-        drawn(
+  void toleratesReportedLossOfAsynchronousCommits() {
+    RandomCluster localCommitScenario =
+        findScenario(
             fault -> fault.kind() == Kind.CRASH && fault.node() == 0,
-            cluster -> cluster.exempt().equals(List.of("ROLE writer")));
+            cluster -> cluster.syncCommitExemptions().equals(List.of("ROLE writer")));
     List<Write> writes = writes(12, 50);
-    String loss = new DataLoss.Unwaited(0, local.exempt()).describe();
-    EmittedEvent promoted =
-        new EmittedEvent("incident", "observer", "promoted", "{loss=" + loss + "}");
+    String lossDescription =
+        new DataLoss.Unwaited(0, localCommitScenario.syncCommitExemptions()).describe();
+    EmittedEvent promotionEvent =
+        new EmittedEvent("incident", "observer", "promoted", "{loss=" + lossDescription + "}");
 
-    assertThat(RandomTrialVerifier.of(local, seen(List.of(12L), List.of(), writes))).hasSize(1);
     assertThat(
-            RandomTrialVerifier.of(local, seen(List.of(promoted), List.of(12L), List.of(), writes)))
+            RandomTrialVerifier.findViolations(
+                localCommitScenario, trialResult(List.of(12L), List.of(), writes)))
+        .hasSize(1);
+    assertThat(
+            RandomTrialVerifier.findViolations(
+                localCommitScenario,
+                trialResult(List.of(promotionEvent), List.of(12L), List.of(), writes)))
         .isEmpty();
   }
 
   @Test
-  void twoServersThatTakeWritesAtOnceAreNoticed() {
-    List<Write> both = new ArrayList<>(writes("orders-eu", 1, 11, 20));
-    both.addAll(writes(12, 50));
+  void detectsConcurrentWritesOnTwoNodes() {
+    List<Write> overlappingWrites = new ArrayList<>(writes("orders-eu", 1, 11, 20));
+    overlappingWrites.addAll(writes(12, 50));
 
-    assertThat(RandomTrialVerifier.of(crash, seen(List.of(), List.of(), both)))
+    assertThat(
+            RandomTrialVerifier.findViolations(
+                crashScenario, trialResult(List.of(), List.of(), overlappingWrites)))
         .singleElement()
         .asString()
         .startsWith("one-writer: two nodes accepted writes at once");
   }
 
   @Test
-  void anOldPrimaryMayTakeWritesUntilItIsReachedAndNoLonger() {
-    RandomCluster asynchronous =
-        drawn(
+  void toleratesFormerPrimaryWritesOnlyUntilDetected() {
+    RandomCluster asyncScenario =
+        findScenario(
             fault -> fault.kind() == Kind.CRASH && fault.node() == 0,
             cluster -> !cluster.isProtected());
-    List<Write> briefly = new ArrayList<>(writes(12, 56));
-    briefly.addAll(writes("orders-eu", 1, 52, 56));
-    List<Write> forLong = new ArrayList<>(writes(12, 56));
-    forLong.addAll(writes("orders-eu", 1, 42, 56));
+    List<Write> briefWrites = new ArrayList<>(writes(12, 56));
+    briefWrites.addAll(writes("orders-eu", 1, 52, 56));
+    List<Write> prolongedWrites = new ArrayList<>(writes(12, 56));
+    prolongedWrites.addAll(writes("orders-eu", 1, 42, 56));
 
-    assertThat(RandomTrialVerifier.of(asynchronous, seen(List.of(), List.of(), briefly))).isEmpty();
-    assertThat(RandomTrialVerifier.of(asynchronous, seen(List.of(), List.of(), forLong)))
+    assertThat(
+            RandomTrialVerifier.findViolations(
+                asyncScenario, trialResult(List.of(), List.of(), briefWrites)))
+        .isEmpty();
+    assertThat(
+            RandomTrialVerifier.findViolations(
+                asyncScenario, trialResult(List.of(), List.of(), prolongedWrites)))
         .containsExactly(
             "one-writer: a node other than the published primary kept accepting writes");
   }
 
   @Test
-  void soMayOneThatStartsAgainAtOnceButNotBefore() {
-    RandomCluster restarted =
-        drawn(fault -> fault.startsAgain() && fault.node() == 0, cluster -> !cluster.isProtected());
+  void toleratesRestartedPrimaryWritesOnlyAfterRestart() {
+    RandomCluster restartScenario =
+        findScenario(
+            fault -> fault.restartsServer() && fault.node() == 0,
+            cluster -> !cluster.isProtected());
     List<Write> writes = new ArrayList<>(writes(12, 50));
     writes.addAll(writes("orders-eu", 1, 14, 18));
 
     assertThat(
-            RandomTrialVerifier.of(
-                restarted, seen(List.of(), List.of(), List.of(), writes, 13 * SECOND)))
+            RandomTrialVerifier.findViolations(
+                restartScenario,
+                trialResult(List.of(), List.of(), List.of(), writes, 13 * SECOND_NANOS)))
         .isEmpty();
     assertThat(
-            RandomTrialVerifier.of(
-                restarted, seen(List.of(), List.of(), List.of(), writes, 16 * SECOND)))
+            RandomTrialVerifier.findViolations(
+                restartScenario,
+                trialResult(List.of(), List.of(), List.of(), writes, 16 * SECOND_NANOS)))
         .singleElement()
         .asString()
         .startsWith("one-writer: two nodes accepted writes at once");
   }
 
   @Test
-  void aPromisedFailoverThatTakesTooLongIsNoticed() {
-    assertThat(RandomTrialVerifier.of(crash, seen(List.of(), List.of(), writes(39, 50))))
+  void detectsSlowPredictedFailover() {
+    assertThat(
+            RandomTrialVerifier.findViolations(
+                crashScenario, trialResult(List.of(), List.of(), writes(39, 50))))
         .containsExactly("ready: a failover was predicted; no node accepted writes for 29 s");
   }
 
   @Test
-  void aPromisedSwitchoverThatWasGivenUpIsNoticed() {
-    Ordered givenUp = new Ordered(true, State.ABANDONED, "no answer");
+  void detectsAbandonedPredictedSwitchover() {
+    Ordered abandoned = new Ordered(true, State.ABANDONED, "no answer");
 
-    assertThat(RandomTrialVerifier.of(order, seen(List.of(), List.of(givenUp), writes(12, 50))))
+    assertThat(
+            RandomTrialVerifier.findViolations(
+                switchoverScenario, trialResult(List.of(), List.of(abandoned), writes(12, 50))))
         .containsExactly("order: the dry run promised it, and it was ABANDONED: no answer");
   }
 
-  private static RandomCluster drawn(Predicate<RandomFault> only) {
-    return drawn(only, cluster -> true);
+  private static RandomCluster findScenario(Predicate<RandomFault> faultFilter) {
+    return findScenario(faultFilter, cluster -> true);
   }
 
-  private static RandomCluster drawn(Predicate<RandomFault> only, Predicate<RandomCluster> and) {
+  private static RandomCluster findScenario(
+      Predicate<RandomFault> faultFilter, Predicate<RandomCluster> clusterFilter) {
     return LongStream.iterate(1, seed -> seed + 1)
         .mapToObj(seed -> RandomCluster.of(seed, 18))
         .filter(cluster -> cluster.faults().size() == 1 && cluster.policy().maxLossBytes() == 0)
-        .filter(cluster -> only.test(cluster.faults().getFirst()))
-        .filter(and)
+        .filter(cluster -> faultFilter.test(cluster.faults().getFirst()))
+        .filter(clusterFilter)
         .findFirst()
         .orElseThrow();
   }
@@ -143,39 +170,44 @@ class RandomTrialVerifierTest {
   /** One a second, by which it is numbered. */
   private static List<Write> writes(String node, int timeline, long first, long last) {
     return LongStream.rangeClosed(first, last)
-        .mapToObj(at -> new Write(node, timeline, at, at * SECOND, at * SECOND))
+        .mapToObj(second ->
+            new Write(node, timeline, second, second * SECOND_NANOS, second * SECOND_NANOS))
         .toList();
   }
 
-  private static Seen seen(List<Long> missing, List<Ordered> orders, List<Write> writes) {
-    return seen(List.of(), missing, orders, writes);
+  private static Seen trialResult(
+      List<Long> missingIds, List<Ordered> operations, List<Write> writes) {
+    return trialResult(List.of(), missingIds, operations, writes);
   }
 
-  private static Seen seen(
-      List<EmittedEvent> told, List<Long> missing, List<Ordered> orders, List<Write> writes) {
-    return seen(told, missing, orders, writes, 40 * SECOND);
+  private static Seen trialResult(
+      List<EmittedEvent> events,
+      List<Long> missingIds,
+      List<Ordered> operations,
+      List<Write> writes) {
+    return trialResult(events, missingIds, operations, writes, 40 * SECOND_NANOS);
   }
 
   /**
-   * @param back when the old primary started again
+   * @param restartNanos when the old primary started again
    */
-  private static Seen seen(
-      List<EmittedEvent> told,
-      List<Long> missing,
-      List<Ordered> orders,
+  private static Seen trialResult(
+      List<EmittedEvent> events,
+      List<Long> missingIds,
+      List<Ordered> operations,
       List<Write> writes,
-      long back) {
+      long restartNanos) {
     return new Seen(
-        told,
+        events,
         List.of(),
         writes,
-        missing,
+        missingIds,
         "orders-us",
         true,
-        orders,
-        10 * SECOND,
-        Map.of("orders-eu", back),
-        40 * SECOND,
+        operations,
+        10 * SECOND_NANOS,
+        Map.of("orders-eu", restartNanos),
+        40 * SECOND_NANOS,
         true,
         false,
         0);

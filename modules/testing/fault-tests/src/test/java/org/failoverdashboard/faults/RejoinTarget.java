@@ -17,20 +17,20 @@ import org.failoverdashboard.lab.control.LabControlServer;
  */
 final class RejoinTarget implements AutoCloseable {
   private final LabControlServer control;
-  private final Path door;
+  private final Path accessFile;
   private final String command;
 
-  private RejoinTarget(LabControlServer control, Path door, String command) {
+  private RejoinTarget(LabControlServer control, Path accessFile, String command) {
     this.control = control;
-    this.door = door;
+    this.accessFile = accessFile;
     this.command = command;
   }
 
   static RejoinTarget open(LabCluster cluster, Path directory, Time time) {
     LabControlServer control =
         LabControlServer.start(new Lab(List.of(cluster), time), directory, time);
-    String rejoin = RejoinScript.install(directory, Path.of("").toAbsolutePath());
-    Path door = directory.resolve("open");
+    String rejoinCommand = RejoinScript.install(directory, Path.of("").toAbsolutePath());
+    Path accessFile = directory.resolve("open");
     Path script = directory.resolve("through-the-door.sh");
     try {
       Files.writeString(
@@ -38,7 +38,8 @@ final class RejoinTarget implements AutoCloseable {
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
-    return new RejoinTarget(control, door, "bash " + script + " " + door + " " + rejoin);
+    return new RejoinTarget(
+        control, accessFile, "bash " + script + " " + accessFile + " " + rejoinCommand);
   }
 
   String rejoinCommand() {
@@ -47,15 +48,15 @@ final class RejoinTarget implements AutoCloseable {
 
   void open() {
     try {
-      Files.writeString(door, "");
+      Files.writeString(accessFile, "");
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
   }
 
-  void shut() {
+  void closeAccess() {
     try {
-      Files.deleteIfExists(door);
+      Files.deleteIfExists(accessFile);
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }

@@ -32,12 +32,12 @@ class RemediesIT {
   private final SystemTime time = new SystemTime();
 
   @Test
-  void aUserWithoutRightsGetsThemOneAfterTheOther() throws SQLException {
+  void suggestedGrantsFixMissingPrivilegesOneByOne() throws SQLException {
     LabSpec spec = LabSpec.synchronous(CLUSTER, directory, "eu", "us", "ap");
     try (LabCluster cluster = LabCluster.start(spec, time);
-        LabControlDatabase room = new LabControlDatabase(directory)) {
+        LabControlDatabase controlDatabase = new LabControlDatabase(directory)) {
       SqlClient primary = SqlClient.on(cluster.nodes().getFirst());
-      LabNode full = cluster.nodes().getLast();
+      LabNode nodeWithoutSlots = cluster.nodes().getLast();
       primary.execute(
           "create role newcomer login password 'n'",
           // With no right to act at all it is taken to be there for watching.
@@ -45,72 +45,78 @@ class RemediesIT {
           "select pg_create_physical_replication_slot('us', true)");
       SqlClient.on(cluster.nodes().get(1))
           .execute("alter system set primary_slot_name = 'us'", "select pg_reload_conf()");
-      SqlClient.on(full).execute("alter system set max_replication_slots = 0");
-      full.server().restart();
-      room.declare(CLUSTER, cluster.nodes(), Policies.quick());
+      SqlClient.on(nodeWithoutSlots).execute("alter system set max_replication_slots = 0");
+      nodeWithoutSlots.server().restart();
+      controlDatabase.declareCluster(CLUSTER, cluster.nodes(), Policies.withShortDelays());
 
       try (LabInstance labInstance =
-          new LabInstance(settings(cluster, room), time, event -> {}).start()) {
-        for (String check : List.of("right-to-see", "right-to-promote", "right-to-fence")) {
-          primary.execute(statement(labInstance, check));
-          awaitRidOf(labInstance, check);
+          new LabInstance(settings(cluster, controlDatabase), time, event -> {}).start()) {
+        for (String checkName : List.of("right-to-see", "right-to-promote", "right-to-fence")) {
+          primary.execute(awaitRemedySql(labInstance, checkName));
+          awaitFindingCleared(labInstance, checkName);
         }
 
         // An earlier remedy granted REPLICATION, which the slots need too.
         primary.execute("alter role newcomer noreplication");
         Eventually.holds(
             "the privilege is missing",
-            () -> statement(labInstance, "slots-missing-synchronous").contains(" REPLICATION"));
-        String right = statement(labInstance, "slots-missing-synchronous");
+            () ->
+                awaitRemedySql(labInstance, "slots-missing-synchronous").contains(" REPLICATION"));
+        String right = awaitRemedySql(labInstance, "slots-missing-synchronous");
         primary.execute("grant alter system on parameter primary_slot_name to newcomer");
-        assertThat(statement(labInstance, "slots-missing")).isEqualTo(right);
+        assertThat(awaitRemedySql(labInstance, "slots-missing")).isEqualTo(right);
         primary.execute(right);
         Eventually.holds(
             "only room is missing",
-            FaultLab.LIMIT,
-            () -> !statement(labInstance, "slots-missing").equals(right));
+            FaultLab.TIMEOUT,
+            () -> !awaitRemedySql(labInstance, "slots-missing").equals(right));
 
-        SqlClient.on(full).execute(statement(labInstance, "slots-missing"));
-        full.server().restart();
+        SqlClient.on(nodeWithoutSlots).execute(awaitRemedySql(labInstance, "slots-missing"));
+        nodeWithoutSlots.server().restart();
         Eventually.holds(
             "the program has made the slot",
-            FaultLab.LIMIT.multipliedBy(2),
+            FaultLab.TIMEOUT.multipliedBy(2),
             () ->
-                SqlClient.on(full)
+                SqlClient.on(nodeWithoutSlots)
                     .holds("select count(*) = 1 from pg_replication_slots where slot_name = 'us'"));
-        awaitRidOf(labInstance, "slots-missing");
+        awaitFindingCleared(labInstance, "slots-missing");
       }
     }
   }
 
-  private static LabInstanceSettings settings(LabCluster cluster, LabControlDatabase room) {
+  private static LabInstanceSettings settings(
+      LabCluster cluster, LabControlDatabase controlDatabase) {
     return new LabInstanceSettings(
         "one",
-        room.server().address(),
+        controlDatabase.server().address(),
         cluster.nodes().stream().collect(Collectors.toMap(LabNode::name, LabNode::address)),
         new Credentials("newcomer", "n", "postgres"),
         Optional.empty(),
         Optional.empty());
   }
 
-  private static String statement(LabInstance labInstance, String check) {
-    Eventually.holds(check, FaultLab.LIMIT, () -> found(labInstance, check).isPresent());
-    return Objects.requireNonNull(found(labInstance, check).orElseThrow().statement());
+  private static String awaitRemedySql(LabInstance labInstance, String checkName) {
+    Eventually.holds(
+        checkName, FaultLab.TIMEOUT, () -> lookUpFinding(labInstance, checkName).isPresent());
+    return Objects.requireNonNull(lookUpFinding(labInstance, checkName).orElseThrow().statement());
   }
 
-  private static void awaitRidOf(LabInstance labInstance, String check) {
-    Eventually.holds("no more " + check, FaultLab.LIMIT, () -> found(labInstance, check).isEmpty());
+  private static void awaitFindingCleared(LabInstance labInstance, String checkName) {
+    Eventually.holds(
+        "no more " + checkName,
+        FaultLab.TIMEOUT,
+        () -> lookUpFinding(labInstance, checkName).isEmpty());
   }
 
-  private static Optional<Finding> found(LabInstance labInstance, String check) {
+  private static Optional<Finding> lookUpFinding(LabInstance labInstance, String checkName) {
     try {
-      return labInstance.readying().now(new ClusterId(NodeFixtures.id(CLUSTER))).stream()
+      return labInstance.readinessService().now(new ClusterId(NodeFixtures.id(CLUSTER))).stream()
           .flatMap(readiness -> readiness.findings().stream())
-          .filter(finding -> finding.check().equals(check))
+          .filter(finding -> finding.check().equals(checkName))
           .findFirst();
-    } catch (InterruptedException stopped) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new AssertionError(stopped);
+      throw new AssertionError(interrupted);
     }
   }
 }

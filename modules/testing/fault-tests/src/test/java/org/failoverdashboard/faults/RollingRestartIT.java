@@ -43,34 +43,36 @@ import org.junit.jupiter.api.io.TempDir;
 class RollingRestartIT extends DedicatedLab {
   private static final String CLUSTER = FaultLab.CLUSTER;
   private static final Actor USER = Actor.person("admin");
-  private static final JobRequest ALL = request(false, false, false);
-  private static final String RESTART = "lab restart";
-  private static final String WAIT = "while [ -e hold ]; do sleep 0.1; done; ";
+  private static final JobRequest RESTART_ALL = request(false, false, false);
+  private static final String RESTART_COMMAND = "lab restart";
+  private static final String WAIT_COMMAND = "while [ -e hold ]; do sleep 0.1; done; ";
 
-  @TempDir private static Path scripts;
+  @TempDir private static Path scriptDirectory;
 
   @Override
   FaultLab.Plan plan() {
     return FaultLab.plan()
-        .observers("one", "two")
-        .rejoins()
+        .instances("one", "two")
+        .enableRejoin()
         .hooks(
             Map.of(
-                "FAILOVER_RESTART_COMMAND", "/bin/bash " + scripts.resolve("restart") + " {node}"));
+                "FAILOVER_RESTART_COMMAND",
+                "/bin/bash " + scriptDirectory.resolve("restart") + " {node}"));
   }
 
   @BeforeEach
   void prepareHosts() throws IOException {
-    lab.hosts().open();
-    Files.writeString(scripts.resolve("calls"), "");
-    Files.writeString(scripts.resolve("hold"), "");
-    command(RESTART);
-    lab.await("a restart can start", () -> service().plan(CLUSTER, ALL).blockers().isEmpty());
+    lab.rejoinTarget().open();
+    Files.writeString(scriptDirectory.resolve("calls"), "");
+    Files.writeString(scriptDirectory.resolve("hold"), "");
+    writeRestartScript(RESTART_COMMAND);
+    lab.await(
+        "a restart can start", () -> service().plan(CLUSTER, RESTART_ALL).blockers().isEmpty());
   }
 
   @Test
   void appliesSettingsEverywhereWithoutClientErrors() throws Exception {
-    LabNode original = lab.primary();
+    LabNode originalPrimary = lab.primary();
     setEverywhere("shared_buffers = '24MB'");
     setEverywhere("max_connections = 150");
     assertThat(service().versions(CLUSTER))
@@ -92,42 +94,42 @@ class RollingRestartIT extends DedicatedLab {
             StepAction.SWITCHOVER,
             StepAction.RESTART,
             StepAction.SWITCHOVER);
-    assertThat(calls()).hasSize(3).doesNotHaveDuplicates().endsWith(original.name());
+    assertThat(calls()).hasSize(3).doesNotHaveDuplicates().endsWith(originalPrimary.name());
     assertEverywhere("shared_buffers", "24MB");
     assertEverywhere("max_connections", "150");
-    lab.assertPrimary(original);
-    assertThat(lab.told("incident.confirmed")).isEmpty();
+    lab.assertPrimary(originalPrimary);
+    assertThat(lab.emittedEvents("incident.confirmed")).isEmpty();
     assertThat(service().plan(CLUSTER, request(false, true, false)).steps()).isEmpty();
   }
 
   @Test
   void failedCommandLeavesClusterWritableAndCanBeResumed() throws Exception {
-    command("lab stop >/dev/null; echo no such package; exit 7");
-    UUID id = service().start(CLUSTER, ALL, USER, "key").id();
-    assertThat(service().start(CLUSTER, ALL, USER, "key").id()).isEqualTo(id);
+    writeRestartScript("lab stop >/dev/null; echo no such package; exit 7");
+    UUID id = service().start(CLUSTER, RESTART_ALL, USER, "key").id();
+    assertThat(service().start(CLUSTER, RESTART_ALL, USER, "key").id()).isEqualTo(id);
 
-    MaintenanceJob failed = awaitEnd(id, JobState.FAILED);
-    assertThat(failed.detail()).contains("exited with code 7: no such package");
+    MaintenanceJob failedJob = awaitEnd(id, JobState.FAILED);
+    assertThat(failedJob.detail()).contains("exited with code 7: no such package");
     assertThat(calls()).hasSize(1);
     lab.awaitWrite();
-    JobRequest lastStandby = JobRequest.rebuild(failed.steps().get(1).node(), "test");
+    JobRequest rebuildRequest = JobRequest.rebuild(failedJob.steps().get(1).node(), "test");
     lab.await(
         "the last standby is protected",
         () ->
             service()
-                .plan(CLUSTER, lastStandby)
+                .plan(CLUSTER, rebuildRequest)
                 .blockers()
                 .toString()
                 .contains("would block commits"));
 
-    command(WAIT + RESTART);
+    writeRestartScript(WAIT_COMMAND + RESTART_COMMAND);
     service().resume(CLUSTER, id, USER, "fixed");
     lab.await("the command runs again", () -> calls().size() == 2);
-    assertThatThrownBy(() -> start(ALL)).hasMessageContaining("Another restart");
+    assertThatThrownBy(() -> start(RESTART_ALL)).hasMessageContaining("Another restart");
     assertThatThrownBy(() ->
             lab.leader()
-                .observer()
-                .ordering()
+                .instance()
+                .operationService()
                 .submit(
                     new OperationService.Request(
                         CLUSTER, Operation.Kind.SWITCHOVER, null, List.of(), "test"),
@@ -135,10 +137,10 @@ class RollingRestartIT extends DedicatedLab {
                     null))
         .hasMessageContaining("rolling restart");
     service().cancel(CLUSTER, id, USER, "enough");
-    Files.delete(scripts.resolve("hold"));
+    Files.delete(scriptDirectory.resolve("hold"));
 
     awaitEnd(id, JobState.CANCELED);
-    assertThat(calls()).hasSize(2).containsOnly(failed.steps().getFirst().node());
+    assertThat(calls()).hasSize(2).containsOnly(failedJob.steps().getFirst().node());
     assertThat(lab.runningStandbys()).hasSize(2);
   }
 
@@ -146,13 +148,14 @@ class RollingRestartIT extends DedicatedLab {
   @Tag("long")
   void rejectsBrokenConfigurationAndCommandWithoutEffect() throws Exception {
     Path file = lab.standbys().getLast().server().dataDirectory().resolve("postgresql.auto.conf");
-    String valid = Files.readString(file);
-    Files.writeString(file, valid + "shared_buffers = 'plenty'\n");
-    assertThatThrownBy(() -> start(ALL)).hasMessageContaining("postgresql.auto.conf, line");
-    Files.writeString(file, valid);
+    String validConfig = Files.readString(file);
+    Files.writeString(file, validConfig + "shared_buffers = 'plenty'\n");
+    assertThatThrownBy(() -> start(RESTART_ALL)).hasMessageContaining("postgresql.auto.conf, line");
+    Files.writeString(file, validConfig);
 
-    command("true");
-    assertThat(awaitEnd(start(ALL), JobState.FAILED).detail()).contains("was not restarted");
+    writeRestartScript("true");
+    assertThat(awaitEnd(start(RESTART_ALL), JobState.FAILED).detail())
+        .contains("was not restarted");
   }
 
   @Test
@@ -160,16 +163,16 @@ class RollingRestartIT extends DedicatedLab {
   void nextLeaderContinuesWithoutRepeatingTheCommand() throws Exception {
     lab.standbys()
         .forEach(node -> lab.execute(node, "alter system set max_files_per_process = 900"));
-    command(WAIT + RESTART);
+    writeRestartScript(WAIT_COMMAND + RESTART_COMMAND);
     UUID id = start(request(false, true, false));
     lab.await("the command runs", () -> calls().size() == 1);
 
-    lab.leader().observer().standsAside(true);
-    lab.room.expireLease();
+    lab.leader().instance().setLeadershipDisabled(true);
+    lab.controlDatabase.expireLease();
     lab.await(
         "the next leader waits",
         () -> service().job(CLUSTER, id).detail().contains("previous leader"));
-    Files.delete(scripts.resolve("hold"));
+    Files.delete(scriptDirectory.resolve("hold"));
 
     awaitEnd(id, JobState.COMPLETED);
     assertThat(calls()).hasSize(2).doesNotHaveDuplicates();
@@ -178,20 +181,21 @@ class RollingRestartIT extends DedicatedLab {
   @Test
   @Tag("long")
   void primaryFailureIsHandledWhileTheCommandHangs() throws Exception {
-    LabNode old = lab.primary();
-    command(WAIT + "exit 1");
-    UUID id = start(ALL);
+    LabNode oldPrimary = lab.primary();
+    writeRestartScript(WAIT_COMMAND + "exit 1");
+    UUID id = start(RESTART_ALL);
     lab.await("the command runs", () -> calls().size() == 1);
 
-    old.server().killHost();
-    lab.awaitFailoverFrom(old);
+    oldPrimary.server().killHost();
+    lab.awaitFailoverFrom(oldPrimary);
     lab.awaitWrite();
-    Files.delete(scripts.resolve("hold"));
+    Files.delete(scriptDirectory.resolve("hold"));
     awaitEnd(id, JobState.FAILED);
 
-    command(RESTART);
+    writeRestartScript(RESTART_COMMAND);
     lab.await(
-        "the former primary has rejoined", () -> service().plan(CLUSTER, ALL).blockers().isEmpty());
+        "the former primary has rejoined",
+        () -> service().plan(CLUSTER, RESTART_ALL).blockers().isEmpty());
     service().resume(CLUSTER, id, USER, "healthy again");
     awaitEnd(id, JobState.COMPLETED);
     assertThat(Set.copyOf(calls())).hasSize(3);
@@ -202,7 +206,8 @@ class RollingRestartIT extends DedicatedLab {
   void lowersLimitByRestartingThePrimaryFirst() throws Exception {
     long term = lab.term();
     setEverywhere("max_locks_per_transaction = 32");
-    assertThatThrownBy(() -> start(ALL)).hasMessageContaining("restart the primary in place");
+    assertThatThrownBy(() -> start(RESTART_ALL))
+        .hasMessageContaining("restart the primary in place");
 
     runBehindPooler(request(false, true, true));
 
@@ -214,48 +219,48 @@ class RollingRestartIT extends DedicatedLab {
   @Test
   @Tag("long")
   void failedRestartInPlaceEndsInAFailover() throws Exception {
-    LabNode old = lab.primary();
-    lab.execute(old, "alter system set max_files_per_process = 800");
-    command("lab stop; exit 1");
+    LabNode oldPrimary = lab.primary();
+    lab.execute(oldPrimary, "alter system set max_files_per_process = 800");
+    writeRestartScript("lab stop; exit 1");
 
     awaitEnd(start(request(false, true, true)), JobState.FAILED);
 
-    lab.awaitFailoverFrom(old);
+    lab.awaitFailoverFrom(oldPrimary);
     lab.awaitWrite();
   }
 
   @Test
   void invalidHbaLineBlocksTheRestart() throws IOException {
-    Path file = Path.of(FaultLab.text(lab.primary(), "show hba_file"));
-    String valid = Files.readString(file);
+    Path file = Path.of(FaultLab.queryText(lab.primary(), "show hba_file"));
+    String validHba = Files.readString(file);
     try {
-      Files.writeString(file, valid + "\nhostssl app app 192.0.2.1/32 trust\n");
-      assertThat(service().plan(CLUSTER, ALL).blockers()).isEmpty();
-      Files.writeString(file, valid + "\nhost app app app.test/32 trust\n");
-      assertThat(service().plan(CLUSTER, ALL).blockers())
+      Files.writeString(file, validHba + "\nhostssl app app 192.0.2.1/32 trust\n");
+      assertThat(service().plan(CLUSTER, RESTART_ALL).blockers()).isEmpty();
+      Files.writeString(file, validHba + "\nhost app app app.test/32 trust\n");
+      assertThat(service().plan(CLUSTER, RESTART_ALL).blockers())
           .singleElement()
           .asString()
           .contains("pg_hba.conf", "app.test/32");
     } finally {
-      Files.writeString(file, valid);
+      Files.writeString(file, validHba);
     }
   }
 
   @Test
   void rebuildWorksDuringAPauseAndRestoresTheSlot() {
     LabNode standby = lab.standbys().getFirst();
-    lab.clusterPaused(true);
+    lab.setClusterPaused(true);
     lab.execute(lab.primary(), "select pg_create_physical_replication_slot('lost', true)");
-    lab.room.execute(
+    lab.controlDatabase.execute(
         "insert into node_slot (node_id, slot_name) select id, 'lost' from node where name = ?",
         standby.name());
     try {
       awaitEnd(start(JobRequest.rebuild(standby.name(), "test")), JobState.COMPLETED);
-      assertThat(FaultLab.text(standby, "show primary_slot_name")).isEqualTo("lost");
+      assertThat(FaultLab.queryText(standby, "show primary_slot_name")).isEqualTo("lost");
     } finally {
       lab.execute(standby, "alter system reset primary_slot_name", "select pg_reload_conf()");
-      lab.room.execute("delete from node_slot");
-      lab.clusterPaused(false);
+      lab.controlDatabase.execute("delete from node_slot");
+      lab.setClusterPaused(false);
     }
   }
 
@@ -267,13 +272,13 @@ class RollingRestartIT extends DedicatedLab {
       declareRouting(Map.of("poolers", List.of(pooler.form(true))));
       Sql.execute(client, "drop table if exists pooled", "create table pooled ()");
       UUID id = start(request);
-      int acknowledged = 0;
+      int acknowledgedRows = 0;
       MaintenanceJobService service = service();
       while (service.job(CLUSTER, id).endedAt() == null) {
-        acknowledged += Sql.update(client, "insert into pooled select from pg_sleep(0.02)");
+        acknowledgedRows += Sql.update(client, "insert into pooled select from pg_sleep(0.02)");
       }
-      int stored = Sql.one(client, "select count(*) from pooled", row -> row.getInt(1));
-      assertThat(stored).isPositive().isEqualTo(acknowledged);
+      int storedRows = Sql.one(client, "select count(*) from pooled", row -> row.getInt(1));
+      assertThat(storedRows).isPositive().isEqualTo(acknowledgedRows);
       return awaitEnd(id, JobState.COMPLETED);
     } finally {
       declareRouting(Map.of());
@@ -281,10 +286,10 @@ class RollingRestartIT extends DedicatedLab {
   }
 
   private void declareRouting(Map<String, Object> routing) {
-    lab.room.execute(
+    lab.controlDatabase.execute(
         "update cluster set client_routing = ?::jsonb, version = version + 1",
         new JsonMapper().valueToTree(routing).toString());
-    lab.refresh();
+    lab.refreshInventory();
   }
 
   private UUID start(JobRequest request) {
@@ -295,8 +300,8 @@ class RollingRestartIT extends DedicatedLab {
     MaintenanceJobService service = service();
     lab.await("the job has ended", () -> service.job(CLUSTER, id).endedAt() != null);
     MaintenanceJob job = service.job(CLUSTER, id);
-    assertThat(job.state()).as(() -> job + "\n" + lab.state()).isEqualTo(expected);
-    assertThat(lab.room.texts("select name from node where maintenance")).isEmpty();
+    assertThat(job.state()).as(() -> job + "\n" + lab.describeState()).isEqualTo(expected);
+    assertThat(lab.controlDatabase.queryTexts("select name from node where maintenance")).isEmpty();
     return job;
   }
 
@@ -306,27 +311,27 @@ class RollingRestartIT extends DedicatedLab {
 
   private void assertEverywhere(String setting, String value) {
     assertThat(lab.cluster.nodes())
-        .map(node -> FaultLab.text(node, "show " + setting))
+        .map(node -> FaultLab.queryText(node, "show " + setting))
         .containsOnly(value);
   }
 
-  private void command(String body) throws IOException {
+  private void writeRestartScript(String body) throws IOException {
     Files.writeString(
-        scripts.resolve("restart"),
+        scriptDirectory.resolve("restart"),
         "cd %s; node=$1; lab() { bash %s/rejoin.sh %s $node - $1; }; echo $node >>calls; %s%n"
-            .formatted(scripts, lab.directory, CLUSTER, body));
+            .formatted(scriptDirectory, lab.directory, CLUSTER, body));
   }
 
   private static List<String> calls() {
     try {
-      return Files.readAllLines(scripts.resolve("calls"));
+      return Files.readAllLines(scriptDirectory.resolve("calls"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   private MaintenanceJobService service() {
-    return lab.leader().observer().maintenanceJobs();
+    return lab.leader().instance().maintenanceJobs();
   }
 
   private static JobRequest request(boolean switchBack, boolean pendingOnly, boolean inPlace) {

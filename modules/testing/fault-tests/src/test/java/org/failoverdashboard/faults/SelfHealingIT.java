@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Timeout;
 class SelfHealingIT extends DedicatedLab {
   private static final Actor USER = Actor.person("admin");
   private static final Policy POLICY =
-      Policies.with(
-          Policies.quick(),
+      Policies.withFields(
+          Policies.withShortDelays(),
           "synchronous_goal",
           "node",
           "on_no_standby",
@@ -41,30 +41,30 @@ class SelfHealingIT extends DedicatedLab {
     return FaultLab.plan()
         .asynchronous()
         .nodes("eu", "us")
-        .observers("one")
-        .rejoins()
+        .instances("one")
+        .enableRejoin()
         .parameters(Map.of("wal_keep_size", "0", "synchronous_commit", "remote_apply"))
         .policy(POLICY);
   }
 
   @BeforeEach
-  void awaitProtection() {
+  void awaitSynchronousReplication() {
     lab.await("commits wait for the standby", () -> !standbyNames().isEmpty());
   }
 
   @Test
   void retainsWalOnEveryNode() {
-    lab.policy(Policies.with(POLICY, "wal_retention_bytes", 2L << 30));
+    lab.policy(Policies.withFields(POLICY, "wal_retention_bytes", 2L << 30));
 
     lab.await(
         "the retention applies",
         () ->
             lab.cluster.nodes().stream()
-                .allMatch(node -> FaultLab.text(node, "show wal_keep_size").equals("2GB")));
+                .allMatch(node -> FaultLab.queryText(node, "show wal_keep_size").equals("2GB")));
     lab.await(
         "each change is recorded once",
         () ->
-            lab.told("node.wal_retention_changed").stream()
+            lab.emittedEvents("node.wal_retention_changed").stream()
                     .filter(event -> event.reason().contains((2L << 30) + "B"))
                     .count()
                 == 2);
@@ -83,7 +83,7 @@ class SelfHealingIT extends DedicatedLab {
       lab.execute(standby, "select pg_wal_replay_resume()");
       lab.execute(lab.primary(), limit + -1);
     }
-    awaitProtection();
+    awaitSynchronousReplication();
   }
 
   @Test
@@ -112,7 +112,7 @@ class SelfHealingIT extends DedicatedLab {
       lab.execute(
           primary, "alter system set synchronous_commit = remote_apply", "select pg_reload_conf()");
     }
-    awaitProtection();
+    awaitSynchronousReplication();
   }
 
   @Test
@@ -120,37 +120,37 @@ class SelfHealingIT extends DedicatedLab {
     lab.await(
         "a failover would be lossless",
         () ->
-            lab.leader().observer().explanations().assessAll().values().stream()
+            lab.leader().instance().predictionService().assessAll().values().stream()
                 .allMatch(ClusterAssessment::ready));
-    LabNode former = lab.primary();
-    lab.hosts().shut();
-    former.server().killHost();
-    LabNode promoted = lab.awaitFailoverFrom(former);
+    LabNode formerPrimary = lab.primary();
+    lab.rejoinTarget().closeAccess();
+    formerPrimary.server().killHost();
+    LabNode promoted = lab.awaitFailoverFrom(formerPrimary);
     lab.await(
         "readiness has the cause",
         () ->
             lab.leader()
-                .observer()
-                .explanations()
+                .instance()
+                .predictionService()
                 .assessAll()
                 .toString()
                 .contains("could not rejoin: no route to host"));
 
     assertThatThrownBy(() -> jobs().retryRejoin(FaultLab.CLUSTER, promoted.name(), USER, "test"))
         .hasMessageContaining("no failed rejoin");
-    jobs().retryRejoin(FaultLab.CLUSTER, former.name(), USER, "test");
-    lab.hosts().open();
-    lab.await("the former primary streams", () -> former.streamsFrom(promoted));
+    jobs().retryRejoin(FaultLab.CLUSTER, formerPrimary.name(), USER, "test");
+    lab.rejoinTarget().open();
+    lab.await("the former primary streams", () -> formerPrimary.streamsFrom(promoted));
     lab.await(
         "the failure is cleared",
-        () -> lab.room.texts("select cause from rejoin_failure").isEmpty());
+        () -> lab.controlDatabase.queryTexts("select cause from rejoin_failure").isEmpty());
   }
 
   private MaintenanceJobService jobs() {
-    return lab.leader().observer().maintenanceJobs();
+    return lab.leader().instance().maintenanceJobs();
   }
 
   private String standbyNames() {
-    return FaultLab.text(lab.primary(), "show synchronous_standby_names");
+    return FaultLab.queryText(lab.primary(), "show synchronous_standby_names");
   }
 }

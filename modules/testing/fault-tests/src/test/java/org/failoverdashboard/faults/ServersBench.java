@@ -28,17 +28,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServersBench {
   /** From this version on the servers lie on the class path. */
-  private static final int EMBEDDED = 17;
+  private static final int EMBEDDED_VERSION = 17;
 
-  private static final int NEWEST = 18;
+  private static final int NEWEST_VERSION = 18;
 
   /** Of everything beneath; kept, or its level would be forgotten. */
-  private static final Logger LOGS = Logger.getLogger("org");
+  private static final Logger LOGGER = Logger.getLogger("org");
 
   private ServersBench() {}
 
   public static void main(String[] arguments) throws Exception {
-    LOGS.setLevel(Level.WARNING);
+    LOGGER.setLevel(Level.WARNING);
     Map<String, String> options = new TreeMap<>();
     for (int i = 0; i + 1 < arguments.length; i += 2) {
       options.put(arguments[i].replaceFirst("^--", ""), arguments[i + 1]);
@@ -49,88 +49,90 @@ final class ServersBench {
         options.containsKey("seed")
             ? Stream.of(options.get("seed").split(",")).map(Long::valueOf).toList()
             : LongStream.range(from, from + count).boxed().toList();
-    int version = Integer.parseInt(options.getOrDefault("version", "" + NEWEST));
-    int beside = Integer.parseInt(options.getOrDefault("beside", "3"));
+    int version = Integer.parseInt(options.getOrDefault("version", "" + NEWEST_VERSION));
+    int parallelism = Integer.parseInt(options.getOrDefault("beside", "3"));
     Path directory = Files.createTempDirectory("servers");
     Files.setPosixFilePermissions(
         directory, java.nio.file.attribute.PosixFilePermissions.fromString("rwxr-xr-x"));
-    List<Long> wrong = run(seeds, version, beside, directory);
+    List<Long> failedSeeds = run(seeds, version, parallelism, directory);
     System.out.println(
-        wrong.isEmpty()
+        failedSeeds.isEmpty()
             ? "All guarantees held for " + seeds.size() + " seeds."
-            : "Failed: " + wrong + "; their servers' logs are in " + directory);
-    System.exit(wrong.isEmpty() ? 0 : 1);
+            : "Failed: " + failedSeeds + "; their servers' logs are in " + directory);
+    System.exit(failedSeeds.isEmpty() ? 0 : 1);
   }
 
   /**
    * Returns the seeds that broke a promise; their servers' data and logs stay in the directory.
    *
-   * @param beside how many clusters run at once
+   * @param parallelism how many clusters run at once
    */
-  static List<Long> run(List<Long> seeds, int version, int beside, Path directory)
+  static List<Long> run(List<Long> seeds, int version, int parallelism, Path directory)
       throws SQLException, IOException, InterruptedException {
     Time time = new SystemTime();
     Templates templates =
-        Templates.make(version, installed(version), directory.resolve("templates"), time);
-    List<Long> wrong = new CopyOnWriteArrayList<>();
-    Semaphore places = new Semaphore(beside);
+        Templates.create(version, postgresHome(version), directory.resolve("templates"), time);
+    List<Long> failedSeeds = new CopyOnWriteArrayList<>();
+    Semaphore permits = new Semaphore(parallelism);
     try (ExecutorService threads =
         Executors.newThreadPerTaskExecutor(Thread.ofPlatform().factory())) {
       for (long seed : seeds) {
-        places.acquire();
+        permits.acquire();
         threads.execute(() -> {
           try {
-            if (!one(RandomCluster.of(seed, version), templates, directory, time)) {
-              wrong.add(seed);
+            if (!runTrial(RandomCluster.of(seed, version), templates, directory, time)) {
+              failedSeeds.add(seed);
             }
           } finally {
-            places.release();
+            permits.release();
           }
         });
       }
     }
-    return wrong;
+    return failedSeeds;
   }
 
-  static @Nullable Path installed(int version) {
-    return version >= EMBEDDED ? null : Path.of("/usr/lib/postgresql/" + version);
+  static @Nullable Path postgresHome(int version) {
+    return version >= EMBEDDED_VERSION ? null : Path.of("/usr/lib/postgresql/" + version);
   }
 
-  private static boolean one(RandomCluster drawn, Templates templates, Path directory, Time time) {
-    Path own = directory.resolve("seed-" + drawn.seed());
-    long began = time.nanoTime();
-    RandomTrial trial = new RandomTrial(drawn, time);
-    List<String> broken;
+  private static boolean runTrial(
+      RandomCluster clusterSpec, Templates templates, Path directory, Time time) {
+    Path trialDirectory = directory.resolve("seed-" + clusterSpec.seed());
+    long startNanos = time.nanoTime();
+    RandomTrial trial = new RandomTrial(clusterSpec, time);
+    List<String> violations;
     try {
-      broken = RandomTrialVerifier.of(drawn, trial.run(templates, own));
+      violations =
+          RandomTrialVerifier.findViolations(clusterSpec, trial.run(templates, trialDirectory));
     } catch (SQLException | IOException | RuntimeException failure) {
       failure.printStackTrace();
-      broken = List.of("the trial could not run: " + failure);
-    } catch (InterruptedException over) {
+      violations = List.of("the trial could not run: " + failure);
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return false;
     }
     String report =
-        String.join("\n", broken)
+        String.join("\n", violations)
             + "\n"
-            + drawn.inWords()
+            + clusterSpec.describe()
             + "\n"
-            + String.join("\n", trial.story())
+            + String.join("\n", trial.logLines())
             + "\n";
-    boolean right = broken.isEmpty();
+    boolean right = violations.isEmpty();
     System.out.printf(
         "%s seed %d after %.0f s%n%s",
         right ? "right" : "WRONG",
-        drawn.seed(),
-        (time.nanoTime() - began) / 1e9,
+        clusterSpec.seed(),
+        (time.nanoTime() - startNanos) / 1e9,
         right ? "" : report);
     try {
-      Files.writeString(directory.resolve("seed-" + drawn.seed() + ".txt"), report);
+      Files.writeString(directory.resolve("seed-" + clusterSpec.seed() + ".txt"), report);
       if (right) {
-        BinaryCache.deleteTree(own);
+        BinaryCache.deleteTree(trialDirectory);
       }
-    } catch (IOException full) {
-      throw new UncheckedIOException(full);
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
     }
     return right;
   }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 
 /** Shares one lab among the tests of a class, and replaces it if it cannot be repaired. */
 final class SharedLabs implements ParameterResolver, AfterEachCallback, AfterAllCallback {
-  private static final Namespace LABS = Namespace.create(SharedLabs.class);
+  private static final Namespace NAMESPACE = Namespace.create(SharedLabs.class);
 
   /** A lab and the directory that is its own. */
   private record Kept(FaultLab lab, Path directory) implements AutoCloseable {
@@ -46,38 +46,38 @@ final class SharedLabs implements ParameterResolver, AfterEachCallback, AfterAll
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    boolean synchronous = synchronous(context);
+    boolean synchronous = isSynchronous(context);
     return store(context).computeIfAbsent(synchronous, Kept::start, Kept.class).lab();
   }
 
   @Override
   public void afterEach(ExtensionContext context) throws Exception {
-    Kept kept = store(context).get(synchronous(context), Kept.class);
+    Kept kept = store(context).get(isSynchronous(context), Kept.class);
     if (kept == null) {
       return;
     }
     try {
-      kept.lab().settle();
-    } catch (SQLException | RuntimeException | AssertionError broken) {
-      store(context).remove(synchronous(context));
+      kept.lab().restoreAndVerify();
+    } catch (SQLException | RuntimeException | AssertionError failure) {
+      store(context).remove(isSynchronous(context));
       kept.close();
-      throw broken;
+      throw failure;
     }
   }
 
   @Override
   public void afterAll(ExtensionContext context) throws IOException {
-    Kept kept = store(context).remove(synchronous(context), Kept.class);
+    Kept kept = store(context).remove(isSynchronous(context), Kept.class);
     if (kept != null) {
       kept.close();
     }
   }
 
-  private static boolean synchronous(ExtensionContext context) {
+  private static boolean isSynchronous(ExtensionContext context) {
     return context.getRequiredTestClass().getAnnotation(InFaultLab.class).synchronous();
   }
 
   private static Store store(ExtensionContext context) {
-    return context.getRoot().getStore(LABS);
+    return context.getRoot().getStore(NAMESPACE);
   }
 }

@@ -7,26 +7,26 @@ import org.failoverdashboard.common.time.Time;
 
 /** An instance clock whose wall time can be shifted. */
 final class ShiftedTime implements Time {
-  private final Time system = new SystemTime();
+  private final Time systemTime = new SystemTime();
   private volatile Duration shift = Duration.ZERO;
 
   /** From now on the wall clock is off by that. */
-  void jump(Duration off) {
-    shift = off;
+  void shiftWallClock(Duration offset) {
+    shift = offset;
   }
 
   @Override
   public Instant now() {
-    return system.now().plus(shift);
+    return systemTime.now().plus(shift);
   }
 
   @Override
   public long nanoTime() {
-    return system.nanoTime();
+    return systemTime.nanoTime();
   }
 
   @Override
   public void sleep(Duration duration) throws InterruptedException {
-    system.sleep(duration);
+    systemTime.sleep(duration);
   }
 }

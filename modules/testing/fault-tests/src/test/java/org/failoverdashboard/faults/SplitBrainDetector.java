@@ -34,25 +34,25 @@ final class SplitBrainDetector implements AutoCloseable {
 
   private record Reign(String node, int timeline) {}
 
-  private static final Duration BETWEEN = Duration.ofMillis(40);
-  private static final int ANSWER_MS = 3_000;
-  private static final String INSERT =
+  private static final Duration WRITE_INTERVAL = Duration.ofMillis(40);
+  private static final int NETWORK_TIMEOUT_MS = 3_000;
+  private static final String INSERT_SQL =
       """
       insert into referee values (?)
       returning ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::int
       """;
 
   private final Credentials client;
-  private final String greeting;
+  private final String sessionInitSql;
   private final Time time;
   private final AtomicLong ids;
   private final List<Write> writes = new CopyOnWriteArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean closed;
 
-  private SplitBrainDetector(Credentials client, String greeting, Time time) {
+  private SplitBrainDetector(Credentials client, String sessionInitSql, Time time) {
     this.client = client;
-    this.greeting = greeting;
+    this.sessionInitSql = sessionInitSql;
     this.time = time;
     this.ids = new AtomicLong(time.now().toEpochMilli() * 1_000);
   }
@@ -61,21 +61,22 @@ final class SplitBrainDetector implements AutoCloseable {
    * Starts to write.
    *
    * @param client as whom, in database {@code app}
-   * @param greeting with which every session begins; may be empty
+   * @param sessionInitSql with which every session begins; may be empty
    */
   static SplitBrainDetector start(
-      List<LabNode> nodes, Credentials client, String greeting, Time time) throws SQLException {
+      List<LabNode> nodes, Credentials client, String sessionInitSql, Time time)
+      throws SQLException {
     LabNode primary = nodes.stream().filter(LabNode::isPrimary).findFirst().orElseThrow();
     SqlClient.on(primary.server(), "app")
         .execute(
             "create table if not exists referee (id bigint primary key)",
             "grant all on referee to " + client.user());
-    SplitBrainDetector splitBrainDetector = new SplitBrainDetector(client, greeting, time);
+    SplitBrainDetector splitBrainDetector = new SplitBrainDetector(client, sessionInitSql, time);
     for (LabNode node : nodes) {
       Thread thread =
           Thread.ofVirtual()
               .name("referee " + node.name())
-              .unstarted(() -> splitBrainDetector.tryOn(node));
+              .unstarted(() -> splitBrainDetector.runWriteLoop(node));
       splitBrainDetector.threads.add(thread);
       thread.start();
     }
@@ -88,7 +89,7 @@ final class SplitBrainDetector implements AutoCloseable {
   }
 
   /** Acknowledged by that node for what was sent at that instant or later. */
-  List<Write> since(LabNode node, long nanos) {
+  List<Write> writesSince(LabNode node, long nanos) {
     return writes.stream()
         .filter(write -> write.node().equals(node.name()) && write.sentNanos() - nanos >= 0)
         .toList();
@@ -111,12 +112,12 @@ final class SplitBrainDetector implements AutoCloseable {
           .add(write);
     }
     List<String> overlaps = new ArrayList<>();
-    for (Reign one : reigns.keySet()) {
+    for (Reign first : reigns.keySet()) {
       for (Reign other : reigns.keySet()) {
-        if (one.node().compareTo(other.node()) < 0
-            && wroteAfter(reigns.get(one), reigns.get(other))
-            && wroteAfter(reigns.get(other), reigns.get(one))) {
-          overlaps.add(one + " and " + other);
+        if (first.node().compareTo(other.node()) < 0
+            && wroteAfter(reigns.get(first), reigns.get(other))
+            && wroteAfter(reigns.get(other), reigns.get(first))) {
+          overlaps.add(first + " and " + other);
         }
       }
     }
@@ -124,21 +125,24 @@ final class SplitBrainDetector implements AutoCloseable {
   }
 
   /** Whether the one acknowledged a write sent after the other's first acknowledged one. */
-  private static boolean wroteAfter(List<Write> one, List<Write> other) {
+  private static boolean wroteAfter(List<Write> nodeWrites, List<Write> other) {
     long first = other.getFirst().acknowledgedNanos();
-    return one.stream().anyMatch(write -> write.sentNanos() - first > 0);
+    return nodeWrites.stream().anyMatch(write -> write.sentNanos() - first > 0);
   }
 
   /** Acknowledged writes that the node does not have; asked behind its proxies. */
-  List<Long> lostOn(LabNode node) {
-    List<Write> promised = List.copyOf(writes);
-    Set<Long> kept =
+  List<Long> lostWritesOn(LabNode node) {
+    List<Write> acknowledgedWrites = List.copyOf(writes);
+    Set<Long> storedIds =
         Set.copyOf(SqlClient.on(node.server(), "app").numbers("select id from referee"));
-    return promised.stream().map(Write::id).filter(id -> !kept.contains(id)).toList();
+    return acknowledgedWrites.stream()
+        .map(Write::id)
+        .filter(id -> !storedIds.contains(id))
+        .toList();
   }
 
   /** What was acknowledged until now is judged already. */
-  void forget() {
+  void clearWrites() {
     writes.clear();
   }
 
@@ -148,50 +152,50 @@ final class SplitBrainDetector implements AutoCloseable {
     threads.forEach(Thread::interrupt);
   }
 
-  private void tryOn(LabNode node) {
+  private void runWriteLoop(LabNode node) {
     Connection session = null;
     try {
       while (!closed) {
-        session = tryOnce(node, session);
-        time.sleep(BETWEEN);
+        session = tryWrite(node, session);
+        time.sleep(WRITE_INTERVAL);
       }
-    } catch (InterruptedException stopped) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     } finally {
-      giveUp(session);
+      abortSession(session);
     }
   }
 
   /** Returns the session to use next; null when it has to be a new one. */
-  private @Nullable Connection tryOnce(LabNode node, @Nullable Connection session) {
-    Connection open = session;
+  private @Nullable Connection tryWrite(LabNode node, @Nullable Connection session) {
+    Connection connection = session;
     try {
-      if (open == null) {
-        open = node.server().connect("app", client.user(), client.password());
-        open.setNetworkTimeout(Runnable::run, ANSWER_MS);
-        greet(open);
+      if (connection == null) {
+        connection = node.server().connect("app", client.user(), client.password());
+        connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MS);
+        initializeSession(connection);
       }
-      write(node, open);
-      return open;
-    } catch (SQLException refused) {
-      if (open != null && "25006".equals(refused.getSQLState())) {
-        return open; // read-only: a standby, or fenced
+      write(node, connection);
+      return connection;
+    } catch (SQLException failure) {
+      if (connection != null && "25006".equals(failure.getSQLState())) {
+        return connection; // read-only: a standby, or fenced
       }
-      giveUp(open);
+      abortSession(connection);
       return null;
     }
   }
 
-  private void greet(Connection session) throws SQLException {
+  private void initializeSession(Connection session) throws SQLException {
     try (Statement statement = session.createStatement()) {
-      statement.execute(greeting);
+      statement.execute(sessionInitSql);
     }
   }
 
   private void write(LabNode node, Connection session) throws SQLException {
     long id = ids.incrementAndGet();
-    long sent = time.nanoTime();
-    try (PreparedStatement statement = session.prepareStatement(INSERT)) {
+    long sentNanos = time.nanoTime();
+    try (PreparedStatement statement = session.prepareStatement(INSERT_SQL)) {
       statement.setLong(1, id);
       int timeline;
       try (ResultSet row = statement.executeQuery()) {
@@ -200,18 +204,18 @@ final class SplitBrainDetector implements AutoCloseable {
       }
       // With a warning the wait for a standby was cancelled: that is no promise.
       if (statement.getWarnings() == null) {
-        writes.add(new Write(node.name(), timeline, id, sent, time.nanoTime()));
+        writes.add(new Write(node.name(), timeline, id, sentNanos, time.nanoTime()));
       }
     }
   }
 
-  private static void giveUp(@Nullable Connection session) {
+  private static void abortSession(@Nullable Connection session) {
     if (session == null) {
       return;
     }
     try {
       session.abort(Runnable::run);
-    } catch (SQLException broken) {
+    } catch (SQLException ignored) {
       // Gone either way.
     }
   }

@@ -24,9 +24,9 @@ import java.util.function.Consumer;
  * locking and schema validation. {@link CloudNativePgApiServerIT} uses a real API server.
  */
 final class StandInKubernetes implements AutoCloseable {
-  static final String HEALTHY = "Cluster in healthy state";
+  static final String HEALTHY_PHASE = "Cluster in healthy state";
   private static final JsonMapper JSON = new JsonMapper();
-  private static final String CLUSTERS =
+  private static final String CLUSTERS_PATH =
       "/apis/postgresql.cnpg.io/v1/namespaces/databases/clusters/";
 
   /** The patches that were not dry runs, including rejected ones. */
@@ -46,12 +46,12 @@ final class StandInKubernetes implements AutoCloseable {
   /** Writes the connection {@code local} into the directory. */
   StandInKubernetes(Path directory) throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext(CLUSTERS, this::handle);
+    server.createContext(CLUSTERS_PATH, this::handle);
     server.start();
-    Path connection = Files.createDirectories(directory.resolve("local"));
+    Path connectionDirectory = Files.createDirectories(directory.resolve("local"));
     Files.writeString(
-        connection.resolve("server"), "http://127.0.0.1:" + server.getAddress().getPort());
-    Files.writeString(connection.resolve("token"), "secret\n");
+        connectionDirectory.resolve("server"), "http://127.0.0.1:" + server.getAddress().getPort());
+    Files.writeString(connectionDirectory.resolve("token"), "secret\n");
     resources.put("east", resource("east"));
     resources.put("west", resource("west"));
   }
@@ -75,7 +75,7 @@ final class StandInKubernetes implements AutoCloseable {
                           {"type": "ContinuousArchiving", "status": "True", "reason": "Working",
                            "message": "", "lastTransitionTime": "2026-01-01T00:00:00Z"}]}}
             """
-                .formatted(name, HEALTHY));
+                .formatted(name, HEALTHY_PHASE));
   }
 
   synchronized String text(String name, String pointer) {
@@ -93,7 +93,7 @@ final class StandInKubernetes implements AutoCloseable {
   }
 
   private synchronized void handle(HttpExchange exchange) throws IOException {
-    String path = exchange.getRequestURI().getPath().substring(CLUSTERS.length());
+    String path = exchange.getRequestURI().getPath().substring(CLUSTERS_PATH.length());
     String name = path.replace("/status", "");
     if (!"Bearer secret".equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
       fail(exchange, 401, "Unauthorized");
@@ -111,12 +111,12 @@ final class StandInKubernetes implements AutoCloseable {
     }
   }
 
-  private void patch(HttpExchange exchange, String name, String part) throws IOException {
+  private void patch(HttpExchange exchange, String name, String section) throws IOException {
     JsonNode patch = JSON.readTree(exchange.getRequestBody());
     patches.add(patch);
     beforePatch.run();
     ObjectNode next = get(name).deepCopy();
-    merge(next.withObject(part), patch.path(part));
+    merge(next.withObject(section), patch.path(section));
     List<String> violations = ClusterSchema.violations(next);
     String current = text(name, "/metadata/resourceVersion");
     if (!patch.at("/metadata/resourceVersion").asText(current).equals(current)) {

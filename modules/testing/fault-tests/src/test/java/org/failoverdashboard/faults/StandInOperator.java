@@ -29,7 +29,7 @@ final class StandInOperator implements AutoCloseable {
   static final List<String> PODS = List.of("east-1", "east-2", "west-1");
 
   private final Map<String, PostgresServer> pods = new HashMap<>();
-  private final ExecutorService queue = Executors.newSingleThreadExecutor();
+  private final ExecutorService executor = Executors.newSingleThreadExecutor();
   private final StandInKubernetes kubernetes;
 
   StandInOperator(Path directory, StandInKubernetes kubernetes) {
@@ -53,14 +53,14 @@ final class StandInOperator implements AutoCloseable {
     }
     pod("east-1").start();
     standbys.forEach(name -> startStandby(name, "east-1"));
-    kubernetes.afterPatch = name -> queue.execute(() -> reconcile(name));
+    kubernetes.afterPatch = name -> executor.execute(() -> reconcile(name));
   }
 
   PostgresServer pod(String name) {
     return Objects.requireNonNull(pods.get(name));
   }
 
-  SqlClient sql(String name) {
+  SqlClient sqlClient(String name) {
     return SqlClient.on(pod(name), "postgres");
   }
 
@@ -69,29 +69,29 @@ final class StandInOperator implements AutoCloseable {
     String target = kubernetes.text(cluster, "/status/targetPrimary");
     if (!target.equals(current)) {
       pod(current).stop(StopMode.FAST);
-      sql(target).execute("select pg_promote()", "checkpoint");
+      sqlClient(target).execute("select pg_promote()", "checkpoint");
       kubernetes.set(cluster, "/status", "currentPrimary", target);
-      kubernetes.set(cluster, "/status", "phase", StandInKubernetes.HEALTHY);
+      kubernetes.set(cluster, "/status", "phase", StandInKubernetes.HEALTHY_PHASE);
       startStandby(current, target);
     } else if (kubernetes.text(cluster, "/spec/replica/primary").equals(cluster)) {
-      sql(current).execute("checkpoint");
+      sqlClient(current).execute("checkpoint");
       assertThat(kubernetes.text(cluster, "/spec/replica/promotionToken"))
-          .isEqualTo(token(current));
+          .isEqualTo(demotionToken(current));
       kubernetes.set(cluster, "/status", "demotionToken", "");
-      sql(current).execute("select pg_promote()", "checkpoint");
+      sqlClient(current).execute("select pg_promote()", "checkpoint");
     } else {
       pod(current).stop(StopMode.FAST);
       startStandby(
           current,
           kubernetes.text(
               kubernetes.text(cluster, "/spec/replica/source"), "/status/currentPrimary"));
-      kubernetes.set(cluster, "/status", "demotionToken", token(current));
+      kubernetes.set(cluster, "/status", "demotionToken", demotionToken(current));
     }
   }
 
-  private String token(String name) {
+  private String demotionToken(String name) {
     String json =
-        sql(name)
+        sqlClient(name)
             .text(
                 """
                 select json_build_object('latestCheckpointTimelineID', timeline_id::text,
@@ -112,7 +112,7 @@ final class StandInOperator implements AutoCloseable {
 
   @Override
   public void close() {
-    queue.close();
+    executor.close();
     pods.values().forEach(PostgresServer::close);
   }
 }

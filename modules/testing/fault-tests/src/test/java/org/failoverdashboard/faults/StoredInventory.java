@@ -52,8 +52,8 @@ final class StoredInventory extends FixedInventory {
   private final LabInstanceSettings settings;
   private final DataSource database;
   private final ControlDatabase control;
-  private final Runnable changed;
-  private final AtomicLong edits = new AtomicLong();
+  private final Runnable onChange;
+  private final AtomicLong editCount = new AtomicLong();
   private final Map<ClusterId, PatroniApi> patroni = new ConcurrentHashMap<>();
   private final Map<ClusterId, DeclaredRouting> routing = new ConcurrentHashMap<>();
   private final Map<ClusterId, String> cloudNativePg = new ConcurrentHashMap<>();
@@ -63,11 +63,11 @@ final class StoredInventory extends FixedInventory {
       LabInstanceSettings settings,
       DataSource database,
       ControlDatabase control,
-      Runnable changed) {
+      Runnable onChange) {
     this.settings = settings;
     this.database = database;
     this.control = control;
-    this.changed = changed;
+    this.onChange = onChange;
   }
 
   @Override
@@ -107,31 +107,33 @@ final class StoredInventory extends FixedInventory {
 
   @Override
   public void refresh() {
-    long editsBefore = edits.get();
+    long editsBefore = editCount.get();
     try {
-      List<Cluster> read = read();
+      List<Cluster> loadedClusters = loadClusters();
       control.reportAvailable();
-      take(known ->
-          edits.get() != editsBefore
-              ? known
-              : read.stream().map(cluster -> newest(cluster, known)).toList());
-    } catch (SQLException unreadable) {
-      control.reportUnavailable(String.valueOf(unreadable.getMessage()));
+      updateClusters(cachedClusters ->
+          editCount.get() != editsBefore
+              ? cachedClusters
+              : loadedClusters.stream()
+                  .map(cluster -> selectNewest(cluster, cachedClusters))
+                  .toList());
+    } catch (SQLException failure) {
+      control.reportUnavailable(String.valueOf(failure.getMessage()));
     }
   }
 
   @Override
   public void published(ClusterId id, long term, NodeId primary) {
-    take(known ->
-        known.stream()
+    updateClusters(cachedClusters ->
+        cachedClusters.stream()
             .map(cluster ->
                 cluster.id().equals(id) && term >= cluster.term()
-                    ? in(cluster, term, primary)
+                    ? withTerm(cluster, term, primary)
                     : cluster)
             .toList());
   }
 
-  void apply(InventoryEdit.Maintenance edit, Actor by) {
+  void apply(InventoryEdit.Maintenance edit, Actor actor) {
     SqlErrors.unchecked(() ->
         Sql.update(
             database,
@@ -140,16 +142,16 @@ final class StoredInventory extends FixedInventory {
               (select ?, ?, now(), ? where ?) where name = ?
             """,
             edit.on(),
-            by.kind(),
-            by.name(),
+            actor.kind(),
+            actor.name(),
             edit.reason(),
             edit.on(),
             edit.node()));
-    edits.incrementAndGet();
+    editCount.incrementAndGet();
     refresh();
   }
 
-  private void take(UnaryOperator<List<Cluster>> change) {
+  private void updateClusters(UnaryOperator<List<Cluster>> change) {
     synchronized (this) {
       List<Cluster> before = clusters;
       clusters = change.apply(before);
@@ -157,20 +159,22 @@ final class StoredInventory extends FixedInventory {
         return;
       }
     }
-    changed.run();
+    onChange.run();
   }
 
-  private static Cluster newest(Cluster read, List<Cluster> known) {
-    return known.stream()
-        .filter(old -> old.id().equals(read.id()))
+  private static Cluster selectNewest(Cluster loaded, List<Cluster> cachedClusters) {
+    return cachedClusters.stream()
+        .filter(cached -> cached.id().equals(loaded.id()))
         .findFirst()
-        .map(old ->
-            (old.term() > read.term() ? in(read, old.term(), old.primary()) : read)
-                .withLatest(old.quorum()))
-        .orElse(read);
+        .map(cached ->
+            (cached.term() > loaded.term()
+                    ? withTerm(loaded, cached.term(), cached.primary())
+                    : loaded)
+                .withLatest(cached.quorum()))
+        .orElse(loaded);
   }
 
-  private static Cluster in(Cluster cluster, long term, @Nullable NodeId primary) {
+  private static Cluster withTerm(Cluster cluster, long term, @Nullable NodeId primary) {
     return new Cluster(
             cluster.id(),
             cluster.name(),
@@ -183,7 +187,7 @@ final class StoredInventory extends FixedInventory {
         .withLatest(cluster.quorum());
   }
 
-  private List<Cluster> read() throws SQLException {
+  private List<Cluster> loadClusters() throws SQLException {
     try (Connection connection = database.getConnection();
         PreparedStatement statement =
             connection.prepareStatement(
@@ -191,7 +195,7 @@ final class StoredInventory extends FixedInventory {
                     + " cloudnativepg, quorum_revision, quorum_primary, quorum_timeline,"
                     + " quorum_standbys, quorum_settled from cluster");
         ResultSet row = statement.executeQuery()) {
-      List<Cluster> read = new ArrayList<>();
+      List<Cluster> loadedClusters = new ArrayList<>();
       while (row.next()) {
         UUID primary = row.getObject(5, UUID.class);
         routing.put(
@@ -200,28 +204,28 @@ final class StoredInventory extends FixedInventory {
         cloudNativePg.put(
             new ClusterId(row.getObject(1, UUID.class)),
             Objects.requireNonNullElse(row.getString("cloudnativepg"), ""));
-        String api = row.getString(8);
-        if (api != null) {
+        String apiUrl = row.getString(8);
+        if (apiUrl != null) {
           patroni.put(
-              new ClusterId(row.getObject(1, UUID.class)), PatroniApi.parse(api).orElseThrow());
+              new ClusterId(row.getObject(1, UUID.class)), PatroniApi.parse(apiUrl).orElseThrow());
         }
-        read.add(
+        loadedClusters.add(
             new Cluster(
                     new ClusterId(row.getObject(1, UUID.class)),
                     row.getString(2),
-                    policy(row.getString(3)),
-                    nodes(connection, row.getObject(1, UUID.class)),
+                    parsePolicy(row.getString(3)),
+                    loadNodes(connection, row.getObject(1, UUID.class)),
                     row.getLong(4),
                     primary == null ? null : new NodeId(primary),
                     row.getBoolean(6),
                     row.getLong(7))
-                .withLatest(quorum(row)));
+                .withLatest(readQuorum(row)));
       }
-      return read;
+      return loadedClusters;
     }
   }
 
-  private static SynchronousQuorum quorum(ResultSet row) throws SQLException {
+  private static SynchronousQuorum readQuorum(ResultSet row) throws SQLException {
     UUID primary = row.getObject("quorum_primary", UUID.class);
     return new SynchronousQuorum(
         row.getLong("quorum_revision"),
@@ -231,7 +235,7 @@ final class StoredInventory extends FixedInventory {
         row.getBoolean("quorum_settled"));
   }
 
-  private List<Node> nodes(Connection connection, UUID cluster) throws SQLException {
+  private List<Node> loadNodes(Connection connection, UUID cluster) throws SQLException {
     try (PreparedStatement statement =
         connection.prepareStatement(
             """
@@ -243,24 +247,24 @@ final class StoredInventory extends FixedInventory {
       List<Node> nodes = new ArrayList<>();
       try (ResultSet row = statement.executeQuery()) {
         while (row.next()) {
-          nodes.add(node(row));
+          nodes.add(readNode(row));
         }
       }
       return nodes;
     }
   }
 
-  private Node node(ResultSet row) throws SQLException {
+  private Node readNode(ResultSet row) throws SQLException {
     String name = row.getString(2);
-    HostPort own = settings.nodes().get(name);
-    if (own == null) {
+    HostPort configuredAddress = settings.nodes().get(name);
+    if (configuredAddress == null) {
       throw new SQLException("the observer has no way to " + name);
     }
     return new Node(
         new NodeId(row.getObject(1, UUID.class)),
         name,
         row.getString(3),
-        own,
+        configuredAddress,
         new HostPort(row.getString(4), row.getInt(5)),
         Promotion.valueOf(row.getString(6)),
         row.getInt(7),
@@ -273,11 +277,11 @@ final class StoredInventory extends FixedInventory {
                 row.getString(12)));
   }
 
-  private static Policy policy(String json) throws SQLException {
+  private static Policy parsePolicy(String json) throws SQLException {
     try {
       return JSON.readValue(json, PolicyForm.class).or(Policy.FASTEST);
-    } catch (JsonProcessingException damaged) {
-      throw new SQLException("no policy: " + json, damaged);
+    } catch (JsonProcessingException parseFailure) {
+      throw new SQLException("no policy: " + json, parseFailure);
     }
   }
 }

@@ -4,9 +4,9 @@ import org.failoverdashboard.common.ControlDatabase;
 
 /** Remembers whether the migrated control database answered when it was last asked. */
 final class TrackedControlDatabase implements ControlDatabase {
-  private static final Status ANSWERS = new Status(State.READY, "it answers");
+  private static final Status READY_STATUS = new Status(State.READY, "it answers");
 
-  private volatile Status status = ANSWERS;
+  private volatile Status status = READY_STATUS;
 
   @Override
   public Status status() {
@@ -15,7 +15,7 @@ final class TrackedControlDatabase implements ControlDatabase {
 
   @Override
   public void reportAvailable() {
-    status = ANSWERS;
+    status = READY_STATUS;
   }
 
   @Override

@@ -23,61 +23,62 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Tag("fault")
 class TroubledPrimaryIT {
-  private static final String END_OBSERVERS =
+  private static final String TERMINATE_INSTANCE_SESSIONS_SQL =
       "select pg_terminate_backend(pid) from pg_stat_activity"
           + " where application_name = 'failover-dashboard'";
 
   @Test
-  void scenario14_aPrimaryWithoutAFreeConnectionIsNotDead(FaultLab lab) throws SQLException {
+  void scenario14_noFailoverWhenConnectionsAreExhausted(FaultLab lab) throws SQLException {
     LabNode primary = lab.primary();
-    List<Connection> crowd = new ArrayList<>();
+    List<Connection> connections = new ArrayList<>();
     try {
-      crowd.add(primary.server().connect("postgres"));
+      connections.add(primary.server().connect("postgres"));
       lab.await(
           "every observer is turned away",
           () -> {
-            fill(primary, crowd);
-            endObservers(crowd.getFirst());
-            fill(primary, crowd);
-            return everybodyIsRejected(lab, "no free connection slots");
+            exhaustConnections(primary, connections);
+            terminateInstanceSessions(connections.getFirst());
+            exhaustConnections(primary, connections);
+            return areAllInstancesRejected(lab, "no free connection slots");
           });
-      lab.nothingHappensFor(Duration.ofSeconds(2));
+      lab.assertNoFailoverFor(Duration.ofSeconds(2));
     } finally {
-      for (Connection one : crowd) {
-        one.close();
+      for (Connection connection : connections) {
+        connection.close();
       }
     }
     lab.assertPrimary(primary);
   }
 
-  private static void fill(LabNode primary, List<Connection> crowd) {
+  private static void exhaustConnections(LabNode primary, List<Connection> connections) {
     try {
       while (true) {
-        crowd.add(primary.server().connect("postgres"));
+        connections.add(primary.server().connect("postgres"));
       }
-    } catch (SQLException full) {
-      assertThat(full.getSQLState()).isEqualTo("53300");
+    } catch (SQLException limitReached) {
+      assertThat(limitReached.getSQLState()).isEqualTo("53300");
     }
   }
 
-  private static void endObservers(Connection session) {
+  private static void terminateInstanceSessions(Connection session) {
     try (var statement = session.createStatement()) {
-      statement.execute(END_OBSERVERS);
+      statement.execute(TERMINATE_INSTANCE_SESSIONS_SQL);
     } catch (SQLException failure) {
       throw new IllegalStateException(failure);
     }
   }
 
   @Test
-  void scenario14_aPrimaryThatRefusesOurPasswordIsNotDead(FaultLab lab) {
+  void scenario14_noFailoverWhenPasswordIsRejected(FaultLab lab) {
     LabNode primary = lab.primary();
     try {
-      lab.execute(primary, "alter role failover password 'another'", END_OBSERVERS);
+      lab.execute(
+          primary, "alter role failover password 'another'", TERMINATE_INSTANCE_SESSIONS_SQL);
 
       lab.await(
           "every observer is rejected",
-          () -> everybodyIsRejected(lab, "rejects the monitoring role's login"));
-      lab.nothingHappensFor(Duration.ofSeconds(2));
+          () -> areAllInstancesRejected(lab, "rejects the monitoring role's login"));
+      lab.assertNoFailoverFor(Duration.ofSeconds(2));
     } finally {
       lab.execute(
           primary, "alter role failover password '" + lab.cluster.observer().password() + "'");
@@ -86,7 +87,7 @@ class TroubledPrimaryIT {
   }
 
   @Test
-  void scenario14_aPrimaryInCrashRecoveryIsNotDead(FaultLab lab) {
+  void scenario14_noFailoverDuringCrashRecovery(FaultLab lab) {
     LabNode primary = lab.primary();
     // Enough WAL for its recovery to be caught in the act.
     lab.execute(
@@ -95,97 +96,99 @@ class TroubledPrimaryIT {
         "create table if not exists much (n bigint)",
         "insert into much select generate_series(1, 600000)");
 
-    ProcessHandle recovery = crash(lab, primary);
+    ProcessHandle recoveryProcess = forceCrashRecovery(lab, primary);
 
-    lab.await("every observer is rejected", () -> everybodyIsRejected(lab, "crash recovery"));
-    lab.nothingHappensFor(Duration.ofSeconds(3));
-    Signal.CONT.sendTo(recovery);
+    lab.await("every observer is rejected", () -> areAllInstancesRejected(lab, "crash recovery"));
+    lab.assertNoFailoverFor(Duration.ofSeconds(3));
+    Signal.CONT.sendTo(recoveryProcess);
     lab.awaitWrite();
     lab.assertPrimary(primary);
   }
 
   /** One process of the server is killed, so that all of it recovers; the recovery is stopped. */
-  private static ProcessHandle crash(FaultLab lab, LabNode primary) {
+  private static ProcessHandle forceCrashRecovery(FaultLab lab, LabNode primary) {
     // A client's backend could exit by itself before it is killed.
-    long backend =
+    long backendPid =
         Long.parseLong(
-            FaultLab.text(
+            FaultLab.queryText(
                 primary,
                 "select pid::text from pg_stat_activity where backend_type = 'background writer'"));
-    long postmaster = primary.server().pid().orElseThrow();
-    ProcessHandle.of(backend).orElseThrow().destroyForcibly();
+    long postmasterPid = primary.server().pid().orElseThrow();
+    ProcessHandle.of(backendPid).orElseThrow().destroyForcibly();
     long limit = lab.time.nanoTime() + Duration.ofSeconds(20).toNanos();
     while (lab.time.nanoTime() - limit < 0) {
-      List<ProcessHandle> startup =
-          ProcessHandle.of(postmaster)
+      List<ProcessHandle> startupProcesses =
+          ProcessHandle.of(postmasterPid)
               .orElseThrow()
               .children()
-              .filter(TroubledPrimaryIT::recovers)
+              .filter(TroubledPrimaryIT::isStartupProcess)
               .toList();
-      if (!startup.isEmpty()) {
-        Signal.STOP.sendTo(startup.getFirst());
-        return startup.getFirst();
+      if (!startupProcesses.isEmpty()) {
+        Signal.STOP.sendTo(startupProcesses.getFirst());
+        return startupProcesses.getFirst();
       }
     }
     throw new AssertionError("the recovery was not seen");
   }
 
-  private static boolean recovers(ProcessHandle process) {
+  private static boolean isStartupProcess(ProcessHandle process) {
     try {
       return Files.readString(Path.of("/proc", Long.toString(process.pid()), "cmdline"))
           .contains(": startup");
-    } catch (IOException ended) {
+    } catch (IOException processExited) {
       return false;
     }
   }
 
-  private static boolean everybodyIsRejected(FaultLab lab, String why) {
-    return lab.seats().stream()
+  private static boolean areAllInstancesRejected(FaultLab lab, String reason) {
+    return lab.instances().stream()
         .map(InProcessInstance::diagnosis)
-        .allMatch(it -> it.kind() == Kind.PRIMARY_REJECTING && it.evidence().contains(why));
+        .allMatch(it -> it.kind() == Kind.PRIMARY_REJECTING && it.evidence().contains(reason));
   }
 
   @Test
   @Tag("long")
-  void scenario15_aWedgedDiskIsAStateOfItsOwnAndOnlyToldWhereThePolicySaysSo(FaultLab lab) {
+  void scenario15_onlyReportsStalledDiskUnderAlertPolicy(FaultLab lab) {
     LabNode primary = lab.primary();
-    lab.policy(Policies.with(Policies.quick(), "on_writes_stalled", "alert"));
+    lab.policy(Policies.withFields(Policies.withShortDelays(), "on_writes_stalled", "alert"));
     try (StalledDisk _ = StalledDisk.under(primary, lab.time)) {
       lab.await(
           "every observer says so",
           () ->
-              lab.seats().stream()
-                  .allMatch(inProcessInstance -> inProcessInstance.says() == Kind.WRITES_STALLED));
-      lab.nothingHappensFor(Duration.ofSeconds(3));
-      assertThat(lab.told("cluster.writes_stalled")).isNotEmpty();
+              lab.instances().stream()
+                  .allMatch(inProcessInstance ->
+                      inProcessInstance.diagnosisKind() == Kind.WRITES_STALLED));
+      lab.assertNoFailoverFor(Duration.ofSeconds(3));
+      assertThat(lab.emittedEvents("cluster.writes_stalled")).isNotEmpty();
     }
     lab.awaitWrite();
     lab.assertPrimary(primary);
   }
 
   @Test
-  void scenario15_aWedgedDiskIsLeftWhereThePolicySaysSoAndNothingAcknowledgedIsLost(FaultLab lab) {
-    LabNode old = lab.primary();
-    lab.policy(Policies.with(Policies.quick(), "on_writes_stalled", "fail_over"));
-    try (StalledDisk _ = StalledDisk.under(old, lab.time)) {
-      LabNode fresh = lab.awaitFailoverFrom(old);
+  void scenario15_failsOverStalledDiskWithoutLossWhenPolicyAllows(FaultLab lab) {
+    LabNode oldPrimary = lab.primary();
+    lab.policy(Policies.withFields(Policies.withShortDelays(), "on_writes_stalled", "fail_over"));
+    try (StalledDisk _ = StalledDisk.under(oldPrimary, lab.time)) {
+      LabNode newPrimary = lab.awaitFailoverFrom(oldPrimary);
       lab.awaitWrite();
-      lab.assertPrimary(fresh);
-      old.server().killHost();
+      lab.assertPrimary(newPrimary);
+      oldPrimary.server().killHost();
     }
   }
 
   /** PostgreSQL ends when it cannot write WAL; every write fails as on a full disk. */
   @Test
-  void scenario15_aPrimaryThatCannotWriteItsWalIsReplacedAndNothingAcknowledgedIsLost(FaultLab lab)
+  void scenario15_failsOverWithoutLossWhenWalWritesFail(FaultLab lab)
       throws IOException, InterruptedException {
-    LabNode old = lab.primary();
+    LabNode oldPrimary = lab.primary();
     long term = lab.term();
-    ProcessHandle postmaster = ProcessHandle.of(old.server().pid().orElseThrow()).orElseThrow();
-    List<ProcessHandle> all =
+    ProcessHandle postmaster =
+        ProcessHandle.of(oldPrimary.server().pid().orElseThrow()).orElseThrow();
+    List<ProcessHandle> processes =
         Stream.concat(Stream.of(postmaster), postmaster.descendants()).toList();
 
-    for (ProcessHandle process : all) {
+    for (ProcessHandle process : processes) {
       new ProcessBuilder("prlimit", "--fsize=1", "--pid", Long.toString(process.pid()))
           .redirectErrorStream(true)
           .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -193,9 +196,9 @@ class TroubledPrimaryIT {
           .waitFor();
     }
 
-    lab.awaitFailoverFrom(old);
+    lab.awaitFailoverFrom(oldPrimary);
     lab.awaitWrite();
     lab.assertTerm(term + 1);
-    old.server().killHost();
+    oldPrimary.server().killHost();
   }
 }

@@ -26,10 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("fault")
 class TwoInstallationsIT {
-  private static final ClusterId ORDERS = new ClusterId(NodeFixtures.id(CLUSTER));
+  private static final ClusterId CLUSTER_ID = new ClusterId(NodeFixtures.id(CLUSTER));
 
   /** What stands on a server of whoever holds it. */
-  private static final String HOLD =
+  private static final String OWNERSHIP_MARKER_SQL =
       "select coalesce(max(setconfig::text), '') from pg_db_role_setting"
           + " where setconfig::text like '%held by%'";
 
@@ -37,47 +37,62 @@ class TwoInstallationsIT {
 
   /** As a staging installation with the same inventory. */
   @Test
-  void aSecondInstallationOnlyWatchesUntilItIsOrderedToTakeOver() throws SQLException {
-    try (FaultLab lab = FaultLab.plan().observers("one").start(directory);
-        LabControlDatabase room = new LabControlDatabase(directory.resolve("copy"))) {
-      lab.await("it is held", () -> !FaultLab.text(lab.primary(), HOLD).isEmpty());
-      room.declare(CLUSTER, lab.cluster.nodes(), Policies.quick());
-      try (InProcessInstance copy = copy(lab, room)) {
-        lab.await("the copy only watches", () -> onlyWatches(copy));
-        assertThat(replaced(lab, lab.room)).isNotEqualTo(lab.cluster.nodes().getFirst());
+  void secondInstallationOnlyMonitorsUntilTakeover() throws SQLException {
+    try (FaultLab lab = FaultLab.plan().instances("one").start(directory);
+        LabControlDatabase controlDatabase = new LabControlDatabase(directory.resolve("copy"))) {
+      lab.await(
+          "it is held", () -> !FaultLab.queryText(lab.primary(), OWNERSHIP_MARKER_SQL).isEmpty());
+      controlDatabase.declareCluster(CLUSTER, lab.cluster.nodes(), Policies.withShortDelays());
+      try (InProcessInstance secondInstallation = startSecondInstallation(lab, controlDatabase)) {
+        lab.await("the copy only watches", () -> isMonitorOnly(secondInstallation));
+        assertThat(killPrimaryAndAwaitFailover(lab, lab.controlDatabase))
+            .isNotEqualTo(lab.cluster.nodes().getFirst());
         lab.await(
-            "the copy follows", () -> room.published(CLUSTER).equals(lab.room.published(CLUSTER)));
-        assertThat(room.text("select count(*)::text from failover")).isEqualTo("0");
-        lab.settle();
+            "the copy follows",
+            () ->
+                controlDatabase
+                    .publishedPrimary(CLUSTER)
+                    .equals(lab.controlDatabase.publishedPrimary(CLUSTER)));
+        assertThat(controlDatabase.queryText("select count(*)::text from failover")).isEqualTo("0");
+        lab.restoreAndVerify();
 
-        copy.observer()
-            .takeOvers()
+        secondInstallation
+            .instance()
+            .takeoverService()
             .takeOver(
-                copy.observer().cluster(CLUSTER),
+                secondInstallation.instance().cluster(CLUSTER),
                 Actor.person("admin"),
                 "the other one is retired");
-        lab.await("the other one only watches", () -> onlyWatches(lab.seats().getFirst()));
+        lab.await("the other one only watches", () -> isMonitorOnly(lab.instances().getFirst()));
         lab.await(
             "the copy has looked anew",
-            () -> copy.observer().readying().latest(ORDERS).isPresent());
-        assertThat(onlyWatches(copy)).as("it waits until that has noticed").isTrue();
-        room.execute("update take_over set ordered_at = ordered_at - interval '1 hour'");
-        lab.await("the copy acts", () -> !onlyWatches(copy));
-        replaced(lab, room);
-        assertThat(room.failovers(CLUSTER, "COMPLETED")).isEqualTo(1);
+            () -> secondInstallation.instance().readinessService().latest(CLUSTER_ID).isPresent());
+        assertThat(isMonitorOnly(secondInstallation))
+            .as("it waits until that has noticed")
+            .isTrue();
+        controlDatabase.execute("update take_over set ordered_at = ordered_at - interval '1 hour'");
+        lab.await("the copy acts", () -> !isMonitorOnly(secondInstallation));
+        killPrimaryAndAwaitFailover(lab, controlDatabase);
+        assertThat(controlDatabase.countFailovers(CLUSTER, "COMPLETED")).isEqualTo(1);
         lab.await(
             "the other one follows",
-            () -> lab.room.published(CLUSTER).equals(room.published(CLUSTER)));
-        assertThat(lab.room.failovers(CLUSTER, "COMPLETED")).isEqualTo(1);
-        lab.settle();
+            () ->
+                lab.controlDatabase
+                    .publishedPrimary(CLUSTER)
+                    .equals(controlDatabase.publishedPrimary(CLUSTER)));
+        assertThat(lab.controlDatabase.countFailovers(CLUSTER, "COMPLETED")).isEqualTo(1);
+        lab.restoreAndVerify();
 
         // As if it had been lost in its failover, and came back now.
-        lab.seats().getFirst().close();
-        lab.room.execute("update failover set state = 'RUNNING', ended_at = null");
-        lab.room.expireLease();
-        lab.join("returned");
-        lab.await("it is given up", () -> lab.room.failovers(CLUSTER, "ABANDONED") == 1);
-        assertThat(lab.room.texts("select step from failover_step where observer = 'returned'"))
+        lab.instances().getFirst().close();
+        lab.controlDatabase.execute("update failover set state = 'RUNNING', ended_at = null");
+        lab.controlDatabase.expireLease();
+        lab.addInstance("returned");
+        lab.await(
+            "it is given up", () -> lab.controlDatabase.countFailovers(CLUSTER, "ABANDONED") == 1);
+        assertThat(
+                lab.controlDatabase.queryTexts(
+                    "select step from failover_step where observer = 'returned'"))
             .isEmpty();
       }
     }
@@ -86,38 +101,41 @@ class TwoInstallationsIT {
   /** Neither acts by itself, as every cluster begins that is added. */
   @Test
   @Tag("long")
-  void aSwitchoverIsLeftToWhomItWasOrderedOf() throws SQLException {
-    Policy onOrder = Policies.with(Policies.quick(), "automatic_failover", false);
-    try (FaultLab lab = FaultLab.plan().observers("one").policy(onOrder).start(directory);
-        LabControlDatabase room = new LabControlDatabase(directory.resolve("copy"))) {
-      room.declare(CLUSTER, lab.cluster.nodes(), onOrder);
-      try (InProcessInstance copy = copy(lab, room)) {
+  void switchoverStaysWithInstallationThatReceivedIt() throws SQLException {
+    Policy manualPolicy =
+        Policies.withFields(Policies.withShortDelays(), "automatic_failover", false);
+    try (FaultLab lab = FaultLab.plan().instances("one").policy(manualPolicy).start(directory);
+        LabControlDatabase controlDatabase = new LabControlDatabase(directory.resolve("copy"))) {
+      controlDatabase.declareCluster(CLUSTER, lab.cluster.nodes(), manualPolicy);
+      try (InProcessInstance secondInstallation = startSecondInstallation(lab, controlDatabase)) {
         lab.await(
-            "the copy has looked", () -> copy.observer().readying().latest(ORDERS).isPresent());
-        lab.await("the copy leads its own", () -> room.leader().equals("copy"));
-        assertThat(onlyWatches(copy)).as("nobody holds it").isFalse();
-        LabNode old = lab.primary();
+            "the copy has looked",
+            () -> secondInstallation.instance().readinessService().latest(CLUSTER_ID).isPresent());
+        lab.await("the copy leads its own", () -> controlDatabase.leader().equals("copy"));
+        assertThat(isMonitorOnly(secondInstallation)).as("nobody holds it").isFalse();
+        LabNode oldPrimary = lab.primary();
 
-        try (FailoverBreakpoint promotion =
-            new FailoverBreakpoint(lab.room, "one", FailoverBreakpoint.Moment.PROMOTE)) {
-          lab.seats()
+        try (FailoverBreakpoint promotionBreakpoint =
+            new FailoverBreakpoint(lab.controlDatabase, "one", FailoverBreakpoint.Moment.PROMOTE)) {
+          lab.instances()
               .getFirst()
-              .observer()
-              .ordering()
+              .instance()
+              .operationService()
               .submit(
                   new Request(
                       CLUSTER, Operation.Kind.SWITCHOVER, null, List.of(), "its host is serviced"),
                   Actor.person("admin"),
                   null);
-          lab.await("it has no writers", promotion::reached);
+          lab.await("it has no writers", promotionBreakpoint::isReached);
           // A record that takes longer gives the primary its writers back.
-          lab.pauseShortly(Duration.ofSeconds(1));
-          assertThat(FaultLab.text(old, "show default_transaction_read_only")).isEqualTo("on");
+          lab.sleep(Duration.ofSeconds(1));
+          assertThat(FaultLab.queryText(oldPrimary, "show default_transaction_read_only"))
+              .isEqualTo("on");
         }
 
-        lab.awaitFailoverFrom(old);
-        lab.await("the copy only watches", () -> onlyWatches(copy));
-        lab.settle();
+        lab.awaitFailoverFrom(oldPrimary);
+        lab.await("the copy only watches", () -> isMonitorOnly(secondInstallation));
+        lab.restoreAndVerify();
       }
     }
   }
@@ -129,45 +147,48 @@ class TwoInstallationsIT {
    */
   @Test
   @Tag("long")
-  void theServersKnowWhoWasPublishedInATermThatIsLost() throws SQLException {
+  void recoversPrimaryOfLostTermFromNodes() throws SQLException {
     try (FaultLab lab =
         FaultLab.plan()
             .asynchronous()
             .nodes("eu", "us")
-            .observers("one")
-            .policy(Policies.with(Policies.quick(), "max_loss_bytes", 16_000_000))
+            .instances("one")
+            .policy(Policies.withFields(Policies.withShortDelays(), "max_loss_bytes", 16_000_000))
             .start(directory)) {
-      LabNode old = lab.primary();
-      old.server().killHost();
-      LabNode fresh = lab.awaitFailoverFrom(old);
+      LabNode oldPrimary = lab.primary();
+      oldPrimary.server().killHost();
+      LabNode newPrimary = lab.awaitFailoverFrom(oldPrimary);
       long term = lab.term();
-      lab.await("its term stands there", () -> termOn(fresh, term));
-      lab.seats().getFirst().close();
-      lab.room.execute("delete from failover");
-      lab.room.execute(
+      lab.await("its term stands there", () -> hasTerm(newPrimary, term));
+      lab.instances().getFirst().close();
+      lab.controlDatabase.execute("delete from failover");
+      lab.controlDatabase.execute(
           "update cluster set term = ?, primary_node = ?, paused = true",
           term - 1,
-          NodeFixtures.id(old.name()));
-      lab.room.expireLease();
-      old.server().start();
+          NodeFixtures.id(oldPrimary.name()));
+      lab.controlDatabase.expireLease();
+      oldPrimary.server().start();
 
-      lab.join("two");
+      lab.addInstance("two");
 
       lab.await("the term is known again", () -> lab.term() >= term);
-      lab.assertPrimary(fresh);
-      lab.clusterPaused(false);
+      lab.assertPrimary(newPrimary);
+      lab.setClusterPaused(false);
       lab.await(
-          "the old primary is fenced", () -> !lab.told("cluster.stray_primary_fenced").isEmpty());
-      assertThat(FaultLab.text(fresh, "show default_transaction_read_only")).isEqualTo("off");
+          "the old primary is fenced",
+          () -> !lab.emittedEvents("cluster.stray_primary_fenced").isEmpty());
+      assertThat(FaultLab.queryText(newPrimary, "show default_transaction_read_only"))
+          .isEqualTo("off");
     }
   }
 
-  private static boolean termOn(LabNode node, long term) {
-    return FaultLab.text(node, HOLD).contains("term " + term + ",");
+  private static boolean hasTerm(LabNode node, long term) {
+    return FaultLab.queryText(node, OWNERSHIP_MARKER_SQL).contains("term " + term + ",");
   }
 
-  private static InProcessInstance copy(FaultLab lab, LabControlDatabase room) {
-    InstanceNetwork network = new InstanceNetwork(lab.cluster, room, lab.time);
+  private static InProcessInstance startSecondInstallation(
+      FaultLab lab, LabControlDatabase controlDatabase) {
+    InstanceNetwork network = new InstanceNetwork(lab.cluster, controlDatabase, lab.time);
     return new InProcessInstance(
         new LabInstanceSettings(
             "copy",
@@ -180,21 +201,25 @@ class TwoInstallationsIT {
         CLUSTER);
   }
 
-  private static boolean onlyWatches(InProcessInstance inProcessInstance) {
+  private static boolean isMonitorOnly(InProcessInstance inProcessInstance) {
     return inProcessInstance
-        .observer()
-        .readying()
-        .latest(ORDERS)
+        .instance()
+        .readinessService()
+        .latest(CLUSTER_ID)
         .filter(Readiness::watchedOnly)
         .isPresent();
   }
 
   /** The primary dies, and whoever that control database belongs to replaces it. */
-  private static LabNode replaced(FaultLab lab, LabControlDatabase room) {
-    LabNode old = lab.primary();
-    old.server().killHost();
-    lab.await("another primary is published", () -> !room.published(CLUSTER).equals(old.name()));
-    lab.await("the failover has ended", () -> room.failovers(CLUSTER, "RUNNING") == 0);
-    return lab.cluster.node(room.published(CLUSTER));
+  private static LabNode killPrimaryAndAwaitFailover(
+      FaultLab lab, LabControlDatabase controlDatabase) {
+    LabNode oldPrimary = lab.primary();
+    oldPrimary.server().killHost();
+    lab.await(
+        "another primary is published",
+        () -> !controlDatabase.publishedPrimary(CLUSTER).equals(oldPrimary.name()));
+    lab.await(
+        "the failover has ended", () -> controlDatabase.countFailovers(CLUSTER, "RUNNING") == 0);
+    return lab.cluster.node(controlDatabase.publishedPrimary(CLUSTER));
   }
 }

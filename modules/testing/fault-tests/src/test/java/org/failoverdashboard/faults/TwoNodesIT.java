@@ -18,28 +18,29 @@ class TwoNodesIT {
   @TempDir Path directory;
 
   @Test
-  void scenario1_theOldPrimaryComesBackAsTheStandbyThatCommitsWaitFor() throws SQLException {
+  void scenario1_formerPrimaryRejoinsAsSynchronousStandby() throws SQLException {
     try (FaultLab lab =
-        FaultLab.plan().nodes("eu", "us").observers("one").rejoins().start(directory)) {
-      LabNode old = lab.primary();
+        FaultLab.plan().nodes("eu", "us").instances("one").enableRejoin().start(directory)) {
+      LabNode oldPrimary = lab.primary();
       long term = lab.term();
 
-      old.server().killHost();
+      oldPrimary.server().killHost();
 
-      LabNode fresh = lab.awaitFailoverFrom(old);
+      LabNode newPrimary = lab.awaitFailoverFrom(oldPrimary);
       lab.assertTerm(term + 1);
-      assertThat(fresh.isPrimary()).isTrue();
-      assertThat(lab.told("incident.awaiting_standby")).hasSize(1);
-      assertThat(lab.told("incident.writable")).isEmpty();
+      assertThat(newPrimary.isPrimary()).isTrue();
+      assertThat(lab.emittedEvents("incident.awaiting_standby")).hasSize(1);
+      assertThat(lab.emittedEvents("incident.writable")).isEmpty();
 
-      lab.hosts().open();
+      lab.rejoinTarget().open();
 
-      lab.await("the old primary streams", () -> old.streamsFrom(fresh));
+      lab.await("the old primary streams", () -> oldPrimary.streamsFrom(newPrimary));
       lab.awaitWrite();
-      lab.await("the incident ends", () -> !lab.told("incident.streaming_again").isEmpty());
-      assertThat(lab.told("incident.rejoined")).hasSize(1);
-      assertThat(lab.told("incident.writable")).hasSize(1);
-      lab.settle();
+      lab.await(
+          "the incident ends", () -> !lab.emittedEvents("incident.streaming_again").isEmpty());
+      assertThat(lab.emittedEvents("incident.rejoined")).hasSize(1);
+      assertThat(lab.emittedEvents("incident.writable")).hasSize(1);
+      lab.restoreAndVerify();
     }
   }
 }

@@ -16,7 +16,7 @@ final class UsualSettings {
    */
   private record Row(String name, int since, List<String> values) {}
 
-  private static final List<Row> TABLE =
+  private static final List<Row> SETTINGS =
       List.of(
           // sessions
           row("max_connections", "100", "100", "200", "500"),
@@ -106,15 +106,15 @@ final class UsualSettings {
   }
 
   /** Some that somebody set; the others are left as they come. */
-  static Map<String, String> of(int version, RandomGenerator random) {
-    double share = random.nextDouble();
-    Map<String, String> chosen = new TreeMap<>();
-    for (Row row : TABLE) {
+  static Map<String, String> randomSettings(int version, RandomGenerator random) {
+    double probability = random.nextDouble();
+    Map<String, String> settings = new TreeMap<>();
+    for (Row row : SETTINGS) {
       String value = row.values().get(random.nextInt(row.values().size()));
-      if (random.nextDouble() < share && row.since() <= version) {
-        chosen.put(row.name(), value);
+      if (random.nextDouble() < probability && row.since() <= version) {
+        settings.put(row.name(), value);
       }
     }
-    return chosen;
+    return settings;
   }
 }

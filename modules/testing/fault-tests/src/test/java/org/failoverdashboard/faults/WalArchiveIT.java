@@ -32,25 +32,28 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("fault")
 class WalArchiveIT {
-  private static final String IDLE =
+  private static final String ARCHIVER_IDLE_SQL =
       "select count(*) = 0 from pg_ls_archive_statusdir() where name like '%.ready'";
 
   @TempDir private Path directory;
 
   @Test
   void pointInTimeRecoveryCrossesAFailoverOnlyAfterTheBackfill() throws Exception {
-    PgBackRest repository = new PgBackRest(archive());
-    try (FaultLab lab = start(FaultLab.plan().installedIn(PgBackRest.POSTGRES))) {
-      LabNode former = lab.primary();
-      repository.createStanza(former);
-      lab.cluster.nodes().forEach(node -> archiveWith(node, repository.archiveCommand()));
-      repository.backUp(former);
-      archiveWith(former, "sleep 600");
-      String first = writeSegment(former);
-      String last = writeSegment(former);
+    PgBackRest repository = new PgBackRest(archiveDirectory());
+    try (FaultLab lab = start(FaultLab.plan().postgresHome(PgBackRest.POSTGRES_HOME))) {
+      LabNode formerPrimary = lab.primary();
+      repository.createStanza(formerPrimary);
+      lab.cluster.nodes().forEach(node -> setArchiveCommand(node, repository.archiveCommand()));
+      repository.backUp(formerPrimary);
+      setArchiveCommand(formerPrimary, "sleep 600");
+      String first = writeSegment(formerPrimary);
+      String last = writeSegment(formerPrimary);
       assertThat(finding(lab, "archiving-stalled")).isEmpty();
       Files.setLastModifiedTime(
-          former.server().dataDirectory().resolve("pg_wal/archive_status/" + first + ".ready"),
+          formerPrimary
+              .server()
+              .dataDirectory()
+              .resolve("pg_wal/archive_status/" + first + ".ready"),
           FileTime.from(lab.time.now().minusSeconds(700)));
       assertThat(awaitFinding(lab, "archiving-stalled").consequence()).contains(first);
 
@@ -65,7 +68,8 @@ class WalArchiveIT {
       writeSegment(promoted);
       lab.execute(promoted, "select pg_create_restore_point('target')");
       writeSegment(promoted);
-      lab.await("the new timeline is archived", () -> SqlClient.on(promoted).holds(IDLE));
+      lab.await(
+          "the new timeline is archived", () -> SqlClient.on(promoted).holds(ARCHIVER_IDLE_SQL));
       try (PostgresServer restored = repository.restore(promoted, "before", "target")) {
         assertThatThrownBy(restored::start).isInstanceOf(EmbeddedServerException.class);
         assertThat(restored.settings().log())
@@ -74,7 +78,7 @@ class WalArchiveIT {
       }
 
       lab.execute(promoted, Objects.requireNonNull(gap.statement()));
-      awaitClosed(lab);
+      awaitGapClosed(lab);
       try (PostgresServer restored = repository.restore(promoted, "after", "target")) {
         restored.start();
         assertThat(SqlClient.on(restored, "postgres").number("select count(*) from archived"))
@@ -87,33 +91,35 @@ class WalArchiveIT {
   @Tag("long")
   void refusedDuplicateBlocksNothingAndCanBeDismissedOnANewLeader() throws Exception {
     try (FaultLab lab = start(FaultLab.plan())) {
-      LabNode former = lab.primary();
+      LabNode formerPrimary = lab.primary();
       for (LabNode standby : lab.standbys()) {
-        archiveWith(standby, copyCommand());
+        setArchiveCommand(standby, copyCommand());
       }
-      String duplicate = writeSegment(former);
-      String missing = writeSegment(former);
+      String duplicateSegment = writeSegment(formerPrimary);
+      String missingSegment = writeSegment(formerPrimary);
       Files.copy(
-          former.server().dataDirectory().resolve("pg_wal/" + duplicate),
-          archive().resolve(duplicate));
+          formerPrimary.server().dataDirectory().resolve("pg_wal/" + duplicateSegment),
+          archiveDirectory().resolve(duplicateSegment));
       awaitFinding(lab, "archiving-fails");
       LabNode promoted = failOver(lab);
       lab.execute(promoted, Objects.requireNonNull(awaitFinding(lab, "archive-gap").statement()));
-      assertThat(archive().resolve(missing))
-          .hasSameBinaryContentAs(former.server().dataDirectory().resolve("pg_wal/" + missing));
+      assertThat(archiveDirectory().resolve(missingSegment))
+          .hasSameBinaryContentAs(
+              formerPrimary.server().dataDirectory().resolve("pg_wal/" + missingSegment));
 
-      InProcessInstance earlier = lab.leader();
-      InProcessInstance next = lab.join("two");
-      earlier.observer().standsAside(true);
-      lab.await("the new instance leads", () -> next.name().equals(lab.room.leader()));
+      InProcessInstance previousLeader = lab.leader();
+      InProcessInstance next = lab.addInstance("two");
+      previousLeader.instance().setLeadershipDisabled(true);
+      lab.await("the new instance leads", () -> next.name().equals(lab.controlDatabase.leader()));
       lab.await(
           "the gap ends at the duplicate",
           () ->
               finding(lab, "archive-gap")
                   .filter(it ->
-                      it.consequence().contains(duplicate) && !it.consequence().contains(missing))
+                      it.consequence().contains(duplicateSegment)
+                          && !it.consequence().contains(missingSegment))
                   .isPresent());
-      assertThat(SqlClient.on(promoted).holds(IDLE)).isTrue();
+      assertThat(SqlClient.on(promoted).holds(ARCHIVER_IDLE_SQL)).isTrue();
 
       lab.execute(
           promoted,
@@ -127,12 +133,12 @@ class WalArchiveIT {
             return finding(lab, "archive-gap").isEmpty();
           });
       assertThat(awaitFinding(lab, "archive-gap-permanent").consequence())
-          .contains(duplicate, "no longer has");
-      next.observer().dismissArchiveGap(FaultLab.CLUSTER, "took a full backup");
+          .contains(duplicateSegment, "no longer has");
+      next.instance().dismissArchiveGap(FaultLab.CLUSTER, "took a full backup");
       lab.await("the finding ends", () -> finding(lab, "archive-gap-permanent").isEmpty());
-      assertThatThrownBy(() -> next.observer().dismissArchiveGap(FaultLab.CLUSTER, "again"))
+      assertThatThrownBy(() -> next.instance().dismissArchiveGap(FaultLab.CLUSTER, "again"))
           .hasMessageContaining("no archive gap");
-      assertThat(lab.told("cluster.archive_gap_found")).hasSize(1);
+      assertThat(lab.emittedEvents("cluster.archive_gap_found")).hasSize(1);
     }
   }
 
@@ -144,41 +150,44 @@ class WalArchiveIT {
             FaultLab.plan()
                 .nodes("eu", "us")
                 .asynchronous()
-                .policy(Policies.with(Policies.quick(), "automatic_failover", false)))) {
-      LabNode former = lab.primary();
+                .policy(
+                    Policies.withFields(
+                        Policies.withShortDelays(), "automatic_failover", false)))) {
+      LabNode formerPrimary = lab.primary();
       LabNode standby = lab.standbys().getFirst();
-      archiveWith(standby, copyCommand());
-      String missing = writeSegment(former);
+      setArchiveCommand(standby, copyCommand());
+      String missingSegment = writeSegment(formerPrimary);
       awaitStoredPosition(lab);
-      former.server().stop(PostgresServer.StopMode.FAST);
+      formerPrimary.server().stop(PostgresServer.StopMode.FAST);
       lab.execute(standby, "select pg_promote()");
-      lab.awaitFailoverFrom(former);
+      lab.awaitFailoverFrom(formerPrimary);
       awaitFinding(lab, "archive-gap");
 
-      former.server().start("-c", "archive_command=cp %p " + archive());
-      awaitClosed(lab);
-      assertThat(archive().resolve(missing)).exists();
+      formerPrimary.server().start("-c", "archive_command=cp %p " + archiveDirectory());
+      awaitGapClosed(lab);
+      assertThat(archiveDirectory().resolve(missingSegment)).exists();
     }
   }
 
   @Test
   @Tag("long")
   void switchoverWithAWorkingArchiverReportsNoGap() throws Exception {
-    try (FaultLab lab = start(FaultLab.plan().rejoins())) {
-      lab.hosts().open();
+    try (FaultLab lab = start(FaultLab.plan().enableRejoin())) {
+      lab.rejoinTarget().open();
       for (LabNode node : lab.cluster.nodes()) {
-        archiveWith(node, "cp %p " + archive());
+        setArchiveCommand(node, "cp %p " + archiveDirectory());
       }
-      LabNode former = lab.primary();
+      LabNode formerPrimary = lab.primary();
       String target = lab.standbys().getFirst().name();
       awaitStoredPosition(lab);
-      writeSegment(former);
-      lab.await("the segment is archived", () -> SqlClient.on(former).holds(IDLE));
+      writeSegment(formerPrimary);
+      lab.await(
+          "the segment is archived", () -> SqlClient.on(formerPrimary).holds(ARCHIVER_IDLE_SQL));
       lab.await(
           "no test session blocks a switchover", () -> finding(lab, "superuser-session").isEmpty());
       lab.leader()
-          .observer()
-          .ordering()
+          .instance()
+          .operationService()
           .submit(
               new OperationService.Request(
                   FaultLab.CLUSTER, Operation.Kind.SWITCHOVER, target, List.of(), "test"),
@@ -186,23 +195,25 @@ class WalArchiveIT {
               null);
       lab.await(
           "the new primary is sampled",
-          () -> lab.room.texts("select node from archive_position").contains(target));
-      assertThat(lab.room.texts("select node from archive_gap")).isEmpty();
+          () ->
+              lab.controlDatabase.queryTexts("select node from archive_position").contains(target));
+      assertThat(lab.controlDatabase.queryTexts("select node from archive_gap")).isEmpty();
     }
   }
 
-  private Path archive() throws IOException {
+  private Path archiveDirectory() throws IOException {
     return Files.createDirectories(directory.resolve("archive"));
   }
 
   private String copyCommand() throws IOException {
-    return "test ! -f \"DIR/%f\" && cp %p \"DIR/%f\" # 100%%".replace("DIR", archive().toString());
+    return "test ! -f \"DIR/%f\" && cp %p \"DIR/%f\" # 100%%"
+        .replace("DIR", archiveDirectory().toString());
   }
 
   /** Starts servers whose archivers fail. */
   private FaultLab start(FaultLab.Plan plan) throws IOException, SQLException {
-    ProcessUser.detect().chown(archive());
-    return plan.observers("one")
+    ProcessUser.detect().chown(archiveDirectory());
+    return plan.instances("one")
         .parameters(
             Map.of(
                 "archive_mode",
@@ -210,58 +221,60 @@ class WalArchiveIT {
                 "archive_command",
                 "false",
                 "unix_socket_directories",
-                archive().toString()))
+                archiveDirectory().toString()))
         .setUp(cluster ->
             SqlClient.on(cluster.primary().orElseThrow()).execute("create table archived (id int)"))
         .start(directory);
   }
 
-  private static void archiveWith(LabNode node, String command) {
+  private static void setArchiveCommand(LabNode node, String command) {
     SqlClient sql = SqlClient.on(node);
     sql.execute("alter system set archive_command = '" + command + "'", "select pg_reload_conf()");
     Eventually.holds(
-        () -> "the reload", FaultLab.LIMIT, () -> command.equals(sql.text("show archive_command")));
+        () -> "the reload",
+        FaultLab.TIMEOUT,
+        () -> command.equals(sql.text("show archive_command")));
   }
 
   /** Inserts a row, completes its segment and returns the segment's name. */
   private static String writeSegment(LabNode primary) {
     SqlClient.on(primary).execute("insert into archived values (1)");
-    return FaultLab.text(primary, "select pg_walfile_name(pg_switch_wal())");
+    return FaultLab.queryText(primary, "select pg_walfile_name(pg_switch_wal())");
   }
 
   private static void awaitStoredPosition(FaultLab lab) {
     lab.await(
         "the archive position is stored",
-        () -> !lab.room.texts("select node from archive_position").isEmpty());
+        () -> !lab.controlDatabase.queryTexts("select node from archive_position").isEmpty());
   }
 
   private static LabNode failOver(FaultLab lab) {
     awaitStoredPosition(lab);
     lab.awaitWrite();
-    LabNode former = lab.primary();
-    former.server().killHost();
-    return lab.awaitFailoverFrom(former);
+    LabNode formerPrimary = lab.primary();
+    formerPrimary.server().killHost();
+    return lab.awaitFailoverFrom(formerPrimary);
   }
 
-  private static void awaitClosed(FaultLab lab) {
+  private static void awaitGapClosed(FaultLab lab) {
     lab.await(
         "the gap is closed",
         () ->
-            !lab.told("cluster.archive_gap_closed").isEmpty()
+            !lab.emittedEvents("cluster.archive_gap_closed").isEmpty()
                 && finding(lab, "archive-gap").isEmpty());
   }
 
-  private static Finding awaitFinding(FaultLab lab, String check) {
-    lab.await("the finding " + check, () -> finding(lab, check).isPresent());
-    return finding(lab, check).orElseThrow();
+  private static Finding awaitFinding(FaultLab lab, String checkName) {
+    lab.await("the finding " + checkName, () -> finding(lab, checkName).isPresent());
+    return finding(lab, checkName).orElseThrow();
   }
 
-  private static Optional<Finding> finding(FaultLab lab, String check) {
+  private static Optional<Finding> finding(FaultLab lab, String checkName) {
     InProcessInstance leader = lab.leader();
     try {
-      return leader.observer().readying().now(leader.view().id()).stream()
+      return leader.instance().readinessService().now(leader.view().id()).stream()
           .flatMap(readiness -> readiness.findings().stream())
-          .filter(finding -> finding.check().equals(check))
+          .filter(finding -> finding.check().equals(checkName))
           .findFirst();
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

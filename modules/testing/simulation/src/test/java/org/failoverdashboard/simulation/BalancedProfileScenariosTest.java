@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Test;
 
 /** Restarts, short outages, firewalls and lost volumes under the default timing profile. */
 final class BalancedProfileScenariosTest {
-  private static Stage balanced(SynchronousNames synchronous) {
-    return Stage.with(synchronous, 1, TimingProfile.BALANCED.applyTo(Stage.policy(1, 1 << 20)));
+  private static Stage balancedStage(SynchronousNames synchronous) {
+    return Stage.create(synchronous, 1, TimingProfile.BALANCED.applyTo(Stage.policy(1, 1 << 20)));
   }
 
   @Test
   void restartKeepsThePrimary() {
-    try (Stage stage = balanced(Stage.ANY_1)) {
-      stage.fault(1, "shut down:", stage.server(1)::shutDown);
+    try (Stage stage = balancedStage(Stage.ANY_1)) {
+      stage.injectFault(1, "shut down:", stage.server(1)::shutDown);
       stage.run(25);
       stage.server(1).start(Duration.ofSeconds(10));
       stage.run(30);
@@ -29,8 +29,8 @@ final class BalancedProfileScenariosTest {
 
   @Test
   void shutdownFailsOverAfterTheGracePeriodEvenIfTheHostPowersOff() {
-    try (Stage stage = balanced(Stage.ANY_1)) {
-      stage.fault(1, "shut down:", stage.server(1)::shutDown);
+    try (Stage stage = balancedStage(Stage.ANY_1)) {
+      stage.injectFault(1, "shut down:", stage.server(1)::shutDown);
       stage.run(2);
       stage.server(1).powerOff();
       stage.run(27);
@@ -42,8 +42,8 @@ final class BalancedProfileScenariosTest {
 
   @Test
   void manualFailoverEndsTheGracePeriod() {
-    try (Stage stage = balanced(Stage.ANY_1)) {
-      stage.fault(1, "shut down:", stage.server(1)::shutDown);
+    try (Stage stage = balancedStage(Stage.ANY_1)) {
+      stage.injectFault(1, "shut down:", stage.server(1)::shutDown);
       stage.run(2);
       stage.simulationRun.failOver(stage.spec, null, Set.of());
       stage.run(3);
@@ -53,8 +53,8 @@ final class BalancedProfileScenariosTest {
 
   @Test
   void crashWithALosslessCandidateFailsOverAtOnce() {
-    try (Stage stage = balanced(Stage.ANY_1)) {
-      stage.fault(1, "killed:", stage.server(1)::kill);
+    try (Stage stage = balancedStage(Stage.ANY_1)) {
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.runMillis(500);
       assertThat(stage.primary()).isNotEqualTo("orders-1");
     }
@@ -62,8 +62,8 @@ final class BalancedProfileScenariosTest {
 
   @Test
   void failoverThatMayLoseDataWaits() {
-    try (Stage stage = balanced(Stage.ASYNCHRONOUS)) {
-      stage.fault(1, "killed:", stage.server(1)::kill);
+    try (Stage stage = balancedStage(Stage.ASYNCHRONOUS)) {
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(9);
       assertThat(stage.term()).isEqualTo(1);
       stage.run(2);
@@ -73,8 +73,8 @@ final class BalancedProfileScenariosTest {
 
   @Test
   void shortOutageKeepsThePrimary() {
-    try (Stage stage = balanced(Stage.ANY_1)) {
-      stage.fault(
+    try (Stage stage = balancedStage(Stage.ANY_1)) {
+      stage.injectFault(
           1,
           "isolated:",
           () ->
@@ -89,7 +89,7 @@ final class BalancedProfileScenariosTest {
 
   @Test
   void firewallRejectDoesNotCreateASecondWriter() {
-    try (Stage stage = balanced(Stage.ASYNCHRONOUS)) {
+    try (Stage stage = balancedStage(Stage.ASYNCHRONOUS)) {
       stage.simulationRun.reject("orders-1");
       stage.run(90);
       assertThat(stage.term()).isEqualTo(1);
@@ -99,7 +99,7 @@ final class BalancedProfileScenariosTest {
 
   @Test
   void firewallRejectFailsOverWhenAQuorumStopsCommits() {
-    try (Stage stage = balanced(Stage.ANY_1)) {
+    try (Stage stage = balancedStage(Stage.ANY_1)) {
       stage.simulationRun.reject("orders-1");
       stage.run(6);
       assertThat(stage.primary()).isNotEqualTo("orders-1");
@@ -108,11 +108,11 @@ final class BalancedProfileScenariosTest {
 
   @Test
   void killingAHungPrimaryProvesThatItIsDown() {
-    try (Stage stage = balanced(Stage.ASYNCHRONOUS)) {
-      stage.fault(1, "hangs:", stage.server(1)::hang);
+    try (Stage stage = balancedStage(Stage.ASYNCHRONOUS)) {
+      stage.injectFault(1, "hangs:", stage.server(1)::hang);
       stage.run(20);
       assertThat(stage.term()).isEqualTo(1);
-      stage.fault(1, "killed:", stage.server(1)::kill);
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(3);
       assertThat(stage.primary()).isNotEqualTo("orders-1");
     }
@@ -120,7 +120,7 @@ final class BalancedProfileScenariosTest {
 
   @Test
   void primaryThatReturnsWithOldDataIsReplaced() {
-    try (Stage stage = balanced(Stage.ASYNCHRONOUS)) {
+    try (Stage stage = balancedStage(Stage.ASYNCHRONOUS)) {
       stage.simulationRun.restartWithOldData("orders-1", Duration.ofSeconds(1));
       stage.run(5);
       assertThat(stage.diagnosis()).isEqualTo("PRIMARY_DEAD");
@@ -131,8 +131,9 @@ final class BalancedProfileScenariosTest {
 
   @Test
   void primaryThatAcceptsNoNewConnectionsIsNotHealthy() {
-    try (Stage stage = balanced(Stage.ANY_1)) {
-      stage.fault(1, "accepts no connections:", () -> stage.server(1).reject(FailureKind.ERROR));
+    try (Stage stage = balancedStage(Stage.ANY_1)) {
+      stage.injectFault(
+          1, "accepts no connections:", () -> stage.server(1).reject(FailureKind.ERROR));
       stage.run(15);
       assertThat(stage.diagnosis()).isEqualTo("WRITES_STALLED");
       stage.server(1).reject(null);

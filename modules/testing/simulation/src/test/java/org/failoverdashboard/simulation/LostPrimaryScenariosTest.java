@@ -18,12 +18,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A primary dies, hangs or is cut off, and comes back: rows 1, 2, 5, 17, 20 and 21. */
 final class LostPrimaryScenariosTest {
-  private static final Duration RECOVERY = Duration.ofSeconds(1);
+  private static final Duration RECOVERY_TIME = Duration.ofSeconds(1);
 
   @Test
-  void row1AKilledPrimaryIsReplacedAtOnce() {
-    try (Stage stage = Stage.with(ANY_1, 1)) {
-      stage.fault(1, "killed:", stage.server(1)::kill);
+  void row1FailsOverKilledPrimaryImmediately() {
+    try (Stage stage = Stage.create(ANY_1, 1)) {
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(1);
       assertThat(stage.primary()).isNotEqualTo("orders-1");
       assertThat(stage.server(1).takesWrites()).isFalse();
@@ -32,9 +32,9 @@ final class LostPrimaryScenariosTest {
   }
 
   @Test
-  void row1APrimaryWithoutPowerIsReplacedAfterTheSilenceLimit() {
-    try (Stage stage = Stage.with(ANY_1, 1)) {
-      stage.fault(1, "without power:", stage.server(1)::powerOff);
+  void row1FailsOverPoweredOffPrimaryAfterTimeout() {
+    try (Stage stage = Stage.create(ANY_1, 1)) {
+      stage.injectFault(1, "without power:", stage.server(1)::powerOff);
       stage.runMillis(400);
       assertThat(stage.primary()).isEqualTo("orders-1");
       stage.run(2);
@@ -44,37 +44,37 @@ final class LostPrimaryScenariosTest {
 
   /** The invariants see to it that it acknowledges nothing between its waking and its fencing. */
   @Test
-  void row2AHungPrimaryIsReplacedAndFencedWhenItWakes() {
-    try (Stage stage = Stage.with(ANY_1, 1)) {
+  void row2FailsOverHungPrimaryAndFencesItOnResume() {
+    try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.simulationRun.withoutRejoin();
       stage.simulationRun.stubbornClient("orders-1", "orders-1");
-      stage.fault(1, "hangs:", stage.server(1)::hang);
+      stage.injectFault(1, "hangs:", stage.server(1)::hang);
       stage.run(5);
       assertThat(stage.primary()).isNotEqualTo("orders-1");
       stage.server(1).thaw();
       stage.run(3);
       assertThat(stage.server(1).takesWrites()).isFalse();
-      assertThat(stage.told("cluster.stray_primary_fenced")).isPositive();
+      assertThat(stage.countEvents("cluster.stray_primary_fenced")).isPositive();
     }
   }
 
   @Test
-  void row5APrimaryCutOffIsReplacedWhereTheCutStandbysFormAQuorum() {
-    try (Stage stage = Stage.with(ANY_1, 1)) {
-      List<String> others = stage.simulationRun.othersThan("orders-1");
+  void row5FailsOverIsolatedPrimaryWithDetachedQuorum() {
+    try (Stage stage = Stage.create(ANY_1, 1)) {
+      List<String> otherHosts = stage.simulationRun.othersThan("orders-1");
       stage.simulationRun.stubbornClient("orders-1", "orders-1");
-      stage.fault(1, "cut off:", () -> stage.simulationRun.isolate("orders-1", others));
+      stage.injectFault(1, "cut off:", () -> stage.simulationRun.isolate("orders-1", otherHosts));
       stage.run(5);
       assertThat(stage.primary()).isNotEqualTo("orders-1");
     }
   }
 
   @Test
-  void row5APrimaryCutOffIsNotReplacedWhereNothingExcludesLoss() {
-    try (Stage stage = Stage.with(ASYNCHRONOUS, 1)) {
-      List<String> others = stage.simulationRun.othersThan("orders-1");
+  void row5KeepsIsolatedPrimaryWhenDataLossIsPossible() {
+    try (Stage stage = Stage.create(ASYNCHRONOUS, 1)) {
+      List<String> otherHosts = stage.simulationRun.othersThan("orders-1");
       stage.simulationRun.stubbornClient("orders-1", "orders-1");
-      stage.fault(1, "cut off:", () -> stage.simulationRun.isolate("orders-1", others));
+      stage.injectFault(1, "cut off:", () -> stage.simulationRun.isolate("orders-1", otherHosts));
       stage.run(10);
       assertThat(stage.primary()).isEqualTo("orders-1");
       assertThat(stage.term()).isEqualTo(1);
@@ -83,28 +83,28 @@ final class LostPrimaryScenariosTest {
   }
 
   @Test
-  void row17APrimaryThatFlapsIsReplacedOnceWithinTheCoolDown() {
-    try (Stage stage = Stage.with(ANY_1, 1)) {
-      stage.fault(1, "killed:", stage.server(1)::kill);
+  void row17FailsOverFlappingPrimaryOncePerCooldown() {
+    try (Stage stage = Stage.create(ANY_1, 1)) {
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(10);
       String second = stage.primary();
-      stage.fault(1, "killed:", stage.simulationRun.server(second)::kill);
+      stage.injectFault(1, "killed:", stage.simulationRun.server(second)::kill);
       stage.run(5);
       assertThat(stage.primary()).isEqualTo(second);
       assertThat(stage.term()).isEqualTo(2);
       assertThat(stage.blockedBy()).contains("vetoed");
-      stage.simulationRun.server(second).start(RECOVERY);
+      stage.simulationRun.server(second).start(RECOVERY_TIME);
       stage.run(5);
       assertThat(stage.simulationRun.server(second).takesWrites()).isTrue();
     }
   }
 
   @Test
-  void row20AStandbyThatDiesWhileItIsPromotedIsFollowedByTheNext() {
-    try (Stage stage = Stage.with(fiveNodes(), 1)) {
+  void row20UsesNextCandidateAfterCrashDuringPromotion() {
+    try (Stage stage = Stage.create(fiveNodes(), 1)) {
       stage.simulationRun.onPromotion(server ->
           stage.simulationRun.fault(server.name(), "killed while promoted:", server::kill));
-      stage.fault(1, "killed:", stage.server(1)::kill);
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(20);
       assertThat(stage.primary()).isNotIn("orders-1", "orders-2");
       assertThat(stage.term()).isEqualTo(2);
@@ -114,28 +114,28 @@ final class LostPrimaryScenariosTest {
 
   /** What the dead one held was read before, so that the other may follow it without loss. */
   @Test
-  void row20TheLastOfThreeIsPromotedAndWaitsForAStandby() {
-    try (Stage stage = Stage.with(ANY_1, 1)) {
+  void row20PromotesLastNodeAndWaitsForStandby() {
+    try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.simulationRun.onPromotion(server ->
           stage.simulationRun.fault(server.name(), "killed while promoted:", server::kill));
-      stage.fault(1, "killed:", stage.server(1)::kill);
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(40);
       assertThat(stage.primary()).isEqualTo("orders-3");
       assertThat(stage.term()).isEqualTo(2);
-      assertThat(stage.told("incident.awaiting_standby")).isPositive();
+      assertThat(stage.countEvents("incident.awaiting_standby")).isPositive();
     }
   }
 
   /** Whoever leads next finds a promotion that was intended, and nobody there to be promoted. */
   @Test
-  void row20AStandbyThatDiesWithItsLeaderWhileItIsPromotedIsFollowedByTheNext() {
-    try (Stage stage = Stage.with(fiveNodes(), 2)) {
+  void row20UsesNextCandidateWhenCandidateAndLeaderCrash() {
+    try (Stage stage = Stage.create(fiveNodes(), 2)) {
       InstanceHost leader = stage.leader();
       stage.simulationRun.onPromotion(server -> {
         stage.simulationRun.fault(server.name(), "killed while promoted:", server::kill);
         leader.crash();
       });
-      stage.fault(1, "killed:", stage.server(1)::kill);
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(40);
       assertThat(stage.primary()).isNotIn("orders-1", "orders-2");
       assertThat(stage.term()).isEqualTo(2);
@@ -146,23 +146,23 @@ final class LostPrimaryScenariosTest {
   /** It comes back as a primary that nobody published: it must not serve anybody. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void row20APromotedServerThatDiedAndReturnsIsFenced(int observers) {
-    try (Stage stage = Stage.with(fiveNodes(), observers)) {
+  void row20FencesCrashedPromotedNodeOnReturn(int instanceCount) {
+    try (Stage stage = Stage.create(fiveNodes(), instanceCount)) {
       stage.simulationRun.withoutRejoin();
-      List<SimulatedServer> died = new ArrayList<>();
+      List<SimulatedServer> crashedServers = new ArrayList<>();
       stage.simulationRun.onPromotion(server -> {
-        died.add(server);
-        killOnceItHasLeftRecovery(stage, server);
+        crashedServers.add(server);
+        killAfterPromotion(stage, server);
       });
-      stage.fault(1, "killed:", stage.server(1)::kill);
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(20);
-      SimulatedServer promoted = died.getFirst();
+      SimulatedServer promoted = crashedServers.getFirst();
       assertThat(promoted.standby()).isFalse();
       assertThat(stage.primary()).isNotIn("orders-1", promoted.name());
       assertThat(stage.term()).isEqualTo(2);
 
       stage.simulationRun.stubbornClient(promoted.name(), promoted.name());
-      promoted.start(RECOVERY);
+      promoted.start(RECOVERY_TIME);
       stage.run(20);
       assertThat(promoted.takesWrites()).isFalse();
       assertThat(stage.simulationRun.published(stage.spec).takesWrites()).isTrue();
@@ -174,43 +174,40 @@ final class LostPrimaryScenariosTest {
     }
   }
 
-  private static void killOnceItHasLeftRecovery(Stage stage, SimulatedServer server) {
+  private static void killAfterPromotion(Stage stage, SimulatedServer server) {
     if (server.standby()) {
-      stage
-          .simulationRun
-          .scheduler()
-          .afterNanos(100_000, () -> killOnceItHasLeftRecovery(stage, server));
+      stage.simulationRun.scheduler().afterNanos(100_000, () -> killAfterPromotion(stage, server));
     } else {
       stage.simulationRun.fault(server.name(), "killed when promoted:", server::kill);
     }
   }
 
   private static ClusterSpec fiveNodes() {
-    List<String> five = List.of("orders-1", "orders-2", "orders-3", "orders-4", "orders-5");
-    return ClusterSpec.of("orders", 5, SynchronousNames.any(2, five), policy(1, 0));
+    List<String> nodeNames = List.of("orders-1", "orders-2", "orders-3", "orders-4", "orders-5");
+    return ClusterSpec.of("orders", 5, SynchronousNames.any(2, nodeNames), policy(1, 0));
   }
 
   @Test
-  void row21AnOldPrimaryThatReturnsIsFencedAndMadeAStandby() {
-    try (Stage stage = Stage.with(ANY_1, 1)) {
+  void row21FencesAndRejoinsReturningPrimary() {
+    try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.simulationRun.withoutRejoin();
-      stage.fault(1, "killed:", stage.server(1)::kill);
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(3);
-      stage.server(1).start(RECOVERY);
+      stage.server(1).start(RECOVERY_TIME);
       stage.run(5);
-      assertThat(stage.told("cluster.stray_primary_fenced")).isPositive();
+      assertThat(stage.countEvents("cluster.stray_primary_fenced")).isPositive();
       stage.simulationRun.withRejoin();
       stage.run(30);
-      assertThat(stage.told("incident.rejoined")).isEqualTo(1);
+      assertThat(stage.countEvents("incident.rejoined")).isEqualTo(1);
       assertThat(stage.server(1).receiver().streamsFrom(stage.simulationRun.published(stage.spec)))
           .isTrue();
     }
   }
 
   @Test
-  void aLossThatThePolicyAllowsIsTaken() {
-    try (Stage stage = Stage.with(ASYNCHRONOUS, 1, policy(1, 1 << 20))) {
-      stage.fault(1, "killed:", stage.server(1)::kill);
+  void failsOverWhenPolicyAllowsDataLoss() {
+    try (Stage stage = Stage.create(ASYNCHRONOUS, 1, policy(1, 1 << 20))) {
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(2);
       assertThat(stage.primary()).isNotEqualTo("orders-1");
     }

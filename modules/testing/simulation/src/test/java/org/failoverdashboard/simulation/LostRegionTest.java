@@ -34,102 +34,103 @@ import org.junit.jupiter.params.provider.ValueSource;
  * mended, and every cluster is whole again.
  */
 final class LostRegionTest {
-  private static final int FEW = 12;
-  private static final int MANY = 300;
+  private static final int SMALL_FLEET_SIZE = 12;
+  private static final int LARGE_FLEET_SIZE = 300;
 
   /** What happens, and whether the brake holds then. */
   enum Trouble {
-    LOST(false, fleet -> fleet.lose(fleet.home)),
+    LOST(false, fleet -> fleet.failRegions(fleet.homeRegion)),
 
     /** The control database is there again after a while, from another region. */
     LOST_WITH_THE_RECORDS(
         false,
         fleet -> {
           fleet.stage.simulationRun.control().phase(SimulatedControlDatabase.Phase.DOWN);
-          fleet.lose(fleet.home);
+          fleet.failRegions(fleet.homeRegion);
           fleet.stage.run(8);
-          assertThat(fleet.untouched()).as("nobody is promoted without records").isTrue();
+          assertThat(fleet.hasNoFailover()).as("nobody is promoted without records").isTrue();
           fleet.stage.simulationRun.control().phase(SimulatedControlDatabase.Phase.UP);
         }),
 
     /** Its primaries live, and an observer with them. */
-    CUT_OFF(false, fleet -> fleet.cutOff(false)),
+    CUT_OFF(false, fleet -> fleet.isolateHomeRegion(false)),
 
     FLAPPING(
         false,
         fleet -> {
-          for (int times = 0; times < 2; times++) {
-            fleet.lose(fleet.home);
+          for (int attempt = 0; attempt < 2; attempt++) {
+            fleet.failRegions(fleet.homeRegion);
             fleet.stage.run(7);
-            fleet.mend();
+            fleet.clearFaults();
             fleet.stage.run(7);
           }
-          fleet.lose(fleet.home);
+          fleet.failRegions(fleet.homeRegion);
         }),
 
     /** The inventory says that they may fail together. */
     WITH_ITS_NEIGHBOUR(
         false,
         fleet -> {
-          fleet.stage.simulationRun.failureDomain("atlantic", fleet.home, fleet.neighbour());
-          fleet.lose(fleet.home, fleet.neighbour());
+          fleet.stage.simulationRun.failureDomain(
+              "atlantic", fleet.homeRegion, fleet.neighborRegion());
+          fleet.failRegions(fleet.homeRegion, fleet.neighborRegion());
         }),
 
-    TWO_AT_ONCE(true, fleet -> fleet.lose(fleet.home, fleet.neighbour())),
+    TWO_AT_ONCE(true, fleet -> fleet.failRegions(fleet.homeRegion, fleet.neighborRegion())),
 
     /** The control database stands there too: whoever leads there sees nobody else. */
-    ALONE(true, fleet -> fleet.cutOff(true)),
+    ALONE(true, fleet -> fleet.isolateHomeRegion(true)),
 
     /** Standbys elsewhere go on hearing its primaries. */
     UNSEEN(
         true,
         fleet ->
             fleet.stage.simulationRun.fault(
-                "no observer reaches " + fleet.home,
+                "no observer reaches " + fleet.homeRegion,
                 () ->
                     fleet
-                        .servers(fleet.home)
+                        .servers(fleet.homeRegion)
                         .forEach(it ->
                             fleet.stage.simulationRun.isolate(
-                                it.name(), fleet.stage.observers()))));
+                                it.name(), fleet.stage.instanceNames()))));
 
-    private final boolean breaker;
-    private final Consumer<Fleet> happens;
+    private final boolean tripsCircuitBreaker;
+    private final Consumer<Fleet> scenario;
 
-    Trouble(boolean breaker, Consumer<Fleet> happens) {
-      this.breaker = breaker;
-      this.happens = happens;
+    Trouble(boolean tripsCircuitBreaker, Consumer<Fleet> scenario) {
+      this.tripsCircuitBreaker = tripsCircuitBreaker;
+      this.scenario = scenario;
     }
   }
 
   @ParameterizedTest
   @EnumSource
   @Tag("slow")
-  void ofAFewClustersTheRightOnesAreFailedOver(Trouble trouble) {
-    run(FEW, "eu", trouble);
+  void failsOverOnlyAffectedClustersInSmallFleet(Trouble trouble) {
+    run(SMALL_FLEET_SIZE, "eu", trouble);
   }
 
   @ParameterizedTest
   @EnumSource
   @Tag("long")
-  void ofManyAsWell(Trouble trouble) {
-    run(MANY, "eu", trouble);
+  void failsOverOnlyAffectedClustersInLargeFleet(Trouble trouble) {
+    run(LARGE_FLEET_SIZE, "eu", trouble);
   }
 
   /** An observer stands in some. */
   @ParameterizedTest
   @ValueSource(strings = {"us", "ap", "sa", "af", "oc"})
   @Tag("long")
-  void eachRegionMayBeLost(String region) {
-    run(MANY, region, Trouble.LOST);
+  void survivesLossOfAnyRegion(String region) {
+    run(LARGE_FLEET_SIZE, region, Trouble.LOST);
   }
 
   /** The other two observers stand there. Who is alone with the records is tried in eu. */
   @ParameterizedTest
   @MethodSource
   @Tag("long")
-  void otherObserversMayBeInTroubleWithTheirRegion(String region, Trouble trouble) {
-    run(FEW, region, trouble);
+  void handlesFaultsInOtherInstanceRegions(String region, Trouble trouble) {
+    run(SMALL_FLEET_SIZE, region, trouble);
   }
 
   private static Stream<Arguments> otherObserversMayBeInTroubleWithTheirRegion() {
@@ -141,44 +142,45 @@ final class LostRegionTest {
 
   private static void run(int clusters, String region, Trouble trouble) {
     try (Fleet fleet = new Fleet(clusters, region, DisabledSafeguard.NONE)) {
-      trouble.happens.accept(fleet);
-      if (trouble.breaker) {
+      trouble.scenario.accept(fleet);
+      if (trouble.tripsCircuitBreaker) {
         fleet.stage.run(8);
-        assertThat(fleet.untouched()).isTrue();
-        assertThat(fleet.stage.told("fleet.storm_brake_engaged")).isPositive();
+        assertThat(fleet.hasNoFailover()).isTrue();
+        assertThat(fleet.stage.countEvents("fleet.storm_brake_engaged")).isPositive();
       } else {
-        fleet.within(30, "every cluster is served elsewhere", fleet::servedElsewhere);
-        assertThat(fleet.stage.told("fleet.storm_brake_engaged")).isZero();
+        fleet.assertWithin(
+            30, "every cluster is served elsewhere", fleet::areAllPrimariesElsewhere);
+        assertThat(fleet.stage.countEvents("fleet.storm_brake_engaged")).isZero();
       }
-      fleet.mend();
-      fleet.within(
+      fleet.clearFaults();
+      fleet.assertWithin(
           60, "all is whole", () -> FinalState.of(fleet.stage.simulationRun) == FinalState.HEALTHY);
     }
   }
 
   @Test
-  void withoutTheBrakeWhoeverIsAloneWouldActBlindly() {
-    try (Fleet fleet = new Fleet(FEW, "eu", DisabledSafeguard.STORM_IGNORED)) {
-      Trouble.ALONE.happens.accept(fleet);
+  void isolatedInstanceFailsOverWithoutCircuitBreaker() {
+    try (Fleet fleet = new Fleet(SMALL_FLEET_SIZE, "eu", DisabledSafeguard.STORM_IGNORED)) {
+      Trouble.ALONE.scenario.accept(fleet);
       fleet.stage.run(12);
-      assertThat(fleet.untouched()).isFalse();
+      assertThat(fleet.hasNoFailover()).isFalse();
     }
   }
 
   /** Clusters over six regions, half of their primaries in one; observers stand in three. */
   private static final class Fleet implements AutoCloseable {
     private static final List<String> REGIONS = List.of("eu", "us", "ap", "sa", "af", "oc");
-    private static final int OBSERVERS = 3;
+    private static final int INSTANCE_COUNT = 3;
 
-    private final String home;
+    private final String homeRegion;
     private final List<ClusterSpec> clusters;
     private final Stage stage;
 
-    Fleet(int count, String home, DisabledSafeguard disabledSafeguard) {
-      this.home = home;
+    Fleet(int count, String homeRegion, DisabledSafeguard disabledSafeguard) {
+      this.homeRegion = homeRegion;
       this.clusters = IntStream.range(0, count).mapToObj(this::cluster).toList();
-      this.stage = Stage.with(clusters, OBSERVERS, disabledSafeguard);
-      for (int i = 0; i < OBSERVERS; i++) {
+      this.stage = Stage.create(clusters, INSTANCE_COUNT, disabledSafeguard);
+      for (int i = 0; i < INSTANCE_COUNT; i++) {
         stage.simulationRun.place(stage.simulationRun.machines().get(i), REGIONS.get(i));
       }
       stage.run(2);
@@ -187,20 +189,20 @@ final class LostRegionTest {
     /** All observers have to agree, and commits wait for both standbys: any has everything. */
     private ClusterSpec cluster(int number) {
       String name = "cluster-" + number;
-      List<String> nodes = IntStream.rangeClosed(1, 3).mapToObj(n -> name + "-" + n).toList();
+      List<String> nodeNames = IntStream.rangeClosed(1, 3).mapToObj(n -> name + "-" + n).toList();
       int turn = number / 2;
-      int first = number % 2 == 0 ? REGIONS.indexOf(home) : turn;
-      int apart = turn % 4;
-      return ClusterSpec.of(name, 3, SynchronousNames.any(2, nodes), policy(OBSERVERS, 0))
-          .over(region(first), region(first + 1 + apart), region(first + 2 + apart));
+      int first = number % 2 == 0 ? REGIONS.indexOf(homeRegion) : turn;
+      int regionOffset = turn % 4;
+      return ClusterSpec.of(name, 3, SynchronousNames.any(2, nodeNames), policy(INSTANCE_COUNT, 0))
+          .over(region(first), region(first + 1 + regionOffset), region(first + 2 + regionOffset));
     }
 
     private static String region(int number) {
       return REGIONS.get(number % REGIONS.size());
     }
 
-    private String neighbour() {
-      return region(REGIONS.indexOf(home) + 3);
+    private String neighborRegion() {
+      return region(REGIONS.indexOf(homeRegion) + 3);
     }
 
     private List<SimulatedServer> servers(String... regions) {
@@ -212,72 +214,72 @@ final class LostRegionTest {
           .toList();
     }
 
-    private List<InstanceHost> observers(String... regions) {
+    private List<InstanceHost> instances(String... regions) {
       return stage.simulationRun.machines().stream()
           .filter(instanceHost -> Set.of(regions).contains(stage.simulationRun.place(instanceHost)))
           .toList();
     }
 
-    void lose(String... regions) {
+    void failRegions(String... regions) {
       stage.simulationRun.fault(
           String.join(" and ", regions) + " lost",
           () -> {
             servers(regions).forEach(SimulatedServer::powerOff);
-            observers(regions).forEach(InstanceHost::crash);
+            instances(regions).forEach(InstanceHost::crash);
           });
     }
 
     /** Everything there lives, and reaches nobody elsewhere. */
-    void cutOff(boolean withTheRecords) {
-      List<String> inside =
-          new ArrayList<>(servers(home).stream().map(SimulatedServer::name).toList());
-      List<String> watching = observers(home).stream().map(InstanceHost::host).toList();
-      List<String> others = new ArrayList<>(stage.observers());
-      others.removeAll(watching);
+    void isolateHomeRegion(boolean includeControlDatabase) {
+      List<String> isolatedHosts =
+          new ArrayList<>(servers(homeRegion).stream().map(SimulatedServer::name).toList());
+      List<String> localInstances = instances(homeRegion).stream().map(InstanceHost::host).toList();
+      List<String> otherHosts = new ArrayList<>(stage.instanceNames());
+      otherHosts.removeAll(localInstances);
       stage.simulationRun.fault(
-          home + " cut off",
+          homeRegion + " cut off",
           () -> {
-            (withTheRecords ? others : watching)
+            (includeControlDatabase ? otherHosts : localInstances)
                 .forEach(
                     host -> stage.simulationRun.cut(host, SimulatedControlDatabase.HOST, true));
-            for (String node : inside) {
-              stage.simulationRun.isolate(node, others);
+            for (String node : isolatedHosts) {
+              stage.simulationRun.isolate(node, otherHosts);
             }
             for (ClusterSpec cluster : clusters) {
               for (String node : cluster.names()) {
-                if (!inside.contains(node)) {
-                  stage.simulationRun.isolate(node, watching);
+                if (!isolatedHosts.contains(node)) {
+                  stage.simulationRun.isolate(node, localInstances);
                   stage.simulationRun.isolate(
-                      node, cluster.names().stream().filter(inside::contains).toList());
+                      node, cluster.names().stream().filter(isolatedHosts::contains).toList());
                 }
               }
             }
           });
     }
 
-    void mend() {
+    void clearFaults() {
       stage.simulationRun.network().healAll();
       servers(REGIONS.toArray(String[]::new))
           .forEach(server -> server.start(Duration.ofSeconds(1)));
       stage.simulationRun.machines().forEach(InstanceHost::start);
     }
 
-    boolean untouched() {
+    boolean hasNoFailover() {
       return clusters.stream().allMatch(spec -> stage.simulationRun.recorded(spec).term() == 1);
     }
 
-    boolean servedElsewhere() {
-      List<SimulatedServer> lost = servers(home);
+    boolean areAllPrimariesElsewhere() {
+      List<SimulatedServer> lostServers = servers(homeRegion);
       return clusters.stream()
           .map(stage.simulationRun::published)
-          .allMatch(primary -> primary.takesWrites() && !lost.contains(primary));
+          .allMatch(primary -> primary.takesWrites() && !lostServers.contains(primary));
     }
 
-    void within(int seconds, String what, BooleanSupplier happened) {
-      for (int second = 0; second < seconds && !happened.getAsBoolean(); second++) {
+    void assertWithin(int seconds, String description, BooleanSupplier condition) {
+      for (int second = 0; second < seconds && !condition.getAsBoolean(); second++) {
         stage.run(1);
       }
-      assertThat(happened.getAsBoolean()).as("after %d s %s", seconds, what).isTrue();
+      assertThat(condition.getAsBoolean()).as("after %d s %s", seconds, description).isTrue();
     }
 
     @Override

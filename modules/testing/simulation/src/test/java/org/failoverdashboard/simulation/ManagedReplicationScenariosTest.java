@@ -18,36 +18,36 @@ import org.junit.jupiter.api.Test;
 
 /** Every scenario also fails if an acknowledged commit is lost or two nodes acknowledge commits. */
 final class ManagedReplicationScenariosTest {
-  private static Stage stage(NoStandbyAction action, int instances, String... regions) {
-    return Stage.with(
+  private static Stage stage(NoStandbyAction action, int instanceCount, String... regions) {
+    return Stage.create(
         ClusterSpec.of("orders", regions.length, Stage.ASYNCHRONOUS, Stage.policy(1, 0))
             .over(regions)
             .managed(SynchronousGoal.REGION, action),
-        instances);
+        instanceCount);
   }
 
-  private static String setting(Stage stage, int node) {
+  private static String synchronousSetting(Stage stage, int node) {
     return stage.server(node).settings().synchronous().setting();
   }
 
-  private static String list(int... nodes) {
-    return ManagedStandbyNames.of(IntStream.of(nodes).mapToObj(i -> "orders-" + i).toList());
+  private static String standbyNames(int... nodeNumbers) {
+    return ManagedStandbyNames.of(IntStream.of(nodeNumbers).mapToObj(i -> "orders-" + i).toList());
   }
 
   private static void powerOff(Stage stage, int node) {
-    stage.fault(node, "powered off:", stage.server(node)::powerOff);
+    stage.injectFault(node, "powered off:", stage.server(node)::powerOff);
   }
 
   @Test
   void survivesLossOfPrimaryRegion() {
     try (Stage stage = stage(CONTINUE, 1, "eu", "us", "eu")) {
-      assertThat(setting(stage, 1)).isEqualTo(list(2));
-      assertThat(setting(stage, 2)).isEqualTo(list(1, 3));
+      assertThat(synchronousSetting(stage, 1)).isEqualTo(standbyNames(2));
+      assertThat(synchronousSetting(stage, 2)).isEqualTo(standbyNames(1, 3));
       powerOff(stage, 1);
       powerOff(stage, 3);
       stage.run(15);
       assertThat(stage.primary()).isEqualTo("orders-2");
-      assertThat(setting(stage, 2)).isEmpty();
+      assertThat(synchronousSetting(stage, 2)).isEmpty();
     }
   }
 
@@ -56,7 +56,7 @@ final class ManagedReplicationScenariosTest {
     try (Stage stage = stage(BLOCK, 1, "eu", "us", "ap")) {
       powerOff(stage, 3);
       stage.run(8);
-      assertThat(setting(stage, 1)).isEqualTo(list(2));
+      assertThat(synchronousSetting(stage, 1)).isEqualTo(standbyNames(2));
       powerOff(stage, 1);
       stage.run(15);
       assertThat(stage.primary()).isEqualTo("orders-2");
@@ -68,7 +68,7 @@ final class ManagedReplicationScenariosTest {
     try (Stage stage = stage(BLOCK, 1, "eu", "us", "eu")) {
       powerOff(stage, 2);
       stage.run(15);
-      assertThat(setting(stage, 1)).isEqualTo(list(2));
+      assertThat(synchronousSetting(stage, 1)).isEqualTo(standbyNames(2));
       assertThat(stage.diagnosis()).isEqualTo("COMMITS_STALLED");
     }
   }
@@ -76,14 +76,14 @@ final class ManagedReplicationScenariosTest {
   @Test
   void continuesWithLocalStandbyThenAloneAndRecovers() {
     try (Stage stage = stage(CONTINUE, 1, "eu", "us", "eu")) {
-      stage.killed(2, 18);
+      stage.killAndRestart(2, 18);
       stage.run(8);
-      assertThat(setting(stage, 1)).isEqualTo(list(3));
+      assertThat(synchronousSetting(stage, 1)).isEqualTo(standbyNames(3));
       powerOff(stage, 3);
       stage.run(8);
-      assertThat(setting(stage, 1)).isEmpty();
+      assertThat(synchronousSetting(stage, 1)).isEmpty();
       stage.run(12);
-      assertThat(setting(stage, 1)).isEqualTo(list(2));
+      assertThat(synchronousSetting(stage, 1)).isEqualTo(standbyNames(2));
       powerOff(stage, 1);
       stage.run(10);
       assertThat(stage.primary()).isEqualTo("orders-2");
@@ -95,11 +95,11 @@ final class ManagedReplicationScenariosTest {
     try (Stage stage = stage(BLOCK, 1, "eu", "us", "ap")) {
       stage.simulationRun.setMember(stage.spec, "orders-3", false);
       stage.run(8);
-      assertThat(setting(stage, 1)).isEqualTo(list(2));
-      assertThat(setting(stage, 2)).isEqualTo(list(1));
+      assertThat(synchronousSetting(stage, 1)).isEqualTo(standbyNames(2));
+      assertThat(synchronousSetting(stage, 2)).isEqualTo(standbyNames(1));
       stage.simulationRun.setMember(stage.spec, "orders-3", true);
       stage.run(8);
-      assertThat(setting(stage, 1)).isEqualTo(list(2, 3));
+      assertThat(synchronousSetting(stage, 1)).isEqualTo(standbyNames(2, 3));
     }
   }
 
@@ -111,7 +111,7 @@ final class ManagedReplicationScenariosTest {
       powerOff(stage, 1);
       stage.run(10);
       assertThat(stage.primary()).isNotEqualTo("orders-1");
-      assertThat(IntStream.of(1, 2, 3).mapToObj(node -> setting(stage, node)))
+      assertThat(IntStream.of(1, 2, 3).mapToObj(node -> synchronousSetting(stage, node)))
           .containsOnly(Stage.ANY_1.setting());
     }
   }
@@ -121,14 +121,16 @@ final class ManagedReplicationScenariosTest {
   void instanceWithStaleSettingDoesNotFailOver() {
     try (Stage stage = stage(CONTINUE, 2, "eu", "us")) {
       InstanceHost leader = stage.leader();
-      List<String> others =
-          stage.observers().stream().filter(it -> !it.equals(leader.host())).toList();
-      stage.fault(
+      List<String> otherInstances =
+          stage.instanceNames().stream().filter(it -> !it.equals(leader.host())).toList();
+      stage.injectFault(
           1,
           "isolated:",
-          () -> stage.simulationRun.isolate("orders-1", List.of(others.getFirst(), "orders-2")));
+          () ->
+              stage.simulationRun.isolate(
+                  "orders-1", List.of(otherInstances.getFirst(), "orders-2")));
       stage.run(8);
-      assertThat(setting(stage, 1)).isEmpty();
+      assertThat(synchronousSetting(stage, 1)).isEmpty();
       leader.crash();
       powerOff(stage, 1);
       stage.run(20);
@@ -151,11 +153,11 @@ final class ManagedReplicationScenariosTest {
 
   private static void runSeeds(int count) {
     long from = Long.getLong("simulation.from", 1);
-    long failovers = 0;
+    long failoverCount = 0;
     List<String> failures = new ArrayList<>();
     for (long seed = from; seed < from + count && failures.size() < 5; seed++) {
       try {
-        failovers += RandomSimulationRun.runManaged(seed).failovers();
+        failoverCount += RandomSimulationRun.runManaged(seed).failovers();
       } catch (RandomSimulationRun.FailedWorld failed) {
         failures.add(
             String.valueOf(failed.getMessage())
@@ -163,6 +165,6 @@ final class ManagedReplicationScenariosTest {
       }
     }
     assertThat(failures).isEmpty();
-    assertThat(failovers).isGreaterThanOrEqualTo(count / 10);
+    assertThat(failoverCount).isGreaterThanOrEqualTo(count / 10);
   }
 }

@@ -27,48 +27,49 @@ final class MissingGuardsTest {
   private static final ClusterSpec SYNCHRONOUS = ClusterSpec.of("orders", 3, ANY_1, policy(1, 0));
 
   @Test
-  void withoutWitnessesALivingPrimaryIsReplaced() {
+  void replacesLivePrimaryWithoutWitnessCheck() {
     assertThat(
-            broken(
+            violatedInvariant(
                 SYNCHRONOUS,
                 1,
                 DisabledSafeguard.WITNESSES_IGNORED,
                 stage -> {
                   // Only who has streamed for a while is a witness for certain.
                   stage.run(3);
-                  stage.fault(
+                  stage.injectFault(
                       1,
                       "cut from the observers:",
-                      () -> stage.simulationRun.isolate("orders-1", stage.observers()));
+                      () -> stage.simulationRun.isolate("orders-1", stage.instanceNames()));
                 }))
         .isEqualTo("evidence");
   }
 
   @Test
-  void withoutIntentsStepsAreTakenThatNobodyKnowsOf() {
+  void takesUnrecordedStepsWithoutIntents() {
     assertThat(
-            broken(
+            violatedInvariant(
                 SYNCHRONOUS, 1, DisabledSafeguard.INTENT_SKIPPED, MissingGuardsTest::killPrimary))
         .isEqualTo("intent-first");
   }
 
   @Test
-  void withoutTheLossRuleAcknowledgedRowsMayBeLost() {
+  void losesAcknowledgedRowsWithoutLossGuard() {
     ClusterSpec asynchronous = ClusterSpec.of("orders", 3, ASYNCHRONOUS, policy(1, 0));
     assertThat(
-            broken(asynchronous, 1, DisabledSafeguard.LOSS_IGNORED, MissingGuardsTest::killPrimary))
+            violatedInvariant(
+                asynchronous, 1, DisabledSafeguard.LOSS_IGNORED, MissingGuardsTest::killPrimary))
         .isEqualTo("loss");
   }
 
   @Test
-  void withoutPositionsAStandbyIsPromotedThatLacksRows() {
+  void promotesLaggingStandbyWithoutPositionCheck() {
     assertThat(
-            broken(
+            violatedInvariant(
                 SYNCHRONOUS,
                 1,
                 DisabledSafeguard.POSITIONS_INVENTED,
                 stage -> {
-                  stage.fault(
+                  stage.injectFault(
                       2, "cut:", () -> stage.simulationRun.cut("orders-1", "orders-2", true));
                   stage.run(3);
                   killPrimary(stage);
@@ -78,9 +79,9 @@ final class MissingGuardsTest {
 
   /** The primary wakes while a standby is promoted, and the other still confirms its commits. */
   @Test
-  void withoutTheCutTheOldPrimaryGoesOnAcknowledging() {
+  void formerPrimaryKeepsAcknowledgingWithoutDetach() {
     assertThat(
-            broken(
+            violatedInvariant(
                 SYNCHRONOUS,
                 1,
                 DisabledSafeguard.CUT_SKIPPED,
@@ -91,7 +92,7 @@ final class MissingGuardsTest {
                       .simulationRun
                       .network()
                       .delay("observer-1", "orders-3", Duration.ofMillis(100));
-                  stage.fault(1, "hangs:", stage.server(1)::hang);
+                  stage.injectFault(1, "hangs:", stage.server(1)::hang);
                   stage.simulationRun.cut("orders-1", "observer-1", true);
                 }))
         .isIn("durable", "one-primary");
@@ -99,11 +100,12 @@ final class MissingGuardsTest {
 
   /** The promoted one is only cut off from the leader, which promotes another beside it. */
   @Test
-  void withoutProofOfDeathTwoArePromotedInATerm() {
-    List<String> five = List.of("orders-1", "orders-2", "orders-3", "orders-4", "orders-5");
-    ClusterSpec spec = ClusterSpec.of("orders", 5, SynchronousNames.any(2, five), policy(1, 0));
+  void promotesTwiceInTermWithoutProofOfFailure() {
+    List<String> nodeNames = List.of("orders-1", "orders-2", "orders-3", "orders-4", "orders-5");
+    ClusterSpec spec =
+        ClusterSpec.of("orders", 5, SynchronousNames.any(2, nodeNames), policy(1, 0));
     assertThat(
-            broken(
+            violatedInvariant(
                 spec,
                 1,
                 DisabledSafeguard.SUSPICION_IS_PROOF,
@@ -116,16 +118,19 @@ final class MissingGuardsTest {
   }
 
   @Test
-  void withoutRespectForTheOwnersWillItIsNoticed() {
-    ClusterSpec never = SYNCHRONOUS.with("orders-2", false, Promotion.NEVER);
+  void detectsIgnoredMaintenanceAndPromotionSettings() {
+    ClusterSpec neverPromoteSpec = SYNCHRONOUS.with("orders-2", false, Promotion.NEVER);
     assertThat(
-            broken(
-                never, 1, DisabledSafeguard.NEVER_PROMOTE_IGNORED, MissingGuardsTest::killPrimary))
+            violatedInvariant(
+                neverPromoteSpec,
+                1,
+                DisabledSafeguard.NEVER_PROMOTE_IGNORED,
+                MissingGuardsTest::killPrimary))
         .isEqualTo("never-promote");
-    ClusterSpec maintained = SYNCHRONOUS.with("orders-2", true, Promotion.ALLOWED);
+    ClusterSpec maintenanceSpec = SYNCHRONOUS.with("orders-2", true, Promotion.ALLOWED);
     assertThat(
-            broken(
-                maintained,
+            violatedInvariant(
+                maintenanceSpec,
                 1,
                 DisabledSafeguard.MAINTENANCE_IGNORED,
                 MissingGuardsTest::killPrimary))
@@ -133,9 +138,9 @@ final class MissingGuardsTest {
   }
 
   @Test
-  void withoutFencingAnOldPrimaryTakesWrites() {
+  void formerPrimaryAcceptsWritesWithoutFencing() {
     assertThat(
-            broken(
+            violatedInvariant(
                 SYNCHRONOUS,
                 1,
                 DisabledSafeguard.FENCE_SKIPPED,
@@ -150,9 +155,10 @@ final class MissingGuardsTest {
 
   /** A role's own setting goes before the server's; nobody confirms what it writes. */
   @Test
-  void whereOnlyTheObedientAreFencedOthersAreAcknowledged() {
-    ClusterSpec lossy = ClusterSpec.of("orders", 3, ASYNCHRONOUS, policy(1, Long.MAX_VALUE));
-    Consumer<Stage> returns =
+  void readOnlyFenceAloneAcknowledgesForcedWrites() {
+    ClusterSpec lossAllowedSpec =
+        ClusterSpec.of("orders", 3, ASYNCHRONOUS, policy(1, Long.MAX_VALUE));
+    Consumer<Stage> returnScenario =
         stage -> {
           stage.simulationRun.withoutRejoin();
           stage.simulationRun.stubbornClient("orders-1", "orders-1");
@@ -160,51 +166,57 @@ final class MissingGuardsTest {
           stage.run(3);
           stage.server(1).start(Duration.ofSeconds(1));
         };
-    assertThat(broken(lossy, 1, DisabledSafeguard.NONE, returns)).isEmpty();
-    assertThat(broken(lossy, 1, DisabledSafeguard.FENCE_FOR_THE_OBEDIENT, returns))
+    assertThat(violatedInvariant(lossAllowedSpec, 1, DisabledSafeguard.NONE, returnScenario))
+        .isEmpty();
+    assertThat(
+            violatedInvariant(
+                lossAllowedSpec, 1, DisabledSafeguard.FENCE_FOR_THE_OBEDIENT, returnScenario))
         .isEqualTo("fenced");
   }
 
   /** The primary is gone, nothing may be lost, and somebody restores a standby from a backup. */
   @Test
-  void whereEveryLaterTimelineIsFollowedARestoredServerIsPublished() {
+  void publishesRestoredServerWithoutTimelineCheck() {
     ClusterSpec asynchronous = ClusterSpec.of("orders", 3, ASYNCHRONOUS, policy(1, 0));
-    Consumer<Stage> restored =
+    Consumer<Stage> restoreScenario =
         stage -> {
           killPrimary(stage);
           stage.run(3);
           stage.simulationRun.restore("orders-3", 20);
         };
-    assertThat(broken(asynchronous, 1, DisabledSafeguard.NONE, restored)).isEmpty();
-    assertThat(broken(asynchronous, 1, DisabledSafeguard.HISTORIES_INVENTED, restored))
+    assertThat(violatedInvariant(asynchronous, 1, DisabledSafeguard.NONE, restoreScenario))
+        .isEmpty();
+    assertThat(
+            violatedInvariant(
+                asynchronous, 1, DisabledSafeguard.HISTORIES_INVENTED, restoreScenario))
         .isEqualTo("followed");
   }
 
   /** Wherever the leader dies; at some points its heir begins a second failover. */
   @Test
   @Tag("slow")
-  void withoutTheTermsComparisonTwoFailoversRunAtOnce() {
+  void runsConcurrentFailoversWithoutTermCheck() {
     assertThat(
             IntStream.rangeClosed(1, 30)
-                .mapToObj(calls ->
-                    broken(
+                .mapToObj(callCount ->
+                    violatedInvariant(
                         SYNCHRONOUS,
                         2,
                         DisabledSafeguard.TERM_NOT_COMPARED,
                         stage -> {
                           InstanceHost leader = stage.leader();
                           killPrimary(stage);
-                          Stage.atCall(leader, calls, leader::crash);
+                          Stage.runAtCall(leader, callCount, leader::crash);
                         })))
         .contains("one-failover");
   }
 
   @Test
   @Tag("slow")
-  void withoutQuiescingASwitchoverLosesRows() {
+  void switchoverLosesRowsWithoutQuiescing() {
     ClusterSpec asynchronous = ClusterSpec.of("orders", 3, ASYNCHRONOUS, policy(1, 0));
     assertThat(
-            broken(
+            violatedInvariant(
                 asynchronous,
                 1,
                 DisabledSafeguard.QUIESCE_SKIPPED,
@@ -224,23 +236,25 @@ final class MissingGuardsTest {
   @ParameterizedTest
   @EnumSource(names = {"TOKEN_IGNORED", "NONE"})
   @Tag("slow")
-  void withoutTheLeasesTokenAStaleLeaderPromotesASecond(DisabledSafeguard disabledSafeguard) {
-    List<String> five = List.of("orders-1", "orders-2", "orders-3", "orders-4", "orders-5");
-    ClusterSpec spec = ClusterSpec.of("orders", 5, SynchronousNames.any(2, five), policy(1, 0));
-    List<String> broken =
+  void staleLeaderPromotesAgainWithoutLeaseToken(DisabledSafeguard disabledSafeguard) {
+    List<String> nodeNames = List.of("orders-1", "orders-2", "orders-3", "orders-4", "orders-5");
+    ClusterSpec spec =
+        ClusterSpec.of("orders", 5, SynchronousNames.any(2, nodeNames), policy(1, 0));
+    List<String> violations =
         IntStream.rangeClosed(10, 40)
-            .mapToObj(calls ->
-                broken(
+            .mapToObj(callCount ->
+                violatedInvariant(
                     spec,
                     2,
                     disabledSafeguard,
                     stage -> {
                       InstanceHost leader = stage.leader();
                       killPrimary(stage);
-                      Stage.atCall(leader, calls, () -> sleepUntilAnotherPromotes(stage, leader));
+                      Stage.runAtCall(
+                          leader, callCount, () -> suspendUntilNextLeaderPromotes(stage, leader));
                     }))
             .toList();
-    assertThat(broken)
+    assertThat(violations)
         .containsAll(
             disabledSafeguard == DisabledSafeguard.NONE
                 ? List.of("")
@@ -248,32 +262,32 @@ final class MissingGuardsTest {
         .allMatch(it -> it.isEmpty() || disabledSafeguard != DisabledSafeguard.NONE);
   }
 
-  private static void sleepUntilAnotherPromotes(Stage stage, InstanceHost leader) {
-    boolean[] awake = {false};
+  private static void suspendUntilNextLeaderPromotes(Stage stage, InstanceHost leader) {
+    boolean[] resumed = {false};
     stage
         .simulationRun
         .scheduler()
         .every(
             Duration.ofMillis(10),
             () -> {
-              if (!awake[0]) {
+              if (!resumed[0]) {
                 leader.process().pause(Duration.ofMillis(25));
               }
             });
     leader.process().pause(Duration.ofMillis(25));
-    stage.simulationRun.onPromotion(server -> awake[0] = true);
+    stage.simulationRun.onPromotion(server -> resumed[0] = true);
     stage.simulationRun.machines().stream()
         .filter(instanceHost -> instanceHost != leader)
-        .forEach(heir -> stage.simulationRun.cut(heir.host(), "orders-2", true));
+        .forEach(nextLeader -> stage.simulationRun.cut(nextLeader.host(), "orders-2", true));
   }
 
   /** Row 6: whoever is promoted reaches no standby either, or has to be one that was cut off. */
   @Test
-  void withoutTellingStalledCommitsFromDeathALivingPrimaryIsReplaced() {
-    assertNoticed(
+  void replacesLivePrimaryIfStalledCommitsCountAsFailure() {
+    assertSafeguardMatters(
         DisabledSafeguard.STALLED_COMMITS_ARE_DEATH,
         stage ->
-            stage.fault(
+            stage.injectFault(
                 1,
                 "cut from standbys:",
                 () -> stage.simulationRun.isolate("orders-1", List.of("orders-2", "orders-3"))));
@@ -281,79 +295,82 @@ final class MissingGuardsTest {
 
   /** Row 14. */
   @Test
-  void withoutTellingRejectionFromDeathALivingPrimaryIsReplaced() {
-    assertNoticed(
+  void replacesLivePrimaryIfRejectionCountsAsFailure() {
+    assertSafeguardMatters(
         DisabledSafeguard.REJECTION_IS_DEATH,
         stage ->
-            stage.fault(
+            stage.injectFault(
                 1, "rejects:", () -> stage.server(1).rejectAll(FailureKind.TOO_MANY_CONNECTIONS)));
   }
 
   /** Row 15. */
   @Test
-  void withoutTellingAStuckDiskFromDeathALivingPrimaryIsReplaced() {
-    assertNoticed(
+  void replacesLivePrimaryIfStalledDiskCountsAsFailure() {
+    assertSafeguardMatters(
         DisabledSafeguard.STALLED_WRITES_ARE_DEATH,
-        stage -> stage.fault(1, "disk wedged:", () -> stage.server(1).wedge(true)));
+        stage -> stage.injectFault(1, "disk wedged:", () -> stage.server(1).wedge(true)));
   }
 
   /** Row 16. */
   @Test
-  void withoutTheStormBrakeAFleetGoneDarkIsFailedOver() {
-    assertNoticed(DisabledSafeguard.STORM_IGNORED, stage -> stage.darkness(3));
+  void failsOverUnreachableFleetWithoutCircuitBreaker() {
+    assertSafeguardMatters(DisabledSafeguard.STORM_IGNORED, stage -> stage.powerOffPrimaries(3));
   }
 
   /** Row 17. */
   @Test
-  void withoutTheCoolDownAFlappingPrimaryIsReplacedAgain() {
-    Consumer<Stage> flaps =
+  void replacesFlappingPrimaryAgainWithoutCooldown() {
+    Consumer<Stage> flappingScenario =
         stage -> {
           killPrimary(stage);
           stage.run(10);
           String second = stage.primary();
-          stage.fault(1, "killed:", stage.simulationRun.server(second)::kill);
+          stage.injectFault(1, "killed:", stage.simulationRun.server(second)::kill);
         };
-    assertThat(termAfter(DisabledSafeguard.NONE, flaps)).isEqualTo(2);
-    assertThat(termAfter(DisabledSafeguard.COOL_DOWN_IGNORED, flaps)).isEqualTo(3);
+    assertThat(termAfter(DisabledSafeguard.NONE, flappingScenario)).isEqualTo(2);
+    assertThat(termAfter(DisabledSafeguard.COOL_DOWN_IGNORED, flappingScenario)).isEqualTo(3);
   }
 
-  private static void assertNoticed(DisabledSafeguard disabledSafeguard, Consumer<Stage> happens) {
-    assertThat(termAfter(DisabledSafeguard.NONE, happens)).as("with the guard").isEqualTo(1);
-    assertThat(termAfter(disabledSafeguard, happens)).as("without it").isNotEqualTo(1);
+  private static void assertSafeguardMatters(
+      DisabledSafeguard disabledSafeguard, Consumer<Stage> scenario) {
+    assertThat(termAfter(DisabledSafeguard.NONE, scenario)).as("with the guard").isEqualTo(1);
+    assertThat(termAfter(disabledSafeguard, scenario)).as("without it").isNotEqualTo(1);
   }
 
   /** The term of the first of six clusters; 0 when an invariant was broken. */
-  private static long termAfter(DisabledSafeguard disabledSafeguard, Consumer<Stage> happens) {
-    try (Stage stage = Stage.with(Stage.fleet(6), 1, disabledSafeguard)) {
-      happens.accept(stage);
+  private static long termAfter(DisabledSafeguard disabledSafeguard, Consumer<Stage> scenario) {
+    try (Stage stage = Stage.create(Stage.fleet(6), 1, disabledSafeguard)) {
+      scenario.accept(stage);
       stage.run(30);
       return stage.term();
-    } catch (InvariantViolation noticed) {
+    } catch (InvariantViolation violation) {
       return 0;
     }
   }
 
   /** Nothing is said to have happened, and something is done. */
   @Test
-  void aClusterThatIsTouchedWithoutAFaultIsNoticed() {
-    assertThat(broken(SYNCHRONOUS, 1, DisabledSafeguard.NONE, stage -> stage.server(1).kill()))
+  void detectsActionOnClusterWithoutFault() {
+    assertThat(
+            violatedInvariant(
+                SYNCHRONOUS, 1, DisabledSafeguard.NONE, stage -> stage.server(1).kill()))
         .isEqualTo("untouched");
   }
 
   private static void killPrimary(Stage stage) {
-    stage.fault(1, "killed:", stage.server(1)::kill);
+    stage.injectFault(1, "killed:", stage.server(1)::kill);
   }
 
   /** The name of the invariant that is broken; empty when none is. */
-  private static String broken(
+  private static String violatedInvariant(
       ClusterSpec spec,
-      int observers,
+      int instanceCount,
       DisabledSafeguard disabledSafeguard,
-      Consumer<Stage> happens) {
+      Consumer<Stage> scenario) {
     Throwable thrown =
         catchThrowable(() -> {
-          try (Stage stage = Stage.with(spec, observers, disabledSafeguard)) {
-            happens.accept(stage);
+          try (Stage stage = Stage.create(spec, instanceCount, disabledSafeguard)) {
+            scenario.accept(stage);
             stage.run(40);
           }
         });

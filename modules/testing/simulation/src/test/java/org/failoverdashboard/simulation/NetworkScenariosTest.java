@@ -14,12 +14,12 @@ final class NetworkScenariosTest {
   private static final List<String> STANDBYS = List.of("orders-2", "orders-3");
 
   @Test
-  void row3APrimaryThatOnlyTheObserversLoseIsUnreachableAndKept() {
-    try (Stage stage = Stage.with(ANY_1, 3, policy(2, 0))) {
-      stage.fault(
+  void row3KeepsPrimaryUnreachableOnlyFromInstances() {
+    try (Stage stage = Stage.create(ANY_1, 3, policy(2, 0))) {
+      stage.injectFault(
           1,
           "cut from the observers:",
-          () -> stage.simulationRun.isolate("orders-1", stage.observers()));
+          () -> stage.simulationRun.isolate("orders-1", stage.instanceNames()));
       stage.run(20);
       assertThat(stage.diagnosis()).isEqualTo("PRIMARY_UNREACHABLE");
       assertThat(stage.primary()).isEqualTo("orders-1");
@@ -28,10 +28,10 @@ final class NetworkScenariosTest {
   }
 
   @Test
-  void row4APrimaryThatOneOfThreeObserversLosesIsKept() {
-    try (Stage stage = Stage.with(ANY_1, 3, policy(2, 0))) {
+  void row4KeepsPrimaryUnreachableFromOneOfThreeInstances() {
+    try (Stage stage = Stage.create(ANY_1, 3, policy(2, 0))) {
       String leader = stage.leader().host();
-      stage.fault(
+      stage.injectFault(
           1, "cut from " + leader + ":", () -> stage.simulationRun.cut("orders-1", leader, true));
       STANDBYS.forEach(standby -> stage.simulationRun.cut(standby, leader, true));
       stage.run(20);
@@ -42,9 +42,10 @@ final class NetworkScenariosTest {
 
   /** Its commits wait, and nobody else could take them either: a failover would not help. */
   @Test
-  void row6APrimaryThatAllSeeButNoStandbyHearsIsKept() {
-    try (Stage stage = Stage.with(ANY_1, 1)) {
-      stage.fault(1, "cut from standbys:", () -> stage.simulationRun.isolate("orders-1", STANDBYS));
+  void row6KeepsPrimaryDisconnectedOnlyFromStandbys() {
+    try (Stage stage = Stage.create(ANY_1, 1)) {
+      stage.injectFault(
+          1, "cut from standbys:", () -> stage.simulationRun.isolate("orders-1", STANDBYS));
       stage.run(90);
       assertThat(stage.primary()).isEqualTo("orders-1");
       assertThat(stage.term()).isEqualTo(1);
@@ -54,21 +55,21 @@ final class NetworkScenariosTest {
   /** Whichever it is taken for, the invariants hold throughout and it ends by itself. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void row7APrimaryThatOnlySpeaksOrOnlyHearsIsOneOfTheOthers(boolean speaks) {
-    try (Stage stage = Stage.with(ANY_1, 1)) {
-      List<String> others = stage.simulationRun.othersThan("orders-1");
+  void row7HandlesOneWayPartitionOfPrimary(boolean outboundOnly) {
+    try (Stage stage = Stage.create(ANY_1, 1)) {
+      List<String> otherHosts = stage.simulationRun.othersThan("orders-1");
       stage.simulationRun.stubbornClient("orders-1", "orders-1");
-      stage.fault(
+      stage.injectFault(
           1,
-          speaks ? "only speaks:" : "only hears:",
+          outboundOnly ? "only speaks:" : "only hears:",
           () ->
-              others.forEach(other -> {
-                String from = speaks ? other : "orders-1";
-                stage.simulationRun.cut(from, speaks ? "orders-1" : other, false);
+              otherHosts.forEach(other -> {
+                String from = outboundOnly ? other : "orders-1";
+                stage.simulationRun.cut(from, outboundOnly ? "orders-1" : other, false);
               }));
       stage.run(10);
       assertThat(stage.primary()).isNotEqualTo("orders-1");
-      others.forEach(other -> stage.simulationRun.heal(other, "orders-1"));
+      otherHosts.forEach(other -> stage.simulationRun.heal(other, "orders-1"));
       stage.run(30);
       assertThat(stage.server(1).takesWrites()).isFalse();
     }

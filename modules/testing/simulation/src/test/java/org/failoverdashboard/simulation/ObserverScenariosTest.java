@@ -18,17 +18,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Observers die, pause, disagree and have their clocks set: rows 10, 11, 18 and 19. */
 final class ObserverScenariosTest {
-  private static final int CALLS_OF_A_FAILOVER = 120;
+  private static final int FAILOVER_CALL_COUNT = 120;
 
   @Test
   @Tag("slow")
-  void row10WhereverTheLeaderDiesAnotherFinishesWithOnePromotion() {
+  void row10PromotesOnceAfterLeaderCrashAtAnyCall() {
     assertOnePromotion(2, (_, leader) -> leader.crash());
   }
 
   @Test
   @Tag("slow")
-  void row12WhereverTheControlDatabaseIsRestartedTheFailoverEndsWithOnePromotion() {
+  void row12PromotesOnceAfterControlDatabaseRestartAtAnyCall() {
     long downNanos = Duration.ofSeconds(3).toNanos();
     assertOnePromotion(
         1,
@@ -46,17 +46,17 @@ final class ObserverScenariosTest {
    *
    * @param fault happens right before it
    */
-  private static void assertOnePromotion(int observers, BiConsumer<Stage, InstanceHost> fault) {
+  private static void assertOnePromotion(int instanceCount, BiConsumer<Stage, InstanceHost> fault) {
     Set<String> primaries = new TreeSet<>();
-    for (int calls = 1; calls <= CALLS_OF_A_FAILOVER; calls++) {
-      try (Stage stage = Stage.with(ANY_1, observers)) {
+    for (int callCount = 1; callCount <= FAILOVER_CALL_COUNT; callCount++) {
+      try (Stage stage = Stage.create(ANY_1, instanceCount)) {
         InstanceHost leader = stage.leader();
-        stage.fault(1, "killed:", stage.server(1)::kill);
-        Stage.atCall(leader, calls, () -> fault.accept(stage, leader));
+        stage.injectFault(1, "killed:", stage.server(1)::kill);
+        Stage.runAtCall(leader, callCount, () -> fault.accept(stage, leader));
         stage.run(40);
-        assertThat(stage.term()).as("after %d calls", calls).isEqualTo(2);
+        assertThat(stage.term()).as("after %d calls", callCount).isEqualTo(2);
         assertThat(stage.simulationRun.published(stage.spec).takesWrites())
-            .as("call %d", calls)
+            .as("call %d", callCount)
             .isTrue();
         primaries.add(stage.primary());
       }
@@ -65,13 +65,13 @@ final class ObserverScenariosTest {
   }
 
   @Test
-  void row11OfTwoThatBelieveToLeadOneClaimsTheTerm() {
-    try (Stage stage = Stage.with(ANY_1, 2)) {
+  void row11OnlyOneOfTwoLeadersClaimsTerm() {
+    try (Stage stage = Stage.create(ANY_1, 2)) {
       InstanceHost first = stage.leader();
       stage.simulationRun.controlClock(Duration.ofHours(1));
       stage.runMillis(1_600);
       assertThat(stage.simulationRun.machines()).filteredOn(InstanceHost::leading).isNotEmpty();
-      stage.fault(1, "killed:", stage.server(1)::kill);
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(10);
       assertThat(stage.term()).isEqualTo(2);
       assertThat(first.running()).isTrue();
@@ -81,11 +81,11 @@ final class ObserverScenariosTest {
   @ParameterizedTest
   @ValueSource(ints = {2, 8, 14, 20, 26, 32, 38, 44, 50, 60, 70})
   @Tag("slow")
-  void row18ALeaderThatSleepsInTheMiddleOfItsPlanActsOnNothingStale(int calls) {
-    try (Stage stage = Stage.with(ANY_1, 2)) {
+  void row18LeaderSuspendedMidFailoverTakesNoStaleAction(int callCount) {
+    try (Stage stage = Stage.create(ANY_1, 2)) {
       InstanceHost leader = stage.leader();
-      stage.fault(1, "killed:", stage.server(1)::kill);
-      Stage.atCall(leader, calls, () -> leader.process().pause(Duration.ofSeconds(30)));
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
+      Stage.runAtCall(leader, callCount, () -> leader.process().pause(Duration.ofSeconds(30)));
       stage.run(90);
       assertThat(stage.term()).isEqualTo(2);
       assertThat(stage.simulationRun.published(stage.spec).takesWrites()).isTrue();
@@ -93,8 +93,8 @@ final class ObserverScenariosTest {
   }
 
   @Test
-  void row19NoDecisionDependsOnAWallClock() {
-    try (Stage stage = Stage.with(ANY_1, 2, policy(2, 0))) {
+  void row19DecisionsIgnoreWallClock() {
+    try (Stage stage = Stage.create(ANY_1, 2, policy(2, 0))) {
       stage
           .simulationRun
           .machines()
@@ -102,7 +102,7 @@ final class ObserverScenariosTest {
       stage.run(5);
       assertThat(stage.term()).isEqualTo(1);
       stage.simulationRun.machine(1).process().time().jump(Duration.ofHours(-2));
-      stage.fault(1, "killed:", stage.server(1)::kill);
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(5);
       assertThat(stage.primary()).isNotEqualTo("orders-1");
       assertThat(stage.term()).isEqualTo(2);
@@ -110,10 +110,10 @@ final class ObserverScenariosTest {
   }
 
   @Test
-  void aLeaderCutFromTheControlDatabaseIsReplacedByAnother() {
-    try (Stage stage = Stage.with(ANY_1, 2)) {
+  void replacesLeaderDisconnectedFromControlDatabase() {
+    try (Stage stage = Stage.create(ANY_1, 2)) {
       String leader = stage.leader().host();
-      stage.fault(1, "killed:", stage.server(1)::kill);
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.simulationRun.cut(leader, SimulatedControlDatabase.HOST, true);
       stage.run(30);
       assertThat(stage.leader().host()).isNotEqualTo(leader);

@@ -21,13 +21,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What people order: switchovers, and what they may override in rows 8, 9 and 17. */
 final class OrderScenariosTest {
-  private static final int CALLS_OF_A_SWITCHOVER = 120;
+  private static final int SWITCHOVER_CALL_COUNT = 120;
 
   @ParameterizedTest
   @CsvSource({"true, orders-3", "true,", "false, orders-2", "false,"})
-  void aSwitchoverLosesNothingAndTheOldPrimaryFollows(boolean synchronous, String target) {
+  void switchoverLosesNoDataAndRejoinsFormerPrimary(boolean synchronous, String target) {
     SynchronousNames names = synchronous ? ANY_1 : ASYNCHRONOUS;
-    try (Stage stage = Stage.with(names, 2)) {
+    try (Stage stage = Stage.create(names, 2)) {
       stage.simulationRun.switchOver(stage.spec, target);
       stage.run(20);
       assertThat(stage.primary()).isNotEqualTo("orders-1");
@@ -38,13 +38,13 @@ final class OrderScenariosTest {
       assertThat(stage.simulationRun.tally().switchovers()).isEqualTo(1);
       assertThat(stage.server(1).receiver().streamsFrom(stage.simulationRun.published(stage.spec)))
           .isTrue();
-      assertThat(stage.told("incident.rejoined")).isEqualTo(1);
+      assertThat(stage.countEvents("incident.rejoined")).isEqualTo(1);
     }
   }
 
   @Test
-  void thereAndBack() {
-    try (Stage stage = Stage.with(ANY_1, 1)) {
+  void switchesOverAndBack() {
+    try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.simulationRun.switchOver(stage.spec, "orders-2");
       stage.run(20);
       stage.simulationRun.switchOver(stage.spec, "orders-1");
@@ -57,18 +57,18 @@ final class OrderScenariosTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
-  void wherePeopleMayNotItIsRefusedAndNothingIsTouched(int refused) {
-    try (Stage stage = Stage.with(ANY_1, 1)) {
+  void refusesDisallowedSwitchoverWithoutChanges(int refusalCase) {
+    try (Stage stage = Stage.create(ANY_1, 1)) {
       String target = "orders-2";
-      switch (refused) {
+      switch (refusalCase) {
         case 1 -> stage.simulationRun.pauseCluster(stage.spec, true);
         case 2 -> stage.simulationRun.maintain(stage.spec, target, true);
-        default -> stage.fault(2, "killed:", stage.server(2)::kill);
+        default -> stage.injectFault(2, "killed:", stage.server(2)::kill);
       }
       stage.run(7);
       stage.simulationRun.switchOver(stage.spec, target);
       stage.run(10);
-      assertThat(stage.told("operation.refused")).isEqualTo(1);
+      assertThat(stage.countEvents("operation.refused")).isEqualTo(1);
       assertThat(stage.term()).isEqualTo(1);
     }
   }
@@ -76,65 +76,69 @@ final class OrderScenariosTest {
   /** Every call to the outside that the leader makes in the three seconds after the order. */
   @Test
   @Tag("slow")
-  void row10WhereverTheLeaderDiesInASwitchoverItIsFinishedOrUndone() {
-    int finished = 0;
-    int undone = 0;
-    for (int calls = 1; calls <= CALLS_OF_A_SWITCHOVER; calls++) {
-      try (Stage stage = Stage.with(ANY_1, 2)) {
+  void row10SwitchoverCompletesOrRollsBackAfterLeaderCrash() {
+    int completedCount = 0;
+    int rollbackCount = 0;
+    for (int callCount = 1; callCount <= SWITCHOVER_CALL_COUNT; callCount++) {
+      try (Stage stage = Stage.create(ANY_1, 2)) {
         InstanceHost leader = stage.leader();
         stage.simulationRun.switchOver(stage.spec, "orders-2");
-        Stage.atCall(leader, calls, leader::crash);
+        Stage.runAtCall(leader, callCount, leader::crash);
         stage.run(60);
-        String when = "died before call " + calls;
-        assertThat(stage.simulationRun.published(stage.spec).takesWrites()).as(when).isTrue();
-        assertThat(stage.primary()).as(when).isIn("orders-1", "orders-2");
-        finished += stage.primary().equals("orders-2") ? 1 : 0;
-        undone += stage.told("incident.restored") > 0 ? 1 : 0;
+        String description = "died before call " + callCount;
+        assertThat(stage.simulationRun.published(stage.spec).takesWrites())
+            .as(description)
+            .isTrue();
+        assertThat(stage.primary()).as(description).isIn("orders-1", "orders-2");
+        completedCount += stage.primary().equals("orders-2") ? 1 : 0;
+        rollbackCount += stage.countEvents("incident.restored") > 0 ? 1 : 0;
       }
     }
-    assertThat(finished).isPositive();
-    assertThat(undone).isPositive();
+    assertThat(completedCount).isPositive();
+    assertThat(rollbackCount).isPositive();
   }
 
   /** It refuses nothing and answers nothing, as one whose host hangs. */
   @Test
   @Tag("slow")
-  void row12WhereverTheControlDatabaseFallsSilentInASwitchoverClientsDoNotWaitForIt() {
-    int undone = 0;
-    for (int calls = 1; calls <= CALLS_OF_A_SWITCHOVER; calls += 3) {
-      try (Stage stage = Stage.with(ANY_1, 1)) {
+  void row12WritesResumeWhenControlDatabaseHangsDuringSwitchover() {
+    int rollbackCount = 0;
+    for (int callCount = 1; callCount <= SWITCHOVER_CALL_COUNT; callCount += 3) {
+      try (Stage stage = Stage.create(ANY_1, 1)) {
         String leader = stage.leader().host();
         stage.simulationRun.switchOver(stage.spec, "orders-2");
-        Stage.atCall(
+        Stage.runAtCall(
             stage.leader(),
-            calls,
+            callCount,
             () -> stage.simulationRun.cut(leader, SimulatedControlDatabase.HOST, true));
         stage.run(8);
-        String when = "silent from call " + calls;
+        String description = "silent from call " + callCount;
         assertThat(Stage.NODES)
-            .as(when)
+            .as(description)
             .anyMatch(node -> stage.simulationRun.server(node).takesWrites());
         stage.simulationRun.heal(leader, SimulatedControlDatabase.HOST);
         stage.run(60);
-        assertThat(stage.simulationRun.published(stage.spec).takesWrites()).as(when).isTrue();
-        undone += stage.told("incident.restored") > 0 ? 1 : 0;
+        assertThat(stage.simulationRun.published(stage.spec).takesWrites())
+            .as(description)
+            .isTrue();
+        rollbackCount += stage.countEvents("incident.restored") > 0 ? 1 : 0;
       }
     }
-    assertThat(undone).isPositive();
+    assertThat(rollbackCount).isPositive();
   }
 
   /** The other observer is left, which nothing lets lead. */
   @Test
   @Tag("slow")
-  void row12NorDoTheyWhereTheLeaderIsLostWithIt() {
-    List<Integer> closed = new ArrayList<>();
-    for (int calls = 1; calls <= CALLS_OF_A_SWITCHOVER; calls += 3) {
-      try (Stage stage = Stage.with(ANY_1, 2)) {
+  void row12WritesResumeWhenLeaderAndControlDatabaseFail() {
+    List<Integer> blockedAtCalls = new ArrayList<>();
+    for (int callCount = 1; callCount <= SWITCHOVER_CALL_COUNT; callCount += 3) {
+      try (Stage stage = Stage.create(ANY_1, 2)) {
         InstanceHost leader = stage.leader();
         stage.simulationRun.switchOver(stage.spec, "orders-2");
-        Stage.atCall(
+        Stage.runAtCall(
             leader,
-            calls,
+            callCount,
             () -> {
               leader.crash();
               stage.simulationRun.control().phase(Phase.DOWN);
@@ -142,31 +146,31 @@ final class OrderScenariosTest {
         stage.run(90);
         if (Stage.NODES.stream()
             .noneMatch(node -> stage.simulationRun.server(node).takesWrites())) {
-          closed.add(calls);
+          blockedAtCalls.add(callCount);
         }
         stage.simulationRun.control().phase(Phase.UP);
         stage.run(60);
         assertThat(stage.simulationRun.published(stage.spec).takesWrites())
-            .as("call %d", calls)
+            .as("call %d", callCount)
             .isTrue();
       }
     }
-    assertThat(closed).isEmpty();
+    assertThat(blockedAtCalls).isEmpty();
   }
 
   /** It goes on with the database, out of the other's sight: never do two take writes. */
   @Test
   @Tag("slow")
-  void row12WhoeverIsCutOffFromALivingLeaderUndoesNothingOfHis() {
-    for (int calls = 1; calls <= CALLS_OF_A_SWITCHOVER; calls += 8) {
-      try (Stage stage = Stage.with(ANY_1, 2)) {
+  void row12IsolatedInstanceDoesNotRollBackLiveLeadersSwitchover() {
+    for (int callCount = 1; callCount <= SWITCHOVER_CALL_COUNT; callCount += 8) {
+      try (Stage stage = Stage.create(ANY_1, 2)) {
         InstanceHost leader = stage.leader();
         stage.simulationRun.switchOver(stage.spec, "orders-2");
-        Stage.atCall(
+        Stage.runAtCall(
             leader,
-            calls,
+            callCount,
             () -> {
-              stage.observers().stream()
+              stage.instanceNames().stream()
                   .filter(host -> !host.equals(leader.host()))
                   .forEach(
                       host -> stage.simulationRun.cut(host, SimulatedControlDatabase.HOST, true));
@@ -175,11 +179,11 @@ final class OrderScenariosTest {
         stage.run(100);
         stage.simulationRun.heal(leader.host(), "orders-2");
         stage
-            .observers()
+            .instanceNames()
             .forEach(host -> stage.simulationRun.heal(host, SimulatedControlDatabase.HOST));
         stage.run(60);
         assertThat(stage.simulationRun.published(stage.spec).takesWrites())
-            .as("call %d", calls)
+            .as("call %d", callCount)
             .isTrue();
       }
     }
@@ -188,15 +192,15 @@ final class OrderScenariosTest {
   /** As where both stand in one region: that of the primary and the leader lives on. */
   @Test
   @Tag("slow")
-  void row12NorDoTheyWhereTheTargetIsLostWithIt() {
-    List<Integer> closed = new ArrayList<>();
-    for (int calls = 1; calls <= 40; calls++) {
-      try (Stage stage = Stage.with(ANY_1, 1)) {
+  void row12WritesResumeWhenTargetAndControlDatabaseFail() {
+    List<Integer> blockedAtCalls = new ArrayList<>();
+    for (int callCount = 1; callCount <= 40; callCount++) {
+      try (Stage stage = Stage.create(ANY_1, 1)) {
         String leader = stage.leader().host();
         stage.simulationRun.switchOver(stage.spec, "orders-2");
-        Stage.atCall(
+        Stage.runAtCall(
             stage.leader(),
-            calls,
+            callCount,
             () -> {
               stage.simulationRun.cut(leader, SimulatedControlDatabase.HOST, true);
               stage.simulationRun.cut(leader, "orders-2", true);
@@ -205,7 +209,7 @@ final class OrderScenariosTest {
         stage.run(8);
         if (Stage.NODES.stream()
             .noneMatch(node -> stage.simulationRun.server(node).takesWrites())) {
-          closed.add(calls);
+          blockedAtCalls.add(callCount);
         }
         stage.simulationRun.heal(leader, SimulatedControlDatabase.HOST);
         stage.simulationRun.heal(leader, "orders-2");
@@ -213,17 +217,17 @@ final class OrderScenariosTest {
         stage.run(60);
       }
     }
-    assertThat(closed).as("only where the promotion may be recorded").hasSizeBetween(1, 3);
+    assertThat(blockedAtCalls).as("only where the promotion may be recorded").hasSizeBetween(1, 3);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {2, 8, 14, 20, 26, 32, 38, 44, 50})
   @Tag("slow")
-  void row18ALeaderThatSleepsInTheMiddleOfASwitchoverActsOnNothingStale(int calls) {
-    try (Stage stage = Stage.with(ANY_1, 2)) {
+  void row18LeaderSuspendedMidSwitchoverTakesNoStaleAction(int callCount) {
+    try (Stage stage = Stage.create(ANY_1, 2)) {
       InstanceHost leader = stage.leader();
       stage.simulationRun.switchOver(stage.spec, "orders-2");
-      Stage.atCall(leader, calls, () -> leader.process().pause(Duration.ofSeconds(30)));
+      Stage.runAtCall(leader, callCount, () -> leader.process().pause(Duration.ofSeconds(30)));
       stage.run(90);
       assertThat(stage.simulationRun.published(stage.spec).takesWrites()).isTrue();
     }
@@ -232,14 +236,14 @@ final class OrderScenariosTest {
   /** Of an asynchronous cluster, whose standbys may lack rows: it waits for its primary. */
   @Test
   @Tag("slow")
-  void aPrimaryThatDiesInTheMiddleIsReleasedWhenItIsBack() {
-    for (int calls = 1; calls <= 40; calls += 3) {
-      try (Stage stage = Stage.with(ASYNCHRONOUS, 1)) {
+  void releasesPrimaryThatRestartsDuringSwitchover() {
+    for (int callCount = 1; callCount <= 40; callCount += 3) {
+      try (Stage stage = Stage.create(ASYNCHRONOUS, 1)) {
         stage.simulationRun.switchOver(stage.spec, "orders-2");
-        Stage.atCall(stage.leader(), calls, () -> stage.killed(1, 5));
+        Stage.runAtCall(stage.leader(), callCount, () -> stage.killAndRestart(1, 5));
         stage.run(60);
         assertThat(stage.simulationRun.published(stage.spec).takesWrites())
-            .as("call %d", calls)
+            .as("call %d", callCount)
             .isTrue();
       }
     }
@@ -248,14 +252,14 @@ final class OrderScenariosTest {
   /** It answered when the switchover began, and refuses by now: that proves its death. */
   @Test
   @Tag("slow")
-  void aPrimaryThatDiesForGoodInTheMiddleIsReplacedWhereALittleMayBeLost() {
-    for (int calls = 1; calls <= 40; calls += 3) {
-      try (Stage stage = Stage.with(ASYNCHRONOUS, 1, policy(1, 1 << 20))) {
+  void replacesPrimaryLostDuringSwitchoverWhenLossIsAllowed() {
+    for (int callCount = 1; callCount <= 40; callCount += 3) {
+      try (Stage stage = Stage.create(ASYNCHRONOUS, 1, policy(1, 1 << 20))) {
         stage.simulationRun.switchOver(stage.spec, "orders-2");
-        Stage.atCall(stage.leader(), calls, () -> stage.server(1).kill());
+        Stage.runAtCall(stage.leader(), callCount, () -> stage.server(1).kill());
         stage.run(90);
         assertThat(stage.simulationRun.published(stage.spec).takesWrites())
-            .as("call %d", calls)
+            .as("call %d", callCount)
             .isTrue();
       }
     }
@@ -264,12 +268,12 @@ final class OrderScenariosTest {
   /** Undoing takes as long as a standby is away that is owed its upstream: nobody else left. */
   @Test
   @Tag("slow")
-  void whyASwitchoverIsUndoneIsStillKnownWhenItIsUndone() {
+  void preservesReasonForSwitchoverRollback() {
     List<String> reasons = new ArrayList<>();
-    for (int calls = 1; calls <= CALLS_OF_A_SWITCHOVER; calls++) {
-      try (Stage stage = Stage.with(ANY_1, 1)) {
+    for (int callCount = 1; callCount <= SWITCHOVER_CALL_COUNT; callCount++) {
+      try (Stage stage = Stage.create(ANY_1, 1)) {
         stage.simulationRun.switchOver(stage.spec, "orders-2");
-        Stage.atCall(stage.leader(), calls, () -> stage.killed(2, 10));
+        Stage.runAtCall(stage.leader(), callCount, () -> stage.killAndRestart(2, 10));
         stage.run(60);
         stage.events.stream()
             .filter(event -> event.type().equals("incident.restored"))
@@ -280,13 +284,13 @@ final class OrderScenariosTest {
   }
 
   @Test
-  void row8AnOperatorMayTakeTheLossOfAStaleStandby() {
-    try (Stage stage = Stage.with(ASYNCHRONOUS, 1, policy(1, 256))) {
-      stage.fault(3, "killed:", stage.server(3)::kill);
-      stage.fault(
+  void row8OperatorCanAcceptDataLossOfStaleStandby() {
+    try (Stage stage = Stage.create(ASYNCHRONOUS, 1, policy(1, 256))) {
+      stage.injectFault(3, "killed:", stage.server(3)::kill);
+      stage.injectFault(
           2, "cut from the primary:", () -> stage.simulationRun.cut("orders-1", "orders-2", true));
       stage.run(70);
-      stage.fault(1, "killed:", stage.server(1)::kill);
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.simulationRun.failOver(stage.spec, "orders-2", Set.of());
       stage.run(25);
       assertThat(stage.term()).as("no witness is left, and nothing was lifted").isEqualTo(1);
@@ -304,15 +308,15 @@ final class OrderScenariosTest {
   /** Whoever names the node has chosen its history, and loses the rows of the other. */
   @ParameterizedTest
   @ValueSource(strings = {"orders-2", "orders-3"})
-  void row9AnOperatorChoosesAmongCompetingHistories(String chosen) {
-    try (Stage stage = Stage.with(ANY_1, 1)) {
+  void row9OperatorChoosesAmongDivergedTimelines(String target) {
+    try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.simulationRun.pauseCluster(stage.spec, true);
       stage.run(6);
       stage.simulationRun.forkByHand("orders-2");
       stage.run(5);
       stage.simulationRun.pauseCluster(stage.spec, false);
       stage.run(6);
-      stage.fault(1, "killed:", stage.server(1)::kill);
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(10);
       stage.simulationRun.failOver(
           stage.spec, null, Set.of("competing-histories", "loss-not-allowed"));
@@ -320,18 +324,18 @@ final class OrderScenariosTest {
       assertThat(stage.term()).as("nobody was named").isEqualTo(1);
 
       stage.simulationRun.failOver(
-          stage.spec, chosen, Set.of("competing-histories", "loss-not-allowed"));
+          stage.spec, target, Set.of("competing-histories", "loss-not-allowed"));
       stage.run(50);
-      assertThat(stage.primary()).isEqualTo(chosen);
+      assertThat(stage.primary()).isEqualTo(target);
       assertThat(stage.term()).isEqualTo(2);
       assertThat(stage.simulationRun.published(stage.spec).takesWrites()).isTrue();
     }
   }
 
   @Test
-  void row17APersonMayOverrideTheCoolDown() {
-    try (Stage stage = Stage.with(ANY_1, 1)) {
-      stage.fault(1, "killed:", stage.server(1)::kill);
+  void row17OperatorCanOverrideCooldown() {
+    try (Stage stage = Stage.create(ANY_1, 1)) {
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(20);
       String second = stage.primary();
       assertThat(second).isNotEqualTo("orders-1");

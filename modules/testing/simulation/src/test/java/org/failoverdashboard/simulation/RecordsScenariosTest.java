@@ -13,17 +13,17 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The control database or Redis is away: rows 12 and 13. */
 final class RecordsScenariosTest {
   /** Calls to the outside that the leader makes from the death of the primary on. */
-  private static final int BEFORE_THE_PROMOTION = 19;
+  private static final int CALLS_BEFORE_PROMOTION = 19;
 
   @ParameterizedTest
   @EnumSource(
       value = Phase.class,
       names = {"DOWN", "READ_ONLY"})
-  void row12NoFailoverBeginsWithoutTheControlDatabaseAndItResumesByItself(Phase phase) {
-    try (Stage stage = Stage.with(ANY_1, 1)) {
+  void row12DefersFailoverUntilControlDatabaseReturns(Phase phase) {
+    try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.simulationRun.control().phase(phase);
       stage.run(10);
-      stage.fault(1, "killed:", stage.server(1)::kill);
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(10);
       assertThat(stage.primary()).isEqualTo("orders-1");
       assertThat(stage.term()).isEqualTo(1);
@@ -36,10 +36,10 @@ final class RecordsScenariosTest {
   }
 
   @Test
-  void row12ASlowControlDatabaseMakesAFailoverSlowAndNeverDouble() {
-    try (Stage stage = Stage.with(ANY_1, 2)) {
+  void row12SlowControlDatabaseDelaysButNeverRepeatsFailover() {
+    try (Stage stage = Stage.create(ANY_1, 2)) {
       stage.simulationRun.control().phase(Phase.SLOW);
-      stage.fault(1, "killed:", stage.server(1)::kill);
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(60);
       stage.simulationRun.control().phase(Phase.UP);
       stage.run(30);
@@ -54,14 +54,14 @@ final class RecordsScenariosTest {
    */
   @Test
   @Tag("slow")
-  void row12WhereAFailoverIsForgottenWithItsLeaderTheStandbysBearWitnessAgain() {
-    for (int calls = 1; calls < BEFORE_THE_PROMOTION; calls++) {
-      try (Stage stage = Stage.with(ANY_1, 2)) {
+  void row12StandbysActAsWitnessesAfterFailoverRecordsAreLost() {
+    for (int callCount = 1; callCount < CALLS_BEFORE_PROMOTION; callCount++) {
+      try (Stage stage = Stage.create(ANY_1, 2)) {
         InstanceHost leader = stage.leader();
-        stage.fault(1, "killed:", stage.server(1)::kill);
-        Stage.atCall(
+        stage.injectFault(1, "killed:", stage.server(1)::kill);
+        Stage.runAtCall(
             leader,
-            calls,
+            callCount,
             () -> {
               leader.crash();
               // What it had under way is recorded as long as it arrives.
@@ -72,7 +72,7 @@ final class RecordsScenariosTest {
             });
         stage.run(60);
         assertThat(stage.simulationRun.published(stage.spec).takesWrites())
-            .as("call %d", calls)
+            .as("call %d", callCount)
             .isTrue();
       }
     }
@@ -81,8 +81,8 @@ final class RecordsScenariosTest {
   /** No world has a Redis: what is decided here is decided without one. */
   @Test
   void row13DecisionsNeedNoRedis() {
-    try (Stage stage = Stage.with(ANY_1, 3)) {
-      stage.fault(1, "killed:", stage.server(1)::kill);
+    try (Stage stage = Stage.create(ANY_1, 3)) {
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(3);
       assertThat(stage.primary()).isNotEqualTo("orders-1");
     }

@@ -19,13 +19,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A failover would be wrong, and an operator is told: rows 8, 9, 14, 15, 16 and 22. */
 final class RefusalScenariosTest {
   @Test
-  void row8AStaleStandbyIsNotPromoted() {
-    try (Stage stage = Stage.with(ASYNCHRONOUS, 1, policy(1, 256))) {
-      stage.fault(3, "killed:", stage.server(3)::kill);
-      stage.fault(
+  void row8DoesNotPromoteStaleStandby() {
+    try (Stage stage = Stage.create(ASYNCHRONOUS, 1, policy(1, 256))) {
+      stage.injectFault(3, "killed:", stage.server(3)::kill);
+      stage.injectFault(
           2, "cut from the primary:", () -> stage.simulationRun.cut("orders-1", "orders-2", true));
       stage.run(70);
-      stage.fault(1, "killed:", stage.server(1)::kill);
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(10);
       assertThat(stage.primary()).isEqualTo("orders-1");
       assertThat(stage.term()).isEqualTo(1);
@@ -33,8 +33,8 @@ final class RefusalScenariosTest {
   }
 
   @Test
-  void row9CompetingHistoriesAreLeftToAnOperator() {
-    try (Stage stage = Stage.with(ASYNCHRONOUS, 1)) {
+  void row9DivergedTimelinesRequireOperator() {
+    try (Stage stage = Stage.create(ASYNCHRONOUS, 1)) {
       stage.simulationRun.promoteByHand("orders-2");
       stage.run(10);
       assertThat(stage.primary()).isEqualTo("orders-1");
@@ -46,15 +46,15 @@ final class RefusalScenariosTest {
   }
 
   @Test
-  void row9AStandbyOfAnotherHistoryStopsTheFailover() {
-    try (Stage stage = Stage.with(ANY_1, 1)) {
+  void row9DivergedStandbyBlocksFailover() {
+    try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.simulationRun.pauseCluster(stage.spec, true);
       stage.run(6);
       stage.simulationRun.forkByHand("orders-2");
       stage.run(5);
       stage.simulationRun.pauseCluster(stage.spec, false);
       stage.run(6);
-      stage.fault(1, "killed:", stage.server(1)::kill);
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(10);
       assertThat(stage.primary()).isEqualTo("orders-1");
       assertThat(stage.term()).isEqualTo(1);
@@ -66,9 +66,9 @@ final class RefusalScenariosTest {
   @EnumSource(
       value = FailureKind.class,
       names = {"TOO_MANY_CONNECTIONS", "AUTHENTICATION"})
-  void row14APrimaryThatTurnsUsAwayIsNotDead(FailureKind kind) {
-    try (Stage stage = Stage.with(ANY_1, 1)) {
-      stage.fault(1, "rejects:", () -> stage.server(1).rejectAll(kind));
+  void row14KeepsPrimaryThatRejectsConnections(FailureKind kind) {
+    try (Stage stage = Stage.create(ANY_1, 1)) {
+      stage.injectFault(1, "rejects:", () -> stage.server(1).rejectAll(kind));
       stage.run(20);
       assertThat(stage.diagnosis()).isEqualTo("PRIMARY_REJECTING");
       assertThat(stage.term()).isEqualTo(1);
@@ -76,9 +76,9 @@ final class RefusalScenariosTest {
   }
 
   @Test
-  void row14APrimaryInCrashRecoveryIsNotDead() {
-    try (Stage stage = Stage.with(ANY_1, 1)) {
-      stage.fault(
+  void row14KeepsPrimaryInCrashRecovery() {
+    try (Stage stage = Stage.create(ANY_1, 1)) {
+      stage.injectFault(
           1,
           "restarts:",
           () -> {
@@ -92,9 +92,9 @@ final class RefusalScenariosTest {
   }
 
   @Test
-  void row15APrimaryThatAnswersAndCannotWriteIsKeptUnlessThePolicySaysOtherwise() {
-    try (Stage stage = Stage.with(ANY_1, 1)) {
-      stage.fault(1, "disk wedged:", () -> stage.server(1).wedge(true));
+  void row15KeepsWriteStalledPrimaryUnlessPolicyAllowsFailover() {
+    try (Stage stage = Stage.create(ANY_1, 1)) {
+      stage.injectFault(1, "disk wedged:", () -> stage.server(1).wedge(true));
       stage.run(30);
       assertThat(stage.primary()).isEqualTo("orders-1");
       assertThat(stage.term()).isEqualTo(1);
@@ -103,24 +103,25 @@ final class RefusalScenariosTest {
 
   /** Its standbys hold the same tables, on disks that may be as full. */
   @Test
-  void row15APrimaryWithoutRoomIsKeptWhateverThePolicySays() {
-    Policy lenient = policy(1, 0).with(PolicyField.ON_WRITES_STALLED, FailureResponse.FAIL_OVER);
-    try (Stage stage = Stage.with(ANY_1, 1, lenient)) {
-      stage.fault(1, "disk full:", stage.server(1)::fill);
+  void row15KeepsPrimaryWithFullDiskRegardlessOfPolicy() {
+    Policy lenientPolicy =
+        policy(1, 0).with(PolicyField.ON_WRITES_STALLED, FailureResponse.FAIL_OVER);
+    try (Stage stage = Stage.create(ANY_1, 1, lenientPolicy)) {
+      stage.injectFault(1, "disk full:", stage.server(1)::fill);
       stage.run(90);
       assertThat(stage.diagnosis()).isEqualTo("WRITES_STALLED");
       assertThat(stage.term()).isEqualTo(1);
 
-      stage.fault(1, "disk wedged:", () -> stage.server(1).wedge(true));
+      stage.injectFault(1, "disk wedged:", () -> stage.server(1).wedge(true));
       stage.run(30);
       assertThat(stage.term()).isEqualTo(2);
     }
   }
 
   @Test
-  void row16AThirdOfTheFleetGoingDarkStopsEverything() {
-    try (Stage stage = Stage.with(Stage.fleet(6), 1)) {
-      stage.darkness(3);
+  void row16BlocksFailoversWhenThirdOfFleetIsUnreachable() {
+    try (Stage stage = Stage.create(Stage.fleet(6), 1)) {
+      stage.powerOffPrimaries(3);
       stage.run(20);
       assertThat(stage.term()).isEqualTo(1);
       assertThat(stage.blockedBy()).contains("vetoed");
@@ -128,11 +129,11 @@ final class RefusalScenariosTest {
   }
 
   @Test
-  void row22APausedClusterIsLeftAlone() {
-    try (Stage stage = Stage.with(ANY_1, 1)) {
+  void row22TakesNoActionOnPausedCluster() {
+    try (Stage stage = Stage.create(ANY_1, 1)) {
       stage.simulationRun.pauseCluster(stage.spec, true);
       stage.run(6);
-      stage.fault(1, "killed:", stage.server(1)::kill);
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(10);
       assertThat(stage.term()).isEqualTo(1);
       assertThat(stage.blockedBy()).contains("vetoed");
@@ -140,11 +141,11 @@ final class RefusalScenariosTest {
   }
 
   @Test
-  void row22ANodeInMaintenanceIsNeitherCutNorPromoted() {
+  void row22NeitherDetachesNorPromotesNodeInMaintenance() {
     ClusterSpec spec =
         ClusterSpec.of("orders", 3, ANY_1, policy(1, 0)).with("orders-2", true, Promotion.ALLOWED);
-    try (Stage stage = Stage.with(spec, 1)) {
-      stage.fault(1, "killed:", stage.server(1)::kill);
+    try (Stage stage = Stage.create(spec, 1)) {
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(10);
       assertThat(stage.primary()).isNotEqualTo("orders-2");
       assertThat(stage.server(2).settings().upstream()).isEqualTo("orders-1");
@@ -152,11 +153,11 @@ final class RefusalScenariosTest {
   }
 
   @Test
-  void row22ANodeThatIsNeverToBePromotedIsNot() {
+  void row22SkipsNodeMarkedNeverPromote() {
     ClusterSpec spec =
         ClusterSpec.of("orders", 3, ANY_1, policy(1, 0)).with("orders-2", false, Promotion.NEVER);
-    try (Stage stage = Stage.with(spec, 1)) {
-      stage.fault(1, "killed:", stage.server(1)::kill);
+    try (Stage stage = Stage.create(spec, 1)) {
+      stage.injectFault(1, "killed:", stage.server(1)::kill);
       stage.run(10);
       assertThat(stage.primary()).isIn("orders-1", "orders-3");
       assertThat(stage.server(2).standby()).isTrue();

@@ -19,41 +19,42 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code -Dsimulation.from} with which seed they begin, {@code -Dsimulation.seed} shows one.
  */
 final class SeededWorldsTest {
-  private static final Path REPORTS = Path.of("target", "simulation");
+  private static final Path REPORT_DIRECTORY = Path.of("target", "simulation");
 
   @Test
   @Tag("slow")
-  void noInvariantIsBroken() throws Exception {
-    check(Integer.getInteger("simulation.worlds", 200), "report.json");
+  void invariantsHoldInRandomRuns() throws Exception {
+    assertInvariantsHold(Integer.getInteger("simulation.worlds", 200), "report.json");
   }
 
   @Test
   @Tag("long")
-  void noInvariantIsBrokenInTenThousandWorlds() throws Exception {
-    check(Integer.getInteger("simulation.worlds.long", 10_000), "report-long.json");
+  void invariantsHoldInTenThousandRuns() throws Exception {
+    assertInvariantsHold(Integer.getInteger("simulation.worlds.long", 10_000), "report-long.json");
   }
 
-  private static void check(int worlds, String report) throws IOException, InterruptedException {
-    SimulationBatch ran = SimulationBatch.run(Long.getLong("simulation.from", 1), worlds);
-    String json = ran.tally().json();
-    Files.createDirectories(REPORTS);
-    Files.writeString(REPORTS.resolve(report), json);
+  private static void assertInvariantsHold(int runCount, String report)
+      throws IOException, InterruptedException {
+    SimulationBatch batch = SimulationBatch.run(Long.getLong("simulation.from", 1), runCount);
+    String json = batch.tally().json();
+    Files.createDirectories(REPORT_DIRECTORY);
+    Files.writeString(REPORT_DIRECTORY.resolve(report), json);
     System.out.println(json);
-    assertThat(ran.failed().stream().map(Throwable::getMessage).toList()).isEmpty();
-    assertThat(ran.tally().worlds()).isEqualTo(worlds);
-    assertThat(ran.tally().failovers()).isPositive();
+    assertThat(batch.failed().stream().map(Throwable::getMessage).toList()).isEmpty();
+    assertThat(batch.tally().worlds()).isEqualTo(runCount);
+    assertThat(batch.tally().failovers()).isPositive();
   }
 
   @Test
   @EnabledIfSystemProperty(named = "simulation.seed", matches = "\\d+")
-  void oneWorldIsShown() {
+  void printsTraceOfOneSeed() {
     long seed = Long.getLong("simulation.seed", 1);
     System.out.println(RandomSimulationRun.trace(seed));
     RandomSimulationRun.run(seed);
   }
 
   @Test
-  void aSeedGivesTheSameWorldAgain() {
+  void sameSeedProducesSameTrace() {
     assertThat(RandomSimulationRun.trace(4))
         .contains("FAULT")
         .isEqualTo(RandomSimulationRun.trace(4));
@@ -75,7 +76,7 @@ final class SeededWorldsTest {
    */
   @ParameterizedTest
   @ValueSource(longs = {2, 16, 35, 48, 416, 858, 1558, 1646, 2916, 5875, 6616, 8652, 20241})
-  void worldsThatFailedBeforeDoNotFailAgain(long seed) {
+  void previouslyFailingSeedsPass(long seed) {
     assertThatCode(() -> RandomSimulationRun.run(seed)).doesNotThrowAnyException();
   }
 

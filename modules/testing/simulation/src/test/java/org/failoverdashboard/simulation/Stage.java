@@ -25,7 +25,7 @@ final class Stage implements AutoCloseable {
   static final SynchronousNames ANY_1 = SynchronousNames.any(1, NODES);
   static final SynchronousNames ASYNCHRONOUS = SynchronousNames.NONE;
 
-  private static final Duration QUIET = Duration.ofSeconds(8);
+  private static final Duration WARM_UP_DURATION = Duration.ofSeconds(8);
 
   final SimulationRun simulationRun;
   final ClusterSpec spec;
@@ -35,34 +35,35 @@ final class Stage implements AutoCloseable {
     this.simulationRun = simulationRun;
     this.spec = spec;
     simulationRun.listen(events::add);
-    simulationRun.run(QUIET);
+    simulationRun.run(WARM_UP_DURATION);
   }
 
-  static Stage with(SynchronousNames synchronous, int observers) {
-    return with(synchronous, observers, policy(1, 0));
+  static Stage create(SynchronousNames synchronous, int instanceCount) {
+    return create(synchronous, instanceCount, policy(1, 0));
   }
 
-  static Stage with(SynchronousNames synchronous, int observers, Policy policy) {
-    return with(ClusterSpec.of("orders", 3, synchronous, policy), observers);
+  static Stage create(SynchronousNames synchronous, int instanceCount, Policy policy) {
+    return create(ClusterSpec.of("orders", 3, synchronous, policy), instanceCount);
   }
 
-  static Stage with(ClusterSpec spec, int observers) {
-    return with(List.of(spec), observers);
+  static Stage create(ClusterSpec spec, int instanceCount) {
+    return create(List.of(spec), instanceCount);
   }
 
   /** A stage on which a guard of the program is missing. */
-  static Stage with(ClusterSpec spec, int observers, DisabledSafeguard disabledSafeguard) {
-    return with(List.of(spec), observers, disabledSafeguard);
+  static Stage create(ClusterSpec spec, int instanceCount, DisabledSafeguard disabledSafeguard) {
+    return create(List.of(spec), instanceCount, disabledSafeguard);
   }
 
   /** The first cluster is the one that is looked at. */
-  static Stage with(List<ClusterSpec> specs, int observers) {
-    return with(specs, observers, DisabledSafeguard.NONE);
+  static Stage create(List<ClusterSpec> specs, int instanceCount) {
+    return create(specs, instanceCount, DisabledSafeguard.NONE);
   }
 
-  static Stage with(List<ClusterSpec> specs, int observers, DisabledSafeguard disabledSafeguard) {
+  static Stage create(
+      List<ClusterSpec> specs, int instanceCount, DisabledSafeguard disabledSafeguard) {
     Duration delay = Duration.ofMillis(1);
-    SimulationRunSpec spec = new SimulationRunSpec(1, specs, observers, delay, Duration.ZERO);
+    SimulationRunSpec spec = new SimulationRunSpec(1, specs, instanceCount, delay, Duration.ZERO);
     return new Stage(new SimulationRun(spec, disabledSafeguard), specs.getFirst());
   }
 
@@ -80,7 +81,7 @@ final class Stage implements AutoCloseable {
   }
 
   /** The primaries of that many clusters of the fleet lose power at once. */
-  void darkness(int clusters) {
+  void powerOffPrimaries(int clusters) {
     fleet(clusters)
         .forEach(cluster -> {
           String primary = cluster.cluster().name() + "-1";
@@ -96,13 +97,13 @@ final class Stage implements AutoCloseable {
     return simulationRun.server("orders-" + number);
   }
 
-  void fault(int node, String what, Runnable fault) {
-    simulationRun.fault("orders-" + node, what, fault);
+  void injectFault(int node, String description, Runnable fault) {
+    simulationRun.fault("orders-" + node, description, fault);
   }
 
   /** It starts again after so many seconds. */
-  void killed(int node, int seconds) {
-    fault(
+  void killAndRestart(int node, int seconds) {
+    injectFault(
         node,
         "killed:",
         () -> {
@@ -137,7 +138,7 @@ final class Stage implements AutoCloseable {
         .toList();
   }
 
-  long told(String type) {
+  long countEvents(String type) {
     return events.stream().filter(event -> event.type().equals(type)).count();
   }
 
@@ -147,17 +148,17 @@ final class Stage implements AutoCloseable {
         .machine(1)
         .observer()
         .sees(spec.cluster().id())
-        .map(seen -> seen.diagnosis().kind().name())
+        .map(observed -> observed.diagnosis().kind().name())
         .orElse("");
   }
 
   /** Something happens before the n-th call to the outside that it makes from now on. */
-  static void atCall(InstanceHost instanceHost, int calls, Runnable what) {
+  static void runAtCall(InstanceHost instanceHost, int callCount, Runnable action) {
     SimulatedProcess process = instanceHost.process();
-    int then = process.calls() + calls;
+    int targetCall = process.calls() + callCount;
     process.beforeCall(() -> {
-      if (process.calls() == then) {
-        what.run();
+      if (process.calls() == targetCall) {
+        action.run();
       }
     });
   }
@@ -169,7 +170,7 @@ final class Stage implements AutoCloseable {
         .orElseThrow();
   }
 
-  List<String> observers() {
+  List<String> instanceNames() {
     return simulationRun.machines().stream().map(InstanceHost::host).toList();
   }
 
@@ -179,8 +180,8 @@ final class Stage implements AutoCloseable {
     if (Boolean.getBoolean("simulation.trace")) {
       System.out.println(simulationRun.trace());
     }
-    try (SimulationRun ending = simulationRun) {
-      ending.complete();
+    try (SimulationRun finishedRun = simulationRun) {
+      finishedRun.complete();
     }
   }
 }

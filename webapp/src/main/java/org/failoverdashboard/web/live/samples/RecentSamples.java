@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class RecentSamples {
   /** Ten minutes. */
-  static final int KEPT = 600;
+  static final int MAX_SAMPLES = 600;
 
   @Inject private LiveClusterViews live;
   @Inject private FaultSimulationService simulationService;
@@ -33,27 +33,27 @@ public class RecentSamples {
   /** A second has passed. */
   public void sample() {
     Instant now = time.now();
-    Set<String> watched = new HashSet<>();
+    Set<String> monitoredClusters = new HashSet<>();
     for (ClusterView view : live.clusters()) {
-      watched.add(view.name());
+      monitoredClusters.add(view.name());
       rings
-          .computeIfAbsent(view.name(), _ -> new SampleRing(KEPT))
+          .computeIfAbsent(view.name(), _ -> new SampleRing(MAX_SAMPLES))
           .add(simulationService.applyTo(view), now);
     }
-    rings.keySet().retainAll(watched);
+    rings.keySet().retainAll(monitoredClusters);
   }
 
   /** Returns each cluster's highest lag for every 30 seconds, sorted by cluster name. */
   Map<String, List<@Nullable Long>> lagTrends() {
     Instant now = time.now();
     Map<String, List<@Nullable Long>> trends = new TreeMap<>();
-    rings.forEach(
-        (name, ring) -> trends.put(name, ring.peakLag(now, Duration.ofSeconds(30), KEPT / 30)));
+    rings.forEach((name, ring) ->
+        trends.put(name, ring.peakLag(now, Duration.ofSeconds(30), MAX_SAMPLES / 30)));
     return trends;
   }
 
   /** Empty when no cluster of that name is watched. */
-  Optional<Samples> since(String cluster, Instant moment) {
-    return Optional.ofNullable(rings.get(cluster)).map(ring -> ring.since(moment));
+  Optional<Samples> samplesSince(String cluster, Instant start) {
+    return Optional.ofNullable(rings.get(cluster)).map(ring -> ring.samplesSince(start));
   }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: every node has a value or a gap for each stored time.
  */
 final class SampleRing {
-  private static final long NONE = Long.MIN_VALUE;
+  private static final long NO_VALUE = Long.MIN_VALUE;
 
   /** What one node said, at the places of the times. */
   private static final class Track {
@@ -36,36 +36,36 @@ final class SampleRing {
       roundTripMs = new float[size];
       position = new long[size];
       primary = new boolean[size];
-      for (int at = 0; at < size; at++) {
-        gap(at);
+      for (int index = 0; index < size; index++) {
+        clearSlot(index);
       }
     }
 
-    void gap(int at) {
-      lagBytes[at] = NONE;
-      lagMs[at] = Float.NaN;
-      roundTripMs[at] = Float.NaN;
-      position[at] = NONE;
-      primary[at] = false;
+    void clearSlot(int index) {
+      lagBytes[index] = NO_VALUE;
+      lagMs[index] = Float.NaN;
+      roundTripMs[index] = Float.NaN;
+      position[index] = NO_VALUE;
+      primary[index] = false;
     }
 
-    void take(int at, NodeView node, boolean isPrimary) {
-      gap(at);
-      primary[at] = isPrimary;
-      position[at] = node.position() == null ? NONE : node.position().bytes();
-      roundTripMs[at] = node.roundTrip() == null ? Float.NaN : node.roundTrip().toNanos() / 1e6f;
+    void record(int index, NodeView node, boolean isPrimary) {
+      clearSlot(index);
+      primary[index] = isPrimary;
+      position[index] = node.position() == null ? NO_VALUE : node.position().bytes();
+      roundTripMs[index] = node.roundTrip() == null ? Float.NaN : node.roundTrip().toNanos() / 1e6f;
       if (isPrimary) {
         return;
       }
-      lagBytes[at] = node.lagBytes() == null ? NONE : node.lagBytes();
-      lagMs[at] = node.lagTime() == null ? Float.NaN : node.lagTime().toNanos() / 1e6f;
+      lagBytes[index] = node.lagBytes() == null ? NO_VALUE : node.lagBytes();
+      lagMs[index] = node.lagTime() == null ? Float.NaN : node.lagTime().toNanos() / 1e6f;
     }
   }
 
   private final int size;
   private final long[] times;
   private final Map<String, Track> tracks = new LinkedHashMap<>();
-  private long taken;
+  private long sampleCount;
 
   /**
    * @param size how many samples are kept
@@ -76,76 +76,77 @@ final class SampleRing {
   }
 
   synchronized void add(ClusterView view, Instant now) {
-    int at = Math.toIntExact(taken % size);
-    times[at] = now.toEpochMilli();
+    int index = Math.toIntExact(sampleCount % size);
+    times[index] = now.toEpochMilli();
     Set<String> names = view.nodes().stream().map(NodeView::name).collect(Collectors.toSet());
     tracks.keySet().retainAll(names);
     for (NodeView node : view.nodes()) {
       tracks
           .computeIfAbsent(node.name(), _ -> new Track(size))
-          .take(at, node, node.id().equals(view.primary()));
+          .record(index, node, node.id().equals(view.primary()));
     }
-    taken++;
+    sampleCount++;
   }
 
   /** All after that moment, the oldest first. */
-  synchronized Samples since(Instant moment) {
-    long from = moment.toEpochMilli();
-    int[] places = places(from);
+  synchronized Samples samplesSince(Instant start) {
+    long from = start.toEpochMilli();
+    int[] indexes = indexesAfter(from);
     List<Samples.OfNode> nodes = new ArrayList<>();
-    tracks.forEach((name, track) -> nodes.add(told(name, track, places)));
-    List<Instant> at = Arrays.stream(places).mapToObj(i -> Instant.ofEpochMilli(times[i])).toList();
-    return new Samples(at, nodes);
+    tracks.forEach((name, track) -> nodes.add(toNodeSamples(name, track, indexes)));
+    List<Instant> timestamps =
+        Arrays.stream(indexes).mapToObj(i -> Instant.ofEpochMilli(times[i])).toList();
+    return new Samples(timestamps, nodes);
   }
 
   /** Returns the highest lag of any standby in each interval, oldest first; null if unknown. */
   synchronized List<@Nullable Long> peakLag(Instant end, Duration interval, int count) {
     long from = end.minus(interval.multipliedBy(count)).toEpochMilli();
     long[] peaks = new long[count];
-    Arrays.fill(peaks, NONE);
-    for (int at : places(from)) {
-      int index = Math.clamp((times[at] - from - 1) / interval.toMillis(), 0, count - 1);
+    Arrays.fill(peaks, NO_VALUE);
+    for (int slot : indexesAfter(from)) {
+      int index = Math.clamp((times[slot] - from - 1) / interval.toMillis(), 0, count - 1);
       for (Track track : tracks.values()) {
-        peaks[index] = Math.max(peaks[index], track.lagBytes[at]);
+        peaks[index] = Math.max(peaks[index], track.lagBytes[slot]);
       }
     }
     List<@Nullable Long> result = new ArrayList<>(count);
     for (long peak : peaks) {
-      result.add(whole(peak));
+      result.add(valueOrNull(peak));
     }
     return result;
   }
 
-  private int[] places(long from) {
-    long oldest = Math.max(0, taken - size);
-    return LongStream.range(oldest, taken)
+  private int[] indexesAfter(long from) {
+    long oldest = Math.max(0, sampleCount - size);
+    return LongStream.range(oldest, sampleCount)
         .mapToInt(number -> Math.toIntExact(number % size))
-        .filter(at -> times[at] > from)
+        .filter(index -> times[index] > from)
         .toArray();
   }
 
-  private static Samples.OfNode told(String name, Track track, int[] places) {
-    List<@Nullable Long> lagBytes = new ArrayList<>(places.length);
-    List<@Nullable Double> lagMs = new ArrayList<>(places.length);
-    List<@Nullable Double> roundTripMs = new ArrayList<>(places.length);
-    List<@Nullable Long> position = new ArrayList<>(places.length);
-    List<Boolean> primary = new ArrayList<>(places.length);
-    for (int at : places) {
-      lagBytes.add(whole(track.lagBytes[at]));
-      lagMs.add(millis(track.lagMs[at]));
-      roundTripMs.add(millis(track.roundTripMs[at]));
-      position.add(whole(track.position[at]));
-      primary.add(track.primary[at]);
+  private static Samples.OfNode toNodeSamples(String name, Track track, int[] indexes) {
+    List<@Nullable Long> lagBytes = new ArrayList<>(indexes.length);
+    List<@Nullable Double> lagMs = new ArrayList<>(indexes.length);
+    List<@Nullable Double> roundTripMs = new ArrayList<>(indexes.length);
+    List<@Nullable Long> position = new ArrayList<>(indexes.length);
+    List<Boolean> primary = new ArrayList<>(indexes.length);
+    for (int index : indexes) {
+      lagBytes.add(valueOrNull(track.lagBytes[index]));
+      lagMs.add(roundMillis(track.lagMs[index]));
+      roundTripMs.add(roundMillis(track.roundTripMs[index]));
+      position.add(valueOrNull(track.position[index]));
+      primary.add(track.primary[index]);
     }
     return new Samples.OfNode(name, lagBytes, lagMs, roundTripMs, position, primary);
   }
 
-  private static @Nullable Long whole(long value) {
-    return value == NONE ? null : value;
+  private static @Nullable Long valueOrNull(long value) {
+    return value == NO_VALUE ? null : value;
   }
 
   /** Rounds to microseconds. */
-  private static @Nullable Double millis(float value) {
+  private static @Nullable Double roundMillis(float value) {
     return Float.isNaN(value) ? null : Math.round(value * 1_000.0) / 1_000.0;
   }
 

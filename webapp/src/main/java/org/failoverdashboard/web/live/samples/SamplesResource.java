@@ -37,7 +37,7 @@ public class SamplesResource {
       @Parameter(description = "Only after this moment: ISO-8601 in UTC") @QueryParam("since")
           @Nullable String since) {
     return recent
-        .since(name, since == null ? Instant.EPOCH : TimestampParser.read("since", since))
+        .samplesSince(name, since == null ? Instant.EPOCH : TimestampParser.read("since", since))
         .orElseThrow(() -> new NotFoundException("There is no cluster called " + name + "."));
   }
 }

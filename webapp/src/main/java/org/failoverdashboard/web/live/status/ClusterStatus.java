@@ -51,17 +51,17 @@ public record ClusterStatus(
    */
   public record Ready(
       boolean now, boolean needsSomebody, boolean watchedOnly, int findings, int unverified) {
-    public static Ready of(Readiness found, boolean verdictIsReady) {
+    public static Ready of(Readiness readiness, boolean verdictIsReady) {
       return new Ready(
           verdictIsReady,
-          found.needsOperator(),
-          found.watchedOnly(),
-          found.findings().size(),
-          found.unverified().size());
+          readiness.needsOperator(),
+          readiness.watchedOnly(),
+          readiness.findings().size(),
+          readiness.unverified().size());
     }
 
     /** The verdict is never READY during an outage, which can be newer than this summary. */
-    private Ready given(Diagnosis.Kind diagnosis) {
+    private Ready withDiagnosis(Diagnosis.Kind diagnosis) {
       return new Ready(
           now && diagnosis.acceptsWrites(), needsSomebody, watchedOnly, findings, unverified);
     }
@@ -77,16 +77,16 @@ public record ClusterStatus(
         view.id().toString(),
         view.name(),
         view.term(),
-        primary(view),
+        primaryName(view),
         new Meaning(view.diagnosis().kind(), view.diagnosis().evidence()),
         view.paused(),
         view.tags(),
         view.since(),
-        view.nodes().stream().map(NodeStatus::of).toList(),
-        readiness == null ? null : readiness.given(view.diagnosis().kind()));
+        view.nodes().stream().map(NodeStatus::from).toList(),
+        readiness == null ? null : readiness.withDiagnosis(view.diagnosis().kind()));
   }
 
-  private static @Nullable String primary(ClusterView view) {
+  private static @Nullable String primaryName(ClusterView view) {
     return view.nodes().stream()
         .filter(node -> node.id().equals(view.primary()))
         .map(NodeView::name)
@@ -130,7 +130,7 @@ public record ClusterStatus(
       @Nullable LagStatus lagAnalysis,
       @Nullable Long walBytesPerSecond) {
 
-    static NodeStatus of(NodeView node) {
+    static NodeStatus from(NodeView node) {
       ServerState.Sender sender = node.sender();
       LagStages stages = node.lagStages();
       return new NodeStatus(
@@ -141,11 +141,11 @@ public record ClusterStatus(
           node.state(),
           node.detail(),
           node.timeline(),
-          text(node.position()),
-          text(node.replayed()),
-          text(sender == null ? null : sender.sent()),
-          text(sender == null ? null : sender.written()),
-          text(sender == null ? null : sender.flushed()),
+          formatLsn(node.position()),
+          formatLsn(node.replayed()),
+          formatLsn(sender == null ? null : sender.sent()),
+          formatLsn(sender == null ? null : sender.written()),
+          formatLsn(sender == null ? null : sender.flushed()),
           node.syncState(),
           node.lagBytes(),
           millis(node.lagTime()),
@@ -154,11 +154,11 @@ public record ClusterStatus(
           node.since(),
           node.simulated() == null ? null : node.simulated().word(),
           stages == null || stages.total() == 0 ? null : stages,
-          node.lagAnalysis() == null ? null : LagStatus.of(node.lagAnalysis()),
+          node.lagAnalysis() == null ? null : LagStatus.from(node.lagAnalysis()),
           node.walBytesPerSecond());
     }
 
-    private static @Nullable String text(@Nullable Lsn lsn) {
+    private static @Nullable String formatLsn(@Nullable Lsn lsn) {
       return lsn == null ? null : lsn.toString();
     }
 

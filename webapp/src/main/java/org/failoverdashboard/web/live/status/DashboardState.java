@@ -49,41 +49,43 @@ public record DashboardState(
   }
 
   /** This picture with only what is of visible clusters. */
-  DashboardState seenBy(VisibleClusters visibleClusters) {
+  DashboardState restrictTo(VisibleClusters visibleClusters) {
     if (visibleClusters.everything()) {
       return this;
     }
-    List<ClusterStatus> shown =
+    List<ClusterStatus> visibleStatuses =
         clusters.stream().filter(cluster -> visibleClusters.sees(cluster.name())).toList();
-    Set<String> places =
-        shown.stream()
+    Set<String> regionCodes =
+        visibleStatuses.stream()
             .flatMap(cluster -> cluster.nodes().stream())
             .map(NodeStatus::region)
             .collect(Collectors.toUnmodifiableSet());
     return new DashboardState(
         observer,
-        observers.stream().map(one -> one.seenBy(visibleClusters)).toList(),
-        shown,
-        regions.stream().filter(region -> places.contains(region.code())).toList(),
+        observers.stream().map(instance -> instance.restrictTo(visibleClusters)).toList(),
+        visibleStatuses,
+        regions.stream().filter(region -> regionCodes.contains(region.code())).toList(),
         incidents.stream().filter(incident -> visibleClusters.sees(incident.cluster())).toList(),
         events.stream().filter(visibleClusters::sees).toList(),
         degraded,
-        simulations.stream().flatMap(one -> one.seenBy(visibleClusters).stream()).toList(),
-        handsOff.stream().filter(one -> visibleClusters.sees(one.cluster())).toList());
+        simulations.stream()
+            .flatMap(simulation -> simulation.seenBy(visibleClusters).stream())
+            .toList(),
+        handsOff.stream().filter(item -> visibleClusters.sees(item.cluster())).toList());
   }
 
   /** This picture with so many events and incidents at most, and all open incidents. */
-  DashboardState newest(int mostIncidents, int mostEvents) {
+  DashboardState limitHistory(int maxIncidents, int maxEvents) {
     return new DashboardState(
         observer,
         observers,
         clusters,
         regions,
         IntStream.range(0, incidents.size())
-            .filter(at -> at < mostIncidents || incidents.get(at).open())
+            .filter(index -> index < maxIncidents || incidents.get(index).open())
             .mapToObj(incidents::get)
             .toList(),
-        events.stream().limit(mostEvents).toList(),
+        events.stream().limit(maxEvents).toList(),
         degraded,
         simulations,
         handsOff);
@@ -106,26 +108,31 @@ public record DashboardState(
       @Nullable Instant until) {
 
     /** Of these clusters, each followed by its nodes. */
-    static List<HandsOffItem> of(List<Cluster> clusters) {
-      return clusters.stream().flatMap(HandsOffItem::of).toList();
+    static List<HandsOffItem> from(List<Cluster> clusters) {
+      return clusters.stream().flatMap(HandsOffItem::from).toList();
     }
 
-    private static Stream<HandsOffItem> of(Cluster cluster) {
-      Stream<HandsOffItem> paused =
-          cluster.paused() ? Stream.of(of(cluster, null, cluster.pausedBy())) : Stream.empty();
+    private static Stream<HandsOffItem> from(Cluster cluster) {
+      Stream<HandsOffItem> pausedItems =
+          cluster.paused() ? Stream.of(from(cluster, null, cluster.pausedBy())) : Stream.empty();
       return Stream.concat(
-          paused,
+          pausedItems,
           cluster.nodes().stream()
               .filter(Node::maintenance)
-              .map(node -> of(cluster, node.name(), node.maintainedBy())));
+              .map(node -> from(cluster, node.name(), node.maintainedBy())));
     }
 
-    private static HandsOffItem of(
-        Cluster cluster, @Nullable String node, @Nullable Suspension said) {
-      return said == null
+    private static HandsOffItem from(
+        Cluster cluster, @Nullable String node, @Nullable Suspension suspension) {
+      return suspension == null
           ? new HandsOffItem(cluster.name(), node, null, null, null, null)
           : new HandsOffItem(
-              cluster.name(), node, said.by(), said.since(), said.reason(), said.until());
+              cluster.name(),
+              node,
+              suspension.by(),
+              suspension.since(),
+              suspension.reason(),
+              suspension.until());
     }
   }
 

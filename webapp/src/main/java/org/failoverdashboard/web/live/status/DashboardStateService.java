@@ -19,40 +19,40 @@ import org.failoverdashboard.web.live.status.DashboardState.HandsOffItem;
 @ApplicationScoped
 public class DashboardStateService {
   /** And all that have not ended. */
-  private static final int INCIDENTS = 20;
+  private static final int MAX_INCIDENTS = 20;
 
-  public static final int EVENTS = 60;
-  private static final int LOOK_THROUGH = 10;
+  public static final int MAX_EVENTS = 60;
+  private static final int SCAN_FACTOR = 10;
 
   @Inject private LiveClusterViews live;
   @Inject private Inventory inventory;
   @Inject private IncidentService incidentService;
   @Inject private EventLog events;
-  @Inject private MonitoringService monitors;
-  @Inject private DegradedComponents parts;
-  @Inject private InstanceStatusService observers;
+  @Inject private MonitoringService monitoring;
+  @Inject private DegradedComponents degradedComponents;
+  @Inject private InstanceStatusService instanceStatus;
   @Inject private FaultSimulationService simulationService;
   @Inject private ReadinessSummaries readiness;
 
   /** Returns the visible state. For restricted users, more events are scanned to fill the list. */
   public DashboardState now(VisibleClusters visibleClusters) {
-    int events = EVENTS * (visibleClusters.everything() ? 1 : LOOK_THROUGH);
-    return all(events).seenBy(visibleClusters).newest(INCIDENTS, EVENTS);
+    int events = MAX_EVENTS * (visibleClusters.everything() ? 1 : SCAN_FACTOR);
+    return fullState(events).restrictTo(visibleClusters).limitHistory(MAX_INCIDENTS, MAX_EVENTS);
   }
 
-  private DashboardState all(int mostEvents) {
+  private DashboardState fullState(int maxEvents) {
     // First, so that they are of the moment that a snapshot names.
     List<ClusterView> views = live.clusters();
     return new DashboardState(
-        monitors.instanceName(),
-        observers.now(),
+        monitoring.instanceName(),
+        instanceStatus.now(),
         views.stream().map(simulationService::applyTo).map(this::status).toList(),
         inventory.regions(),
         incidentService.recent(Integer.MAX_VALUE).stream().filter(this::canEnd).toList(),
-        events.recent(mostEvents).stream().map(RecordedEvent::event).toList(),
-        parts.degraded(),
+        events.recent(maxEvents).stream().map(RecordedEvent::event).toList(),
+        degradedComponents.degraded(),
         simulationService.running().stream().map(SimulationItem::of).toList(),
-        HandsOffItem.of(inventory.clusters()));
+        HandsOffItem.from(inventory.clusters()));
   }
 
   ClusterStatus status(ClusterView view) {

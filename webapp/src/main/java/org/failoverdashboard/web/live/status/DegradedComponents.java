@@ -24,13 +24,13 @@ import org.failoverdashboard.web.live.status.DashboardState.Degraded;
 public class DegradedComponents {
   @Inject private ControlDatabase database;
   @Inject private RedisHealth redis;
-  @Inject private EventBacklog recording;
+  @Inject private EventBacklog eventBacklog;
   @Inject private SampleBacklog samples;
   @Inject private FailoverCapability capability;
-  @Inject private CircuitBreakerService braking;
+  @Inject private CircuitBreakerService circuitBreaker;
   @Inject private Time time;
 
-  private final HistoryGap lost = new HistoryGap();
+  private final HistoryGap historyGap = new HistoryGap();
   private volatile List<Degraded> degraded = List.of();
 
   /** As of the last {@link #check}. */
@@ -43,7 +43,7 @@ public class DegradedComponents {
     List<Degraded> found = new ArrayList<>();
     ControlDatabase.Status status = database.status();
     if (status.state() != ControlDatabase.State.READY) {
-      found.add(new Degraded("control_database", consequence() + " " + status.reason()));
+      found.add(new Degraded("control_database", describeImpact() + " " + status.reason()));
     }
     if (!redis.available()) {
       found.add(
@@ -58,7 +58,7 @@ public class DegradedComponents {
           .ifPresent(reason ->
               found.add(new Degraded("failover", "No failover can be started: " + reason + ".")));
     }
-    MassFailure massFailure = braking.state().storm();
+    MassFailure massFailure = circuitBreaker.state().storm();
     if (massFailure != null) {
       found.add(
           new Degraded(
@@ -68,14 +68,16 @@ public class DegradedComponents {
                   + " releases the circuit breaker or all clusters have been healthy for"
                   + " a while."));
     }
-    lost.look(recording.status().lost(), samples.status().lost(), time.now()).ifPresent(found::add);
+    historyGap
+        .update(eventBacklog.status().lost(), samples.status().lost(), time.now())
+        .ifPresent(found::add);
     degraded = List.copyOf(found);
     return degraded;
   }
 
-  private String consequence() {
+  private String describeImpact() {
     return "No failover can be started. "
-        + recording.status().waiting()
+        + eventBacklog.status().waiting()
         + " events and "
         + samples.status().waiting()
         + " samples wait to be written.";
@@ -85,37 +87,37 @@ public class DegradedComponents {
    * Reports lost events and samples for an hour, so that users see the gap after an outage ends.
    */
   static final class HistoryGap {
-    private static final Duration TOLD_FOR = Duration.ofHours(1);
+    private static final Duration NOTICE_DURATION = Duration.ofHours(1);
 
     private long events;
     private long samples;
     private Instant last = Instant.MIN;
 
     /**
-     * @param eventsNow the number lost since startup
+     * @param lostEvents the number lost since startup
      * @return the notice, if any
      */
-    synchronized Optional<Degraded> look(long eventsNow, long samplesNow, Instant now) {
-      if (eventsNow > events || samplesNow > samples) {
+    synchronized Optional<Degraded> update(long lostEvents, long lostSamples, Instant now) {
+      if (lostEvents > events || lostSamples > samples) {
         last = now;
       }
-      events = eventsNow;
-      samples = samplesNow;
-      return last.isAfter(now.minus(TOLD_FOR))
-          ? Optional.of(new Degraded("history", sentence()))
+      events = lostEvents;
+      samples = lostSamples;
+      return last.isAfter(now.minus(NOTICE_DURATION))
+          ? Optional.of(new Degraded("history", describeLoss()))
           : Optional.empty();
     }
 
-    private String sentence() {
-      List<String> lost = new ArrayList<>();
+    private String describeLoss() {
+      List<String> losses = new ArrayList<>();
       if (events > 0) {
-        lost.add(String.format(Locale.ROOT, "%,d events", events));
+        losses.add(String.format(Locale.ROOT, "%,d events", events));
       }
       if (samples > 0) {
-        lost.add(String.format(Locale.ROOT, "%,d samples", samples));
+        losses.add(String.format(Locale.ROOT, "%,d samples", samples));
       }
       return "History has a gap: "
-          + String.join(" and ", lost)
+          + String.join(" and ", losses)
           + " were lost since this instance started, most recently at "
           + last.truncatedTo(ChronoUnit.SECONDS)
           + ".";

@@ -27,63 +27,63 @@ import org.failoverdashboard.web.live.status.ObserverStatus.Sees;
 public class InstanceStatusService {
   @Inject private InstanceRegistry instanceRegistry;
   @Inject private PeerViews peerViews;
-  @Inject private MonitoringService monitors;
+  @Inject private MonitoringService monitoring;
   @Inject private Time time;
 
   /** This observer first, the others by name. */
   public List<ObserverStatus> now() {
-    Map<String, List<PeerView>> heard = new LinkedHashMap<>();
+    Map<String, List<PeerView>> viewsByPeer = new LinkedHashMap<>();
     peerViews
         .all()
-        .forEach(it -> heard.computeIfAbsent(it.observer(), _ -> new ArrayList<>()).add(it));
+        .forEach(it -> viewsByPeer.computeIfAbsent(it.observer(), _ -> new ArrayList<>()).add(it));
     List<RunningInstance> running = instanceRegistry.all();
-    List<ObserverStatus> all = new ArrayList<>();
-    all.add(here(running));
+    List<ObserverStatus> statuses = new ArrayList<>();
+    statuses.add(localStatus(running));
     running.stream()
         .filter(it -> !it.here())
-        .map(it -> running(it, heard.getOrDefault(it.name(), List.of())))
-        .forEach(all::add);
-    heard.forEach((name, seen) -> {
+        .map(it -> registeredStatus(it, viewsByPeer.getOrDefault(it.name(), List.of())))
+        .forEach(statuses::add);
+    viewsByPeer.forEach((name, peerViews) -> {
       if (running.stream().noneMatch(it -> it.name().equals(name))) {
-        all.add(onlyHeard(name, seen));
+        statuses.add(unregisteredStatus(name, peerViews));
       }
     });
-    return all;
+    return statuses;
   }
 
-  private ObserverStatus here(List<RunningInstance> running) {
+  private ObserverStatus localStatus(List<RunningInstance> running) {
     Optional<RunningInstance> self = running.stream().filter(RunningInstance::here).findFirst();
     return new ObserverStatus(
-        monitors.instanceName(),
+        monitoring.instanceName(),
         true,
         self.filter(RunningInstance::leads).isPresent(),
         false,
         self.map(RunningInstance::startedAt).orElse(null),
         0,
-        monitors.all().stream().map(this::own).toList());
+        monitoring.all().stream().map(this::localObservation).toList());
   }
 
-  private static ObserverStatus running(RunningInstance it, List<PeerView> heard) {
-    long ageMs = Math.min(it.age().toMillis(), ageMs(heard));
+  private static ObserverStatus registeredStatus(RunningInstance it, List<PeerView> peerViews) {
+    long ageMs = Math.min(it.age().toMillis(), ageMs(peerViews));
     return new ObserverStatus(
         it.name(),
         false,
         it.leads(),
-        ageMs >= RunningInstance.LOST_AFTER.toMillis(),
+        ageMs >= RunningInstance.HEARTBEAT_TIMEOUT.toMillis(),
         it.startedAt(),
         ageMs,
-        heard.stream().map(InstanceStatusService::item).toList());
+        peerViews.stream().map(InstanceStatusService::item).toList());
   }
 
-  private static ObserverStatus onlyHeard(String name, List<PeerView> heard) {
-    long ageMs = ageMs(heard);
-    boolean lost = ageMs >= RunningInstance.LOST_AFTER.toMillis();
-    List<Sees> sees = heard.stream().map(InstanceStatusService::item).toList();
+  private static ObserverStatus unregisteredStatus(String name, List<PeerView> peerViews) {
+    long ageMs = ageMs(peerViews);
+    boolean lost = ageMs >= RunningInstance.HEARTBEAT_TIMEOUT.toMillis();
+    List<Sees> sees = peerViews.stream().map(InstanceStatusService::item).toList();
     return new ObserverStatus(name, false, false, lost, null, ageMs, sees);
   }
 
-  private static long ageMs(List<PeerView> heard) {
-    return heard.stream().mapToLong(it -> it.age().toMillis()).min().orElse(Long.MAX_VALUE);
+  private static long ageMs(List<PeerView> peerViews) {
+    return peerViews.stream().mapToLong(it -> it.age().toMillis()).min().orElse(Long.MAX_VALUE);
   }
 
   public static Sees item(PeerView peerView) {
@@ -97,19 +97,21 @@ public class InstanceStatusService {
             .toList());
   }
 
-  private Sees own(ClusterObserved seen) {
+  private Sees localObservation(ClusterObserved observed) {
     return new Sees(
-        seen.observations().cluster().name(),
-        seen.observations().cluster().term(),
-        seen.diagnosis().kind(),
-        seen.diagnosis().evidence(),
-        seen.observations().nodes().stream().flatMap(node -> unusable(node).stream()).toList());
+        observed.observations().cluster().name(),
+        observed.observations().cluster().term(),
+        observed.diagnosis().kind(),
+        observed.diagnosis().evidence(),
+        observed.observations().nodes().stream()
+            .flatMap(node -> findUnusable(node).stream())
+            .toList());
   }
 
-  private Optional<ObserverStatus.Unusable> unusable(NodeObservations node) {
+  private Optional<ObserverStatus.Unusable> findUnusable(NodeObservations node) {
     long nowNanos = time.nanoTime();
-    Duration ago = Duration.ofNanos(nowNanos - node.unusableSince().orElse(nowNanos));
-    Instant since = time.now().minus(ago);
+    Duration elapsed = Duration.ofNanos(nowNanos - node.unusableSince().orElse(nowNanos));
+    Instant since = time.now().minus(elapsed);
     return node.failure()
         .map(failed -> new ObserverStatus.Unusable(node.node().name(), failed.kind(), since));
   }

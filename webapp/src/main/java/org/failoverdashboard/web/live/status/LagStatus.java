@@ -31,7 +31,7 @@ public record LagStatus(
     blockers = List.copyOf(blockers);
   }
 
-  static LagStatus of(LagAnalysis analysis) {
+  static LagStatus from(LagAnalysis analysis) {
     LagForecast forecast = analysis.forecast();
     return new LagStatus(
         analysis.cause(),

@@ -44,9 +44,9 @@ public record ObserverStatus(
 
     /** What is worth a message of its own: all but sentences and times. */
     public Sees essence() {
-      List<Unusable> timeless =
+      List<Unusable> withoutTimestamps =
           unusable.stream().map(it -> new Unusable(it.node(), it.kind(), Instant.EPOCH)).toList();
-      return new Sees(cluster, term, diagnosis, "", timeless);
+      return new Sees(cluster, term, diagnosis, "", withoutTimestamps);
     }
   }
 
@@ -58,12 +58,13 @@ public record ObserverStatus(
   }
 
   /** This observer with its sights of visible clusters alone. */
-  ObserverStatus seenBy(VisibleClusters visibleClusters) {
-    return with(sees.stream().filter(one -> visibleClusters.sees(one.cluster())).toList());
+  ObserverStatus restrictTo(VisibleClusters visibleClusters) {
+    return with(
+        sees.stream().filter(observation -> visibleClusters.sees(observation.cluster())).toList());
   }
 
   /** This observer with other sights. */
-  public ObserverStatus with(List<Sees> others) {
-    return new ObserverStatus(name, here, leads, lost, startedAt, ageMs, others);
+  public ObserverStatus with(List<Sees> observations) {
+    return new ObserverStatus(name, here, leads, lost, startedAt, ageMs, observations);
   }
 }

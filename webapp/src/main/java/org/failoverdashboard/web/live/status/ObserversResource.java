@@ -18,13 +18,15 @@ import org.failoverdashboard.web.access.Caller;
 @Tag(name = "Live state")
 @ApplicationScoped
 public class ObserversResource {
-  @Inject private InstanceStatusService observers;
+  @Inject private InstanceStatusService instanceStatus;
   @Inject private Caller caller;
 
   @GET
   @Operation(summary = "List the instances, the leader, and each instance's view of every cluster")
   public List<ObserverStatus> observers() {
     VisibleClusters visibleClusters = caller.visible();
-    return observers.now().stream().map(one -> one.seenBy(visibleClusters)).toList();
+    return instanceStatus.now().stream()
+        .map(instance -> instance.restrictTo(visibleClusters))
+        .toList();
   }
 }

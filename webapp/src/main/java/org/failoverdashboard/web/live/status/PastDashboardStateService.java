@@ -24,22 +24,22 @@ import org.failoverdashboard.web.rest.TimestampParser;
  */
 @ApplicationScoped
 public class PastDashboardStateService {
-  private static final String FIELD = "as_of";
+  private static final String AS_OF_FIELD = "as_of";
 
   @Inject private PointInTimeService pointInTimeService;
-  @Inject private MonitoringService monitors;
+  @Inject private MonitoringService monitoring;
 
   /**
    * @param asOf as it stands in an address
    * @param visibleClusters only of these clusters
    * @throws InvalidInputException when it is no moment, or one of which nothing is known
    */
-  DashboardState at(String asOf, VisibleClusters visibleClusters) {
-    Instant at = TimestampParser.read(FIELD, asOf);
+  DashboardState stateAt(String asOf, VisibleClusters visibleClusters) {
+    Instant timestamp = TimestampParser.read(AS_OF_FIELD, asOf);
     try {
-      return picture(pointInTimeService.fleet(at)).seenBy(visibleClusters);
-    } catch (TimeOutOfRangeException beyond) {
-      throw new InvalidInputException(FIELD, beyond.reason());
+      return toDashboardState(pointInTimeService.fleet(timestamp)).restrictTo(visibleClusters);
+    } catch (TimeOutOfRangeException outOfRange) {
+      throw new InvalidInputException(AS_OF_FIELD, outOfRange.reason());
     }
   }
 
@@ -48,18 +48,18 @@ public class PastDashboardStateService {
    *
    * @throws InvalidInputException when it is no moment, or one of which nothing is known
    */
-  Optional<ClusterStatus> cluster(String name, String asOf) {
-    Instant at = TimestampParser.read(FIELD, asOf);
+  Optional<ClusterStatus> clusterAt(String name, String asOf) {
+    Instant timestamp = TimestampParser.read(AS_OF_FIELD, asOf);
     try {
-      return pointInTimeService.cluster(name, at).map(PastDashboardStateService::status);
-    } catch (TimeOutOfRangeException beyond) {
-      throw new InvalidInputException(FIELD, beyond.reason());
+      return pointInTimeService.cluster(name, timestamp).map(PastDashboardStateService::status);
+    } catch (TimeOutOfRangeException outOfRange) {
+      throw new InvalidInputException(AS_OF_FIELD, outOfRange.reason());
     }
   }
 
-  private DashboardState picture(PastFleet fleet) {
+  private DashboardState toDashboardState(PastFleet fleet) {
     return new DashboardState(
-        monitors.instanceName(),
+        monitoring.instanceName(),
         List.of(),
         fleet.clusters().stream().map(PastDashboardStateService::status).toList(),
         fleet.regions(),

@@ -24,7 +24,7 @@ public class ReadinessSummaries {
 
   private final Map<ClusterId, ClusterStatus.Ready> summaries = new ConcurrentHashMap<>();
 
-  @Inject private ReadinessService checks;
+  @Inject private ReadinessService readinessService;
   @Inject private PredictionService predictions;
 
   /** Returns the cached summary; null before the first check. */
@@ -36,10 +36,10 @@ public class ReadinessSummaries {
    * Returns the clusters to reassess in this second, and forgets deleted ones. An outage needs no
    * assessment.
    */
-  public List<ClusterView> due(List<ClusterView> all) {
-    summaries.keySet().retainAll(all.stream().map(ClusterView::id).collect(Collectors.toSet()));
+  public List<ClusterView> due(List<ClusterView> views) {
+    summaries.keySet().retainAll(views.stream().map(ClusterView::id).collect(Collectors.toSet()));
     Set<ClusterId> batch = Set.copyOf(batches.next(summaries.keySet()));
-    return all.stream()
+    return views.stream()
         .filter(view -> view.diagnosis().kind().acceptsWrites())
         .filter(view -> batch.contains(view.id()) || !wasReady(view.id()))
         .toList();
@@ -59,13 +59,13 @@ public class ReadinessSummaries {
     summaries.compute(
         cluster,
         (_, before) -> {
-          Optional<ClusterStatus.Ready> changed =
-              checks
+          Optional<ClusterStatus.Ready> changedSummary =
+              readinessService
                   .latest(cluster)
-                  .map(found -> ClusterStatus.Ready.of(found, predictions.isReady(cluster)))
+                  .map(readiness -> ClusterStatus.Ready.of(readiness, predictions.isReady(cluster)))
                   .filter(now -> !now.equals(before));
-          changed.ifPresent(onChange);
-          return changed.orElse(before);
+          changedSummary.ifPresent(onChange);
+          return changedSummary.orElse(before);
         });
   }
 }

@@ -37,13 +37,23 @@ public record SimulationItem(
 
   /** This simulation as far as it touches visible clusters; empty where that is nothing. */
   public Optional<SimulationItem> seenBy(VisibleClusters visibleClusters) {
-    List<Simulation.Place> seen =
+    List<Simulation.Place> visiblePlaces =
         places.stream().filter(place -> visibleClusters.sees(place.cluster())).toList();
-    return seen.isEmpty()
+    return visiblePlaces.isEmpty()
         ? Optional.empty()
         : Optional.of(
             new SimulationItem(
-                id, fault, target, lagMs, startedAt, endsAt, by, reason, real, seen, summary));
+                id,
+                fault,
+                target,
+                lagMs,
+                startedAt,
+                endsAt,
+                by,
+                reason,
+                real,
+                visiblePlaces,
+                summary));
   }
 
   public static SimulationItem of(Simulation it) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 @Tag(name = "Live state")
 @ApplicationScoped
 public class StatusResource {
-  private static final String AS_OF =
+  private static final String AS_OF_DESCRIPTION =
       "A past time in ISO-8601, such as 2026-11-24T12:00:00Z; default now";
 
   @Inject private DashboardStateService stateService;
@@ -45,9 +45,9 @@ public class StatusResource {
               + " from the nearest sample, and no WAL positions, simulations or instances.")
   @APIResponse(responseCode = "200", description = "The dashboard state")
   public DashboardState everything(
-      @Parameter(description = AS_OF) @QueryParam("as_of") @Nullable String asOf) {
+      @Parameter(description = AS_OF_DESCRIPTION) @QueryParam("as_of") @Nullable String asOf) {
     VisibleClusters visibleClusters = caller.visible();
-    return asOf == null ? stateService.now(visibleClusters) : past.at(asOf, visibleClusters);
+    return asOf == null ? stateService.now(visibleClusters) : past.stateAt(asOf, visibleClusters);
   }
 
   @GET
@@ -58,12 +58,12 @@ public class StatusResource {
   @APIResponse(responseCode = "200", description = "The cluster with its nodes")
   public ClusterStatus cluster(
       @PathParam("name") String name,
-      @Parameter(description = AS_OF) @QueryParam("as_of") @Nullable String asOf) {
-    Optional<ClusterStatus> found =
+      @Parameter(description = AS_OF_DESCRIPTION) @QueryParam("as_of") @Nullable String asOf) {
+    Optional<ClusterStatus> status =
         asOf == null
             ? live.cluster(name).map(simulationService::applyTo).map(stateService::status)
-            : past.cluster(name, asOf);
-    return found.orElseThrow(() ->
+            : past.clusterAt(name, asOf);
+    return status.orElseThrow(() ->
         new NotFoundException(
             asOf == null
                 ? "There is no cluster called " + name + "."

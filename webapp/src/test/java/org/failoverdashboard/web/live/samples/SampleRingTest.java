@@ -1,7 +1,7 @@
 package org.failoverdashboard.web.live.samples;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.failoverdashboard.web.Clusters.orders;
+import static org.failoverdashboard.web.Clusters.ordersCluster;
 import static org.failoverdashboard.web.Clusters.primary;
 import static org.failoverdashboard.web.Clusters.standby;
 
@@ -18,9 +18,9 @@ class SampleRingTest {
 
   @Test
   void everyNodeHasAValueForEachTimeAndAPrimaryHasNoLag() {
-    sample(0, primary(), standby(2, 16L, Duration.ofMillis(40)));
+    addSample(0, primary(), standby(2, 16L, Duration.ofMillis(40)));
 
-    Samples samples = ring.since(Instant.EPOCH);
+    Samples samples = ring.samplesSince(Instant.EPOCH);
 
     assertThat(samples.times()).containsExactly(START);
     assertThat(samples.nodes().get(0).lagBytes()).containsExactly((Long) null);
@@ -32,12 +32,12 @@ class SampleRingTest {
   }
 
   @Test
-  void theOldestGoWhenItIsFull() {
+  void evictsOldestSamplesWhenFull() {
     for (int second = 0; second < 5; second++) {
-      sample(second, primary(), standby(2, (long) second, Duration.ZERO));
+      addSample(second, primary(), standby(2, (long) second, Duration.ZERO));
     }
 
-    Samples samples = ring.since(Instant.EPOCH);
+    Samples samples = ring.samplesSince(Instant.EPOCH);
 
     assertThat(samples.times())
         .containsExactly(START.plusSeconds(2), START.plusSeconds(3), START.plusSeconds(4));
@@ -45,19 +45,19 @@ class SampleRingTest {
   }
 
   @Test
-  void onlyWhatIsNewerThanTheMomentIsTold() {
-    sample(0, primary());
-    sample(1, primary());
+  void returnsOnlySamplesAfterGivenTime() {
+    addSample(0, primary());
+    addSample(1, primary());
 
-    assertThat(ring.since(START).times()).containsExactly(START.plusSeconds(1));
+    assertThat(ring.samplesSince(START).times()).containsExactly(START.plusSeconds(1));
   }
 
   @Test
-  void aNodeThatCameLaterHasAGapBeforeAndOneThatWentIsForgotten() {
-    sample(0, primary(), standby(2, 1L, null));
-    sample(1, primary(), standby(3, 2L, null));
+  void addedNodeHasGapAndRemovedNodeIsDropped() {
+    addSample(0, primary(), standby(2, 1L, null));
+    addSample(1, primary(), standby(3, 2L, null));
 
-    Samples samples = ring.since(Instant.EPOCH);
+    Samples samples = ring.samplesSince(Instant.EPOCH);
 
     assertThat(samples.nodes())
         .extracting(Samples.OfNode::name)
@@ -67,15 +67,15 @@ class SampleRingTest {
 
   @Test
   void trendKeepsThePeakOfEachIntervalAndLeavesGaps() {
-    sample(1, primary(), standby(2, 5L, null), standby(3, 70L, null));
-    sample(2, primary(), standby(2, 9L, null), standby(3, 1L, null));
-    sample(6, primary(), standby(2, 0L, null), standby(3, null, null));
+    addSample(1, primary(), standby(2, 5L, null), standby(3, 70L, null));
+    addSample(2, primary(), standby(2, 9L, null), standby(3, 1L, null));
+    addSample(6, primary(), standby(2, 0L, null), standby(3, null, null));
 
     assertThat(ring.peakLag(START.plusSeconds(6), Duration.ofSeconds(2), 3))
         .containsExactly(70L, null, 0L);
   }
 
-  private void sample(int second, NodeView... nodes) {
-    ring.add(orders(1, nodes), START.plusSeconds(second));
+  private void addSample(int second, NodeView... nodes) {
+    ring.add(ordersCluster(1, nodes), START.plusSeconds(second));
   }
 }

@@ -13,14 +13,15 @@ import org.junit.jupiter.api.Test;
 
 class DashboardStateTest {
   @Test
-  void anIncidentThatHasNotEndedIsShownHoweverManyAreNewer() {
+  void openIncidentIsKeptDespiteNewerOnes() {
     Incident newest = incident(5, Instant.EPOCH);
     Incident second = incident(4, Instant.EPOCH);
     Incident blocked = incident(2, null);
-    DashboardState all =
-        picture(newest, second, incident(3, Instant.EPOCH), blocked, incident(1, Instant.EPOCH));
+    DashboardState state =
+        dashboardState(
+            newest, second, incident(3, Instant.EPOCH), blocked, incident(1, Instant.EPOCH));
 
-    assertThat(all.newest(2, 0).incidents()).containsExactly(newest, second, blocked);
+    assertThat(state.limitHistory(2, 0).incidents()).containsExactly(newest, second, blocked);
   }
 
   private static Incident incident(int id, @Nullable Instant endedAt) {
@@ -39,7 +40,7 @@ class DashboardStateTest {
         List.of());
   }
 
-  private static DashboardState picture(Incident... incidents) {
+  private static DashboardState dashboardState(Incident... incidents) {
     return new DashboardState(
         "here",
         List.of(),

@@ -11,25 +11,27 @@ class HistoryGapTest {
   private static final Instant NOW = Instant.parse("2026-11-24T12:00:00Z");
   private static final Duration HOUR = Duration.ofHours(1);
 
-  private final HistoryGap lost = new HistoryGap();
+  private final HistoryGap gap = new HistoryGap();
 
   @Test
-  void nothingLostIsNothingToTell() {
-    assertThat(lost.look(0, 0, NOW)).isEmpty();
+  void reportsNoGapWithoutLoss() {
+    assertThat(gap.update(0, 0, NOW)).isEmpty();
   }
 
   @Test
   void reportsGapUntilOneHourAfterLastLoss() {
-    assertThat(lost.look(0, 1_200, NOW))
-        .hasValueSatisfying(told ->
-            assertThat(told.reason())
+    assertThat(gap.update(0, 1_200, NOW))
+        .hasValueSatisfying(degraded ->
+            assertThat(degraded.reason())
                 .contains("gap: 1,200 samples were lost")
                 .contains("12:00:00Z"));
-    lost.look(3, 1_200, NOW.plus(HOUR));
+    gap.update(3, 1_200, NOW.plus(HOUR));
 
-    assertThat(lost.look(3, 1_200, NOW.plus(HOUR).plusSeconds(3_599)))
-        .hasValueSatisfying(told ->
-            assertThat(told.reason()).contains("3 events and 1,200 samples").contains("13:00:00Z"));
-    assertThat(lost.look(3, 1_200, NOW.plus(HOUR).plus(HOUR))).isEmpty();
+    assertThat(gap.update(3, 1_200, NOW.plus(HOUR).plusSeconds(3_599)))
+        .hasValueSatisfying(degraded ->
+            assertThat(degraded.reason())
+                .contains("3 events and 1,200 samples")
+                .contains("13:00:00Z"));
+    assertThat(gap.update(3, 1_200, NOW.plus(HOUR).plus(HOUR))).isEmpty();
   }
 }

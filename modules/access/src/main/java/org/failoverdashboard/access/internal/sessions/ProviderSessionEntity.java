@@ -25,15 +25,15 @@ public class ProviderSessionEntity {
 
   protected ProviderSessionEntity() {}
 
-  ProviderSessionEntity(UUID session, OidcSession oidcSession, byte[] sealedIdToken) {
+  ProviderSessionEntity(UUID session, OidcSession oidcSession, byte[] encryptedIdToken) {
     this.session = session;
     this.issuer = oidcSession.issuer();
     this.subject = oidcSession.subject();
     this.providerSession = oidcSession.session();
-    this.sealedIdToken = sealedIdToken.clone();
+    this.sealedIdToken = encryptedIdToken.clone();
   }
 
-  Optional<byte[]> sealedIdToken() {
+  Optional<byte[]> encryptedIdToken() {
     return Optional.ofNullable(sealedIdToken).map(byte[]::clone);
   }
 }

@@ -33,7 +33,7 @@ public class RefreshTokenEntity {
     return usedAt;
   }
 
-  void used(Instant now) {
+  void markUsed(Instant now) {
     usedAt = now;
   }
 }

@@ -31,7 +31,7 @@ import org.failoverdashboard.common.time.Time;
 @ApplicationScoped
 class SessionBeans {
   private static final System.Logger LOG = System.getLogger(SessionBeans.class.getName());
-  private static final byte[] LABEL = "failover-dashboard refresh tokens".getBytes(US_ASCII);
+  private static final byte[] HKDF_LABEL = "failover-dashboard refresh tokens".getBytes(US_ASCII);
   private static final int KEY_BYTES = 32;
 
   @Produces
@@ -55,16 +55,16 @@ class SessionBeans {
       @Setting.Value(Setting.SECRET_KEY_PREVIOUS) Optional<String> previous,
       SessionStore store,
       ControlDatabase database,
-      Event<DomainEvent> happened,
+      Event<DomainEvent> events,
       IdGenerator idGenerator,
       Time time) {
     return new StoredSessionService(
         store,
         () -> database.status().state() == ControlDatabase.State.READY,
         refreshKey(secretKey),
-        previous.filter(text -> !text.isBlank()).map(text -> derived(decoded(text))),
+        previous.filter(text -> !text.isBlank()).map(text -> deriveKey(decodeKey(text))),
         new SecureRandom(),
-        happened::fire,
+        events::fire,
         idGenerator,
         time);
   }
@@ -75,7 +75,7 @@ class SessionBeans {
     return new SessionIdleTimeout(timeout);
   }
 
-  void ready(
+  void onDatabaseReady(
       @Observes ControlDatabaseReady ready, SharedSigningKeys keys, StoredSessionService sessions) {
     keys.refresh();
     sessions.refresh();
@@ -84,27 +84,28 @@ class SessionBeans {
   private static SecretKey refreshKey(Optional<String> secretKey) {
     byte[] secret = new byte[KEY_BYTES];
     if (secretKey.isPresent()) {
-      secret = decoded(secretKey.get());
+      secret = decodeKey(secretKey.get());
     } else {
       LOG.log(
           System.Logger.Level.WARNING,
           "FAILOVER_SECRET_KEY is not set: all users must sign in again after a restart.");
       new SecureRandom().nextBytes(secret);
     }
-    return derived(secret);
+    return deriveKey(secret);
   }
 
-  private static byte[] decoded(String key) {
+  private static byte[] decodeKey(String key) {
     return Base64.getDecoder().decode(key.strip());
   }
 
   /** Derives a separate key (HKDF, RFC 5869), so that encryption and tokens never share one. */
-  private static SecretKey derived(byte[] secret) {
+  private static SecretKey deriveKey(byte[] secret) {
     try {
-      var parameters = HKDFParameterSpec.ofExtract().addIKM(secret).thenExpand(LABEL, KEY_BYTES);
+      var parameters =
+          HKDFParameterSpec.ofExtract().addIKM(secret).thenExpand(HKDF_LABEL, KEY_BYTES);
       return KDF.getInstance("HKDF-SHA256").deriveKey("HmacSHA256", parameters);
-    } catch (GeneralSecurityException missing) {
-      throw new IllegalStateException("This Java runtime does not support HKDF-SHA256.", missing);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("This Java runtime does not support HKDF-SHA256.", e);
     }
   }
 }

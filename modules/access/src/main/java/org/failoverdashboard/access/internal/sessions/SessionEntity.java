@@ -42,7 +42,7 @@ public class SessionEntity {
   SessionEntity(SessionRepository.NewSession newSession) {
     Session session = newSession.session();
     begunAt = newSession.at();
-    used(newSession.at(), newSession.client());
+    markUsed(newSession.at(), newSession.client());
     id = session.id();
     person = session.person();
     stamp = session.stamp();
@@ -57,7 +57,7 @@ public class SessionEntity {
     return usedAt;
   }
 
-  final void used(Instant now, SessionClient client) {
+  final void markUsed(Instant now, SessionClient client) {
     usedAt = now;
     address = client.address();
     browser = client.browser();
@@ -69,11 +69,11 @@ public class SessionEntity {
     }
   }
 
-  boolean isOf(Identity who) {
-    return person.equals(who.name()) && stamp == who.stamp();
+  boolean belongsTo(Identity identity) {
+    return person.equals(identity.name()) && stamp == identity.stamp();
   }
 
-  OwnSession toOwn(@Nullable UUID current) {
+  OwnSession toOwnSession(@Nullable UUID current) {
     return new OwnSession(id, begunAt, usedAt, ends, address, browser, id.equals(current));
   }
 

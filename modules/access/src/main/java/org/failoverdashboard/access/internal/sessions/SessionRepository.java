@@ -25,7 +25,7 @@ interface SessionRepository {
   /**
    * @param oidcSession null unless the session began at an OpenID provider
    */
-  void begin(NewSession newSession, String firstHash, @Nullable OidcSession oidcSession);
+  void begin(NewSession newSession, String firstTokenHash, @Nullable OidcSession oidcSession);
 
   /** Returns the active sessions that match a provider's logout request. */
   List<Session> findByLogout(ProviderLogout logout);
@@ -50,14 +50,14 @@ interface SessionRepository {
   boolean wasIssued(String hash);
 
   /** Returns the user's active sessions, newest first. */
-  List<OwnSession> listActive(Identity who, @Nullable UUID before, int most);
+  List<OwnSession> listActive(Identity identity, @Nullable UUID before, int limit);
 
   /**
    * Atomically ends one of the user's active sessions and records the event.
    *
    * @return whether the session existed
    */
-  boolean endOwn(Identity who, UUID session);
+  boolean endOwn(Identity identity, UUID session);
 
   void end(UUID id, Instant now);
 

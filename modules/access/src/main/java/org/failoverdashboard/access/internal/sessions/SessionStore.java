@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class SessionStore implements SessionRepository {
   @PersistenceContext(unitName = "control")
-  private EntityManager entities;
+  private EntityManager entityManager;
 
   @Inject private SecretCipher secretCipher;
   @Inject private SessionIdleTimeout idle;
@@ -36,14 +36,15 @@ public class SessionStore implements SessionRepository {
 
   @Override
   @Transactional
-  public void begin(NewSession newSession, String firstHash, @Nullable OidcSession oidcSession) {
+  public void begin(
+      NewSession newSession, String firstTokenHash, @Nullable OidcSession oidcSession) {
     UUID id = newSession.session().id();
-    entities.persist(new SessionEntity(newSession));
-    entities.flush();
-    entities.persist(new RefreshTokenEntity(firstHash, id));
+    entityManager.persist(new SessionEntity(newSession));
+    entityManager.flush();
+    entityManager.persist(new RefreshTokenEntity(firstTokenHash, id));
     if (oidcSession != null) {
-      byte[] sealed = secretCipher.encrypt(id, oidcSession.idToken());
-      entities.persist(new ProviderSessionEntity(id, oidcSession, sealed));
+      byte[] encryptedToken = secretCipher.encrypt(id, oidcSession.idToken());
+      entityManager.persist(new ProviderSessionEntity(id, oidcSession, encryptedToken));
     }
   }
 
@@ -51,7 +52,7 @@ public class SessionStore implements SessionRepository {
   @Override
   @Transactional
   public List<Session> findByLogout(ProviderLogout logout) {
-    return entities
+    return entityManager
         .createQuery(
             "select s from SessionEntity s, ProviderSessionEntity p"
                 + " where p.session = s.id and s.endedAt is null and p.issuer = :issuer"
@@ -71,22 +72,22 @@ public class SessionStore implements SessionRepository {
   @Override
   @Transactional
   public Optional<String> idToken(UUID session) {
-    return Optional.ofNullable(entities.find(ProviderSessionEntity.class, session))
-        .flatMap(ProviderSessionEntity::sealedIdToken)
-        .map(sealed -> secretCipher.decrypt(session, sealed));
+    return Optional.ofNullable(entityManager.find(ProviderSessionEntity.class, session))
+        .flatMap(ProviderSessionEntity::encryptedIdToken)
+        .map(encryptedToken -> secretCipher.decrypt(session, encryptedToken));
   }
 
   @Override
   @Transactional
   public Optional<TokenUseResult> use(String hash, String nextHash, SessionClient client) {
-    return Optional.ofNullable(entities.find(RefreshTokenEntity.class, hash))
-        .map(token -> used(token, nextHash, client));
+    return Optional.ofNullable(entityManager.find(RefreshTokenEntity.class, hash))
+        .map(token -> useToken(token, nextHash, client));
   }
 
   @Override
   @Transactional
   public void markActive(Set<UUID> sessions) {
-    entities
+    entityManager
         .createQuery(
             "update SessionEntity s set s.usedAt = :now"
                 + " where s.endedAt is null and s.id in :sessions")
@@ -98,35 +99,36 @@ public class SessionStore implements SessionRepository {
   @Override
   @Transactional
   public boolean wasIssued(String hash) {
-    return entities.find(RefreshTokenEntity.class, hash) != null;
+    return entityManager.find(RefreshTokenEntity.class, hash) != null;
   }
 
   /** The row lock serializes renewals of one session. */
-  private TokenUseResult used(RefreshTokenEntity token, String nextHash, SessionClient client) {
+  private TokenUseResult useToken(RefreshTokenEntity token, String nextHash, SessionClient client) {
     SessionEntity session =
-        entities.find(SessionEntity.class, token.session(), LockModeType.PESSIMISTIC_WRITE);
-    entities.refresh(session);
-    entities.refresh(token);
+        entityManager.find(SessionEntity.class, token.session(), LockModeType.PESSIMISTIC_WRITE);
+    entityManager.refresh(session);
+    entityManager.refresh(token);
     Instant now = now();
-    Session known = session.toSession();
-    Instant ends = idle.ends(session.usedAt(), known.ends());
-    RefreshTokenUse shown = RefreshTokenUse.of(token.usedAt(), session.endedAt(), ends, now);
-    switch (shown) {
+    Session storedSession = session.toSession();
+    Instant expiresAt = idle.ends(session.usedAt(), storedSession.ends());
+    RefreshTokenUse tokenUse =
+        RefreshTokenUse.of(token.usedAt(), session.endedAt(), expiresAt, now);
+    switch (tokenUse) {
       case FIRST -> {
-        token.used(now);
-        session.used(now, client);
-        entities.persist(new RefreshTokenEntity(nextHash, known.id()));
+        token.markUsed(now);
+        session.markUsed(now, client);
+        entityManager.persist(new RefreshTokenEntity(nextHash, storedSession.id()));
       }
       case REPLAYED, OVER -> session.end(now);
       case AGAIN -> {}
     }
-    return new TokenUseResult(known, shown);
+    return new TokenUseResult(storedSession, tokenUse);
   }
 
   /** Returns the database's current time, not the transaction's start time. */
   private Instant now() {
     Object millis =
-        entities
+        entityManager
             .createNativeQuery(
                 "select cast(extract(epoch from clock_timestamp()) * 1000 as bigint)")
             .getSingleResult();
@@ -136,47 +138,47 @@ public class SessionStore implements SessionRepository {
   /** Ids grow with time. */
   @Override
   @Transactional
-  public List<OwnSession> listActive(Identity who, @Nullable UUID before, int most) {
+  public List<OwnSession> listActive(Identity identity, @Nullable UUID before, int limit) {
     Instant now = now();
-    return entities
+    return entityManager
         .createQuery(
             "select s from SessionEntity s where s.person = :person and s.stamp = :stamp"
                 + " and s.endedAt is null and s.ends > :now and s.usedAt > :idle"
                 + " and (:newest = true or s.id < :before) order by s.id desc",
             SessionEntity.class)
-        .setParameter("person", who.name())
-        .setParameter("stamp", who.stamp())
+        .setParameter("person", identity.name())
+        .setParameter("stamp", identity.stamp())
         .setParameter("now", now)
         .setParameter("idle", idle.idleCutoff(now))
         .setParameter("newest", before == null)
         .setParameter("before", before == null ? new UUID(0, 0) : before)
-        .setMaxResults(most)
+        .setMaxResults(limit)
         .getResultStream()
-        .map(session -> session.toOwn(who.session()))
+        .map(session -> session.toOwnSession(identity.session()))
         .toList();
   }
 
   @Override
   @Transactional
-  public boolean endOwn(Identity who, UUID session) {
-    SessionEntity found =
-        entities.find(SessionEntity.class, session, LockModeType.PESSIMISTIC_WRITE);
-    if (found == null || !found.isOf(who) || found.endedAt() != null) {
+  public boolean endOwn(Identity identity, UUID session) {
+    SessionEntity entity =
+        entityManager.find(SessionEntity.class, session, LockModeType.PESSIMISTIC_WRITE);
+    if (entity == null || !entity.belongsTo(identity) || entity.endedAt() != null) {
       return false;
     }
-    found.end(now());
+    entity.end(now());
     events.record(
         "access.session.revoked",
-        who.actor(),
-        who.name() + " ended one of their sessions",
-        Map.of("person", who.name(), "session", session.toString()));
+        identity.actor(),
+        identity.name() + " ended one of their sessions",
+        Map.of("person", identity.name(), "session", session.toString()));
     return true;
   }
 
   @Override
   @Transactional
   public void end(UUID id, Instant now) {
-    Optional.ofNullable(entities.find(SessionEntity.class, id, LockModeType.PESSIMISTIC_WRITE))
+    Optional.ofNullable(entityManager.find(SessionEntity.class, id, LockModeType.PESSIMISTIC_WRITE))
         .ifPresent(session -> session.end(now));
   }
 
@@ -184,7 +186,7 @@ public class SessionStore implements SessionRepository {
   @Transactional
   public void endIdle() {
     Instant now = now();
-    entities
+    entityManager
         .createQuery(
             "update SessionEntity s set s.endedAt = :now"
                 + " where s.endedAt is null and s.usedAt <= :idle")
@@ -196,7 +198,7 @@ public class SessionStore implements SessionRepository {
   @Override
   @Transactional
   public List<UUID> endedSince(Instant from) {
-    return entities
+    return entityManager
         .createQuery(
             "select s.id from SessionEntity s where s.endedAt is not null and s.endedAt >= :from",
             UUID.class)
@@ -207,7 +209,7 @@ public class SessionStore implements SessionRepository {
   @Override
   @Transactional
   public void deleteExpired(Instant before) {
-    entities
+    entityManager
         .createQuery("delete from SessionEntity s where s.ends < :before")
         .setParameter("before", before)
         .executeUpdate();

@@ -30,73 +30,81 @@ public final class SharedSigningKeys implements TokenSigningKeys {
      * Passes the stored keys to the function and adds its result, under a lock shared by all
      * instances.
      */
-    void add(Function<List<SigningKeyEntity>, Optional<SigningKeyEntity>> another);
+    void add(Function<List<SigningKeyEntity>, Optional<SigningKeyEntity>> nextKeyFactory);
 
     void remove(Set<UUID> ids);
   }
 
-  private final boolean sharing;
+  private final boolean sharingEnabled;
   private final Store store;
-  private final SigningKeyCipher pairs;
+  private final SigningKeyCipher cipher;
   private final IdGenerator idGenerator;
   private final Time time;
-  private final TokenSigningKey own;
-  private volatile List<TokenSigningKey> shared = List.of();
-  private volatile Instant ownCountsUntil = Instant.EPOCH;
+  private final TokenSigningKey localKey;
+  private volatile List<TokenSigningKey> sharedKeys = List.of();
+  private volatile Instant localKeyValidUntil = Instant.EPOCH;
 
   /**
-   * @param sharing whether a secret key is configured to encrypt the keys
+   * @param sharingEnabled whether a secret key is configured to encrypt the keys
    */
   SharedSigningKeys(
-      boolean sharing, Store store, SigningKeyCipher pairs, IdGenerator idGenerator, Time time) {
-    this.sharing = sharing;
+      boolean sharingEnabled,
+      Store store,
+      SigningKeyCipher cipher,
+      IdGenerator idGenerator,
+      Time time) {
+    this.sharingEnabled = sharingEnabled;
     this.store = store;
-    this.pairs = pairs;
+    this.cipher = cipher;
     this.idGenerator = idGenerator;
     this.time = time;
-    this.own = new TokenSigningKey(idGenerator.next(), SigningKeyCipher.random(), Instant.EPOCH);
+    this.localKey =
+        new TokenSigningKey(idGenerator.next(), SigningKeyCipher.generateKeyPair(), Instant.EPOCH);
   }
 
   /** Reloads the keys and adds the next one when it is due. Keeps the cached keys on failure. */
   public synchronized void refresh() {
-    if (!sharing) {
+    if (!sharingEnabled) {
       return;
     }
     try {
       Instant now = time.now();
-      List<TokenSigningKey> known = opened(store.all());
-      if (SigningKeyRotation.nextKeyStart(known, now).isPresent()) {
-        store.add(rows -> SigningKeyRotation.nextKeyStart(opened(rows), now).map(this::sealed));
-        known = opened(store.all());
+      List<TokenSigningKey> storedKeys = decryptKeys(store.all());
+      if (SigningKeyRotation.nextKeyStart(storedKeys, now).isPresent()) {
+        store.add(rows ->
+            SigningKeyRotation.nextKeyStart(decryptKeys(rows), now).map(this::createEncryptedKey));
+        storedKeys = decryptKeys(store.all());
       }
-      shared = SigningKeyRotation.accepted(known, now);
-      forget(known);
-    } catch (RuntimeException away) {
-      LOG.log(System.Logger.Level.DEBUG, "Cannot read the token signing keys", away);
+      sharedKeys = SigningKeyRotation.accepted(storedKeys, now);
+      deleteExpiredKeys(storedKeys);
+    } catch (RuntimeException e) {
+      LOG.log(System.Logger.Level.DEBUG, "Cannot read the token signing keys", e);
     }
   }
 
-  private SigningKeyEntity sealed(Instant signsFrom) {
-    return pairs.encrypt(
-        new TokenSigningKey(idGenerator.next(), SigningKeyCipher.random(), signsFrom));
+  private SigningKeyEntity createEncryptedKey(Instant signsFrom) {
+    return cipher.encrypt(
+        new TokenSigningKey(idGenerator.next(), SigningKeyCipher.generateKeyPair(), signsFrom));
   }
 
-  private void forget(List<TokenSigningKey> known) {
-    Set<UUID> over =
-        known.stream().map(TokenSigningKey::id).collect(Collectors.toCollection(HashSet::new));
-    shared.forEach(key -> over.remove(key.id()));
-    if (!over.isEmpty()) {
-      store.remove(over);
+  private void deleteExpiredKeys(List<TokenSigningKey> storedKeys) {
+    Set<UUID> expiredIds =
+        storedKeys.stream().map(TokenSigningKey::id).collect(Collectors.toCollection(HashSet::new));
+    sharedKeys.forEach(key -> expiredIds.remove(key.id()));
+    if (!expiredIds.isEmpty()) {
+      store.remove(expiredIds);
     }
   }
 
   /** A pair that is known already is not decrypted again. */
-  private List<TokenSigningKey> opened(List<SigningKeyEntity> rows) {
-    return rows.stream().flatMap(row -> known(row).or(() -> pairs.decrypt(row)).stream()).toList();
+  private List<TokenSigningKey> decryptKeys(List<SigningKeyEntity> rows) {
+    return rows.stream()
+        .flatMap(row -> findCachedKey(row).or(() -> cipher.decrypt(row)).stream())
+        .toList();
   }
 
-  private Optional<TokenSigningKey> known(SigningKeyEntity row) {
-    return shared.stream()
+  private Optional<TokenSigningKey> findCachedKey(SigningKeyEntity row) {
+    return sharedKeys.stream()
         .filter(key -> key.id().equals(row.id()) && key.signsFrom().equals(row.signsFrom()))
         .findFirst();
   }
@@ -104,17 +112,18 @@ public final class SharedSigningKeys implements TokenSigningKeys {
   @Override
   public TokenSigningKey signer() {
     Instant now = time.now();
-    return SigningKeyRotation.signer(shared, now)
+    return SigningKeyRotation.signer(sharedKeys, now)
         .orElseGet(() -> {
-          ownCountsUntil = now.plus(TOKEN_LIFE).plus(CLOCK_SKEW);
-          return own;
+          localKeyValidUntil = now.plus(TOKEN_LIFETIME).plus(CLOCK_SKEW);
+          return localKey;
         });
   }
 
   @Override
   public List<TokenSigningKey> accepted() {
     Instant now = time.now();
-    Stream<TokenSigningKey> alone = now.isBefore(ownCountsUntil) ? Stream.of(own) : Stream.empty();
-    return Stream.concat(SigningKeyRotation.accepted(shared, now).stream(), alone).toList();
+    Stream<TokenSigningKey> localKeys =
+        now.isBefore(localKeyValidUntil) ? Stream.of(localKey) : Stream.empty();
+    return Stream.concat(SigningKeyRotation.accepted(sharedKeys, now).stream(), localKeys).toList();
   }
 }

@@ -28,14 +28,13 @@ final class SigningKeyCipher {
     this.secretCipher = secretCipher;
   }
 
-  static KeyPair random() {
+  static KeyPair generateKeyPair() {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance(ALGORITHM);
       generator.initialize(new ECGenParameterSpec(CURVE));
       return generator.generateKeyPair();
-    } catch (GeneralSecurityException missing) {
-      throw new IllegalStateException(
-          "This Java runtime does not support the P-256 curve.", missing);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("This Java runtime does not support the P-256 curve.", e);
     }
   }
 
@@ -56,22 +55,25 @@ final class SigningKeyCipher {
     UUID id = row.id();
     try {
       return Optional.of(
-          new TokenSigningKey(id, pair(secretCipher.decrypt(id, row.sealed())), row.signsFrom()));
-    } catch (MissingSecretException another) {
+          new TokenSigningKey(
+              id, parseKeyPair(secretCipher.decrypt(id, row.encryptedKey())), row.signsFrom()));
+    } catch (MissingSecretException e) {
       return Optional.empty();
     }
   }
 
-  private static KeyPair pair(String text) {
+  private static KeyPair parseKeyPair(String text) {
     Base64.Decoder base64 = Base64.getDecoder();
-    int dot = text.indexOf('.');
+    int dotIndex = text.indexOf('.');
     try {
       KeyFactory factory = KeyFactory.getInstance(ALGORITHM);
       return new KeyPair(
-          factory.generatePublic(new X509EncodedKeySpec(base64.decode(text.substring(dot + 1)))),
-          factory.generatePrivate(new PKCS8EncodedKeySpec(base64.decode(text.substring(0, dot)))));
-    } catch (GeneralSecurityException broken) {
-      throw new IllegalStateException("A stored signing key is not a valid key pair.", broken);
+          factory.generatePublic(
+              new X509EncodedKeySpec(base64.decode(text.substring(dotIndex + 1)))),
+          factory.generatePrivate(
+              new PKCS8EncodedKeySpec(base64.decode(text.substring(0, dotIndex)))));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("A stored signing key is not a valid key pair.", e);
     }
   }
 }

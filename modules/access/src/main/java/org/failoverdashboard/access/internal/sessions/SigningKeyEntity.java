@@ -21,9 +21,9 @@ public class SigningKeyEntity {
 
   protected SigningKeyEntity() {}
 
-  SigningKeyEntity(UUID id, byte[] sealed, Instant signsFrom) {
+  SigningKeyEntity(UUID id, byte[] encryptedKey, Instant signsFrom) {
     this.id = id;
-    this.sealed = sealed.clone();
+    this.sealed = encryptedKey.clone();
     this.signsFrom = signsFrom;
   }
 
@@ -31,7 +31,7 @@ public class SigningKeyEntity {
     return id;
   }
 
-  byte[] sealed() {
+  byte[] encryptedKey() {
     return sealed.clone();
   }
 

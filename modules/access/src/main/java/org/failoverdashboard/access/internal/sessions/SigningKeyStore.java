@@ -14,38 +14,38 @@ import java.util.function.Function;
 @ApplicationScoped
 public class SigningKeyStore implements SharedSigningKeys.Store {
   /** Must differ from all other advisory lock ids in the control database. */
-  private static final long LOCK = 0x746F_6B65_6E73L;
+  private static final long ADVISORY_LOCK_ID = 0x746F_6B65_6E73L;
 
   @PersistenceContext(unitName = "control")
-  private EntityManager entities;
+  private EntityManager entityManager;
 
   @Override
   @Transactional
   public List<SigningKeyEntity> all() {
-    return rows();
+    return findAllRows();
   }
 
   @Override
   @Transactional
-  public void add(Function<List<SigningKeyEntity>, Optional<SigningKeyEntity>> another) {
-    entities
+  public void add(Function<List<SigningKeyEntity>, Optional<SigningKeyEntity>> nextKeyFactory) {
+    entityManager
         .createNativeQuery("select cast(pg_advisory_xact_lock(:lock) as text)")
-        .setParameter("lock", LOCK)
+        .setParameter("lock", ADVISORY_LOCK_ID)
         .getSingleResult();
-    another.apply(rows()).ifPresent(entities::persist);
+    nextKeyFactory.apply(findAllRows()).ifPresent(entityManager::persist);
   }
 
   @Override
   @Transactional
   public void remove(Set<UUID> ids) {
-    entities
+    entityManager
         .createQuery("delete from SigningKeyEntity k where k.id in :ids")
         .setParameter("ids", ids)
         .executeUpdate();
   }
 
-  private List<SigningKeyEntity> rows() {
-    return entities
+  private List<SigningKeyEntity> findAllRows() {
+    return entityManager
         .createQuery("select k from SigningKeyEntity k", SigningKeyEntity.class)
         .getResultList();
   }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Lists and revokes a user's own sessions in the control database. */
 @Dependent
 final class StoredOwnSessionService implements OwnSessionService {
-  private final SessionRepository records;
+  private final SessionRepository repository;
   private final SessionService sessionService;
   private final BooleanSupplier reachable;
 
@@ -31,22 +31,22 @@ final class StoredOwnSessionService implements OwnSessionService {
    * @param reachable whether the control database was available at the last check
    */
   StoredOwnSessionService(
-      SessionRepository records, SessionService sessionService, BooleanSupplier reachable) {
-    this.records = records;
+      SessionRepository repository, SessionService sessionService, BooleanSupplier reachable) {
+    this.repository = repository;
     this.sessionService = sessionService;
     this.reachable = reachable;
   }
 
   @Override
-  public List<OwnSession> listActive(Identity who, @Nullable UUID before, int most) {
+  public List<OwnSession> listActive(Identity identity, @Nullable UUID before, int limit) {
     requireDatabase();
-    return records.listActive(who, before, most);
+    return repository.listActive(identity, before, limit);
   }
 
   @Override
-  public void end(Identity who, UUID session) {
+  public void end(Identity identity, UUID session) {
     requireDatabase();
-    if (!records.endOwn(who, session)) {
+    if (!repository.endOwn(identity, session)) {
       throw new NotInInventoryException(
           "You have no session " + session + ", or it has ended already");
     }

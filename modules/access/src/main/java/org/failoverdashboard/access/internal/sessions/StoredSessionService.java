@@ -34,30 +34,30 @@ public final class StoredSessionService implements SessionService {
   private static final System.Logger LOG = System.getLogger(StoredSessionService.class.getName());
 
   /** How late a write by another instance may become visible. */
-  private static final Duration LATE = Duration.ofMinutes(1);
+  private static final Duration POLL_OVERLAP = Duration.ofMinutes(1);
 
-  private static final int MOST_REFUSED = 10_000;
-  private static final Duration REFUSED_FOR = Duration.ofHours(1);
+  private static final int MAX_REJECTED_TOKENS = 10_000;
+  private static final Duration REJECTED_TOKEN_TTL = Duration.ofHours(1);
 
-  private final SessionRepository records;
+  private final SessionRepository repository;
   private final BooleanSupplier reachable;
   private final SecretKey key;
   private final Optional<SecretKey> previous;
   private final SecureRandom random;
-  private final Consumer<DomainEvent> happened;
+  private final Consumer<DomainEvent> events;
   private final IdGenerator idGenerator;
   private final Time time;
 
   /** Revoked sessions. The value is true until the revocation is stored. */
-  private final Cache<UUID, Boolean> ended;
+  private final Cache<UUID, Boolean> endedSessions;
 
   /**
    * Hashes of permanently invalid tokens, so that repeated attempts do not load the control
    * database.
    */
-  private final Cache<String, Boolean> refused;
+  private final Cache<String, Boolean> rejectedTokens;
 
-  private Instant readUntil = Instant.EPOCH;
+  private Instant lastReadAt = Instant.EPOCH;
 
   /**
    * @param reachable whether the control database was available at the last check
@@ -66,73 +66,79 @@ public final class StoredSessionService implements SessionService {
    *     it
    */
   StoredSessionService(
-      SessionRepository records,
+      SessionRepository repository,
       BooleanSupplier reachable,
       SecretKey key,
       Optional<SecretKey> previous,
       SecureRandom random,
-      Consumer<DomainEvent> happened,
+      Consumer<DomainEvent> events,
       IdGenerator idGenerator,
       Time time) {
-    this.records = records;
+    this.repository = repository;
     this.reachable = reachable;
     this.key = key;
     this.previous = previous;
     this.random = random;
-    this.happened = happened;
+    this.events = events;
     this.idGenerator = idGenerator;
     this.time = time;
-    this.ended =
+    this.endedSessions =
         Caffeine.newBuilder().expireAfterWrite(MAX_LIFETIME).ticker(time::nanoTime).build();
-    this.refused =
+    this.rejectedTokens =
         Caffeine.newBuilder()
-            .maximumSize(MOST_REFUSED)
-            .expireAfterWrite(REFUSED_FOR)
+            .maximumSize(MAX_REJECTED_TOKENS)
+            .expireAfterWrite(REJECTED_TOKEN_TTL)
             .ticker(time::nanoTime)
             .build();
   }
 
   @Override
-  public SessionRenewal.Renewed begin(Identity person, SessionClient client) {
-    SessionRepository.NewSession newSession = begun(person, MAX_LIFETIME, client);
+  public SessionRenewal.Renewed begin(Identity identity, SessionClient client) {
+    SessionRepository.NewSession newSession = createSession(identity, MAX_LIFETIME, client);
     RefreshToken first = RefreshToken.first(random, key);
-    asked("Cannot store a new session", () -> records.begin(newSession, first.hash(), null));
+    queryRepository(
+        "Cannot store a new session", () -> repository.begin(newSession, first.hash(), null));
     return new SessionRenewal.Renewed(newSession.session(), first.text());
   }
 
   @Override
   public SessionRenewal.Renewed beginExternal(
-      Identity person, Duration life, @Nullable OidcSession oidcSession, SessionClient client) {
+      Identity identity,
+      Duration lifetime,
+      @Nullable OidcSession oidcSession,
+      SessionClient client) {
     SessionRepository.NewSession newSession =
-        begun(person, life.compareTo(MAX_LIFETIME) < 0 ? life : MAX_LIFETIME, client);
+        createSession(
+            identity, lifetime.compareTo(MAX_LIFETIME) < 0 ? lifetime : MAX_LIFETIME, client);
     RefreshToken first = RefreshToken.first(random, key);
     requireDatabase();
-    records.begin(newSession, first.hash(), oidcSession);
+    repository.begin(newSession, first.hash(), oidcSession);
     return new SessionRenewal.Renewed(newSession.session(), first.text());
   }
 
-  private SessionRepository.NewSession begun(Identity person, Duration life, SessionClient client) {
+  private SessionRepository.NewSession createSession(
+      Identity identity, Duration lifetime, SessionClient client) {
     Instant now = time.now();
     Session session =
-        new Session(idGenerator.next(), person.name(), person.stamp(), now.plus(life));
+        new Session(idGenerator.next(), identity.name(), identity.stamp(), now.plus(lifetime));
     return new SessionRepository.NewSession(session, client, now);
   }
 
   @Override
   public List<String> endByProviderLogout(ProviderLogout logout) {
     requireDatabase();
-    List<Session> meant = records.findByLogout(logout);
-    meant.forEach(session -> end(session.id()));
-    return meant.stream().map(Session::person).distinct().toList();
+    List<Session> matchingSessions = repository.findByLogout(logout);
+    matchingSessions.forEach(session -> end(session.id()));
+    return matchingSessions.stream().map(Session::person).distinct().toList();
   }
 
   @Override
   public Optional<String> idToken(UUID session) {
-    List<String> found = new ArrayList<>();
-    asked(
+    List<String> idTokens = new ArrayList<>();
+    queryRepository(
         "Cannot read the ID token of a session",
-        () -> records.idToken(session).ifPresent(found::add));
-    return found.stream().findFirst();
+        () -> repository.idToken(session).ifPresent(idTokens::add));
+    return idTokens.stream().findFirst();
   }
 
   private void requireDatabase() {
@@ -143,58 +149,64 @@ public final class StoredSessionService implements SessionService {
 
   @Override
   public SessionRenewal renew(String refreshToken, SessionClient client) {
-    Optional<RefreshToken> shown =
+    Optional<RefreshToken> presentedToken =
         RefreshToken.parse(refreshToken, key)
-            .or(() -> previous.flatMap(old -> RefreshToken.parse(refreshToken, old)));
-    if (shown.isEmpty() || refused.getIfPresent(shown.get().hash()) != null) {
+            .or(() ->
+                previous.flatMap(previousKey -> RefreshToken.parse(refreshToken, previousKey)));
+    if (presentedToken.isEmpty()
+        || rejectedTokens.getIfPresent(presentedToken.get().hash()) != null) {
       return new SessionRenewal.Refused();
     }
     return reachable.getAsBoolean()
-        ? asked(shown.get(), client)
+        ? queryRepository(presentedToken.get(), client)
         : new SessionRenewal.DatabaseUnavailable();
   }
 
-  private SessionRenewal asked(RefreshToken shown, SessionClient client) {
-    RefreshToken next = shown.next(key);
+  private SessionRenewal queryRepository(RefreshToken presentedToken, SessionClient client) {
+    RefreshToken next = presentedToken.next(key);
     try {
-      return records
-          .use(shown.hash(), next.hash(), client)
-          .map(tokenUseResult -> renewed(tokenUseResult, shown, next, client.address()))
+      return repository
+          .use(presentedToken.hash(), next.hash(), client)
+          .map(tokenUseResult -> toRenewal(tokenUseResult, presentedToken, next, client.address()))
           .orElseGet(SessionRenewal.Refused::new);
-    } catch (RuntimeException away) {
-      LOG.log(System.Logger.Level.DEBUG, "Cannot renew a session", away);
+    } catch (RuntimeException e) {
+      LOG.log(System.Logger.Level.DEBUG, "Cannot renew a session", e);
       return new SessionRenewal.DatabaseUnavailable();
     }
   }
 
-  private SessionRenewal renewed(
+  private SessionRenewal toRenewal(
       SessionRepository.TokenUseResult tokenUseResult,
-      RefreshToken shown,
+      RefreshToken presentedToken,
       RefreshToken next,
       String address) {
     Session session = tokenUseResult.session();
     return switch (tokenUseResult.shown()) {
       case FIRST -> new SessionRenewal.Renewed(session, next.text());
-      case AGAIN -> new SessionRenewal.Renewed(session, given(shown, next).text());
+      case AGAIN ->
+          new SessionRenewal.Renewed(session, resolveNextToken(presentedToken, next).text());
       case REPLAYED -> {
-        refused.put(shown.hash(), true);
-        ended.put(session.id(), false);
-        happened.accept(replayed(session, address));
+        rejectedTokens.put(presentedToken.hash(), true);
+        endedSessions.put(session.id(), false);
+        events.accept(createReplayEvent(session, address));
         yield new SessionRenewal.Refused();
       }
       case OVER -> {
-        refused.put(shown.hash(), true);
+        rejectedTokens.put(presentedToken.hash(), true);
         yield new SessionRenewal.Refused();
       }
     };
   }
 
   /** During a key rotation, the instance that handled the first use may have used the other key. */
-  private RefreshToken given(RefreshToken shown, RefreshToken next) {
-    return previous.filter(other -> !records.wasIssued(next.hash())).map(shown::next).orElse(next);
+  private RefreshToken resolveNextToken(RefreshToken presentedToken, RefreshToken next) {
+    return previous
+        .filter(other -> !repository.wasIssued(next.hash()))
+        .map(presentedToken::next)
+        .orElse(next);
   }
 
-  private DomainEvent replayed(Session session, String address) {
+  private DomainEvent createReplayEvent(Session session, String address) {
     return new DomainEvent(
         idGenerator.next(),
         "access",
@@ -213,65 +225,68 @@ public final class StoredSessionService implements SessionService {
   @Override
   public void markActive(Set<UUID> sessions) {
     if (!sessions.isEmpty()) {
-      asked("Cannot store session activity", () -> records.markActive(sessions));
+      queryRepository("Cannot store session activity", () -> repository.markActive(sessions));
     }
   }
 
   @Override
   public void end(UUID session) {
-    ended.put(session, true);
+    endedSessions.put(session, true);
     storeRevocations();
   }
 
   @Override
   public boolean isRevoked(UUID session) {
-    return ended.getIfPresent(session) != null;
+    return endedSessions.getIfPresent(session) != null;
   }
 
   /** Loads revocations by other instances and stores pending local ones. */
   public synchronized void refresh() {
-    Instant from = readUntil.equals(Instant.EPOCH) ? readUntil : readUntil.minus(LATE);
+    Instant from = lastReadAt.equals(Instant.EPOCH) ? lastReadAt : lastReadAt.minus(POLL_OVERLAP);
     Instant now = time.now();
-    boolean read =
-        asked(
+    boolean succeeded =
+        queryRepository(
             "Cannot read revoked sessions",
-            () -> records.endedSince(from).forEach(id -> ended.asMap().putIfAbsent(id, false)));
-    if (read) {
-      readUntil = now;
+            () ->
+                repository
+                    .endedSince(from)
+                    .forEach(id -> endedSessions.asMap().putIfAbsent(id, false)));
+    if (succeeded) {
+      lastReadAt = now;
       storeRevocations();
     }
   }
 
   /** Ends idle sessions and deletes expired ones. */
   public void cleanUp() {
-    asked("Cannot end idle sessions", records::endIdle);
-    asked("Cannot delete expired sessions", () -> records.deleteExpired(time.now()));
+    queryRepository("Cannot end idle sessions", repository::endIdle);
+    queryRepository("Cannot delete expired sessions", () -> repository.deleteExpired(time.now()));
   }
 
   private void storeRevocations() {
-    ended
+    endedSessions
         .asMap()
         .forEach((id, unstored) -> {
           if (unstored) {
-            asked(
+            queryRepository(
                 "Cannot store a session revocation",
                 () -> {
-                  records.end(id, time.now());
-                  ended.put(id, false);
+                  repository.end(id, time.now());
+                  endedSessions.put(id, false);
                 });
           }
         });
   }
 
-  private boolean asked(String otherwise, Runnable question) {
+  private boolean queryRepository(String failureMessage, Runnable query) {
     if (!reachable.getAsBoolean()) {
       return false;
     }
     try {
-      question.run();
+      query.run();
       return true;
-    } catch (RuntimeException away) {
-      LOG.log(System.Logger.Level.DEBUG, otherwise, away);
+    } catch (RuntimeException e) {
+      LOG.log(System.Logger.Level.DEBUG, failureMessage, e);
       return false;
     }
   }

@@ -28,11 +28,11 @@ final class MemoryRecords implements SessionRepository {
       return begun.session();
     }
 
-    boolean isOf(Identity who) {
-      return session().person().equals(who.name()) && session().stamp() == who.stamp();
+    boolean belongsTo(Identity identity) {
+      return session().person().equals(identity.name()) && session().stamp() == identity.stamp();
     }
 
-    OwnSession toOwn(@Nullable UUID current) {
+    OwnSession toOwnSession(@Nullable UUID current) {
       UUID id = session().id();
       return new OwnSession(
           id,
@@ -46,12 +46,12 @@ final class MemoryRecords implements SessionRepository {
   }
 
   private final Map<UUID, Kept> sessions = new HashMap<>();
-  private final Map<UUID, OidcSession> origins = new HashMap<>();
-  private final Map<UUID, Instant> ended = new HashMap<>();
+  private final Map<UUID, OidcSession> oidcSessions = new HashMap<>();
+  private final Map<UUID, Instant> endTimes = new HashMap<>();
   private final Map<String, Token> tokens = new HashMap<>();
   private final Time clock;
   private final SessionIdleTimeout idle;
-  private int asked;
+  private int lookupCount;
   boolean failing;
 
   MemoryRecords(Time clock, SessionIdleTimeout idle) {
@@ -64,17 +64,18 @@ final class MemoryRecords implements SessionRepository {
   }
 
   /** How often somebody looked for a token. */
-  int asked() {
-    return asked;
+  int lookupCount() {
+    return lookupCount;
   }
 
   @Override
-  public void begin(NewSession newSession, String firstHash, @Nullable OidcSession oidcSession) {
+  public void begin(
+      NewSession newSession, String firstTokenHash, @Nullable OidcSession oidcSession) {
     UUID id = newSession.session().id();
     sessions.put(id, new Kept(newSession, newSession.client(), newSession.at()));
-    tokens.put(firstHash, new Token(id, null));
+    tokens.put(firstTokenHash, new Token(id, null));
     if (oidcSession != null) {
-      origins.put(id, oidcSession);
+      oidcSessions.put(id, oidcSession);
     }
   }
 
@@ -82,12 +83,12 @@ final class MemoryRecords implements SessionRepository {
   public List<Session> findByLogout(ProviderLogout logout) {
     return sessions.values().stream()
         .map(Kept::session)
-        .filter(session -> !ended.containsKey(session.id()))
-        .filter(session -> meant(logout, origins.get(session.id())))
+        .filter(session -> !endTimes.containsKey(session.id()))
+        .filter(session -> matchesLogout(logout, oidcSessions.get(session.id())))
         .toList();
   }
 
-  private static boolean meant(ProviderLogout logout, @Nullable OidcSession oidcSession) {
+  private static boolean matchesLogout(ProviderLogout logout, @Nullable OidcSession oidcSession) {
     return oidcSession != null
         && oidcSession.issuer().equals(logout.issuer())
         && (logout.subject() == null || oidcSession.subject().equals(logout.subject()))
@@ -96,12 +97,12 @@ final class MemoryRecords implements SessionRepository {
 
   @Override
   public Optional<String> idToken(UUID session) {
-    return Optional.ofNullable(origins.get(session)).map(OidcSession::idToken);
+    return Optional.ofNullable(oidcSessions.get(session)).map(OidcSession::idToken);
   }
 
   @Override
   public Optional<TokenUseResult> use(String hash, String nextHash, SessionClient client) {
-    asked++;
+    lookupCount++;
     Instant now = clock.now();
     if (failing) {
       throw new IllegalStateException("away");
@@ -112,50 +113,51 @@ final class MemoryRecords implements SessionRepository {
       return Optional.empty();
     }
     Session session = kept.session();
-    Instant ends = idle.ends(kept.usedAt(), session.ends());
-    RefreshTokenUse shown = RefreshTokenUse.of(token.usedAt(), ended.get(session.id()), ends, now);
-    switch (shown) {
+    Instant expiresAt = idle.ends(kept.usedAt(), session.ends());
+    RefreshTokenUse tokenUse =
+        RefreshTokenUse.of(token.usedAt(), endTimes.get(session.id()), expiresAt, now);
+    switch (tokenUse) {
       case FIRST -> {
         sessions.put(session.id(), new Kept(kept.begun(), client, now));
         tokens.put(hash, new Token(session.id(), now));
         tokens.put(nextHash, new Token(session.id(), null));
       }
-      case REPLAYED, OVER -> ended.putIfAbsent(session.id(), now);
+      case REPLAYED, OVER -> endTimes.putIfAbsent(session.id(), now);
       case AGAIN -> {}
     }
-    return Optional.of(new TokenUseResult(session, shown));
+    return Optional.of(new TokenUseResult(session, tokenUse));
   }
 
   @Override
-  public void markActive(Set<UUID> used) {
-    used.forEach(id ->
+  public void markActive(Set<UUID> sessionIds) {
+    sessionIds.forEach(id ->
         sessions.computeIfPresent(
             id, (_, kept) -> new Kept(kept.begun(), kept.client(), clock.now())));
   }
 
   @Override
-  public List<OwnSession> listActive(Identity who, @Nullable UUID before, int most) {
+  public List<OwnSession> listActive(Identity identity, @Nullable UUID before, int limit) {
     return sessions.values().stream()
-        .filter(kept -> isOf(who, kept.session().id()))
-        .map(kept -> kept.toOwn(who.session()))
+        .filter(kept -> belongsTo(identity, kept.session().id()))
+        .map(kept -> kept.toOwnSession(identity.session()))
         .sorted(Comparator.comparing(OwnSession::id).reversed())
         .filter(own -> before == null || own.id().compareTo(before) < 0)
-        .limit(most)
+        .limit(limit)
         .toList();
   }
 
   @Override
-  public boolean endOwn(Identity who, UUID session) {
-    boolean own = isOf(who, session);
-    if (own) {
+  public boolean endOwn(Identity identity, UUID session) {
+    boolean owned = belongsTo(identity, session);
+    if (owned) {
       end(session, clock.now());
     }
-    return own;
+    return owned;
   }
 
-  private boolean isOf(Identity who, UUID session) {
+  private boolean belongsTo(Identity identity, UUID session) {
     Kept kept = sessions.get(session);
-    return kept != null && kept.isOf(who) && !ended.containsKey(session);
+    return kept != null && kept.belongsTo(identity) && !endTimes.containsKey(session);
   }
 
   @Override
@@ -175,13 +177,13 @@ final class MemoryRecords implements SessionRepository {
 
   @Override
   public void end(UUID id, Instant now) {
-    ended.putIfAbsent(id, now);
+    endTimes.putIfAbsent(id, now);
   }
 
   @Override
   public List<UUID> endedSince(Instant from) {
-    return ended.entrySet().stream()
-        .filter(each -> !each.getValue().isBefore(from))
+    return endTimes.entrySet().stream()
+        .filter(entry -> !entry.getValue().isBefore(from))
         .map(Map.Entry::getKey)
         .toList();
   }

@@ -19,107 +19,107 @@ import org.failoverdashboard.fixtures.ManualTime;
 import org.junit.jupiter.api.Test;
 
 class SharedSigningKeysTest {
-  private static final Duration A_DAY = Duration.ofDays(1);
+  private static final Duration ONE_DAY = Duration.ofDays(1);
 
   private final ManualTime time = new ManualTime();
   private final Rows rows = new Rows();
   private final AtomicLong ids = new AtomicLong();
-  private final SharedSigningKeys one = instance("secret");
-  private final SharedSigningKeys two = instance("secret");
+  private final SharedSigningKeys firstInstance = createInstance("secret");
+  private final SharedSigningKeys secondInstance = createInstance("secret");
 
   @Test
   void allInstancesSignWithTheSameKey() {
-    one.refresh();
-    two.refresh();
+    firstInstance.refresh();
+    secondInstance.refresh();
 
-    assertThat(rows.stored).hasSize(1);
-    assertThat(two.signer().id()).isEqualTo(one.signer().id());
-    assertThat(two.accepted(one.signer().id().toString())).isPresent();
+    assertThat(rows.storedKeys).hasSize(1);
+    assertThat(secondInstance.signer().id()).isEqualTo(firstInstance.signer().id());
+    assertThat(secondInstance.accepted(firstInstance.signer().id().toString())).isPresent();
   }
 
   @Test
-  void theNextKeyIsKnownEverywhereBeforeItSigns() {
-    one.refresh();
-    TokenSigningKey first = one.signer();
-    time.pass(A_DAY.minus(Duration.ofMinutes(5)));
-    one.refresh();
-    two.refresh();
+  void nextKeyIsSharedBeforeItSigns() {
+    firstInstance.refresh();
+    TokenSigningKey first = firstInstance.signer();
+    time.pass(ONE_DAY.minus(Duration.ofMinutes(5)));
+    firstInstance.refresh();
+    secondInstance.refresh();
 
-    assertThat(one.signer().id()).isEqualTo(first.id());
-    assertThat(two.accepted()).hasSize(2);
+    assertThat(firstInstance.signer().id()).isEqualTo(first.id());
+    assertThat(secondInstance.accepted()).hasSize(2);
     time.pass(Duration.ofMinutes(5));
-    assertThat(one.signer().id()).isNotEqualTo(first.id());
-    assertThat(two.accepted(one.signer().id().toString())).isPresent();
+    assertThat(firstInstance.signer().id()).isNotEqualTo(first.id());
+    assertThat(secondInstance.accepted(firstInstance.signer().id().toString())).isPresent();
   }
 
   @Test
-  void theKeyBeforeCountsUntilItsLastTokenHasEnded() {
-    one.refresh();
-    String first = one.signer().id().toString();
-    time.pass(A_DAY.minus(Duration.ofMinutes(5)));
-    one.refresh();
-    time.pass(Duration.ofMinutes(5).plus(TokenSigningKeys.TOKEN_LIFE));
-    one.refresh();
-    assertThat(one.accepted(first)).isPresent();
+  void previousKeyIsAcceptedUntilItsLastTokenExpires() {
+    firstInstance.refresh();
+    String first = firstInstance.signer().id().toString();
+    time.pass(ONE_DAY.minus(Duration.ofMinutes(5)));
+    firstInstance.refresh();
+    time.pass(Duration.ofMinutes(5).plus(TokenSigningKeys.TOKEN_LIFETIME));
+    firstInstance.refresh();
+    assertThat(firstInstance.accepted(first)).isPresent();
 
     time.pass(TokenSigningKeys.CLOCK_SKEW.plus(Duration.ofMinutes(1)));
-    assertThat(one.accepted(first)).isEmpty();
-    one.refresh();
+    assertThat(firstInstance.accepted(first)).isEmpty();
+    firstInstance.refresh();
 
-    assertThat(rows.stored).hasSize(1);
+    assertThat(rows.storedKeys).hasSize(1);
   }
 
   @Test
-  void whileNoneCanBeReadAnInstanceSignsWithAKeyOfItsOwn() {
-    rows.away = true;
-    one.refresh();
-    TokenSigningKey own = one.signer();
-    assertThat(one.accepted(own.id().toString())).isPresent();
-    assertThat(two.accepted(own.id().toString())).isEmpty();
+  void signsWithLocalKeyWhileSharedKeysAreUnreadable() {
+    rows.databaseDown = true;
+    firstInstance.refresh();
+    TokenSigningKey localKey = firstInstance.signer();
+    assertThat(firstInstance.accepted(localKey.id().toString())).isPresent();
+    assertThat(secondInstance.accepted(localKey.id().toString())).isEmpty();
 
-    rows.away = false;
-    one.refresh();
+    rows.databaseDown = false;
+    firstInstance.refresh();
 
-    assertThat(one.signer().id()).isNotEqualTo(own.id());
-    assertThat(one.accepted(own.id().toString())).isPresent();
-    time.pass(TokenSigningKeys.TOKEN_LIFE.plus(TokenSigningKeys.CLOCK_SKEW));
-    assertThat(one.accepted(own.id().toString())).isEmpty();
+    assertThat(firstInstance.signer().id()).isNotEqualTo(localKey.id());
+    assertThat(firstInstance.accepted(localKey.id().toString())).isPresent();
+    time.pass(TokenSigningKeys.TOKEN_LIFETIME.plus(TokenSigningKeys.CLOCK_SKEW));
+    assertThat(firstInstance.accepted(localKey.id().toString())).isEmpty();
   }
 
   @Test
-  void whatWasKnownGoesOnWhileTheControlDatabaseIsAway() {
-    one.refresh();
-    TokenSigningKey signer = one.signer();
-    rows.away = true;
-    time.pass(A_DAY.multipliedBy(3));
-    one.refresh();
+  void keepsCachedKeysWhileControlDatabaseIsDown() {
+    firstInstance.refresh();
+    TokenSigningKey signingKey = firstInstance.signer();
+    rows.databaseDown = true;
+    time.pass(ONE_DAY.multipliedBy(3));
+    firstInstance.refresh();
 
-    assertThat(one.signer().id()).isEqualTo(signer.id());
-    assertThat(one.accepted()).hasSize(1);
+    assertThat(firstInstance.signer().id()).isEqualTo(signingKey.id());
+    assertThat(firstInstance.accepted()).hasSize(1);
   }
 
   @Test
-  void aKeyOfAnotherSecretCountsForNothing() {
-    SharedSigningKeys stranger = instance("another secret");
-    stranger.refresh();
-    one.refresh();
+  void ignoresKeyEncryptedWithDifferentSecret() {
+    SharedSigningKeys otherSecretInstance = createInstance("another secret");
+    otherSecretInstance.refresh();
+    firstInstance.refresh();
 
-    assertThat(one.accepted(stranger.signer().id().toString())).isEmpty();
-    assertThat(rows.stored).hasSize(2);
-    one.refresh();
-    assertThat(rows.stored).hasSize(2);
+    assertThat(firstInstance.accepted(otherSecretInstance.signer().id().toString())).isEmpty();
+    assertThat(rows.storedKeys).hasSize(2);
+    firstInstance.refresh();
+    assertThat(rows.storedKeys).hasSize(2);
   }
 
   @Test
-  void aPairIsStoredSealedAndNeverPrinted() {
-    one.refresh();
+  void keyPairIsStoredEncryptedAndNeverPrinted() {
+    firstInstance.refresh();
 
-    assertThat(new String(rows.stored.getFirst().sealed(), StandardCharsets.UTF_8))
+    assertThat(new String(rows.storedKeys.getFirst().encryptedKey(), StandardCharsets.UTF_8))
         .startsWith("secret");
-    assertThat(one.signer().toString()).doesNotContain("PrivateKey");
+    assertThat(firstInstance.signer().toString()).doesNotContain("PrivateKey");
   }
 
-  private SharedSigningKeys instance(String secret) {
+  private SharedSigningKeys createInstance(String secret) {
     return new SharedSigningKeys(
         true,
         rows,
@@ -136,8 +136,8 @@ class SharedSigningKeysTest {
     }
 
     @Override
-    public String decrypt(UUID context, byte[] sealed) {
-      String text = new String(sealed, StandardCharsets.UTF_8);
+    public String decrypt(UUID context, byte[] ciphertext) {
+      String text = new String(ciphertext, StandardCharsets.UTF_8);
       if (!text.startsWith(secret + context)) {
         throw new MissingSecretException("sealed by another");
       }
@@ -147,25 +147,25 @@ class SharedSigningKeysTest {
 
   /** The table. */
   private static final class Rows implements SharedSigningKeys.Store {
-    private final List<SigningKeyEntity> stored = new ArrayList<>();
-    private boolean away;
+    private final List<SigningKeyEntity> storedKeys = new ArrayList<>();
+    private boolean databaseDown;
 
     @Override
     public List<SigningKeyEntity> all() {
-      if (away) {
+      if (databaseDown) {
         throw new IllegalStateException("away");
       }
-      return List.copyOf(stored);
+      return List.copyOf(storedKeys);
     }
 
     @Override
-    public void add(Function<List<SigningKeyEntity>, Optional<SigningKeyEntity>> another) {
-      another.apply(all()).ifPresent(stored::add);
+    public void add(Function<List<SigningKeyEntity>, Optional<SigningKeyEntity>> nextKeyFactory) {
+      nextKeyFactory.apply(all()).ifPresent(storedKeys::add);
     }
 
     @Override
-    public void remove(Set<UUID> gone) {
-      stored.removeIf(row -> gone.contains(row.id()));
+    public void remove(Set<UUID> ids) {
+      storedKeys.removeIf(row -> ids.contains(row.id()));
     }
   }
 }

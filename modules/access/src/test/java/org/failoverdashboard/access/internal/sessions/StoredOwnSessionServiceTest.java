@@ -24,14 +24,16 @@ import org.junit.jupiter.api.Test;
 
 class StoredOwnSessionServiceTest {
   private static final Identity JANE = Identity.person("jane", List.of(), false, 7);
-  private static final SessionClient OFFICE = new SessionClient("10.0.0.1", "Firefox on Linux");
-  private static final SessionClient TRAIN = new SessionClient("10.0.0.2", "Safari on iPhone");
+  private static final SessionClient OFFICE_CLIENT =
+      new SessionClient("10.0.0.1", "Firefox on Linux");
+  private static final SessionClient MOBILE_CLIENT =
+      new SessionClient("10.0.0.2", "Safari on iPhone");
 
   private final ManualTime time = new ManualTime();
   private final MemoryRecords records =
       new MemoryRecords(time, new SessionIdleTimeout(Duration.ofHours(2)));
-  private final AtomicLong made = new AtomicLong();
-  private final IdGenerator idGenerator = () -> new UUID(0, made.incrementAndGet());
+  private final AtomicLong idCounter = new AtomicLong();
+  private final IdGenerator idGenerator = () -> new UUID(0, idCounter.incrementAndGet());
   private boolean reachable = true;
   private final StoredSessionService sessions =
       new StoredSessionService(
@@ -47,86 +49,88 @@ class StoredOwnSessionServiceTest {
       new StoredOwnSessionService(records, sessions, () -> reachable);
 
   @Test
-  void peopleSeeTheirOwnSessionsAndNobodyElses() {
-    Session old = sessions.begin(JANE, OFFICE).session();
-    Session here = sessions.begin(JANE, TRAIN).session();
-    sessions.begin(Identity.person("john", List.of(), false, 7), OFFICE);
+  void usersSeeOnlyTheirOwnSessions() {
+    Session olderSession = sessions.begin(JANE, OFFICE_CLIENT).session();
+    Session currentSession = sessions.begin(JANE, MOBILE_CLIENT).session();
+    sessions.begin(Identity.person("john", List.of(), false, 7), OFFICE_CLIENT);
 
-    List<OwnSession> seen = own.listActive(JANE.withSession(here), null, 10);
+    List<OwnSession> activeSessions = own.listActive(JANE.withSession(currentSession), null, 10);
 
-    assertThat(seen).extracting(OwnSession::id).containsExactly(here.id(), old.id());
-    assertThat(seen).extracting(OwnSession::current).containsExactly(true, false);
-    assertThat(seen.getLast())
+    assertThat(activeSessions)
+        .extracting(OwnSession::id)
+        .containsExactly(currentSession.id(), olderSession.id());
+    assertThat(activeSessions).extracting(OwnSession::current).containsExactly(true, false);
+    assertThat(activeSessions.getLast())
         .isEqualTo(
             new OwnSession(
-                old.id(),
+                olderSession.id(),
                 time.now(),
                 time.now(),
-                old.ends(),
-                OFFICE.address(),
-                OFFICE.browser(),
+                olderSession.ends(),
+                OFFICE_CLIENT.address(),
+                OFFICE_CLIENT.browser(),
                 false));
-    assertThat(own.listActive(JANE, here.id(), 10))
+    assertThat(own.listActive(JANE, currentSession.id(), 10))
         .extracting(OwnSession::id)
-        .containsExactly(old.id());
+        .containsExactly(olderSession.id());
     assertThat(own.listActive(JANE, null, 1)).hasSize(1);
   }
 
   @Test
-  void aRenewalSaysWhenAndFromWhereASessionWasUsedLast() {
-    SessionRenewal.Renewed begun = sessions.begin(JANE, OFFICE);
+  void renewalUpdatesLastUseTimeAndClient() {
+    SessionRenewal.Renewed signIn = sessions.begin(JANE, OFFICE_CLIENT);
     time.pass(Duration.ofMinutes(20));
-    sessions.renew(begun.refreshToken(), TRAIN);
+    sessions.renew(signIn.refreshToken(), MOBILE_CLIENT);
 
-    OwnSession seen = own.listActive(JANE, null, 10).getFirst();
+    OwnSession listedSession = own.listActive(JANE, null, 10).getFirst();
 
-    assertThat(seen.usedAt()).isEqualTo(time.now());
-    assertThat(seen.begunAt()).isEqualTo(time.now().minus(Duration.ofMinutes(20)));
-    assertThat(seen.address()).isEqualTo("10.0.0.2");
-    assertThat(seen.browser()).isEqualTo("Safari on iPhone");
+    assertThat(listedSession.usedAt()).isEqualTo(time.now());
+    assertThat(listedSession.begunAt()).isEqualTo(time.now().minus(Duration.ofMinutes(20)));
+    assertThat(listedSession.address()).isEqualTo("10.0.0.2");
+    assertThat(listedSession.browser()).isEqualTo("Safari on iPhone");
   }
 
   @Test
-  void whoWasSignedOutEverywhereHasNoneOfThoseBefore() {
-    sessions.begin(JANE, OFFICE);
+  void signOutEverywhereHidesEarlierSessions() {
+    sessions.begin(JANE, OFFICE_CLIENT);
 
     assertThat(own.listActive(Identity.person("jane", List.of(), false, 8), null, 10)).isEmpty();
   }
 
   @Test
-  void whoEndsOneIsOutThere() {
-    SessionRenewal.Renewed elsewhere = sessions.begin(JANE, TRAIN);
-    Session here = sessions.begin(JANE, OFFICE).session();
-    UUID id = elsewhere.session().id();
+  void endingSessionSignsOutOnlyThatSession() {
+    SessionRenewal.Renewed otherSignIn = sessions.begin(JANE, MOBILE_CLIENT);
+    Session currentSession = sessions.begin(JANE, OFFICE_CLIENT).session();
+    UUID id = otherSignIn.session().id();
 
-    own.end(JANE.withSession(here), id);
+    own.end(JANE.withSession(currentSession), id);
 
     assertThat(sessions.isRevoked(id)).isTrue();
-    assertThat(sessions.isRevoked(here.id())).isFalse();
-    assertThat(sessions.renew(elsewhere.refreshToken(), TRAIN))
+    assertThat(sessions.isRevoked(currentSession.id())).isFalse();
+    assertThat(sessions.renew(otherSignIn.refreshToken(), MOBILE_CLIENT))
         .isInstanceOf(SessionRenewal.Refused.class);
     assertThat(own.listActive(JANE, null, 10))
         .extracting(OwnSession::id)
-        .containsExactly(here.id());
+        .containsExactly(currentSession.id());
   }
 
   @Test
-  void nobodyEndsWhatIsNotTheirsOrHasEnded() {
-    UUID johns =
-        sessions.begin(Identity.person("john", List.of(), false, 7), OFFICE).session().id();
-    UUID ended = sessions.begin(JANE, OFFICE).session().id();
-    sessions.end(ended);
+  void cannotEndOtherUsersOrEndedSessions() {
+    UUID johnSessionId =
+        sessions.begin(Identity.person("john", List.of(), false, 7), OFFICE_CLIENT).session().id();
+    UUID endedSessionId = sessions.begin(JANE, OFFICE_CLIENT).session().id();
+    sessions.end(endedSessionId);
 
-    for (UUID id : List.of(johns, ended, new UUID(9, 9))) {
+    for (UUID id : List.of(johnSessionId, endedSessionId, new UUID(9, 9))) {
       assertThatThrownBy(() -> own.end(JANE, id)).isInstanceOf(NotInInventoryException.class);
     }
 
-    assertThat(sessions.isRevoked(johns)).isFalse();
+    assertThat(sessions.isRevoked(johnSessionId)).isFalse();
   }
 
   @Test
-  void whileTheControlDatabaseIsAwayThatIsSaid() {
-    UUID id = sessions.begin(JANE, OFFICE).session().id();
+  void failsWhileControlDatabaseIsDown() {
+    UUID id = sessions.begin(JANE, OFFICE_CLIENT).session().id();
     reachable = false;
 
     assertThatThrownBy(() -> own.listActive(JANE, null, 1))

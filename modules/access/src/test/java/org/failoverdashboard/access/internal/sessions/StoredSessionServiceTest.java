@@ -30,301 +30,322 @@ import org.junit.jupiter.api.Test;
 
 class StoredSessionServiceTest {
   private static final Identity JANE = Identity.person("jane", List.of(), false, 7);
-  private static final SessionClient HERE = new SessionClient("10.0.0.1", "Firefox on Linux");
-  private static final SessionClient ELSEWHERE = new SessionClient("10.0.0.9", "curl");
+  private static final SessionClient CLIENT = new SessionClient("10.0.0.1", "Firefox on Linux");
+  private static final SessionClient OTHER_CLIENT = new SessionClient("10.0.0.9", "curl");
   private static final SessionIdleTimeout IDLE = new SessionIdleTimeout(Duration.ofHours(2));
   private static final SecretKey KEY = new SecretKeySpec(new byte[32], "HmacSHA256");
   private static final SecretKey NEW_KEY = new SecretKeySpec(new byte[] {1}, "HmacSHA256");
   private static final String PROVIDER = "https://sso.example.com";
-  private static final Duration LATER = SessionService.GRACE.plusSeconds(1);
+  private static final Duration AFTER_GRACE_PERIOD = SessionService.GRACE_PERIOD.plusSeconds(1);
 
   private final ManualTime time = new ManualTime();
   private final MemoryRecords records = new MemoryRecords(time, IDLE);
-  private final List<DomainEvent> happened = new ArrayList<>();
+  private final List<DomainEvent> events = new ArrayList<>();
   private final AtomicLong ids = new AtomicLong();
   private boolean reachable = true;
-  private final StoredSessionService one = instance(time);
-  private final StoredSessionService two = instance(time);
+  private final StoredSessionService firstInstance = createInstance(time);
+  private final StoredSessionService secondInstance = createInstance(time);
 
   @Test
-  void eachTokenRenewsOnceAndGivesTheNext() {
-    SessionRenewal.Renewed begun = one.begin(JANE, HERE);
-    time.pass(LATER);
-    SessionRenewal.Renewed second = renewed(two, begun.refreshToken());
-    time.pass(LATER);
-    SessionRenewal.Renewed third = renewed(one, second.refreshToken());
+  void eachTokenRenewsOnceAndYieldsNextToken() {
+    SessionRenewal.Renewed signIn = firstInstance.begin(JANE, CLIENT);
+    time.pass(AFTER_GRACE_PERIOD);
+    SessionRenewal.Renewed second = renew(secondInstance, signIn.refreshToken());
+    time.pass(AFTER_GRACE_PERIOD);
+    SessionRenewal.Renewed thirdRenewal = renew(firstInstance, second.refreshToken());
 
-    assertThat(third.session()).isEqualTo(begun.session());
-    assertThat(List.of(begun.refreshToken(), second.refreshToken(), third.refreshToken()))
+    assertThat(thirdRenewal.session()).isEqualTo(signIn.session());
+    assertThat(List.of(signIn.refreshToken(), second.refreshToken(), thirdRenewal.refreshToken()))
         .doesNotHaveDuplicates();
-    assertThat(records.hashes()).doesNotContain(begun.refreshToken(), third.refreshToken());
+    assertThat(records.hashes()).doesNotContain(signIn.refreshToken(), thirdRenewal.refreshToken());
   }
 
   @Test
-  void requestsAtTheSameTimeGetTheSameNextToken() {
-    String token = one.begin(JANE, HERE).refreshToken();
-    String next = renewed(one, token).refreshToken();
-    time.pass(SessionService.GRACE);
+  void concurrentRequestsGetSameNextToken() {
+    String token = firstInstance.begin(JANE, CLIENT).refreshToken();
+    String next = renew(firstInstance, token).refreshToken();
+    time.pass(SessionService.GRACE_PERIOD);
 
-    assertThat(renewed(two, token).refreshToken()).isEqualTo(next);
-    assertThat(happened).isEmpty();
+    assertThat(renew(secondInstance, token).refreshToken()).isEqualTo(next);
+    assertThat(events).isEmpty();
   }
 
   @Test
-  void whileTheKeyIsReplacedEachInstanceRenewsWhatTheOthersGave() {
-    StoredSessionService old = instance(time, KEY, Optional.of(NEW_KEY));
-    StoredSessionService replaced = instance(time, NEW_KEY, Optional.of(KEY));
-    String ofBefore = one.begin(JANE, HERE).refreshToken();
-    String second = renewed(replaced, ofBefore).refreshToken();
-    time.pass(LATER);
-    String third = renewed(old, second).refreshToken();
-    time.pass(LATER);
-    String fourth = renewed(replaced, third).refreshToken();
-    time.pass(LATER);
-    StoredSessionService after = instance(time, NEW_KEY, Optional.empty());
+  void instancesRenewEachOthersTokensDuringKeyRotation() {
+    StoredSessionService oldKeyInstance = createInstance(time, KEY, Optional.of(NEW_KEY));
+    StoredSessionService newKeyInstance = createInstance(time, NEW_KEY, Optional.of(KEY));
+    String originalToken = firstInstance.begin(JANE, CLIENT).refreshToken();
+    String second = renew(newKeyInstance, originalToken).refreshToken();
+    time.pass(AFTER_GRACE_PERIOD);
+    String thirdToken = renew(oldKeyInstance, second).refreshToken();
+    time.pass(AFTER_GRACE_PERIOD);
+    String fourthToken = renew(newKeyInstance, thirdToken).refreshToken();
+    time.pass(AFTER_GRACE_PERIOD);
+    StoredSessionService after = createInstance(time, NEW_KEY, Optional.empty());
 
-    assertThat(renewed(after, fourth).session().person()).isEqualTo("jane");
-    assertThat(after.renew(ofBefore, HERE)).isInstanceOf(SessionRenewal.Refused.class);
-    assertThat(happened).isEmpty();
+    assertThat(renew(after, fourthToken).session().person()).isEqualTo("jane");
+    assertThat(after.renew(originalToken, CLIENT)).isInstanceOf(SessionRenewal.Refused.class);
+    assertThat(events).isEmpty();
   }
 
   @Test
-  void whileTheKeyIsReplacedRequestsAtTheSameTimeStillGetTheSameNextToken() {
-    StoredSessionService old = instance(time, KEY, Optional.of(NEW_KEY));
-    StoredSessionService replaced = instance(time, NEW_KEY, Optional.of(KEY));
-    String token = one.begin(JANE, HERE).refreshToken();
-    String next = renewed(old, token).refreshToken();
+  void concurrentRequestsGetSameNextTokenDuringKeyRotation() {
+    StoredSessionService oldKeyInstance = createInstance(time, KEY, Optional.of(NEW_KEY));
+    StoredSessionService newKeyInstance = createInstance(time, NEW_KEY, Optional.of(KEY));
+    String token = firstInstance.begin(JANE, CLIENT).refreshToken();
+    String next = renew(oldKeyInstance, token).refreshToken();
 
-    assertThat(renewed(replaced, token).refreshToken()).isEqualTo(next);
-    time.pass(LATER);
-    String last = renewed(replaced, next).refreshToken();
-    assertThat(renewed(old, next).refreshToken()).isEqualTo(last);
+    assertThat(renew(newKeyInstance, token).refreshToken()).isEqualTo(next);
+    time.pass(AFTER_GRACE_PERIOD);
+    String last = renew(newKeyInstance, next).refreshToken();
+    assertThat(renew(oldKeyInstance, next).refreshToken()).isEqualTo(last);
   }
 
   @Test
-  void whetherRequestsComeAtTheSameTimeSaysTheClockOfTheDatabaseAlone() {
-    ManualTime fast = new ManualTime();
-    fast.pass(TokenSigningKeys.CLOCK_SKEW);
-    StoredSessionService ahead = instance(fast);
-    String token = one.begin(JANE, HERE).refreshToken();
-    String next = renewed(one, token).refreshToken();
+  void gracePeriodUsesOnlyDatabaseClock() {
+    ManualTime fastClock = new ManualTime();
+    fastClock.pass(TokenSigningKeys.CLOCK_SKEW);
+    StoredSessionService fastClockInstance = createInstance(fastClock);
+    String token = firstInstance.begin(JANE, CLIENT).refreshToken();
+    String next = renew(firstInstance, token).refreshToken();
     time.pass(Duration.ofSeconds(1));
-    fast.pass(Duration.ofSeconds(1));
+    fastClock.pass(Duration.ofSeconds(1));
 
-    assertThat(renewed(ahead, token).refreshToken()).isEqualTo(next);
-    String last = renewed(ahead, next).refreshToken();
-    time.pass(LATER);
-    assertThat(one.renew(next, ELSEWHERE)).isInstanceOf(SessionRenewal.Refused.class);
-    assertThat(one.renew(last, HERE)).isInstanceOf(SessionRenewal.Refused.class);
+    assertThat(renew(fastClockInstance, token).refreshToken()).isEqualTo(next);
+    String last = renew(fastClockInstance, next).refreshToken();
+    time.pass(AFTER_GRACE_PERIOD);
+    assertThat(firstInstance.renew(next, OTHER_CLIENT)).isInstanceOf(SessionRenewal.Refused.class);
+    assertThat(firstInstance.renew(last, CLIENT)).isInstanceOf(SessionRenewal.Refused.class);
   }
 
   @Test
-  void aProviderEndsItsOwnSessionOrAllOfAPersonAndNobodyElses() {
-    UUID first = vouched("their jane", "s1");
-    UUID second = vouched("their jane", "s2");
-    UUID other = vouched("their john", "s3");
-    UUID own = one.begin(JANE, HERE).session().id();
+  void providerLogoutEndsOnlyMatchingSessions() {
+    UUID first = beginExternalSession("their jane", "s1");
+    UUID second = beginExternalSession("their jane", "s2");
+    UUID other = beginExternalSession("their john", "s3");
+    UUID localSessionId = firstInstance.begin(JANE, CLIENT).session().id();
 
-    assertThat(one.endByProviderLogout(new ProviderLogout("elsewhere", "their jane", null)))
+    assertThat(
+            firstInstance.endByProviderLogout(new ProviderLogout("elsewhere", "their jane", null)))
         .isEmpty();
-    assertThat(one.endByProviderLogout(new ProviderLogout(PROVIDER, "their john", "s1"))).isEmpty();
-    assertThat(one.endByProviderLogout(new ProviderLogout(PROVIDER, null, "s1")))
+    assertThat(firstInstance.endByProviderLogout(new ProviderLogout(PROVIDER, "their john", "s1")))
+        .isEmpty();
+    assertThat(firstInstance.endByProviderLogout(new ProviderLogout(PROVIDER, null, "s1")))
         .containsExactly("jane");
-    assertThat(one.isRevoked(first)).isTrue();
-    assertThat(one.isRevoked(second)).isFalse();
+    assertThat(firstInstance.isRevoked(first)).isTrue();
+    assertThat(firstInstance.isRevoked(second)).isFalse();
 
-    one.endByProviderLogout(new ProviderLogout(PROVIDER, "their jane", null));
-    two.refresh();
+    firstInstance.endByProviderLogout(new ProviderLogout(PROVIDER, "their jane", null));
+    secondInstance.refresh();
 
-    assertThat(List.of(first, second)).allMatch(two::isRevoked);
-    assertThat(List.of(other, own)).noneMatch(two::isRevoked);
+    assertThat(List.of(first, second)).allMatch(secondInstance::isRevoked);
+    assertThat(List.of(other, localSessionId)).noneMatch(secondInstance::isRevoked);
   }
 
   @Test
-  void aSessionOfSomebodyVouchedForEndsSoonerAndIsNotBegunUnstored() {
+  void externalSessionExpiresSoonerAndRequiresDatabase() {
     OidcSession oidcSession = new OidcSession(PROVIDER, "their jane", null, "token");
-    Session begun = one.beginExternal(JANE, Duration.ofHours(1), oidcSession, HERE).session();
+    Session externalSession =
+        firstInstance.beginExternal(JANE, Duration.ofHours(1), oidcSession, CLIENT).session();
 
-    assertThat(begun.ends()).isEqualTo(time.now().plus(Duration.ofHours(1)));
-    assertThat(one.idToken(begun.id())).contains("token");
-    assertThat(one.beginExternal(JANE, Duration.ofDays(9), null, HERE).session().ends())
+    assertThat(externalSession.ends()).isEqualTo(time.now().plus(Duration.ofHours(1)));
+    assertThat(firstInstance.idToken(externalSession.id())).contains("token");
+    assertThat(firstInstance.beginExternal(JANE, Duration.ofDays(9), null, CLIENT).session().ends())
         .isEqualTo(time.now().plus(SessionService.MAX_LIFETIME));
     reachable = false;
-    assertThatThrownBy(() -> one.beginExternal(JANE, Duration.ofHours(1), oidcSession, HERE))
+    assertThatThrownBy(
+            () -> firstInstance.beginExternal(JANE, Duration.ofHours(1), oidcSession, CLIENT))
         .isInstanceOf(ControlDatabaseException.class);
-    assertThat(one.idToken(begun.id())).isEmpty();
+    assertThat(firstInstance.idToken(externalSession.id())).isEmpty();
   }
 
-  private UUID vouched(String subject, String session) {
+  private UUID beginExternalSession(String subject, String session) {
     OidcSession oidcSession = new OidcSession(PROVIDER, subject, session, "token");
-    return one.beginExternal(JANE, SessionService.MAX_LIFETIME, oidcSession, HERE).session().id();
+    return firstInstance
+        .beginExternal(JANE, SessionService.MAX_LIFETIME, oidcSession, CLIENT)
+        .session()
+        .id();
   }
 
   @Test
-  void aTokenThatComesAgainEndsTheSessionForBoth() {
-    SessionRenewal.Renewed begun = one.begin(JANE, HERE);
-    String next = renewed(one, begun.refreshToken()).refreshToken();
-    time.pass(LATER);
+  void replayedTokenEndsSession() {
+    SessionRenewal.Renewed signIn = firstInstance.begin(JANE, CLIENT);
+    String next = renew(firstInstance, signIn.refreshToken()).refreshToken();
+    time.pass(AFTER_GRACE_PERIOD);
 
-    assertThat(two.renew(begun.refreshToken(), ELSEWHERE))
+    assertThat(secondInstance.renew(signIn.refreshToken(), OTHER_CLIENT))
         .isInstanceOf(SessionRenewal.Refused.class);
 
-    assertThat(two.isRevoked(begun.session().id())).isTrue();
-    assertThat(one.renew(next, HERE)).isInstanceOf(SessionRenewal.Refused.class);
-    one.refresh();
-    assertThat(one.isRevoked(begun.session().id())).isTrue();
-    assertThat(happened)
+    assertThat(secondInstance.isRevoked(signIn.session().id())).isTrue();
+    assertThat(firstInstance.renew(next, CLIENT)).isInstanceOf(SessionRenewal.Refused.class);
+    firstInstance.refresh();
+    assertThat(firstInstance.isRevoked(signIn.session().id())).isTrue();
+    assertThat(events)
         .singleElement()
         .satisfies(event -> {
           assertThat(event.type()).isEqualTo("access.session.replayed");
           assertThat(event.payload())
-              .isEqualTo(Map.of("person", "jane", "address", ELSEWHERE.address()));
-          assertThat(event.toString()).doesNotContain(begun.refreshToken());
+              .isEqualTo(Map.of("person", "jane", "address", OTHER_CLIENT.address()));
+          assertThat(event.toString()).doesNotContain(signIn.refreshToken());
         });
   }
 
   @Test
-  void aTokenThatWasRefusedIsNotAskedForInTheDatabaseAgain() {
-    String used = one.begin(JANE, HERE).refreshToken();
-    String next = renewed(one, used).refreshToken();
-    time.pass(LATER);
-    one.renew(used, ELSEWHERE);
-    one.renew(next, HERE);
-    int asked = records.asked();
+  void rejectedTokenIsNotLookedUpAgain() {
+    String usedToken = firstInstance.begin(JANE, CLIENT).refreshToken();
+    String next = renew(firstInstance, usedToken).refreshToken();
+    time.pass(AFTER_GRACE_PERIOD);
+    firstInstance.renew(usedToken, OTHER_CLIENT);
+    firstInstance.renew(next, CLIENT);
+    int lookupCount = records.lookupCount();
 
-    for (String token : List.of(used, next, used, next)) {
-      assertThat(one.renew(token, ELSEWHERE)).isInstanceOf(SessionRenewal.Refused.class);
+    for (String token : List.of(usedToken, next, usedToken, next)) {
+      assertThat(firstInstance.renew(token, OTHER_CLIENT))
+          .isInstanceOf(SessionRenewal.Refused.class);
     }
     reachable = false;
-    assertThat(one.renew(used, ELSEWHERE)).isInstanceOf(SessionRenewal.Refused.class);
-
-    assertThat(records.asked()).isEqualTo(asked);
-    assertThat(happened).hasSize(1);
-  }
-
-  @Test
-  void nobodyGuessesATokenAndNonsenseIsNotAskedForInTheDatabase() {
-    one.begin(JANE, HERE);
-
-    assertThat(one.renew("nonsense", HERE)).isInstanceOf(SessionRenewal.Refused.class);
-    assertThat(one.renew("A".repeat(43) + "." + "A".repeat(22), HERE))
+    assertThat(firstInstance.renew(usedToken, OTHER_CLIENT))
         .isInstanceOf(SessionRenewal.Refused.class);
-    assertThat(records.asked()).isZero();
+
+    assertThat(records.lookupCount()).isEqualTo(lookupCount);
+    assertThat(events).hasSize(1);
   }
 
   @Test
-  void noSessionLastsLongerThanItsLife() {
-    String token = one.begin(JANE, HERE).refreshToken();
-    for (Duration gone = IDLE.length();
-        gone.compareTo(SessionService.MAX_LIFETIME) < 0;
-        gone = gone.plus(IDLE.length())) {
+  void rejectsForgedTokensWithoutDatabaseLookup() {
+    firstInstance.begin(JANE, CLIENT);
+
+    assertThat(firstInstance.renew("nonsense", CLIENT)).isInstanceOf(SessionRenewal.Refused.class);
+    assertThat(firstInstance.renew("A".repeat(43) + "." + "A".repeat(22), CLIENT))
+        .isInstanceOf(SessionRenewal.Refused.class);
+    assertThat(records.lookupCount()).isZero();
+  }
+
+  @Test
+  void sessionEndsAtMaxLifetime() {
+    String token = firstInstance.begin(JANE, CLIENT).refreshToken();
+    for (Duration elapsed = IDLE.length();
+        elapsed.compareTo(SessionService.MAX_LIFETIME) < 0;
+        elapsed = elapsed.plus(IDLE.length())) {
       time.pass(IDLE.length());
-      token = renewed(one, token).refreshToken();
+      token = renew(firstInstance, token).refreshToken();
     }
     time.pass(IDLE.length().minusSeconds(1));
-    String next = renewed(one, token).refreshToken();
+    String next = renew(firstInstance, token).refreshToken();
     time.pass(Duration.ofSeconds(1));
 
-    assertThat(one.renew(next, HERE)).isInstanceOf(SessionRenewal.Refused.class);
-    one.cleanUp();
-    assertThat(happened).isEmpty();
+    assertThat(firstInstance.renew(next, CLIENT)).isInstanceOf(SessionRenewal.Refused.class);
+    firstInstance.cleanUp();
+    assertThat(events).isEmpty();
   }
 
   @Test
-  void aSessionThatNobodyUsesIsRenewedNoMore() {
-    String token = one.begin(JANE, HERE).refreshToken();
-    time.pass(IDLE.length().plus(TokenSigningKeys.TOKEN_LIFE).minusSeconds(1));
-    String next = renewed(one, token).refreshToken();
-    time.pass(IDLE.length().plus(TokenSigningKeys.TOKEN_LIFE));
+  void idleSessionCannotBeRenewed() {
+    String token = firstInstance.begin(JANE, CLIENT).refreshToken();
+    time.pass(IDLE.length().plus(TokenSigningKeys.TOKEN_LIFETIME).minusSeconds(1));
+    String next = renew(firstInstance, token).refreshToken();
+    time.pass(IDLE.length().plus(TokenSigningKeys.TOKEN_LIFETIME));
 
-    assertThat(two.renew(next, HERE)).isInstanceOf(SessionRenewal.Refused.class);
-    assertThat(happened).isEmpty();
+    assertThat(secondInstance.renew(next, CLIENT)).isInstanceOf(SessionRenewal.Refused.class);
+    assertThat(events).isEmpty();
   }
 
   @Test
-  void aSessionThatNobodyUsesEndsEverywhereAlsoWithoutAnyRequest() {
-    UUID unused = one.begin(JANE, HERE).session().id();
-    UUID watched = one.begin(JANE, HERE).session().id();
+  void idleSessionEndsOnAllInstancesWithoutRequest() {
+    UUID idleSessionId = firstInstance.begin(JANE, CLIENT).session().id();
+    UUID activeSessionId = firstInstance.begin(JANE, CLIENT).session().id();
     time.pass(IDLE.length());
-    one.markActive(Set.of(watched));
-    one.cleanUp();
-    one.refresh();
-    assertThat(List.of(unused, watched)).noneMatch(one::isRevoked);
-    time.pass(TokenSigningKeys.TOKEN_LIFE);
+    firstInstance.markActive(Set.of(activeSessionId));
+    firstInstance.cleanUp();
+    firstInstance.refresh();
+    assertThat(List.of(idleSessionId, activeSessionId)).noneMatch(firstInstance::isRevoked);
+    time.pass(TokenSigningKeys.TOKEN_LIFETIME);
 
-    one.cleanUp();
-    one.refresh();
-    two.refresh();
+    firstInstance.cleanUp();
+    firstInstance.refresh();
+    secondInstance.refresh();
 
-    assertThat(List.of(one.isRevoked(unused), two.isRevoked(unused))).containsOnly(true);
-    assertThat(List.of(one.isRevoked(watched), two.isRevoked(watched))).containsOnly(false);
+    assertThat(
+            List.of(
+                firstInstance.isRevoked(idleSessionId), secondInstance.isRevoked(idleSessionId)))
+        .containsOnly(true);
+    assertThat(
+            List.of(
+                firstInstance.isRevoked(activeSessionId),
+                secondInstance.isRevoked(activeSessionId)))
+        .containsOnly(false);
   }
 
   @Test
-  void whatIsOpenCannotBringBackASessionThatWasEnded() {
-    SessionRenewal.Renewed begun = one.begin(JANE, HERE);
-    UUID session = begun.session().id();
-    one.end(session);
+  void openConnectionCannotReviveEndedSession() {
+    SessionRenewal.Renewed signIn = firstInstance.begin(JANE, CLIENT);
+    UUID session = signIn.session().id();
+    firstInstance.end(session);
 
-    one.markActive(Set.of(session));
-    one.markActive(Set.of());
+    firstInstance.markActive(Set.of(session));
+    firstInstance.markActive(Set.of());
 
-    assertThat(two.renew(begun.refreshToken(), HERE)).isInstanceOf(SessionRenewal.Refused.class);
+    assertThat(secondInstance.renew(signIn.refreshToken(), CLIENT))
+        .isInstanceOf(SessionRenewal.Refused.class);
   }
 
   @Test
-  void whoSignsOutIsOutEverywhere() {
-    SessionRenewal.Renewed begun = one.begin(JANE, HERE);
-    UUID session = begun.session().id();
+  void signOutAppliesToAllInstances() {
+    SessionRenewal.Renewed signIn = firstInstance.begin(JANE, CLIENT);
+    UUID session = signIn.session().id();
 
-    one.end(session);
+    firstInstance.end(session);
 
-    assertThat(one.isRevoked(session)).isTrue();
-    assertThat(two.isRevoked(session)).isFalse();
-    two.refresh();
-    assertThat(two.isRevoked(session)).isTrue();
-    assertThat(two.renew(begun.refreshToken(), HERE)).isInstanceOf(SessionRenewal.Refused.class);
+    assertThat(firstInstance.isRevoked(session)).isTrue();
+    assertThat(secondInstance.isRevoked(session)).isFalse();
+    secondInstance.refresh();
+    assertThat(secondInstance.isRevoked(session)).isTrue();
+    assertThat(secondInstance.renew(signIn.refreshToken(), CLIENT))
+        .isInstanceOf(SessionRenewal.Refused.class);
   }
 
   @Test
-  void whoSignsOutWhileTheControlDatabaseIsAwayIsOutElsewhereOnceItIsBack() {
-    SessionRenewal.Renewed begun = one.begin(JANE, HERE);
-    UUID session = begun.session().id();
+  void signOutDuringDatabaseOutagePropagatesAfterRecovery() {
+    SessionRenewal.Renewed signIn = firstInstance.begin(JANE, CLIENT);
+    UUID session = signIn.session().id();
     reachable = false;
-    one.end(session);
-    assertThat(one.isRevoked(session)).isTrue();
+    firstInstance.end(session);
+    assertThat(firstInstance.isRevoked(session)).isTrue();
 
     reachable = true;
-    one.refresh();
-    two.refresh();
+    firstInstance.refresh();
+    secondInstance.refresh();
 
-    assertThat(two.isRevoked(session)).isTrue();
+    assertThat(secondInstance.isRevoked(session)).isTrue();
   }
 
   @Test
-  void whileTheControlDatabaseIsAwayNobodyCanSayWhetherATokenIsGood() {
-    String token = one.begin(JANE, HERE).refreshToken();
+  void tokenCannotBeVerifiedWhileControlDatabaseIsDown() {
+    String token = firstInstance.begin(JANE, CLIENT).refreshToken();
     reachable = false;
-    assertThat(one.renew(token, HERE)).isInstanceOf(SessionRenewal.DatabaseUnavailable.class);
+    assertThat(firstInstance.renew(token, CLIENT))
+        .isInstanceOf(SessionRenewal.DatabaseUnavailable.class);
 
-    String unstored = one.begin(JANE, HERE).refreshToken();
+    String unstoredToken = firstInstance.begin(JANE, CLIENT).refreshToken();
     reachable = true;
 
-    assertThat(one.renew(unstored, HERE)).isInstanceOf(SessionRenewal.Refused.class);
-    assertThat(renewed(one, token)).isNotNull();
+    assertThat(firstInstance.renew(unstoredToken, CLIENT))
+        .isInstanceOf(SessionRenewal.Refused.class);
+    assertThat(renew(firstInstance, token)).isNotNull();
     records.failing = true;
-    assertThat(one.renew(token, HERE)).isInstanceOf(SessionRenewal.DatabaseUnavailable.class);
+    assertThat(firstInstance.renew(token, CLIENT))
+        .isInstanceOf(SessionRenewal.DatabaseUnavailable.class);
   }
 
-  private static SessionRenewal.Renewed renewed(StoredSessionService instance, String token) {
-    return (SessionRenewal.Renewed) instance.renew(token, HERE);
+  private static SessionRenewal.Renewed renew(StoredSessionService instance, String token) {
+    return (SessionRenewal.Renewed) instance.renew(token, CLIENT);
   }
 
-  private StoredSessionService instance(ManualTime clock) {
-    return instance(clock, KEY, Optional.empty());
+  private StoredSessionService createInstance(ManualTime clock) {
+    return createInstance(clock, KEY, Optional.empty());
   }
 
-  private StoredSessionService instance(
+  private StoredSessionService createInstance(
       ManualTime clock, SecretKey key, Optional<SecretKey> previous) {
     return new StoredSessionService(
         records,
@@ -332,7 +353,7 @@ class StoredSessionServiceTest {
         key,
         previous,
         new SecureRandom(),
-        happened::add,
+        events::add,
         () -> new UUID(0, ids.incrementAndGet()),
         clock);
   }

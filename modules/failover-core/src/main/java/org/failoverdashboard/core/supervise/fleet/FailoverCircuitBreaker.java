@@ -26,9 +26,9 @@ public final class FailoverCircuitBreaker {
   private final Supplier<List<Region>> regions;
   private final Leadership leadership;
   private final EventEmitter emitter;
-  private final Actor observer;
+  private final Actor instanceActor;
   private final Time time;
-  private boolean told;
+  private boolean tripReported;
 
   /**
    * @param regions of the inventory, each with its failure domain
@@ -38,13 +38,13 @@ public final class FailoverCircuitBreaker {
       Supplier<List<Region>> regions,
       Leadership leadership,
       EventEmitter emitter,
-      Actor observer,
+      Actor instanceActor,
       Time time) {
     this.massFailures = massFailures;
     this.regions = regions;
     this.leadership = leadership;
     this.emitter = emitter;
-    this.observer = observer;
+    this.instanceActor = instanceActor;
     this.time = time;
   }
 
@@ -57,10 +57,11 @@ public final class FailoverCircuitBreaker {
    *
    * @return the mass failure; null if the breaker has not tripped
    */
-  @Nullable MassFailure evaluate(List<ClusterObserved> fleet) {
-    Optional<MassFailure> storm = massFailures.update(view(fleet), time.nanoTime());
-    emitChange(storm);
-    return storm.orElse(null);
+  @Nullable MassFailure evaluate(List<ClusterObserved> clusters) {
+    Optional<MassFailure> massFailure =
+        massFailures.update(outageDetector(clusters), time.nanoTime());
+    emitChange(massFailure);
+    return massFailure.orElse(null);
   }
 
   /** Returns the mass failure found by the last evaluation, if any. */
@@ -69,33 +70,33 @@ public final class FailoverCircuitBreaker {
   }
 
   /** Returns the mass failure that losing these nodes would cause, or null. */
-  @Nullable MassFailure predict(List<ClusterObserved> fleet, Predicate<Node> lost) {
+  @Nullable MassFailure predict(List<ClusterObserved> clusters, Predicate<Node> isLost) {
     long now = time.nanoTime();
-    return massFailures.predict(view(fleet).without(lost, now), now).orElse(null);
+    return massFailures.predict(outageDetector(clusters).without(isLost, now), now).orElse(null);
   }
 
-  RegionOutageDetector view(List<ClusterObserved> fleet) {
-    return RegionOutageDetector.of(fleet, regions.get());
+  RegionOutageDetector outageDetector(List<ClusterObserved> clusters) {
+    return RegionOutageDetector.of(clusters, regions.get());
   }
 
   /** Creates the event for a manual release; empty if the breaker has not tripped. */
   public Optional<DomainEvent> releaseEvent(Actor operator, String reason) {
     return massFailure()
-        .map(was ->
+        .map(massFailure ->
             emitter.fleetEvent(
                 "fleet.storm_brake_released",
                 operator,
                 reason,
                 Map.of(
-                    "failing", was.failing(),
-                    "watched", was.watched(),
-                    "lasting_ms", was.lasting().toMillis())));
+                    "failing", massFailure.failing(),
+                    "watched", massFailure.watched(),
+                    "lasting_ms", massFailure.lasting().toMillis())));
   }
 
   /** Releases the breaker after its event has been stored. */
-  public void release(DomainEvent recorded) {
+  public void release(DomainEvent event) {
     reset();
-    emitter.publish(recorded);
+    emitter.publish(event);
   }
 
   /**
@@ -106,27 +107,27 @@ public final class FailoverCircuitBreaker {
   public boolean reset() {
     boolean released = massFailures.release();
     if (released) {
-      forget();
+      resetReported();
     }
     return released;
   }
 
-  private synchronized void forget() {
-    told = false;
+  private synchronized void resetReported() {
+    tripReported = false;
   }
 
-  private synchronized void emitChange(Optional<MassFailure> storm) {
-    if (storm.isEmpty() && told) {
-      told = false;
+  private synchronized void emitChange(Optional<MassFailure> massFailure) {
+    if (massFailure.isEmpty() && tripReported) {
+      tripReported = false;
       String reason =
           "enough clusters have recovered, or a region failure explains the remaining failures";
-      emitter.writeFleetEvent("fleet.storm_brake_ended", observer, reason, Map.of());
-    } else if (storm.isPresent() && !told && leadership.leading()) {
-      told = true;
-      MassFailure now = storm.get();
+      emitter.writeFleetEvent("fleet.storm_brake_ended", instanceActor, reason, Map.of());
+    } else if (massFailure.isPresent() && !tripReported && leadership.leading()) {
+      tripReported = true;
+      MassFailure now = massFailure.get();
       emitter.writeFleetEvent(
           "fleet.storm_brake_engaged",
-          observer,
+          instanceActor,
           now.describe() + ": automatic failover is blocked until the circuit breaker is released",
           Map.of("failing", now.failing(), "watched", now.watched()));
     }

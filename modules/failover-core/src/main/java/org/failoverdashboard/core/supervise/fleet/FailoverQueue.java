@@ -24,62 +24,64 @@ public final class FailoverQueue {
   public static final Duration SLOT_TIMEOUT = Duration.ofMillis(250);
 
   /** How long a slot is reserved for a more important cluster that has just failed. */
-  static final Duration EXPECTED = Duration.ofMillis(100);
+  static final Duration RESERVATION_WINDOW = Duration.ofMillis(100);
 
   /** The minimum duration of one batch of failovers. */
-  private static final Duration ROUND = Duration.ofMillis(20);
+  private static final Duration MIN_BATCH_DURATION = Duration.ofMillis(20);
 
   /**
    * @param untilNanos when it asks again, if it still wants to begin
    */
   private record Waiting(Cluster cluster, long untilNanos) {}
 
-  private final Map<ClusterId, Long> begunNanos = new HashMap<>();
+  private final Map<ClusterId, Long> startNanos = new HashMap<>();
   private final Map<ClusterId, Waiting> waiting = new HashMap<>();
 
   /** Takes a slot and returns zero, or returns how long to wait before the next attempt. */
   public synchronized Duration tryAdmit(
-      Cluster cluster, List<ClusterObserved> fleet, long nowNanos) {
-    begunNanos.values().removeIf(begun -> nowNanos - begun > SLOT_TIMEOUT.toNanos());
+      Cluster cluster, List<ClusterObserved> clusters, long nowNanos) {
+    startNanos
+        .values()
+        .removeIf(admittedNanos -> nowNanos - admittedNanos > SLOT_TIMEOUT.toNanos());
     waiting.values().removeIf(other -> nowNanos - other.untilNanos() > SLOT_TIMEOUT.toNanos());
-    if (begunNanos.containsKey(cluster.id())) {
+    if (startNanos.containsKey(cluster.id())) {
       return Duration.ZERO;
     }
-    long before = begunNanos.size() + before(cluster, fleet, nowNanos);
+    long before = startNanos.size() + countAhead(cluster, clusters, nowNanos);
     if (before >= MAX_CONCURRENT) {
-      Duration wait = ROUND.multipliedBy(before / MAX_CONCURRENT);
-      waiting.put(cluster.id(), new Waiting(cluster, nowNanos + wait.toNanos()));
-      return wait;
+      Duration delay = MIN_BATCH_DURATION.multipliedBy(before / MAX_CONCURRENT);
+      waiting.put(cluster.id(), new Waiting(cluster, nowNanos + delay.toNanos()));
+      return delay;
     }
     waiting.remove(cluster.id());
-    begunNanos.put(cluster.id(), nowNanos);
+    startNanos.put(cluster.id(), nowNanos);
     return Duration.ZERO;
   }
 
   /** Frees the cluster's slot. */
-  synchronized void ended(ClusterId cluster) {
-    begunNanos.remove(cluster);
+  synchronized void releaseSlot(ClusterId cluster) {
+    startNanos.remove(cluster);
   }
 
   /** Counts the clusters that are ahead in the queue. */
-  private long before(Cluster cluster, List<ClusterObserved> fleet, long nowNanos) {
+  private long countAhead(Cluster cluster, List<ClusterObserved> clusters, long nowNanos) {
     Stream<Cluster> expected =
-        fleet.stream()
-            .filter(seen -> seen.diagnosis().kind().primaryLost())
-            .filter(seen -> lostJustNow(seen, nowNanos))
-            .map(seen -> seen.observations().cluster());
+        clusters.stream()
+            .filter(observed -> observed.diagnosis().kind().primaryLost())
+            .filter(observed -> wasLostRecently(observed, nowNanos))
+            .map(observed -> observed.observations().cluster());
     return Stream.concat(waiting.values().stream().map(Waiting::cluster), expected)
         .filter(other -> Cluster.BY_IMPORTANCE.compare(other, cluster) < 0)
         .map(Cluster::id)
-        .filter(other -> !begunNanos.containsKey(other))
+        .filter(other -> !startNanos.containsKey(other))
         .distinct()
         .count();
   }
 
-  private static boolean lostJustNow(ClusterObserved seen, long nowNanos) {
-    return seen.observations().primary().stream()
+  private static boolean wasLostRecently(ClusterObserved observed, long nowNanos) {
+    return observed.observations().primary().stream()
         .map(NodeObservations::unusableSince)
-        .filter(since -> since.isPresent())
-        .anyMatch(since -> nowNanos - since.getAsLong() < EXPECTED.toNanos());
+        .filter(sinceNanos -> sinceNanos.isPresent())
+        .anyMatch(sinceNanos -> nowNanos - sinceNanos.getAsLong() < RESERVATION_WINDOW.toNanos());
   }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FleetViewCache {
   /** The cache lifetime grows with the fleet, which keeps the CPU share constant. */
-  private static final int CLUSTERS_A_MILLISECOND = 20;
+  private static final int CLUSTERS_PER_MILLISECOND = 20;
 
   /**
    * One view of the fleet.
@@ -33,7 +33,7 @@ final class FleetViewCache {
       long suspected,
       Map<List<String>, Boolean> lostTogether,
       long untilNanos) {
-    CachedFleetView in(@Nullable MassFailure now) {
+    CachedFleetView withMassFailure(@Nullable MassFailure now) {
       return new CachedFleetView(fleet, now, suspected, lostTogether, untilNanos);
     }
 
@@ -44,35 +44,41 @@ final class FleetViewCache {
     }
   }
 
-  private final MonitoringService monitors;
+  private final MonitoringService monitoring;
   private final FailoverCircuitBreaker breaker;
   private final Time time;
   private volatile @Nullable CachedFleetView last;
 
-  FleetViewCache(MonitoringService monitors, FailoverCircuitBreaker breaker, Time time) {
-    this.monitors = monitors;
+  FleetViewCache(MonitoringService monitoring, FailoverCircuitBreaker breaker, Time time) {
+    this.monitoring = monitoring;
     this.breaker = breaker;
     this.time = time;
   }
 
   /** Returns the cached view with the current circuit breaker state. */
-  CachedFleetView cached() {
+  CachedFleetView cachedView() {
     CachedFleetView cachedFleetView = last;
     return cachedFleetView != null && time.nanoTime() - cachedFleetView.untilNanos() < 0
-        ? cachedFleetView.in(breaker.massFailure().orElse(null))
-        : fresh();
+        ? cachedFleetView.withMassFailure(breaker.massFailure().orElse(null))
+        : refreshView();
   }
 
-  CachedFleetView fresh() {
-    List<ClusterObserved> all = monitors.all();
-    long suspected =
-        all.stream().filter(seen -> seen.diagnosis().kind() == Kind.PRIMARY_SUSPECTED).count();
-    RegionOutageDetector fleet = breaker.view(all);
-    MassFailure massFailure = breaker.evaluate(all);
-    long serves = Duration.ofMillis(all.size() / CLUSTERS_A_MILLISECOND).toNanos();
+  CachedFleetView refreshView() {
+    List<ClusterObserved> clusters = monitoring.all();
+    long suspectedCount =
+        clusters.stream()
+            .filter(observed -> observed.diagnosis().kind() == Kind.PRIMARY_SUSPECTED)
+            .count();
+    RegionOutageDetector outageDetector = breaker.outageDetector(clusters);
+    MassFailure massFailure = breaker.evaluate(clusters);
+    long ttlNanos = Duration.ofMillis(clusters.size() / CLUSTERS_PER_MILLISECOND).toNanos();
     CachedFleetView cachedFleetView =
         new CachedFleetView(
-            fleet, massFailure, suspected, new ConcurrentHashMap<>(), time.nanoTime() + serves);
+            outageDetector,
+            massFailure,
+            suspectedCount,
+            new ConcurrentHashMap<>(),
+            time.nanoTime() + ttlNanos);
     last = cachedFleetView;
     return cachedFleetView;
   }

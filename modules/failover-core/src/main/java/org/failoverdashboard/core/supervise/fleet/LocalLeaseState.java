@@ -19,7 +19,7 @@ public abstract class LocalLeaseState implements Leadership {
   /** How often the leader renews the lease and the other instances try to acquire it. */
   public static final Duration RENEWAL_INTERVAL = Duration.ofMillis(500);
 
-  private static final Duration MARGIN = Duration.ofSeconds(1);
+  private static final Duration SAFETY_MARGIN = Duration.ofSeconds(1);
 
   private record Held(long token, long untilNanos) {}
 
@@ -39,11 +39,11 @@ public abstract class LocalLeaseState implements Leadership {
   /**
    * Stores the result of a renewal.
    *
-   * @param askedNanos when the request was sent, the earliest start of the lease
+   * @param requestedNanos when the request was sent, the earliest start of the lease
    * @param token 0 if another instance holds the lease
    */
-  protected final void renewed(long askedNanos, long token) {
-    held = token == 0 ? null : new Held(token, askedNanos + ttl.minus(MARGIN).toNanos());
+  protected final void recordRenewal(long requestedNanos, long token) {
+    held = token == 0 ? null : new Held(token, requestedNanos + ttl.minus(SAFETY_MARGIN).toNanos());
   }
 
   @Override

@@ -40,45 +40,48 @@ public final class PendingWorkDispatcher {
   }
 
   /** Reads the unfinished work. Called about once a second. */
-  public void read(WorkReceiver supervised) throws FailoverLogException {
-    failoverRepository.timeSinceLastFailover().forEach(snapshotFactory::lastFailoverEnded);
+  public void read(WorkReceiver receiver) throws FailoverLogException {
+    failoverRepository.timeSinceLastFailover().forEach(snapshotFactory::recordLastFailover);
     snapshotFactory.refreshSuspicions();
     long token = leadership.token();
     // Copy first: a failover that is claimed during the read is missing from its result.
-    Set<ClusterId> begun = snapshotFactory.failoversBegun();
+    Set<ClusterId> startedClusters = snapshotFactory.startedFailovers();
     if (!leadership.leading()) {
       snapshotFactory.promoting(failoverRepository.promoting());
-      if (!begun.isEmpty()) {
-        forgetEnded(begun, failoverRepository.failingOver());
+      if (!startedClusters.isEmpty()) {
+        removeEndedFailovers(startedClusters, failoverRepository.failingOver());
       }
       return;
     }
     snapshotFactory.promoting(Map.of());
-    List<FailoverClaim> running = failoverRepository.running(token);
-    forgetEnded(begun, running.stream().map(claim -> claim.electorate().cluster().id()).toList());
-    for (FailoverClaim claim : running) {
-      supervised.resume(claim.electorate().cluster().id(), claim);
+    List<FailoverClaim> runningClaims = failoverRepository.running(token);
+    removeEndedFailovers(
+        startedClusters,
+        runningClaims.stream().map(claim -> claim.electorate().cluster().id()).toList());
+    for (FailoverClaim claim : runningClaims) {
+      receiver.resume(claim.electorate().cluster().id(), claim);
     }
     for (RecordedIncident incident : failoverRepository.openIncidents()) {
-      supervised.takeOverIncident(incident.cluster(), incident);
+      receiver.takeOverIncident(incident.cluster(), incident);
     }
   }
 
   /** Drops failovers that another instance ended, or whose end was committed without a response. */
-  private void forgetEnded(Set<ClusterId> begun, Collection<ClusterId> running) {
-    begun.stream()
-        .filter(cluster -> !running.contains(cluster))
-        .forEach(snapshotFactory::failoverEnded);
+  private void removeEndedFailovers(
+      Set<ClusterId> startedClusters, Collection<ClusterId> runningClusters) {
+    startedClusters.stream()
+        .filter(cluster -> !runningClusters.contains(cluster))
+        .forEach(snapshotFactory::markFailoverEnded);
   }
 
   /** Dispatches the pending operations. Called once a second, and after each local request. */
-  public void dispatchOperations(BiConsumer<ClusterId, PendingOperation> supervised)
+  public void dispatchOperations(BiConsumer<ClusterId, PendingOperation> receiver)
       throws FailoverLogException {
     if (!leadership.leading()) {
       return;
     }
-    for (PendingOperation ordered : failoverRepository.pendingOperations()) {
-      supervised.accept(ordered.cluster(), ordered);
+    for (PendingOperation operation : failoverRepository.pendingOperations()) {
+      receiver.accept(operation.cluster(), operation);
     }
   }
 }

@@ -40,45 +40,45 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotFactory {
 
-  private static final Backoff FENCE_RETRY =
+  private static final Backoff FENCE_BACKOFF =
       new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(8));
 
   private record NotFenced(String why, int failures, long untilNanos) {}
 
-  private final MonitoringService monitors;
+  private final MonitoringService monitoring;
   private final ControlDatabase database;
   private final Leadership leadership;
   private final VoteExchange voteExchange;
   private final FailoverCircuitBreaker breaker;
-  private final FleetViewCache looks;
+  private final FleetViewCache fleetViews;
   private final Time time;
   private final long startedNanos;
   private final Map<ClusterId, Long> lastFailoverNanos = new ConcurrentHashMap<>();
-  private final Map<ClusterId, NodeId> promoting = new ConcurrentHashMap<>();
-  private final Set<ClusterId> running = ConcurrentHashMap.newKeySet();
+  private final Map<ClusterId, NodeId> promotingNodes = new ConcurrentHashMap<>();
+  private final Set<ClusterId> runningFailovers = ConcurrentHashMap.newKeySet();
   private final Map<NodeId, NotFenced> notFenced = new ConcurrentHashMap<>();
   private final FailoverQueue failoverQueue = new FailoverQueue();
 
   /** Since when each is worked on. */
-  private final Map<NodeId, Long> workedOn = new ConcurrentHashMap<>();
+  private final Map<NodeId, Long> rejoinStartNanos = new ConcurrentHashMap<>();
 
   private volatile Function<Cluster, @Nullable HookStatus> hookStatus = _ -> null;
-  private volatile Set<String> closed = Set.of();
-  private volatile List<KnownInstance> watchers = List.of();
+  private volatile Set<String> closedRegions = Set.of();
+  private volatile List<KnownInstance> instances = List.of();
 
   public SnapshotFactory(
-      MonitoringService monitors,
+      MonitoringService monitoring,
       ControlDatabase database,
       Leadership leadership,
       Voters voters,
       FailoverCircuitBreaker breaker,
       Time time) {
-    this.monitors = monitors;
+    this.monitoring = monitoring;
     this.database = database;
     this.leadership = leadership;
-    this.voteExchange = new VoteExchange(voters, monitors.instanceName(), database, time);
+    this.voteExchange = new VoteExchange(voters, monitoring.instanceName(), database, time);
     this.breaker = breaker;
-    this.looks = new FleetViewCache(monitors, breaker, time);
+    this.fleetViews = new FleetViewCache(monitoring, breaker, time);
     this.time = time;
     this.startedNanos = time.nanoTime();
   }
@@ -89,18 +89,18 @@ public final class SnapshotFactory {
   }
 
   /** Notes a failed fencing attempt, so that other decisions proceed until the retry. */
-  public void notFenced(NodeId node, String why) {
+  public void notFenced(NodeId node, String reason) {
     NotFenced before = notFenced.get(node);
     int failures = before == null ? 0 : before.failures();
-    long pause = FENCE_RETRY.delay(failures + 1L).toNanos();
-    notFenced.put(node, new NotFenced(why, failures + 1, time.nanoTime() + pause));
+    long delayNanos = FENCE_BACKOFF.delay(failures + 1L).toNanos();
+    notFenced.put(node, new NotFenced(reason, failures + 1, time.nanoTime() + delayNanos));
   }
 
   public void fenced(NodeId node) {
     notFenced.remove(node);
   }
 
-  private List<DecisionContext.Unfenced> unfenced(Cluster cluster) {
+  private List<DecisionContext.Unfenced> unfencedNodes(Cluster cluster) {
     if (notFenced.isEmpty()) {
       return List.of();
     }
@@ -109,55 +109,55 @@ public final class SnapshotFactory {
         .map(Node::id)
         .flatMap(node ->
             Stream.ofNullable(notFenced.get(node))
-                .filter(failed -> now - failed.untilNanos() < 0)
-                .map(failed -> new DecisionContext.Unfenced(node, failed.why())))
+                .filter(failure -> now - failure.untilNanos() < 0)
+                .map(failure -> new DecisionContext.Unfenced(node, failure.why())))
         .toList();
   }
 
   /** Returns how long this cluster must wait in the failover queue. */
   public Duration queueDelay(Cluster cluster) {
-    return failoverQueue.tryAdmit(cluster, monitors.all(), time.nanoTime());
+    return failoverQueue.tryAdmit(cluster, monitoring.all(), time.nanoTime());
   }
 
   /** Frees the cluster's slot in the failover queue. */
   public void releaseQueueSlot(ClusterId cluster) {
-    failoverQueue.ended(cluster);
+    failoverQueue.releaseSlot(cluster);
   }
 
   /** A failover of that cluster is under way. */
   public void failoverBegan(ClusterId cluster) {
-    running.add(cluster);
+    runningFailovers.add(cluster);
   }
 
   /** Returns whether this instance is the leader and is executing a failover or switchover. */
   public boolean isActing() {
-    return leadership.leading() && !running.isEmpty();
+    return leadership.leading() && !runningFailovers.isEmpty();
   }
 
   public boolean isActing(ClusterId cluster) {
-    return leadership.leading() && running.contains(cluster);
+    return leadership.leading() && runningFailovers.contains(cluster);
   }
 
   /** Returns the clusters with an unfinished failover that this instance started. */
-  Set<ClusterId> failoversBegun() {
-    return Set.copyOf(running);
+  Set<ClusterId> startedFailovers() {
+    return Set.copyOf(runningFailovers);
   }
 
   /** Notes that the control database no longer lists the failover as running. */
-  void failoverEnded(ClusterId cluster) {
-    running.remove(cluster);
+  void markFailoverEnded(ClusterId cluster) {
+    runningFailovers.remove(cluster);
   }
 
   /** Notes an abandoned failover, which starts no cool-down. */
   public void failoverAbandoned(ClusterId cluster) {
-    running.remove(cluster);
+    runningFailovers.remove(cluster);
     releaseQueueSlot(cluster);
   }
 
   /** Notes a completed failover and starts the cool-down. */
   public void failoverCompleted(ClusterId cluster) {
-    running.remove(cluster);
-    lastFailoverEnded(cluster, Duration.ZERO);
+    runningFailovers.remove(cluster);
+    recordLastFailover(cluster, Duration.ZERO);
   }
 
   /**
@@ -167,89 +167,89 @@ public final class SnapshotFactory {
    * @return false if a failover is running
    */
   public boolean tryStartRejoin(ClusterId cluster, NodeId node) {
-    workedOn.put(node, time.nanoTime());
-    if (!running.contains(cluster)) {
+    rejoinStartNanos.put(node, time.nanoTime());
+    if (!runningFailovers.contains(cluster)) {
       return true;
     }
-    workedOn.remove(node);
+    rejoinStartNanos.remove(node);
     return false;
   }
 
   public void rejoinEnded(NodeId node) {
-    workedOn.remove(node);
+    rejoinStartNanos.remove(node);
   }
 
   /** Returns the nodes with a running rejoin command. */
   public Set<NodeId> rejoining() {
-    return Set.copyOf(workedOn.keySet());
+    return Set.copyOf(rejoinStartNanos.keySet());
   }
 
   /** Returns the nodes whose rejoin command started within this time. */
-  public Set<NodeId> rejoiningSince(Duration ago) {
-    long from = time.nanoTime() - ago.toNanos();
-    return workedOn.entrySet().stream()
-        .filter(begun -> begun.getValue() - from > 0)
+  public Set<NodeId> rejoiningSince(Duration age) {
+    long from = time.nanoTime() - age.toNanos();
+    return rejoinStartNanos.entrySet().stream()
+        .filter(entry -> entry.getValue() - from > 0)
         .map(Map.Entry::getKey)
         .collect(toUnmodifiableSet());
   }
 
   /** Returns the nodes whose rejoin command has not yet restarted them as standbys. */
   public Set<NodeId> beingReplaced(ClusterId cluster) {
-    List<NodeObservations> seen =
-        monitors.cluster(cluster).map(it -> it.observations().nodes()).orElse(List.of());
-    Set<NodeId> replaced = new HashSet<>(workedOn.keySet());
-    seen.stream()
-        .filter(node -> startedAsStandbySince(node, workedOn.get(node.node().id())))
-        .forEach(node -> replaced.remove(node.node().id()));
-    return replaced;
+    List<NodeObservations> nodes =
+        monitoring.cluster(cluster).map(it -> it.observations().nodes()).orElse(List.of());
+    Set<NodeId> replacedNodes = new HashSet<>(rejoinStartNanos.keySet());
+    nodes.stream()
+        .filter(node -> startedAsStandbySince(node, rejoinStartNanos.get(node.node().id())))
+        .forEach(node -> replacedNodes.remove(node.node().id()));
+    return replacedNodes;
   }
 
-  public static boolean startedAsStandbySince(NodeObservations node, @Nullable Long begunNanos) {
+  public static boolean startedAsStandbySince(NodeObservations node, @Nullable Long startNanos) {
     ServerState state = node.current().filter(ServerState::inRecovery).orElse(null);
-    if (state == null || begunNanos == null) {
+    if (state == null || startNanos == null) {
       return false;
     }
-    Duration ran = Duration.between(state.startedAt(), state.serverClock());
-    long seenNanos = Objects.requireNonNull(node.latest()).atNanos();
-    return seenNanos - ran.toNanos() - begunNanos > 0;
+    Duration uptime = Duration.between(state.startedAt(), state.serverClock());
+    long observedNanos = Objects.requireNonNull(node.latest()).atNanos();
+    return observedNanos - uptime.toNanos() - startNanos > 0;
   }
 
   /** Notes the age of the cluster's last completed failover on any instance. */
-  void lastFailoverEnded(ClusterId cluster, Duration ago) {
-    lastFailoverNanos.merge(cluster, time.nanoTime() - ago.toNanos(), Math::max);
+  void recordLastFailover(ClusterId cluster, Duration age) {
+    lastFailoverNanos.merge(cluster, time.nanoTime() - age.toNanos(), Math::max);
   }
 
   /** Sets the nodes that other instances are promoting. */
-  public void promoting(Map<ClusterId, NodeId> newest) {
-    promoting.keySet().retainAll(newest.keySet());
-    promoting.putAll(newest);
+  public void promoting(Map<ClusterId, NodeId> currentNodes) {
+    promotingNodes.keySet().retainAll(currentNodes.keySet());
+    promotingNodes.putAll(currentNodes);
   }
 
   /** Nothing is promoted into these regions. */
   public void closed(Set<String> regions) {
-    closed = Set.copyOf(regions);
+    closedRegions = Set.copyOf(regions);
   }
 
   public Set<String> closed() {
-    return closed;
+    return closedRegions;
   }
 
   /** Sets the known instances. */
-  public void observers(List<KnownInstance> all) {
-    watchers = List.copyOf(all);
+  public void observers(List<KnownInstance> knownInstances) {
+    instances = List.copyOf(knownInstances);
   }
 
   /** Returns whether no other instance is running. */
   public boolean isAlone() {
-    return watchers.stream()
-        .allMatch(it -> it.silent() || it.name().equals(monitors.instanceName()));
+    return instances.stream()
+        .allMatch(it -> it.silent() || it.name().equals(monitoring.instanceName()));
   }
 
   /** How many have to agree that the primary of this cluster is unusable. */
-  public int observersRequired(ClusterObserved seen) {
-    int wanted = seen.observations().cluster().policy().observersRequired();
-    Integer electors = voterCount(seen, looks::fresh);
-    return electors == null ? wanted : Math.min(wanted, electors);
+  public int observersRequired(ClusterObserved observed) {
+    int required = observed.observations().cluster().policy().observersRequired();
+    Integer voters = voterCount(observed, fleetViews::refreshView);
+    return voters == null ? required : Math.min(required, voters);
   }
 
   /**
@@ -257,136 +257,144 @@ public final class SnapshotFactory {
    * or failure domain; null if none is excluded. An isolated instance also sees other regions as
    * down, and must not become a quorum by itself.
    */
-  private @Nullable Integer voterCount(ClusterObserved seen, Supplier<CachedFleetView> look) {
-    List<KnownInstance> silent = watchers.stream().filter(KnownInstance::silent).toList();
-    if (silent.isEmpty() || !seen.diagnosis().kind().primaryLost()) {
+  private @Nullable Integer voterCount(
+      ClusterObserved observed, Supplier<CachedFleetView> fleetView) {
+    List<KnownInstance> silentInstances = instances.stream().filter(KnownInstance::silent).toList();
+    if (silentInstances.isEmpty() || !observed.diagnosis().kind().primaryLost()) {
       return null;
     }
     String region =
-        seen.observations().primary().map(primary -> primary.node().region()).orElse("");
-    CachedFleetView fleet = look.get();
-    boolean heard = watchers.stream().anyMatch(it -> !it.silent() && region.equals(it.region()));
-    if (heard || silent.stream().noneMatch(it -> fleet.areLostTogether(region, it.region()))) {
+        observed.observations().primary().map(primary -> primary.node().region()).orElse("");
+    CachedFleetView fleet = fleetView.get();
+    boolean aliveInRegion =
+        instances.stream().anyMatch(it -> !it.silent() && region.equals(it.region()));
+    if (aliveInRegion
+        || silentInstances.stream().noneMatch(it -> fleet.areLostTogether(region, it.region()))) {
       return null;
     }
-    long elsewhere =
-        watchers.stream()
+    long aliveElsewhere =
+        instances.stream()
             .filter(it -> !it.silent() && !region.equals(it.region()))
             .map(KnownInstance::name)
             .distinct()
             .count();
-    return (int) Math.max(1, elsewhere);
+    return (int) Math.max(1, aliveElsewhere);
   }
 
-  public DecisionSnapshot snapshot(ClusterObserved seen) {
-    return snapshot(seen, votes(seen), looks::fresh);
+  public DecisionSnapshot snapshot(ClusterObserved observed) {
+    return createSnapshot(observed, votes(observed), fleetViews::refreshView);
   }
 
   /**
    * Builds a snapshot from the cached fleet view. Check {@link #isStillValid} before a failover.
    */
-  public DecisionSnapshot cachedSnapshot(ClusterObserved seen) {
-    return snapshot(seen, votes(seen), looks::cached);
+  public DecisionSnapshot cachedSnapshot(ClusterObserved observed) {
+    return createSnapshot(observed, votes(observed), fleetViews::cachedView);
   }
 
   /** Returns whether a fresh fleet view confirms the snapshot. */
-  public boolean isStillValid(DecisionSnapshot routine) {
-    DecisionContext then = routine.circumstances();
+  public boolean isStillValid(DecisionSnapshot snapshot) {
+    DecisionContext previousContext = snapshot.circumstances();
     DecisionContext now =
-        circumstances(
-            new ClusterObserved(routine.observations(), routine.diagnosis()), looks::fresh);
-    return now.storm() == null && Objects.equals(now.electors(), then.electors());
+        createContext(
+            new ClusterObserved(snapshot.observations(), snapshot.diagnosis()),
+            fleetViews::refreshView);
+    return now.storm() == null && Objects.equals(now.electors(), previousContext.electors());
   }
 
   /** Returns the number of suspected primaries in the cached fleet view. */
   public long suspected() {
-    return looks.cached().suspected();
+    return fleetViews.cachedView().suspected();
   }
 
   /** Returns the mass failure that losing these nodes would cause, or null. */
-  public @Nullable MassFailure predictMassFailure(Predicate<Node> lost) {
-    return breaker.predict(monitors.all(), lost);
+  public @Nullable MassFailure predictMassFailure(Predicate<Node> isLost) {
+    return breaker.predict(monitoring.all(), isLost);
   }
 
   /** Builds a snapshot with the mass failure that losing this primary would cause. */
-  public DecisionSnapshot ifPrimaryLost(ClusterObserved seen) {
-    NodeId primary = seen.observations().cluster().primary();
-    return snapshot(seen, expectedVotes(seen, _ -> true), looks::fresh)
+  public DecisionSnapshot ifPrimaryLost(ClusterObserved observed) {
+    NodeId primary = observed.observations().cluster().primary();
+    return createSnapshot(observed, expectedVotes(observed, _ -> true), fleetViews::refreshView)
         .withMassFailure(predictMassFailure(node -> node.id().equals(primary)));
   }
 
   /** Builds a snapshot for a prediction, from memory and the cached fleet view. */
-  public DecisionSnapshot forPrediction(ClusterObserved seen) {
-    return snapshot(seen, expectedVotes(seen, _ -> true), looks::cached);
+  public DecisionSnapshot forPrediction(ClusterObserved observed) {
+    return createSnapshot(observed, expectedVotes(observed, _ -> true), fleetViews::cachedView);
   }
 
   /** Builds a snapshot for a prediction in which the other instances in a region do not vote. */
-  public DecisionSnapshot forPredictionWithout(String region, ClusterObserved seen) {
-    return snapshot(seen, expectedVotes(seen, it -> !region.equals(it.region())), looks::fresh);
+  public DecisionSnapshot forPredictionWithout(String region, ClusterObserved observed) {
+    return createSnapshot(
+        observed,
+        expectedVotes(observed, it -> !region.equals(it.region())),
+        fleetViews::refreshView);
   }
 
   /** Instances vote only during a failure, so a prediction assumes that the running ones agree. */
   private List<InstanceVote> expectedVotes(
-      ClusterObserved seen, Predicate<KnownInstance> survives) {
-    Stream<String> running =
-        watchers.stream().filter(it -> !it.silent()).filter(survives).map(KnownInstance::name);
-    return Stream.concat(Stream.of(monitors.instanceName()), running)
+      ClusterObserved observed, Predicate<KnownInstance> survives) {
+    Stream<String> runningInstances =
+        instances.stream().filter(it -> !it.silent()).filter(survives).map(KnownInstance::name);
+    return Stream.concat(Stream.of(monitoring.instanceName()), runningInstances)
         .distinct()
-        .map(name -> new InstanceVote(name, seen.diagnosis().kind()))
+        .map(name -> new InstanceVote(name, observed.diagnosis().kind()))
         .toList();
   }
 
   /** Builds a snapshot from memory, without other instances' votes. */
-  public DecisionSnapshot localSnapshot(ClusterObserved seen) {
-    return snapshot(seen, own(seen), looks::fresh);
+  public DecisionSnapshot localSnapshot(ClusterObserved observed) {
+    return createSnapshot(observed, localVotes(observed), fleetViews::refreshView);
   }
 
-  private DecisionSnapshot snapshot(
-      ClusterObserved seen, List<InstanceVote> votes, Supplier<CachedFleetView> fleet) {
-    DecisionContext decisionContext = circumstances(seen, fleet);
+  private DecisionSnapshot createSnapshot(
+      ClusterObserved observed, List<InstanceVote> votes, Supplier<CachedFleetView> fleet) {
+    DecisionContext decisionContext = createContext(observed, fleet);
     return new DecisionSnapshot(
-            seen.observations(), seen.diagnosis(), votes, decisionContext, time.nanoTime())
-        .withClosedRegions(closed);
+            observed.observations(), observed.diagnosis(), votes, decisionContext, time.nanoTime())
+        .withClosedRegions(closedRegions);
   }
 
   /** Returns whether another instance is waiting for this instance's vote. */
   public boolean isVoteAwaited(ClusterId cluster) {
-    return promoting.containsKey(cluster) || voteExchange.awaited(cluster);
+    return promotingNodes.containsKey(cluster) || voteExchange.isVoteAwaited(cluster);
   }
 
   /** Votes on the node that another instance is promoting. */
-  public void voteOnPromotion(ClusterObserved seen) {
-    NodeId promoted = promoting.get(seen.observations().cluster().id());
-    if (promoted != null && !promoted.equals(seen.observations().cluster().primary())) {
-      votes(PromotedNodeDiagnoser.diagnose(monitors, seen, promoted));
+  public void voteOnPromotion(ClusterObserved observed) {
+    NodeId promotingNode = promotingNodes.get(observed.observations().cluster().id());
+    if (promotingNode != null
+        && !promotingNode.equals(observed.observations().cluster().primary())) {
+      votes(PromotedNodeDiagnoser.diagnose(monitoring, observed, promotingNode));
     }
   }
 
   /** Evaluates the fleet only during a failure. */
-  private DecisionContext circumstances(ClusterObserved seen, Supplier<CachedFleetView> fleet) {
+  private DecisionContext createContext(ClusterObserved observed, Supplier<CachedFleetView> fleet) {
     CachedFleetView cachedFleetView =
-        seen.diagnosis().kind().primaryLost() || breaker.isTripped() ? fleet.get() : null;
+        observed.diagnosis().kind().primaryLost() || breaker.isTripped() ? fleet.get() : null;
     return new DecisionContext(
         leadership.leading(),
         database.status().state() == ControlDatabase.State.READY,
-        running.contains(seen.observations().cluster().id()),
+        runningFailovers.contains(observed.observations().cluster().id()),
         Duration.ofNanos(time.nanoTime() - startedNanos),
-        sinceLastFailover(seen.observations().cluster().id()),
+        sinceLastFailover(observed.observations().cluster().id()),
         cachedFleetView == null ? null : cachedFleetView.storm(),
         null,
-        unfenced(seen.observations().cluster()),
-        cachedFleetView == null ? null : voterCount(seen, () -> cachedFleetView),
-        hookStatus.apply(seen.observations().cluster()));
+        unfencedNodes(observed.observations().cluster()),
+        cachedFleetView == null ? null : voterCount(observed, () -> cachedFleetView),
+        hookStatus.apply(observed.observations().cluster()));
   }
 
   private @Nullable Duration sinceLastFailover(ClusterId cluster) {
-    Long ended = lastFailoverNanos.get(cluster);
-    return ended == null ? null : Duration.ofNanos(time.nanoTime() - ended);
+    Long endedNanos = lastFailoverNanos.get(cluster);
+    return endedNanos == null ? null : Duration.ofNanos(time.nanoTime() - endedNanos);
   }
 
   /** Returns the relevant votes, starting with this instance's. */
-  public List<InstanceVote> votes(ClusterObserved seen) {
-    return voteExchange.of(seen);
+  public List<InstanceVote> votes(ClusterObserved observed) {
+    return voteExchange.votesFor(observed);
   }
 
   /** Reads which primaries other instances suspect. */
@@ -394,8 +402,8 @@ public final class SnapshotFactory {
     voteExchange.refreshSuspicions();
   }
 
-  private List<InstanceVote> own(ClusterObserved seen) {
-    return voteExchange.own(seen.diagnosis().kind());
+  private List<InstanceVote> localVotes(ClusterObserved observed) {
+    return voteExchange.localVotes(observed.diagnosis().kind());
   }
 
   /**

@@ -20,20 +20,20 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  */
 final class VoteExchange {
   /** The interval for exchanges that no failover waits for. */
-  private static final Duration BETWEEN = Duration.ofMillis(500);
+  private static final Duration EXCHANGE_INTERVAL = Duration.ofMillis(500);
 
   private record Exchanged(List<InstanceVote> votes, Kind own, NodeId about, long atNanos) {}
 
   private final Voters voters;
-  private final String observer;
+  private final String instanceName;
   private final ControlDatabase database;
   private final Time time;
   private final Map<ClusterId, Exchanged> last = new ConcurrentHashMap<>();
   private volatile Set<ClusterId> suspectedByOthers = Set.of();
 
-  VoteExchange(Voters voters, String observer, ControlDatabase database, Time time) {
+  VoteExchange(Voters voters, String instanceName, ControlDatabase database, Time time) {
     this.voters = voters;
-    this.observer = observer;
+    this.instanceName = instanceName;
     this.database = database;
     this.time = time;
   }
@@ -44,58 +44,59 @@ final class VoteExchange {
   }
 
   /** Returns whether another instance suspects this cluster's primary. */
-  boolean awaited(ClusterId cluster) {
+  boolean isVoteAwaited(ClusterId cluster) {
     return suspectedByOthers.contains(cluster);
   }
 
-  List<InstanceVote> of(ClusterObserved seen) {
-    ClusterId cluster = seen.observations().cluster().id();
-    NodeId about = seen.observations().cluster().primary();
-    Kind kind = seen.diagnosis().kind();
-    if (about == null) {
-      return own(kind);
+  List<InstanceVote> votesFor(ClusterObserved observed) {
+    ClusterId cluster = observed.observations().cluster().id();
+    NodeId primaryId = observed.observations().cluster().primary();
+    Kind kind = observed.diagnosis().kind();
+    if (primaryId == null) {
+      return localVotes(kind);
     }
-    boolean several = seen.observations().cluster().policy().observersRequired() > 1;
-    if (several && wrong(kind)) {
-      return exchange(cluster, about, seen);
+    boolean needsSeveralVotes = observed.observations().cluster().policy().observersRequired() > 1;
+    if (needsSeveralVotes && isFailure(kind)) {
+      return exchangeVotes(cluster, primaryId, observed);
     }
-    boolean wanted = kind == Kind.PRIMARY_UNREACHABLE || suspectedByOthers.contains(cluster);
-    return wanted ? exchangeNowAndThen(cluster, about, seen) : own(kind);
+    boolean voteNeeded = kind == Kind.PRIMARY_UNREACHABLE || suspectedByOthers.contains(cluster);
+    return voteNeeded ? exchangeIfStale(cluster, primaryId, observed) : localVotes(kind);
   }
 
-  private List<InstanceVote> exchangeNowAndThen(
-      ClusterId cluster, NodeId about, ClusterObserved seen) {
+  private List<InstanceVote> exchangeIfStale(
+      ClusterId cluster, NodeId primaryId, ClusterObserved observed) {
     Exchanged before = last.get(cluster);
-    return before != null && stillHolds(before, about, seen)
+    return before != null && isStillValid(before, primaryId, observed)
         ? before.votes()
-        : exchange(cluster, about, seen);
+        : exchangeVotes(cluster, primaryId, observed);
   }
 
-  private boolean stillHolds(Exchanged before, NodeId about, ClusterObserved seen) {
-    return before.own() == seen.diagnosis().kind()
-        && before.about().equals(about)
-        && time.nanoTime() - before.atNanos() < BETWEEN.toNanos();
+  private boolean isStillValid(Exchanged before, NodeId primaryId, ClusterObserved observed) {
+    return before.own() == observed.diagnosis().kind()
+        && before.about().equals(primaryId)
+        && time.nanoTime() - before.atNanos() < EXCHANGE_INTERVAL.toNanos();
   }
 
-  private List<InstanceVote> exchange(ClusterId cluster, NodeId about, ClusterObserved seen) {
-    Kind kind = seen.diagnosis().kind();
+  private List<InstanceVote> exchangeVotes(
+      ClusterId cluster, NodeId primaryId, ClusterObserved observed) {
+    Kind kind = observed.diagnosis().kind();
     List<InstanceVote> votes;
     try {
-      votes = voters.castAndRead(cluster, about, seen.diagnosis());
-    } catch (FailoverLogException unheard) {
-      database.reportUnavailable(unheard.reason());
-      votes = own(kind);
+      votes = voters.castAndRead(cluster, primaryId, observed.diagnosis());
+    } catch (FailoverLogException logFailure) {
+      database.reportUnavailable(logFailure.reason());
+      votes = localVotes(kind);
     }
-    last.put(cluster, new Exchanged(votes, kind, about, time.nanoTime()));
+    last.put(cluster, new Exchanged(votes, kind, primaryId, time.nanoTime()));
     return votes;
   }
 
   /** Returns only this instance's vote. */
-  List<InstanceVote> own(Kind kind) {
-    return List.of(new InstanceVote(observer, kind));
+  List<InstanceVote> localVotes(Kind kind) {
+    return List.of(new InstanceVote(instanceName, kind));
   }
 
-  private static boolean wrong(Kind kind) {
+  private static boolean isFailure(Kind kind) {
     return kind == Kind.WRITES_STALLED || kind.primaryLost();
   }
 }

@@ -13,9 +13,9 @@ public interface Voters {
   /**
    * Casts this instance's vote and returns all recent votes, including it.
    *
-   * @param about the current or intended primary; votes on other nodes are ignored
+   * @param primaryId the current or intended primary; votes on other nodes are ignored
    */
-  List<InstanceVote> castAndRead(ClusterId cluster, NodeId about, Diagnosis diagnosis)
+  List<InstanceVote> castAndRead(ClusterId cluster, NodeId primaryId, Diagnosis diagnosis)
       throws FailoverLogException;
 
   /** Returns the clusters whose primary another instance has recently voted down. */

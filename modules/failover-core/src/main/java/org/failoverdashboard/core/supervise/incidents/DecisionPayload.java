@@ -19,10 +19,11 @@ public final class DecisionPayload {
         decision.votes().stream()
             .map(vote -> Map.of("observer", vote.observer(), "diagnosis", vote.diagnosis().name()))
             .toList());
-    payload.put("vetoes", decision.vetoes().stream().map(DecisionPayload::veto).toList());
+    payload.put("vetoes", decision.vetoes().stream().map(DecisionPayload::vetoPayload).toList());
     payload.put("lifted", decision.lifted().stream().map(GuardVeto::guard).toList());
     payload.put(
-        "candidates", decision.candidates().stream().map(DecisionPayload::candidate).toList());
+        "candidates",
+        decision.candidates().stream().map(DecisionPayload::candidatePayload).toList());
     DataLoss loss = decision.loss();
     if (loss != null) {
       payload.put("loss_bytes", loss.bytes());
@@ -31,25 +32,25 @@ public final class DecisionPayload {
     return payload;
   }
 
-  private static Map<String, Object> veto(GuardVeto veto) {
+  private static Map<String, Object> vetoPayload(GuardVeto veto) {
     return Map.of("guard", veto.guard(), "reason", veto.reason(), "override", veto.override());
   }
 
-  private static Map<String, Object> candidate(PromotionCandidate candidate) {
-    Map<String, Object> told = new HashMap<>();
-    told.put("node", candidate.node().name());
-    told.put("position", candidate.position().toString());
-    told.put("timeline", candidate.timeline());
-    told.put("synchronous", candidate.synchronous());
-    told.put("eligible", candidate.eligible());
+  private static Map<String, Object> candidatePayload(PromotionCandidate candidate) {
+    Map<String, Object> payload = new HashMap<>();
+    payload.put("node", candidate.node().name());
+    payload.put("position", candidate.position().toString());
+    payload.put("timeline", candidate.timeline());
+    payload.put("synchronous", candidate.synchronous());
+    payload.put("eligible", candidate.eligible());
     String blockedBy = candidate.blockedBy();
     if (blockedBy != null) {
-      told.put("blocked_by", blockedBy);
+      payload.put("blocked_by", blockedBy);
     }
-    String heldUpBy = candidate.heldUpBy();
-    if (heldUpBy != null) {
-      told.put("held_up_by", heldUpBy);
+    String replayBlocker = candidate.heldUpBy();
+    if (replayBlocker != null) {
+      payload.put("held_up_by", replayBlocker);
     }
-    return told;
+    return payload;
   }
 }

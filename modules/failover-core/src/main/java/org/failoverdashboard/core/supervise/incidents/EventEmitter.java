@@ -31,7 +31,7 @@ public final class EventEmitter {
   }
 
   /** The wall clock at an earlier reading of {@link #nanoTime}. */
-  Instant at(long nanos) {
+  Instant toInstant(long nanos) {
     return time.now().minusNanos(time.nanoTime() - nanos);
   }
 
@@ -86,16 +86,16 @@ public final class EventEmitter {
   public void write(
       String cluster,
       String type,
-      Instant at,
+      Instant occurredAt,
       Actor actor,
       @Nullable UUID incident,
       String reason,
       Map<String, Object> payload) {
-    write(idGenerator.next(), cluster, type, at, actor, incident, reason, payload);
+    write(idGenerator.next(), cluster, type, occurredAt, actor, incident, reason, payload);
   }
 
   /** Emits the first event of an incident, which shares the incident's id. */
-  void begin(
+  void emitFirstEvent(
       UUID incident,
       String cluster,
       String type,
@@ -109,12 +109,12 @@ public final class EventEmitter {
       UUID id,
       String cluster,
       String type,
-      Instant at,
+      Instant occurredAt,
       Actor actor,
       @Nullable UUID incident,
       String reason,
       Map<String, Object> payload) {
     String stream = DomainEvent.clusterStream(cluster);
-    publish(new DomainEvent(id, stream, type, at, actor, incident, reason, payload));
+    publish(new DomainEvent(id, stream, type, occurredAt, actor, incident, reason, payload));
   }
 }

@@ -39,12 +39,12 @@ public final class OpenIncident {
   private final String region;
   private final OptionalLong sinceNanos;
   private OptionalLong outageSinceNanos;
-  private final Actor observer;
+  private final Actor instanceActor;
   private final EventEmitter emitter;
-  private final Set<IncidentPhase> told = EnumSet.noneOf(IncidentPhase.class);
-  private String blockedBy = "";
-  private boolean kept;
-  private boolean endsHere;
+  private final Set<IncidentPhase> reportedPhases = EnumSet.noneOf(IncidentPhase.class);
+  private String blockerKey = "";
+  private boolean stored;
+  private boolean closesLocally;
 
   /**
    * @param primary the suspected node's name; empty if there is no primary
@@ -57,7 +57,7 @@ public final class OpenIncident {
       String primary,
       String region,
       OptionalLong sinceNanos,
-      Actor observer,
+      Actor instanceActor,
       EventEmitter emitter) {
     this.id = id;
     this.cluster = cluster;
@@ -65,7 +65,7 @@ public final class OpenIncident {
     this.region = region;
     this.sinceNanos = sinceNanos;
     this.outageSinceNanos = sinceNanos;
-    this.observer = observer;
+    this.instanceActor = instanceActor;
     this.emitter = emitter;
   }
 
@@ -74,8 +74,9 @@ public final class OpenIncident {
   }
 
   /** Returns whether the incident has lasted this long. A resumed incident always has. */
-  public boolean lasts(Duration atLeast) {
-    return sinceNanos.isEmpty() || emitter.nanoTime() - sinceNanos.getAsLong() >= atLeast.toNanos();
+  public boolean lasts(Duration minDuration) {
+    return sinceNanos.isEmpty()
+        || emitter.nanoTime() - sinceNanos.getAsLong() >= minDuration.toNanos();
   }
 
   /**
@@ -83,36 +84,37 @@ public final class OpenIncident {
    * understate the outage, so readers then use the event times.
    */
   Map<String, Object> withElapsed(Map<String, Object> payload) {
-    return with("elapsed_ms", sinceNanos, payload);
+    return withElapsedField("elapsed_ms", sinceNanos, payload);
   }
 
   /**
    * Marks the start of the write outage, which in a switchover follows the start of the incident.
    */
-  void outageBegins() {
+  void markOutageStart() {
     outageSinceNanos = OptionalLong.of(emitter.nanoTime());
   }
 
   /** Sets the observed start of the outage. Ignored once it is recorded, and after a takeover. */
   public void outageBegan(OptionalLong nanos) {
-    if (sinceNanos.isPresent() && !told.contains(IncidentPhase.QUIESCED)) {
+    if (sinceNanos.isPresent() && !reportedPhases.contains(IncidentPhase.QUIESCED)) {
       outageSinceNanos = OptionalLong.of(nanos.orElseGet(emitter::nanoTime));
     }
   }
 
   /** Adds the duration of the write outage in ms, if this instance observed its start. */
   public Map<String, Object> withOutage(String name, Map<String, Object> payload) {
-    return with(name, outageSinceNanos, payload);
+    return withElapsedField(name, outageSinceNanos, payload);
   }
 
-  private Map<String, Object> with(String name, OptionalLong since, Map<String, Object> payload) {
-    Map<String, Object> all = new HashMap<>(payload);
-    since.ifPresent(nanos -> all.put(name, (emitter.nanoTime() - nanos) / 1e6));
-    return all;
+  private Map<String, Object> withElapsedField(
+      String name, OptionalLong sinceNanos, Map<String, Object> payload) {
+    Map<String, Object> fullPayload = new HashMap<>(payload);
+    sinceNanos.ifPresent(nanos -> fullPayload.put(name, (emitter.nanoTime() - nanos) / 1e6));
+    return fullPayload;
   }
 
   public boolean recorded() {
-    return !told.isEmpty();
+    return !reportedPhases.isEmpty();
   }
 
   /** Name of the node that is suspected; empty when the cluster has none. */
@@ -122,52 +124,53 @@ public final class OpenIncident {
 
   /** Returns whether the control database lists the incident as open. */
   public boolean stored() {
-    return kept;
+    return stored;
   }
 
   public void setStored(boolean now) {
-    kept = now;
+    stored = now;
   }
 
   /** Returns whether this instance must close the incident, because no other may know it. */
   public boolean closesLocally() {
-    return endsHere;
+    return closesLocally;
   }
 
   /** Notes that the incident was emitted but could not be stored. */
   public void markLocal() {
-    endsHere = true;
+    closesLocally = true;
   }
 
   /** Whether its new primary writes, and waits for a standby to confirm that. */
   public boolean awaitsStandby() {
-    return told.contains(IncidentPhase.AWAITING_STANDBY) && !told.contains(IncidentPhase.WRITABLE);
+    return reportedPhases.contains(IncidentPhase.AWAITING_STANDBY)
+        && !reportedPhases.contains(IncidentPhase.WRITABLE);
   }
 
   /** Notes that the first event was emitted earlier. */
   public void markResumed() {
-    told.add(IncidentPhase.SUSPECTED);
+    reportedPhases.add(IncidentPhase.SUSPECTED);
   }
 
   public void suspected(Diagnosis diagnosis) {
-    suspected(
+    reportSuspected(
         diagnosis.evidence(),
         diagnosis.kind() == Kind.COMMITS_STALLED || diagnosis.kind() == Kind.WRITES_STALLED
             ? Map.of("kind", STALL)
             : Map.of());
   }
 
-  private void suspected(String evidence, Map<String, Object> more) {
-    if (told.add(IncidentPhase.SUSPECTED)) {
-      Map<String, Object> payload = new HashMap<>(more);
+  private void reportSuspected(String evidence, Map<String, Object> details) {
+    if (reportedPhases.add(IncidentPhase.SUSPECTED)) {
+      Map<String, Object> payload = new HashMap<>(details);
       payload.putAll(
           Map.of("elapsed_ms", 0.0, "primary", primary, "region", region, "evidence", evidence));
       emitter.write(
           id,
           cluster,
           type(IncidentPhase.SUSPECTED),
-          emitter.at(sinceNanos.orElseGet(emitter::nanoTime)),
-          observer,
+          emitter.toInstant(sinceNanos.orElseGet(emitter::nanoTime)),
+          instanceActor,
           id,
           evidence,
           payload);
@@ -181,48 +184,49 @@ public final class OpenIncident {
   }
 
   public void phase(IncidentPhase phase, Actor actor, String reason, Map<String, Object> payload) {
-    if (!told.add(phase)) {
+    if (!reportedPhases.add(phase)) {
       return;
     }
-    write(phase, actor, reason, withElapsed(payload));
+    emitPhase(phase, actor, reason, withElapsed(payload));
   }
 
   /**
    * Emits a blocked event, unless its rule and guards are unchanged.
    *
-   * @param actsIn the time until the automatic failover; empty if none will start
+   * @param actionDelay the time until the automatic failover; empty if none will start
    */
-  public void blocked(Decision decision, Optional<Duration> actsIn) {
+  public void blocked(Decision decision, Optional<Duration> actionDelay) {
     List<String> guards = decision.vetoes().stream().map(GuardVeto::guard).toList();
     Map<String, Object> payload = DecisionPayload.of(decision);
-    actsIn.ifPresent(time -> payload.put("acts_in_ms", time.toMillis()));
-    String by = decision.rule() + guards + actsIn.isPresent();
-    blocked(by, decision.rule(), decision.reason(), payload);
+    actionDelay.ifPresent(time -> payload.put("acts_in_ms", time.toMillis()));
+    String key = decision.rule() + guards + actionDelay.isPresent();
+    reportBlocked(key, decision.rule(), decision.reason(), payload);
   }
 
   public void blocked(String rule, String reason, Map<String, Object> payload) {
-    blocked(rule, rule, reason, payload);
+    reportBlocked(rule, rule, reason, payload);
   }
 
   public boolean isBlocked() {
-    return !blockedBy.isEmpty();
+    return !blockerKey.isEmpty();
   }
 
-  private void blocked(String by, String rule, String reason, Map<String, Object> payload) {
-    suspected(reason, Map.of());
-    if (by.equals(blockedBy)) {
+  private void reportBlocked(String key, String rule, String reason, Map<String, Object> payload) {
+    reportSuspected(reason, Map.of());
+    if (key.equals(blockerKey)) {
       return;
     }
-    blockedBy = by;
-    Map<String, Object> all = withElapsed(payload);
-    all.put("rule", rule);
-    all.put("reason", reason);
-    write(IncidentPhase.BLOCKED, Actor.rule(rule), reason, all);
+    blockerKey = key;
+    Map<String, Object> fullPayload = withElapsed(payload);
+    fullPayload.put("rule", rule);
+    fullPayload.put("reason", reason);
+    emitPhase(IncidentPhase.BLOCKED, Actor.rule(rule), reason, fullPayload);
   }
 
-  private void write(IncidentPhase phase, Actor actor, String reason, Map<String, Object> payload) {
+  private void emitPhase(
+      IncidentPhase phase, Actor actor, String reason, Map<String, Object> payload) {
     if (phase == IncidentPhase.ORDERED) {
-      emitter.begin(id, cluster, type(phase), actor, reason, payload);
+      emitter.emitFirstEvent(id, cluster, type(phase), actor, reason, payload);
     } else {
       emitter.write(cluster, type(phase), actor, id, reason, payload);
     }
@@ -234,8 +238,8 @@ public final class OpenIncident {
   }
 
   /** Returns a listener that records a failover's progress in this incident. */
-  public SwitchoverListener report(String of, long term) {
-    return new PhaseReport(this, of, term);
+  public SwitchoverListener report(String clusterName, long term) {
+    return new PhaseReport(this, clusterName, term);
   }
 
   /** Records a failover's progress as incident events. */
@@ -244,46 +248,46 @@ public final class OpenIncident {
     private final EventEmitter emitter;
     private final String cluster;
     private final long term;
-    private final Actor observer;
+    private final Actor instanceActor;
 
     PhaseReport(OpenIncident incident, String cluster, long term) {
       this.incident = incident;
       this.emitter = incident.emitter;
       this.cluster = cluster;
       this.term = term;
-      this.observer = incident.observer;
+      this.instanceActor = incident.instanceActor;
     }
 
     @Override
     public void intended(FailoverStep step, Collection<Node> nodes) {
       if (step == FailoverStep.QUIESCE) {
-        incident.outageBegins();
+        incident.markOutageStart();
       }
-      step("failover.step_intended", step, names(nodes), step.description());
+      emitStep("failover.step_intended", step, sortedNames(nodes), step.description());
     }
 
     @Override
     public void failed(FailoverStep step, Node node, String reason) {
-      step("failover.step_failed", step, List.of(node.name()), reason);
+      emitStep("failover.step_failed", step, List.of(node.name()), reason);
     }
 
-    private void step(String type, FailoverStep step, List<String> nodes, String reason) {
+    private void emitStep(String type, FailoverStep step, List<String> nodes, String reason) {
       Map<String, Object> payload =
           incident.withElapsed(Map.of("step", step.name(), "nodes", nodes, "term", term));
-      emitter.write(cluster, type, observer, incident.id(), reason, payload);
+      emitter.write(cluster, type, instanceActor, incident.id(), reason, payload);
     }
 
     @Override
-    public void fenced(String how) {
-      incident.phase(IncidentPhase.FENCED, observer, how, Map.of("how", how));
+    public void fenced(String method) {
+      incident.phase(IncidentPhase.FENCED, instanceActor, method, Map.of("how", method));
     }
 
     @Override
-    public void notFenced(String why) {
+    public void notFenced(String reason) {
       incident.phase(
           IncidentPhase.NOT_FENCED,
-          observer,
-          "the former primary may still acknowledge writes: " + why,
+          instanceActor,
+          "the former primary may still acknowledge writes: " + reason,
           Map.of());
     }
 
@@ -304,7 +308,7 @@ public final class OpenIncident {
       }
       incident.phase(
           IncidentPhase.PROMOTED,
-          observer,
+          instanceActor,
           node.name() + " is the primary of term " + term,
           payload);
     }
@@ -315,24 +319,25 @@ public final class OpenIncident {
     }
 
     @Override
-    public void writable(Node node, Duration ago) {
-      if (!incident.told.add(IncidentPhase.WRITABLE)) {
+    public void writable(Node node, Duration age) {
+      if (!incident.reportedPhases.add(IncidentPhase.WRITABLE)) {
         return;
       }
-      long end = emitter.nanoTime() - ago.toNanos();
+      long end = emitter.nanoTime() - age.toNanos();
       Map<String, Object> payload = new HashMap<>(Map.of("node", node.name()));
       incident.sinceNanos.ifPresent(start -> payload.put("elapsed_ms", (end - start) / 1e6));
       incident.outageSinceNanos.ifPresent(start -> payload.put("rto_ms", (end - start) / 1e6));
       String type = type(IncidentPhase.WRITABLE);
       String reason = node.name() + " acknowledges commits";
-      emitter.write(cluster, type, emitter.at(end), observer, incident.id(), reason, payload);
+      emitter.write(
+          cluster, type, emitter.toInstant(end), instanceActor, incident.id(), reason, payload);
     }
 
     @Override
     public void quiesced(Node primary, Lsn end) {
       incident.phase(
           IncidentPhase.QUIESCED,
-          observer,
+          instanceActor,
           primary.name() + " no longer accepts writes; its WAL ends at " + end,
           Map.of("node", primary.name(), "lsn", end.toString()));
     }
@@ -341,7 +346,7 @@ public final class OpenIncident {
     public void released(Node primary, String reason) {
       incident.phase(
           IncidentPhase.RESTORED,
-          observer,
+          instanceActor,
           primary.name() + " accepts writes again: " + reason,
           incident.withOutage("outage_ms", Map.of("node", primary.name())));
     }
@@ -350,7 +355,7 @@ public final class OpenIncident {
     public void awaitingStandby(Node node) {
       incident.phase(
           IncidentPhase.AWAITING_STANDBY,
-          observer,
+          instanceActor,
           node.name()
               + " accepts writes, but its commits wait until a synchronous standby connects",
           Map.of("node", node.name()));
@@ -360,30 +365,31 @@ public final class OpenIncident {
     public void published(Node node) {
       incident.phase(
           IncidentPhase.PUBLISHED,
-          observer,
+          instanceActor,
           node.name() + " is published as the primary",
           Map.of("node", node.name(), "term", term));
     }
 
     @Override
-    public void streamingAgain(Collection<Node> streaming, Collection<Node> missing) {
+    public void streamingAgain(Collection<Node> streamingNodes, Collection<Node> missingNodes) {
       incident.phase(
           IncidentPhase.STREAMING_AGAIN,
-          observer,
-          streams(names(streaming), names(missing)),
-          Map.of("nodes", names(streaming), "missing", names(missing)));
+          instanceActor,
+          describeStreaming(sortedNames(streamingNodes), sortedNames(missingNodes)),
+          Map.of("nodes", sortedNames(streamingNodes), "missing", sortedNames(missingNodes)));
     }
 
-    private static String streams(List<String> streaming, List<String> missing) {
-      if (!missing.isEmpty()) {
-        return "streaming: " + streaming + "; not streaming yet: " + missing;
+    private static String describeStreaming(
+        List<String> streamingNames, List<String> missingNames) {
+      if (!missingNames.isEmpty()) {
+        return "streaming: " + streamingNames + "; not streaming yet: " + missingNames;
       }
-      return streaming.isEmpty()
+      return streamingNames.isEmpty()
           ? "there is no other standby to repoint"
-          : "every reachable standby streams: " + String.join(", ", streaming);
+          : "every reachable standby streams: " + String.join(", ", streamingNames);
     }
 
-    private static List<String> names(Collection<Node> nodes) {
+    private static List<String> sortedNames(Collection<Node> nodes) {
       return nodes.stream().map(Node::name).sorted().toList();
     }
   }

@@ -71,13 +71,14 @@ record CleanShutdown(SupervisorContext context, RejoinAction action, RejoinActio
     long startNanos = context.time().nanoTime();
     action.stopForSwitchover(request, result::set);
     while (targetStillStreams()) {
-      RejoinAction.Result ended = result.get();
-      if (ended != null) {
-        throw failure(ended.cause());
+      RejoinAction.Result stopResult = result.get();
+      if (stopResult != null) {
+        throw stopFailure(stopResult.cause());
       }
-      Duration timeout = state(request.node()).isPresent() ? START_TIMEOUT : SHUTDOWN_TIMEOUT;
+      Duration timeout =
+          currentState(request.node()).isPresent() ? START_TIMEOUT : SHUTDOWN_TIMEOUT;
       if (context.time().nanoTime() - startNanos >= timeout.toNanos()) {
-        throw failure("it was still running after " + UnitFormat.time(timeout));
+        throw stopFailure("it was still running after " + UnitFormat.time(timeout));
       }
       context.time().sleep(POLL_INTERVAL);
     }
@@ -85,13 +86,13 @@ record CleanShutdown(SupervisorContext context, RejoinAction action, RejoinActio
 
   private boolean targetStillStreams() throws InterruptedException {
     context.monitors().probeNow(request.cluster().id(), List.of(request.primary()), PROBE_TIMEOUT);
-    return state(request.primary())
+    return currentState(request.primary())
         .map(ServerState::receiver)
         .filter(ServerState.Receiver::streaming)
         .isPresent();
   }
 
-  private Optional<ServerState> state(Node node) {
+  private Optional<ServerState> currentState(Node node) {
     return context
         .monitors()
         .cluster(request.cluster().id())
@@ -99,7 +100,7 @@ record CleanShutdown(SupervisorContext context, RejoinAction action, RejoinActio
         .flatMap(NodeObservations::current);
   }
 
-  private NodeOperationException failure(String cause) {
+  private NodeOperationException stopFailure(String cause) {
     return new NodeOperationException(
         false,
         request.node().name()

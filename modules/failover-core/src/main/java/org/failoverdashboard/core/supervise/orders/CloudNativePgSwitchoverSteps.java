@@ -24,7 +24,7 @@ final class CloudNativePgSwitchoverSteps extends ClusterSwitchoverSteps {
   /**
    * The operator stops all instances and archives the last WAL segment before it issues the token.
    */
-  private static final Duration DEMOTING = Duration.ofMinutes(5);
+  private static final Duration DEMOTION_TIMEOUT = Duration.ofMinutes(5);
 
   CloudNativePgSwitchoverSteps(SupervisorContext context, SupervisedCluster state, Start start) {
     super(context, state, start, POLL_INTERVAL);
@@ -33,21 +33,22 @@ final class CloudNativePgSwitchoverSteps extends ClusterSwitchoverSteps {
   /** The replica cluster keeps its upstream. */
   @Override
   void aim() {
-    at = at.at(Step.DEMOTED);
+    progress = progress.atStep(Step.DEMOTED);
   }
 
   @Override
   void demote() throws FailoverLogException, InterruptedException {
-    next(
-        until(DEMOTING, main, this::demotion, this::isReadyForPromotion),
+    advanceOrRollBack(
+        applyAndAwait(
+            DEMOTION_TIMEOUT, mainClusterId, this::demotionPatch, this::isReadyForPromotion),
         Step.PROMOTED,
         "was not ready for promotion with a demotion token and all WAL",
-        DEMOTING);
+        DEMOTION_TIMEOUT);
   }
 
-  private @Nullable Map<String, @Nullable Object> demotion() throws InterruptedException {
-    ManagerStatus successor = status(standby);
-    ManagerStatus current = status(main);
+  private @Nullable Map<String, @Nullable Object> demotionPatch() throws InterruptedException {
+    ManagerStatus successor = managerStatus(standby);
+    ManagerStatus current = managerStatus(mainClusterId);
     ReplicaTopology from = current.topology();
     ReplicaTopology to = successor.topology();
     if (from == null || to == null) {
@@ -61,15 +62,15 @@ final class CloudNativePgSwitchoverSteps extends ClusterSwitchoverSteps {
 
   private boolean isReadyForPromotion() throws InterruptedException {
     reportOutage();
-    ManagerStatus successor = status(standby);
+    ManagerStatus successor = managerStatus(standby);
     DemotionToken token = tokenFor(successor.topology());
-    ClusterObservations seen = seen(standby);
+    ClusterObservations observations = observations(standby);
     return token != null
         && isChangeable(successor)
-        && writer(main) == null
+        && writableNode(mainClusterId) == null
         && successor
-            .leader(seen.cluster())
-            .flatMap(node -> seen.node(node.id()))
+            .leader(observations.cluster())
+            .flatMap(node -> observations.node(node.id()))
             .flatMap(NodeObservations::current)
             .filter(server -> CloudNativePgRules.hasReplayed(server, token))
             .isPresent();
@@ -83,7 +84,7 @@ final class CloudNativePgSwitchoverSteps extends ClusterSwitchoverSteps {
   /** Returns null if the demotion has not finished, was reverted, or names another successor. */
   private @Nullable DemotionToken tokenFor(@Nullable ReplicaTopology successor)
       throws InterruptedException {
-    ReplicaTopology from = status(main).topology();
+    ReplicaTopology from = managerStatus(mainClusterId).topology();
     return from != null && successor != null && from.primary().equals(successor.self())
         ? from.token()
         : null;
@@ -91,7 +92,7 @@ final class CloudNativePgSwitchoverSteps extends ClusterSwitchoverSteps {
 
   @Override
   @Nullable Map<String, @Nullable Object> promotion() throws InterruptedException {
-    ReplicaTopology to = status(standby).topology();
+    ReplicaTopology to = managerStatus(standby).topology();
     if (to == null) {
       return null;
     }
@@ -108,8 +109,8 @@ final class CloudNativePgSwitchoverSteps extends ClusterSwitchoverSteps {
    */
   @Override
   @Nullable Map<String, @Nullable Object> restoration() throws InterruptedException {
-    ReplicaTopology to = status(standby).topology();
-    ReplicaTopology from = status(main).topology();
+    ReplicaTopology to = managerStatus(standby).topology();
+    ReplicaTopology from = managerStatus(mainClusterId).topology();
     if (from == null || from.demoting() || (to != null && to.isPrimary())) {
       return null;
     }

@@ -37,7 +37,7 @@ public record ClusterSwitchover(ClusterId to, @Nullable Begun begun, boolean lat
    * @param before the standby cluster's previous upstream
    */
   public record Begun(Step step, UUID incident, NodeId leader, PatroniStandbyConfig before) {
-    Begun at(Step next) {
+    Begun atStep(Step next) {
       return new Begun(next, incident, leader, before);
     }
   }

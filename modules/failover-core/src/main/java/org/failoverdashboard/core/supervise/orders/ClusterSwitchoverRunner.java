@@ -55,33 +55,39 @@ final class ClusterSwitchoverRunner {
   }
 
   /** Starts the switchover, or resumes it at the recorded step. */
-  void execute(PendingOperation ordered, ClusterSwitchover across, ClusterObserved seen)
+  void execute(PendingOperation operation, ClusterSwitchover switchover, ClusterObserved observed)
       throws InterruptedException {
-    ClusterObserved standby = supervisorContext.monitors().cluster(across.to()).orElse(null);
-    if (standby == null || !allProbed(seen) || !allProbed(standby)) {
+    ClusterObserved standby = supervisorContext.monitors().cluster(switchover.to()).orElse(null);
+    if (standby == null || !allProbed(observed) || !allProbed(standby)) {
       return; // The operation is retried until it expires.
     }
     long token = supervisorContext.leadership().token();
-    Begun begun = across.begun();
+    Begun begun = switchover.begun();
     try {
       if (begun == null) {
-        begin(ordered, across, snapshotFactory.snapshot(seen), standby.observations(), token);
+        begin(
+            operation,
+            switchover,
+            snapshotFactory.snapshot(observed),
+            standby.observations(),
+            token);
       } else {
-        NodeObservations led = seen.observations().node(begun.leader()).orElse(null);
-        if (led == null) {
-          String why =
+        NodeObservations formerLeader = observed.observations().node(begun.leader()).orElse(null);
+        if (formerLeader == null) {
+          String reason =
               "the former leader is no longer in the inventory; check which node is the primary";
           supervisorContext
               .records()
               .recordResult(
-                  ordered, ClusterSwitchoverRules.result(DecisionOutcome.NOTHING, why), token);
+                  operation, ClusterSwitchoverRules.result(DecisionOutcome.NOTHING, reason), token);
           return;
         }
         // Roll back a stale request, unless it has reached PROMOTED, which is irreversible.
-        Begun now = across.late() && begun.step() != Step.PROMOTED ? begun.at(Step.BACK) : begun;
-        supervisorContext.records().intend(ordered, now, token);
-        OpenIncident open = state.resumeIncident(begun.incident(), led.node().name());
-        steps(ordered, across.to(), now, open, token).follow();
+        Begun now =
+            switchover.late() && begun.step() != Step.PROMOTED ? begun.atStep(Step.BACK) : begun;
+        supervisorContext.records().intend(operation, now, token);
+        OpenIncident open = state.resumeIncident(begun.incident(), formerLeader.node().name());
+        createSteps(operation, switchover.to(), now, open, token).runSteps();
       }
     } catch (FailoverLogException error) {
       supervisorContext.errors().failed("record a cluster switchover step", error);
@@ -89,44 +95,49 @@ final class ClusterSwitchoverRunner {
     }
   }
 
-  private static boolean allProbed(ClusterObserved at) {
-    return at.observations().nodes().stream().allMatch(node -> node.latest() != null);
+  private static boolean allProbed(ClusterObserved observed) {
+    return observed.observations().nodes().stream().allMatch(node -> node.latest() != null);
   }
 
   private void begin(
-      PendingOperation ordered,
-      ClusterSwitchover across,
+      PendingOperation operation,
+      ClusterSwitchover switchover,
       DecisionSnapshot snapshot,
       ClusterObservations standby,
       long token)
       throws FailoverLogException, InterruptedException {
-    Cluster main = snapshot.observations().cluster();
-    ManagerStatus says = supervisorContext.managers().status(main);
+    Cluster mainCluster = snapshot.observations().cluster();
+    ManagerStatus status = supervisorContext.managers().status(mainCluster);
     ManagerStatus other = supervisorContext.managers().status(standby.cluster());
-    Decision decision = ClusterSwitchoverRules.decide(snapshot, says, new Side(standby, other));
+    Decision decision = ClusterSwitchoverRules.decide(snapshot, status, new Side(standby, other));
     // Only a Patroni switchover changes the upstream and may have to restore it.
     PatroniStandbyConfig before =
-        says.manager() == FailoverManager.CLOUDNATIVEPG
+        status.manager() == FailoverManager.CLOUDNATIVEPG
             ? new PatroniStandbyConfig(null, null, null)
             : PatroniStandbyConfig.of(supervisorContext.managers().config(standby.cluster()))
                 .orElse(null);
-    Node leader = says.leader(main).orElse(null);
+    Node leader = status.leader(mainCluster).orElse(null);
     if (decision.outcome() == DecisionOutcome.REFUSE) {
-      operationRunner.refuse(ordered, decision, token);
+      operationRunner.refuse(operation, decision, token);
     } else if (before != null && leader != null) {
       Begun begun = new Begun(Step.AIMED, supervisorContext.emitter().newId(), leader.id(), before);
-      supervisorContext.records().intend(ordered, begun, token);
-      OpenIncident open = state.openRequestedIncident(ordered, decision, begun.incident(), main);
+      supervisorContext.records().intend(operation, begun, token);
+      OpenIncident open =
+          state.openRequestedIncident(operation, decision, begun.incident(), mainCluster);
       // Lets a later leader instance close the incident.
       state.store(open);
-      steps(ordered, across.to(), begun, open, token).follow();
+      createSteps(operation, switchover.to(), begun, open, token).runSteps();
     }
   }
 
-  private ClusterSwitchoverSteps steps(
-      PendingOperation ordered, ClusterId standby, Begun at, OpenIncident open, long token) {
-    var start = new ClusterSwitchoverSteps.Start(ordered, standby, at, open, token);
-    return switch (supervisorContext.managers().manager(ordered.cluster())) {
+  private ClusterSwitchoverSteps createSteps(
+      PendingOperation operation,
+      ClusterId standby,
+      Begun progress,
+      OpenIncident open,
+      long token) {
+    var start = new ClusterSwitchoverSteps.Start(operation, standby, progress, open, token);
+    return switch (supervisorContext.managers().manager(operation.cluster())) {
       case PATRONI -> new PatroniSwitchoverSteps(supervisorContext, state, start);
       case CLOUDNATIVEPG -> new CloudNativePgSwitchoverSteps(supervisorContext, state, start);
     };

@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
  * Executes a cluster switchover from its recorded step. Subclasses supply the manager's changes.
  */
 abstract class ClusterSwitchoverSteps {
-  private static final Duration BETWEEN_REQUESTS = Duration.ofSeconds(5);
+  private static final Duration REQUEST_INTERVAL = Duration.ofSeconds(5);
 
-  static final Duration SETTLING = Duration.ofMinutes(1);
+  static final Duration SETTLE_TIMEOUT = Duration.ofMinutes(1);
 
   /** After this time an operator must intervene. */
-  private static final Duration LONGEST = Duration.ofHours(1);
+  private static final Duration MAX_DURATION = Duration.ofHours(1);
 
   /** Where the execution starts, and the leader token that it runs under. */
   record Start(
@@ -51,11 +51,11 @@ abstract class ClusterSwitchoverSteps {
   }
 
   final SupervisorContext supervisorContext;
-  final ClusterId main;
+  final ClusterId mainClusterId;
   final ClusterId standby;
 
   /** The step that is being executed. */
-  Begun at;
+  Begun progress;
 
   private final SupervisedCluster state;
   private final OpenIncident open;
@@ -64,25 +64,26 @@ abstract class ClusterSwitchoverSteps {
   private final Duration pollInterval;
 
   /** The operation with its recorded step. */
-  private PendingOperation ordered;
+  private PendingOperation operation;
 
   /** A remark with the manager's error if it did not accept the last change. */
   private String rejection = "";
 
-  private String givenUp = "the switchover was abandoned";
+  private String abandonReason = "the switchover was abandoned";
 
   ClusterSwitchoverSteps(
       SupervisorContext context, SupervisedCluster state, Start start, Duration pollInterval) {
     this.supervisorContext = context;
     this.state = state;
     this.pollInterval = pollInterval;
-    this.at = start.at();
-    this.ordered = start.ordered().at(at);
-    this.main = ordered.cluster();
+    this.progress = start.at();
+    this.operation = start.ordered().atStep(progress);
+    this.mainClusterId = operation.cluster();
     this.standby = start.standby();
     this.open = start.open();
     this.token = start.token();
-    Cluster cluster = context.monitors().cluster(main).orElseThrow().observations().cluster();
+    Cluster cluster =
+        context.monitors().cluster(mainClusterId).orElseThrow().observations().cluster();
     this.report = open.report(cluster.name(), cluster.term());
   }
 
@@ -111,81 +112,87 @@ abstract class ClusterSwitchoverSteps {
     return "";
   }
 
-  void follow() throws FailoverLogException, InterruptedException {
-    if (at.step() == Step.AIMED) {
+  void runSteps() throws FailoverLogException, InterruptedException {
+    if (progress.step() == Step.AIMED) {
       aim();
     }
-    if (at.step() == Step.DEMOTED) {
+    if (progress.step() == Step.DEMOTED) {
       demote();
     }
-    if (at.step() == Step.PROMOTED) {
+    if (progress.step() == Step.PROMOTED) {
       promote();
     } else {
       rollBack();
     }
   }
 
-  void next(boolean reached, Step next, String otherwise, Duration limit)
+  void advanceOrRollBack(boolean succeeded, Step next, String failureMessage, Duration limit)
       throws InterruptedException {
-    at = at.at(reached ? next : Step.BACK);
-    givenUp =
-        !reached && ClusterSwitchoverRules.hasOtherPrimary(mainSide(), at.leader())
-            ? supervisorContext.managers().manager(main).displayName()
+    progress = progress.atStep(succeeded ? next : Step.BACK);
+    abandonReason =
+        !succeeded && ClusterSwitchoverRules.hasOtherPrimary(mainSide(), progress.leader())
+            ? supervisorContext.managers().manager(mainClusterId).displayName()
                 + " changed the primary of "
-                + seen(main).cluster().name()
+                + observations(mainClusterId).cluster().name()
                 + " during the switchover"
             : "%s %s within %d s%s"
-                .formatted(seen(standby).cluster().name(), otherwise, limit.toSeconds(), rejection);
+                .formatted(
+                    observations(standby).cluster().name(),
+                    failureMessage,
+                    limit.toSeconds(),
+                    rejection);
   }
 
-  ClusterObservations seen(ClusterId cluster) {
+  ClusterObservations observations(ClusterId cluster) {
     return supervisorContext.monitors().cluster(cluster).orElseThrow().observations();
   }
 
   Side mainSide() throws InterruptedException {
-    ManagerStatus status = status(main);
-    return new Side(seen(main), status);
+    ManagerStatus status = managerStatus(mainClusterId);
+    return new Side(observations(mainClusterId), status);
   }
 
   private void promote() throws FailoverLogException, InterruptedException {
-    Node writer = makeWritable(standby, this::promotion, main);
+    Node writer = makeWritable(standby, this::promotion, mainClusterId);
     if (writer == null) {
       return;
     }
-    supervisorContext.records().withdrawPrimary(main, token);
+    supervisorContext.records().withdrawPrimary(mainClusterId, token);
     open.phase(
         IncidentPhase.WRITABLE,
         supervisorContext.observer(),
         writer.name() + " accepts writes",
         open.withOutage("rto_ms", Map.of("node", writer.name())));
-    Cluster old = seen(main).cluster();
-    String remark = cleanUpAfterPromotion();
-    Node follower = old.node(at.leader()).orElseThrow();
-    boolean streams = until(SETTLING, main, Map.of(), () -> follows(writer));
+    Cluster formerMain = observations(mainClusterId).cluster();
+    String cleanupNote = cleanUpAfterPromotion();
+    Node formerLeader = formerMain.node(progress.leader()).orElseThrow();
+    boolean streaming =
+        applyAndAwait(SETTLE_TIMEOUT, mainClusterId, Map.of(), () -> followsNewPrimary(writer));
     report.streamingAgain(
-        streams ? List.of(follower) : List.of(), streams ? List.of() : List.of(follower));
+        streaming ? List.of(formerLeader) : List.of(),
+        streaming ? List.of() : List.of(formerLeader));
     state.completed();
-    end(
+    recordResult(
         DecisionOutcome.SWITCH_OVER,
         "%s is the main cluster, and %s accepts writes%s%s"
             .formatted(
-                seen(standby).cluster().name(),
+                observations(standby).cluster().name(),
                 writer.name(),
-                streams ? "" : "; " + follower.name() + " is not streaming from it yet",
-                remark));
+                streaming ? "" : "; " + formerLeader.name() + " is not streaming from it yet",
+                cleanupNote));
   }
 
-  private boolean follows(Node writer) {
+  private boolean followsNewPrimary(Node writer) {
     int timeline =
-        seen(standby)
+        observations(standby)
             .node(writer.id())
             .flatMap(NodeObservations::current)
             .map(ServerState::timeline)
             .orElse(0);
-    return writer.id().equals(seen(standby).cluster().primary())
-        && seen(main).cluster().primary() == null
-        && seen(main)
-            .node(at.leader())
+    return writer.id().equals(observations(standby).cluster().primary())
+        && observations(mainClusterId).cluster().primary() == null
+        && observations(mainClusterId)
+            .node(progress.leader())
             .flatMap(NodeObservations::current)
             .map(ServerState::receiver)
             .filter(receiver -> receiver.streaming() && receiver.timeline() == timeline)
@@ -193,15 +200,15 @@ abstract class ClusterSwitchoverSteps {
   }
 
   private void rollBack() throws FailoverLogException, InterruptedException {
-    Node writer = makeWritable(main, this::restoration, standby);
+    Node writer = makeWritable(mainClusterId, this::restoration, standby);
     if (writer != null) {
-      String remark = cleanUpAfterRollback();
+      String cleanupNote = cleanUpAfterRollback();
       open.outageBegan(OptionalLong.empty());
-      report.released(writer, givenUp);
+      report.released(writer, abandonReason);
       state.completed();
-      end(
+      recordResult(
           DecisionOutcome.NOTHING,
-          "%s; %s accepts writes as before%s".formatted(givenUp, writer.name(), remark));
+          "%s; %s accepts writes as before%s".formatted(abandonReason, writer.name(), cleanupNote));
     }
   }
 
@@ -211,13 +218,13 @@ abstract class ClusterSwitchoverSteps {
    * leader.
    */
   private boolean isOverruled() throws InterruptedException {
-    return writer(at.step() == Step.PROMOTED ? main : standby) != null
-        || (at.step() == Step.DEMOTED
-            && ClusterSwitchoverRules.hasOtherPrimary(mainSide(), at.leader()));
+    return writableNode(progress.step() == Step.PROMOTED ? mainClusterId : standby) != null
+        || (progress.step() == Step.DEMOTED
+            && ClusterSwitchoverRules.hasOtherPrimary(mainSide(), progress.leader()));
   }
 
-  @Nullable Node writer(ClusterId cluster) {
-    return ClusterSwitchoverRules.writer(seen(cluster)).orElse(null);
+  @Nullable Node writableNode(ClusterId cluster) {
+    return ClusterSwitchoverRules.writer(observations(cluster)).orElse(null);
   }
 
   /**
@@ -227,21 +234,27 @@ abstract class ClusterSwitchoverSteps {
    */
   private @Nullable Node makeWritable(ClusterId cluster, Change change, ClusterId other)
       throws FailoverLogException, InterruptedException {
-    if (writer(other) == null) {
-      until(LONGEST, cluster, change, () -> writer(cluster) != null || writer(other) != null);
+    if (writableNode(other) == null) {
+      applyAndAwait(
+          MAX_DURATION,
+          cluster,
+          change,
+          () -> writableNode(cluster) != null || writableNode(other) != null);
     }
-    Node stray = writer(other);
-    Node writer = writer(cluster);
-    if (stray == null && writer != null) {
+    Node otherWriter = writableNode(other);
+    Node writer = writableNode(cluster);
+    if (otherWriter == null && writer != null) {
       return writer;
     }
-    String why =
-        stray == null
-            ? seen(cluster).cluster().name() + " does not accept writes" + rejection
-            : stray.name() + " unexpectedly accepts writes";
-    state.blocked(open, ClusterSwitchoverRules.RULE, why);
+    String reason =
+        otherWriter == null
+            ? observations(cluster).cluster().name() + " does not accept writes" + rejection
+            : otherWriter.name() + " unexpectedly accepts writes";
+    state.blocked(open, ClusterSwitchoverRules.RULE, reason);
     state.store(open);
-    end(DecisionOutcome.NOTHING, why + "; check which node is the primary, and " + roleSetting());
+    recordResult(
+        DecisionOutcome.NOTHING,
+        reason + "; check which node is the primary, and " + roleSetting());
     return null;
   }
 
@@ -250,33 +263,33 @@ abstract class ClusterSwitchoverSteps {
    *
    * @param config empty to wait only
    */
-  boolean until(
+  boolean applyAndAwait(
       Duration limit, ClusterId cluster, Map<String, @Nullable Object> config, Reached reached)
       throws FailoverLogException, InterruptedException {
-    return until(limit, cluster, config.isEmpty() ? null : () -> config, reached);
+    return applyAndAwait(limit, cluster, config.isEmpty() ? null : () -> config, reached);
   }
 
-  boolean until(Duration limit, ClusterId cluster, @Nullable Change change, Reached reached)
+  boolean applyAndAwait(Duration limit, ClusterId cluster, @Nullable Change change, Reached reached)
       throws FailoverLogException, InterruptedException {
-    long begun = supervisorContext.time().nanoTime();
-    long next = begun;
-    boolean told = change == null;
-    for (long now = begun;
-        now - begun < limit.toNanos();
+    long startNanos = supervisorContext.time().nanoTime();
+    long next = startNanos;
+    boolean accepted = change == null;
+    for (long now = startNanos;
+        now - startNanos < limit.toNanos();
         now = supervisorContext.time().nanoTime()) {
       if (!supervisorContext.leadership().leading()
           || supervisorContext.leadership().token() != token) {
         throw new FailoverLogException(
             FailoverLogException.Kind.NOT_LEADING, "this instance is no longer the leader");
       }
-      if (!told && isOverruled()) {
+      if (!accepted && isOverruled()) {
         return false;
       }
-      if (!told && change != null && now - next >= 0) {
-        told = send(cluster, change);
-        next = now + BETWEEN_REQUESTS.toNanos();
+      if (!accepted && change != null && now - next >= 0) {
+        accepted = send(cluster, change);
+        next = now + REQUEST_INTERVAL.toNanos();
       }
-      if (told && reached.now()) {
+      if (accepted && reached.now()) {
         return true;
       }
       supervisorContext.time().sleep(pollInterval);
@@ -287,46 +300,48 @@ abstract class ClusterSwitchoverSteps {
   /** Records the intent and sends the change, unless the intent has become stale. */
   private boolean send(ClusterId cluster, Change change)
       throws FailoverLogException, InterruptedException {
-    Cluster of = seen(cluster).cluster();
-    Node leader = supervisorContext.managers().status(of).leader(of).orElse(null);
+    Cluster targetCluster = observations(cluster).cluster();
+    Node leader =
+        supervisorContext.managers().status(targetCluster).leader(targetCluster).orElse(null);
     Map<String, @Nullable Object> config = change.patch();
     if (config == null || config.isEmpty()) {
       return config != null;
     }
     long before = supervisorContext.time().nanoTime();
-    supervisorContext.records().intend(ordered, at, token);
-    ordered = ordered.at(at);
+    supervisorContext.records().intend(operation, progress, token);
+    operation = operation.atStep(progress);
     if (supervisorContext.time().nanoTime() - before
         >= supervisorContext.timeouts().intent().toNanos()) {
       return false;
     }
-    var response = supervisorContext.managers().patchConfig(of, leader, config);
+    var response = supervisorContext.managers().patchConfig(targetCluster, leader, config);
     rejection =
         response.done()
             ? ""
-            : " (a request for %s failed: %s)".formatted(of.name(), response.words());
+            : " (a request for %s failed: %s)".formatted(targetCluster.name(), response.words());
     return response.done();
   }
 
-  private void end(DecisionOutcome outcome, String words) throws FailoverLogException {
+  private void recordResult(DecisionOutcome outcome, String message) throws FailoverLogException {
     supervisorContext
         .records()
-        .recordResult(ordered, ClusterSwitchoverRules.result(outcome, words), token);
+        .recordResult(operation, ClusterSwitchoverRules.result(outcome, message), token);
   }
 
-  ManagerStatus status(ClusterId cluster) throws InterruptedException {
-    return supervisorContext.managers().status(seen(cluster).cluster());
+  ManagerStatus managerStatus(ClusterId cluster) throws InterruptedException {
+    return supervisorContext.managers().status(observations(cluster).cluster());
   }
 
   void reportOutage() {
-    NodeObservations old = seen(main).node(at.leader()).orElseThrow();
-    if (!old.acceptsWrites()) {
-      open.outageBegan(old.unusableSince());
+    NodeObservations formerLeader =
+        observations(mainClusterId).node(progress.leader()).orElseThrow();
+    if (!formerLeader.acceptsWrites()) {
+      open.outageBegan(formerLeader.unusableSince());
       open.phase(
           IncidentPhase.QUIESCED,
           supervisorContext.observer(),
-          old.node().name() + " no longer accepts writes",
-          Map.of("node", old.node().name()));
+          formerLeader.node().name() + " no longer accepts writes",
+          Map.of("node", formerLeader.node().name()));
     }
   }
 }

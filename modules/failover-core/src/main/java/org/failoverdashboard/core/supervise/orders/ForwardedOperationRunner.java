@@ -44,10 +44,10 @@ public final class ForwardedOperationRunner {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   /** Patroni starts the old primary as a standby afterwards, and may have to rewind it first. */
-  private static final Duration SETTLING = Duration.ofMinutes(1);
+  private static final Duration SETTLE_TIMEOUT = Duration.ofMinutes(1);
 
   /** After this time the stored operation counts as abandoned. */
-  private static final Duration LONGEST = Duration.ofMinutes(3);
+  private static final Duration MAX_DURATION = Duration.ofMinutes(3);
 
   private final SupervisorContext supervisorContext;
   private final SnapshotFactory snapshotFactory;
@@ -72,10 +72,10 @@ public final class ForwardedOperationRunner {
   }
 
   /** Returns whether Patroni executes this operation. */
-  public boolean handles(PendingOperation ordered) {
-    return switch (ordered.kind()) {
+  public boolean handles(PendingOperation operation) {
+    return switch (operation.kind()) {
       case SWITCHOVER, DRILL, FAILOVER ->
-          ordered.across() != null || supervisorContext.managers().manages(ordered.cluster());
+          operation.across() != null || supervisorContext.managers().manages(operation.cluster());
       case ADOPT, COMMIT_ALONE -> false;
     };
   }
@@ -84,9 +84,10 @@ public final class ForwardedOperationRunner {
    * Clears the published primary if it streams from another cluster's primary, as after a manual
    * promotion of the standby cluster.
    */
-  public void withdraw(ClusterObservations seen, long token) {
+  public void withdraw(ClusterObservations observations, long token) {
     HostPort from =
-        seen.primary()
+        observations
+            .primary()
             .flatMap(NodeObservations::current)
             .filter(ServerState::inRecovery)
             .map(ServerState::receiver)
@@ -95,21 +96,21 @@ public final class ForwardedOperationRunner {
             .orElse(null);
     if (from == null
         || !supervisorContext.leadership().leading()
-        || !supervisorContext.managers().manages(seen.cluster().id())) {
+        || !supervisorContext.managers().manages(observations.cluster().id())) {
       return;
     }
-    boolean follows =
+    boolean hasFollower =
         supervisorContext.monitors().all().stream()
             .map(ClusterObserved::observations)
-            .filter(other -> !other.cluster().id().equals(seen.cluster().id()))
+            .filter(other -> !other.cluster().id().equals(observations.cluster().id()))
             .flatMap(other -> other.nodes().stream())
             .anyMatch(node ->
                 node.acceptsWrites()
                     && (node.node().replicationAddress().equals(from)
-                        || followsThroughService(seen, node)));
-    if (follows) {
+                        || followsThroughService(observations, node)));
+    if (hasFollower) {
       try {
-        supervisorContext.records().withdrawPrimary(seen.cluster().id(), token);
+        supervisorContext.records().withdrawPrimary(observations.cluster().id(), token);
       } catch (FailoverLogException error) {
         supervisorContext.errors().failed("withdraw the primary", error);
         // The next decision retries.
@@ -118,84 +119,92 @@ public final class ForwardedOperationRunner {
   }
 
   /** A CloudNativePG replica cluster streams from a Service, whose address is not a node's. */
-  private boolean followsThroughService(ClusterObservations seen, NodeObservations writer) {
+  private boolean followsThroughService(ClusterObservations observations, NodeObservations writer) {
     ManagerClient client = supervisorContext.managers();
     try {
-      return client.manager(seen.cluster().id()) == FailoverManager.CLOUDNATIVEPG
+      return client.manager(observations.cluster().id()) == FailoverManager.CLOUDNATIVEPG
           && writer
               .current()
               .map(ServerState::systemIdentifier)
               .equals(
-                  seen.primary()
+                  observations
+                      .primary()
                       .flatMap(NodeObservations::current)
                       .map(ServerState::systemIdentifier))
-          && client.status(seen.cluster()).standbyCluster();
-    } catch (InterruptedException stopping) {
+          && client.status(observations.cluster()).standbyCluster();
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return false;
     }
   }
 
-  public void execute(PendingOperation ordered, ClusterObserved seen) throws InterruptedException {
-    ClusterSwitchover across = ordered.across();
-    if (across != null) {
-      clusters.execute(ordered, across, seen);
+  public void execute(PendingOperation operation, ClusterObserved observed)
+      throws InterruptedException {
+    ClusterSwitchover switchover = operation.across();
+    if (switchover != null) {
+      clusters.execute(operation, switchover, observed);
       return;
     }
     long token = supervisorContext.leadership().token();
-    Cluster cluster = seen.observations().cluster();
-    ManagerStatus patroni = supervisorContext.managers().status(cluster);
-    DecisionSnapshot snapshot = snapshotFactory.snapshot(seen);
-    Decision decision = decide(ordered, snapshot, patroni);
+    Cluster cluster = observed.observations().cluster();
+    ManagerStatus status = supervisorContext.managers().status(cluster);
+    DecisionSnapshot snapshot = snapshotFactory.snapshot(observed);
+    Decision decision = decide(operation, snapshot, status);
     if (decision.outcome() == DecisionOutcome.REFUSE) {
-      operationRunner.refuse(ordered, decision, token);
+      operationRunner.refuse(operation, decision, token);
       return;
     }
     try {
       if (decision.outcome() == DecisionOutcome.SWITCH_OVER) {
         supervisorContext.poolers().pause(cluster, decision.subject());
       }
-      Begun begun = begin(ordered, decision, snapshot, token);
+      Begun begun = recordHandover(operation, decision, snapshot, token);
       OpenIncident open = begun.open();
       // Lets a later leader instance close the incident.
       state.store(open);
       boolean planned = decision.outcome() == DecisionOutcome.SWITCH_OVER;
       ProgressTracker progressTracker =
           new ProgressTracker(snapshot.observations(), planned, open, token);
-      AtomicReference<@Nullable ManagerResponse> answer = new AtomicReference<>();
+      AtomicReference<@Nullable ManagerResponse> pendingResponse = new AtomicReference<>();
       supervisorContext
           .together()
           .begin(
               cluster.nodes().subList(0, 1),
-              any -> {
-                answer.set(send(cluster, decision, patroni, begun));
-                return any;
+              node -> {
+                pendingResponse.set(send(cluster, decision, status, begun));
+                return node;
               });
-      end(ordered, decision, progressTracker, progressTracker.follow(answer), token);
+      recordResult(
+          operation,
+          decision,
+          progressTracker,
+          progressTracker.trackProgress(pendingResponse),
+          token);
     } catch (FailoverLogException error) {
       supervisorContext.errors().failed("hand an operation to Patroni", error);
       // The operation stays pending, and is retried until it expires.
-    } catch (NodeOperationException notPaused) {
-      operationRunner.refuse(ordered, OperationRunner.refusal(decision, notPaused.reason()), token);
+    } catch (NodeOperationException pauseFailure) {
+      operationRunner.refuse(
+          operation, OperationRunner.toRefusal(decision, pauseFailure.reason()), token);
     } finally {
       supervisorContext.poolers().resume(cluster.id());
     }
   }
 
   private static Decision decide(
-      PendingOperation ordered, DecisionSnapshot snapshot, ManagerStatus patroni) {
-    if (ordered.kind() == PendingOperation.Kind.DRILL) {
-      return PatroniRules.drill(snapshot, patroni.manager());
+      PendingOperation operation, DecisionSnapshot snapshot, ManagerStatus status) {
+    if (operation.kind() == PendingOperation.Kind.DRILL) {
+      return PatroniRules.drill(snapshot, status.manager());
     }
-    DecisionOutcome wanted =
-        ordered.kind() == PendingOperation.Kind.FAILOVER
+    DecisionOutcome requestedOutcome =
+        operation.kind() == PendingOperation.Kind.FAILOVER
             ? DecisionOutcome.FAIL_OVER
             : DecisionOutcome.SWITCH_OVER;
-    Decision decision = PatroniRules.decide(snapshot, wanted, ordered.target(), patroni);
-    boolean alone =
-        !ordered.approved()
+    Decision decision = PatroniRules.decide(snapshot, requestedOutcome, operation.target(), status);
+    boolean lacksApproval =
+        !operation.approved()
             && ApprovalRule.needed(snapshot.observations().cluster().policy(), decision);
-    return alone ? ApprovalRule.refused(decision) : decision;
+    return lacksApproval ? ApprovalRule.refused(decision) : decision;
   }
 
   /**
@@ -206,20 +215,20 @@ public final class ForwardedOperationRunner {
   private record Begun(OpenIncident open, long nanos) {}
 
   /** Records the handover first, because a duplicate request would switch the primary back. */
-  private Begun begin(
-      PendingOperation ordered, Decision decision, DecisionSnapshot snapshot, long token)
+  private Begun recordHandover(
+      PendingOperation operation, Decision decision, DecisionSnapshot snapshot, long token)
       throws FailoverLogException {
     if (decision.outcome() == DecisionOutcome.FAIL_OVER) {
       OpenIncident open = state.confirmed(snapshot, decision);
       long before = supervisorContext.time().nanoTime();
-      supervisorContext.records().handToPatroni(ordered, open.id(), token);
+      supervisorContext.records().handToPatroni(operation, open.id(), token);
       return new Begun(open, before);
     }
     var incident = supervisorContext.emitter().newId();
     long before = supervisorContext.time().nanoTime();
-    supervisorContext.records().handToPatroni(ordered, incident, token);
+    supervisorContext.records().handToPatroni(operation, incident, token);
     Cluster cluster = snapshot.observations().cluster();
-    return new Begun(state.openRequestedIncident(ordered, decision, incident, cluster), before);
+    return new Begun(state.openRequestedIncident(operation, decision, incident, cluster), before);
   }
 
   /**
@@ -227,7 +236,7 @@ public final class ForwardedOperationRunner {
    * may be paused. Always returns a result.
    */
   private ManagerResponse send(
-      Cluster cluster, Decision decision, ManagerStatus patroni, Begun begun)
+      Cluster cluster, Decision decision, ManagerStatus status, Begun begun)
       throws InterruptedException {
     if (supervisorContext.time().nanoTime() - begun.nanos()
         >= supervisorContext.timeouts().intent().toNanos()) {
@@ -238,11 +247,9 @@ public final class ForwardedOperationRunner {
     }
     Node target = Optional.ofNullable(decision.subject()).flatMap(cluster::node).orElse(null);
     try {
-      return supervisorContext
-          .managers()
-          .changeLeader(cluster, decision.outcome(), patroni, target);
-    } catch (RuntimeException unforeseen) {
-      return new ManagerResponse(false, true, "the request failed: " + unforeseen);
+      return supervisorContext.managers().changeLeader(cluster, decision.outcome(), status, target);
+    } catch (RuntimeException exception) {
+      return new ManagerResponse(false, true, "the request failed: " + exception);
     }
   }
 
@@ -250,14 +257,14 @@ public final class ForwardedOperationRunner {
    * Records the result. The servers' state overrides a late or missing response, but a refusal
    * stands even if Patroni promoted a node on its own.
    */
-  private void end(
-      PendingOperation ordered,
+  private void recordResult(
+      PendingOperation operation,
       Decision decision,
       ProgressTracker progressTracker,
       ManagerResponse response,
       long token) {
-    String words =
-        supervisorContext.managers().manager(ordered.cluster()).displayName()
+    String message =
+        supervisorContext.managers().manager(operation.cluster()).displayName()
             + ": "
             + response.words()
             + (response.pending() ? "; " + progressTracker.observedResult() : "");
@@ -265,11 +272,11 @@ public final class ForwardedOperationRunner {
         progressTracker.succeeded(response, decision.subject())
             ? decision.outcome()
             : response.begun() ? DecisionOutcome.NOTHING : DecisionOutcome.REFUSE;
-    progressTracker.end(decision.rule(), words);
+    progressTracker.recordResult(decision.rule(), message);
     try {
       supervisorContext
           .records()
-          .recordResult(ordered, PatroniRules.withResult(decision, outcome, words), token);
+          .recordResult(operation, PatroniRules.withResult(decision, outcome, message), token);
     } catch (FailoverLogException error) {
       supervisorContext.errors().failed("record Patroni's result", error);
       // The operation stays recorded as handed over, without a result.
@@ -278,10 +285,10 @@ public final class ForwardedOperationRunner {
 
   /** Tracks the change of primary and records its phases. */
   private final class ProgressTracker {
-    private final @Nullable NodeId old;
+    private final @Nullable NodeId formerPrimary;
 
     /** Nodes that already accepted writes before the request. */
-    private final Set<NodeId> writers;
+    private final Set<NodeId> initialWriters;
 
     private final boolean planned;
     private final OpenIncident open;
@@ -292,12 +299,12 @@ public final class ForwardedOperationRunner {
     private boolean settled;
 
     /** The standbys last seen streaming from the new primary. */
-    private List<Node> following = List.of();
+    private List<Node> followers = List.of();
 
     ProgressTracker(ClusterObservations before, boolean planned, OpenIncident open, long token) {
       Cluster cluster = before.cluster();
-      this.old = cluster.primary();
-      this.writers =
+      this.formerPrimary = cluster.primary();
+      this.initialWriters =
           before.nodes().stream()
               .filter(NodeObservations::acceptsWrites)
               .map(node -> node.node().id())
@@ -325,26 +332,26 @@ public final class ForwardedOperationRunner {
       return next != null
           ? next.name() + " now accepts writes"
           : "no new primary was seen within %d s; the request may still take effect, so check the cluster before you repeat it"
-              .formatted(LONGEST.toSeconds());
+              .formatted(MAX_DURATION.toSeconds());
     }
 
-    ManagerResponse follow(AtomicReference<@Nullable ManagerResponse> awaited)
+    ManagerResponse trackProgress(AtomicReference<@Nullable ManagerResponse> pendingResponse)
         throws InterruptedException {
-      long begunNanos = supervisorContext.time().nanoTime();
-      long answeredNanos = 0;
+      long startNanos = supervisorContext.time().nanoTime();
+      long respondedNanos = 0;
       while (true) {
         state.observed().ifPresent(this::update);
-        ManagerResponse response = awaited.get();
+        ManagerResponse response = pendingResponse.get();
         long now = supervisorContext.time().nanoTime();
-        if (now - begunNanos > LONGEST.toNanos()) {
+        if (now - startNanos > MAX_DURATION.toNanos()) {
           return response != null
               ? response
               : ManagerResponse.inProgress("no response to the request");
         }
         if (response != null && (!response.pending() || newPrimary != null)) {
-          answeredNanos = answeredNanos == 0 ? now : answeredNanos;
-          boolean over = settled || (!response.done() && newPrimary == null);
-          if (over || now - answeredNanos > SETTLING.toNanos()) {
+          respondedNanos = respondedNanos == 0 ? now : respondedNanos;
+          boolean finished = settled || (!response.done() && newPrimary == null);
+          if (finished || now - respondedNanos > SETTLE_TIMEOUT.toNanos()) {
             return response;
           }
         }
@@ -353,8 +360,9 @@ public final class ForwardedOperationRunner {
     }
 
     private void update(ClusterObserved now) {
-      ClusterObservations seen = now.observations();
-      NodeObservations before = old == null ? null : seen.node(old).orElse(null);
+      ClusterObservations observations = now.observations();
+      NodeObservations before =
+          formerPrimary == null ? null : observations.node(formerPrimary).orElse(null);
       if (before != null && !before.acceptsWrites()) {
         open.outageBegan(before.unusableSince());
         open.phase(
@@ -363,16 +371,16 @@ public final class ForwardedOperationRunner {
             before.node().name() + " no longer accepts writes",
             Map.of("node", before.node().name()));
       }
-      seen.nodes().stream()
-          .filter(node -> !node.node().id().equals(old) && node.acceptsWrites())
-          .filter(node -> !writers.contains(node.node().id()))
+      observations.nodes().stream()
+          .filter(node -> !node.node().id().equals(formerPrimary) && node.acceptsWrites())
+          .filter(node -> !initialWriters.contains(node.node().id()))
           .findFirst()
-          .ifPresent(leading -> leads(now, leading));
+          .ifPresent(leader -> recordNewPrimary(now, leader));
     }
 
-    private void leads(ClusterObserved now, NodeObservations leading) {
-      ServerState state = leading.current().orElseThrow();
-      Node node = leading.node();
+    private void recordNewPrimary(ClusterObserved now, NodeObservations leader) {
+      ServerState state = leader.current().orElseThrow();
+      Node node = leader.node();
       newPrimary = node;
       report.promoted(node, new NodeOperations.Promoted(state.timeline(), state.position()), null);
       open.phase(
@@ -389,29 +397,29 @@ public final class ForwardedOperationRunner {
       }
       if (adopted) {
         report.published(node);
-        settled = follow(now.observations(), node, state.timeline()).isEmpty();
+        settled = trackProgress(now.observations(), node, state.timeline()).isEmpty();
       }
     }
 
     /** Returns the nodes that are not streaming yet, except a failed former primary. */
-    private List<Node> follow(ClusterObservations seen, Node primary, int timeline) {
-      Map<Boolean, List<Node>> streaming =
-          seen.nodes().stream()
+    private List<Node> trackProgress(ClusterObservations observations, Node primary, int timeline) {
+      Map<Boolean, List<Node>> nodesByStreaming =
+          observations.nodes().stream()
               .filter(node -> !node.node().id().equals(primary.id()))
-              .filter(node -> planned || !node.node().id().equals(old))
+              .filter(node -> planned || !node.node().id().equals(formerPrimary))
               .collect(
                   Collectors.partitioningBy(
-                      node -> streams(node, timeline),
+                      node -> isStreaming(node, timeline),
                       Collectors.mapping(NodeObservations::node, Collectors.toList())));
-      following = streaming.getOrDefault(true, List.of());
-      List<Node> missing = streaming.getOrDefault(false, List.of());
-      if (missing.isEmpty()) {
-        report.streamingAgain(following, missing);
+      followers = nodesByStreaming.getOrDefault(true, List.of());
+      List<Node> missingNodes = nodesByStreaming.getOrDefault(false, List.of());
+      if (missingNodes.isEmpty()) {
+        report.streamingAgain(followers, missingNodes);
       }
-      return missing;
+      return missingNodes;
     }
 
-    private static boolean streams(NodeObservations standby, int timeline) {
+    private static boolean isStreaming(NodeObservations standby, int timeline) {
       return standby
           .current()
           .map(ServerState::receiver)
@@ -419,28 +427,28 @@ public final class ForwardedOperationRunner {
           .isPresent();
     }
 
-    void end(String rule, String words) {
+    void recordResult(String rule, String message) {
       Collection<NodeObservations> nodes =
-          state.observed().map(seen -> seen.observations().nodes()).orElse(List.of());
+          state.observed().map(observed -> observed.observations().nodes()).orElse(List.of());
       Node next = newPrimary;
       Optional<Node> before =
           nodes.stream()
-              .filter(node -> node.node().id().equals(old) && node.acceptsWrites())
+              .filter(node -> node.node().id().equals(formerPrimary) && node.acceptsWrites())
               .map(NodeObservations::node)
               .findFirst();
       if (next != null) {
         report.streamingAgain(
-            following,
+            followers,
             nodes.stream()
                 .map(NodeObservations::node)
-                .filter(node -> !node.id().equals(next.id()) && !following.contains(node))
+                .filter(node -> !node.id().equals(next.id()) && !followers.contains(node))
                 .toList());
         state.completed();
       } else if (before.isPresent()) {
-        report.released(before.get(), words);
+        report.released(before.get(), message);
         state.completed();
       } else {
-        state.blocked(open, rule, words);
+        state.blocked(open, rule, message);
         state.store(open);
       }
     }

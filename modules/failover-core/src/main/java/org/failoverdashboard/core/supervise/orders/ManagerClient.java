@@ -26,7 +26,10 @@ public interface ManagerClient {
 
         @Override
         public ManagerResponse changeLeader(
-            Cluster cluster, DecisionOutcome wanted, ManagerStatus known, @Nullable Node target) {
+            Cluster cluster,
+            DecisionOutcome requestedOutcome,
+            ManagerStatus status,
+            @Nullable Node target) {
           return new ManagerResponse(false, false, "no Patroni API is configured");
         }
       };
@@ -40,13 +43,13 @@ public interface ManagerClient {
    */
   record ManagerResponse(boolean done, boolean begun, String words, boolean pending) {
     /** Creates a final response. */
-    public ManagerResponse(boolean done, boolean begun, String words) {
-      this(done, begun, words, false);
+    public ManagerResponse(boolean done, boolean started, String message) {
+      this(done, started, message, false);
     }
 
     /** Creates the response to a request that may still be running. */
-    public static ManagerResponse inProgress(String words) {
-      return new ManagerResponse(false, true, words, true);
+    public static ManagerResponse inProgress(String message) {
+      return new ManagerResponse(false, true, message, true);
     }
   }
 
@@ -64,12 +67,15 @@ public interface ManagerClient {
   /**
    * Requests a change of leader and waits for it, for about 30 s at most.
    *
-   * @param wanted SWITCH_OVER or FAIL_OVER
-   * @param known the members' status; naming its leader prevents a duplicate switchover
+   * @param requestedOutcome SWITCH_OVER or FAIL_OVER
+   * @param status the members' status; naming its leader prevents a duplicate switchover
    * @param target null to let Patroni choose
    */
   ManagerResponse changeLeader(
-      Cluster cluster, DecisionOutcome wanted, ManagerStatus known, @Nullable Node target)
+      Cluster cluster,
+      DecisionOutcome requestedOutcome,
+      ManagerStatus status,
+      @Nullable Node target)
       throws InterruptedException;
 
   /** Returns the dynamic configuration; empty if no member responds. */

@@ -33,7 +33,8 @@ public final class OperationRunner {
   private final SnapshotFactory snapshotFactory;
   private final SupervisedCluster state;
   private final PreflightChecks preflightChecks;
-  private final AtomicReference<@Nullable PendingOperation> waiting = new AtomicReference<>();
+  private final AtomicReference<@Nullable PendingOperation> queuedOperation =
+      new AtomicReference<>();
 
   public OperationRunner(
       SupervisorContext supervisorContext,
@@ -47,26 +48,26 @@ public final class OperationRunner {
   }
 
   /** Queues an operation. Any thread may call this, also repeatedly. */
-  public void offer(PendingOperation ordered) {
-    waiting.set(ordered);
+  public void offer(PendingOperation operation) {
+    queuedOperation.set(operation);
   }
 
   /** Removes and returns the queued operation. It is queued again while it is stored as pending. */
   public Optional<PendingOperation> take() {
-    return Optional.ofNullable(waiting.getAndSet(null));
+    return Optional.ofNullable(queuedOperation.getAndSet(null));
   }
 
   /** Returns the queued operation if it is an adoption. */
   public Optional<PendingOperation> pendingAdoption() {
-    return Optional.ofNullable(waiting.get())
+    return Optional.ofNullable(queuedOperation.get())
         .filter(it -> it.kind() == PendingOperation.Kind.ADOPT);
   }
 
   /** Records that the operation is refused. */
-  public void refuse(PendingOperation ordered, Decision decision, long token) {
+  public void refuse(PendingOperation operation, Decision decision, long token) {
     try {
-      supervisorContext.records().recordResult(ordered, decision, token);
-      state.refused(ordered, decision);
+      supervisorContext.records().recordResult(operation, decision, token);
+      state.refused(operation, decision);
     } catch (FailoverLogException error) {
       supervisorContext.errors().failed("record a refused operation", error);
       // The operation stays pending, and is retried until it expires.
@@ -74,56 +75,58 @@ public final class OperationRunner {
   }
 
   private static Decision decide(
-      PendingOperation ordered, DecisionSnapshot snapshot, Readiness readiness) {
-    return ordered.kind() == PendingOperation.Kind.DRILL
-        ? SwitchoverRules.drill(snapshot, ordered.target(), readiness, ordered.lifts())
-        : SwitchoverRules.decide(snapshot, ordered.target(), readiness, ordered.lifts());
+      PendingOperation operation, DecisionSnapshot snapshot, Readiness readiness) {
+    return operation.kind() == PendingOperation.Kind.DRILL
+        ? SwitchoverRules.drill(snapshot, operation.target(), readiness, operation.lifts())
+        : SwitchoverRules.decide(snapshot, operation.target(), readiness, operation.lifts());
   }
 
   /** Checks readiness before writes are stopped, then executes the switchover. */
-  public void switchOver(PendingOperation ordered, ClusterObserved seen)
+  public void switchOver(PendingOperation operation, ClusterObserved observed)
       throws InterruptedException {
-    Readiness readiness = preflightChecks.checkNow(seen);
+    Readiness readiness = preflightChecks.checkNow(observed);
     long token = supervisorContext.leadership().token();
-    DecisionSnapshot snapshot = snapshotFactory.snapshot(seen);
-    Decision decision = decide(ordered, snapshot, readiness);
+    DecisionSnapshot snapshot = snapshotFactory.snapshot(observed);
+    Decision decision = decide(operation, snapshot, readiness);
     PreFailoverTopology preFailoverTopology = DecisionFacts.electorate(snapshot).orElse(null);
     if (decision.outcome() != DecisionOutcome.SWITCH_OVER || preFailoverTopology == null) {
-      refuse(ordered, decision, token);
+      refuse(operation, decision, token);
       return;
     }
-    if (preflightChecks.claimOwnership(seen).watchedOnly()) {
+    if (preflightChecks.claimOwnership(observed).watchedOnly()) {
       return; // The next attempt refuses the operation with the reason.
     }
-    Cluster cluster = seen.observations().cluster();
+    Cluster cluster = observed.observations().cluster();
     Node target = cluster.node(Objects.requireNonNull(decision.subject())).orElseThrow();
     PrimaryShutdown shutdown =
-        CleanShutdown.prepare(supervisorContext, seen.observations(), target, readiness);
+        CleanShutdown.prepare(supervisorContext, observed.observations(), target, readiness);
     SlotHandover slots;
     try {
       slots =
           supervisorContext
               .slots()
-              .prepare(cluster, target, ordered.lifts().contains(LogicalSlotRules.LOSS));
+              .prepare(
+                  cluster, target, operation.lifts().contains(LogicalSlotRules.SLOT_LOSS_RULE));
     } catch (NodeOperationException error) {
-      refuse(ordered, refusal(LogicalSlotRules.LOSS, decision, error.reason()), token);
+      refuse(
+          operation, toRefusal(LogicalSlotRules.SLOT_LOSS_RULE, decision, error.reason()), token);
       return;
     }
-    Runnable resumePoolers = () -> supervisorContext.poolers().resume(ordered.cluster());
+    Runnable resumePoolers = () -> supervisorContext.poolers().resume(operation.cluster());
     try (slots) {
       if (supervisorContext.poolers().pause(cluster, decision.subject())) {
         // Draining can take seconds, in which the cluster may have changed.
-        snapshot = snapshotFactory.snapshot(state.observed().orElse(seen));
+        snapshot = snapshotFactory.snapshot(state.observed().orElse(observed));
         decision =
-            SwitchoverRules.decide(snapshot, decision.subject(), readiness, ordered.lifts())
+            SwitchoverRules.decide(snapshot, decision.subject(), readiness, operation.lifts())
                         .outcome()
                     == DecisionOutcome.SWITCH_OVER
                 ? decision
-                : refusal(
+                : toRefusal(
                     decision, "the cluster changed while its poolers were draining; try again");
         preFailoverTopology = DecisionFacts.electorate(snapshot).orElse(preFailoverTopology);
         if (decision.outcome() == DecisionOutcome.REFUSE) {
-          refuse(ordered, decision, token);
+          refuse(operation, decision, token);
           return;
         }
       }
@@ -132,38 +135,38 @@ public final class OperationRunner {
       FailoverClaim claim =
           supervisorContext
               .records()
-              .claim(ordered.id(), incident, preFailoverTopology, decision, token);
+              .claim(operation.id(), incident, preFailoverTopology, decision, token);
       state.takeClaim(claim);
       state.switchOver(
           claim,
-          state.openRequestedIncident(ordered, decision, claim),
+          state.openRequestedIncident(operation, decision, claim),
           switchover -> switchover.begin(slots, shutdown, resumePoolers));
     } catch (FailoverLogException error) {
       supervisorContext.errors().failed("start a switchover", error);
       // The operation stays pending, and is retried until it expires.
-    } catch (NodeOperationException notPaused) {
+    } catch (NodeOperationException pauseFailure) {
       resumePoolers.run();
-      refuse(ordered, refusal(decision, notPaused.reason()), token);
+      refuse(operation, toRefusal(decision, pauseFailure.reason()), token);
     } finally {
       resumePoolers.run();
     }
   }
 
   /** Turns an accepted switchover into a refusal because of its poolers. */
-  static Decision refusal(Decision accepted, String reason) {
-    return refusal("pooler-not-paused", accepted, reason);
+  static Decision toRefusal(Decision acceptedDecision, String reason) {
+    return toRefusal("pooler-not-paused", acceptedDecision, reason);
   }
 
-  private static Decision refusal(String rule, Decision accepted, String reason) {
+  private static Decision toRefusal(String rule, Decision acceptedDecision, String reason) {
     return new Decision(
         rule,
         DecisionOutcome.REFUSE,
         reason,
-        accepted.subject(),
-        accepted.candidates(),
-        accepted.loss(),
+        acceptedDecision.subject(),
+        acceptedDecision.candidates(),
+        acceptedDecision.loss(),
         List.of(),
         List.of(),
-        accepted.votes());
+        acceptedDecision.votes());
   }
 }

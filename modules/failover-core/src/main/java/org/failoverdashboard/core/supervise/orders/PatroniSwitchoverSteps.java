@@ -25,10 +25,10 @@ final class PatroniSwitchoverSteps extends ClusterSwitchoverSteps {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /** A receiver that lost its sender tries again after 5 s, by default. */
-  private static final Duration AIMING = Duration.ofSeconds(30);
+  private static final Duration REPOINT_TIMEOUT = Duration.ofSeconds(30);
 
   /** Writes are down meanwhile. The former primary must restart and replay from its checkpoint. */
-  private static final Duration CATCHING_UP = Duration.ofMinutes(2);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(2);
 
   PatroniSwitchoverSteps(SupervisorContext context, SupervisedCluster state, Start start) {
     super(context, state, start, POLL_INTERVAL);
@@ -36,28 +36,37 @@ final class PatroniSwitchoverSteps extends ClusterSwitchoverSteps {
 
   @Override
   void aim() throws FailoverLogException, InterruptedException {
-    HostPort primary = seen(main).node(at.leader()).orElseThrow().node().replicationAddress();
-    boolean streams =
-        until(
-            AIMING,
+    HostPort primary =
+        observations(mainClusterId)
+            .node(progress.leader())
+            .orElseThrow()
+            .node()
+            .replicationAddress();
+    boolean streaming =
+        applyAndAwait(
+            REPOINT_TIMEOUT,
             standby,
             PatroniStandbyConfig.following(primary).redirection(),
             () ->
-                ClusterSwitchoverRules.follower(seen(standby), primary).isPresent()
-                    && stillLeads());
-    next(streams, Step.DEMOTED, "did not stream directly from the primary", AIMING);
+                ClusterSwitchoverRules.follower(observations(standby), primary).isPresent()
+                    && isStillLeader());
+    advanceOrRollBack(
+        streaming, Step.DEMOTED, "did not stream directly from the primary", REPOINT_TIMEOUT);
   }
 
   @Override
   void demote() throws FailoverLogException, InterruptedException {
-    Map<String, @Nullable Object> demotion = at.before().reversed(leaderFirst()).demotion();
-    boolean received = until(CATCHING_UP, main, demotion, this::received);
-    next(received, Step.PROMOTED, "did not receive all acknowledged commits", CATCHING_UP);
+    Map<String, @Nullable Object> demotionConfig =
+        progress.before().reversed(nodesLeaderFirst()).demotion();
+    boolean walReceived =
+        applyAndAwait(CATCH_UP_TIMEOUT, mainClusterId, demotionConfig, this::hasReceivedAllWal);
+    advanceOrRollBack(
+        walReceived, Step.PROMOTED, "did not receive all acknowledged commits", CATCH_UP_TIMEOUT);
   }
 
   @Override
   Map<String, @Nullable Object> promotion() {
-    return at.before().promotion();
+    return progress.before().promotion();
   }
 
   @Override
@@ -67,32 +76,33 @@ final class PatroniSwitchoverSteps extends ClusterSwitchoverSteps {
 
   @Override
   String cleanUpAfterPromotion() throws FailoverLogException, InterruptedException {
-    Cluster old = seen(main).cluster();
-    String slot = at.before().slot();
-    boolean released =
+    Cluster formerMain = observations(mainClusterId).cluster();
+    String slot = progress.before().slot();
+    boolean slotReleased =
         slot == null
-            || until(
-                SETTLING,
-                main,
+            || applyAndAwait(
+                SETTLE_TIMEOUT,
+                mainClusterId,
                 Map.of(),
-                () -> !supervisorContext.managers().config(old).isEmpty());
+                () -> !supervisorContext.managers().config(formerMain).isEmpty());
     Map<String, @Nullable Object> release =
-        at.before().release(supervisorContext.managers().config(old)).orElse(null);
+        progress.before().release(supervisorContext.managers().config(formerMain)).orElse(null);
     if (release != null) {
-      released = until(SETTLING, main, release, () -> true);
+      slotReleased = applyAndAwait(SETTLE_TIMEOUT, mainClusterId, release, () -> true);
     }
 
-    return released
+    return slotReleased
         ? ""
-        : "; remove %s from the slots of %s, because it retains WAL".formatted(slot, old.name());
+        : "; remove %s from the slots of %s, because it retains WAL"
+            .formatted(slot, formerMain.name());
   }
 
   @Override
   String cleanUpAfterRollback() throws FailoverLogException, InterruptedException {
-    return until(SETTLING, standby, at.before().redirection(), () -> true)
+    return applyAndAwait(SETTLE_TIMEOUT, standby, progress.before().redirection(), () -> true)
         ? ""
         : ", and %s still streams directly from that server; check its standby_cluster setting"
-            .formatted(seen(standby).cluster().name());
+            .formatted(observations(standby).cluster().name());
   }
 
   @Override
@@ -101,38 +111,39 @@ final class PatroniSwitchoverSteps extends ClusterSwitchoverSteps {
   }
 
   /** A node that was promoted meanwhile may have acknowledged more commits. */
-  private boolean stillLeads() throws InterruptedException {
-    Cluster cluster = seen(main).cluster();
+  private boolean isStillLeader() throws InterruptedException {
+    Cluster cluster = observations(mainClusterId).cluster();
     return supervisorContext
         .managers()
         .status(cluster)
         .leader(cluster)
-        .filter(node -> node.id().equals(at.leader()))
+        .filter(node -> node.id().equals(progress.leader()))
         .isPresent();
   }
 
-  private List<Node> leaderFirst() throws InterruptedException {
-    Cluster cluster = seen(standby).cluster();
+  private List<Node> nodesLeaderFirst() throws InterruptedException {
+    Cluster cluster = observations(standby).cluster();
     Node leader = supervisorContext.managers().status(cluster).leader(cluster).orElse(null);
     return cluster.nodes().stream()
         .sorted(Comparator.comparing(node -> !node.equals(leader)))
         .toList();
   }
 
-  private boolean received() throws InterruptedException {
+  private boolean hasReceivedAllWal() throws InterruptedException {
     reportOutage();
-    return ClusterSwitchoverRules.hasAllWal(seen(main), at.leader(), promotionTarget())
-        && ClusterSwitchoverRules.wasLastWriter(mainSide(), at.leader());
+    return ClusterSwitchoverRules.hasAllWal(
+            observations(mainClusterId), progress.leader(), promotionTarget())
+        && ClusterSwitchoverRules.wasLastWriter(mainSide(), progress.leader());
   }
 
   /** Returns only the node that Patroni would promote; none if Patroni is paused or unavailable. */
   private ClusterObservations promotionTarget() throws InterruptedException {
-    ClusterObservations seen = seen(standby);
-    ManagerStatus says = supervisorContext.managers().status(seen.cluster());
+    ClusterObservations observations = observations(standby);
+    ManagerStatus status = supervisorContext.managers().status(observations.cluster());
     return new ClusterObservations(
-        seen.cluster(),
-        says.leader(seen.cluster()).filter(_ -> !says.paused()).stream()
-            .flatMap(node -> seen.node(node.id()).stream())
+        observations.cluster(),
+        status.leader(observations.cluster()).filter(_ -> !status.paused()).stream()
+            .flatMap(node -> observations.node(node.id()).stream())
             .toList());
   }
 }

@@ -46,10 +46,10 @@ public record PendingOperation(
       ClusterId cluster,
       Kind kind,
       @Nullable NodeId target,
-      Set<String> lifts,
-      Actor by,
+      Set<String> overrides,
+      Actor actor,
       String reason) {
-    this(id, cluster, kind, target, lifts, by, reason, false, null);
+    this(id, cluster, kind, target, overrides, actor, reason, false, null);
   }
 
   public PendingOperation {
@@ -57,7 +57,7 @@ public record PendingOperation(
   }
 
   /** Returns a copy at the given step. */
-  PendingOperation at(ClusterSwitchover.Begun begun) {
+  PendingOperation atStep(ClusterSwitchover.Begun begun) {
     return new PendingOperation(
         id,
         cluster,

@@ -19,7 +19,7 @@ public interface RejoinAction {
    */
   record Result(boolean succeeded, String output, boolean outdated) {
     /** Lines that PostgreSQL's programs print after the error itself. */
-    private static final Pattern FOLLOW_UP =
+    private static final Pattern CONTINUATION_PATTERN =
         Pattern.compile(
             "^\\t|^(HINT|DETAIL):|^pg_\\w+: (hint:|detail:|removing |changes to tablespace)");
 
@@ -35,7 +35,7 @@ public interface RejoinAction {
       String line =
           output
               .lines()
-              .filter(it -> !it.isBlank() && !FOLLOW_UP.matcher(it).find())
+              .filter(it -> !it.isBlank() && !CONTINUATION_PATTERN.matcher(it).find())
               .reduce((_, last) -> last)
               .orElse("the command printed no error");
       return line.strip().replaceAll("^rejoin: |\\p{Cntrl}|\\.$", "");
@@ -73,9 +73,9 @@ public interface RejoinAction {
   /**
    * Starts the rejoin without blocking.
    *
-   * @param ended called once, from any thread
+   * @param onCompletion called once, from any thread
    */
-  void begin(Request request, Consumer<Result> ended);
+  void begin(Request request, Consumer<Result> onCompletion);
 
   /** Whether there is a command for this node. */
   default boolean isAvailable(Node node) {
@@ -94,8 +94,8 @@ public interface RejoinAction {
    * <p>A user's script may ignore the request to only stop, and rejoin the node. The target must
    * therefore hold every commit already.
    */
-  default void stopForSwitchover(Request request, Consumer<Result> ended) {
-    ended.accept(new Result(false, "the rejoin command cannot stop a server"));
+  default void stopForSwitchover(Request request, Consumer<Result> onCompletion) {
+    onCompletion.accept(new Result(false, "the rejoin command cannot stop a server"));
   }
 
   /** Whether the command of {@link #stopForSwitchover} is still running. */

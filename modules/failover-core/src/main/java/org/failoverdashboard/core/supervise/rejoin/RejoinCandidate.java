@@ -28,14 +28,14 @@ public record RejoinCandidate(
     boolean lossless) {
   /** Creates a candidate whose failover is not proved lossless. */
   public RejoinCandidate(
-      @Nullable UUID failover,
+      @Nullable UUID failoverId,
       @Nullable UUID incident,
       ClusterId cluster,
       long term,
       NodeId primary,
       NodeId node,
       boolean passedOver,
-      boolean awaited) {
-    this(failover, incident, cluster, term, primary, node, passedOver, awaited, false);
+      boolean commitsWaiting) {
+    this(failoverId, incident, cluster, term, primary, node, passedOver, commitsWaiting, false);
   }
 }

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RejoinCoordinator {
   /** A command that outlasts a TCP connection timeout is past its previous failure. */
-  private static final Duration MAKING_PROGRESS = Duration.ofMinutes(3);
+  private static final Duration PROGRESS_WINDOW = Duration.ofMinutes(3);
 
   /**
    * A node that must be rebuilt as a standby.
@@ -72,7 +72,7 @@ public final class RejoinCoordinator {
       boolean unfenced) {}
 
   private final FailoverRepository failoverRepository;
-  private final MonitoringService monitors;
+  private final MonitoringService monitoring;
   private final Leadership leadership;
   private final SnapshotFactory snapshotFactory;
   private final PreflightChecks preflightChecks;
@@ -83,14 +83,14 @@ public final class RejoinCoordinator {
   private final Map<NodeId, RejoinSchedule> schedules = new ConcurrentHashMap<>();
 
   /** The start time of each running command, until its node streams. */
-  private final Map<NodeId, Long> running = new ConcurrentHashMap<>();
+  private final Map<NodeId, Long> attemptStartNanos = new ConcurrentHashMap<>();
 
   /**
    * @param rejoinAction empty if no command is configured; an event then gives the manual steps
    */
   public RejoinCoordinator(
       FailoverRepository failoverRepository,
-      MonitoringService monitors,
+      MonitoringService monitoring,
       Leadership leadership,
       SnapshotFactory snapshotFactory,
       PreflightChecks preflightChecks,
@@ -98,7 +98,7 @@ public final class RejoinCoordinator {
       EventEmitter emitter,
       Time time) {
     this.failoverRepository = failoverRepository;
-    this.monitors = monitors;
+    this.monitoring = monitoring;
     this.leadership = leadership;
     this.snapshotFactory = snapshotFactory;
     this.preflightChecks = preflightChecks;
@@ -114,38 +114,40 @@ public final class RejoinCoordinator {
    */
   public void reconcile() throws FailoverLogException {
     failures.refresh();
-    List<ClusterObservations> seen =
-        monitors.all().stream().map(ClusterObserved::observations).toList();
-    List<RejoinCandidate> leftovers = failoverRepository.rejoinCandidates();
-    seen.forEach(
-        cluster -> monitors.setFormerPrimaries(cluster.cluster().id(), left(leftovers, cluster)));
-    seen.forEach(it -> monitors.setRejoinFailures(it.cluster().id(), failures.of(it.cluster())));
+    List<ClusterObservations> clusters =
+        monitoring.all().stream().map(ClusterObserved::observations).toList();
+    List<RejoinCandidate> candidates = failoverRepository.rejoinCandidates();
+    clusters.forEach(cluster ->
+        monitoring.setFormerPrimaries(cluster.cluster().id(), candidateNodes(candidates, cluster)));
+    clusters.forEach(
+        it -> monitoring.setRejoinFailures(it.cluster().id(), failures.failuresOf(it.cluster())));
     if (!leadership.leading()) {
       return;
     }
-    seen.forEach(this::settle);
-    running.forEach((node, startNanos) -> {
-      if (time.nanoTime() - startNanos > MAKING_PROGRESS.toNanos()) {
+    clusters.forEach(this::clearRejoinedNodes);
+    attemptStartNanos.forEach((node, startNanos) -> {
+      if (time.nanoTime() - startNanos > PROGRESS_WINDOW.toNanos()) {
         failures.clear(node);
       }
     });
-    for (RejoinCandidate rejoinCandidate : leftovers) {
+    for (RejoinCandidate rejoinCandidate : candidates) {
       Optional<ClusterObservations> cluster =
-          seen.stream().filter(it -> isOf(rejoinCandidate, it.cluster())).findFirst();
+          clusters.stream().filter(it -> belongsTo(rejoinCandidate, it.cluster())).findFirst();
       if (cluster.isPresent()) {
         reconcile(rejoinCandidate, cluster.get());
       }
     }
-    for (ClusterObservations cluster : seen) {
-      for (RepointCandidate lost : RepointCandidate.disconnected(cluster)) {
-        reconcile(lost);
+    for (ClusterObservations cluster : clusters) {
+      for (RepointCandidate standby : RepointCandidate.disconnected(cluster)) {
+        reconcile(standby);
       }
     }
   }
 
-  private static Set<NodeId> left(List<RejoinCandidate> leftovers, ClusterObservations by) {
-    return leftovers.stream()
-        .filter(rejoinCandidate -> isOf(rejoinCandidate, by.cluster()))
+  private static Set<NodeId> candidateNodes(
+      List<RejoinCandidate> candidates, ClusterObservations observations) {
+    return candidates.stream()
+        .filter(rejoinCandidate -> belongsTo(rejoinCandidate, observations.cluster()))
         .map(RejoinCandidate::node)
         .collect(toUnmodifiableSet());
   }
@@ -153,12 +155,12 @@ public final class RejoinCoordinator {
   /**
    * Ends the work on nodes that stream or are the primary, even if their command is still running.
    */
-  private void settle(ClusterObservations cluster) {
+  private void clearRejoinedNodes(ClusterObservations cluster) {
     NodeObservations primary = cluster.primary().orElse(null);
     for (NodeObservations node : cluster.nodes()) {
-      if (primary != null && (node == primary || streams(node, primary))) {
+      if (primary != null && (node == primary || isStreaming(node, primary))) {
         snapshotFactory.rejoinEnded(node.node().id());
-        running.remove(node.node().id());
+        attemptStartNanos.remove(node.node().id());
         schedules.remove(node.node().id());
         failures.clear(node.node().id());
       } else {
@@ -168,7 +170,7 @@ public final class RejoinCoordinator {
   }
 
   /** Between its claim and its end a failover's term has the old primary still. */
-  private static boolean isOf(RejoinCandidate rejoinCandidate, Cluster cluster) {
+  private static boolean belongsTo(RejoinCandidate rejoinCandidate, Cluster cluster) {
     return cluster.id().equals(rejoinCandidate.cluster())
         && cluster.term() == rejoinCandidate.term()
         && rejoinCandidate.primary().equals(cluster.primary());
@@ -176,46 +178,47 @@ public final class RejoinCoordinator {
 
   private void reconcile(RejoinCandidate rejoinCandidate, ClusterObservations cluster)
       throws FailoverLogException {
-    NodeObservations old = cluster.node(rejoinCandidate.node()).orElse(null);
+    NodeObservations formerPrimary = cluster.node(rejoinCandidate.node()).orElse(null);
     NodeObservations primary = cluster.primary().orElse(null);
-    if (old == null || primary == null || isOfAnotherDatabase(old, primary)) {
+    if (formerPrimary == null || primary == null || hasDifferentSystemId(formerPrimary, primary)) {
       return;
     }
     boolean commitsWait =
         rejoinCandidate.awaited() && !endOutage(rejoinCandidate, cluster, primary);
     boolean unfenced =
-        SuccessorDetector.rejectsProbes(old)
-            && !old.node().maintenance()
-            && !cluster.sends(primary, old);
+        SuccessorDetector.rejectsProbes(formerPrimary)
+            && !formerPrimary.node().maintenance()
+            && !cluster.sends(primary, formerPrimary);
     if (unfenced) {
       // An instance that started later does not know the node's former role.
-      snapshotFactory.notFenced(old.node().id(), old.failure().orElseThrow().kind().description());
+      snapshotFactory.notFenced(
+          formerPrimary.node().id(), formerPrimary.failure().orElseThrow().kind().description());
     }
-    boolean leadsAgain = old.node().equals(primary.node());
-    if (leadsAgain || streams(old, primary)) {
+    boolean primaryAgain = formerPrimary.node().equals(primary.node());
+    if (primaryAgain || isStreaming(formerPrimary, primary)) {
       if (!commitsWait) {
-        String how = leadsAgain ? " is the primary again" : " streams as a standby again";
-        rejoined(rejoinCandidate, cluster.cluster(), old.node(), how);
+        String description = primaryAgain ? " is the primary again" : " streams as a standby again";
+        recordRejoined(rejoinCandidate, cluster.cluster(), formerPrimary.node(), description);
       }
       return;
     }
-    boolean mayBeTouched = mayBeTouched(cluster.cluster(), old) && primary.acceptsWrites();
+    boolean mayModify = mayModify(cluster.cluster(), formerPrimary) && primary.acceptsWrites();
     boolean onlyCopy = rejoinCandidate.failover() == null;
     // A node with the only copy is reported once, because an operator may keep it as it is.
-    boolean settled =
-        Optional.ofNullable(schedules.get(old.node().id()))
+    boolean alreadyReported =
+        Optional.ofNullable(schedules.get(formerPrimary.node().id()))
             .filter(it ->
                 onlyCopy
                     ? it.wasAttemptedFor(primary)
-                    : it.isRecovering(old, primary, time.nanoTime()))
+                    : it.isRecovering(formerPrimary, primary, time.nanoTime()))
             .isPresent();
-    if (mayBeTouched && !settled && due(old, primary)) {
-      start(
+    if (mayModify && !alreadyReported && isDue(formerPrimary, primary)) {
+      startRejoin(
           new Stranded(
               cluster.cluster(),
-              old.node(),
+              formerPrimary.node(),
               primary.node(),
-              StandbyNameResolver.of(old, cluster),
+              StandbyNameResolver.of(formerPrimary, cluster),
               rejoinCandidate.incident(),
               "",
               onlyCopy,
@@ -240,26 +243,26 @@ public final class RejoinCoordinator {
       String name = cluster.cluster().name();
       UUID incident = Objects.requireNonNull(candidate.incident());
       FailoverListener report =
-          new OpenIncident(incident, name, "", "", OptionalLong.empty(), observer(), emitter)
+          new OpenIncident(incident, name, "", "", OptionalLong.empty(), instanceActor(), emitter)
               .report(name, candidate.term());
       report.writable(
           primary.node(), primary.writes().committingFor(time.nanoTime()).orElseThrow());
-      List<Node> streaming = new ArrayList<>();
-      List<Node> missing = new ArrayList<>();
+      List<Node> streamingNodes = new ArrayList<>();
+      List<Node> missingNodes = new ArrayList<>();
       for (NodeObservations node : cluster.others()) {
-        if (streams(node, primary) || cluster.sends(primary, node)) {
-          streaming.add(node.node());
+        if (isStreaming(node, primary) || cluster.sends(primary, node)) {
+          streamingNodes.add(node.node());
         } else if (!node.node().id().equals(candidate.node())) {
-          missing.add(node.node());
+          missingNodes.add(node.node());
         }
       }
-      report.streamingAgain(streaming, missing);
+      report.streamingAgain(streamingNodes, missingNodes);
     }
     return true;
   }
 
   /** Its address leads to another cluster's server by now. */
-  private static boolean isOfAnotherDatabase(NodeObservations node, NodeObservations primary) {
+  private static boolean hasDifferentSystemId(NodeObservations node, NodeObservations primary) {
     String database = primary.lastKnown().map(ServerState::systemIdentifier).orElse("");
     return node.current()
         .filter(state -> !database.isEmpty() && !state.systemIdentifier().equals(database))
@@ -270,52 +273,54 @@ public final class RejoinCoordinator {
    * Rebuilds a diverged standby. Recording the intent verifies that no failover has detached it
    * since.
    */
-  private void reconcile(RepointCandidate lost) throws FailoverLogException {
-    Cluster cluster = lost.cluster().cluster();
-    Node node = lost.node();
-    if (!lost.hasDiverged(Set.of()) || !mayBeTouched(cluster, lost.standby())) {
+  private void reconcile(RepointCandidate standby) throws FailoverLogException {
+    Cluster cluster = standby.cluster().cluster();
+    Node node = standby.node();
+    if (!standby.hasDiverged(Set.of()) || !mayModify(cluster, standby.standby())) {
       return;
     }
-    Set<Integer> ambiguous = failoverRepository.ambiguousTimelines(cluster.id());
-    if (!lost.hasDiverged(ambiguous)) {
+    Set<Integer> ambiguousTimelines = failoverRepository.ambiguousTimelines(cluster.id());
+    if (!standby.hasDiverged(ambiguousTimelines)) {
       return;
     }
-    if (!lost.isSafeToRebuild(failoverRepository.losslessTimelines(cluster.id()))) {
+    if (!standby.isSafeToRebuild(failoverRepository.losslessTimelines(cluster.id()))) {
       // The standby repointer reports this case. Start the initial delay now: a returning
       // former primary provides evidence only briefly before it is rebuilt too.
-      schedule(node);
+      scheduleFor(node);
       return;
     }
-    if (!due(lost.standby(), lost.primary())) {
+    if (!isDue(standby.standby(), standby.primary())) {
       return;
     }
     try {
       failoverRepository.intendFollow(cluster, node, leadership.token());
-      String why = lost.obstacle(ambiguous).map(": "::concat).orElse("");
-      String name = StandbyNameResolver.of(lost.standby(), lost.cluster());
-      start(
-          new Stranded(cluster, node, lost.primary().node(), name, null, why, false, false, false));
-    } catch (FailoverLogException changed) {
-      if (changed.kind() == FailoverLogException.Kind.UNAVAILABLE) {
-        throw changed;
+      String reason = standby.obstacle(ambiguousTimelines).map(": "::concat).orElse("");
+      String name = StandbyNameResolver.of(standby.standby(), standby.cluster());
+      startRejoin(
+          new Stranded(
+              cluster, node, standby.primary().node(), name, null, reason, false, false, false));
+    } catch (FailoverLogException logFailure) {
+      if (logFailure.kind() == FailoverLogException.Kind.UNAVAILABLE) {
+        throw logFailure;
       }
     }
   }
 
-  private void rejoined(RejoinCandidate rejoinCandidate, Cluster cluster, Node node, String how)
+  private void recordRejoined(
+      RejoinCandidate rejoinCandidate, Cluster cluster, Node node, String description)
       throws FailoverLogException {
     if (failoverRepository.markRejoined(rejoinCandidate)) {
-      emitRejoined(rejoinCandidate, cluster, node, node.name() + how);
+      emitRejoined(rejoinCandidate, cluster, node, node.name() + description);
     }
   }
 
   private void emitRejoined(
       RejoinCandidate rejoinCandidate, Cluster cluster, Node node, String reason) {
     if (rejoinCandidate.passedOver() || rejoinCandidate.failover() == null) {
-      write(rejoinCandidate.incident(), cluster, node, "node.rejoined", reason);
+      emitEvent(rejoinCandidate.incident(), cluster, node, "node.rejoined", reason);
       return;
     }
-    write(
+    emitEvent(
         rejoinCandidate.incident(),
         cluster,
         node,
@@ -323,10 +328,10 @@ public final class RejoinCoordinator {
         reason);
   }
 
-  private boolean due(NodeObservations node, NodeObservations primary) {
+  private boolean isDue(NodeObservations node, NodeObservations primary) {
     NodeId id = node.node().id();
-    RejoinSchedule schedule = schedule(node.node());
-    return !running.containsKey(id)
+    RejoinSchedule schedule = scheduleFor(node.node());
+    return !attemptStartNanos.containsKey(id)
         && rejoinAction.filter(action -> action.isStopping(id)).isEmpty()
         && schedule.startIfDue(
             node,
@@ -339,15 +344,15 @@ public final class RejoinCoordinator {
     return rejoinAction.filter(action -> action.isAvailable(node)).isPresent();
   }
 
-  private RejoinSchedule schedule(Node node) {
+  private RejoinSchedule scheduleFor(Node node) {
     return schedules.computeIfAbsent(node.id(), _ -> new RejoinSchedule(time.nanoTime()));
   }
 
-  private void start(Stranded stranded) {
+  private void startRejoin(Stranded stranded) {
     Cluster cluster = stranded.cluster();
     Node node = stranded.node();
     if (!hasCommand(node) || stranded.onlyCopy()) {
-      write(
+      emitEvent(
           stranded.incident(),
           cluster,
           node,
@@ -371,9 +376,9 @@ public final class RejoinCoordinator {
     if (!snapshotFactory.tryStartRejoin(cluster.id(), node.id())) {
       return;
     }
-    long begun = time.nanoTime();
-    running.put(node.id(), begun);
-    write(
+    long startNanos = time.nanoTime();
+    attemptStartNanos.put(node.id(), startNanos);
+    emitEvent(
         stranded.incident(),
         cluster,
         node,
@@ -390,22 +395,22 @@ public final class RejoinCoordinator {
                 stranded.incident(),
                 stranded.mustSave(),
                 stranded.unfenced()),
-            result -> ended(stranded, begun, result));
+            result -> recordResult(stranded, startNanos, result));
   }
 
   /** Records the result. A failure is ignored if the node has already streamed. */
-  private void ended(Stranded stranded, long begun, RejoinAction.Result result) {
+  private void recordResult(Stranded stranded, long startNanos, RejoinAction.Result result) {
     Node node = stranded.node();
-    if (Long.valueOf(begun).equals(running.get(node.id()))) {
+    if (Long.valueOf(startNanos).equals(attemptStartNanos.get(node.id()))) {
       snapshotFactory.rejoinEnded(node.id());
-      schedule(node).ended(result.succeeded(), time.nanoTime());
+      scheduleFor(node).recordResult(result.succeeded(), time.nanoTime());
       failures.report(node.id(), result);
-      running.remove(node.id(), begun);
+      attemptStartNanos.remove(node.id(), startNanos);
     } else if (!result.succeeded()) {
       return;
     }
     if (result.outdated()) {
-      write(
+      emitEvent(
           stranded.incident(),
           stranded.cluster(),
           node,
@@ -424,38 +429,42 @@ public final class RejoinCoordinator {
             ? "the rejoin command for " + node.name() + " has finished"
             : "the rejoin command for " + node.name() + " failed: " + result.output();
     Map<String, Object> payload = Map.of("node", node.name(), "output", result.output());
-    write(stranded.incident(), stranded.cluster(), type, reason, payload);
+    emitEvent(stranded.incident(), stranded.cluster(), type, reason, payload);
   }
 
-  private void write(
+  private void emitEvent(
       @Nullable UUID incident, Cluster cluster, Node node, String type, String reason) {
-    write(incident, cluster, type, reason, Map.of("node", node.name()));
+    emitEvent(incident, cluster, type, reason, Map.of("node", node.name()));
   }
 
-  private void write(
+  private void emitEvent(
       @Nullable UUID incident,
       Cluster cluster,
       String type,
       String reason,
       Map<String, Object> payload) {
-    emitter.write(cluster.name(), type, observer(), incident, reason, payload);
+    emitter.write(cluster.name(), type, instanceActor(), incident, reason, payload);
   }
 
-  private Actor observer() {
-    return Actor.observer(monitors.instanceName());
+  private Actor instanceActor() {
+    return Actor.observer(monitoring.instanceName());
   }
 
-  private boolean mayBeTouched(Cluster cluster, NodeObservations old) {
-    boolean handsOff = cluster.paused() || preflightChecks.cached(cluster.id()).watchedOnly();
-    return !handsOff && !old.node().maintenance() && !old.acceptsWrites();
+  private boolean mayModify(Cluster cluster, NodeObservations formerPrimary) {
+    boolean pausedOrMonitorOnly =
+        cluster.paused() || preflightChecks.cached(cluster.id()).watchedOnly();
+    return !pausedOrMonitorOnly
+        && !formerPrimary.node().maintenance()
+        && !formerPrimary.acceptsWrites();
   }
 
-  private static boolean streams(NodeObservations old, NodeObservations primary) {
-    if (isOfAnotherDatabase(old, primary)) {
+  private static boolean isStreaming(NodeObservations formerPrimary, NodeObservations primary) {
+    if (hasDifferentSystemId(formerPrimary, primary)) {
       return false;
     }
     int timeline = primary.lastKnown().map(ServerState::timeline).orElse(0);
-    return old.current()
+    return formerPrimary
+        .current()
         .map(ServerState::receiver)
         .filter(receiver -> receiver.streaming() && receiver.timeline() == timeline)
         .isPresent();

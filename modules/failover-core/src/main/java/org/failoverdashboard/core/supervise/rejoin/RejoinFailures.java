@@ -18,9 +18,9 @@ final class RejoinFailures {
   private final FailoverRepository repository;
 
   /** Results that are not stored yet. An empty cause clears the failure. */
-  private final Map<NodeId, Optional<String>> pending = new ConcurrentHashMap<>();
+  private final Map<NodeId, Optional<String>> pendingResults = new ConcurrentHashMap<>();
 
-  private Map<NodeId, RejoinFailure> stored = Map.of();
+  private Map<NodeId, RejoinFailure> storedFailures = Map.of();
 
   RejoinFailures(FailoverRepository repository) {
     this.repository = repository;
@@ -28,35 +28,35 @@ final class RejoinFailures {
 
   /** Performs no I/O, and may be called from any thread. */
   void report(NodeId node, RejoinAction.Result result) {
-    pending.put(node, result.succeeded() ? Optional.empty() : Optional.of(result.cause()));
+    pendingResults.put(node, result.succeeded() ? Optional.empty() : Optional.of(result.cause()));
   }
 
   void clear(NodeId node) {
-    if (stored.containsKey(node)) {
-      pending.put(node, Optional.empty());
+    if (storedFailures.containsKey(node)) {
+      pendingResults.put(node, Optional.empty());
     }
   }
 
   /** Stores the pending results, and reads those of all instances. */
   void refresh() throws FailoverLogException {
-    for (Map.Entry<NodeId, Optional<String>> result : pending.entrySet()) {
+    for (Map.Entry<NodeId, Optional<String>> result : pendingResults.entrySet()) {
       repository.recordRejoinFailure(result.getKey(), result.getValue().orElse(null));
-      pending.remove(result.getKey(), result.getValue());
+      pendingResults.remove(result.getKey(), result.getValue());
     }
-    stored =
+    storedFailures =
         repository.rejoinFailures().stream()
             .collect(Collectors.toMap(RejoinFailure::node, Function.identity()));
   }
 
-  List<RejoinFailure> of(Cluster cluster) {
+  List<RejoinFailure> failuresOf(Cluster cluster) {
     return cluster.nodes().stream()
-        .flatMap(node -> Stream.ofNullable(stored.get(node.id())))
+        .flatMap(node -> Stream.ofNullable(storedFailures.get(node.id())))
         .toList();
   }
 
   /** A pending result has already answered the request. */
   boolean isRetryRequested(NodeId node) {
-    RejoinFailure failure = stored.get(node);
-    return failure != null && failure.retryRequested() && !pending.containsKey(node);
+    RejoinFailure failure = storedFailures.get(node);
+    return failure != null && failure.retryRequested() && !pendingResults.containsKey(node);
   }
 }

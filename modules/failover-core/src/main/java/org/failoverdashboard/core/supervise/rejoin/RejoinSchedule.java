@@ -19,10 +19,11 @@ final class RejoinSchedule {
   /** Lets the first writes on the new primary finish before a base backup competes with them. */
   private static final Duration INITIAL_DELAY = Duration.ofSeconds(1);
 
-  private static final Backoff RETRY = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(5));
+  private static final Backoff RETRY_BACKOFF =
+      new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(5));
 
   /** Behind a firewall, a host that is back looks the same as one that is down. */
-  private static final Backoff RETRY_WHILE_COMMITS_WAIT =
+  private static final Backoff BLOCKED_COMMITS_BACKOFF =
       new Backoff(Duration.ofSeconds(5), Duration.ofSeconds(15));
 
   /** What a probe shows of a node, from least to most. */
@@ -55,14 +56,14 @@ final class RejoinSchedule {
    * circumstances of the last attempt no longer apply.
    */
   synchronized boolean startIfDue(
-      NodeObservations node, NodeObservations primary, boolean requested, long nowNanos) {
-    boolean returned = failed && reachability(node).compareTo(lowestSinceAttempt) > 0;
+      NodeObservations node, NodeObservations primary, boolean retryRequested, long nowNanos) {
+    boolean reachableAgain = failed && reachability(node).compareTo(lowestSinceAttempt) > 0;
     if (upstream != null && !wasAttemptedFor(primary)) {
       attempts = 0;
     }
-    if (requested || returned) {
+    if (retryRequested || reachableAgain) {
       attempts = 0;
-    } else if (nowNanos - delayStartNanos < delay(primary).toNanos()) {
+    } else if (nowNanos - delayStartNanos < retryDelay(primary).toNanos()) {
       return false;
     }
     attempts++;
@@ -75,7 +76,7 @@ final class RejoinSchedule {
     return true;
   }
 
-  synchronized void ended(boolean succeeded, long nowNanos) {
+  synchronized void recordResult(boolean succeeded, long nowNanos) {
     failed = !succeeded;
     delayStartNanos = nowNanos;
   }
@@ -116,11 +117,11 @@ final class RejoinSchedule {
         && reachability(node) != Reachability.HOST;
   }
 
-  private Duration delay(NodeObservations primary) {
+  private Duration retryDelay(NodeObservations primary) {
     boolean commitsWait = failed && primary.writes().waitingSinceNanos() != null;
     return attempts == 0
         ? INITIAL_DELAY
-        : (commitsWait ? RETRY_WHILE_COMMITS_WAIT : RETRY).delay(attempts);
+        : (commitsWait ? BLOCKED_COMMITS_BACKOFF : RETRY_BACKOFF).delay(attempts);
   }
 
   private static Reachability reachability(NodeObservations node) {

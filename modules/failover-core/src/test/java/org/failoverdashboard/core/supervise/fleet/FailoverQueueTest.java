@@ -30,98 +30,100 @@ public class FailoverQueueTest {
   @Test
   void admitsALimitedNumberByImportance() {
     IntStream.range(0, FailoverQueue.MAX_CONCURRENT)
-        .forEach(number -> assertThat(mayBegin(cluster(number, "mails" + number))).isTrue());
-    Cluster late = cluster(100, "late", "tier-2");
-    Cluster later = cluster(101, "later", "production", "tier-1");
+        .forEach(number -> assertThat(isAdmitted(cluster(number, "mails" + number))).isTrue());
+    Cluster lateCluster = cluster(100, "late", "tier-2");
+    Cluster importantCluster = cluster(101, "later", "production", "tier-1");
 
-    assertThat(mayBegin(late)).isFalse();
-    assertThat(mayBegin(later)).isFalse();
-    failoverQueue.ended(cluster(0, "mails0").id());
+    assertThat(isAdmitted(lateCluster)).isFalse();
+    assertThat(isAdmitted(importantCluster)).isFalse();
+    failoverQueue.releaseSlot(cluster(0, "mails0").id());
 
-    assertThat(mayBegin(late)).as("a place is free, and the other goes first").isFalse();
-    assertThat(mayBegin(later)).isTrue();
-    failoverQueue.ended(cluster(1, "mails1").id());
-    assertThat(mayBegin(late)).isTrue();
+    assertThat(isAdmitted(lateCluster)).as("a place is free, and the other goes first").isFalse();
+    assertThat(isAdmitted(importantCluster)).isTrue();
+    failoverQueue.releaseSlot(cluster(1, "mails1").id());
+    assertThat(isAdmitted(lateCluster)).isTrue();
   }
 
   @Test
   void hungFailoverLosesItsSlot() {
     IntStream.range(0, FailoverQueue.MAX_CONCURRENT)
-        .forEach(number -> mayBegin(cluster(number, "hangs")));
+        .forEach(number -> isAdmitted(cluster(number, "hangs")));
     Cluster next = cluster(100, "next");
-    assertThat(mayBegin(next)).isFalse();
+    assertThat(isAdmitted(next)).isFalse();
 
     now += FailoverQueue.SLOT_TIMEOUT.toNanos() + 1;
 
-    assertThat(mayBegin(next)).isTrue();
+    assertThat(isAdmitted(next)).isTrue();
   }
 
   /** It was lost a moment ago, and its rules have not decided yet. */
   @Test
   void brieflyReservesSlotsForImportantClusters() {
     IntStream.range(0, FailoverQueue.MAX_CONCURRENT)
-        .forEach(number -> fleet.add(lost(cluster(number, "orders" + number, "tier-1"))));
-    Cluster mails = cluster(100, "mails");
+        .forEach(
+            number -> fleet.add(withDeadPrimary(cluster(number, "orders" + number, "tier-1"))));
+    Cluster untaggedCluster = cluster(100, "mails");
 
     now = TestCluster.NOW;
-    assertThat(mayBegin(mails)).isFalse();
+    assertThat(isAdmitted(untaggedCluster)).isFalse();
 
-    now += FailoverQueue.EXPECTED.toNanos();
-    assertThat(mayBegin(mails)).isTrue();
+    now += FailoverQueue.RESERVATION_WINDOW.toNanos();
+    assertThat(isAdmitted(untaggedCluster)).isTrue();
   }
 
   /** Each asks again before its turn can come, and the last ones do not ask all the time. */
   @Test
   void waitGrowsWithTheQueuePosition() {
-    List<Duration> waits =
+    List<Duration> delays =
         IntStream.range(0, 3 * FailoverQueue.MAX_CONCURRENT)
             .mapToObj(number ->
                 failoverQueue.tryAdmit(cluster(number, "c%02d".formatted(number)), fleet, now))
             .toList();
 
-    assertThat(waits).isSorted();
-    assertThat(waits.getLast()).isEqualTo(waits.get(FailoverQueue.MAX_CONCURRENT).multipliedBy(2));
+    assertThat(delays).isSorted();
+    assertThat(delays.getLast())
+        .isEqualTo(delays.get(FailoverQueue.MAX_CONCURRENT).multipliedBy(2));
   }
 
   @Test
   void slotIsHeldUntilItExpires() {
-    takeAllPlaces();
+    fillAllSlots();
 
     now += FailoverQueue.SLOT_TIMEOUT.toNanos();
 
-    assertThat(mayBegin(cluster(100, "next"))).isFalse();
-    assertThat(mayBegin(cluster(0, "begun"))).as("it asks again").isTrue();
+    assertThat(isAdmitted(cluster(100, "next"))).isFalse();
+    assertThat(isAdmitted(cluster(0, "begun"))).as("it asks again").isTrue();
   }
 
   @Test
   void dropsAClusterThatStopsRetrying() {
-    takeAllPlaces();
-    Duration wait = Duration.ZERO;
+    fillAllSlots();
+    Duration delay = Duration.ZERO;
     for (int number = 0; number < FailoverQueue.MAX_CONCURRENT; number++) {
-      wait = failoverQueue.tryAdmit(cluster(50 + number, "orders" + number, "tier-1"), fleet, now);
+      delay = failoverQueue.tryAdmit(cluster(50 + number, "orders" + number, "tier-1"), fleet, now);
     }
-    Cluster mails = cluster(100, "mails");
+    Cluster untaggedCluster = cluster(100, "mails");
 
-    now += wait.plus(FailoverQueue.SLOT_TIMEOUT).toNanos();
-    assertThat(mayBegin(mails)).isFalse();
+    now += delay.plus(FailoverQueue.SLOT_TIMEOUT).toNanos();
+    assertThat(isAdmitted(untaggedCluster)).isFalse();
 
     now++;
-    assertThat(mayBegin(mails)).isTrue();
+    assertThat(isAdmitted(untaggedCluster)).isTrue();
   }
 
   @Test
   void reservesNoSecondSlotForAStartedFailover() {
     now = TestCluster.NOW;
     for (int number = 1; number < FailoverQueue.MAX_CONCURRENT; number++) {
-      Cluster orders = cluster(number, "orders" + number, "tier-1");
-      fleet.add(lost(orders));
-      assertThat(mayBegin(orders)).isTrue();
+      Cluster importantCluster = cluster(number, "orders" + number, "tier-1");
+      fleet.add(withDeadPrimary(importantCluster));
+      assertThat(isAdmitted(importantCluster)).isTrue();
     }
 
-    assertThat(mayBegin(cluster(100, "mails"))).isTrue();
+    assertThat(isAdmitted(cluster(100, "mails"))).isTrue();
   }
 
-  static Stream<Arguments> notExpected() {
+  static Stream<Arguments> ineligibleCases() {
     return Stream.of(
         Arguments.of(
             "whose primary only rejects this program",
@@ -133,50 +135,51 @@ public class FailoverQueueTest {
             Diagnosis.Kind.PRIMARY_SUSPECTED),
         Arguments.of(
             "that has had its moment",
-            TestCluster.healthy().refusesFor("alpha", FailoverQueue.EXPECTED),
+            TestCluster.healthy().refusesFor("alpha", FailoverQueue.RESERVATION_WINDOW),
             Diagnosis.Kind.PRIMARY_DEAD));
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("notExpected")
-  void reservesNoSlotForAnIneligibleCluster(String which, TestCluster like, Diagnosis.Kind kind) {
+  @MethodSource("ineligibleCases")
+  void reservesNoSlotForAnIneligibleCluster(
+      String description, TestCluster template, Diagnosis.Kind kind) {
     now = TestCluster.NOW;
     for (int number = 0; number < FailoverQueue.MAX_CONCURRENT; number++) {
-      Cluster orders = cluster(number, "orders" + number, "tier-1");
+      Cluster importantCluster = cluster(number, "orders" + number, "tier-1");
       fleet.add(
           new ClusterObserved(
-              new ClusterObservations(orders, like.observations().nodes()),
-              new Diagnosis(kind, orders.primary(), "as the test says")));
+              new ClusterObservations(importantCluster, template.observations().nodes()),
+              new Diagnosis(kind, importantCluster.primary(), "as the test says")));
     }
 
-    assertThat(mayBegin(cluster(100, "mails"))).isTrue();
+    assertThat(isAdmitted(cluster(100, "mails"))).isTrue();
   }
 
-  private void takeAllPlaces() {
+  private void fillAllSlots() {
     IntStream.range(0, FailoverQueue.MAX_CONCURRENT)
-        .forEach(number -> assertThat(mayBegin(cluster(number, "begun"))).isTrue());
+        .forEach(number -> assertThat(isAdmitted(cluster(number, "begun"))).isTrue());
   }
 
-  private boolean mayBegin(Cluster cluster) {
+  private boolean isAdmitted(Cluster cluster) {
     return failoverQueue.tryAdmit(cluster, fleet, now).isZero();
   }
 
-  private static ClusterObserved lost(Cluster cluster) {
-    List<NodeObservations> nodes = TestCluster.dead().observations().nodes();
+  private static ClusterObserved withDeadPrimary(Cluster cluster) {
+    List<NodeObservations> nodes = TestCluster.deadPrimary().observations().nodes();
     return new ClusterObserved(
         new ClusterObservations(cluster, nodes),
         new Diagnosis(Diagnosis.Kind.PRIMARY_DEAD, cluster.primary(), "as the test says"));
   }
 
   public static Cluster cluster(int number, String name, String... tags) {
-    Cluster like = TestCluster.dead().cluster();
+    Cluster template = TestCluster.deadPrimary().cluster();
     return new Cluster(
         new ClusterId(new UUID(9, number)),
         name,
-        like.policy(),
-        like.nodes(),
-        like.term(),
-        like.primary(),
+        template.policy(),
+        template.nodes(),
+        template.term(),
+        template.primary(),
         false,
         null,
         List.of(tags),

@@ -8,30 +8,30 @@ import org.failoverdashboard.core.supervise.SupervisorFixture;
 import org.junit.jupiter.api.Test;
 
 class LocalLeaseStateTest {
-  private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
-  private final LocalLeaseState belief = new LocalLeaseState(room) {};
+  private final SupervisorFixture fixture = new SupervisorFixture(TestCluster.healthy());
+  private final LocalLeaseState lease = new LocalLeaseState(fixture) {};
 
   @Test
   void expiresOneSecondEarlyMeasuredFromTheRequest() {
-    long asked = room.nanos;
-    room.advance(Duration.ofSeconds(1));
-    belief.renewed(asked, 7);
+    long requestedNanos = fixture.nanos;
+    fixture.advance(Duration.ofSeconds(1));
+    lease.recordRenewal(requestedNanos, 7);
 
-    room.advance(LocalLeaseState.TTL.minusSeconds(2).minusNanos(1));
-    assertThat(belief.leading()).isTrue();
-    assertThat(belief.token()).isEqualTo(7);
+    fixture.advance(LocalLeaseState.TTL.minusSeconds(2).minusNanos(1));
+    assertThat(lease.leading()).isTrue();
+    assertThat(lease.token()).isEqualTo(7);
 
-    room.advance(Duration.ofNanos(1));
-    assertThat(belief.leading()).isFalse();
+    fixture.advance(Duration.ofNanos(1));
+    assertThat(lease.leading()).isFalse();
   }
 
   @Test
   void expiresAtOnceWhenAnotherInstanceHoldsTheLease() {
-    belief.renewed(room.nanos, 7);
+    lease.recordRenewal(fixture.nanos, 7);
 
-    belief.renewed(room.nanos, 0);
+    lease.recordRenewal(fixture.nanos, 0);
 
-    assertThat(belief.leading()).isFalse();
-    assertThat(belief.token()).isZero();
+    assertThat(lease.leading()).isFalse();
+    assertThat(lease.token()).isZero();
   }
 }

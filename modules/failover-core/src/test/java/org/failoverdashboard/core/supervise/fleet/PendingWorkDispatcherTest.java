@@ -23,142 +23,145 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PendingWorkDispatcherTest {
-  private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
-  private final SnapshotFactory snapshotFactory = room.situation();
+  private final SupervisorFixture fixture = new SupervisorFixture(TestCluster.healthy());
+  private final SnapshotFactory snapshotFactory = fixture.snapshotFactory();
   private final PendingWorkDispatcher workDispatcher =
-      new PendingWorkDispatcher(room.records, room.records, snapshotFactory);
-  private final ClusterId cluster = room.seen.cluster().id();
-  private final List<Object> handedOut = new ArrayList<>();
+      new PendingWorkDispatcher(fixture.repository, fixture.repository, snapshotFactory);
+  private final ClusterId cluster = fixture.testCluster.cluster().id();
+  private final List<Object> dispatched = new ArrayList<>();
 
   @Test
   void leaderReceivesUnfinishedWork() throws FailoverLogException {
-    FailoverClaim claim = room.claim();
+    FailoverClaim claim = fixture.claim();
     RecordedIncident incident = new RecordedIncident(new UUID(0, 9), cluster, "alpha");
-    room.records.running.add(claim);
-    room.records.openIncident(incident);
+    fixture.repository.runningClaims.add(claim);
+    fixture.repository.openIncident(incident);
 
-    read();
+    readPendingWork();
 
-    assertThat(handedOut).containsExactly(claim, incident);
+    assertThat(dispatched).containsExactly(claim, incident);
   }
 
   @Test
   void nonLeaderReceivesNothing() throws FailoverLogException {
-    room.records.own = 2;
-    room.records.running.add(room.claim());
-    room.records.ordered.add(order());
+    fixture.repository.ownToken = 2;
+    fixture.repository.runningClaims.add(fixture.claim());
+    fixture.repository.pendingOperations.add(operation());
 
-    read();
-    workDispatcher.dispatchOperations((of, ordered) -> handedOut.add(ordered));
+    readPendingWork();
+    workDispatcher.dispatchOperations((clusterId, operation) -> dispatched.add(operation));
 
-    assertThat(handedOut).isEmpty();
+    assertThat(dispatched).isEmpty();
   }
 
   @Test
   void leaderReceivesPendingOperations() throws FailoverLogException {
-    room.records.ordered.add(order());
+    fixture.repository.pendingOperations.add(operation());
 
-    workDispatcher.dispatchOperations((of, ordered) -> {
-      assertThat(of).isEqualTo(cluster);
-      handedOut.add(ordered);
+    workDispatcher.dispatchOperations((clusterId, operation) -> {
+      assertThat(clusterId).isEqualTo(cluster);
+      dispatched.add(operation);
     });
 
-    assertThat(handedOut).containsExactly(order());
+    assertThat(dispatched).containsExactly(operation());
   }
 
   @Test
   void everyInstanceReadsTheLastFailoverTime() throws FailoverLogException {
-    room.records.own = 2;
-    room.records.sinceLast.put(cluster, Duration.ofSeconds(20));
+    fixture.repository.ownToken = 2;
+    fixture.repository.sinceLastFailover.put(cluster, Duration.ofSeconds(20));
 
-    read();
+    readPendingWork();
 
-    assertThat(circumstances().sinceLastFailover()).isEqualTo(Duration.ofSeconds(20));
+    assertThat(decisionContext().sinceLastFailover()).isEqualTo(Duration.ofSeconds(20));
   }
 
   /** It had been begun here, and is recorded as running no more. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void dropsFailoversEndedElsewhere(boolean leading) throws FailoverLogException {
-    room.records.own = leading ? 1 : 2;
+    fixture.repository.ownToken = leading ? 1 : 2;
     snapshotFactory.failoverBegan(cluster);
-    room.records.running.add(room.claim());
-    read();
-    assertThat(circumstances().failoverRunning()).isTrue();
+    fixture.repository.runningClaims.add(fixture.claim());
+    readPendingWork();
+    assertThat(decisionContext().failoverRunning()).isTrue();
 
-    room.records.running.clear();
-    read();
-    assertThat(circumstances().failoverRunning()).isFalse();
+    fixture.repository.runningClaims.clear();
+    readPendingWork();
+    assertThat(decisionContext().failoverRunning()).isFalse();
   }
 
   /** A command could begin to work on one of its standbys otherwise. */
   @Test
   void keepsAFailoverClaimedDuringTheRead() throws FailoverLogException {
-    room.records.afterReading = () -> snapshotFactory.failoverBegan(cluster);
+    fixture.repository.afterRead = () -> snapshotFactory.failoverBegan(cluster);
 
-    read();
+    readPendingWork();
 
-    assertThat(circumstances().failoverRunning()).isTrue();
+    assertThat(decisionContext().failoverRunning()).isTrue();
   }
 
   @Test
   void skipsTheQueryWithoutLocalFailovers() {
-    room.records.own = 2;
-    room.records.down.add("failing over");
+    fixture.repository.ownToken = 2;
+    fixture.repository.failingCalls.add("failing over");
 
-    assertThatNoException().isThrownBy(this::read);
+    assertThatNoException().isThrownBy(this::readPendingWork);
   }
 
   /** Whoever else promotes a node needs to hear whether it is dead to this observer, too. */
   @Test
   void nonLeaderVotesOnTheNodeBeingPromoted() throws FailoverLogException {
-    room.seen =
-        TestCluster.dead().observersRequired(2).refuses("beta").receivesNothing("gamma", 1000);
-    room.records.own = 2;
-    room.records.promoting.put(cluster, room.seen.node("beta").id());
-    read();
+    fixture.testCluster =
+        TestCluster.deadPrimary()
+            .observersRequired(2)
+            .refuses("beta")
+            .receivesNothing("gamma", 1000);
+    fixture.repository.ownToken = 2;
+    fixture.repository.promotingNodes.put(cluster, fixture.testCluster.node("beta").id());
+    readPendingWork();
 
-    snapshotFactory.voteOnPromotion(room.observed());
-    assertThat(room.records.log).containsExactly("vote PRIMARY_DEAD");
+    snapshotFactory.voteOnPromotion(fixture.observed());
+    assertThat(fixture.repository.log).containsExactly("vote PRIMARY_DEAD");
 
-    room.records.own = 1;
-    read();
-    snapshotFactory.voteOnPromotion(room.observed());
-    assertThat(room.records.log).as("once it leads itself").hasSize(1);
+    fixture.repository.ownToken = 1;
+    readPendingWork();
+    snapshotFactory.voteOnPromotion(fixture.observed());
+    assertThat(fixture.repository.log).as("once it leads itself").hasSize(1);
   }
 
   @Test
   void readsRemoteSuspicionsEveryTime() throws FailoverLogException {
-    room.records.suspected.add(cluster);
+    fixture.repository.suspectedClusters.add(cluster);
 
-    read();
+    readPendingWork();
 
-    assertThat(snapshotFactory.votes(room.observed())).isNotEmpty();
-    assertThat(room.records.log).containsExactly("vote " + Diagnosis.Kind.HEALTHY);
+    assertThat(snapshotFactory.votes(fixture.observed())).isNotEmpty();
+    assertThat(fixture.repository.log).containsExactly("vote " + Diagnosis.Kind.HEALTHY);
   }
 
-  private DecisionContext circumstances() {
-    return snapshotFactory.localSnapshot(room.observed()).circumstances();
+  private DecisionContext decisionContext() {
+    return snapshotFactory.localSnapshot(fixture.observed()).circumstances();
   }
 
-  private void read() throws FailoverLogException {
+  private void readPendingWork() throws FailoverLogException {
     workDispatcher.read(
         new PendingWorkDispatcher.WorkReceiver() {
           @Override
-          public void resume(ClusterId of, FailoverClaim claim) {
-            assertThat(of).isEqualTo(cluster);
-            handedOut.add(claim);
+          public void resume(ClusterId clusterId, FailoverClaim claim) {
+            assertThat(clusterId).isEqualTo(cluster);
+            dispatched.add(claim);
           }
 
           @Override
-          public void takeOverIncident(ClusterId of, RecordedIncident incident) {
-            assertThat(of).isEqualTo(cluster);
-            handedOut.add(incident);
+          public void takeOverIncident(ClusterId clusterId, RecordedIncident incident) {
+            assertThat(clusterId).isEqualTo(cluster);
+            dispatched.add(incident);
           }
         });
   }
 
-  private PendingOperation order() {
+  private PendingOperation operation() {
     return new PendingOperation(
         new UUID(0, 7),
         cluster,

@@ -16,21 +16,22 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that hypothetical failures affect only the circuit breaker's prediction. */
 class PredictedMassFailureTest {
-  private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
+  private final SupervisorFixture fixture = new SupervisorFixture(TestCluster.healthy());
   private final MassFailureDetector massFailures =
       new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
-  private final SnapshotFactory snapshotFactory = situation();
+  private final SnapshotFactory snapshotFactory = createSnapshotFactory();
 
   @Test
   void predictedRegionFailureDoesNotTrip() {
-    room.fleet.addAll(new TestFleet().clusters(3, "eu", "us").clusters(1, "us", "eu").seen());
+    fixture.fleet.addAll(
+        new TestFleet().addClusters(3, "eu", "us").addClusters(1, "us", "eu").observedClusters());
 
     assertThat(snapshotFactory.predictMassFailure(node -> node.region().equals("eu"))).isNull();
   }
 
   @Test
   void predictedScatteredFailuresTrip() {
-    room.fleet.addAll(TestFleet.scattered(4).seen());
+    fixture.fleet.addAll(TestFleet.scattered(4).observedClusters());
 
     assertThat(snapshotFactory.predictMassFailure(node -> node.region().startsWith("region-")))
         .isNotNull();
@@ -39,8 +40,8 @@ class PredictedMassFailureTest {
 
   @Test
   void predictionKeepsATrippedBreaker() {
-    room.fleet.addAll(TestFleet.scattered(4).failing(0, 1, 2).seen());
-    snapshotFactory.localSnapshot(room.fleet.getFirst());
+    fixture.fleet.addAll(TestFleet.scattered(4).failPrimaries(0, 1, 2).observedClusters());
+    snapshotFactory.localSnapshot(fixture.fleet.getFirst());
 
     assertThat(massFailures.isTripped()).isTrue();
     assertThat(snapshotFactory.predictMassFailure(node -> false)).isNotNull();
@@ -48,19 +49,21 @@ class PredictedMassFailureTest {
 
   @Test
   void predictedFailureAddsToActualFailures() {
-    room.fleet.addAll(TestFleet.scattered(6).failing(0, 1).seen());
+    fixture.fleet.addAll(TestFleet.scattered(6).failPrimaries(0, 1).observedClusters());
 
-    assertThat(snapshotFactory.ifPrimaryLost(room.fleet.getLast()).circumstances().storm())
+    assertThat(snapshotFactory.ifPrimaryLost(fixture.fleet.getLast()).circumstances().storm())
         .isEqualTo(
             new MassFailure(
                 3, 6, Duration.ZERO, "across several regions (region-0, region-1, region-5)"));
   }
 
-  private SnapshotFactory situation() {
-    EventEmitter emitter = new EventEmitter(room.events::add, () -> new UUID(2, 2), room);
-    Actor here = Actor.observer("here");
-    FailoverCircuitBreaker fleet =
-        new FailoverCircuitBreaker(massFailures, List::of, room.records, emitter, here, room);
-    return new SnapshotFactory(room, room, room.records, room.records, fleet, room);
+  private SnapshotFactory createSnapshotFactory() {
+    EventEmitter emitter = new EventEmitter(fixture.events::add, () -> new UUID(2, 2), fixture);
+    Actor instanceActor = Actor.observer("here");
+    FailoverCircuitBreaker breaker =
+        new FailoverCircuitBreaker(
+            massFailures, List::of, fixture.repository, emitter, instanceActor, fixture);
+    return new SnapshotFactory(
+        fixture, fixture, fixture.repository, fixture.repository, breaker, fixture);
   }
 }

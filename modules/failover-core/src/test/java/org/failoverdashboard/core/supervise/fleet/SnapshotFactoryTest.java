@@ -32,20 +32,20 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SnapshotFactoryTest {
-  private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
-  private final SnapshotFactory snapshotFactory = room.situation();
-  private final ClusterId cluster = room.seen.cluster().id();
+  private final SupervisorFixture fixture = new SupervisorFixture(TestCluster.healthy());
+  private final SnapshotFactory snapshotFactory = fixture.snapshotFactory();
+  private final ClusterId cluster = fixture.testCluster.cluster().id();
 
   @Test
   void localSnapshotHasOnlyItsOwnVote() {
-    assertThat(snapshotFactory.localSnapshot(room.observed()).votes())
+    assertThat(snapshotFactory.localSnapshot(fixture.observed()).votes())
         .containsExactly(new InstanceVote("here", Kind.HEALTHY));
-    assertThat(room.records.log).isEmpty();
+    assertThat(fixture.repository.log).isEmpty();
   }
 
   @Test
   void predictionCountsTheVotesOfRunningInstances() {
-    room.seen = TestCluster.healthy().observersRequired(2);
+    fixture.testCluster = TestCluster.healthy().observersRequired(2);
     snapshotFactory.observers(
         List.of(
             new SnapshotFactory.KnownInstance("here", "a", false),
@@ -54,41 +54,41 @@ class SnapshotFactoryTest {
 
     assertThat(
             List.of(
-                snapshotFactory.ifPrimaryLost(room.observed()),
-                snapshotFactory.forPrediction(room.observed()),
-                snapshotFactory.forPredictionWithout("b", room.observed())))
+                snapshotFactory.ifPrimaryLost(fixture.observed()),
+                snapshotFactory.forPrediction(fixture.observed()),
+                snapshotFactory.forPredictionWithout("b", fixture.observed())))
         .extracting(snapshot -> snapshot.ifPrimaryDied().decide().outcome())
         .containsExactly(
             DecisionOutcome.FAIL_OVER, DecisionOutcome.FAIL_OVER, DecisionOutcome.REFUSE);
-    assertThat(room.records.log).isEmpty();
+    assertThat(fixture.repository.log).isEmpty();
   }
 
   @Test
   void tracksTheMonitoringDuration() {
-    room.advance(Duration.ofSeconds(5));
+    fixture.advance(Duration.ofSeconds(5));
 
-    assertThat(circumstances().sinceStart()).isEqualTo(Duration.ofSeconds(65));
+    assertThat(decisionContext().sinceStart()).isEqualTo(Duration.ofSeconds(65));
   }
 
   /** Records are read late; what ended here ended now. */
   @Test
   void usesTheLatestFailoverEnd() {
-    assertThat(circumstances().sinceLastFailover()).isNull();
+    assertThat(decisionContext().sinceLastFailover()).isNull();
 
     snapshotFactory.failoverCompleted(cluster);
-    snapshotFactory.lastFailoverEnded(cluster, Duration.ofSeconds(90));
-    room.advance(Duration.ofSeconds(2));
+    snapshotFactory.recordLastFailover(cluster, Duration.ofSeconds(90));
+    fixture.advance(Duration.ofSeconds(2));
 
-    assertThat(circumstances().sinceLastFailover()).isEqualTo(Duration.ofSeconds(2));
+    assertThat(decisionContext().sinceLastFailover()).isEqualTo(Duration.ofSeconds(2));
   }
 
   @ParameterizedTest
   @EnumSource(names = {"PRIMARY_SUSPECTED", "PRIMARY_UNREACHABLE", "PRIMARY_DEAD"})
   void failedPrimariesTripTheCircuitBreaker(Kind kind) {
-    fleet(kind, 3, 6);
+    populateFleet(kind, 3, 6);
 
-    assertThat(requireNonNull(storm(kind)).failing()).isEqualTo(3);
-    assertThat(requireNonNull(storm(kind)).watched()).isEqualTo(6);
+    assertThat(requireNonNull(massFailureFor(kind)).failing()).isEqualTo(3);
+    assertThat(requireNonNull(massFailureFor(kind)).watched()).isEqualTo(6);
   }
 
   @ParameterizedTest
@@ -96,147 +96,160 @@ class SnapshotFactoryTest {
       mode = Mode.EXCLUDE,
       names = {"PRIMARY_SUSPECTED", "PRIMARY_UNREACHABLE", "PRIMARY_DEAD"})
   void otherProblemsDoNotTripTheCircuitBreaker(Kind kind) {
-    fleet(kind, 6, 6);
+    populateFleet(kind, 6, 6);
 
-    assertThat(storm(Kind.PRIMARY_DEAD)).isNull();
+    assertThat(massFailureFor(Kind.PRIMARY_DEAD)).isNull();
   }
 
   @Test
   void evaluatesTheFleetOnlyOnFailureOrWhileTripped() {
-    fleet(Kind.PRIMARY_DEAD, 3, 6);
-    assertThat(storm(Kind.HEALTHY)).as("nothing is wrong here").isNull();
+    populateFleet(Kind.PRIMARY_DEAD, 3, 6);
+    assertThat(massFailureFor(Kind.HEALTHY)).as("nothing is wrong here").isNull();
 
-    assertThat(storm(Kind.PRIMARY_DEAD)).isNotNull();
-    assertThat(storm(Kind.HEALTHY)).as("the brake is on").isNotNull();
+    assertThat(massFailureFor(Kind.PRIMARY_DEAD)).isNotNull();
+    assertThat(massFailureFor(Kind.HEALTHY)).as("the brake is on").isNotNull();
   }
 
   @Test
   void cachesTheViewOfALargeFleet() {
-    room.seen = TestCluster.dead();
-    fleet(Kind.PRIMARY_DEAD, 200, 200);
+    fixture.testCluster = TestCluster.deadPrimary();
+    populateFleet(Kind.PRIMARY_DEAD, 200, 200);
 
     for (int decision = 0; decision < 200; decision++) {
-      assertThat(snapshotFactory.cachedSnapshot(room.observed()).circumstances().storm())
+      assertThat(snapshotFactory.cachedSnapshot(fixture.observed()).circumstances().storm())
           .isNotNull();
     }
-    room.advance(Duration.ofMillis(9));
+    fixture.advance(Duration.ofMillis(9));
     assertThat(snapshotFactory.suspected()).isZero();
-    assertThat(room.fleetLooks).isEqualTo(1);
+    assertThat(fixture.fleetReads).isEqualTo(1);
 
-    room.advance(Duration.ofMillis(1));
-    snapshotFactory.cachedSnapshot(room.observed());
-    assertThat(room.fleetLooks).isEqualTo(2);
+    fixture.advance(Duration.ofMillis(1));
+    snapshotFactory.cachedSnapshot(fixture.observed());
+    assertThat(fixture.fleetReads).isEqualTo(2);
 
-    snapshotFactory.snapshot(room.observed());
-    snapshotFactory.localSnapshot(room.observed());
-    assertThat(room.fleetLooks).as("orders and running failovers look anew").isEqualTo(4);
+    snapshotFactory.snapshot(fixture.observed());
+    snapshotFactory.localSnapshot(fixture.observed());
+    assertThat(fixture.fleetReads).as("orders and running failovers look anew").isEqualTo(4);
   }
 
   @Test
   void snapshotKeepsAMassFailureDespiteAConcurrentRelease() {
     MassFailureDetector massFailures = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
-    EventEmitter releasing =
-        new EventEmitter(_ -> massFailures.release(), () -> new UUID(1, 1), room);
-    FailoverCircuitBreaker shared =
+    EventEmitter releasingEmitter =
+        new EventEmitter(_ -> massFailures.release(), () -> new UUID(1, 1), fixture);
+    FailoverCircuitBreaker sharedBreaker =
         new FailoverCircuitBreaker(
-            massFailures, List::of, room.records, releasing, Actor.observer("here"), room);
-    SnapshotFactory racing =
-        new SnapshotFactory(room, room, room.records, room.records, shared, room);
-    room.seen = TestCluster.dead();
-    fleet(Kind.PRIMARY_DEAD, 3, 6);
+            massFailures,
+            List::of,
+            fixture.repository,
+            releasingEmitter,
+            Actor.observer("here"),
+            fixture);
+    SnapshotFactory racingFactory =
+        new SnapshotFactory(
+            fixture, fixture, fixture.repository, fixture.repository, sharedBreaker, fixture);
+    fixture.testCluster = TestCluster.deadPrimary();
+    populateFleet(Kind.PRIMARY_DEAD, 3, 6);
 
-    assertThat(racing.localSnapshot(room.observed()).circumstances().storm()).isNotNull();
+    assertThat(racingFactory.localSnapshot(fixture.observed()).circumstances().storm()).isNotNull();
     assertThat(massFailures.isTripped()).isFalse();
   }
 
   @Test
   void cachedViewReflectsARelease() {
-    FailoverCircuitBreaker breaker = room.breaker();
-    SnapshotFactory large =
-        new SnapshotFactory(room, room, room.records, room.records, breaker, room);
-    room.seen = TestCluster.dead();
-    fleet(Kind.PRIMARY_DEAD, 60, 60);
-    assertThat(large.cachedSnapshot(room.observed()).circumstances().storm()).isNotNull();
+    FailoverCircuitBreaker breaker = fixture.breaker();
+    SnapshotFactory largeFleetFactory =
+        new SnapshotFactory(
+            fixture, fixture, fixture.repository, fixture.repository, breaker, fixture);
+    fixture.testCluster = TestCluster.deadPrimary();
+    populateFleet(Kind.PRIMARY_DEAD, 60, 60);
+    assertThat(largeFleetFactory.cachedSnapshot(fixture.observed()).circumstances().storm())
+        .isNotNull();
 
     breaker.reset();
 
-    assertThat(large.cachedSnapshot(room.observed()).circumstances().storm()).isNull();
+    assertThat(largeFleetFactory.cachedSnapshot(fixture.observed()).circumstances().storm())
+        .isNull();
   }
 
   @Test
   void excludedVoterCountsAgainWhenItsRegionResponds() {
-    room.seen = TestCluster.dead();
+    fixture.testCluster = TestCluster.deadPrimary();
     snapshotFactory.observers(
         List.of(
             new SnapshotFactory.KnownInstance("here", "us", false),
             new SnapshotFactory.KnownInstance("there", "region-alpha", true)));
-    room.fleet.add(room.observed());
-    fleet(Kind.HEALTHY, 0, 60);
-    DecisionSnapshot excused = snapshotFactory.cachedSnapshot(room.observed());
-    assertThat(excused.circumstances().requiredVotes(2)).isEqualTo(1);
-    assertThat(snapshotFactory.isStillValid(excused)).isTrue();
+    fixture.fleet.add(fixture.observed());
+    populateFleet(Kind.HEALTHY, 0, 60);
+    DecisionSnapshot snapshot = snapshotFactory.cachedSnapshot(fixture.observed());
+    assertThat(snapshot.circumstances().requiredVotes(2)).isEqualTo(1);
+    assertThat(snapshotFactory.isStillValid(snapshot)).isTrue();
 
-    TestCluster answering = TestCluster.healthy();
-    room.fleet.add(
-        new ClusterObserved(answering.observations(), room.diagnosisOf(answering.observations())));
+    TestCluster respondingCluster = TestCluster.healthy();
+    fixture.fleet.add(
+        new ClusterObserved(
+            respondingCluster.observations(),
+            fixture.diagnosisOf(respondingCluster.observations())));
 
-    assertThat(snapshotFactory.isStillValid(snapshotFactory.cachedSnapshot(room.observed())))
+    assertThat(snapshotFactory.isStillValid(snapshotFactory.cachedSnapshot(fixture.observed())))
         .isFalse();
-    assertThat(snapshotFactory.cachedSnapshot(room.observed()).circumstances().requiredVotes(2))
+    assertThat(snapshotFactory.cachedSnapshot(fixture.observed()).circumstances().requiredVotes(2))
         .isEqualTo(2);
   }
 
   /** The published primary is voted on anyway. */
   @Test
   void stopsVotingOnAPromotionOncePublished() throws InterruptedException {
-    room.seen.observersRequired(2);
-    snapshotFactory.promoting(Map.of(cluster, room.seen.node("alpha").id()));
+    fixture.testCluster.observersRequired(2);
+    snapshotFactory.promoting(Map.of(cluster, fixture.testCluster.node("alpha").id()));
 
-    snapshotFactory.voteOnPromotion(room.observed());
+    snapshotFactory.voteOnPromotion(fixture.observed());
 
-    assertThat(room.records.log).isEmpty();
+    assertThat(fixture.repository.log).isEmpty();
   }
 
   /** Of two that have to agree, one stood in the region that is lost. */
   @Test
   void excludesVotersLostWithThePrimarysRegion() {
-    SnapshotFactory.KnownInstance here = new SnapshotFactory.KnownInstance("here", "us", false);
-    SnapshotFactory.KnownInstance lost =
+    SnapshotFactory.KnownInstance localInstance =
+        new SnapshotFactory.KnownInstance("here", "us", false);
+    SnapshotFactory.KnownInstance lostInstance =
         new SnapshotFactory.KnownInstance("there", "region-alpha", true);
-    room.seen = TestCluster.dead();
+    fixture.testCluster = TestCluster.deadPrimary();
 
-    snapshotFactory.observers(List.of(here, lost));
-    assertThat(circumstances().requiredVotes(2)).isEqualTo(1);
+    snapshotFactory.observers(List.of(localInstance, lostInstance));
+    assertThat(decisionContext().requiredVotes(2)).isEqualTo(1);
 
     snapshotFactory.observers(
-        List.of(here, new SnapshotFactory.KnownInstance("there", "us", true)));
-    assertThat(circumstances().requiredVotes(2)).as("it stood elsewhere").isEqualTo(2);
+        List.of(localInstance, new SnapshotFactory.KnownInstance("there", "us", true)));
+    assertThat(decisionContext().requiredVotes(2)).as("it stood elsewhere").isEqualTo(2);
 
-    room.fleet.add(room.observed());
-    room.fleet.addAll(new TestFleet().clusters(1, "eu", "ap").lost("eu").seen());
+    fixture.fleet.add(fixture.observed());
+    fixture.fleet.addAll(
+        new TestFleet().addClusters(1, "eu", "ap").loseRegions("eu").observedClusters());
     snapshotFactory.observers(
-        List.of(here, new SnapshotFactory.KnownInstance("there", "eu", true)));
-    assertThat(circumstances().requiredVotes(2)).as("who is cut off sees two dark").isEqualTo(2);
-    room.regions =
+        List.of(localInstance, new SnapshotFactory.KnownInstance("there", "eu", true)));
+    assertThat(decisionContext().requiredVotes(2)).as("who is cut off sees two dark").isEqualTo(2);
+    fixture.regions =
         List.of(
             new Region("region-alpha", "", 0, 0, "atlantic", List.of(), 1),
             new Region("eu", "", 0, 0, "atlantic", List.of(), 1),
             new Region("ap", "", 0, 0, "atlantic", List.of(), 1));
-    assertThat(circumstances().requiredVotes(2)).as("they may fail together").isEqualTo(1);
+    assertThat(decisionContext().requiredVotes(2)).as("they may fail together").isEqualTo(1);
     snapshotFactory.observers(
-        List.of(here, new SnapshotFactory.KnownInstance("there", "ap", true)));
-    assertThat(circumstances().requiredVotes(2)).as("that one answers").isEqualTo(2);
-    room.fleet.clear();
+        List.of(localInstance, new SnapshotFactory.KnownInstance("there", "ap", true)));
+    assertThat(decisionContext().requiredVotes(2)).as("that one answers").isEqualTo(2);
+    fixture.fleet.clear();
 
-    snapshotFactory.observers(List.of(here, lost));
-    room.seen = TestCluster.dead().region("beta", "region-alpha");
-    assertThat(circumstances().requiredVotes(2)).as("a server there answers").isEqualTo(2);
+    snapshotFactory.observers(List.of(localInstance, lostInstance));
+    fixture.testCluster = TestCluster.deadPrimary().region("beta", "region-alpha");
+    assertThat(decisionContext().requiredVotes(2)).as("a server there answers").isEqualTo(2);
   }
 
   @Test
   void countsAllLiveVotersInOtherRegions() {
-    room.seen = TestCluster.dead().observersRequired(3);
-    assertThat(snapshotFactory.observersRequired(room.observed())).isEqualTo(3);
+    fixture.testCluster = TestCluster.deadPrimary().observersRequired(3);
+    assertThat(snapshotFactory.observersRequired(fixture.observed())).isEqualTo(3);
 
     snapshotFactory.observers(
         List.of(
@@ -244,42 +257,42 @@ class SnapshotFactoryTest {
             new SnapshotFactory.KnownInstance("yonder", "ap", false),
             new SnapshotFactory.KnownInstance("there", "region-alpha", true)));
 
-    assertThat(snapshotFactory.observersRequired(room.observed())).isEqualTo(2);
+    assertThat(snapshotFactory.observersRequired(fixture.observed())).isEqualTo(2);
   }
 
   @Test
   void neverExcludesAVoterWithoutARegion() {
-    room.seen = TestCluster.dead();
+    fixture.testCluster = TestCluster.deadPrimary();
     snapshotFactory.observers(
         List.of(
             new SnapshotFactory.KnownInstance("here", "us", false),
             new SnapshotFactory.KnownInstance("there", null, true)));
 
-    assertThat(circumstances().requiredVotes(2)).isEqualTo(2);
+    assertThat(decisionContext().requiredVotes(2)).isEqualTo(2);
   }
 
   @Test
   void rechecksTheCircuitBreakerBeforeAFailover() {
-    room.seen = TestCluster.dead();
-    fleet(Kind.HEALTHY, 0, 60);
-    assertThat(snapshotFactory.isStillValid(snapshotFactory.cachedSnapshot(room.observed())))
+    fixture.testCluster = TestCluster.deadPrimary();
+    populateFleet(Kind.HEALTHY, 0, 60);
+    assertThat(snapshotFactory.isStillValid(snapshotFactory.cachedSnapshot(fixture.observed())))
         .isTrue();
 
-    room.fleet.clear();
-    fleet(Kind.PRIMARY_DEAD, 30, 60);
-    DecisionSnapshot shared = snapshotFactory.cachedSnapshot(room.observed());
+    fixture.fleet.clear();
+    populateFleet(Kind.PRIMARY_DEAD, 30, 60);
+    DecisionSnapshot cachedSnapshot = snapshotFactory.cachedSnapshot(fixture.observed());
 
-    assertThat(shared.circumstances().storm()).isNull();
-    assertThat(snapshotFactory.isStillValid(shared)).isFalse();
+    assertThat(cachedSnapshot.circumstances().storm()).isNull();
+    assertThat(snapshotFactory.isStillValid(cachedSnapshot)).isFalse();
   }
 
   @Test
   void doesNotCacheASmallFleet() {
-    fleet(Kind.PRIMARY_SUSPECTED, 1, 19);
+    populateFleet(Kind.PRIMARY_SUSPECTED, 1, 19);
     assertThat(snapshotFactory.suspected()).isEqualTo(1);
 
-    room.fleet.clear();
-    fleet(Kind.PRIMARY_SUSPECTED, 2, 19);
+    fixture.fleet.clear();
+    populateFleet(Kind.PRIMARY_SUSPECTED, 2, 19);
     assertThat(snapshotFactory.suspected()).isEqualTo(2);
   }
 
@@ -301,24 +314,24 @@ class SnapshotFactoryTest {
     assertThat(snapshotFactory.closed()).containsExactly("eu");
   }
 
-  private @Nullable MassFailure storm(Kind here) {
-    Diagnosis diagnosis = new Diagnosis(here, null, "as the test says");
+  private @Nullable MassFailure massFailureFor(Kind diagnosisKind) {
+    Diagnosis diagnosis = new Diagnosis(diagnosisKind, null, "as the test says");
     return snapshotFactory
-        .localSnapshot(new ClusterObserved(room.seen.observations(), diagnosis))
+        .localSnapshot(new ClusterObserved(fixture.testCluster.observations(), diagnosis))
         .circumstances()
         .storm();
   }
 
-  private void fleet(Kind kind, int failing, int all) {
-    List<ClusterObserved> scattered = TestFleet.scattered(all).seen();
-    for (int number = 0; number < all; number++) {
+  private void populateFleet(Kind kind, int failingCount, int fleetSize) {
+    List<ClusterObserved> clusters = TestFleet.scattered(fleetSize).observedClusters();
+    for (int number = 0; number < fleetSize; number++) {
       Diagnosis diagnosis =
-          new Diagnosis(number < failing ? kind : Kind.HEALTHY, null, "as the test says");
-      room.fleet.add(new ClusterObserved(scattered.get(number).observations(), diagnosis));
+          new Diagnosis(number < failingCount ? kind : Kind.HEALTHY, null, "as the test says");
+      fixture.fleet.add(new ClusterObserved(clusters.get(number).observations(), diagnosis));
     }
   }
 
-  private DecisionContext circumstances() {
-    return snapshotFactory.localSnapshot(room.observed()).circumstances();
+  private DecisionContext decisionContext() {
+    return snapshotFactory.localSnapshot(fixture.observed()).circumstances();
   }
 }

@@ -33,7 +33,7 @@ class VoteExchangeTest {
       mode = EnumSource.Mode.EXCLUDE)
   void skipsTheExchangeWhenOneVoteSuffices(Kind kind) {
     assertThat(votes(kind)).containsExactly(new InstanceVote("here", kind));
-    assertThat(room.cast).isEmpty();
+    assertThat(room.castVotes).isEmpty();
   }
 
   @ParameterizedTest
@@ -46,7 +46,7 @@ class VoteExchangeTest {
     votes(kind);
     assertThat(votes(kind)).contains(new InstanceVote("there", Kind.HEALTHY));
 
-    assertThat(room.cast).containsExactly(kind, kind);
+    assertThat(room.castVotes).containsExactly(kind, kind);
   }
 
   @Test
@@ -55,7 +55,7 @@ class VoteExchangeTest {
 
     votes(Kind.HEALTHY);
 
-    assertThat(room.cast).isEmpty();
+    assertThat(room.castVotes).isEmpty();
   }
 
   @Test
@@ -63,42 +63,42 @@ class VoteExchangeTest {
     assertThat(votes(Kind.PRIMARY_UNREACHABLE)).contains(new InstanceVote("there", Kind.HEALTHY));
     room.nanos += Duration.ofMillis(499).toNanos();
     assertThat(votes(Kind.PRIMARY_UNREACHABLE)).contains(new InstanceVote("there", Kind.HEALTHY));
-    assertThat(room.cast).hasSize(1);
+    assertThat(room.castVotes).hasSize(1);
 
     room.nanos += Duration.ofMillis(1).toNanos();
     votes(Kind.PRIMARY_UNREACHABLE);
-    assertThat(room.cast).hasSize(2);
+    assertThat(room.castVotes).hasSize(2);
   }
 
   @Test
   void votesWhenAnotherInstanceSuspectsThePrimary() throws FailoverLogException {
-    room.suspected = Set.of(cluster.cluster().id());
+    room.suspectedClusters = Set.of(cluster.cluster().id());
     votes(Kind.HEALTHY);
-    assertThat(room.cast).as("before anybody listened").isEmpty();
+    assertThat(room.castVotes).as("before anybody listened").isEmpty();
 
     voteExchange.refreshSuspicions();
     votes(Kind.HEALTHY);
-    assertThat(room.cast).containsExactly(Kind.HEALTHY);
+    assertThat(room.castVotes).containsExactly(Kind.HEALTHY);
 
     votes(Kind.DEGRADED);
-    assertThat(room.cast)
+    assertThat(room.castVotes)
         .as("at once when it changes")
         .containsExactly(Kind.HEALTHY, Kind.DEGRADED);
 
-    room.suspected = Set.of();
+    room.suspectedClusters = Set.of();
     voteExchange.refreshSuspicions();
     room.nanos += Duration.ofSeconds(1).toNanos();
     votes(Kind.DEGRADED);
-    assertThat(room.cast).hasSize(2);
+    assertThat(room.castVotes).hasSize(2);
   }
 
   @Test
   void skipsTheExchangeWithoutAPrimary() {
-    cluster.published(null).observersRequired(2);
+    cluster.withPrimary(null).observersRequired(2);
 
     assertThat(votes(Kind.PRIMARY_DEAD))
         .containsExactly(new InstanceVote("here", Kind.PRIMARY_DEAD));
-    assertThat(room.cast).isEmpty();
+    assertThat(room.castVotes).isEmpty();
   }
 
   @Test
@@ -108,36 +108,36 @@ class VoteExchangeTest {
 
     assertThat(votes(Kind.PRIMARY_DEAD))
         .containsExactly(new InstanceVote("here", Kind.PRIMARY_DEAD));
-    assertThat(room.silences).containsExactly("gone");
+    assertThat(room.unavailableReasons).containsExactly("gone");
   }
 
   private List<InstanceVote> votes(Kind kind) {
     Diagnosis diagnosis = new Diagnosis(kind, cluster.cluster().primary(), "as the test says");
-    return voteExchange.of(new ClusterObserved(cluster.observations(), diagnosis));
+    return voteExchange.votesFor(new ClusterObserved(cluster.observations(), diagnosis));
   }
 
   /** Another observer, "there", to whom everything is well; and a clock. */
   private static final class Room implements Voters, ControlDatabase, Time {
-    final List<Kind> cast = new ArrayList<>();
-    final List<String> silences = new ArrayList<>();
-    Set<ClusterId> suspected = Set.of();
+    final List<Kind> castVotes = new ArrayList<>();
+    final List<String> unavailableReasons = new ArrayList<>();
+    Set<ClusterId> suspectedClusters = Set.of();
     boolean down;
     long nanos = -77;
 
     @Override
-    public List<InstanceVote> castAndRead(ClusterId cluster, NodeId about, Diagnosis diagnosis)
+    public List<InstanceVote> castAndRead(ClusterId cluster, NodeId primaryId, Diagnosis diagnosis)
         throws FailoverLogException {
       if (down) {
         throw new FailoverLogException(FailoverLogException.Kind.UNAVAILABLE, "gone");
       }
-      cast.add(diagnosis.kind());
+      castVotes.add(diagnosis.kind());
       return List.of(
           new InstanceVote("here", diagnosis.kind()), new InstanceVote("there", Kind.HEALTHY));
     }
 
     @Override
     public Set<ClusterId> suspected() {
-      return suspected;
+      return suspectedClusters;
     }
 
     @Override
@@ -157,7 +157,7 @@ class VoteExchangeTest {
 
     @Override
     public void reportUnavailable(String reason) {
-      silences.add(reason);
+      unavailableReasons.add(reason);
     }
 
     @Override

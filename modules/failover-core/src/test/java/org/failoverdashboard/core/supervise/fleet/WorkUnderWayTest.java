@@ -18,11 +18,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how an instance tracks running failovers, fencing and rejoins. */
 class WorkUnderWayTest {
-  private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
-  private final SnapshotFactory snapshotFactory = room.situation();
-  private final ClusterId cluster = room.seen.cluster().id();
-  private final NodeId alpha = room.seen.node("alpha").id();
-  private final NodeId beta = room.seen.node("beta").id();
+  private final SupervisorFixture fixture = new SupervisorFixture(TestCluster.healthy());
+  private final SnapshotFactory snapshotFactory = fixture.snapshotFactory();
+  private final ClusterId cluster = fixture.testCluster.cluster().id();
+  private final NodeId alpha = fixture.testCluster.node("alpha").id();
+  private final NodeId beta = fixture.testCluster.node("beta").id();
 
   @ParameterizedTest(name = "after {0}: {1} s")
   @CsvSource({"1, 1", "2, 2", "3, 4", "4, 8", "5, 8"})
@@ -31,11 +31,11 @@ class WorkUnderWayTest {
       snapshotFactory.notFenced(beta, "permission denied");
     }
 
-    room.advance(Duration.ofSeconds(seconds).minusNanos(1));
-    assertThat(unfenced()).containsExactly(new Unfenced(beta, "permission denied"));
+    fixture.advance(Duration.ofSeconds(seconds).minusNanos(1));
+    assertThat(unfencedNodes()).containsExactly(new Unfenced(beta, "permission denied"));
 
-    room.advance(Duration.ofNanos(1));
-    assertThat(unfenced()).isEmpty();
+    fixture.advance(Duration.ofNanos(1));
+    assertThat(unfencedNodes()).isEmpty();
   }
 
   @Test
@@ -53,11 +53,12 @@ class WorkUnderWayTest {
 
   @ParameterizedTest(name = "begun {0}, leading {1}: {2}")
   @CsvSource({"true, true, true", "true, false, false", "false, true, false"})
-  void isActingOnlyAsLeaderWithARunningFailover(boolean begun, boolean leading, boolean acting) {
-    if (begun) {
+  void isActingOnlyAsLeaderWithARunningFailover(
+      boolean failoverStarted, boolean leading, boolean acting) {
+    if (failoverStarted) {
       snapshotFactory.failoverBegan(cluster);
     }
-    room.records.own = leading ? 1 : 2;
+    fixture.repository.ownToken = leading ? 1 : 2;
 
     assertThat(snapshotFactory.isActing()).isEqualTo(acting);
     assertThat(snapshotFactory.isActing(cluster)).isEqualTo(acting);
@@ -67,9 +68,9 @@ class WorkUnderWayTest {
   @Test
   void distinguishesRecentFromLongRunningRejoins() {
     assertThat(snapshotFactory.tryStartRejoin(cluster, alpha)).isTrue();
-    room.advance(Duration.ofSeconds(3));
+    fixture.advance(Duration.ofSeconds(3));
     assertThat(snapshotFactory.tryStartRejoin(cluster, beta)).isTrue();
-    room.advance(Duration.ofSeconds(2));
+    fixture.advance(Duration.ofSeconds(2));
 
     assertThat(snapshotFactory.rejoiningSince(Duration.ofSeconds(5))).containsExactly(beta);
     assertThat(snapshotFactory.rejoiningSince(Duration.ofSeconds(6))).containsOnly(alpha, beta);
@@ -77,18 +78,18 @@ class WorkUnderWayTest {
 
   @Test
   void nodeIsRebuiltOnlyIfRestartedAfterTheCommandBegan() {
-    NodeObservations standby = room.seen.observations().node(beta).orElseThrow();
-    NodeObservations primary = room.seen.observations().node(alpha).orElseThrow();
+    NodeObservations standby = fixture.testCluster.observations().node(beta).orElseThrow();
+    NodeObservations primary = fixture.testCluster.observations().node(alpha).orElseThrow();
     // By its own clock it was started at the moment of its answer.
-    long started = requireNonNull(standby.latest()).atNanos();
+    long startedNanos = requireNonNull(standby.latest()).atNanos();
 
-    assertThat(SnapshotFactory.startedAsStandbySince(standby, started - 1)).isTrue();
-    assertThat(SnapshotFactory.startedAsStandbySince(standby, started)).isFalse();
+    assertThat(SnapshotFactory.startedAsStandbySince(standby, startedNanos - 1)).isTrue();
+    assertThat(SnapshotFactory.startedAsStandbySince(standby, startedNanos)).isFalse();
     assertThat(SnapshotFactory.startedAsStandbySince(standby, null)).isFalse();
     assertThat(SnapshotFactory.startedAsStandbySince(primary, 0L)).isFalse();
   }
 
-  private List<Unfenced> unfenced() {
-    return snapshotFactory.localSnapshot(room.observed()).circumstances().unfenced();
+  private List<Unfenced> unfencedNodes() {
+    return snapshotFactory.localSnapshot(fixture.observed()).circumstances().unfenced();
   }
 }

@@ -20,19 +20,25 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests a new incident that has emitted no event yet. */
 class OpenIncidentTest {
   private static final UUID ID = new UUID(0, 8);
-  private static final Actor HERE = Actor.observer("here");
+  private static final Actor INSTANCE_ACTOR = Actor.observer("here");
 
-  private final SupervisorFixture room = new SupervisorFixture(TestCluster.dead());
+  private final SupervisorFixture fixture = new SupervisorFixture(TestCluster.deadPrimary());
   private final OpenIncident open =
       new OpenIncident(
-          ID, "orders", "alpha", "east", OptionalLong.of(room.nanos), HERE, room.emitter());
+          ID,
+          "orders",
+          "alpha",
+          "east",
+          OptionalLong.of(fixture.nanos),
+          INSTANCE_ACTOR,
+          fixture.emitter());
 
   @Test
   void outageStartIsFixedOnceRecorded() {
-    room.advance(Duration.ofSeconds(20));
+    fixture.advance(Duration.ofSeconds(20));
     open.outageBegan(OptionalLong.empty());
-    tell(IncidentPhase.QUIESCED);
-    room.advance(Duration.ofSeconds(3));
+    emitPhase(IncidentPhase.QUIESCED);
+    fixture.advance(Duration.ofSeconds(3));
     open.outageBegan(OptionalLong.empty());
 
     assertThat(open.withOutage("rto_ms", Map.of())).containsEntry("rto_ms", 3_000.0);
@@ -40,12 +46,13 @@ class OpenIncidentTest {
 
   @Test
   void omitsTheOutageAfterATakeover() {
-    OpenIncident taken =
-        new OpenIncident(ID, "orders", "alpha", "", OptionalLong.empty(), HERE, room.emitter());
+    OpenIncident inheritedIncident =
+        new OpenIncident(
+            ID, "orders", "alpha", "", OptionalLong.empty(), INSTANCE_ACTOR, fixture.emitter());
 
-    taken.outageBegan(OptionalLong.of(room.nanos));
+    inheritedIncident.outageBegan(OptionalLong.of(fixture.nanos));
 
-    assertThat(taken.withOutage("rto_ms", Map.of())).isEmpty();
+    assertThat(inheritedIncident.withOutage("rto_ms", Map.of())).isEmpty();
   }
 
   @Test
@@ -60,19 +67,20 @@ class OpenIncidentTest {
   void awaitsAStandbyUntilAWriteIsAcknowledged() {
     assertThat(open.awaitsStandby()).isFalse();
 
-    tell(IncidentPhase.AWAITING_STANDBY);
+    emitPhase(IncidentPhase.AWAITING_STANDBY);
     assertThat(open.awaitsStandby()).isTrue();
 
-    tell(IncidentPhase.WRITABLE);
+    emitPhase(IncidentPhase.WRITABLE);
     assertThat(open.awaitsStandby()).isFalse();
   }
 
   @ParameterizedTest
   @CsvSource({"COMMITS_STALLED, STALL", "WRITES_STALLED, STALL", "PRIMARY_DEAD,"})
-  void isAStallOnlyIfThePrimaryResponds(Diagnosis.Kind diagnosed, @Nullable String kind) {
-    open.suspected(new Diagnosis(diagnosed, room.seen.cluster().primary(), "evidence"));
+  void isAStallOnlyIfThePrimaryResponds(Diagnosis.Kind diagnosisKind, @Nullable String kind) {
+    open.suspected(
+        new Diagnosis(diagnosisKind, fixture.testCluster.cluster().primary(), "evidence"));
 
-    assertThat(room.events.getFirst().payload().get("kind")).isEqualTo(kind);
+    assertThat(fixture.events.getFirst().payload().get("kind")).isEqualTo(kind);
   }
 
   @Test
@@ -82,19 +90,19 @@ class OpenIncidentTest {
     open.blocked("suspended", "the control database is down", Map.of());
 
     assertThat(open.isBlocked()).isTrue();
-    assertThat(room.eventTypes()).containsExactly("incident.suspected", "incident.blocked");
+    assertThat(fixture.eventTypes()).containsExactly("incident.suspected", "incident.blocked");
   }
 
   /** The store takes each id once. */
   @Test
   void onlyTheFirstEventSharesTheIncidentId() {
-    tell(IncidentPhase.ORDERED);
-    tell(IncidentPhase.QUIESCED);
+    emitPhase(IncidentPhase.ORDERED);
+    emitPhase(IncidentPhase.QUIESCED);
 
-    assertThat(room.events).extracting(DomainEvent::id).startsWith(ID).doesNotHaveDuplicates();
+    assertThat(fixture.events).extracting(DomainEvent::id).startsWith(ID).doesNotHaveDuplicates();
   }
 
-  private void tell(IncidentPhase phase) {
-    open.phase(phase, HERE, "why", Map.of());
+  private void emitPhase(IncidentPhase phase) {
+    open.phase(phase, INSTANCE_ACTOR, "why", Map.of());
   }
 }

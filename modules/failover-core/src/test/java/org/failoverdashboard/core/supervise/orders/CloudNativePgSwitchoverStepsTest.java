@@ -26,17 +26,17 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class CloudNativePgSwitchoverStepsTest extends TwoClusters {
-  private static final String DEMOTION =
+  private static final String DEMOTION_PATCH =
       "east {replica={primary=west, promotionToken=null, source=west}}";
-  private static final String PROMOTION = "west {replica={primary=west, promotionToken=T}}";
-  private static final String ROLLBACK = "east {replica={primary=east, promotionToken=null}}";
+  private static final String PROMOTION_PATCH = "west {replica={primary=west, promotionToken=T}}";
+  private static final String ROLLBACK_PATCH = "east {replica={primary=east, promotionToken=null}}";
 
   private final Map<String, String> primaries =
       new HashMap<>(Map.of("east", "east", "west", "east"));
   private @Nullable DemotionToken token;
   private @Nullable String westBlocker;
   private boolean demoting;
-  private boolean rejects;
+  private boolean rejectsPatches;
 
   private static String name(Cluster cluster) {
     return cluster.node("delta").isPresent() ? "west" : "east";
@@ -49,19 +49,19 @@ final class CloudNativePgSwitchoverStepsTest extends TwoClusters {
 
   @Override
   public ManagerStatus status(Cluster cluster) {
-    boolean east = name(cluster).equals("east");
+    boolean isEast = name(cluster).equals("east");
     ReplicaTopology topology =
         new ReplicaTopology(
             "1",
             name(cluster),
             primaries.getOrDefault(name(cluster), ""),
             List.of("east", "west"),
-            east && demoting,
-            east ? token : null,
-            east ? null : westBlocker);
+            isEast && demoting,
+            isEast ? token : null,
+            isEast ? null : westBlocker);
     Member leader =
         new Member(
-            east ? "alpha" : "delta",
+            isEast ? "alpha" : "delta",
             topology.isPrimary() ? "leader" : "standby_leader",
             "running",
             null,
@@ -74,31 +74,31 @@ final class CloudNativePgSwitchoverStepsTest extends TwoClusters {
   public ManagerResponse patchConfig(
       Cluster cluster, @Nullable Node first, Map<String, Object> config) {
     String patch = name(cluster) + " " + config.get("spec");
-    if (rejects) {
+    if (rejectsPatches) {
       return new ManagerResponse(false, false, "denied by a policy");
     }
-    told.add(patch);
+    patches.add(patch);
     switch (patch) {
-      case DEMOTION -> demote();
-      case PROMOTION -> {
+      case DEMOTION_PATCH -> demote();
+      case PROMOTION_PATCH -> {
         primaries.put("west", "west");
         west.writes("delta", 1100, 2);
-        room.seen.published(null).streams("alpha", 1100, 2, "delta");
+        fixture.testCluster.withPrimary(null).streams("alpha", 1100, 2, "delta");
       }
-      case ROLLBACK -> {
+      case ROLLBACK_PATCH -> {
         primaries.put("east", "east");
-        room.seen.writes("alpha", 1100, 2);
+        fixture.testCluster.writes("alpha", 1100, 2);
       }
       default -> throw new AssertionError(patch);
     }
-    upon.getOrDefault(patch, () -> {}).run();
-    return new ManagerResponse(!notTaken.containsKey(patch), true, "timeout");
+    patchActions.getOrDefault(patch, () -> {}).run();
+    return new ManagerResponse(!rejectedPatches.containsKey(patch), true, "timeout");
   }
 
   private void demote() {
     primaries.put("east", "west");
-    room.seen.receivesNothing("alpha", 1100);
-    west.streams("delta", received ? 1100 : 1000, 1, "vip");
+    fixture.testCluster.receivesNothing("alpha", 1100);
+    west.streams("delta", walReceived ? 1100 : 1000, 1, "vip");
     token =
         new DemotionToken(
             "T",
@@ -109,10 +109,10 @@ final class CloudNativePgSwitchoverStepsTest extends TwoClusters {
 
   @Test
   void doesNotRepeatPatchesThatWereAppliedDespiteATimeout() throws InterruptedException {
-    notTaken.putAll(Map.of(DEMOTION, List.of(), PROMOTION, List.of()));
-    carryOut(null);
-    assertThat(told).containsExactly(DEMOTION, PROMOTION);
-    assertThat(room.records.log)
+    rejectedPatches.putAll(Map.of(DEMOTION_PATCH, List.of(), PROMOTION_PATCH, List.of()));
+    execute(null);
+    assertThat(patches).containsExactly(DEMOTION_PATCH, PROMOTION_PATCH);
+    assertThat(fixture.repository.log)
         .containsSubsequence(
             "intend DEMOTED", "intend PROMOTED", "withdraw", "carry out cluster-switchover");
   }
@@ -121,51 +121,51 @@ final class CloudNativePgSwitchoverStepsTest extends TwoClusters {
   @EnumSource(names = {"DEMOTED", "PROMOTED", "BACK"})
   void resumesAtTheRecordedStep(Step step) throws InterruptedException {
     demote();
-    carryOut(step);
-    assertThat(told).containsExactly(step == Step.BACK ? ROLLBACK : PROMOTION);
+    execute(step);
+    assertThat(patches).containsExactly(step == Step.BACK ? ROLLBACK_PATCH : PROMOTION_PATCH);
   }
 
   @Test
   void rollsBackWithoutTheShutdownCheckpoint() throws InterruptedException {
-    received = false;
-    carryOut(null);
-    assertThat(told).containsExactly(DEMOTION, ROLLBACK);
+    walReceived = false;
+    execute(null);
+    assertThat(patches).containsExactly(DEMOTION_PATCH, ROLLBACK_PATCH);
   }
 
   @Test
   void rollsBackIfTheSuccessorCanNoLongerBePatched() throws InterruptedException {
-    upon.put(DEMOTION, () -> westBlocker = "403");
-    carryOut(null);
-    assertThat(told).containsExactly(DEMOTION, ROLLBACK);
+    patchActions.put(DEMOTION_PATCH, () -> westBlocker = "403");
+    execute(null);
+    assertThat(patches).containsExactly(DEMOTION_PATCH, ROLLBACK_PATCH);
   }
 
   @Test
   void neitherPromotesNorRollsBackDuringTheDemotion() throws InterruptedException {
-    upon.put(
-        DEMOTION,
+    patchActions.put(
+        DEMOTION_PATCH,
         () -> {
           token = null;
           demoting = true;
         });
-    carryOut(null);
-    assertThat(told).containsExactly(DEMOTION);
-    assertThat(room.eventTypes()).contains("incident.blocked");
+    execute(null);
+    assertThat(patches).containsExactly(DEMOTION_PATCH);
+    assertThat(fixture.eventTypes()).contains("incident.blocked");
   }
 
   @Test
   void doesNotPromoteAfterTheDemotionWasReverted() throws InterruptedException {
     demote();
     primaries.put("east", "east");
-    carryOut(Step.PROMOTED);
-    assertThat(told).isEmpty();
+    execute(Step.PROMOTED);
+    assertThat(patches).isEmpty();
   }
 
   @Test
   void reportsWhyTheDemotionWasRejected() throws InterruptedException {
-    rejects = true;
-    carryOut(null);
-    assertThat(room.events.getLast().reason()).contains("denied by a policy");
-    assertThat(room.records.open).isEmpty();
+    rejectsPatches = true;
+    execute(null);
+    assertThat(fixture.events.getLast().reason()).contains("denied by a policy");
+    assertThat(fixture.repository.openIncidents).isEmpty();
   }
 
   @ParameterizedTest
@@ -173,9 +173,9 @@ final class CloudNativePgSwitchoverStepsTest extends TwoClusters {
   void withdrawsThePrimaryOnlyAfterAManualHandover(String primaryCluster)
       throws InterruptedException {
     primaries.put("east", primaryCluster);
-    room.seen.streams("alpha", 1100, 2, "west-rw");
+    fixture.testCluster.streams("alpha", 1100, 2, "west-rw");
     ClusterObservations other = west.writes("delta", 1100, 2).observations();
-    Cluster named =
+    Cluster westCluster =
         new Cluster(
             new ClusterId(new UUID(0, 2)),
             "west",
@@ -185,26 +185,27 @@ final class CloudNativePgSwitchoverStepsTest extends TwoClusters {
             null,
             false,
             1);
-    room.fleet.add(
+    fixture.fleet.add(
         new ClusterObserved(
-            new ClusterObservations(named, other.nodes()), room.observed().diagnosis()));
+            new ClusterObservations(westCluster, other.nodes()), fixture.observed().diagnosis()));
 
-    room.supervisor(context()).evaluate();
+    fixture.supervisor(context()).evaluate();
 
-    assertThat(room.records.log.contains("withdraw")).isEqualTo(primaryCluster.equals("west"));
+    assertThat(fixture.repository.log.contains("withdraw"))
+        .isEqualTo(primaryCluster.equals("west"));
   }
 
   @Test
   void refusesAStaleToken() throws InterruptedException {
     token = new DemotionToken("old", "1", 1, Lsn.ZERO);
-    carryOut(null);
-    assertThat(room.records.log).containsExactly("refuse cluster-switchover");
+    execute(null);
+    assertThat(fixture.repository.log).containsExactly("refuse cluster-switchover");
   }
 
   @Test
   void refusesAReplicaOfAnotherCluster() throws InterruptedException {
     primaries.put("west", "north");
-    carryOut(null);
-    assertThat(room.records.log).containsExactly("refuse cluster-switchover");
+    execute(null);
+    assertThat(fixture.repository.log).containsExactly("refuse cluster-switchover");
   }
 }

@@ -17,15 +17,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClusterSwitchoverRunnerTest extends TwoClusters {
   @Test
   void demotesBeforePromoting() throws InterruptedException {
-    carryOut(null);
+    execute(null);
 
-    assertThat(told).containsExactly(AIM, DEMOTE, PROMOTE, RELEASE);
-    assertThat(room.records.log)
+    assertThat(patches)
+        .containsExactly(REPOINT_PATCH, DEMOTE_PATCH, PROMOTE_PATCH, RELEASE_SLOT_PATCH);
+    assertThat(fixture.repository.log)
         .containsSubsequence(
             "intend AIMED", "intend DEMOTED", "intend PROMOTED", "carry out cluster-switchover");
-    assertThat(room.records.log).containsSubsequence("intend PROMOTED", "withdraw");
-    assertThat(room.records.open).isEmpty();
-    assertThat(room.eventTypes())
+    assertThat(fixture.repository.log).containsSubsequence("intend PROMOTED", "withdraw");
+    assertThat(fixture.repository.openIncidents).isEmpty();
+    assertThat(fixture.eventTypes())
         .containsExactly(
             "incident.ordered",
             "incident.quiesced",
@@ -35,38 +36,40 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
 
   @Test
   void rollsBackWhenTheStandbyClusterLacksWal() throws InterruptedException {
-    received = false;
+    walReceived = false;
 
-    carryOut(null);
+    execute(null);
 
-    assertThat(told).containsExactly(AIM, DEMOTE, BACK, AS_BEFORE);
-    assertThat(room.records.log).contains("intend BACK", "refuse cluster-switchover");
-    assertThat(room.events.getLast().type()).isEqualTo("incident.restored");
-    assertThat(room.events.getLast().reason()).contains("did not receive all acknowledged commits");
-    assertThat(room.records.open).isEmpty();
+    assertThat(patches).containsExactly(REPOINT_PATCH, DEMOTE_PATCH, BACK, RESTORE_CONFIG_PATCH);
+    assertThat(fixture.repository.log).contains("intend BACK", "refuse cluster-switchover");
+    assertThat(fixture.events.getLast().type()).isEqualTo("incident.restored");
+    assertThat(fixture.events.getLast().reason())
+        .contains("did not receive all acknowledged commits");
+    assertThat(fixture.repository.openIncidents).isEmpty();
   }
 
   /** Whoever recorded the step died before Patroni was told. */
   @ParameterizedTest
   @EnumSource(Step.class)
-  void nextLeaderResumesAtTheRecordedStep(Step recorded) throws InterruptedException {
-    if (recorded != Step.AIMED) {
+  void nextLeaderResumesAtTheRecordedStep(Step recordedStep) throws InterruptedException {
+    if (recordedStep != Step.AIMED) {
       west.streams("delta", 1000, 1, "alpha");
     }
-    if (recorded == Step.PROMOTED || recorded == Step.BACK) {
-      room.seen.receivesNothing("alpha", 1000);
+    if (recordedStep == Step.PROMOTED || recordedStep == Step.BACK) {
+      fixture.testCluster.receivesNothing("alpha", 1000);
     }
 
-    carryOut(recorded);
+    execute(recordedStep);
 
-    List<String> all = List.of(AIM, DEMOTE, PROMOTE, RELEASE);
-    assertThat(told)
+    List<String> allPatches =
+        List.of(REPOINT_PATCH, DEMOTE_PATCH, PROMOTE_PATCH, RELEASE_SLOT_PATCH);
+    assertThat(patches)
         .isEqualTo(
-            recorded == Step.BACK
-                ? List.of(BACK, AS_BEFORE)
-                : all.subList(recorded.ordinal(), all.size()));
-    assertThat(room.records.log.getFirst()).isEqualTo("intend " + recorded);
-    assertThat(room.records.open).isEmpty();
+            recordedStep == Step.BACK
+                ? List.of(BACK, RESTORE_CONFIG_PATCH)
+                : allPatches.subList(recordedStep.ordinal(), allPatches.size()));
+    assertThat(fixture.repository.log.getFirst()).isEqualTo("intend " + recordedStep);
+    assertThat(fixture.repository.openIncidents).isEmpty();
   }
 
   /** Every observer was away over the weekend, and nobody expects it any more. */
@@ -74,25 +77,25 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
   @EnumSource(
       value = Step.class,
       names = {"AIMED", "DEMOTED"})
-  void rollsBackAStaleSwitchover(Step recorded) throws InterruptedException {
-    late = true;
-    room.seen.receivesNothing("alpha", 1000);
+  void rollsBackAStaleSwitchover(Step recordedStep) throws InterruptedException {
+    overdue = true;
+    fixture.testCluster.receivesNothing("alpha", 1000);
 
-    carryOut(recorded);
+    execute(recordedStep);
 
-    assertThat(told).containsExactly(BACK, AS_BEFORE);
+    assertThat(patches).containsExactly(BACK, RESTORE_CONFIG_PATCH);
   }
 
   /** Somebody made it the main cluster again meanwhile. */
   @Test
   void doesNotPromoteWhileAPrimaryExists() throws InterruptedException {
-    carryOut(Step.PROMOTED);
+    execute(Step.PROMOTED);
 
-    assertThat(told).isEmpty();
-    assertThat(room.records.log).contains("refuse cluster-switchover");
-    assertThat(room.eventTypes()).contains("incident.blocked");
-    assertThat(room.events.getLast().reason()).isEqualTo("alpha unexpectedly accepts writes");
-    assertThat(room.records.open).as("somebody has to see to it").hasSize(1);
+    assertThat(patches).isEmpty();
+    assertThat(fixture.repository.log).contains("refuse cluster-switchover");
+    assertThat(fixture.eventTypes()).contains("incident.blocked");
+    assertThat(fixture.events.getLast().reason()).isEqualTo("alpha unexpectedly accepts writes");
+    assertThat(fixture.repository.openIncidents).as("somebody has to see to it").hasSize(1);
   }
 
   /** The region was away with the main cluster, and people helped themselves. */
@@ -100,14 +103,14 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
   @EnumSource(
       value = Step.class,
       names = {"AIMED", "DEMOTED", "BACK"})
-  void keepsAManuallyPromotedCluster(Step recorded) throws InterruptedException {
-    room.seen.refuses("alpha");
+  void keepsAManuallyPromotedCluster(Step recordedStep) throws InterruptedException {
+    fixture.testCluster.refuses("alpha");
     west.writes("delta", 1200, 2);
 
-    carryOut(recorded);
+    execute(recordedStep);
 
-    assertThat(told).isEmpty();
-    assertThat(room.eventTypes()).contains("incident.blocked");
+    assertThat(patches).isEmpty();
+    assertThat(fixture.eventTypes()).contains("incident.blocked");
   }
 
   /** A paused Patroni promotes nobody, and after that record there is no way back. */
@@ -116,155 +119,162 @@ class ClusterSwitchoverRunnerTest extends TwoClusters {
     paused = true;
     west.streams("delta", 1000, 1, "alpha");
 
-    carryOut(Step.DEMOTED);
+    execute(Step.DEMOTED);
 
-    assertThat(told).containsExactly(DEMOTE, BACK, AS_BEFORE);
+    assertThat(patches).containsExactly(DEMOTE_PATCH, BACK, RESTORE_CONFIG_PATCH);
   }
 
   @Test
   void sendsNothingAfterLosingLeadership() throws InterruptedException {
-    room.records.afterRecord = () -> room.records.leads = 2;
+    fixture.repository.afterRecord = () -> fixture.repository.leaderToken = 2;
 
-    carryOut(null);
+    execute(null);
 
-    assertThat(told).isEmpty();
-    assertThat(room.records.open).as("whoever leads next ends the incident").hasSize(1);
+    assertThat(patches).isEmpty();
+    assertThat(fixture.repository.openIncidents)
+        .as("whoever leads next ends the incident")
+        .hasSize(1);
   }
 
   /** This observer stood still between the record and the request. */
   @Test
   void renewsAStaleIntent() throws InterruptedException {
-    Map<Integer, Runnable> once =
-        new HashMap<>(Map.of(2, () -> room.advance(StepTimeouts.DEFAULT.intent())));
-    room.records.afterRecord =
+    Map<Integer, Runnable> oneTimeActions =
+        new HashMap<>(Map.of(2, () -> fixture.advance(StepTimeouts.DEFAULT.intent())));
+    fixture.repository.afterRecord =
         () -> {
-          Runnable now = once.remove(room.records.log.size());
+          Runnable now = oneTimeActions.remove(fixture.repository.log.size());
           if (now != null) {
             now.run();
           }
         };
 
-    carryOut(null);
+    execute(null);
 
-    assertThat(told).containsExactly(AIM, DEMOTE, PROMOTE, RELEASE);
-    assertThat(room.records.log).startsWith("intend AIMED", "intend AIMED", "intend AIMED");
+    assertThat(patches)
+        .containsExactly(REPOINT_PATCH, DEMOTE_PATCH, PROMOTE_PATCH, RELEASE_SLOT_PATCH);
+    assertThat(fixture.repository.log).startsWith("intend AIMED", "intend AIMED", "intend AIMED");
   }
 
   @Test
   void waitsUntilAllNodesAreProbed() throws InterruptedException {
-    west.joined("epsilon");
+    west.withNode("epsilon");
 
-    carryOut(null);
+    execute(null);
 
-    assertThat(told).isEmpty();
-    assertThat(room.records.log).as("it is offered again").isEmpty();
+    assertThat(patches).isEmpty();
+    assertThat(fixture.repository.log).as("it is offered again").isEmpty();
   }
 
   @Test
   void recordsARefusalWithItsReason() throws InterruptedException {
     paused = true;
 
-    carryOut(null);
+    execute(null);
 
-    assertThat(told).isEmpty();
-    assertThat(room.records.log).containsExactly("refuse cluster-switchover");
+    assertThat(patches).isEmpty();
+    assertThat(fixture.repository.log).containsExactly("refuse cluster-switchover");
     assertThat(payloadOf("operation.refused")).containsEntry("rule", "cluster-switchover");
-    assertThat(room.events.getLast().reason()).contains("is paused");
+    assertThat(fixture.events.getLast().reason()).contains("is paused");
   }
 
   @Test
   void endsWhenTheFormerLeaderWasRemoved() throws InterruptedException {
-    room.seen = new TestCluster().without("alpha", "gamma").published("beta").writes("beta", 1000);
+    fixture.testCluster =
+        new TestCluster().withoutNodes("alpha", "gamma").withPrimary("beta").writes("beta", 1000);
 
-    carryOut(Step.DEMOTED);
+    execute(Step.DEMOTED);
 
-    assertThat(told).isEmpty();
-    assertThat(room.records.log).containsExactly("refuse cluster-switchover");
+    assertThat(patches).isEmpty();
+    assertThat(fixture.repository.log).containsExactly("refuse cluster-switchover");
   }
 
   @Test
   void doesNothingIfResumptionCannotBeRecorded() throws InterruptedException {
-    room.records.changed = true;
+    fixture.repository.clusterChanged = true;
 
-    carryOut(Step.PROMOTED);
+    execute(Step.PROMOTED);
 
-    assertThat(room.events).isEmpty();
+    assertThat(fixture.events).isEmpty();
   }
 
   /** The promoted node may have acknowledged commits that alpha never had. */
   @ParameterizedTest
-  @ValueSource(strings = {AIM, DEMOTE})
+  @ValueSource(strings = {REPOINT_PATCH, DEMOTE_PATCH})
   void stopsWhenAnotherNodeWasPromoted(String last) throws InterruptedException {
-    upon.put(
+    patchActions.put(
         last,
         () -> {
           mainLeader = "beta";
-          room.seen.streams("beta", 1050, 2, "delta");
+          fixture.testCluster.streams("beta", 1050, 2, "delta");
         });
 
-    carryOut(null);
+    execute(null);
 
-    assertThat(told).endsWith(last, BACK, AS_BEFORE);
+    assertThat(patches).endsWith(last, BACK, RESTORE_CONFIG_PATCH);
   }
 
   @Test
   void continuesWhenAReplicaBecomesTheStandbyLeader() throws InterruptedException {
-    upon.put(
-        DEMOTE,
+    patchActions.put(
+        DEMOTE_PATCH,
         () -> {
           mainLeader = "beta";
-          room.seen.receivesNothing("beta", 1100);
+          fixture.testCluster.receivesNothing("beta", 1100);
         });
 
-    carryOut(null);
+    execute(null);
 
-    assertThat(told).containsExactly(AIM, DEMOTE, PROMOTE, RELEASE);
+    assertThat(patches)
+        .containsExactly(REPOINT_PATCH, DEMOTE_PATCH, PROMOTE_PATCH, RELEASE_SLOT_PATCH);
   }
 
   @Test
   void rollsBackWhenTheNewStandbyLeaderCannotBeProbed() throws InterruptedException {
-    upon.put(
-        DEMOTE,
+    patchActions.put(
+        DEMOTE_PATCH,
         () -> {
           mainLeader = "beta";
-          room.seen.refuses("beta");
+          fixture.testCluster.refuses("beta");
         });
 
-    carryOut(null);
+    execute(null);
 
-    assertThat(told).containsExactly(AIM, DEMOTE, BACK, AS_BEFORE);
+    assertThat(patches).containsExactly(REPOINT_PATCH, DEMOTE_PATCH, BACK, RESTORE_CONFIG_PATCH);
   }
 
   @Test
   void rollsBackWhenANodeHasMoreWalThanTheFormerPrimary() throws InterruptedException {
-    upon.put(
-        DEMOTE,
+    patchActions.put(
+        DEMOTE_PATCH,
         () -> {
           mainLeader = "beta";
-          room.seen.receivesNothing("gamma", 1101);
+          fixture.testCluster.receivesNothing("gamma", 1101);
         });
 
-    carryOut(null);
+    execute(null);
 
-    assertThat(told).containsExactly(AIM, DEMOTE, BACK, AS_BEFORE);
+    assertThat(patches).containsExactly(REPOINT_PATCH, DEMOTE_PATCH, BACK, RESTORE_CONFIG_PATCH);
   }
 
   @Test
   void doesNotDemoteWhilePatroniPromotesAnotherNode() throws InterruptedException {
     mainLeader = "beta";
 
-    carryOut(Step.DEMOTED);
+    execute(Step.DEMOTED);
 
-    assertThat(told).containsExactly(BACK, AS_BEFORE);
-    assertThat(room.events.getLast().reason()).contains("Patroni changed the primary");
+    assertThat(patches).containsExactly(BACK, RESTORE_CONFIG_PATCH);
+    assertThat(fixture.events.getLast().reason()).contains("Patroni changed the primary");
   }
 
   @Test
   void listsTheNewLeaderAsTheFirstUpstream() throws InterruptedException {
-    west.joined("epsilon").listed("epsilon", "delta").streams("epsilon", 1000, 1, "delta");
+    west.withNode("epsilon")
+        .inventoryOrder("epsilon", "delta")
+        .streams("epsilon", 1000, 1, "delta");
 
-    carryOut(null);
+    execute(null);
 
-    assertThat(told).contains(DEMOTE_TO_BOTH);
+    assertThat(patches).contains(DEMOTE_TWO_HOSTS_PATCH);
   }
 }

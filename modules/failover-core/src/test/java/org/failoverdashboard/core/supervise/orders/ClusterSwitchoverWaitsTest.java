@@ -18,16 +18,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ClusterSwitchoverWaitsTest extends TwoClusters {
   @Test
   void resendsEveryFiveSecondsUntilTheTimeout() throws InterruptedException {
-    List<Duration> sent = new ArrayList<>();
-    notTaken.put(AIM, sent);
+    List<Duration> sendTimes = new ArrayList<>();
+    rejectedPatches.put(REPOINT_PATCH, sendTimes);
 
-    carryOut(null);
+    execute(null);
 
-    assertThat(sent)
+    assertThat(sendTimes)
         .map(Duration::toMillis)
         .containsExactly(0L, 5_000L, 10_000L, 15_000L, 20_000L, 25_000L);
-    assertThat(told).containsExactly(BACK, AS_BEFORE);
-    assertThat(time.waited()).hasSeconds(30);
+    assertThat(patches).containsExactly(BACK, RESTORE_CONFIG_PATCH);
+    assertThat(time.elapsed()).hasSeconds(30);
     assertThat(payloadOf("incident.restored"))
         .as("alpha took writes all the while")
         .containsEntry("outage_ms", 0.0);
@@ -36,7 +36,7 @@ class ClusterSwitchoverWaitsTest extends TwoClusters {
   /** Nobody may have written for an hour. History goes by the times of the events then. */
   @Test
   void omitsTheOutageWhenResumingARollback() throws InterruptedException {
-    carryOut(ClusterSwitchover.Step.BACK);
+    execute(ClusterSwitchover.Step.BACK);
 
     assertThat(payloadOf("incident.restored")).doesNotContainKey("outage_ms");
   }
@@ -44,15 +44,15 @@ class ClusterSwitchoverWaitsTest extends TwoClusters {
   /** The standby cluster took 20 s to stream from alpha, in which clients still wrote. */
   @Test
   void measuresTheOutageFromDemotionToWritable() throws InterruptedException {
-    room.advance(Duration.ofSeconds(-80)); // so that alpha is seen demoted when it is
-    upon.put(AIM, () -> west.streams("delta", 1000, 1, "vip"));
-    time.after(20, () -> west.streams("delta", 1000, 1, "alpha"));
-    upon.put(PROMOTE, () -> west.receivesNothing("delta", 1100));
-    time.after(23, () -> west.writes("delta", 1100, 2));
+    fixture.advance(Duration.ofSeconds(-80)); // so that alpha is seen demoted when it is
+    patchActions.put(REPOINT_PATCH, () -> west.streams("delta", 1000, 1, "vip"));
+    time.schedule(20, () -> west.streams("delta", 1000, 1, "alpha"));
+    patchActions.put(PROMOTE_PATCH, () -> west.receivesNothing("delta", 1100));
+    time.schedule(23, () -> west.writes("delta", 1100, 2));
 
-    carryOut(null);
+    execute(null);
 
-    assertThat(room.records.log).contains("carry out cluster-switchover");
+    assertThat(fixture.repository.log).contains("carry out cluster-switchover");
     assertThat(payloadOf("incident.writable").get("rto_ms"))
         .asInstanceOf(InstanceOfAssertFactories.DOUBLE)
         .isBetween(3_000.0, 3_100.0);
@@ -60,63 +60,70 @@ class ClusterSwitchoverWaitsTest extends TwoClusters {
 
   @Test
   void needsAnOperatorIfNotWritableAfterAnHour() throws InterruptedException {
-    upon.put(PROMOTE, () -> west.receivesNothing("delta", 1100));
-    time.after(1, () -> room.advance(Duration.ofHours(1)));
+    patchActions.put(PROMOTE_PATCH, () -> west.receivesNothing("delta", 1100));
+    time.schedule(1, () -> fixture.advance(Duration.ofHours(1)));
 
-    carryOut(null);
+    execute(null);
 
-    assertThat(told).as("there is no way back").endsWith(PROMOTE);
+    assertThat(patches).as("there is no way back").endsWith(PROMOTE_PATCH);
     assertThat(payloadOf("incident.blocked"))
         .containsEntry("reason", "orders does not accept writes");
-    assertThat(room.records.log).contains("refuse cluster-switchover").doesNotContain("withdraw");
+    assertThat(fixture.repository.log)
+        .contains("refuse cluster-switchover")
+        .doesNotContain("withdraw");
   }
 
   /** Nobody follows by that slot any more, and it would keep all WAL. */
   @Test
   void releasesTheSlotWhenPatroniResponds() throws InterruptedException {
-    upon.put(PROMOTE, () -> mainSilent = true);
-    time.after(10, () -> mainSilent = false);
+    patchActions.put(PROMOTE_PATCH, () -> mainUnresponsive = true);
+    time.schedule(10, () -> mainUnresponsive = false);
 
-    carryOut(null);
+    execute(null);
 
-    assertThat(told).endsWith(RELEASE);
-    assertThat(time.waited()).hasSeconds(10);
+    assertThat(patches).endsWith(RELEASE_SLOT_PATCH);
+    assertThat(time.elapsed()).hasSeconds(10);
   }
 
   @Test
   void completesWhenTheFormerPrimaryStreams() throws InterruptedException {
-    carryOut(null);
+    execute(null);
 
-    assertThat(time.waited()).isZero();
+    assertThat(time.elapsed()).isZero();
     assertThat(payloadOf("incident.streaming_again"))
         .containsEntry("nodes", List.of("alpha"))
         .containsEntry("missing", List.of());
   }
 
-  static Stream<Arguments> notSettled() {
+  static Stream<Arguments> unsettledCases() {
     return Stream.of(
-        where("alpha receives nothing", (main, _) -> main.receivesNothing("alpha", 1100)),
-        where("alpha is on the old timeline", (main, _) -> main.streams("alpha", 1100, 1, "delta")),
-        where("alpha is still published", (main, _) -> main.published("alpha")),
-        where("delta is not published", (_, standby) -> standby.published(null)));
+        testCase(
+            "alpha receives nothing",
+            (mainCluster, _) -> mainCluster.receivesNothing("alpha", 1100)),
+        testCase(
+            "alpha is on the old timeline",
+            (mainCluster, _) -> mainCluster.streams("alpha", 1100, 1, "delta")),
+        testCase("alpha is still published", (mainCluster, _) -> mainCluster.withPrimary("alpha")),
+        testCase("delta is not published", (_, standby) -> standby.withPrimary(null)));
   }
 
-  private static Arguments where(String what, BiConsumer<TestCluster, TestCluster> change) {
-    return Arguments.of(what, change);
+  private static Arguments testCase(
+      String description, BiConsumer<TestCluster, TestCluster> change) {
+    return Arguments.of(description, change);
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("notSettled")
+  @MethodSource("unsettledCases")
   void reportsTheFormerPrimaryMissingAfterAMinute(
-      String what, BiConsumer<TestCluster, TestCluster> change) throws InterruptedException {
-    upon.put(PROMOTE, () -> change.accept(room.seen, west));
+      String description, BiConsumer<TestCluster, TestCluster> change) throws InterruptedException {
+    patchActions.put(PROMOTE_PATCH, () -> change.accept(fixture.testCluster, west));
 
-    carryOut(null);
+    execute(null);
 
-    assertThat(time.waited()).as(what).hasMinutes(1);
+    assertThat(time.elapsed()).as(description).hasMinutes(1);
     assertThat(payloadOf("incident.streaming_again"))
         .containsEntry("nodes", List.of())
         .containsEntry("missing", List.of("alpha"));
-    assertThat(room.records.log).contains("carry out cluster-switchover");
+    assertThat(fixture.repository.log).contains("carry out cluster-switchover");
   }
 }

@@ -34,14 +34,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests operations that are delegated to Patroni. */
 class ForwardedOperationRunnerTest implements ManagerClient {
-  private final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
-  private final ScriptedClock time = new ScriptedClock(room);
-  private final List<String> asked = new ArrayList<>();
-  private Runnable onOrder = () -> {};
-  private ParallelExecutor parallelExecutor = room;
+  private final SupervisorFixture fixture = new SupervisorFixture(TestCluster.healthy());
+  private final ScriptedClock time = new ScriptedClock(fixture);
+  private final List<String> requests = new ArrayList<>();
+  private Runnable onRequest = () -> {};
+  private ParallelExecutor parallelExecutor = fixture;
   private ManagerResponse response =
       new ManagerResponse(true, true, "Successfully switched over to \"beta\"");
-  private ManagerStatus says =
+  private ManagerStatus status =
       new ManagerStatus(
           false,
           List.of(
@@ -56,34 +56,38 @@ class ForwardedOperationRunnerTest implements ManagerClient {
 
   @Override
   public ManagerStatus status(Cluster cluster) {
-    return says;
+    return status;
   }
 
   @Override
   public ManagerResponse changeLeader(
-      Cluster cluster, DecisionOutcome wanted, ManagerStatus known, @Nullable Node target) {
-    String from = known.leader().map(Member::name).orElse("nobody");
-    asked.add(wanted + " from " + from + " to " + (target == null ? "any" : target.name()));
-    onOrder.run();
+      Cluster cluster,
+      DecisionOutcome requestedOutcome,
+      ManagerStatus knownStatus,
+      @Nullable Node target) {
+    String from = knownStatus.leader().map(Member::name).orElse("nobody");
+    requests.add(
+        requestedOutcome + " from " + from + " to " + (target == null ? "any" : target.name()));
+    onRequest.run();
     return response;
   }
 
-  private void order(PendingOperation.Kind kind) throws InterruptedException {
+  private void submitOperation(PendingOperation.Kind kind) throws InterruptedException {
     ClusterSupervisor supervisor = supervisor();
-    supervisor.submit(room.order(kind, "beta", "why"));
+    supervisor.submit(fixture.operation(kind, "beta", "why"));
     supervisor.evaluate();
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
   }
 
   private ClusterSupervisor supervisor() {
     SupervisorContext supervisorContext =
         new SupervisorContext(
-            room,
-            room.records,
-            room.records,
-            room.servers,
+            fixture,
+            fixture.repository,
+            fixture.repository,
+            fixture.servers,
             parallelExecutor,
-            room.emitter(),
+            fixture.emitter(),
             time,
             StepTimeouts.DEFAULT,
             this,
@@ -92,19 +96,22 @@ class ForwardedOperationRunnerTest implements ManagerClient {
             SlotHandover.Factory.NONE,
             Optional.empty(),
             SupervisorContext.ErrorListener.NONE);
-    return room.supervisor(supervisorContext);
+    return fixture.supervisor(supervisorContext);
   }
 
   /** Its region was lost, and people promoted the standby cluster meanwhile. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void withdrawsAPrimaryThatFollowsAnotherCluster(boolean writes) throws InterruptedException {
+  void withdrawsAPrimaryThatFollowsAnotherCluster(boolean writable) throws InterruptedException {
     TestCluster west =
-        new TestCluster().joined("delta").without("alpha", "beta", "gamma").published("delta");
-    west = writes ? west.writes("delta", 1100, 2) : west.streams("delta", 1100, 2, "alpha");
-    room.seen.streams("alpha", 1100, 2, "delta");
+        new TestCluster()
+            .withNode("delta")
+            .withoutNodes("alpha", "beta", "gamma")
+            .withPrimary("delta");
+    west = writable ? west.writes("delta", 1100, 2) : west.streams("delta", 1100, 2, "alpha");
+    fixture.testCluster.streams("alpha", 1100, 2, "delta");
     ClusterObservations other = west.observations();
-    Cluster named =
+    Cluster westCluster =
         new Cluster(
             new ClusterId(new UUID(0, 2)),
             "west",
@@ -114,19 +121,20 @@ class ForwardedOperationRunnerTest implements ManagerClient {
             null,
             false,
             1);
-    ClusterObserved here = room.observed();
-    room.fleet.add(here);
-    room.fleet.add(
-        new ClusterObserved(new ClusterObservations(named, other.nodes()), here.diagnosis()));
+    ClusterObserved observed = fixture.observed();
+    fixture.fleet.add(observed);
+    fixture.fleet.add(
+        new ClusterObserved(
+            new ClusterObservations(westCluster, other.nodes()), observed.diagnosis()));
 
     supervisor().evaluate();
 
-    assertThat(room.records.log.contains("withdraw")).isEqualTo(writes);
+    assertThat(fixture.repository.log.contains("withdraw")).isEqualTo(writable);
   }
 
-  private void betaLeads() {
-    assertThat(room.records.open).as("an heir would end the incident").hasSize(1);
-    room.seen =
+  private void promoteBeta() {
+    assertThat(fixture.repository.openIncidents).as("an heir would end the incident").hasSize(1);
+    fixture.testCluster =
         new TestCluster()
             .writes("beta", 1100, 2)
             .streams("alpha", 1100, 2, "beta")
@@ -135,15 +143,15 @@ class ForwardedOperationRunnerTest implements ManagerClient {
 
   @Test
   void recordsSwitchoverPhasesFromProbes() throws InterruptedException {
-    onOrder = this::betaLeads;
+    onRequest = this::promoteBeta;
 
-    order(PendingOperation.Kind.SWITCHOVER);
+    submitOperation(PendingOperation.Kind.SWITCHOVER);
 
-    assertThat(asked).containsExactly("SWITCH_OVER from alpha to beta");
-    assertThat(room.records.open).isEmpty();
-    assertThat(room.records.log)
+    assertThat(requests).containsExactly("SWITCH_OVER from alpha to beta");
+    assertThat(fixture.repository.openIncidents).isEmpty();
+    assertThat(fixture.repository.log)
         .containsSubsequence("hand to Patroni", "adopt", "carry out patroni");
-    assertThat(room.eventTypes())
+    assertThat(fixture.eventTypes())
         .containsSubsequence(
             "incident.ordered",
             "incident.quiesced",
@@ -156,80 +164,83 @@ class ForwardedOperationRunnerTest implements ManagerClient {
   /** As it is recorded before, a leader that takes over does not ask a second time. */
   @Test
   void sendsNothingIfTheHandoverCannotBeRecorded() throws InterruptedException {
-    room.records.changed = true;
+    fixture.repository.clusterChanged = true;
 
-    order(PendingOperation.Kind.SWITCHOVER);
+    submitOperation(PendingOperation.Kind.SWITCHOVER);
 
-    assertThat(asked).isEmpty();
+    assertThat(requests).isEmpty();
   }
 
   @Test
   void reportsPatronisRefusalMessage() throws InterruptedException {
     response = new ManagerResponse(false, false, "candidate name does not match with sync_standby");
 
-    order(PendingOperation.Kind.SWITCHOVER);
+    submitOperation(PendingOperation.Kind.SWITCHOVER);
 
-    assertThat(room.records.log).contains("refuse patroni").doesNotContain("adopt");
-    assertThat(room.events.getLast().type()).isEqualTo("incident.restored");
-    assertThat(room.events.getLast().reason())
+    assertThat(fixture.repository.log).contains("refuse patroni").doesNotContain("adopt");
+    assertThat(fixture.events.getLast().type()).isEqualTo("incident.restored");
+    assertThat(fixture.events.getLast().reason())
         .contains("Patroni: candidate name does not match with sync_standby");
-    assertThat(room.records.open).isEmpty();
-    assertThat(time.waited()).as("nothing is to come of it").isZero();
+    assertThat(fixture.repository.openIncidents).isEmpty();
+    assertThat(time.elapsed()).as("nothing is to come of it").isZero();
   }
 
   /** Patroni promoted somebody else by itself, and refused what was ordered. */
   @Test
   void refusalStandsEvenIfTheLeaderChanges() throws InterruptedException {
-    room.seen = TestCluster.dead();
+    fixture.testCluster = TestCluster.deadPrimary();
     response = new ManagerResponse(false, false, "gamma leads");
-    onOrder =
+    onRequest =
         () ->
-            room.seen =
+            fixture.testCluster =
                 new TestCluster()
                     .writes("gamma", 1100, 2)
                     .streams("alpha", 1100, 2, "gamma")
                     .streams("beta", 1100, 2, "gamma");
 
-    order(PendingOperation.Kind.FAILOVER);
+    submitOperation(PendingOperation.Kind.FAILOVER);
 
-    assertThat(room.records.log).containsSubsequence("hand to Patroni", "adopt", "refuse patroni");
+    assertThat(fixture.repository.log)
+        .containsSubsequence("hand to Patroni", "adopt", "refuse patroni");
   }
 
   @Test
   void existingWriterIsNotTheNewPrimary() throws InterruptedException {
-    room.seen = TestCluster.healthy().writes("gamma", 900, 1);
+    fixture.testCluster = TestCluster.healthy().writes("gamma", 900, 1);
     response = new ManagerResponse(false, true, "no answer within 90 s");
 
-    order(PendingOperation.Kind.SWITCHOVER);
+    submitOperation(PendingOperation.Kind.SWITCHOVER);
 
-    assertThat(asked).hasSize(1);
-    assertThat(room.eventTypes()).contains("incident.ordered").doesNotContain("incident.writable");
+    assertThat(requests).hasSize(1);
+    assertThat(fixture.eventTypes())
+        .contains("incident.ordered")
+        .doesNotContain("incident.writable");
   }
 
   /** This observer stood still between the record and the request. */
   @Test
   void sendsNothingWithAStaleIntent() throws InterruptedException {
-    room.records.afterRecord = () -> room.advance(StepTimeouts.DEFAULT.intent());
+    fixture.repository.afterRecord = () -> fixture.advance(StepTimeouts.DEFAULT.intent());
 
-    order(PendingOperation.Kind.SWITCHOVER);
+    submitOperation(PendingOperation.Kind.SWITCHOVER);
 
-    assertThat(asked).isEmpty();
-    assertThat(room.records.log).contains("hand to Patroni", "refuse patroni");
-    assertThat(room.events.getLast().reason())
+    assertThat(requests).isEmpty();
+    assertThat(fixture.repository.log).contains("hand to Patroni", "refuse patroni");
+    assertThat(fixture.events.getLast().reason())
         .contains("the request was not sent", "submit it again");
   }
 
   @Test
   void unexpectedErrorEndsTheOperation() throws InterruptedException {
-    onOrder =
+    onRequest =
         () -> {
           throw new IllegalStateException("no such host");
         };
 
-    order(PendingOperation.Kind.SWITCHOVER);
+    submitOperation(PendingOperation.Kind.SWITCHOVER);
 
-    assertThat(room.records.log).contains("refuse patroni");
-    assertThat(room.events.getLast().reason()).contains("no such host");
+    assertThat(fixture.repository.log).contains("refuse patroni");
+    assertThat(fixture.events.getLast().reason()).contains("no such host");
   }
 
   /** Whoever asks was ended before it could say anything. */
@@ -239,196 +250,196 @@ class ForwardedOperationRunnerTest implements ManagerClient {
         new ParallelExecutor() {
           @Override
           public <T> Pending<T> begin(Collection<Node> nodes, Task<T> task) {
-            return room.begin(List.of(), task);
+            return fixture.begin(List.of(), task);
           }
         };
 
-    order(PendingOperation.Kind.SWITCHOVER);
+    submitOperation(PendingOperation.Kind.SWITCHOVER);
 
-    assertThat(room.records.log).contains("refuse patroni");
-    assertThat(room.events.getLast().reason()).contains("no response to the request");
-    assertThat(time.waited().toSeconds()).isEqualTo(180);
+    assertThat(fixture.repository.log).contains("refuse patroni");
+    assertThat(fixture.events.getLast().reason()).contains("no response to the request");
+    assertThat(time.elapsed().toSeconds()).isEqualTo(180);
   }
 
   @Test
   void doesNotSendARequestThatPatroniWouldRefuse() throws InterruptedException {
-    says = ManagerStatus.unresponsive("no response");
+    status = ManagerStatus.unresponsive("no response");
 
-    order(PendingOperation.Kind.SWITCHOVER);
-    order(PendingOperation.Kind.DRILL);
+    submitOperation(PendingOperation.Kind.SWITCHOVER);
+    submitOperation(PendingOperation.Kind.DRILL);
 
-    assertThat(asked).isEmpty();
-    assertThat(room.records.log).containsOnly("refuse patroni");
-    assertThat(room.eventTypes()).containsOnly("operation.refused");
+    assertThat(requests).isEmpty();
+    assertThat(fixture.repository.log).containsOnly("refuse patroni");
+    assertThat(fixture.eventTypes()).containsOnly("operation.refused");
   }
 
   @Test
   void lossyFailoverRequiresApproval() throws InterruptedException {
-    room.seen = TestCluster.dead().approvalRequired();
+    fixture.testCluster = TestCluster.deadPrimary().approvalRequired();
 
-    order(PendingOperation.Kind.FAILOVER);
+    submitOperation(PendingOperation.Kind.FAILOVER);
 
-    assertThat(asked).isEmpty();
-    assertThat(room.records.log).contains("refuse second-person");
+    assertThat(requests).isEmpty();
+    assertThat(fixture.repository.log).contains("refuse second-person");
   }
 
   /** Patroni answered too late, or the way there broke. */
   @Test
   void observedStateOverridesTheResponse() throws InterruptedException {
-    room.seen = TestCluster.dead();
+    fixture.testCluster = TestCluster.deadPrimary();
     response = new ManagerResponse(false, true, "no answer within 90 s");
-    onOrder = this::betaLeads;
+    onRequest = this::promoteBeta;
 
-    order(PendingOperation.Kind.FAILOVER);
+    submitOperation(PendingOperation.Kind.FAILOVER);
 
-    assertThat(asked).containsExactly("FAIL_OVER from alpha to beta");
-    assertThat(room.records.log)
+    assertThat(requests).containsExactly("FAIL_OVER from alpha to beta");
+    assertThat(fixture.repository.log)
         .containsSubsequence("hand to Patroni", "adopt", "carry out patroni");
   }
 
   /** Patroni switched over by itself, and the new primary is about to be published. */
   @Test
   void doesNotWithdrawForAnUpstreamInTheSameCluster() throws InterruptedException {
-    room.seen.writes("beta", 1100, 2).streams("alpha", 1100, 2, "beta");
+    fixture.testCluster.writes("beta", 1100, 2).streams("alpha", 1100, 2, "beta");
 
     supervisor().evaluate();
 
-    assertThat(room.records.log).doesNotContain("withdraw");
+    assertThat(fixture.repository.log).doesNotContain("withdraw");
   }
 
   @Test
   void keepsMonitoringWhileTheStatusIsUnknown() throws InterruptedException {
     response = ManagerResponse.inProgress("Switchover status unknown");
-    time.after(
+    time.schedule(
         100,
         () -> {
-          betaLeads();
-          room.seen.refuses("alpha");
+          promoteBeta();
+          fixture.testCluster.refuses("alpha");
         });
-    time.after(110, this::betaLeads);
+    time.schedule(110, this::promoteBeta);
 
-    order(PendingOperation.Kind.SWITCHOVER);
+    submitOperation(PendingOperation.Kind.SWITCHOVER);
 
-    assertThat(asked).hasSize(1);
-    assertThat(room.records.log).containsSubsequence("adopt", "carry out patroni");
-    assertThat(told("incident.streaming_again")).containsEntry("missing", List.of());
+    assertThat(requests).hasSize(1);
+    assertThat(fixture.repository.log).containsSubsequence("adopt", "carry out patroni");
+    assertThat(eventPayload("incident.streaming_again")).containsEntry("missing", List.of());
   }
 
   @Test
   void warnsWhenTheStatusStaysUnknown() throws InterruptedException {
     response = ManagerResponse.inProgress("Switchover status unknown");
 
-    order(PendingOperation.Kind.SWITCHOVER);
+    submitOperation(PendingOperation.Kind.SWITCHOVER);
 
-    assertThat(time.waited().toSeconds()).isEqualTo(180);
-    assertThat(room.records.log).contains("refuse patroni");
-    assertThat(room.events.getLast().reason()).contains("may still take effect");
+    assertThat(time.elapsed().toSeconds()).isEqualTo(180);
+    assertThat(fixture.repository.log).contains("refuse patroni");
+    assertThat(fixture.events.getLast().reason()).contains("may still take effect");
   }
 
   @Test
   void refusesWhenTheApiDeniesChanges() throws InterruptedException {
-    says = new ManagerStatus(false, says.members(), null, "client certificate required");
+    status = new ManagerStatus(false, status.members(), null, "client certificate required");
 
-    order(PendingOperation.Kind.SWITCHOVER);
+    submitOperation(PendingOperation.Kind.SWITCHOVER);
 
-    assertThat(asked).isEmpty();
-    assertThat(room.events.getLast().reason()).contains("client certificate required");
+    assertThat(requests).isEmpty();
+    assertThat(fixture.events.getLast().reason()).contains("client certificate required");
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void failsIfAnotherNodeIsPromoted(boolean reportedAsDone) throws InterruptedException {
     response = new ManagerResponse(reportedAsDone, true, "any message");
-    onOrder =
+    onRequest =
         () ->
-            room.seen =
+            fixture.testCluster =
                 new TestCluster()
                     .writes("gamma", 1100, 2)
                     .streams("alpha", 1100, 2, "gamma")
                     .streams("beta", 1100, 2, "gamma");
 
-    order(PendingOperation.Kind.SWITCHOVER);
+    submitOperation(PendingOperation.Kind.SWITCHOVER);
 
-    assertThat(room.records.log).containsSubsequence("adopt", "refuse patroni");
+    assertThat(fixture.repository.log).containsSubsequence("adopt", "refuse patroni");
   }
 
   /** Patroni took 20 s to stop alpha, in which clients still wrote. */
   @Test
   void measuresTheOutageFromWhenWritesStopped() throws InterruptedException {
-    room.advance(Duration.ofSeconds(-80)); // so that alpha is seen to refuse when it does
-    time.after(20, () -> room.seen.refuses("alpha"));
-    time.after(23, this::betaLeads);
+    fixture.advance(Duration.ofSeconds(-80)); // so that alpha is seen to refuse when it does
+    time.schedule(20, () -> fixture.testCluster.refuses("alpha"));
+    time.schedule(23, this::promoteBeta);
 
-    order(PendingOperation.Kind.SWITCHOVER);
+    submitOperation(PendingOperation.Kind.SWITCHOVER);
 
-    assertThat(told("incident.writable").get("rto_ms"))
+    assertThat(eventPayload("incident.writable").get("rto_ms"))
         .asInstanceOf(InstanceOfAssertFactories.DOUBLE)
         .isBetween(3_000.0, 3_100.0);
-    assertThat(told("incident.published")).containsEntry("term", 8L);
+    assertThat(eventPayload("incident.published")).containsEntry("term", 8L);
   }
 
   /** A receiver on the old timeline has yet to get to the new primary's. */
   @ParameterizedTest
   @ValueSource(strings = {"alpha", "gamma"})
   void switchoverCompletesWhenAllStandbysStream(String last) throws InterruptedException {
-    onOrder =
+    onRequest =
         () -> {
-          betaLeads();
-          room.seen.streams(last, 1000, 1, "beta");
+          promoteBeta();
+          fixture.testCluster.streams(last, 1000, 1, "beta");
         };
-    time.after(10, this::betaLeads);
+    time.schedule(10, this::promoteBeta);
 
-    order(PendingOperation.Kind.SWITCHOVER);
+    submitOperation(PendingOperation.Kind.SWITCHOVER);
 
-    assertThat(time.waited()).hasSeconds(10);
-    assertThat(told("incident.streaming_again"))
+    assertThat(time.elapsed()).hasSeconds(10);
+    assertThat(eventPayload("incident.streaming_again"))
         .containsEntry("nodes", List.of("alpha", "gamma"))
         .containsEntry("missing", List.of());
   }
 
   @Test
   void failoverDoesNotWaitForTheFailedPrimary() throws InterruptedException {
-    room.seen = TestCluster.dead();
-    onOrder = () -> room.seen.writes("beta", 1100, 2).streams("gamma", 1100, 2, "beta");
+    fixture.testCluster = TestCluster.deadPrimary();
+    onRequest = () -> fixture.testCluster.writes("beta", 1100, 2).streams("gamma", 1100, 2, "beta");
 
-    order(PendingOperation.Kind.FAILOVER);
+    submitOperation(PendingOperation.Kind.FAILOVER);
 
-    assertThat(time.waited()).isZero();
-    assertThat(told("incident.streaming_again"))
+    assertThat(time.elapsed()).isZero();
+    assertThat(eventPayload("incident.streaming_again"))
         .containsEntry("nodes", List.of("gamma"))
         .containsEntry("missing", List.of());
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void reportsAStandbyMissingAfterAMinute(boolean answered) throws InterruptedException {
-    response = new ManagerResponse(answered, true, "whatever it says");
-    onOrder =
+  void reportsAStandbyMissingAfterAMinute(boolean responded) throws InterruptedException {
+    response = new ManagerResponse(responded, true, "whatever it says");
+    onRequest =
         () -> {
-          betaLeads();
-          room.seen.receivesNothing("alpha", 1000).receivesNothing("gamma", 1000);
+          promoteBeta();
+          fixture.testCluster.receivesNothing("alpha", 1000).receivesNothing("gamma", 1000);
         };
 
-    order(PendingOperation.Kind.SWITCHOVER);
+    submitOperation(PendingOperation.Kind.SWITCHOVER);
 
-    assertThat(time.waited().toSeconds()).isEqualTo(60);
-    assertThat(told("incident.streaming_again"))
+    assertThat(time.elapsed().toSeconds()).isEqualTo(60);
+    assertThat(eventPayload("incident.streaming_again"))
         .containsEntry("missing", List.of("alpha", "gamma"));
-    assertThat(room.records.log).contains("carry out patroni");
-    assertThat(room.records.open).isEmpty();
+    assertThat(fixture.repository.log).contains("carry out patroni");
+    assertThat(fixture.repository.openIncidents).isEmpty();
   }
 
   @Test
   void reportsOnlyNonStreamingStandbysAsMissing() throws InterruptedException {
-    onOrder =
+    onRequest =
         () -> {
-          betaLeads();
-          room.seen.receivesNothing("alpha", 1000);
+          promoteBeta();
+          fixture.testCluster.receivesNothing("alpha", 1000);
         };
 
-    order(PendingOperation.Kind.SWITCHOVER);
+    submitOperation(PendingOperation.Kind.SWITCHOVER);
 
-    assertThat(told("incident.streaming_again"))
+    assertThat(eventPayload("incident.streaming_again"))
         .containsEntry("nodes", List.of("gamma"))
         .containsEntry("missing", List.of("alpha"));
   }
@@ -436,23 +447,24 @@ class ForwardedOperationRunnerTest implements ManagerClient {
   /** The incident could not be recorded at first, and somebody has to end it. */
   @Test
   void incidentStaysOpenWithoutAWritableNode() throws InterruptedException {
-    room.records.down.add("opened");
+    fixture.repository.failingCalls.add("opened");
     response = new ManagerResponse(false, true, "Switchover failed");
-    onOrder =
+    onRequest =
         () -> {
-          room.records.down.clear();
-          room.seen = TestCluster.dead();
+          fixture.repository.failingCalls.clear();
+          fixture.testCluster = TestCluster.deadPrimary();
         };
 
-    order(PendingOperation.Kind.SWITCHOVER);
+    submitOperation(PendingOperation.Kind.SWITCHOVER);
 
-    assertThat(told("incident.blocked")).containsEntry("reason", "Patroni: Switchover failed");
-    assertThat(room.eventTypes()).doesNotContain("incident.restored");
-    assertThat(room.records.open).hasSize(1);
+    assertThat(eventPayload("incident.blocked"))
+        .containsEntry("reason", "Patroni: Switchover failed");
+    assertThat(fixture.eventTypes()).doesNotContain("incident.restored");
+    assertThat(fixture.repository.openIncidents).hasSize(1);
   }
 
-  private Map<String, Object> told(String type) {
-    assertThat(room.eventTypes()).containsOnlyOnce(type);
-    return room.events.get(room.eventTypes().indexOf(type)).payload();
+  private Map<String, Object> eventPayload(String type) {
+    assertThat(fixture.eventTypes()).containsOnlyOnce(type);
+    return fixture.events.get(fixture.eventTypes().indexOf(type)).payload();
   }
 }

@@ -9,39 +9,39 @@ import org.failoverdashboard.core.supervise.SupervisorFixture;
 
 /** A test clock that runs scripted changes while an operation waits. */
 final class ScriptedClock implements Time {
-  private final SupervisorFixture room;
-  private final NavigableMap<Long, Runnable> due = new TreeMap<>();
-  private Duration waited = Duration.ZERO;
+  private final SupervisorFixture fixture;
+  private final NavigableMap<Long, Runnable> scheduledActions = new TreeMap<>();
+  private Duration elapsed = Duration.ZERO;
 
-  ScriptedClock(SupervisorFixture room) {
-    this.room = room;
+  ScriptedClock(SupervisorFixture fixture) {
+    this.fixture = fixture;
   }
 
   /** That happens once so many more seconds were waited. */
-  void after(int seconds, Runnable happens) {
-    due.put(waited.plusSeconds(seconds).toNanos(), happens);
+  void schedule(int seconds, Runnable action) {
+    scheduledActions.put(elapsed.plusSeconds(seconds).toNanos(), action);
   }
 
-  Duration waited() {
-    return waited;
+  Duration elapsed() {
+    return elapsed;
   }
 
   @Override
   public Instant now() {
-    return room.now();
+    return fixture.now();
   }
 
   @Override
   public long nanoTime() {
-    return room.nanoTime();
+    return fixture.nanoTime();
   }
 
   @Override
   public void sleep(Duration duration) {
-    room.advance(duration);
-    waited = waited.plus(duration);
-    while (!due.isEmpty() && due.firstKey() <= waited.toNanos()) {
-      due.pollFirstEntry().getValue().run();
+    fixture.advance(duration);
+    elapsed = elapsed.plus(duration);
+    while (!scheduledActions.isEmpty() && scheduledActions.firstKey() <= elapsed.toNanos()) {
+      scheduledActions.pollFirstEntry().getValue().run();
     }
   }
 }

@@ -35,47 +35,47 @@ import org.jspecify.annotations.Nullable;
 /** Alpha leads the main cluster, delta its standby cluster; the Patroni of both is played here. */
 abstract class TwoClusters implements ManagerClient {
   private static final ClusterId WEST = new ClusterId(new UUID(0, 2));
-  private static final PatroniStandbyConfig BEFORE =
+  private static final PatroniStandbyConfig ORIGINAL_CONFIG =
       new PatroniStandbyConfig("vip", "5432", "away");
 
-  static final String AIM =
+  static final String REPOINT_PATCH =
       "west {standby_cluster={host=alpha, port=5432, primary_slot_name=null}}";
-  static final String DEMOTE =
+  static final String DEMOTE_PATCH =
       "main {standby_cluster={host=delta, port=5432, primary_slot_name=away}}";
-  static final String DEMOTE_TO_BOTH =
+  static final String DEMOTE_TWO_HOSTS_PATCH =
       "main {standby_cluster={host=delta,epsilon, port=5432,5432, primary_slot_name=away}}";
-  static final String PROMOTE = "west {slots={away={type=physical}}, standby_cluster=null}";
-  static final String RELEASE = "main {slots={away=null}}";
+  static final String PROMOTE_PATCH = "west {slots={away={type=physical}}, standby_cluster=null}";
+  static final String RELEASE_SLOT_PATCH = "main {slots={away=null}}";
   static final String BACK = "main {standby_cluster=null}";
-  static final String AS_BEFORE =
+  static final String RESTORE_CONFIG_PATCH =
       "west {standby_cluster={host=vip, port=5432, primary_slot_name=away}}";
 
   final TestCluster west =
       new TestCluster()
-          .joined("delta")
-          .without("alpha", "beta", "gamma")
-          .published("delta")
+          .withNode("delta")
+          .withoutNodes("alpha", "beta", "gamma")
+          .withPrimary("delta")
           .streams("delta", 1000, 1, "vip");
-  final SupervisorFixture room = new SupervisorFixture(TestCluster.healthy());
-  final List<String> told = new ArrayList<>();
-  boolean received = true;
+  final SupervisorFixture fixture = new SupervisorFixture(TestCluster.healthy());
+  final List<String> patches = new ArrayList<>();
+  boolean walReceived = true;
   boolean paused;
-  boolean late;
+  boolean overdue;
   String mainLeader = "alpha";
-  boolean mainSilent;
+  boolean mainUnresponsive;
   private boolean mainDemoted;
-  final ScriptedClock time = new ScriptedClock(room);
+  final ScriptedClock time = new ScriptedClock(fixture);
 
   /** What is otherwise than usual once Patroni was told that. */
-  final Map<String, Runnable> upon = new HashMap<>();
+  final Map<String, Runnable> patchActions = new HashMap<>();
 
   /** What it does not take, and after how long it was told that each time. */
-  final Map<String, List<Duration>> notTaken = new HashMap<>();
+  final Map<String, List<Duration>> rejectedPatches = new HashMap<>();
 
-  private final NodeId alpha = room.seen.node("alpha").id();
+  private final NodeId alpha = fixture.testCluster.node("alpha").id();
 
   TwoClusters() {
-    room.others.put(WEST, west);
+    fixture.otherClusters.put(WEST, west);
   }
 
   @Override
@@ -85,11 +85,11 @@ abstract class TwoClusters implements ManagerClient {
 
   @Override
   public ManagerStatus status(Cluster cluster) {
-    boolean away = isWest(cluster);
-    String leader = away ? "delta" : mainLeader;
-    String role = away || mainDemoted ? "standby_leader" : "leader";
+    boolean inWest = isWest(cluster);
+    String leader = inWest ? "delta" : mainLeader;
+    String role = inWest || mainDemoted ? "standby_leader" : "leader";
     return new ManagerStatus(
-        paused && away, List.of(new Member(leader, role, "running", null, false)), null);
+        paused && inWest, List.of(new Member(leader, role, "running", null, false)), null);
   }
 
   private static boolean isWest(Cluster cluster) {
@@ -98,13 +98,16 @@ abstract class TwoClusters implements ManagerClient {
 
   @Override
   public ManagerResponse changeLeader(
-      Cluster cluster, DecisionOutcome wanted, ManagerStatus known, @Nullable Node target) {
+      Cluster cluster,
+      DecisionOutcome requestedOutcome,
+      ManagerStatus knownStatus,
+      @Nullable Node target) {
     throw new AssertionError("it is told by its configuration");
   }
 
   @Override
   public Map<String, Object> config(Cluster cluster) {
-    if (mainSilent && !isWest(cluster)) {
+    if (mainUnresponsive && !isWest(cluster)) {
       return Map.of();
     }
     return isWest(cluster)
@@ -118,43 +121,48 @@ abstract class TwoClusters implements ManagerClient {
   public ManagerResponse patchConfig(
       Cluster cluster, @Nullable Node first, Map<String, Object> config) {
     assertThat(first).isNotNull();
-    String what = (isWest(cluster) ? "west " : "main ") + new TreeMap<>(config);
-    List<Duration> inVain = notTaken.get(what);
-    if (inVain != null) {
-      inVain.add(time.waited());
+    String patch = (isWest(cluster) ? "west " : "main ") + new TreeMap<>(config);
+    List<Duration> rejectionTimes = rejectedPatches.get(patch);
+    if (rejectionTimes != null) {
+      rejectionTimes.add(time.elapsed());
       return new ManagerResponse(false, false, "no answer");
     }
-    told.add(what);
-    switch (what) {
-      case AIM -> west.streams("delta", 1000, 1, "alpha");
-      case DEMOTE, DEMOTE_TO_BOTH -> {
+    patches.add(patch);
+    switch (patch) {
+      case REPOINT_PATCH -> west.streams("delta", 1000, 1, "alpha");
+      case DEMOTE_PATCH, DEMOTE_TWO_HOSTS_PATCH -> {
         mainDemoted = true;
-        room.seen.receivesNothing("alpha", 1100);
-        west.streams("delta", received ? 1100 : 1000, 1, "alpha");
+        fixture.testCluster.receivesNothing("alpha", 1100);
+        west.streams("delta", walReceived ? 1100 : 1000, 1, "alpha");
       }
-      case PROMOTE -> {
+      case PROMOTE_PATCH -> {
         west.writes("delta", 1100, 2);
-        room.seen.published(null).streams("alpha", 1100, 2, "delta");
+        fixture.testCluster.withPrimary(null).streams("alpha", 1100, 2, "delta");
       }
-      case BACK -> room.seen.writes("alpha", 1100, 2);
-      default -> assertThat(what).isIn(RELEASE, AS_BEFORE);
+      case BACK -> fixture.testCluster.writes("alpha", 1100, 2);
+      default -> assertThat(patch).isIn(RELEASE_SLOT_PATCH, RESTORE_CONFIG_PATCH);
     }
-    upon.getOrDefault(what, () -> {}).run();
-    boolean both =
-        room.seen.observations().node(room.seen.node("alpha").id()).orElseThrow().acceptsWrites()
+    patchActions.getOrDefault(patch, () -> {}).run();
+    boolean bothWritable =
+        fixture
+                .testCluster
+                .observations()
+                .node(fixture.testCluster.node("alpha").id())
+                .orElseThrow()
+                .acceptsWrites()
             && west.observations().nodes().getFirst().acceptsWrites();
-    assertThat(both).as("both take writes").isFalse();
+    assertThat(bothWritable).as("both take writes").isFalse();
     return new ManagerResponse(true, true, "");
   }
 
   SupervisorContext context() {
     return new SupervisorContext(
-        room,
-        room.records,
-        room.records,
-        room.servers,
-        room,
-        room.emitter(),
+        fixture,
+        fixture.repository,
+        fixture.repository,
+        fixture.servers,
+        fixture,
+        fixture.emitter(),
         time,
         StepTimeouts.DEFAULT,
         this,
@@ -165,26 +173,29 @@ abstract class TwoClusters implements ManagerClient {
         SupervisorContext.ErrorListener.NONE);
   }
 
-  void carryOut(@Nullable Step recorded) throws InterruptedException {
-    Begun begun = recorded == null ? null : new Begun(recorded, new UUID(0, 8), alpha, BEFORE);
-    ClusterSupervisor supervisor = room.supervisor(context());
+  void execute(@Nullable Step recordedStep) throws InterruptedException {
+    Begun begun =
+        recordedStep == null
+            ? null
+            : new Begun(recordedStep, new UUID(0, 8), alpha, ORIGINAL_CONFIG);
+    ClusterSupervisor supervisor = fixture.supervisor(context());
     supervisor.submit(
         new PendingOperation(
             new UUID(0, 7),
-            room.seen.cluster().id(),
+            fixture.testCluster.cluster().id(),
             PendingOperation.Kind.SWITCHOVER,
             null,
             Set.of(),
             Actor.person("admin"),
             "why",
             false,
-            new ClusterSwitchover(WEST, begun, late)));
+            new ClusterSwitchover(WEST, begun, overdue)));
     supervisor.evaluate();
-    assertThat(room.servers.log).isEmpty();
+    assertThat(fixture.servers.log).isEmpty();
   }
 
   Map<String, Object> payloadOf(String type) {
-    assertThat(room.eventTypes()).containsOnlyOnce(type);
-    return room.events.get(room.eventTypes().indexOf(type)).payload();
+    assertThat(fixture.eventTypes()).containsOnlyOnce(type);
+    return fixture.events.get(fixture.eventTypes().indexOf(type)).payload();
   }
 }

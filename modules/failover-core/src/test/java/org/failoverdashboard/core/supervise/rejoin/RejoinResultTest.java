@@ -14,10 +14,10 @@ class RejoinResultTest {
         "pg_basebackup: removing data directory \"/data\"",
         "pg_basebackup: hint: Try again."
       })
-  void causeIsTheLastError(String followUp) {
+  void causeIsTheLastError(String continuation) {
     var result =
         new RejoinAction.Result(
-            false, "server stopped\npg_basebackup: error: refused\n" + followUp);
+            false, "server stopped\npg_basebackup: error: refused\n" + continuation);
 
     assertThat(result.cause()).isEqualTo("pg_basebackup: error: refused");
   }

@@ -37,10 +37,10 @@ import org.jspecify.annotations.Nullable;
 @SingletonBean
 public final class ArchiveGapStore implements ArchiveGapService {
   /** A lock on the cluster's row could delay a failover. */
-  private static final String LOCK =
+  private static final String LOCK_SQL =
       "select pg_advisory_xact_lock(hashtext('archive_gap'), hashtext(?::text))";
 
-  private static final String SAVE_POSITION =
+  private static final String SAVE_POSITION_SQL =
       """
       insert into archive_position
         (cluster_id, node, system_identifier, timeline, segment, history_pending)
@@ -51,16 +51,17 @@ public final class ArchiveGapStore implements ArchiveGapService {
         history_pending = excluded.history_pending
       """;
 
-  private static final String DELETE_POSITION = "delete from archive_position where cluster_id = ?";
+  private static final String DELETE_POSITION_SQL =
+      "delete from archive_position where cluster_id = ?";
 
-  private static final String SAVE_GAP =
+  private static final String SAVE_GAP_SQL =
       """
       insert into archive_gap (cluster_id, node, system_identifier, timeline, segment,
         history_pending, end_segment, segment_bytes, oldest_retained, method, ordinal)
       values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
       """;
 
-  private static final String INCIDENT =
+  private static final String INCIDENT_SQL =
       """
       select incident_id from failover
       where cluster_id = ? and old_timeline = ? and state <> 'ABANDONED' order by term desc limit 1
@@ -93,25 +94,28 @@ public final class ArchiveGapStore implements ArchiveGapService {
   }
 
   public void refresh() throws SQLException {
-    Map<ClusterId, List<ArchiveGap>> stored = new HashMap<>();
+    Map<ClusterId, List<ArchiveGap>> gapsByCluster = new HashMap<>();
     Sql.each(
         database,
         "select * from archive_gap order by ordinal",
-        row -> stored.computeIfAbsent(clusterId(row), _ -> new ArrayList<>()).add(gap(row)));
-    gaps = stored;
+        row ->
+            gapsByCluster
+                .computeIfAbsent(clusterId(row), _ -> new ArrayList<>())
+                .add(parseGap(row)));
+    gaps = gapsByCluster;
   }
 
   Map<ClusterId, ArchivePosition> positions() throws SQLException {
-    Map<ClusterId, ArchivePosition> stored = new HashMap<>();
+    Map<ClusterId, ArchivePosition> positions = new HashMap<>();
     Sql.each(
         database,
         "select * from archive_position",
-        row -> stored.put(clusterId(row), position(row)));
-    return stored;
+        row -> positions.put(clusterId(row), parsePosition(row)));
+    return positions;
   }
 
   void deletePosition(ClusterId cluster) throws SQLException {
-    Sql.update(database, DELETE_POSITION, cluster.value());
+    Sql.update(database, DELETE_POSITION_SQL, cluster.value());
   }
 
   void update(Cluster cluster, ArchiveGapRules rules) throws SQLException {
@@ -122,18 +126,18 @@ public final class ArchiveGapStore implements ArchiveGapService {
   private List<DomainEvent> update(Connection connection, Cluster cluster, ArchiveGapRules rules)
       throws SQLException {
     UUID id = cluster.id().value();
-    List<ArchiveGap> known = lockGaps(connection, id);
+    List<ArchiveGap> storedGaps = lockGaps(connection, id);
     ArchivePosition previous =
         Sql.first(
             connection,
             "select * from archive_position where cluster_id = ?",
-            ArchiveGapStore::position,
+            ArchiveGapStore::parsePosition,
             id);
-    ArchiveGapRules.Result result = rules.apply(previous, known);
+    ArchiveGapRules.Result result = rules.apply(previous, storedGaps);
     if (!Objects.equals(previous, result.position())) {
       savePosition(connection, id, result.position());
     }
-    if (!known.equals(result.open())) {
+    if (!storedGaps.equals(result.open())) {
       saveGaps(connection, id, result.open());
     }
     List<DomainEvent> changes = new ArrayList<>();
@@ -143,7 +147,7 @@ public final class ArchiveGapStore implements ArchiveGapService {
               ? "The cluster page has the SQL that archives this WAL from %s"
               : "%s cannot archive all of this WAL, so take a new full backup";
       changes.add(
-          record(
+          recordEvent(
               connection,
               cluster,
               gap,
@@ -156,7 +160,7 @@ public final class ArchiveGapStore implements ArchiveGapService {
     }
     for (ArchiveGap gap : result.closed()) {
       changes.add(
-          record(
+          recordEvent(
               connection,
               cluster,
               gap,
@@ -169,9 +173,10 @@ public final class ArchiveGapStore implements ArchiveGapService {
 
   @Override
   public void dismiss(Cluster cluster, Actor actor, @Nullable String reason) {
-    String validated = ReasonValidator.required(reason);
+    String validatedReason = ReasonValidator.required(reason);
     try {
-      Transactions.call(database, connection -> dismiss(connection, cluster, actor, validated))
+      Transactions.call(
+              database, connection -> dismiss(connection, cluster, actor, validatedReason))
           .forEach(emitter::publish);
       refresh();
     } catch (SQLException failure) {
@@ -183,7 +188,8 @@ public final class ArchiveGapStore implements ArchiveGapService {
       Connection connection, Cluster cluster, Actor actor, String reason) throws SQLException {
     List<DomainEvent> changes = new ArrayList<>();
     for (ArchiveGap gap : lockGaps(connection, cluster.id().value())) {
-      changes.add(record(connection, cluster, gap, "cluster.archive_gap_dismissed", actor, reason));
+      changes.add(
+          recordEvent(connection, cluster, gap, "cluster.archive_gap_dismissed", actor, reason));
     }
     if (changes.isEmpty()) {
       throw new InventoryConflictException(
@@ -193,7 +199,7 @@ public final class ArchiveGapStore implements ArchiveGapService {
     return changes;
   }
 
-  private DomainEvent record(
+  private DomainEvent recordEvent(
       Connection connection,
       Cluster cluster,
       ArchiveGap gap,
@@ -205,7 +211,7 @@ public final class ArchiveGapStore implements ArchiveGapService {
     UUID incident =
         Sql.first(
             connection,
-            INCIDENT,
+            INCIDENT_SQL,
             row -> row.getObject(1, UUID.class),
             cluster.id().value(),
             timeline);
@@ -225,22 +231,22 @@ public final class ArchiveGapStore implements ArchiveGapService {
 
   private static List<ArchiveGap> lockGaps(Connection connection, UUID cluster)
       throws SQLException {
-    Sql.call(connection, LOCK, cluster);
+    Sql.call(connection, LOCK_SQL, cluster);
     return Sql.list(
         connection,
         "select * from archive_gap where cluster_id = ? order by ordinal",
-        ArchiveGapStore::gap,
+        ArchiveGapStore::parseGap,
         cluster);
   }
 
   private static void savePosition(
       Connection connection, UUID cluster, @Nullable ArchivePosition position) throws SQLException {
     if (position == null) {
-      Sql.update(connection, DELETE_POSITION, cluster);
+      Sql.update(connection, DELETE_POSITION_SQL, cluster);
     } else {
       Sql.update(
           connection,
-          SAVE_POSITION,
+          SAVE_POSITION_SQL,
           cluster,
           position.node(),
           position.systemIdentifier(),
@@ -250,15 +256,15 @@ public final class ArchiveGapStore implements ArchiveGapService {
     }
   }
 
-  private static void saveGaps(Connection connection, UUID cluster, List<ArchiveGap> open)
+  private static void saveGaps(Connection connection, UUID cluster, List<ArchiveGap> openGaps)
       throws SQLException {
     Sql.update(connection, "delete from archive_gap where cluster_id = ?", cluster);
-    for (int i = 0; i < open.size(); i++) {
-      ArchiveGap gap = open.get(i);
+    for (int i = 0; i < openGaps.size(); i++) {
+      ArchiveGap gap = openGaps.get(i);
       ArchivePosition start = gap.start();
       Sql.update(
           connection,
-          SAVE_GAP,
+          SAVE_GAP_SQL,
           cluster,
           start.node(),
           start.systemIdentifier(),
@@ -277,7 +283,7 @@ public final class ArchiveGapStore implements ArchiveGapService {
     return new ClusterId(row.getObject("cluster_id", UUID.class));
   }
 
-  private static ArchivePosition position(ResultSet row) throws SQLException {
+  private static ArchivePosition parsePosition(ResultSet row) throws SQLException {
     return new ArchivePosition(
         row.getString("node"),
         row.getString("system_identifier"),
@@ -286,9 +292,9 @@ public final class ArchiveGapStore implements ArchiveGapService {
         row.getBoolean("history_pending"));
   }
 
-  private static ArchiveGap gap(ResultSet row) throws SQLException {
+  private static ArchiveGap parseGap(ResultSet row) throws SQLException {
     return new ArchiveGap(
-        position(row),
+        parsePosition(row),
         row.getLong("end_segment"),
         new WalFileNames(row.getLong("segment_bytes")),
         row.getLong("oldest_retained"),

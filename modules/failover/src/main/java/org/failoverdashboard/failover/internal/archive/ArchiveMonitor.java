@@ -44,14 +44,14 @@ import org.jspecify.annotations.Nullable;
 @SingletonBean
 public final class ArchiveMonitor {
   private static final System.Logger LOG = System.getLogger(ArchiveMonitor.class.getName());
-  private static final Duration INTERVAL = Duration.ofSeconds(10);
+  private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(10);
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private record Attempt(int timeline, long nanos) {}
 
   private final ArchiveGapStore store;
   private final NodeConnections connections;
-  private final MonitoringService monitors;
+  private final MonitoringService monitoring;
   private final ReadinessMonitor readiness;
   private final SnapshotFactory snapshots;
   private final Leadership leadership;
@@ -60,7 +60,7 @@ public final class ArchiveMonitor {
   private final Time time;
   private final Map<ClusterId, Attempt> attempts = new ConcurrentHashMap<>();
   private final Map<ClusterId, ArchiveConfirmation> confirmations = new ConcurrentHashMap<>();
-  private final Set<ClusterId> running = ConcurrentHashMap.newKeySet();
+  private final Set<ClusterId> activeSamples = ConcurrentHashMap.newKeySet();
 
   /** Leaves the control database's other connections to failovers. */
   private final Semaphore storeAccess = new Semaphore(1, true);
@@ -69,7 +69,7 @@ public final class ArchiveMonitor {
   public ArchiveMonitor(
       ArchiveGapStore store,
       NodeConnections connections,
-      MonitoringService monitors,
+      MonitoringService monitoring,
       ReadinessMonitor readiness,
       SnapshotFactory snapshots,
       Leadership leadership,
@@ -79,7 +79,7 @@ public final class ArchiveMonitor {
       Time time) {
     this.store = store;
     this.connections = connections;
-    this.monitors = monitors;
+    this.monitoring = monitoring;
     this.readiness = readiness;
     this.snapshots = snapshots;
     this.leadership = leadership;
@@ -103,9 +103,11 @@ public final class ArchiveMonitor {
     if (!leadership.leading()) {
       return;
     }
-    attempts.values().removeIf(attempt -> time.nanoTime() - attempt.nanos() >= INTERVAL.toNanos());
+    attempts
+        .values()
+        .removeIf(attempt -> time.nanoTime() - attempt.nanos() >= SAMPLE_INTERVAL.toNanos());
     Map<ClusterId, ArchivePosition> positions = store.positions();
-    for (ClusterObserved observed : monitors.all()) {
+    for (ClusterObserved observed : monitoring.all()) {
       ClusterId id = observed.observations().cluster().id();
       ArchivePosition previous = positions.get(id);
       if (previous != null && observed.diagnosis().kind() == Diagnosis.Kind.FOLLOWING) {
@@ -131,7 +133,7 @@ public final class ArchiveMonitor {
         || state.inRecovery()
         || (last != null && last.timeline() == state.timeline())
         || snapshots.snapshot(observed).circumstances().failoverRunning()
-        || !running.add(cluster.id())) {
+        || !activeSamples.add(cluster.id())) {
       return;
     }
     attempts.put(cluster.id(), new Attempt(state.timeline(), time.nanoTime()));
@@ -141,10 +143,10 @@ public final class ArchiveMonitor {
             sample(observed.observations(), primary, previous);
           } catch (SQLException | RuntimeException failure) {
             errors.failed("check the WAL archive", cluster.name(), failure);
-          } catch (InterruptedException stopped) {
+          } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
           } finally {
-            running.remove(cluster.id());
+            activeSamples.remove(cluster.id());
           }
         });
     thread.setName("archive-" + cluster.name());
@@ -158,14 +160,14 @@ public final class ArchiveMonitor {
       throws SQLException, InterruptedException {
     ClusterId id = observations.cluster().id();
     // Former primaries come first, because a rejoin is about to stop them.
-    List<ArchiverState> others = readFormerPrimaries(observations, previous);
+    List<ArchiverState> formerPrimaries = readFormerPrimaries(observations, previous);
     ArchiverState state = read(primary.node());
     storeAccess.acquire();
     try {
       ArchiveConfirmation confirmation = confirmations.get(id);
       store.update(
           observations.cluster(),
-          new ArchiveGapRules(state, primary.history(), others, confirmation));
+          new ArchiveGapRules(state, primary.history(), formerPrimaries, confirmation));
       if (confirmation != null) {
         confirmations.remove(id, confirmation);
       }

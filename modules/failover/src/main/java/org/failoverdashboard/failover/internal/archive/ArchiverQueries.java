@@ -16,7 +16,7 @@ import org.failoverdashboard.core.archive.WalFileNames;
 /** Reads a server's {@link ArchiverState} with the privileges of pg_monitor. */
 final class ArchiverQueries {
   /** CloudNativePG sets archive_command even if it has no archive. */
-  private static final String SERVER =
+  private static final String SERVER_SQL =
       """
       select system_identifier::text, pg_size_bytes(current_setting('wal_segment_size')),
         case when current_setting('archive_mode') = 'off'
@@ -32,20 +32,20 @@ final class ArchiverQueries {
       """;
 
   /** Unlike pg_stat_archiver, the status files also cover an archiver that has never succeeded. */
-  private static final String PENDING =
+  private static final String PENDING_FILES_SQL =
       """
       select left(min(name collate "C"), -length('.ready')) from pg_ls_archive_statusdir()
       where name ~ '^[0-9A-F]{8}([0-9A-F]{16}|[.]history)[.]ready$' and left(name, 8) = left(?, 8)
       group by length(name)
       """;
 
-  private static final String OLDEST =
+  private static final String OLDEST_SEGMENT_SQL =
       """
       select min(name collate "C") from pg_ls_waldir() where name ~ '^[0-9A-F]{24}$'
       group by left(name, 8)
       """;
 
-  private static final String BACKFILLED =
+  private static final String BACKFILLED_FILES_SQL =
       """
       select left(name, -length('.done')) from pg_ls_archive_statusdir()
       where name like '%.done' and size > 0
@@ -54,42 +54,46 @@ final class ArchiverQueries {
   private ArchiverQueries() {}
 
   static ArchiverState read(Connection connection, String node) throws SQLException {
-    return Sql.one(connection, SERVER, row -> state(connection, node, row));
+    return Sql.one(connection, SERVER_SQL, row -> readState(connection, node, row));
   }
 
   /** The status files are read after the WAL position, so every earlier segment already has one. */
-  private static ArchiverState state(Connection connection, String node, ResultSet server)
+  private static ArchiverState readState(Connection connection, String node, ResultSet server)
       throws SQLException {
-    String system = server.getString(1);
+    String systemIdentifier = server.getString(1);
     WalFileNames names = new WalFileNames(server.getLong(2));
     String currentFile = server.getString(6);
     ArchivePosition position = null;
     if (currentFile != null) {
       int timeline = WalFileNames.timeline(currentFile);
-      List<String> pending = files(connection, PENDING, currentFile);
+      List<String> pendingFiles = queryFiles(connection, PENDING_FILES_SQL, currentFile);
       long segment =
-          pending.stream()
+          pendingFiles.stream()
               .filter(WalFileNames::isSegment)
               .mapToLong(names::segment)
               .reduce(names.segment(Lsn.parse(server.getString(7))), Math::min);
       position =
           new ArchivePosition(
-              node, system, timeline, segment, pending.contains(WalFileNames.history(timeline)));
+              node,
+              systemIdentifier,
+              timeline,
+              segment,
+              pendingFiles.contains(WalFileNames.history(timeline)));
     }
     return new ArchiverState(
         node,
-        system,
+        systemIdentifier,
         names,
         BackfillMethod.valueOf(server.getString(3)),
         server.getBoolean(4),
         position,
         server.getString(5),
-        files(connection, OLDEST).stream()
+        queryFiles(connection, OLDEST_SEGMENT_SQL).stream()
             .collect(Collectors.toMap(WalFileNames::timeline, file -> names.segment(file))),
-        Set.copyOf(files(connection, BACKFILLED)));
+        Set.copyOf(queryFiles(connection, BACKFILLED_FILES_SQL)));
   }
 
-  private static List<String> files(Connection connection, String query, Object... parameters)
+  private static List<String> queryFiles(Connection connection, String query, Object... parameters)
       throws SQLException {
     return Sql.list(connection, query, row -> row.getString(1), parameters);
   }

@@ -44,18 +44,18 @@ import org.jspecify.annotations.Nullable;
  */
 @SingletonBean
 public final class ClientRouter implements Poolers, ClientPaths {
-  private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final Duration RECONCILE_INTERVAL = Duration.ofSeconds(1);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
   /** These are normal during a switchover, and until every instance has learned of it. */
-  private static final Set<Cause> TRANSIENT =
+  private static final Set<Cause> TRANSIENT_CAUSES =
       EnumSet.of(
           Cause.POOLER_PAUSED,
           Cause.POOLER_MISROUTED,
           Cause.POOLER_UNVERIFIED,
           Cause.DNS_NOT_UPDATED);
 
-  private static final Duration GRACE = Duration.ofSeconds(10);
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(10);
 
   @FunctionalInterface
   private interface Task {
@@ -81,7 +81,7 @@ public final class ClientRouter implements Poolers, ClientPaths {
   private final ThreadFactory threads;
   private final FailoverErrorLog errors;
   private final Map<ClusterId, Routes> clusters = new ConcurrentHashMap<>();
-  private final Set<Thread> running = ConcurrentHashMap.newKeySet();
+  private final Set<Thread> runningThreads = ConcurrentHashMap.newKeySet();
   private volatile boolean stopping;
 
   @Inject
@@ -95,7 +95,7 @@ public final class ClientRouter implements Poolers, ClientPaths {
   public synchronized void inventoryChanged() {
     clusters.values().removeIf(routes -> routes.signals.isEmpty());
     for (Cluster cluster : context.inventory().clusters()) {
-      ClientRouting routing = declared(cluster.id());
+      ClientRouting routing = configuredRouting(cluster.id());
       if (!routing.equals(ClientRouting.NONE)) {
         Routes routes = clusters.computeIfAbsent(cluster.id(), _ -> new Routes());
         routing.poolers().forEach(pooler -> startPooler(cluster, routes, pooler));
@@ -110,7 +110,7 @@ public final class ClientRouter implements Poolers, ClientPaths {
     }
   }
 
-  private ClientRouting declared(ClusterId cluster) {
+  private ClientRouting configuredRouting(ClusterId cluster) {
     return stopping ? ClientRouting.NONE : context.inventory().clientRouting(cluster);
   }
 
@@ -125,7 +125,7 @@ public final class ClientRouter implements Poolers, ClientPaths {
         cluster,
         routes,
         "route a pooler",
-        () -> declared(cluster.id()).poolers().contains(pooler) || controller.isPausing(),
+        () -> configuredRouting(cluster.id()).poolers().contains(pooler) || controller.isPausing(),
         controller::reconcile,
         () -> {
           routes.poolers.remove(pooler.address());
@@ -143,7 +143,7 @@ public final class ClientRouter implements Poolers, ClientPaths {
         cluster,
         routes,
         "update DNS",
-        () -> dns.equals(declared(cluster.id()).dns()),
+        () -> dns.equals(configuredRouting(cluster.id()).dns()),
         controller::reconcile,
         () -> routes.dns.set(null));
   }
@@ -162,18 +162,19 @@ public final class ClientRouter implements Poolers, ClientPaths {
             signal.drainPermits();
             attempt(task).ifPresent(error -> errors.failed(action, cluster.name(), error));
             if (needed.getAsBoolean()) {
-              attempt(() -> signal.tryAcquire(INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
+              attempt(
+                  () -> signal.tryAcquire(RECONCILE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
             }
           }
           attempt(cleanup).ifPresent(error -> errors.failed(action, cluster.name(), error));
           routes.signals.remove(signal);
-          running.remove(Thread.currentThread());
+          runningThreads.remove(Thread.currentThread());
           if (!Thread.currentThread().isInterrupted()) {
             inventoryChanged();
           }
         });
     routes.signals.add(signal);
-    running.add(thread);
+    runningThreads.add(thread);
     thread.setName("clients-" + cluster.name());
     thread.start();
   }
@@ -183,7 +184,7 @@ public final class ClientRouter implements Poolers, ClientPaths {
       task.run();
     } catch (SQLException | IOException | RuntimeException error) {
       return Optional.of(error);
-    } catch (InterruptedException stopped) {
+    } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
     return Optional.empty();
@@ -192,26 +193,26 @@ public final class ClientRouter implements Poolers, ClientPaths {
   @Override
   public boolean pause(Cluster cluster, @Nullable NodeId target)
       throws NodeOperationException, InterruptedException {
-    List<Pooler> declared = declared(cluster.id()).poolers();
+    List<Pooler> configuredPoolers = configuredRouting(cluster.id()).poolers();
     Node primary = Optional.ofNullable(cluster.primary()).flatMap(cluster::node).orElse(null);
-    if (declared.isEmpty() || primary == null) {
+    if (configuredPoolers.isEmpty() || primary == null) {
       return false;
     }
     List<PoolerController> poolers =
-        controllers(cluster.id()).filter(it -> declared.contains(it.pooler())).toList();
-    if (poolers.size() < declared.size()) {
+        controllers(cluster.id()).filter(it -> configuredPoolers.contains(it.pooler())).toList();
+    if (poolers.size() < configuredPoolers.size()) {
       throw new NodeOperationException(
           false, "a change to the poolers is still being applied; try again");
     }
-    inParallel(poolers.stream().map(it -> new Step(it, () -> it.prepare(primary))));
-    inParallel(
+    runInParallel(poolers.stream().map(it -> new Step(it, () -> it.prepare(primary))));
+    runInParallel(
         poolers.stream()
             .flatMap(it ->
                 it.pooler().databases().stream()
                     .map(database -> new Step(it, () -> it.drain(database)))));
     Node next = Optional.ofNullable(target).flatMap(cluster::node).orElse(null);
     if (next != null) {
-      inParallel(poolers.stream().map(it -> new Step(it, () -> it.testFile(next))));
+      runInParallel(poolers.stream().map(it -> new Step(it, () -> it.testFile(next))));
     }
     return true;
   }
@@ -220,7 +221,7 @@ public final class ClientRouter implements Poolers, ClientPaths {
    * Waits for all steps even if interrupted, so that no PAUSE can follow the RESUME. Each has a
    * timeout.
    */
-  private void inParallel(Stream<Step> steps) throws NodeOperationException {
+  private void runInParallel(Stream<Step> steps) throws NodeOperationException {
     Executor executor = task -> threads.newThread(task).start();
     List<CompletableFuture<Optional<String>>> results =
         steps
@@ -272,18 +273,22 @@ public final class ClientRouter implements Poolers, ClientPaths {
     if (routes == null) {
       return List.of();
     }
-    List<ClientProblem> all =
+    List<ClientProblem> allProblems =
         Stream.concat(
                 poolers(cluster).stream().flatMap(it -> it.problems().stream()),
                 names(cluster).stream().flatMap(it -> it.problems().stream()))
             .distinct()
             .toList();
-    routes.graceEndNanos.keySet().retainAll(all.stream().map(ClientProblem::cause).toList());
-    return all.stream()
+    routes
+        .graceEndNanos
+        .keySet()
+        .retainAll(allProblems.stream().map(ClientProblem::cause).toList());
+    return allProblems.stream()
         .filter(it ->
-            !TRANSIENT.contains(it.cause())
-                || context.passed(
-                    routes.graceEndNanos.computeIfAbsent(it.cause(), _ -> context.after(GRACE))))
+            !TRANSIENT_CAUSES.contains(it.cause())
+                || context.hasPassed(
+                    routes.graceEndNanos.computeIfAbsent(
+                        it.cause(), _ -> context.deadlineAfter(GRACE_PERIOD))))
         .toList();
   }
 
@@ -300,14 +305,16 @@ public final class ClientRouter implements Poolers, ClientPaths {
     stopping = true;
     clusters.keySet().forEach(this::resume);
     awaitThreads();
-    clusters.keySet().stream().flatMap(this::controllers).forEach(PoolerController::hurry);
+    clusters.keySet().stream()
+        .flatMap(this::controllers)
+        .forEach(PoolerController::stopWaitingForRoute);
     awaitThreads();
-    running.forEach(Thread::interrupt);
+    runningThreads.forEach(Thread::interrupt);
   }
 
   private void awaitThreads() {
-    long deadline = context.after(STOP_TIMEOUT);
-    for (Thread thread : List.copyOf(running)) {
+    long deadline = context.deadlineAfter(STOP_TIMEOUT);
+    for (Thread thread : List.copyOf(runningThreads)) {
       attempt(() -> thread.join(Duration.ofNanos(deadline - context.time().nanoTime())));
     }
   }

@@ -36,11 +36,11 @@ final class DnsController {
   private final RoutingContext context;
 
   /** Lets a failover be published while the resolver is unavailable. */
-  private final Map<String, List<InetAddress>> resolved = new HashMap<>();
+  private final Map<String, List<InetAddress>> resolvedAddresses = new HashMap<>();
 
-  private volatile Map<String, Set<InetAddress>> published = Map.of();
+  private volatile Map<String, Set<InetAddress>> publishedRecords = Map.of();
   private volatile @Nullable String error;
-  private @Nullable Target verified;
+  private @Nullable Target verifiedTarget;
   private long nextCheckNanos;
 
   DnsController(ClusterId cluster, Dns dns, RoutingContext context) {
@@ -75,7 +75,7 @@ final class DnsController {
   }
 
   private List<String> addressesOf(String name) {
-    return published.getOrDefault(name, Set.of()).stream()
+    return publishedRecords.getOrDefault(name, Set.of()).stream()
         .map(InetAddress::getHostAddress)
         .sorted()
         .toList();
@@ -93,17 +93,17 @@ final class DnsController {
     }
     Target target =
         new Target(current.term(), primary, replicas(primary, nodes), context.mayAct(cluster));
-    if (target.equals(verified) && !context.passed(nextCheckNanos)) {
+    if (target.equals(verifiedTarget) && !context.hasPassed(nextCheckNanos)) {
       return;
     }
-    verified = null;
+    verifiedTarget = null;
     try {
       if (!synchronize(target)) {
         error = "its records are outdated";
         return;
       }
-      verified = target;
-      nextCheckNanos = context.after(CHECK_INTERVAL);
+      verifiedTarget = target;
+      nextCheckNanos = context.deadlineAfter(CHECK_INTERVAL);
       error = null;
     } catch (IOException | SQLException | MissingSecretException failure) {
       error = RoutingContext.describe(failure);
@@ -135,14 +135,14 @@ final class DnsController {
 
   /** Returns whether the records are current afterwards. */
   private boolean synchronize(Target target) throws IOException, SQLException {
-    Map<String, Set<InetAddress>> wanted = new HashMap<>();
-    wanted.put(dns.primary(), resolve(List.of(target.primary())));
+    Map<String, Set<InetAddress>> desiredRecords = new HashMap<>();
+    desiredRecords.put(dns.primary(), resolve(List.of(target.primary())));
     if (dns.replicas() != null) {
-      wanted.put(dns.replicas(), resolve(target.replicas()));
+      desiredRecords.put(dns.replicas(), resolve(target.replicas()));
     }
     DnsZone zone = new DnsZone(dns, context.inventory().clientSecret(cluster, dns.secretId()));
     DnsZone.Content content = zone.read();
-    published = content.addresses();
+    publishedRecords = content.addresses();
     DnsZone.Marker marker = content.marker();
     String owner = cluster.value().toString();
     if (marker != null && (!marker.cluster().equals(owner) || marker.term() > target.term())) {
@@ -154,10 +154,11 @@ final class DnsController {
     if (marker != null
         && (target.mayAct()
             ? marker.term() == target.term()
-                && wanted.equals(published)
+                && desiredRecords.equals(publishedRecords)
                 && content.ttls().equals(Set.of((long) dns.ttl()))
-            : Objects.equals(wanted.get(dns.primary()), published.get(dns.primary())))) {
-      zone.testUpdate(marker, published);
+            : Objects.equals(
+                desiredRecords.get(dns.primary()), publishedRecords.get(dns.primary())))) {
+      zone.testUpdate(marker, publishedRecords);
       return true;
     }
     // The lease is checked after the read. Any update by a later leader then invalidates the
@@ -168,10 +169,10 @@ final class DnsController {
     zone.replace(
         marker,
         new DnsZone.Marker(owner, target.term(), marker == null ? 1 : marker.version() + 1),
-        wanted);
-    published = wanted;
+        desiredRecords);
+    publishedRecords = desiredRecords;
     for (String name : dns.names()) {
-      if (!Objects.equals(wanted.get(name), content.addresses().get(name))) {
+      if (!Objects.equals(desiredRecords.get(name), content.addresses().get(name))) {
         context.report(
             cluster, name, name + " now resolves to " + String.join(", ", addressesOf(name)) + ".");
       }
@@ -184,13 +185,13 @@ final class DnsController {
     for (Node node : nodes) {
       String host = dns.addresses().getOrDefault(node.name(), node.address().host());
       try {
-        resolved.put(host, List.of(InetAddress.getAllByName(host)));
+        resolvedAddresses.put(host, List.of(InetAddress.getAllByName(host)));
       } catch (UnknownHostException unknown) {
-        if (!resolved.containsKey(host)) {
+        if (!resolvedAddresses.containsKey(host)) {
           throw unknown;
         }
       }
-      addresses.addAll(resolved.getOrDefault(host, List.of()));
+      addresses.addAll(resolvedAddresses.getOrDefault(host, List.of()));
     }
     return addresses;
   }

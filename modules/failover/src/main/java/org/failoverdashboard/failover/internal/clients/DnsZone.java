@@ -39,7 +39,7 @@ import org.xbill.DNS.Update;
  */
 public final class DnsZone {
   private static final int TIMEOUT_MS = 2_000;
-  private static final Pattern MARKER =
+  private static final Pattern MARKER_PATTERN =
       Pattern.compile("cluster=(\\S+) term=(\\d{1,18}) version=(\\d{1,18})");
 
   /** The content of the TXT record. */
@@ -60,8 +60,11 @@ public final class DnsZone {
     this.dns = dns;
     try {
       this.key =
-          new TSIG(name(dns.algorithm()), name(dns.keyName()), Base64.getDecoder().decode(secret));
-    } catch (IllegalArgumentException invalid) {
+          new TSIG(
+              toAbsoluteName(dns.algorithm()),
+              toAbsoluteName(dns.keyName()),
+              Base64.getDecoder().decode(secret));
+    } catch (IllegalArgumentException e) {
       throw new IOException("the TSIG key is not valid Base64");
     }
   }
@@ -73,7 +76,7 @@ public final class DnsZone {
   public Content read() throws IOException {
     Marker marker = null;
     for (Record record : query(markerName(), Type.TXT)) {
-      Matcher text = MARKER.matcher(String.join("", ((TXTRecord) record).getStrings()));
+      Matcher text = MARKER_PATTERN.matcher(String.join("", ((TXTRecord) record).getStrings()));
       if (text.matches()) {
         marker =
             new Marker(text.group(1), Long.parseLong(text.group(2)), Long.parseLong(text.group(3)));
@@ -82,14 +85,14 @@ public final class DnsZone {
     Map<String, Set<InetAddress>> addresses = new HashMap<>();
     Set<Long> ttls = new HashSet<>();
     for (String name : dns.names()) {
-      Set<InetAddress> found = new HashSet<>();
+      Set<InetAddress> resolvedAddresses = new HashSet<>();
       for (int type : List.of(Type.A, Type.AAAA)) {
         for (Record record : query(name, type)) {
-          found.add(InetAddress.getByAddress(record.rdataToWireCanonical()));
+          resolvedAddresses.add(InetAddress.getByAddress(record.rdataToWireCanonical()));
           ttls.add(record.getTTL());
         }
       }
-      addresses.put(name, found);
+      addresses.put(name, resolvedAddresses);
     }
     return new Content(marker, addresses, ttls);
   }
@@ -99,10 +102,10 @@ public final class DnsZone {
       @Nullable Marker expected, Marker next, Map<String, Set<InetAddress>> addresses)
       throws IOException {
     Update update = conditionalUpdate(expected);
-    update.delete(name(markerName()), Type.TXT);
+    update.delete(toAbsoluteName(markerName()), Type.TXT);
     for (String name : addresses.keySet()) {
-      update.delete(name(name), Type.A);
-      update.delete(name(name), Type.AAAA);
+      update.delete(toAbsoluteName(name), Type.A);
+      update.delete(toAbsoluteName(name), Type.AAAA);
     }
     addAndSend(update, next, addresses);
   }
@@ -114,40 +117,41 @@ public final class DnsZone {
   }
 
   private Update conditionalUpdate(@Nullable Marker expected) {
-    Update update = new Update(name(dns.zone()));
+    Update update = new Update(toAbsoluteName(dns.zone()));
     if (expected == null) {
-      update.absent(name(markerName()), Type.TXT);
+      update.absent(toAbsoluteName(markerName()), Type.TXT);
     } else {
-      update.present(text(expected, 0));
+      update.present(toTxtRecord(expected, 0));
     }
     return update;
   }
 
   private void addAndSend(Update update, Marker marker, Map<String, Set<InetAddress>> addresses)
       throws IOException {
-    update.add(text(marker, dns.ttl()));
-    addresses.forEach((name, all) ->
-        all.forEach(address ->
+    update.add(toTxtRecord(marker, dns.ttl()));
+    addresses.forEach((name, nameAddresses) ->
+        nameAddresses.forEach(address ->
             update.add(
                 address instanceof Inet4Address
-                    ? new ARecord(name(name), DClass.IN, dns.ttl(), address)
-                    : new AAAARecord(name(name), DClass.IN, dns.ttl(), address))));
+                    ? new ARecord(toAbsoluteName(name), DClass.IN, dns.ttl(), address)
+                    : new AAAARecord(toAbsoluteName(name), DClass.IN, dns.ttl(), address))));
     int code = exchange(update).getRcode();
     if (code != Rcode.NOERROR) {
       throw new IOException("the name server rejected the update with " + Rcode.string(code));
     }
   }
 
-  private TXTRecord text(Marker marker, int ttl) {
+  private TXTRecord toTxtRecord(Marker marker, int ttl) {
     return new TXTRecord(
-        name(markerName()),
+        toAbsoluteName(markerName()),
         DClass.IN,
         ttl,
         "cluster=" + marker.cluster() + " term=" + marker.term() + " version=" + marker.version());
   }
 
   private List<Record> query(String name, int type) throws IOException {
-    Message response = exchange(Message.newQuery(Record.newRecord(name(name), type, DClass.IN)));
+    Message response =
+        exchange(Message.newQuery(Record.newRecord(toAbsoluteName(name), type, DClass.IN)));
     if (!response.getHeader().getFlag(Flags.AA)) {
       throw new IOException(
           "the name server is not authoritative for "
@@ -170,18 +174,21 @@ public final class DnsZone {
    */
   private Message exchange(Message request) throws IOException {
     key.apply(request, null);
-    byte[] sent = request.toWire();
+    byte[] requestBytes = request.toWire();
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(dns.server().host(), dns.server().port()), TIMEOUT_MS);
       socket.setSoTimeout(TIMEOUT_MS);
       socket
           .getOutputStream()
           .write(
-              ByteBuffer.allocate(2 + sent.length).putShort((short) sent.length).put(sent).array());
+              ByteBuffer.allocate(2 + requestBytes.length)
+                  .putShort((short) requestBytes.length)
+                  .put(requestBytes)
+                  .array());
       DataInputStream in = new DataInputStream(socket.getInputStream());
-      byte[] received = in.readNBytes(in.readUnsignedShort());
-      Message response = new Message(received);
-      if (key.verify(response, received, request.getTSIG()) != Rcode.NOERROR) {
+      byte[] responseBytes = in.readNBytes(in.readUnsignedShort());
+      Message response = new Message(responseBytes);
+      if (key.verify(response, responseBytes, request.getTSIG()) != Rcode.NOERROR) {
         throw new IOException(
             "TSIG authentication with key %s failed (%s)"
                 .formatted(
@@ -194,7 +201,7 @@ public final class DnsZone {
     }
   }
 
-  private static Name name(String name) {
+  private static Name toAbsoluteName(String name) {
     return Name.fromConstantString(name + ".");
   }
 }

@@ -68,11 +68,11 @@ final class PgBouncerConsole implements AutoCloseable {
   }
 
   static Connection connect(
-      HostPort address, Credentials login, ServerTls tls, Map<String, String> extra)
+      HostPort address, Credentials login, ServerTls tls, Map<String, String> extraProperties)
       throws SQLException {
     Properties properties = new Properties();
     properties.putAll(tls.properties());
-    properties.putAll(extra);
+    properties.putAll(extraProperties);
     properties.setProperty("user", login.user());
     properties.setProperty("password", login.password());
     properties.setProperty("preferQueryMode", "simple");
@@ -167,11 +167,11 @@ final class PgBouncerConsole implements AutoCloseable {
       // The console's database can never be paused, but the error differs during a global pause.
       run("PAUSE", "pgbouncer");
       return false;
-    } catch (SQLException refusal) {
+    } catch (SQLException e) {
       if (connection.isClosed()) {
-        throw refusal;
+        throw e;
       }
-      return String.valueOf(refusal.getMessage()).contains("already suspended/paused");
+      return String.valueOf(e.getMessage()).contains("already suspended/paused");
     }
   }
 
@@ -207,7 +207,7 @@ final class PgBouncerConsole implements AutoCloseable {
       return;
     }
     String previous = settings().getOrDefault("conffile", "");
-    String file = pooler.configFile().replace(Pooler.NODE, node.name());
+    String file = pooler.configFile().replace(Pooler.NODE_PLACEHOLDER, node.name());
     try {
       load(file);
       // RELOAD reports no errors before PgBouncer 1.25.
@@ -262,7 +262,7 @@ final class PgBouncerConsole implements AutoCloseable {
   public void close() {
     try {
       connection.close();
-    } catch (SQLException alreadyBroken) {
+    } catch (SQLException e) {
       // The socket is closed either way.
     }
   }

@@ -37,11 +37,11 @@ final class PoolerController {
    */
   private static final Duration SHORT_ROUTE_TIMEOUT = Duration.ofSeconds(5);
 
-  private static final Duration POLL = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
   private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(10);
 
   /** A proxy balances between the former and the new primary until it has checked both. */
-  private static final int CONFIRMATIONS = 4;
+  private static final int REQUIRED_CONFIRMATIONS = 4;
 
   /** The state for which the record is known to need no action. */
   private record Reconciled(long leaseToken, NodeId primary) {}
@@ -53,12 +53,12 @@ final class PoolerController {
   private final RoutingContext context;
   private final PoolerProbe probe;
   private volatile PoolerStatus status;
-  private volatile boolean held;
-  private volatile boolean hurried;
+  private volatile boolean pauseHeld;
+  private volatile boolean shuttingDown;
   private volatile @Nullable Pause pause;
   private @Nullable Reconciled reconciled;
   private long nextReloadNanos;
-  private final Set<String> drained = new HashSet<>();
+  private final Set<String> drainedDatabases = new HashSet<>();
   private long nextDrainCheckNanos;
 
   PoolerController(ClusterId cluster, Pooler pooler, RoutingContext context) {
@@ -86,12 +86,12 @@ final class PoolerController {
    */
   boolean isPausing() {
     Pause current = pause;
-    return current != null && !context.passed(current.startNanos() + 2 * MAX_PAUSE.toNanos());
+    return current != null && !context.hasPassed(current.startNanos() + 2 * MAX_PAUSE.toNanos());
   }
 
   /** Stops waiting for the route, because the instance is shutting down. */
-  void hurry() {
-    hurried = true;
+  void stopWaitingForRoute() {
+    shuttingDown = true;
   }
 
   /** Checks the pooler and records the intent to pause it. Clients are not affected yet. */
@@ -104,12 +104,12 @@ final class PoolerController {
       }
     }
     if (probe.console().isGloballyPaused()) {
-      throw new SQLException(PoolerProbe.GLOBAL_PAUSE);
+      throw new SQLException(PoolerProbe.GLOBAL_PAUSE_MESSAGE);
     }
     recordPause(new Route(primary.id(), pooler.databases()));
-    drained.clear();
+    drainedDatabases.clear();
     nextDrainCheckNanos = context.time().nanoTime();
-    held = true;
+    pauseHeld = true;
   }
 
   private void recordPause(Route route) throws SQLException {
@@ -129,28 +129,28 @@ final class PoolerController {
   void drain(String database) throws SQLException, InterruptedException {
     long deadline;
     try (PgBouncerConsole console = probe.connect()) {
-      deadline = context.after(Duration.ofSeconds(PgBouncerConsole.TIMEOUT_SECONDS));
+      deadline = context.deadlineAfter(Duration.ofSeconds(PgBouncerConsole.TIMEOUT_SECONDS));
       if (console.pause(database)) {
         return;
       }
     }
     while (!hasDrained(database)) {
-      if (context.passed(deadline)) {
+      if (context.hasPassed(deadline)) {
         throw drainTimeout();
       }
-      context.time().sleep(POLL);
+      context.time().sleep(POLL_INTERVAL);
     }
   }
 
   /** All drain threads share one listing, because each costs a round trip while clients wait. */
   private synchronized boolean hasDrained(String database) throws SQLException {
-    if (!drained.contains(database) && context.passed(nextDrainCheckNanos)) {
+    if (!drainedDatabases.contains(database) && context.hasPassed(nextDrainCheckNanos)) {
       probe.console().databases().stream()
           .filter(it -> it.paused() && it.connections() == 0)
-          .forEach(it -> drained.add(it.name()));
-      nextDrainCheckNanos = context.after(POLL);
+          .forEach(it -> drainedDatabases.add(it.name()));
+      nextDrainCheckNanos = context.deadlineAfter(POLL_INTERVAL);
     }
-    return drained.contains(database);
+    return drainedDatabases.contains(database);
   }
 
   private synchronized SQLException drainTimeout() throws SQLException {
@@ -169,7 +169,7 @@ final class PoolerController {
 
   /** Lets the next {@link #reconcile} resume the pooler. Does not block. */
   void release() {
-    held = false;
+    pauseHeld = false;
   }
 
   /** Performs any pending action, and refreshes the status. */
@@ -189,8 +189,8 @@ final class PoolerController {
   }
 
   private void follow(Node primary) throws SQLException {
-    Reconciled wanted = new Reconciled(context.leadership().token(), primary.id());
-    if (wanted.equals(reconciled)) {
+    Reconciled desiredState = new Reconciled(context.leadership().token(), primary.id());
+    if (desiredState.equals(reconciled)) {
       correctDrift(primary);
       return;
     }
@@ -205,24 +205,24 @@ final class PoolerController {
       dropConnections(route.primary());
     } else {
       context.store().write(cluster, pooler.address(), new Route(primary.id(), List.of()));
-      reconciled = wanted;
+      reconciled = desiredState;
     }
   }
 
   /** Uses KILL, because PAUSE would wait for a failed server. KILL also pauses the database. */
   private void dropConnections(NodeId formerPrimary) throws SQLException {
-    List<String> running =
+    List<String> unpausedDatabases =
         probe.console().isGloballyPaused()
             ? List.of()
             : probe.console().databases().stream()
                 .filter(it -> !it.paused())
                 .map(Database::name)
                 .toList();
-    recordPause(new Route(formerPrimary, running));
-    for (String database : running) {
+    recordPause(new Route(formerPrimary, unpausedDatabases));
+    for (String database : unpausedDatabases) {
       probe.console().run("KILL", database);
     }
-    if (!running.isEmpty()) {
+    if (!unpausedDatabases.isEmpty()) {
       report("dropped its connections to the former primary");
     }
   }
@@ -231,10 +231,10 @@ final class PoolerController {
   private void correctDrift(Node primary) throws SQLException {
     if (pooler.configFile() != null
         && context.mayAct(cluster)
-        && context.passed(nextReloadNanos)
-        && !probe.leadsTo(primary, probe.console().databases())
+        && context.hasPassed(nextReloadNanos)
+        && !probe.routesTo(primary, probe.console().databases())
         && context.store().isCurrent(cluster, primary.id())) {
-      nextReloadNanos = context.after(RELOAD_INTERVAL);
+      nextReloadNanos = context.deadlineAfter(RELOAD_INTERVAL);
       probe.console().pointAt(primary);
       nextReloadNanos = context.time().nanoTime();
       report("was routed to " + primary.name());
@@ -247,23 +247,25 @@ final class PoolerController {
       return;
     }
     Route route = current.route();
-    boolean moved =
+    boolean primaryChanged =
         context.primary(cluster).filter(it -> !it.id().equals(route.primary())).isPresent();
-    if (held && !moved && !context.passed(current.startNanos() + MAX_PAUSE.toNanos())) {
+    if (pauseHeld
+        && !primaryChanged
+        && !context.hasPassed(current.startNanos() + MAX_PAUSE.toNanos())) {
       return;
     }
     Outcome outcome = awaitRoute(current);
     resume(route.paused(), !outcome.primary().equals(route.primary()));
     pause = null;
-    held = false;
+    pauseHeld = false;
     report((route.paused().isEmpty() ? "was left paused" : "was resumed") + outcome.detail());
     context.store().write(cluster, pooler.address(), new Route(outcome.primary(), List.of()));
   }
 
-  private void resume(List<String> names, boolean moved) throws SQLException {
+  private void resume(List<String> names, boolean primaryChanged) throws SQLException {
     PgBouncerConsole console = probe.console();
     for (Database database : console.databases()) {
-      if (moved && database.connections() > 0) {
+      if (primaryChanged && database.connections() > 0) {
         // Covers an interrupted KILL. Unlike KILL, this keeps the waiting clients.
         console.run("RECONNECT", database.name());
       }
@@ -279,7 +281,7 @@ final class PoolerController {
    * Routes the pooler to the primary and waits for confirmation. A failure must not prevent RESUME.
    */
   private Outcome awaitRoute(Pause current) throws InterruptedException {
-    long deadline = context.after(current.routeTimeout());
+    long deadline = context.deadlineAfter(current.routeTimeout());
     NodeId before = current.route().primary();
     while (true) {
       Node primary = context.primary(cluster).orElse(null);
@@ -287,9 +289,9 @@ final class PoolerController {
         return new Outcome(before, " without a primary");
       }
       try {
-        boolean moved = !primary.id().equals(before);
+        boolean primaryChanged = !primary.id().equals(before);
         // A former leader must not restore a route that its successor has changed.
-        if (moved || context.leadership().leading()) {
+        if (primaryChanged || context.leadership().leading()) {
           probe.console().pointAt(primary);
         }
         if (context.acceptsWrites(cluster, primary) && isConfirmed(primary)) {
@@ -304,16 +306,17 @@ final class PoolerController {
                 + ": "
                 + RoutingContext.describe(error));
       }
-      if (hurried || context.passed(deadline)) {
+      if (shuttingDown || context.hasPassed(deadline)) {
         return new Outcome(primary.id(), " without confirming its route to " + primary.name());
       }
-      context.time().sleep(POLL);
+      context.time().sleep(POLL_INTERVAL);
     }
   }
 
   private boolean isConfirmed(Node primary) throws SQLException {
     List<Database> databases = probe.console().databases();
-    return IntStream.range(0, CONFIRMATIONS).allMatch(_ -> probe.leadsTo(primary, databases));
+    return IntStream.range(0, REQUIRED_CONFIRMATIONS)
+        .allMatch(_ -> probe.routesTo(primary, databases));
   }
 
   private void report(String action) {

@@ -31,17 +31,17 @@ import org.jspecify.annotations.Nullable;
  * otherwise.
  */
 final class PoolerProbe {
-  static final String GLOBAL_PAUSE = "all its databases are paused or suspended";
+  static final String GLOBAL_PAUSE_MESSAGE = "all its databases are paused or suspended";
 
-  private static final Duration ROUTE_INTERVAL = Duration.ofSeconds(30);
-  private static final Duration ROUTE_RETRY = Duration.ofSeconds(3);
+  private static final Duration ROUTE_TEST_INTERVAL = Duration.ofSeconds(30);
+  private static final Duration ROUTE_RETRY_INTERVAL = Duration.ofSeconds(3);
 
   private final ClusterId cluster;
   private final Pooler pooler;
   private final RoutingContext context;
   private volatile String password = "";
   private @Nullable PgBouncerConsole console;
-  private @Nullable Node routedTo;
+  private @Nullable Node routedNode;
   private @Nullable String routeError;
   private long routeTestedNanos;
 
@@ -49,7 +49,7 @@ final class PoolerProbe {
     this.cluster = cluster;
     this.pooler = pooler;
     this.context = context;
-    this.routeTestedNanos = context.after(ROUTE_INTERVAL.negated());
+    this.routeTestedNanos = context.deadlineAfter(ROUTE_TEST_INTERVAL.negated());
   }
 
   /** Returns a connection that stays open, because PgBouncer logs every login. */
@@ -97,7 +97,7 @@ final class PoolerProbe {
               && databases.stream().allMatch(it -> it.connections() == 0);
       if ((stalled || console().reportsState()) && console().isGloballyPaused()) {
         paused = true;
-        problems.add(new ClientProblem(Cause.POOLER_PAUSED, address, GLOBAL_PAUSE));
+        problems.add(new ClientProblem(Cause.POOLER_PAUSED, address, GLOBAL_PAUSE_MESSAGE));
       }
       Node primary = context.primary(cluster).orElse(null);
       if (primary != null
@@ -112,7 +112,7 @@ final class PoolerProbe {
           paused,
           clients.active(),
           clients.waiting(),
-          routedTo == null ? null : routedTo.name(),
+          routedNode == null ? null : routedNode.name(),
           problems);
     } catch (SQLException error) {
       disconnect();
@@ -130,10 +130,10 @@ final class PoolerProbe {
   }
 
   private Optional<ClientProblem> routeProblem(Node primary, List<Database> databases) {
-    Duration interval = primary.equals(routedTo) ? ROUTE_INTERVAL : ROUTE_RETRY;
+    Duration interval = primary.equals(routedNode) ? ROUTE_TEST_INTERVAL : ROUTE_RETRY_INTERVAL;
     boolean due =
-        pooler.configFile() != null || context.passed(routeTestedNanos + interval.toNanos());
-    if (due ? leadsTo(primary, databases) : primary.equals(routedTo)) {
+        pooler.configFile() != null || context.hasPassed(routeTestedNanos + interval.toNanos());
+    if (due ? routesTo(primary, databases) : primary.equals(routedNode)) {
       return Optional.empty();
     }
     String address = pooler.address().toString();
@@ -144,34 +144,34 @@ final class PoolerProbe {
                 Cause.POOLER_MISROUTED,
                 address,
                 "it leads to "
-                    + (routedTo == null
+                    + (routedNode == null
                         ? "a server that is not in the inventory"
-                        : routedTo.name())));
+                        : routedNode.name())));
   }
 
   /** Whether the last test identified a node. */
   boolean isRouteKnown() {
-    return routedTo != null;
+    return routedNode != null;
   }
 
   /** Tests whether new server connections of all these databases reach the node. */
-  boolean leadsTo(Node node, List<Database> databases) {
+  boolean routesTo(Node node, List<Database> databases) {
     routeTestedNanos = context.time().nanoTime();
     routeError = null;
-    routedTo = null;
-    Set<String> tested = new HashSet<>();
+    routedNode = null;
+    Set<String> testedRoutes = new HashSet<>();
     try {
       for (Database database : databases) {
-        if (tested.add(database.host() + ":" + database.port())) {
-          routedTo = destination(database).orElse(null);
-          if (!node.equals(routedTo)) {
+        if (testedRoutes.add(database.host() + ":" + database.port())) {
+          routedNode = destination(database).orElse(null);
+          if (!node.equals(routedNode)) {
             return false;
           }
         }
       }
       return true;
     } catch (SQLException error) {
-      routedTo = null;
+      routedNode = null;
       routeError = RoutingContext.describe(error);
       return false;
     }
@@ -182,9 +182,9 @@ final class PoolerProbe {
    * address translation.
    */
   private Optional<Node> destination(Database database) throws SQLException {
-    Optional<Node> direct = nodes().stream().filter(database::pointsAt).findFirst();
-    if (direct.isPresent() || pooler.configFile() != null) {
-      return direct;
+    Optional<Node> directNode = nodes().stream().filter(database::pointsAt).findFirst();
+    if (directNode.isPresent() || pooler.configFile() != null) {
+      return directNode;
     }
     HostPort proxy =
         PoolerRules.proxy(pooler, database)
@@ -198,14 +198,14 @@ final class PoolerProbe {
             new Credentials(pooler.user(), password, database.target()),
             context.inventory().tls(),
             Map.of())) {
-      Instant started =
+      Instant startTime =
           Sql.one(
               server,
               "select pg_catalog.pg_postmaster_start_time()",
               row -> row.getObject(1, OffsetDateTime.class).toInstant());
       return context.nodes(cluster).stream()
           .filter(node ->
-              node.lastKnown().filter(state -> state.startedAt().equals(started)).isPresent())
+              node.lastKnown().filter(state -> state.startedAt().equals(startTime)).isPresent())
           .map(NodeObservations::node)
           .findFirst();
     }

@@ -22,16 +22,16 @@ final class PoolerRules {
   static List<ClientProblem> problems(
       Pooler pooler, List<Database> databases, Map<String, String> settings, List<Node> nodes) {
     List<ClientProblem> problems = new ArrayList<>();
-    BiConsumer<Cause, String> add =
+    BiConsumer<Cause, String> addProblem =
         (cause, detail) ->
             problems.add(new ClientProblem(cause, pooler.address().toString(), detail));
     if (!"any".equals(settings.get("auth_type"))
         && !List.of(settings.getOrDefault("admin_users", "").split("[,\\s]+", -1))
             .contains(pooler.user())) {
-      add.accept(Cause.POOLER_NOT_SWITCHABLE, pooler.user() + " is not in admin_users");
+      addProblem.accept(Cause.POOLER_NOT_SWITCHABLE, pooler.user() + " is not in admin_users");
     }
     if ("1".equals(settings.get("so_reuseport"))) {
-      add.accept(
+      addProblem.accept(
           Cause.POOLER_NOT_SWITCHABLE,
           "with so_reuseport, a command reaches only one of the processes on the port");
     }
@@ -39,27 +39,28 @@ final class PoolerRules {
     String authDatabase = settings.getOrDefault("auth_dbname", "");
     String authUser = settings.getOrDefault("auth_user", "");
     if (!authDatabase.isEmpty() && !authUser.isEmpty() && !authUser.equals(pooler.user())) {
-      add.accept(
+      addProblem.accept(
           Cause.POOLER_AUTH_QUERY,
           "it looks up %s in database %s unless auth_file lists that user"
               .formatted(pooler.user(), authDatabase));
     }
     pooler.databases().stream()
         .filter(name -> databases.stream().noneMatch(it -> it.name().equals(name)))
-        .forEach(name -> add.accept(Cause.POOLER_NOT_SWITCHABLE, "it has no database " + name));
+        .forEach(
+            name -> addProblem.accept(Cause.POOLER_NOT_SWITCHABLE, "it has no database " + name));
     for (Database database : databases) {
       if (pooler.configFile() == null && nodes.stream().anyMatch(database::pointsAt)) {
-        add.accept(
+        addProblem.accept(
             Cause.POOLER_NOT_SWITCHABLE,
             database.name() + " connects directly to a node, but config_file is not set");
       }
       if (database.paused()) {
-        add.accept(Cause.POOLER_PAUSED, database.name() + " is paused");
+        addProblem.accept(Cause.POOLER_PAUSED, database.name() + " is paused");
       }
       if ("session"
           .equals(
               database.poolMode().isEmpty() ? settings.get("pool_mode") : database.poolMode())) {
-        add.accept(Cause.POOLER_SESSION_MODE, database.name() + " uses session pooling");
+        addProblem.accept(Cause.POOLER_SESSION_MODE, database.name() + " uses session pooling");
       }
     }
     return problems;

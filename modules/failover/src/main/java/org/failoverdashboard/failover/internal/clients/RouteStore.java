@@ -41,7 +41,7 @@ public final class RouteStore {
   boolean isCurrent(ClusterId cluster, NodeId primary) throws SQLException {
     return Sql.one(
         database,
-        LeaseGuardedStatements.HELD
+        LeaseGuardedStatements.LEASE_HELD_CTE
             + "select exists (select from held, cluster where id = ? and primary_node = ?)",
         row -> row.getBoolean(1),
         LeaderLease.NAME,
@@ -69,7 +69,7 @@ public final class RouteStore {
     int rows =
         Sql.update(
             database,
-            LeaseGuardedStatements.HELD
+            LeaseGuardedStatements.LEASE_HELD_CTE
                 + """
                 insert into pooler_route (cluster_id, pooler, primary_node, paused)
                 select ?, ?, ?, string_to_array(?, ',') from held

@@ -48,7 +48,10 @@ public record RoutingContext(
   }
 
   List<NodeObservations> nodes(ClusterId cluster) {
-    return monitoring.cluster(cluster).map(seen -> seen.observations().nodes()).orElse(List.of());
+    return monitoring
+        .cluster(cluster)
+        .map(observed -> observed.observations().nodes())
+        .orElse(List.of());
   }
 
   boolean acceptsWrites(ClusterId cluster, Node node) {
@@ -56,11 +59,11 @@ public record RoutingContext(
         .anyMatch(it -> it.node().id().equals(node.id()) && it.acceptsWrites());
   }
 
-  long after(Duration delay) {
+  long deadlineAfter(Duration delay) {
     return time.nanoTime() + delay.toNanos();
   }
 
-  boolean passed(long deadlineNanos) {
+  boolean hasPassed(long deadlineNanos) {
     return time.nanoTime() - deadlineNanos >= 0;
   }
 

@@ -17,15 +17,15 @@ import org.jspecify.annotations.Nullable;
 public final class CommandRunner {
 
   /** The end of the output is kept, because errors are printed last. */
-  static final int OUTPUT_BYTES = 4_096;
+  static final int MAX_OUTPUT_BYTES = 4_096;
 
   public static final String CANCELED = "was canceled";
 
-  private static final int SUMMARY_CHARACTERS = 200;
-  private static final Duration POLL = Duration.ofMillis(20);
+  private static final int MAX_SUMMARY_LENGTH = 200;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   /** Short, because a failover may be waiting for a hook. */
-  private static final Duration KILL_AFTER = Duration.ofSeconds(1);
+  private static final Duration KILL_GRACE_PERIOD = Duration.ofSeconds(1);
 
   /** Time for a command that moves data to clean up. */
   private static final Duration CLEANUP_TIME = Duration.ofSeconds(5);
@@ -44,7 +44,7 @@ public final class CommandRunner {
     /** Returns the outcome, and the last output line of a failure. */
     public String summary() {
       String line = output.substring(output.lastIndexOf('\n') + 1);
-      int length = Math.min(SUMMARY_CHARACTERS, line.codePointCount(0, line.length()));
+      int length = Math.min(MAX_SUMMARY_LENGTH, line.codePointCount(0, line.length()));
       return succeeded() || line.isEmpty()
           ? outcome
           : outcome + ": " + line.substring(0, line.offsetByCodePoints(0, length));
@@ -65,35 +65,37 @@ public final class CommandRunner {
   }
 
   /**
-   * @param proceed polled before and during the command; false cancels it
+   * @param shouldContinue polled before and during the command; false cancels it
    */
   public static Result run(
-      List<String> arguments, Duration timeout, BooleanSupplier proceed, Time time)
+      List<String> arguments, Duration timeout, BooleanSupplier shouldContinue, Time time)
       throws InterruptedException {
-    return new CommandRunner(time, _ -> {}, KILL_AFTER).execute(arguments, timeout, proceed);
+    return new CommandRunner(time, _ -> {}, KILL_GRACE_PERIOD)
+        .execute(arguments, timeout, shouldContinue);
   }
 
   /** Runs a long command, and passes all its output to the listener as it arrives. */
   public static Result stream(
       List<String> arguments,
       Duration timeout,
-      BooleanSupplier proceed,
+      BooleanSupplier shouldContinue,
       Consumer<byte[]> listener,
       Time time)
       throws InterruptedException {
-    return new CommandRunner(time, listener, CLEANUP_TIME).execute(arguments, timeout, proceed);
+    return new CommandRunner(time, listener, CLEANUP_TIME)
+        .execute(arguments, timeout, shouldContinue);
   }
 
-  private Result execute(List<String> arguments, Duration timeout, BooleanSupplier proceed)
+  private Result execute(List<String> arguments, Duration timeout, BooleanSupplier shouldContinue)
       throws InterruptedException {
     ProcessBuilder builder = new ProcessBuilder(arguments).redirectErrorStream(true);
     builder.environment().keySet().removeIf(CommandRunner::isPrivate);
     try {
-      return proceed.getAsBoolean()
-          ? await(builder.start(), timeout, proceed)
+      return shouldContinue.getAsBoolean()
+          ? await(builder.start(), timeout, shouldContinue)
           : result(null, CANCELED);
-    } catch (IOException failed) {
-      return result(null, "could not be run: " + failed.getMessage());
+    } catch (IOException e) {
+      return result(null, "could not be run: " + e.getMessage());
     }
   }
 
@@ -103,13 +105,13 @@ public final class CommandRunner {
         && !variable.equals("FAILOVER_REJOIN_CONF");
   }
 
-  private Result await(Process process, Duration timeout, BooleanSupplier proceed)
+  private Result await(Process process, Duration timeout, BooleanSupplier shouldContinue)
       throws IOException, InterruptedException {
     try {
       process.getOutputStream().close();
-      while (!process.waitFor(POLL)) {
+      while (!process.waitFor(POLL_INTERVAL)) {
         read(process.getInputStream());
-        if (!proceed.getAsBoolean()) {
+        if (!shouldContinue.getAsBoolean()) {
           return result(null, CANCELED);
         }
         if (time.nanoTime() - startedNanos >= timeout.toNanos()) {
@@ -127,11 +129,13 @@ public final class CommandRunner {
 
   /** Never blocks, because a background child may keep the pipe open after the command exits. */
   private void read(InputStream output) throws IOException {
-    byte[] more = output.readNBytes(output.available());
-    listener.accept(more);
-    byte[] all = Arrays.copyOf(tail, tail.length + more.length);
-    System.arraycopy(more, 0, all, tail.length, more.length);
-    tail = Arrays.copyOfRange(all, Math.max(0, all.length - OUTPUT_BYTES), all.length);
+    byte[] chunk = output.readNBytes(output.available());
+    listener.accept(chunk);
+    byte[] combined = Arrays.copyOf(tail, tail.length + chunk.length);
+    System.arraycopy(chunk, 0, combined, tail.length, chunk.length);
+    tail =
+        Arrays.copyOfRange(
+            combined, Math.max(0, combined.length - MAX_OUTPUT_BYTES), combined.length);
   }
 
   private Result result(@Nullable Integer exitCode, String outcome) {
@@ -144,23 +148,23 @@ public final class CommandRunner {
 
   /** Also stops the children, which could otherwise act after the failover has ended. */
   private void stop(Process process) throws InterruptedException {
-    List<ProcessHandle> tree = tree(process.toHandle()).toList();
+    List<ProcessHandle> tree = processTree(process.toHandle()).toList();
     tree.forEach(ProcessHandle::destroy);
     try {
       long deadline = time.nanoTime() + grace.toNanos();
       while (tree.stream().anyMatch(ProcessHandle::isAlive) && time.nanoTime() - deadline < 0) {
-        time.sleep(POLL);
+        time.sleep(POLL_INTERVAL);
       }
     } finally {
       tree.stream()
           .filter(ProcessHandle::isAlive)
-          .flatMap(CommandRunner::tree)
+          .flatMap(CommandRunner::processTree)
           .toList()
           .forEach(ProcessHandle::destroyForcibly);
     }
   }
 
-  private static Stream<ProcessHandle> tree(ProcessHandle root) {
+  private static Stream<ProcessHandle> processTree(ProcessHandle root) {
     return Stream.concat(Stream.of(root), root.descendants());
   }
 }

@@ -41,7 +41,7 @@ public final class ConfiguredHooks implements HookRunner {
   private final MonitoringService monitoring;
   private final EventEmitter emitter;
   private final Time time;
-  private final Set<String> reportedUnused = ConcurrentHashMap.newKeySet();
+  private final Set<String> reportedUnusedHooks = ConcurrentHashMap.newKeySet();
 
   @Inject
   public ConfiguredHooks(
@@ -66,13 +66,13 @@ public final class ConfiguredHooks implements HookRunner {
 
   @Override
   public Optional<String> run(
-      Hook hook, FailoverClaim claim, Map<String, String> values, BooleanSupplier proceed)
+      Hook hook, FailoverClaim claim, Map<String, String> values, BooleanSupplier shouldContinue)
       throws InterruptedException {
     String cluster = claim.electorate().cluster().name();
     Actor instance = Actor.observer(monitoring.instanceName());
     List<String> arguments = settings.arguments(hook, cluster, values);
     // The arguments are not recorded, because they may contain credentials.
-    Map<String, Object> started =
+    Map<String, Object> startPayload =
         Map.of("hook", hook.name(), "executable", arguments.getFirst(), "term", claim.term());
     emitter.write(
         cluster,
@@ -80,30 +80,28 @@ public final class ConfiguredHooks implements HookRunner {
         instance,
         claim.incident(),
         "starting the " + hook.label(),
-        started);
+        startPayload);
 
     CommandRunner.Result result =
-        CommandRunner.run(arguments, settings.timeout(hook, cluster), proceed, time);
+        CommandRunner.run(arguments, settings.timeout(hook, cluster), shouldContinue, time);
 
     String summary = "the " + hook.label() + " " + result.summary();
-    Map<String, Object> finished = new HashMap<>(started);
-    finished.put("duration_ms", result.duration().toMillis());
-    finished.put("output", result.output());
+    Map<String, Object> finishPayload = new HashMap<>(startPayload);
+    finishPayload.put("duration_ms", result.duration().toMillis());
+    finishPayload.put("output", result.output());
     if (result.exitCode() != null) {
-      finished.put("exit_code", result.exitCode());
+      finishPayload.put("exit_code", result.exitCode());
     }
     emitter.write(
-        cluster, "failover.command_finished", instance, claim.incident(), summary, finished);
+        cluster, "failover.command_finished", instance, claim.incident(), summary, finishPayload);
     String error = result.succeeded() ? null : summary;
     try {
       if (!result.outcome().equals(CommandRunner.CANCELED)) {
         failures.write(claim.id(), hook, error);
       }
-    } catch (SQLException failed) {
+    } catch (SQLException e) {
       LOG.log(
-          Level.WARNING,
-          "Cannot store the result of the " + hook.label() + " of " + cluster,
-          failed);
+          Level.WARNING, "Cannot store the result of the " + hook.label() + " of " + cluster, e);
     }
     return Optional.ofNullable(error);
   }
@@ -113,20 +111,20 @@ public final class ConfiguredHooks implements HookRunner {
     if (settings.isEmpty()) {
       return null;
     }
-    Stream<String> failed =
-        failures.of(cluster.id()).stream()
+    Stream<String> failureMessages =
+        failures.recentFailures(cluster.id()).stream()
             .filter(failure -> !failure.blocked())
             .map(HookFailureStore.Failure::message);
     return new HookStatus(
         has(Hook.FENCE, cluster),
         has(Hook.FENCE_TEST, cluster),
-        blocking(Hook.FENCE, cluster),
-        blocking(Hook.BEFORE_PROMOTION, cluster),
-        Stream.concat(failed, tester.errors(cluster)).toList());
+        describeBlockingFailure(Hook.FENCE, cluster),
+        describeBlockingFailure(Hook.BEFORE_PROMOTION, cluster),
+        Stream.concat(failureMessages, tester.errors(cluster)).toList());
   }
 
-  private @Nullable String blocking(Hook hook, Cluster cluster) {
-    return failures.of(cluster.id()).stream()
+  private @Nullable String describeBlockingFailure(Hook hook, Cluster cluster) {
+    return failures.recentFailures(cluster.id()).stream()
         .filter(failure -> failure.blocked() && failure.hook().equals(hook.name()))
         .map(HookFailureStore.Failure::message)
         .findFirst()
@@ -139,14 +137,14 @@ public final class ConfiguredHooks implements HookRunner {
       return;
     }
     List<Cluster> clusters =
-        monitoring.all().stream().map(seen -> seen.observations().cluster()).toList();
+        monitoring.all().stream().map(observed -> observed.observations().cluster()).toList();
     for (String name : settings.unused(clusters.stream().map(Cluster::name).toList())) {
-      if (!clusters.isEmpty() && reportedUnused.add(name)) {
+      if (!clusters.isEmpty() && reportedUnusedHooks.add(name)) {
         LOG.log(
             Level.WARNING, name + " matches no cluster and is ignored. Check the cluster name.");
       }
     }
-    tester.startDue(
+    tester.startDueTests(
         clusters.stream()
             .filter(cluster ->
                 readiness.latest(cluster.id()).filter(it -> !it.watchedOnly()).isPresent())

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /** Runs the fence test command in the background, on every instance, because any may lead. */
 final class FenceTester {
 
-  private static final Duration AFTER_SUCCESS = Duration.ofMinutes(10);
-  private static final Duration AFTER_FAILURE = Duration.ofMinutes(1);
+  private static final Duration SUCCESS_INTERVAL = Duration.ofMinutes(10);
+  private static final Duration RETRY_INTERVAL = Duration.ofMinutes(1);
   private static final int CONCURRENCY = 4;
 
   private record Outcome(long dueNanos, @Nullable String error) {}
@@ -32,7 +32,7 @@ final class FenceTester {
   private final ThreadFactory threads;
   private final Time time;
   private final Map<Target, Outcome> outcomes = new ConcurrentHashMap<>();
-  private final Set<Target> running = ConcurrentHashMap.newKeySet();
+  private final Set<Target> runningTargets = ConcurrentHashMap.newKeySet();
   private volatile boolean stopped;
 
   FenceTester(HookSettings settings, ThreadFactory threads, Time time) {
@@ -42,20 +42,20 @@ final class FenceTester {
   }
 
   /** Starts the most overdue tests without waiting. An edited node counts as untested. */
-  void startDue(List<Cluster> clusters) {
+  void startDueTests(List<Cluster> clusters) {
     Set<Target> targets = clusters.stream().flatMap(this::targets).collect(Collectors.toSet());
     outcomes.keySet().retainAll(targets);
     long now = time.nanoTime();
     targets.stream()
-        .filter(target -> !running.contains(target))
+        .filter(target -> !runningTargets.contains(target))
         .map(target ->
             Map.entry(
                 target,
                 outcomes.computeIfAbsent(target, _ -> new Outcome(now, null)).dueNanos() - now))
-        .filter(wait -> wait.getValue() <= 0)
+        .filter(targetDelay -> targetDelay.getValue() <= 0)
         .sorted(Map.Entry.comparingByValue())
-        .limit(Math.max(0, CONCURRENCY - running.size()))
-        .forEach(due -> start(due.getKey()));
+        .limit(Math.max(0, CONCURRENCY - runningTargets.size()))
+        .forEach(dueTarget -> startTest(dueTarget.getKey()));
   }
 
   Stream<String> errors(Cluster cluster) {
@@ -76,14 +76,14 @@ final class FenceTester {
         : Stream.empty();
   }
 
-  private void start(Target target) {
-    running.add(target);
-    Thread thread = threads.newThread(() -> test(target));
+  private void startTest(Target target) {
+    runningTargets.add(target);
+    Thread thread = threads.newThread(() -> runTest(target));
     thread.setName("fence-test-" + target.node().name());
     thread.start();
   }
 
-  private void test(Target target) {
+  private void runTest(Target target) {
     Map<String, String> values = new HashMap<>(Hook.values("node", target.node()));
     values.put("cluster", target.cluster());
     try {
@@ -96,14 +96,14 @@ final class FenceTester {
       outcomes.put(
           target,
           result.succeeded()
-              ? new Outcome(time.nanoTime() + AFTER_SUCCESS.toNanos(), null)
+              ? new Outcome(time.nanoTime() + SUCCESS_INTERVAL.toNanos(), null)
               : new Outcome(
-                  time.nanoTime() + AFTER_FAILURE.toNanos(),
+                  time.nanoTime() + RETRY_INTERVAL.toNanos(),
                   "the fence test command for " + target.node().name() + " " + result.summary()));
     } catch (InterruptedException shutdown) {
       Thread.currentThread().interrupt();
     } finally {
-      running.remove(target);
+      runningTargets.remove(target);
     }
   }
 }

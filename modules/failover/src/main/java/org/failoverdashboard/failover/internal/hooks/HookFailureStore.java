@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Shares the command failures of each cluster's latest operation between instances. */
 final class HookFailureStore {
 
-  private static final String WRITE =
+  private static final String UPDATE_SQL =
       """
       update failover
       set hook_failures = jsonb_strip_nulls(
@@ -23,7 +23,7 @@ final class HookFailureStore {
       """;
 
   /** The minute before a retry leaves an operator time to request a manual failover. */
-  private static final String READ =
+  private static final String SELECT_SQL =
       """
       select cluster.id, failure.key, failure.value, blocked
       from cluster
@@ -42,7 +42,7 @@ final class HookFailureStore {
   record Failure(ClusterId cluster, String hook, String message, boolean blocked) {}
 
   private final DataSource database;
-  private volatile Map<ClusterId, List<Failure>> recent = Map.of();
+  private volatile Map<ClusterId, List<Failure>> recentFailures = Map.of();
 
   HookFailureStore(DataSource database) {
     this.database = database;
@@ -51,15 +51,15 @@ final class HookFailureStore {
   /**
    * @param error null clears the failure of an earlier attempt
    */
-  void write(UUID failover, Hook hook, @Nullable String error) throws SQLException {
-    Sql.update(database, WRITE, hook.name(), error, failover);
+  void write(UUID failoverId, Hook hook, @Nullable String error) throws SQLException {
+    Sql.update(database, UPDATE_SQL, hook.name(), error, failoverId);
   }
 
   void refresh() throws SQLException {
-    recent =
+    recentFailures =
         Sql.list(
                 database,
-                READ,
+                SELECT_SQL,
                 row ->
                     new Failure(
                         new ClusterId(row.getObject(1, UUID.class)),
@@ -70,7 +70,7 @@ final class HookFailureStore {
             .collect(Collectors.groupingBy(Failure::cluster));
   }
 
-  List<Failure> of(ClusterId cluster) {
-    return recent.getOrDefault(cluster, List.of());
+  List<Failure> recentFailures(ClusterId cluster) {
+    return recentFailures.getOrDefault(cluster, List.of());
   }
 }

@@ -44,9 +44,9 @@ import org.jspecify.annotations.Nullable;
 @SingletonBean
 public final class HostAccessStore implements HostAccessService {
   private static final UUID KEY_ID = new UUID(0, 1);
-  private static final String VERSION =
+  private static final String VERSION_SQL =
       "select concat_ws(' ', count(*), sum(extract(epoch from updated_at)), (select sha256(sealed_key) from ssh_key)) from host_access";
-  private static final String SAVE =
+  private static final String SAVE_SQL =
       """
       insert into host_access (node_id, ssh_user, ssh_port, host_keys) values (?, ?, ?, ?)
       on conflict (node_id) do update
@@ -61,7 +61,7 @@ public final class HostAccessStore implements HostAccessService {
   private final Time time;
   private String version = "";
   private volatile Map<NodeId, HostAccess> nodes = Map.of();
-  private volatile byte @Nullable [] sealedKey;
+  private volatile byte @Nullable [] encryptedKey;
 
   @Inject
   public HostAccessStore(
@@ -80,21 +80,22 @@ public final class HostAccessStore implements HostAccessService {
   /** Reads the changes of all instances. */
   public synchronized void refresh() throws SQLException {
     try (Connection connection = database.getConnection()) {
-      String current = Sql.one(connection, VERSION, row -> row.getString(1));
+      String current = Sql.one(connection, VERSION_SQL, row -> row.getString(1));
       if (current.equals(version)) {
         return;
       }
-      Map<NodeId, HostAccess> stored = new HashMap<>();
+      Map<NodeId, HostAccess> accessByNode = new HashMap<>();
       Sql.each(
           connection,
           "select node_id, ssh_user, ssh_port, host_keys from host_access",
           row ->
-              stored.put(
+              accessByNode.put(
                   new NodeId(row.getObject(1, UUID.class)),
                   new HostAccess(
                       row.getString(2), row.getInt(3), row.getString(4).lines().toList())));
-      sealedKey = Sql.first(connection, "select sealed_key from ssh_key", row -> row.getBytes(1));
-      nodes = Map.copyOf(stored);
+      encryptedKey =
+          Sql.first(connection, "select sealed_key from ssh_key", row -> row.getBytes(1));
+      nodes = Map.copyOf(accessByNode);
       version = current;
     }
   }
@@ -105,12 +106,12 @@ public final class HostAccessStore implements HostAccessService {
   }
 
   @Override
-  public void update(Cluster cluster, Node node, @Nullable HostAccess access, Actor by) {
+  public void update(Cluster cluster, Node node, @Nullable HostAccess access, Actor actor) {
     DomainEvent event =
         emitter.event(
             cluster.name(),
             "node.host_access_changed",
-            by,
+            actor,
             "host access to "
                 + node.name()
                 + (access == null
@@ -131,7 +132,7 @@ public final class HostAccessStore implements HostAccessService {
                         connection, "delete from host_access where node_id = ?", node.id().value())
                     : Sql.update(
                         connection,
-                        SAVE,
+                        SAVE_SQL,
                         node.id().value(),
                         access.user(),
                         access.port(),
@@ -147,11 +148,11 @@ public final class HostAccessStore implements HostAccessService {
   }
 
   String privateKey() {
-    byte[] sealed = sealedKey;
-    if (sealed == null) {
+    byte[] ciphertext = encryptedKey;
+    if (ciphertext == null) {
       throw new MissingSecretException("no SSH key is stored");
     }
-    return cipher.decrypt(KEY_ID, sealed);
+    return cipher.decrypt(KEY_ID, ciphertext);
   }
 
   @Override
@@ -194,14 +195,14 @@ public final class HostAccessStore implements HostAccessService {
                 + ". Install the OpenSSH client on every Failover Dashboard host.");
       }
       String publicKey = Files.readString(file.resolveSibling("key.pub")).strip();
-      byte[] sealed = cipher.encrypt(KEY_ID, Files.readString(file));
+      byte[] ciphertext = cipher.encrypt(KEY_ID, Files.readString(file));
       unchecked(() ->
           Sql.update(
               database,
               "insert into ssh_key values (?, ?, ?) on conflict do nothing",
               KEY_ID,
               publicKey,
-              sealed));
+              ciphertext));
     } catch (IOException failure) {
       throw new UncheckedIOException(
           "Cannot create the SSH key in the temporary directory", failure);

@@ -23,18 +23,18 @@ import org.failoverdashboard.regions.api.inventory.Node;
  */
 record HostCheckReport(Node node, List<Node> peers, Set<Node> available) {
   /** The checksum of the scripts of this version. */
-  static final String VERSION =
+  static final String SCRIPT_VERSION =
       HexFormat.of()
           .formatHex(
               Sha256.of(
                   Resources.text(HostCheckReport.class, "failover-host.sh")
                       + Resources.text(HostCheckReport.class, "rejoin.sh")));
 
-  private static final int SSH_ERROR = 255;
-  private static final List<Subject> LOGINS =
+  private static final int SSH_ERROR_EXIT_CODE = 255;
+  private static final List<Subject> LOGIN_SUBJECTS =
       List.of(Subject.REPLICATION_LOGIN, Subject.STREAMING_LOGIN, Subject.REWIND_LOGIN);
 
-  List<String> action() {
+  List<String> scriptArguments() {
     return Stream.concat(
             Stream.of("check"),
             peers.stream()
@@ -43,10 +43,10 @@ record HostCheckReport(Node node, List<Node> peers, Set<Node> available) {
         .toList();
   }
 
-  List<HostCheck> read(CommandRunner.Result result, String output) {
+  List<HostCheck> parseChecks(CommandRunner.Result result, String output) {
     Optional<String> version = valueAfter("version\t", output);
     if (version.isEmpty()) {
-      return notStarted(result);
+      return startFailureChecks(result);
     }
     List<HostCheck> checks = new ArrayList<>();
     checks.add(
@@ -54,16 +54,16 @@ record HostCheckReport(Node node, List<Node> peers, Set<Node> available) {
             node.name(),
             Subject.SCRIPT_VERSION,
             "",
-            version.get().equals(VERSION) ? Status.PASSED : Status.FAILED,
+            version.get().equals(SCRIPT_VERSION) ? Status.PASSED : Status.FAILED,
             ""));
     for (Subject subject : List.of(Subject.SCRIPT, Subject.SUDO, Subject.SPACE)) {
-      checks.add(find(subject, "", "", output));
+      checks.add(parseCheck(subject, "", "", output));
     }
     for (Node peer : peers) {
-      for (Subject login : LOGINS) {
+      for (Subject login : LOGIN_SUBJECTS) {
         checks.add(
             available.contains(peer)
-                ? find(login, peer.name(), peer.replicationAddress().toString(), output)
+                ? parseCheck(login, peer.name(), peer.replicationAddress().toString(), output)
                 : new HostCheck(
                     node.name(),
                     login,
@@ -75,8 +75,8 @@ record HostCheckReport(Node node, List<Node> peers, Set<Node> available) {
     return checks;
   }
 
-  private List<HostCheck> notStarted(CommandRunner.Result result) {
-    boolean loggedIn = result.exitCode() != null && result.exitCode() != SSH_ERROR;
+  private List<HostCheck> startFailureChecks(CommandRunner.Result result) {
+    boolean loggedIn = result.exitCode() != null && result.exitCode() != SSH_ERROR_EXIT_CODE;
     String error =
         result.output().lines().reduce((_, last) -> last).orElse("ssh " + result.outcome());
     return List.of(
@@ -85,11 +85,11 @@ record HostCheckReport(Node node, List<Node> peers, Set<Node> available) {
             loggedIn ? Subject.SCRIPT : Subject.ACCESS,
             "",
             Status.FAILED,
-            clause(error)),
+            normalizeError(error)),
         HostCheck.notRun(node.name(), "the host script did not run"));
   }
 
-  private HostCheck find(Subject subject, String peer, String address, String output) {
+  private HostCheck parseCheck(Subject subject, String peer, String address, String output) {
     String[] fields =
         valueAfter(
                 "check\t" + subject.name().toLowerCase(Locale.ROOT) + "\t" + address + "\t", output)
@@ -102,7 +102,7 @@ record HostCheckReport(Node node, List<Node> peers, Set<Node> available) {
           case "failed" -> Status.FAILED;
           default -> Status.UNVERIFIED;
         };
-    String detail = fields[1].isBlank() ? "no response" : clause(fields[1]);
+    String detail = fields[1].isBlank() ? "no response" : normalizeError(fields[1]);
     return new HostCheck(node.name(), subject, peer, status, status == Status.PASSED ? "" : detail);
   }
 
@@ -114,7 +114,7 @@ record HostCheckReport(Node node, List<Node> peers, Set<Node> available) {
         .findFirst();
   }
 
-  private static String clause(String error) {
+  private static String normalizeError(String error) {
     return error.replaceAll("[\\s\\p{Cntrl}]+", " ").strip().replaceFirst("\\.$", "");
   }
 }

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SingletonBean
 public final class HostMonitor {
-  private static final Duration INTERVAL = Duration.ofMinutes(2);
+  private static final Duration CHECK_INTERVAL = Duration.ofMinutes(2);
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(40);
   private static final Duration MAX_AGE = Duration.ofMinutes(15);
   private static final Duration TIMEOUT = Duration.ofSeconds(12);
@@ -67,7 +67,7 @@ public final class HostMonitor {
   private final Time time;
   private final Map<ClusterId, Outcome> outcomes = new ConcurrentHashMap<>();
   private final Map<ClusterId, Lock> locks = new ConcurrentHashMap<>();
-  private final Set<ClusterId> running = ConcurrentHashMap.newKeySet();
+  private final Set<ClusterId> runningClusters = ConcurrentHashMap.newKeySet();
 
   @Inject
   public HostMonitor(HostScript script, ThreadFactory threads, Time time) {
@@ -82,7 +82,7 @@ public final class HostMonitor {
       return HostFacts.NONE;
     }
     Topology topology = topology(cluster);
-    Optional<Outcome> outcome = current(cluster).filter(it -> !isOlder(it, MAX_AGE));
+    Optional<Outcome> outcome = currentOutcome(cluster).filter(it -> !isOlderThan(it, MAX_AGE));
     List<HostCheck> checks = new ArrayList<>();
     for (Node node : topology.nodes()) {
       if (!topology.access().containsKey(node)) {
@@ -113,8 +113,8 @@ public final class HostMonitor {
                 Optional.ofNullable(last.get(it.cluster().id()))
                     .map(Outcome::startNanos)
                     .orElse(Long.MIN_VALUE)))
-        .limit(Math.max(0, CONCURRENCY - running.size()))
-        .forEach(this::start);
+        .limit(Math.max(0, CONCURRENCY - runningClusters.size()))
+        .forEach(this::startCheck);
   }
 
   /** Checks the hosts now. Callers that wait for the same earlier check share the next one. */
@@ -123,13 +123,14 @@ public final class HostMonitor {
     if (topology.access().isEmpty()) {
       return List.of();
     }
-    long requested = time.nanoTime();
+    long requestedNanos = time.nanoTime();
     Lock lock = locks.computeIfAbsent(cluster.cluster().id(), _ -> new ReentrantLock());
     lock.lockInterruptibly();
     try {
-      Optional<Outcome> shared = current(cluster).filter(it -> it.startNanos() - requested > 0);
-      if (shared.isPresent()) {
-        return shared.get().checks();
+      Optional<Outcome> sharedOutcome =
+          currentOutcome(cluster).filter(it -> it.startNanos() - requestedNanos > 0);
+      if (sharedOutcome.isPresent()) {
+        return sharedOutcome.get().checks();
       }
       long start = time.nanoTime();
       List<HostCheck> checks =
@@ -157,30 +158,30 @@ public final class HostMonitor {
     CommandRunner.Result result =
         script.run(
             node,
-            report.action(),
+            report.scriptArguments(),
             TIMEOUT,
             () -> output.size() < MAX_OUTPUT_BYTES,
             output::writeBytes);
-    return report.read(result, output.toString(StandardCharsets.UTF_8));
+    return report.parseChecks(result, output.toString(StandardCharsets.UTF_8));
   }
 
   /** No check starts during an outage, when it could take a WAL sender that a standby needs. */
   private boolean isDue(ClusterObservations cluster) {
     return cluster.cluster().nodes().stream().anyMatch(node -> script.access(node).isPresent())
-        && !running.contains(cluster.cluster().id())
+        && !runningClusters.contains(cluster.cluster().id())
         && cluster.primary().filter(NodeObservations::acceptsWrites).isPresent()
-        && current(cluster)
+        && currentOutcome(cluster)
             .map(it ->
-                isOlder(
+                isOlderThan(
                     it,
                     it.checks().stream().allMatch(check -> check.status() == Status.PASSED)
-                        ? INTERVAL
+                        ? CHECK_INTERVAL
                         : RETRY_INTERVAL))
             .orElse(true);
   }
 
-  private void start(ClusterObservations cluster) {
-    running.add(cluster.cluster().id());
+  private void startCheck(ClusterObservations cluster) {
+    runningClusters.add(cluster.cluster().id());
     Thread thread =
         threads.newThread(() -> {
           try {
@@ -188,35 +189,35 @@ public final class HostMonitor {
           } catch (InterruptedException shutdown) {
             Thread.currentThread().interrupt();
           } finally {
-            running.remove(cluster.cluster().id());
+            runningClusters.remove(cluster.cluster().id());
           }
         });
     thread.setName("host-check-" + cluster.cluster().name());
     thread.start();
   }
 
-  private Optional<Outcome> current(ClusterObservations cluster) {
+  private Optional<Outcome> currentOutcome(ClusterObservations cluster) {
     return Optional.ofNullable(outcomes.get(cluster.cluster().id()))
         .filter(it -> it.topology().equals(topology(cluster)));
   }
 
-  private boolean isOlder(Outcome outcome, Duration age) {
+  private boolean isOlderThan(Outcome outcome, Duration age) {
     return time.nanoTime() - outcome.startNanos() >= age.toNanos();
   }
 
   private Topology topology(ClusterObservations cluster) {
     NodeId primary = cluster.cluster().primary();
     Map<Node, HostAccess> access = new LinkedHashMap<>();
-    Map<Node, Instant> started = new HashMap<>();
-    for (NodeObservations observed : cluster.nodes()) {
-      Node node = observed.node();
+    Map<Node, Instant> startTimes = new HashMap<>();
+    for (NodeObservations nodeObservations : cluster.nodes()) {
+      Node node = nodeObservations.node();
       script.access(node).ifPresent(it -> access.put(node, it));
-      observed
+      nodeObservations
           .current()
           .filter(state -> node.id().equals(primary) || (state.inRecovery() && state.hasUpstream()))
-          .ifPresent(state -> started.put(node, state.startedAt()));
+          .ifPresent(state -> startTimes.put(node, state.startedAt()));
     }
     return new Topology(
-        cluster.nodes().stream().map(NodeObservations::node).toList(), primary, access, started);
+        cluster.nodes().stream().map(NodeObservations::node).toList(), primary, access, startTimes);
   }
 }

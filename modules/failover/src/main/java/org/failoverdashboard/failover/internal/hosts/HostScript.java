@@ -16,13 +16,13 @@ public interface HostScript {
 
   /**
    * @param action the action and its arguments
-   * @param proceed polled during the command; false stops it
+   * @param shouldContinue polled during the command; false stops it
    */
   CommandRunner.Result run(
       Node node,
       List<String> action,
       Duration timeout,
-      BooleanSupplier proceed,
+      BooleanSupplier shouldContinue,
       Consumer<byte[]> output)
       throws InterruptedException;
 }

@@ -12,7 +12,7 @@ record PrivateDirectory(Path path) implements AutoCloseable {
   }
 
   /** The file gets mode 600, which ssh requires of a private key. */
-  Path write(String content) throws IOException {
+  Path writePrivateFile(String content) throws IOException {
     return Files.writeString(Files.createTempFile(path, "key", ""), content);
   }
 

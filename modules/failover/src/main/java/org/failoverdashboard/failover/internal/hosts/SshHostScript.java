@@ -23,15 +23,15 @@ public record SshHostScript(HostAccessStore store, Time time) implements HostScr
   @Inject
   public SshHostScript {}
 
-  private static final String ALIAS = "database-host";
-  private static final List<String> OPTIONS =
+  private static final String HOST_ALIAS = "database-host";
+  private static final List<String> SSH_OPTIONS =
       List.of(
           "BatchMode=yes",
           "IdentitiesOnly=yes",
           "IdentityAgent=none",
           "StrictHostKeyChecking=yes",
           "GlobalKnownHostsFile=/dev/null",
-          "HostKeyAlias=" + ALIAS,
+          "HostKeyAlias=" + HOST_ALIAS,
           "CheckHostIP=no",
           "UpdateHostKeys=no",
           "ConnectTimeout=5",
@@ -49,24 +49,24 @@ public record SshHostScript(HostAccessStore store, Time time) implements HostScr
       Node node,
       List<String> action,
       Duration timeout,
-      BooleanSupplier proceed,
+      BooleanSupplier shouldContinue,
       Consumer<byte[]> output)
       throws InterruptedException {
     HostAccess access = access(node).orElse(null);
     if (access == null) {
-      return notRun("the node has no host access");
+      return launchFailure("the node has no host access");
     }
     try (PrivateDirectory directory = PrivateDirectory.create()) {
-      Path key = directory.write(store.privateKey());
+      Path key = directory.writePrivateFile(store.privateKey());
       Path knownHosts =
-          directory.write(
+          directory.writePrivateFile(
               access.hostKeys().stream()
-                  .map(hostKey -> ALIAS + " " + hostKey + "\n")
+                  .map(hostKey -> HOST_ALIAS + " " + hostKey + "\n")
                   .collect(Collectors.joining()));
       // A configuration file could add an unrestricted key, or reuse an open connection.
       List<String> command =
           new ArrayList<>(List.of("ssh", "-T", "-F", "/dev/null", "-i", key.toString()));
-      OPTIONS.forEach(option -> command.add("-o" + option));
+      SSH_OPTIONS.forEach(option -> command.add("-o" + option));
       command.addAll(
           List.of(
               "-oUserKnownHostsFile=\"" + knownHosts + "\"",
@@ -76,13 +76,13 @@ public record SshHostScript(HostAccessStore store, Time time) implements HostScr
               node.address().host(),
               Integer.toString(node.address().port())));
       command.addAll(action);
-      return CommandRunner.stream(command, timeout, proceed, output, time);
+      return CommandRunner.stream(command, timeout, shouldContinue, output, time);
     } catch (IOException | MissingSecretException failure) {
-      return notRun(String.valueOf(failure.getMessage()));
+      return launchFailure(String.valueOf(failure.getMessage()));
     }
   }
 
-  private static CommandRunner.Result notRun(String reason) {
+  private static CommandRunner.Result launchFailure(String reason) {
     return new CommandRunner.Result(null, "could not be run: " + reason, Duration.ZERO, "");
   }
 }

@@ -28,11 +28,12 @@ import org.jspecify.annotations.Nullable;
 @SingletonBean
 public final class CloudNativePgClient implements ManagerClient {
   /** The resource's owner sets this, so that an inventory edit alone gives no control over it. */
-  private static final String ANNOTATION = "failover-dashboard/cluster";
+  private static final String CLUSTER_ANNOTATION = "failover-dashboard/cluster";
 
-  private static final String STATUS = "/status";
-  private static final String APPLY = "?fieldManager=failover-dashboard&fieldValidation=Strict";
-  private static final String DRY_RUN = APPLY + "&dryRun=All";
+  private static final String STATUS_PATH = "/status";
+  private static final String APPLY_QUERY =
+      "?fieldManager=failover-dashboard&fieldValidation=Strict";
+  private static final String DRY_RUN_QUERY = APPLY_QUERY + "&dryRun=All";
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_ATTEMPTS = 3;
 
@@ -66,49 +67,52 @@ public final class CloudNativePgClient implements ManagerClient {
   @Override
   public ManagerStatus status(Cluster cluster) throws InterruptedException {
     try {
-      send(cluster, STATUS + DRY_RUN, Map.of());
-      CloudNativePgResource resource = read(cluster);
+      send(cluster, STATUS_PATH + DRY_RUN_QUERY, Map.of());
+      CloudNativePgResource resource = readResource(cluster);
       return resource.status(cluster, resource.isDistributed() ? specError(cluster) : null);
-    } catch (RequestException failed) {
-      return ManagerStatus.unresponsive(FailoverManager.CLOUDNATIVEPG, failed.reason);
+    } catch (RequestException failure) {
+      return ManagerStatus.unresponsive(FailoverManager.CLOUDNATIVEPG, failure.reason);
     }
   }
 
   private @Nullable String specError(Cluster cluster) throws InterruptedException {
     try {
-      send(cluster, DRY_RUN, Map.of());
+      send(cluster, DRY_RUN_QUERY, Map.of());
       return null;
-    } catch (RequestException failed) {
-      return failed.reason;
+    } catch (RequestException failure) {
+      return failure.reason;
     }
   }
 
   /** Repeats the request only after a conflict, and only while the checked state still holds. */
   @Override
   public ManagerResponse changeLeader(
-      Cluster cluster, DecisionOutcome wanted, ManagerStatus known, @Nullable Node target)
+      Cluster cluster,
+      DecisionOutcome requestedOutcome,
+      ManagerStatus knownStatus,
+      @Nullable Node target)
       throws InterruptedException {
-    String pod = known.member(Objects.requireNonNull(target)).orElseThrow().name();
+    String pod = knownStatus.member(Objects.requireNonNull(target)).orElseThrow().name();
     for (int attempt = 1; ; attempt++) {
-      boolean sent = false;
+      boolean requestSent = false;
       try {
-        CloudNativePgResource resource = read(cluster);
+        CloudNativePgResource resource = readResource(cluster);
         ManagerStatus now = resource.status(cluster, null);
-        if (now.denial() != null || !now.members().equals(known.members())) {
+        if (now.denial() != null || !now.members().equals(knownStatus.members())) {
           return new ManagerResponse(
               false,
               false,
               "the cluster changed after the safety checks; check its state and request the switchover again");
         }
-        sent = true;
-        send(cluster, STATUS + APPLY, resource.switchover(pod, time.now()));
+        requestSent = true;
+        send(cluster, STATUS_PATH + APPLY_QUERY, resource.switchoverPatch(pod, time.now()));
         return ManagerResponse.inProgress("the switchover to " + pod + " was requested");
-      } catch (RequestException failed) {
-        if (sent && failed.kind == RequestException.Kind.UNKNOWN) {
-          return ManagerResponse.inProgress(failed.reason);
+      } catch (RequestException failure) {
+        if (requestSent && failure.kind == RequestException.Kind.UNKNOWN) {
+          return ManagerResponse.inProgress(failure.reason);
         }
-        if (failed.kind != RequestException.Kind.CONFLICT || attempt == MAX_ATTEMPTS) {
-          return new ManagerResponse(false, false, failed.reason);
+        if (failure.kind != RequestException.Kind.CONFLICT || attempt == MAX_ATTEMPTS) {
+          return new ManagerResponse(false, false, failure.reason);
         }
       }
     }
@@ -119,21 +123,21 @@ public final class CloudNativePgClient implements ManagerClient {
       Cluster cluster, @Nullable Node first, Map<String, @Nullable Object> config)
       throws InterruptedException {
     try {
-      send(cluster, APPLY, config);
+      send(cluster, APPLY_QUERY, config);
       return new ManagerResponse(true, true, "the resource was updated");
-    } catch (RequestException failed) {
+    } catch (RequestException failure) {
       return new ManagerResponse(
-          false, failed.kind == RequestException.Kind.UNKNOWN, failed.reason);
+          false, failure.kind == RequestException.Kind.UNKNOWN, failure.reason);
     }
   }
 
-  private CloudNativePgResource read(Cluster cluster)
+  private CloudNativePgResource readResource(Cluster cluster)
       throws RequestException, InterruptedException {
     CloudNativePgResource resource = new CloudNativePgResource(send(cluster, "", null));
-    if (!resource.annotation(ANNOTATION).equals(cluster.name())) {
+    if (!resource.annotation(CLUSTER_ANNOTATION).equals(cluster.name())) {
       throw new RequestException(
           "the resource is not assigned to this cluster; annotate it with %s=%s"
-              .formatted(ANNOTATION, cluster.name()));
+              .formatted(CLUSTER_ANNOTATION, cluster.name()));
     }
     return resource;
   }

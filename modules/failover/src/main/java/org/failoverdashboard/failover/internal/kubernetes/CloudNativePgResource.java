@@ -33,7 +33,7 @@ record CloudNativePgResource(JsonNode json) {
   private static final JsonMapper JSON = new JsonMapper();
 
   /** The operator parses exactly six fractional digits. */
-  private static final DateTimeFormatter TIMESTAMP =
+  private static final DateTimeFormatter TIMESTAMP_FORMAT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSSX", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
 
@@ -50,7 +50,7 @@ record CloudNativePgResource(JsonNode json) {
   }
 
   boolean isDistributed() {
-    return !text("/spec/replica/primary").isEmpty();
+    return !textAt("/spec/replica/primary").isEmpty();
   }
 
   /**
@@ -58,7 +58,7 @@ record CloudNativePgResource(JsonNode json) {
    */
   ManagerStatus status(Cluster cluster, @Nullable String specError) {
     List<Member> members =
-        texts("/status/instanceNames").stream().map(pod -> member(pod, cluster)).toList();
+        textsAt("/status/instanceNames").stream().map(pod -> member(pod, cluster)).toList();
     return new ManagerStatus(
         isPaused(),
         members,
@@ -70,7 +70,8 @@ record CloudNativePgResource(JsonNode json) {
 
   private Member member(String pod, Cluster cluster) {
     String leader = isReplica() ? "standby_leader" : "leader";
-    String state = texts("/status/instancesStatus/healthy").contains(pod) ? "running" : "not ready";
+    String state =
+        textsAt("/status/instancesStatus/healthy").contains(pod) ? "running" : "not ready";
     String ip = json.at("/status/instancesReportedState").path(pod).path("ip").asText();
     HostPort address =
         cluster.nodes().stream()
@@ -80,19 +81,19 @@ record CloudNativePgResource(JsonNode json) {
             .orElse(null);
     return new Member(
         pod,
-        pod.equals(text("/status/currentPrimary")) ? leader : "replica",
+        pod.equals(textAt("/status/currentPrimary")) ? leader : "replica",
         isFenced(pod) ? "fenced" : state,
         address,
         false);
   }
 
   private @Nullable String blocker() {
-    String phase = text("/status/phase");
-    String target = text("/status/targetPrimary");
+    String phase = textAt("/status/phase");
+    String target = textAt("/status/targetPrimary");
     if (isPaused()) {
       return "CloudNativePG does not reconcile the cluster; remove the annotation cnpg.io/reconciliationLoop";
     }
-    if (!target.equals(text("/status/currentPrimary"))) {
+    if (!target.equals(textAt("/status/currentPrimary"))) {
       return "CloudNativePG is already changing the primary; wait until it has finished";
     }
     if (isFenced(target) || isDemoting()) {
@@ -106,15 +107,15 @@ record CloudNativePgResource(JsonNode json) {
 
   private ReplicaTopology topology(@Nullable String specError) {
     return new ReplicaTopology(
-        text("/metadata/resourceVersion"),
-        self(),
-        text("/spec/replica/primary"),
+        textAt("/metadata/resourceVersion"),
+        selfName(),
+        textAt("/spec/replica/primary"),
         json.at("/spec/externalClusters")
             .valueStream()
             .map(it -> it.path("name").asText())
             .toList(),
         isDemoting(),
-        token(),
+        demotionToken(),
         roleChangeBlocker().orElse(specError));
   }
 
@@ -136,29 +137,29 @@ record CloudNativePgResource(JsonNode json) {
   }
 
   /** Returns null for a missing or unreadable token, which therefore never leads to a promotion. */
-  private @Nullable DemotionToken token() {
-    String encoded = text("/status/demotionToken");
+  private @Nullable DemotionToken demotionToken() {
+    String encodedToken = textAt("/status/demotionToken");
     try {
-      JsonNode token = JSON.readTree(Base64.getDecoder().decode(encoded));
+      JsonNode token = JSON.readTree(Base64.getDecoder().decode(encodedToken));
       return new DemotionToken(
-          encoded,
+          encodedToken,
           token.path("databaseSystemIdentifier").asText(),
           token.path("latestCheckpointTimelineID").asInt(),
           Lsn.parse(token.path("latestCheckpointREDOLocation").asText()));
-    } catch (IOException | IllegalArgumentException unreadable) {
+    } catch (IOException | IllegalArgumentException parseError) {
       return null;
     }
   }
 
   /** Returns a patch of the status fields that {@code kubectl cnpg promote} sets. */
-  ObjectNode switchover(String pod, Instant now) {
+  ObjectNode switchoverPatch(String pod, Instant now) {
     ObjectNode patch = JSON.createObjectNode();
-    patch.putObject("metadata").put("resourceVersion", text("/metadata/resourceVersion"));
+    patch.putObject("metadata").put("resourceVersion", textAt("/metadata/resourceVersion"));
     ArrayNode conditions =
         patch
             .putObject("status")
             .put("targetPrimary", pod)
-            .put("targetPrimaryTimestamp", TIMESTAMP.format(now))
+            .put("targetPrimaryTimestamp", TIMESTAMP_FORMAT.format(now))
             .put("phase", "Switchover in progress")
             .put("phaseReason", "Switching over to " + pod)
             .putArray("conditions");
@@ -187,26 +188,26 @@ record CloudNativePgResource(JsonNode json) {
 
   /** The annotation is a JSON array of pod names, or of an asterisk for all pods. */
   private boolean isFenced(String pod) {
-    String fenced = annotation("cnpg.io/fencedInstances");
-    return fenced.contains("\"*\"") || fenced.contains('"' + pod + '"');
+    String fencedInstances = annotation("cnpg.io/fencedInstances");
+    return fencedInstances.contains("\"*\"") || fencedInstances.contains('"' + pod + '"');
   }
 
   private boolean isReplica() {
     JsonNode replica = json.at("/spec/replica");
     return replica.isObject()
-        && replica.path("enabled").asBoolean(!self().equals(replica.path("primary").asText()));
+        && replica.path("enabled").asBoolean(!selfName().equals(replica.path("primary").asText()));
   }
 
-  private String self() {
-    String self = text("/spec/replica/self");
-    return self.isEmpty() ? text("/metadata/name") : self;
+  private String selfName() {
+    String selfName = textAt("/spec/replica/self");
+    return selfName.isEmpty() ? textAt("/metadata/name") : selfName;
   }
 
-  private String text(String pointer) {
+  private String textAt(String pointer) {
     return json.at(pointer).asText();
   }
 
-  private List<String> texts(String pointer) {
+  private List<String> textsAt(String pointer) {
     return json.at(pointer).valueStream().map(JsonNode::asText).toList();
   }
 }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * rotates them.
  */
 final class KubernetesApi {
-  private static final String SETTING = "FAILOVER_KUBERNETES_DIRECTORY";
+  private static final String DIRECTORY_SETTING = "FAILOVER_KUBERNETES_DIRECTORY";
   private static final JsonMapper JSON = new JsonMapper();
   private static final int MAX_RESPONSE_BYTES = 4 << 20;
   private static final int MAX_MESSAGE_LENGTH = 400;
@@ -70,20 +70,20 @@ final class KubernetesApi {
   }
 
   /** Reads a resource, or applies a JSON merge patch if one is given. */
-  JsonNode send(String connection, String path, @Nullable Object patch)
+  JsonNode send(String connectionName, String path, @Nullable Object patch)
       throws RequestException, InterruptedException {
     Path files =
         directory
-            .orElseThrow(() -> new RequestException(SETTING + " is not set"))
-            .resolve(connection);
-    HttpRequest.Builder request = request(files, path).timeout(timeout);
+            .orElseThrow(() -> new RequestException(DIRECTORY_SETTING + " is not set"))
+            .resolve(connectionName);
+    HttpRequest.Builder request = newRequest(files, path).timeout(timeout);
     if (patch != null) {
       request
           .header("Content-Type", "application/merge-patch+json")
           .method("PATCH", BodyPublishers.ofString(JSON.valueToTree(patch).toString()));
     }
     try {
-      return body(client(files.resolve("ca.crt")).send(request.build(), MAX_RESPONSE_BYTES));
+      return parseBody(client(files.resolve("ca.crt")).send(request.build(), MAX_RESPONSE_BYTES));
     } catch (HttpTimeoutException slow) {
       throw new RequestException(
           RequestException.Kind.UNKNOWN,
@@ -100,53 +100,54 @@ final class KubernetesApi {
     }
   }
 
-  private static HttpRequest.Builder request(Path files, String path) throws RequestException {
-    String token = read(files.resolve("token"));
+  private static HttpRequest.Builder newRequest(Path files, String path) throws RequestException {
+    String token = readFile(files.resolve("token"));
     // The JDK would quote an invalid header value in its error message.
     if (!token.matches("\\p{Graph}+")) {
       throw new RequestException(files.resolve("token") + " must contain one bearer token");
     }
-    String server = read(files.resolve("server")).replaceFirst("/$", "");
-    String invalid =
+    String server = readFile(files.resolve("server")).replaceFirst("/$", "");
+    String invalidUrlMessage =
         files.resolve("server") + " must contain a URL such as https://kubernetes.default.svc";
     // Plain HTTP is for kubectl proxy.
     if (!server.matches("https://.+|http://127\\.0\\.0\\.1:\\d+")) {
-      throw new RequestException(invalid);
+      throw new RequestException(invalidUrlMessage);
     }
     try {
       return HttpRequest.newBuilder(URI.create(server + path))
           .header("Authorization", "Bearer " + token)
           .header("Accept", "application/json");
-    } catch (IllegalArgumentException malformed) {
-      throw new RequestException(RequestException.Kind.REJECTED, invalid, malformed);
+    } catch (IllegalArgumentException invalidUrl) {
+      throw new RequestException(RequestException.Kind.REJECTED, invalidUrlMessage, invalidUrl);
     }
   }
 
-  private static String read(Path file) throws RequestException {
+  private static String readFile(Path file) throws RequestException {
     try {
       return Files.readString(file).strip();
-    } catch (IOException unreadable) {
+    } catch (IOException readError) {
       throw new RequestException(
           RequestException.Kind.REJECTED,
-          "cannot read %s; check the connection name and %s".formatted(file, SETTING),
-          unreadable);
+          "cannot read %s; check the connection name and %s".formatted(file, DIRECTORY_SETTING),
+          readError);
     }
   }
 
-  private BoundedHttpClient client(Path authority) throws RequestException {
-    Optional<Path> file = Optional.of(authority).filter(Files::exists);
+  private BoundedHttpClient client(Path caFile) throws RequestException {
+    Optional<Path> file = Optional.of(caFile).filter(Files::exists);
     return clients.computeIfAbsent(
-        file.isPresent() ? read(authority) : "",
+        file.isPresent() ? readFile(caFile) : "",
         _ ->
             BoundedHttpClient.direct(
-                TrustedCertificates.sslContext(file, "A CA certificate in " + SETTING), timeout));
+                TrustedCertificates.sslContext(file, "A CA certificate in " + DIRECTORY_SETTING),
+                timeout));
   }
 
-  private static JsonNode body(HttpResponse<String> response) throws RequestException {
+  private static JsonNode parseBody(HttpResponse<String> response) throws RequestException {
     JsonNode body;
     try {
       body = JSON.readTree(response.body());
-    } catch (JsonProcessingException fromAProxy) {
+    } catch (JsonProcessingException parseError) {
       body = JSON.missingNode();
     }
     int status = response.statusCode();

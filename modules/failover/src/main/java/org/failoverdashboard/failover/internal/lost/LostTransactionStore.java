@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 @SingletonBean
 public final class LostTransactionStore implements LostTransactionService {
   /** A retried rejoin reports again, and may find less if the server has recycled WAL since. */
-  private static final String SAVE =
+  private static final String SAVE_SQL =
       """
       insert into lost_transaction_report as stored
         (incident_id, node, cluster_id, transactions, report, sealed_rows)
@@ -40,13 +40,13 @@ public final class LostTransactionStore implements LostTransactionService {
         where excluded.transactions > stored.transactions
       """;
 
-  private static final String REPORTS =
+  private static final String REPORTS_SQL =
       """
       select node, report, sealed_rows is not null from lost_transaction_report
       where incident_id = ? order by node
       """;
 
-  private static final String ROWS =
+  private static final String ROWS_SQL =
       """
       select node, report, sealed_rows, cluster.name
       from lost_transaction_report join cluster on cluster.id = cluster_id
@@ -54,13 +54,13 @@ public final class LostTransactionStore implements LostTransactionService {
       """;
 
   /** An asynchronous former primary can acknowledge commits even after a lossless switchover. */
-  private static final String LOSS_EXCLUDED =
+  private static final String LOSS_EXCLUDED_SQL =
       """
       select coalesce(bool_and(nothing_lost and synchronous_standby_names <> ''), false) from failover
       where incident_id = ? and state <> 'ABANDONED'
       """;
 
-  private static final String EXPIRE =
+  private static final String EXPIRE_SQL =
       """
       update lost_transaction_report set sealed_rows = null
       where sealed_rows is not null and created_at < clock_timestamp() - interval '30 days'
@@ -106,7 +106,7 @@ public final class LostTransactionStore implements LostTransactionService {
     UUID cluster = rejoin.cluster().id().value();
     if (Sql.update(
             database,
-            SAVE,
+            SAVE_SQL,
             incident,
             node,
             cluster,
@@ -148,7 +148,7 @@ public final class LostTransactionStore implements LostTransactionService {
   }
 
   public void expireRows() throws SQLException {
-    Sql.update(database, EXPIRE);
+    Sql.update(database, EXPIRE_SQL);
   }
 
   @Override
@@ -156,7 +156,10 @@ public final class LostTransactionStore implements LostTransactionService {
     try {
       boolean lossless = isLossExcluded(incident);
       return Sql.list(
-          database, REPORTS, row -> summary(row, lossless).report(row.getBoolean(3)), incident);
+          database,
+          REPORTS_SQL,
+          row -> readSummary(row, lossless).report(row.getBoolean(3)),
+          incident);
     } catch (SQLException failure) {
       throw SqlErrors.translate(failure);
     }
@@ -166,13 +169,13 @@ public final class LostTransactionStore implements LostTransactionService {
   public Optional<LostRows> download(UUID incident, String table, Actor actor) {
     try {
       boolean lossless = isLossExcluded(incident);
-      Optional<Download> found =
+      Optional<Download> download =
           Sql.list(
                   database,
-                  ROWS,
+                  ROWS_SQL,
                   row -> {
                     String cluster = row.getString(4);
-                    return summary(row, lossless)
+                    return readSummary(row, lossless)
                         .rows(table, cipher.decrypt(incident, row.getBytes(3)))
                         .map(rows -> new Download(cluster, rows));
                   },
@@ -180,17 +183,17 @@ public final class LostTransactionStore implements LostTransactionService {
               .stream()
               .flatMap(Optional::stream)
               .findFirst();
-      if (found.isPresent()) {
-        audit(incident, found.get(), actor);
+      if (download.isPresent()) {
+        auditDownload(incident, download.get(), actor);
       }
-      return found.map(Download::rows);
+      return download.map(Download::rows);
     } catch (SQLException failure) {
       throw SqlErrors.translate(failure);
     }
   }
 
   /** Commits the event first, so that no download goes unrecorded. */
-  private void audit(UUID incident, Download download, Actor actor) throws SQLException {
+  private void auditDownload(UUID incident, Download download, Actor actor) throws SQLException {
     LostRows rows = download.rows();
     String table = String.join(".", rows.database(), rows.schema(), rows.table());
     DomainEvent event =
@@ -214,10 +217,10 @@ public final class LostTransactionStore implements LostTransactionService {
    * Stricter than the incident's flag: it is false if any role is known to commit asynchronously.
    */
   private boolean isLossExcluded(UUID incident) throws SQLException {
-    return Sql.one(database, LOSS_EXCLUDED, row -> row.getBoolean(1), incident);
+    return Sql.one(database, LOSS_EXCLUDED_SQL, row -> row.getBoolean(1), incident);
   }
 
-  private static ScriptReport summary(ResultSet row, boolean lossless) throws SQLException {
+  private static ScriptReport readSummary(ResultSet row, boolean lossless) throws SQLException {
     return new ScriptReport(row.getString(1), row.getString(2), lossless);
   }
 }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ScriptReport {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Map<String, String> GAPS =
+  private static final Map<String, String> GAP_MESSAGES =
       Map.of(
           "wal",
               "Part of the diverged WAL was missing or could not be read with pg_waldump. There may be more transactions.",
@@ -41,7 +41,7 @@ public final class ScriptReport {
               "Some table names or rows could not be read. See report.log in the saved directory.");
 
   /** The gaps that leave the number of transactions exact. */
-  private static final List<String> ROW_GAPS = List.of("row_limit", "unreadable");
+  private static final List<String> ROW_GAP_REASONS = List.of("row_limit", "unreadable");
 
   /** The lines that viewers may read, and the lines with row values. */
   public record Parts(String summary, String rows) {}
@@ -60,10 +60,10 @@ public final class ScriptReport {
     linesByType =
         summary
             .lines()
-            .map(ScriptReport::parse)
-            .collect(Collectors.groupingBy(line -> text(line, "type")));
-    tables = byFile("table");
-    if (lines("begin").size() != 1) {
+            .map(ScriptReport::parseLine)
+            .collect(Collectors.groupingBy(line -> textField(line, "type")));
+    tables = linesByFile("table");
+    if (linesOfType("begin").size() != 1) {
       throw new IllegalArgumentException("the report must have exactly one header");
     }
   }
@@ -75,10 +75,10 @@ public final class ScriptReport {
     Map<String, Long> counts = new HashMap<>();
     report
         .lines()
-        .forEach(each -> {
-          JsonNode line = parse(each);
-          if (text(line, "type").equals("row")) {
-            counts.merge(text(line, "file"), 1L, Long::sum);
+        .forEach(jsonLine -> {
+          JsonNode line = parseLine(jsonLine);
+          if (textField(line, "type").equals("row")) {
+            counts.merge(textField(line, "file"), 1L, Long::sum);
             rows.append(line).append('\n');
           } else {
             summary.append(line).append('\n');
@@ -97,58 +97,63 @@ public final class ScriptReport {
 
   /** Builds the report. It offers no rows unless {@code rowsStored} is set. */
   public LostTransactionReport report(boolean rowsStored) {
-    JsonNode header = lines("begin").getFirst();
-    Map<String, JsonNode> counts = rowsStored ? byFile("row_count") : Map.of();
+    JsonNode header = linesOfType("begin").getFirst();
+    Map<String, JsonNode> counts = rowsStored ? linesByFile("row_count") : Map.of();
     List<LostTransaction> transactions =
-        lines("transaction").stream().map(this::transaction).toList();
+        linesOfType("transaction").stream().map(this::parseTransaction).toList();
     long total =
-        lines("totals").stream()
-            .mapToLong(line -> number(line, "transactions"))
+        linesOfType("totals").stream()
+            .mapToLong(line -> longField(line, "transactions"))
             .findFirst()
             .orElse(transactions.size());
     return new LostTransactionReport(
         node,
         header.path("timeline").asInt(),
-        text(header, "diverged_at"),
+        textField(header, "diverged_at"),
         new SavedFiles(
-            text(header, "directory"), number(header, "bytes"), header.path("days").asInt()),
+            textField(header, "directory"),
+            longField(header, "bytes"),
+            header.path("days").asInt()),
         total,
         totalsByFile().values().stream()
-            .map(change -> table(change, counts.get(text(change, "file"))))
+            .map(change -> parseTable(change, counts.get(textField(change, "file"))))
             .toList(),
         transactions,
         limitations(header, total, rowsStored),
         isComplete(),
         hasAllRows(),
         lossExcluded,
-        headline(total));
+        formatHeadline(total));
   }
 
   /** After VACUUM FULL, the rows are in a file for which no change was counted. */
   private Map<String, JsonNode> totalsByFile() {
     Map<String, JsonNode> totals = new LinkedHashMap<>();
-    Stream.concat(lines("totals").stream().flatMap(this::changes), lines("row_count").stream())
-        .forEach(line -> totals.putIfAbsent(text(line, "file"), line));
+    Stream.concat(
+            linesOfType("totals").stream().flatMap(this::changes),
+            linesOfType("row_count").stream())
+        .forEach(line -> totals.putIfAbsent(textField(line, "file"), line));
     return totals;
   }
 
   private boolean isComplete() {
-    return !lines("totals").isEmpty()
-        && lines("gap").stream().allMatch(gap -> ROW_GAPS.contains(text(gap, "reason")));
+    return !linesOfType("totals").isEmpty()
+        && linesOfType("gap").stream()
+            .allMatch(gap -> ROW_GAP_REASONS.contains(textField(gap, "reason")));
   }
 
   /** An older script finds no rows in a file that was replaced, and reports no gap. */
   private boolean hasAllRows() {
     return isComplete()
-        && lines("gap").isEmpty()
+        && linesOfType("gap").isEmpty()
         && (tracesRows() || tables.keySet().containsAll(totalsByFile().keySet()));
   }
 
   private boolean tracesRows() {
-    return number(lines("begin").getFirst(), "version") >= 2;
+    return longField(linesOfType("begin").getFirst(), "version") >= 2;
   }
 
-  private String headline(long total) {
+  private String formatHeadline(long total) {
     String noun =
         (lossExcluded ? " unacknowledged" : " lost")
             + (total == 1 ? " transaction" : " transactions");
@@ -165,26 +170,26 @@ public final class ScriptReport {
   /** Returns the rows of the table with that id, or empty if there are none. */
   public Optional<LostRows> rows(String id, String rowLines) {
     return tables.values().stream()
-        .filter(table -> id(table).equals(id))
+        .filter(table -> tableId(table).equals(id))
         .findFirst()
         .map(table ->
             new LostRows(
-                text(table, "database"),
-                text(table, "schema"),
-                text(table, "name"),
+                textField(table, "database"),
+                textField(table, "schema"),
+                textField(table, "name"),
                 elements(table, "columns").map(JsonNode::asText).toList(),
                 elements(table, "key").map(JsonNode::asText).toList(),
                 elements(table, "triggers").map(JsonNode::asText).toList(),
                 rowLines
                     .lines()
-                    .map(ScriptReport::parse)
-                    .filter(row -> id(row).equals(id))
+                    .map(ScriptReport::parseLine)
+                    .filter(row -> tableId(row).equals(id))
                     .map(rowReader(table))
                     .toList(),
                 hasAllRows(),
                 lossExcluded,
                 warnings()))
-        .filter(found -> !found.rows().isEmpty());
+        .filter(lostRows -> !lostRows.rows().isEmpty());
   }
 
   /**
@@ -193,165 +198,169 @@ public final class ScriptReport {
    */
   private Function<JsonNode, LostRows.Row> rowReader(JsonNode table) {
     if (tracesRows()) {
-      return line -> row(line, origin(text(line, "origin")));
+      return line -> parseRow(line, parseOrigin(textField(line, "origin")));
     }
-    JsonNode totals = totalsByFile().getOrDefault(text(table, "file"), table);
-    String catalog = text(table, "database") + ".pg_catalog.pg_class";
+    JsonNode tableTotals = totalsByFile().getOrDefault(textField(table, "file"), table);
+    String catalogTable = textField(table, "database") + ".pg_catalog.pg_class";
     boolean replaced =
-        number(totals, "deletes") > 0
-            || tables.keySet().stream().map(this::name).anyMatch(catalog::equals);
-    Origin inserted = replaced ? Origin.REINSERTED : Origin.INSERTED;
-    Origin updated = number(totals, "inserts") > 0 ? Origin.UNKNOWN : Origin.UPDATED;
-    return line -> row(line, line.path("updated").asBoolean() ? updated : inserted);
+        longField(tableTotals, "deletes") > 0
+            || tables.keySet().stream().map(this::tableName).anyMatch(catalogTable::equals);
+    Origin insertOrigin = replaced ? Origin.REINSERTED : Origin.INSERTED;
+    Origin updateOrigin = longField(tableTotals, "inserts") > 0 ? Origin.UNKNOWN : Origin.UPDATED;
+    return line -> parseRow(line, line.path("updated").asBoolean() ? updateOrigin : insertOrigin);
   }
 
-  private static Origin origin(String name) {
+  private static Origin parseOrigin(String name) {
     return Stream.of(Origin.values())
         .filter(origin -> origin.name().equalsIgnoreCase(name))
         .findFirst()
         .orElse(Origin.UNKNOWN);
   }
 
-  private static LostRows.Row row(JsonNode line, Origin origin) {
+  private static LostRows.Row parseRow(JsonNode line, Origin origin) {
     List<@Nullable String> values = new ArrayList<>();
     line.path("values").forEach(value -> values.add(value.textValue()));
-    return new LostRows.Row(number(line, "xid"), origin, values);
+    return new LostRows.Row(longField(line, "xid"), origin, values);
   }
 
   private List<String> warnings() {
-    List<String> all = new ArrayList<>();
-    lines("gap").stream()
-        .map(gap -> GAPS.getOrDefault(text(gap, "reason"), "The report is incomplete."))
+    List<String> warnings = new ArrayList<>();
+    linesOfType("gap").stream()
+        .map(
+            gap -> GAP_MESSAGES.getOrDefault(textField(gap, "reason"), "The report is incomplete."))
         .distinct()
-        .forEach(all::add);
-    if (lossExcluded && !lines("transaction").isEmpty()) {
-      all.add(
+        .forEach(warnings::add);
+    if (lossExcluded && !linesOfType("transaction").isEmpty()) {
+      warnings.add(
           "The failover kept every acknowledged synchronous commit. Clients saw these transactions succeed only if they disabled synchronous commit or canceled its wait.");
     }
-    if (!tracesRows() && !lines("row_count").isEmpty()) {
-      all.add(
+    if (!tracesRows() && !linesOfType("row_count").isEmpty()) {
+      warnings.add(
           "An older rejoin.sh wrote this report. A row that moved between partitions or that ALTER TABLE changed appears as an insert, and restoring it can duplicate it.");
     }
-    return all;
+    return warnings;
   }
 
   private List<String> limitations(JsonNode header, long total, boolean rowsStored) {
-    List<String> all = new ArrayList<>(warnings());
-    String rewritten =
-        lines("table").stream()
+    List<String> limitations = new ArrayList<>(warnings());
+    String rewrittenTables =
+        linesOfType("table").stream()
             .filter(table -> table.path("rewritten").asBoolean())
-            .filter(table -> !text(table, "schema").startsWith("pg_"))
-            .map(table -> name(text(table, "file")))
+            .filter(table -> !textField(table, "schema").startsWith("pg_"))
+            .map(table -> tableName(textField(table, "file")))
             .collect(Collectors.joining(", "));
-    if (!rewritten.isEmpty()) {
-      all.add(
+    if (!rewrittenTables.isEmpty()) {
+      limitations.add(
           "Rewritten or truncated: "
-              + rewritten
+              + rewrittenTables
               + ". Inserts there may include copies of replicated rows, and earlier changes appear under a file number.");
     }
-    int listed = lines("transaction").size();
-    if (total > listed) {
-      all.add(
+    int listedCount = linesOfType("transaction").size();
+    if (total > listedCount) {
+      limitations.add(
           "Only the first "
-              + listed
+              + listedCount
               + " transactions are listed. The file transactions.jsonl in the saved directory has all of them.");
     }
-    if (!rowsStored && !lines("row_count").isEmpty()) {
-      all.add(
+    if (!rowsStored && !linesOfType("row_count").isEmpty()) {
+      limitations.add(
           "The rows have expired, or could not be encrypted for storage. They were also written to report.jsonl in the saved directory.");
     }
     if (total > 0) {
       if (!lossExcluded) {
-        all.add("The WAL does not show whether a client received the acknowledgement of a commit.");
+        limitations.add(
+            "The WAL does not show whether a client received the acknowledgement of a commit.");
       }
-      all.add(
+      limitations.add(
           "Downloads contain the last version of each inserted or updated row. Deleted rows are only counted. DDL and TRUNCATE appear as changes to pg_catalog.");
-      all.add(
+      limitations.add(
           "Changes that a long transaction made before "
-              + text(header, "scanned_from")
+              + textField(header, "scanned_from")
               + " are not included.");
     }
-    all.add("Unlogged tables, sequences and uncommitted prepared transactions are not covered.");
-    return all;
+    limitations.add(
+        "Unlogged tables, sequences and uncommitted prepared transactions are not covered.");
+    return limitations;
   }
 
-  private LostTransaction transaction(JsonNode line) {
+  private LostTransaction parseTransaction(JsonNode line) {
     try {
       return new LostTransaction(
-          number(line, "xid"),
-          text(line, "lsn"),
-          Instant.parse(text(line, "time")),
-          changes(line).map(this::change).toList());
-    } catch (DateTimeParseException invalid) {
-      throw new IllegalArgumentException("the report has an invalid commit time", invalid);
+          longField(line, "xid"),
+          textField(line, "lsn"),
+          Instant.parse(textField(line, "time")),
+          changes(line).map(this::parseChange).toList());
+    } catch (DateTimeParseException parseError) {
+      throw new IllegalArgumentException("the report has an invalid commit time", parseError);
     }
   }
 
-  private LostChange change(JsonNode change) {
+  private LostChange parseChange(JsonNode change) {
     return new LostChange(
-        name(text(change, "file")),
-        number(change, "inserts"),
-        number(change, "updates"),
-        number(change, "deletes"));
+        tableName(textField(change, "file")),
+        longField(change, "inserts"),
+        longField(change, "updates"),
+        longField(change, "deletes"));
   }
 
-  private LostTable table(JsonNode change, @Nullable JsonNode rowCount) {
-    LostChange total = change(change);
+  private LostTable parseTable(JsonNode change, @Nullable JsonNode rowCount) {
+    LostChange total = parseChange(change);
     return new LostTable(
-        id(change),
+        tableId(change),
         total.table(),
         total.inserts(),
         total.updates(),
         total.deletes(),
-        rowCount == null ? 0 : number(rowCount, "count"));
+        rowCount == null ? 0 : longField(rowCount, "count"));
   }
 
   /** Skips TOAST tables, whose chunks belong to rows that are already counted. */
   private Stream<JsonNode> changes(JsonNode line) {
     return elements(line, "changes")
         .filter(change -> {
-          JsonNode table = tables.get(text(change, "file"));
-          return table == null || !text(table, "schema").equals("pg_toast");
+          JsonNode table = tables.get(textField(change, "file"));
+          return table == null || !textField(table, "schema").equals("pg_toast");
         });
   }
 
   /** A table that was later dropped, truncated or rewritten is known only by its file. */
-  private String name(String file) {
+  private String tableName(String file) {
     JsonNode table = tables.get(file);
     return table == null
         ? "unknown table (file " + file + ")"
         : Stream.of("database", "schema", "name")
             .filter(table::hasNonNull)
-            .map(part -> text(table, part))
+            .map(part -> textField(table, part))
             .collect(Collectors.joining("."));
   }
 
-  private String id(JsonNode line) {
-    return node + "-" + text(line, "file").replace('/', '-');
+  private String tableId(JsonNode line) {
+    return node + "-" + textField(line, "file").replace('/', '-');
   }
 
-  private List<JsonNode> lines(String type) {
+  private List<JsonNode> linesOfType(String type) {
     return linesByType.getOrDefault(type, List.of());
   }
 
-  private Map<String, JsonNode> byFile(String type) {
-    return lines(type).stream()
-        .collect(Collectors.toMap(line -> text(line, "file"), line -> line, (first, _) -> first));
+  private Map<String, JsonNode> linesByFile(String type) {
+    return linesOfType(type).stream()
+        .collect(
+            Collectors.toMap(line -> textField(line, "file"), line -> line, (first, _) -> first));
   }
 
   private static Stream<JsonNode> elements(JsonNode line, String field) {
     return StreamSupport.stream(line.path(field).spliterator(), false);
   }
 
-  private static String text(JsonNode line, String field) {
+  private static String textField(JsonNode line, String field) {
     return line.path(field).asText();
   }
 
-  private static long number(JsonNode line, String field) {
+  private static long longField(JsonNode line, String field) {
     return line.path(field).asLong();
   }
 
-  private static JsonNode parse(String line) {
+  private static JsonNode parseLine(String line) {
     try {
       return JSON.readTree(line);
     } catch (JsonProcessingException _) {

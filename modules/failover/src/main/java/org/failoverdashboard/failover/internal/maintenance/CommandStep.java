@@ -53,21 +53,21 @@ final class CommandStep {
   private final StepAction action;
   private final String name;
   private final String cluster;
-  private long polledNanos;
+  private long lastPollNanos;
   private long primaryAliveNanos;
 
   CommandStep(JobContext context, JobRun run) {
     this.context = context;
     this.run = run;
-    this.action = run.step().action();
-    this.name = run.step().node();
-    this.cluster = run.stored().job().cluster();
-    this.polledNanos = context.time().nanoTime();
-    this.primaryAliveNanos = polledNanos;
+    this.action = run.currentStep().action();
+    this.name = run.currentStep().node();
+    this.cluster = run.storedJob().job().cluster();
+    this.lastPollNanos = context.time().nanoTime();
+    this.primaryAliveNanos = lastPollNanos;
   }
 
   void execute() throws InterruptedException {
-    if (run.step().state() == StepState.PENDING) {
+    if (run.currentStep().state() == StepState.PENDING) {
       run.await(JobRun.READY_TIMEOUT, this::blocker);
       if (action != StepAction.REBUILD && !prepareRestart()) {
         run.recordOutput("Skipped, because no restart is pending.");
@@ -75,11 +75,11 @@ final class CommandStep {
       }
       startMaintenance();
       runCommand();
-    } else if (run.step().state() == StepState.RUNNING) {
+    } else if (run.currentStep().state() == StepState.RUNNING) {
       awaitEarlierCommand();
     }
-    run.enter(StepState.VERIFYING, run.progress());
-    verify();
+    run.enterState(StepState.VERIFYING, run.progress());
+    verifyResult();
   }
 
   /** Returns false if the node no longer needs a restart, as after a rejoin. */
@@ -88,14 +88,14 @@ final class CommandStep {
         timeout(),
         node -> !node.maintenance() && !(run.progress().retry() && node.name().equals(name)));
     Inspection node = run.checkSettings().get(name);
-    return !run.stored().request().pendingOnly()
+    return !run.storedJob().request().pendingOnly()
         || run.progress().retry()
         || node == null
         || !node.version().pendingRestart().isEmpty();
   }
 
-  private Optional<String> blocker(ClusterObservations seen) {
-    NodeObservations node = run.node(seen);
+  private Optional<String> blocker(ClusterObservations observations) {
+    NodeObservations node = run.stepNode(observations);
     if (action != StepAction.REBUILD
         && node.node().maintenance()
         && !MaintenanceJob.holds(node.node())) {
@@ -105,55 +105,55 @@ final class CommandStep {
     if (context.snapshots().rejoining().contains(node.node().id())) {
       return Optional.of("The rejoin command is already running for " + name + ".");
     }
-    return run.blocker(seen)
+    return run.blocker(observations)
         .or(() ->
             action == StepAction.RESTART_PRIMARY
                 ? Optional.empty()
-                : MaintenanceRules.quorumBlocker(seen, node));
+                : MaintenanceRules.quorumBlocker(observations, node));
   }
 
   private void startMaintenance() throws InterruptedException {
-    if (!run.node(run.observe().observations()).node().maintenance()) {
+    if (!run.stepNode(run.observe().observations()).node().maintenance()) {
       context.edit(
-          new InventoryEdit.Maintenance(cluster, name, true, run.step().description()),
+          new InventoryEdit.Maintenance(cluster, name, true, run.currentStep().description()),
           MaintenanceJob.ACTOR);
     }
     // Only now can no failover or switchover choose the node, so the blockers are checked again.
     run.await(
         JobRun.READY_TIMEOUT,
-        seen -> {
-          NodeObservations node = run.node(seen);
+        observations -> {
+          NodeObservations node = run.stepNode(observations);
           if (!node.node().maintenance()) {
             return Optional.of(name + " is not in maintenance yet.");
           }
           return action != StepAction.RESTART_PRIMARY
-                  && MaintenanceRules.awaitsRemovalFromQuorum(seen, node)
+                  && MaintenanceRules.awaitsRemovalFromQuorum(observations, node)
               ? Optional.of(name + " is still a synchronous standby.")
-              : blocker(seen);
+              : blocker(observations);
         });
   }
 
   private void runCommand() throws InterruptedException {
-    ClusterObservations seen = run.observe().observations();
-    NodeObservations node = run.node(seen);
+    ClusterObservations observations = run.observe().observations();
+    NodeObservations node = run.stepNode(observations);
     try {
       if (action == StepAction.RESTART_PRIMARY) {
-        context.poolers().pause(seen.cluster(), null);
+        context.poolers().pause(observations.cluster(), null);
       }
-      run.enter(
+      run.enterState(
           StepState.RUNNING,
           run.progress()
               .withServerStart(node.lastKnown().map(ServerState::startedAt).orElse(null)));
       if (action == StepAction.REBUILD) {
-        rebuild(seen, node);
+        rebuild(observations, node);
       } else {
         restart(node.node());
       }
-    } catch (NodeOperationException notPaused) {
-      throw new StepException("The poolers could not be paused: " + notPaused.reason() + ".");
+    } catch (NodeOperationException pauseFailure) {
+      throw new StepException("The poolers could not be paused: " + pauseFailure.reason() + ".");
     } finally {
       if (action == StepAction.RESTART_PRIMARY) {
-        context.poolers().resume(seen.cluster().id());
+        context.poolers().resume(observations.cluster().id());
       }
     }
   }
@@ -167,31 +167,31 @@ final class CommandStep {
             ? CommandRunner.run(
                 context.commands().arguments(Hook.RESTART, cluster, values),
                 timeout(),
-                this::whileRunning,
+                this::pollWhileRunning,
                 context.time())
             : context
                 .hostScript()
-                .run(node, List.of("restart"), timeout(), this::whileRunning, _ -> {});
+                .run(node, List.of("restart"), timeout(), this::pollWhileRunning, _ -> {});
     run.recordOutput(result.output());
     if (!result.succeeded()) {
       throw new StepException("The restart command " + result.summary());
     }
   }
 
-  private void rebuild(ClusterObservations seen, NodeObservations node)
+  private void rebuild(ClusterObservations observations, NodeObservations node)
       throws InterruptedException {
     RejoinAction.Result result =
         context
             .rejoin()
             .rebuild(
                 new RejoinAction.Request(
-                    seen.cluster(),
+                    observations.cluster(),
                     node.node(),
-                    seen.primary().orElseThrow().node(),
-                    StandbyNameResolver.of(node, seen),
+                    observations.primary().orElseThrow().node(),
+                    StandbyNameResolver.of(node, observations),
                     null,
                     true),
-                this::whileRunning);
+                this::pollWhileRunning);
     run.recordOutput(result.output());
     if (result.outdated()) {
       throw new StepException(
@@ -208,16 +208,16 @@ final class CommandStep {
    * Returns whether the command may continue. A restart always may: stopping it could leave
    * packages half installed.
    */
-  private boolean whileRunning() {
-    if (run.passed(polledNanos, Duration.ofSeconds(1)) && context.leadership().leading()) {
+  private boolean pollWhileRunning() {
+    if (run.hasElapsed(lastPollNanos, Duration.ofSeconds(1)) && context.leadership().leading()) {
       try {
         releaseForFailover();
-        reportCopy();
+        reportCopyProgress();
       } catch (RuntimeException error) {
         LOG.log(
             Level.DEBUG, "Cannot update the job of " + cluster + "; its command continues", error);
       }
-      polledNanos = context.time().nanoTime();
+      lastPollNanos = context.time().nanoTime();
     }
     return action != StepAction.REBUILD || !run.isCanceled();
   }
@@ -227,25 +227,26 @@ final class CommandStep {
     if (run.observe().diagnosis().kind() != Diagnosis.Kind.PRIMARY_DEAD) {
       primaryAliveNanos = context.time().nanoTime();
     } else if (action == StepAction.RESTART
-        || (action == StepAction.RESTART_PRIMARY && run.passed(primaryAliveNanos, MAX_DOWNTIME))) {
+        || (action == StepAction.RESTART_PRIMARY
+            && run.hasElapsed(primaryAliveNanos, MAX_DOWNTIME))) {
       run.releaseNodes();
     }
   }
 
-  private void reportCopy() {
+  private void reportCopyProgress() {
     if (action == StepAction.REBUILD) {
       Optional<CopyProgress> copy =
           run.observe()
               .observations()
               .primary()
               .flatMap(it -> context.inspector().copyProgress(it.node(), elapsed()));
-      run.report(
-          copy.map(CommandStep::describe).orElse("the rejoin command is running."),
+      run.reportProgress(
+          copy.map(CommandStep::describeProgress).orElse("the rejoin command is running."),
           copy.orElse(null));
     }
   }
 
-  private static String describe(CopyProgress copy) {
+  private static String describeProgress(CopyProgress copy) {
     Long total = copy.bytesTotal();
     return "%s, copied %s%s."
         .formatted(
@@ -257,9 +258,9 @@ final class CommandStep {
   private void awaitEarlierCommand() throws InterruptedException {
     run.await(
         Collections.max(List.of(START_TIMEOUT, timeout().minus(elapsed()))),
-        seen -> {
+        observations -> {
           releaseForFailover();
-          return hasRestarted(run.node(seen))
+          return hasRestarted(run.stepNode(observations))
               ? Optional.empty()
               : Optional.of(
                   "A previous leader instance started the command, and "
@@ -269,13 +270,13 @@ final class CommandStep {
     run.recordOutput("The output and exit code are unknown, because the leader instance changed.");
   }
 
-  private void verify() throws InterruptedException {
-    long ended = context.time().nanoTime();
+  private void verifyResult() throws InterruptedException {
+    long endedNanos = context.time().nanoTime();
     run.await(
         timeout(),
-        seen -> {
-          NodeObservations node = run.node(seen);
-          if (node.respondedSince(ended)) {
+        observations -> {
+          NodeObservations node = run.stepNode(observations);
+          if (node.respondedSince(endedNanos)) {
             if (!hasRestarted(node)) {
               throw new StepException(
                   "The command succeeded, but PostgreSQL on "
@@ -286,7 +287,8 @@ final class CommandStep {
           }
           FailureKind failure =
               node.failure().map(ProbeResult.Failed::kind).orElse(FailureKind.TIMED_OUT);
-          if (failure.meaning() != FailureKind.Meaning.ALIVE && run.passed(ended, START_TIMEOUT)) {
+          if (failure.meaning() != FailureKind.Meaning.ALIVE
+              && run.hasElapsed(endedNanos, START_TIMEOUT)) {
             throw new StepException(
                 "The command succeeded, but "
                     + name
@@ -301,7 +303,7 @@ final class CommandStep {
       run.awaitCatchUp(timeout(), node -> !node.maintenance());
       return;
     }
-    NodeObservations node = run.node(run.observe().observations());
+    NodeObservations node = run.stepNode(run.observe().observations());
     if (node.current().filter(it -> !it.inRecovery()).isPresent()) {
       // Ending the maintenance lets the supervisor fence it.
       throw new StepException(
@@ -316,7 +318,7 @@ final class CommandStep {
       run.awaitCatchUp(timeout(), it -> it.name().equals(name));
     }
     if (action == StepAction.REBUILD) {
-      context.rebuilt(cluster, node.node());
+      context.releaseRebuiltNode(cluster, node.node());
     }
   }
 
@@ -327,7 +329,8 @@ final class CommandStep {
   }
 
   private Duration elapsed() {
-    return Duration.between(Objects.requireNonNull(run.step().startedAt()), context.time().now());
+    return Duration.between(
+        Objects.requireNonNull(run.currentStep().startedAt()), context.time().now());
   }
 
   private Duration timeout() {

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /** Validates and stores requests for maintenance jobs. */
 @SingletonBean
 public final class DefaultMaintenanceJobService implements MaintenanceJobService {
-  private static final String BUSY =
+  private static final String BUSY_MESSAGE =
       "Another restart or rebuild of this cluster is running. Wait for it, or cancel it.";
 
   /** Limits the connections that open pages cause. */
@@ -60,58 +60,61 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
 
   @Override
   public MaintenancePlan plan(String cluster, JobRequest request) {
-    return planNew(observe(cluster), request);
+    return planNewJob(observe(cluster), request);
   }
 
-  private MaintenancePlan planNew(ClusterObservations seen, JobRequest request) {
-    return jobs(seen.cluster().name()).stream().anyMatch(it -> it.endedAt() == null)
-        ? new MaintenancePlan(List.of(), List.of(BUSY), List.of())
-        : new JobPlanner(context, request, seen).plan(null);
+  private MaintenancePlan planNewJob(ClusterObservations observations, JobRequest request) {
+    return jobs(observations.cluster().name()).stream().anyMatch(it -> it.endedAt() == null)
+        ? new MaintenancePlan(List.of(), List.of(BUSY_MESSAGE), List.of())
+        : new JobPlanner(context, request, observations).plan(null);
   }
 
   @Override
   public MaintenanceJob start(
-      String cluster, JobRequest request, Actor by, @Nullable String idempotencyKey) {
+      String cluster, JobRequest request, Actor actor, @Nullable String idempotencyKey) {
     IdempotentRequest sender =
         new IdempotentRequest(
-            by,
+            actor,
             idempotencyKey,
             HexFormat.of().formatHex(Sha256.of(cluster + " " + RecordMaps.write(request))));
     return job(
         cluster,
-        store.findRepeated(sender).orElseGet(() -> insert(observe(cluster), request, sender)));
+        store
+            .findByIdempotencyKey(sender)
+            .orElseGet(() -> insert(observe(cluster), request, sender)));
   }
 
-  private UUID insert(ClusterObservations seen, JobRequest request, IdempotentRequest sender) {
-    List<JobStep> steps = stepsOf(planNew(seen, request));
-    if (seen.primaryDataReplaced()) {
-      context.holdUntilRebuilt(seen, sender.by());
+  private UUID insert(
+      ClusterObservations observations, JobRequest request, IdempotentRequest sender) {
+    List<JobStep> steps = requireSteps(planNewJob(observations, request));
+    if (observations.primaryDataReplaced()) {
+      context.holdUntilRebuilt(observations, sender.by());
     }
-    String primary = seen.primary().orElseThrow().node().name();
+    String primary = observations.primary().orElseThrow().node().name();
     UUID id = context.emitter().newId();
     DomainEvent event =
-        context.event(
-            seen.cluster().name(),
+        context.createEvent(
+            observations.cluster().name(),
             "cluster.job_requested",
             id,
             request.kind(),
             sender.by(),
             request.reason());
-    JobProgress progress = JobProgress.of(primary, primary, steps, false);
-    return store.insert(id, seen.cluster().id(), request, progress, sender, event)
+    JobProgress progress = JobProgress.initial(primary, primary, steps, false);
+    return store.insert(id, observations.cluster().id(), request, progress, sender, event)
         ? id
-        : store.findRepeated(sender).orElseThrow(() -> conflict(BUSY));
+        : store.findByIdempotencyKey(sender).orElseThrow(() -> conflict(BUSY_MESSAGE));
   }
 
   @Override
-  public MaintenanceJob cancel(String cluster, UUID id, Actor by, @Nullable String reason) {
+  public MaintenanceJob cancel(String cluster, UUID id, Actor actor, @Nullable String reason) {
     DomainEvent event =
-        context.event(
+        context.createEvent(
             cluster,
             "cluster.job_cancel_requested",
             id,
             job(cluster, id).kind(),
-            by,
+            actor,
             ReasonValidator.required(reason));
     store.cancel(id, event);
     MaintenanceJob job = job(cluster, id);
@@ -122,49 +125,54 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
   }
 
   @Override
-  public MaintenanceJob resume(String cluster, UUID id, Actor by, @Nullable String reason) {
-    StoredJob failed = find(cluster, id);
+  public MaintenanceJob resume(String cluster, UUID id, Actor actor, @Nullable String reason) {
+    StoredJob failedJob = requireJob(cluster, id);
     DomainEvent event =
-        context.event(
+        context.createEvent(
             cluster,
             "cluster.job_resumed",
             id,
-            failed.job().kind(),
-            by,
+            failedJob.job().kind(),
+            actor,
             ReasonValidator.required(reason));
-    if (failed.job().state() != JobState.FAILED) {
+    if (failedJob.job().state() != JobState.FAILED) {
       throw conflict(
           "Only a failed job can be resumed. This job is "
-              + failed.job().state().name().toLowerCase(Locale.ROOT)
+              + failedJob.job().state().name().toLowerCase(Locale.ROOT)
               + ".");
     }
-    ClusterObservations seen = observe(cluster);
-    JobPlanner.clusterBlocker(context, failed.job().kind(), seen)
+    ClusterObservations observations = observe(cluster);
+    JobPlanner.clusterBlocker(context, failedJob.job().kind(), observations)
         .ifPresent(blocker -> {
           throw conflict(blocker);
         });
-    JobProgress before = failed.progress();
-    String primary = seen.primary().orElseThrow().node().name();
+    JobProgress before = failedJob.progress();
+    String primary = observations.primary().orElseThrow().node().name();
     boolean samePrimary = primary.equals(before.primary());
     List<String> hostBlockers =
-        samePrimary ? JobPlanner.hostBlockers(context, before.remaining(), seen) : List.of();
+        samePrimary
+            ? JobPlanner.hostBlockers(context, before.remainingSteps(), observations)
+            : List.of();
     if (!hostBlockers.isEmpty()) {
       throw conflict(String.join(" ", hostBlockers));
     }
-    List<JobStep> steps = new ArrayList<>(before.completed());
+    List<JobStep> steps = new ArrayList<>(before.completedSteps());
     steps.addAll(
         samePrimary
-            ? before.remaining().stream().map(it -> it.action().on(it.node())).toList()
-            : stepsOf(new JobPlanner(context, failed.request(), seen).plan(before)));
+            ? before.remainingSteps().stream().map(it -> it.action().on(it.node())).toList()
+            : requireSteps(
+                new JobPlanner(context, failedJob.request(), observations).plan(before)));
     if (!store.resume(
-        failed, JobProgress.of(before.originalPrimary(), primary, steps, samePrimary), event)) {
-      throw conflict(BUSY);
+        failedJob,
+        JobProgress.initial(before.originalPrimary(), primary, steps, samePrimary),
+        event)) {
+      throw conflict(BUSY_MESSAGE);
     }
     return job(cluster, id);
   }
 
   @Override
-  public void retryRejoin(String cluster, String name, Actor by, @Nullable String reason) {
+  public void retryRejoin(String cluster, String name, Actor actor, @Nullable String reason) {
     ClusterObservations observations = observe(cluster);
     Node node =
         observations
@@ -177,7 +185,7 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
             .event(
                 cluster,
                 "node.rejoin_requested",
-                by,
+                actor,
                 ReasonValidator.required(reason),
                 Map.of("node", name));
     if (observations.cluster().paused()) {
@@ -193,48 +201,52 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
 
   @Override
   public MaintenanceJob job(String cluster, UUID id) {
-    return find(cluster, id).job();
+    return requireJob(cluster, id).job();
   }
 
   @Override
   public List<MaintenanceJob> jobs(String cluster) {
-    return store.newest(idOf(cluster)).stream().map(StoredJob::job).toList();
+    return store.recentJobs(requireClusterId(cluster)).stream().map(StoredJob::job).toList();
   }
 
   @Override
   public List<NodeVersion> versions(String cluster) {
-    ClusterObservations seen =
-        context.monitoring().cluster(idOf(cluster)).map(ClusterObserved::observations).orElse(null);
-    if (seen == null) {
+    ClusterObservations observations =
+        context
+            .monitoring()
+            .cluster(requireClusterId(cluster))
+            .map(ClusterObserved::observations)
+            .orElse(null);
+    if (observations == null) {
       return List.of();
     }
     long now = context.time().nanoTime();
     versions.values().removeIf(it -> now - it.readNanos() > VERSIONS_MAX_AGE.toNanos());
-    List<Optional<Instant>> starts =
-        seen.nodes().stream().map(it -> it.current().map(ServerState::startedAt)).toList();
-    Versions known = versions.get(seen.cluster().id());
-    if (known == null || !known.serverStarts().equals(starts)) {
-      known =
+    List<Optional<Instant>> startTimes =
+        observations.nodes().stream().map(it -> it.current().map(ServerState::startedAt)).toList();
+    Versions cachedVersions = versions.get(observations.cluster().id());
+    if (cachedVersions == null || !cachedVersions.serverStarts().equals(startTimes)) {
+      cachedVersions =
           new Versions(
               now,
-              starts,
-              context.inspector().inspect(seen).values().stream()
+              startTimes,
+              context.inspector().inspect(observations).values().stream()
                   .map(Inspection::version)
                   .toList());
-      versions.put(seen.cluster().id(), known);
+      versions.put(observations.cluster().id(), cachedVersions);
     }
-    return known.nodes();
+    return cachedVersions.nodes();
   }
 
-  private static List<JobStep> stepsOf(MaintenancePlan plan) {
+  private static List<JobStep> requireSteps(MaintenancePlan plan) {
     if (!plan.blockers().isEmpty()) {
       throw conflict(String.join(" ", plan.blockers()));
     }
     return plan.steps();
   }
 
-  private StoredJob find(String cluster, UUID id) {
-    ClusterId owner = idOf(cluster);
+  private StoredJob requireJob(String cluster, UUID id) {
+    ClusterId owner = requireClusterId(cluster);
     return store
         .find(id)
         .filter(it -> it.cluster().equals(owner))
@@ -242,10 +254,10 @@ public final class DefaultMaintenanceJobService implements MaintenanceJobService
   }
 
   private ClusterObservations observe(String cluster) {
-    return context.observe(idOf(cluster)).observations();
+    return context.observe(requireClusterId(cluster)).observations();
   }
 
-  private ClusterId idOf(String cluster) {
+  private ClusterId requireClusterId(String cluster) {
     return context
         .inventory()
         .cluster(cluster)

@@ -54,7 +54,7 @@ public record JobContext(
   @Inject
   public JobContext {}
 
-  private static final Actor AWAITING_REBUILD = Actor.rule("awaiting-rebuild");
+  private static final Actor AWAITING_REBUILD_ACTOR = Actor.rule("awaiting-rebuild");
 
   ClusterObserved observe(ClusterId cluster) {
     return monitoring
@@ -82,7 +82,7 @@ public record JobContext(
   /**
    * Accepts the data of an upgraded or restored primary, by putting its standbys in maintenance.
    */
-  void holdUntilRebuilt(ClusterObservations observations, Actor by) {
+  void holdUntilRebuilt(ClusterObservations observations, Actor actor) {
     for (NodeObservations standby : observations.others()) {
       if (!standby.node().maintenance()) {
         edit(
@@ -90,26 +90,27 @@ public record JobContext(
                 observations.cluster().name(),
                 standby.node().name(),
                 true,
-                by.name() + " kept the data of the primary, so this node needs a rebuild"),
-            AWAITING_REBUILD);
+                actor.name() + " kept the data of the primary, so this node needs a rebuild"),
+            AWAITING_REBUILD_ACTOR);
       }
     }
   }
 
   static boolean awaitsRebuild(Node node) {
-    return node.maintainedBy() != null && node.maintainedBy().by().equals(AWAITING_REBUILD);
+    return node.maintainedBy() != null && node.maintainedBy().by().equals(AWAITING_REBUILD_ACTOR);
   }
 
-  void rebuilt(String cluster, Node node) {
+  void releaseRebuiltNode(String cluster, Node node) {
     if (awaitsRebuild(node)) {
       edit(
           new InventoryEdit.Maintenance(cluster, node.name(), false, node.name() + " was rebuilt"),
-          AWAITING_REBUILD);
+          AWAITING_REBUILD_ACTOR);
     }
   }
 
-  DomainEvent event(String cluster, String type, UUID job, JobKind kind, Actor by, String reason) {
+  DomainEvent createEvent(
+      String cluster, String type, UUID job, JobKind kind, Actor actor, String reason) {
     return emitter.event(
-        cluster, type, by, reason, Map.of("job", job.toString(), "kind", kind.name()));
+        cluster, type, actor, reason, Map.of("job", job.toString(), "kind", kind.name()));
   }
 }

@@ -35,10 +35,10 @@ public final class JobExecutor {
     if (!context.leadership().leading()) {
       return;
     }
-    for (StoredJob job : context.store().active()) {
-      JobRun run = workers.computeIfAbsent(job.cluster(), _ -> start(job)).run();
+    for (StoredJob job : context.store().activeJobs()) {
+      JobRun run = workers.computeIfAbsent(job.cluster(), _ -> startWorker(job)).run();
       if (job.job().state() == JobState.CANCELING
-          && run.stored().job().id().equals(job.job().id())) {
+          && run.storedJob().job().id().equals(job.job().id())) {
         run.cancel();
       }
     }
@@ -48,14 +48,14 @@ public final class JobExecutor {
         .forEach(context::releaseNodes);
   }
 
-  private Worker start(StoredJob job) {
+  private Worker startWorker(StoredJob job) {
     JobRun run = new JobRun(context, job);
     Thread thread =
         threads.newThread(() -> {
           try {
             context.inventory().refresh();
             run.execute();
-          } catch (InterruptedException | CancellationException handedOver) {
+          } catch (InterruptedException | CancellationException interruption) {
             // The next leader instance continues the job.
           } catch (RuntimeException error) {
             errors.failed("run a restart or rebuild", job.job().cluster(), error);

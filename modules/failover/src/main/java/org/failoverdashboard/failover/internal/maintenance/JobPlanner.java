@@ -32,26 +32,26 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds one plan from the current state of a cluster. */
 final class JobPlanner {
-  private static final String NO_REJOIN =
+  private static final String NO_REJOIN_MESSAGE =
       "No rejoin command is configured. Set FAILOVER_REJOIN_COMMAND, or run failover setup.";
 
   private final JobContext context;
   private final JobRequest request;
-  private final ClusterObservations seen;
+  private final ClusterObservations observations;
   private final List<JobStep> steps = new ArrayList<>();
   private final List<String> blockers = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
 
-  JobPlanner(JobContext context, JobRequest request, ClusterObservations seen) {
+  JobPlanner(JobContext context, JobRequest request, ClusterObservations observations) {
     this.context = context;
     this.request = request;
-    this.seen = seen;
+    this.observations = observations;
   }
 
   /** Returns why no step of this kind of job can start. */
   static Optional<String> clusterBlocker(
-      JobContext context, JobKind kind, ClusterObservations seen) {
-    Cluster cluster = seen.cluster();
+      JobContext context, JobKind kind, ClusterObservations observations) {
+    Cluster cluster = observations.cluster();
     if (context.inventory().hasPatroni(cluster.id())
         || context.readiness().cached(cluster.id()).watchedOnly()) {
       return Optional.of(
@@ -66,17 +66,17 @@ final class JobPlanner {
     }
     if (kind == JobKind.REBUILD
         && cluster.nodes().stream().noneMatch(context.rejoin()::isAvailable)) {
-      return Optional.of(NO_REJOIN);
+      return Optional.of(NO_REJOIN_MESSAGE);
     }
     if (cluster.paused() && kind != JobKind.REBUILD) {
       return Optional.of("The cluster is paused. Resume it first.");
     }
-    if (seen.others().stream().anyMatch(NodeObservations::acceptsWrites)) {
+    if (observations.others().stream().anyMatch(NodeObservations::acceptsWrites)) {
       return Optional.of(
           "A node other than the primary accepts writes. Save any rows that exist only there, and stop it.");
     }
-    return seen.primary().filter(NodeObservations::acceptsWrites).isPresent()
-            || (kind == JobKind.REBUILD && seen.primaryDataReplaced())
+    return observations.primary().filter(NodeObservations::acceptsWrites).isPresent()
+            || (kind == JobKind.REBUILD && observations.primaryDataReplaced())
         ? Optional.empty()
         : Optional.of("The primary does not accept writes. Restore it or fail over first.");
   }
@@ -102,30 +102,31 @@ final class JobPlanner {
   /**
    * Plans the remaining steps.
    *
-   * @param earlier the progress before the primary changed; null for a new job
+   * @param previousProgress the progress before the primary changed; null for a new job
    */
-  MaintenancePlan plan(@Nullable JobProgress earlier) {
-    Node named =
+  MaintenancePlan plan(@Nullable JobProgress previousProgress) {
+    Node requestedNode =
         request.node() == null
             ? null
-            : seen.cluster()
+            : observations
+                .cluster()
                 .node(request.node())
                 .orElseThrow(() ->
                     request.kind() == JobKind.REBUILD
                         ? new NotInInventoryException(
-                            seen.cluster().name() + " has no node " + request.node() + ".")
+                            observations.cluster().name() + " has no node " + request.node() + ".")
                         : new InvalidInputException(
-                            List.of(OperationService.unknownTarget(seen.cluster()))));
-    clusterBlocker(context, request.kind(), seen).ifPresent(blockers::add);
+                            List.of(OperationService.unknownTarget(observations.cluster()))));
+    clusterBlocker(context, request.kind(), observations).ifPresent(blockers::add);
     if (blockers.isEmpty() && request.kind() == JobKind.REBUILD) {
-      planRebuild(seen.node(Objects.requireNonNull(named).id()).orElseThrow());
+      planRebuild(observations.node(Objects.requireNonNull(requestedNode).id()).orElseThrow());
     } else if (blockers.isEmpty()) {
-      planRestart(seen.primary().orElseThrow().node().name(), earlier);
+      planRestart(observations.primary().orElseThrow().node().name(), previousProgress);
     }
     if (blockers.isEmpty() && !steps.isEmpty()) {
-      blockers.addAll(hostBlockers(context, steps, seen));
+      blockers.addAll(hostBlockers(context, steps, observations));
       if (steps.stream()
-          .flatMap(step -> seen.cluster().node(step.node()).stream())
+          .flatMap(step -> observations.cluster().node(step.node()).stream())
           .anyMatch(node -> context.hostScript().access(node).isEmpty())) {
         warnings.add(
             "Configured commands cannot be tested in advance. Run failover setup to have the hosts checked.");
@@ -160,15 +161,15 @@ final class JobPlanner {
 
   private void planRebuild(NodeObservations node) {
     String name = node.node().name();
-    if (node.node().id().equals(seen.cluster().primary())) {
+    if (node.node().id().equals(observations.cluster().primary())) {
       blockers.add(name + " is the primary. Switch over first.");
       return;
     }
     if (!context.rejoin().isAvailable(node.node())) {
-      blockers.add(NO_REJOIN);
+      blockers.add(NO_REJOIN_MESSAGE);
     }
     steps.add(StepAction.REBUILD.on(name));
-    Node primary = seen.primary().orElseThrow().node();
+    Node primary = observations.primary().orElseThrow().node();
     String size =
         context
             .inspector()
@@ -176,12 +177,12 @@ final class JobPlanner {
             .map(bytes -> " (" + UnitFormat.bytes(bytes) + ")")
             .orElse("");
     warnings.add("Any data on " + name + " is replaced with a copy of the primary" + size + ".");
-    if (seen.primaryDataReplaced()) {
+    if (observations.primaryDataReplaced()) {
       warnings.add(
           "This accepts the upgraded or restored data of %s, and routes clients to it. Check that data first. Each standby stays in maintenance until you rebuild it."
               .formatted(primary.name()));
     }
-    if (seen.fork(node).isPresent() || seen.replaced().contains(node.node().id())) {
+    if (observations.fork(node).isPresent() || observations.replaced().contains(node.node().id())) {
       warnings.add(name + " may hold rows that the primary lacks. Save them first.");
     }
     if (node.node().maintenance() && !JobContext.awaitsRebuild(node.node())) {
@@ -190,40 +191,42 @@ final class JobPlanner {
     checkQuorum(node);
   }
 
-  private void planRestart(String primary, @Nullable JobProgress earlier) {
-    Map<String, Inspection> nodes = context.inspector().inspect(seen);
-    List<String> due =
+  private void planRestart(String primary, @Nullable JobProgress previousProgress) {
+    Map<String, Inspection> nodes = context.inspector().inspect(observations);
+    List<String> nodesToRestart =
         nodes.values().stream()
             .map(Inspection::version)
             .filter(it ->
                 !request.pendingOnly() || !it.pendingRestart().isEmpty() || it.error() != null)
             .map(NodeVersion::node)
             .filter(name ->
-                earlier == null
-                    || earlier.completed().stream()
+                previousProgress == null
+                    || previousProgress.completedSteps().stream()
                         .noneMatch(
                             it -> it.action() != StepAction.SWITCHOVER && it.node().equals(name)))
             .toList();
-    List<String> standbys = checkStandbys(due);
+    List<String> standbys = checkStandbys(nodesToRestart);
     String finalPrimary = primary;
-    if (!due.contains(primary)) {
+    if (!nodesToRestart.contains(primary)) {
       standbys.forEach(name -> steps.add(StepAction.RESTART.on(name)));
-    } else if (seen.primary().orElseThrow().node().maintenance()) {
+    } else if (observations.primary().orElseThrow().node().maintenance()) {
       blockers.add("The primary is in maintenance. End the maintenance first.");
     } else if (request.inPlace()) {
       steps.addAll(RestartOrder.inPlace(standbys, primary, limits(nodes)));
       warnings.add("Writes are interrupted while " + primary + " restarts.");
     } else {
       String target =
-          chooseTarget(earlier != null && primary.equals(request.node()) ? null : request.node());
+          chooseTarget(
+              previousProgress != null && primary.equals(request.node()) ? null : request.node());
       if (target != null) {
         steps.addAll(RestartOrder.withSwitchover(standbys, primary, target));
         finalPrimary = target;
       }
     }
-    String original = earlier == null ? primary : earlier.originalPrimary();
-    if (request.switchBack() && !finalPrimary.equals(original)) {
-      steps.add(StepAction.SWITCHOVER.on(original));
+    String originalPrimary =
+        previousProgress == null ? primary : previousProgress.originalPrimary();
+    if (request.switchBack() && !finalPrimary.equals(originalPrimary)) {
+      steps.add(StepAction.SWITCHOVER.on(originalPrimary));
     }
     settingBlockers(steps, primary, nodes).forEach(blockers::add);
     if (steps.isEmpty() && blockers.isEmpty()) {
@@ -232,9 +235,9 @@ final class JobPlanner {
   }
 
   /** Returns the standbys to restart. */
-  private List<String> checkStandbys(List<String> due) {
+  private List<String> checkStandbys(List<String> nodesToRestart) {
     List<String> standbys = new ArrayList<>();
-    for (NodeObservations standby : seen.others()) {
+    for (NodeObservations standby : observations.others()) {
       String name = standby.node().name();
       if (standby.node().maintenance()) {
         warnings.add(name + " is in maintenance and is skipped.");
@@ -243,10 +246,10 @@ final class JobPlanner {
       Optional<String> problem =
           MaintenanceRules.isDelayed(standby)
               ? Optional.of("Replay on " + name + " is paused or delayed.")
-              : MaintenanceRules.notStreaming(seen, standby);
+              : MaintenanceRules.notStreaming(observations, standby);
       problem.ifPresent(
           it -> blockers.add(it + " Fix this, or put the node in maintenance to skip it."));
-      if (problem.isEmpty() && due.contains(name)) {
+      if (problem.isEmpty() && nodesToRestart.contains(name)) {
         standbys.add(name);
         checkQuorum(standby);
       }
@@ -255,26 +258,27 @@ final class JobPlanner {
   }
 
   private void checkQuorum(NodeObservations standby) {
-    Optional<String> blocker = MaintenanceRules.quorumBlocker(seen, standby);
+    Optional<String> blocker = MaintenanceRules.quorumBlocker(observations, standby);
     if (blocker.isPresent()) {
       blockers.add(blocker.get());
-    } else if (MaintenanceRules.isNeededForQuorum(seen, standby)) {
+    } else if (MaintenanceRules.isNeededForQuorum(observations, standby)) {
       warnings.add(
           "When "
               + standby.node().name()
               + " stops, commits wait briefly and then continue without it, as the policy allows.");
-    } else if (MaintenanceRules.delaysFailover(seen, standby)) {
+    } else if (MaintenanceRules.delaysFailover(observations, standby)) {
       warnings.add(
           "While a synchronous standby is stopped, a lossless failover has to wait for it. Managed synchronous replication avoids this.");
     }
   }
 
-  private @Nullable String chooseTarget(@Nullable String wanted) {
+  private @Nullable String chooseTarget(@Nullable String requestedTarget) {
     Decision decision =
         context
             .operations()
             .dryRun(
-                SwitchoverStep.request(seen.cluster().name(), wanted, request),
+                SwitchoverStep.switchoverRequest(
+                    observations.cluster().name(), requestedTarget, request),
                 MaintenanceJob.ACTOR);
     if (decision.outcome() != DecisionOutcome.SWITCH_OVER) {
       blockers.add(
@@ -283,13 +287,18 @@ final class JobPlanner {
               + ". Fix this, or restart the primary in place.");
       return null;
     }
-    if (!seen.cluster().nodes().stream()
+    if (!observations.cluster().nodes().stream()
         .allMatch(node -> node.maintenance() || context.rejoin().isAvailable(node))) {
-      blockers.add("The former primary could not rejoin after the switchover. " + NO_REJOIN);
+      blockers.add(
+          "The former primary could not rejoin after the switchover. " + NO_REJOIN_MESSAGE);
     }
-    if (context.inventory().clientRouting(seen.cluster().id()).poolers().isEmpty()) {
+    if (context.inventory().clientRouting(observations.cluster().id()).poolers().isEmpty()) {
       warnings.add("No pooler is declared, so clients must reconnect after a switchover.");
     }
-    return seen.cluster().node(Objects.requireNonNull(decision.subject())).orElseThrow().name();
+    return observations
+        .cluster()
+        .node(Objects.requireNonNull(decision.subject()))
+        .orElseThrow()
+        .name();
   }
 }

@@ -26,31 +26,31 @@ public record JobProgress(
     boolean retry,
     String detail,
     @Nullable CopyProgress copy) {
-  static JobProgress of(
+  static JobProgress initial(
       String originalPrimary, String primary, List<JobStep> steps, boolean retry) {
     return new JobProgress(
         originalPrimary, primary, steps, null, retry, "Waiting for the leader instance.", null);
   }
 
-  List<JobStep> completed() {
+  List<JobStep> completedSteps() {
     return steps.stream().takeWhile(it -> it.state() == StepState.COMPLETED).toList();
   }
 
-  List<JobStep> remaining() {
-    return steps.subList(completed().size(), steps.size());
+  List<JobStep> remainingSteps() {
+    return steps.subList(completedSteps().size(), steps.size());
   }
 
-  JobStep current() {
-    return remaining().getFirst();
+  JobStep currentStep() {
+    return remainingSteps().getFirst();
   }
 
   JobProgress withCurrent(JobStep step) {
-    List<JobStep> changed = new ArrayList<>(steps);
-    changed.set(completed().size(), step);
+    List<JobStep> updatedSteps = new ArrayList<>(steps);
+    updatedSteps.set(completedSteps().size(), step);
     return new JobProgress(
         originalPrimary,
         primary,
-        changed,
+        updatedSteps,
         serverStart,
         retry && step.state() != StepState.COMPLETED,
         step.description() + ".",
@@ -65,7 +65,7 @@ public record JobProgress(
     return new JobProgress(originalPrimary, primary, steps, start, retry, detail, copy);
   }
 
-  JobProgress withDetail(String text, @Nullable CopyProgress copied) {
-    return new JobProgress(originalPrimary, primary, steps, serverStart, retry, text, copied);
+  JobProgress withDetail(String text, @Nullable CopyProgress copyProgress) {
+    return new JobProgress(originalPrimary, primary, steps, serverStart, retry, text, copyProgress);
   }
 }

@@ -36,7 +36,7 @@ final class JobRun {
   /** The time for a temporary blocker to clear before a step. */
   static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
 
-  private static final Duration POLL = Duration.ofMillis(200);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
 
   /** Ends the job with a message for users. */
@@ -51,14 +51,14 @@ final class JobRun {
   /** Returns what a step is still waiting for. */
   @FunctionalInterface
   interface Obstacle {
-    Optional<String> in(ClusterObservations seen);
+    Optional<String> in(ClusterObservations observations);
   }
 
   private final JobContext context;
   private final StoredJob stored;
   private JobProgress progress;
   private long revision;
-  private long savedNanos;
+  private long lastSaveNanos;
   private volatile boolean canceled;
 
   JobRun(JobContext context, StoredJob stored) {
@@ -66,36 +66,37 @@ final class JobRun {
     this.stored = stored;
     this.progress = stored.progress();
     this.revision = stored.revision();
-    this.savedNanos = context.time().nanoTime();
+    this.lastSaveNanos = context.time().nanoTime();
     this.canceled = stored.job().state() == JobState.CANCELING;
   }
 
   void execute() throws InterruptedException {
     String subject = "The " + stored.job().kind().label();
     try {
-      while (!progress.remaining().isEmpty()) {
-        if (step().action() == StepAction.SWITCHOVER) {
+      while (!progress.remainingSteps().isEmpty()) {
+        if (currentStep().action() == StepAction.SWITCHOVER) {
           new SwitchoverStep(context, this).execute();
         } else {
           new CommandStep(context, this).execute();
         }
         releaseNodes();
         save(
-            progress.withCurrent(step().in(StepState.COMPLETED, context.time().now())),
+            progress.withCurrent(currentStep().in(StepState.COMPLETED, context.time().now())),
             null,
-            event("cluster.job_step_completed", "Completed: " + step().description()));
+            createEvents(
+                "cluster.job_step_completed", "Completed: " + currentStep().description()));
       }
       finish(JobState.COMPLETED, "cluster.job_completed", subject + " is complete.");
     } catch (StepException failure) {
-      String where = " at \"" + step().description() + "\". " + failure.getMessage();
+      String failureDetail = " at \"" + currentStep().description() + "\". " + failure.getMessage();
       releaseNodes();
-      if (!canceled || step().state() != StepState.PENDING) {
-        progress = progress.withCurrent(step().in(StepState.FAILED, context.time().now()));
+      if (!canceled || currentStep().state() != StepState.PENDING) {
+        progress = progress.withCurrent(currentStep().in(StepState.FAILED, context.time().now()));
       }
       finish(
           canceled ? JobState.CANCELED : JobState.FAILED,
           canceled ? "cluster.job_canceled" : "cluster.job_failed",
-          subject + " stopped" + where);
+          subject + " stopped" + failureDetail);
     }
   }
 
@@ -107,7 +108,7 @@ final class JobRun {
     return canceled;
   }
 
-  StoredJob stored() {
+  StoredJob storedJob() {
     return stored;
   }
 
@@ -115,27 +116,29 @@ final class JobRun {
     return progress;
   }
 
-  JobStep step() {
-    return progress.current();
+  JobStep currentStep() {
+    return progress.currentStep();
   }
 
   ClusterObserved observe() {
     return context.observe(stored.cluster());
   }
 
-  NodeObservations node(ClusterObservations seen) {
-    return seen.cluster()
-        .node(step().node())
-        .flatMap(it -> seen.node(it.id()))
-        .orElseThrow(() -> new StepException(step().node() + " was removed from the cluster."));
+  NodeObservations stepNode(ClusterObservations observations) {
+    return observations
+        .cluster()
+        .node(currentStep().node())
+        .flatMap(it -> observations.node(it.id()))
+        .orElseThrow(
+            () -> new StepException(currentStep().node() + " was removed from the cluster."));
   }
 
   /** Stores the progress with the current step in a new state. */
-  void enter(StepState state, JobProgress next) {
+  void enterState(StepState state, JobProgress next) {
     if (state == StepState.RUNNING) {
       stopIfCanceling();
     }
-    save(next.withCurrent(next.current().in(state, context.time().now())), null, List.of());
+    save(next.withCurrent(next.currentStep().in(state, context.time().now())), null, List.of());
   }
 
   /** Reads the stored state, because a cancellation may have been accepted a moment ago. */
@@ -150,12 +153,12 @@ final class JobRun {
 
   /** Keeps the command's output for the next save. PostgreSQL cannot store NUL. */
   void recordOutput(String output) {
-    progress = progress.withCurrent(step().withOutput(output.replace("\0", "")));
+    progress = progress.withCurrent(currentStep().withOutput(output.replace("\0", "")));
   }
 
-  void report(String activity, @Nullable CopyProgress copy) {
-    JobProgress next = progress.withDetail(step().description() + ": " + activity, copy);
-    if (!next.equals(progress) && passed(savedNanos, REPORT_INTERVAL)) {
+  void reportProgress(String activity, @Nullable CopyProgress copy) {
+    JobProgress next = progress.withDetail(currentStep().description() + ": " + activity, copy);
+    if (!next.equals(progress) && hasElapsed(lastSaveNanos, REPORT_INTERVAL)) {
       save(next, null, List.of());
     }
   }
@@ -167,34 +170,36 @@ final class JobRun {
   void await(Duration timeout, Obstacle obstacle) throws InterruptedException {
     long start = context.time().nanoTime();
     while (true) {
-      ClusterObserved seen = observe();
-      requireSamePrimary(seen);
-      String waiting = obstacle.in(seen.observations()).orElse(null);
-      if (waiting == null) {
+      ClusterObserved observed = observe();
+      requireSamePrimary(observed);
+      String waitReason = obstacle.in(observed.observations()).orElse(null);
+      if (waitReason == null) {
         return;
       }
       // A step that is about to finish gets a moment, so that its result is recorded.
-      if (step().state() != StepState.VERIFYING || passed(start, Duration.ofSeconds(10))) {
+      if (currentStep().state() != StepState.VERIFYING
+          || hasElapsed(start, Duration.ofSeconds(10))) {
         requireNotCanceled();
       }
-      if (seen.observations().cluster().paused() && step().action() != StepAction.REBUILD) {
+      if (observed.observations().cluster().paused()
+          && currentStep().action() != StepAction.REBUILD) {
         throw new StepException("The cluster was paused. Resume it, then resume the job.");
       }
-      if (passed(start, timeout)) {
-        throw new StepException("It timed out. " + waiting);
+      if (hasElapsed(start, timeout)) {
+        throw new StepException("It timed out. " + waitReason);
       }
-      report(waiting, null);
+      reportProgress(waitReason, null);
       sleep();
     }
   }
 
   /** Waits until the selected standbys have replayed what the primary has written so far. */
-  void awaitCatchUp(Duration timeout, Predicate<Node> selected) throws InterruptedException {
+  void awaitCatchUp(Duration timeout, Predicate<Node> nodeFilter) throws InterruptedException {
     long start = context.time().nanoTime();
     await(
         timeout,
-        seen ->
-            seen.primary().filter(it -> it.respondedSince(start)).isPresent()
+        observations ->
+            observations.primary().filter(it -> it.respondedSince(start)).isPresent()
                 ? Optional.empty()
                 : Optional.of("The primary has not responded yet."));
     Lsn position =
@@ -206,24 +211,24 @@ final class JobRun {
             .position();
     await(
         timeout,
-        seen ->
-            seen.others().stream()
-                .filter(it -> selected.test(it.node()))
-                .flatMap(it -> MaintenanceRules.notCaughtUp(seen, it, position).stream())
+        observations ->
+            observations.others().stream()
+                .filter(it -> nodeFilter.test(it.node()))
+                .flatMap(it -> MaintenanceRules.notCaughtUp(observations, it, position).stream())
                 .findFirst());
   }
 
   /** Returns why no step can start now. */
-  Optional<String> blocker(ClusterObservations seen) {
+  Optional<String> blocker(ClusterObservations observations) {
     requireNotCanceled();
-    if (seen.primaryDataReplaced()) {
+    if (observations.primaryDataReplaced()) {
       return Optional.of(
           "The data of the primary has not been accepted. Put all standbys in maintenance.");
     }
     return context.snapshots().isActing(stored.cluster())
             || context.store().hasActiveOperation(stored.cluster())
         ? Optional.of("Another operation is running.")
-        : JobPlanner.clusterBlocker(context, stored.job().kind(), seen);
+        : JobPlanner.clusterBlocker(context, stored.job().kind(), observations);
   }
 
   /**
@@ -237,8 +242,8 @@ final class JobRun {
         .removeIf(it ->
             progress.retry()
                 && it.version().version() == null
-                && it.version().node().equals(step().node()));
-    JobPlanner.settingBlockers(progress.remaining(), progress.primary(), nodes)
+                && it.version().node().equals(currentStep().node()));
+    JobPlanner.settingBlockers(progress.remainingSteps(), progress.primary(), nodes)
         .findFirst()
         .ifPresent(blocker -> {
           throw new StepException(blocker);
@@ -247,11 +252,11 @@ final class JobRun {
   }
 
   void sleep() throws InterruptedException {
-    context.time().sleep(POLL);
+    context.time().sleep(POLL_INTERVAL);
     requireLeadership();
   }
 
-  boolean passed(long sinceNanos, Duration duration) {
+  boolean hasElapsed(long sinceNanos, Duration duration) {
     return context.time().nanoTime() - sinceNanos >= duration.toNanos();
   }
 
@@ -260,8 +265,9 @@ final class JobRun {
     context.inventory().cluster(stored.cluster()).ifPresent(context::releaseNodes);
   }
 
-  private void requireSamePrimary(ClusterObserved seen) {
-    String primary = seen.observations().primary().map(it -> it.node().name()).orElse("no node");
+  private void requireSamePrimary(ClusterObserved observed) {
+    String primary =
+        observed.observations().primary().map(it -> it.node().name()).orElse("no node");
     if (!primary.equals(progress.primary())) {
       throw new StepException(
           "The primary changed to "
@@ -269,13 +275,14 @@ final class JobRun {
               + ". Resume the job to plan the remaining steps again.");
     }
     boolean restarting =
-        step().action() == StepAction.RESTART_PRIMARY
-            && step().state() != StepState.PENDING
-            && seen.observations()
+        currentStep().action() == StepAction.RESTART_PRIMARY
+            && currentStep().state() != StepState.PENDING
+            && observed
+                .observations()
                 .primary()
                 .filter(it -> MaintenanceJob.holds(it.node()))
                 .isPresent();
-    if (seen.diagnosis().kind() == Diagnosis.Kind.PRIMARY_DEAD && !restarting) {
+    if (observed.diagnosis().kind() == Diagnosis.Kind.PRIMARY_DEAD && !restarting) {
       throw new StepException(
           "The primary has failed. Resume the job when the cluster is healthy.");
     }
@@ -294,13 +301,13 @@ final class JobRun {
   }
 
   private void finish(JobState result, String type, String detail) {
-    save(progress.withDetail(detail, null), result, event(type, detail));
+    save(progress.withDetail(detail, null), result, createEvents(type, detail));
   }
 
-  private List<DomainEvent> event(String type, String reason) {
+  private List<DomainEvent> createEvents(String type, String reason) {
     MaintenanceJob job = stored.job();
     return List.of(
-        context.event(
+        context.createEvent(
             job.cluster(),
             type,
             job.id(),
@@ -315,6 +322,6 @@ final class JobRun {
     }
     progress = next;
     revision++;
-    savedNanos = context.time().nanoTime();
+    lastSaveNanos = context.time().nanoTime();
   }
 }

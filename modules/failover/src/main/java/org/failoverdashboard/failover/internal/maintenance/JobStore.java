@@ -30,12 +30,12 @@ import org.jspecify.annotations.Nullable;
 @SingletonBean
 public final class JobStore {
   private static final JsonMapper JSON = new JsonMapper();
-  private static final String SELECT =
+  private static final String SELECT_SQL =
       "select job.*, cluster.name from maintenance_job job join cluster on cluster.id = job.cluster_id where ";
 
   /** A null state keeps the stored one, which a user may have changed to CANCELING. */
-  private static final String SAVE =
-      LeaseGuardedStatements.HELD
+  private static final String SAVE_SQL =
+      LeaseGuardedStatements.LEASE_HELD_CTE
           + """
           update maintenance_job set progress = ?::jsonb, revision = revision + 1, state = coalesce(result.name, state),
             ended_at = case when result.name is not null then clock_timestamp() end
@@ -58,22 +58,22 @@ public final class JobStore {
     this.lease = lease;
   }
 
-  List<StoredJob> active() {
-    return database.list(SELECT + "ended_at is null", JobStore::read);
+  List<StoredJob> activeJobs() {
+    return database.list(SELECT_SQL + "ended_at is null", JobStore::readJob);
   }
 
-  List<StoredJob> newest(ClusterId cluster) {
+  List<StoredJob> recentJobs(ClusterId cluster) {
     return database.list(
-        SELECT + "cluster_id = ? order by ended_at is not null, job.id desc limit 20",
-        JobStore::read,
+        SELECT_SQL + "cluster_id = ? order by ended_at is not null, job.id desc limit 20",
+        JobStore::readJob,
         cluster.value());
   }
 
   Optional<StoredJob> find(UUID id) {
-    return database.list(SELECT + "job.id = ?", JobStore::read, id).stream().findFirst();
+    return database.list(SELECT_SQL + "job.id = ?", JobStore::readJob, id).stream().findFirst();
   }
 
-  Optional<UUID> findRepeated(IdempotentRequest request) {
+  Optional<UUID> findByIdempotencyKey(IdempotentRequest request) {
     return database.call(connection -> request.findIn(connection, "maintenance_job"));
   }
 
@@ -97,8 +97,8 @@ public final class JobStore {
         """,
         id,
         cluster.value(),
-        json(request),
-        json(progress),
+        toJson(request),
+        toJson(progress),
         sender.by().kind(),
         sender.by().name(),
         sender.key(),
@@ -123,7 +123,7 @@ public final class JobStore {
         node.value());
   }
 
-  boolean resume(StoredJob failed, JobProgress progress, DomainEvent event) {
+  boolean resume(StoredJob failedJob, JobProgress progress, DomainEvent event) {
     return database.changeAfterEvents(
         List.of(event),
         """
@@ -131,9 +131,9 @@ public final class JobStore {
         where id = ? and state = 'FAILED' and revision = ?
           and not exists (select from maintenance_job where cluster_id = job.cluster_id and ended_at is null)
         """,
-        json(progress),
-        failed.job().id(),
-        failed.revision());
+        toJson(progress),
+        failedJob.job().id(),
+        failedJob.revision());
   }
 
   /**
@@ -146,34 +146,34 @@ public final class JobStore {
       long revision,
       JobProgress progress,
       @Nullable JobState result,
-      List<DomainEvent> caused) {
+      List<DomainEvent> domainEvents) {
     return database.changeAfterEvents(
-        caused,
-        SAVE,
+        domainEvents,
+        SAVE_SQL,
         LeaderLease.NAME,
         lease.holder(),
         lease.token(),
-        json(progress),
+        toJson(progress),
         result == null ? null : result.name(),
         id,
         revision);
   }
 
-  private static String json(Record value) {
+  private static String toJson(Record value) {
     return JSON.valueToTree(RecordMaps.write(value)).toString();
   }
 
-  private static <T extends Record> T parse(String json, Class<T> type) {
+  private static <T extends Record> T parseJson(String json, Class<T> type) {
     try {
       return RecordMaps.read(JSON.readValue(json, Map.class), type);
-    } catch (JsonProcessingException invalid) {
-      throw new IllegalStateException("A stored maintenance job is invalid", invalid);
+    } catch (JsonProcessingException parseError) {
+      throw new IllegalStateException("A stored maintenance job is invalid", parseError);
     }
   }
 
-  private static StoredJob read(ResultSet row) throws SQLException {
-    JobRequest request = parse(row.getString("request"), JobRequest.class);
-    JobProgress progress = parse(row.getString("progress"), JobProgress.class);
+  private static StoredJob readJob(ResultSet row) throws SQLException {
+    JobRequest request = parseJson(row.getString("request"), JobRequest.class);
+    JobProgress progress = parseJson(row.getString("progress"), JobProgress.class);
     return new StoredJob(
         new MaintenanceJob(
             row.getObject("id", UUID.class),

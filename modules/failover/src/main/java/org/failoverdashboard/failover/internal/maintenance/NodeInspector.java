@@ -36,19 +36,19 @@ public final class NodeInspector {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
-  private static final String FILES =
+  private static final String FILE_SETTINGS_SQL =
       "select lower(name), setting, error, %s, %s from pg_file_settings order by seqno"
-          .formatted(FileSettingsSql.LOCATION, FileSettingsSql.BLOCKS_RELOAD);
+          .formatted(FileSettingsSql.LOCATION_SQL, FileSettingsSql.BLOCKS_RELOAD_CONDITION);
 
   /** The text settings of extensions can contain passwords. */
-  private static final String SETTINGS =
+  private static final String SETTINGS_SQL =
       """
       select lower(name) as name, current_setting(name) as value, pending_restart, source = 'command line' as fixed,
              concat(boot_val, ' x ' || unit) as standard, name like '%.%' and vartype = 'string' as hidden
       from pg_settings where context = 'postmaster' order by 1
       """;
 
-  private static final String BACKUP =
+  private static final String BACKUP_PROGRESS_SQL =
       """
       select phase, backup_streamed, backup_total from pg_stat_progress_basebackup join pg_stat_activity using (pid)
       where backend_start > clock_timestamp() - ? * interval '1 ms'
@@ -56,7 +56,7 @@ public final class NodeInspector {
       """;
 
   record Inspection(NodeVersion version, List<Limit> limits) {
-    static Inspection failed(Node node, String error) {
+    static Inspection failedInspection(Node node, String error) {
       return new Inspection(new NodeVersion(node.name(), null, null, List.of(), error), List.of());
     }
   }
@@ -75,23 +75,25 @@ public final class NodeInspector {
   }
 
   /** Returns a result for every node, by name in inventory order. */
-  Map<String, Inspection> inspect(ClusterObservations seen) {
-    List<Node> responding =
-        seen.nodes().stream()
+  Map<String, Inspection> inspect(ClusterObservations observations) {
+    List<Node> respondingNodes =
+        observations.nodes().stream()
             .filter(it -> it.current().isPresent())
             .map(NodeObservations::node)
             .toList();
     Map<String, Inspection> results = new LinkedHashMap<>();
-    seen.cluster()
+    observations
+        .cluster()
         .nodes()
-        .forEach(
-            node -> results.put(node.name(), Inspection.failed(node, "The node is unavailable.")));
+        .forEach(node ->
+            results.put(
+                node.name(), Inspection.failedInspection(node, "The node is unavailable.")));
     try {
       executor
-          .begin(responding, this::inspectNode)
+          .begin(respondingNodes, this::inspectNode)
           .await()
           .forEach((node, result) -> results.put(node.name(), result));
-    } catch (InterruptedException stopping) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
     return results;
@@ -100,21 +102,22 @@ public final class NodeInspector {
   private Inspection inspectNode(Node node) {
     try {
       return connections.withNewConnection(
-          node, TIMEOUT, connection -> read(connection, node.name()));
+          node, TIMEOUT, connection -> readInspection(connection, node.name()));
     } catch (SQLException error) {
-      return Inspection.failed(node, "The settings cannot be read: " + Sql.errorSummary(error));
+      return Inspection.failedInspection(
+          node, "The settings cannot be read: " + Sql.errorSummary(error));
     }
   }
 
-  private static Inspection read(Connection connection, String node) throws SQLException {
+  private static Inspection readInspection(Connection connection, String node) throws SQLException {
     // Reading the files first also sets pending_restart, in this session, for changes that were not
     // reloaded.
-    FileSettings files = readFiles(connection);
+    FileSettings files = readFileSettings(connection);
     List<PendingSetting> pending = new ArrayList<>();
     List<Limit> limits = new ArrayList<>();
     Sql.each(
         connection,
-        SETTINGS,
+        SETTINGS_SQL,
         row -> {
           String name = row.getString("name");
           String value = row.getString("value");
@@ -132,7 +135,7 @@ public final class NodeInspector {
                       : new PendingSetting(name, value, next));
             }
           }
-          if (MaintenanceRules.LIMITS.contains(name)) {
+          if (MaintenanceRules.LIMIT_SETTINGS.contains(name)) {
             if (next != null && next.matches("\\d{1,10}")) {
               limits.add(new Limit(node, name, Long.parseLong(value), Long.parseLong(next)));
             } else {
@@ -166,20 +169,20 @@ public final class NodeInspector {
         row -> row.getBoolean(1))) {
       return Optional.empty();
     }
-    return Sql.list(connection, FileSettingsSql.HBA_ERRORS, row -> row.getString(1)).stream()
+    return Sql.list(connection, FileSettingsSql.HBA_ERRORS_SQL, row -> row.getString(1)).stream()
         .findFirst()
         .map(
             "PostgreSQL would not start because of an error in pg_hba.conf (%s). Correct the file."
                 ::formatted);
   }
 
-  private static FileSettings readFiles(Connection connection) throws SQLException {
+  private static FileSettings readFileSettings(Connection connection) throws SQLException {
     Map<String, String> values = new HashMap<>();
     Map<String, String> errors = new TreeMap<>();
     try {
       Sql.each(
           connection,
-          FILES,
+          FILE_SETTINGS_SQL,
           row -> {
             String name = Objects.requireNonNullElse(row.getString(1), "");
             values.put(name, row.getString(2));
@@ -205,7 +208,7 @@ public final class NodeInspector {
   }
 
   /** Returns the progress of a base backup that started on the primary within the given time. */
-  Optional<CopyProgress> copyProgress(Node primary, Duration within) {
+  Optional<CopyProgress> copyProgress(Node primary, Duration maxAge) {
     try {
       return connections
           .withNewConnection(
@@ -214,14 +217,14 @@ public final class NodeInspector {
               connection ->
                   Sql.list(
                       connection,
-                      BACKUP,
+                      BACKUP_PROGRESS_SQL,
                       row ->
                           new CopyProgress(
                               row.getString(1), row.getLong(2), row.getObject(3, Long.class)),
-                      within.toMillis()))
+                      maxAge.toMillis()))
           .stream()
           .findFirst();
-    } catch (SQLException unavailable) {
+    } catch (SQLException failure) {
       // Progress is only informative, and the command reports its own errors.
       return Optional.empty();
     }

@@ -31,7 +31,8 @@ public record SlotRestorer(NodeConnections connections, SlotNameStore names) {
     }
     try {
       if (isUnused(slot, primary)) {
-        connections.withNewConnection(standby, TIMEOUT, session -> setIfEmpty(session, slot));
+        connections.withNewConnection(
+            standby, TIMEOUT, session -> setSlotNameIfEmpty(session, slot));
       }
     } catch (SQLException error) {
       throw new JobRun.StepException(
@@ -52,7 +53,7 @@ public record SlotRestorer(NodeConnections connections, SlotNameStore names) {
                 slot));
   }
 
-  private static boolean setIfEmpty(Connection session, String slot) throws SQLException {
+  private static boolean setSlotNameIfEmpty(Connection session, String slot) throws SQLException {
     boolean empty = NodeSql.text(session, "show primary_slot_name").isEmpty();
     if (empty) {
       AlterSystem.writeAndReload(session, "primary_slot_name", slot);

@@ -18,30 +18,35 @@ import org.jspecify.annotations.Nullable;
 
 /** Submits an ordinary switchover for a job, and waits for the former primary to rejoin. */
 record SwitchoverStep(JobContext context, JobRun run) {
-  static OperationService.Request request(String cluster, @Nullable String target, JobRequest job) {
+  static OperationService.Request switchoverRequest(
+      String cluster, @Nullable String target, JobRequest job) {
     return new OperationService.Request(
         cluster, Operation.Kind.SWITCHOVER, target, job.overrides(), job.reason());
   }
 
   void execute() throws InterruptedException {
-    MaintenanceJob job = run.stored().job();
-    if (!run.progress().primary().equals(run.step().node())) {
-      switchOver(job, request(job.cluster(), run.step().node(), run.stored().request()));
+    MaintenanceJob job = run.storedJob().job();
+    if (!run.progress().primary().equals(run.currentStep().node())) {
+      switchOver(
+          job,
+          switchoverRequest(job.cluster(), run.currentStep().node(), run.storedJob().request()));
     }
-    run.enter(StepState.VERIFYING, run.progress().withPrimary(run.step().node()));
+    run.enterState(StepState.VERIFYING, run.progress().withPrimary(run.currentStep().node()));
     run.awaitCatchUp(
         context.commands().timeout(Hook.RESTART, job.cluster()), node -> !node.maintenance());
   }
 
   private void switchOver(MaintenanceJob job, OperationService.Request request)
       throws InterruptedException {
-    if (run.step().state() == StepState.PENDING) {
-      run.await(JobRun.READY_TIMEOUT, seen -> run.blocker(seen).or(() -> refusal(request)));
+    if (run.currentStep().state() == StepState.PENDING) {
+      run.await(
+          JobRun.READY_TIMEOUT,
+          observations -> run.blocker(observations).or(() -> refusalReason(request)));
       run.checkSettings();
-      run.enter(StepState.RUNNING, run.progress());
+      run.enterState(StepState.RUNNING, run.progress());
     }
     // A step's start time is stored, and changes only when a user resumes the job.
-    long attempt = Objects.requireNonNull(run.step().startedAt()).toEpochMilli();
+    long attempt = Objects.requireNonNull(run.currentStep().startedAt()).toEpochMilli();
     Submission submission =
         context
             .operations()
@@ -70,7 +75,7 @@ record SwitchoverStep(JobContext context, JobRun run) {
     context.inventory().refresh();
   }
 
-  private Optional<String> refusal(OperationService.Request request) {
+  private Optional<String> refusalReason(OperationService.Request request) {
     return Optional.of(context.operations().dryRun(request, MaintenanceJob.ACTOR))
         .filter(it -> it.outcome() != DecisionOutcome.SWITCH_OVER)
         .map(it -> "The switchover is blocked: " + it.reason() + ".");

@@ -55,10 +55,10 @@ import org.jspecify.annotations.Nullable;
 @SingletonBean
 public final class DefaultRegionMoveService implements RegionMoveService {
   /** Previews run concurrently, because an unresponsive Patroni takes seconds. */
-  private static final int MOST_FORESEEN_AT_ONCE = 64;
+  private static final int MAX_CONCURRENT_PREVIEWS = 64;
 
   private final Inventory inventory;
-  private final MonitoringService monitors;
+  private final MonitoringService monitoring;
   private final SnapshotFactory snapshotFactory;
   private final OperationPreview preview;
   private final ManagerClient managerClient;
@@ -68,14 +68,14 @@ public final class DefaultRegionMoveService implements RegionMoveService {
   @Inject
   public DefaultRegionMoveService(
       Inventory inventory,
-      MonitoringService monitors,
+      MonitoringService monitoring,
       SnapshotFactory snapshotFactory,
       OperationPreview preview,
       ManagerClient managerClient,
       RegionMoveStore store,
       EventEmitter emitter) {
     this.inventory = inventory;
-    this.monitors = monitors;
+    this.monitoring = monitoring;
     this.snapshotFactory = snapshotFactory;
     this.preview = preview;
     this.managerClient = managerClient;
@@ -97,16 +97,16 @@ public final class DefaultRegionMoveService implements RegionMoveService {
     Optional<Region> region =
         inventory.regions().stream().filter(it -> it.code().equals(code)).findFirst();
     if (region.isEmpty()) {
-      return deleted(request);
+      return resolveDeletedRegion(request);
     }
     if (!request.failureDomain()) {
       return new MoveScope(code, List.of(code), false);
     }
-    String domain = region.get().failureDomain();
+    String failureDomain = region.get().failureDomain();
     return new MoveScope(
-        domain,
+        failureDomain,
         inventory.regions().stream()
-            .filter(it -> it.failureDomain().equals(domain))
+            .filter(it -> it.failureDomain().equals(failureDomain))
             .map(Region::code)
             .sorted()
             .toList(),
@@ -114,54 +114,55 @@ public final class DefaultRegionMoveService implements RegionMoveService {
   }
 
   /** Resolves a deleted region, whose clusters can still fail back to their original nodes. */
-  private MoveScope deleted(Request request) {
+  private MoveScope resolveDeletedRegion(Request request) {
     String code = request.region();
-    RegionMove emptied =
-        store.read(RegionMoveStore.CLOSING).stream()
+    RegionMove evacuation =
+        store.read(RegionMoveStore.ACTIVE_EVACUATIONS_CLAUSE).stream()
             .map(Stored::move)
             .filter(move -> request.kind() == Kind.RETURN && move.regions().contains(code))
             .findFirst()
             .orElseThrow(() -> new NotInInventoryException("There is no region " + code + "."));
     return request.failureDomain()
-        ? new MoveScope(emptied.place(), emptied.regions(), true)
+        ? new MoveScope(evacuation.place(), evacuation.regions(), true)
         : new MoveScope(code, List.of(code), false);
   }
 
   @Override
   public List<ClusterMovePreview> preview(Request request) {
     MoveScope moveScope = resolveScope(request);
-    Set<String> closed = new HashSet<>(store.closed());
+    Set<String> closedRegions = new HashSet<>(store.closedRegions());
     if (request.kind() == Kind.EVACUATE) {
       store.requireOpen(moveScope.regions());
-      closed.addAll(moveScope.regions());
+      closedRegions.addAll(moveScope.regions());
     } else {
-      moveScope.regions().forEach(closed::remove);
+      moveScope.regions().forEach(closedRegions::remove);
     }
-    return homes(request.kind(), moveScope).stream()
+    return clustersToMove(request.kind(), moveScope).stream()
         .gather(
             Gatherers.mapConcurrent(
-                MOST_FORESEEN_AT_ONCE,
+                MAX_CONCURRENT_PREVIEWS,
                 home ->
-                    monitors
+                    monitoring
                         .cluster(home.cluster())
-                        .map(seen -> foresee(request, home, seen, closed))))
+                        .map(observed -> previewMove(request, home, observed, closedRegions))))
         .flatMap(Optional::stream)
         .toList();
   }
 
-  private ClusterMovePreview foresee(
-      Request request, Home home, ClusterObserved seen, Set<String> closed) {
-    Cluster cluster = seen.observations().cluster();
+  private ClusterMovePreview previewMove(
+      Request request, Home home, ClusterObserved observed, Set<String> closedRegions) {
+    Cluster cluster = observed.observations().cluster();
     // Once the region is open again, the rules may replace a lost primary by who stands there.
-    boolean lost = request.kind() == Kind.RETURN && seen.diagnosis().kind().primaryLost();
+    boolean primaryLost =
+        request.kind() == Kind.RETURN && observed.diagnosis().kind().primaryLost();
     Decision decision =
-        lost
-            ? preview.forecastFailover(seen, closed)
+        primaryLost
+            ? preview.forecastFailover(observed, closedRegions)
             : preview.forecast(
-                seen,
+                observed,
                 operationKind(request.kind(), request.drill(), cluster),
                 home.target(request.kind()),
-                closed);
+                closedRegions);
     Optional<Node> target =
         switch (decision.outcome()) {
           case FAIL_OVER -> decision.bestCandidate().map(PromotionCandidate::node);
@@ -169,8 +170,9 @@ public final class DefaultRegionMoveService implements RegionMoveService {
           case NOTHING, WATCH, ASK_WITNESSES, REFUSE, ADOPT, RELEASE, FENCE -> Optional.empty();
         };
     List<Node> left =
-        seen.observations().nodes().stream()
-            .filter(node -> node.current().isPresent() && !closed.contains(node.node().region()))
+        observed.observations().nodes().stream()
+            .filter(
+                node -> node.current().isPresent() && !closedRegions.contains(node.node().region()))
             .map(NodeObservations::node)
             .filter(node -> !Optional.of(node).equals(target))
             .toList();
@@ -184,9 +186,9 @@ public final class DefaultRegionMoveService implements RegionMoveService {
         target
             .flatMap(next ->
                 SynchronousQuorumCheck.whyPromotedWaits(
-                    snapshotFactory.snapshot(seen), next.id(), left))
+                    snapshotFactory.snapshot(observed), next.id(), left))
             .orElse(null),
-        lost,
+        primaryLost,
         target.isPresent() ? decision.loss() : null);
   }
 
@@ -199,9 +201,9 @@ public final class DefaultRegionMoveService implements RegionMoveService {
   }
 
   /** The clusters that are to be moved, the most important first. */
-  private List<Home> homes(Kind kind, MoveScope moveScope) {
+  private List<Home> clustersToMove(Kind kind, MoveScope moveScope) {
     return switch (kind) {
-      case EVACUATE -> inside(moveScope);
+      case EVACUATE -> primariesInScope(moveScope);
       case RETURN -> evacuatedClusters(moveScope);
       case LOSS -> throw new IllegalArgumentException("A region failure cannot be requested.");
     };
@@ -210,17 +212,17 @@ public final class DefaultRegionMoveService implements RegionMoveService {
   /**
    * Lists the primaries in the regions. Refuses during a failback, whose clusters would be missed.
    */
-  private List<Home> inside(MoveScope moveScope) {
-    boolean coming =
-        store.read(RegionMoveStore.OPEN).stream()
+  private List<Home> primariesInScope(MoveScope moveScope) {
+    boolean failbackRunning =
+        store.read(RegionMoveStore.RUNNING_CLAUSE).stream()
             .filter(it -> it.move().kind() == Kind.RETURN)
             .flatMap(it -> it.rows().stream())
             .filter(row -> row.member().state() == State.MOVING && !row.atHome())
             .map(Row::home)
             .flatMap(home ->
                 inventory.cluster(home.cluster()).flatMap(it -> it.node(home.node())).stream())
-            .anyMatch(home -> moveScope.regions().contains(home.region()));
-    if (coming) {
+            .anyMatch(homeNode -> moveScope.regions().contains(homeNode.region()));
+    if (failbackRunning) {
       throw new InventoryConflictException(
           "",
           "Clusters are failing back to %s. Pause that move and wait for its running switchovers."
@@ -238,36 +240,37 @@ public final class DefaultRegionMoveService implements RegionMoveService {
 
   /** What evacuations moved out of these regions, and nothing else. */
   private List<Home> evacuatedClusters(MoveScope moveScope) {
-    List<Stored> closing =
-        store.read(RegionMoveStore.CLOSING).stream()
+    List<Stored> evacuations =
+        store.read(RegionMoveStore.ACTIVE_EVACUATIONS_CLAUSE).stream()
             .filter(it -> it.move().regions().stream().anyMatch(moveScope.regions()::contains))
             .toList();
-    return evacuatedClusters(moveScope, closing, store.read(RegionMoveStore.ALL));
+    return evacuatedClusters(moveScope, evacuations, store.read(RegionMoveStore.ALL_CLAUSE));
   }
 
   /**
    * Lists the clusters to fail back, except those that have since returned to their own region.
    *
-   * @param closing the evacuations of these regions, oldest first
-   * @param all the recent moves
+   * @param evacuations the evacuations of these regions, oldest first
+   * @param allMoves the recent moves
    */
-  static List<Home> evacuatedClusters(MoveScope moveScope, List<Stored> closing, List<Stored> all) {
-    if (closing.isEmpty()) {
-      throw new InventoryConflictException("", moveScope.place() + whyOpen(moveScope, all));
+  static List<Home> evacuatedClusters(
+      MoveScope moveScope, List<Stored> evacuations, List<Stored> allMoves) {
+    if (evacuations.isEmpty()) {
+      throw new InventoryConflictException("", moveScope.place() + openReason(moveScope, allMoves));
     }
-    String others =
-        closing.stream()
-            .flatMap(emptied -> emptied.move().regions().stream())
+    String otherRegions =
+        evacuations.stream()
+            .flatMap(evacuation -> evacuation.move().regions().stream())
             .filter(region -> !moveScope.regions().contains(region))
             .distinct()
             .collect(joining(", "));
-    if (!moveScope.together() && !others.isEmpty()) {
+    if (!moveScope.together() && !otherRegions.isEmpty()) {
       throw new InventoryConflictException(
           "",
           "%s was evacuated together with %s. Set failure_domain to fail back the whole failure domain."
-              .formatted(moveScope.place(), others));
+              .formatted(moveScope.place(), otherRegions));
     }
-    if (closing.stream().flatMap(it -> it.rows().stream()).anyMatch(Row::moves)) {
+    if (evacuations.stream().flatMap(it -> it.rows().stream()).anyMatch(Row::isMoving)) {
       throw new InventoryConflictException(
           "",
           "Clusters are leaving "
@@ -275,21 +278,23 @@ public final class DefaultRegionMoveService implements RegionMoveService {
               + ". Pause that move and wait for its running switchovers.");
     }
     // After consecutive evacuations, the first one has the cluster's original region.
-    Set<ClusterId> known = new HashSet<>();
-    return closing.stream()
-        .flatMap(emptied ->
-            emptied.rows().stream()
+    Set<ClusterId> clusterIds = new HashSet<>();
+    return evacuations.stream()
+        .flatMap(evacuation ->
+            evacuation.rows().stream()
                 .filter(row ->
-                    all.stream().noneMatch(back -> tookHome(back, emptied, row.home(), all))))
-        .filter(row -> known.add(row.home().cluster()))
+                    allMoves.stream()
+                        .noneMatch(
+                            failback -> hasFailedBack(failback, evacuation, row.home(), allMoves))))
+        .filter(row -> clusterIds.add(row.home().cluster()))
         // One that hangs on its way, or is failed over, may leave yet.
         .filter(row -> !row.atHome() || row.busy() || row.member().state() == State.MOVING)
         .map(Row::home)
         .toList();
   }
 
-  private static String whyOpen(MoveScope moveScope, List<Stored> all) {
-    return all.stream()
+  private static String openReason(MoveScope moveScope, List<Stored> allMoves) {
+    return allMoves.stream()
         .filter(it -> it.move().kind() == Kind.RETURN)
         .filter(it -> !Collections.disjoint(it.move().regions(), moveScope.regions()))
         .findFirst()
@@ -307,27 +312,29 @@ public final class DefaultRegionMoveService implements RegionMoveService {
   }
 
   /** Returns whether a failback has since undone the move that brought the cluster here. */
-  private static boolean tookHome(Stored back, Stored emptied, Home home, List<Stored> all) {
-    return back.move().kind() == Kind.RETURN
-        && back.rows().stream()
+  private static boolean hasFailedBack(
+      Stored failback, Stored evacuation, Home home, List<Stored> allMoves) {
+    return failback.move().kind() == Kind.RETURN
+        && failback.rows().stream()
             .filter(row -> row.home().cluster().equals(home.cluster()))
-            .anyMatch(row -> takesHome(back.move(), row.member(), emptied.move().orderedAt()))
-        && all.stream()
+            .anyMatch(
+                row -> isFailingBack(failback.move(), row.member(), evacuation.move().orderedAt()))
+        && allMoves.stream()
             .map(Stored::move)
             .filter(move -> move.kind() == Kind.EVACUATE)
-            .filter(move -> !Collections.disjoint(move.regions(), back.move().regions()))
+            .filter(move -> !Collections.disjoint(move.regions(), failback.move().regions()))
             .map(RegionMove::orderedAt)
-            .filter(back.move().orderedAt()::isAfter)
+            .filter(failback.move().orderedAt()::isAfter)
             .max(Comparator.naturalOrder())
-            .filter(emptied.move().orderedAt()::isAfter)
+            .filter(evacuation.move().orderedAt()::isAfter)
             .isPresent();
   }
 
   /** A failback may predate the evacuation, because it waits for its targets to recover. */
-  private static boolean takesHome(RegionMove back, Member member, Instant since) {
+  private static boolean isFailingBack(RegionMove failback, Member member, Instant since) {
     return switch (member.state()) {
       case WAITING, MOVING -> true;
-      case MOVED -> isAfter(back.endedAt(), since) && isAfter(member.endedAt(), since);
+      case MOVED -> isAfter(failback.endedAt(), since) && isAfter(member.endedAt(), since);
       case LEFT, CAME_BACK -> false;
     };
   }
@@ -341,7 +348,7 @@ public final class DefaultRegionMoveService implements RegionMoveService {
 
   @Override
   public UUID begin(
-      Request request, Actor by, Set<String> responsible, @Nullable String idempotencyKey) {
+      Request request, Actor actor, Set<String> responsibleUsers, @Nullable String idempotencyKey) {
     String reason = ReasonValidator.required(request.reason());
     String digest =
         "%s%s %s %s %s"
@@ -351,8 +358,10 @@ public final class DefaultRegionMoveService implements RegionMoveService {
                 request.region(),
                 request.failureDomain(),
                 reason);
-    IdempotentRequest sender = new IdempotentRequest(by, idempotencyKey, digest);
-    return store.findRepeated(sender).orElseGet(() -> begin(request, sender, responsible, null));
+    IdempotentRequest sender = new IdempotentRequest(actor, idempotencyKey, digest);
+    return store
+        .findRepeated(sender)
+        .orElseGet(() -> begin(request, sender, responsibleUsers, null));
   }
 
   /** Fails a drill back on behalf of its requester, unless a user has done so. */
@@ -374,12 +383,15 @@ public final class DefaultRegionMoveService implements RegionMoveService {
   }
 
   private UUID begin(
-      Request request, IdempotentRequest sender, Set<String> responsible, @Nullable UUID parent) {
+      Request request,
+      IdempotentRequest sender,
+      Set<String> responsibleUsers,
+      @Nullable UUID parent) {
     String reason = ReasonValidator.required(request.reason());
     MoveScope moveScope = resolveScope(request);
-    List<Home> homes = homes(request.kind(), moveScope);
+    List<Home> homes = clustersToMove(request.kind(), moveScope);
     UUID id = emitter.newId();
-    DomainEvent told =
+    DomainEvent event =
         emitter.fleetEvent(
             request.kind() == Kind.EVACUATE ? "fleet.region_closed" : "fleet.region_opened",
             sender.by(),
@@ -398,22 +410,22 @@ public final class DefaultRegionMoveService implements RegionMoveService {
             moveScope.regions(),
             reason,
             sender,
-            responsible,
+            responsibleUsers,
             parent,
             homes),
-        told);
+        event);
   }
 
   // ---- reading and pausing
 
   @Override
   public Optional<RegionMove> move(UUID id) {
-    return store.read(RegionMoveStore.ONE, id).stream().map(Stored::move).findFirst();
+    return store.read(RegionMoveStore.BY_ID_CLAUSE, id).stream().map(Stored::move).findFirst();
   }
 
   @Override
   public List<RegionMove> moves() {
-    return store.read(RegionMoveStore.ALL).stream().map(Stored::move).toList();
+    return store.read(RegionMoveStore.ALL_CLAUSE).stream().map(Stored::move).toList();
   }
 
   @Override
@@ -422,24 +434,24 @@ public final class DefaultRegionMoveService implements RegionMoveService {
   }
 
   @Override
-  public void setPaused(UUID id, boolean held, Actor by) {
-    String action = held ? "paused: no further switchovers will start" : "resumed";
-    if (!store.setPaused(id, held, changed(id, by, action))) {
-      throw move(id).isEmpty() ? unknown(id) : hasEnded(id);
+  public void setPaused(UUID id, boolean paused, Actor actor) {
+    String action = paused ? "paused: no further switchovers will start" : "resumed";
+    if (!store.setPaused(id, paused, changeEvent(id, actor, action))) {
+      throw move(id).isEmpty() ? moveNotFound(id) : moveEndedError(id);
     }
   }
 
   @Override
-  public void end(UUID id, Actor by) {
-    Stored move = stored(id);
+  public void end(UUID id, Actor actor) {
+    Stored move = requireMove(id);
     if (move.move().endedAt() != null) {
-      throw hasEnded(id);
+      throw moveEndedError(id);
     }
     if (!move.move().held()) {
       throw new InventoryConflictException("", "Move " + id + " is running. Pause it first.");
     }
-    DomainEvent told = changed(id, by, "ended: the remaining clusters were not moved");
-    if (move.count(State.MOVING) > 0 || !store.end(move, List.of(told))) {
+    DomainEvent event = changeEvent(id, actor, "ended: the remaining clusters were not moved");
+    if (move.count(State.MOVING) > 0 || !store.end(move, List.of(event))) {
       throw new InventoryConflictException(
           "",
           "A cluster of move " + id + " is switching over. End the move when that has finished.");
@@ -447,35 +459,39 @@ public final class DefaultRegionMoveService implements RegionMoveService {
   }
 
   @Override
-  public void retry(UUID id, Actor by) {
-    Stored move = stored(id);
+  public void retry(UUID id, Actor actor) {
+    Stored move = requireMove(id);
     if (move.move().kind() == Kind.EVACUATE && !move.move().closed()) {
       throw new InventoryConflictException(
           "", move.move().place() + " is open again. Start a new evacuation.");
     }
-    boolean tried = false;
+    boolean retried = false;
     for (Row row : move.rows()) {
-      tried |= row.member().state() == State.LEFT && store.retry(move, row);
+      retried |= row.member().state() == State.LEFT && store.retry(move, row);
     }
-    if (!tried && move.move().kind() == Kind.RETURN) {
+    if (!retried && move.move().kind() == Kind.RETURN) {
       store.requireOpen(move.move().regions());
     }
-    store.restart(id, changed(id, by, "retrying the clusters that did not move or have returned"));
+    store.restart(
+        id, changeEvent(id, actor, "retrying the clusters that did not move or have returned"));
   }
 
-  private DomainEvent changed(UUID id, Actor by, String what) {
-    return emitter.fleetEvent("fleet.region_move_changed", by, what, Map.of("move", id.toString()));
+  private DomainEvent changeEvent(UUID id, Actor actor, String description) {
+    return emitter.fleetEvent(
+        "fleet.region_move_changed", actor, description, Map.of("move", id.toString()));
   }
 
-  private Stored stored(UUID id) {
-    return store.read(RegionMoveStore.ONE, id).stream().findFirst().orElseThrow(() -> unknown(id));
+  private Stored requireMove(UUID id) {
+    return store.read(RegionMoveStore.BY_ID_CLAUSE, id).stream()
+        .findFirst()
+        .orElseThrow(() -> moveNotFound(id));
   }
 
-  private static NotInInventoryException unknown(UUID id) {
+  private static NotInInventoryException moveNotFound(UUID id) {
     return new NotInInventoryException("There is no move " + id + ".");
   }
 
-  private static InventoryConflictException hasEnded(UUID id) {
+  private static InventoryConflictException moveEndedError(UUID id) {
     return new InventoryConflictException("", "Move " + id + " has ended.");
   }
 }

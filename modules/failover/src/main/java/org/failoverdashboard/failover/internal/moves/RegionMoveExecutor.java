@@ -45,19 +45,19 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 public final class RegionMoveExecutor {
 
   /** Each switchover interrupts writes, and clusters may share hosts. */
-  private static final int MOST_AT_ONCE = 8;
+  private static final int MAX_CONCURRENCY = 8;
 
   /**
    * Between near regions an undisturbed switchover has ended before
    * (docs/reference/performance.md).
    */
-  private static final Duration QUICK = Duration.ofMillis(200);
+  private static final Duration FAST_SWITCHOVER_LIMIT = Duration.ofMillis(200);
 
   /** How long a rejoin delays other clusters on the same hosts. */
-  private static final Duration COPY = Duration.ofMinutes(1);
+  private static final Duration REJOIN_WINDOW = Duration.ofMinutes(1);
 
   /** The number of automatic attempts per cluster. */
-  private static final int ATTEMPTS = 3;
+  private static final int MAX_ATTEMPTS = 3;
 
   /** Reports the nodes whose logical slots are still being copied. */
   @FunctionalInterface
@@ -70,7 +70,7 @@ public final class RegionMoveExecutor {
   private final DefaultOperationService operationService;
   private final OperationPreview preview;
   private final Inventory inventory;
-  private final MonitoringService monitors;
+  private final MonitoringService monitoring;
   private final SnapshotFactory snapshotFactory;
   private final PreflightChecks preflightChecks;
   private final SlotCopies slotCopies;
@@ -83,7 +83,7 @@ public final class RegionMoveExecutor {
       DefaultOperationService operationService,
       OperationPreview preview,
       Inventory inventory,
-      MonitoringService monitors,
+      MonitoringService monitoring,
       SnapshotFactory snapshotFactory,
       PreflightChecks preflightChecks,
       SlotCopies slotCopies,
@@ -93,7 +93,7 @@ public final class RegionMoveExecutor {
     this.operationService = operationService;
     this.preview = preview;
     this.inventory = inventory;
-    this.monitors = monitors;
+    this.monitoring = monitoring;
     this.snapshotFactory = snapshotFactory;
     this.preflightChecks = preflightChecks;
     this.slotCopies = slotCopies;
@@ -105,34 +105,34 @@ public final class RegionMoveExecutor {
    * every second.
    */
   public void reconcile() {
-    snapshotFactory.closed(store.closed());
+    snapshotFactory.closed(store.closedRegions());
     if (leadership.leading()) {
       store.addArrivedPrimaries();
-      List<Stored> latest = store.read(RegionMoveStore.LATEST);
-      Set<String> busy = busyHosts(latest);
-      for (Stored move : latest.stream().filter(it -> it.move().endedAt() == null).toList()) {
+      List<Stored> recentMoves = store.read(RegionMoveStore.RECENT_CLAUSE);
+      Set<String> busyHosts = busyHosts(recentMoves);
+      for (Stored move : recentMoves.stream().filter(it -> it.move().endedAt() == null).toList()) {
         if (move.move().kind() == Kind.RETURN) {
-          store.keepArrived(move);
+          store.markFailedBack(move);
         }
-        boolean arrived = move.count(State.MOVED) == move.rows().size();
-        if (arrived || (!move.move().held() && !advance(move, busy))) {
+        boolean allMoved = move.count(State.MOVED) == move.rows().size();
+        if (allMoved || (!move.move().held() && !advance(move, busyHosts))) {
           store.end(move, List.of());
         }
       }
-      for (Stored closing : store.read(RegionMoveStore.CLOSING)) {
-        if (closing.move().drill() && closing.move().endedAt() != null) {
+      for (Stored evacuation : store.read(RegionMoveStore.ACTIVE_EVACUATIONS_CLAUSE)) {
+        if (evacuation.move().drill() && evacuation.move().endedAt() != null) {
           // There is no time limit, because the previous leader instance may have failed.
-          moves.failBack(closing);
+          moves.failBack(evacuation);
         }
       }
     }
   }
 
   /** Submits the next switchovers. Returns false if no work is left. */
-  private boolean advance(Stored move, Set<String> busy) {
+  private boolean advance(Stored move, Set<String> busyHosts) {
     // A waiting cluster must not block the retries of others.
-    return submitNext(move, busy) > 0
-        || triedAgain(move)
+    return submitNext(move, busyHosts) > 0
+        || retryFailed(move)
         || move.count(State.MOVING) + move.count(State.WAITING) > 0;
   }
 
@@ -140,17 +140,17 @@ public final class RegionMoveExecutor {
    * Returns the hosts with a running switchover or rejoin. More load there would lengthen the
    * outage.
    */
-  private Set<String> busyHosts(List<Stored> latest) {
-    Set<NodeId> copied = snapshotFactory.rejoiningSince(COPY);
+  private Set<String> busyHosts(List<Stored> recentMoves) {
+    Set<NodeId> rejoiningNodes = snapshotFactory.rejoiningSince(REJOIN_WINDOW);
     return Stream.concat(
-            latest.stream()
+            recentMoves.stream()
                 .flatMap(move -> move.rows().stream())
-                .filter(row -> row.moves() || recovers(row))
+                .filter(row -> row.isMoving() || isRecovering(row))
                 .flatMap(this::hosts),
-            monitors.all().stream()
-                .map(seen -> seen.observations().cluster())
-                .filter(
-                    cluster -> cluster.nodes().stream().map(Node::id).anyMatch(copied::contains))
+            monitoring.all().stream()
+                .map(observed -> observed.observations().cluster())
+                .filter(cluster ->
+                    cluster.nodes().stream().map(Node::id).anyMatch(rejoiningNodes::contains))
                 .flatMap(RegionMoveExecutor::hosts))
         .collect(toCollection(HashSet::new));
   }
@@ -158,29 +158,29 @@ public final class RegionMoveExecutor {
   /**
    * Submits switchovers and returns how many are running.
    *
-   * @param busy the hosts to skip; updated by this method
+   * @param busyHosts the hosts to skip; updated by this method
    */
-  private long submitNext(Stored move, Set<String> busy) {
-    long running = move.rows().stream().filter(Row::moves).count();
-    int atOnce = concurrencyLimit(move.move().clusters());
+  private long submitNext(Stored move, Set<String> busyHosts) {
+    long running = move.rows().stream().filter(Row::isMoving).count();
+    int maxConcurrent = concurrencyLimit(move.move().clusters());
     for (Row row : move.rows()) {
       boolean next =
-          running < atOnce
+          running < maxConcurrent
               && row.member().state() == State.WAITING
               && !row.busy()
-              && hosts(row).noneMatch(busy::contains)
+              && hosts(row).noneMatch(busyHosts::contains)
               && (move.move().kind() == Kind.EVACUATE || hasCaughtUp(row.home()));
       if (next && submit(move, row)) {
         running++;
-        hosts(row).forEach(busy::add);
+        hosts(row).forEach(busyHosts::add);
       }
     }
     return running;
   }
 
   private Stream<String> hosts(Row row) {
-    return monitors.cluster(row.home().cluster()).stream()
-        .flatMap(seen -> hosts(seen.observations().cluster()));
+    return monitoring.cluster(row.home().cluster()).stream()
+        .flatMap(observed -> hosts(observed.observations().cluster()));
   }
 
   private static Stream<String> hosts(Cluster cluster) {
@@ -188,15 +188,15 @@ public final class RegionMoveExecutor {
   }
 
   /** Whether it moved a moment ago, and its old primary is about to be made a standby. */
-  private boolean recovers(Row row) {
+  private boolean isRecovering(Row row) {
     ClusterId cluster = row.home().cluster();
     return row.member().state() == State.MOVED
         && row.lately()
         && preflightChecks.cached(cluster).findings().stream()
-            .noneMatch(found -> found.check().equals("no-rejoin-command"))
-        && monitors
+            .noneMatch(finding -> finding.check().equals("no-rejoin-command"))
+        && monitoring
             .cluster(cluster)
-            .filter(seen -> seen.diagnosis().kind() != Diagnosis.Kind.HEALTHY)
+            .filter(observed -> observed.diagnosis().kind() != Diagnosis.Kind.HEALTHY)
             .isPresent();
   }
 
@@ -205,50 +205,51 @@ public final class RegionMoveExecutor {
    * means at most twice the duration of this move's fastest, which allows for distant regions.
    */
   static int concurrencyLimit(List<Member> clusters) {
-    List<Course> courses = clusters.stream().flatMap(RegionMoveExecutor::course).toList();
+    List<Course> courses = clusters.stream().flatMap(RegionMoveExecutor::switchoverTiming).toList();
     Duration limit =
         courses.stream()
             .filter(Course::moved)
             .map(course -> course.took().multipliedBy(2))
             .min(Comparator.naturalOrder())
-            .filter(twice -> twice.compareTo(QUICK) > 0)
-            .orElse(QUICK);
-    long quick =
+            .filter(doubledDuration -> doubledDuration.compareTo(FAST_SWITCHOVER_LIMIT) > 0)
+            .orElse(FAST_SWITCHOVER_LIMIT);
+    long fastCount =
         courses.stream()
             .sorted(Comparator.comparing(Course::endedAt).reversed())
             .takeWhile(course -> course.moved() && course.took().compareTo(limit) <= 0)
             .count();
-    return (int) Math.min(MOST_AT_ONCE, 1 + quick / 2);
+    return (int) Math.min(MAX_CONCURRENCY, 1 + fastCount / 2);
   }
 
   private record Course(Instant endedAt, Duration took, boolean moved) {}
 
-  private static Stream<Course> course(Member member) {
-    Instant begun = member.begunAt();
-    Instant ended = member.endedAt();
-    return begun == null || ended == null
+  private static Stream<Course> switchoverTiming(Member member) {
+    Instant startedAt = member.begunAt();
+    Instant endedAt = member.endedAt();
+    return startedAt == null || endedAt == null
         ? Stream.empty()
         : Stream.of(
-            new Course(ended, Duration.between(begun, ended), member.state() == State.MOVED));
+            new Course(
+                endedAt, Duration.between(startedAt, endedAt), member.state() == State.MOVED));
   }
 
   /** Retries failed clusters, and returns whether a retry has started or may start soon. */
-  private boolean triedAgain(Stored move) {
-    boolean open = false;
+  private boolean retryFailed(Stored move) {
+    boolean retryPending = false;
     for (Row row : move.rows()) {
-      if (row.member().state() == State.LEFT && row.attempt() % ATTEMPTS != 0) {
-        boolean could = couldMove(move.move(), row.home());
-        if (could) {
+      if (row.member().state() == State.LEFT && row.attempt() % MAX_ATTEMPTS != 0) {
+        boolean movable = canMove(move.move(), row.home());
+        if (movable) {
           store.retry(move, row);
         }
-        open |= could || row.lately();
+        retryPending |= movable || row.lately();
       }
     }
-    return open;
+    return retryPending;
   }
 
-  private boolean couldMove(RegionMove move, Home home) {
-    return monitors
+  private boolean canMove(RegionMove move, Home home) {
+    return monitoring
         .cluster(home.cluster())
         .filter(observed ->
             preview
@@ -263,11 +264,11 @@ public final class RegionMoveExecutor {
 
   /** Returns whether the original primary has caught up, which the switchover requires. */
   private boolean hasCaughtUp(Home home) {
-    return monitors
+    return monitoring
         .cluster(home.cluster())
         .map(snapshotFactory::snapshot)
-        .filter(seen ->
-            SwitchoverTargets.isCaughtUp(seen, home.node())
+        .filter(snapshot ->
+            SwitchoverTargets.isCaughtUp(snapshot, home.node())
                 && !slotCopies.preparing().contains(home.node()))
         .isPresent();
   }

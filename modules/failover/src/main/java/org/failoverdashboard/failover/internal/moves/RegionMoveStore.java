@@ -36,15 +36,16 @@ import org.jspecify.annotations.Nullable;
 /** Stores evacuations and failbacks in the control database. */
 @SingletonBean
 public final class RegionMoveStore {
-  static final String ALL = "order by id desc limit 100";
-  static final String ONE = "where id = ?";
-  static final String OPEN = "where ended_at is null order by id";
+  static final String ALL_CLAUSE = "order by id desc limit 100";
+  static final String BY_ID_CLAUSE = "where id = ?";
+  static final String RUNNING_CLAUSE = "where ended_at is null order by id";
 
   /** Also those whose last old primary may not be a standby yet. */
-  static final String LATEST =
+  static final String RECENT_CLAUSE =
       "where ended_at is null or ended_at > clock_timestamp() - interval '10 s' order by id";
 
-  static final String CLOSING = "where kind = 'EVACUATE' and opened_at is null order by id";
+  static final String ACTIVE_EVACUATIONS_CLAUSE =
+      "where kind = 'EVACUATE' and opened_at is null order by id";
 
   private static final String TABLE = "region_move";
 
@@ -53,7 +54,7 @@ public final class RegionMoveStore {
    * its original region is the primary. If the original node was deleted, any region of the move
    * counts.
    */
-  private static final String PLACES =
+  private static final String PLACEMENT_JOIN_SQL =
       """
       region_move_cluster member
         join region_move move on move.id = member.move_id
@@ -69,7 +70,7 @@ public final class RegionMoveStore {
       """;
 
   /** Finds unplanned failovers that happened before the cluster reached its destination. */
-  private static final String LOST =
+  private static final String PRIMARY_LOST_SQL =
       """
       from failover lost
       where lost.cluster_id = cluster.id and lost.state = 'COMPLETED' and lost.target is null
@@ -89,7 +90,7 @@ public final class RegionMoveStore {
    * Reads each cluster with its latest operation, any unplanned failover, and all incidents. An
    * operation that Patroni executes has no failover row.
    */
-  private static final String MEMBERS =
+  private static final String MEMBERS_SQL =
       """
       select move.id as move, cluster.id, cluster.name, member.home, member.attempt, member.arrived,
              home.name as home_name, heir.name as primary_name,
@@ -137,9 +138,9 @@ public final class RegionMoveStore {
           order by lost.term desc limit 1) loss on true
       where member.move_id = any (?) order by member.turn
       """
-          .replace("{places}", PLACES)
-          .replace("{lost}", LOST)
-          .replace("{operations}", OperationReader.SELECT)
+          .replace("{places}", PLACEMENT_JOIN_SQL)
+          .replace("{lost}", PRIMARY_LOST_SQL)
+          .replace("{operations}", OperationReader.SELECT_SQL)
           .replace(
               "{busy}",
               Admission.BUSY.replace(
@@ -148,7 +149,7 @@ public final class RegionMoveStore {
   /**
    * An evacuation does not end while a running failover may still promote a node in its regions.
    */
-  private static final String END =
+  private static final String END_MOVE_SQL =
       """
       update region_move move set ended_at = clock_timestamp()
       where id = ? and ended_at is null and (kind = 'RETURN' or not exists (
@@ -158,10 +159,10 @@ public final class RegionMoveStore {
                                  case when failover.started_at < move.ordered_at then node.id end)))
       """;
 
-  private static final String ARRIVED =
+  private static final String SET_ARRIVED_SQL =
       "update region_move_cluster set arrived = ? where move_id = ? and cluster_id = ?";
 
-  private static final String CAME_HOME =
+  private static final String MARK_FAILED_BACK_SQL =
       """
       update region_move_cluster set arrived = true
       where move_id = ? and cluster_id = any (?::uuid[]) and arrived is null
@@ -171,7 +172,7 @@ public final class RegionMoveStore {
    * Adds primaries that arrived during the evacuation, by an earlier switchover or a manual
    * failover.
    */
-  private static final String NEWCOMERS =
+  private static final String ADD_NEW_PRIMARIES_SQL =
       """
       insert into region_move_cluster (move_id, cluster_id, turn, home)
       select move.id, cluster.id,
@@ -190,7 +191,7 @@ public final class RegionMoveStore {
       """;
 
   /** Never retries a failback into a closed region. */
-  private static final String AGAIN =
+  private static final String RETRY_SQL =
       """
       update region_move_cluster member set attempt = attempt + 1, arrived = null
       where move_id = ? and cluster_id = ? and attempt = ?
@@ -202,21 +203,21 @@ public final class RegionMoveStore {
       """;
 
   /** Null where all of them are open. */
-  private static final String CLOSED =
+  private static final String CLOSED_REGIONS_SQL =
       """
       select string_agg(region || ' is already closed by evacuation ' || id, '; ' order by region)
       from region_move, unnest(regions) region
       where kind = 'EVACUATE' and opened_at is null and region = any (?)
       """;
 
-  private static final String INSERT =
+  private static final String INSERT_SQL =
       """
       insert into region_move (id, kind, drill, place, regions, reason, ordered_kind, ordered_by,
                                responsible, idempotency_key, request_digest)
       values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
       """;
 
-  private static final String ADD =
+  private static final String ADD_MEMBER_SQL =
       """
       insert into region_move_cluster (move_id, cluster_id, turn, home)
       select ?, id, ?, ? from cluster where id = ?
@@ -224,7 +225,7 @@ public final class RegionMoveStore {
       """;
 
   /** Preserves each cluster's result when the opposite move takes over. */
-  private static final String KEEP =
+  private static final String SAVE_ARRIVALS_SQL =
       """
       update region_move_cluster kept set arrived = place.there
       from {places}
@@ -233,10 +234,10 @@ public final class RegionMoveStore {
         and move.kind = ? and move.ended_at is null
         and case move.kind when 'RETURN' then array[home.region_code] else move.regions end && ?
       """
-          .replace("{places}", PLACES);
+          .replace("{places}", PLACEMENT_JOIN_SQL);
 
   /** What has not begun is not begun any more. */
-  private static final String REOPEN =
+  private static final String REOPEN_SQL =
       """
       update region_move
       set opened_at = clock_timestamp(), ended_at = coalesce(ended_at, clock_timestamp())
@@ -244,7 +245,7 @@ public final class RegionMoveStore {
       """;
 
   /** Ends failbacks whose regions are all being evacuated again. */
-  private static final String END_RETURNS =
+  private static final String END_FAILBACKS_SQL =
       """
       update region_move move set ended_at = clock_timestamp()
       where kind = 'RETURN' and ended_at is null and not exists (
@@ -252,7 +253,7 @@ public final class RegionMoveStore {
       """;
 
   /** Carries clusters that have not failed back yet into the new evacuation. */
-  private static final String STILL_AWAY =
+  private static final String ADD_STILL_EVACUATED_SQL =
       """
       insert into region_move_cluster (move_id, cluster_id, turn, home)
       select ?, member.cluster_id, ? + member.turn, member.home
@@ -266,14 +267,14 @@ public final class RegionMoveStore {
       """;
 
   /** Assigns a cluster to its latest failback only, so that an older one cannot move it again. */
-  private static final String TAKE_OVER =
+  private static final String TAKE_OVER_SQL =
       """
       delete from region_move_cluster older using {places}
       where (older.move_id, older.cluster_id) = (member.move_id, member.cluster_id)
         and older.arrived is not true and not place.there
         and move.kind = 'RETURN' and move.ended_at is null and cluster.id = any (?)
       """
-          .replace("{places}", PLACES);
+          .replace("{places}", PLACEMENT_JOIN_SQL);
 
   private final AuditedDatabase database;
 
@@ -324,7 +325,7 @@ public final class RegionMoveStore {
       boolean busy,
       Member member) {
     /** One that hangs does not keep the others from having their turn. */
-    boolean moves() {
+    boolean isMoving() {
       return member.state() == State.MOVING && !hangs;
     }
   }
@@ -360,35 +361,46 @@ public final class RegionMoveStore {
     if (entry.kind() == Kind.EVACUATE) {
       requireOpen(connection, entry.regions());
     }
-    boolean back = entry.kind() == Kind.RETURN;
-    Array places = connection.createArrayOf("text", entry.regions().toArray());
-    Sql.update(connection, KEEP, (back ? Kind.EVACUATE : Kind.RETURN).name(), places);
-    if (back) {
-      Sql.update(connection, REOPEN, places);
+    boolean failback = entry.kind() == Kind.RETURN;
+    Array regionArray = connection.createArrayOf("text", entry.regions().toArray());
+    Sql.update(
+        connection,
+        SAVE_ARRIVALS_SQL,
+        (failback ? Kind.EVACUATE : Kind.RETURN).name(),
+        regionArray);
+    if (failback) {
+      Sql.update(connection, REOPEN_SQL, regionArray);
       Object[] clusters = entry.homes().stream().map(home -> home.cluster().value()).toArray();
-      Sql.update(connection, TAKE_OVER, connection.createArrayOf("uuid", clusters));
+      Sql.update(connection, TAKE_OVER_SQL, connection.createArrayOf("uuid", clusters));
     }
     Sql.update(
         connection,
-        INSERT,
+        INSERT_SQL,
         entry.id(),
         entry.kind().name(),
         entry.drill(),
         entry.place(),
-        places,
+        regionArray,
         entry.reason(),
         entry.sender().by().kind(),
         entry.sender().by().name(),
         connection.createArrayOf("text", entry.responsible().toArray()),
         entry.sender().key(),
         entry.sender().digest());
-    if (!back) {
-      Sql.update(connection, STILL_AWAY, entry.id(), entry.homes().size(), places);
-      Sql.update(connection, END_RETURNS);
+    if (!failback) {
+      Sql.update(
+          connection, ADD_STILL_EVACUATED_SQL, entry.id(), entry.homes().size(), regionArray);
+      Sql.update(connection, END_FAILBACKS_SQL);
     }
-    int turn = 0;
+    int position = 0;
     for (Home home : entry.homes()) {
-      Sql.update(connection, ADD, entry.id(), ++turn, home.node().value(), home.cluster().value());
+      Sql.update(
+          connection,
+          ADD_MEMBER_SQL,
+          entry.id(),
+          ++position,
+          home.node().value(),
+          home.cluster().value());
     }
     return entry.id();
   }
@@ -407,7 +419,7 @@ public final class RegionMoveStore {
     Admission.rejectIfFound(
         connection,
         "%s. Retry that evacuation, or fail the region back.",
-        CLOSED,
+        CLOSED_REGIONS_SQL,
         connection.createArrayOf("text", regions.toArray()));
   }
 
@@ -419,13 +431,17 @@ public final class RegionMoveStore {
   boolean end(Stored move, List<DomainEvent> events) {
     return database.commit(
         connection -> {
-          if (Sql.update(connection, END, move.move().id()) == 0) {
+          if (Sql.update(connection, END_MOVE_SQL, move.move().id()) == 0) {
             return false;
           }
           for (Row row : move.rows()) {
             boolean arrived = row.member().state() == State.MOVED;
             Sql.update(
-                connection, ARRIVED, arrived, move.move().id(), row.home().cluster().value());
+                connection,
+                SET_ARRIVED_SQL,
+                arrived,
+                move.move().id(),
+                row.home().cluster().value());
           }
           return true;
         },
@@ -434,17 +450,17 @@ public final class RegionMoveStore {
 
   /** Adds newly arrived primaries to the running evacuations. */
   void addArrivedPrimaries() {
-    database.update(NEWCOMERS);
+    database.update(ADD_NEW_PRIMARIES_SQL);
   }
 
   /** Marks clusters as failed back, so that this move ignores their later changes. */
-  void keepArrived(Stored move) {
+  void markFailedBack(Stored move) {
     String[] arrived =
         move.rows().stream()
             .filter(row -> row.member().state() == State.MOVED)
             .map(row -> row.home().cluster().value().toString())
             .toArray(String[]::new);
-    database.update(CAME_HOME, move.move().id(), arrived);
+    database.update(MARK_FAILED_BACK_SQL, move.move().id(), arrived);
   }
 
   /**
@@ -453,7 +469,7 @@ public final class RegionMoveStore {
    * @return false if one has already started, or the destination is closed
    */
   boolean retry(Stored move, Row row) {
-    return database.update(AGAIN, move.move().id(), row.home().cluster().value(), row.attempt())
+    return database.update(RETRY_SQL, move.move().id(), row.home().cluster().value(), row.attempt())
         > 0;
   }
 
@@ -468,20 +484,21 @@ public final class RegionMoveStore {
   }
 
   /** The codes of all regions into which nothing is to be promoted. */
-  Set<String> closed() {
+  Set<String> closedRegions() {
     String sql =
         "select distinct unnest(regions) from region_move where kind = 'EVACUATE' and opened_at is null";
     return new HashSet<>(database.list(sql, row -> row.getString(1)));
   }
 
   /**
-   * @param which {@link #ALL}, {@link #ONE}, {@link #OPEN}, {@link #LATEST} or {@link #CLOSING}
+   * @param clause {@link #ALL_CLAUSE}, {@link #BY_ID_CLAUSE}, {@link #RUNNING_CLAUSE}, {@link
+   *     #RECENT_CLAUSE} or {@link #ACTIVE_EVACUATIONS_CLAUSE}
    */
-  List<Stored> read(String which, Object... parameters) {
+  List<Stored> read(String clause, Object... parameters) {
     return database.call(connection -> {
       try (PreparedStatement statement =
           connection.prepareStatement(
-              "select * from region_move " + which,
+              "select * from region_move " + clause,
               ResultSet.TYPE_SCROLL_INSENSITIVE,
               ResultSet.CONCUR_READ_ONLY)) {
         Sql.bind(statement, parameters);
@@ -501,26 +518,27 @@ public final class RegionMoveStore {
     if (!rows.isEmpty()) {
       Sql.each(
           connection,
-          MEMBERS,
+          MEMBERS_SQL,
           row ->
               rows.computeIfAbsent(row.getObject("move", UUID.class), _ -> new ArrayList<>())
-                  .add(row(row)),
+                  .add(readRow(row)),
           connection.createArrayOf("uuid", rows.keySet().toArray()));
     }
     List<Stored> stored = new ArrayList<>();
     moves.beforeFirst();
     while (moves.next()) {
-      stored.add(stored(moves, rows));
+      stored.add(readMove(moves, rows));
     }
     return stored;
   }
 
-  private static Stored stored(ResultSet row, Map<UUID, List<Row>> all) throws SQLException {
+  private static Stored readMove(ResultSet row, Map<UUID, List<Row>> rowsByMove)
+      throws SQLException {
     UUID id = row.getObject("id", UUID.class);
     Kind kind = Kind.valueOf(row.getString("kind"));
-    List<Row> rows = all.getOrDefault(id, List.of());
+    List<Row> rows = rowsByMove.getOrDefault(id, List.of());
     List<Member> members = rows.stream().map(Row::member).toList();
-    boolean held = row.getBoolean("held");
+    boolean paused = row.getBoolean("held");
     Instant endedAt = Sql.instantOrNull(row, "ended_at");
     RegionMove move =
         new RegionMove(
@@ -528,19 +546,19 @@ public final class RegionMoveStore {
             kind,
             row.getBoolean("drill"),
             row.getString("place"),
-            texts(row, "regions"),
+            readTextArray(row, "regions"),
             row.getString("reason"),
             new Actor(row.getString("ordered_kind"), row.getString("ordered_by")),
             Sql.instant(row, "ordered_at"),
-            Progress.of(endedAt != null, held, members),
-            held,
+            Progress.of(endedAt != null, paused, members),
+            paused,
             kind == Kind.EVACUATE && row.getObject("opened_at") == null,
             endedAt,
             members);
-    return new Stored(move, Set.copyOf(texts(row, "responsible")), rows);
+    return new Stored(move, Set.copyOf(readTextArray(row, "responsible")), rows);
   }
 
-  private static Row row(ResultSet row) throws SQLException {
+  private static Row readRow(ResultSet row) throws SQLException {
     return new Row(
         new Home(
             new ClusterId(row.getObject("id", UUID.class)),
@@ -550,12 +568,12 @@ public final class RegionMoveStore {
         row.getBoolean("lately"),
         row.getBoolean("hangs"),
         row.getBoolean("busy"),
-        member(row));
+        readMember(row));
   }
 
-  private static Member member(ResultSet row) throws SQLException {
+  private static Member readMember(ResultSet row) throws SQLException {
     Boolean arrived = row.getObject("arrived", Boolean.class);
-    State now = state(row.getString("state"), row.getBoolean("there"));
+    State now = memberState(row.getString("state"), row.getBoolean("there"));
     return new Member(
         row.getString("name"),
         arrived == null ? now : arrived ? State.MOVED : State.LEFT,
@@ -573,19 +591,19 @@ public final class RegionMoveStore {
   /**
    * However it came there: a primary that was lost on the way was replaced all the same.
    *
-   * @param ordered what became of the order; null before there was one, WAITING while it may be
-   *     taken elsewhere by another one
+   * @param operationState what became of the order; null before there was one, WAITING while it may
+   *     be taken elsewhere by another one
    */
-  private static State state(@Nullable String ordered, boolean there) {
-    return switch (ordered) {
+  private static State memberState(@Nullable String operationState, boolean atDestination) {
+    return switch (operationState) {
       case "RUNNING" -> State.MOVING;
       case "WAITING" -> State.WAITING;
-      case null -> there ? State.MOVED : State.WAITING;
-      default -> there ? State.MOVED : State.LEFT;
+      case null -> atDestination ? State.MOVED : State.WAITING;
+      default -> atDestination ? State.MOVED : State.LEFT;
     };
   }
 
-  private static List<String> texts(ResultSet row, String column) throws SQLException {
+  private static List<String> readTextArray(ResultSet row, String column) throws SQLException {
     return List.of((String[]) row.getArray(column).getArray());
   }
 }

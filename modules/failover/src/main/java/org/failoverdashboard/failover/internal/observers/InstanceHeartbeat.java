@@ -21,21 +21,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InstanceHeartbeat implements InstanceRegistry {
   /** How long an instance without a heartbeat stays listed. */
-  private static final Duration SHOWN = Duration.ofMinutes(10);
+  private static final Duration DISPLAY_WINDOW = Duration.ofMinutes(10);
 
   /** How long an instance in a failed region is excluded from voting. */
-  private static final Duration REMEMBERED = Duration.ofDays(3);
+  private static final Duration RETENTION = Duration.ofDays(3);
 
   /** How long the previous run of a restarted instance is kept. */
-  private static final Duration REPLACED = Duration.ofSeconds(10);
+  private static final Duration REPLACED_AFTER = Duration.ofSeconds(10);
 
   /** Zones of one region are up to 2 ms apart. */
-  private static final Duration SAME_REGION = Duration.ofMillis(4);
+  private static final Duration SAME_REGION_LATENCY = Duration.ofMillis(4);
 
   /** Load can only lengthen a round trip, so one fast query among this many is enough. */
   private static final int LATENCY_SAMPLES = 15;
 
-  private static final String SAY =
+  private static final String HEARTBEAT_SQL =
       """
       with forgotten as (
         delete from observer
@@ -49,7 +49,7 @@ public final class InstanceHeartbeat implements InstanceRegistry {
       """;
 
   /** A lease holder has the form instance/run. */
-  private static final String READ =
+  private static final String SELECT_SQL =
       """
       select observer.run, observer.name, observer.started_at,
              (extract(epoch from clock_timestamp() - observer.seen_at) * 1000)::bigint,
@@ -65,7 +65,7 @@ public final class InstanceHeartbeat implements InstanceRegistry {
   private record Reading(List<RunningInstance> observers, long atNanos) {}
 
   private final DataSource database;
-  private final UUID run;
+  private final UUID runId;
   private final String name;
   private final @Nullable String region;
   private final Time time;
@@ -76,9 +76,9 @@ public final class InstanceHeartbeat implements InstanceRegistry {
    * @param region this instance's region code; null if not configured
    */
   public InstanceHeartbeat(
-      DataSource database, UUID run, String name, @Nullable String region, Time time) {
+      DataSource database, UUID runId, String name, @Nullable String region, Time time) {
     this.database = database;
-    this.run = run;
+    this.runId = runId;
     this.name = name;
     this.region = region;
     this.time = time;
@@ -87,22 +87,22 @@ public final class InstanceHeartbeat implements InstanceRegistry {
 
   @Override
   public List<RunningInstance> all() {
-    Reading read = last;
-    Duration since = Duration.ofNanos(time.nanoTime() - read.atNanos());
-    boolean current = since.compareTo(LeaderLease.TTL) < 0;
-    return read.observers().stream()
+    Reading reading = last;
+    Duration elapsed = Duration.ofNanos(time.nanoTime() - reading.atNanos());
+    boolean current = elapsed.compareTo(LeaderLease.TTL) < 0;
+    return reading.observers().stream()
         .map(it ->
             new RunningInstance(
                 it.name(),
                 it.run(),
                 it.here(),
                 it.startedAt(),
-                it.age().plus(since),
+                it.age().plus(elapsed),
                 it.leads() && current,
                 it.region(),
                 it.nearControlPrimary(),
                 it.stallReason()))
-        .filter(it -> it.age().compareTo(SHOWN) < 0)
+        .filter(it -> it.age().compareTo(DISPLAY_WINDOW) < 0)
         .toList();
   }
 
@@ -111,20 +111,22 @@ public final class InstanceHeartbeat implements InstanceRegistry {
     try (Connection connection = database.getConnection()) {
       Sql.update(
           connection,
-          SAY,
-          REMEMBERED.toMillis(),
+          HEARTBEAT_SQL,
+          RETENTION.toMillis(),
           name,
-          run,
-          REPLACED.toMillis(),
-          run,
+          runId,
+          REPLACED_AFTER.toMillis(),
+          runId,
           region,
           slowQueries < LATENCY_SAMPLES,
           name);
-      long asked = time.nanoTime();
+      long startNanos = time.nanoTime();
       last =
           new Reading(
-              List.copyOf(Sql.list(connection, READ, this::observer, LeaderLease.NAME)), asked);
-      slowQueries = time.nanoTime() - asked < SAME_REGION.toNanos() ? 0 : slowQueries + 1;
+              List.copyOf(Sql.list(connection, SELECT_SQL, this::readInstance, LeaderLease.NAME)),
+              startNanos);
+      slowQueries =
+          time.nanoTime() - startNanos < SAME_REGION_LATENCY.toNanos() ? 0 : slowQueries + 1;
     }
   }
 
@@ -134,19 +136,19 @@ public final class InstanceHeartbeat implements InstanceRegistry {
         database,
         "update observer set stall_reason = ?, stalled_at = clock_timestamp() where run = ?",
         reason,
-        run);
+        runId);
   }
 
   /** Deregisters this instance at shutdown. */
   public void deregister() throws SQLException {
-    Sql.update(database, "delete from observer where run = ?", run);
+    Sql.update(database, "delete from observer where run = ?", runId);
   }
 
-  private RunningInstance observer(ResultSet row) throws SQLException {
+  private RunningInstance readInstance(ResultSet row) throws SQLException {
     return new RunningInstance(
         row.getString(2),
         row.getObject(1, UUID.class),
-        run.equals(row.getObject(1, UUID.class)),
+        runId.equals(row.getObject(1, UUID.class)),
         Sql.instant(row, "started_at"),
         Duration.ofMillis(row.getLong(4)),
         row.getBoolean(5),

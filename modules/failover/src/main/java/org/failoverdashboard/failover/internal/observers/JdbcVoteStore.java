@@ -28,12 +28,12 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 @SingletonBean
 public final class JdbcVoteStore implements Voters {
   /** A vote older than this, by the database's clock, no longer counts. */
-  private static final Duration FRESH = Duration.ofSeconds(2);
+  private static final Duration MAX_VOTE_AGE = Duration.ofSeconds(2);
 
   /**
    * A vote is repeated until it is obsolete, so its commit does not wait for a disk or a standby.
    */
-  private static final String CAST_AND_READ =
+  private static final String CAST_AND_READ_SQL =
       """
       with cast_now as (
         insert into vote (cluster_id, observer, about, diagnosis) values (?, ?, ?, ?)
@@ -47,7 +47,7 @@ public final class JdbcVoteStore implements Voters {
         and cast_at > clock_timestamp() - ? * interval '1 ms'
       """;
 
-  private static final String SUSPECTED =
+  private static final String SUSPECTED_CLUSTERS_SQL =
       """
       select distinct cluster_id from vote
       where observer <> ? and cast_at > clock_timestamp() - ? * interval '1 ms'
@@ -60,34 +60,34 @@ public final class JdbcVoteStore implements Voters {
                   .collect(Collectors.joining(", ")));
 
   /** Instances write a heartbeat every second. */
-  private static final String OBSERVERS =
+  private static final String INSTANCES_SQL =
       """
       select name, region, seen_at < clock_timestamp() - interval '3 s' from observer
       """;
 
   private final DataSource database;
-  private final String observer;
+  private final String instanceName;
 
   @Inject
-  public JdbcVoteStore(DataSource database, @Setting.Value(Setting.INSTANCE) String observer) {
+  public JdbcVoteStore(DataSource database, @Setting.Value(Setting.INSTANCE) String instanceName) {
     this.database = database;
-    this.observer = observer;
+    this.instanceName = instanceName;
   }
 
   @Override
-  public List<InstanceVote> castAndRead(ClusterId cluster, NodeId about, Diagnosis diagnosis)
+  public List<InstanceVote> castAndRead(ClusterId cluster, NodeId nodeId, Diagnosis diagnosis)
       throws FailoverLogException {
     UUID id = cluster.value();
     try (Connection connection = database.getConnection();
-        PreparedStatement statement = connection.prepareStatement(CAST_AND_READ)) {
+        PreparedStatement statement = connection.prepareStatement(CAST_AND_READ_SQL)) {
       statement.setObject(1, id);
-      statement.setString(2, observer);
-      statement.setObject(3, about.value());
+      statement.setString(2, instanceName);
+      statement.setObject(3, nodeId.value());
       statement.setString(4, diagnosis.kind().name());
       statement.setObject(5, id);
-      statement.setString(6, observer);
-      statement.setObject(7, about.value());
-      statement.setLong(8, FRESH.toMillis());
+      statement.setString(6, instanceName);
+      statement.setObject(7, nodeId.value());
+      statement.setLong(8, MAX_VOTE_AGE.toMillis());
       List<InstanceVote> votes = new ArrayList<>();
       try (ResultSet row = statement.executeQuery()) {
         while (row.next()) {
@@ -103,9 +103,9 @@ public final class JdbcVoteStore implements Voters {
   @Override
   public Set<ClusterId> suspected() throws FailoverLogException {
     try (Connection connection = database.getConnection();
-        PreparedStatement statement = connection.prepareStatement(SUSPECTED)) {
-      statement.setString(1, observer);
-      statement.setLong(2, FRESH.toMillis());
+        PreparedStatement statement = connection.prepareStatement(SUSPECTED_CLUSTERS_SQL)) {
+      statement.setString(1, instanceName);
+      statement.setLong(2, MAX_VOTE_AGE.toMillis());
       Set<ClusterId> clusters = new HashSet<>();
       try (ResultSet row = statement.executeQuery()) {
         while (row.next()) {
@@ -120,17 +120,17 @@ public final class JdbcVoteStore implements Voters {
 
   /** Returns all registered instances, including unresponsive ones. */
   public List<SnapshotFactory.KnownInstance> observers() throws SQLException {
-    List<SnapshotFactory.KnownInstance> observers = new ArrayList<>();
+    List<SnapshotFactory.KnownInstance> instances = new ArrayList<>();
     try (Connection connection = database.getConnection();
-        PreparedStatement statement = connection.prepareStatement(OBSERVERS);
+        PreparedStatement statement = connection.prepareStatement(INSTANCES_SQL);
         ResultSet row = statement.executeQuery()) {
       while (row.next()) {
-        observers.add(
+        instances.add(
             new SnapshotFactory.KnownInstance(
                 row.getString(1), row.getString(2), row.getBoolean(3)));
       }
     }
-    return observers;
+    return instances;
   }
 
   private static FailoverLogException unavailable(SQLException failure) {

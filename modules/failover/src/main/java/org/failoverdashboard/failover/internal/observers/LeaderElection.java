@@ -19,17 +19,17 @@ public final class LeaderElection {
 
   private final LeaderLease lease;
   private final Inventory inventory;
-  private final BooleanSupplier needed;
-  private boolean blind;
+  private final BooleanSupplier leaseNeeded;
+  private boolean ineligible;
   private volatile boolean resigned;
 
   /**
-   * @param needed whether a server still responds to this instance, or no other instance runs
+   * @param leaseNeeded whether a server still responds to this instance, or no other instance runs
    */
-  public LeaderElection(LeaderLease lease, Inventory inventory, BooleanSupplier needed) {
+  public LeaderElection(LeaderLease lease, Inventory inventory, BooleanSupplier leaseNeeded) {
     this.lease = lease;
     this.inventory = inventory;
-    this.needed = needed;
+    this.leaseNeeded = leaseNeeded;
   }
 
   /**
@@ -40,20 +40,20 @@ public final class LeaderElection {
       lease.release();
       return;
     }
-    String why = ineligibleReason();
-    if (why == null) {
+    String reason = ineligibleReason();
+    if (reason == null) {
       lease.renew();
     } else {
       lease.release();
     }
-    if (why != null && !blind) {
+    if (reason != null && !ineligible) {
       LOG.log(
           Level.ERROR,
           "This instance will not become the leader, because it has no usable database"
               + " password: {0}",
-          why);
+          reason);
     }
-    blind = why != null;
+    ineligible = reason != null;
   }
 
   /** Makes every later renewal release the lease. */
@@ -63,15 +63,15 @@ public final class LeaderElection {
 
   /** Returns why no password is usable; null if this instance may lead. */
   private @Nullable String ineligibleReason() {
-    String why = null;
+    String reason = null;
     for (Node node : inventory.clusters().stream().flatMap(it -> it.nodes().stream()).toList()) {
       try {
         var _ = inventory.credentials(node.id());
         return null;
       } catch (MissingSecretException missing) {
-        why = missing.getMessage();
+        reason = missing.getMessage();
       }
     }
-    return why == null || needed.getAsBoolean() ? null : why;
+    return reason == null || leaseNeeded.getAsBoolean() ? null : reason;
   }
 }

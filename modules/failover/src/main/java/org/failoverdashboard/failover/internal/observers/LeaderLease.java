@@ -24,7 +24,7 @@ public final class LeaderLease extends LocalLeaseState {
    * one that blocks failover steps. A follower's shared lock is still a write, which shows that the
    * database can commit.
    */
-  private static final String RENEW =
+  private static final String RENEW_SQL =
       """
       with wanted (name, holder, ttl) as (values (?, ?, ? * interval '1 ms')),
       renewed as (
@@ -71,22 +71,22 @@ public final class LeaderLease extends LocalLeaseState {
 
   /** Takes the lease or holds it longer. */
   public void renew() throws SQLException {
-    long asked = time.nanoTime();
+    long startNanos = time.nanoTime();
     try (Connection connection = database.getConnection();
-        PreparedStatement statement = connection.prepareStatement(RENEW)) {
+        PreparedStatement statement = connection.prepareStatement(RENEW_SQL)) {
       statement.setString(1, NAME);
       statement.setString(2, holder);
       statement.setLong(3, ttl.toMillis());
 
       try (ResultSet row = statement.executeQuery()) {
-        renewed(asked, row.next() ? row.getLong(1) : 0);
+        recordRenewal(startNanos, row.next() ? row.getLong(1) : 0);
       }
     }
   }
 
   /** Releases the lease, so that another instance can take it at once. */
   public void release() throws SQLException {
-    renewed(time.nanoTime(), 0);
+    recordRenewal(time.nanoTime(), 0);
     try (Connection connection = database.getConnection();
         PreparedStatement statement =
             connection.prepareStatement(

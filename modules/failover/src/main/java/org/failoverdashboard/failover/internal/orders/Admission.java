@@ -21,7 +21,7 @@ public final class Admission {
         and case when failover.id is null then %s > clock_timestamp()
                  else failover.state = 'RUNNING' end
       """
-          .formatted(PendingOperationStore.UNTIL);
+          .formatted(PendingOperationStore.DEADLINE_SQL);
 
   private Admission() {}
 
@@ -72,7 +72,7 @@ public final class Admission {
       rejectIfFound(
           connection,
           "Operation %s of " + name + " awaits approval. Have it approved or denied first.",
-          "select id from operation where cluster_id = ? and " + ApprovalStore.UNANSWERED,
+          "select id from operation where cluster_id = ? and " + ApprovalStore.PENDING_CONDITION,
           cluster);
     }
     if (parent != null

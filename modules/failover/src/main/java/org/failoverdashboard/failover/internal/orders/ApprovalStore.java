@@ -17,36 +17,36 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 /** Stores approvals and denials of operations in the control database. */
 @SingletonBean
 public final class ApprovalStore {
-  static final String UNANSWERED =
+  static final String PENDING_CONDITION =
       """
       operation.approval_until is not null and operation.answer is null
         and operation.ended_at is null and operation.expires_at > clock_timestamp()\
       """;
 
-  private static final String RESPONSIBLE =
+  private static final String RESPONSIBLE_SQL =
       "select cluster_id, responsible from operation where id = ? and approval_until is not null";
 
   /** Succeeds once, and only before the request expires. */
-  private static final String APPROVE =
+  private static final String APPROVE_SQL =
       """
       update operation
       set answer = 'APPROVED', answered_at = clock_timestamp(), answered_by = ?, answer_reason = ?,
           bytes_at_risk = ?, loss = ?, expires_at = clock_timestamp() + ? * interval '1 ms'
       where id = ? and\s
       """
-          + UNANSWERED;
+          + PENDING_CONDITION;
 
-  private static final String DENY =
+  private static final String DENY_SQL =
       """
       update operation
       set answer = 'DENIED', answered_at = clock_timestamp(), answered_by = ?, answer_reason = ?,
           ended_at = clock_timestamp(), ended_as = 'DENIED', outcome = ?
       where id = ? and\s
       """
-          + UNANSWERED;
+          + PENDING_CONDITION;
 
   /** Returns each expired request to one caller only. */
-  private static final String EXPIRE =
+  private static final String EXPIRE_SQL =
       """
       update operation
       set ended_at = clock_timestamp(), ended_as = 'EXPIRED', outcome = 'the request was not approved in time'
@@ -70,10 +70,10 @@ public final class ApprovalStore {
   record Expired(UUID id, String cluster) {}
 
   /** Empty if the operation is unknown or needs no approval. */
-  Optional<Asked> asked(UUID id) {
+  Optional<Asked> findRequest(UUID id) {
     return database
         .list(
-            RESPONSIBLE,
+            RESPONSIBLE_SQL,
             row ->
                 new Asked(
                     new ClusterId(row.getObject(1, UUID.class)),
@@ -86,7 +86,8 @@ public final class ApprovalStore {
   /**
    * @throws InventoryConflictException if it is no longer pending, or another operation is running
    */
-  void approve(UUID id, ClusterId cluster, String by, String reason, Risk risk, DomainEvent event) {
+  void approve(
+      UUID id, ClusterId cluster, String approver, String reason, Risk risk, DomainEvent event) {
     database.commit(
         connection -> {
           Admission.lock(connection, cluster);
@@ -95,9 +96,17 @@ public final class ApprovalStore {
               "Operation %s is pending or running. Wait for it to finish.",
               Admission.BUSY,
               cluster.value());
-          long expiry = OperationStore.EXPIRY.toMillis();
+          long expiryMillis = OperationStore.EXPIRY.toMillis();
           requireChanged(
-              Sql.update(connection, APPROVE, by, reason, risk.bytes(), risk.sentence(), expiry, id)
+              Sql.update(
+                      connection,
+                      APPROVE_SQL,
+                      approver,
+                      reason,
+                      risk.bytes(),
+                      risk.sentence(),
+                      expiryMillis,
+                      id)
                   == 1);
           return id;
         },
@@ -107,8 +116,10 @@ public final class ApprovalStore {
   /**
    * @throws InventoryConflictException if it is no longer pending
    */
-  void deny(UUID id, String by, String reason, DomainEvent event) {
-    requireChanged(database.change(event, DENY, by, reason, "denied by " + by + ": " + reason, id));
+  void deny(UUID id, String userName, String reason, DomainEvent event) {
+    requireChanged(
+        database.change(
+            event, DENY_SQL, userName, reason, "denied by " + userName + ": " + reason, id));
   }
 
   /** Expires overdue requests, each with one event. */
@@ -117,7 +128,7 @@ public final class ApprovalStore {
         connection ->
             Sql.list(
                 connection,
-                EXPIRE,
+                EXPIRE_SQL,
                 row -> new Expired(row.getObject(1, UUID.class), row.getString(2))),
         expired -> expired.stream().map(eventOf).toList());
   }

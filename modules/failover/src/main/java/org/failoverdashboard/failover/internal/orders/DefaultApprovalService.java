@@ -53,23 +53,27 @@ public final class DefaultApprovalService implements ApprovalService {
   }
 
   @Override
-  public Assessment assess(UUID id, String who) {
-    Operation operation = operation(id);
-    return assess(operation, asked(id), who);
+  public Assessment assess(UUID id, String userName) {
+    Operation operation = requireOperation(id);
+    return assess(operation, requireApprovalRequest(id), userName);
   }
 
-  private Assessment assess(Operation operation, Asked asked, String who) {
+  private Assessment assess(Operation operation, Asked asked, String userName) {
     Decision decision = decideAgain(operation);
-    Long now = Risk.of(decision).bytes();
+    Long now = Risk.fromDecision(decision).bytes();
     Operation.Approval approval = operation.approval();
-    Long told = approval == null ? null : approval.bytesAtRisk();
+    Long reportedBytes = approval == null ? null : approval.bytesAtRisk();
     return new Assessment(
-        operation, decision, now, isMore(now, told), asked.responsible().contains(who));
+        operation,
+        decision,
+        now,
+        isGreaterLoss(now, reportedBytes),
+        asked.responsible().contains(userName));
   }
 
   /** An unknown loss counts as greater than any known loss. */
-  private static boolean isMore(@Nullable Long now, @Nullable Long told) {
-    return told != null && (now == null || now > told);
+  private static boolean isGreaterLoss(@Nullable Long now, @Nullable Long reportedBytes) {
+    return reportedBytes != null && (now == null || now > reportedBytes);
   }
 
   private Decision decideAgain(Operation operation) {
@@ -84,58 +88,59 @@ public final class DefaultApprovalService implements ApprovalService {
   }
 
   @Override
-  public void approve(UUID id, Actor person, @Nullable Long seenBytes, @Nullable String given) {
-    String reason = ReasonValidator.required(given);
-    Operation operation = operation(id);
-    Asked asked = asked(id);
-    Assessment now = assess(operation, asked, person.name());
+  public void approve(
+      UUID id, Actor approver, @Nullable Long acceptedBytes, @Nullable String rawReason) {
+    String reason = ReasonValidator.required(rawReason);
+    Operation operation = requireOperation(id);
+    Asked asked = requireApprovalRequest(id);
+    Assessment now = assess(operation, asked, approver.name());
     if (now.yours()) {
       throw new InventoryConflictException(
           "", "You are responsible for this request, so another user must approve it.");
     }
-    Risk risk = Risk.of(now.decision());
-    if (isMore(risk.bytes(), seenBytes)) {
+    Risk risk = Risk.fromDecision(now.decision());
+    if (isGreaterLoss(risk.bytes(), acceptedBytes)) {
       throw new InventoryConflictException(
           "bytes_at_risk",
           "The possible data loss has grown since you reviewed it: "
               + risk.sentence()
               + ". Review the request again.");
     }
-    DomainEvent told =
+    DomainEvent event =
         emitter.event(
             operation.cluster(),
             "operation.approved",
-            person,
+            approver,
             reason,
             Map.of(
                 "operation", id.toString(),
                 "bytes_at_risk", risk.bytes() == null ? "unknown" : risk.bytes(),
                 "loss", risk.sentence()));
-    store.approve(id, asked.cluster(), person.name(), reason, risk, told);
+    store.approve(id, asked.cluster(), approver.name(), reason, risk, event);
     dispatcher.dispatchNow();
   }
 
   @Override
-  public void deny(UUID id, Actor by, @Nullable String given) {
-    String reason = ReasonValidator.required(given);
-    Operation operation = operation(id);
-    asked(id);
-    DomainEvent told =
+  public void deny(UUID id, Actor actor, @Nullable String rawReason) {
+    String reason = ReasonValidator.required(rawReason);
+    Operation operation = requireOperation(id);
+    requireApprovalRequest(id);
+    DomainEvent event =
         emitter.event(
             operation.cluster(),
             "operation.denied",
-            by,
+            actor,
             reason,
             Map.of("operation", id.toString()));
-    store.deny(id, by.name(), reason, told);
+    store.deny(id, actor.name(), reason, event);
   }
 
   /** Expires overdue requests. Called every second. */
   public void expire() {
-    store.expire(this::expired);
+    store.expire(this::expiryEvent);
   }
 
-  private DomainEvent expired(ApprovalStore.Expired expired) {
+  private DomainEvent expiryEvent(ApprovalStore.Expired expired) {
     return emitter.event(
         expired.cluster(),
         "operation.expired",
@@ -144,15 +149,15 @@ public final class DefaultApprovalService implements ApprovalService {
         Map.of("operation", expired.id().toString()));
   }
 
-  private Operation operation(UUID id) {
-    return reader.operation(id).orElseThrow(() -> unknown(id));
+  private Operation requireOperation(UUID id) {
+    return reader.operation(id).orElseThrow(() -> approvalNotFound(id));
   }
 
-  private Asked asked(UUID id) {
-    return store.asked(id).orElseThrow(() -> unknown(id));
+  private Asked requireApprovalRequest(UUID id) {
+    return store.findRequest(id).orElseThrow(() -> approvalNotFound(id));
   }
 
-  private static NotInInventoryException unknown(UUID id) {
+  private static NotInInventoryException approvalNotFound(UUID id) {
     return new NotInInventoryException("No operation " + id + " awaits approval.");
   }
 }

@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
 @SingletonBean
 public final class DefaultOperationService implements OperationService {
   /** After every id there will ever be. */
-  private static final UUID NEWEST = new UUID(-1, -1);
+  private static final UUID MAX_UUID = new UUID(-1, -1);
 
   private final Inventory inventory;
-  private final OperationValidator check;
+  private final OperationValidator validator;
   private final Preview preview;
   private final OperationStore store;
   private final OperationReader reader;
@@ -48,20 +48,20 @@ public final class DefaultOperationService implements OperationService {
   /** Computes a decision as a dry run. */
   @FunctionalInterface
   public interface Preview {
-    Decision decide(Cluster cluster, Request request, Checked checked, Actor by);
+    Decision decide(Cluster cluster, Request request, Checked checked, Actor actor);
   }
 
   @Inject
   public DefaultOperationService(
       Inventory inventory,
-      OperationValidator check,
+      OperationValidator validator,
       Preview preview,
       OperationStore store,
       OperationReader reader,
       EventEmitter emitter,
       Dispatcher dispatcher) {
     this.inventory = inventory;
-    this.check = check;
+    this.validator = validator;
     this.preview = preview;
     this.store = store;
     this.reader = reader;
@@ -70,18 +70,21 @@ public final class DefaultOperationService implements OperationService {
   }
 
   @Override
-  public Decision dryRun(Request request, Actor by) {
-    Cluster cluster = cluster(request);
-    Checked checked = check(request, cluster);
-    return preview.decide(cluster, request, checked, by);
+  public Decision dryRun(Request request, Actor actor) {
+    Cluster cluster = requireCluster(request);
+    Checked checked = validate(request, cluster);
+    return preview.decide(cluster, request, checked, actor);
   }
 
   @Override
   public UUID submit(
-      Request request, Actor by, Set<String> responsible, @Nullable String idempotencyKey) {
+      Request request, Actor actor, Set<String> responsibleUsers, @Nullable String idempotencyKey) {
     try {
       return submit(
-          request, new IdempotentRequest(by, idempotencyKey, digest(request)), responsible, null);
+          request,
+          new IdempotentRequest(actor, idempotencyKey, digest(request)),
+          responsibleUsers,
+          null);
     } catch (ControlDatabaseException failure) {
       throw request.kind() == Operation.Kind.FAILOVER ? withManualProcedure(failure) : failure;
     }
@@ -89,30 +92,30 @@ public final class DefaultOperationService implements OperationService {
 
   /** Submits an operation of a workflow, on behalf of the user who started the workflow. */
   public Submission submitFor(
-      OperationParent parent, Request request, Actor by, Set<String> responsible) {
+      OperationParent parent, Request request, Actor actor, Set<String> responsible) {
     return Submission.of(() ->
-        submit(request, new IdempotentRequest(by, null, digest(request)), responsible, parent));
+        submit(request, new IdempotentRequest(actor, null, digest(request)), responsible, parent));
   }
 
   private UUID submit(
       Request request,
       IdempotentRequest sender,
-      Set<String> responsible,
+      Set<String> responsibleUsers,
       @Nullable OperationParent parent) {
     // This comes first, because a repeated request may no longer be valid.
     Optional<UUID> repeated = store.findRepeated(request, sender, parent);
     if (repeated.isPresent()) {
       return repeated.get();
     }
-    Cluster cluster = cluster(request);
-    Checked checked = check(request, cluster);
+    Cluster cluster = requireCluster(request);
+    Checked checked = validate(request, cluster);
     UUID id = emitter.newId();
-    Risk risk = risk(request, cluster, checked, sender.by());
+    Risk risk = riskToApprove(request, cluster, checked, sender.by());
     UUID stored =
         store.record(
             new OperationStore.Entry(
-                id, cluster, request, checked, sender, responsible, parent, risk),
-            events(id, request, cluster, checked, sender.by(), risk));
+                id, cluster, request, checked, sender, responsibleUsers, parent, risk),
+            createEvents(id, request, cluster, checked, sender.by(), risk));
     dispatcher.dispatchNow();
     return stored;
   }
@@ -120,7 +123,7 @@ public final class DefaultOperationService implements OperationService {
   /**
    * The target of a switchover may be another cluster, where their manager can change their roles.
    */
-  private Checked check(Request request, Cluster cluster) {
+  private Checked validate(Request request, Cluster cluster) {
     Cluster successor =
         Optional.ofNullable(request.target())
             .filter(_ -> request.kind() == Operation.Kind.SWITCHOVER)
@@ -133,20 +136,22 @@ public final class DefaultOperationService implements OperationService {
                         && inventory.cloudNativePg(other.id()).isPresent()))
             .orElse(null);
     if (successor == null) {
-      return check.check(request, cluster);
+      return validator.validate(request, cluster);
     }
-    Request within =
+    Request requestWithoutTarget =
         new Request(request.cluster(), request.kind(), null, request.lifts(), request.reason());
-    return new Checked(Optional.empty(), successor, check.check(within, cluster).reason());
+    return new Checked(
+        Optional.empty(), successor, validator.validate(requestWithoutTarget, cluster).reason());
   }
 
   /** Returns the risk that a second user must approve; null if no approval is required. */
-  private @Nullable Risk risk(Request request, Cluster cluster, Checked checked, Actor by) {
+  private @Nullable Risk riskToApprove(
+      Request request, Cluster cluster, Checked checked, Actor actor) {
     if (request.kind() != Operation.Kind.FAILOVER || !cluster.policy().approvalRequired()) {
       return null;
     }
-    Decision decision = preview.decide(cluster, request, checked, by);
-    return ApprovalRule.needed(cluster.policy(), decision) ? Risk.of(decision) : null;
+    Decision decision = preview.decide(cluster, request, checked, actor);
+    return ApprovalRule.needed(cluster.policy(), decision) ? Risk.fromDecision(decision) : null;
   }
 
   @Override
@@ -156,15 +161,15 @@ public final class DefaultOperationService implements OperationService {
 
   @Override
   public List<Operation> page(@Nullable UUID before, int limit) {
-    return reader.before(before == null ? NEWEST : before, limit);
+    return reader.listBefore(before == null ? MAX_UUID : before, limit);
   }
 
   @Override
   public List<Operation> pageOf(Set<String> clusters, @Nullable UUID before, int limit) {
-    return reader.ofBefore(clusters, before == null ? NEWEST : before, limit);
+    return reader.listForClustersBefore(clusters, before == null ? MAX_UUID : before, limit);
   }
 
-  private Cluster cluster(Request request) {
+  private Cluster requireCluster(Request request) {
     return inventory
         .cluster(request.cluster())
         .orElseThrow(
@@ -181,14 +186,19 @@ public final class DefaultOperationService implements OperationService {
         failure);
   }
 
-  private List<DomainEvent> events(
-      UUID id, Request request, Cluster cluster, Checked checked, Actor by, @Nullable Risk risk) {
-    DomainEvent ordered =
+  private List<DomainEvent> createEvents(
+      UUID id,
+      Request request,
+      Cluster cluster,
+      Checked checked,
+      Actor actor,
+      @Nullable Risk risk) {
+    DomainEvent requestedEvent =
         emitter.event(
             id,
             cluster.name(),
             "operation.ordered",
-            by,
+            actor,
             checked.reason(),
             Map.of(
                 "operation", id.toString(),
@@ -196,16 +206,16 @@ public final class DefaultOperationService implements OperationService {
                 "target", request.target() == null ? "" : request.target(),
                 "lifts", request.lifts()));
     if (risk == null) {
-      return List.of(ordered);
+      return List.of(requestedEvent);
     }
-    DomainEvent asks =
+    DomainEvent approvalEvent =
         emitter.event(
             cluster.name(),
             "operation.awaits_approval",
             Actor.rule(ApprovalRule.RULE),
             "the policy requires a second user's approval: " + risk.sentence(),
             Map.of("operation", id.toString(), "loss", risk.sentence()));
-    return List.of(ordered, asks);
+    return List.of(requestedEvent, approvalEvent);
   }
 
   private static String digest(Request request) {

@@ -53,22 +53,22 @@ import org.jspecify.annotations.Nullable;
 @SingletonBean
 public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
 
-  private static final Actor RULE = Actor.rule("appointment");
-  private static final Actor HOME = Actor.rule("home");
+  private static final Actor SCHEDULE_ACTOR = Actor.rule("appointment");
+  private static final Actor FAILBACK_ACTOR = Actor.rule("home");
 
   /** How often a batch of clusters is checked for a failback. */
-  private static final Duration HOMECOMINGS = Duration.ofSeconds(30);
+  private static final Duration FAILBACK_CHECK_INTERVAL = Duration.ofSeconds(30);
 
   /** The retry delay after a refusal. Each attempt creates an operation and events. */
-  private static final Duration AGAIN = Duration.ofSeconds(30);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
 
   private final Inventory inventory;
-  private final MonitoringService monitors;
+  private final MonitoringService monitoring;
   private final SnapshotFactory snapshotFactory;
   private final OperationPreview preview;
   private final ManagerClient managerClient;
   private final Leadership leadership;
-  private final DefaultOperationService orders;
+  private final DefaultOperationService operations;
   private final SwitchoverPermission switchoverPermission;
   private final ScheduledSwitchoverStore store;
   private final EventEmitter emitter;
@@ -86,10 +86,10 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
   }
 
   /** The operation of each submitted switchover, in case the control database loses it. */
-  private final Map<UUID, UUID> kept = new HashMap<>();
+  private final Map<UUID, UUID> submittedOperations = new HashMap<>();
 
   /** When each requester was first seen without permission, in nanoseconds. */
-  private final Map<UUID, Long> barred = new HashMap<>();
+  private final Map<UUID, Long> unauthorizedSince = new HashMap<>();
 
   /** The last refusal of each reopened switchover. */
   private final Map<UUID, Refusal> refusals = new HashMap<>();
@@ -97,56 +97,58 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
   private record Refusal(String why, long atNanos) {}
 
   /** Selects the next batch of clusters to check for a failback. */
-  private final RoundRobinBatcher homecomings = new RoundRobinBatcher(20);
+  private final RoundRobinBatcher failbackBatcher = new RoundRobinBatcher(20);
 
-  private long lookedForHomecomings;
+  private long lastFailbackCheckNanos;
 
   @Inject
   public DefaultSwitchoverScheduler(
       Inventory inventory,
-      MonitoringService monitors,
+      MonitoringService monitoring,
       SnapshotFactory snapshotFactory,
       OperationPreview preview,
       ManagerClient managerClient,
       Leadership leadership,
-      DefaultOperationService orders,
+      DefaultOperationService operations,
       SwitchoverPermission switchoverPermission,
       ScheduledSwitchoverStore store,
       EventEmitter emitter,
       Time time,
       StartedOperations started) {
     this.inventory = inventory;
-    this.monitors = monitors;
+    this.monitoring = monitoring;
     this.snapshotFactory = snapshotFactory;
     this.preview = preview;
     this.managerClient = managerClient;
     this.leadership = leadership;
-    this.orders = orders;
+    this.operations = operations;
     this.switchoverPermission = switchoverPermission;
     this.store = store;
     this.emitter = emitter;
 
     this.time = time;
     this.started = started;
-    this.lookedForHomecomings = time.nanoTime();
+    this.lastFailbackCheckNanos = time.nanoTime();
   }
 
   @Override
   public UUID schedule(
-      Request request, Actor by, Set<String> responsible, @Nullable String idempotencyKey) {
-    IdempotentRequest sender = new IdempotentRequest(by, idempotencyKey, request.toString());
+      Request request, Actor actor, Set<String> responsibleUsers, @Nullable String idempotencyKey) {
+    IdempotentRequest sender = new IdempotentRequest(actor, idempotencyKey, request.toString());
     Optional<UUID> repeated = store.findRepeated(sender);
     if (repeated.isPresent()) {
       return repeated.get();
     }
     // A switchover to another cluster cannot be scheduled. Do not reveal that the cluster
     // exists.
-    Cluster of = inventory.cluster(request.cluster()).orElse(null);
-    if (of != null && request.target() != null && of.node(request.target()).isEmpty()) {
-      throw new InvalidInputException(List.of(OperationService.unknownTarget(of)));
+    Cluster existingCluster = inventory.cluster(request.cluster()).orElse(null);
+    if (existingCluster != null
+        && request.target() != null
+        && existingCluster.node(request.target()).isEmpty()) {
+      throw new InvalidInputException(List.of(OperationService.unknownTarget(existingCluster)));
     }
-    Decision decision = orders.dryRun(request.order(), by);
-    check(request);
+    Decision decision = operations.dryRun(request.order(), actor);
+    validate(request);
     if (decision.outcome() != DecisionOutcome.SWITCH_OVER) {
       throw new InventoryConflictException(
           "",
@@ -157,11 +159,11 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
     Cluster cluster = inventory.cluster(request.cluster()).orElseThrow();
     UUID id = emitter.newId();
     String reason = ReasonValidator.required(request.reason());
-    DomainEvent told =
+    DomainEvent event =
         emitter.event(
             cluster.name(),
             "cluster.switchover_set",
-            by,
+            actor,
             reason,
             Map.of(
                 "appointment", id.toString(),
@@ -169,37 +171,35 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
                 "begins_at", request.at().toString(),
                 "ends_at", request.at().plus(request.window()).toString()));
     return store.record(
-        new ScheduledSwitchoverStore.Entry(id, cluster, request, sender, responsible), told);
+        new ScheduledSwitchoverStore.Entry(id, cluster, request, sender, responsibleUsers), event);
   }
 
-  private void check(Request request) {
-    List<Violation> wrong = new ArrayList<>();
+  private void validate(Request request) {
+    List<Violation> violations = new ArrayList<>();
     Instant now = time.now();
     if (request.at().isBefore(now) || request.at().isAfter(now.plus(MAX_LEAD_TIME))) {
-      wrong.add(
+      violations.add(
           new Violation(
               "at", "must be in the future, by at most %d days".formatted(MAX_LEAD_TIME.toDays())));
     }
-    if (request.window().compareTo(SHORTEST_WINDOW) < 0
-        || request.window().compareTo(LONGEST_WINDOW) > 0) {
-      wrong.add(
+    if (request.window().compareTo(MIN_WINDOW) < 0 || request.window().compareTo(MAX_WINDOW) > 0) {
+      violations.add(
           new Violation(
               "window_minutes",
-              "must be from %d to %d"
-                  .formatted(SHORTEST_WINDOW.toMinutes(), LONGEST_WINDOW.toMinutes())));
+              "must be from %d to %d".formatted(MIN_WINDOW.toMinutes(), MAX_WINDOW.toMinutes())));
     }
-    InvalidInputException.throwIfAny(wrong);
+    InvalidInputException.throwIfAny(violations);
   }
 
   @Override
-  public void cancel(UUID id, Actor by, @Nullable String given) {
-    String reason = ReasonValidator.required(given);
+  public void cancel(UUID id, Actor actor, @Nullable String rawReason) {
+    String reason = ReasonValidator.required(rawReason);
     ScheduledSwitchover scheduledSwitchover =
         find(id)
             .orElseThrow(
                 () -> new NotInInventoryException("There is no scheduled switchover " + id + "."));
-    String outcome = "canceled by " + by.name() + ": " + reason;
-    if (!cancel(scheduledSwitchover, ScheduledSwitchover.State.TO_COME, by, reason, outcome)
+    String outcome = "canceled by " + actor.name() + ": " + reason;
+    if (!cancel(scheduledSwitchover, ScheduledSwitchover.State.TO_COME, actor, reason, outcome)
         && find(id).filter(it -> it.state() == ScheduledSwitchover.State.KEPT).isPresent()) {
       throw new InventoryConflictException(
           "", "The switchover has already been submitted and cannot be canceled.");
@@ -210,14 +210,14 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
   private boolean cancel(
       ScheduledSwitchover scheduled,
       ScheduledSwitchover.State expected,
-      Actor by,
+      Actor actor,
       String reason,
       String outcome) {
     DomainEvent event =
         emitter.event(
             scheduled.cluster(),
             "cluster.switchover_called_off",
-            by,
+            actor,
             reason,
             Map.of(
                 "appointment",
@@ -230,24 +230,26 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
   private void cancelRolledBack(ScheduledSwitchover scheduledSwitchover) {
     Operation operation =
         Optional.ofNullable(scheduledSwitchover.operation())
-            .flatMap(orders::operation)
+            .flatMap(operations::operation)
             .orElseThrow();
     // Patroni says in its own words how far it came.
-    String why =
+    String reason =
         (operation.term() == null ? "" : "it started and was rolled back: ") + operation.outcome();
-    cancel(scheduledSwitchover, ScheduledSwitchover.State.KEPT, RULE, why, why);
+    cancel(scheduledSwitchover, ScheduledSwitchover.State.KEPT, SCHEDULE_ACTOR, reason, reason);
   }
 
   @Override
   public Optional<ScheduledSwitchover> find(UUID id) {
-    return store.read(ScheduledSwitchoverStore.ONE, id).stream()
+    return store.read(ScheduledSwitchoverStore.BY_ID_CLAUSE, id).stream()
         .map(this::withObstacle)
         .findFirst();
   }
 
   @Override
   public List<ScheduledSwitchover> all() {
-    return store.read(ScheduledSwitchoverStore.ALL).stream().map(this::withObstacle).toList();
+    return store.read(ScheduledSwitchoverStore.ALL_CLAUSE).stream()
+        .map(this::withObstacle)
+        .toList();
   }
 
   /**
@@ -256,7 +258,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
    */
   public void reconcile() {
     if (!leadership.leading()) {
-      barred.clear();
+      unauthorizedSince.clear();
       refusals.clear();
       return;
     }
@@ -265,80 +267,88 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
         .reopen()
         .forEach(
             reopened -> refusals.put(reopened.getKey(), new Refusal(reopened.getValue(), now)));
-    for (Stored undone : store.read(ScheduledSwitchoverStore.ROLLED_BACK)) {
-      cancelRolledBack(undone.appointment());
+    for (Stored rolledBack : store.read(ScheduledSwitchoverStore.ROLLED_BACK)) {
+      cancelRolledBack(rolledBack.appointment());
     }
-    List<Stored> open = store.read(ScheduledSwitchoverStore.OPEN);
-    List<UUID> ids = open.stream().map(each -> each.appointment().id()).toList();
-    barred.keySet().retainAll(ids);
+    List<Stored> pendingSwitchovers = store.read(ScheduledSwitchoverStore.PENDING_CLAUSE);
+    List<UUID> ids = pendingSwitchovers.stream().map(stored -> stored.appointment().id()).toList();
+    unauthorizedSince.keySet().retainAll(ids);
     refusals.keySet().retainAll(ids);
-    for (Stored each : open) {
-      reconcile(each, now);
+    for (Stored stored : pendingSwitchovers) {
+      reconcile(stored, now);
     }
-    if (now - lookedForHomecomings >= HOMECOMINGS.toNanos()) {
-      lookedForHomecomings = now;
-      for (ClusterObserved seen :
-          homecomings.next(monitors.all(), one -> one.observations().cluster().id())) {
-        ScheduledFailback home =
+    if (now - lastFailbackCheckNanos >= FAILBACK_CHECK_INTERVAL.toNanos()) {
+      lastFailbackCheckNanos = now;
+      for (ClusterObserved observed :
+          failbackBatcher.next(
+              monitoring.all(), candidate -> candidate.observations().cluster().id())) {
+        ScheduledFailback failback =
             ScheduledFailback.of(
-                    seen.observations(), snapshotFactory.closed(), time.now(), time.nanoTime())
+                    observed.observations(), snapshotFactory.closed(), time.now(), time.nanoTime())
                 .orElse(null);
         // Scheduling connects to all servers, so skip it if the target is down.
-        if (home != null && answers(seen, home.target())) {
-          Submission.of(() -> schedule(home.request(), HOME, Set.of(), home.key()));
+        if (failback != null && isResponding(observed, failback.target())) {
+          Submission.of(
+              () -> schedule(failback.request(), FAILBACK_ACTOR, Set.of(), failback.key()));
         }
       }
     }
   }
 
-  private static boolean answers(ClusterObserved seen, Node node) {
-    return seen.observations().node(node.id()).flatMap(NodeObservations::current).isPresent();
+  private static boolean isResponding(ClusterObserved observed, Node node) {
+    return observed.observations().node(node.id()).flatMap(NodeObservations::current).isPresent();
   }
 
-  private void reconcile(Stored each, long now) {
-    ScheduledSwitchover scheduledSwitchover = each.appointment();
-    UUID order = kept.get(scheduledSwitchover.id());
-    if (order != null && started.hasBegun(order)) {
+  private void reconcile(Stored stored, long now) {
+    ScheduledSwitchover scheduledSwitchover = stored.appointment();
+    UUID operationId = submittedOperations.get(scheduledSwitchover.id());
+    if (operationId != null && started.hasBegun(operationId)) {
       store.restoreSubmitted(scheduledSwitchover.id());
       return;
     }
-    String bar = barred(scheduledSwitchover);
-    if (bar == null) {
-      barred.remove(scheduledSwitchover.id());
+    String denialReason = denialReason(scheduledSwitchover);
+    if (denialReason == null) {
+      unauthorizedSince.remove(scheduledSwitchover.id());
     }
-    long since = bar == null ? now : barred.computeIfAbsent(scheduledSwitchover.id(), _ -> now);
+    long sinceNanos =
+        denialReason == null
+            ? now
+            : unauthorizedSince.computeIfAbsent(scheduledSwitchover.id(), _ -> now);
     ScheduleDecision scheduleDecision =
         ScheduleDecision.of(
-            each.window(), obstacleOrRefusal(each, now), bar, Duration.ofNanos(now - since));
+            stored.window(),
+            obstacleOrRefusal(stored, now),
+            denialReason,
+            Duration.ofNanos(now - sinceNanos));
     if (scheduleDecision.callOff() != null) {
       cancel(
           scheduledSwitchover,
           ScheduledSwitchover.State.TO_COME,
-          RULE,
+          SCHEDULE_ACTOR,
           scheduleDecision.callOff(),
           scheduleDecision.callOff());
     }
     if (scheduleDecision.order()) {
-      submit(each);
+      submit(stored);
     }
   }
 
   /** A recent refusal delays the retry, and is the reported reason when the window ends. */
-  private @Nullable String obstacleOrRefusal(Stored each, long now) {
-    String obstacle = obstacle(each);
-    Refusal refusal = refusals.get(each.appointment().id());
+  private @Nullable String obstacleOrRefusal(Stored stored, long now) {
+    String obstacle = obstacle(stored);
+    Refusal refusal = refusals.get(stored.appointment().id());
     return obstacle == null
             && refusal != null
-            && (each.window() == ScheduleDecision.Window.OVER
-                || now - refusal.atNanos() < AGAIN.toNanos())
+            && (stored.window() == ScheduleDecision.Window.OVER
+                || now - refusal.atNanos() < RETRY_DELAY.toNanos())
         ? refusal.why()
         : obstacle;
   }
 
   /** Returns why the requester may no longer switch over, or null. */
-  private @Nullable String barred(ScheduledSwitchover scheduledSwitchover) {
-    Actor by = scheduledSwitchover.orderedBy();
-    if (by.equals(HOME)) {
+  private @Nullable String denialReason(ScheduledSwitchover scheduledSwitchover) {
+    Actor actor = scheduledSwitchover.orderedBy();
+    if (actor.equals(FAILBACK_ACTOR)) {
       return inventory
               .cluster(scheduledSwitchover.cluster())
               .filter(cluster -> ScheduledFailback.wants(cluster, scheduledSwitchover.target()))
@@ -347,40 +357,40 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
           : "the policy no longer fails %s back to %s"
               .formatted(scheduledSwitchover.cluster(), scheduledSwitchover.target());
     }
-    return switchoverPermission.maySwitchOver(by, scheduledSwitchover.cluster())
+    return switchoverPermission.maySwitchOver(actor, scheduledSwitchover.cluster())
         ? null
         : "%s scheduled it, but no longer has permission to switch over %s"
-            .formatted(by.name(), scheduledSwitchover.cluster());
+            .formatted(actor.name(), scheduledSwitchover.cluster());
   }
 
   /**
    * Why the cluster could not be switched over now; null when it could. Patroni is asked about its
    * clusters when their time has come: that goes over the network.
    */
-  private @Nullable String obstacle(Stored each) {
-    if (managerClient.manages(each.cluster())) {
+  private @Nullable String obstacle(Stored stored) {
+    if (managerClient.manages(stored.cluster())) {
       return null;
     }
-    return monitors
-        .cluster(each.cluster())
-        .flatMap(observed -> preview.obstacle(observed, Operation.Kind.SWITCHOVER, each.target()))
+    return monitoring
+        .cluster(stored.cluster())
+        .flatMap(observed -> preview.obstacle(observed, Operation.Kind.SWITCHOVER, stored.target()))
         .orElse(null);
   }
 
   /** Adds the current obstacle. */
-  private ScheduledSwitchover withObstacle(Stored each) {
-    ScheduledSwitchover scheduledSwitchover = each.appointment();
+  private ScheduledSwitchover withObstacle(Stored stored) {
+    ScheduledSwitchover scheduledSwitchover = stored.appointment();
     if (scheduledSwitchover.state() != ScheduledSwitchover.State.TO_COME) {
       return scheduledSwitchover;
     }
-    String bar = barred(scheduledSwitchover);
-    return scheduledSwitchover.blocked(bar == null ? obstacle(each) : bar);
+    String denialReason = denialReason(scheduledSwitchover);
+    return scheduledSwitchover.blocked(denialReason == null ? obstacle(stored) : denialReason);
   }
 
   private void submit(Stored stored) {
     ScheduledSwitchover scheduled = stored.appointment();
     UUID operation =
-        orders
+        operations
             .submitFor(
                 new OperationParent(
                     OperationParent.Type.SCHEDULE, scheduled.id(), stored.attempt() + 1),
@@ -394,7 +404,7 @@ public final class DefaultSwitchoverScheduler implements SwitchoverScheduler {
                 stored.responsible())
             .id();
     if (operation != null) {
-      kept.put(scheduled.id(), operation);
+      submittedOperations.put(scheduled.id(), operation);
     }
   }
 }

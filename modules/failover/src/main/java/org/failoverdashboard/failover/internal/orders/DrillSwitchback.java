@@ -43,7 +43,7 @@ public final class DrillSwitchback {
                     where name = ? and token = ? and expires_at > clock_timestamp())
         and not exists (select from failover later
                         where later.cluster_id = drill.cluster_id and later.term > failover.term)
-        and\s\
+        and
       """
           + IS_LATEST;
 
@@ -65,14 +65,14 @@ public final class DrillSwitchback {
   /**
    * Submits the switchovers that are due. Called every second, which retries a rejected one.
    *
-   * @param preparing the nodes whose logical slots are still being copied
+   * @param preparingNodes the nodes whose logical slots are still being copied
    */
-  public void submitDue(Set<NodeId> preparing) {
+  public void submitDue(Set<NodeId> preparingNodes) {
     if (!leadership.leading()) {
       return;
     }
     String[] skipped =
-        preparing.stream().map(node -> node.value().toString()).toArray(String[]::new);
+        preparingNodes.stream().map(node -> node.value().toString()).toArray(String[]::new);
     for (Switchback due :
         database.list(DUE, DrillSwitchback::read, skipped, LeaderLease.NAME, leadership.token())) {
       OperationParent parent = new OperationParent(OperationParent.Type.DRILL, due.drill(), 1);

@@ -38,34 +38,34 @@ import org.jspecify.annotations.Nullable;
 /** Computes the decision for an operation as a dry run. */
 @SingletonBean
 public final class OperationPreview implements DefaultOperationService.Preview {
-  private final MonitoringService monitors;
+  private final MonitoringService monitoring;
   private final SnapshotFactory snapshotFactory;
   private final PreflightChecks preflightChecks;
   private final ManagerClient managerClient;
 
   @Inject
   public OperationPreview(
-      MonitoringService monitors,
+      MonitoringService monitoring,
       SnapshotFactory snapshotFactory,
       PreflightChecks preflightChecks,
       ManagerClient managerClient) {
-    this.monitors = monitors;
+    this.monitoring = monitoring;
     this.snapshotFactory = snapshotFactory;
     this.preflightChecks = preflightChecks;
     this.managerClient = managerClient;
   }
 
   @Override
-  public Decision decide(Cluster cluster, Request request, Checked checked, Actor by) {
-    ClusterObserved seen = seen(cluster);
-    DecisionSnapshot snapshot = snapshotFactory.snapshot(seen).ifLeading();
+  public Decision decide(Cluster cluster, Request request, Checked checked, Actor actor) {
+    ClusterObserved observed = requireObserved(cluster);
+    DecisionSnapshot snapshot = snapshotFactory.snapshot(observed).ifLeading();
     NodeId target = checked.target().map(Node::id).orElse(null);
     Cluster successor = checked.successor();
     if (successor != null) {
       return ClusterSwitchoverRules.decide(
           snapshot,
           managerStatus(cluster),
-          new Side(seen(successor).observations(), managerStatus(successor)));
+          new Side(requireObserved(successor).observations(), managerStatus(successor)));
     }
     if (request.kind() == Operation.Kind.FAILOVER && managerClient.manages(cluster.id())) {
       return PatroniRules.decide(
@@ -74,7 +74,11 @@ public final class OperationPreview implements DefaultOperationService.Preview {
     return switch (request.kind()) {
       case SWITCHOVER, DRILL ->
           switchover(
-              snapshot, request.kind(), target, request.lifts(), () -> readiness(seen, request));
+              snapshot,
+              request.kind(),
+              target,
+              request.lifts(),
+              () -> readiness(observed, request));
       case ADOPT -> AdoptionRules.decide(snapshot, Objects.requireNonNull(target));
       case COMMIT_ALONE ->
           ReadinessRules.permitted(
@@ -83,8 +87,8 @@ public final class OperationPreview implements DefaultOperationService.Preview {
           ReadinessRules.predict(
               snapshot.withRequest(
                   new ManualFailoverRequest(
-                      by, checked.reason(), target, Set.copyOf(request.lifts()))),
-              readiness(seen, request));
+                      actor, checked.reason(), target, Set.copyOf(request.lifts()))),
+              readiness(observed, request));
     };
   }
 
@@ -142,8 +146,8 @@ public final class OperationPreview implements DefaultOperationService.Preview {
     return preflightChecks.cached(observed.observations().cluster().id());
   }
 
-  private ClusterObserved seen(Cluster cluster) {
-    return monitors
+  private ClusterObserved requireObserved(Cluster cluster) {
+    return monitoring
         .cluster(cluster.id())
         .orElseThrow(() ->
             new NotInInventoryException("Cluster " + cluster.name() + " is not monitored yet."));
@@ -152,22 +156,22 @@ public final class OperationPreview implements DefaultOperationService.Preview {
   private ManagerStatus managerStatus(Cluster cluster) {
     try {
       return managerClient.status(cluster);
-    } catch (InterruptedException stopping) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return ManagerStatus.unresponsive(
           managerClient.manager(cluster.id()), "this instance is shutting down");
     }
   }
 
-  private Readiness readiness(ClusterObserved seen, Request request) {
+  private Readiness readiness(ClusterObserved observed, Request request) {
     try {
       return switch (request.kind()) {
-        case FAILOVER -> preflightChecks.forManualFailover(seen);
-        default -> preflightChecks.checkNow(seen);
+        case FAILOVER -> preflightChecks.forManualFailover(observed);
+        default -> preflightChecks.checkNow(observed);
       };
-    } catch (InterruptedException stopping) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      return cachedReadiness(seen);
+      return cachedReadiness(observed);
     }
   }
 }

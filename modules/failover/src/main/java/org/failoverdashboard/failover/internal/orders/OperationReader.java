@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 @SingletonBean
 public final class OperationReader {
   /** The only definition of an operation's state. Workflows join it to await their operations. */
-  public static final String SELECT =
+  public static final String SELECT_SQL =
       """
       select operation.id, cluster.name as cluster, operation.kind, lifts, operation.reason,
              ordered_kind, ordered_by, ordered_at, expires_at,
@@ -57,14 +57,14 @@ public final class OperationReader {
         cross join lateral (select handed_over and operation.ended_at is null
                               and %1$s <= clock_timestamp()) handed(lost)
       """
-          .formatted(PendingOperationStore.UNTIL);
+          .formatted(PendingOperationStore.DEADLINE_SQL);
 
   /**
    * A switchover records its detach and rollback steps in advance, so only their events show
    * whether and when they ran. Events are stored with a delay and expire, but a promotion also
    * proves the detach.
    */
-  private static final String STEPS =
+  private static final String STEPS_SQL =
       """
       select step, node.name, failover_step.observer,
              coalesce(started.at, intended_at) as started_at
@@ -91,23 +91,25 @@ public final class OperationReader {
   }
 
   public Optional<Operation> operation(UUID id) {
-    return read(SELECT + "where operation.id = ?", id).stream().findFirst();
+    return queryOperations(SELECT_SQL + "where operation.id = ?", id).stream().findFirst();
   }
 
   /** Those that wait for a second person, the longest first. */
   List<Operation> awaitingApproval() {
-    return read(SELECT + "where " + ApprovalStore.UNANSWERED + " order by operation.id");
+    return queryOperations(
+        SELECT_SQL + "where " + ApprovalStore.PENDING_CONDITION + " order by operation.id");
   }
 
   /** The newest first; ids are in the order of their making. */
-  List<Operation> before(UUID id, int limit) {
-    return read(SELECT + "where operation.id < ? order by operation.id desc limit ?", id, limit);
+  List<Operation> listBefore(UUID id, int limit) {
+    return queryOperations(
+        SELECT_SQL + "where operation.id < ? order by operation.id desc limit ?", id, limit);
   }
 
   /** Likewise, of these clusters alone. */
-  List<Operation> ofBefore(Set<String> clusters, UUID id, int limit) {
-    return read(
-        SELECT
+  List<Operation> listForClustersBefore(Set<String> clusters, UUID id, int limit) {
+    return queryOperations(
+        SELECT_SQL
             + "where cluster.name = any(?::text[]) and operation.id < ?"
             + " order by operation.id desc limit ?",
         clusters.toArray(String[]::new),
@@ -115,19 +117,20 @@ public final class OperationReader {
         limit);
   }
 
-  private List<Operation> read(String sql, Object... parameters) {
+  private List<Operation> queryOperations(String sql, Object... parameters) {
     return database.call(connection ->
         Sql.list(
             connection,
             sql,
-            row -> operation(row, steps(connection, row.getObject("id", UUID.class))),
+            row -> readOperation(row, loadSteps(connection, row.getObject("id", UUID.class))),
             parameters));
   }
 
-  private static List<Operation.Step> steps(Connection connection, UUID id) throws SQLException {
+  private static List<Operation.Step> loadSteps(Connection connection, UUID id)
+      throws SQLException {
     return Sql.list(
         connection,
-        STEPS,
+        STEPS_SQL,
         row ->
             new Operation.Step(
                 row.getString(1),
@@ -137,7 +140,7 @@ public final class OperationReader {
         id);
   }
 
-  private static Operation operation(ResultSet row, List<Operation.Step> steps)
+  private static Operation readOperation(ResultSet row, List<Operation.Step> steps)
       throws SQLException {
     return new Operation(
         row.getObject("id", UUID.class),
@@ -157,15 +160,15 @@ public final class OperationReader {
         row.getObject("term", Long.class),
         row.getString("new_primary"),
         steps,
-        approval(row));
+        readApproval(row));
   }
 
-  private static Operation.@Nullable Approval approval(ResultSet row) throws SQLException {
-    Instant until = Sql.instantOrNull(row, "approval_until");
-    return until == null
+  private static Operation.@Nullable Approval readApproval(ResultSet row) throws SQLException {
+    Instant deadline = Sql.instantOrNull(row, "approval_until");
+    return deadline == null
         ? null
         : new Operation.Approval(
-            until,
+            deadline,
             row.getObject("bytes_at_risk", Long.class),
             String.valueOf(row.getString("loss")),
             row.getString("answered_by"),

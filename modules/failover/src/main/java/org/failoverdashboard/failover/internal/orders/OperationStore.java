@@ -26,7 +26,7 @@ public final class OperationStore {
   /** An operation that has not started by then is never started. */
   static final Duration EXPIRY = Duration.ofSeconds(60);
 
-  private static final String INSERT =
+  private static final String INSERT_SQL =
       """
       insert into operation (id, cluster_id, kind, target, lifts, reason, ordered_kind, ordered_by,
                              idempotency_key, request_digest, responsible, expires_at,
@@ -61,7 +61,7 @@ public final class OperationStore {
    * @param bytes null when it is unknown
    */
   record Risk(@Nullable Long bytes, String sentence) {
-    static Risk of(Decision decision) {
+    static Risk fromDecision(Decision decision) {
       DataLoss loss = decision.loss();
       return loss == null
           ? new Risk(null, "the possible data loss is unknown")
@@ -133,7 +133,7 @@ public final class OperationStore {
     OperationParent parent = entry.parent();
     Sql.update(
         connection,
-        INSERT,
+        INSERT_SQL,
         entry.id(),
         entry.cluster().id().value(),
         entry.request().kind().name(),

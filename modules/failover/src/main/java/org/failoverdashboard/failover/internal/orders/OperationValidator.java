@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates an operation request and reports all violations at once. */
 public final class OperationValidator {
-  private final Set<String> liftable;
+  private final Set<String> overridableGuards;
 
   /**
-   * @param liftable the guards that a failover request may override
+   * @param overridableGuards the guards that a failover request may override
    */
-  public OperationValidator(Set<String> liftable) {
-    this.liftable = liftable;
+  public OperationValidator(Set<String> overridableGuards) {
+    this.overridableGuards = overridableGuards;
   }
 
   /**
@@ -40,52 +40,56 @@ public final class OperationValidator {
   /**
    * @throws InvalidInputException with each field and its reason
    */
-  Checked check(Request request, Cluster cluster) {
-    List<Violation> wrong = new ArrayList<>();
-    ReasonValidator.violation(request.reason()).ifPresent(wrong::add);
-    Optional<Node> target = target(request, cluster, wrong);
-    lifts(request, wrong);
-    InvalidInputException.throwIfAny(wrong);
+  Checked validate(Request request, Cluster cluster) {
+    List<Violation> violations = new ArrayList<>();
+    ReasonValidator.violation(request.reason()).ifPresent(violations::add);
+    Optional<Node> target = validateTarget(request, cluster, violations);
+    validateOverrides(request, violations);
+    InvalidInputException.throwIfAny(violations);
     return new Checked(target, ReasonValidator.stripped(request.reason()));
   }
 
-  private static Optional<Node> target(Request request, Cluster cluster, List<Violation> wrong) {
+  private static Optional<Node> validateTarget(
+      Request request, Cluster cluster, List<Violation> violations) {
     if (request.target() == null) {
       if (request.kind() == Operation.Kind.ADOPT) {
-        wrong.add(new Violation("target", "is required: name the node to adopt as the primary"));
+        violations.add(
+            new Violation("target", "is required: name the node to adopt as the primary"));
       }
       return Optional.empty();
     }
-    Optional<Node> named = cluster.node(request.target());
-    if (named.isEmpty()) {
-      wrong.add(OperationService.unknownTarget(cluster));
+    Optional<Node> targetNode = cluster.node(request.target());
+    if (targetNode.isEmpty()) {
+      violations.add(OperationService.unknownTarget(cluster));
     } else if (request.kind() != Operation.Kind.ADOPT
-        && named.get().id().equals(cluster.primary())) {
-      wrong.add(new Violation("target", request.target() + " is already the primary"));
+        && targetNode.get().id().equals(cluster.primary())) {
+      violations.add(new Violation("target", request.target() + " is already the primary"));
     }
-    return named;
+    return targetNode;
   }
 
-  private void lifts(Request request, List<Violation> wrong) {
-    Set<String> known =
+  private void validateOverrides(Request request, List<Violation> violations) {
+    Set<String> allowedOverrides =
         switch (request.kind()) {
-          case FAILOVER -> liftable;
-          case SWITCHOVER, DRILL -> SwitchoverRules.OVERRIDABLE;
+          case FAILOVER -> overridableGuards;
+          case SWITCHOVER, DRILL -> SwitchoverRules.OVERRIDABLE_GUARDS;
           case ADOPT, COMMIT_ALONE -> Set.of();
         };
     for (int i = 0; i < request.lifts().size(); i++) {
-      String lifted = request.lifts().get(i);
-      if (!known.contains(lifted)) {
-        wrong.add(new Violation("override[" + i + "]", unknown(lifted, known)));
+      String override = request.lifts().get(i);
+      if (!allowedOverrides.contains(override)) {
+        violations.add(
+            new Violation(
+                "override[" + i + "]", invalidOverrideMessage(override, allowedOverrides)));
       }
     }
   }
 
-  private static String unknown(String lifted, Set<String> known) {
-    return known.isEmpty()
-        ? lifted + " cannot be overridden: this operation accepts no overrides"
-        : lifted
+  private static String invalidOverrideMessage(String override, Set<String> allowedOverrides) {
+    return allowedOverrides.isEmpty()
+        ? override + " cannot be overridden: this operation accepts no overrides"
+        : override
             + " cannot be overridden; allowed values: "
-            + String.join(", ", known.stream().sorted().toList());
+            + String.join(", ", allowedOverrides.stream().sorted().toList());
   }
 }

@@ -28,11 +28,11 @@ import org.jspecify.annotations.Nullable;
 /** Stores scheduled switchovers in the control database, whose clock decides when they are due. */
 @SingletonBean
 public final class ScheduledSwitchoverStore {
-  static final String ONE = "where appointment.id = ?";
-  static final String OPEN = "where appointment.ended_at is null order by begins_at";
+  static final String BY_ID_CLAUSE = "where appointment.id = ?";
+  static final String PENDING_CLAUSE = "where appointment.ended_at is null order by begins_at";
 
   /** Limits pending and ended rows separately, so that both are listed. */
-  static final String ALL =
+  static final String ALL_CLAUSE =
       """
       where appointment.id in (
         (select id from appointment where ended_at is null order by begins_at limit 200)
@@ -54,10 +54,10 @@ public final class ScheduledSwitchoverStore {
   private static final String TABLE = "appointment";
 
   /** The latest submission that still expires within the window. */
-  private static final String LAST =
+  private static final String LATEST_START_SQL =
       "ends_at - interval '" + OperationStore.EXPIRY.toSeconds() + " s'";
 
-  private static final String SELECT =
+  private static final String SELECT_SQL =
       """
       select appointment.*, cluster.name as cluster, node.name as target_name,
              case when appointment.ended_as = 'KEPT' or operation.started_at is not null
@@ -71,9 +71,9 @@ public final class ScheduledSwitchoverStore {
         left join lateral (
           %s where parent_id = appointment.id and attempt = appointment.attempt) operation on true
       """
-          .formatted(LAST, OperationReader.SELECT);
+          .formatted(LATEST_START_SQL, OperationReader.SELECT_SQL);
 
-  private static final String INSERT =
+  private static final String INSERT_SQL =
       """
       insert into appointment (id, cluster_id, target, reason, ordered_kind, ordered_by, responsible,
                                begins_at, ends_at, idempotency_key, request_digest)
@@ -90,14 +90,14 @@ public final class ScheduledSwitchoverStore {
   static final String SUBMIT =
       MARK_SUBMITTED
           + "and begins_at <= clock_timestamp() and clock_timestamp() < "
-          + LAST
+          + LATEST_START_SQL
           + " returning id";
 
   /**
    * Reopens a switchover whose operation was refused or expired, unless the cluster has a later
    * one. An operation that has just expired may still have been claimed.
    */
-  private static final String REOPEN =
+  private static final String REOPEN_SQL =
       """
       update appointment set ended_at = null, ended_as = null
       from (%s
@@ -114,7 +114,7 @@ public final class ScheduledSwitchoverStore {
         = (refused.id, refused.attempt, refused.ended_as)
       returning appointment.id, coalesce(operation_outcome, 'no leader instance started it')
       """
-          .formatted(SELECT);
+          .formatted(SELECT_SQL);
 
   private static final String CANCEL =
       """
@@ -179,7 +179,7 @@ public final class ScheduledSwitchoverStore {
               cluster.id().value());
           Sql.update(
               connection,
-              INSERT,
+              INSERT_SQL,
               entry.id(),
               cluster.id().value(),
               Optional.ofNullable(request.target())
@@ -205,7 +205,8 @@ public final class ScheduledSwitchoverStore {
 
   /** Reopens switchovers whose operation changed nothing, and returns the reasons by id. */
   List<Map.Entry<UUID, String>> reopen() {
-    return database.list(REOPEN, row -> Map.entry(row.getObject(1, UUID.class), row.getString(2)));
+    return database.list(
+        REOPEN_SQL, row -> Map.entry(row.getObject(1, UUID.class), row.getString(2)));
   }
 
   /** Cancels a switchover, and returns false unless it was in the expected state. */
@@ -214,20 +215,21 @@ public final class ScheduledSwitchoverStore {
   }
 
   /**
-   * @param which {@link #ALL}, {@link #ONE}, {@link #OPEN} or {@link #ROLLED_BACK}
+   * @param clause {@link #ALL_CLAUSE}, {@link #BY_ID_CLAUSE}, {@link #PENDING_CLAUSE} or {@link
+   *     #ROLLED_BACK}
    */
-  List<Stored> read(String which, Object... parameters) {
-    return database.list(SELECT + which, ScheduledSwitchoverStore::stored, parameters);
+  List<Stored> read(String clause, Object... parameters) {
+    return database.list(SELECT_SQL + clause, ScheduledSwitchoverStore::readSwitchover, parameters);
   }
 
-  private static Stored stored(ResultSet row) throws SQLException {
+  private static Stored readSwitchover(ResultSet row) throws SQLException {
     UUID target = row.getObject("target", UUID.class);
-    String ended = row.getString("ended_as");
+    String endState = row.getString("ended_as");
     ScheduledSwitchover scheduledSwitchover =
         new ScheduledSwitchover(
             row.getObject("id", UUID.class),
             row.getString("cluster"),
-            ended == null ? State.TO_COME : State.valueOf(ended),
+            endState == null ? State.TO_COME : State.valueOf(endState),
             row.getString("target_name"),
             row.getString("reason"),
             new Actor(row.getString("ordered_kind"), row.getString("ordered_by")),

@@ -30,13 +30,13 @@ import org.failoverdashboard.regions.api.postgres.PrivilegeQueries;
  */
 final class AlterSystemCheck {
   private static final Logger LOG = System.getLogger(AlterSystemCheck.class.getName());
-  private static final Duration ANSWER = Duration.ofSeconds(3);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
 
   /**
    * Reads a setting that only a failover changes, to rewrite it. Returns no row while an earlier
    * test is running: on a hung disk, retries would use up all connections.
    */
-  private static final String AS_IT_STANDS =
+  private static final String NO_OP_STATEMENT_SQL =
       """
       select (select setting from pg_file_settings
          where name = 'primary_slot_name' and sourcefile like '%/postgresql.auto.conf'
@@ -46,10 +46,10 @@ final class AlterSystemCheck {
           and query ilike '%alter system%')
         and not exists (select from pg_file_settings where {unread})
       """
-          .replace("{unread}", FileSettingsSql.PARSE_ERROR);
+          .replace("{unread}", FileSettingsSql.PARSE_ERROR_CONDITION);
 
   /** One timeout may be a busy host. A statement that still runs at the next test is hung. */
-  private static final String HUNG =
+  private static final String HUNG_SESSION_SQL =
       """
       select exists (select from pg_stat_activity
         where application_name = 'failover-dashboard' and state = 'active'
@@ -71,7 +71,7 @@ final class AlterSystemCheck {
   }
 
   /** What the last trial there found. */
-  List<Fact> of(Node node) {
+  List<Fact> lastResult(Node node) {
     Tried last = tried.get(node.id());
     return last == null ? List.of() : last.found();
   }
@@ -82,43 +82,45 @@ final class AlterSystemCheck {
    */
   boolean runIfDue(ServerInspection server, Duration maxAge) {
     Node node = server.node();
-    List<Fact> before = of(node);
+    List<Fact> before = lastResult(node);
     if (!isDue(server, maxAge)) {
       return false;
     }
     try {
-      List<Fact> found = connections.withNewConnection(node, ANSWER, AlterSystemCheck::tried);
-      tried.put(node.id(), new Tried(run(server), found, time.nanoTime()));
-      return !found.equals(before);
-    } catch (SQLException notNow) {
-      LOG.log(Level.DEBUG, "ALTER SYSTEM on {0}: {1}", node.name(), notNow.getMessage());
+      List<Fact> facts =
+          connections.withNewConnection(node, QUERY_TIMEOUT, AlterSystemCheck::testAlterSystem);
+      tried.put(node.id(), new Tried(serverStartTime(server), facts, time.nanoTime()));
+      return !facts.equals(before);
+    } catch (SQLException failure) {
+      LOG.log(Level.DEBUG, "ALTER SYSTEM on {0}: {1}", node.name(), failure.getMessage());
       return false;
     }
   }
 
   private boolean isDue(ServerInspection server, Duration maxAge) {
     boolean allowed =
-        ReadinessQueries.given(server.rights(), PrivilegeQueries.SETTINGS_FILES)
-            && ReadinessQueries.given(server.rights(), PrivilegeQueries.SLOT_NAME);
+        ReadinessQueries.isGranted(server.rights(), PrivilegeQueries.READ_SETTINGS_FILES)
+            && ReadinessQueries.isGranted(server.rights(), PrivilegeQueries.SET_SLOT_NAME);
     Tried last = tried.get(server.node().id());
     if (!allowed || last == null) {
       return allowed;
     }
-    return !last.run().equals(run(server)) || time.nanoTime() - last.nanos() > maxAge.toNanos();
+    return !last.run().equals(serverStartTime(server))
+        || time.nanoTime() - last.nanos() > maxAge.toNanos();
   }
 
-  private static String run(ServerInspection server) {
+  private static String serverStartTime(ServerInspection server) {
     return server.all(Kind.DATABASE).map(Fact::value).findFirst().orElse("");
   }
 
-  private static List<Fact> tried(Connection connection) throws SQLException {
+  private static List<Fact> testAlterSystem(Connection connection) throws SQLException {
     String statement =
         Sql.first(
             connection,
-            AS_IT_STANDS,
+            NO_OP_STATEMENT_SQL,
             row -> AlterSystem.statement("primary_slot_name", row.getString(1)));
     if (statement == null) {
-      if (text(connection, HUNG).equals("t")) {
+      if (text(connection, HUNG_SESSION_SQL).equals("t")) {
         return List.of(
             new Fact(Kind.UNWRITTEN_SETTING, "the statement hangs; check the disk", "", ""));
       }
@@ -132,8 +134,8 @@ final class AlterSystemCheck {
       if (isInterrupted(failure)) {
         throw failure;
       }
-      String words = String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
-      return List.of(new Fact(Kind.UNWRITTEN_SETTING, words, "", ""));
+      String message = String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
+      return List.of(new Fact(Kind.UNWRITTEN_SETTING, message, "", ""));
     }
   }
 

@@ -13,7 +13,8 @@ public final class ControlPlacement {
 
   /** Empty unless the instances near the control primary agree on one region. */
   public static Optional<String> detect(List<RunningInstance> instances) {
-    List<String> regions = regions(instances.stream().filter(RunningInstance::nearControlPrimary));
+    List<String> regions =
+        liveRegions(instances.stream().filter(RunningInstance::nearControlPrimary));
     return regions.size() == 1 ? Optional.of(regions.getFirst()) : Optional.empty();
   }
 
@@ -22,16 +23,16 @@ public final class ControlPlacement {
    */
   public static Optional<String> betterRegion(
       String current, List<RunningInstance> instances, List<String> primaryRegions) {
-    return regions(instances.stream()).stream()
+    return liveRegions(instances.stream()).stream()
         .min(Comparator.comparingInt(region -> Collections.frequency(primaryRegions, region)))
         .filter(region ->
             Collections.frequency(primaryRegions, region)
                 < Collections.frequency(primaryRegions, current));
   }
 
-  private static List<String> regions(Stream<RunningInstance> instances) {
+  private static List<String> liveRegions(Stream<RunningInstance> instances) {
     return instances
-        .filter(instance -> instance.age().compareTo(RunningInstance.LOST_AFTER) < 0)
+        .filter(instance -> instance.age().compareTo(RunningInstance.HEARTBEAT_TIMEOUT) < 0)
         .flatMap(instance -> Stream.ofNullable(instance.region()))
         .distinct()
         .sorted()

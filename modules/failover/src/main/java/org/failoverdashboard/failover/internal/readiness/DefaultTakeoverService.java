@@ -30,8 +30,8 @@ public record DefaultTakeoverService(
   public DefaultTakeoverService {}
 
   @Override
-  public Duration takeOver(Cluster cluster, Actor by, @Nullable String reason) {
-    String why = ReasonValidator.required(reason);
+  public Duration takeOver(Cluster cluster, Actor actor, @Nullable String reason) {
+    String validatedReason = ReasonValidator.required(reason);
     Optional<Integer> number =
         readiness.ownership(cluster.id()).flatMap(OwnershipResolver::nextTakeoverNumber);
     if (number.isEmpty()) {
@@ -40,15 +40,20 @@ public record DefaultTakeoverService(
           "Cluster %s is not managed by another installation, so there is nothing to take over. See GET /api/v1/clusters/%s/readiness for other blockers."
               .formatted(cluster.name(), cluster.name()));
     }
-    DomainEvent told =
-        emitter.event(cluster.name(), "cluster.taken_over", by, why, Map.of("taken", number.get()));
+    DomainEvent event =
+        emitter.event(
+            cluster.name(),
+            "cluster.taken_over",
+            actor,
+            validatedReason,
+            Map.of("taken", number.get()));
     try {
-      titles.recordTakeover(cluster.id(), number.get(), told);
+      titles.recordTakeover(cluster.id(), number.get(), event);
     } catch (SQLException failure) {
       throw translate(failure);
     }
     readiness.invalidate(cluster.id());
-    emitter.publish(told);
-    return OwnershipStore.FRESH;
+    emitter.publish(event);
+    return OwnershipStore.MAX_AGE;
   }
 }

@@ -36,22 +36,22 @@ import org.failoverdashboard.regions.api.inventory.Node;
 @SingletonBean
 public final class OwnershipMarkerWriter {
   private static final Logger LOG = System.getLogger(OwnershipMarkerWriter.class.getName());
-  private static final Duration ANSWER = Duration.ofSeconds(2);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
 
   /** Selects all markers. */
-  static final String ALL =
+  static final String MARKERS_SQL =
       """
       select substr(setting, 1 + length('application_name=')) as hold
       from pg_db_role_setting, unnest(setconfig) setting
       where setting like 'application_name=%s%%'\
       """
-          .formatted(OwnershipMarker.MARK);
+          .formatted(OwnershipMarker.PREFIX);
 
   /** Serializes writers across roles. */
-  private static final String ALONE =
+  private static final String LOCK_SQL =
       "select pg_advisory_xact_lock(hashtext('failover-dashboard'))";
 
-  private static final String UNCHANGED =
+  private static final String UNCHANGED_SQL =
       """
       select not %s and not pg_is_in_recovery()
         and coalesce((select string_agg(hold, '\n' order by hold collate "C") from (%s) holds), '') = '%s'
@@ -60,72 +60,75 @@ public final class OwnershipMarkerWriter {
   private final NodeConnections connections;
   private final JdbcFailoverRepository repository;
   private final Leadership leadership;
-  private final String observer;
+  private final String instanceName;
 
   @Inject
   public OwnershipMarkerWriter(
       NodeConnections connections,
       JdbcFailoverRepository repository,
       Leadership leadership,
-      @Setting.Value(Setting.INSTANCE) String observer) {
+      @Setting.Value(Setting.INSTANCE) String instanceName) {
     this.connections = connections;
     this.repository = repository;
     this.leadership = leadership;
-    this.observer = observer;
+    this.instanceName = instanceName;
   }
 
   /**
    * Reconciles the markers on the servers with the control database. Idempotent.
    *
-   * @param acts the latest inspection
+   * @param ownership the latest inspection
    * @return false if a marker was written and the servers must be inspected again
    */
-  public boolean reconcile(ClusterObserved seen, OwnershipResolver acts) {
-    Cluster cluster = seen.observations().cluster();
+  public boolean reconcile(ClusterObserved observed, OwnershipResolver ownership) {
+    Cluster cluster = observed.observations().cluster();
     if (!leadership.leading()) {
       return true;
     }
     // Also for paused clusters, as all are after a restore: routing depends on it.
-    remember(
-        acts.publishedLater(cluster)
-            .map(server -> cluster.withTerm(acts.termOn(server, cluster), server.node().id()))
+    restoreTerm(
+        ownership
+            .publishedLater(cluster)
+            .map(server -> cluster.withTerm(ownership.termOn(server, cluster), server.node().id()))
             .orElse(cluster));
     if (cluster.paused()) {
       return true;
     }
-    Optional<OwnershipMarker> missing = acts.markerToWrite(cluster, observer);
+    Optional<OwnershipMarker> missingMarker = ownership.markerToWrite(cluster, instanceName);
     Optional<Node> primary =
-        seen.observations()
+        observed
+            .observations()
             .primary()
             .filter(NodeObservations::acceptsWrites)
             .map(NodeObservations::node)
             .filter(node -> !node.maintenance());
-    return missing.isEmpty()
+    return missingMarker.isEmpty()
         || primary.isEmpty()
-        || !wrote(primary.get(), acts.markersOn(primary.get()), missing.get());
+        || !tryWriteMarker(primary.get(), ownership.markersOn(primary.get()), missingMarker.get());
   }
 
   /** The control database may have lost a term that this observer, or a server, still knows. */
-  private void remember(Cluster known) {
+  private void restoreTerm(Cluster cluster) {
     try {
-      repository.restoreTerm(known, leadership.token());
-    } catch (FailoverLogException notNow) {
-      LOG.log(Level.DEBUG, "term {0} of {1}: {2}", known.term(), known.name(), notNow.reason());
+      repository.restoreTerm(cluster, leadership.token());
+    } catch (FailoverLogException failure) {
+      LOG.log(
+          Level.DEBUG, "term {0} of {1}: {2}", cluster.term(), cluster.name(), failure.reason());
     }
   }
 
   /** Returns whether the marker may have changed, by this write or a concurrent one. */
-  private boolean wrote(Node primary, String before, OwnershipMarker ownershipMarker) {
+  private boolean tryWriteMarker(Node primary, String before, OwnershipMarker ownershipMarker) {
     try {
       connections.withNewConnection(
-          primary, ANSWER, connection -> write(connection, before, ownershipMarker.text()));
+          primary, QUERY_TIMEOUT, connection -> write(connection, before, ownershipMarker.text()));
       return true;
-    } catch (SQLException notNow) {
+    } catch (SQLException failure) {
       LOG.log(
           Level.INFO,
           "Could not write the ownership marker on {0}: {1}",
           primary.name(),
-          notNow.getMessage());
+          failure.getMessage());
       return false;
     }
   }
@@ -136,25 +139,26 @@ public final class OwnershipMarkerWriter {
    *
    * @return false if the markers changed meanwhile or the server no longer accepts writes
    */
-  static boolean write(Connection connection, String before, String hold) throws SQLException {
+  static boolean write(Connection connection, String before, String marker) throws SQLException {
     execute(connection, "set application_name = 'failover-dashboard: hold'");
     return Transactions.call(
         connection,
         _ -> {
           execute(connection, "set transaction read write");
           execute(connection, "set local synchronous_commit = local");
-          execute(connection, ALONE);
+          execute(connection, LOCK_SQL);
           String unchanged =
               NodeSql.text(
                   connection,
-                  UNCHANGED.formatted(ServerSettingsSql.FENCED, ALL, before.replace("'", "''")));
+                  UNCHANGED_SQL.formatted(
+                      ServerSettingsSql.IS_FENCED_SQL, MARKERS_SQL, before.replace("'", "''")));
           if (!unchanged.equals("t")) {
             return false;
           }
           execute(
               connection,
               "alter role current_user in database template0 set application_name = '%s'"
-                  .formatted(hold.replace("'", "''")));
+                  .formatted(marker.replace("'", "''")));
           return true;
         });
   }

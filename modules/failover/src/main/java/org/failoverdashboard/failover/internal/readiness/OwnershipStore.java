@@ -30,9 +30,9 @@ public final class OwnershipStore {
    * The wait after a takeover. The previous owner may use a marker up to a minute old, and may be
    * in the middle of an operation.
    */
-  static final Duration FRESH = ReadinessMonitor.SHORT_WHILE.plusSeconds(30);
+  static final Duration MAX_AGE = ReadinessMonitor.MAX_RESULT_AGE.plusSeconds(30);
 
-  private static final String READ =
+  private static final String SELECT_SQL =
       """
       select installation.id, known.id, coalesce(taken, 0),
              coalesce(ordered_at between clock_timestamp() - ? * interval '1 second'
@@ -49,7 +49,7 @@ public final class OwnershipStore {
         on acted or taken is not null
       """;
 
-  private static final String TAKE =
+  private static final String TAKEOVER_SQL =
       """
       insert into take_over (cluster_id, taken, ordered_kind, ordered_by, reason)
       values (?, ?, ?, ?, ?)
@@ -60,13 +60,13 @@ public final class OwnershipStore {
       """;
 
   /** Until the control database responds, every marker counts as another installation's. */
-  private static final UUID UNKNOWN = new UUID(0, 0);
+  private static final UUID UNKNOWN_INSTALLATION = new UUID(0, 0);
 
   private record Known(UUID installation, Map<ClusterId, OwnershipRecord> clusters) {}
 
   private final DataSource database;
   private final EventStore events;
-  private volatile Known known = new Known(UNKNOWN, Map.of());
+  private volatile Known known = new Known(UNKNOWN_INSTALLATION, Map.of());
 
   @Inject
   public OwnershipStore(DataSource database, EventStore events) {
@@ -77,41 +77,41 @@ public final class OwnershipStore {
   /** Done every second or so. */
   public void read() throws SQLException {
     try (Connection connection = database.getConnection();
-        PreparedStatement statement = connection.prepareStatement(READ)) {
-      statement.setLong(1, FRESH.toSeconds());
+        PreparedStatement statement = connection.prepareStatement(SELECT_SQL)) {
+      statement.setLong(1, MAX_AGE.toSeconds());
       try (ResultSet row = statement.executeQuery()) {
-        UUID installation = UNKNOWN;
+        UUID installationId = UNKNOWN_INSTALLATION;
         Map<ClusterId, OwnershipRecord> clusters = new HashMap<>();
         while (row.next()) {
-          installation = row.getObject(1, UUID.class);
+          installationId = row.getObject(1, UUID.class);
           UUID cluster = row.getObject(2, UUID.class);
           if (cluster != null) {
             clusters.put(
                 new ClusterId(cluster),
                 new OwnershipRecord(
-                    installation,
+                    installationId,
                     row.getInt(3),
                     row.getBoolean(4),
                     row.getBoolean(5),
                     row.getBoolean(6)));
           }
         }
-        known = new Known(installation, Map.copyOf(clusters));
+        known = new Known(installationId, Map.copyOf(clusters));
       }
     }
   }
 
   /** Loads the installation id if needed; returns false while it is unavailable. */
   public boolean known() {
-    if (!known.installation().equals(UNKNOWN)) {
+    if (!known.installation().equals(UNKNOWN_INSTALLATION)) {
       return true;
     }
     try {
       read();
-    } catch (SQLException notNow) {
-      LOG.log(Level.DEBUG, "Could not read the installation id", notNow);
+    } catch (SQLException failure) {
+      LOG.log(Level.DEBUG, "Could not read the installation id", failure);
     }
-    return !known.installation().equals(UNKNOWN);
+    return !known.installation().equals(UNKNOWN_INSTALLATION);
   }
 
   /** Answered from memory, but for the first time. */
@@ -122,20 +122,21 @@ public final class OwnershipStore {
   }
 
   /** Stores a takeover together with its event. */
-  public void recordTakeover(ClusterId cluster, int taken, DomainEvent told) throws SQLException {
+  public void recordTakeover(ClusterId cluster, int takeoverCount, DomainEvent event)
+      throws SQLException {
     Transactions.call(
         database,
         connection -> {
           Sql.update(
               connection,
-              TAKE,
+              TAKEOVER_SQL,
               cluster.value(),
-              taken,
-              told.actor().kind(),
-              told.actor().name(),
-              told.reason());
-          events.append(connection, List.of(told));
-          return told;
+              takeoverCount,
+              event.actor().kind(),
+              event.actor().name(),
+              event.reason());
+          events.append(connection, List.of(event));
+          return event;
         });
     read();
   }

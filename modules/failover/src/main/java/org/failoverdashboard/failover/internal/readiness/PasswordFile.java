@@ -17,14 +17,14 @@ import org.failoverdashboard.failover.internal.servers.NodeSql;
  * password never leaves the server.
  */
 final class PasswordFile {
-  private static final String FIELD = "((?:[^:\\\\]|\\\\.)*):";
-  private static final Pattern LINE = Pattern.compile(FIELD.repeat(4));
+  private static final String FIELD_REGEX = "((?:[^:\\\\]|\\\\.)*):";
+  private static final Pattern LINE_PATTERN = Pattern.compile(FIELD_REGEX.repeat(4));
 
   /**
    * Without a name it is {@code .pgpass} in the home of the server's user, which packages put above
    * the data directory. What fails in a block is not in the server's log.
    */
-  private static final String READ =
+  private static final String READ_SQL =
       """
       do $read$ begin
         perform set_config('failover_dashboard.lines', (
@@ -42,7 +42,8 @@ final class PasswordFile {
   private PasswordFile() {}
 
   /** The lines that are for this standby, each with the host and the port that it is for. */
-  static List<Fact> lines(Connection connection, ConnectionString upstream) throws SQLException {
+  static List<Fact> readMatchingLines(Connection connection, ConnectionString upstream)
+      throws SQLException {
     if (upstream.addresses().isEmpty()
         || upstream.value("password").isPresent()
         || upstream.value("service").isPresent()) {
@@ -54,22 +55,23 @@ final class PasswordFile {
             connection,
             row -> row.getString(1),
             List.of(),
-            READ.replace("{file}", file),
+            READ_SQL.replace("{file}", file),
             "select coalesce(current_setting('failover_dashboard.lines', true), '')");
-    return lines.lines().flatMap(line -> line(line, upstream)).toList();
+    return lines.lines().flatMap(line -> parseLine(line, upstream)).toList();
   }
 
-  private static Stream<Fact> line(String line, ConnectionString upstream) {
-    Matcher fields = LINE.matcher(line);
-    return fields.matches()
-            && List.of("*", "replication").contains(field(fields, 3))
+  private static Stream<Fact> parseLine(String line, ConnectionString upstream) {
+    Matcher matcher = LINE_PATTERN.matcher(line);
+    return matcher.matches()
+            && List.of("*", "replication").contains(unescapeField(matcher, 3))
             && upstream.value("user").stream()
-                .allMatch(user -> List.of("*", user).contains(field(fields, 4)))
-        ? Stream.of(new Fact(Kind.PASSWORD_LINE, field(fields, 1), field(fields, 2), ""))
+                .allMatch(user -> List.of("*", user).contains(unescapeField(matcher, 4)))
+        ? Stream.of(
+            new Fact(Kind.PASSWORD_LINE, unescapeField(matcher, 1), unescapeField(matcher, 2), ""))
         : Stream.empty();
   }
 
-  private static String field(Matcher fields, int number) {
-    return fields.group(number).replaceAll("\\\\(.)", "$1");
+  private static String unescapeField(Matcher matcher, int number) {
+    return matcher.group(number).replaceAll("\\\\(.)", "$1");
   }
 }

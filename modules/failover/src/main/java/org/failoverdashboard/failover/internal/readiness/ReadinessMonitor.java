@@ -61,21 +61,21 @@ import org.jspecify.annotations.Nullable;
 /** Runs the readiness checks of every cluster periodically and caches the results. */
 public final class ReadinessMonitor implements ReadinessService, PreflightChecks {
   /** The interval between batches of clusters. */
-  public static final Duration TURN = Duration.ofMillis(500);
+  public static final Duration TICK_INTERVAL = Duration.ofMillis(500);
 
-  private static final int TURNS = 60;
+  private static final int TICKS_PER_CYCLE = 60;
 
   /** Single-node clusters cannot fail over, so they are checked this many times less often. */
-  private static final int RARELY = 10;
+  private static final int SINGLE_NODE_FACTOR = 10;
 
   /** The most new or changed clusters added to one batch. */
-  private static final int NEWS = 5;
+  private static final int MAX_RECHECKS_PER_TICK = 5;
 
   /** The maximum age of a result used to validate an operation. */
-  private static final Duration MOMENT = Duration.ofSeconds(3);
+  private static final Duration FRESH_RESULT_AGE = Duration.ofSeconds(3);
 
   /** The maximum age of ownership information when servers are changed. */
-  static final Duration SHORT_WHILE = Duration.ofMinutes(1);
+  static final Duration MAX_RESULT_AGE = Duration.ofMinutes(1);
 
   /** ALTER SYSTEM is tested on every second check, because it writes to the disk. */
   private static final Duration ALTER_SYSTEM_INTERVAL = Duration.ofSeconds(50);
@@ -115,56 +115,58 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   private final HostMonitor hosts;
   private final ServerInspector inspector;
   private final WalRetentionWriter walRetention;
-  private final MonitoringService monitors;
-  private final Function<ClusterObserved, DecisionSnapshot> situation;
+  private final MonitoringService monitoring;
+  private final Function<ClusterObserved, DecisionSnapshot> snapshotProvider;
   private final Supplier<DeploymentFacts> deploymentFacts;
-  private final Function<ClusterId, OwnershipRecord> titles;
+  private final Function<ClusterId, OwnershipRecord> ownershipRecords;
   private final ManagerClient managerClient;
-  private final BiPredicate<ClusterObserved, OwnershipResolver> holds;
+  private final BiPredicate<ClusterObserved, OwnershipResolver> markerReconciler;
   private final Leadership leadership;
   private final EventEmitter emitter;
   private final Consumer<ReadinessChanged> listeners;
   private final ThreadFactory threads;
   private final ParallelExecutor parallelExecutor;
   private final Time time;
-  private final RoundRobinBatcher roundRobinBatcher = new RoundRobinBatcher(TURNS);
-  private final RoundRobinBatcher rarely = new RoundRobinBatcher(TURNS * RARELY);
+  private final RoundRobinBatcher roundRobinBatcher = new RoundRobinBatcher(TICKS_PER_CYCLE);
+  private final RoundRobinBatcher singleNodeBatcher =
+      new RoundRobinBatcher(TICKS_PER_CYCLE * SINGLE_NODE_FACTOR);
   private final Map<ClusterId, Known> known = new ConcurrentHashMap<>();
-  private final Set<ClusterId> looking = ConcurrentHashMap.newKeySet();
+  private final Set<ClusterId> runningChecks = ConcurrentHashMap.newKeySet();
 
   /** One lock per cluster, so that concurrent callers share one inspection. */
-  private final Map<ClusterId, Lock> askers = new ConcurrentHashMap<>();
+  private final Map<ClusterId, Lock> checkLocks = new ConcurrentHashMap<>();
 
   /**
-   * @param situation builds the snapshot for a decision
-   * @param titles this installation's ownership record for each cluster
-   * @param holds writes the ownership marker; false if the servers must be inspected again
+   * @param snapshotProvider builds the snapshot for a decision
+   * @param ownershipRecords this installation's ownership record for each cluster
+   * @param markerReconciler writes the ownership marker; false if the servers must be inspected
+   *     again
    * @param listeners notified of every change
    */
   public ReadinessMonitor(
       NodeConnections connections,
-      MonitoringService monitors,
-      Function<ClusterObserved, DecisionSnapshot> situation,
+      MonitoringService monitoring,
+      Function<ClusterObserved, DecisionSnapshot> snapshotProvider,
       Supplier<DeploymentFacts> deploymentFacts,
       HostMonitor hosts,
-      Function<ClusterId, OwnershipRecord> titles,
+      Function<ClusterId, OwnershipRecord> ownershipRecords,
       ManagerClient managerClient,
-      BiPredicate<ClusterObserved, OwnershipResolver> holds,
+      BiPredicate<ClusterObserved, OwnershipResolver> markerReconciler,
       Leadership leadership,
       EventEmitter emitter,
       Consumer<ReadinessChanged> listeners,
       ThreadFactory threads,
       Time time) {
-    this.inspector = new ServerInspector(connections, monitors, threads, time);
+    this.inspector = new ServerInspector(connections, monitoring, threads, time);
     this.walRetention =
-        new WalRetentionWriter(connections, emitter, Actor.observer(monitors.instanceName()));
-    this.monitors = monitors;
-    this.situation = situation;
+        new WalRetentionWriter(connections, emitter, Actor.observer(monitoring.instanceName()));
+    this.monitoring = monitoring;
+    this.snapshotProvider = snapshotProvider;
     this.deploymentFacts = deploymentFacts;
     this.hosts = hosts;
-    this.titles = titles;
+    this.ownershipRecords = ownershipRecords;
     this.managerClient = managerClient;
-    this.holds = holds;
+    this.markerReconciler = markerReconciler;
     this.leadership = leadership;
     this.emitter = emitter;
     this.listeners = listeners;
@@ -203,86 +205,95 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
 
   /** Starts the checks of the next batch and of new or changed clusters, without waiting. */
   public void checkDueClusters() {
-    List<ClusterObserved> all = monitors.all();
-    known.keySet().retainAll(all.stream().map(ReadinessMonitor::id).collect(Collectors.toSet()));
+    List<ClusterObserved> clusters = monitoring.all();
+    known
+        .keySet()
+        .retainAll(clusters.stream().map(ReadinessMonitor::clusterId).collect(Collectors.toSet()));
     checkedProblems.keySet().retainAll(known.keySet());
     checkedGaps.keySet().retainAll(known.keySet());
     checkedHosts.keySet().retainAll(known.keySet());
-    hosts.startDue(all.stream().map(ClusterObserved::observations).toList());
-    Map<Boolean, List<ClusterObserved>> alone =
-        all.stream().collect(Collectors.partitioningBy(ReadinessMonitor::isAlone));
-    Map<ClusterId, ClusterObserved> due = new LinkedHashMap<>();
+    hosts.startDue(clusters.stream().map(ClusterObserved::observations).toList());
+    Map<Boolean, List<ClusterObserved>> bySingleNode =
+        clusters.stream().collect(Collectors.partitioningBy(ReadinessMonitor::isSingleNode));
+    Map<ClusterId, ClusterObserved> dueClusters = new LinkedHashMap<>();
     Stream.of(
-            all.stream().filter(this::needsRecheck).limit(NEWS),
+            clusters.stream().filter(this::needsRecheck).limit(MAX_RECHECKS_PER_TICK),
             roundRobinBatcher
-                .next(alone.getOrDefault(false, List.of()), ReadinessMonitor::id)
+                .next(bySingleNode.getOrDefault(false, List.of()), ReadinessMonitor::clusterId)
                 .stream(),
-            rarely.next(alone.getOrDefault(true, List.of()), ReadinessMonitor::id).stream())
+            singleNodeBatcher
+                .next(bySingleNode.getOrDefault(true, List.of()), ReadinessMonitor::clusterId)
+                .stream())
         .flatMap(Function.identity())
-        .filter(seen -> isSeen(seen) && !isActedOn(seen))
-        .forEach(seen -> due.put(id(seen), seen));
-    due.values().forEach(this::begin);
+        .filter(observed -> isFullyProbed(observed) && !isFailoverImminent(observed))
+        .forEach(observed -> dueClusters.put(clusterId(observed), observed));
+    dueClusters.values().forEach(this::startCheck);
   }
 
-  private boolean needsRecheck(ClusterObserved seen) {
-    return !looking.contains(id(seen)) && isSeen(seen) && !isActedOn(seen) && isOutdated(seen);
+  private boolean needsRecheck(ClusterObserved observed) {
+    return !runningChecks.contains(clusterId(observed))
+        && isFullyProbed(observed)
+        && !isFailoverImminent(observed)
+        && isOutdated(observed);
   }
 
   /** Returns whether the cluster has changed since its last check. */
-  private boolean isOutdated(ClusterObserved seen) {
-    Known before = known.get(id(seen));
+  private boolean isOutdated(ClusterObserved observed) {
+    Known before = known.get(clusterId(observed));
     return before == null
-        || !clientProblems.apply(id(seen)).equals(checkedProblems.getOrDefault(id(seen), List.of()))
-        || !archiveGaps.apply(id(seen)).equals(checkedGaps.get(id(seen)))
-        || !hosts.facts(seen.observations()).equals(checkedHosts.get(id(seen)))
-        || !before.cluster().equals(seen.observations().cluster())
-        || !ServerInspector.unavailableNodes(seen).containsAll(before.away())
-        || !before.problems().equals(RecoveryChecks.observedProblems(seen.observations()))
-        || (isHealthy(seen) && !before.whole());
+        || !clientProblems
+            .apply(clusterId(observed))
+            .equals(checkedProblems.getOrDefault(clusterId(observed), List.of()))
+        || !archiveGaps.apply(clusterId(observed)).equals(checkedGaps.get(clusterId(observed)))
+        || !hosts.facts(observed.observations()).equals(checkedHosts.get(clusterId(observed)))
+        || !before.cluster().equals(observed.observations().cluster())
+        || !ServerInspector.unavailableNodes(observed).containsAll(before.away())
+        || !before.problems().equals(RecoveryChecks.observedProblems(observed.observations()))
+        || (isHealthy(observed) && !before.whole());
   }
 
   /** What was found in the middle of a switchover, say, is wrong once that is undone. */
-  private static boolean isHealthy(ClusterObserved seen) {
-    return seen.diagnosis().kind() == Diagnosis.Kind.HEALTHY;
+  private static boolean isHealthy(ClusterObserved observed) {
+    return observed.diagnosis().kind() == Diagnosis.Kind.HEALTHY;
   }
 
   /** The rules would reject a node that has not been probed yet. */
-  private static boolean isSeen(ClusterObserved seen) {
-    return seen.observations().nodes().stream().allMatch(node -> node.latest() != null);
+  private static boolean isFullyProbed(ClusterObserved observed) {
+    return observed.observations().nodes().stream().allMatch(node -> node.latest() != null);
   }
 
   /** Inspections must not delay an imminent failover. */
-  private static boolean isActedOn(ClusterObserved seen) {
-    Diagnosis.Kind kind = seen.diagnosis().kind();
+  private static boolean isFailoverImminent(ClusterObserved observed) {
+    Diagnosis.Kind kind = observed.diagnosis().kind();
     return kind.primaryLost() || kind == Diagnosis.Kind.UNKNOWN;
   }
 
-  private static ClusterId id(ClusterObserved seen) {
-    return seen.observations().cluster().id();
+  private static ClusterId clusterId(ClusterObserved observed) {
+    return observed.observations().cluster().id();
   }
 
-  private static boolean isAlone(ClusterObserved seen) {
-    return seen.observations().cluster().nodes().size() == 1;
+  private static boolean isSingleNode(ClusterObserved observed) {
+    return observed.observations().cluster().nodes().size() == 1;
   }
 
-  private void begin(ClusterObserved seen) {
-    if (!looking.add(id(seen))) {
+  private void startCheck(ClusterObserved observed) {
+    if (!runningChecks.add(clusterId(observed))) {
       return;
     }
     Thread thread =
         threads.newThread(() -> {
           try {
-            check(seen);
-            if (maintainSettings(seen, ALTER_SYSTEM_INTERVAL)) {
-              check(seen);
+            check(observed);
+            if (maintainSettings(observed, ALTER_SYSTEM_INTERVAL)) {
+              check(observed);
             }
-          } catch (InterruptedException stopped) {
+          } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
           } finally {
-            looking.remove(id(seen));
+            runningChecks.remove(clusterId(observed));
           }
         });
-    thread.setName("readiness-" + seen.observations().cluster().name());
+    thread.setName("readiness-" + observed.observations().cluster().name());
     thread.start();
   }
 
@@ -290,27 +301,27 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
    * Applies the WAL retention and tests ALTER SYSTEM while the cluster is idle. Returns whether the
    * findings may have changed. Runs after the checks, so that no operation waits for it.
    */
-  private boolean maintainSettings(ClusterObserved looked, Duration maxAge) {
-    ClusterObserved seen = monitors.cluster(id(looked)).orElse(looked);
-    boolean calm =
-        seen.diagnosis().kind().acceptsWrites()
-            && !seen.observations().cluster().paused()
-            && !situation.apply(seen).circumstances().failoverRunning();
-    if (!calm) {
+  private boolean maintainSettings(ClusterObserved checkedCluster, Duration maxAge) {
+    ClusterObserved observed = monitoring.cluster(clusterId(checkedCluster)).orElse(checkedCluster);
+    boolean idle =
+        observed.diagnosis().kind().acceptsWrites()
+            && !observed.observations().cluster().paused()
+            && !snapshotProvider.apply(observed).circumstances().failoverRunning();
+    if (!idle) {
       return false;
     }
     List<ServerInspection> servers =
-        ownership(id(seen)).map(OwnershipResolver::idleServers).orElse(List.of());
+        ownership(clusterId(observed)).map(OwnershipResolver::idleServers).orElse(List.of());
     boolean changed =
         leadership.leading()
-            && !isAlone(seen)
-            && walRetention.apply(seen.observations().cluster(), servers);
+            && !isSingleNode(observed)
+            && walRetention.apply(observed.observations().cluster(), servers);
     return inspector.testAlterSystem(servers, maxAge) || changed;
   }
 
   @Override
   public Readiness cached(ClusterId cluster) {
-    Readiness last = latest(cluster).orElse(Readiness.CLEAR);
+    Readiness last = latest(cluster).orElse(Readiness.NO_FINDINGS);
     return managerClient.manages(cluster) ? last.asMonitorOnly() : last;
   }
 
@@ -345,45 +356,49 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
 
   @Override
   public Optional<Readiness> now(ClusterId cluster) throws InterruptedException {
-    ClusterObserved seen = monitors.cluster(cluster).orElse(null);
-    if (seen == null || !isSeen(seen) || isActedOn(seen)) {
+    ClusterObserved observed = monitoring.cluster(cluster).orElse(null);
+    if (observed == null || !isFullyProbed(observed) || isFailoverImminent(observed)) {
       return latest(cluster);
     }
-    if (!hosts.check(seen.observations()).isEmpty()) {
+    if (!hosts.check(observed.observations()).isEmpty()) {
       // An unreachable host takes seconds, in which the cluster may have changed.
-      seen = monitors.cluster(cluster).orElse(seen);
+      observed = monitoring.cluster(cluster).orElse(observed);
     }
-    Readiness checked = checkNow(seen);
-    return Optional.of(maintainSettings(seen, MOMENT) ? check(seen) : checked);
+    Readiness readiness = checkNow(observed);
+    return Optional.of(maintainSettings(observed, FRESH_RESULT_AGE) ? check(observed) : readiness);
   }
 
   @Override
-  public Readiness checkNow(ClusterObserved seen) throws InterruptedException {
-    Lock asker = askers.computeIfAbsent(id(seen), _ -> new ReentrantLock());
-    asker.lockInterruptibly();
+  public Readiness checkNow(ClusterObserved observed) throws InterruptedException {
+    Lock lock = checkLocks.computeIfAbsent(clusterId(observed), _ -> new ReentrantLock());
+    lock.lockInterruptibly();
     try {
-      Optional<Readiness> moment = within(MOMENT, seen);
-      return moment.isPresent() && !isOutdated(seen) ? moment.get() : check(seen);
+      Optional<Readiness> freshResult = latestWithin(FRESH_RESULT_AGE, observed);
+      return freshResult.isPresent() && !isOutdated(observed) ? freshResult.get() : check(observed);
     } finally {
-      asker.unlock();
+      lock.unlock();
     }
   }
 
   @Override
-  public Readiness recent(ClusterObserved seen) throws InterruptedException {
-    if (managerClient.manages(id(seen))) {
-      return latest(id(seen)).filter(Readiness::watchedOnly).orElseGet(() -> ofDeclared(seen));
+  public Readiness recent(ClusterObserved observed) throws InterruptedException {
+    if (managerClient.manages(clusterId(observed))) {
+      return latest(clusterId(observed))
+          .filter(Readiness::watchedOnly)
+          .orElseGet(() -> readinessForNewManager(observed));
     }
     // Another installation writes its marker just before it starts an operation.
-    Optional<Readiness> lately = within(isOwnedHere(id(seen)) ? SHORT_WHILE : MOMENT, seen);
-    return lately.isPresent()
-        ? lately.get()
-        : check(seen, node -> inspector.inspectQuickly(node, seen));
+    Optional<Readiness> recentResult =
+        latestWithin(
+            isOwnedHere(clusterId(observed)) ? MAX_RESULT_AGE : FRESH_RESULT_AGE, observed);
+    return recentResult.isPresent()
+        ? recentResult.get()
+        : check(observed, node -> inspector.inspectQuickly(node, observed));
   }
 
   @Override
   public Readiness forManualFailover(ClusterObserved observed) throws InterruptedException {
-    Readiness last = cached(id(observed));
+    Readiness last = cached(clusterId(observed));
     if (!observed.diagnosis().kind().primaryLost()) {
       return last;
     }
@@ -395,17 +410,17 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     if (last.watchedOnly() || cluster.nodes().stream().noneMatch(blocked)) {
       return last.afterPrimaryFailure();
     }
-    List<ServerInspection> earlier =
+    List<ServerInspection> previousInspections =
         ownership(cluster.id()).map(OwnershipResolver::servers).orElse(List.of());
     Function<Node, ServerInspection> inspection =
         node ->
-            earlier.stream()
+            previousInspections.stream()
                 .filter(server -> server.node().equals(node) && !blocked.test(node))
                 .findFirst()
                 .orElseGet(() -> inspector.inspect(node, observed));
     OwnershipResolver servers = ownership(cluster, inspection, UnaryOperator.identity());
     return ReadinessTable.of(
-            situation.apply(observed),
+            snapshotProvider.apply(observed),
             deploymentFacts.get().withHosts(hosts.facts(observed.observations())),
             servers,
             time.now())
@@ -413,22 +428,25 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
   }
 
   /** A newly configured Patroni takes effect before the next check. */
-  private Readiness ofDeclared(ClusterObserved seen) {
+  private Readiness readinessForNewManager(ClusterObserved observed) {
     List<ServerInspection> servers =
-        ownership(id(seen)).map(OwnershipResolver::servers).orElse(List.of());
-    ManagerStatus unasked =
+        ownership(clusterId(observed)).map(OwnershipResolver::servers).orElse(List.of());
+    ManagerStatus unqueriedStatus =
         ManagerStatus.unresponsive(
-            managerClient.manager(id(seen)),
+            managerClient.manager(clusterId(observed)),
             "it was just configured and has not been contacted yet");
-    OwnershipResolver acts = new OwnershipResolver(servers, titles.apply(id(seen)), unasked);
-    return ReadinessTable.of(situation.apply(seen), deploymentFacts.get(), acts, time.now());
+    OwnershipResolver ownership =
+        new OwnershipResolver(
+            servers, ownershipRecords.apply(clusterId(observed)), unqueriedStatus);
+    return ReadinessTable.of(
+        snapshotProvider.apply(observed), deploymentFacts.get(), ownership, time.now());
   }
 
   @Override
-  public Readiness claimOwnership(ClusterObserved seen) throws InterruptedException {
-    return isOwnedHere(id(seen))
-        ? cached(id(seen))
-        : check(seen, node -> inspector.inspect(node, seen), OwnershipRecord::aboutToAct);
+  public Readiness claimOwnership(ClusterObserved observed) throws InterruptedException {
+    return isOwnedHere(clusterId(observed))
+        ? cached(clusterId(observed))
+        : check(observed, node -> inspector.inspect(node, observed), OwnershipRecord::aboutToAct);
   }
 
   @Override
@@ -436,58 +454,61 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
     return ownership(cluster).filter(OwnershipResolver::isOwnedHere).isPresent();
   }
 
-  private Optional<Readiness> within(Duration limit, ClusterObserved seen) {
-    return latest(id(seen)).filter(found -> time.nanoTime() - found.askedNanos() < limit.toNanos());
+  private Optional<Readiness> latestWithin(Duration limit, ClusterObserved observed) {
+    return latest(clusterId(observed))
+        .filter(readiness -> time.nanoTime() - readiness.askedNanos() < limit.toNanos());
   }
 
-  private Readiness check(ClusterObserved seen) throws InterruptedException {
-    return check(seen, node -> inspector.inspect(node, seen));
+  private Readiness check(ClusterObserved observed) throws InterruptedException {
+    return check(observed, node -> inspector.inspect(node, observed));
   }
 
-  private Readiness check(ClusterObserved seen, Function<Node, ServerInspection> inspecting)
+  private Readiness check(ClusterObserved observed, Function<Node, ServerInspection> inspectNode)
       throws InterruptedException {
-    return check(seen, inspecting, UnaryOperator.identity());
+    return check(observed, inspectNode, UnaryOperator.identity());
   }
 
   /**
-   * @param entitling adjusts the ownership record for an operation that is about to start
+   * @param adjustRecord adjusts the ownership record for an operation that is about to start
    */
   private Readiness check(
-      ClusterObserved seen,
-      Function<Node, ServerInspection> inspecting,
-      UnaryOperator<OwnershipRecord> entitling)
+      ClusterObserved observed,
+      Function<Node, ServerInspection> inspectNode,
+      UnaryOperator<OwnershipRecord> adjustRecord)
       throws InterruptedException {
-    Cluster cluster = seen.observations().cluster();
-    OwnershipResolver found = ownership(cluster, inspecting, entitling);
-    OwnershipResolver acts =
-        holds.test(seen, found) ? found : ownership(cluster, inspecting, entitling);
+    Cluster cluster = observed.observations().cluster();
+    OwnershipResolver found = ownership(cluster, inspectNode, adjustRecord);
+    OwnershipResolver ownership =
+        markerReconciler.test(observed, found)
+            ? found
+            : ownership(cluster, inspectNode, adjustRecord);
     List<ClientProblem> problems = clientProblems.apply(cluster.id());
     checkedProblems.put(cluster.id(), problems);
     List<ArchiveGap> gaps = archiveGaps.apply(cluster.id());
     checkedGaps.put(cluster.id(), gaps);
-    HostFacts hostFacts = hosts.facts(seen.observations());
+    HostFacts hostFacts = hosts.facts(observed.observations());
     checkedHosts.put(cluster.id(), hostFacts);
-    Readiness checked =
+    Readiness readiness =
         ReadinessTable.of(
-            situation.apply(seen),
+            snapshotProvider.apply(observed),
             deploymentFacts
                 .get()
                 .withClientProblems(problems)
                 .withHosts(hostFacts)
                 .withArchiveGaps(gaps),
-            acts,
+            ownership,
             time.now());
     Optional<Readiness> last = latest(cluster.id());
     Readiness now =
-        checked.withRetention(
+        readiness.withRetention(
             new StandbyRetentionRules(
-                    seen.observations(),
-                    acts.servers(),
+                    observed.observations(),
+                    ownership.servers(),
                     slotNames.get(),
-                    last.orElse(Readiness.CLEAR),
-                    checked)
+                    last.orElse(Readiness.NO_FINDINGS),
+                    readiness)
                 .evaluate());
-    known.compute(cluster.id(), (id, before) -> after(seen, acts, before, now));
+    known.compute(cluster.id(), (id, before) -> nextState(observed, ownership, before, now));
     if (!last.map(Readiness::findings).equals(Optional.of(now.findings()))) {
       listeners.accept(new ReadinessChanged(cluster, now));
     }
@@ -496,14 +517,14 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
 
   private OwnershipResolver ownership(
       Cluster cluster,
-      Function<Node, ServerInspection> inspecting,
-      UnaryOperator<OwnershipRecord> entitling)
+      Function<Node, ServerInspection> inspectNode,
+      UnaryOperator<OwnershipRecord> adjustRecord)
       throws InterruptedException {
     Collection<ServerInspection> servers =
-        parallelExecutor.begin(cluster.nodes(), inspecting::apply).await().values();
+        parallelExecutor.begin(cluster.nodes(), inspectNode::apply).await().values();
     return new OwnershipResolver(
             List.copyOf(servers),
-            entitling.apply(titles.apply(cluster.id())),
+            adjustRecord.apply(ownershipRecords.apply(cluster.id())),
             managerClient.manages(cluster.id()) ? managerClient.status(cluster) : null)
         .withLastKnownOwner(ownership(cluster.id()));
   }
@@ -512,70 +533,84 @@ public final class ReadinessMonitor implements ReadinessService, PreflightChecks
    * Records a change only after two consecutive checks agree, to ignore short-lived sessions. The
    * initial findings are not recorded.
    */
-  private Known after(
-      ClusterObserved seen, OwnershipResolver acts, @Nullable Known before, Readiness now) {
-    Cluster cluster = seen.observations().cluster();
-    boolean whole = isHealthy(seen) && isHealthy(monitors.cluster(id(seen)).orElse(seen));
+  private Known nextState(
+      ClusterObserved observed,
+      OwnershipResolver ownership,
+      @Nullable Known before,
+      Readiness now) {
+    Cluster cluster = observed.observations().cluster();
+    boolean healthy =
+        isHealthy(observed) && isHealthy(monitoring.cluster(clusterId(observed)).orElse(observed));
     if (before == null) {
       return new Known(
           cluster,
-          ServerInspector.unavailableNodes(seen),
-          RecoveryChecks.observedProblems(seen.observations()),
-          whole,
-          acts,
+          ServerInspector.unavailableNodes(observed),
+          RecoveryChecks.observedProblems(observed.observations()),
+          healthy,
+          ownership,
           now,
           now.findings());
     }
     List<Finding> last = before.readiness().findings();
-    List<Finding> began =
+    List<Finding> newFindings =
         now.findings().stream()
-            .filter(finding -> in(last, finding) && !in(before.told(), finding))
+            .filter(finding ->
+                containsFinding(last, finding) && !containsFinding(before.told(), finding))
             .toList();
-    List<Finding> ended =
+    List<Finding> resolvedFindings =
         before.told().stream()
-            .filter(finding -> !in(last, finding) && !in(now.findings(), finding))
+            .filter(finding ->
+                !containsFinding(last, finding) && !containsFinding(now.findings(), finding))
             .toList();
-    if (!began.isEmpty() || !ended.isEmpty()) {
-      recordChange(cluster, now, began, ended);
+    if (!newFindings.isEmpty() || !resolvedFindings.isEmpty()) {
+      recordChange(cluster, now, newFindings, resolvedFindings);
     }
-    List<Finding> told = new ArrayList<>(before.told());
-    told.removeAll(ended);
-    told.addAll(began);
+    List<Finding> reportedFindings = new ArrayList<>(before.told());
+    reportedFindings.removeAll(resolvedFindings);
+    reportedFindings.addAll(newFindings);
     return new Known(
         cluster,
-        ServerInspector.unavailableNodes(seen),
-        RecoveryChecks.observedProblems(seen.observations()),
-        whole,
-        acts,
+        ServerInspector.unavailableNodes(observed),
+        RecoveryChecks.observedProblems(observed.observations()),
+        healthy,
+        ownership,
         now,
-        List.copyOf(told));
+        List.copyOf(reportedFindings));
   }
 
-  private static boolean in(List<Finding> findings, Finding one) {
-    return findings.stream().anyMatch(one::sameAs);
+  private static boolean containsFinding(List<Finding> findings, Finding finding) {
+    return findings.stream().anyMatch(finding::sameAs);
   }
 
   /** Only the leader instance records the event, to avoid duplicates. */
   private void recordChange(
-      Cluster cluster, Readiness now, List<Finding> began, List<Finding> ended) {
+      Cluster cluster, Readiness now, List<Finding> newFindings, List<Finding> resolvedFindings) {
     if (!leadership.leading()) {
       return;
     }
     String reason =
         Stream.concat(
-                began.stream().map(Finding::consequence),
-                ended.stream().map(finding -> FindingResolutions.describe(finding, now)).distinct())
+                newFindings.stream().map(Finding::consequence),
+                resolvedFindings.stream()
+                    .map(finding -> FindingResolutions.describe(finding, now))
+                    .distinct())
             .collect(Collectors.joining(" "));
     emitter.write(
         cluster.name(),
         "cluster.readiness_changed",
-        Actor.observer(monitors.instanceName()),
+        Actor.observer(monitoring.instanceName()),
         null,
         reason,
-        Map.of("ready", now.ready(), "began", names(began), "ended", names(ended)));
+        Map.of(
+            "ready",
+            now.ready(),
+            "began",
+            findingNames(newFindings),
+            "ended",
+            findingNames(resolvedFindings)));
   }
 
-  private static List<String> names(List<Finding> findings) {
+  private static List<String> findingNames(List<Finding> findings) {
     return findings.stream()
         .map(finding -> finding.check() + (finding.node() == null ? "" : " " + finding.node()))
         .toList();

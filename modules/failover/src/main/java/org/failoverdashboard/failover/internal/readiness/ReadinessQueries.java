@@ -40,7 +40,7 @@ final class ReadinessQueries {
    * dbutils.c, fallback_application_name). stolon names all slots by one prefix, which a standby's
    * settings show (its common.go).
    */
-  private static final String MANAGERS =
+  private static final String MANAGER_DETECTION_SQL =
       """
       select program, sign, command from (values
         ('Patroni', 'its sessions are there', 'patronictl',
@@ -70,13 +70,13 @@ final class ReadinessQueries {
   private static final Map<Kind, String> QUERIES = new EnumMap<>(Kind.class);
 
   static {
-    ask(
+    collectFacts(
         Kind.SERVER,
         """
         select case when pg_is_in_recovery() then 'standby' else 'primary' end,
           current_setting('server_version_num'), quote_ident(current_user)
         """);
-    ask(
+    collectFacts(
         Kind.SETTING,
         """
         select name,
@@ -85,11 +85,11 @@ final class ReadinessQueries {
         from pg_settings where name in ('%s')
         """
             .formatted(String.join("', '", ServerInspection.SETTINGS)));
-    ask(
+    collectFacts(
         Kind.DATABASE,
         "select quote_ident(current_database()), pg_postmaster_start_time()::text, ''");
     // It goes before ALTER SYSTEM: PostgreSQL manual, 19.1.4 "Parameter Interaction via the Shell".
-    ask(
+    collectFacts(
         Kind.COMMAND_LINE,
         """
         select name,
@@ -98,7 +98,7 @@ final class ReadinessQueries {
           name in ('default_transaction_read_only', 'primary_conninfo', 'synchronous_standby_names')
           or name = 'synchronous_commit' and setting in ('off', 'local'))
         """);
-    ask(
+    collectFacts(
         Kind.REPLAY,
         """
         select wait_event,
@@ -112,14 +112,15 @@ final class ReadinessQueries {
             else 'sessions' end
         from pg_stat_activity where backend_type = 'startup'
         """
-            .formatted(ReplayProgress.RESTORING, ReplayProgress.CONFLICT));
-    ask(
+            .formatted(ReplayProgress.RESTORE_COMMAND_WAIT, ReplayProgress.CONFLICT_REGEX));
+    collectFacts(
         Kind.RECEIVER,
         "select %s, sender_host, sender_port::text from pg_stat_wal_receiver where status is distinct from 'connecting'"
             .formatted(Receiver.NAME));
-    ask(Kind.SENDER, "select application_name, state, host(client_addr) from pg_stat_replication");
+    collectFacts(
+        Kind.SENDER, "select application_name, state, host(client_addr) from pg_stat_replication");
     // As Quiescing counts them.
-    ask(
+    collectFacts(
         Kind.SUPERUSER_SESSION,
         """
         select usename::text, application_name, pid::text
@@ -127,21 +128,21 @@ final class ReadinessQueries {
         where backend_type = 'client backend' and pid <> pg_backend_pid()
           and not (usename = session_user and application_name = 'failover-dashboard')
         """);
-    ask(
+    collectFacts(
         Kind.SLOT,
         """
         select slot_name::text, case when restart_lsn is null then 'keeps nothing' end,
           case when active and not temporary then 'used' end
         from pg_replication_slots where slot_type = 'physical'
         """);
-    ask(
+    collectFacts(
         Kind.SLOT_RETENTION,
         """
         select slot_name::text, pg_wal_lsn_diff(restart_lsn, '0/0')::bigint::text,
           extract(epoch from now() - (to_jsonb(s) ->> 'inactive_since')::timestamptz)::bigint::text
         from pg_replication_slots s where slot_type = 'physical' and restart_lsn is not null
         """);
-    ask(
+    collectFacts(
         Kind.CLIENT,
         """
         select distinct host(client_addr), '', '' from pg_stat_activity
@@ -150,7 +151,7 @@ final class ReadinessQueries {
           and application_name !~ '^failover-dashboard$|slotsync worker$'
         """);
     // The status is that of the last command: "|| false" or a pipe hides the one of ssh.
-    ask(
+    collectFacts(
         Kind.FATAL_COMMAND,
         """
         select name, '', '' from pg_settings
@@ -160,7 +161,7 @@ final class ReadinessQueries {
             or setting ~ '\\mexit\\s+(12[6-9]|1[3-9]\\d|2\\d\\d)\\M')
         """);
     // The library's own version, whatever the locale; "C" and its like sort by bytes.
-    ask(
+    collectFacts(
         Kind.LOCALES,
         """
         select pg_collation_actual_version(oid), '', '' from pg_collation
@@ -170,7 +171,7 @@ final class ReadinessQueries {
         limit 1
         """);
     // What a standby copied from its primary is dropped there: slot.c, ReplicationSlotDrop.
-    ask(
+    collectFacts(
         Kind.LOST_SLOT,
         """
         select slot_name::text, coalesce(to_jsonb(s) ->> 'invalidation_reason', 'lost'), ''
@@ -178,8 +179,8 @@ final class ReadinessQueries {
         where %s
           and not (pg_is_in_recovery() and coalesce((to_jsonb(s) ->> 'synced')::bool, false))
         """
-            .formatted(JdbcReplicationSlots.INVALIDATED));
-    ask(
+            .formatted(JdbcReplicationSlots.INVALIDATED_CONDITION));
+    collectFacts(
         Kind.XMIN_SLOT,
         """
         select slot_name::text, coalesce(xmin, catalog_xmin)::text, '' from pg_replication_slots
@@ -188,7 +189,7 @@ final class ReadinessQueries {
     // Ready on a standby: PostgreSQL manual, 29.3 "Logical Replication Failover". The extension
     // pg_failover_slots, for versions before that, has a slot active there until it is (its README,
     // "How to check the standby is ready").
-    ask(
+    collectFacts(
         Kind.LOGICAL_SLOT,
         """
         select slot_name::text, database::text,
@@ -199,36 +200,37 @@ final class ReadinessQueries {
             then 'ready' else '' end
         from pg_replication_slots s where slot_type = 'logical' and not temporary
         """
-            .replace("{invalidated}", JdbcReplicationSlots.INVALIDATED));
-    ask(
+            .replace("{invalidated}", JdbcReplicationSlots.INVALIDATED_CONDITION));
+    collectFacts(
         Kind.SUBSCRIPTION,
         "select subname::text, datname::text, remedy from (%s) s"
-            .formatted(FencingStandbyNames.EVERY_SUBSCRIPTION));
-    ask(
+            .formatted(FencingStandbyNames.ALL_SUBSCRIPTIONS_SQL));
+    collectFacts(
         Kind.UNHELD_ROLE,
-        "select owner, remedy, '' from (%s) u".formatted(FencingStandbyNames.BYPASSING_OWNERS));
-    ask(
+        "select owner, remedy, '' from (%s) u".formatted(FencingStandbyNames.BYPASSING_OWNERS_SQL));
+    collectFacts(
         Kind.LOOSE_ROLE,
-        "select owner, remedy, '' from (%s) l".formatted(FencingStandbyNames.ASYNCHRONOUS_OWNERS));
+        "select owner, remedy, '' from (%s) l"
+            .formatted(FencingStandbyNames.ASYNCHRONOUS_OWNERS_SQL));
 
-    ask(
+    collectFacts(
         Kind.POSITION,
         """
         select pg_wal_lsn_diff(greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()),
           '0/0')::bigint::text, '', ''
         where pg_is_in_recovery()
         """);
-    ask(
+    collectFacts(
         Kind.PREPARED,
         "select replace(gid, '''', ''''''), database::text, '' from pg_prepared_xacts");
-    ask(
+    collectFacts(
         Kind.PASSWORD_END,
         """
         select rolname::text, rolvaliduntil::date::text, '' from pg_roles
         where rolvaliduntil < now() + interval '30 days'
           and (rolname = session_user or rolname in (select usename from pg_stat_replication))
         """);
-    ask(
+    collectFacts(
         Kind.ARCHIVE_FAILURE,
         """
         select last_failed_wal, last_failed_time::timestamptz(0)::text, '' from pg_stat_archiver
@@ -236,25 +238,27 @@ final class ReadinessQueries {
           and current_setting('archive_mode') <> 'off'
           and (not pg_is_in_recovery() or current_setting('archive_mode') = 'always')
         """);
-    ask(Kind.MANAGER, MANAGERS);
-    ask(
+    collectFacts(Kind.MANAGER, MANAGER_DETECTION_SQL);
+    collectFacts(
         Kind.PGPOOL,
         """
         select 'the extension ' || extname, '', '' from pg_extension
         where extname in ('pgpool_recovery', 'pgpool_adm')
         union all select 'the role pgpool', '', '' where to_regrole('pgpool') is not null
         """);
-    ask(Kind.HOLD, "select hold, '', '' from (%s) holds".formatted(OwnershipMarkerWriter.ALL));
+    collectFacts(
+        Kind.HOLD,
+        "select hold, '', '' from (%s) holds".formatted(OwnershipMarkerWriter.MARKERS_SQL));
   }
 
-  private static final String ALL =
+  private static final String COMBINED_SQL =
       QUERIES.entrySet().stream()
           .map(query ->
               "select '%s', * from (%s) as q%d(a, b, c)"
                   .formatted(query.getKey(), query.getValue(), query.getKey().ordinal()))
           .collect(Collectors.joining(" union all "));
 
-  private static final String FILE_SETTINGS =
+  private static final String FILE_SETTINGS_SQL =
       """
       with entries as materialized (select * from pg_file_settings)
       select 'BROKEN_FILE', %s, error, '' from entries where %s
@@ -263,9 +267,9 @@ final class ReadinessQueries {
         substring(sourcefile from '/postgresql[.](auto)[.]conf$'), ''
       from entries where lower(name) = 'wal_keep_size' group by 3
       """
-          .formatted(FileSettingsSql.LOCATION, FileSettingsSql.BLOCKS_RELOAD);
+          .formatted(FileSettingsSql.LOCATION_SQL, FileSettingsSql.BLOCKS_RELOAD_CONDITION);
 
-  private static final String OLDEST_WAL =
+  private static final String OLDEST_WAL_SQL =
       """
       select 'OLDEST_WAL', (('x' || left(oldest, 8))::bit(32)::bigint * 4294967296
         + ('x' || right(oldest, 8))::bit(32)::bigint * pg_size_bytes(current_setting('wal_segment_size')))::text, '', ''
@@ -274,7 +278,7 @@ final class ReadinessQueries {
       """;
 
   /** A command that hangs, or that crashes the archiver, leaves no failure in pg_stat_archiver. */
-  private static final String ARCHIVE_DELAY =
+  private static final String ARCHIVE_DELAY_SQL =
       """
       select 'ARCHIVE_DELAY', left(name, -length('.ready')), modification::text, ''
       from pg_stat_archiver, (select * from pg_ls_archive_statusdir() where name like '%.ready'
@@ -289,7 +293,7 @@ final class ReadinessQueries {
    * Debian keeps pg_hba.conf outside the data directory, and by default it allows only local
    * replication.
    */
-  private static final String ACCESS_RULES =
+  private static final String ACCESS_RULES_SQL =
       """
       select 'STREAMS_TO_NOBODY', '', '', '' where not exists (select from pg_hba_file_rules
         where type like 'host%' and 'replication' = any (database) and auth_method <> 'reject'
@@ -307,9 +311,9 @@ final class ReadinessQueries {
       union all
       select 'HBA_ERROR', error, '', '' from ({errors}) errors
       """
-          .replace("{errors}", FileSettingsSql.HBA_ERRORS);
+          .replace("{errors}", FileSettingsSql.HBA_ERRORS_SQL);
 
-  private static final String MISSING_PROGRAM =
+  private static final String MISSING_PROGRAM_SQL =
       """
       select 'MISSING_PROGRAM', name, program, ''
       from (
@@ -322,28 +326,28 @@ final class ReadinessQueries {
 
   private ReadinessQueries() {}
 
-  private static void ask(Kind kind, String query) {
+  private static void collectFacts(Kind kind, String query) {
     QUERIES.put(kind, query);
   }
 
-  static ServerInspection ask(Connection connection, Node node) throws SQLException {
+  static ServerInspection collectFacts(Connection connection, Node node) throws SQLException {
     List<Fact> facts = new ArrayList<>();
-    ask(connection, ALL, facts);
-    judgeUpstream(connection, facts);
-    List<NodePrivilege> rights = PrivilegeQueries.query(connection);
-    if (given(rights, PrivilegeQueries.SETTINGS_FILES)) {
-      ask(connection, FILE_SETTINGS, facts);
+    collectFacts(connection, COMBINED_SQL, facts);
+    checkUpstream(connection, facts);
+    List<NodePrivilege> privileges = PrivilegeQueries.query(connection);
+    if (isGranted(privileges, PrivilegeQueries.READ_SETTINGS_FILES)) {
+      collectFacts(connection, FILE_SETTINGS_SQL, facts);
     }
-    if (given(rights, "watch")) {
-      askOfFiles(connection, OLDEST_WAL + " union all " + ARCHIVE_DELAY, facts);
+    if (isGranted(privileges, "watch")) {
+      collectFileFacts(connection, OLDEST_WAL_SQL + " union all " + ARCHIVE_DELAY_SQL, facts);
     }
-    if (given(rights, PrivilegeQueries.ACCESS_RULES)) {
-      askOfFiles(connection, ACCESS_RULES, facts);
+    if (isGranted(privileges, PrivilegeQueries.READ_ACCESS_RULES)) {
+      collectFileFacts(connection, ACCESS_RULES_SQL, facts);
     }
-    if (given(rights, PrivilegeQueries.SUPERUSERS)) {
-      askOfFiles(connection, MISSING_PROGRAM, facts);
+    if (isGranted(privileges, PrivilegeQueries.END_SUPERUSER_SESSIONS)) {
+      collectFileFacts(connection, MISSING_PROGRAM_SQL, facts);
     }
-    boolean decodes =
+    boolean logicalDecoding =
         facts.stream()
             .anyMatch(it ->
                 it.kind() == Kind.SETTING
@@ -352,9 +356,9 @@ final class ReadinessQueries {
     return new ServerInspection(
         node,
         null,
-        rights,
+        privileges,
         facts,
-        decodes ? LogicalSlotSql.read(connection) : LogicalSlotState.NONE);
+        logicalDecoding ? LogicalSlotSql.read(connection) : LogicalSlotState.NONE);
   }
 
   /**
@@ -362,10 +366,10 @@ final class ReadinessQueries {
    * fill_hba_view}), while the server goes by the rules that it has read. One that it may not look
    * at is, too.
    */
-  private static void askOfFiles(Connection connection, String questions, List<Fact> facts)
+  private static void collectFileFacts(Connection connection, String sql, List<Fact> facts)
       throws SQLException {
     try {
-      ask(connection, questions, facts);
+      collectFacts(connection, sql, facts);
     } catch (SQLException failure) {
       if (AlterSystemCheck.isInterrupted(failure)) {
         throw failure;
@@ -373,42 +377,46 @@ final class ReadinessQueries {
     }
   }
 
-  static boolean given(List<NodePrivilege> rights, String right) {
-    return rights.stream().anyMatch(it -> it.right().equals(right) && it.given());
+  static boolean isGranted(List<NodePrivilege> privileges, String right) {
+    return privileges.stream().anyMatch(it -> it.right().equals(right) && it.given());
   }
 
-  private static void ask(Connection connection, String questions, List<Fact> facts)
+  private static void collectFacts(Connection connection, String sql, List<Fact> facts)
       throws SQLException {
     try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(questions)) {
+        ResultSet row = statement.executeQuery(sql)) {
       while (row.next()) {
         facts.add(
-            new Fact(Kind.valueOf(row.getString(1)), text(row, 2), text(row, 3), text(row, 4)));
+            new Fact(
+                Kind.valueOf(row.getString(1)),
+                textOrEmpty(row, 2),
+                textOrEmpty(row, 3),
+                textOrEmpty(row, 4)));
       }
     }
   }
 
-  private static String text(ResultSet row, int column) throws SQLException {
+  private static String textOrEmpty(ResultSet row, int column) throws SQLException {
     String text = row.getString(column);
     return text == null ? "" : text;
   }
 
   /** There may be a password in {@code primary_conninfo}: only what is wrong with it is kept. */
-  private static void judgeUpstream(Connection connection, List<Fact> facts) throws SQLException {
+  private static void checkUpstream(Connection connection, List<Fact> facts) throws SQLException {
     Predicate<Fact> isUpstream =
         fact -> fact.kind() == Kind.SETTING && fact.name().equals("primary_conninfo");
     List<Fact> upstreams = facts.stream().filter(isUpstream).toList();
     facts.removeAll(upstreams);
     for (Fact upstream : upstreams) {
       try {
-        ConnectionString read = ConnectionString.parse(upstream.value());
-        if (read.checksHost()) {
+        ConnectionString conninfo = ConnectionString.parse(upstream.value());
+        if (conninfo.checksHost()) {
           facts.add(new Fact(Kind.CHECKS_HOST, "", "", ""));
         }
-        facts.addAll(PasswordFile.lines(connection, read));
-      } catch (IllegalArgumentException unreadable) {
+        facts.addAll(PasswordFile.readMatchingLines(connection, conninfo));
+      } catch (IllegalArgumentException parseError) {
         facts.add(
-            new Fact(Kind.UNREADABLE_UPSTREAM, String.valueOf(unreadable.getMessage()), "", ""));
+            new Fact(Kind.UNREADABLE_UPSTREAM, String.valueOf(parseError.getMessage()), "", ""));
       }
     }
   }

@@ -30,44 +30,46 @@ import org.postgresql.ssl.PGjdbcHostnameVerifier;
  */
 record ServerCertificate(Instant end, boolean named) {
   private static final int REQUEST_LENGTH = 8;
-  private static final int ENCRYPTION_BY_TLS = 80_877_103;
-  private static final int OFFERED = 'S';
+  private static final int SSL_REQUEST_CODE = 80_877_103;
+  private static final int SSL_SUPPORTED = 'S';
 
   /** Empty where the server offers no encryption, or shows no certificate now. */
-  static Optional<ServerCertificate> of(Node node, Duration timeout) {
+  static Optional<ServerCertificate> fetch(Node node, Duration timeout) {
     HostPort address = node.address();
     int millis = Math.toIntExact(timeout.toMillis());
-    try (Socket plain = new Socket()) {
-      plain.connect(new InetSocketAddress(address.host(), address.port()), millis);
-      plain.setSoTimeout(millis);
-      DataOutputStream request = new DataOutputStream(plain.getOutputStream());
+    try (Socket plainSocket = new Socket()) {
+      plainSocket.connect(new InetSocketAddress(address.host(), address.port()), millis);
+      plainSocket.setSoTimeout(millis);
+      DataOutputStream request = new DataOutputStream(plainSocket.getOutputStream());
       request.writeInt(REQUEST_LENGTH);
-      request.writeInt(ENCRYPTION_BY_TLS);
+      request.writeInt(SSL_REQUEST_CODE);
       request.flush();
-      if (new DataInputStream(plain.getInputStream()).read() != OFFERED) {
+      if (new DataInputStream(plainSocket.getInputStream()).read() != SSL_SUPPORTED) {
         return Optional.empty();
       }
-      return shown(plain, node);
-    } catch (IOException | GeneralSecurityException notShown) {
+      return readFromHandshake(plainSocket, node);
+    } catch (IOException | GeneralSecurityException failure) {
       return Optional.empty();
     }
   }
 
-  private static Optional<ServerCertificate> shown(Socket plain, Node node)
+  private static Optional<ServerCertificate> readFromHandshake(Socket plainSocket, Node node)
       throws IOException, GeneralSecurityException {
     HostPort address = node.address();
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(null, new TrustManager[] {new AcceptAllTrustManager()}, new SecureRandom());
-    try (SSLSocket encrypted =
+    try (SSLSocket sslSocket =
         (SSLSocket)
-            context.getSocketFactory().createSocket(plain, address.host(), address.port(), true)) {
-      encrypted.startHandshake();
-      SSLSession session = encrypted.getSession();
+            context
+                .getSocketFactory()
+                .createSocket(plainSocket, address.host(), address.port(), true)) {
+      sslSocket.startHandshake();
+      SSLSession session = sslSocket.getSession();
       String host = node.replicationAddress().host();
-      return session.getPeerCertificates()[0] instanceof X509Certificate own
+      return session.getPeerCertificates()[0] instanceof X509Certificate certificate
           ? Optional.of(
               new ServerCertificate(
-                  own.getNotAfter().toInstant(),
+                  certificate.getNotAfter().toInstant(),
                   PGjdbcHostnameVerifier.INSTANCE.verify(host, session)))
           : Optional.empty();
     }

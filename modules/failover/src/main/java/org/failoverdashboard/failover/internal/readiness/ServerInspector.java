@@ -25,13 +25,13 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /** Collects the facts for the readiness checks from one server, with timeouts. */
 final class ServerInspector {
-  private static final Duration ONE_HOUR = Duration.ofHours(1);
+  private static final Duration CERTIFICATE_MAX_AGE = Duration.ofHours(1);
   private static final Duration SIZE_MAX_AGE = Duration.ofMinutes(10);
-  private static final Duration ENDS_SOON = Duration.ofDays(30);
-  private static final Duration ANSWER = Duration.ofSeconds(3);
+  private static final Duration EXPIRY_WARNING_PERIOD = Duration.ofDays(30);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
 
   /** The timeout while a failover or switchover may be waiting. */
-  private static final Duration QUICK_ANSWER = Duration.ofMillis(500);
+  private static final Duration SHORT_QUERY_TIMEOUT = Duration.ofMillis(500);
 
   /** What certificate a server showed, and when it was asked. */
   private record Certificate(Optional<ServerCertificate> shown, long askedNanos) {}
@@ -40,16 +40,16 @@ final class ServerInspector {
 
   private final Map<NodeId, Size> sizes = new ConcurrentHashMap<>();
   private final NodeConnections connections;
-  private final MonitoringService monitors;
+  private final MonitoringService monitoring;
   private final UnloggedTableFinder unlogged;
   private final AlterSystemCheck settings;
   private final Time time;
   private final Map<NodeId, Certificate> certificates = new ConcurrentHashMap<>();
 
   ServerInspector(
-      NodeConnections connections, MonitoringService monitors, ThreadFactory threads, Time time) {
+      NodeConnections connections, MonitoringService monitoring, ThreadFactory threads, Time time) {
     this.connections = connections;
-    this.monitors = monitors;
+    this.monitoring = monitoring;
     this.unlogged = new UnloggedTableFinder(connections, threads, time);
     this.settings = new AlterSystemCheck(connections, time);
     this.time = time;
@@ -58,18 +58,20 @@ final class ServerInspector {
   /**
    * Inspects a node. Retries once if it responds to monitoring; otherwise uses the short timeout.
    */
-  ServerInspection inspect(Node node, ClusterObserved seen) {
-    if (isUnavailable(node, seen)) {
-      return inspect(node, QUICK_ANSWER);
+  ServerInspection inspect(Node node, ClusterObserved observed) {
+    if (isUnavailable(node, observed)) {
+      return inspect(node, SHORT_QUERY_TIMEOUT);
     }
-    ServerInspection found = inspect(node, ANSWER);
-    if (found.unanswered() && !isUnavailable(node, seen)) {
-      found = inspect(node, ANSWER);
+    ServerInspection inspection = inspect(node, QUERY_TIMEOUT);
+    if (inspection.unanswered() && !isUnavailable(node, observed)) {
+      inspection = inspect(node, QUERY_TIMEOUT);
     }
     boolean mayBeCopied =
-        node.id().equals(seen.observations().cluster().primary())
-            && !seen.observations().others().isEmpty();
-    return mayBeCopied && found.refusal() == null ? found.and(dataSize(node)) : found;
+        node.id().equals(observed.observations().cluster().primary())
+            && !observed.observations().others().isEmpty();
+    return mayBeCopied && inspection.refusal() == null
+        ? inspection.and(dataSize(node))
+        : inspection;
   }
 
   /** Cached, because the server reads the size of every file. */
@@ -87,12 +89,13 @@ final class ServerInspector {
   }
 
   /** Inspects with the short timeout, and skips a node that is known to have failed. */
-  ServerInspection inspectQuickly(Node node, ClusterObserved seen) {
-    return seen.observations()
+  ServerInspection inspectQuickly(Node node, ClusterObserved observed) {
+    return observed
+        .observations()
         .node(node.id())
         .flatMap(NodeObservations::failure)
-        .map(failed -> refused(node, "", failed.detail()))
-        .orElseGet(() -> inspect(node, QUICK_ANSWER));
+        .map(failed -> failedInspection(node, "", failed.detail()))
+        .orElseGet(() -> inspect(node, SHORT_QUERY_TIMEOUT));
   }
 
   /** Tests ALTER SYSTEM on these servers; returns whether any result changed. */
@@ -105,57 +108,63 @@ final class ServerInspector {
   }
 
   /** Returns the nodes that do not respond to monitoring. */
-  static Set<NodeId> unavailableNodes(ClusterObserved seen) {
-    return seen.observations().nodes().stream()
+  static Set<NodeId> unavailableNodes(ClusterObserved observed) {
+    return observed.observations().nodes().stream()
         .filter(node -> node.current().isEmpty())
         .map(node -> node.node().id())
         .collect(Collectors.toSet());
   }
 
   /** Uses the latest state, because the node may have failed during the inspection. */
-  private boolean isUnavailable(Node node, ClusterObserved seen) {
-    return unavailableNodes(monitors.cluster(seen.observations().cluster().id()).orElse(seen))
+  private boolean isUnavailable(Node node, ClusterObserved observed) {
+    return unavailableNodes(
+            monitoring.cluster(observed.observations().cluster().id()).orElse(observed))
         .contains(node.id());
   }
 
   private ServerInspection inspect(Node node, Duration timeout) {
     try {
-      ServerInspection found =
+      ServerInspection inspection =
           connections.withNewConnection(
-              node, timeout, session -> ReadinessQueries.ask(session, node));
-      List<Fact> onlyThere = found.inRecovery() ? List.of() : unlogged.of(node);
-      return found.and(certificate(node)).and(onlyThere).and(settings.of(node));
-    } catch (SQLException refused) {
-      String state = String.valueOf(refused.getSQLState());
-      String message = String.valueOf(refused.getMessage()).lines().findFirst().orElse("");
-      return refused(node, state, message);
+              node, timeout, session -> ReadinessQueries.collectFacts(session, node));
+      List<Fact> unloggedTables = inspection.inRecovery() ? List.of() : unlogged.cachedFacts(node);
+      return inspection
+          .and(certificateFacts(node))
+          .and(unloggedTables)
+          .and(settings.lastResult(node));
+    } catch (SQLException failure) {
+      String state = String.valueOf(failure.getSQLState());
+      String message = String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
+      return failedInspection(node, state, message);
     }
   }
 
-  private static ServerInspection refused(Node node, String sqlState, String message) {
+  private static ServerInspection failedInspection(Node node, String sqlState, String message) {
     return new ServerInspection(
         node, new ServerInspection.Refusal(sqlState, message), List.of(), List.of());
   }
 
   /** Asked now and then: certificates last for months. */
-  private List<Fact> certificate(Node node) {
+  private List<Fact> certificateFacts(Node node) {
     long now = time.nanoTime();
-    certificates.values().removeIf(asked -> now - asked.askedNanos() > ONE_HOUR.toNanos());
-    Certificate asked = certificates.get(node.id());
-    if (asked == null) {
-      asked = new Certificate(ServerCertificate.of(node, ANSWER), now);
-      certificates.put(node.id(), asked);
+    certificates
+        .values()
+        .removeIf(cached -> now - cached.askedNanos() > CERTIFICATE_MAX_AGE.toNanos());
+    Certificate cached = certificates.get(node.id());
+    if (cached == null) {
+      cached = new Certificate(ServerCertificate.fetch(node, QUERY_TIMEOUT), now);
+      certificates.put(node.id(), cached);
     }
-    return asked.shown().stream().flatMap(shown -> facts(node, shown)).toList();
+    return cached.shown().stream().flatMap(certificate -> toFacts(node, certificate)).toList();
   }
 
-  private Stream<Fact> facts(Node node, ServerCertificate shown) {
-    String day = shown.end().truncatedTo(ChronoUnit.DAYS).toString();
+  private Stream<Fact> toFacts(Node node, ServerCertificate certificate) {
+    String expiryDay = certificate.end().truncatedTo(ChronoUnit.DAYS).toString();
     return Stream.concat(
-        shown.end().isBefore(time.now().plus(ENDS_SOON))
-            ? Stream.of(new Fact(Kind.CERTIFICATE, day, "", ""))
+        certificate.end().isBefore(time.now().plus(EXPIRY_WARNING_PERIOD))
+            ? Stream.of(new Fact(Kind.CERTIFICATE, expiryDay, "", ""))
             : Stream.empty(),
-        shown.named()
+        certificate.named()
             ? Stream.empty()
             : Stream.of(new Fact(Kind.OTHER_HOST, node.replicationAddress().host(), "", "")));
   }

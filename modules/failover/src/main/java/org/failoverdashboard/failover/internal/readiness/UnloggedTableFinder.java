@@ -24,21 +24,21 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  */
 final class UnloggedTableFinder {
   private static final Logger LOG = System.getLogger(UnloggedTableFinder.class.getName());
-  private static final Duration OFTEN = Duration.ofHours(1);
-  private static final Duration ANSWER = Duration.ofSeconds(3);
+  private static final Duration REFRESH_INTERVAL = Duration.ofHours(1);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
 
   /** One sign-in each. */
-  private static final int MOST_DATABASES = 20;
+  private static final int MAX_DATABASES = 20;
 
-  private static final String DATABASES =
+  private static final String DATABASES_SQL =
       """
       select coalesce(string_agg(datname, '/'), '') from (
         select datname::text as datname from pg_database where datallowconn and not datistemplate
           and has_database_privilege(oid, 'connect') order by datname limit %d) them\
       """
-          .formatted(MOST_DATABASES);
+          .formatted(MAX_DATABASES);
 
-  private static final String COUNT =
+  private static final String COUNT_SQL =
       "select count(*)::text from pg_class where relpersistence = 'u' and relkind in ('r', 'm')";
 
   private record Asked(List<Fact> found, long nanos) {}
@@ -55,39 +55,42 @@ final class UnloggedTableFinder {
   }
 
   /** What was found last; begins to ask again when that is long ago. */
-  List<Fact> of(Node primary) {
+  List<Fact> cachedFacts(Node primary) {
     long now = time.nanoTime();
     Asked last = asked.get(primary.id());
-    List<Fact> known = last == null ? List.of() : last.found();
-    if (last == null || now - last.nanos() > OFTEN.toNanos()) {
-      asked.put(primary.id(), new Asked(known, now));
-      threads.newThread(() -> asked.put(primary.id(), new Asked(ask(primary), now))).start();
+    List<Fact> cachedFacts = last == null ? List.of() : last.found();
+    if (last == null || now - last.nanos() > REFRESH_INTERVAL.toNanos()) {
+      asked.put(primary.id(), new Asked(cachedFacts, now));
+      threads
+          .newThread(() -> asked.put(primary.id(), new Asked(queryDatabases(primary), now)))
+          .start();
     }
-    return known;
+    return cachedFacts;
   }
 
-  private List<Fact> ask(Node primary) {
-    List<Fact> found = new ArrayList<>();
+  private List<Fact> queryDatabases(Node primary) {
+    List<Fact> facts = new ArrayList<>();
     try {
-      String databases = connections.withNewConnection(primary, ANSWER, it -> text(it, DATABASES));
+      String databases =
+          connections.withNewConnection(primary, QUERY_TIMEOUT, it -> text(it, DATABASES_SQL));
       for (String database : databases.split("/")) {
-        String count = count(database, primary);
+        String count = countUnloggedTables(database, primary);
         if (!count.equals("0")) {
-          found.add(new Fact(Kind.UNLOGGED, database, count, ""));
+          facts.add(new Fact(Kind.UNLOGGED, database, count, ""));
         }
       }
-    } catch (SQLException notNow) {
-      LOG.log(Level.DEBUG, "databases of {0}: {1}", primary.name(), notNow.getMessage());
+    } catch (SQLException failure) {
+      LOG.log(Level.DEBUG, "databases of {0}: {1}", primary.name(), failure.getMessage());
     }
-    return List.copyOf(found);
+    return List.copyOf(facts);
   }
 
   /** pg_hba.conf may allow access to only some databases. */
-  private String count(String database, Node primary) {
+  private String countUnloggedTables(String database, Node primary) {
     try {
-      return connections.inDatabase(database, primary, ANSWER, it -> text(it, COUNT));
-    } catch (SQLException notLetIn) {
-      LOG.log(Level.DEBUG, "{0} of {1}: {2}", database, primary.name(), notLetIn.getMessage());
+      return connections.inDatabase(database, primary, QUERY_TIMEOUT, it -> text(it, COUNT_SQL));
+    } catch (SQLException failure) {
+      LOG.log(Level.DEBUG, "{0} of {1}: {2}", database, primary.name(), failure.getMessage());
       return "0";
     }
   }

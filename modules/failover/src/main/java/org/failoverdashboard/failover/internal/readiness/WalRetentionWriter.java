@@ -31,7 +31,7 @@ final class WalRetentionWriter {
    * Changes that no inspection has shown yet. Concurrent checks may repeat them, which is recorded
    * once.
    */
-  private final Map<NodeId, String> unconfirmed = new ConcurrentHashMap<>();
+  private final Map<NodeId, String> unconfirmedStatements = new ConcurrentHashMap<>();
 
   WalRetentionWriter(NodeConnections connections, EventEmitter emitter, Actor actor) {
     this.connections = connections;
@@ -47,7 +47,7 @@ final class WalRetentionWriter {
       if (statement.isPresent()) {
         changed |= execute(cluster, server.node(), statement.get());
       } else {
-        unconfirmed.remove(server.node().id());
+        unconfirmedStatements.remove(server.node().id());
       }
     }
     return changed;
@@ -70,7 +70,7 @@ final class WalRetentionWriter {
           Sql.errorSummary(error));
       return false;
     }
-    if (statement.equals(unconfirmed.put(node.id(), statement))) {
+    if (statement.equals(unconfirmedStatements.put(node.id(), statement))) {
       return true;
     }
     emitter.write(

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads what is recorded of failovers. */
 final class FailoverQueries {
-  private static final String RUNNING =
+  private static final String RUNNING_SQL =
       """
       select id, incident_id, cluster_id, term, target,
       %s
@@ -29,11 +29,11 @@ final class FailoverQueries {
       """
           .formatted(TopologyRowMapper.COLUMNS);
 
-  private static final String FAILING_OVER =
+  private static final String FAILING_OVER_SQL =
       "select cluster_id from failover where state = 'RUNNING'";
 
   /** Ignores end times in the future, which predate a clock correction. */
-  private static final String SINCE_LAST =
+  private static final String SINCE_LAST_FAILOVER_SQL =
       """
       select cluster_id, (extract(epoch from clock_timestamp() - max(ended_at)) * 1000)::bigint
       from failover where state = 'COMPLETED' and target is null
@@ -44,7 +44,7 @@ final class FailoverQueries {
    * Lists each node once: for its latest failover, or else for its fencing. Skips clusters with a
    * running failover, whose standbys are detached on purpose.
    */
-  private static final String LEFTOVERS =
+  private static final String REJOIN_CANDIDATES_SQL =
       """
       with replaced as (
         select distinct on (cluster_id, old_primary) *
@@ -79,24 +79,24 @@ final class FailoverQueries {
                         where running.cluster_id = cluster.id and running.state = 'RUNNING')
       """;
 
-  private static final String AMBIGUOUS_TIMELINES =
+  private static final String AMBIGUOUS_TIMELINES_SQL =
       """
       select distinct old_timeline + 1
       from failover join failover_step on failover_step.failover_id = failover.id
       where cluster_id = ? and step = 'PROMOTE' and node_id <> new_primary
       """;
 
-  private static final String TIMELINES_LEFT_WHOLE =
+  private static final String LOSSLESS_TIMELINES_SQL =
       """
       select old_timeline from failover
       where cluster_id = ? and state = 'COMPLETED' and new_primary is not null
       group by old_timeline having bool_and(nothing_lost)
       """;
 
-  private static final String UNDONE =
+  private static final String ROLLED_BACK_SQL =
       "select 1 from failover where cluster_id = ? and term = ? and state = 'ABANDONED'";
 
-  private static final String PROMOTING =
+  private static final String PROMOTING_SQL =
       """
       select failover.cluster_id, failover_step.node_id
       from failover join failover_step on failover_step.failover_id = failover.id
@@ -104,30 +104,30 @@ final class FailoverQueries {
       order by failover_step.intended_at
       """;
 
-  private static final String FENCED_REJOINED =
+  private static final String MARK_FENCED_REJOINED_SQL =
       """
       update stray_fence set rejoined_at = clock_timestamp()
       where cluster_id = ? and node_id = ? and rejoined_at is null
       """;
 
   /** Also closes the fencing rows, which would otherwise list the node again. */
-  private static final String WITH_FENCES = "with fenced as (" + FENCED_REJOINED + ")";
+  private static final String FENCED_CTE = "with fenced as (" + MARK_FENCED_REJOINED_SQL + ")";
 
-  private static final String REJOINED =
-      WITH_FENCES
+  private static final String MARK_REJOINED_SQL =
+      FENCED_CTE
           + """
           update failover set rejoined_at = clock_timestamp()
           where id = ? and old_primary = ? and rejoined_at is null
           """;
 
-  private static final String PASSED_OVER_REJOINED =
-      WITH_FENCES
+  private static final String MARK_SKIPPED_REJOINED_SQL =
+      FENCED_CTE
           + """
           update failover_step set rejoined_at = clock_timestamp()
           where failover_id = ? and node_id = ? and step = 'PROMOTE' and rejoined_at is null
           """;
 
-  private static final String RECORD_REJOIN_FAILURE =
+  private static final String RECORD_REJOIN_FAILURE_SQL =
       """
       insert into rejoin_failure (node_id, cause) select id, ? from node where id = ?
       on conflict (node_id) do update set cause = excluded.cause, retry_requested = false
@@ -141,14 +141,14 @@ final class FailoverQueries {
     this.inventory = inventory;
   }
 
-  List<FailoverClaim> running(long token) throws FailoverLogException {
-    return statements.read(RUNNING, row -> claim(row, token)).stream()
+  List<FailoverClaim> runningClaims(long token) throws FailoverLogException {
+    return statements.read(RUNNING_SQL, row -> readClaim(row, token)).stream()
         .flatMap(Optional::stream)
         .toList();
   }
 
   /** Empty of a cluster that is no longer in the inventory. */
-  private Optional<FailoverClaim> claim(ResultSet row, long token) throws SQLException {
+  private Optional<FailoverClaim> readClaim(ResultSet row, long token) throws SQLException {
     UUID id = row.getObject(1, UUID.class);
     UUID incident = row.getObject(2, UUID.class);
     long term = row.getLong(4);
@@ -167,52 +167,54 @@ final class FailoverQueries {
             target == null ? null : new NodeId(target)));
   }
 
-  Set<ClusterId> failingOver() throws FailoverLogException {
+  Set<ClusterId> clustersFailingOver() throws FailoverLogException {
     return Set.copyOf(
-        statements.read(FAILING_OVER, row -> new ClusterId(row.getObject(1, UUID.class))));
+        statements.read(FAILING_OVER_SQL, row -> new ClusterId(row.getObject(1, UUID.class))));
   }
 
-  Map<ClusterId, NodeId> promoting() throws FailoverLogException {
-    Map<ClusterId, NodeId> newest = new HashMap<>();
+  Map<ClusterId, NodeId> promotingNodes() throws FailoverLogException {
+    Map<ClusterId, NodeId> nodeByCluster = new HashMap<>();
     statements
         .read(
-            PROMOTING,
+            PROMOTING_SQL,
             row ->
                 Map.entry(
                     new ClusterId(row.getObject(1, UUID.class)),
                     new NodeId(row.getObject(2, UUID.class))))
-        .forEach(promoting -> newest.put(promoting.getKey(), promoting.getValue()));
-    return newest;
+        .forEach(entry -> nodeByCluster.put(entry.getKey(), entry.getValue()));
+    return nodeByCluster;
   }
 
-  Map<ClusterId, Duration> sinceLast() throws FailoverLogException {
-    Map<ClusterId, Duration> since = new HashMap<>();
+  Map<ClusterId, Duration> timeSinceLastFailover() throws FailoverLogException {
+    Map<ClusterId, Duration> elapsedByCluster = new HashMap<>();
     statements
         .read(
-            SINCE_LAST,
+            SINCE_LAST_FAILOVER_SQL,
             row ->
                 Map.entry(
                     new ClusterId(row.getObject(1, UUID.class)),
                     Duration.ofMillis(Math.max(0, row.getLong(2)))))
-        .forEach(ended -> since.put(ended.getKey(), ended.getValue()));
-    return since;
+        .forEach(entry -> elapsedByCluster.put(entry.getKey(), entry.getValue()));
+    return elapsedByCluster;
   }
 
   Set<Integer> ambiguousTimelines(ClusterId cluster) throws FailoverLogException {
-    return Set.copyOf(statements.read(AMBIGUOUS_TIMELINES, row -> row.getInt(1), cluster.value()));
+    return Set.copyOf(
+        statements.read(AMBIGUOUS_TIMELINES_SQL, row -> row.getInt(1), cluster.value()));
   }
 
-  Set<Integer> timelinesLeftWhole(ClusterId cluster) throws FailoverLogException {
-    return Set.copyOf(statements.read(TIMELINES_LEFT_WHOLE, row -> row.getInt(1), cluster.value()));
+  Set<Integer> losslessTimelines(ClusterId cluster) throws FailoverLogException {
+    return Set.copyOf(
+        statements.read(LOSSLESS_TIMELINES_SQL, row -> row.getInt(1), cluster.value()));
   }
 
-  boolean undone(ClusterId cluster, long term) throws FailoverLogException {
-    return !statements.read(UNDONE, row -> row.getInt(1), cluster.value(), term).isEmpty();
+  boolean isRolledBack(ClusterId cluster, long term) throws FailoverLogException {
+    return !statements.read(ROLLED_BACK_SQL, row -> row.getInt(1), cluster.value(), term).isEmpty();
   }
 
   List<RejoinCandidate> rejoinCandidates() throws FailoverLogException {
     return statements.read(
-        LEFTOVERS,
+        REJOIN_CANDIDATES_SQL,
         row ->
             new RejoinCandidate(
                 row.getObject(1, UUID.class),
@@ -226,19 +228,19 @@ final class FailoverQueries {
                 row.getBoolean(9)));
   }
 
-  boolean rejoined(RejoinCandidate rejoinCandidate) throws FailoverLogException {
+  boolean markRejoined(RejoinCandidate rejoinCandidate) throws FailoverLogException {
     UUID cluster = rejoinCandidate.cluster().value();
     UUID node = rejoinCandidate.node().value();
     if (rejoinCandidate.failover() == null) {
-      return change(FENCED_REJOINED, cluster, node);
+      return update(MARK_FENCED_REJOINED_SQL, cluster, node);
     }
-    String sql = rejoinCandidate.passedOver() ? PASSED_OVER_REJOINED : REJOINED;
-    return change(sql, cluster, node, rejoinCandidate.failover(), node);
+    String sql = rejoinCandidate.passedOver() ? MARK_SKIPPED_REJOINED_SQL : MARK_REJOINED_SQL;
+    return update(sql, cluster, node, rejoinCandidate.failover(), node);
   }
 
-  boolean markCommitsResumed(UUID failover) throws FailoverLogException {
-    return change(
-        "update failover set awaits_standby = false where id = ? and awaits_standby", failover);
+  boolean markCommitsResumed(UUID failoverId) throws FailoverLogException {
+    return update(
+        "update failover set awaits_standby = false where id = ? and awaits_standby", failoverId);
   }
 
   List<RejoinFailure> rejoinFailures() throws FailoverLogException {
@@ -251,13 +253,13 @@ final class FailoverQueries {
 
   void recordRejoinFailure(NodeId node, @Nullable String cause) throws FailoverLogException {
     if (cause == null) {
-      change("delete from rejoin_failure where node_id = ?", node.value());
+      update("delete from rejoin_failure where node_id = ?", node.value());
     } else {
-      change(RECORD_REJOIN_FAILURE, cause, node.value());
+      update(RECORD_REJOIN_FAILURE_SQL, cause, node.value());
     }
   }
 
-  private boolean change(String sql, Object... parameters) throws FailoverLogException {
+  private boolean update(String sql, Object... parameters) throws FailoverLogException {
     return statements.execute(
         sql,
         statement -> {

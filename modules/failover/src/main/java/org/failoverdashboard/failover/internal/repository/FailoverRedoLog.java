@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class FailoverRedoLog {
   /** The maximum number of failovers kept. */
-  private static final int KEPT = 100;
+  private static final int MAX_ENTRIES = 100;
 
   /** Finds failovers that are missing, or are running with only this instance's steps. */
-  private static final String UNFINISHED =
+  private static final String UNFINISHED_SQL =
       """
       select known, id is null, (select count(*) from failover_step where failover_id = id)
       from unnest(?::text[]::uuid[]) known left join failover on id = known
@@ -53,7 +53,7 @@ final class FailoverRedoLog {
     /** Each step and its node once, as in their table. */
     final Set<List<@Nullable Object>> steps = new HashSet<>();
 
-    @Nullable NodeId published;
+    @Nullable NodeId publishedPrimary;
     boolean ended;
 
     Recorded(FailoverClaim claim) {
@@ -65,23 +65,23 @@ final class FailoverRedoLog {
   private record Known(Redone redone, List<Change> changes, int steps, boolean ended) {}
 
   private final LeaseGuardedStatements statements;
-  private final String observer;
+  private final String instanceName;
 
   /** In the order in which they began. */
   private final Map<UUID, Recorded> recorded = new LinkedHashMap<>();
 
-  FailoverRedoLog(LeaseGuardedStatements statements, String observer) {
+  FailoverRedoLog(LeaseGuardedStatements statements, String instanceName) {
     this.statements = statements;
-    this.observer = observer;
+    this.instanceName = instanceName;
   }
 
   // ---- what was recorded
 
   /** Remembers a new failover, with the statement that recreates its row if it is missing. */
-  synchronized void began(FailoverClaim claim, String sql, @Nullable Object... values) {
+  synchronized void recordStart(FailoverClaim claim, String sql, @Nullable Object... values) {
     recorded.put(claim.id(), new Recorded(claim));
     append(claim, sql, values);
-    if (recorded.size() > KEPT) {
+    if (recorded.size() > MAX_ENTRIES) {
       recorded.remove(recorded.keySet().iterator().next());
     }
   }
@@ -90,35 +90,35 @@ final class FailoverRedoLog {
    * Returns whether the failover started here. If its row is lost, its operation looks pending
    * again but must not restart.
    */
-  synchronized boolean hasBegun(UUID failover) {
-    return recorded.containsKey(failover);
+  synchronized boolean hasStarted(UUID failoverId) {
+    return recorded.containsKey(failoverId);
   }
 
   void append(FailoverClaim claim, String sql, @Nullable Object... values) {
-    note(claim, its -> its.changes.add(new Change(sql, Arrays.asList(values))));
+    updateEntry(claim, entry -> entry.changes.add(new Change(sql, Arrays.asList(values))));
   }
 
   /**
    * @param values the step and its node come first
    */
-  synchronized void intended(FailoverClaim claim, String sql, @Nullable Object... values) {
+  synchronized void recordIntent(FailoverClaim claim, String sql, @Nullable Object... values) {
     append(claim, sql, values);
-    note(claim, its -> its.steps.add(Arrays.asList(values).subList(0, 2)));
+    updateEntry(claim, entry -> entry.steps.add(Arrays.asList(values).subList(0, 2)));
   }
 
-  void published(FailoverClaim claim, NodeId primary) {
-    note(claim, its -> its.published = primary);
+  void recordPublished(FailoverClaim claim, NodeId primary) {
+    updateEntry(claim, entry -> entry.publishedPrimary = primary);
   }
 
-  void ended(FailoverClaim claim) {
-    note(claim, its -> its.ended = true);
+  void recordEnd(FailoverClaim claim) {
+    updateEntry(claim, entry -> entry.ended = true);
   }
 
   /** Ignores failovers that another instance started. */
-  private synchronized void note(FailoverClaim claim, Consumer<Recorded> what) {
-    Recorded its = recorded.get(claim.id());
-    if (its != null) {
-      what.accept(its);
+  private synchronized void updateEntry(FailoverClaim claim, Consumer<Recorded> update) {
+    Recorded entry = recorded.get(claim.id());
+    if (entry != null) {
+      update.accept(entry);
     }
   }
 
@@ -126,7 +126,7 @@ final class FailoverRedoLog {
 
   /** Rewrites failovers that are missing, or that ended but are stored as running. */
   List<Redone> restore(long token) throws FailoverLogException {
-    return restore(known(), token, false);
+    return restore(snapshotEntries(), token, false);
   }
 
   /**
@@ -134,57 +134,62 @@ final class FailoverRedoLog {
    * the thread that resumes it may call this.
    */
   List<Redone> restore(FailoverClaim claim) throws FailoverLogException {
-    Known one = known().get(claim.id());
-    return one == null ? List.of() : restore(Map.of(claim.id(), one), claim.token(), true);
+    Known snapshot = snapshotEntries().get(claim.id());
+    return snapshot == null
+        ? List.of()
+        : restore(Map.of(claim.id(), snapshot), claim.token(), true);
   }
 
   private List<Redone> restore(Map<UUID, Known> known, long token, boolean steps)
       throws FailoverLogException {
-    Map<UUID, Row> unfinished = unfinished(known.keySet());
-    List<Redone> again = new ArrayList<>();
-    for (Known each : known.values()) {
-      FailoverClaim claim = each.redone().claim();
-      Row row = unfinished.get(claim.id());
-      if (row != null && (row.gone() || each.ended() || (steps && row.steps() < each.steps()))) {
-        List<Change> all = each.changes();
-        if (statements.all(token, row.gone() ? all : all.subList(1, all.size()))) {
-          again.add(each.redone());
-        } else if (staysLost(row, token)) {
+    Map<UUID, Row> unfinishedRows = findUnfinished(known.keySet());
+    List<Redone> restored = new ArrayList<>();
+    for (Known snapshot : known.values()) {
+      FailoverClaim claim = snapshot.redone().claim();
+      Row row = unfinishedRows.get(claim.id());
+      if (row != null
+          && (row.gone() || snapshot.ended() || (steps && row.steps() < snapshot.steps()))) {
+        List<Change> changes = snapshot.changes();
+        if (statements.applyAtomically(
+            token, row.gone() ? changes : changes.subList(1, changes.size()))) {
+          restored.add(snapshot.redone());
+        } else if (isPermanentlyLost(row, token)) {
           forget(claim);
         }
       }
     }
-    return again;
+    return restored;
   }
 
   /**
    * Whether the cluster has gone on without it. A lease that went back too is renewed soon, and
    * another thread may have been quicker.
    */
-  private boolean staysLost(Row row, long token) throws FailoverLogException {
-    return statements.holds(token) && unfinished(Set.of(row.failover())).containsValue(row);
+  private boolean isPermanentlyLost(Row row, long token) throws FailoverLogException {
+    return statements.holdsLease(token)
+        && findUnfinished(Set.of(row.failover())).containsValue(row);
   }
 
-  private Map<UUID, Row> unfinished(Set<UUID> known) throws FailoverLogException {
+  private Map<UUID, Row> findUnfinished(Set<UUID> failoverIds) throws FailoverLogException {
     Map<UUID, Row> rows = new LinkedHashMap<>();
-    if (!known.isEmpty()) {
-      Object ids = known.stream().map(UUID::toString).toArray(String[]::new);
+    if (!failoverIds.isEmpty()) {
+      Object ids = failoverIds.stream().map(UUID::toString).toArray(String[]::new);
       statements
           .read(
-              UNFINISHED,
+              UNFINISHED_SQL,
               row -> new Row(row.getObject(1, UUID.class), row.getBoolean(2), row.getInt(3)),
               ids,
-              observer)
+              instanceName)
           .forEach(row -> rows.put(row.failover(), row));
     }
     return rows;
   }
 
-  private synchronized Map<UUID, Known> known() {
+  private synchronized Map<UUID, Known> snapshotEntries() {
     Map<UUID, Known> known = new LinkedHashMap<>();
-    recorded.forEach((id, its) -> {
-      Redone redone = new Redone(its.claim, its.published);
-      known.put(id, new Known(redone, List.copyOf(its.changes), its.steps.size(), its.ended));
+    recorded.forEach((id, entry) -> {
+      Redone redone = new Redone(entry.claim, entry.publishedPrimary);
+      known.put(id, new Known(redone, List.copyOf(entry.changes), entry.steps.size(), entry.ended));
     });
     return known;
   }

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores the intent of each failover step before the step is executed. */
 final class FailoverStepStore {
-  static final String INTEND =
-      LeaseGuardedStatements.HELD
+  static final String INSERT_INTENT_SQL =
+      LeaseGuardedStatements.LEASE_HELD_CTE
           + """
           insert into failover_step as kept (failover_id, step, node_id, observer, token, upstream)
           select failover.id, ?, ?, ?, held.token, ? from held, failover
@@ -36,12 +36,12 @@ final class FailoverStepStore {
                 intended_at = clock_timestamp()
           """;
 
-  private static final String READ =
+  private static final String SELECT_SQL =
       """
       select step, node_id, upstream from failover_step where failover_id = ? order by intended_at
       """;
 
-  private static final String UPSTREAMS =
+  private static final String UPSTREAMS_SQL =
       """
       select upstream from (
         select upstream, intended_at as known_at from failover_step
@@ -56,36 +56,40 @@ final class FailoverStepStore {
   private final LeaseGuardedStatements statements;
   private final FailoverRedoLog redo;
   private final SecretCipher secretCipher;
-  private final String observer;
+  private final String instanceName;
   private final ThreadFactory threads;
 
   FailoverStepStore(
       LeaseGuardedStatements statements,
       FailoverRedoLog redo,
       SecretCipher secretCipher,
-      String observer,
+      String instanceName,
       ThreadFactory threads) {
     this.threads = threads;
     this.statements = statements;
     this.redo = redo;
     this.secretCipher = secretCipher;
-    this.observer = observer;
+    this.instanceName = instanceName;
   }
 
-  void intend(FailoverClaim claim, Map<FailoverStep, List<Node>> steps)
+  void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps)
       throws FailoverLogException {
     List<@Nullable Object[]> rows = new ArrayList<>();
-    steps.forEach((step, nodes) -> nodes.forEach(node -> rows.add(row(claim, step, node, null))));
-    record(claim, rows);
+    steps.forEach(
+        (step, nodes) -> nodes.forEach(node -> rows.add(rowValues(claim, step, node, null))));
+    writeRows(claim, rows);
   }
 
-  void intendDetach(FailoverClaim claim, Map<Node, String> upstreams) throws FailoverLogException {
+  void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams)
+      throws FailoverLogException {
     List<@Nullable Object[]> rows = new ArrayList<>();
     for (Map.Entry<Node, String> upstream : upstreams.entrySet()) {
       Node node = upstream.getKey();
-      rows.add(row(claim, FailoverStep.CUT, node, encrypt(node.id().value(), upstream.getValue())));
+      rows.add(
+          rowValues(
+              claim, FailoverStep.CUT, node, encrypt(node.id().value(), upstream.getValue())));
     }
-    record(claim, rows);
+    writeRows(claim, rows);
   }
 
   private byte[] encrypt(UUID context, String secret) throws FailoverLogException {
@@ -97,50 +101,53 @@ final class FailoverStepStore {
     }
   }
 
-  private @Nullable Object[] row(
+  private @Nullable Object[] rowValues(
       FailoverClaim claim, FailoverStep step, Node node, byte @Nullable [] upstream) {
-    return new @Nullable Object[] {step.name(), node.id().value(), observer, upstream, claim.id()};
+    return new @Nullable Object[] {
+      step.name(), node.id().value(), instanceName, upstream, claim.id()
+    };
   }
 
-  private void record(FailoverClaim claim, List<@Nullable Object[]> rows)
+  private void writeRows(FailoverClaim claim, List<@Nullable Object[]> rows)
       throws FailoverLogException {
-    FutureTask<Boolean> recording =
+    FutureTask<Boolean> writeTask =
         new FutureTask<>(() -> {
-          String otherwise = "this instance is no longer the leader, or the failover has ended";
-          statements.batch(INTEND, claim.token(), rows, otherwise);
-          rows.forEach(row -> redo.intended(claim, INTEND, row));
+          String failureMessage =
+              "this instance is no longer the leader, or the failover has ended";
+          statements.executeBatch(INSERT_INTENT_SQL, claim.token(), rows, failureMessage);
+          rows.forEach(row -> redo.recordIntent(claim, INSERT_INTENT_SQL, row));
           return true;
         });
-    threads.newThread(recording).start();
-    awaitAnswer(recording);
+    threads.newThread(writeTask).start();
+    awaitWrite(writeTask);
   }
 
   /**
    * The timeouts of the data source are longer, and may pass one after the other: for a kept
    * connection that is tried first, for a new one, and for the answer.
    */
-  private static void awaitAnswer(FutureTask<Boolean> recording) throws FailoverLogException {
+  private static void awaitWrite(FutureTask<Boolean> writeTask) throws FailoverLogException {
     try {
-      recording.get(FailoverLog.WRITE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (ExecutionException failed) {
-      if (failed.getCause() instanceof FailoverLogException told) {
-        throw told;
+      writeTask.get(FailoverLog.WRITE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException failure) {
+      if (failure.getCause() instanceof FailoverLogException logException) {
+        throw logException;
       }
-      throw new IllegalStateException(failed.getCause());
-    } catch (TimeoutException silent) {
-      recording.cancel(true);
+      throw new IllegalStateException(failure.getCause());
+    } catch (TimeoutException timeout) {
+      writeTask.cancel(true);
       String reason =
           "the control database did not respond within "
               + FailoverLog.WRITE_TIMEOUT.toMillis()
               + " ms";
-      throw new FailoverLogException(FailoverLogException.Kind.UNAVAILABLE, reason, silent);
-    } catch (InterruptedException stopped) {
-      recording.cancel(true);
+      throw new FailoverLogException(FailoverLogException.Kind.UNAVAILABLE, reason, timeout);
+    } catch (InterruptedException interrupted) {
+      writeTask.cancel(true);
       Thread.currentThread().interrupt();
       throw new FailoverLogException(
           FailoverLogException.Kind.UNAVAILABLE,
           "interrupted while waiting for the control database",
-          stopped);
+          interrupted);
     }
   }
 
@@ -150,16 +157,23 @@ final class FailoverStepStore {
   }
 
   /** Runs the intent statement without matching any row. */
-  void dryRun(long token, UUID noId) throws FailoverLogException {
-    byte[] sealed = encrypt(noId, "");
-    statements.update(INTEND, token, FailoverStep.CUT.name(), noId, observer, sealed, noId);
+  void dryRun(long token, UUID placeholderId) throws FailoverLogException {
+    byte[] ciphertext = encrypt(placeholderId, "");
+    statements.update(
+        INSERT_INTENT_SQL,
+        token,
+        FailoverStep.CUT.name(),
+        placeholderId,
+        instanceName,
+        ciphertext,
+        placeholderId);
   }
 
   /** What it streamed from last; empty where it was never seen to. */
   String lastUpstream(Node standby) throws FailoverLogException {
     UUID node = standby.id().value();
     return statements
-        .read(UPSTREAMS, row -> secretCipher.decrypt(node, row.getBytes(1)), node, node)
+        .read(UPSTREAMS_SQL, row -> secretCipher.decrypt(node, row.getBytes(1)), node, node)
         .stream()
         .filter(upstream -> !upstream.isEmpty())
         .findFirst()
@@ -170,26 +184,26 @@ final class FailoverStepStore {
 
   FailoverProgress progress(FailoverClaim claim) throws FailoverLogException {
     Map<NodeId, String> upstreams = new HashMap<>();
-    NodeId promoting = null;
+    NodeId promotingNode = null;
     boolean fencing = false;
     boolean heldBack = false;
-    for (Row row : statements.read(READ, this::read, claim.id())) {
+    for (Row row : statements.read(SELECT_SQL, this::readRow, claim.id())) {
       if (row.upstream() != null) {
         upstreams.put(row.node(), row.upstream());
       }
-      promoting = row.step() == FailoverStep.PROMOTE ? row.node() : promoting;
+      promotingNode = row.step() == FailoverStep.PROMOTE ? row.node() : promotingNode;
       fencing |= row.step() == FailoverStep.FENCE;
       heldBack =
           row.step() != FailoverStep.PROMOTE
-              && (heldBack || (promoting != null && row.step() == FailoverStep.RESTORE));
+              && (heldBack || (promotingNode != null && row.step() == FailoverStep.RESTORE));
     }
-    return new FailoverProgress(promoting, fencing, upstreams, heldBack);
+    return new FailoverProgress(promotingNode, fencing, upstreams, heldBack);
   }
 
-  private Row read(ResultSet row) throws SQLException {
+  private Row readRow(ResultSet row) throws SQLException {
     UUID node = row.getObject(2, UUID.class);
-    byte[] sealed = row.getBytes(3);
-    String upstream = sealed == null ? null : secretCipher.decrypt(node, sealed);
+    byte[] ciphertext = row.getBytes(3);
+    String upstream = ciphertext == null ? null : secretCipher.decrypt(node, ciphertext);
     return new Row(FailoverStep.valueOf(row.getString(1)), new NodeId(node), upstream);
   }
 }

@@ -1,7 +1,7 @@
 package org.failoverdashboard.failover.internal.repository;
 
 import static org.failoverdashboard.core.plan.FailoverLogException.Kind.UNAVAILABLE;
-import static org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements.requireOne;
+import static org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements.requireOneRow;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,8 +46,8 @@ public final class JdbcFailoverRepository
    * Does not wait for a standby. No server is changed before an intent is committed, and that
    * commit replicates the claim too.
    */
-  private static final String CLAIM =
-      LeaseGuardedStatements.HELD
+  private static final String CLAIM_SQL =
+      LeaseGuardedStatements.LEASE_HELD_CTE
           + """
           , raised as (
             update cluster set term = term + 1
@@ -62,8 +62,8 @@ public final class JdbcFailoverRepository
               .formatted(TopologyRowMapper.COLUMNS, TopologyRowMapper.PARAMETERS);
 
   /** Records a claim again whose row is gone, unless the cluster has gone on without it. */
-  private static final String CLAIM_AGAIN =
-      LeaseGuardedStatements.HELD
+  private static final String RESTORE_CLAIM_SQL =
+      LeaseGuardedStatements.LEASE_HELD_CTE
           + """
           , raised as (
             update cluster set term = ?
@@ -76,8 +76,8 @@ public final class JdbcFailoverRepository
           """
               .formatted(TopologyRowMapper.COLUMNS, TopologyRowMapper.PARAMETERS);
 
-  private static final String PUBLISH =
-      LeaseGuardedStatements.HELD
+  private static final String PUBLISH_SQL =
+      LeaseGuardedStatements.LEASE_HELD_CTE
           + """
           , named as (
             update failover set new_primary = ?, nothing_lost = ?
@@ -87,8 +87,8 @@ public final class JdbcFailoverRepository
           where cluster.id = named.cluster_id and cluster.term = named.term
           """;
 
-  private static final String ADOPT =
-      LeaseGuardedStatements.HELD
+  private static final String ADOPT_SQL =
+      LeaseGuardedStatements.LEASE_HELD_CTE
           + """
           update cluster set primary_node = ?, term = term + 1
           where id = ? and term = ? and primary_node is not distinct from ? and not paused
@@ -97,8 +97,8 @@ public final class JdbcFailoverRepository
               select from failover where cluster_id = cluster.id and state = 'RUNNING')
           """;
 
-  private static final String INTEND_FENCE =
-      LeaseGuardedStatements.HELD
+  private static final String FENCE_INTENT_SQL =
+      LeaseGuardedStatements.LEASE_HELD_CTE
           + """
           insert into stray_fence (cluster_id, term, node_id, observer, token)
           select cluster.id, cluster.term, ?, ?, held.token from held, cluster
@@ -109,15 +109,15 @@ public final class JdbcFailoverRepository
                 intended_at = clock_timestamp(), rejoined_at = null
           """;
 
-  private static final String REMEMBER =
-      LeaseGuardedStatements.HELD
+  private static final String RESTORE_TERM_SQL =
+      LeaseGuardedStatements.LEASE_HELD_CTE
           + """
           update cluster set term = ?, primary_node = ?
           where id = ? and term < ? and exists (select from held)
           """;
 
-  private static final String INTEND_FOLLOW =
-      LeaseGuardedStatements.HELD
+  private static final String FOLLOW_INTENT_SQL =
+      LeaseGuardedStatements.LEASE_HELD_CTE
           + """
           insert into lost_standby (cluster_id, term, node_id, observer, token, confirmed)
           select cluster.id, cluster.term, ?, ?, held.token, ? from held, cluster
@@ -132,7 +132,7 @@ public final class JdbcFailoverRepository
           """;
 
   /** Ids are UUIDv7: a node with a later one was added after that failover. */
-  private static final String MISSED_REPLACEMENT =
+  private static final String MISSED_REPLACEMENT_SQL =
       """
       select 1 from failover missed, (select ?::uuid as id) standby
       where cluster_id = ? and state = 'COMPLETED' and old_primary = ? and missed.id > standby.id
@@ -149,7 +149,7 @@ public final class JdbcFailoverRepository
             and node_id = standby.id and confirmed)
       """;
 
-  private static final String CLUSTER_UNCHANGED =
+  private static final String CLUSTER_UNCHANGED_CLAUSE =
       """
       where id = ? and term = ? and primary_node = ? and version = ? and not paused
         and exists (select from held)
@@ -157,38 +157,39 @@ public final class JdbcFailoverRepository
       """;
 
   /** Also replaces an earlier revision, which the control database has after losing a write. */
-  private static final String RECORD_QUORUM =
-      LeaseGuardedStatements.HELD
+  private static final String RECORD_QUORUM_SQL =
+      LeaseGuardedStatements.LEASE_HELD_CTE
           + """
           update cluster set quorum_revision = ?, quorum_primary = ?, quorum_timeline = ?,
             quorum_standbys = ?::text[], quorum_settled = ?
           """
-          + CLUSTER_UNCHANGED
+          + CLUSTER_UNCHANGED_CLAUSE
           + "and quorum_revision < ?";
 
-  private static final String KEEP_QUORUM =
-      LeaseGuardedStatements.HELD
+  private static final String KEEP_QUORUM_SQL =
+      LeaseGuardedStatements.LEASE_HELD_CTE
           + "update cluster set quorum_revision = quorum_revision "
-          + CLUSTER_UNCHANGED;
+          + CLUSTER_UNCHANGED_CLAUSE;
 
-  private static final String AWAITS_STANDBY =
-      LeaseGuardedStatements.HELD
+  private static final String AWAITS_STANDBY_SQL =
+      LeaseGuardedStatements.LEASE_HELD_CTE
           + """
           update failover set awaits_standby = true
           where id = ? and state = 'RUNNING' and exists (select from held)
           """;
 
-  private static final String END =
-      LeaseGuardedStatements.HELD
+  private static final String END_SQL =
+      LeaseGuardedStatements.LEASE_HELD_CTE
           + """
           update failover set state = ?, ended_at = clock_timestamp(), reason = coalesce(?, reason)
           where id = ? and state = 'RUNNING' and exists (select from held)
           """;
 
   /** A failover whose publication was lost is resumed instead of completed. */
-  private static final String COMPLETE = END + "and new_primary is not null";
+  private static final String COMPLETE_SQL = END_SQL + "and new_primary is not null";
 
-  private static final String ENDED = "another instance has ended or taken over the failover";
+  private static final String ENDED_MESSAGE =
+      "another instance has ended or taken over the failover";
 
   private final LeaseGuardedStatements statements;
   private final FailoverRedoLog redo;
@@ -196,34 +197,34 @@ public final class JdbcFailoverRepository
   private final StandbyUpstreamStore upstreams;
   private final FailoverQueries rows;
   private final OpenIncidentStore incidents;
-  private final String observer;
-  private final PendingOperationStore orders;
+  private final String instanceName;
+  private final PendingOperationStore pendingOperations;
   private final Inventory inventory;
-  private final Consumer<Cluster> recovered;
+  private final Consumer<Cluster> onRecovered;
 
   /**
-   * @param holder this instance's lease holder name
-   * @param recovered receives each lost term that was restored
+   * @param leaseHolder this instance's lease holder name
+   * @param onRecovered receives each lost term that was restored
    * @param threads runs statements that have a short timeout
    */
   public JdbcFailoverRepository(
       DataSource database,
-      String holder,
+      String leaseHolder,
       SecretCipher secretCipher,
       Inventory inventory,
-      String observer,
-      Consumer<Cluster> recovered,
+      String instanceName,
+      Consumer<Cluster> onRecovered,
       ThreadFactory threads) {
-    this.recovered = recovered;
-    this.statements = new LeaseGuardedStatements(database, holder);
-    this.redo = new FailoverRedoLog(statements, observer);
-    this.steps = new FailoverStepStore(statements, redo, secretCipher, observer, threads);
+    this.onRecovered = onRecovered;
+    this.statements = new LeaseGuardedStatements(database, leaseHolder);
+    this.redo = new FailoverRedoLog(statements, instanceName);
+    this.steps = new FailoverStepStore(statements, redo, secretCipher, instanceName, threads);
     this.upstreams = new StandbyUpstreamStore(database, secretCipher);
     this.rows = new FailoverQueries(statements, inventory);
     this.incidents = new OpenIncidentStore(statements);
-    this.orders = new PendingOperationStore(statements);
+    this.pendingOperations = new PendingOperationStore(statements);
     this.inventory = inventory;
-    this.observer = observer;
+    this.instanceName = instanceName;
   }
 
   @Override
@@ -234,7 +235,7 @@ public final class JdbcFailoverRepository
       Decision decision,
       long token)
       throws FailoverLogException {
-    if (redo.hasBegun(id)) {
+    if (redo.hasStarted(id)) {
       throw new FailoverLogException(
           UNAVAILABLE, "the failover's record was lost and must be restored first");
     }
@@ -247,57 +248,60 @@ public final class JdbcFailoverRepository
     values.add(decision.rule());
     values.add(decision.reason());
     values.add(target == null ? null : target.value());
-    values.addAll(Arrays.asList(TopologyRowMapper.values(preFailoverTopology)));
-    UUID of = cluster.id().value();
+    values.addAll(Arrays.asList(TopologyRowMapper.toParameters(preFailoverTopology)));
+    UUID clusterId = cluster.id().value();
     long term = cluster.term() + 1;
-    int inserted =
-        change(
-            cluster, CLAIM, token, after(values, of, cluster.term(), cluster.quorumRevision(), id));
-    requireOne(inserted, notOurs(cluster));
+    int insertedRows =
+        updateInTerm(
+            cluster,
+            CLAIM_SQL,
+            token,
+            prepend(values, clusterId, cluster.term(), cluster.quorumRevision(), id));
+    requireOneRow(insertedRows, termConflictMessage(cluster));
     FailoverClaim claim = new FailoverClaim(id, incident, term, preFailoverTopology, token, target);
-    redo.began(claim, CLAIM_AGAIN, after(values, term, of, term));
+    redo.recordStart(claim, RESTORE_CLAIM_SQL, prepend(values, term, clusterId, term));
     return claim;
   }
 
-  private static @Nullable Object[] after(List<@Nullable Object> values, Object... first) {
+  private static @Nullable Object[] prepend(List<@Nullable Object> values, Object... first) {
     return Stream.concat(Arrays.stream(first), values.stream()).toArray();
   }
 
   @Override
   public List<PendingOperation> pendingOperations() throws FailoverLogException {
-    return orders.waiting();
+    return pendingOperations.waiting();
   }
 
   @Override
-  public void handToPatroni(PendingOperation ordered, UUID incident, long token)
+  public void handToPatroni(PendingOperation operation, UUID incident, long token)
       throws FailoverLogException {
-    orders.handToPatroni(ordered, incident, token);
+    pendingOperations.handToPatroni(operation, incident, token);
   }
 
   @Override
   public void withdrawPrimary(ClusterId cluster, long token) throws FailoverLogException {
-    orders.withdraw(cluster, token);
+    pendingOperations.withdrawPrimary(cluster, token);
   }
 
   @Override
-  public void intend(PendingOperation ordered, ClusterSwitchover.Begun next, long token)
+  public void intend(PendingOperation operation, ClusterSwitchover.Begun next, long token)
       throws FailoverLogException {
-    orders.intend(ordered, next, token);
+    pendingOperations.recordIntent(operation, next, token);
   }
 
   @Override
-  public void recordResult(PendingOperation ordered, Decision decision, long token)
+  public void recordResult(PendingOperation operation, Decision decision, long token)
       throws FailoverLogException {
-    orders.recordResult(ordered, decision, token);
+    pendingOperations.recordResult(operation, decision, token);
   }
 
   @Override
   public void adopt(Cluster cluster, NodeId primary, long token) throws FailoverLogException {
     UUID id = cluster.id().value();
     UUID before = cluster.primary() == null ? null : cluster.primary().value();
-    requireOne(
-        change(cluster, ADOPT, token, primary.value(), id, cluster.term(), before),
-        notOurs(cluster));
+    requireOneRow(
+        updateInTerm(cluster, ADOPT_SQL, token, primary.value(), id, cluster.term(), before),
+        termConflictMessage(cluster));
     inventory.published(cluster.id(), cluster.term() + 1, primary);
   }
 
@@ -307,15 +311,16 @@ public final class JdbcFailoverRepository
     UUID id = cluster.id().value();
     UUID primary = Objects.requireNonNull(cluster.primary()).value();
     if (quorum == null) {
-      requireOne(
-          change(cluster, KEEP_QUORUM, token, id, cluster.term(), primary, cluster.version()),
-          notOurs(cluster));
+      requireOneRow(
+          updateInTerm(
+              cluster, KEEP_QUORUM_SQL, token, id, cluster.term(), primary, cluster.version()),
+          termConflictMessage(cluster));
       return;
     }
-    int changed =
-        change(
+    int updatedRows =
+        updateInTerm(
             cluster,
-            RECORD_QUORUM,
+            RECORD_QUORUM_SQL,
             token,
             quorum.revision(),
             quorum.primary() == null ? null : quorum.primary().value(),
@@ -327,28 +332,31 @@ public final class JdbcFailoverRepository
             primary,
             cluster.version(),
             quorum.revision());
-    requireOne(changed, notOurs(cluster));
+    requireOneRow(updatedRows, termConflictMessage(cluster));
     inventory.quorumRecorded(cluster.id(), quorum);
   }
 
   @Override
-  public void intendFence(Cluster cluster, Node stray, long token) throws FailoverLogException {
-    UUID node = stray.id().value();
+  public void intendFence(Cluster cluster, Node strayPrimary, long token)
+      throws FailoverLogException {
+    UUID node = strayPrimary.id().value();
     UUID id = cluster.id().value();
-    int intended = change(cluster, INTEND_FENCE, token, node, observer, id, cluster.term(), node);
-    requireOne(intended, notOurs(cluster));
+    int insertedRows =
+        updateInTerm(
+            cluster, FENCE_INTENT_SQL, token, node, instanceName, id, cluster.term(), node);
+    requireOneRow(insertedRows, termConflictMessage(cluster));
   }
 
   /**
    * Runs an update for a term. If no row matches, the control database may have lost that term, so
    * this restores it and retries.
    */
-  private int change(Cluster known, String sql, long token, @Nullable Object... parameters)
+  private int updateInTerm(Cluster cluster, String sql, long token, @Nullable Object... parameters)
       throws FailoverLogException {
-    int changed = statements.update(sql, token, parameters);
-    return changed == 0 && restoreTerm(known, token)
+    int updatedRows = statements.update(sql, token, parameters);
+    return updatedRows == 0 && restoreTerm(cluster, token)
         ? statements.update(sql, token, parameters)
-        : changed;
+        : updatedRows;
   }
 
   /**
@@ -356,19 +364,20 @@ public final class JdbcFailoverRepository
    *
    * @return whether that was so
    */
-  public boolean restoreTerm(Cluster known, long token) throws FailoverLogException {
-    NodeId primary = known.primary();
-    UUID id = known.id().value();
-    UUID published = primary == null ? null : primary.value();
-    boolean lost =
-        statements.update(REMEMBER, token, known.term(), published, id, known.term()) == 1;
-    if (lost) {
+  public boolean restoreTerm(Cluster cluster, long token) throws FailoverLogException {
+    NodeId primary = cluster.primary();
+    UUID id = cluster.id().value();
+    UUID primaryId = primary == null ? null : primary.value();
+    boolean termWasLost =
+        statements.update(RESTORE_TERM_SQL, token, cluster.term(), primaryId, id, cluster.term())
+            == 1;
+    if (termWasLost) {
       if (primary != null) {
-        inventory.published(known.id(), known.term(), primary);
+        inventory.published(cluster.id(), cluster.term(), primary);
       }
-      recovered.accept(known);
+      onRecovered.accept(cluster);
     }
-    return lost;
+    return termWasLost;
   }
 
   @Override
@@ -388,23 +397,32 @@ public final class JdbcFailoverRepository
     UUID node = standby.id().value();
     UUID id = cluster.id().value();
     int rows =
-        change(cluster, INTEND_FOLLOW, token, node, observer, confirmed, id, cluster.term(), node);
-    requireOne(rows, notOurs(cluster));
+        updateInTerm(
+            cluster,
+            FOLLOW_INTENT_SQL,
+            token,
+            node,
+            instanceName,
+            confirmed,
+            id,
+            cluster.term(),
+            node);
+    requireOneRow(rows, termConflictMessage(cluster));
   }
 
   @Override
   public String lastUpstream(Node standby) throws FailoverLogException {
     try {
       return steps.lastUpstream(standby);
-    } catch (FailoverLogException away) {
-      return upstreams.remembered(standby.id()).orElseThrow(() -> away);
+    } catch (FailoverLogException failure) {
+      return upstreams.cachedUpstream(standby.id()).orElseThrow(() -> failure);
     }
   }
 
   /** Returns whether this instance has started a failover for the operation. */
   @Override
-  public boolean hasBegun(UUID order) {
-    return redo.hasBegun(order);
+  public boolean hasBegun(UUID operationId) {
+    return redo.hasStarted(operationId);
   }
 
   /** What each standby streams from. */
@@ -413,15 +431,15 @@ public final class JdbcFailoverRepository
   }
 
   @Override
-  public boolean missedReplacement(ClusterId cluster, NodeId replaced, NodeId standby)
+  public boolean missedReplacement(ClusterId cluster, NodeId replacedNode, NodeId standby)
       throws FailoverLogException {
     return !statements
         .read(
-            MISSED_REPLACEMENT,
+            MISSED_REPLACEMENT_SQL,
             row -> row.getInt(1),
             standby.value(),
             cluster.value(),
-            replaced.value())
+            replacedNode.value())
         .isEmpty();
   }
 
@@ -432,15 +450,15 @@ public final class JdbcFailoverRepository
 
   @Override
   public Set<Integer> losslessTimelines(ClusterId cluster) throws FailoverLogException {
-    return rows.timelinesLeftWhole(cluster);
+    return rows.losslessTimelines(cluster);
   }
 
   @Override
   public boolean wasRolledBack(ClusterId cluster, long term) throws FailoverLogException {
-    return rows.undone(cluster, term);
+    return rows.isRolledBack(cluster, term);
   }
 
-  private static String notOurs(Cluster cluster) {
+  private static String termConflictMessage(Cluster cluster) {
     return "term "
         + cluster.term()
         + " of "
@@ -451,105 +469,106 @@ public final class JdbcFailoverRepository
   @Override
   public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> intended)
       throws FailoverLogException {
-    steps.intend(claim, intended);
+    steps.recordIntent(claim, intended);
   }
 
   @Override
   public void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams)
       throws FailoverLogException {
-    steps.intendDetach(claim, upstreams);
+    steps.recordDetachIntent(claim, upstreams);
   }
 
   @Override
   public FailoverProgress progress(FailoverClaim claim) throws FailoverLogException {
-    redo.restore(claim).forEach(this::recordedAgain);
+    redo.restore(claim).forEach(this::applyRestored);
     return steps.progress(claim);
   }
 
   @Override
-  public void publish(FailoverClaim claim, Node primary, boolean nothingLost)
+  public void publish(FailoverClaim claim, Node primary, boolean lossless)
       throws FailoverLogException {
     UUID node = primary.id().value();
     record(
         claim,
         "a later term has started, or this instance is no longer the leader",
-        PUBLISH,
+        PUBLISH_SQL,
         node,
-        nothingLost,
+        lossless,
         claim.id(),
         node);
-    redo.published(claim, primary.id());
+    redo.recordPublished(claim, primary.id());
     inventory.published(claim.electorate().cluster().id(), claim.term(), primary.id());
   }
 
   @Override
   public void awaitsStandby(FailoverClaim claim) throws FailoverLogException {
-    record(claim, ENDED, AWAITS_STANDBY, claim.id());
+    record(claim, ENDED_MESSAGE, AWAITS_STANDBY_SQL, claim.id());
   }
 
   @Override
   public void completed(FailoverClaim claim) throws FailoverLogException {
-    String otherwise = ENDED + ", or the record of its new primary is lost";
-    record(claim, otherwise, COMPLETE, "COMPLETED", null, claim.id());
-    redo.ended(claim);
+    String failureMessage = ENDED_MESSAGE + ", or the record of its new primary is lost";
+    record(claim, failureMessage, COMPLETE_SQL, "COMPLETED", null, claim.id());
+    redo.recordEnd(claim);
   }
 
   @Override
   public void abandoned(FailoverClaim claim, String reason) throws FailoverLogException {
-    record(claim, ENDED, END, "ABANDONED", reason, claim.id());
-    redo.ended(claim);
+    record(claim, ENDED_MESSAGE, END_SQL, "ABANDONED", reason, claim.id());
+    redo.recordEnd(claim);
   }
 
-  private void record(FailoverClaim claim, String otherwise, String sql, @Nullable Object... values)
+  private void record(
+      FailoverClaim claim, String failureMessage, String sql, @Nullable Object... values)
       throws FailoverLogException {
-    requireOne(statements.update(sql, claim.token(), values), otherwise);
+    requireOneRow(statements.update(sql, claim.token(), values), failureMessage);
     redo.append(claim, sql, values);
   }
 
   @Override
   public List<FailoverClaim> running(long token) throws FailoverLogException {
-    redo.restore(token).forEach(this::recordedAgain);
-    return rows.running(token);
+    redo.restore(token).forEach(this::applyRestored);
+    return rows.runningClaims(token);
   }
 
   /** Within a term the inventory may have gone back to the old primary with the database. */
-  private void recordedAgain(FailoverRedoLog.Redone again) {
-    ClusterId cluster = again.claim().electorate().cluster().id();
-    long term = again.claim().term();
-    if (again.published() != null) {
-      inventory.published(cluster, term, again.published());
+  private void applyRestored(FailoverRedoLog.Redone restored) {
+    ClusterId cluster = restored.claim().electorate().cluster().id();
+    long term = restored.claim().term();
+    if (restored.published() != null) {
+      inventory.published(cluster, term, restored.published());
     }
-    inventory.cluster(cluster).filter(known -> known.term() >= term).ifPresent(recovered);
+    inventory.cluster(cluster).filter(known -> known.term() >= term).ifPresent(onRecovered);
   }
 
   @Override
   public Set<ClusterId> failingOver() throws FailoverLogException {
-    return rows.failingOver();
+    return rows.clustersFailingOver();
   }
 
   @Override
   public Map<ClusterId, NodeId> promoting() throws FailoverLogException {
-    return rows.promoting();
+    return rows.promotingNodes();
   }
 
   @Override
   public void openIncident(RecordedIncident incident) throws FailoverLogException {
-    incidents.opened(incident);
+    incidents.recordOpened(incident);
   }
 
   @Override
   public void closeIncident(UUID incident) throws FailoverLogException {
-    incidents.ended(incident);
+    incidents.recordEnded(incident);
   }
 
   @Override
   public List<RecordedIncident> openIncidents() throws FailoverLogException {
-    return incidents.open();
+    return incidents.openIncidents();
   }
 
   @Override
   public Map<ClusterId, Duration> timeSinceLastFailover() throws FailoverLogException {
-    return rows.sinceLast();
+    return rows.timeSinceLastFailover();
   }
 
   @Override
@@ -558,13 +577,13 @@ public final class JdbcFailoverRepository
   }
 
   @Override
-  public boolean markCommitsResumed(UUID failover) throws FailoverLogException {
-    return rows.markCommitsResumed(failover);
+  public boolean markCommitsResumed(UUID failoverId) throws FailoverLogException {
+    return rows.markCommitsResumed(failoverId);
   }
 
   @Override
   public boolean markRejoined(RejoinCandidate rejoinCandidate) throws FailoverLogException {
-    return rows.rejoined(rejoinCandidate);
+    return rows.markRejoined(rejoinCandidate);
   }
 
   @Override
@@ -587,14 +606,39 @@ public final class JdbcFailoverRepository
    * code.
    */
   public void dryRun(long token) throws FailoverLogException {
-    UUID noId = new UUID(0, 0);
-    String[] none = {};
+    UUID placeholderId = new UUID(0, 0);
+    String[] emptyArray = {};
     statements.update(
-        CLAIM, token, noId, -1L, 0L, noId, noId, noId, noId, "", "", null, noId, "", 0, "", "",
-        none, none, none, false, null, null, null, null, none, "");
-    steps.dryRun(token, noId);
-    statements.update(PUBLISH, token, noId, false, noId, noId);
-    statements.update(COMPLETE, token, "COMPLETED", null, noId);
-    statements.update(END, token, "ABANDONED", null, noId);
+        CLAIM_SQL,
+        token,
+        placeholderId,
+        -1L,
+        0L,
+        placeholderId,
+        placeholderId,
+        placeholderId,
+        placeholderId,
+        "",
+        "",
+        null,
+        placeholderId,
+        "",
+        0,
+        "",
+        "",
+        emptyArray,
+        emptyArray,
+        emptyArray,
+        false,
+        null,
+        null,
+        null,
+        null,
+        emptyArray,
+        "");
+    steps.dryRun(token, placeholderId);
+    statements.update(PUBLISH_SQL, token, placeholderId, false, placeholderId, placeholderId);
+    statements.update(COMPLETE_SQL, token, "COMPLETED", null, placeholderId);
+    statements.update(END_SQL, token, "ABANDONED", null, placeholderId);
   }
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaseGuardedStatements {
   /** Begins such a statement; takes the lease's name, holder and token as its parameters. */
-  public static final String HELD =
+  public static final String LEASE_HELD_CTE =
       """
       with held as (
         select token from lease
@@ -34,17 +34,17 @@ public final class LeaseGuardedStatements {
   private static final String UNIQUE_VIOLATION = "23505";
 
   /** The class of violated constraints. */
-  private static final String CONTRADICTION = "23";
+  private static final String INTEGRITY_VIOLATION_CLASS = "23";
 
   private final DataSource database;
-  private final String holder;
+  private final String leaseHolder;
 
   /**
-   * @param holder this instance's lease holder name
+   * @param leaseHolder this instance's lease holder name
    */
-  public LeaseGuardedStatements(DataSource database, String holder) {
+  public LeaseGuardedStatements(DataSource database, String leaseHolder) {
     this.database = database;
-    this.holder = holder;
+    this.leaseHolder = leaseHolder;
   }
 
   /** Returns how many rows were changed. */
@@ -59,16 +59,20 @@ public final class LeaseGuardedStatements {
   }
 
   /** Whether the control database has the lease as held with that token now. */
-  boolean holds(long token) throws FailoverLogException {
+  boolean holdsLease(long token) throws FailoverLogException {
     return !read(
-            HELD + "select token from held", row -> row.getLong(1), LeaderLease.NAME, holder, token)
+            LEASE_HELD_CTE + "select token from held",
+            row -> row.getLong(1),
+            LeaderLease.NAME,
+            leaseHolder,
+            token)
         .isEmpty();
   }
 
   /** Every row or none; the driver sends a batch as one transaction. */
-  void batch(String sql, long token, List<@Nullable Object[]> rows, String otherwise)
+  void executeBatch(String sql, long token, List<@Nullable Object[]> rows, String failureMessage)
       throws FailoverLogException {
-    int[] changed =
+    int[] updateCounts =
         execute(
             sql,
             statement -> {
@@ -78,8 +82,8 @@ public final class LeaseGuardedStatements {
               }
               return statement.executeBatch();
             });
-    for (int count : changed) {
-      requireOne(count, otherwise);
+    for (int count : updateCounts) {
+      requireOneRow(count, failureMessage);
     }
   }
 
@@ -92,28 +96,28 @@ public final class LeaseGuardedStatements {
    * @return false when none was made: the first one changed nothing, or they contradict what the
    *     database holds
    */
-  boolean all(long token, List<Change> changes) throws FailoverLogException {
+  boolean applyAtomically(long token, List<Change> changes) throws FailoverLogException {
     try {
       return Transactions.call(
           database,
           connection -> {
-            int made = 0;
+            int appliedCount = 0;
             for (Change change : changes) {
               try (PreparedStatement statement = connection.prepareStatement(change.sql())) {
                 bind(statement, token, change.values().toArray());
-                if (statement.executeUpdate() == 0 && made == 0) {
+                if (statement.executeUpdate() == 0 && appliedCount == 0) {
                   return false;
                 }
-                made++;
+                appliedCount++;
               }
             }
-            return made > 0;
+            return appliedCount > 0;
           });
     } catch (SQLException failure) {
-      if (String.valueOf(failure.getSQLState()).startsWith(CONTRADICTION)) {
+      if (String.valueOf(failure.getSQLState()).startsWith(INTEGRITY_VIOLATION_CLASS)) {
         return false;
       }
-      throw explained(failure);
+      throw translateFailure(failure);
     }
   }
 
@@ -131,13 +135,13 @@ public final class LeaseGuardedStatements {
           for (int i = 0; i < parameters.length; i++) {
             statement.setObject(i + 1, parameters[i]);
           }
-          List<T> read = new ArrayList<>();
+          List<T> results = new ArrayList<>();
           try (ResultSet row = statement.executeQuery()) {
             while (row.next()) {
-              read.add(reading.from(row));
+              results.add(reading.from(row));
             }
           }
-          return read;
+          return results;
         });
   }
 
@@ -151,11 +155,11 @@ public final class LeaseGuardedStatements {
         PreparedStatement statement = connection.prepareStatement(sql)) {
       return asking.of(statement);
     } catch (SQLException failure) {
-      throw explained(failure);
+      throw translateFailure(failure);
     }
   }
 
-  private static FailoverLogException explained(SQLException failure) {
+  private static FailoverLogException translateFailure(SQLException failure) {
     if (UNIQUE_VIOLATION.equals(failure.getSQLState())) {
       return new FailoverLogException(
           NOT_LEADING, "another instance has already recorded this change", failure);
@@ -167,7 +171,7 @@ public final class LeaseGuardedStatements {
   private void bind(PreparedStatement statement, long token, @Nullable Object... parameters)
       throws SQLException {
     statement.setString(1, LeaderLease.NAME);
-    statement.setString(2, holder);
+    statement.setString(2, leaseHolder);
     statement.setLong(3, token);
     for (int i = 0; i < parameters.length; i++) {
       Object value = parameters[i];
@@ -179,9 +183,9 @@ public final class LeaseGuardedStatements {
     }
   }
 
-  static void requireOne(int rows, String otherwise) throws FailoverLogException {
+  static void requireOneRow(int rows, String failureMessage) throws FailoverLogException {
     if (rows != 1) {
-      throw new FailoverLogException(NOT_LEADING, otherwise);
+      throw new FailoverLogException(NOT_LEADING, failureMessage);
     }
   }
 }

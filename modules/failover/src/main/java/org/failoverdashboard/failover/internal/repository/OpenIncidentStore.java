@@ -12,27 +12,27 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /** Stores the open incidents in the control database. */
 final class OpenIncidentStore {
-  private static final String OPENED =
+  private static final String INSERT_SQL =
       """
       insert into open_incident (cluster_id, incident_id, primary_name) values (?, ?, ?)
       on conflict (cluster_id) do nothing
       """;
 
   /** Leaves most connections to the lease, failovers and alerts when many clusters fail at once. */
-  private static final int AT_ONCE = 4;
+  private static final int MAX_CONCURRENT_WRITES = 4;
 
   private static final Duration ACQUIRE_TIMEOUT = Duration.ofSeconds(2);
 
   private final LeaseGuardedStatements statements;
-  private final Semaphore places = new Semaphore(AT_ONCE, true);
+  private final Semaphore permits = new Semaphore(MAX_CONCURRENT_WRITES, true);
 
   OpenIncidentStore(LeaseGuardedStatements statements) {
     this.statements = statements;
   }
 
-  void opened(RecordedIncident incident) throws FailoverLogException {
-    change(
-        OPENED,
+  void recordOpened(RecordedIncident incident) throws FailoverLogException {
+    update(
+        INSERT_SQL,
         statement -> {
           statement.setObject(1, incident.cluster().value());
           statement.setObject(2, incident.id());
@@ -41,8 +41,8 @@ final class OpenIncidentStore {
         });
   }
 
-  void ended(UUID incident) throws FailoverLogException {
-    change(
+  void recordEnded(UUID incident) throws FailoverLogException {
+    update(
         "delete from open_incident where incident_id = ?",
         statement -> {
           statement.setObject(1, incident);
@@ -50,24 +50,25 @@ final class OpenIncidentStore {
         });
   }
 
-  private void change(String sql, LeaseGuardedStatements.Asking<Integer> change)
+  private void update(String sql, LeaseGuardedStatements.Asking<Integer> action)
       throws FailoverLogException {
     try {
-      if (!places.tryAcquire(ACQUIRE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!permits.tryAcquire(ACQUIRE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
         throw new FailoverLogException(Kind.UNAVAILABLE, "the control database is overloaded");
       }
-    } catch (InterruptedException stopped) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new FailoverLogException(Kind.UNAVAILABLE, "this instance is shutting down", stopped);
+      throw new FailoverLogException(
+          Kind.UNAVAILABLE, "this instance is shutting down", interrupted);
     }
     try {
-      statements.execute(sql, change);
+      statements.execute(sql, action);
     } finally {
-      places.release();
+      permits.release();
     }
   }
 
-  List<RecordedIncident> open() throws FailoverLogException {
+  List<RecordedIncident> openIncidents() throws FailoverLogException {
     return statements.read(
         "select incident_id, cluster_id, primary_name from open_incident",
         row ->

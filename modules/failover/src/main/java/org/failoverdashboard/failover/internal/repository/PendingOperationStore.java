@@ -1,6 +1,6 @@
 package org.failoverdashboard.failover.internal.repository;
 
-import static org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements.requireOne;
+import static org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements.requireOneRow;
 
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and updates pending operations for the leader instance. */
 public final class PendingOperationStore {
-  private static final String NOT_BEGUN =
+  private static final String NOT_STARTED_CONDITION =
       """
       ended_at is null and expires_at > clock_timestamp()
         and (approval_until is null or answer = 'APPROVED') and handed_over_at is null
@@ -34,7 +34,7 @@ public final class PendingOperationStore {
    * while one is running. End times in the future predate a clock correction. The select does not
    * see the update's changes (PostgreSQL manual, 7.8.4).
    */
-  private static final String WAITING =
+  private static final String WAITING_SQL =
       """
       with overtaken as (
         update operation
@@ -59,10 +59,10 @@ public final class PendingOperationStore {
           where running.cluster_id = operation.cluster_id and running.state = 'RUNNING'))
       order by id
       """
-          .formatted(NOT_BEGUN, PendingOperationStore.UNTIL);
+          .formatted(NOT_STARTED_CONDITION, PendingOperationStore.DEADLINE_SQL);
 
-  private static final String ANSWER =
-      LeaseGuardedStatements.HELD
+  private static final String RECORD_RESULT_SQL =
+      LeaseGuardedStatements.LEASE_HELD_CTE
           + """
           update operation
           set ended_at = clock_timestamp(), ended_as = ?, rule = ?, outcome = ?
@@ -74,7 +74,7 @@ public final class PendingOperationStore {
    * An operation's deadline. It is extended while Patroni's response is awaited, and unlimited once
    * a switchover to another cluster has started. Older releases use the plain expiry.
    */
-  public static final String UNTIL =
+  public static final String DEADLINE_SQL =
       """
       case when operation.successor is not null and operation.step is not null
              then timestamptz 'infinity'
@@ -82,8 +82,8 @@ public final class PendingOperationStore {
            else coalesce(operation.handed_over_at + interval '3 minutes', operation.expires_at) end
       """;
 
-  private static final String TO_PATRONI =
-      LeaseGuardedStatements.HELD
+  private static final String HAND_TO_PATRONI_SQL =
+      LeaseGuardedStatements.LEASE_HELD_CTE
           + """
           update operation
           set handed_over_at = clock_timestamp(), incident_id = ?
@@ -94,8 +94,8 @@ public final class PendingOperationStore {
             and not exists (select from failover where failover.id = operation.id)
           """;
 
-  private static final String INTEND =
-      LeaseGuardedStatements.HELD
+  private static final String RECORD_INTENT_SQL =
+      LeaseGuardedStatements.LEASE_HELD_CTE
           + """
           update operation
           set step = ?, incident_id = ?, step_leader = ?,
@@ -108,11 +108,11 @@ public final class PendingOperationStore {
               select from cluster
               where cluster.id in (operation.cluster_id, operation.successor) and paused))
           """
-              .formatted(UNTIL);
+              .formatted(DEADLINE_SQL);
 
   /** Clears the published primary, so that no clients are routed to the cluster. */
-  private static final String WITHDRAW =
-      LeaseGuardedStatements.HELD
+  private static final String WITHDRAW_SQL =
+      LeaseGuardedStatements.LEASE_HELD_CTE
           + """
           update cluster set primary_node = null, term = term + 1
           where id = ? and primary_node is not null and exists (select from held)
@@ -125,22 +125,23 @@ public final class PendingOperationStore {
   }
 
   public List<PendingOperation> waiting() throws FailoverLogException {
-    return statements.read(WAITING, PendingOperationStore::ordered);
+    return statements.read(WAITING_SQL, PendingOperationStore::readOperation);
   }
 
-  void handToPatroni(PendingOperation ordered, UUID incident, long token)
+  void handToPatroni(PendingOperation operation, UUID incident, long token)
       throws FailoverLogException {
-    requireOne(
-        statements.update(TO_PATRONI, token, incident, ordered.id()),
+    requireOneRow(
+        statements.update(HAND_TO_PATRONI_SQL, token, incident, operation.id()),
         "the operation is no longer pending, the cluster is paused, or the leader"
             + " instance has changed");
   }
 
-  void intend(PendingOperation ordered, Begun next, long token) throws FailoverLogException {
-    Begun last = Objects.requireNonNull(ordered.across()).begun();
-    requireOne(
+  void recordIntent(PendingOperation operation, Begun next, long token)
+      throws FailoverLogException {
+    Begun last = Objects.requireNonNull(operation.across()).begun();
+    requireOneRow(
         statements.update(
-            INTEND,
+            RECORD_INTENT_SQL,
             token,
             next.step().name(),
             next.incident(),
@@ -148,43 +149,45 @@ public final class PendingOperationStore {
             next.before().host(),
             next.before().port(),
             next.before().slot(),
-            ordered.id(),
+            operation.id(),
             last == null ? null : last.step().name()),
         "the operation, the cluster or the leader instance has changed");
   }
 
-  void withdraw(ClusterId cluster, long token) throws FailoverLogException {
-    statements.update(WITHDRAW, token, cluster.value());
+  void withdrawPrimary(ClusterId cluster, long token) throws FailoverLogException {
+    statements.update(WITHDRAW_SQL, token, cluster.value());
   }
 
-  void recordResult(PendingOperation ordered, Decision decision, long token)
+  void recordResult(PendingOperation operation, Decision decision, long token)
       throws FailoverLogException {
-    String as =
+    String endState =
         switch (decision.outcome()) {
           case ADOPT, RELEASE, SWITCH_OVER, FAIL_OVER -> "COMPLETED";
           case NOTHING -> "ABANDONED";
           case REFUSE, WATCH, ASK_WITNESSES, FENCE -> "REFUSED";
         };
-    requireOne(
-        statements.update(ANSWER, token, as, decision.rule(), decision.reason(), ordered.id()),
+    requireOneRow(
+        statements.update(
+            RECORD_RESULT_SQL, token, endState, decision.rule(), decision.reason(), operation.id()),
         "the operation is no longer pending, or the leader instance has changed");
   }
 
-  private static PendingOperation ordered(ResultSet row) throws SQLException {
+  private static PendingOperation readOperation(ResultSet row) throws SQLException {
     UUID target = row.getObject("target", UUID.class);
     return new PendingOperation(
         row.getObject("id", UUID.class),
         new ClusterId(row.getObject("cluster_id", UUID.class)),
         PendingOperation.Kind.valueOf(row.getString("kind")),
-        node(target),
+        toNodeId(target),
         Set.of((String[]) row.getArray("lifts").getArray()),
         new Actor(row.getString("ordered_kind"), row.getString("ordered_by")),
         row.getString("reason"),
         row.getBoolean("approved"),
-        across(row));
+        readClusterSwitchover(row));
   }
 
-  private static @Nullable ClusterSwitchover across(ResultSet row) throws SQLException {
+  private static @Nullable ClusterSwitchover readClusterSwitchover(ResultSet row)
+      throws SQLException {
     UUID successor = row.getObject("successor", UUID.class);
     String step = row.getString("step");
     if (successor == null) {
@@ -204,7 +207,7 @@ public final class PendingOperationStore {
     return new ClusterSwitchover(new ClusterId(successor), begun, row.getBoolean("late"));
   }
 
-  private static @Nullable NodeId node(@Nullable UUID id) {
+  private static @Nullable NodeId toNodeId(@Nullable UUID id) {
     return id == null ? null : new NodeId(id);
   }
 }

@@ -17,7 +17,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /** Stores each standby's {@code primary_conninfo}, encrypted. */
 public final class StandbyUpstreamStore implements ReplicationSlotReconciler.NodeSettingStore {
-  private static final String NOTE =
+  private static final String UPSERT_SQL =
       """
       insert into node_upstream (node_id, upstream)
       select id, ? from node where id = ?
@@ -41,37 +41,37 @@ public final class StandbyUpstreamStore implements ReplicationSlotReconciler.Nod
         PreparedStatement statement =
             connection.prepareStatement("select node_id, upstream from node_upstream");
         ResultSet row = statement.executeQuery()) {
-      Map<NodeId, String> known = new HashMap<>();
+      Map<NodeId, String> upstreams = new HashMap<>();
       while (row.next()) {
         UUID node = row.getObject(1, UUID.class);
         try {
-          known.put(new NodeId(node), secretCipher.decrypt(node, row.getBytes(2)));
+          upstreams.put(new NodeId(node), secretCipher.decrypt(node, row.getBytes(2)));
         } catch (MissingSecretException other) {
-          known.remove(new NodeId(node));
+          upstreams.remove(new NodeId(node));
         }
       }
-      last.putAll(known);
-      return known;
+      last.putAll(upstreams);
+      return upstreams;
     }
   }
 
   /** Returns the cached value, for use while the control database is unavailable. */
-  Optional<String> remembered(NodeId node) {
+  Optional<String> cachedUpstream(NodeId node) {
     return Optional.ofNullable(last.get(node));
   }
 
   /** Stores nothing without a secret key. A readiness check reports the missing key. */
   @Override
   public void save(NodeId node, String upstream) throws SQLException {
-    byte[] sealed;
+    byte[] ciphertext;
     try {
-      sealed = secretCipher.encrypt(node.value(), upstream);
-    } catch (MissingSecretException told) {
+      ciphertext = secretCipher.encrypt(node.value(), upstream);
+    } catch (MissingSecretException missingSecret) {
       return;
     }
     try (Connection connection = database.getConnection();
-        PreparedStatement statement = connection.prepareStatement(NOTE)) {
-      statement.setBytes(1, sealed);
+        PreparedStatement statement = connection.prepareStatement(UPSERT_SQL)) {
+      statement.setBytes(1, ciphertext);
       statement.setObject(2, node.value());
       statement.executeUpdate();
       last.put(node, upstream);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Maps the pre-failover topology to and from the columns of the {@code failover} table. */
 final class TopologyRowMapper {
-  /** In the order of {@link #values}. */
+  /** In the order of {@link #toParameters}. */
   static final String COLUMNS =
       """
       old_primary, old_position, old_timeline, synchronous_standby_names, synchronous_commit,
@@ -33,7 +33,7 @@ final class TopologyRowMapper {
   private TopologyRowMapper() {}
 
   /** For the {@link #PARAMETERS}. */
-  static @Nullable Object[] values(PreFailoverTopology preFailoverTopology) {
+  static @Nullable Object[] toParameters(PreFailoverTopology preFailoverTopology) {
     ManualFailoverRequest failoverRequest = preFailoverTopology.order();
     NodeId target = failoverRequest == null ? null : failoverRequest.target();
     return new @Nullable Object[] {
@@ -68,18 +68,19 @@ final class TopologyRowMapper {
         new SynchronousCommitConfig(
             row.getString("synchronous_standby_names"),
             row.getString("synchronous_commit"),
-            texts(row.getArray("receivers")),
-            texts(row.getArray("receiver_names")).stream()
+            toStringList(row.getArray("receivers")),
+            toStringList(row.getArray("receiver_names")).stream()
                 .map(name -> name.split(" ", 2))
                 .collect(
                     Collectors.toMap(
                         name -> new NodeId(UUID.fromString(name[0])), name -> name[1])),
-            texts(row.getArray("exempt"))),
+            toStringList(row.getArray("exempt"))),
         row.getBoolean("may_live"),
-        order(row));
+        readManualRequest(row));
   }
 
-  private static @Nullable ManualFailoverRequest order(ResultSet row) throws SQLException {
+  private static @Nullable ManualFailoverRequest readManualRequest(ResultSet row)
+      throws SQLException {
     String kind = row.getString("order_actor_kind");
     if (kind == null) {
       return null;
@@ -89,10 +90,10 @@ final class TopologyRowMapper {
         new Actor(kind, row.getString("order_actor")),
         row.getString("order_reason"),
         target == null ? null : new NodeId(target),
-        Set.copyOf(texts(row.getArray("order_lifts"))));
+        Set.copyOf(toStringList(row.getArray("order_lifts"))));
   }
 
-  private static List<String> texts(@Nullable Array column) throws SQLException {
+  private static List<String> toStringList(@Nullable Array column) throws SQLException {
     return column == null ? List.of() : List.of((String[]) column.getArray());
   }
 }

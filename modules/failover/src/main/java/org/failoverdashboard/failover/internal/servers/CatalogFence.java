@@ -23,15 +23,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class CatalogFence {
   /** Selects command-line settings that bypass the fence and override {@code ALTER SYSTEM}. */
-  static final String STARTED_OPEN =
+  static final String BYPASSING_AT_START_SQL =
       "select name from (%s) started where setting in ('off', 'local')"
-          .formatted(ServerSettingsSql.OF_COMMAND_LINE);
+          .formatted(ServerSettingsSql.COMMAND_LINE_SETTINGS_SQL);
 
   /**
    * Selects statement timeouts, which would let a waiting {@code COMMIT PREPARED} return
    * successfully (PostgreSQL's syncrep.c, {@code SyncRepWaitForLSN}).
    */
-  static final String TIMEOUTS =
+  static final String TIMEOUTS_SQL =
       """
       select format('ALTER %s SET statement_timeout = 0 /* was %s */',
                case when setrole = 0 and setdatabase <> 0 then 'DATABASE ' || quote_ident(datname)
@@ -46,7 +46,7 @@ final class CatalogFence {
       """;
 
   /** Selects the statements that complete the fence. */
-  private static final String CHANGES =
+  private static final String CHANGES_SQL =
       """
       select null, 'ALTER ' || owner || ' RESET ' || name from (%s) own where off
       union all select null, 'ALTER ROLE ALL SET ' || name || ' = on' from (%s) started
@@ -54,16 +54,16 @@ final class CatalogFence {
       union all select null, remedy from (%s) timeouts
       """
           .formatted(
-              ServerSettingsSql.OF_OWNERS,
-              STARTED_OPEN,
-              FencingStandbyNames.EVERY_SUBSCRIPTION,
-              TIMEOUTS);
+              ServerSettingsSql.OWNER_SETTINGS_SQL,
+              BYPASSING_AT_START_SQL,
+              FencingStandbyNames.ALL_SUBSCRIPTIONS_SQL,
+              TIMEOUTS_SQL);
 
   /**
    * @param database in which it has to be made; null for any
    */
   private record Change(@Nullable String database, String statement) {
-    String words() {
+    String describe() {
       return database == null ? statement : statement + " in database " + database;
     }
   }
@@ -78,24 +78,26 @@ final class CatalogFence {
    * Resets bypassing settings and disables subscriptions on a fenced server. The result lists the
    * statements that failed.
    *
-   * @param ended the number of sessions already terminated
+   * @param terminatedSessions the number of sessions already terminated
    */
-  PermanentFenceResult complete(Node node, int ended) throws NodeOperationException {
-    List<String> closed = new ArrayList<>();
-    List<String> open = new ArrayList<>();
-    for (Change change : sql.on(node, CatalogFence::changes)) {
-      (changed(node, change) ? closed : open).add(change.words());
+  PermanentFenceResult complete(Node node, int terminatedSessions) throws NodeOperationException {
+    List<String> appliedChanges = new ArrayList<>();
+    List<String> failedChanges = new ArrayList<>();
+    for (Change change : sql.run(node, CatalogFence::readChanges)) {
+      (tryApply(node, change) ? appliedChanges : failedChanges).add(change.describe());
     }
     return new PermanentFenceResult(
-        closed.isEmpty() ? ended : ended + sql.on(node, ConfigurationFence::endSessions),
-        List.copyOf(closed),
-        List.copyOf(open));
+        appliedChanges.isEmpty()
+            ? terminatedSessions
+            : terminatedSessions + sql.run(node, ConfigurationFence::terminateSessions),
+        List.copyOf(appliedChanges),
+        List.copyOf(failedChanges));
   }
 
-  private static List<Change> changes(Connection connection) throws SQLException {
+  private static List<Change> readChanges(Connection connection) throws SQLException {
     List<Change> changes = new ArrayList<>();
     try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(CHANGES)) {
+        ResultSet row = statement.executeQuery(CHANGES_SQL)) {
       while (row.next()) {
         changes.add(new Change(row.getString(1), row.getString(2)));
       }
@@ -103,12 +105,12 @@ final class CatalogFence {
     return changes;
   }
 
-  private boolean changed(Node node, Change change) {
-    NodeConnections.Work<Boolean> work = connection -> changed(connection, change.statement());
+  private boolean tryApply(Node node, Change change) {
+    NodeConnections.Work<Boolean> work = connection -> tryApply(connection, change.statement());
     String database = change.database();
     try {
-      return database == null ? sql.on(node, work) : sql.in(database, node, work);
-    } catch (NodeOperationException notThere) {
+      return database == null ? sql.run(node, work) : sql.runInDatabase(database, node, work);
+    } catch (NodeOperationException failure) {
       return false;
     }
   }
@@ -117,8 +119,8 @@ final class CatalogFence {
    * Rechecks the fence first: the node may have become the primary while this instance was
    * suspended.
    */
-  private static boolean changed(Connection connection, String change) throws SQLException {
-    String names = ConfigurationFence.settings(connection).names();
+  private static boolean tryApply(Connection connection, String sql) throws SQLException {
+    String names = ConfigurationFence.readSettings(connection).names();
     if (names == null || !FencingStandbyNames.isFencingValue(names)) {
       return false;
     }
@@ -128,10 +130,10 @@ final class CatalogFence {
           _ -> {
             execute(connection, "set transaction read write");
             execute(connection, "set local synchronous_commit = local");
-            execute(connection, change);
+            execute(connection, sql);
           });
       return true;
-    } catch (SQLException refused) {
+    } catch (SQLException failure) {
       return false;
     }
   }

@@ -8,25 +8,26 @@ import java.time.Duration;
 /** Tests whether a fenced or quiesced server still acknowledges commits. */
 final class CommitProbe {
   /** One more than the latest transaction that wrote and has ended. */
-  static final String NEXT = "pg_snapshot_xmax(pg_current_snapshot())::text::bigint";
+  static final String NEXT_XID_SQL = "pg_snapshot_xmax(pg_current_snapshot())::text::bigint";
 
   /**
-   * Selects the transactions committed since {@link #NEXT} was {@code {next}}. One that waits for
-   * standbys still counts as in progress (PostgreSQL's xact.c, {@code CommitTransaction}).
+   * Selects the transactions committed since {@link #NEXT_XID_SQL} was {@code {next}}. One that
+   * waits for standbys still counts as in progress (PostgreSQL's xact.c, {@code
+   * CommitTransaction}).
    */
-  static final String COMMITTED =
+  static final String COMMITTED_XIDS_SQL =
       """
       select id from generate_series(greatest({next}, %s - 1000), %s - 1) id
       where pg_xact_status(id::text::xid8) = 'committed'\
       """
-          .formatted(NEXT, NEXT);
+          .formatted(NEXT_XID_SQL, NEXT_XID_SQL);
 
   /** Enough for a commit to reach its wait on an idle server. */
-  static final Duration SHORTEST_WAIT = Duration.ofMillis(4);
+  static final Duration MIN_TIMEOUT = Duration.ofMillis(4);
 
-  static final Duration LONGEST_WAIT = Duration.ofMillis(500);
+  static final Duration MAX_TIMEOUT = Duration.ofMillis(500);
 
-  private static final String COMMIT =
+  private static final String TEST_COMMIT_SQL =
       """
       do $$ begin
         perform set_config('synchronous_commit', '{level}', true),
@@ -37,7 +38,7 @@ final class CommitProbe {
       """;
 
   /** query_canceled. */
-  private static final String CANCELLED = "57014";
+  private static final String QUERY_CANCELED = "57014";
 
   /** The result of a test commit. */
   enum CommitOutcome {
@@ -51,8 +52,8 @@ final class CommitProbe {
   private CommitProbe() {}
 
   /** Returns the next timeout. A busy server needs longer to reach the commit. */
-  static Duration longer(Duration wait) {
-    return wait.compareTo(LONGEST_WAIT) < 0 ? wait.multipliedBy(2) : wait;
+  static Duration nextTimeout(Duration timeout) {
+    return timeout.compareTo(MAX_TIMEOUT) < 0 ? timeout.multipliedBy(2) : timeout;
   }
 
   /**
@@ -61,11 +62,11 @@ final class CommitProbe {
    *
    * @param level its {@code synchronous_commit}
    */
-  static CommitOutcome tryCommit(Connection connection, String level, Duration atMost)
+  static CommitOutcome tryCommit(Connection connection, String level, Duration timeout)
       throws SQLException {
     try (Statement statement = connection.createStatement()) {
-      statement.execute("set statement_timeout = " + atMost.toMillis());
-      CommitOutcome commitOutcome = tryCommit(statement, COMMIT.replace("{level}", level));
+      statement.execute("set statement_timeout = " + timeout.toMillis());
+      CommitOutcome commitOutcome = tryCommit(statement, TEST_COMMIT_SQL.replace("{level}", level));
       statement.execute("set statement_timeout = 0");
       return commitOutcome;
     } catch (SQLException failure) {
@@ -75,12 +76,13 @@ final class CommitProbe {
     }
   }
 
-  private static CommitOutcome tryCommit(Statement statement, String commit) throws SQLException {
+  private static CommitOutcome tryCommit(Statement statement, String commitSql)
+      throws SQLException {
     try {
-      statement.execute(commit);
+      statement.execute(commitSql);
       return statement.getWarnings() == null ? CommitOutcome.ACKNOWLEDGED : CommitOutcome.HELD;
     } catch (SQLException failure) {
-      if (CANCELLED.equals(failure.getSQLState())) {
+      if (QUERY_CANCELED.equals(failure.getSQLState())) {
         return CommitOutcome.UNKNOWN;
       }
       throw failure;

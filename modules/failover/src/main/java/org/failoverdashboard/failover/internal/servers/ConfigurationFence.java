@@ -34,10 +34,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConfigurationFence {
   /** The levels at which a commit waits for standbys (PostgreSQL manual, 19.5.1). */
-  private static final Set<String> WAITS = Set.of("on", "remote_apply", "remote_write");
+  private static final Set<String> SYNCHRONOUS_LEVELS =
+      Set.of("on", "remote_apply", "remote_write");
 
   /** insufficient_privilege. */
-  private static final String FORBIDDEN = "42501";
+  private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
   private static final String UNSET = "unset";
 
@@ -46,61 +47,62 @@ final class ConfigurationFence {
    * only a superuser can terminate them (PostgreSQL's signalfuncs.c), and they load the fence
    * before their first command.
    */
-  static final String CLIENTS =
+  static final String CLIENTS_CONDITION =
       """
       backend_type = 'client backend' and pid <> pg_backend_pid() and usesysid is not null
         and not (usename = session_user and application_name = 'failover-dashboard')\
       """;
 
   /** Matches the apply workers of logical replication, pglogical and spock. */
-  static final String APPLY_WORKERS =
+  static final String APPLY_WORKERS_CONDITION =
       """
       (backend_type like 'logical replication%worker'
         or backend_type ~ '^(pglogical|spock) (apply|sync) ')\
       """;
 
   /** Only a superuser can terminate a superuser's session. */
-  static final String MAY_BE_ENDED =
+  static final String TERMINABLE_CONDITION =
       """
       (current_setting('is_superuser')::bool
         or not exists (select from pg_roles where oid = usesysid and rolsuper))\
       """;
 
-  private static final String END_SESSIONS =
+  private static final String TERMINATE_SESSIONS_SQL =
       "select count(pg_terminate_backend(pid)) from pg_stat_activity where ((%s) or %s) and %s"
-          .formatted(CLIENTS, APPLY_WORKERS, MAY_BE_ENDED);
+          .formatted(CLIENTS_CONDITION, APPLY_WORKERS_CONDITION, TERMINABLE_CONDITION);
 
   /**
    * Whether this session has reloaded the configuration since its transaction began. The postmaster
    * reloads first (postmaster.c, {@code process_pm_reload_request}), and a failed reload does not
    * update the time (guc.c, {@code ProcessConfigFileInternal}).
    */
-  private static final String TAKEN_UP = "pg_conf_load_time() > now()";
+  private static final String RELOADED_CONDITION = "pg_conf_load_time() > now()";
 
   /** Waits for up to a second in total. A reload usually takes 1 to 2 ms. */
-  private static final List<String> AWAIT_TAKEN_UP =
+  private static final List<String> AWAIT_RELOAD_STATEMENTS =
       Stream.of(1, 1, 1, 1, 2, 4, 8, 16, 32, 64, 128, 256, 512)
-          .map(pause -> "select pg_sleep(0.001 * %d) where not %s".formatted(pause, TAKEN_UP))
+          .map(delayMillis ->
+              "select pg_sleep(0.001 * %d) where not %s".formatted(delayMillis, RELOADED_CONDITION))
           .toList();
 
-  private static final String WHY =
+  private static final String RELOAD_ERROR_SQL =
       """
       format('cannot reload the configuration because of an error in %s (%s): fix it and reload',
         {place}, concat_ws(' ', error, name))\
       """
-          .replace("{place}", FileSettingsSql.LOCATION);
+          .replace("{place}", FileSettingsSql.LOCATION_SQL);
 
-  private static final String WHY_NOT_TAKEN_UP =
+  private static final String RELOAD_FAILURE_REASON_SQL =
       """
       select coalesce((
         select {why} from pg_file_settings where {mistake} order by seqno limit 1),
         'the configuration was not reloaded within one second')
       """
-          .replace("{why}", WHY)
-          .replace("{mistake}", FileSettingsSql.BLOCKS_RELOAD);
+          .replace("{why}", RELOAD_ERROR_SQL)
+          .replace("{mistake}", FileSettingsSql.BLOCKS_RELOAD_CONDITION);
 
   /** Reads the {@code ALTER SYSTEM} values. Values from other files apply again after a reset. */
-  private static final String SETTINGS =
+  private static final String SETTINGS_SQL =
       """
       select max(setting) filter (where ours and name = 'synchronous_standby_names'),
              max(setting) filter (where ours and name = 'synchronous_commit'),
@@ -108,13 +110,13 @@ final class ConfigurationFence {
       from (select *, sourcefile like '%/postgresql.auto.conf' as ours from pg_file_settings
             where name in ('synchronous_standby_names', 'synchronous_commit') or {unread}) files
       """
-          .replace("{commit}", ServerSettingsSql.COMMIT)
-          .replace("{why}", WHY)
-          .replace("{unread}", FileSettingsSql.PARSE_ERROR);
+          .replace("{commit}", ServerSettingsSql.SYNCHRONOUS_COMMIT_SQL)
+          .replace("{why}", RELOAD_ERROR_SQL)
+          .replace("{unread}", FileSettingsSql.PARSE_ERROR_CONDITION);
 
-  private static final String UNREAD =
+  private static final String HAS_FILE_ERRORS_SQL =
       "select exists (select from pg_file_settings where %s)"
-          .formatted(FileSettingsSql.PARSE_ERROR);
+          .formatted(FileSettingsSql.PARSE_ERROR_CONDITION);
 
   /**
    * The synchronous replication settings of a server.
@@ -125,13 +127,15 @@ final class ConfigurationFence {
    */
   record Settings(@Nullable String names, @Nullable String commit, String level) {}
 
-  static final String READ_ONLY = AlterSystem.statement("default_transaction_read_only", "on");
+  static final String SET_READ_ONLY_SQL =
+      AlterSystem.statement("default_transaction_read_only", "on");
 
-  private static final String IN_FORCE =
+  private static final String FENCE_ACTIVE_SQL =
       "select %s or current_setting('default_transaction_read_only')::bool"
-          .formatted(ServerSettingsSql.FENCED);
+          .formatted(ServerSettingsSql.IS_FENCED_SQL);
 
-  private static final String AWAITED = "select current_setting('synchronous_standby_names')";
+  private static final String STANDBY_NAMES_SQL =
+      "select current_setting('synchronous_standby_names')";
 
   private final NodeSql sql;
 
@@ -141,17 +145,17 @@ final class ConfigurationFence {
 
   /** Returns how many sessions were ended, once the fence is in force. Safe to repeat. */
   int apply(Node node) throws NodeOperationException {
-    sql.on(node, ConfigurationFence::settings);
+    sql.run(node, ConfigurationFence::readSettings);
     try {
-      return sql.on(
+      return sql.run(
           node,
           connection -> {
-            write(connection, OptionalLong.empty());
-            return putInForce(connection, END_SESSIONS, READ_ONLY, RELOAD);
+            writeSyncSettings(connection, OptionalLong.empty());
+            return awaitReload(connection, TERMINATE_SESSIONS_SQL, SET_READ_ONLY_SQL, RELOAD);
           });
-    } catch (NodeOperationException between) {
+    } catch (NodeOperationException failure) {
       // The fence may be partly applied, so a rollback must remove it.
-      throw new NodeOperationException(false, between.reason(), between);
+      throw new NodeOperationException(false, failure.reason(), failure);
     }
   }
 
@@ -160,24 +164,24 @@ final class ConfigurationFence {
    *
    * @param first statements that end with {@link AlterSystem#RELOAD}
    */
-  private static int putInForce(Connection connection, String last, String... first)
+  private static int awaitReload(Connection connection, String last, String... first)
       throws SQLException {
     List<String> statements = new ArrayList<>(List.of(first));
-    statements.addAll(AWAIT_TAKEN_UP);
-    statements.add("select (%s), %s".formatted(last, TAKEN_UP));
-    OptionalInt answer =
+    statements.addAll(AWAIT_RELOAD_STATEMENTS);
+    statements.add("select (%s), %s".formatted(last, RELOADED_CONDITION));
+    OptionalInt result =
         NodeSql.roundTrip(
             connection,
             row -> row.getBoolean(2) ? OptionalInt.of(row.getInt(1)) : OptionalInt.empty(),
             statements.toArray(String[]::new));
-    if (answer.isEmpty()) {
-      throw new SQLException(text(connection, WHY_NOT_TAKEN_UP));
+    if (result.isEmpty()) {
+      throw new SQLException(text(connection, RELOAD_FAILURE_REASON_SQL));
     }
-    return answer.getAsInt();
+    return result.getAsInt();
   }
 
   /** Fails if the configuration files cannot be read. */
-  static Settings settings(Connection connection) throws SQLException {
+  static Settings readSettings(Connection connection) throws SQLException {
     return NodeSql.roundTrip(
         connection,
         row -> {
@@ -186,51 +190,52 @@ final class ConfigurationFence {
           }
           return new Settings(row.getString(1), row.getString(2), row.getString(3));
         },
-        SETTINGS);
+        SETTINGS_SQL);
   }
 
   /**
-   * Writes the synchronous settings. The caller then runs {@link #READ_ONLY} and {@link
+   * Writes the synchronous settings. The caller then runs {@link #SET_READ_ONLY_SQL} and {@link
    * AlterSystem#RELOAD}.
    *
    * @param term the term of a switchover, which requires every setting; empty for a best-effort
    *     fence
    */
-  static boolean write(Connection connection, OptionalLong term) throws SQLException {
-    Settings before = settings(connection);
-    boolean waits = WAITS.contains(before.level());
-    String commit = before.commit() == null ? UNSET : before.commit();
+  static boolean writeSyncSettings(Connection connection, OptionalLong term) throws SQLException {
+    Settings before = readSettings(connection);
+    boolean synchronous = SYNCHRONOUS_LEVELS.contains(before.level());
+    String commitLevel = before.commit() == null ? UNSET : before.commit();
     // Save the previous value first, because the connection may fail in between.
-    names(connection, before, waits ? null : commit, term);
-    if (!waits && !waits(connection, term.isEmpty())) {
-      names(connection, before, null, term);
+    writeStandbyNames(connection, before, synchronous ? null : commitLevel, term);
+    if (!synchronous && !enableSynchronousCommit(connection, term.isEmpty())) {
+      writeStandbyNames(connection, before, null, term);
     }
     return true;
   }
 
-  private static void names(
-      Connection connection, Settings before, @Nullable String commit, OptionalLong term)
+  private static void writeStandbyNames(
+      Connection connection, Settings before, @Nullable String commitLevel, OptionalLong term)
       throws SQLException {
-    String names = FencingStandbyNames.encode(before.names(), commit, term);
+    String names = FencingStandbyNames.encode(before.names(), commitLevel, term);
     if (!names.equals(before.names())) {
       AlterSystem.write(connection, "synchronous_standby_names", names);
     }
   }
 
-  private static boolean waits(Connection connection, boolean lenient) throws SQLException {
+  private static boolean enableSynchronousCommit(Connection connection, boolean lenient)
+      throws SQLException {
     try {
       AlterSystem.write(connection, "synchronous_commit", "on");
       return true;
-    } catch (SQLException refused) {
-      if (lenient && FORBIDDEN.equals(refused.getSQLState())) {
+    } catch (SQLException failure) {
+      if (lenient && INSUFFICIENT_PRIVILEGE.equals(failure.getSQLState())) {
         return false;
       }
-      throw refused;
+      throw failure;
     }
   }
 
-  static int endSessions(Connection connection) throws SQLException {
-    return NodeSql.roundTrip(connection, row -> row.getInt(1), END_SESSIONS);
+  static int terminateSessions(Connection connection) throws SQLException {
+    return NodeSql.roundTrip(connection, row -> row.getInt(1), TERMINATE_SESSIONS_SQL);
   }
 
   /**
@@ -238,23 +243,24 @@ final class ConfigurationFence {
    * which a configuration error may prevent.
    */
   void remove(Node node) throws NodeOperationException {
-    sql.on(
+    sql.run(
         node,
         connection -> {
-          if (text(connection, IN_FORCE).equals("t")) {
-            return makeWritable(connection) && putInForce(connection, "1", RELOAD) == 1;
+          if (text(connection, FENCE_ACTIVE_SQL).equals("t")) {
+            return makeWritable(connection) && awaitReload(connection, "1", RELOAD) == 1;
           }
-          return text(connection, UNREAD).equals("t") || makeWritable(connection);
+          return text(connection, HAS_FILE_ERRORS_SQL).equals("t") || makeWritable(connection);
         });
   }
 
   /** Restores the settings from before any fence or switchover. */
   private static boolean restoreSettings(Connection connection) throws SQLException {
-    String names = settings(connection).names();
+    String names = readSettings(connection).names();
     if (names != null && FencingStandbyNames.isFencingValue(names)) {
-      String commit = FencingStandbyNames.replacedCommit(names);
-      if (commit != null) {
-        AlterSystem.write(connection, "synchronous_commit", commit.equals(UNSET) ? null : commit);
+      String commitLevel = FencingStandbyNames.replacedCommit(names);
+      if (commitLevel != null) {
+        AlterSystem.write(
+            connection, "synchronous_commit", commitLevel.equals(UNSET) ? null : commitLevel);
       }
       AlterSystem.write(
           connection, "synchronous_standby_names", FencingStandbyNames.replaced(names));
@@ -269,11 +275,11 @@ final class ConfigurationFence {
    */
   static boolean makeWritable(Connection connection) throws SQLException {
     restoreSettings(connection);
-    String closed = "select %s and not %s";
+    String readOnlySql = "select %s and not %s";
     if (text(
             connection,
-            closed.formatted(
-                ServerSettingsSql.READ_ONLY, ServerSettingsSql.HAS_READ_WRITE_OVERRIDE))
+            readOnlySql.formatted(
+                ServerSettingsSql.READ_ONLY_SQL, ServerSettingsSql.HAS_READ_WRITE_OVERRIDE))
         .equals("t")) {
       AlterSystem.writeAndReload(connection, "default_transaction_read_only", "off");
     }
@@ -283,16 +289,16 @@ final class ConfigurationFence {
   /** Changes {@code synchronous_standby_names} unless it was changed concurrently. */
   void setSynchronousStandbys(Node node, String before, String names)
       throws NodeOperationException {
-    sql.on(
+    sql.run(
         node,
         connection -> {
-          String now = text(connection, AWAITED);
+          String now = text(connection, STANDBY_NAMES_SQL);
           if (!now.equals(before) && !now.equals(names)) {
             throw new SQLException(
                 "synchronous_standby_names was changed to " + now + " in the meantime");
           }
           AlterSystem.write(connection, "synchronous_standby_names", names);
-          return putInForce(connection, "1", RELOAD);
+          return awaitReload(connection, "1", RELOAD);
         });
   }
 }

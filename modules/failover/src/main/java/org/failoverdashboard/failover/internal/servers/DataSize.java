@@ -21,7 +21,7 @@ public final class DataSize {
                   Long.parseLong(
                       NodeSql.text(
                           session, "select sum(pg_database_size(oid)) from pg_database"))));
-    } catch (SQLException unavailable) {
+    } catch (SQLException failure) {
       return Optional.empty();
     }
   }

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 @SingletonBean
 public final class FenceMonitor {
   /** The minimum interval between repeated reports or retries. */
-  private static final Duration CALM = Duration.ofMinutes(1);
+  private static final Duration RECENT_WINDOW = Duration.ofMinutes(1);
 
   /** A fenced former primary and its successor. */
   private record Replaced(Cluster cluster, Instant startedAt, Node by) {}
@@ -58,7 +58,7 @@ public final class FenceMonitor {
   private final CatalogFence fence;
   private final FencedWriteDetector fencedWriteDetector;
   private final WalSenderBlocker walSenderBlocker;
-  private final MonitoringService monitors;
+  private final MonitoringService monitoring;
   private final Leadership leadership;
   private final ParallelExecutor parallelExecutor;
   private final PreflightChecks preflightChecks;
@@ -66,23 +66,24 @@ public final class FenceMonitor {
   private final Time time;
   private final Map<NodeId, Writers> writers = new ConcurrentHashMap<>();
 
-  private final Map<NodeId, Try> tried = new ConcurrentHashMap<>();
-  private final Map<NodeId, Long> triedAgainNanos = new ConcurrentHashMap<>();
-  private final Map<NodeId, FencedWriteDetector.CommitBaseline> looks = new ConcurrentHashMap<>();
+  private final Map<NodeId, Try> lastTestCommits = new ConcurrentHashMap<>();
+  private final Map<NodeId, Long> retryNanos = new ConcurrentHashMap<>();
+  private final Map<NodeId, FencedWriteDetector.CommitBaseline> baselines =
+      new ConcurrentHashMap<>();
   private final Map<NodeId, Long> acknowledgedNanos = new ConcurrentHashMap<>();
-  private final Map<NodeId, WriteCheck.Fenced> shown = new ConcurrentHashMap<>();
+  private final Map<NodeId, WriteCheck.Fenced> publishedChecks = new ConcurrentHashMap<>();
 
-  private final Map<NodeId, Long> toldNanos = new ConcurrentHashMap<>();
-  private final Map<NodeId, Long> lossToldNanos = new ConcurrentHashMap<>();
-  private final Map<NodeId, Long> suspicionToldNanos = new ConcurrentHashMap<>();
+  private final Map<NodeId, Long> reportedNanos = new ConcurrentHashMap<>();
+  private final Map<NodeId, Long> lossReportedNanos = new ConcurrentHashMap<>();
+  private final Map<NodeId, Long> suspicionReportedNanos = new ConcurrentHashMap<>();
   private final Map<NodeId, Long> retiredNanos = new ConcurrentHashMap<>();
-  private final Map<NodeId, Long> freedNanos = new ConcurrentHashMap<>();
+  private final Map<NodeId, Long> unblockedNanos = new ConcurrentHashMap<>();
 
   @Inject
   public FenceMonitor(
       NodeSql sql,
       WalSenderBlocker walSenderBlocker,
-      MonitoringService monitors,
+      MonitoringService monitoring,
       Leadership leadership,
       ParallelExecutor parallelExecutor,
       PreflightChecks preflightChecks,
@@ -91,7 +92,7 @@ public final class FenceMonitor {
     this.fence = new CatalogFence(sql);
     this.fencedWriteDetector = new FencedWriteDetector(sql);
     this.walSenderBlocker = walSenderBlocker;
-    this.monitors = monitors;
+    this.monitoring = monitoring;
     this.leadership = leadership;
     this.parallelExecutor = parallelExecutor;
     this.preflightChecks = preflightChecks;
@@ -102,23 +103,25 @@ public final class FenceMonitor {
   /** Runs about once per second. */
   public void reconcile() {
     if (!leadership.leading()) {
-      looks.clear();
+      baselines.clear();
       walSenderBlocker.releaseAllExcept(Set.of());
-      forgetShown();
+      clearPublishedChecks();
       return;
     }
     try {
-      Set<NodeId> feedNobody = new HashSet<>();
-      Map<Node, Replaced> fenced = new HashMap<>();
-      for (ClusterObserved seen : monitors.all()) {
-        feedNobody.addAll(nodesToBlock(seen.observations()));
-        fenced.putAll(fenced(seen.observations()));
+      Set<NodeId> blockedNodes = new HashSet<>();
+      Map<Node, Replaced> fencedNodes = new HashMap<>();
+      for (ClusterObserved observed : monitoring.all()) {
+        blockedNodes.addAll(nodesToBlock(observed.observations()));
+        fencedNodes.putAll(findFencedNodes(observed.observations()));
       }
-      walSenderBlocker.releaseAllExcept(feedNobody);
+      walSenderBlocker.releaseAllExcept(blockedNodes);
       parallelExecutor
-          .begin(fenced.keySet(), node -> reconcile(node, Objects.requireNonNull(fenced.get(node))))
+          .begin(
+              fencedNodes.keySet(),
+              node -> reconcile(node, Objects.requireNonNull(fencedNodes.get(node))))
           .await();
-    } catch (InterruptedException stopped) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
   }
@@ -131,113 +134,120 @@ public final class FenceMonitor {
    * Returns the nodes whose WAL senders stay blocked. Nothing is released while the primary is
    * unavailable.
    */
-  private List<NodeId> nodesToBlock(ClusterObservations seen) {
-    ServerState primary = writing(seen);
-    return seen.others().stream()
-        .filter(other -> !isSuspended(seen.cluster()) && !other.node().maintenance())
-        .filter(other -> primary == null || isOld(other, primary))
-        .filter(other -> primary == null || isStandbyMissing(seen, primary))
+  private List<NodeId> nodesToBlock(ClusterObservations observations) {
+    ServerState primary = writablePrimary(observations);
+    return observations.others().stream()
+        .filter(other -> !isSuspended(observations.cluster()) && !other.node().maintenance())
+        .filter(other -> primary == null || isFormerPrimary(other, primary))
+        .filter(other -> primary == null || isStandbyMissing(observations, primary))
         .map(other -> other.node().id())
         .toList();
   }
 
-  private static boolean isOld(NodeObservations node, ServerState primary) {
-    return node.current().filter(state -> left(state, primary)).isPresent();
+  private static boolean isFormerPrimary(NodeObservations node, ServerState primary) {
+    return node.current().filter(state -> isReplacedBy(state, primary)).isPresent();
   }
 
-  private static boolean isStandbyMissing(ClusterObservations seen, ServerState primary) {
-    return seen.others().stream()
-        .filter(other -> !isOld(other, primary))
-        .anyMatch(other -> other.current().filter(state -> follows(state, primary)).isEmpty());
+  private static boolean isStandbyMissing(ClusterObservations observations, ServerState primary) {
+    return observations.others().stream()
+        .filter(other -> !isFormerPrimary(other, primary))
+        .anyMatch(
+            other -> other.current().filter(state -> isStreamingFrom(state, primary)).isEmpty());
   }
 
-  private static boolean follows(ServerState standby, ServerState primary) {
+  private static boolean isStreamingFrom(ServerState standby, ServerState primary) {
     ServerState.Receiver receiver = standby.receiver();
     return receiver != null && receiver.streaming() && receiver.timeline() >= primary.timeline();
   }
 
-  private static @Nullable ServerState writing(ClusterObservations seen) {
-    return seen.primary()
+  private static @Nullable ServerState writablePrimary(ClusterObservations observations) {
+    return observations
+        .primary()
         .flatMap(NodeObservations::current)
-        .filter(FenceMonitor::writes)
+        .filter(FenceMonitor::isWritable)
         .orElse(null);
   }
 
   /** Returns the fenced nodes to check, and blocks their WAL senders while a standby is missing. */
-  private Map<Node, Replaced> fenced(ClusterObservations seen) {
-    ServerState primary = writing(seen);
-    if (primary == null || isSuspended(seen.cluster())) {
+  private Map<Node, Replaced> findFencedNodes(ClusterObservations observations) {
+    ServerState primary = writablePrimary(observations);
+    if (primary == null || isSuspended(observations.cluster())) {
       return Map.of();
     }
-    Node published = seen.primary().orElseThrow().node();
-    if (isStandbyMissing(seen, primary) && due(freedNanos, published)) {
-      walSenderBlocker.unblock(published);
+    Node primaryNode = observations.primary().orElseThrow().node();
+    if (isStandbyMissing(observations, primary) && claimIfDue(unblockedNanos, primaryNode)) {
+      walSenderBlocker.unblock(primaryNode);
     }
-    Map<Node, Replaced> fenced = new HashMap<>();
-    for (NodeObservations other : seen.others()) {
+    Map<Node, Replaced> fencedNodes = new HashMap<>();
+    for (NodeObservations other : observations.others()) {
       other
           .current()
-          .filter(state -> !other.node().maintenance() && replaced(state, primary))
+          .filter(state -> !other.node().maintenance() && isFencedAndReplaced(state, primary))
           .ifPresent(state ->
-              fenced.put(other.node(), new Replaced(seen.cluster(), state.startedAt(), published)));
+              fencedNodes.put(
+                  other.node(),
+                  new Replaced(observations.cluster(), state.startedAt(), primaryNode)));
     }
-    if (isStandbyMissing(seen, primary)) {
-      fenced.keySet().forEach(walSenderBlocker::block);
+    if (isStandbyMissing(observations, primary)) {
+      fencedNodes.keySet().forEach(walSenderBlocker::block);
     }
-    return fenced;
+    return fencedNodes;
   }
 
-  private static boolean writes(ServerState state) {
+  private static boolean isWritable(ServerState state) {
     return !state.inRecovery() && !state.readOnly();
   }
 
-  private static boolean replaced(ServerState old, ServerState primary) {
-    return old.readOnly() && left(old, primary);
+  private static boolean isFencedAndReplaced(ServerState formerPrimary, ServerState primary) {
+    return formerPrimary.readOnly() && isReplacedBy(formerPrimary, primary);
   }
 
   /**
    * Whether the primary has replaced this server. If both have the same timeline ID, the fenced one
    * is the replaced one.
    */
-  private static boolean left(ServerState old, ServerState primary) {
-    return !old.inRecovery()
-        && (old.timeline() < primary.timeline()
-            || old.timeline() == primary.timeline() && FencingStandbyNames.isFenced(old))
-        && old.systemIdentifier().equals(primary.systemIdentifier());
+  private static boolean isReplacedBy(ServerState formerPrimary, ServerState primary) {
+    return !formerPrimary.inRecovery()
+        && (formerPrimary.timeline() < primary.timeline()
+            || formerPrimary.timeline() == primary.timeline()
+                && FencingStandbyNames.isFenced(formerPrimary))
+        && formerPrimary.systemIdentifier().equals(primary.systemIdentifier());
   }
 
-  private Node reconcile(Node node, Replaced old) throws NodeOperationException {
-    Cluster cluster = old.cluster();
-    Instant startedAt = old.startedAt();
-    Try before = tried.get(node.id());
+  private Node reconcile(Node node, Replaced formerPrimary) throws NodeOperationException {
+    Cluster cluster = formerPrimary.cluster();
+    Instant startedAt = formerPrimary.startedAt();
+    Try before = lastTestCommits.get(node.id());
     if (before != null && !startedAt.equals(before.startedAt())) {
       before = null;
     }
-    boolean tries = before == null || isTriedAgain(before, node);
-    FencedWriteDetector.CommitBaseline last = before == null ? null : looks.get(node.id());
-    if (tries) {
+    boolean runTestCommit = before == null || shouldRetry(before, node);
+    FencedWriteDetector.CommitBaseline last = before == null ? null : baselines.get(node.id());
+    if (runTestCommit) {
       // If the response is lost, the next check would mistake the test commit for a client's.
-      looks.remove(node.id());
+      baselines.remove(node.id());
     }
-    FencedWriteDetector.WriteActivity found = fencedWriteDetector.check(node, tries, last);
-    if (found.look() == null) {
-      looks.remove(node.id());
+    FencedWriteDetector.WriteActivity activity =
+        fencedWriteDetector.check(node, runTestCommit, last);
+    if (activity.look() == null) {
+      baselines.remove(node.id());
       return node;
     }
-    looks.put(node.id(), found.look());
-    if (found.tried() != CommitProbe.CommitOutcome.UNKNOWN) {
-      tried.put(node.id(), new Try(startedAt, found.tried() == CommitProbe.CommitOutcome.HELD));
+    baselines.put(node.id(), activity.look());
+    if (activity.tried() != CommitProbe.CommitOutcome.UNKNOWN) {
+      lastTestCommits.put(
+          node.id(), new Try(startedAt, activity.tried() == CommitProbe.CommitOutcome.HELD));
     }
-    if (found.writers() != null) {
-      writers.put(node.id(), new Writers(found.writers(), time.nanoTime()));
+    if (activity.writers() != null) {
+      writers.put(node.id(), new Writers(activity.writers(), time.nanoTime()));
     }
-    if (found.acknowledged()) {
+    if (activity.acknowledged()) {
       acknowledgedNanos.put(node.id(), time.nanoTime());
     }
-    show(cluster, node, found.tried() != CommitProbe.CommitOutcome.UNKNOWN);
-    reportWriters(cluster, node, found, old.by());
-    if (found.unheld() && due(retiredNanos, node)) {
-      complete(cluster, node);
+    publishCheck(cluster, node, activity.tried() != CommitProbe.CommitOutcome.UNKNOWN);
+    reportWriters(cluster, node, activity, formerPrimary.by());
+    if (activity.unheld() && claimIfDue(retiredNanos, node)) {
+      completeFence(cluster, node);
     }
     return node;
   }
@@ -246,73 +256,74 @@ public final class FenceMonitor {
    * A test commit can pass while a busy checkpointer has not yet enabled synchronous waits
    * (PostgreSQL's syncrep.c, {@code SyncRepUpdateSyncStandbysDefined}).
    */
-  private boolean isTriedAgain(Try last, Node node) {
-    return !last.held() && due(triedAgainNanos, node);
+  private boolean shouldRetry(Try last, Node node) {
+    return !last.held() && claimIfDue(retryNanos, node);
   }
 
   /**
-   * @param anew publishes an unchanged result too, because the node may have been the primary in
+   * @param force publishes an unchanged result too, because the node may have been the primary in
    *     between
    */
-  private void show(Cluster cluster, Node node, boolean anew) {
-    Try last = tried.get(node.id());
+  private void publishCheck(Cluster cluster, Node node, boolean force) {
+    Try last = lastTestCommits.get(node.id());
     if (last != null) {
-      Long acknowledged = acknowledgedNanos.get(node.id());
-      boolean held = last.held() && (acknowledged == null || !isLately(acknowledged));
-      WriteCheck.Fenced check = new WriteCheck.Fenced(held, lately(node));
-      if (!check.equals(shown.put(node.id(), check)) || anew) {
-        monitors.recordWriteCheck(cluster.id(), node.id(), new WriteCheck(time.nanoTime(), check));
+      Long acknowledgedAt = acknowledgedNanos.get(node.id());
+      boolean fenceHolds = last.held() && (acknowledgedAt == null || !isRecent(acknowledgedAt));
+      WriteCheck.Fenced check = new WriteCheck.Fenced(fenceHolds, recentWriters(node));
+      if (!check.equals(publishedChecks.put(node.id(), check)) || force) {
+        monitoring.recordWriteCheck(
+            cluster.id(), node.id(), new WriteCheck(time.nanoTime(), check));
       }
     }
   }
 
   /** Clears results that would become stale after this instance loses leadership. */
-  private void forgetShown() {
-    if (shown.isEmpty()) {
+  private void clearPublishedChecks() {
+    if (publishedChecks.isEmpty()) {
       return;
     }
-    for (ClusterObserved seen : monitors.all()) {
-      Cluster cluster = seen.observations().cluster();
+    for (ClusterObserved observed : monitoring.all()) {
+      Cluster cluster = observed.observations().cluster();
       cluster.nodes().stream()
-          .filter(node -> shown.containsKey(node.id()))
-          .forEach(node -> monitors.recordWriteCheck(cluster.id(), node.id(), null));
+          .filter(node -> publishedChecks.containsKey(node.id()))
+          .forEach(node -> monitoring.recordWriteCheck(cluster.id(), node.id(), null));
     }
-    shown.clear();
+    publishedChecks.clear();
   }
 
   private void reportWriters(
-      Cluster cluster, Node node, FencedWriteDetector.WriteActivity found, Node primary) {
-    String who = found.writers() == null ? "a disconnected client" : found.writers();
-    if (found.acknowledged() && due(lossToldNanos, node)) {
+      Cluster cluster, Node node, FencedWriteDetector.WriteActivity activity, Node primary) {
+    String writerNames = activity.writers() == null ? "a disconnected client" : activity.writers();
+    if (activity.acknowledged() && claimIfDue(lossReportedNanos, node)) {
       emit(
           cluster,
           node,
           "node.fenced_writers_ended",
           "%s is fenced, but acknowledged a commit while %s is the primary. The client turned off both default_transaction_read_only and synchronous_commit, wrote to an unlogged table or sent a NOTIFY. Possible clients: %s. These writes will be lost. Route the client to %s, or stop %s on its host"
-              .formatted(node.name(), primary.name(), who, primary.name(), node.name()));
-    } else if (found.suspected() && due(suspicionToldNanos, node)) {
+              .formatted(node.name(), primary.name(), writerNames, primary.name(), node.name()));
+    } else if (activity.isSuspected() && claimIfDue(suspicionReportedNanos, node)) {
       emit(
           cluster,
           node,
           "node.fenced_writers_ended",
           "%s is fenced, but may have acknowledged a commit while %s is the primary. Before PostgreSQL 16, this can also be autovacuum. Client writes on this node will be lost. If a client still uses %s, route it to %s"
               .formatted(node.name(), primary.name(), node.name(), primary.name()));
-    } else if (found.writers() != null && due(toldNanos, node)) {
+    } else if (activity.writers() != null && claimIfDue(reportedNanos, node)) {
       emit(
           cluster,
           node,
           "node.fenced_writers_ended",
           "%s is fenced, but clients tried to write there while %s is the primary: %s. Route them to %s"
-              .formatted(node.name(), primary.name(), who, primary.name()));
+              .formatted(node.name(), primary.name(), writerNames, primary.name()));
     }
   }
 
   /** Resets the baseline and the test result, because the catalog changes affect both. */
-  private void complete(Cluster cluster, Node node) throws NodeOperationException {
+  private void completeFence(Cluster cluster, Node node) throws NodeOperationException {
     PermanentFenceResult permanentFenceResult = fence.complete(node, 0);
-    looks.remove(node.id());
+    baselines.remove(node.id());
     if (!permanentFenceResult.closed().isEmpty()) {
-      tried.remove(node.id());
+      lastTestCommits.remove(node.id());
     }
     emit(
         cluster,
@@ -323,18 +334,18 @@ public final class FenceMonitor {
             + permanentFenceResult.describe());
   }
 
-  private String lately(Node node) {
+  private String recentWriters(Node node) {
     Writers last = writers.get(node.id());
-    return last != null && isLately(last.seenNanos()) ? last.who() : "";
+    return last != null && isRecent(last.seenNanos()) ? last.who() : "";
   }
 
-  private boolean isLately(long nanos) {
-    return time.nanoTime() - nanos < CALM.toNanos();
+  private boolean isRecent(long nanos) {
+    return time.nanoTime() - nanos < RECENT_WINDOW.toNanos();
   }
 
-  private boolean due(Map<NodeId, Long> last, Node node) {
+  private boolean claimIfDue(Map<NodeId, Long> last, Node node) {
     Long before = last.get(node.id());
-    if (before != null && time.nanoTime() - before < CALM.toNanos()) {
+    if (before != null && time.nanoTime() - before < RECENT_WINDOW.toNanos()) {
       return false;
     }
     last.put(node.id(), time.nanoTime());
@@ -345,7 +356,7 @@ public final class FenceMonitor {
     emitter.write(
         cluster.name(),
         type,
-        Actor.observer(monitors.instanceName()),
+        Actor.observer(monitoring.instanceName()),
         null,
         reason,
         Map.of("node", node.name()));

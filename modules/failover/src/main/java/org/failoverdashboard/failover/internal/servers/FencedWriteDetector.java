@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FencedWriteDetector {
   /** A counter of autovacuum activity, which also commits. Requires version 16. */
-  private static final String AUTOVACUUM =
+  private static final String AUTOVACUUM_HITS_SQL =
       "(select sum(hits) from pg_stat_io where backend_type = 'autovacuum worker')";
 
   /**
@@ -32,7 +32,7 @@ final class FencedWriteDetector {
    * them succeed. A {@code NOTIFY} counts as a commit: it leaves the same record as a write to an
    * unlogged table (xact.c, {@code RecordTransactionCommit}).
    */
-  private static final String CHECK_WRITERS =
+  private static final String CHECK_WRITERS_SQL =
       """
       with look as materialized (
         select pg_current_snapshot()::text as seen, {autovacuum} as autovacuum, {sure} as sure,
@@ -62,17 +62,17 @@ final class FencedWriteDetector {
              (select coalesce(string_agg(id, ' ') filter (where ended), '') from writers)
       from look
       """
-          .replace("{committed}", CommitProbe.COMMITTED)
+          .replace("{committed}", CommitProbe.COMMITTED_XIDS_SQL)
           .replace("{next}", "pg_snapshot_xmax({seen})::text::bigint")
-          .replace("{may}", ConfigurationFence.MAY_BE_ENDED)
-          .replace("{workers}", ConfigurationFence.APPLY_WORKERS)
-          .replace("{clients}", ConfigurationFence.CLIENTS)
-          .replace("{unheld}", FencingStandbyNames.BYPASSING_OWNERS)
-          .replace("{own}", ServerSettingsSql.OF_OWNERS)
-          .replace("{started}", CatalogFence.STARTED_OPEN)
-          .replace("{subscriptions}", FencingStandbyNames.EVERY_SUBSCRIPTION)
-          .replace("{timeouts}", CatalogFence.TIMEOUTS)
-          .replace("{fenced}", ServerSettingsSql.FENCED);
+          .replace("{may}", ConfigurationFence.TERMINABLE_CONDITION)
+          .replace("{workers}", ConfigurationFence.APPLY_WORKERS_CONDITION)
+          .replace("{clients}", ConfigurationFence.CLIENTS_CONDITION)
+          .replace("{unheld}", FencingStandbyNames.BYPASSING_OWNERS_SQL)
+          .replace("{own}", ServerSettingsSql.OWNER_SETTINGS_SQL)
+          .replace("{started}", CatalogFence.BYPASSING_AT_START_SQL)
+          .replace("{subscriptions}", FencingStandbyNames.ALL_SUBSCRIPTIONS_SQL)
+          .replace("{timeouts}", CatalogFence.TIMEOUTS_SQL)
+          .replace("{fenced}", ServerSettingsSql.IS_FENCED_SQL);
 
   /**
    * The baseline for the next check.
@@ -100,7 +100,7 @@ final class FencedWriteDetector {
       @Nullable CommitBaseline look) {
 
     /** Whether an acknowledged commit is suspected but not yet confirmed. */
-    boolean suspected() {
+    boolean isSuspected() {
       return !acknowledged && look != null && look.suspected();
     }
   }
@@ -114,31 +114,34 @@ final class FencedWriteDetector {
   /**
    * Checks a fenced server and terminates its writers.
    *
-   * @param tries whether to run a test commit; its WAL hastens the recycling of segments that
-   *     pg_rewind needs
+   * @param runTestCommit whether to run a test commit; its WAL hastens the recycling of segments
+   *     that pg_rewind needs
    * @param last the previous baseline, or null
    */
-  WriteActivity check(Node node, boolean tries, @Nullable CommitBaseline last)
+  WriteActivity check(Node node, boolean runTestCommit, @Nullable CommitBaseline last)
       throws NodeOperationException {
-    return sql.on(node, connection -> check(connection, tries, last));
+    return sql.run(node, connection -> check(connection, runTestCommit, last));
   }
 
   private static WriteActivity check(
-      Connection connection, boolean tries, @Nullable CommitBaseline last) throws SQLException {
+      Connection connection, boolean runTestCommit, @Nullable CommitBaseline last)
+      throws SQLException {
     try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(since(last, reportsAutovacuum(connection)))) {
+        ResultSet row =
+            statement.executeQuery(buildCheckSql(last, reportsAutovacuum(connection)))) {
       if (!row.next()) {
         return new WriteActivity(null, false, false, CommitOutcome.UNKNOWN, null);
       }
       boolean suspected = row.getBoolean(3);
-      CommitOutcome commitOutcome = tries ? tried(connection) : CommitOutcome.UNKNOWN;
-      String seen = tries ? text(connection, "select pg_current_snapshot()") : row.getString(5);
+      CommitOutcome commitOutcome = runTestCommit ? testCommit(connection) : CommitOutcome.UNKNOWN;
+      String snapshot =
+          runTestCommit ? text(connection, "select pg_current_snapshot()") : row.getString(5);
       return new WriteActivity(
           row.getString(1),
           row.getBoolean(2),
           suspected && row.getBoolean(4),
           commitOutcome,
-          new CommitBaseline(seen, row.getString(7), row.getString(6), suspected));
+          new CommitBaseline(snapshot, row.getString(7), row.getString(6), suspected));
     }
   }
 
@@ -147,24 +150,25 @@ final class FencedWriteDetector {
   }
 
   /** Without the autovacuum counter, two consecutive suspicions are required. */
-  private static String since(@Nullable CommitBaseline last, boolean autovacuum) {
-    return CHECK_WRITERS
+  private static String buildCheckSql(@Nullable CommitBaseline last, boolean hasAutovacuumStats) {
+    return CHECK_WRITERS_SQL
         .replace(
             "{seen}", last == null ? "pg_current_snapshot()" : "'" + last.seen() + "'::pg_snapshot")
         .replace("{ours}", last == null ? "" : last.ours())
         .replace("{before}", last == null ? "null" : String.valueOf(last.autovacuum()))
-        .replace("{sure}", Boolean.toString(autovacuum || last != null && last.suspected()))
-        .replace("{autovacuum}", autovacuum ? AUTOVACUUM : "null::numeric");
+        .replace("{sure}", Boolean.toString(hasAutovacuumStats || last != null && last.suspected()))
+        .replace("{autovacuum}", hasAutovacuumStats ? AUTOVACUUM_HITS_SQL : "null::numeric");
   }
 
   /** Runs a test commit with the server-wide {@code synchronous_commit}. */
-  private static CommitOutcome tried(Connection connection) throws SQLException {
-    String level = text(connection, "select " + ServerSettingsSql.COMMIT);
+  private static CommitOutcome testCommit(Connection connection) throws SQLException {
+    String level = text(connection, "select " + ServerSettingsSql.SYNCHRONOUS_COMMIT_SQL);
     CommitOutcome commitOutcome = CommitOutcome.UNKNOWN;
-    Duration wait = CommitProbe.SHORTEST_WAIT;
-    while (commitOutcome == CommitOutcome.UNKNOWN && wait.compareTo(CommitProbe.LONGEST_WAIT) < 0) {
-      commitOutcome = CommitProbe.tryCommit(connection, level, wait);
-      wait = wait.multipliedBy(2);
+    Duration timeout = CommitProbe.MIN_TIMEOUT;
+    while (commitOutcome == CommitOutcome.UNKNOWN
+        && timeout.compareTo(CommitProbe.MAX_TIMEOUT) < 0) {
+      commitOutcome = CommitProbe.tryCommit(connection, level, timeout);
+      timeout = timeout.multipliedBy(2);
     }
     return commitOutcome;
   }

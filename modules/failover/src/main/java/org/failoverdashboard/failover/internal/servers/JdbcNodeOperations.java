@@ -1,7 +1,7 @@
 package org.failoverdashboard.failover.internal.servers;
 
 import static org.failoverdashboard.failover.internal.servers.NodeSql.execute;
-import static org.failoverdashboard.failover.internal.servers.NodeSql.lsn;
+import static org.failoverdashboard.failover.internal.servers.NodeSql.parseLsn;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
 
 import java.sql.Connection;
@@ -38,12 +38,12 @@ import org.failoverdashboard.regions.api.inventory.Node;
  */
 public final class JdbcNodeOperations implements NodeOperations {
   /** Faster polling would slow down the promotion on a small host. */
-  private static final Duration POLL = Duration.ofMillis(3);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(3);
 
   /**
    * Reads {@code primary_conninfo} from the file, because the session may not have reloaded it yet.
    */
-  static final String UPSTREAM =
+  static final String UPSTREAM_SQL =
       """
       coalesce((select setting from pg_file_settings
                 where name = 'primary_conninfo' and sourcefile like '%/postgresql.auto.conf'
@@ -51,18 +51,18 @@ public final class JdbcNodeOperations implements NodeOperations {
       """;
 
   /** Does nothing if the standby has been reattached. */
-  private static final String PROMOTE =
-      "select pg_promote(false) where pg_is_in_recovery() and " + UPSTREAM + " = ''";
+  private static final String PROMOTE_SQL =
+      "select pg_promote(false) where pg_is_in_recovery() and " + UPSTREAM_SQL + " = ''";
 
   /** The wait event for the shutdown of slot synchronization. */
-  private static final String AWAITS_SLOT_SYNC = "/ReplicationSlotsyncShutdown";
+  private static final String SLOT_SYNC_WAIT_EVENT = "/ReplicationSlotsyncShutdown";
 
   /**
    * Terminates slot synchronization. A promotion waits for it, and before 17.10 and 18.4 it waits
    * for the former primary until TCP times out (PostgreSQL's slotsync.c, {@code ShutDownSlotSync}).
    * Only a superuser can terminate the worker.
    */
-  private static final String END_SLOT_SYNC =
+  private static final String TERMINATE_SLOT_SYNC_SQL =
       """
       if i % 5 = 0 then
           if {startup} like '%{awaits}' then
@@ -73,16 +73,16 @@ public final class JdbcNodeOperations implements NodeOperations {
           end if;
         end if;
       """
-          .replace("{startup}", ReplayProgress.STARTUP)
-          .replace("{awaits}", AWAITS_SLOT_SYNC)
-          .replace("{may}", ConfigurationFence.MAY_BE_ENDED);
+          .replace("{startup}", ReplayProgress.STARTUP_WAIT_SQL)
+          .replace("{awaits}", SLOT_SYNC_WAIT_EVENT)
+          .replace("{may}", ConfigurationFence.TERMINABLE_CONDITION);
 
   /**
    * Terminates sessions that may cause a recovery conflict, which can block promotion or repointing
    * indefinitely (PostgreSQL manual, 26.4.2). Any session in a transaction or without activity
    * tracking may be the cause. The wait loop also ends, because it is a transaction itself.
    */
-  static final String END_CONFLICT =
+  static final String TERMINATE_CONFLICTS_SQL =
       """
       if i % 10 = 0 then
           if {startup} ~ '{conflict}' then
@@ -99,30 +99,31 @@ public final class JdbcNodeOperations implements NodeOperations {
           end if;
         end if\
       """
-          .replace("{startup}", ReplayProgress.STARTUP)
-          .replace("{conflict}", ReplayProgress.CONFLICT);
+          .replace("{startup}", ReplayProgress.STARTUP_WAIT_SQL)
+          .replace("{conflict}", ReplayProgress.CONFLICT_REGEX);
 
-  private static final String AWAIT_END =
-      NodeSql.waitUntil("not pg_is_in_recovery()", END_SLOT_SYNC + END_CONFLICT);
+  private static final String AWAIT_PROMOTION_SQL =
+      NodeSql.waitUntil(
+          "not pg_is_in_recovery()", TERMINATE_SLOT_SYNC_SQL + TERMINATE_CONFLICTS_SQL);
 
-  private static final String PROMOTED =
+  private static final String PROMOTION_STATUS_SQL =
       """
       select case when pg_is_in_recovery() then null else pg_current_wal_lsn()::text end,
              case when pg_is_in_recovery() then null
                else ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::int end,
              pg_is_in_recovery() and %s <> ''
       """
-          .formatted(UPSTREAM);
+          .formatted(UPSTREAM_SQL);
 
-  private static final String RECOVERY =
+  private static final String RECOVERY_STATUS_SQL =
       """
       select pg_last_wal_receive_lsn()::text, pg_last_wal_replay_lsn()::text, %s,
              current_setting('recovery_min_apply_delay')
       """
-          .formatted(ReplayProgress.STARTUP);
+          .formatted(ReplayProgress.STARTUP_WAIT_SQL);
 
   /** The aggregate makes the server read the position after the sessions. */
-  private static final String WAITING_COMMITS =
+  private static final String WAITING_COMMITS_SQL =
       """
       select coalesce(array_agg(backend_xid::text), '{}'), pg_current_wal_flush_lsn()::text
       from pg_stat_activity
@@ -130,9 +131,9 @@ public final class JdbcNodeOperations implements NodeOperations {
       """;
 
   /** A reload reaches a session within milliseconds. */
-  private static final Duration RELOAD = Duration.ofSeconds(2);
+  private static final Duration RELOAD_TIMEOUT = Duration.ofSeconds(2);
 
-  private static final String MESSAGE =
+  private static final String EMIT_MESSAGE_SQL =
       "select pg_logical_emit_message(true, 'failover-dashboard', 'takes writes')";
 
   private final NodeSql sql;
@@ -141,19 +142,19 @@ public final class JdbcNodeOperations implements NodeOperations {
   private final ConfigurationFence fence;
   private final WalSenderBlocker walSenderBlocker;
   private final PrimaryQuiescer primaryQuiescer;
-  private final Function<Node, Lsn> heldBefore;
+  private final Function<Node, Lsn> previousPosition;
   private final Time time;
 
   public JdbcNodeOperations(
       NodeConnections connections,
-      ObservedNodeState knowledge,
+      ObservedNodeState observedState,
       WalSenderBlocker walSenderBlocker,
       Time time) {
     this(
         connections,
-        knowledge::isDown,
-        knowledge::timeline,
-        knowledge::minimumPosition,
+        observedState::isDown,
+        observedState::timeline,
+        observedState::minimumPosition,
         walSenderBlocker,
         time);
   }
@@ -161,43 +162,43 @@ public final class JdbcNodeOperations implements NodeOperations {
   /** Creates an instance without known minimum WAL positions. */
   JdbcNodeOperations(
       NodeConnections connections,
-      Predicate<Node> gone,
-      ToIntFunction<Node> timelineSeen,
+      Predicate<Node> isGone,
+      ToIntFunction<Node> observedTimeline,
       Time time) {
     this(
         connections,
-        gone,
-        timelineSeen,
+        isGone,
+        observedTimeline,
         node -> Lsn.ZERO,
         new WalSenderBlocker(connections, Thread.ofVirtual().factory()),
         time);
   }
 
   /**
-   * @param gone whether a node is proven to be down
-   * @param timelineSeen the highest timeline observed on a node
-   * @param heldBefore the WAL position that a standby is known to have reached
+   * @param isGone whether a node is proven to be down
+   * @param observedTimeline the highest timeline observed on a node
+   * @param previousPosition the WAL position that a standby is known to have reached
    */
   private JdbcNodeOperations(
       NodeConnections connections,
-      Predicate<Node> gone,
-      ToIntFunction<Node> timelineSeen,
-      Function<Node, Lsn> heldBefore,
+      Predicate<Node> isGone,
+      ToIntFunction<Node> observedTimeline,
+      Function<Node, Lsn> previousPosition,
       WalSenderBlocker walSenderBlocker,
       Time time) {
-    this.sql = new NodeSql(connections, gone);
-    this.walReceiverControl = new WalReceiverControl(sql, timelineSeen, time);
+    this.sql = new NodeSql(connections, isGone);
+    this.walReceiverControl = new WalReceiverControl(sql, observedTimeline, time);
     this.conninfoEditor = new PrimaryConninfoEditor(sql, walReceiverControl, time);
     this.time = time;
     this.fence = new ConfigurationFence(sql);
     this.walSenderBlocker = walSenderBlocker;
     this.primaryQuiescer =
         new PrimaryQuiescer(sql, new VirtualThreadExecutor(Thread.ofVirtual().factory()), time);
-    this.heldBefore = heldBefore;
+    this.previousPosition = previousPosition;
   }
 
   /** Holds state from the detach that saves the promotion a round trip. */
-  WalReceiverControl receivers() {
+  WalReceiverControl walReceiverControl() {
     return walReceiverControl;
   }
 
@@ -209,26 +210,28 @@ public final class JdbcNodeOperations implements NodeOperations {
   @Override
   public StandbyPosition detach(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    ParallelExecutor.Pending<String> insisting = primaryQuiescer.startWriterCheck(standby);
+    ParallelExecutor.Pending<String> writerCheck = primaryQuiescer.startWriterCheck(standby);
     StandbyPosition standbyPosition =
-        walReceiverControl.detach(standby, timeout).checkedAgainst(heldBefore.apply(standby));
-    PrimaryQuiescer.rejectActiveWriters(insisting.await());
+        walReceiverControl.detach(standby, timeout).checkedAgainst(previousPosition.apply(standby));
+    PrimaryQuiescer.rejectActiveWriters(writerCheck.await());
     return standbyPosition;
   }
 
   @Override
   public StandbyPosition pauseReplication(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    return walReceiverControl.pause(standby, timeout).checkedAgainst(heldBefore.apply(standby));
+    return walReceiverControl
+        .pause(standby, timeout)
+        .checkedAgainst(previousPosition.apply(standby));
   }
 
   @Override
-  public StandbyPosition awaitPromotable(StandbyPosition cut, Duration timeout)
+  public StandbyPosition awaitPromotable(StandbyPosition detachedPosition, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    Node standby = cut.node();
+    Node standby = detachedPosition.node();
     return walReceiverControl
         .awaitPromotable(standby, timeout)
-        .checkedAgainst(heldBefore.apply(standby));
+        .checkedAgainst(previousPosition.apply(standby));
   }
 
   /**
@@ -238,15 +241,16 @@ public final class JdbcNodeOperations implements NodeOperations {
   @Override
   public Promoted promote(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    if (!walReceiverControl.takeSeenWritable(standby)) {
+    if (!walReceiverControl.consumeWritableAtDetach(standby)) {
       // It may still be fenced from its time as a primary.
-      sql.on(standby, ConfigurationFence::makeWritable);
+      sql.run(standby, ConfigurationFence::makeWritable);
     }
-    Answer answer = sql.on(standby, connection -> promoted(connection, List.of(PROMOTE)));
+    Answer answer =
+        sql.run(standby, connection -> awaitPromotionStatus(connection, List.of(PROMOTE_SQL)));
     long deadline = time.nanoTime() + timeout.toNanos();
     while (answer.timeline() == 0 && !answer.refused() && time.nanoTime() - deadline < 0) {
-      time.sleep(POLL);
-      answer = sql.on(standby, connection -> promoted(connection, List.of()));
+      time.sleep(POLL_INTERVAL);
+      answer = sql.run(standby, connection -> awaitPromotionStatus(connection, List.of()));
     }
     if (answer.refused()) {
       throw new NodeOperationException(
@@ -258,7 +262,7 @@ public final class JdbcNodeOperations implements NodeOperations {
               .formatted(
                   standby.name(),
                   timeout.toMillis(),
-                  sql.on(standby, JdbcNodeOperations::whatItWaitsFor)));
+                  sql.run(standby, JdbcNodeOperations::describeRecoveryWait)));
     }
     return new Promoted(answer.timeline(), answer.position());
   }
@@ -266,32 +270,36 @@ public final class JdbcNodeOperations implements NodeOperations {
   /** Timeline 0 while it is still in recovery. */
   private record Answer(int timeline, Lsn position, boolean refused) {}
 
-  private static Answer promoted(Connection connection, List<String> first) throws SQLException {
+  private static Answer awaitPromotionStatus(Connection connection, List<String> first)
+      throws SQLException {
     return NodeSql.roundTripWaiting(
         connection,
-        row -> new Answer(row.getInt(2), lsn(row.getString(1)), row.getBoolean(3)),
+        row -> new Answer(row.getInt(2), parseLsn(row.getString(1)), row.getBoolean(3)),
         first,
-        AWAIT_END,
-        PROMOTED);
+        AWAIT_PROMOTION_SQL,
+        PROMOTION_STATUS_SQL);
   }
 
-  private static String whatItWaitsFor(Connection connection) throws SQLException {
+  private static String describeRecoveryWait(Connection connection) throws SQLException {
     return NodeSql.roundTrip(
         connection,
         row -> {
-          if (String.valueOf(row.getString(3)).endsWith(AWAITS_SLOT_SYNC)) {
+          if (String.valueOf(row.getString(3)).endsWith(SLOT_SYNC_WAIT_EVENT)) {
             return "its slot sync worker waits for the old primary; end it there as a superuser: "
                 + "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
                 + " WHERE backend_type = 'slotsync worker'";
           }
-          Lsn received = lsn(row.getString(1));
-          Lsn replayed = lsn(row.getString(2));
-          String waits =
-              ReplayProgress.of(received, replayed, row.getString(3), row.getString(4)).heldUpBy();
-          long left = received.bytesAheadOf(replayed);
-          return waits == null ? "it has %d bytes of WAL to replay".formatted(left) : waits;
+          Lsn receivedLsn = parseLsn(row.getString(1));
+          Lsn replayedLsn = parseLsn(row.getString(2));
+          String waitReason =
+              ReplayProgress.of(receivedLsn, replayedLsn, row.getString(3), row.getString(4))
+                  .heldUpBy();
+          long left = receivedLsn.bytesAheadOf(replayedLsn);
+          return waitReason == null
+              ? "it has %d bytes of WAL to replay".formatted(left)
+              : waitReason;
         },
-        RECOVERY);
+        RECOVERY_STATUS_SQL);
   }
 
   /**
@@ -301,13 +309,15 @@ public final class JdbcNodeOperations implements NodeOperations {
   @Override
   public WriteDurability verifyWrite(Node primary, boolean standbys, Duration timeout)
       throws NodeOperationException {
-    return sql.on(
-        primary, timeout, connection -> standbys ? commit(connection) : write(connection));
+    return sql.run(
+        primary,
+        timeout,
+        connection -> standbys ? commitTestMessage(connection) : writeLocally(connection));
   }
 
-  private static WriteDurability commit(Connection connection) throws SQLException {
+  private static WriteDurability commitTestMessage(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
-      statement.execute(MESSAGE);
+      statement.execute(EMIT_MESSAGE_SQL);
       if (statement.getWarnings() != null) {
         throw statement.getWarnings();
       }
@@ -316,15 +326,15 @@ public final class JdbcNodeOperations implements NodeOperations {
   }
 
   /** Waits for its own disk only (PostgreSQL manual, 19.5.1, {@code synchronous_commit}). */
-  private static WriteDurability write(Connection connection) throws SQLException {
+  private static WriteDurability writeLocally(Connection connection) throws SQLException {
     Transactions.run(
         connection,
         _ -> {
           execute(connection, "set local synchronous_commit = local");
-          execute(connection, MESSAGE);
+          execute(connection, EMIT_MESSAGE_SQL);
         });
-    boolean waits = !text(connection, "show synchronous_standby_names").isEmpty();
-    return waits ? WriteDurability.LOCAL : WriteDurability.ACKNOWLEDGED;
+    boolean synchronous = !text(connection, "show synchronous_standby_names").isEmpty();
+    return synchronous ? WriteDurability.LOCAL : WriteDurability.ACKNOWLEDGED;
   }
 
   @Override
@@ -340,34 +350,35 @@ public final class JdbcNodeOperations implements NodeOperations {
 
   @Override
   public PermanentFenceResult fencePermanently(Node node) throws NodeOperationException {
-    int ended = fence.apply(node);
+    int terminatedSessions = fence.apply(node);
     walSenderBlocker.block(node);
-    return new CatalogFence(sql).complete(node, ended);
+    return new CatalogFence(sql).complete(node, terminatedSessions);
   }
 
   @Override
   public boolean fenceInRecovery(Node standby) throws NodeOperationException, InterruptedException {
-    walReceiverControl.takeSeenWritable(standby);
+    walReceiverControl.consumeWritableAtDetach(standby);
     fence.apply(standby);
-    return recoversWithSettingsInForce(standby);
+    return isInRecoveryAfterReload(standby);
   }
 
   /**
    * Checks for recovery after a reload has reached this session. The postmaster reloads before its
    * sessions do (postmaster.c, {@code process_pm_reload_request}).
    */
-  private boolean recoversWithSettingsInForce(Node standby)
+  private boolean isInRecoveryAfterReload(Node standby)
       throws NodeOperationException, InterruptedException {
-    String asked = sql.on(standby, connection -> text(connection, "select clock_timestamp()"));
-    sql.on(standby, connection -> text(connection, AlterSystem.RELOAD));
-    String inForce = "select pg_conf_load_time() > '" + asked + "'";
-    long deadline = time.nanoTime() + RELOAD.toNanos();
+    String requestedAt =
+        sql.run(standby, connection -> text(connection, "select clock_timestamp()"));
+    sql.run(standby, connection -> text(connection, AlterSystem.RELOAD));
+    String reloadedSql = "select pg_conf_load_time() > '" + requestedAt + "'";
+    long deadline = time.nanoTime() + RELOAD_TIMEOUT.toNanos();
     while (time.nanoTime() - deadline < 0) {
-      if (sql.on(standby, connection -> text(connection, inForce)).equals("t")) {
-        return sql.on(standby, connection -> text(connection, "select pg_is_in_recovery()"))
+      if (sql.run(standby, connection -> text(connection, reloadedSql)).equals("t")) {
+        return sql.run(standby, connection -> text(connection, "select pg_is_in_recovery()"))
             .equals("t");
       }
-      time.sleep(POLL);
+      time.sleep(POLL_INTERVAL);
     }
     throw new NodeOperationException(false, standby.name() + " did not reload its configuration");
   }
@@ -385,13 +396,13 @@ public final class JdbcNodeOperations implements NodeOperations {
 
   @Override
   public int endSenders(Node primary, Collection<String> names) throws NodeOperationException {
-    return walReceiverControl.endSenders(primary, names);
+    return walReceiverControl.terminateSenders(primary, names);
   }
 
   @Override
   public Lsn catchUp(Node standby, Lsn position, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    return primaryQuiescer.catchUp(standby, position, timeout);
+    return primaryQuiescer.awaitCatchUp(standby, position, timeout);
   }
 
   @Override
@@ -412,28 +423,30 @@ public final class JdbcNodeOperations implements NodeOperations {
 
   @Override
   public Optional<Lsn> setManagedStandbys(
-      Node node, ServerState observed, String names, Authorization authorization)
+      Node node, ServerState observedState, String names, Authorization authorization)
       throws NodeOperationException {
-    NodeConnections.Work<Optional<Lsn>> write =
+    NodeConnections.Work<Optional<Lsn>> writeTask =
         session ->
             ManagedStandbyWriter.write(
                 session,
-                observed.inRecovery(),
-                observed.synchronousStandbyNames(),
+                observedState.inRecovery(),
+                observedState.synchronousStandbyNames(),
                 names,
                 authorization);
     // Waiting commits can use up a primary's connections. A standby's control connection stays free
     // for a failover.
-    return observed.inRecovery() ? sql.onNewConnection(node, write) : sql.on(node, write);
+    return observedState.inRecovery()
+        ? sql.runOnNewConnection(node, writeTask)
+        : sql.run(node, writeTask);
   }
 
   @Override
   public WaitingCommits waitingCommits(Node primary) throws NodeOperationException {
-    return sql.on(
+    return sql.run(
         primary,
         session -> {
           try (Statement statement = session.createStatement();
-              ResultSet row = statement.executeQuery(WAITING_COMMITS)) {
+              ResultSet row = statement.executeQuery(WAITING_COMMITS_SQL)) {
             row.next();
             return new WaitingCommits(
                 Set.copyOf(List.of((String[]) row.getArray(1).getArray())),
@@ -444,7 +457,7 @@ public final class JdbcNodeOperations implements NodeOperations {
 
   @Override
   public void checkpoint(Node primary, Duration timeout) throws NodeOperationException {
-    sql.onNewConnection(
+    sql.runOnNewConnection(
         primary,
         session -> {
           session.setNetworkTimeout(Runnable::run, Math.toIntExact(timeout.toMillis()));

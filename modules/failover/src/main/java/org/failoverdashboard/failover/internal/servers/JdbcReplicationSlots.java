@@ -1,6 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
-import static org.failoverdashboard.failover.internal.servers.NodeSql.lsn;
+import static org.failoverdashboard.failover.internal.servers.NodeSql.parseLsn;
 
 import java.sql.Array;
 import java.sql.Connection;
@@ -25,7 +25,7 @@ public final class JdbcReplicationSlots implements ReplicationSlotReconciler.Slo
    * Reads the WAL positions and replication settings. {@code pg_settings} omits {@code
    * primary_conninfo} without the privilege to read it.
    */
-  private static final String SERVER =
+  private static final String SERVER_STATE_SQL =
       """
       select pg_is_in_recovery(), current_setting('primary_slot_name'),
              case when pg_is_in_recovery()
@@ -45,7 +45,7 @@ public final class JdbcReplicationSlots implements ReplicationSlotReconciler.Slo
    * reports no reason, so {@code safe_wal_size} distinguishes the cases. Up to version 15, reuse
    * makes the slot valid again.
    */
-  public static final String INVALIDATED =
+  public static final String INVALIDATED_CONDITION =
       """
       (coalesce(s.wal_status, '') = 'lost' or to_jsonb(s) ->> 'invalidation_reason' is not null
         or (current_setting('server_version_num') like '16%' and s.active
@@ -53,7 +53,7 @@ public final class JdbcReplicationSlots implements ReplicationSlotReconciler.Slo
       """;
 
   /** Synchronised slots are logical (PostgreSQL manual, 47.2.3): none of ours. */
-  private static final String SLOTS =
+  private static final String SLOTS_SQL =
       """
       select slot_name, active, restart_lsn::text,
              coalesce(pg_wal_lsn_diff(?::pg_lsn, restart_lsn), 0)::bigint,
@@ -61,10 +61,10 @@ public final class JdbcReplicationSlots implements ReplicationSlotReconciler.Slo
              coalesce(xmin, catalog_xmin) is not null
       from pg_replication_slots s where slot_type = 'physical' and not temporary
       """
-          .replace("{invalidated}", INVALIDATED);
+          .replace("{invalidated}", INVALIDATED_CONDITION);
 
   /** Reserves WAL at once, not only when its standby comes. */
-  private static final String CREATE =
+  private static final String CREATE_SQL =
       """
       select pg_create_physical_replication_slot(?, true)
       where not exists (select from pg_replication_slots where slot_name = ?)
@@ -74,7 +74,7 @@ public final class JdbcReplicationSlots implements ReplicationSlotReconciler.Slo
    * Advances only inactive slots, and only forwards. The replay position limits the target only
    * during recovery (PostgreSQL manual, 9.28.4).
    */
-  private static final String ADVANCE =
+  private static final String ADVANCE_SQL =
       """
       select pg_replication_slot_advance(slot_name, target)
       from pg_replication_slots,
@@ -82,19 +82,19 @@ public final class JdbcReplicationSlots implements ReplicationSlotReconciler.Slo
       where slot_name = ? and slot_type = 'physical' and not active and restart_lsn < target
       """;
 
-  private static final String DROP =
+  private static final String DROP_SQL =
       """
       select pg_drop_replication_slot(slot_name) from pg_replication_slots s
       where slot_name = ? and slot_type = 'physical' and not active
       """;
 
-  private static final String DROP_LOST = DROP + " and " + INVALIDATED;
+  private static final String DROP_INVALIDATED_SQL = DROP_SQL + " and " + INVALIDATED_CONDITION;
 
   /**
    * Disconnects the user of an invalidated slot, unless commits depend on it: a slow archive could
    * delay its reconnection (xlogrecovery.c, {@code WaitForWALToBecomeAvailable}).
    */
-  private static final String END_READER =
+  private static final String TERMINATE_READER_SQL =
       """
       with sync as (
         select count(*) filter (where sync_state = 'potential') as others,
@@ -110,14 +110,14 @@ public final class JdbcReplicationSlots implements ReplicationSlotReconciler.Slo
                       else true end
              from pg_stat_replication where pid = s.active_pid)
       """
-          .replace("{invalidated}", INVALIDATED)
-          .replace("{may}", ConfigurationFence.MAY_BE_ENDED);
+          .replace("{invalidated}", INVALIDATED_CONDITION)
+          .replace("{may}", ConfigurationFence.TERMINABLE_CONDITION);
 
-  private static final String IS_FREE =
+  private static final String SLOT_INACTIVE_CONDITION =
       "not exists (select from pg_replication_slots where slot_name = '{slot}' and active)";
 
   /** Uses one statement, because a standby that finds no slot waits seconds before it retries. */
-  private static final String RENEW =
+  private static final String RECREATE_SQL =
       """
       with dropped as materialized (
         select slot_name, pg_drop_replication_slot(slot_name)::text as done
@@ -135,42 +135,44 @@ public final class JdbcReplicationSlots implements ReplicationSlotReconciler.Slo
 
   @Override
   public ServerSlotState read(Node node) throws NodeOperationException {
-    return sql.on(node, connection -> server(connection, node));
+    return sql.run(node, connection -> readServerState(connection, node));
   }
 
-  private static ServerSlotState server(Connection connection, Node node) throws SQLException {
+  private static ServerSlotState readServerState(Connection connection, Node node)
+      throws SQLException {
     try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(SERVER)) {
+        ResultSet row = statement.executeQuery(SERVER_STATE_SQL)) {
       row.next();
-      Lsn flushed = lsn(row.getString(3));
+      Lsn flushedLsn = parseLsn(row.getString(3));
       return new ServerSlotState(
           node,
           row.getBoolean(1),
           row.getString(2),
           row.getString(6),
-          names(row.getArray(5)),
-          flushed,
-          lsn(row.getString(4)),
-          slots(connection, flushed));
+          toNameSet(row.getArray(5)),
+          flushedLsn,
+          parseLsn(row.getString(4)),
+          readSlots(connection, flushedLsn));
     }
   }
 
-  private static Set<String> names(@Nullable Array names) throws SQLException {
+  private static Set<String> toNameSet(@Nullable Array names) throws SQLException {
     return names == null ? Set.of() : Set.copyOf(List.of((String[]) names.getArray()));
   }
 
-  private static List<ReplicationSlot> slots(Connection connection, Lsn end) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(SLOTS)) {
+  private static List<ReplicationSlot> readSlots(Connection connection, Lsn end)
+      throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(SLOTS_SQL)) {
       statement.setString(1, end.toString());
       try (ResultSet row = statement.executeQuery()) {
         List<ReplicationSlot> slots = new ArrayList<>();
         while (row.next()) {
-          String restart = row.getString(3);
+          String restartLsn = row.getString(3);
           slots.add(
               new ReplicationSlot(
                   row.getString(1),
                   row.getBoolean(2),
-                  restart == null ? null : Lsn.parse(restart),
+                  restartLsn == null ? null : Lsn.parse(restartLsn),
                   row.getLong(4),
                   row.getBoolean(5),
                   row.getBoolean(6)));
@@ -183,38 +185,40 @@ public final class JdbcReplicationSlots implements ReplicationSlotReconciler.Slo
   @Override
   public boolean execute(SlotTask task) throws NodeOperationException {
     return switch (task) {
-      case SlotTask.Create create -> asked(create.on(), CREATE, create.slot(), create.slot());
+      case SlotTask.Create create ->
+          returnsRow(create.on(), CREATE_SQL, create.slot(), create.slot());
       case SlotTask.Advance advance ->
-          asked(advance.on(), ADVANCE, advance.to().toString(), advance.slot());
+          returnsRow(advance.on(), ADVANCE_SQL, advance.to().toString(), advance.slot());
       case SlotTask.Renew renew ->
-          sql.on(renew.on(), connection -> renewed(connection, renew.slot()));
-      case SlotTask.Drop drop -> asked(drop.on(), DROP, drop.slot());
+          sql.run(renew.on(), connection -> recreateSlot(connection, renew.slot()));
+      case SlotTask.Drop drop -> returnsRow(drop.on(), DROP_SQL, drop.slot());
       case SlotTask.Warn _ -> true;
     };
   }
 
-  private static boolean renewed(Connection connection, String slot) throws SQLException {
+  private static boolean recreateSlot(Connection connection, String slot) throws SQLException {
     return NodeSql.roundTripWaiting(
         connection,
         row -> row.getRow() > 0,
-        List.of(END_READER.replace("{slot}", slot)),
-        NodeSql.waitUntil(IS_FREE.replace("{slot}", slot)),
-        RENEW.replace("{slot}", slot));
+        List.of(TERMINATE_READER_SQL.replace("{slot}", slot)),
+        NodeSql.waitUntil(SLOT_INACTIVE_CONDITION.replace("{slot}", slot)),
+        RECREATE_SQL.replace("{slot}", slot));
   }
 
   /** Ensures that the slot exists and is valid. */
-  static boolean ensure(Connection connection, String slot) throws SQLException {
-    return asked(connection, DROP_LOST, slot) | asked(connection, CREATE, slot, slot);
+  static boolean ensureSlot(Connection connection, String slot) throws SQLException {
+    return returnsRow(connection, DROP_INVALIDATED_SQL, slot)
+        | returnsRow(connection, CREATE_SQL, slot, slot);
   }
 
-  private boolean asked(Node node, String question, String... parameters)
+  private boolean returnsRow(Node node, String query, String... parameters)
       throws NodeOperationException {
-    return sql.on(node, connection -> asked(connection, question, parameters));
+    return sql.run(node, connection -> returnsRow(connection, query, parameters));
   }
 
-  private static boolean asked(Connection connection, String question, String... parameters)
+  private static boolean returnsRow(Connection connection, String query, String... parameters)
       throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(question)) {
+    try (PreparedStatement statement = connection.prepareStatement(query)) {
       for (int i = 0; i < parameters.length; i++) {
         statement.setString(i + 1, parameters[i]);
       }

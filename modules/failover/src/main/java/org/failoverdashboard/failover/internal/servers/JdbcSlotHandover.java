@@ -31,8 +31,8 @@ final class JdbcSlotHandover implements SlotHandover {
   private final LogicalSlotWriter writer;
   private final ErrorListener errors;
   private final Runnable onClose;
-  private final List<LogicalSlot> activated = new ArrayList<>();
-  private List<LogicalSlot> preserved = List.of();
+  private final List<LogicalSlot> activatedSlots = new ArrayList<>();
+  private List<LogicalSlot> preservedSlots = List.of();
 
   JdbcSlotHandover(
       Cluster cluster,
@@ -54,7 +54,7 @@ final class JdbcSlotHandover implements SlotHandover {
 
   /** Advances the target's copies, so that few changes are delivered twice, and activates them. */
   void prepare() throws NodeOperationException {
-    LogicalSlotRules before = read();
+    LogicalSlotRules before = loadRules();
     rejectLoss(before.losses());
     if (before.originals().isEmpty()) {
       return;
@@ -69,10 +69,10 @@ final class JdbcSlotHandover implements SlotHandover {
         }
       }
     }
-    for (LogicalSlot slot : read().activatable()) {
+    for (LogicalSlot slot : loadRules().activatable()) {
       try {
         writer.activate(cluster, target, slot);
-        activated.add(slot);
+        activatedSlots.add(slot);
       } catch (NodeOperationException error) {
         failUnlessLossAllowed(error);
       }
@@ -81,18 +81,18 @@ final class JdbcSlotHandover implements SlotHandover {
 
   @Override
   public boolean stopConsumers() throws NodeOperationException {
-    LogicalSlotRules now = read();
-    preserved = now.preserved();
+    LogicalSlotRules now = loadRules();
+    preservedSlots = now.preserved();
     rejectLoss(
         now.originals().stream()
-            .filter(slot -> !preserved.contains(slot))
+            .filter(slot -> !preservedSlots.contains(slot))
             .map(LogicalSlot::name)
             .toList());
-    if (preserved.isEmpty()) {
+    if (preservedSlots.isEmpty()) {
       return false;
     }
     try {
-      writer.sql().on(primary, session -> LogicalSlotSql.stopConsumers(session, preserved));
+      writer.sql().run(primary, session -> LogicalSlotSql.stopConsumers(session, preservedSlots));
     } catch (NodeOperationException error) {
       failUnlessLossAllowed(error);
     }
@@ -102,16 +102,16 @@ final class JdbcSlotHandover implements SlotHandover {
   @Override
   public void complete() {
     try {
-      for (LogicalSlot slot : preserved) {
+      for (LogicalSlot slot : preservedSlots) {
         writer.dropOriginal(cluster, primary, slot);
       }
     } catch (NodeOperationException error) {
       errors.failed("drop the logical slots of the former primary", error);
     }
-    for (LogicalSlot slot : activated) {
+    for (LogicalSlot slot : activatedSlots) {
       if (slot.is(LogicalSlot.Flag.FAILOVER)) {
-        try (Connection replication = connections.openReplicationConnection(target)) {
-          LogicalSlotSql.markFailover(replication, slot, TIMEOUT);
+        try (Connection replicationConnection = connections.openReplicationConnection(target)) {
+          LogicalSlotSql.markFailover(replicationConnection, slot, TIMEOUT);
         } catch (SQLException error) {
           errors.failed("restore the failover option of a logical slot", error);
         }
@@ -124,13 +124,13 @@ final class JdbcSlotHandover implements SlotHandover {
     onClose.run();
   }
 
-  private LogicalSlotRules read() throws NodeOperationException {
-    List<LogicalSlot> originals = writer.sql().on(primary, LogicalSlotSql::read).originals();
+  private LogicalSlotRules loadRules() throws NodeOperationException {
+    List<LogicalSlot> originalSlots = writer.sql().run(primary, LogicalSlotSql::read).originals();
     return new LogicalSlotRules(
-        originals,
-        originals.isEmpty()
+        originalSlots,
+        originalSlots.isEmpty()
             ? LogicalSlotState.NONE
-            : writer.sql().on(target, LogicalSlotSql::read));
+            : writer.sql().run(target, LogicalSlotSql::read));
   }
 
   private void rejectLoss(List<String> slots) throws NodeOperationException {
@@ -138,7 +138,7 @@ final class JdbcSlotHandover implements SlotHandover {
       throw new NodeOperationException(
           false,
           "%s would lose these logical slots in a switchover: %s; try again later, or override %s"
-              .formatted(target.name(), String.join(", ", slots), LogicalSlotRules.LOSS));
+              .formatted(target.name(), String.join(", ", slots), LogicalSlotRules.SLOT_LOSS_RULE));
     }
   }
 

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 @SingletonBean
 public final class LogicalSlotReconciler
     implements SlotHandover.Factory, RegionMoveExecutor.SlotCopies {
-  private static final Duration INTERVAL = Duration.ofSeconds(5);
+  private static final Duration RECONCILE_INTERVAL = Duration.ofSeconds(5);
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration SNAPSHOT_INTERVAL = Duration.ofMillis(500);
 
@@ -61,8 +61,8 @@ public final class LogicalSlotReconciler
     /** A switchover holds this, so that the slots that it has activated are not dropped. */
     final ReentrantLock lock = new ReentrantLock();
 
-    volatile @Nullable Thread round;
-    volatile @Nullable Thread creation;
+    volatile @Nullable Thread roundThread;
+    volatile @Nullable Thread creationThread;
     volatile long dueNanos;
     volatile long notStandbyNanos;
 
@@ -82,7 +82,7 @@ public final class LogicalSlotReconciler
   private final ThreadFactory threads;
   private final Time time;
   private final Map<NodeId, Worker> workers = new ConcurrentHashMap<>();
-  private volatile Set<NodeId> preparing = Set.of();
+  private volatile Set<NodeId> preparingNodes = Set.of();
 
   @Inject
   public LogicalSlotReconciler(
@@ -110,45 +110,45 @@ public final class LogicalSlotReconciler
 
   /** Starts the rounds that are due, without waiting for them. */
   public void reconcile() {
-    Set<NodeId> waiting = new HashSet<>();
-    for (ClusterObserved seen : monitoring.all()) {
-      Cluster cluster = seen.observations().cluster();
+    Set<NodeId> waitingNodes = new HashSet<>();
+    for (ClusterObserved observed : monitoring.all()) {
+      Cluster cluster = observed.observations().cluster();
       if (!needsAttention(cluster)) {
         continue;
       }
-      for (NodeObservations observed : seen.observations().nodes()) {
-        Node node = observed.node();
-        Worker worker = worker(node);
+      for (NodeObservations nodeObservations : observed.observations().nodes()) {
+        Node node = nodeObservations.node();
+        Worker worker = workerFor(node);
         long now = time.nanoTime();
-        if (observed.current().filter(ServerState::inRecovery).isEmpty()) {
+        if (nodeObservations.current().filter(ServerState::inRecovery).isEmpty()) {
           worker.notStandbyNanos = now;
         }
         if (isPreparing(cluster, node, worker)) {
-          waiting.add(node.id());
+          waitingNodes.add(node.id());
         }
-        if (observed.current().isPresent()
+        if (nodeObservations.current().isPresent()
             && now - worker.dueNanos >= 0
-            && !isAlive(worker.round)
-            && mayChange(seen)) {
-          worker.dueNanos = now + INTERVAL.toNanos();
-          worker.round = start(() -> runRound(cluster.id(), node, worker));
+            && !isAlive(worker.roundThread)
+            && mayChange(observed)) {
+          worker.dueNanos = now + RECONCILE_INTERVAL.toNanos();
+          worker.roundThread = startThread(() -> runRound(cluster.id(), node, worker));
         }
       }
     }
-    preparing = Set.copyOf(waiting);
+    preparingNodes = Set.copyOf(waitingNodes);
   }
 
   /** Returns the recently rejoined nodes that may still lack a logical slot. */
   @Override
   public Set<NodeId> preparing() {
-    return preparing;
+    return preparingNodes;
   }
 
   private boolean needsAttention(Cluster cluster) {
-    boolean preserves = cluster.policy().preserveLogicalSlots() && cluster.nodes().size() > 1;
+    boolean preservesSlots = cluster.policy().preserveLogicalSlots() && cluster.nodes().size() > 1;
     return readiness.logicalSlots(cluster.id()).stream()
             .flatMap(server -> server.slots().stream())
-            .anyMatch(slot -> preserves || LogicalSlot.isCopy(slot.name()))
+            .anyMatch(slot -> preservesSlots || LogicalSlot.isCopy(slot.name()))
         && !readiness.cached(cluster.id()).watchedOnly();
   }
 
@@ -157,16 +157,16 @@ public final class LogicalSlotReconciler
     return time.nanoTime() - worker.notStandbyNanos < REJOIN_GRACE.toNanos()
         && (last.askedNanos() - worker.notStandbyNanos < CHECK_DURATION.toNanos()
             || last.findings().stream()
-                .anyMatch(found ->
-                    found.check().equals(LogicalSlotRules.LOSS)
-                        && node.name().equals(found.node())));
+                .anyMatch(finding ->
+                    finding.check().equals(LogicalSlotRules.SLOT_LOSS_RULE)
+                        && node.name().equals(finding.node())));
   }
 
-  private boolean mayChange(ClusterObserved seen) {
+  private boolean mayChange(ClusterObserved observed) {
     return writer.leadership().leading()
-        && ReplicationSlotReconciler.takesWrites(seen)
-        && !seen.observations().cluster().paused()
-        && !snapshots.snapshot(seen).circumstances().failoverRunning();
+        && ReplicationSlotReconciler.acceptsWrites(observed)
+        && !observed.observations().cluster().paused()
+        && !snapshots.snapshot(observed).circumstances().failoverRunning();
   }
 
   private void runRound(ClusterId id, Node node, Worker worker) {
@@ -174,11 +174,11 @@ public final class LogicalSlotReconciler
       return;
     }
     try {
-      ClusterObserved seen = monitoring.cluster(id).filter(this::mayChange).orElse(null);
-      if (seen != null) {
+      ClusterObserved observed = monitoring.cluster(id).filter(this::mayChange).orElse(null);
+      if (observed != null) {
         apply(
-            seen.observations().cluster(),
-            seen.observations().primary().orElseThrow().node(),
+            observed.observations().cluster(),
+            observed.observations().primary().orElseThrow().node(),
             node,
             worker);
       }
@@ -191,9 +191,9 @@ public final class LogicalSlotReconciler
 
   private void apply(Cluster cluster, Node primary, Node node, Worker worker)
       throws NodeOperationException {
-    LogicalSlotState source = sql.on(primary, LogicalSlotSql::read);
-    LogicalSlotState own =
-        node.id().equals(primary.id()) ? source : sql.on(node, LogicalSlotSql::read);
+    LogicalSlotState source = sql.run(primary, LogicalSlotSql::read);
+    LogicalSlotState nodeState =
+        node.id().equals(primary.id()) ? source : sql.run(node, LogicalSlotSql::read);
     // A switchover in the meantime may have dropped the slots that were read as the originals.
     if (source.has(Condition.IN_RECOVERY)
         || monitoring
@@ -205,27 +205,30 @@ public final class LogicalSlotReconciler
     }
     boolean candidate =
         cluster.policy().preserveLogicalSlots()
-            && own.has(Condition.IN_RECOVERY)
+            && nodeState.has(Condition.IN_RECOVERY)
             && node.promotion() != Promotion.NEVER;
-    LogicalSlotRules rules = new LogicalSlotRules(candidate ? source.originals() : List.of(), own);
-    List<LogicalSlotRules.Task> creations = new ArrayList<>();
+    LogicalSlotRules rules =
+        new LogicalSlotRules(candidate ? source.originals() : List.of(), nodeState);
+    List<LogicalSlotRules.Task> creationTasks = new ArrayList<>();
     for (LogicalSlotRules.Task task : rules.tasks(cluster.policy().slotLimitBytes())) {
       switch (task) {
-        case LogicalSlotRules.Create _ -> creations.add(task);
+        case LogicalSlotRules.Create _ -> creationTasks.add(task);
         case LogicalSlotRules.Drop _ -> writer.execute(cluster, node, task, TIMEOUT);
-        case LogicalSlotRules.Advance _, LogicalSlotRules.Enable _ -> attempt(cluster, node, task);
+        case LogicalSlotRules.Advance _, LogicalSlotRules.Enable _ ->
+            tryExecute(cluster, node, task);
       }
     }
-    if (!creations.isEmpty() && !isAlive(worker.creation)) {
+    if (!creationTasks.isEmpty() && !isAlive(worker.creationThread)) {
       // Creation waits for open transactions, so it must not delay other copies or a switchover.
-      Thread creation = start(() -> creations.forEach(task -> attempt(cluster, node, task)));
-      worker.creation = creation;
-      start(() -> assist(cluster, primary, node, creation));
+      Thread creationThread =
+          startThread(() -> creationTasks.forEach(task -> tryExecute(cluster, node, task)));
+      worker.creationThread = creationThread;
+      startThread(() -> assistCreation(cluster, primary, node, creationThread));
     }
   }
 
   /** One inaccessible database must not affect the slots of the others. */
-  private void attempt(Cluster cluster, Node node, LogicalSlotRules.Task task) {
+  private void tryExecute(Cluster cluster, Node node, LogicalSlotRules.Task task) {
     try {
       writer.execute(cluster, node, task, TIMEOUT);
     } catch (NodeOperationException error) {
@@ -234,19 +237,19 @@ public final class LogicalSlotReconciler
   }
 
   /** Logs the snapshots that a creation waits for, and keeps it from blocking replay. */
-  private void assist(Cluster cluster, Node primary, Node standby, Thread creation) {
+  private void assistCreation(Cluster cluster, Node primary, Node standby, Thread creationThread) {
     try {
-      while (!creation.join(SNAPSHOT_INTERVAL)) {
+      while (!creationThread.join(SNAPSHOT_INTERVAL)) {
         try {
-          sql.on(standby, LogicalSlotSql::cancelCreationOnConflict);
+          sql.run(standby, LogicalSlotSql::cancelCreationOnConflict);
           if (monitoring.cluster(cluster.id()).filter(this::mayChange).isPresent()) {
-            sql.on(primary, LogicalSlotSql::logSnapshot);
+            sql.run(primary, LogicalSlotSql::logSnapshot);
           }
         } catch (NodeOperationException error) {
           errors.forCluster(cluster.id()).failed("copy a logical slot", error);
         }
       }
-    } catch (InterruptedException stopped) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
   }
@@ -259,7 +262,7 @@ public final class LogicalSlotReconciler
             .noneMatch(it -> it.has(Condition.WAL_LEVEL_LOGICAL))) {
       return SlotHandover.NONE;
     }
-    ReentrantLock lock = worker(target).lock;
+    ReentrantLock lock = workerFor(target).lock;
     if (!lock.tryLock(JdbcSlotHandover.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
       throw new NodeOperationException(
           false, target.name() + " is still advancing its logical slots; try again");
@@ -282,12 +285,12 @@ public final class LogicalSlotReconciler
     }
   }
 
-  private Worker worker(Node node) {
+  private Worker workerFor(Node node) {
     return workers.computeIfAbsent(node.id(), _ -> new Worker(time.nanoTime()));
   }
 
-  private Thread start(Runnable work) {
-    Thread thread = threads.newThread(work);
+  private Thread startThread(Runnable task) {
+    Thread thread = threads.newThread(task);
     thread.setName("logical-slots");
     thread.start();
     return thread;

@@ -22,7 +22,7 @@ public final class LogicalSlotSql {
    * Boolean columns are named after their enum constants. Before 17.10 and 18.4, slot
    * synchronization can block a promotion unless a superuser terminates its worker.
    */
-  private static final String STATE =
+  private static final String STATE_SQL =
       """
       with settable as (
         select name from pg_settings
@@ -53,17 +53,17 @@ public final class LogicalSlotSql {
         left join pg_replication_slots s on s.slot_type = 'logical'
       order by s.slot_name
       """
-          .replace("{invalidated}", JdbcReplicationSlots.INVALIDATED)
-          .replace("{may}", ConfigurationFence.MAY_BE_ENDED);
+          .replace("{invalidated}", JdbcReplicationSlots.INVALIDATED_CONDITION)
+          .replace("{may}", ConfigurationFence.TERMINABLE_CONDITION);
 
-  private static final String ADVANCE =
+  private static final String ADVANCE_SQL =
       """
       select pg_replication_slot_advance(slot_name, target)
       from pg_replication_slots, least(?::pg_lsn, pg_last_wal_replay_lsn()) target
       where slot_name = ? and pg_is_in_recovery() and confirmed_flush_lsn < target
       """;
 
-  private static final String DROP =
+  private static final String DROP_SQL =
       """
       select pg_drop_replication_slot(slot_name) from pg_replication_slots
       where slot_name = ? and slot_type = 'logical'
@@ -78,11 +78,11 @@ public final class LogicalSlotSql {
             ? "has_parameter_privilege(name, 'alter system')"
             : "false";
     try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(STATE.replace("{privilege}", privilege))) {
+        ResultSet row = statement.executeQuery(STATE_SQL.replace("{privilege}", privilege))) {
       row.next();
       Set<LogicalSlotState.Condition> conditions =
           trueColumns(row, LogicalSlotState.Condition.class);
-      int free = row.getInt("free");
+      int freeSlots = row.getInt("free");
       List<LogicalSlot> slots = new ArrayList<>();
       do {
         if (row.getString("database") != null) {
@@ -91,30 +91,30 @@ public final class LogicalSlotSql {
                   row.getString("slot_name"),
                   row.getString("database"),
                   row.getString("plugin"),
-                  NodeSql.lsn(row.getString("confirmed_flush_lsn")),
+                  NodeSql.parseLsn(row.getString("confirmed_flush_lsn")),
                   row.getLong("retained"),
                   trueColumns(row, LogicalSlot.Flag.class)));
         }
       } while (row.next());
-      return new LogicalSlotState(conditions, free, slots);
+      return new LogicalSlotState(conditions, freeSlots, slots);
     }
   }
 
   private static <E extends Enum<E>> Set<E> trueColumns(ResultSet row, Class<E> type)
       throws SQLException {
-    Set<E> found = EnumSet.noneOf(type);
+    Set<E> constants = EnumSet.noneOf(type);
     for (E constant : type.getEnumConstants()) {
       if (row.getBoolean(constant.name())) {
-        found.add(constant);
+        constants.add(constant);
       }
     }
-    return found;
+    return constants;
   }
 
   /** Returns false if the setting was already written but has not taken effect. */
   static boolean enable(Connection connection, String setting) throws SQLException {
     boolean written =
-        query(
+        returnsRow(
             connection,
             "select from pg_file_settings where name = ? and setting = 'on' and sourcefile like '%/postgresql.auto.conf'",
             setting);
@@ -123,65 +123,69 @@ public final class LogicalSlotSql {
   }
 
   /** Blocks until the primary's open transactions have ended and it has logged a snapshot. */
-  static boolean createCopy(Connection connection, LogicalSlot original, Duration timeout)
+  static boolean createCopy(Connection connection, LogicalSlot originalSlot, Duration timeout)
       throws SQLException {
-    limit(connection, timeout);
-    return query(
+    setTimeout(connection, timeout);
+    return returnsRow(
         connection,
         "select pg_create_logical_replication_slot(?, ?) where pg_is_in_recovery()",
-        original.copyName(),
-        original.plugin());
+        originalSlot.copyName(),
+        originalSlot.plugin());
   }
 
   /** Without the privilege, the background writer logs a snapshot within about 15 seconds. */
   static boolean logSnapshot(Connection connection) throws SQLException {
-    return query(
+    return returnsRow(
             connection,
             "select where not pg_is_in_recovery() and has_function_privilege('pg_log_standby_snapshot()', 'execute')")
-        && query(connection, "select pg_log_standby_snapshot()");
+        && returnsRow(connection, "select pg_log_standby_snapshot()");
   }
 
   /** The creation waits for replay, which may in turn wait for the creation's snapshot. */
   static boolean cancelCreationOnConflict(Connection connection) throws SQLException {
-    return query(
+    return returnsRow(
         connection,
         """
         select pg_cancel_backend(pid) from pg_replication_slots join pg_stat_activity on pid = active_pid
         where slot_type = 'logical' and confirmed_flush_lsn is null
           and usename = session_user and application_name = 'failover-dashboard' and %s ~ ?
         """
-            .formatted(ReplayProgress.STARTUP),
-        ReplayProgress.CONFLICT);
+            .formatted(ReplayProgress.STARTUP_WAIT_SQL),
+        ReplayProgress.CONFLICT_REGEX);
   }
 
-  static boolean advanceCopy(Connection connection, LogicalSlot original, Duration timeout)
+  static boolean advanceCopy(Connection connection, LogicalSlot originalSlot, Duration timeout)
       throws SQLException {
-    limit(connection, timeout);
-    return query(connection, ADVANCE, original.confirmed().toString(), original.copyName());
+    setTimeout(connection, timeout);
+    return returnsRow(
+        connection, ADVANCE_SQL, originalSlot.confirmed().toString(), originalSlot.copyName());
   }
 
-  static boolean activateCopy(Connection connection, LogicalSlot original) throws SQLException {
-    return query(
+  static boolean activateCopy(Connection connection, LogicalSlot originalSlot) throws SQLException {
+    return returnsRow(
         connection,
         "select pg_copy_logical_replication_slot(?::name, ?::name, false)",
-        original.copyName(),
-        original.name());
+        originalSlot.copyName(),
+        originalSlot.name());
   }
 
   /** An activated slot is kept if its server was promoted in the meantime. */
   static boolean drop(Connection connection, String slot) throws SQLException {
-    return query(
-        connection, LogicalSlot.isCopy(slot) ? DROP : DROP + " and pg_is_in_recovery()", slot);
+    return returnsRow(
+        connection,
+        LogicalSlot.isCopy(slot) ? DROP_SQL : DROP_SQL + " and pg_is_in_recovery()",
+        slot);
   }
 
   /** Keeps a consumer from reconnecting to the former primary. */
   static boolean dropOriginal(Connection connection, LogicalSlot slot) throws SQLException {
-    return stopConsumers(connection, List.of(slot)) && query(connection, DROP, slot.name());
+    return stopConsumers(connection, List.of(slot))
+        && returnsRow(connection, DROP_SQL, slot.name());
   }
 
   /** Terminates the consumers, and fails unless they exit. */
   static boolean stopConsumers(Connection connection, List<LogicalSlot> slots) throws SQLException {
-    String active =
+    String slotNames =
         slots.stream()
             .map(LogicalSlot::name)
             .collect(
@@ -191,9 +195,9 @@ public final class LogicalSlotSql {
         NodeSql.roundTripWaiting(
             connection,
             row -> row.getString(1),
-            List.of("select pg_terminate_backend(active_pid) " + active),
-            NodeSql.waitUntil("not found", "perform pg_terminate_backend(active_pid) " + active),
-            "select coalesce(string_agg(slot_name, ', '), '') " + active);
+            List.of("select pg_terminate_backend(active_pid) " + slotNames),
+            NodeSql.waitUntil("not found", "perform pg_terminate_backend(active_pid) " + slotNames),
+            "select coalesce(string_agg(slot_name, ', '), '') " + slotNames);
     if (!remaining.isEmpty()) {
       throw new SQLException(
           "the consumers of these logical slots did not disconnect: " + remaining);
@@ -202,21 +206,22 @@ public final class LogicalSlotSql {
   }
 
   /** Sets {@code failover}, which requires a primary, a replication connection and an idle slot. */
-  static void markFailover(Connection replication, LogicalSlot slot, Duration timeout)
+  static void markFailover(Connection replicationConnection, LogicalSlot slot, Duration timeout)
       throws SQLException {
-    limit(replication, timeout);
-    stopConsumers(replication, List.of(slot));
-    NodeSql.execute(replication, "ALTER_REPLICATION_SLOT \"" + slot.name() + "\" (FAILOVER true)");
+    setTimeout(replicationConnection, timeout);
+    stopConsumers(replicationConnection, List.of(slot));
+    NodeSql.execute(
+        replicationConnection, "ALTER_REPLICATION_SLOT \"" + slot.name() + "\" (FAILOVER true)");
   }
 
   /** The server must give up too, because an abandoned session would keep the slot active. */
-  private static void limit(Connection connection, Duration timeout) throws SQLException {
+  private static void setTimeout(Connection connection, Duration timeout) throws SQLException {
     connection.setNetworkTimeout(Runnable::run, Math.toIntExact(timeout.plusSeconds(1).toMillis()));
     NodeSql.execute(connection, "set statement_timeout = " + timeout.toMillis());
   }
 
   /** Returns whether there was a row. */
-  private static boolean query(Connection connection, String sql, String... parameters)
+  private static boolean returnsRow(Connection connection, String sql, String... parameters)
       throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
       for (int i = 0; i < parameters.length; i++) {

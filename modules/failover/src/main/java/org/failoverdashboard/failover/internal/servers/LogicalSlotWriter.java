@@ -18,7 +18,7 @@ record LogicalSlotWriter(NodeSql sql, Leadership leadership, EventEmitter emitte
     requireLeader();
     switch (task) {
       case LogicalSlotRules.Enable(String setting) -> {
-        if (sql.onNewConnection(node, session -> LogicalSlotSql.enable(session, setting))) {
+        if (sql.runOnNewConnection(node, session -> LogicalSlotSql.enable(session, setting))) {
           emitter.write(
               cluster.name(),
               "node.setting_enabled",
@@ -29,9 +29,9 @@ record LogicalSlotWriter(NodeSql sql, Leadership leadership, EventEmitter emitte
         }
       }
       case LogicalSlotRules.Create(LogicalSlot slot) -> {
-        if (sql.in(
+        if (sql.runInDatabase(
             slot.database(), node, session -> LogicalSlotSql.createCopy(session, slot, timeout))) {
-          report(
+          emitEvent(
               cluster,
               node,
               "node.slot_created",
@@ -40,11 +40,11 @@ record LogicalSlotWriter(NodeSql sql, Leadership leadership, EventEmitter emitte
         }
       }
       case LogicalSlotRules.Advance(LogicalSlot slot) ->
-          sql.in(
+          sql.runInDatabase(
               slot.database(), node, session -> LogicalSlotSql.advanceCopy(session, slot, timeout));
       case LogicalSlotRules.Drop(String slot, String reason) -> {
-        if (sql.onNewConnection(node, session -> LogicalSlotSql.drop(session, slot))) {
-          report(cluster, node, "node.slot_dropped", slot, reason);
+        if (sql.runOnNewConnection(node, session -> LogicalSlotSql.drop(session, slot))) {
+          emitEvent(cluster, node, "node.slot_dropped", slot, reason);
         }
       }
     }
@@ -52,8 +52,9 @@ record LogicalSlotWriter(NodeSql sql, Leadership leadership, EventEmitter emitte
 
   void activate(Cluster cluster, Node target, LogicalSlot slot) throws NodeOperationException {
     requireLeader();
-    sql.in(slot.database(), target, session -> LogicalSlotSql.activateCopy(session, slot));
-    report(
+    sql.runInDatabase(
+        slot.database(), target, session -> LogicalSlotSql.activateCopy(session, slot));
+    emitEvent(
         cluster,
         target,
         "node.slot_created",
@@ -64,8 +65,8 @@ record LogicalSlotWriter(NodeSql sql, Leadership leadership, EventEmitter emitte
   void dropOriginal(Cluster cluster, Node formerPrimary, LogicalSlot slot)
       throws NodeOperationException {
     requireLeader();
-    if (sql.on(formerPrimary, session -> LogicalSlotSql.dropOriginal(session, slot))) {
-      report(
+    if (sql.run(formerPrimary, session -> LogicalSlotSql.dropOriginal(session, slot))) {
+      emitEvent(
           cluster,
           formerPrimary,
           "node.slot_dropped",
@@ -80,7 +81,7 @@ record LogicalSlotWriter(NodeSql sql, Leadership leadership, EventEmitter emitte
     }
   }
 
-  private void report(Cluster cluster, Node node, String type, String slot, String reason) {
+  private void emitEvent(Cluster cluster, Node node, String type, String slot, String reason) {
     emitter.write(
         cluster.name(),
         type,

@@ -16,14 +16,14 @@ import org.failoverdashboard.core.plan.NodeOperations;
  */
 final class ManagedStandbyWriter {
   /** Bounds each wait to about half a second plus the round trips. */
-  private static final int POLLS = 25;
+  private static final int MAX_POLLS = 25;
 
   /**
    * Whether no commit is acknowledged under an earlier setting any more. Each WAL sender reloads by
    * itself. After an empty list, commits wait only once the checkpointer has reloaded (PostgreSQL's
    * syncrep.c, {@code SyncRepUpdateSyncStandbysDefined}), which it does before it sleeps.
    */
-  private static final String APPLIED =
+  private static final String APPLIED_SQL =
       """
       select not exists (
           select from pg_stat_replication where sync_priority > 0
@@ -34,7 +34,7 @@ final class ManagedStandbyWriter {
              or wait_event_type = 'IPC' and wait_event = 'SyncRep')
       """;
 
-  private static final String SHOW = "show synchronous_standby_names";
+  private static final String SHOW_STANDBY_NAMES_SQL = "show synchronous_standby_names";
 
   private ManagedStandbyWriter() {}
 
@@ -46,7 +46,8 @@ final class ManagedStandbyWriter {
       String names,
       NodeOperations.Authorization authorization)
       throws SQLException {
-    NodeSql.execute(session, "set application_name = '" + ManagedStandbyNames.WRITER + "'");
+    NodeSql.execute(
+        session, "set application_name = '" + ManagedStandbyNames.WRITER_APPLICATION_NAME + "'");
     try {
       return writeInMarkedSession(session, standby, before, names, authorization);
     } finally {
@@ -63,18 +64,18 @@ final class ManagedStandbyWriter {
       String names,
       NodeOperations.Authorization authorization)
       throws SQLException {
-    if (!await(session, ManagedStandbyNames.TERMINATE_WRITERS, "0")) {
+    if (!awaitValue(session, ManagedStandbyNames.TERMINATE_WRITERS_SQL, "0")) {
       throw new SQLException("an earlier change of synchronous_standby_names has not ended");
     }
     requireUnchanged(session, standby, before, names);
     try {
       authorization.require();
-    } catch (NodeOperationException refused) {
-      throw new SQLException(refused.reason(), refused);
+    } catch (NodeOperationException refusal) {
+      throw new SQLException(refusal.reason(), refusal);
     }
     requireUnchanged(session, standby, before, names);
     AlterSystem.writeAndReload(session, "synchronous_standby_names", names);
-    if (!await(session, SHOW, names)) {
+    if (!awaitValue(session, SHOW_STANDBY_NAMES_SQL, names)) {
       throw new SQLException(
           "the new synchronous_standby_names did not take effect; check pg_file_settings and the server's command line");
     }
@@ -83,12 +84,12 @@ final class ManagedStandbyWriter {
     }
     // A process that was just signaled still shows its previous wait event.
     pause(session);
-    Optional<Lsn> applied =
-        await(session, APPLIED, "t")
+    Optional<Lsn> appliedLsn =
+        awaitValue(session, APPLIED_SQL, "t")
             ? Optional.of(Lsn.parse(NodeSql.text(session, "select pg_current_wal_flush_lsn()")))
             : Optional.empty();
     releaseWaitingCommits(session);
-    return applied;
+    return appliedLsn;
   }
 
   /**
@@ -109,16 +110,18 @@ final class ManagedStandbyWriter {
     if (NodeSql.text(session, "select pg_is_in_recovery()").equals("t") != standby) {
       throw new SQLException("its role has changed in the meantime");
     }
-    String now = NodeSql.text(session, SHOW);
-    String written = Objects.requireNonNullElse(ConfigurationFence.settings(session).names(), "");
-    if (!(now.equals(before) || now.equals(names)) || !ManagedStandbyNames.isReplaceable(written)) {
+    String now = NodeSql.text(session, SHOW_STANDBY_NAMES_SQL);
+    String storedNames =
+        Objects.requireNonNullElse(ConfigurationFence.readSettings(session).names(), "");
+    if (!(now.equals(before) || now.equals(names))
+        || !ManagedStandbyNames.isReplaceable(storedNames)) {
       throw new SQLException("synchronous_standby_names was changed in the meantime");
     }
   }
 
-  private static boolean await(Connection session, String query, String expected)
+  private static boolean awaitValue(Connection session, String query, String expected)
       throws SQLException {
-    for (int i = 0; i < POLLS; i++) {
+    for (int i = 0; i < MAX_POLLS; i++) {
       if (NodeSql.text(session, query).equals(expected)) {
         return true;
       }

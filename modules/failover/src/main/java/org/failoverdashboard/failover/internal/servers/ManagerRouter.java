@@ -49,41 +49,44 @@ public final class ManagerRouter implements ManagerClient {
     }
   }
 
-  private ManagerClient of(ClusterId cluster) {
+  private ManagerClient clientFor(ClusterId cluster) {
     return cloudNativePg.manages(cluster) ? cloudNativePg : patroni;
   }
 
   @Override
   public boolean manages(ClusterId cluster) {
-    return of(cluster).manages(cluster);
+    return clientFor(cluster).manages(cluster);
   }
 
   @Override
   public FailoverManager manager(ClusterId cluster) {
-    return of(cluster).manager(cluster);
+    return clientFor(cluster).manager(cluster);
   }
 
   @Override
   public ManagerStatus status(Cluster cluster) throws InterruptedException {
-    return of(cluster.id()).status(cluster);
+    return clientFor(cluster.id()).status(cluster);
   }
 
   @Override
   public ManagerResponse changeLeader(
-      Cluster cluster, DecisionOutcome wanted, ManagerStatus known, @Nullable Node target)
+      Cluster cluster,
+      DecisionOutcome requestedOutcome,
+      ManagerStatus knownStatus,
+      @Nullable Node target)
       throws InterruptedException {
-    return of(cluster.id()).changeLeader(cluster, wanted, known, target);
+    return clientFor(cluster.id()).changeLeader(cluster, requestedOutcome, knownStatus, target);
   }
 
   @Override
   public Map<String, Object> config(Cluster cluster) throws InterruptedException {
-    return of(cluster.id()).config(cluster);
+    return clientFor(cluster.id()).config(cluster);
   }
 
   @Override
   public ManagerResponse patchConfig(
       Cluster cluster, @Nullable Node first, Map<String, @Nullable Object> config)
       throws InterruptedException {
-    return of(cluster.id()).patchConfig(cluster, first, config);
+    return clientFor(cluster.id()).patchConfig(cluster, first, config);
   }
 }

@@ -21,30 +21,30 @@ import org.postgresql.PGConnection;
  * Runs SQL on a node in few round trips, and converts failures to {@link NodeOperationException}.
  */
 public final class NodeSql {
-  private static final Duration ANSWER = Duration.ofSeconds(2);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
 
   /**
    * The server-side wait failed: PL/pgSQL is missing (undefined_object), or a recovery conflict
    * cancelled it (serialization_failure).
    */
-  private static final Set<String> NO_WAIT = Set.of("42704", "40001");
+  private static final Set<String> WAIT_FAILURE_SQLSTATES = Set.of("42704", "40001");
 
   private final NodeConnections connections;
-  private final Predicate<Node> gone;
+  private final Predicate<Node> isGone;
 
   /**
-   * @param gone whether a node is proven to be down
+   * @param isGone whether a node is proven to be down
    */
-  public NodeSql(NodeConnections connections, Predicate<Node> gone) {
+  public NodeSql(NodeConnections connections, Predicate<Node> isGone) {
     this.connections = connections;
-    this.gone = gone;
+    this.isGone = isGone;
   }
 
-  <T> T on(Node node, NodeConnections.Work<T> work) throws NodeOperationException {
-    return on(node, ANSWER, work);
+  <T> T run(Node node, NodeConnections.Work<T> work) throws NodeOperationException {
+    return run(node, QUERY_TIMEOUT, work);
   }
 
-  <T> T on(Node node, Duration timeout, NodeConnections.Work<T> work)
+  <T> T run(Node node, Duration timeout, NodeConnections.Work<T> work)
       throws NodeOperationException {
     return translateErrors(node, () -> connections.with(node, timeout, work));
   }
@@ -53,13 +53,14 @@ public final class NodeSql {
    * Uses a separate connection, because the control connection may be waiting for a commit that
    * depends on this work.
    */
-  <T> T onNewConnection(Node node, NodeConnections.Work<T> work) throws NodeOperationException {
-    return translateErrors(node, () -> connections.withNewConnection(node, ANSWER, work));
+  <T> T runOnNewConnection(Node node, NodeConnections.Work<T> work) throws NodeOperationException {
+    return translateErrors(node, () -> connections.withNewConnection(node, QUERY_TIMEOUT, work));
   }
 
   /** Runs the work in the given database. */
-  <T> T in(String database, Node node, NodeConnections.Work<T> work) throws NodeOperationException {
-    return translateErrors(node, () -> connections.inDatabase(database, node, ANSWER, work));
+  <T> T runInDatabase(String database, Node node, NodeConnections.Work<T> work)
+      throws NodeOperationException {
+    return translateErrors(node, () -> connections.inDatabase(database, node, QUERY_TIMEOUT, work));
   }
 
   @FunctionalInterface
@@ -75,7 +76,7 @@ public final class NodeSql {
           failure.getCause() instanceof SocketTimeoutException
               ? "the server did not respond in time (check its disk, load and network)"
               : failure.getMessage();
-      throw new NodeOperationException(gone.test(node), node.name() + ": " + cause, failure);
+      throw new NodeOperationException(isGone.test(node), node.name() + ": " + cause, failure);
     }
   }
 
@@ -94,11 +95,11 @@ public final class NodeSql {
   }
 
   /** Escapes a value for use inside a string literal. */
-  static String escaped(Connection connection, String value) throws SQLException {
+  static String escapeLiteral(Connection connection, String value) throws SQLException {
     return connection.unwrap(PGConnection.class).escapeLiteral(value);
   }
 
-  static Lsn lsn(@Nullable String text) {
+  static Lsn parseLsn(@Nullable String text) {
     return text == null ? Lsn.ZERO : Lsn.parse(text);
   }
 
@@ -125,9 +126,9 @@ public final class NodeSql {
       if (!rows) {
         throw new SQLException("the last statement returned no result set");
       }
-      try (ResultSet answer = statement.getResultSet()) {
-        answer.next();
-        return reader.read(answer);
+      try (ResultSet resultSet = statement.getResultSet()) {
+        resultSet.next();
+        return reader.read(resultSet);
       }
     }
   }
@@ -137,15 +138,15 @@ public final class NodeSql {
    * the row in a second round trip.
    */
   public static <T> T roundTripWaiting(
-      Connection connection, Row<T> reader, List<String> first, String wait, String row)
+      Connection connection, Row<T> reader, List<String> first, String waitSql, String row)
       throws SQLException {
-    List<String> all = new ArrayList<>(first);
-    all.add(wait);
-    all.add(row);
+    List<String> statements = new ArrayList<>(first);
+    statements.add(waitSql);
+    statements.add(row);
     try {
-      return roundTrip(connection, reader, all.toArray(String[]::new));
+      return roundTrip(connection, reader, statements.toArray(String[]::new));
     } catch (SQLException failure) {
-      if (!NO_WAIT.contains(String.valueOf(failure.getSQLState()))) {
+      if (!WAIT_FAILURE_SQLSTATES.contains(String.valueOf(failure.getSQLState()))) {
         throw failure;
       }
       return roundTrip(connection, reader, row);
@@ -164,9 +165,9 @@ public final class NodeSql {
    * Builds a wait with an action before each check. Put rarely needed queries in their own {@code
    * if}, because planning each costs a millisecond.
    *
-   * @param doing PL/pgSQL statements; the condition may use {@code found}
+   * @param loopBody PL/pgSQL statements; the condition may use {@code found}
    */
-  static String waitUntil(String condition, String doing) {
+  static String waitUntil(String condition, String loopBody) {
     return """
     do $$
     declare
@@ -180,6 +181,6 @@ public final class NodeSql {
       end loop;
     end $$\
     """
-        .formatted(doing, condition);
+        .formatted(loopBody, condition);
   }
 }

@@ -33,18 +33,18 @@ final class PatroniHttpClients {
   }
 
   /** A replaced client is left to the garbage collector, because a request may still use it. */
-  synchronized BoundedHttpClient get(boolean tls) throws IOException {
+  synchronized BoundedHttpClient client(boolean tls) throws IOException {
     Optional<PrivateKeyEntry> key = tls ? certificate.current() : Optional.empty();
     List<Certificate> current = key.map(it -> List.of(it.getCertificateChain())).orElse(List.of());
     if (client == null || (tls && !current.equals(chain))) {
-      client = BoundedHttpClient.direct(context(key), CONNECT_TIMEOUT);
+      client = BoundedHttpClient.direct(createSslContext(key), CONNECT_TIMEOUT);
       chain = current;
     }
     return client;
   }
 
   /** Server certificates are always verified, because requests carry a password. */
-  private SSLContext context(Optional<PrivateKeyEntry> key) throws IOException {
+  private SSLContext createSslContext(Optional<PrivateKeyEntry> key) throws IOException {
     try {
       // The key store exists only in memory.
       char[] password = new char[0];
@@ -62,8 +62,8 @@ final class PatroniHttpClients {
           TrustedCertificates.of(inventory.tls().authorities()).getTrustManagers(),
           null);
       return context;
-    } catch (GeneralSecurityException | IOException unusable) {
-      throw new IOException("check FAILOVER_NODES_CA_FILE: " + unusable.getMessage(), unusable);
+    } catch (GeneralSecurityException | IOException failure) {
+      throw new IOException("check FAILOVER_NODES_CA_FILE: " + failure.getMessage(), failure);
     }
   }
 }

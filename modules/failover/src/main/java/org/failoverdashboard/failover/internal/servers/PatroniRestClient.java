@@ -51,16 +51,16 @@ import org.jspecify.annotations.Nullable;
 @SingletonBean
 public final class PatroniRestClient implements ManagerClient {
 
-  private static final Duration QUESTION = Duration.ofSeconds(5);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
   /**
    * Patroni responds when the operation ends, or after twice its {@code loop_wait} and at least 20
    * s ({@code poll_failover_result} in {@code patroni/api.py}).
    */
-  private static final Duration ORDER = Duration.ofSeconds(90);
+  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(90);
 
   private static final String CLUSTER = "/cluster";
-  private static final String CONFIG = "/config";
+  private static final String CONFIG_PATH = "/config";
 
   private static final int OK = 200;
   private static final int UNAUTHORIZED = 401;
@@ -69,14 +69,14 @@ public final class PatroniRestClient implements ManagerClient {
       "FAILOVER_PATRONI_CERTIFICATE_FILE and FAILOVER_PATRONI_KEY_FILE";
 
   /** With this status or higher, the operation may have started. */
-  private static final int BROKEN = 500;
+  private static final int SERVER_ERROR = 500;
 
   /** After these messages, Patroni no longer works on the request. */
-  private static final Set<String> FAILURES =
+  private static final Set<String> FAILURE_MESSAGES =
       Set.of("Switchover failed", "Failover failed", "failed to write failover key into DCS");
 
-  private static final int LONGEST_ANSWER = 1_000_000;
-  private static final int LONGEST_WORDS = 300;
+  private static final int MAX_RESPONSE_BYTES = 1_000_000;
+  private static final int MAX_MESSAGE_LENGTH = 300;
 
   private final Inventory inventory;
   private final ObjectMapper json = new ObjectMapper();
@@ -108,10 +108,10 @@ public final class PatroniRestClient implements ManagerClient {
   /** {@code GET /cluster}. */
   @Override
   public ManagerStatus status(Cluster cluster) throws InterruptedException {
-    return switch (send(cluster, primaryFirst(cluster), "GET", CLUSTER, null, QUESTION)) {
-      case NoResponse(boolean _, String why) -> ManagerStatus.unresponsive(why);
+    return switch (send(cluster, primaryFirst(cluster), "GET", CLUSTER, null, READ_TIMEOUT)) {
+      case NoResponse(boolean _, String reason) -> ManagerStatus.unresponsive(reason);
       case Answered(Node node, int status, String body) when status == OK ->
-          read(cluster, node, body);
+          parseStatus(cluster, node, body);
       case Answered answered -> ManagerStatus.unresponsive(describe(answered));
     };
   }
@@ -121,44 +121,47 @@ public final class PatroniRestClient implements ManagerClient {
    * empty patch with status 400. Plain HTTP is not tested, because that would keep exposing the
    * password.
    */
-  private @Nullable String denial(Cluster cluster, Node node) throws InterruptedException {
+  private @Nullable String denialReason(Cluster cluster, Node node) throws InterruptedException {
     PatroniApi api = inventory.patroni(cluster.id()).orElse(null);
     return api != null
             && api.tls()
             && api.trusts(node)
-            && send(api, node, "PATCH", CONFIG, Map.of(), QUESTION) instanceof Answered answered
+            && send(api, node, "PATCH", CONFIG_PATH, Map.of(), READ_TIMEOUT)
+                instanceof Answered answered
             && (answered.status() == UNAUTHORIZED || answered.status() == FORBIDDEN)
         ? describe(answered)
         : null;
   }
 
-  private ManagerStatus read(Cluster cluster, Node node, String body) throws InterruptedException {
+  private ManagerStatus parseStatus(Cluster cluster, Node node, String body)
+      throws InterruptedException {
     try {
-      JsonNode said = json.readTree(body);
+      JsonNode root = json.readTree(body);
       List<Member> members = new ArrayList<>();
-      said.path("members").forEach(member -> members.add(member(member)));
+      root.path("members").forEach(member -> members.add(parseMember(member)));
       return members.isEmpty()
-          ? ManagerStatus.unresponsive("the response lists no members: " + shortened(body))
-          : new ManagerStatus(said.path("pause").asBoolean(), members, null, denial(cluster, node));
+          ? ManagerStatus.unresponsive("the response lists no members: " + truncate(body))
+          : new ManagerStatus(
+              root.path("pause").asBoolean(), members, null, denialReason(cluster, node));
     } catch (JsonProcessingException other) {
-      return ManagerStatus.unresponsive("the response is not from Patroni: " + shortened(body));
+      return ManagerStatus.unresponsive("the response is not from Patroni: " + truncate(body));
     }
   }
 
-  private static Member member(JsonNode said) {
-    String host = said.path("host").asText();
-    int port = said.path("port").asInt();
+  private static Member parseMember(JsonNode memberJson) {
+    String host = memberJson.path("host").asText();
+    int port = memberJson.path("port").asInt();
     return new Member(
-        said.path("name").asText(),
-        said.path("role").asText(),
-        said.path("state").asText(),
+        memberJson.path("name").asText(),
+        memberJson.path("role").asText(),
+        memberJson.path("state").asText(),
         host.isEmpty() || port < 1 ? null : new HostPort(host, port),
-        said.path("pending_restart").asBoolean(),
-        isBarred(said.path("tags")));
+        memberJson.path("pending_restart").asBoolean(),
+        isExcludedFromFailover(memberJson.path("tags")));
   }
 
   /** Patroni treats a {@code failover_priority} of 0 or less like {@code nofailover}. */
-  private static boolean isBarred(JsonNode tags) {
+  private static boolean isExcludedFromFailover(JsonNode tags) {
     return tags.hasNonNull("nofailover")
         ? tags.path("nofailover").asBoolean()
         : tags.path("failover_priority").asInt(1) <= 0;
@@ -170,20 +173,23 @@ public final class PatroniRestClient implements ManagerClient {
    */
   @Override
   public ManagerResponse changeLeader(
-      Cluster cluster, DecisionOutcome wanted, ManagerStatus known, @Nullable Node target)
+      Cluster cluster,
+      DecisionOutcome requestedOutcome,
+      ManagerStatus knownStatus,
+      @Nullable Node target)
       throws InterruptedException {
     Map<String, @Nullable Object> body = new LinkedHashMap<>();
-    boolean planned = wanted == DecisionOutcome.SWITCH_OVER;
-    if (planned) {
-      known.leader().ifPresent(leader -> body.put("leader", leader.name()));
+    boolean switchover = requestedOutcome == DecisionOutcome.SWITCH_OVER;
+    if (switchover) {
+      knownStatus.leader().ifPresent(leader -> body.put("leader", leader.name()));
     }
     Optional.ofNullable(target)
-        .flatMap(known::member)
+        .flatMap(knownStatus::member)
         .ifPresent(candidate -> body.put("candidate", candidate.name()));
-    return answer(
-        planned
-            ? send(cluster, primaryFirst(cluster), "POST", "/switchover", body, ORDER)
-            : send(cluster, standbys(cluster, target), "POST", "/failover", body, ORDER));
+    return toResponse(
+        switchover
+            ? send(cluster, primaryFirst(cluster), "POST", "/switchover", body, CHANGE_TIMEOUT)
+            : send(cluster, standbys(cluster, target), "POST", "/failover", body, CHANGE_TIMEOUT));
   }
 
   /** Pauses or resumes Patroni through {@code PATCH /config}. */
@@ -196,7 +202,7 @@ public final class PatroniRestClient implements ManagerClient {
   /** {@code GET /config}. */
   @Override
   public Map<String, Object> config(Cluster cluster) throws InterruptedException {
-    if (send(cluster, primaryFirst(cluster), "GET", CONFIG, null, QUESTION)
+    if (send(cluster, primaryFirst(cluster), "GET", CONFIG_PATH, null, READ_TIMEOUT)
             instanceof Answered(Node _, int status, String body)
         && status == OK) {
       try {
@@ -217,7 +223,7 @@ public final class PatroniRestClient implements ManagerClient {
         primaryFirst(cluster).stream()
             .sorted(Comparator.comparing(node -> !node.equals(first)))
             .toList();
-    return answer(send(cluster, nodes, "PATCH", CONFIG, config, QUESTION));
+    return toResponse(send(cluster, nodes, "PATCH", CONFIG_PATH, config, READ_TIMEOUT));
   }
 
   /**
@@ -225,18 +231,19 @@ public final class PatroniRestClient implements ManagerClient {
    * ("status unknown"). It responds with 200 even if another member than the candidate took the
    * leader key.
    */
-  private static ManagerResponse answer(CallResult callResult) {
+  private static ManagerResponse toResponse(CallResult callResult) {
     return switch (callResult) {
       case Answered answered -> {
-        boolean done = answered.status() == OK;
-        boolean broken = answered.status() >= BROKEN;
+        boolean succeeded = answered.status() == OK;
+        boolean serverError = answered.status() >= SERVER_ERROR;
         String message = describe(answered);
-        yield (done && message.contains("\" instead of \""))
-                || (broken && !FAILURES.contains(message))
+        yield (succeeded && message.contains("\" instead of \""))
+                || (serverError && !FAILURE_MESSAGES.contains(message))
             ? ManagerResponse.inProgress(message)
-            : new ManagerResponse(done, done || broken, message);
+            : new ManagerResponse(succeeded, succeeded || serverError, message);
       }
-      case NoResponse(boolean sent, String why) -> new ManagerResponse(false, sent, why, sent);
+      case NoResponse(boolean sent, String reason) ->
+          new ManagerResponse(false, sent, reason, sent);
     };
   }
 
@@ -255,37 +262,38 @@ public final class PatroniRestClient implements ManagerClient {
     Optional<PatroniApi> api;
     try {
       api = inventory.patroni(cluster.id());
-    } catch (MissingSecretException unreadable) {
-      return new NoResponse(false, "cannot read the Patroni password: " + unreadable.getMessage());
+    } catch (MissingSecretException missingSecret) {
+      return new NoResponse(
+          false, "cannot read the Patroni password: " + missingSecret.getMessage());
     }
     if (api.isEmpty()) {
       return new NoResponse(false, "the cluster's patroni field is no longer set");
     }
-    List<String> silent = new ArrayList<>();
+    List<String> failures = new ArrayList<>();
     for (Node node : nodes) {
       if (body != null && !api.get().trusts(node)) {
-        silent.add(
+        failures.add(
             node.name()
                 + ": the node was added after the Patroni password was saved; enter the password"
                 + " again");
         continue;
       }
       if (body != null
-          && send(api.get(), node, "GET", CLUSTER, null, QUESTION)
-              instanceof NoResponse(boolean _, String still)) {
-        silent.add(node.name() + ": " + still);
+          && send(api.get(), node, "GET", CLUSTER, null, READ_TIMEOUT)
+              instanceof NoResponse(boolean _, String failureReason)) {
+        failures.add(node.name() + ": " + failureReason);
         continue;
       }
       CallResult callResult = send(api.get(), node, method, path, body, timeout);
-      if (!(callResult instanceof NoResponse(boolean sent, String why))) {
+      if (!(callResult instanceof NoResponse(boolean sent, String reason))) {
         return callResult;
       }
-      silent.add(node.name() + ": " + why);
+      failures.add(node.name() + ": " + reason);
       if (sent && body != null) {
-        return new NoResponse(true, String.join("; ", silent));
+        return new NoResponse(true, String.join("; ", failures));
       }
     }
-    return new NoResponse(false, String.join("; ", silent));
+    return new NoResponse(false, String.join("; ", failures));
   }
 
   private static List<Node> primaryFirst(Cluster cluster) {
@@ -309,15 +317,15 @@ public final class PatroniRestClient implements ManagerClient {
       @Nullable Map<String, @Nullable Object> body,
       Duration timeout)
       throws InterruptedException {
-    Optional<String> refused = ForbiddenAddresses.refusal(node.address().host());
-    if (refused.isPresent()) {
-      return new NoResponse(false, refused.get());
+    Optional<String> refusal = ForbiddenAddresses.refusal(node.address().host());
+    if (refusal.isPresent()) {
+      return new NoResponse(false, refusal.get());
     }
     BoundedHttpClient client;
     try {
-      client = clients.get(api.tls());
-    } catch (IOException unusable) {
-      return new NoResponse(false, "cannot set up TLS; " + unusable.getMessage());
+      client = clients.client(api.tls());
+    } catch (IOException clientError) {
+      return new NoResponse(false, "cannot set up TLS; " + clientError.getMessage());
     }
     // A server that rejects a client certificate may just close the connection.
     String hint =
@@ -335,12 +343,16 @@ public final class PatroniRestClient implements ManagerClient {
         request.header("Content-Type", "application/json");
         authorization(api).ifPresent(it -> request.header("Authorization", it));
       }
-      HttpResponse<String> answer = client.send(request.build(), LONGEST_ANSWER);
-      return new Answered(node, answer.statusCode(), answer.body());
-    } catch (IllegalArgumentException unfit) {
+      HttpResponse<String> response = client.send(request.build(), MAX_RESPONSE_BYTES);
+      return new Answered(node, response.statusCode(), response.body());
+    } catch (IllegalArgumentException invalidRequest) {
       return new NoResponse(
-          false, "no request can be made to " + node.address().host() + ": " + unfit.getMessage());
-    } catch (HttpConnectTimeoutException | ConnectException unreachable) {
+          false,
+          "no request can be made to "
+              + node.address().host()
+              + ": "
+              + invalidRequest.getMessage());
+    } catch (HttpConnectTimeoutException | ConnectException connectFailure) {
       return new NoResponse(false, "cannot connect to " + api.of(node, ""));
     } catch (SSLException error) {
       return new NoResponse(
@@ -349,10 +361,10 @@ public final class PatroniRestClient implements ManagerClient {
               + error.getMessage()
               + "; check that Patroni uses TLS and that its CA is in FAILOVER_NODES_CA_FILE"
               + hint);
-    } catch (HttpTimeoutException slow) {
+    } catch (HttpTimeoutException timeoutError) {
       return new NoResponse(true, "no response within " + timeout.toSeconds() + " s");
-    } catch (IOException broken) {
-      return new NoResponse(true, "the connection failed: " + broken.getMessage() + hint);
+    } catch (IOException ioError) {
+      return new NoResponse(true, "the connection failed: " + ioError.getMessage() + hint);
     }
   }
 
@@ -361,32 +373,33 @@ public final class PatroniRestClient implements ManagerClient {
     if (api.user() == null) {
       return Optional.empty();
     }
-    String both = api.user() + ":" + (api.password() == null ? "" : api.password());
+    String credentials = api.user() + ":" + (api.password() == null ? "" : api.password());
     return Optional.of(
-        "Basic " + Base64.getEncoder().encodeToString(both.getBytes(StandardCharsets.UTF_8)));
+        "Basic "
+            + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8)));
   }
 
   /** Patroni's own messages are plain text. Other responses are reduced to their status. */
   private static String describe(Answered answered) {
-    String said = answered.body().strip();
-    String words =
-        said.isEmpty() || said.startsWith("<") || said.startsWith("{")
+    String body = answered.body().strip();
+    String message =
+        body.isEmpty() || body.startsWith("<") || body.startsWith("{")
             ? "HTTP status " + answered.status()
-            : shortened(said);
+            : truncate(body);
     return switch (answered.status()) {
       case UNAUTHORIZED ->
-          words + "; a user name and password are required: https://user:password@{host}:8008";
+          message + "; a user name and password are required: https://user:password@{host}:8008";
       case FORBIDDEN ->
-          words
-              + (words.contains("certificate")
+          message
+              + (message.contains("certificate")
                   ? "; set " + CERTIFICATE_SETTINGS
                   : "; add this instance to Patroni's restapi.allowlist");
-      default -> words;
+      default -> message;
     };
   }
 
-  private static String shortened(String text) {
+  private static String truncate(String text) {
     String line = text.replaceAll("\\s+", " ").strip();
-    return line.length() > LONGEST_WORDS ? line.substring(0, LONGEST_WORDS) + "…" : line;
+    return line.length() > MAX_MESSAGE_LENGTH ? line.substring(0, MAX_MESSAGE_LENGTH) + "…" : line;
   }
 }

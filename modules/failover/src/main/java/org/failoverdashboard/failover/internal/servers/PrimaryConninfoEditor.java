@@ -1,9 +1,9 @@
 package org.failoverdashboard.failover.internal.servers;
 
 import static org.failoverdashboard.common.postgres.AlterSystem.RELOAD;
-import static org.failoverdashboard.failover.internal.servers.NodeSql.escaped;
+import static org.failoverdashboard.failover.internal.servers.NodeSql.escapeLiteral;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
-import static org.failoverdashboard.failover.internal.servers.WalReceiverControl.RECEIVES;
+import static org.failoverdashboard.failover.internal.servers.WalReceiverControl.RECEIVING_CONDITION;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -29,14 +29,14 @@ import org.postgresql.util.PSQLException;
 final class PrimaryConninfoEditor {
   private static final Logger LOG = System.getLogger(PrimaryConninfoEditor.class.getName());
 
-  private static final Duration ASK_AGAIN = Duration.ofMillis(20);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
 
   /**
    * Whether the upstream accepted the stream. {@code pg_stat_wal_receiver} shows "streaming" even
    * for a receiver that is about to be rejected (walreceiver.c, {@code WalReceiverMain}). An
    * accepted one waits for WAL, writes it, or has differing message timestamps.
    */
-  private static final String LET_IN =
+  private static final String CONNECTED_CONDITION =
       """
       (exists (
         select from pg_stat_get_activity(null)
@@ -46,28 +46,28 @@ final class PrimaryConninfoEditor {
       """;
 
   /** Detects Patroni by its sessions, which appear within seconds and are cheap to query. */
-  private static final String MANAGER =
+  private static final String MANAGER_SQL =
       """
       coalesce((select 'Patroni' from pg_stat_get_activity(null)
                 where application_name in ('Patroni', 'Patroni heartbeat', 'Patroni restapi')
                 limit 1), '')\
       """;
 
-  private static final String UNREAD =
+  private static final String FILE_ERROR_SQL =
       "select %s from pg_file_settings where %s limit 1"
-          .formatted(FileSettingsSql.LOCATION, FileSettingsSql.PARSE_ERROR);
+          .formatted(FileSettingsSql.LOCATION_SQL, FileSettingsSql.PARSE_ERROR_CONDITION);
 
   /** The command line overrides {@code ALTER SYSTEM} (PostgreSQL manual, 19.1.4). */
-  private static final String UPSTREAM =
+  private static final String UPSTREAM_SQL =
       """
       select current_setting('primary_conninfo'), {manager}, (select system_identifier::text from pg_control_system()),
              exists (select from pg_settings
                      where name = 'primary_conninfo' and source = 'command line'), ({unread})
       """
-          .replace("{manager}", MANAGER);
+          .replace("{manager}", MANAGER_SQL);
 
   /** Occasionally reloads within {@link NodeSql#waitUntil}, to end the standby's retry wait. */
-  private static final String END_RETRY_WAIT =
+  private static final String END_RETRY_WAIT_SQL =
       """
       if i in (10, 20, 40, 80, 200) then
             if not %s then
@@ -75,18 +75,18 @@ final class PrimaryConninfoEditor {
             end if;
           end if\
       """
-          .formatted(RECEIVES);
+          .formatted(RECEIVING_CONDITION);
 
-  private static final String STREAMS = "streams";
+  private static final String STATUS_STREAMING = "streams";
 
   /** The node is a returned former primary, which is fenced separately. */
-  private static final String PRIMARY = "primary";
+  private static final String STATUS_PRIMARY = "primary";
 
   /** Its replay waits for sessions of clients. */
-  private static final String HELD_UP = "held up";
+  private static final String STATUS_BLOCKED = "held up";
 
   /** Ignores short waits, which another standby may still end. */
-  private static final String AWAITED =
+  private static final String AWAITED_STANDBYS_SQL =
       """
       select case when exists (
           select from pg_stat_activity
@@ -95,20 +95,21 @@ final class PrimaryConninfoEditor {
       """;
 
   /** The default application name of a WAL receiver (walreceiver.c). */
-  private static final String USUAL_NAME =
+  private static final String DEFAULT_NAME_SQL =
       "select coalesce(nullif(current_setting('cluster_name'), ''), 'walreceiver')";
 
   /** insufficient_privilege. */
-  private static final String FORBIDDEN = "42501";
+  private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
   /**
    * The errors for a slot that cannot be created: no privilege, all slots in use, or slots disabled
    * (slot.c, {@code ReplicationSlotCreate} and {@code CheckSlotRequirements}).
    */
-  private static final Set<String> GIVES_NO_SLOT = Set.of(FORBIDDEN, "53400", "55000");
+  private static final Set<String> SLOT_UNAVAILABLE_SQLSTATES =
+      Set.of(INSUFFICIENT_PRIVILEGE, "53400", "55000");
 
   /** Selects the current user of a slot. */
-  private static final String READER =
+  private static final String SLOT_READER_SQL =
       """
       select coalesce((
         select format('%%s (process %%s)', application_name, pid)
@@ -128,8 +129,8 @@ final class PrimaryConninfoEditor {
 
   /** Rejects an unparsable upstream, which could not be repointed after the detach. */
   NodeOperations.Upstream upstream(Node standby) throws NodeOperationException {
-    NodeOperations.Upstream upstream = sql.on(standby, PrimaryConninfoEditor::queryUpstream);
-    read(standby, upstream.connection());
+    NodeOperations.Upstream upstream = sql.run(standby, PrimaryConninfoEditor::queryUpstream);
+    parseConninfo(standby, upstream.connection());
     return upstream;
   }
 
@@ -139,15 +140,15 @@ final class PrimaryConninfoEditor {
       return NodeSql.roundTrip(
           connection,
           PrimaryConninfoEditor::changeableUpstream,
-          UPSTREAM.replace("{unread}", UNREAD));
-    } catch (SQLException failed) {
-      if (!FORBIDDEN.equals(failed.getSQLState())) {
-        throw failed;
+          UPSTREAM_SQL.replace("{unread}", FILE_ERROR_SQL));
+    } catch (SQLException failure) {
+      if (!INSUFFICIENT_PRIVILEGE.equals(failure.getSQLState())) {
+        throw failure;
       }
       return NodeSql.roundTrip(
           connection,
           PrimaryConninfoEditor::changeableUpstream,
-          UPSTREAM.replace("{unread}", "null"));
+          UPSTREAM_SQL.replace("{unread}", "null"));
     }
   }
 
@@ -162,13 +163,13 @@ final class PrimaryConninfoEditor {
     return new NodeOperations.Upstream(row.getString(1), row.getString(3), row.getString(2));
   }
 
-  private static ConnectionString read(Node standby, String upstream)
+  private static ConnectionString parseConninfo(Node standby, String upstream)
       throws NodeOperationException {
     try {
       return ConnectionString.parse(upstream);
-    } catch (IllegalArgumentException unreadable) {
+    } catch (IllegalArgumentException parseError) {
       throw new NodeOperationException(
-          false, "primary_conninfo of " + standby.name() + ": " + unreadable.getMessage());
+          false, "primary_conninfo of " + standby.name() + ": " + parseError.getMessage());
     }
   }
 
@@ -178,62 +179,64 @@ final class PrimaryConninfoEditor {
    */
   void repoint(Node standby, String upstream, Node primary, int after, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    String towards = towards(upstream, standby, primary);
-    String slot = sql.on(standby, connection -> setUpstream(connection, towards));
+    String newConninfo = conninfoFor(upstream, standby, primary);
+    String slot = sql.run(standby, connection -> setUpstream(connection, newConninfo));
     walReceiverControl.resume(standby);
     if (!slot.isEmpty()) {
       ensureSlot(standby, slot, primary);
     }
     long deadline = time.nanoTime() + timeout.toNanos();
-    String helping = END_RETRY_WAIT;
+    String assistSql = END_RETRY_WAIT_SQL;
     while (time.nanoTime() - deadline < 0) {
-      String help = helping;
-      String state = sql.on(standby, connection -> awaitStreaming(connection, after, help));
-      if (state.equals(STREAMS)) {
+      String currentAssistSql = assistSql;
+      String state =
+          sql.run(standby, connection -> awaitStreaming(connection, after, currentAssistSql));
+      if (state.equals(STATUS_STREAMING)) {
         return;
       }
-      if (state.equals(PRIMARY)) {
+      if (state.equals(STATUS_PRIMARY)) {
         throw new NodeOperationException(false, standby.name() + " is not a standby any more");
       }
-      helping =
-          state.equals(HELD_UP) && isAwaited(standby, upstream, primary)
-              ? END_RETRY_WAIT + ";\n" + JdbcNodeOperations.END_CONFLICT
-              : END_RETRY_WAIT;
-      if (!slot.isEmpty() && leaveToAnother(slot, standby, primary)) {
+      assistSql =
+          state.equals(STATUS_BLOCKED) && isAwaitedByCommit(standby, upstream, primary)
+              ? END_RETRY_WAIT_SQL + ";\n" + JdbcNodeOperations.TERMINATE_CONFLICTS_SQL
+              : END_RETRY_WAIT_SQL;
+      if (!slot.isEmpty() && yieldSlotIfInUse(slot, standby, primary)) {
         slot = "";
       }
-      time.sleep(ASK_AGAIN);
+      time.sleep(RETRY_INTERVAL);
     }
     throw new NodeOperationException(
         false, standby.name() + " does not stream after " + timeout.toMillis() + " ms");
   }
 
   /** Whether a commit there waits, and this standby could confirm it. */
-  private boolean isAwaited(Node standby, String upstream, Node primary) {
+  private boolean isAwaitedByCommit(Node standby, String upstream, Node primary) {
     try {
-      SynchronousSetting awaited =
+      SynchronousSetting synchronousSetting =
           SynchronousSetting.of(
-              sql.onNewConnection(primary, connection -> text(connection, AWAITED)));
-      if (awaited.needed() == 0) {
+              sql.runOnNewConnection(
+                  primary, connection -> text(connection, AWAITED_STANDBYS_SQL)));
+      if (synchronousSetting.needed() == 0) {
         return false;
       }
-      Optional<String> name = read(standby, upstream).value("application_name");
-      return awaited.counts(
+      Optional<String> name = parseConninfo(standby, upstream).value("application_name");
+      return synchronousSetting.counts(
           name.isPresent()
               ? name.get()
-              : sql.on(standby, connection -> text(connection, USUAL_NAME)));
-    } catch (NodeOperationException unknown) {
+              : sql.run(standby, connection -> text(connection, DEFAULT_NAME_SQL)));
+    } catch (NodeOperationException failure) {
       return false;
     }
   }
 
-  private static String towards(String upstream, Node standby, Node primary)
+  private static String conninfoFor(String upstream, Node standby, Node primary)
       throws NodeOperationException {
     if (upstream.isEmpty()) {
       throw new NodeOperationException(
           false, standby.name() + " has no known primary_conninfo to repoint");
     }
-    return read(standby, upstream).withPrimary(primary.replicationAddress()).format();
+    return parseConninfo(standby, upstream).withPrimary(primary.replicationAddress()).format();
   }
 
   /**
@@ -242,28 +245,29 @@ final class PrimaryConninfoEditor {
    */
   private void ensureSlot(Node standby, String slot, Node primary) throws NodeOperationException {
     try {
-      makeSlot(slot, primary);
-    } catch (NodeOperationException failed) {
-      if (!givesNoSlot(failed)) {
-        throw failed;
+      createSlot(slot, primary);
+    } catch (NodeOperationException failure) {
+      if (!isSlotUnavailable(failure)) {
+        throw failure;
       }
       streamWithoutSlot(
           standby,
           slot,
-          failed.reason(),
+          failure.reason(),
           "SELECT pg_create_physical_replication_slot('%s') on %s".formatted(slot, primary.name()));
     }
   }
 
   /** Falls back to the control connection, because the new primary may have no free connection. */
-  private void makeSlot(String slot, Node primary) throws NodeOperationException {
+  private void createSlot(String slot, Node primary) throws NodeOperationException {
     try {
-      sql.onNewConnection(primary, connection -> JdbcReplicationSlots.ensure(connection, slot));
-    } catch (NodeOperationException failed) {
-      if (givesNoSlot(failed)) {
-        throw failed;
+      sql.runOnNewConnection(
+          primary, connection -> JdbcReplicationSlots.ensureSlot(connection, slot));
+    } catch (NodeOperationException failure) {
+      if (isSlotUnavailable(failure)) {
+        throw failure;
       }
-      sql.on(primary, connection -> JdbcReplicationSlots.ensure(connection, slot));
+      sql.run(primary, connection -> JdbcReplicationSlots.ensureSlot(connection, slot));
     }
   }
 
@@ -273,67 +277,72 @@ final class PrimaryConninfoEditor {
    *
    * @return whether the standby was switched to streaming without a slot
    */
-  private boolean leaveToAnother(String slot, Node standby, Node primary)
+  private boolean yieldSlotIfInUse(String slot, Node standby, Node primary)
       throws NodeOperationException {
-    String reader = reader(slot, primary);
-    if (reader.isEmpty()
-        || sql.on(standby, PrimaryConninfoEditor::isLetIn)
-        || !reader.equals(reader(slot, primary))) {
+    String slotReader = findSlotReader(slot, primary);
+    if (slotReader.isEmpty()
+        || sql.run(standby, PrimaryConninfoEditor::isConnected)
+        || !slotReader.equals(findSlotReader(slot, primary))) {
       return false;
     }
     streamWithoutSlot(
         standby,
         slot,
-        "%s is using it on %s".formatted(reader, primary.name()),
+        "%s is using it on %s".formatted(slotReader, primary.name()),
         "ALTER SYSTEM SET primary_slot_name with a different name on " + standby.name());
     return true;
   }
 
   /** Returns an empty string if the slot is unused or the primary cannot be queried. */
-  private String reader(String slot, Node primary) {
+  private String findSlotReader(String slot, Node primary) {
     try {
-      return sql.onNewConnection(
-          primary, connection -> text(connection, READER.formatted(escaped(connection, slot))));
-    } catch (NodeOperationException unknown) {
+      return sql.runOnNewConnection(
+          primary,
+          connection ->
+              text(connection, SLOT_READER_SQL.formatted(escapeLiteral(connection, slot))));
+    } catch (NodeOperationException failure) {
       return "";
     }
   }
 
-  private static boolean isLetIn(Connection connection) throws SQLException {
+  private static boolean isConnected(Connection connection) throws SQLException {
     return NodeSql.roundTripWaiting(
         connection,
         row -> row.getBoolean(1),
         List.of(),
-        NodeSql.waitUntil(LET_IN),
-        "select " + LET_IN);
+        NodeSql.waitUntil(CONNECTED_CONDITION),
+        "select " + CONNECTED_CONDITION);
   }
 
-  private void streamWithoutSlot(Node standby, String slot, String why, String cure)
+  private void streamWithoutSlot(Node standby, String slot, String reason, String remedy)
       throws NodeOperationException {
     try {
-      sql.on(
+      sql.run(
           standby,
           connection -> {
             AlterSystem.writeAndReload(connection, "primary_slot_name", "");
             return true;
           });
-    } catch (NodeOperationException failed) {
-      throw isForbidden(failed)
+    } catch (NodeOperationException failure) {
+      throw isPermissionDenied(failure)
           ? new NodeOperationException(
-              false, "it cannot use its slot %s (%s): run %s".formatted(slot, why, cure), failed)
-          : failed;
+              false,
+              "it cannot use its slot %s (%s): run %s".formatted(slot, reason, remedy),
+              failure)
+          : failure;
     }
-    LOG.log(Level.WARNING, "{0} streams without its slot {1} now: {2}", standby.name(), slot, why);
+    LOG.log(
+        Level.WARNING, "{0} streams without its slot {1} now: {2}", standby.name(), slot, reason);
   }
 
-  private static boolean givesNoSlot(NodeOperationException failed) {
-    return failed.getCause() instanceof SQLException refusal
-        && GIVES_NO_SLOT.contains(String.valueOf(refusal.getSQLState()));
+  private static boolean isSlotUnavailable(NodeOperationException failure) {
+    return failure.getCause() instanceof SQLException sqlError
+        && SLOT_UNAVAILABLE_SQLSTATES.contains(String.valueOf(sqlError.getSQLState()));
   }
 
-  private static boolean isForbidden(NodeOperationException failed) {
-    return failed.getCause() instanceof SQLException refusal
-        && FORBIDDEN.equals(refusal.getSQLState());
+  private static boolean isPermissionDenied(NodeOperationException failure) {
+    return failure.getCause() instanceof SQLException sqlError
+        && INSUFFICIENT_PRIVILEGE.equals(sqlError.getSQLState());
   }
 
   /**
@@ -343,51 +352,51 @@ final class PrimaryConninfoEditor {
    * wal_retrieve_retry_interval}. A reload ends that sleep, but affects every process and is used
    * only then.
    *
-   * @param helping statements to run during the wait
-   * @return {@link #STREAMS}, {@link #PRIMARY}, {@link #HELD_UP}, or another value while in
-   *     progress
+   * @param assistSql statements to run during the wait
+   * @return {@link #STATUS_STREAMING}, {@link #STATUS_PRIMARY}, {@link #STATUS_BLOCKED}, or another
+   *     value while in progress
    */
-  private static String awaitStreaming(Connection connection, int after, String helping)
+  private static String awaitStreaming(Connection connection, int after, String assistSql)
       throws SQLException {
-    String streaming =
+    String streamingCondition =
         "exists (select from pg_stat_wal_receiver where received_tli > %d) and %s"
-            .formatted(after, LET_IN);
+            .formatted(after, CONNECTED_CONDITION);
     return NodeSql.roundTripWaiting(
         connection,
         row -> String.valueOf(row.getString(1)),
         List.of(),
-        NodeSql.waitUntil(streaming, helping),
+        NodeSql.waitUntil(streamingCondition, assistSql),
         """
         select case when not pg_is_in_recovery() then '%s'
           when %s then '%s' when %s ~ '%s' then '%s'
           when not %s then pg_reload_conf()::text end
         """
             .formatted(
-                PRIMARY,
-                streaming,
-                STREAMS,
-                ReplayProgress.STARTUP,
-                ReplayProgress.CONFLICT,
-                HELD_UP,
-                RECEIVES));
+                STATUS_PRIMARY,
+                streamingCondition,
+                STATUS_STREAMING,
+                ReplayProgress.STARTUP_WAIT_SQL,
+                ReplayProgress.CONFLICT_REGEX,
+                STATUS_BLOCKED,
+                RECEIVING_CONDITION));
   }
 
   /**
    * Resets the setting if another file has the same value. An {@code ALTER SYSTEM} entry would mask
    * later password changes in that file.
    */
-  private void writeBack(Node standby, String upstream) throws NodeOperationException {
-    String written =
+  private void restoreConninfo(Node standby, String upstream) throws NodeOperationException {
+    String storedConninfoSql =
         """
         select coalesce((
           select setting from pg_file_settings
           where name = 'primary_conninfo' and sourcefile not like '%/postgresql.auto.conf'
           order by seqno desc limit 1), '')
         """;
-    sql.on(
+    sql.run(
         standby,
         connection ->
-            upstream.equals(text(connection, written))
+            upstream.equals(text(connection, storedConninfoSql))
                 ? NodeSql.roundTrip(
                     connection,
                     row -> row.getString(1),
@@ -400,17 +409,18 @@ final class PrimaryConninfoEditor {
   void restore(Node standby, String upstream) throws NodeOperationException {
     walReceiverControl.resume(standby);
     try {
-      writeBack(standby, upstream);
-    } catch (NodeOperationException failed) {
+      restoreConninfo(standby, upstream);
+    } catch (NodeOperationException failure) {
       // After a timeout, a blocked ALTER SYSTEM of the detach may still complete.
       boolean rejected =
-          failed.getCause() instanceof PSQLException error && error.getServerErrorMessage() != null;
+          failure.getCause() instanceof PSQLException error
+              && error.getServerErrorMessage() != null;
       if (!rejected
           || !upstream.equals(
-              sql.on(
+              sql.run(
                   standby,
-                  connection -> text(connection, "select " + JdbcNodeOperations.UPSTREAM)))) {
-        throw failed;
+                  connection -> text(connection, "select " + JdbcNodeOperations.UPSTREAM_SQL)))) {
+        throw failure;
       }
     }
   }

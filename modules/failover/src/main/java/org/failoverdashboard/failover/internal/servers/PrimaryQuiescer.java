@@ -1,6 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
-import static org.failoverdashboard.failover.internal.servers.NodeSql.lsn;
+import static org.failoverdashboard.failover.internal.servers.NodeSql.parseLsn;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
 
 import java.sql.Connection;
@@ -30,30 +30,38 @@ import org.jspecify.annotations.Nullable;
  * writes.
  */
 final class PrimaryQuiescer {
-  private static final Duration POLL = Duration.ofMillis(2);
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
+  private static final Duration RECHECK_INTERVAL = Duration.ofMillis(20);
 
-  private static final String OTHERS = "from pg_stat_activity where " + ConfigurationFence.CLIENTS;
-  private static final String END_SESSIONS = "select pg_terminate_backend(pid) " + OTHERS;
+  private static final String OTHER_CLIENTS_SQL =
+      "from pg_stat_activity where " + ConfigurationFence.CLIENTS_CONDITION;
+  private static final String TERMINATE_SESSIONS_SQL =
+      "select pg_terminate_backend(pid) " + OTHER_CLIENTS_SQL;
 
   /** True when no client or apply worker is left. Clients reconnect within milliseconds. */
-  private static final String NO_CLIENTS =
+  private static final String NO_CLIENTS_CONDITION =
       "not exists (select from pg_stat_activity where (%s) or %s)"
-          .formatted(ConfigurationFence.CLIENTS, ConfigurationFence.APPLY_WORKERS);
+          .formatted(
+              ConfigurationFence.CLIENTS_CONDITION, ConfigurationFence.APPLY_WORKERS_CONDITION);
 
-  private static final String END_ALL_SESSIONS =
-      NodeSql.waitUntil(NO_CLIENTS, "perform pg_terminate_backend(pid) " + OTHERS);
+  private static final String TERMINATE_ALL_SESSIONS_SQL =
+      NodeSql.waitUntil(
+          NO_CLIENTS_CONDITION, "perform pg_terminate_backend(pid) " + OTHER_CLIENTS_SQL);
 
   /**
    * Once this session sees the setting, all new sessions do (postmaster.c,
    * process_pm_reload_request). Roles and sessions cannot override it.
    */
-  private static final String IN_FORCE = "select current_setting('synchronous_standby_names')";
+  private static final String STANDBY_NAMES_SQL =
+      "select current_setting('synchronous_standby_names')";
 
-  private static final String QUIET =
-      IN_FORCE + ", " + NO_CLIENTS + ", exists (select from pg_subscription where subenabled)";
+  private static final String QUIESCED_SQL =
+      STANDBY_NAMES_SQL
+          + ", "
+          + NO_CLIENTS_CONDITION
+          + ", exists (select from pg_subscription where subenabled)";
 
-  private static final String UNHELD =
+  private static final String BYPASSING_SETTINGS_SQL =
       """
       select coalesce(string_agg(why, '; '), '') from (
         select 'sessions with the settings of ' || owner || ' bypass the fence: '
@@ -70,30 +78,31 @@ final class PrimaryQuiescer {
         from (%s) started where setting in ('off', 'local')) causes
       """
           .formatted(
-              FencingStandbyNames.BYPASSING_OWNERS,
-              FencingStandbyNames.EVERY_SUBSCRIPTION,
-              ServerSettingsSql.OF_COMMAND_LINE);
+              FencingStandbyNames.BYPASSING_OWNERS_SQL,
+              FencingStandbyNames.ALL_SUBSCRIPTIONS_SQL,
+              ServerSettingsSql.COMMAND_LINE_SETTINGS_SQL);
 
   /** Matches sessions whose role or database commits asynchronously. */
-  private static final String LOOSE =
+  private static final String BYPASSING_SESSIONS_SQL =
       """
       from (%s) loose join pg_stat_activity on %s
         and setrole in (0, usesysid) and setdatabase in (0, datid)\
       """
-          .formatted(FencingStandbyNames.ASYNCHRONOUS_OWNERS, ConfigurationFence.CLIENTS);
+          .formatted(
+              FencingStandbyNames.ASYNCHRONOUS_OWNERS_SQL, ConfigurationFence.CLIENTS_CONDITION);
 
   /** Selects the statements that make those sessions synchronous. */
-  private static final String REMEDY =
-      "select coalesce(string_agg(distinct remedy, '; '), '') " + LOOSE;
+  private static final String REMEDY_SQL =
+      "select coalesce(string_agg(distinct remedy, '; '), '') " + BYPASSING_SESSIONS_SQL;
 
   /** How long to wait for those sessions to reconnect and write. */
-  private static final Duration WATCH = Duration.ofSeconds(1);
+  private static final Duration WRITER_CHECK_DURATION = Duration.ofSeconds(1);
 
   /**
    * Whether those sessions write or have only reconnected. Allows for autovacuum and for one test
    * commit by another instance.
    */
-  private static final String BACK =
+  private static final String RETURNING_WRITERS_SQL =
       """
       select case
         when %s - {before} > 1 and (
@@ -103,28 +112,28 @@ final class PrimaryQuiescer {
           and clock_timestamp() - backend_start > interval '300 ms') then 'back'
         else '' end\
       """
-          .formatted(CommitProbe.NEXT, LOOSE, LOOSE);
+          .formatted(CommitProbe.NEXT_XID_SQL, BYPASSING_SESSIONS_SQL, BYPASSING_SESSIONS_SQL);
 
   /** A local commit that flushes all earlier WAL, so that the WAL senders send it. */
-  private static final List<String> COMMIT =
+  private static final List<String> FLUSH_STATEMENTS =
       List.of(
           "begin read write",
           "set local synchronous_commit = local",
           "select pg_logical_emit_message(true, 'failover-dashboard', 'quiesced')",
           "commit");
 
-  private static final String END_OF_WAL =
-      "select pg_current_wal_flush_lsn()::text, " + CommitProbe.NEXT;
+  private static final String END_OF_WAL_SQL =
+      "select pg_current_wal_flush_lsn()::text, " + CommitProbe.NEXT_XID_SQL;
 
   /** An instance whose host was frozen learns of a rollback only from the server. */
-  private static final String RELEASED = "writes were enabled again";
+  private static final String RELEASED_MESSAGE = "writes were enabled again";
 
   /**
    * Lists sessions that may have committed rows asynchronously since the quiesce. A commit without
    * rows takes 40 bytes, or 48 with logical decoding (PostgreSQL's xact.c, {@code
    * XactLogCommitRecord}). While autovacuum runs, a client must also show a writing statement.
    */
-  private static final String INSISTING =
+  private static final String WRITER_CHECK_SQL =
       """
       select case
         when current_setting('synchronous_standby_names') !~ 'nobody, term {term}([^0-9]|$)'
@@ -142,10 +151,13 @@ final class PrimaryQuiescer {
           from pg_stat_activity where %s) else '' end
       from (select count(*) as commits from (%s) committed) since
       """
-          .formatted(ConfigurationFence.CLIENTS, ConfigurationFence.CLIENTS, CommitProbe.COMMITTED);
+          .formatted(
+              ConfigurationFence.CLIENTS_CONDITION,
+              ConfigurationFence.CLIENTS_CONDITION,
+              CommitProbe.COMMITTED_XIDS_SQL);
 
   /** The maximum time between the quiesce and the detach. */
-  private static final Duration SOON = Duration.ofSeconds(10);
+  private static final Duration MAX_QUIESCE_AGE = Duration.ofSeconds(10);
 
   /**
    * A quiesced primary.
@@ -157,7 +169,7 @@ final class PrimaryQuiescer {
    */
   private record Quiet(
       Node primary, long term, Lsn end, long next, long sinceNanos, @Nullable NodeId successor) {
-    Quiet leftTo(Node standby) {
+    Quiet withSuccessor(Node standby) {
       return new Quiet(primary, term, end, next, sinceNanos, standby.id());
     }
   }
@@ -182,48 +194,56 @@ final class PrimaryQuiescer {
    */
   Lsn quiesce(Node primary, long term, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    if (isStillQuiet(primary, term)) {
-      return end(primary, term, COMMIT);
+    if (isStillQuiesced(primary, term)) {
+      return readWalEnd(primary, term, FLUSH_STATEMENTS);
     }
-    String names = sql.on(primary, connection -> text(connection, IN_FORCE));
-    boolean raising = !FencingStandbyNames.belongsToTerm(names, term);
-    String loose = "";
-    if (raising) {
+    String names = sql.run(primary, connection -> text(connection, STANDBY_NAMES_SQL));
+    boolean needsFence = !FencingStandbyNames.belongsToTerm(names, term);
+    String remedy = "";
+    if (needsFence) {
       rejectBypassingSettings(primary);
-      loose = sql.on(primary, connection -> text(connection, REMEDY));
-      sql.on(primary, connection -> ConfigurationFence.write(connection, OptionalLong.of(term)));
+      remedy = sql.run(primary, connection -> text(connection, REMEDY_SQL));
+      sql.run(
+          primary,
+          connection -> ConfigurationFence.writeSyncSettings(connection, OptionalLong.of(term)));
     }
     // ALTER SYSTEM waits for the disk several times, and a reload has every process read all files.
     List<String> first =
-        raising
-            ? List.of(ConfigurationFence.READ_ONLY, AlterSystem.RELOAD, END_SESSIONS)
-            : List.of(AlterSystem.RELOAD, END_SESSIONS);
-    boolean quiet = false;
-    boolean waits = !raising || !(names.isEmpty() || FencingStandbyNames.isFencingValue(names));
-    Duration wait = CommitProbe.SHORTEST_WAIT;
+        needsFence
+            ? List.of(
+                ConfigurationFence.SET_READ_ONLY_SQL, AlterSystem.RELOAD, TERMINATE_SESSIONS_SQL)
+            : List.of(AlterSystem.RELOAD, TERMINATE_SESSIONS_SQL);
+    boolean quiesced = false;
+    boolean synchronous =
+        !needsFence || !(names.isEmpty() || FencingStandbyNames.isFencingValue(names));
+    Duration probeTimeout = CommitProbe.MIN_TIMEOUT;
     long deadline = time.nanoTime() + timeout.toNanos();
     while (time.nanoTime() - deadline < 0) {
       List<String> next = first;
       // Sessions that start after the reload have the new settings.
-      quiet = quiet || sql.on(primary, connection -> isQuiet(connection, term, next));
-      first = List.of(END_SESSIONS);
-      if (quiet) {
-        Duration atMost = wait;
+      quiesced = quiesced || sql.run(primary, connection -> isQuiesced(connection, term, next));
+      first = List.of(TERMINATE_SESSIONS_SQL);
+      if (quiesced) {
+        Duration currentTimeout = probeTimeout;
         CommitProbe.CommitOutcome commitOutcome =
-            waits
+            synchronous
                 ? CommitProbe.CommitOutcome.UNKNOWN
-                : sql.on(primary, connection -> CommitProbe.tryCommit(connection, "on", atMost));
-        boolean held = commitOutcome == CommitProbe.CommitOutcome.HELD;
-        if ((waits || held) && !loose.isEmpty()) {
-          rejectActiveWriters(primary, loose);
-          return end(primary, term, COMMIT);
+                : sql.run(
+                    primary, connection -> CommitProbe.tryCommit(connection, "on", currentTimeout));
+        boolean commitBlocked = commitOutcome == CommitProbe.CommitOutcome.HELD;
+        if ((synchronous || commitBlocked) && !remedy.isEmpty()) {
+          rejectActiveWriters(primary, remedy);
+          return readWalEnd(primary, term, FLUSH_STATEMENTS);
         }
-        if (waits || held) {
-          return end(primary, term, held ? List.of() : COMMIT);
+        if (synchronous || commitBlocked) {
+          return readWalEnd(primary, term, commitBlocked ? List.of() : FLUSH_STATEMENTS);
         }
-        wait = commitOutcome == CommitProbe.CommitOutcome.UNKNOWN ? CommitProbe.longer(wait) : wait;
+        probeTimeout =
+            commitOutcome == CommitProbe.CommitOutcome.UNKNOWN
+                ? CommitProbe.nextTimeout(probeTimeout)
+                : probeTimeout;
       }
-      time.sleep(POLL);
+      time.sleep(POLL_INTERVAL);
     }
     throw new NodeOperationException(
         false,
@@ -234,9 +254,10 @@ final class PrimaryQuiescer {
   }
 
   private void rejectBypassingSettings(Node primary) throws NodeOperationException {
-    String unheld = sql.on(primary, connection -> text(connection, UNHELD));
-    if (!unheld.isEmpty()) {
-      throw new NodeOperationException(false, primary.name() + ": " + unheld);
+    String bypassingSettings =
+        sql.run(primary, connection -> text(connection, BYPASSING_SETTINGS_SQL));
+    if (!bypassingSettings.isEmpty()) {
+      throw new NodeOperationException(false, primary.name() + ": " + bypassingSettings);
     }
   }
 
@@ -245,14 +266,18 @@ final class PrimaryQuiescer {
    */
   private void rejectActiveWriters(Node primary, String remedy)
       throws NodeOperationException, InterruptedException {
-    String before = sql.on(primary, connection -> text(connection, "select " + CommitProbe.NEXT));
-    long deadline = time.nanoTime() + WATCH.toNanos();
-    String back = "";
-    while (back.isEmpty() && time.nanoTime() - deadline < 0) {
-      time.sleep(LOOK_AGAIN);
-      back = sql.on(primary, connection -> text(connection, BACK.replace("{before}", before)));
+    String before =
+        sql.run(primary, connection -> text(connection, "select " + CommitProbe.NEXT_XID_SQL));
+    long deadline = time.nanoTime() + WRITER_CHECK_DURATION.toNanos();
+    String activeWriters = "";
+    while (activeWriters.isEmpty() && time.nanoTime() - deadline < 0) {
+      time.sleep(RECHECK_INTERVAL);
+      activeWriters =
+          sql.run(
+              primary,
+              connection -> text(connection, RETURNING_WRITERS_SQL.replace("{before}", before)));
     }
-    if (back.equals("writes")) {
+    if (activeWriters.equals("writes")) {
       throw new NodeOperationException(
           false,
           "a client keeps writing on %s despite read-only mode and may commit asynchronously: run %s first"
@@ -261,16 +286,17 @@ final class PrimaryQuiescer {
   }
 
   /** Rechecks a quiesced primary, because sessions may have reconnected. */
-  private boolean isStillQuiet(Node primary, long term) throws NodeOperationException {
+  private boolean isStillQuiesced(Node primary, long term) throws NodeOperationException {
     Quiet before = quiet;
     return before != null
         && before.term() == term
         && before.primary().equals(primary)
-        && sql.on(primary, connection -> isQuiet(connection, term, List.of(END_SESSIONS)));
+        && sql.run(
+            primary, connection -> isQuiesced(connection, term, List.of(TERMINATE_SESSIONS_SQL)));
   }
 
   /** One round trip; repeated as long as sessions come faster than they are ended. */
-  private static boolean isQuiet(Connection connection, long term, List<String> first)
+  private static boolean isQuiesced(Connection connection, long term, List<String> first)
       throws SQLException {
     return NodeSql.roundTripWaiting(
         connection,
@@ -282,23 +308,24 @@ final class PrimaryQuiescer {
           return FencingStandbyNames.belongsToTerm(row.getString(1), term) && row.getBoolean(2);
         },
         first,
-        END_ALL_SESSIONS,
-        QUIET);
+        TERMINATE_ALL_SESSIONS_SQL,
+        QUIESCED_SQL);
   }
 
   /**
    * @param first makes sure that everything before it is on the disk
    */
-  private Lsn end(Node primary, long term, List<String> first) throws NodeOperationException {
+  private Lsn readWalEnd(Node primary, long term, List<String> first)
+      throws NodeOperationException {
     String[] statements =
-        Stream.concat(first.stream(), Stream.of(END_OF_WAL)).toArray(String[]::new);
-    return sql.on(
+        Stream.concat(first.stream(), Stream.of(END_OF_WAL_SQL)).toArray(String[]::new);
+    return sql.run(
         primary,
         connection ->
             NodeSql.roundTrip(
                 connection,
                 row -> {
-                  Lsn end = lsn(row.getString(1));
+                  Lsn end = parseLsn(row.getString(1));
                   quiet = new Quiet(primary, term, end, row.getLong(2), time.nanoTime(), null);
                   return end;
                 },
@@ -306,20 +333,20 @@ final class PrimaryQuiescer {
   }
 
   /** Waits for the position or the timeout, and returns the standby's flush position. */
-  Lsn catchUp(Node standby, Lsn position, Duration timeout)
+  Lsn awaitCatchUp(Node standby, Lsn position, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    String wait = NodeSql.waitUntil("pg_last_wal_receive_lsn() >= '" + position + "'::pg_lsn");
+    String waitSql = NodeSql.waitUntil("pg_last_wal_receive_lsn() >= '" + position + "'::pg_lsn");
     long deadline = time.nanoTime() + timeout.toNanos();
-    Lsn held = sql.on(standby, connection -> held(connection, wait));
-    while (held.compareTo(position) < 0 && time.nanoTime() - deadline < 0) {
-      time.sleep(POLL);
-      held = sql.on(standby, connection -> held(connection, wait));
+    Lsn flushedLsn = sql.run(standby, connection -> awaitReceivedLsn(connection, waitSql));
+    while (flushedLsn.compareTo(position) < 0 && time.nanoTime() - deadline < 0) {
+      time.sleep(POLL_INTERVAL);
+      flushedLsn = sql.run(standby, connection -> awaitReceivedLsn(connection, waitSql));
     }
-    if (held.compareTo(position) >= 0) {
+    if (flushedLsn.compareTo(position) >= 0) {
       Quiet left = quiet;
-      quiet = left == null ? null : left.leftTo(standby);
+      quiet = left == null ? null : left.withSuccessor(standby);
     }
-    return held;
+    return flushedLsn;
   }
 
   /**
@@ -330,26 +357,26 @@ final class PrimaryQuiescer {
     Quiet left = quiet;
     if (left == null
         || !standby.id().equals(left.successor())
-        || time.nanoTime() - left.sinceNanos() > SOON.toNanos()) {
+        || time.nanoTime() - left.sinceNanos() > MAX_QUIESCE_AGE.toNanos()) {
       return parallelExecutor.begin(List.of(), primary -> "");
     }
-    String question =
-        INSISTING
+    String query =
+        WRITER_CHECK_SQL
             .replace("{term}", Long.toString(left.term()))
-            .replace("{released}", RELEASED)
+            .replace("{released}", RELEASED_MESSAGE)
             .replace("{next}", Long.toString(left.next()))
             .replace("{end}", left.end().toString());
     return parallelExecutor.begin(
         List.of(left.primary()),
-        primary -> sql.on(primary, connection -> text(connection, question)));
+        primary -> sql.run(primary, connection -> text(connection, query)));
   }
 
   /** An unresponsive primary does not cause a refusal. */
-  static void rejectActiveWriters(Map<Node, String> looked) throws NodeOperationException {
-    for (Map.Entry<Node, String> primary : looked.entrySet()) {
-      if (primary.getValue().equals(RELEASED)) {
+  static void rejectActiveWriters(Map<Node, String> checkResults) throws NodeOperationException {
+    for (Map.Entry<Node, String> primary : checkResults.entrySet()) {
+      if (primary.getValue().equals(RELEASED_MESSAGE)) {
         throw new NodeOperationException(
-            false, primary.getKey().name() + ": " + RELEASED + " meanwhile");
+            false, primary.getKey().name() + ": " + RELEASED_MESSAGE + " meanwhile");
       }
       if (!primary.getValue().isEmpty()) {
         throw new NodeOperationException(
@@ -363,24 +390,24 @@ final class PrimaryQuiescer {
     }
   }
 
-  private static Lsn held(Connection connection, String wait) throws SQLException {
+  private static Lsn awaitReceivedLsn(Connection connection, String waitSql) throws SQLException {
     return NodeSql.roundTripWaiting(
         connection,
-        row -> lsn(row.getString(1)),
+        row -> parseLsn(row.getString(1)),
         List.of(),
-        wait,
+        waitSql,
         "select pg_last_wal_receive_lsn()::text");
   }
 
   /** Reverts {@link #quiesce} if it was applied in this term. */
   void release(Node primary, long term) throws NodeOperationException {
     quiet = null;
-    sql.on(
+    sql.run(
         primary,
         connection -> {
-          String stored = ConfigurationFence.settings(connection).names();
-          return stored != null
-              && FencingStandbyNames.belongsToTerm(stored, term)
+          String storedNames = ConfigurationFence.readSettings(connection).names();
+          return storedNames != null
+              && FencingStandbyNames.belongsToTerm(storedNames, term)
               && ConfigurationFence.makeWritable(connection);
         });
   }

@@ -32,13 +32,13 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
  * its output open.
  */
 public final class RejoinCommand {
-  private static final String STANDBY_NAME = "{application_name}";
+  private static final String STANDBY_NAME_PLACEHOLDER = "{application_name}";
 
   /** Matches a value that is safe for a shell, because ssh passes arguments to one. */
-  private static final Pattern PLAIN = Pattern.compile("\\w[\\w./:@%+=,-]*");
+  private static final Pattern SAFE_NAME_PATTERN = Pattern.compile("\\w[\\w./:@%+=,-]*");
 
   /** Matches a template that ends with the arguments of rejoin.sh. */
-  private static final Pattern CALLS_SCRIPT =
+  private static final Pattern SCRIPT_CALL_PATTERN =
       Pattern.compile("\\{primary_host} \\{primary_port}( \\{application_name})?$");
 
   /** A value of {@code --require}. A rejoin.sh that does not know it only prints its usage. */
@@ -58,8 +58,8 @@ public final class RejoinCommand {
     void save(Request request, String lines) throws SQLException;
   }
 
-  private static final List<String> HOST_ACTION =
-      List.of("rejoin", "{node}", "{primary_host}", "{primary_port}", STANDBY_NAME);
+  private static final List<String> HOST_SCRIPT_ARGUMENTS =
+      List.of("rejoin", "{node}", "{primary_host}", "{primary_port}", STANDBY_NAME_PLACEHOLDER);
 
   private final List<String> template;
   private final HostScript hostScript;
@@ -94,15 +94,15 @@ public final class RejoinCommand {
 
   private final class BackgroundAction implements RejoinAction {
     private final ThreadFactory threads;
-    private final Set<NodeId> stopping = ConcurrentHashMap.newKeySet();
+    private final Set<NodeId> stoppingNodes = ConcurrentHashMap.newKeySet();
 
     BackgroundAction(ThreadFactory threads) {
       this.threads = threads;
     }
 
     @Override
-    public void begin(Request request, Consumer<Result> ended) {
-      start(request, false, ended);
+    public void begin(Request request, Consumer<Result> onFinished) {
+      start(request, false, onFinished);
     }
 
     @Override
@@ -116,18 +116,19 @@ public final class RejoinCommand {
     }
 
     @Override
-    public void stopForSwitchover(Request request, Consumer<Result> ended) {
-      stopping.add(request.node().id());
-      start(request, true, ended.andThen(_ -> stopping.remove(request.node().id())));
+    public void stopForSwitchover(Request request, Consumer<Result> onFinished) {
+      stoppingNodes.add(request.node().id());
+      start(request, true, onFinished.andThen(_ -> stoppingNodes.remove(request.node().id())));
     }
 
     @Override
     public boolean isStopping(NodeId node) {
-      return stopping.contains(node);
+      return stoppingNodes.contains(node);
     }
 
-    private void start(Request request, boolean stopOnly, Consumer<Result> ended) {
-      Thread thread = threads.newThread(() -> ended.accept(runUntilInterrupted(request, stopOnly)));
+    private void start(Request request, boolean stopOnly, Consumer<Result> onFinished) {
+      Thread thread =
+          threads.newThread(() -> onFinished.accept(runUntilInterrupted(request, stopOnly)));
       thread.setName("rejoin-" + request.node().name());
       thread.start();
     }
@@ -136,7 +137,7 @@ public final class RejoinCommand {
   private Result runUntilInterrupted(Request request, boolean stopOnly) {
     try {
       return stopOnly ? run(request, Requirement.CLEAN_STOP, () -> true) : run(request);
-    } catch (InterruptedException stopped) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return new Result(false, "stopped because this instance is shutting down");
     }
@@ -144,18 +145,18 @@ public final class RejoinCommand {
 
   /** Whether the template passes the standby's application name. */
   public static boolean usesApplicationName(String template) {
-    return template.contains(STANDBY_NAME);
+    return template.contains(STANDBY_NAME_PLACEHOLDER);
   }
 
   List<String> arguments(Request request, Requirement requirement) {
     Node node = request.node();
     Node primary = request.primary();
     String applicationName = request.applicationName();
-    boolean plain = PLAIN.matcher(applicationName).matches();
+    boolean safeName = SAFE_NAME_PATTERN.matcher(applicationName).matches();
     Map<String, String> values =
         Map.of(
-            STANDBY_NAME,
-            plain ? applicationName : node.name(),
+            STANDBY_NAME_PLACEHOLDER,
+            safeName ? applicationName : node.name(),
             "{mode}",
             requirement == Requirement.BASE_BACKUP ? "rebuild" : "rejoin",
             "{cluster}",
@@ -173,8 +174,8 @@ public final class RejoinCommand {
             "{primary_port}",
             Integer.toString(primary.replicationAddress().port()));
     return Stream.concat(
-            (hasHostAccess(node) ? HOST_ACTION : template)
-                .stream().map(word -> filled(word, values)),
+            (hasHostAccess(node) ? HOST_SCRIPT_ARGUMENTS : template)
+                .stream().map(argument -> fillPlaceholders(argument, values)),
             options(request.node(), requirement).stream())
         .toList();
   }
@@ -196,15 +197,15 @@ public final class RejoinCommand {
 
   /** Whether the configured command takes the arguments of rejoin.sh. */
   public boolean callsScript() {
-    return CALLS_SCRIPT.matcher(String.join(" ", template)).find();
+    return SCRIPT_CALL_PATTERN.matcher(String.join(" ", template)).find();
   }
 
-  private static String filled(String word, Map<String, String> values) {
-    String filled = word;
+  private static String fillPlaceholders(String argument, Map<String, String> values) {
+    String result = argument;
     for (Map.Entry<String, String> value : values.entrySet()) {
-      filled = filled.replace(value.getKey(), value.getValue());
+      result = result.replace(value.getKey(), value.getValue());
     }
-    return filled;
+    return result;
   }
 
   public Duration limit() {
@@ -214,10 +215,11 @@ public final class RejoinCommand {
   /**
    * Replaces the node's data with a base backup.
    *
-   * @param proceed polled during the command; false stops it
+   * @param shouldContinue polled during the command; false stops it
    */
-  public Result rebuild(Request request, BooleanSupplier proceed) throws InterruptedException {
-    return run(request, Requirement.BASE_BACKUP, proceed);
+  public Result rebuild(Request request, BooleanSupplier shouldContinue)
+      throws InterruptedException {
+    return run(request, Requirement.BASE_BACKUP, shouldContinue);
   }
 
   Result run(Request request) throws InterruptedException {
@@ -231,15 +233,15 @@ public final class RejoinCommand {
         request, request.mustSave() ? Requirement.SAVE_DIVERGED : Requirement.NONE, () -> true);
   }
 
-  private Result run(Request request, Requirement requirement, BooleanSupplier proceed)
+  private Result run(Request request, Requirement requirement, BooleanSupplier shouldContinue)
       throws InterruptedException {
-    RejoinOutput printed = new RejoinOutput(lines -> reports.save(request, lines));
+    RejoinOutput rejoinOutput = new RejoinOutput(lines -> reports.save(request, lines));
     List<String> arguments = arguments(request, requirement);
     CommandRunner.Result result =
         template.isEmpty() || hasHostAccess(request.node())
-            ? hostScript.run(request.node(), arguments, limit, proceed, printed::append)
-            : CommandRunner.stream(arguments, limit, proceed, printed::append, time);
-    String output = printed.finish();
+            ? hostScript.run(request.node(), arguments, limit, shouldContinue, rejoinOutput::append)
+            : CommandRunner.stream(arguments, limit, shouldContinue, rejoinOutput::append, time);
+    String output = rejoinOutput.finish();
     outputListener.accept(request.cluster().id(), output);
     if (result.exitCode() == null) {
       return new Result(false, "it " + result.outcome());

@@ -11,10 +11,10 @@ import org.failoverdashboard.common.postgres.Sql;
  * lines contain row values, so they never appear in the messages, which viewers can read.
  */
 final class RejoinOutput {
-  private static final int MESSAGE_LIMIT = 2_000;
-  private static final int REPORT_LIMIT = 16_000_000;
-  private static final String PREFIX = "rejoin-report: ";
-  private static final String END = "{\"type\":\"end\"}";
+  private static final int MAX_MESSAGE_LENGTH = 2_000;
+  private static final int MAX_REPORT_LENGTH = 16_000_000;
+  private static final String REPORT_PREFIX = "rejoin-report: ";
+  private static final String END_MARKER = "{\"type\":\"end\"}";
 
   /** Stores a complete report. */
   @FunctionalInterface
@@ -34,11 +34,11 @@ final class RejoinOutput {
   }
 
   void append(byte[] bytes) {
-    for (byte each : bytes) {
-      if (each == '\n') {
+    for (byte nextByte : bytes) {
+      if (nextByte == '\n') {
         endLine();
-      } else if (line.size() < REPORT_LIMIT) {
-        line.write(each);
+      } else if (line.size() < MAX_REPORT_LENGTH) {
+        line.write(nextByte);
       }
     }
   }
@@ -50,7 +50,7 @@ final class RejoinOutput {
   String finish() {
     endLine();
     if (complete && !report.isEmpty()) {
-      deliver();
+      deliverReport();
     }
     String text = messages.toString().strip();
     return report.isEmpty()
@@ -65,31 +65,31 @@ final class RejoinOutput {
     String text = line.toString(UTF_8);
     line.reset();
     // A wrapper may put a timestamp or a host name before each line.
-    int start = text.indexOf(PREFIX);
+    int start = text.indexOf(REPORT_PREFIX);
     if (start < 0) {
       messages.append(text).append('\n');
-      messages.delete(0, Math.max(0, messages.length() - MESSAGE_LIMIT));
+      messages.delete(0, Math.max(0, messages.length() - MAX_MESSAGE_LENGTH));
       return;
     }
-    String json = text.substring(start + PREFIX.length()).strip();
-    if (report.length() > REPORT_LIMIT) {
+    String json = text.substring(start + REPORT_PREFIX.length()).strip();
+    if (report.length() > MAX_REPORT_LENGTH) {
       problem = "it exceeds 16 MB";
-    } else if (json.equals(END)) {
+    } else if (json.equals(END_MARKER)) {
       complete = true;
-      deliver(); // A base backup may follow and take hours.
+      deliverReport(); // A base backup may follow and take hours.
     } else if (!json.isEmpty()) {
       report.append(json).append('\n');
     }
   }
 
-  private void deliver() {
+  private void deliverReport() {
     try {
       handler.accept(report.toString());
       report = new StringBuilder();
     } catch (SQLException failure) {
       problem = Sql.errorSummary(failure);
-    } catch (IllegalArgumentException invalid) {
-      problem = String.valueOf(invalid.getMessage());
+    } catch (IllegalArgumentException parseError) {
+      problem = String.valueOf(parseError.getMessage());
     }
   }
 }

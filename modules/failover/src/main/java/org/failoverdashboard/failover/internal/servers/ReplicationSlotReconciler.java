@@ -43,7 +43,7 @@ public final class ReplicationSlotReconciler {
   public interface NodeSettingStore {
     Map<NodeId, String> read() throws SQLException;
 
-    void save(NodeId node, String said) throws SQLException;
+    void save(NodeId node, String value) throws SQLException;
   }
 
   /** A slot for which a warning was emitted. */
@@ -51,13 +51,13 @@ public final class ReplicationSlotReconciler {
 
   private final SlotAccess slots;
   private final NodeSettingStore names;
-  private final NodeSettingStore upstreams;
-  private final MonitoringService monitors;
+  private final NodeSettingStore upstreamStore;
+  private final MonitoringService monitoring;
   private final Leadership leadership;
   private final ParallelExecutor parallelExecutor;
   private final PreflightChecks preflightChecks;
   private final EventEmitter emitter;
-  private final Set<ClusterId> reconciled = ConcurrentHashMap.newKeySet();
+  private final Set<ClusterId> reconciledClusters = ConcurrentHashMap.newKeySet();
   private final Set<Warned> warned = ConcurrentHashMap.newKeySet();
 
   /** The slots that exceeded the policy's limit in each cluster's previous round. */
@@ -67,21 +67,21 @@ public final class ReplicationSlotReconciler {
 
   /**
    * @param names each node's slot name
-   * @param upstreams each node's {@code primary_conninfo}
+   * @param upstreamStore each node's {@code primary_conninfo}
    */
   public ReplicationSlotReconciler(
       SlotAccess slots,
       NodeSettingStore names,
-      NodeSettingStore upstreams,
-      MonitoringService monitors,
+      NodeSettingStore upstreamStore,
+      MonitoringService monitoring,
       Leadership leadership,
       ParallelExecutor parallelExecutor,
       PreflightChecks preflightChecks,
       EventEmitter emitter) {
     this.slots = slots;
     this.names = names;
-    this.upstreams = upstreams;
-    this.monitors = monitors;
+    this.upstreamStore = upstreamStore;
+    this.monitoring = monitoring;
     this.leadership = leadership;
     this.parallelExecutor = parallelExecutor;
     this.preflightChecks = preflightChecks;
@@ -90,7 +90,7 @@ public final class ReplicationSlotReconciler {
 
   /** Reconciles the slots of all reachable servers. Runs about every 30 seconds. */
   public void reconcile() throws SQLException {
-    reconcile(monitors.all());
+    reconcile(monitoring.all());
   }
 
   /**
@@ -101,52 +101,52 @@ public final class ReplicationSlotReconciler {
     if (!leadership.leading()) {
       return;
     }
-    List<ClusterObserved> added =
-        monitors.all().stream()
-            .filter(it -> isNew(it.observations().cluster()) && takesWrites(it))
+    List<ClusterObserved> newClusters =
+        monitoring.all().stream()
+            .filter(it -> isNew(it.observations().cluster()) && acceptsWrites(it))
             .toList();
-    if (!added.isEmpty()) {
-      reconcile(added);
+    if (!newClusters.isEmpty()) {
+      reconcile(newClusters);
     }
   }
 
   private boolean isNew(Cluster cluster) {
     return cluster.nodes().size() > 1
-        && !reconciled.contains(cluster.id())
+        && !reconciledClusters.contains(cluster.id())
         && preflightChecks.isOwnedHere(cluster.id())
-        && mayBeTouched(cluster);
+        && mayModify(cluster);
   }
 
   private synchronized void reconcile(List<ClusterObserved> clusters) throws SQLException {
     // Every instance caches these, in case the control database fails together with the
     // leader.
-    Map<NodeId, String> feeding = upstreams.read();
-    Map<NodeId, String> known = names.read();
-    slotNames = known;
+    Map<NodeId, String> storedUpstreams = upstreamStore.read();
+    Map<NodeId, String> storedValues = names.read();
+    slotNames = storedValues;
     if (!leadership.leading()) {
       return;
     }
     try {
-      for (ClusterObserved seen : clusters) {
-        if (takesWrites(seen) && mayBeTouched(seen.observations().cluster())) {
-          reconcile(seen, known, feeding);
-          reconciled.add(seen.observations().cluster().id());
+      for (ClusterObserved observed : clusters) {
+        if (acceptsWrites(observed) && mayModify(observed.observations().cluster())) {
+          reconcile(observed, storedValues, storedUpstreams);
+          reconciledClusters.add(observed.observations().cluster().id());
         }
       }
-    } catch (InterruptedException stopped) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private boolean mayBeTouched(Cluster cluster) {
+  private boolean mayModify(Cluster cluster) {
     return !cluster.paused() && !preflightChecks.cached(cluster.id()).watchedOnly();
   }
 
-  static boolean takesWrites(ClusterObserved seen) {
-    return switch (seen.diagnosis().kind()) {
+  static boolean acceptsWrites(ClusterObserved observed) {
+    return switch (observed.diagnosis().kind()) {
       case HEALTHY, DEGRADED, COMMITS_STALLED -> true;
       // WAL that a slot keeps too long may be what fills the disk, or fills the next one.
-      case WRITES_STALLED -> seen.observations().primaryOutOfSpace();
+      case WRITES_STALLED -> observed.observations().primaryOutOfSpace();
       case PRIMARY_SUSPECTED,
           PRIMARY_UNREACHABLE,
           PRIMARY_REJECTING,
@@ -160,21 +160,24 @@ public final class ReplicationSlotReconciler {
   }
 
   private void reconcile(
-      ClusterObserved observed, Map<NodeId, String> known, Map<NodeId, String> feeding)
+      ClusterObserved observed,
+      Map<NodeId, String> storedValues,
+      Map<NodeId, String> storedUpstreams)
       throws SQLException, InterruptedException {
     Cluster cluster = observed.observations().cluster();
-    List<Node> answering =
-        monitors.cluster(cluster.id()).stream()
+    List<Node> respondingNodes =
+        monitoring.cluster(cluster.id()).stream()
             .flatMap(seen -> seen.observations().nodes().stream())
             .filter(node -> node.current().isPresent())
             .map(node -> node.node())
             .toList();
     Collection<ServerSlotState> servers =
-        parallelExecutor.begin(answering, slots::read).await().values();
-    noted(servers, ServerSlotState::upstream, feeding, upstreams);
-    Map<NodeId, String> all = noted(servers, ServerSlotState::ownSlot, known, names);
-    List<SlotTask> tasks = SlotRules.tasks(cluster, List.copyOf(servers), all);
-    forgetSettled(servers, tasks);
+        parallelExecutor.begin(respondingNodes, slots::read).await().values();
+    saveChangedValues(servers, ServerSlotState::upstream, storedUpstreams, upstreamStore);
+    Map<NodeId, String> allSlotNames =
+        saveChangedValues(servers, ServerSlotState::ownSlot, storedValues, names);
+    List<SlotTask> tasks = SlotRules.tasks(cluster, List.copyOf(servers), allSlotNames);
+    forgetResolvedWarnings(servers, tasks);
     executeAll(observed, tasks);
   }
 
@@ -209,34 +212,35 @@ public final class ReplicationSlotReconciler {
   }
 
   /** Always compares with the stored value, because the control database may have been restored. */
-  private static Map<NodeId, String> noted(
+  private static Map<NodeId, String> saveChangedValues(
       Collection<ServerSlotState> servers,
-      Function<ServerSlotState, String> said,
-      Map<NodeId, String> known,
+      Function<ServerSlotState, String> valueOf,
+      Map<NodeId, String> storedValues,
       NodeSettingStore nodeSettingStore)
       throws SQLException {
-    Map<NodeId, String> all = new HashMap<>(known);
+    Map<NodeId, String> allSlotNames = new HashMap<>(storedValues);
     for (ServerSlotState server : servers) {
       NodeId node = server.node().id();
-      String now = said.apply(server);
-      if (!now.isEmpty() && !now.equals(known.get(node))) {
+      String now = valueOf.apply(server);
+      if (!now.isEmpty() && !now.equals(storedValues.get(node))) {
         nodeSettingStore.save(node, now);
-        all.put(node, now);
+        allSlotNames.put(node, now);
       }
     }
-    return all;
+    return allSlotNames;
   }
 
   /** Forgets resolved warnings, so that a recurrence is reported. */
-  private void forgetSettled(Collection<ServerSlotState> servers, List<SlotTask> tasks) {
-    List<NodeId> asked = servers.stream().map(server -> server.node().id()).toList();
-    List<Warned> still = new ArrayList<>();
+  private void forgetResolvedWarnings(Collection<ServerSlotState> servers, List<SlotTask> tasks) {
+    List<NodeId> queriedNodes = servers.stream().map(server -> server.node().id()).toList();
+    List<Warned> activeWarnings = new ArrayList<>();
     for (SlotTask task : tasks) {
       if (task instanceof SlotTask.Warn) {
-        still.add(new Warned(task.on().id(), task.slot()));
+        activeWarnings.add(new Warned(task.on().id(), task.slot()));
       }
     }
-    warned.removeIf(before -> asked.contains(before.on()) && !still.contains(before));
+    warned.removeIf(
+        before -> queriedNodes.contains(before.on()) && !activeWarnings.contains(before));
   }
 
   /** Skips the task if this instance has lost leadership. */
@@ -248,8 +252,9 @@ public final class ReplicationSlotReconciler {
       if (slots.execute(task)) {
         emit(cluster, task);
       }
-    } catch (NodeOperationException later) {
-      LOG.log(Level.WARNING, "slot {0} of {1}: {2}", task.slot(), task.on().name(), later.reason());
+    } catch (NodeOperationException failure) {
+      LOG.log(
+          Level.WARNING, "slot {0} of {1}: {2}", task.slot(), task.on().name(), failure.reason());
     }
   }
 
@@ -259,25 +264,25 @@ public final class ReplicationSlotReconciler {
         String reason =
             "%s now retains WAL in case %s has to stream from it"
                 .formatted(create.on().name(), create.reader().name());
-        write(cluster, "node.slot_created", task, reason);
+        writeEvent(cluster, "node.slot_created", task, reason);
       }
       case SlotTask.Renew renew ->
-          write(cluster, "node.slot_created", task, "recreated because " + renew.reason());
-      case SlotTask.Drop drop -> write(cluster, "node.slot_dropped", task, drop.reason());
+          writeEvent(cluster, "node.slot_created", task, "recreated because " + renew.reason());
+      case SlotTask.Drop drop -> writeEvent(cluster, "node.slot_dropped", task, drop.reason());
       case SlotTask.Warn warn -> {
         if (warned.add(new Warned(warn.on().id(), warn.slot()))) {
-          write(cluster, "node.slot_keeps_much", task, warn.reason());
+          writeEvent(cluster, "node.slot_keeps_much", task, warn.reason());
         }
       }
       case SlotTask.Advance _ -> {}
     }
   }
 
-  private void write(Cluster cluster, String type, SlotTask task, String reason) {
+  private void writeEvent(Cluster cluster, String type, SlotTask task, String reason) {
     emitter.write(
         cluster.name(),
         type,
-        Actor.observer(monitors.instanceName()),
+        Actor.observer(monitoring.instanceName()),
         null,
         "slot " + task.slot() + " of " + task.on().name() + ": " + reason,
         Map.of("node", task.on().name(), "slot", task.slot()));

@@ -13,7 +13,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 /** Stores each node's last known replication slot name in the control database. */
 @SingletonBean
 public final class SlotNameStore implements ReplicationSlotReconciler.NodeSettingStore {
-  private static final String NOTE =
+  private static final String UPSERT_SQL =
       """
       insert into node_slot (node_id, slot_name)
       select id, ? from node where id = ?
@@ -29,16 +29,16 @@ public final class SlotNameStore implements ReplicationSlotReconciler.NodeSettin
 
   @Override
   public Map<NodeId, String> read() throws SQLException {
-    Map<NodeId, String> known = new HashMap<>();
+    Map<NodeId, String> slotNames = new HashMap<>();
     Sql.each(
         database,
         "select node_id, slot_name from node_slot",
-        row -> known.put(new NodeId(row.getObject(1, UUID.class)), row.getString(2)));
-    return known;
+        row -> slotNames.put(new NodeId(row.getObject(1, UUID.class)), row.getString(2)));
+    return slotNames;
   }
 
   @Override
   public void save(NodeId node, String slot) throws SQLException {
-    Sql.update(database, NOTE, slot, node.value());
+    Sql.update(database, UPSERT_SQL, slot, node.value());
   }
 }

@@ -24,23 +24,23 @@ public final class VirtualThreadExecutor implements ParallelExecutor {
 
   @Override
   public <T> Pending<T> begin(Collection<Node> nodes, Task<T> task) {
-    Map<Node, T> done = new ConcurrentHashMap<>();
-    List<Thread> running = new ArrayList<>();
+    Map<Node, T> results = new ConcurrentHashMap<>();
+    List<Thread> runningThreads = new ArrayList<>();
     for (Node node : nodes) {
-      Thread thread = threads.newThread(() -> run(node, task, done));
+      Thread thread = threads.newThread(() -> run(node, task, results));
       thread.setName("act-" + node.name());
       thread.start();
-      running.add(thread);
+      runningThreads.add(thread);
     }
-    return new Running<>(running, done);
+    return new Running<>(runningThreads, results);
   }
 
-  private static <T> void run(Node node, Task<T> task, Map<Node, T> done) {
+  private static <T> void run(Node node, Task<T> task, Map<Node, T> results) {
     try {
-      done.put(node, task.with(node));
-    } catch (NodeOperationException missing) {
-      done.remove(node);
-    } catch (InterruptedException cancelled) {
+      results.put(node, task.with(node));
+    } catch (NodeOperationException failure) {
+      results.remove(node);
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
   }

@@ -1,8 +1,8 @@
 package org.failoverdashboard.failover.internal.servers;
 
 import static org.failoverdashboard.common.postgres.AlterSystem.RELOAD;
-import static org.failoverdashboard.failover.internal.servers.NodeSql.escaped;
-import static org.failoverdashboard.failover.internal.servers.NodeSql.lsn;
+import static org.failoverdashboard.failover.internal.servers.NodeSql.escapeLiteral;
+import static org.failoverdashboard.failover.internal.servers.NodeSql.parseLsn;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
 
 import java.sql.Connection;
@@ -34,10 +34,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class WalReceiverControl {
   /** Faster polling would slow down the promotion on a small host. */
-  private static final Duration POLL = Duration.ofMillis(3);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(3);
 
   /** A receiver that is only connecting is not in {@code pg_stat_wal_receiver} yet. */
-  static final String RECEIVES =
+  static final String RECEIVING_CONDITION =
       "exists (select from pg_stat_get_activity(null) where backend_type = 'walreceiver')";
 
   /**
@@ -45,7 +45,7 @@ final class WalReceiverControl {
    * {@code WaitForWALToBecomeAvailable}). An archive fetch is awaited for 200 ms, and then counts
    * as slow.
    */
-  private static final String SETTLED =
+  private static final String SETTLED_CONDITION =
       """
       (select coalesce(
                 (pg_last_wal_receive_lsn() is not null or startup.event ~ '/Recovery(WalS|Retr)')
@@ -53,11 +53,11 @@ final class WalReceiverControl {
                   or startup.event like '%%/RecoveryRetrieveRetryInterval'), true)
        from (select %s as event) startup)\
       """
-          .formatted(ReplayProgress.STARTUP);
+          .formatted(ReplayProgress.STARTUP_WAIT_SQL);
 
-  private static final String AWAIT_END =
+  private static final String AWAIT_SETTLED_SQL =
       NodeSql.waitUntil(
-          SETTLED,
+          SETTLED_CONDITION,
           """
           if %s then
                 exit when clock_timestamp() > enough;
@@ -67,25 +67,25 @@ final class WalReceiverControl {
               exit when pg_last_wal_receive_lsn() is not null
                 and current_setting('restore_command') = ''\
           """
-              .formatted(RECEIVES));
+              .formatted(RECEIVING_CONDITION));
 
   /** Terminates the WAL senders for these standby names, and returns their PIDs. */
-  private static final String END_SENDERS =
+  private static final String TERMINATE_SENDERS_SQL =
       """
       select coalesce(string_agg(pid::text, ', '), ''),
              count(case when {may} then pg_terminate_backend(pid) end)
       from pg_stat_activity where backend_type = 'walsender' and application_name in ({names})
       """
-          .replace("{may}", ConfigurationFence.MAY_BE_ENDED);
+          .replace("{may}", ConfigurationFence.TERMINABLE_CONDITION);
 
   /** insufficient_privilege. */
-  private static final String FORBIDDEN = "42501";
+  private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
   /**
    * The current apply delay in milliseconds, during which the startup process does not stop the
    * receiver (xlogrecovery.c, {@code recoveryApplyDelay}).
    */
-  private static final String SLEEPS =
+  private static final String APPLY_DELAY_SQL =
       """
       case when current_setting('recovery_min_apply_delay') <> '0'
           and activity.startup like '%/RecoveryApplyDelay'
@@ -94,32 +94,32 @@ final class WalReceiverControl {
         else 0 end\
       """;
 
-  private static final String IS_PAUSED =
-      "select " + ReplayProgress.STARTUP + " like '%/RecoveryPause'";
+  private static final String IS_PAUSED_SQL =
+      "select " + ReplayProgress.STARTUP_WAIT_SQL + " like '%/RecoveryPause'";
 
   /** Time for a WAL receiver that was requested just before a pause to become visible. */
-  private static final Duration RECEIVER_START = Duration.ofMillis(100);
+  private static final Duration RECEIVER_START_DELAY = Duration.ofMillis(100);
 
-  private static final String READING = reading(StandbyTimelineSql.RECEIVED);
-  private static final String READING_WITHOUT_FILES = reading("null");
+  private static final String STATUS_SQL = reading(StandbyTimelineSql.WAL_FILE_TIMELINE_SQL);
+  private static final String STATUS_WITHOUT_FILES_SQL = reading("null");
 
   private final NodeSql sql;
-  private final ToIntFunction<Node> timelineSeen;
+  private final ToIntFunction<Node> observedTimeline;
   private final Time time;
-  private final Set<NodeId> pausedHere = ConcurrentHashMap.newKeySet();
-  private final Set<NodeId> seenWritable = ConcurrentHashMap.newKeySet();
+  private final Set<NodeId> pausedNodes = ConcurrentHashMap.newKeySet();
+  private final Set<NodeId> writableAtDetach = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param timelineSeen the highest timeline a node was ever seen on
+   * @param observedTimeline the highest timeline a node was ever seen on
    */
-  WalReceiverControl(NodeSql sql, ToIntFunction<Node> timelineSeen, Time time) {
+  WalReceiverControl(NodeSql sql, ToIntFunction<Node> observedTimeline, Time time) {
     this.sql = sql;
-    this.timelineSeen = timelineSeen;
+    this.observedTimeline = observedTimeline;
     this.time = time;
   }
 
   /** Uses no aggregate: its first use reads {@code pg_authid}, which may have been left locked. */
-  private static String reading(String received) {
+  private static String reading(String receivedTimelineSql) {
     return """
     select pg_is_in_recovery(),
            activity.receives or receiver.pid is not null,
@@ -138,13 +138,13 @@ final class WalReceiverControl {
     left join pg_stat_wal_receiver receiver on true
     """
         .formatted(
-            StandbyTimelineSql.RECORDED,
-            received,
-            ServerSettingsSql.OVERRIDDEN,
-            ServerSettingsSql.FENCED,
-            SLEEPS,
-            RECEIVES,
-            ReplayProgress.STARTUP);
+            StandbyTimelineSql.CONTROL_FILE_TIMELINE_SQL,
+            receivedTimelineSql,
+            ServerSettingsSql.READ_ONLY_OVERRIDDEN_SQL,
+            ServerSettingsSql.IS_FENCED_SQL,
+            APPLY_DELAY_SQL,
+            RECEIVING_CONDITION,
+            ReplayProgress.STARTUP_WAIT_SQL);
   }
 
   /**
@@ -154,30 +154,31 @@ final class WalReceiverControl {
   StandbyPosition detach(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException {
     DetachStatus detachStatus =
-        sql.on(
+        sql.run(
             standby,
-            connection -> read(connection, AlterSystem.statement("primary_conninfo", ""), RELOAD));
+            connection ->
+                readStatus(connection, AlterSystem.statement("primary_conninfo", ""), RELOAD));
     long deadline = time.nanoTime() + timeout.toNanos();
-    while (!detachStatus.settled()
+    while (!detachStatus.isSettled()
         && !detachStatus.paused()
         && detachStatus.sleeps().compareTo(timeout) < 0
         && time.nanoTime() - deadline < 0) {
-      time.sleep(POLL);
-      detachStatus = sql.on(standby, WalReceiverControl::read);
+      time.sleep(POLL_INTERVAL);
+      detachStatus = sql.run(standby, WalReceiverControl::readStatus);
     }
     if (!detachStatus.inRecovery()) {
       throw new NodeOperationException(false, standby.name() + " is not a standby any more");
     }
     if (detachStatus.receiving() && detachStatus.from() == null) {
-      String why = detachStatus.recovery().heldUpBy();
+      String waitReason = detachStatus.recovery().heldUpBy();
       throw new NodeOperationException(
           false,
           standby.name()
               + " still receives WAL"
-              + (why == null ? " after " + timeout.toMillis() + " ms" : ": " + why));
+              + (waitReason == null ? " after " + timeout.toMillis() + " ms" : ": " + waitReason));
     }
     if (detachStatus.writable()) {
-      seenWritable.add(standby.id());
+      writableAtDetach.add(standby.id());
     }
     return reading(standby, detachStatus);
   }
@@ -190,22 +191,22 @@ final class WalReceiverControl {
    */
   StandbyPosition pause(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    sql.on(
+    sql.run(
         standby,
         connection -> {
           if (text(connection, "select pg_is_wal_replay_paused()").equals("f")) {
             NodeSql.execute(connection, "select pg_wal_replay_pause()");
-            pausedHere.add(standby.id());
+            pausedNodes.add(standby.id());
           }
           return true;
         });
     long deadline = time.nanoTime() + timeout.toNanos();
     while (time.nanoTime() - deadline < 0) {
-      boolean paused = sql.on(standby, connection -> text(connection, IS_PAUSED)).equals("t");
-      time.sleep(RECEIVER_START);
-      DetachStatus found = sql.on(standby, WalReceiverControl::read);
-      if (paused && found.paused() && !found.receiving()) {
-        return reading(standby, found);
+      boolean paused = sql.run(standby, connection -> text(connection, IS_PAUSED_SQL)).equals("t");
+      time.sleep(RECEIVER_START_DELAY);
+      DetachStatus status = sql.run(standby, WalReceiverControl::readStatus);
+      if (paused && status.paused() && !status.receiving()) {
+        return reading(standby, status);
       }
     }
     throw new NodeOperationException(
@@ -215,14 +216,14 @@ final class WalReceiverControl {
 
   /** Ends a pause made by {@link #pause}. A pause made by an operator stays in effect. */
   void resume(Node standby) throws NodeOperationException {
-    if (pausedHere.contains(standby.id())) {
-      sql.on(standby, connection -> text(connection, "select pg_wal_replay_resume()"));
-      pausedHere.remove(standby.id());
+    if (pausedNodes.contains(standby.id())) {
+      sql.run(standby, connection -> text(connection, "select pg_wal_replay_resume()"));
+      pausedNodes.remove(standby.id());
     }
   }
 
   private StandbyPosition reading(Node standby, DetachStatus detachStatus) {
-    int timeline = Math.max(detachStatus.timeline(), timelineSeen.applyAsInt(standby));
+    int timeline = Math.max(detachStatus.timeline(), observedTimeline.applyAsInt(standby));
     return new StandbyPosition(
         standby,
         detachStatus.position(),
@@ -236,48 +237,49 @@ final class WalReceiverControl {
   }
 
   /** Disconnects detached standbys whose blocked replay keeps their receivers running. */
-  int endSenders(Node primary, Collection<String> names) throws NodeOperationException {
-    String senders = sql.on(primary, connection -> endSenders(connection, names));
-    if (senders.isEmpty()) {
+  int terminateSenders(Node primary, Collection<String> names) throws NodeOperationException {
+    String senderPids = sql.run(primary, connection -> terminateSenders(connection, names));
+    if (senderPids.isEmpty()) {
       return 0;
     }
-    String gone = "not exists (select from pg_stat_activity where pid in (%s))".formatted(senders);
-    boolean ended =
-        sql.on(
+    String exitedCondition =
+        "not exists (select from pg_stat_activity where pid in (%s))".formatted(senderPids);
+    boolean terminated =
+        sql.run(
             primary,
             connection ->
                 NodeSql.roundTripWaiting(
                     connection,
                     row -> row.getBoolean(1),
                     List.of(),
-                    NodeSql.waitUntil(gone),
-                    "select " + gone));
-    if (!ended) {
+                    NodeSql.waitUntil(exitedCondition),
+                    "select " + exitedCondition));
+    if (!terminated) {
       throw new NodeOperationException(
           false,
           "%s is still sending WAL to %s, whose replay is blocked and which may be unable to follow the new primary. Let replay catch up first, or use a replication role that is not a superuser"
               .formatted(primary.name(), String.join(", ", names)));
     }
-    return senders.split(",").length;
+    return senderPids.split(",").length;
   }
 
-  private static String endSenders(Connection connection, Collection<String> names)
+  private static String terminateSenders(Connection connection, Collection<String> names)
       throws SQLException {
     List<String> literals = new ArrayList<>();
     for (String name : names) {
-      literals.add("'" + escaped(connection, name) + "'");
+      literals.add("'" + escapeLiteral(connection, name) + "'");
     }
-    return text(connection, END_SENDERS.replace("{names}", String.join(", ", literals)));
+    return text(connection, TERMINATE_SENDERS_SQL.replace("{names}", String.join(", ", literals)));
   }
 
   /** Does not reload, because that would repeat the archive requests. */
   StandbyPosition awaitPromotable(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException {
     long deadline = time.nanoTime() + timeout.toNanos();
-    DetachStatus detachStatus = sql.on(standby, WalReceiverControl::read);
+    DetachStatus detachStatus = sql.run(standby, WalReceiverControl::readStatus);
     while (detachStatus.recovery().heldUpBy() != null && time.nanoTime() - deadline < 0) {
-      time.sleep(POLL);
-      detachStatus = sql.on(standby, WalReceiverControl::read);
+      time.sleep(POLL_INTERVAL);
+      detachStatus = sql.run(standby, WalReceiverControl::readStatus);
     }
     return reading(standby, detachStatus);
   }
@@ -286,8 +288,8 @@ final class WalReceiverControl {
    * Whether the standby was unfenced when it was detached. The result is consumed, so that it
    * cannot become stale.
    */
-  boolean takeSeenWritable(Node standby) {
-    return seenWritable.remove(standby.id());
+  boolean consumeWritableAtDetach(Node standby) {
+    return writableAtDetach.remove(standby.id());
   }
 
   private record DetachStatus(
@@ -301,41 +303,45 @@ final class WalReceiverControl {
       Duration sleeps,
       @Nullable HostPort from) {
     /** Whether further waiting would change nothing. */
-    boolean settled() {
+    boolean isSettled() {
       return !inRecovery || (!receiving && recovery.complete());
     }
   }
 
-  private static DetachStatus read(Connection connection, String... first) throws SQLException {
+  private static DetachStatus readStatus(Connection connection, String... first)
+      throws SQLException {
     try {
       return NodeSql.roundTripWaiting(
-          connection, WalReceiverControl::detach, List.of(first), AWAIT_END, READING);
+          connection, WalReceiverControl::detach, List.of(first), AWAIT_SETTLED_SQL, STATUS_SQL);
     } catch (SQLException failure) {
-      if (!isOfTheFiles(failure)) {
+      if (!isWalDirectoryDenied(failure)) {
         throw failure;
       }
-      return NodeSql.roundTrip(connection, WalReceiverControl::detach, READING_WITHOUT_FILES);
+      return NodeSql.roundTrip(connection, WalReceiverControl::detach, STATUS_WITHOUT_FILES_SQL);
     }
   }
 
   /** The standby is already detached, so it must be read even without this privilege. */
-  private static boolean isOfTheFiles(SQLException failure) {
-    return FORBIDDEN.equals(failure.getSQLState())
+  private static boolean isWalDirectoryDenied(SQLException failure) {
+    return INSUFFICIENT_PRIVILEGE.equals(failure.getSQLState())
         && String.valueOf(failure.getMessage()).contains("pg_ls_waldir");
   }
 
   private static DetachStatus detach(ResultSet row) throws SQLException {
-    String received = row.getString(3);
-    Lsn replayed = lsn(row.getString(4));
+    String receivedLsn = row.getString(3);
+    Lsn replayedLsn = parseLsn(row.getString(4));
     return new DetachStatus(
         row.getBoolean(1),
         row.getBoolean(2),
-        lsn(received).max(replayed),
+        parseLsn(receivedLsn).max(replayedLsn),
         row.getInt(5),
         row.getBoolean(6),
         row.getBoolean(7),
         ReplayProgress.of(
-            received == null ? null : lsn(received), replayed, row.getString(8), row.getString(9)),
+            receivedLsn == null ? null : parseLsn(receivedLsn),
+            replayedLsn,
+            row.getString(8),
+            row.getString(9)),
         Duration.ofMillis(row.getLong(10)),
         row.getString(11) == null ? null : new HostPort(row.getString(11), row.getInt(12)));
   }

@@ -33,7 +33,7 @@ public final class WalSenderBlocker {
    * deliver earlier changes, and are kept. Half of the role's connection limit stays free for
    * monitoring.
    */
-  private static final String END_RECEIVERS =
+  private static final String TERMINATE_RECEIVERS_SQL =
       """
       with me as (
         select rolsuper or rolreplication and (rolconnlimit < 0
@@ -50,10 +50,10 @@ public final class WalSenderBlocker {
              (select count(pg_terminate_backend(pid)) from senders where may and not stays and %s)
       from me
       """
-          .formatted(ConfigurationFence.MAY_BE_ENDED);
+          .formatted(ConfigurationFence.TERMINABLE_CONDITION);
 
   /** Terminates the blocking connections of all instances, including failed ones. */
-  private static final String END_OWN =
+  private static final String TERMINATE_BLOCKERS_SQL =
       """
       select count(pg_terminate_backend(pid)) from pg_stat_activity
       where backend_type = 'walsender' and usename = session_user
@@ -62,23 +62,23 @@ public final class WalSenderBlocker {
 
   /** The blocking connections to one server. */
   private static final class BlockingConnections {
-    private final List<Connection> taken = new ArrayList<>();
+    private final List<Connection> openConnections = new ArrayList<>();
     private boolean left;
 
-    synchronized void add(Connection place) throws SQLException {
+    synchronized void add(Connection connection) throws SQLException {
       if (left) {
-        place.close();
+        connection.close();
       } else {
-        taken.add(place);
+        openConnections.add(connection);
       }
     }
 
-    synchronized void leave() {
+    synchronized void closeAll() {
       left = true;
-      for (Connection place : taken) {
+      for (Connection connection : openConnections) {
         try {
-          place.close();
-        } catch (SQLException gone) {
+          connection.close();
+        } catch (SQLException ignored) {
           // The connection ended with the server.
         }
       }
@@ -88,7 +88,7 @@ public final class WalSenderBlocker {
   private final NodeSql sql;
   private final NodeConnections connections;
   private final ThreadFactory threads;
-  private final Map<NodeId, BlockingConnections> places = new ConcurrentHashMap<>();
+  private final Map<NodeId, BlockingConnections> blockersByNode = new ConcurrentHashMap<>();
 
   @Inject
   public WalSenderBlocker(NodeConnections connections, ThreadFactory threads) {
@@ -102,61 +102,62 @@ public final class WalSenderBlocker {
    * standby may reconnect first.
    */
   void block(Node node) {
-    BlockingConnections own = places.computeIfAbsent(node.id(), id -> new BlockingConnections());
-    threads.newThread(() -> takeAll(node, own)).start();
+    BlockingConnections blockers =
+        blockersByNode.computeIfAbsent(node.id(), id -> new BlockingConnections());
+    threads.newThread(() -> occupyAllSenders(node, blockers)).start();
   }
 
-  private void takeAll(Node node, BlockingConnections own) {
+  private void occupyAllSenders(Node node, BlockingConnections blockers) {
     try {
-      int free = sql.on(node, WalSenderBlocker::endReceivers);
-      for (int i = 0; i < free; i++) {
-        threads.newThread(() -> takeOne(node, own)).start();
+      int freeSenders = sql.run(node, WalSenderBlocker::terminateReceivers);
+      for (int i = 0; i < freeSenders; i++) {
+        threads.newThread(() -> occupySender(node, blockers)).start();
       }
-    } catch (NodeOperationException notNow) {
+    } catch (NodeOperationException failure) {
       // Retried while the node is fenced.
     }
   }
 
   /** Starts unblocking the node's WAL senders in the background. */
   void unblock(Node node) {
-    threads.newThread(() -> freeAll(node)).start();
+    threads.newThread(() -> releaseAllSenders(node)).start();
   }
 
-  private void freeAll(Node node) {
+  private void releaseAllSenders(Node node) {
     try {
-      sql.on(node, WalSenderBlocker::endOwn);
-    } catch (NodeOperationException notNow) {
+      sql.run(node, WalSenderBlocker::terminateBlockers);
+    } catch (NodeOperationException failure) {
       // The server soon drops the connections of a failed instance by itself.
     }
   }
 
-  private static boolean endOwn(Connection connection) throws SQLException {
+  private static boolean terminateBlockers(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
-      return statement.execute(END_OWN);
+      return statement.execute(TERMINATE_BLOCKERS_SQL);
     }
   }
 
-  private static int endReceivers(Connection connection) throws SQLException {
+  private static int terminateReceivers(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(END_RECEIVERS)) {
+        ResultSet row = statement.executeQuery(TERMINATE_RECEIVERS_SQL)) {
       row.next();
       return row.getInt(1);
     }
   }
 
-  private void takeOne(Node node, BlockingConnections own) {
+  private void occupySender(Node node, BlockingConnections blockers) {
     try {
-      own.add(connections.openReplicationConnection(node));
-    } catch (SQLException refused) {
+      blockers.add(connections.openReplicationConnection(node));
+    } catch (SQLException failure) {
       // A standby connected first, and is disconnected in the next round.
     }
   }
 
   /** Closes the blocking connections to all other nodes. */
   void releaseAllExcept(Set<NodeId> nodes) {
-    for (NodeId node : places.keySet()) {
+    for (NodeId node : blockersByNode.keySet()) {
       if (!nodes.contains(node)) {
-        places.remove(node).leave();
+        blockersByNode.remove(node).closeAll();
       }
     }
   }

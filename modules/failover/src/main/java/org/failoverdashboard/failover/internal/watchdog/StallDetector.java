@@ -12,10 +12,10 @@ import org.failoverdashboard.common.threads.LoopProgress;
  * or slow process, which also delays the checks, does not appear stalled.
  */
 final class StallDetector {
-  static final int CHECKS_FOR_ALL = 20;
+  static final int ALL_LOOPS_IDLE_LIMIT = 20;
 
   /** Under overload, some loops wait long for a CPU while the others run. */
-  static final int CHECKS_FOR_ONE = 120;
+  static final int SINGLE_LOOP_IDLE_LIMIT = 120;
 
   private record History(long rounds, int idleChecks) {}
 
@@ -24,23 +24,24 @@ final class StallDetector {
   /**
    * Returns a stalled loop's thread, if any.
    *
-   * @param excused whether a loop has a valid reason for not completing a round
+   * @param mayBeIdle whether a loop has a valid reason for not completing a round
    */
-  Optional<Thread> check(List<LoopProgress> loops, Predicate<LoopProgress> excused) {
-    Map<Thread, History> updated = new HashMap<>();
+  Optional<Thread> findStalledThread(List<LoopProgress> loops, Predicate<LoopProgress> mayBeIdle) {
+    Map<Thread, History> updatedHistories = new HashMap<>();
     for (LoopProgress loop : loops) {
       History before = histories.get(loop.thread());
       int idleChecks =
-          before == null || before.rounds() != loop.rounds() || excused.test(loop)
+          before == null || before.rounds() != loop.rounds() || mayBeIdle.test(loop)
               ? 0
               : before.idleChecks() + 1;
-      updated.put(loop.thread(), new History(loop.rounds(), idleChecks));
+      updatedHistories.put(loop.thread(), new History(loop.rounds(), idleChecks));
     }
-    histories = updated;
-    boolean all =
-        updated.values().stream().allMatch(history -> history.idleChecks() >= CHECKS_FOR_ALL);
-    return updated.entrySet().stream()
-        .filter(loop -> all || loop.getValue().idleChecks() >= CHECKS_FOR_ONE)
+    histories = updatedHistories;
+    boolean allStalled =
+        updatedHistories.values().stream()
+            .allMatch(history -> history.idleChecks() >= ALL_LOOPS_IDLE_LIMIT);
+    return updatedHistories.entrySet().stream()
+        .filter(entry -> allStalled || entry.getValue().idleChecks() >= SINGLE_LOOP_IDLE_LIMIT)
         .map(Map.Entry::getKey)
         .findFirst();
   }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 @SingletonBean
 final class Watchdog implements InstanceProgress {
   private static final Logger LOG = System.getLogger(Watchdog.class.getName());
-  private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   /** Time for load balancers to react, and for the report and the thread dump. */
   private static final Duration EXIT_DELAY = Duration.ofSeconds(7);
@@ -43,10 +43,10 @@ final class Watchdog implements InstanceProgress {
   private final FailoverLifecycle failover;
   private final ControlDatabase database;
   private final InstanceHeartbeat heartbeat;
-  private final Path threadDump;
+  private final Path threadDumpFile;
   private final Time time;
-  private final StallDetector probing = new StallDetector();
-  private final StallDetector supervision = new StallDetector();
+  private final StallDetector probeDetector = new StallDetector();
+  private final StallDetector supervisionDetector = new StallDetector();
   private final AtomicBoolean virtualThreadRan = new AtomicBoolean();
   private volatile @Nullable String stallReason;
 
@@ -62,7 +62,7 @@ final class Watchdog implements InstanceProgress {
     this.failover = failover;
     this.database = database;
     this.heartbeat = heartbeat;
-    this.threadDump = Path.of(outputDirectory, "logs", "stalled-threads.txt").toAbsolutePath();
+    this.threadDumpFile = Path.of(outputDirectory, "logs", "stalled-threads.txt").toAbsolutePath();
     this.time = time;
   }
 
@@ -70,14 +70,15 @@ final class Watchdog implements InstanceProgress {
   List<Thread> start(ThreadFactory platformThreads) {
     // Prepared now, because class loading may be blocked later. Each action may hang, so each has
     // its own thread.
-    Thread[] actions =
-        Stream.<Runnable>of(this::exit, failover::resign, this::dumpThreads, this::report)
+    Thread[] actionThreads =
+        Stream.<Runnable>of(this::exit, failover::resign, this::dumpThreads, this::reportStall)
             .map(platformThreads::newThread)
             .toArray(Thread[]::new);
     PeriodicTask canary =
         new PeriodicTask(
-            "watchdog-canary", INTERVAL.dividedBy(2), () -> virtualThreadRan.set(true));
-    PeriodicTask watchdog = new PeriodicTask("watchdog", INTERVAL, () -> check(actions));
+            "watchdog-canary", CHECK_INTERVAL.dividedBy(2), () -> virtualThreadRan.set(true));
+    PeriodicTask watchdog =
+        new PeriodicTask("watchdog", CHECK_INTERVAL, () -> check(actionThreads));
     return List.of(
         new PeriodicTaskRunner(canary.atStartup(), time).startLoop(Thread.ofVirtual().factory()),
         new PeriodicTaskRunner(watchdog, time).startLoop(platformThreads));
@@ -88,37 +89,39 @@ final class Watchdog implements InstanceProgress {
     return stallReason != null;
   }
 
-  private void check(Thread[] actions) {
+  private void check(Thread[] actionThreads) {
     if (isStalled()) {
       return;
     }
     // A virtual thread's timeout does not expire while the scheduler is blocked.
     boolean timeoutsExpire = virtualThreadRan.getAndSet(false);
-    Predicate<LoopProgress> waiting = loop -> timeoutsExpire && loop.isInBoundedWait();
+    Predicate<LoopProgress> isWaiting = loop -> timeoutsExpire && loop.isInBoundedWait();
     // During an outage, supervisors may queue for the control database.
-    boolean outage = database.status().state() != ControlDatabase.State.READY;
+    boolean databaseOutage = database.status().state() != ControlDatabase.State.READY;
     stallReason =
-        probing
-            .check(probes.loops(), waiting)
+        probeDetector
+            .findStalledThread(probes.loops(), isWaiting)
             .map(thread -> "probing stopped in thread " + thread.getName())
             .or(() ->
-                supervision
-                    .check(failover.supervisorProgress(), loop -> outage || waiting.test(loop))
+                supervisionDetector
+                    .findStalledThread(
+                        failover.supervisorProgress(),
+                        loop -> databaseOutage || isWaiting.test(loop))
                     .map(thread -> "supervision stopped in thread " + thread.getName()))
             .orElse(null);
     if (isStalled()) {
-      for (Thread action : actions) {
+      for (Thread action : actionThreads) {
         action.start();
       }
     }
   }
 
-  private void report() {
+  private void reportStall() {
     LOG.log(
         Level.ERROR,
         "This instance exits for a restart, because {0}. Report this defect with the file {1}.",
         stallReason,
-        threadDump);
+        threadDumpFile);
     try {
       heartbeat.reportStall(Objects.requireNonNull(stallReason));
     } catch (SQLException failure) {
@@ -128,9 +131,10 @@ final class Watchdog implements InstanceProgress {
 
   private void dumpThreads() {
     try {
-      Files.deleteIfExists(threadDump);
+      Files.deleteIfExists(threadDumpFile);
       ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
-          .dumpThreads(threadDump.toString(), HotSpotDiagnosticMXBean.ThreadDumpFormat.TEXT_PLAIN);
+          .dumpThreads(
+              threadDumpFile.toString(), HotSpotDiagnosticMXBean.ThreadDumpFormat.TEXT_PLAIN);
     } catch (IOException failure) {
       LOG.log(Level.WARNING, "Cannot write the thread dump", failure);
     }
@@ -140,7 +144,7 @@ final class Watchdog implements InstanceProgress {
   private void exit() {
     try {
       time.sleep(EXIT_DELAY);
-    } catch (InterruptedException stopping) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
     Runtime.getRuntime().halt(ExitCodes.STALLED);

@@ -28,15 +28,15 @@ public class WatchdogLifecycle {
   @Resource(lookup = ManagedThreads.PLATFORM)
   private ManagedThreadFactory threads;
 
-  private List<Thread> loops = List.of();
+  private List<Thread> watchdogThreads = List.of();
 
   @PostConstruct
   void start() {
-    loops = watchdog.start(threads);
+    watchdogThreads = watchdog.start(threads);
   }
 
   @PreDestroy
   void stop() {
-    loops.forEach(Thread::interrupt);
+    watchdogThreads.forEach(Thread::interrupt);
   }
 }

@@ -15,14 +15,15 @@ class PoolerRulesTest {
   private static final Pooler POOLER =
       new Pooler(new HostPort("pool", 6432), "admin", List.of("app"), null, null);
 
-  private static Database at(String host) {
+  private static Database databaseAt(String host) {
     return new Database("app", host, 5432, "app", "", 0, false);
   }
 
   @Test
   void testsRoutesOnlyOnDeclaredHosts() {
-    assertThat(PoolerRules.proxy(POOLER, at("127.0.0.1"))).contains(new HostPort("pool", 5432));
-    assertThat(PoolerRules.proxy(POOLER, at("elsewhere"))).isEmpty();
+    assertThat(PoolerRules.proxy(POOLER, databaseAt("127.0.0.1")))
+        .contains(new HostPort("pool", 5432));
+    assertThat(PoolerRules.proxy(POOLER, databaseAt("elsewhere"))).isEmpty();
   }
 
   @Test
@@ -39,17 +40,17 @@ class PoolerRulesTest {
   private static List<ClientProblem> problemsWithAuthQuery(String user, String database) {
     return PoolerRules.problems(
         POOLER,
-        List.of(at("proxy")),
+        List.of(databaseAt("proxy")),
         Map.of("admin_users", "admin", "auth_user", user, "auth_dbname", database),
         List.of());
   }
 
   @Test
-  void findsWhatPreventsASwitch() {
+  void reportsProblemsThatBlockPoolerSwitch() {
     assertThat(
             PoolerRules.problems(
                 POOLER,
-                List.of(at("proxy")),
+                List.of(databaseAt("proxy")),
                 Map.of("admin_users", "root, admin", "pool_mode", "transaction"),
                 List.of()))
         .isEmpty();
@@ -61,7 +62,7 @@ class PoolerRulesTest {
     assertThat(
             PoolerRules.problems(
                 POOLER,
-                List.of(at("proxy")),
+                List.of(databaseAt("proxy")),
                 Map.of("admin_users", "admin", "pool_mode", "session", "so_reuseport", "1"),
                 List.of()))
         .extracting(ClientProblem::cause)

@@ -90,7 +90,7 @@ final class UnresponsiveFirstHostIT {
         () -> {
           try (Connection connection = DriverManager.getConnection(url)) {
             return connection.isValid(30);
-          } catch (SQLException unresponsiveHostFirst) {
+          } catch (SQLException firstAttemptFailure) {
             return false;
           }
         });
@@ -124,10 +124,10 @@ final class UnresponsiveFirstHostIT {
         new ServerSocket(0, fault == Fault.FROZEN ? 100 : 1, InetAddress.getLoopbackAddress());
     sockets.add(listener);
     for (int i = 0; fault == Fault.DROPS_PACKETS && i < 3; i++) {
-      SocketChannel filler = SocketChannel.open();
-      sockets.add(filler);
-      filler.configureBlocking(false);
-      filler.connect(listener.getLocalSocketAddress());
+      SocketChannel backlogFiller = SocketChannel.open();
+      sockets.add(backlogFiller);
+      backlogFiller.configureBlocking(false);
+      backlogFiller.connect(listener.getLocalSocketAddress());
     }
     return "127.0.0.1:" + listener.getLocalPort() + "," + primary.server().address();
   }

@@ -15,11 +15,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class CommandRunnerTest {
 
-  private static final Duration LONG = Duration.ofMinutes(5);
+  private static final Duration LONG_TIMEOUT = Duration.ofMinutes(5);
   private final Time time = new SystemTime();
 
   private CommandRunner.Result run(String... arguments) throws InterruptedException {
-    return CommandRunner.run(List.of(arguments), LONG, () -> true, time);
+    return CommandRunner.run(List.of(arguments), LONG_TIMEOUT, () -> true, time);
   }
 
   @Test
@@ -33,7 +33,7 @@ class CommandRunnerTest {
         run("/bin/sh", "-c", "cat; seq 50000; printf 'de\\000nied' >&2; exit 3");
 
     assertThat(result.summary()).isEqualTo("exited with code 3: denied");
-    assertThat(result.output()).hasSizeLessThan(CommandRunner.OUTPUT_BYTES).contains("50000");
+    assertThat(result.output()).hasSizeLessThan(CommandRunner.MAX_OUTPUT_BYTES).contains("50000");
   }
 
   @Test
@@ -52,12 +52,12 @@ class CommandRunnerTest {
             "/bin/sh", "-c", "trap '' TERM; sleep 100 & echo $! > \"$0\"; wait", pid.toString());
 
     CommandRunner.Result result =
-        CommandRunner.run(command, LONG, () -> pid.toFile().length() == 0, time);
+        CommandRunner.run(command, LONG_TIMEOUT, () -> pid.toFile().length() == 0, time);
 
     assertThat(result.summary()).isEqualTo("was canceled");
-    long child = Long.parseLong(Files.readString(pid).strip());
+    long childPid = Long.parseLong(Files.readString(pid).strip());
     // A zombie has no command. The test times out if the child survives.
-    while (ProcessHandle.of(child).flatMap(it -> it.info().command()).isPresent()) {
+    while (ProcessHandle.of(childPid).flatMap(it -> it.info().command()).isPresent()) {
       time.sleep(Duration.ofMillis(10));
     }
   }

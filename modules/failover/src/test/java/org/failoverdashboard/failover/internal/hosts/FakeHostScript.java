@@ -30,7 +30,7 @@ public final class FakeHostScript implements HostScript {
       Node node,
       List<String> action,
       Duration timeout,
-      BooleanSupplier proceed,
+      BooleanSupplier shouldContinue,
       Consumer<byte[]> output) {
     CommandRunner.Result result = Objects.requireNonNull(response);
     output.accept(result.output().getBytes(StandardCharsets.UTF_8));

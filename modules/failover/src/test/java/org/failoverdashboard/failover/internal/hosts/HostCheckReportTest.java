@@ -22,22 +22,23 @@ class HostCheckReportTest {
     return NodeFixtures.node(NodeFixtures.id(name), name, "region", new HostPort(name, 5432));
   }
 
-  private List<HostCheck> read(int exitCode, String output) {
-    return report.read(new CommandRunner.Result(exitCode, "exited", Duration.ZERO, output), output);
+  private List<HostCheck> parseChecks(int exitCode, String output) {
+    return report.parseChecks(
+        new CommandRunner.Result(exitCode, "exited", Duration.ZERO, output), output);
   }
 
   @Test
   void triesOnlyAvailablePeers() {
-    assertThat(report.action()).containsExactly("check", "b:5432");
+    assertThat(report.scriptArguments()).containsExactly("check", "b:5432");
   }
 
   @Test
-  void passesOnlyWhatTheScriptReportsAsPassed() {
+  void passesOnlyChecksReportedAsPassed() {
     List<HostCheck> checks =
-        read(
+        parseChecks(
             0,
             "Welcome\nversion\t"
-                + HostCheckReport.VERSION
+                + HostCheckReport.SCRIPT_VERSION
                 + "\ncheck\tsudo\t\tpassed\t\ncheck\tspace\t\tpass");
 
     assertThat(checks)
@@ -48,15 +49,15 @@ class HostCheckReportTest {
 
   @Test
   void distinguishesSshErrorsFromScriptErrors() {
-    assertThat(read(255, "Permission denied.").getFirst())
+    assertThat(parseChecks(255, "Permission denied.").getFirst())
         .isEqualTo(new HostCheck("a", Subject.ACCESS, "", Status.FAILED, "Permission denied"));
-    assertThat(read(0, "").getFirst().failed(Subject.SCRIPT)).isTrue();
+    assertThat(parseChecks(0, "").getFirst().failed(Subject.SCRIPT)).isTrue();
   }
 
   @Test
   void outdatedScriptAndBrokenStreamingDoNotBlockARebuild() {
     List<HostCheck> checks =
-        read(0, "version\told\ncheck\tstreaming_login\tb:5432\tfailed\tno password");
+        parseChecks(0, "version\told\ncheck\tstreaming_login\tb:5432\tfailed\tno password");
 
     assertThat(checks)
         .anyMatch(it -> it.failed(Subject.SCRIPT_VERSION))

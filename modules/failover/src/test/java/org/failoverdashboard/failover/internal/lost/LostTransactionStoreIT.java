@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LostTransactionStoreIT {
   private static final UUID ID = new UUID(0, 1);
-  private static final String TABLE = "old-1663-5-9";
+  private static final String TABLE_ID = "old-1663-5-9";
   private static final Actor ADMIN = Actor.person("admin");
   private static final String REPORT =
       """
@@ -46,38 +46,39 @@ class LostTransactionStoreIT {
     try (ControlPostgres control = new ControlPostgres(directory)) {
       DataSource database = control.dataSource();
       Sql.update(database, "insert into cluster (id, name, policy) values (?, 'orders', '{}')", ID);
-      List<DomainEvent> audited = new ArrayList<>();
-      LostTransactionStore store = store(database, audited, new ArrayList<>());
+      List<DomainEvent> auditEvents = new ArrayList<>();
+      LostTransactionStore store = store(database, auditEvents, new ArrayList<>());
 
-      store.save(rejoin(), REPORT);
-      store.save(rejoin(), REPORT.lines().findFirst().orElseThrow()); // a retry that found less
+      store.save(rejoinRequest(), REPORT);
+      store.save(
+          rejoinRequest(), REPORT.lines().findFirst().orElseThrow()); // a retry that found less
       store.expireRows();
 
       assertThat(store.reports(ID).getFirst().tables())
-          .containsExactly(new LostTransactionReport.LostTable(TABLE, "d.s.t", 2, 0, 0, 1));
-      String stored =
+          .containsExactly(new LostTransactionReport.LostTable(TABLE_ID, "d.s.t", 2, 0, 0, 1));
+      String storedText =
           Sql.one(
               database,
               "select report || encode(sealed_rows, 'escape') from lost_transaction_report",
               row -> row.getString(1));
-      assertThat(stored).doesNotContain("confidential");
+      assertThat(storedText).doesNotContain("confidential");
       assertThat(store.download(ID, "other", ADMIN)).isEmpty();
-      assertThat(store.download(ID, TABLE, ADMIN).orElseThrow().rows())
+      assertThat(store.download(ID, TABLE_ID, ADMIN).orElseThrow().rows())
           .map(row -> row.values().toString())
           .containsExactly("[confidential]");
-      assertThat(audited).map(DomainEvent::actor).containsExactly(ADMIN);
+      assertThat(auditEvents).map(DomainEvent::actor).containsExactly(ADMIN);
 
       Sql.update(
           database, "update lost_transaction_report set created_at = now() - interval '31 days'");
       store.expireRows();
 
-      assertThat(store.download(ID, TABLE, ADMIN)).isEmpty();
+      assertThat(store.download(ID, TABLE_ID, ADMIN)).isEmpty();
       assertThat(store.reports(ID).getFirst().limitations()).anyMatch(it -> it.contains("expired"));
     }
   }
 
   @Test
-  void reportEventAndFileStateGapsAndUnacknowledgedCommits(@TempDir Path directory)
+  void eventAndFileMentionGapsAndUnacknowledgedCommits(@TempDir Path directory)
       throws SQLException {
     try (ControlPostgres control = new ControlPostgres(directory)) {
       DataSource database = control.dataSource();
@@ -89,15 +90,15 @@ class LostTransactionStoreIT {
                                 old_position, old_timeline, synchronous_standby_names, nothing_lost)
           select id, id, id, 2, 'COMPLETED', '', '', id, '0/8', 1, '*', true from cluster
           """);
-      List<DomainEvent> emitted = new ArrayList<>();
-      LostTransactionStore store = store(database, new ArrayList<>(), emitted);
+      List<DomainEvent> emittedEvents = new ArrayList<>();
+      LostTransactionStore store = store(database, new ArrayList<>(), emittedEvents);
 
-      store.save(rejoin(), REPORT + "{\"type\":\"gap\",\"reason\":\"wal\"}");
+      store.save(rejoinRequest(), REPORT + "{\"type\":\"gap\",\"reason\":\"wal\"}");
 
-      assertThat(emitted.getFirst().reason())
+      assertThat(emittedEvents.getFirst().reason())
           .startsWith("At least 2 unacknowledged transactions")
           .doesNotContain("lost");
-      assertThat(LostRowsSql.script(store.download(ID, TABLE, ADMIN).orElseThrow()))
+      assertThat(LostRowsSql.script(store.download(ID, TABLE_ID, ADMIN).orElseThrow()))
           .startsWith("-- Unacknowledged transactions wrote at least 1 row ");
 
       Sql.update(database, "update failover set nothing_lost = false");
@@ -113,18 +114,18 @@ class LostTransactionStoreIT {
   }
 
   private static LostTransactionStore store(
-      DataSource database, List<DomainEvent> audited, List<DomainEvent> emitted) {
+      DataSource database, List<DomainEvent> auditEvents, List<DomainEvent> emittedEvents) {
     String key =
         Base64.getEncoder().encodeToString("0123456789abcdefghijklmnopqrstuv".getBytes(UTF_8));
     return new LostTransactionStore(
         database,
         SecretTools.cipher(key, null),
-        (_, events) -> audited.addAll(events),
-        new EventEmitter(emitted::add, UUID::randomUUID, new SystemTime()),
+        (_, events) -> auditEvents.addAll(events),
+        new EventEmitter(emittedEvents::add, UUID::randomUUID, new SystemTime()),
         "one");
   }
 
-  private static RejoinAction.Request rejoin() {
+  private static RejoinAction.Request rejoinRequest() {
     Node node = NodeFixtures.node(ID, "old", "here", new HostPort("old.example", 5432));
     Cluster cluster =
         new Cluster(

@@ -29,10 +29,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** More clusters move together only while none holds up another. */
 class DefaultRegionMoveServiceTest {
-  private static final MoveScope UK = new MoveScope("uk", List.of("uk"), false);
+  private static final MoveScope UK_SCOPE = new MoveScope("uk", List.of("uk"), false);
 
   /**
-   * @param took how many ms each of a row of clusters took; a minus: it stayed where it was
+   * @param durationsText how many ms each of a row of clusters took; a minus: it stayed where it
+   *     was
    */
   @ParameterizedTest
   @CsvSource({
@@ -47,82 +48,118 @@ class DefaultRegionMoveServiceTest {
     "3000 2500 6000,                           1",
     "200 200 200 200 200 200 200 200 200 200,  6"
   })
-  void concurrencyGrowsWithFastSwitchovers(String took, int atOnce) {
-    List<Long> each =
-        Arrays.stream(took.split(" ")).filter(ms -> !ms.isEmpty()).map(Long::valueOf).toList();
-    List<Member> moved =
-        IntStream.range(0, each.size()).mapToObj(i -> member(i, each.get(i))).toList();
+  void concurrencyGrowsWithFastSwitchovers(String durationsText, int expectedLimit) {
+    List<Long> durations =
+        Arrays.stream(durationsText.split(" "))
+            .filter(ms -> !ms.isEmpty())
+            .map(Long::valueOf)
+            .toList();
+    List<Member> members =
+        IntStream.range(0, durations.size()).mapToObj(i -> member(i, durations.get(i))).toList();
 
-    assertThat(RegionMoveExecutor.concurrencyLimit(moved)).isEqualTo(atOnce);
-    assertThat(RegionMoveExecutor.concurrencyLimit(moved.reversed()))
+    assertThat(RegionMoveExecutor.concurrencyLimit(members)).isEqualTo(expectedLimit);
+    assertThat(RegionMoveExecutor.concurrencyLimit(members.reversed()))
         .as("in any order")
-        .isEqualTo(atOnce);
+        .isEqualTo(expectedLimit);
   }
 
   /** Cluster 1 is at home in eu, and was a guest in uk when that was emptied as well. */
   @Test
   void skipsAClusterThatReturnedToItsOwnRegion() {
-    Home guest = home(1);
-    Home own = home(2);
-    Stored uk = move(Kind.EVACUATE, 2, "uk", State.MOVED, guest, own);
-    Stored eu = move(Kind.EVACUATE, 1, "eu", State.MOVED, guest);
+    Home foreignCluster = home(1);
+    Home localCluster = home(2);
+    Stored ukEvacuation = move(Kind.EVACUATE, 2, "uk", State.MOVED, foreignCluster, localCluster);
+    Stored euEvacuation = move(Kind.EVACUATE, 1, "eu", State.MOVED, foreignCluster);
 
-    assertThat(away(uk, eu)).containsExactly(guest, own);
-    assertThat(away(uk, eu, move(Kind.RETURN, 3, "eu", State.LEFT, guest)))
+    assertThat(evacuatedClusters(ukEvacuation, euEvacuation))
+        .containsExactly(foreignCluster, localCluster);
+    assertThat(
+            evacuatedClusters(
+                ukEvacuation, euEvacuation, move(Kind.RETURN, 3, "eu", State.LEFT, foreignCluster)))
         .as("it did not arrive")
-        .containsExactly(guest, own);
-    assertThat(away(uk, eu, move(Kind.RETURN, 3, "eu", State.MOVED, guest))).containsExactly(own);
+        .containsExactly(foreignCluster, localCluster);
+    assertThat(
+            evacuatedClusters(
+                ukEvacuation,
+                euEvacuation,
+                move(Kind.RETURN, 3, "eu", State.MOVED, foreignCluster)))
+        .containsExactly(localCluster);
   }
 
   /** The servers of eu were still being copied when uk was emptied, or when both came home. */
   @Test
   void skipsAClusterCoveredByAnEarlierFailback() {
-    Home guest = home(1);
-    Stored eu = move(Kind.EVACUATE, 1, "eu", State.MOVED, guest);
-    Stored uk = move(Kind.EVACUATE, 3, "uk", State.MOVED, guest);
+    Home foreignCluster = home(1);
+    Stored euEvacuation = move(Kind.EVACUATE, 1, "eu", State.MOVED, foreignCluster);
+    Stored ukEvacuation = move(Kind.EVACUATE, 3, "uk", State.MOVED, foreignCluster);
 
-    assertThat(away(uk, eu, move(Kind.RETURN, 2, "eu", State.WAITING, guest))).isEmpty();
-    assertThat(away(uk, eu, move(Kind.RETURN, 4, "eu", State.MOVING, guest))).isEmpty();
-    assertThat(away(uk, eu, move(Kind.RETURN, 2, "eu", State.MOVED, guest)))
+    assertThat(
+            evacuatedClusters(
+                ukEvacuation,
+                euEvacuation,
+                move(Kind.RETURN, 2, "eu", State.WAITING, foreignCluster)))
+        .isEmpty();
+    assertThat(
+            evacuatedClusters(
+                ukEvacuation,
+                euEvacuation,
+                move(Kind.RETURN, 4, "eu", State.MOVING, foreignCluster)))
+        .isEmpty();
+    assertThat(
+            evacuatedClusters(
+                ukEvacuation,
+                euEvacuation,
+                move(Kind.RETURN, 2, "eu", State.MOVED, foreignCluster)))
         .as("it arrived since")
         .isEmpty();
-    Stored later = move(Kind.EVACUATE, 30, "uk", State.MOVED, guest);
-    assertThat(away(later, eu, move(Kind.RETURN, 2, "eu", State.MOVED, guest)))
+    Stored laterEvacuation = move(Kind.EVACUATE, 30, "uk", State.MOVED, foreignCluster);
+    assertThat(
+            evacuatedClusters(
+                laterEvacuation,
+                euEvacuation,
+                move(Kind.RETURN, 2, "eu", State.MOVED, foreignCluster)))
         .as("it had left its home again")
-        .containsExactly(guest);
+        .containsExactly(foreignCluster);
   }
 
   /** It is at home in uk, and only stayed in eu on its way. */
   @Test
   void failsBackFromAnIntermediateRegion() {
-    Home own = home(1);
-    Stored uk = move(Kind.EVACUATE, 1, "uk", State.MOVED, own);
-    Stored eu = move(Kind.EVACUATE, 2, "eu", State.MOVED, own);
+    Home localCluster = home(1);
+    Stored ukEvacuation = move(Kind.EVACUATE, 1, "uk", State.MOVED, localCluster);
+    Stored euEvacuation = move(Kind.EVACUATE, 2, "eu", State.MOVED, localCluster);
 
-    assertThat(away(uk, eu, move(Kind.RETURN, 3, "eu", State.MOVED, own))).containsExactly(own);
+    assertThat(
+            evacuatedClusters(
+                ukEvacuation, euEvacuation, move(Kind.RETURN, 3, "eu", State.MOVED, localCluster)))
+        .containsExactly(localCluster);
   }
 
   /** It was lost there, and replaced by its neighbour. */
   @Test
   void skipsAClusterThatNeverLeft() {
-    Home own = home(1);
-    Stored uk = move(Kind.EVACUATE, 1, "uk", State.LEFT, own);
-    Row there = new Row(own, 0, true, false, false, false, uk.rows().getFirst().member());
+    Home localCluster = home(1);
+    Stored ukEvacuation = move(Kind.EVACUATE, 1, "uk", State.LEFT, localCluster);
+    Row unmovedRow =
+        new Row(
+            localCluster, 0, true, false, false, false, ukEvacuation.rows().getFirst().member());
 
-    assertThat(away(uk)).containsExactly(own);
-    assertThat(away(new Stored(uk.move(), Set.of(), List.of(there)))).isEmpty();
+    assertThat(evacuatedClusters(ukEvacuation)).containsExactly(localCluster);
+    assertThat(evacuatedClusters(new Stored(ukEvacuation.move(), Set.of(), List.of(unmovedRow))))
+        .isEmpty();
   }
 
   @Test
   void regionsEvacuatedTogetherFailBackTogether() {
-    List<Stored> closing = List.of(move(Kind.EVACUATE, 1, "eu uk", State.MOVED, home(1)));
+    List<Stored> evacuations = List.of(move(Kind.EVACUATE, 1, "eu uk", State.MOVED, home(1)));
 
-    assertThatThrownBy(() -> DefaultRegionMoveService.evacuatedClusters(UK, closing, closing))
+    assertThatThrownBy(
+            () -> DefaultRegionMoveService.evacuatedClusters(UK_SCOPE, evacuations, evacuations))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining("uk was evacuated together with eu");
     assertThat(
             DefaultRegionMoveService.evacuatedClusters(
-                new MoveScope("domain", List.of("uk"), true), closing, closing))
+                new MoveScope("domain", List.of("uk"), true), evacuations, evacuations))
         .as("eu may have left the domain since")
         .containsExactly(home(1));
   }
@@ -130,29 +167,32 @@ class DefaultRegionMoveServiceTest {
   /** Its first cluster left eu for uk, and uk for another region; the second was always in uk. */
   @Test
   void failsBackToTheFirstEvacuatedRegion() {
-    Home own = home(1);
-    Home onItsWay = new Home(own.cluster(), new NodeId(new UUID(3, 1)));
-    List<Stored> closing =
+    Home localCluster = home(1);
+    Home intermediateHome = new Home(localCluster.cluster(), new NodeId(new UUID(3, 1)));
+    List<Stored> evacuations =
         List.of(
-            move(Kind.EVACUATE, 1, "eu", State.MOVED, own),
-            move(Kind.EVACUATE, 2, "uk", State.MOVED, onItsWay, home(2)));
-    MoveScope domain = new MoveScope("domain", List.of("eu", "uk"), true);
+            move(Kind.EVACUATE, 1, "eu", State.MOVED, localCluster),
+            move(Kind.EVACUATE, 2, "uk", State.MOVED, intermediateHome, home(2)));
+    MoveScope domainScope = new MoveScope("domain", List.of("eu", "uk"), true);
 
-    assertThat(DefaultRegionMoveService.evacuatedClusters(domain, closing, closing))
-        .containsExactly(own, home(2));
+    assertThat(DefaultRegionMoveService.evacuatedClusters(domainScope, evacuations, evacuations))
+        .containsExactly(localCluster, home(2));
   }
 
-  private static List<Home> away(Stored closing, Stored... others) {
+  private static List<Home> evacuatedClusters(Stored evacuation, Stored... otherMoves) {
     return DefaultRegionMoveService.evacuatedClusters(
-        UK, List.of(closing), Stream.concat(Stream.of(closing), Stream.of(others)).toList());
+        UK_SCOPE,
+        List.of(evacuation),
+        Stream.concat(Stream.of(evacuation), Stream.of(otherMoves)).toList());
   }
 
   private static Home home(int number) {
     return new Home(new ClusterId(new UUID(1, number)), new NodeId(new UUID(2, number)));
   }
 
-  private static Stored move(Kind kind, int second, String places, State state, Home... homes) {
-    List<String> regions = List.of(places.split(" "));
+  private static Stored move(
+      Kind kind, int second, String regionCodes, State state, Home... homes) {
+    List<String> regions = List.of(regionCodes.split(" "));
     Member member = member(second, state, 1);
     List<Row> rows =
         Arrays.stream(homes)
@@ -177,13 +217,14 @@ class DefaultRegionMoveServiceTest {
         rows);
   }
 
-  private static Member member(int turn, long took) {
-    return member(turn, took < 0 ? State.LEFT : State.MOVED, Math.abs(took));
+  private static Member member(int position, long durationMillis) {
+    return member(
+        position, durationMillis < 0 ? State.LEFT : State.MOVED, Math.abs(durationMillis));
   }
 
-  private static Member member(int turn, State state, long took) {
-    Instant begun = Instant.EPOCH.plusSeconds(10L * turn);
-    Instant ended = begun.plusMillis(took);
-    return new Member("c", state, "a", "b", null, null, List.of(), begun, ended, "", false);
+  private static Member member(int position, State state, long durationMillis) {
+    Instant startedAt = Instant.EPOCH.plusSeconds(10L * position);
+    Instant endedAt = startedAt.plusMillis(durationMillis);
+    return new Member("c", state, "a", "b", null, null, List.of(), startedAt, endedAt, "", false);
   }
 }

@@ -63,101 +63,104 @@ import org.junit.jupiter.api.BeforeEach;
 
 /** A fixture with observed clusters and the executor that moves them. */
 abstract class MovedClusters extends ThreeClusters {
-  private static final Duration LONG_WATCHED = Duration.ofMinutes(10);
-  private static final long WRITTEN = 1L << 30;
-  static final UUID THIRD = new UUID(4, 1);
+  private static final Duration OBSERVATION_PERIOD = Duration.ofMinutes(10);
+  private static final long WAL_POSITION = 1L << 30;
+  static final UUID THIRD_NODE_ID = new UUID(4, 1);
 
-  private static final Policy AUTOMATIC =
+  private static final Policy AUTOMATIC_POLICY =
       Policy.FASTEST
           .with(PolicyField.AUTOMATIC_FAILOVER, true)
-          .with(PolicyField.MAX_LOSS_BYTES, WRITTEN);
+          .with(PolicyField.MAX_LOSS_BYTES, WAL_POSITION);
 
   final Map<ClusterId, UUID> primaries = new HashMap<>();
   final Map<UUID, Long> lags = new HashMap<>();
-  final Set<UUID> silent = new HashSet<>();
+  final Set<UUID> unresponsiveNodes = new HashSet<>();
 
-  final Set<ClusterId> atPatroni = new HashSet<>();
+  final Set<ClusterId> patroniClusters = new HashSet<>();
 
   /** Clusters whose policy allows drills. */
-  final Set<ClusterId> practising = new HashSet<>();
+  final Set<ClusterId> drillClusters = new HashSet<>();
 
   /** Clusters whose old primary does not stream yet. */
-  final Set<ClusterId> degraded = new HashSet<>();
+  final Set<ClusterId> degradedClusters = new HashSet<>();
 
   /** All servers of a region stand on one host. */
-  boolean sharing;
+  boolean sharedHosts;
 
   /** Where the home of the third cluster stands: ap may fail together with eu. */
-  String homeOfThird = "eu";
+  String thirdClusterRegion = "eu";
 
   /** The first cluster has a third server, in ap. */
-  boolean third;
+  boolean hasThirdNode;
 
   /** The code of a region that is not in the inventory any more. */
-  String deleted = "";
+  String deletedRegion = "";
 
   final PassingTime time = new PassingTime();
   DefaultOperationService operations;
   DefaultRegionMoveService moves;
-  RegionMoveExecutor schedule;
+  RegionMoveExecutor executor;
 
   @BeforeEach
-  void allDoWell() {
+  void resetToHealthy() {
     lags.clear();
-    silent.clear();
-    degraded.clear();
-    atPatroni.clear();
-    practising.clear();
-    sharing = false;
-    homeOfThird = "eu";
-    third = false;
-    deleted = "";
-    time.passed = Duration.ZERO;
-    assemble();
-    time.passed = LONG_WATCHED;
+    unresponsiveNodes.clear();
+    degradedClusters.clear();
+    patroniClusters.clear();
+    drillClusters.clear();
+    sharedHosts = false;
+    thirdClusterRegion = "eu";
+    hasThirdNode = false;
+    deletedRegion = "";
+    time.elapsed = Duration.ZERO;
+    createServices();
+    time.elapsed = OBSERVATION_PERIOD;
   }
 
   @Override
   void primary(int number, UUID node) throws SQLException {
     super.primary(number, node);
-    primaries.put(cluster(number), node);
+    primaries.put(clusterId(number), node);
   }
 
   /**
-   * @param turn of the cluster, from 1 on
+   * @param position of the cluster, from 1 on
    */
-  Operation.Kind kind(UUID move, int turn) throws SQLException {
-    return new OperationReader(audited).operation(operation(move, turn)).orElseThrow().kind();
+  Operation.Kind operationKind(UUID moveId, int position) throws SQLException {
+    return new OperationReader(audited)
+        .operation(operationId(moveId, position))
+        .orElseThrow()
+        .kind();
   }
 
-  UUID operation(UUID move, int turn) throws SQLException {
-    return Objects.requireNonNull(move(move).move().clusters().get(turn - 1).operation());
+  UUID operationId(UUID moveId, int position) throws SQLException {
+    return Objects.requireNonNull(move(moveId).move().clusters().get(position - 1).operation());
   }
 
-  void empty() throws SQLException {
-    UUID id = begin(Kind.EVACUATE);
+  void evacuateAll() throws SQLException {
+    UUID id = startMove(Kind.EVACUATE);
     for (int number = 1; number <= 3; number++) {
-      primary(number, away(number));
+      primary(number, remoteNodeId(number));
     }
-    schedule.reconcile();
+    executor.reconcile();
     assertThat(move(id).move().state()).isEqualTo(Progress.DONE);
   }
 
-  void third() throws SQLException {
+  void addThirdNode() throws SQLException {
     execute("insert into region values ('ap', 'Ap', 0, 0, 'eu', 0)");
-    node(1, THIRD, "ap");
-    third = true;
+    insertNode(1, THIRD_NODE_ID, "ap");
+    hasThirdNode = true;
   }
 
-  UUID begin(Kind kind) {
+  UUID startMove(Kind kind) {
     return moves.begin(request(kind), ANN, Set.of("ann"), null);
   }
 
-  List<ClusterMovePreview> foresee(Kind kind) {
+  List<ClusterMovePreview> preview(Kind kind) {
     return moves.preview(request(kind));
   }
 
-  List<ClusterMovePreview> foresee(Kind kind, String region) {
+  List<ClusterMovePreview> preview(Kind kind, String region) {
     return moves.preview(request(kind, region));
   }
 
@@ -175,47 +178,48 @@ abstract class MovedClusters extends ThreeClusters {
    * @param id also of its order, where there is one
    * @param target null where the best standby is still to be found
    */
-  void failOver(UUID id, int number, @Nullable UUID target) throws SQLException {
+  void startFailover(UUID id, int number, @Nullable UUID target) throws SQLException {
     execute(
         "insert into failover (id, incident_id, cluster_id, term, state, rule, reason, old_primary,"
             + " old_position, old_timeline, synchronous_standby_names, target) values ('%s', '%s',"
                 .formatted(id, id)
             + " '%s', 2, 'RUNNING', 'a-rule', 'because', '%s', '0/0', 1, '', %s)"
                 .formatted(
-                    cluster(number).value(),
-                    home(number),
+                    clusterId(number).value(),
+                    homeNodeId(number),
                     target == null ? "null" : "'" + target + "'"));
   }
 
-  void completed(UUID failover) throws SQLException {
+  void completeFailover(UUID failoverId) throws SQLException {
     execute(
         "update failover set state = 'COMPLETED', ended_at = clock_timestamp() where id = '%s'"
-            .formatted(failover));
+            .formatted(failoverId));
   }
 
   /** What was ordered of the cluster has ended, and that node is its primary. */
-  void end(int number, String as, UUID primary) throws SQLException {
+  void endOperation(int number, String endState, UUID primary) throws SQLException {
     execute(
         "update operation set ended_at = clock_timestamp(), ended_as = '%s', outcome = 'because'"
-                .formatted(as)
-            + " where ended_at is null and cluster_id = '%s'".formatted(cluster(number).value()));
+                .formatted(endState)
+            + " where ended_at is null and cluster_id = '%s'".formatted(clusterId(number).value()));
     primary(number, primary);
   }
 
-  final void assemble() {
+  final void createServices() {
     UuidV7 ids = new UuidV7(new SystemTime(), new SecureRandom());
     EventEmitter emitter = new EventEmitter(event -> {}, ids, new SystemTime());
     Inventory inventory = new Known();
-    FakeLeaderInstance watching = () -> IntStream.rangeClosed(1, 3).mapToObj(this::seen).toList();
+    FakeLeaderInstance monitoring =
+        () -> IntStream.rangeClosed(1, 3).mapToObj(this::observe).toList();
     MassFailureDetector massFailures = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
     SnapshotFactory snapshotFactory =
         new SnapshotFactory(
-            watching,
+            monitoring,
             new ReadyDatabase(),
-            watching,
+            monitoring,
             new JdbcVoteStore(database, "here"),
             new FailoverCircuitBreaker(
-                massFailures, inventory::regions, watching, emitter, ANN, time),
+                massFailures, inventory::regions, monitoring, emitter, ANN, time),
             time);
     operations =
         new DefaultOperationService(
@@ -230,83 +234,86 @@ abstract class MovedClusters extends ThreeClusters {
             () -> {});
     ManagerClient manager = new Away();
     OperationPreview preview =
-        new OperationPreview(watching, snapshotFactory, PreflightChecks.NONE, manager);
+        new OperationPreview(monitoring, snapshotFactory, PreflightChecks.NONE, manager);
     moves =
         new DefaultRegionMoveService(
-            inventory, watching, snapshotFactory, preview, manager, store, emitter);
-    schedule =
+            inventory, monitoring, snapshotFactory, preview, manager, store, emitter);
+    executor =
         new RegionMoveExecutor(
             moves,
             store,
             operations,
             preview,
             inventory,
-            watching,
+            monitoring,
             snapshotFactory,
             PreflightChecks.NONE,
             Set::of,
-            watching);
+            monitoring);
   }
 
-  private ClusterObserved seen(int number) {
-    NodeId primary = new NodeId(Objects.requireNonNull(primaries.get(cluster(number))));
+  private ClusterObserved observe(int number) {
+    NodeId primary = new NodeId(Objects.requireNonNull(primaries.get(clusterId(number))));
     Cluster cluster =
         new Cluster(
-            cluster(number),
+            clusterId(number),
             "c" + number,
-            AUTOMATIC.with(PolicyField.DRILLS_ALLOWED, practising.contains(cluster(number))),
+            AUTOMATIC_POLICY.with(
+                PolicyField.DRILLS_ALLOWED, drillClusters.contains(clusterId(number))),
             Stream.of(
-                    declared(number == 3 ? homeOfThird : "eu", number, home(number)),
-                    declared("us", number, away(number)),
-                    declared("ap", number, THIRD))
-                .limit(third && number == 1 ? 3 : 2)
+                    inventoryNode(
+                        number == 3 ? thirdClusterRegion : "eu", number, homeNodeId(number)),
+                    inventoryNode("us", number, remoteNodeId(number)),
+                    inventoryNode("ap", number, THIRD_NODE_ID))
+                .limit(hasThirdNode && number == 1 ? 3 : 2)
                 .toList(),
             1,
             primary,
             false,
             1);
-    boolean lost = silent.contains(primary.value());
+    boolean primaryLost = unresponsiveNodes.contains(primary.value());
     Diagnosis.Kind kind =
-        degraded.contains(cluster.id()) ? Diagnosis.Kind.DEGRADED : Diagnosis.Kind.HEALTHY;
-    return FakeLeaderInstance.seen(
+        degradedClusters.contains(cluster.id()) ? Diagnosis.Kind.DEGRADED : Diagnosis.Kind.HEALTHY;
+    return FakeLeaderInstance.observedCluster(
         cluster,
-        lost ? Diagnosis.Kind.PRIMARY_DEAD : kind,
-        node -> seen(node, node.id().equals(primary), lost));
+        primaryLost ? Diagnosis.Kind.PRIMARY_DEAD : kind,
+        node -> observe(node, node.id().equals(primary), primaryLost));
   }
 
-  private Node declared(String region, int number, UUID id) {
-    HostPort address = new HostPort(sharing ? region : region + number, 5432);
+  private Node inventoryNode(String region, int number, UUID id) {
+    HostPort address = new HostPort(sharedHosts ? region : region + number, 5432);
     return NodeFixtures.node(id, region + number, region, address);
   }
 
-  private NodeObservations seen(Node node, boolean primary, boolean lost) {
-    Lsn position = new Lsn(WRITTEN - lags.getOrDefault(node.id().value(), 0L));
+  private NodeObservations observe(Node node, boolean primary, boolean primaryLost) {
+    Lsn position = new Lsn(WAL_POSITION - lags.getOrDefault(node.id().value(), 0L));
     ServerState state =
         FakeLeaderInstance.state(
             !primary,
             1,
             position,
-            primary || lost
+            primary || primaryLost
                 ? null
                 : new ServerState.Receiver("streaming", "primary", 5432, 1, Duration.ZERO, null),
             false);
-    NodeObservations answered =
-        NodeObservations.none(node).after(look(node, new ProbeResult.Answered(state)));
-    return silent.contains(node.id().value())
-        ? answered.after(look(node, new ProbeResult.Failed(FailureKind.REFUSED, "refused")))
-        : answered;
+    NodeObservations observations =
+        NodeObservations.none(node).after(observation(node, new ProbeResult.Answered(state)));
+    return unresponsiveNodes.contains(node.id().value())
+        ? observations.after(
+            observation(node, new ProbeResult.Failed(FailureKind.REFUSED, "refused")))
+        : observations;
   }
 
-  private Observation look(Node node, ProbeResult result) {
+  private Observation observation(Node node, ProbeResult result) {
     return new Observation(
-        node.id(), "here", Instant.EPOCH, time.passed.minusMillis(10).toNanos(), result);
+        node.id(), "here", Instant.EPOCH, time.elapsed.minusMillis(10).toNanos(), result);
   }
 
   /** It decides about some clusters, and does not answer. */
   private final class Away implements ManagerClient {
     @Override
     public boolean manages(ClusterId cluster) {
-      return atPatroni.contains(cluster);
+      return patroniClusters.contains(cluster);
     }
 
     @Override
@@ -316,7 +323,10 @@ abstract class MovedClusters extends ThreeClusters {
 
     @Override
     public ManagerResponse changeLeader(
-        Cluster cluster, DecisionOutcome wanted, ManagerStatus known, @Nullable Node target) {
+        Cluster cluster,
+        DecisionOutcome requestedOutcome,
+        ManagerStatus knownStatus,
+        @Nullable Node target) {
       throw new AssertionError("nothing is carried out here");
     }
   }
@@ -328,14 +338,14 @@ abstract class MovedClusters extends ThreeClusters {
               new Region("eu", "Eu", 0, 0, "eu", List.of(), 1),
               new Region("ap", "Ap", 0, 0, "eu", List.of(), 1),
               new Region("us", "Us", 0, 0, "us", List.of(), 1))
-          .filter(region -> !region.code().equals(deleted))
+          .filter(region -> !region.code().equals(deletedRegion))
           .toList();
     }
 
     @Override
     public List<Cluster> clusters() {
       return IntStream.rangeClosed(1, 3)
-          .mapToObj(number -> seen(number).observations().cluster())
+          .mapToObj(number -> observe(number).observations().cluster())
           .toList();
     }
   }

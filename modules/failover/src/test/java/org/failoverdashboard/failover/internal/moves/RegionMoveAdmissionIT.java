@@ -19,18 +19,18 @@ import org.junit.jupiter.api.Test;
 class RegionMoveAdmissionIT extends MovedClusters {
   @Test
   void clientKeyDoesNotPreemptASwitchover() throws SQLException {
-    UUID move = begin(Kind.EVACUATE);
+    UUID move = startMove(Kind.EVACUATE);
     UUID forged =
         operations.submit(
             new OperationService.Request("c1", Operation.Kind.SWITCHOVER, null, List.of(), "mine"),
             ANN,
-            "move " + move + " " + cluster(1) + " 1");
-    end(1, "REFUSED", home(1));
+            "move " + move + " " + clusterId(1) + " 1");
+    endOperation(1, "REFUSED", homeNodeId(1));
     assertThat(states(move)).containsOnly(State.WAITING);
 
-    schedule.reconcile();
+    executor.reconcile();
 
-    assertThat(operation(move, 1)).isNotEqualTo(forged);
+    assertThat(operationId(move, 1)).isNotEqualTo(forged);
   }
 
   @Test
@@ -43,17 +43,17 @@ class RegionMoveAdmissionIT extends MovedClusters {
             null);
     moves.begin(request(Kind.EVACUATE, "ap"), ANN, Set.of("ann"), "back-of-" + drill);
     for (int number = 1; number <= 3; number++) {
-      primary(number, away(number));
+      primary(number, remoteNodeId(number));
     }
 
-    schedule.reconcile();
+    executor.reconcile();
 
-    assertThat(store.closed()).containsExactly("ap");
+    assertThat(store.closedRegions()).containsExactly("ap");
   }
 
   @Test
   void pausedMoveRejectsASwitchoverFromAnEarlierRead() {
-    UUID move = begin(Kind.EVACUATE);
+    UUID move = startMove(Kind.EVACUATE);
     moves.setPaused(move, true, ANN);
 
     Submission submission =
@@ -77,11 +77,11 @@ class RegionMoveAdmissionIT extends MovedClusters {
             null);
     RegionMoveStore.Stored staleRead = move(drill);
     moves.failBack(staleRead);
-    assertThat(store.closed()).isEmpty();
-    begin(Kind.EVACUATE);
+    assertThat(store.closedRegions()).isEmpty();
+    startMove(Kind.EVACUATE);
 
     moves.failBack(staleRead);
 
-    assertThat(store.closed()).containsExactly("eu");
+    assertThat(store.closedRegions()).containsExactly("eu");
   }
 }

@@ -31,14 +31,14 @@ class RegionMoveStoreIT extends ThreeClusters {
     UUID id = record(entry(Kind.EVACUATE, null));
     assertThat(states(id)).containsExactly(State.WAITING, State.WAITING, State.WAITING);
 
-    order(id, 1, "null");
-    order(id, 2, "'REFUSED'");
+    insertOperation(id, 1, "null");
+    insertOperation(id, 2, "'REFUSED'");
     assertThat(states(id)).containsExactly(State.MOVING, State.LEFT, State.WAITING);
     assertThat(move(id).move().clusters().get(1).said()).isEqualTo("it is paused");
 
     execute("update operation set ended_at = clock_timestamp(), ended_as = 'COMPLETED'");
-    primary(1, away(1));
-    primary(3, away(3));
+    primary(1, remoteNodeId(1));
+    primary(3, remoteNodeId(3));
     assertThat(states(id))
         .as("the third was failed over meanwhile")
         .containsExactly(State.MOVED, State.LEFT, State.MOVED);
@@ -48,9 +48,9 @@ class RegionMoveStoreIT extends ThreeClusters {
   @Test
   void primaryOnAnotherNodeInTheRegionHasNotMoved() throws SQLException {
     UUID other = new UUID(4, 1);
-    neighbour(other);
+    addLocalStandby(other);
     UUID id = record(entry(Kind.EVACUATE, null));
-    order(id, 1, "'COMPLETED'");
+    insertOperation(id, 1, "'COMPLETED'");
     primary(1, other);
 
     assertThat(states(id)).startsWith(State.LEFT);
@@ -60,19 +60,19 @@ class RegionMoveStoreIT extends ThreeClusters {
         .first()
         .isEqualTo(true);
 
-    primary(1, away(1));
+    primary(1, remoteNodeId(1));
     assertThat(states(id)).startsWith(State.MOVED);
   }
 
   @Test
   void keepsTheResultUntilARetry() throws SQLException {
     UUID id = record(entry(Kind.EVACUATE, null));
-    order(id, 1, "'REFUSED'");
-    primary(2, away(2));
-    primary(3, away(3));
+    insertOperation(id, 1, "'REFUSED'");
+    primary(2, remoteNodeId(2));
+    primary(3, remoteNodeId(3));
     store.end(move(id), List.of());
-    primary(1, away(1));
-    primary(2, home(2));
+    primary(1, remoteNodeId(1));
+    primary(2, homeNodeId(2));
 
     assertThat(states(id)).containsExactly(State.LEFT, State.MOVED, State.MOVED);
     assertThat(move(id).move().state()).isEqualTo(Progress.LEFT_BEHIND);
@@ -85,10 +85,10 @@ class RegionMoveStoreIT extends ThreeClusters {
   @Test
   void listsTheIncidentOfEveryAttempt() throws SQLException {
     UUID id = record(entry(Kind.EVACUATE, null));
-    order(id, 1, "'ABANDONED'");
+    insertOperation(id, 1, "'ABANDONED'");
     execute("update operation set incident_id = '%s'".formatted(new UUID(6, 1)));
     store.retry(move(id), move(id).rows().getFirst());
-    order(id, 1, "'COMPLETED'");
+    insertOperation(id, 1, "'COMPLETED'");
     execute(
         "update operation set incident_id = '%s' where incident_id is null"
             .formatted(new UUID(6, 2)));
@@ -102,32 +102,33 @@ class RegionMoveStoreIT extends ThreeClusters {
   @Test
   void unplannedFailoverCountsAsMoved() throws SQLException {
     UUID id = record(entry(Kind.EVACUATE, null));
-    order(id, 2, "'REFUSED'");
-    lose(1);
-    lose(2);
-    primary(1, away(1));
+    insertOperation(id, 2, "'REFUSED'");
+    failOverPrimary(1);
+    failOverPrimary(2);
+    primary(1, remoteNodeId(1));
 
-    List<Member> told = move(id).move().clusters();
+    List<Member> members = move(id).move().clusters();
 
-    assertThat(told).extracting(Member::state).startsWith(State.MOVED, State.LEFT);
-    assertThat(told).extracting(Member::replaced).containsExactly(true, true, false);
-    assertThat(told.getFirst().said()).isEqualTo("its primary failed and was replaced: it is dead");
-    assertThat(told.getFirst().incident()).isEqualTo(new UUID(5, 1));
+    assertThat(members).extracting(Member::state).startsWith(State.MOVED, State.LEFT);
+    assertThat(members).extracting(Member::replaced).containsExactly(true, true, false);
+    assertThat(members.getFirst().said())
+        .isEqualTo("its primary failed and was replaced: it is dead");
+    assertThat(members.getFirst().incident()).isEqualTo(new UUID(5, 1));
   }
 
   @Test
   void explainsWhyAClusterHasNotMoved() throws SQLException {
     UUID id = record(entry(Kind.RETURN, null));
-    primary(1, away(1));
-    primary(2, away(2));
-    primary(3, away(3));
-    execute("delete from node where id = '%s'".formatted(home(1)));
-    order(id, 2, "null");
+    primary(1, remoteNodeId(1));
+    primary(2, remoteNodeId(2));
+    primary(3, remoteNodeId(3));
+    execute("delete from node where id = '%s'".formatted(homeNodeId(1)));
+    insertOperation(id, 2, "null");
     execute("update operation set outcome = null, expires_at = clock_timestamp()");
     execute(
         "insert into operation (id, cluster_id, kind, reason, ordered_kind, ordered_by, expires_at,"
             + " request_digest) values ('%s', '%s', 'SWITCHOVER', 'r', 'person', 'bob',"
-                .formatted(UUID.randomUUID(), cluster(3).value())
+                .formatted(UUID.randomUUID(), clusterId(3).value())
             + " clock_timestamp() + interval '1 min', 'd')");
 
     assertThat(states(id)).containsExactly(State.LEFT, State.LEFT, State.WAITING);
@@ -143,7 +144,7 @@ class RegionMoveStoreIT extends ThreeClusters {
   void regionStaysClosedUntilFailback() throws SQLException {
     UUID id = record(entry(Kind.EVACUATE, null));
 
-    assertThat(store.closed()).containsExactly("eu");
+    assertThat(store.closedRegions()).containsExactly("eu");
     assertThatThrownBy(() -> record(entry(Kind.EVACUATE, null)))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining("eu is already closed by evacuation " + id);
@@ -154,7 +155,7 @@ class RegionMoveStoreIT extends ThreeClusters {
 
     record(entry(Kind.RETURN, null));
 
-    assertThat(store.closed()).isEmpty();
+    assertThat(store.closedRegions()).isEmpty();
     assertThat(move(id).move().endedAt()).as("it begins nothing any more").isNotNull();
   }
 
@@ -162,10 +163,10 @@ class RegionMoveStoreIT extends ThreeClusters {
   @Test
   void reversedMoveKeepsItsResults() throws SQLException {
     UUID id = record(entry(Kind.EVACUATE, null));
-    primary(1, away(1));
+    primary(1, remoteNodeId(1));
 
-    UUID back = record(entry(Kind.RETURN, null));
-    primary(1, home(1));
+    UUID failbackId = record(entry(Kind.RETURN, null));
+    primary(1, homeNodeId(1));
 
     assertThat(states(id)).containsExactly(State.MOVED, State.LEFT, State.LEFT);
     assertThat(move(id).move().clusters())
@@ -173,19 +174,19 @@ class RegionMoveStoreIT extends ThreeClusters {
         .containsExactly(
             null, "the move was ended before its turn", "the move was ended before its turn");
     record(entry(Kind.EVACUATE, null));
-    primary(1, away(1));
-    assertThat(states(back)).containsExactly(State.MOVED, State.MOVED, State.MOVED);
+    primary(1, remoteNodeId(1));
+    assertThat(states(failbackId)).containsExactly(State.MOVED, State.MOVED, State.MOVED);
   }
 
   @Test
   void marksAnOverdueSwitchoverAsHung() throws SQLException {
     UUID id = record(entry(Kind.EVACUATE, null));
-    order(id, 1, "null");
+    insertOperation(id, 1, "null");
     execute(
         "insert into failover (id, incident_id, cluster_id, term, state, rule, reason, old_primary,"
             + " old_position, old_timeline, synchronous_standby_names) select id, id, cluster_id, 2,"
             + " 'RUNNING', 'switchover-ordered', 'it is ordered', '%s', '0/0', 1, '' from operation"
-                .formatted(home(1)));
+                .formatted(homeNodeId(1)));
     assertThat(move(id).rows().getFirst().hangs()).isFalse();
 
     execute("update failover set started_at = started_at - interval '31 s'");
@@ -197,7 +198,7 @@ class RegionMoveStoreIT extends ThreeClusters {
   @Test
   void tracksAPatroniSwitchover() throws SQLException {
     UUID id = record(entry(Kind.EVACUATE, null));
-    order(id, 1, "null");
+    insertOperation(id, 1, "null");
     UUID incident = new UUID(5, 1);
     execute(
         "update operation set handed_over_at = clock_timestamp(), incident_id = '%s'"
@@ -227,15 +228,17 @@ class RegionMoveStoreIT extends ThreeClusters {
   }
 
   private UUID record(Entry entry) throws SQLException {
-    DomainEvent told =
+    DomainEvent event =
         new DomainEvent(
             entry.id(), "system", "fleet.told", Instant.EPOCH, ANN, null, "a test", Map.of());
-    return store.record(entry, told);
+    return store.record(entry, event);
   }
 
   private static Entry entry(Kind kind, @Nullable String key) {
     List<Home> homes =
-        List.of(1, 2, 3).stream().map(n -> new Home(cluster(n), new NodeId(home(n)))).toList();
+        List.of(1, 2, 3).stream()
+            .map(n -> new Home(clusterId(n), new NodeId(homeNodeId(n))))
+            .toList();
     return new Entry(
         UUID.randomUUID(),
         kind,
@@ -250,26 +253,26 @@ class RegionMoveStoreIT extends ThreeClusters {
   }
 
   /** Stores the switchover of the cluster's current attempt. */
-  private void order(UUID move, int number, String endedAs) throws SQLException {
-    Stored stored = move(move);
+  private void insertOperation(UUID moveId, int number, String endState) throws SQLException {
+    Stored stored = move(moveId);
     execute(
         "insert into operation (id, cluster_id, kind, reason, ordered_kind, ordered_by, expires_at,"
             + " request_digest, parent_type, parent_id, attempt, needs_link, ended_as, ended_at, outcome) values ("
             + "'%s', '%s', 'SWITCHOVER', 'r', 'person', 'ann', clock_timestamp() + interval '1 min',"
-                .formatted(UUID.randomUUID(), cluster(number).value())
+                .formatted(UUID.randomUUID(), clusterId(number).value())
             + " 'd', 'MOVE', '%s', %d, false, %s, case when %s is null then null else clock_timestamp() end,"
-                .formatted(move, stored.rows().get(number - 1).attempt(), endedAs, endedAs)
+                .formatted(moveId, stored.rows().get(number - 1).attempt(), endState, endState)
             + " 'it is paused')");
   }
 
   /** The rules replace its primary. */
-  private void lose(int number) throws SQLException {
+  private void failOverPrimary(int number) throws SQLException {
     execute(
         "insert into failover (id, incident_id, cluster_id, term, state, rule, reason, old_primary,"
             + " old_position, old_timeline, synchronous_standby_names, ended_at) values ('%s', '%s',"
                 .formatted(UUID.randomUUID(), new UUID(5, number))
             + " '%s', 2, 'COMPLETED', 'primary-dead', 'it is dead', '%s', '0/0', 1, '',"
-                .formatted(cluster(number).value(), home(number))
+                .formatted(clusterId(number).value(), homeNodeId(number))
             + " clock_timestamp())");
   }
 }

@@ -51,57 +51,57 @@ abstract class ThreeClusters {
 
   /** Clusters 1 to 3, each with a primary in eu and a standby in us. */
   @BeforeEach
-  void threeClusters() throws SQLException {
+  void createThreeClusters() throws SQLException {
     execute("truncate region_move, failover, operation, cluster, node, region cascade");
     execute("insert into region values ('eu', 'Eu', 0, 0, 'eu', 0), ('us', 'Us', 0, 0, 'us', 0)");
     for (int number = 1; number <= 3; number++) {
       execute(
           "insert into cluster (id, name, policy) values ('%s', 'c%d', '{}')"
-              .formatted(cluster(number).value(), number));
-      node(number, home(number), "eu");
-      node(number, away(number), "us");
-      primary(number, home(number));
+              .formatted(clusterId(number).value(), number));
+      insertNode(number, homeNodeId(number), "eu");
+      insertNode(number, remoteNodeId(number), "us");
+      primary(number, homeNodeId(number));
     }
   }
 
   Stored move(UUID id) throws SQLException {
-    return store.read(RegionMoveStore.ONE, id).getFirst();
+    return store.read(RegionMoveStore.BY_ID_CLAUSE, id).getFirst();
   }
 
   List<State> states(UUID id) throws SQLException {
     return move(id).move().clusters().stream().map(member -> member.state()).toList();
   }
 
-  static ClusterId cluster(int number) {
+  static ClusterId clusterId(int number) {
     return new ClusterId(new UUID(1, number));
   }
 
-  static UUID home(int number) {
+  static UUID homeNodeId(int number) {
     return new UUID(2, number);
   }
 
-  static UUID away(int number) {
+  static UUID remoteNodeId(int number) {
     return new UUID(3, number);
   }
 
-  void node(int number, UUID id, String region) throws SQLException {
+  void insertNode(int number, UUID id, String region) throws SQLException {
     execute(
         "insert into node (id, cluster_id, name, region_code, host, port, promotion, db_user,"
             + " db_name, password_reference) values ('%s', '%s', '%s', '%s', '%s', 5432,"
-                .formatted(id, cluster(number).value(), region + number, region, id)
+                .formatted(id, clusterId(number).value(), region + number, region, id)
             + " 'ALLOWED', 'u', 'd', 'env:X')");
   }
 
   /** The first cluster has one more standby in eu. */
-  void neighbour(UUID id) throws SQLException {
-    execute("update node set name = 'old', host = 'old' where id = '%s'".formatted(home(1)));
-    node(1, id, "eu");
+  void addLocalStandby(UUID id) throws SQLException {
+    execute("update node set name = 'old', host = 'old' where id = '%s'".formatted(homeNodeId(1)));
+    insertNode(1, id, "eu");
   }
 
   void primary(int number, UUID node) throws SQLException {
     execute(
         "update cluster set primary_node = '%s' where id = '%s'"
-            .formatted(node, cluster(number).value()));
+            .formatted(node, clusterId(number).value()));
   }
 
   void execute(String sql) throws SQLException {

@@ -23,7 +23,7 @@ class InstanceHeartbeatIT extends OneCluster {
   private InstanceHeartbeat second;
 
   @BeforeEach
-  void nobody() throws SQLException {
+  void resetInstances() throws SQLException {
     control.execute("truncate observer");
     first = new InstanceHeartbeat(database, FIRST_RUN, "first", null, time);
     second = new InstanceHeartbeat(database, SECOND_RUN, "second", "eu-west-1", time);
@@ -77,18 +77,18 @@ class InstanceHeartbeatIT extends OneCluster {
     first.renew();
     control.execute("update observer set seen_at = seen_at - interval '11 s'");
 
-    InstanceHeartbeat again = new InstanceHeartbeat(database, LATER_RUN, "first", null, time);
-    again.renew();
+    InstanceHeartbeat restarted = new InstanceHeartbeat(database, LATER_RUN, "first", null, time);
+    restarted.renew();
 
-    assertThat(again.all()).extracting(RunningInstance::run).containsExactly(LATER_RUN);
+    assertThat(restarted.all()).extracting(RunningInstance::run).containsExactly(LATER_RUN);
   }
 
   @Test
   void listsBothInstancesWithTheSameName() throws SQLException {
     first.renew();
-    InstanceHeartbeat twin = new InstanceHeartbeat(database, LATER_RUN, "first", null, time);
-    twin.renew();
+    InstanceHeartbeat duplicate = new InstanceHeartbeat(database, LATER_RUN, "first", null, time);
+    duplicate.renew();
 
-    assertThat(twin.all()).hasSize(2);
+    assertThat(duplicate.all()).hasSize(2);
   }
 }

@@ -60,63 +60,73 @@ import org.junit.jupiter.api.Test;
 /** Tests scheduled switchovers. */
 class AppointmentsIT extends LeaderClusterFixture {
   private final PassingTime time = new PassingTime();
-  private List<ClusterObserved> watched = List.of();
+  private List<ClusterObserved> observedClusters = List.of();
 
   @BeforeEach
-  void nothingIsWatched() {
-    watched = List.of();
+  void clearObservedClusters() {
+    observedClusters = List.of();
   }
 
-  private final Set<UUID> begun = new HashSet<>();
+  private final Set<UUID> startedOperations = new HashSet<>();
 
   @Test
   void submitsOnceWithinTheWindow() throws SQLException {
     ScheduledSwitchoverStore store = new ScheduledSwitchoverStore(audited());
-    UUID early = appointment(store, 10, 20);
-    assertThat(store.read(ScheduledSwitchoverStore.OPEN).getFirst().window())
+    UUID futureId = scheduleSwitchover(store, 10, 20);
+    assertThat(store.read(ScheduledSwitchoverStore.PENDING_CLAUSE).getFirst().window())
         .isEqualTo(ScheduleDecision.Window.AHEAD);
-    assertThat(keep(early)).isNull();
+    assertThat(submitScheduled(futureId)).isNull();
 
     control.execute("update appointment set begins_at = clock_timestamp() - interval '1 s'");
-    assertThat(store.read(ScheduledSwitchoverStore.OPEN).getFirst().window())
+    assertThat(store.read(ScheduledSwitchoverStore.PENDING_CLAUSE).getFirst().window())
         .isEqualTo(ScheduleDecision.Window.OPEN);
-    UUID order = Objects.requireNonNull(keep(early));
+    UUID operationId = Objects.requireNonNull(submitScheduled(futureId));
 
-    assertThat(keep(early)).as("by another leader, who saw it open").isEqualTo(order);
-    assertThat(store.read(ScheduledSwitchoverStore.OPEN)).isEmpty();
-    assertThat(store.read(ScheduledSwitchoverStore.ONE, early).getFirst().appointment().operation())
-        .isEqualTo(order);
-    assertThat(store.cancel(early, ScheduledSwitchover.State.TO_COME, "too late", told()))
+    assertThat(submitScheduled(futureId))
+        .as("by another leader, who saw it open")
+        .isEqualTo(operationId);
+    assertThat(store.read(ScheduledSwitchoverStore.PENDING_CLAUSE)).isEmpty();
+    assertThat(
+            store
+                .read(ScheduledSwitchoverStore.BY_ID_CLAUSE, futureId)
+                .getFirst()
+                .appointment()
+                .operation())
+        .isEqualTo(operationId);
+    assertThat(store.cancel(futureId, ScheduledSwitchover.State.TO_COME, "too late", event()))
         .isFalse();
     control.execute("update operation set ended_at = clock_timestamp(), ended_as = 'REFUSED'");
 
-    UUID late = appointment(store, -10, 0);
-    assertThat(store.read(ScheduledSwitchoverStore.OPEN).getFirst().window())
+    UUID expiredId = scheduleSwitchover(store, -10, 0);
+    assertThat(store.read(ScheduledSwitchoverStore.PENDING_CLAUSE).getFirst().window())
         .isEqualTo(ScheduleDecision.Window.OVER);
-    assertThat(keep(late)).isNull();
-    assertThat(orders().page(null, 10)).extracting(Operation::id).containsExactly(order);
+    assertThat(submitScheduled(expiredId)).isNull();
+    assertThat(operationService().page(null, 10))
+        .extracting(Operation::id)
+        .containsExactly(operationId);
   }
 
   @Test
   void staleReadDoesNotSubmitACanceledSwitchover() throws SQLException {
     ScheduledSwitchoverStore store = new ScheduledSwitchoverStore(audited());
-    UUID id = appointment(store, -1, 20);
-    assertThatThrownBy(() -> appointment(store, 30, 40))
+    UUID id = scheduleSwitchover(store, -1, 20);
+    assertThatThrownBy(() -> scheduleSwitchover(store, 30, 40))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining("is already scheduled");
 
-    assertThat(store.cancel(id, ScheduledSwitchover.State.TO_COME, "no kernel yet", told()))
+    assertThat(store.cancel(id, ScheduledSwitchover.State.TO_COME, "no kernel yet", event()))
         .isTrue();
 
-    assertThat(keep(id)).isNull();
-    assertThat(orders().page(null, 10)).isEmpty();
+    assertThat(submitScheduled(id)).isNull();
+    assertThat(operationService().page(null, 10)).isEmpty();
   }
 
   @Test
   void clientKeyDoesNotPreemptAScheduledSwitchover() throws SQLException, FailoverLogException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
-    UUID id = appointment(new ScheduledSwitchoverStore(audited()), -1, 20);
-    orders().submit(switchover("heir", "a new kernel"), ADMIN, "appointment " + id);
+    UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(audited()), -1, 20);
+    operationService()
+        .submit(switchoverRequest("heir", "a new kernel"), ADMIN, "appointment " + id);
     control.execute("update operation set ended_at = clock_timestamp(), ended_as = 'REFUSED'");
     assertThat(scheduler.find(id).orElseThrow().operation()).isNull();
 
@@ -128,7 +138,7 @@ class AppointmentsIT extends LeaderClusterFixture {
 
   @Test
   void userDoesNotShareKeysWithARuleOfTheSameName() {
-    foreseen = DecisionOutcome.SWITCH_OVER;
+    predictedOutcome = DecisionOutcome.SWITCH_OVER;
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
     SwitchoverScheduler.Request request =
         new SwitchoverScheduler.Request(
@@ -143,7 +153,7 @@ class AppointmentsIT extends LeaderClusterFixture {
   @Test
   void retriesARefusalWithinTheWindow() throws SQLException, FailoverLogException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
-    UUID id = appointment(new ScheduledSwitchoverStore(audited()), -1, 20);
+    UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(audited()), -1, 20);
     scheduler.reconcile();
     assertThat(state(scheduler, id)).isEqualTo(ScheduledSwitchover.State.KEPT);
     lease.renew();
@@ -157,11 +167,11 @@ class AppointmentsIT extends LeaderClusterFixture {
     assertThat(state(scheduler, id)).isEqualTo(ScheduledSwitchover.State.TO_COME);
     assertThat(repository().pendingOperations()).as("not every second").isEmpty();
 
-    time.passed = time.passed.plusSeconds(30);
+    time.elapsed = time.elapsed.plusSeconds(30);
     scheduler.reconcile();
-    UUID again = repository().pendingOperations().getFirst().id();
-    assertThat(scheduler.find(id).orElseThrow().operation()).isEqualTo(again);
-    complete(claim(again));
+    UUID retryOperationId = repository().pendingOperations().getFirst().id();
+    assertThat(scheduler.find(id).orElseThrow().operation()).isEqualTo(retryOperationId);
+    complete(claim(retryOperationId));
     scheduler.reconcile();
     assertThat(state(scheduler, id))
         .as("carried out once")
@@ -173,9 +183,9 @@ class AppointmentsIT extends LeaderClusterFixture {
   void doesNotRepeatAfterTheControlDatabaseLosesTheRecord()
       throws SQLException, FailoverLogException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
-    UUID id = appointment(new ScheduledSwitchoverStore(audited()), -1, 20);
+    UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(audited()), -1, 20);
     scheduler.reconcile();
-    begun.add(repository().pendingOperations().getFirst().id());
+    startedOperations.add(repository().pendingOperations().getFirst().id());
     control.execute(
         "delete from operation", "update appointment set ended_at = null, ended_as = null");
     lease.renew();
@@ -189,7 +199,7 @@ class AppointmentsIT extends LeaderClusterFixture {
   @Test
   void reportsTheLastRefusalWhenTheWindowEnds() throws SQLException, FailoverLogException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
-    UUID id = appointment(new ScheduledSwitchoverStore(audited()), -1, 20);
+    UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(audited()), -1, 20);
     scheduler.reconcile();
     repository()
         .recordResult(
@@ -207,7 +217,7 @@ class AppointmentsIT extends LeaderClusterFixture {
   @Test
   void cancelsAfterARollback() throws SQLException, FailoverLogException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
-    UUID id = appointment(new ScheduledSwitchoverStore(audited()), -1, 20);
+    UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(audited()), -1, 20);
     scheduler.reconcile();
     lease.renew();
     FailoverClaim claim = claim(repository().pendingOperations().getFirst().id());
@@ -219,32 +229,33 @@ class AppointmentsIT extends LeaderClusterFixture {
     scheduler.reconcile();
     scheduler.reconcile();
 
-    String why = "it started and was rolled back: heir did not catch up";
+    String reason = "it started and was rolled back: heir did not catch up";
     assertThat(scheduler.find(id).orElseThrow())
         .returns(ScheduledSwitchover.State.CALLED_OFF, ScheduledSwitchover::state)
-        .returns(why, ScheduledSwitchover::outcome);
+        .returns(reason, ScheduledSwitchover::outcome);
     assertThat(events)
         .filteredOn(event -> event.type().equals("cluster.switchover_called_off"))
         .extracting(DomainEvent::reason)
-        .containsExactly(why);
+        .containsExactly(reason);
   }
 
   @Test
   void retriesAnExpiredOperationUntilTheWindowEnds() throws SQLException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> true);
-    UUID id = appointment(new ScheduledSwitchoverStore(audited()), -1, 20);
+    UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(audited()), -1, 20);
     scheduler.reconcile();
-    String expire = "update operation set expires_at = clock_timestamp() - interval '11 s'";
-    control.execute(expire);
+    String expireSql = "update operation set expires_at = clock_timestamp() - interval '11 s'";
+    control.execute(expireSql);
     lease.renew();
     scheduler.reconcile();
     assertThat(state(scheduler, id)).isEqualTo(ScheduledSwitchover.State.TO_COME);
 
-    time.passed = time.passed.plusSeconds(30);
+    time.elapsed = time.elapsed.plusSeconds(30);
     lease.renew();
     scheduler.reconcile();
     assertThat(state(scheduler, id)).isEqualTo(ScheduledSwitchover.State.KEPT);
-    control.execute(expire, "update appointment set ends_at = clock_timestamp() - interval '1 s'");
+    control.execute(
+        expireSql, "update appointment set ends_at = clock_timestamp() - interval '1 s'");
     lease.renew();
     scheduler.reconcile();
 
@@ -255,40 +266,48 @@ class AppointmentsIT extends LeaderClusterFixture {
   @Test
   void cancelsWhenTheRequesterLosesPermission() throws SQLException {
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> false);
-    UUID id = appointment(new ScheduledSwitchoverStore(audited()), -1, 20);
-    String why = "admin scheduled it, but no longer has permission to switch over orders";
+    UUID id = scheduleSwitchover(new ScheduledSwitchoverStore(audited()), -1, 20);
+    String reason = "admin scheduled it, but no longer has permission to switch over orders";
 
     scheduler.reconcile();
-    assertThat(scheduler.find(id).orElseThrow().obstacle()).isEqualTo(why);
+    assertThat(scheduler.find(id).orElseThrow().obstacle()).isEqualTo(reason);
 
-    time.passed = time.passed.plus(ScheduleDecision.PERMISSION_GRACE);
+    time.elapsed = time.elapsed.plus(ScheduleDecision.PERMISSION_GRACE);
     scheduler.reconcile();
-    assertThat(scheduler.find(id).orElseThrow().outcome()).isEqualTo(why);
-    assertThat(orders().page(null, 10)).isEmpty();
+    assertThat(scheduler.find(id).orElseThrow().outcome()).isEqualTo(reason);
+    assertThat(operationService().page(null, 10)).isEmpty();
   }
 
   @Test
   void schedulesOneFailbackPerNightEvenIfCanceled() throws SQLException {
-    Node home = NodeFixtures.node(heir.id().value(), heir.name(), "home", heir.address());
+    Node homeNode =
+        NodeFixtures.node(candidate.id().value(), candidate.name(), "home", candidate.address());
     Policy policy =
         Policy.FASTEST
             .with(PolicyField.REGION_ORDER, List.of("home"))
-            .with(PolicyField.HOME, allDay());
-    Cluster away =
+            .with(PolicyField.HOME, allDayWindow());
+    Cluster displacedCluster =
         new Cluster(
-            new ClusterId(CLUSTER), "orders", policy, List.of(old, home), 0, old.id(), false, 0);
-    Observation answer =
+            new ClusterId(CLUSTER),
+            "orders",
+            policy,
+            List.of(oldPrimary, homeNode),
+            0,
+            oldPrimary.id(),
+            false,
+            0);
+    Observation observation =
         new Observation(
-            home.id(),
+            homeNode.id(),
             "here",
             Instant.EPOCH,
             0,
             new ProbeResult.Answered(FakeLeaderInstance.state(true)));
-    NodeObservations streams =
+    NodeObservations streamingStandby =
         new NodeObservations(
-            home,
-            answer,
-            answer,
+            homeNode,
+            observation,
+            observation,
             null,
             null,
             null,
@@ -298,39 +317,40 @@ class AppointmentsIT extends LeaderClusterFixture {
             null,
             0L,
             null);
-    watched =
+    observedClusters =
         List.of(
             new ClusterObserved(
-                new ClusterObservations(away, List.of(NodeObservations.none(old), streams)),
-                new Diagnosis(Diagnosis.Kind.HEALTHY, old.id(), "as the test says")));
+                new ClusterObservations(
+                    displacedCluster, List.of(NodeObservations.none(oldPrimary), streamingStandby)),
+                new Diagnosis(Diagnosis.Kind.HEALTHY, oldPrimary.id(), "as the test says")));
     DefaultSwitchoverScheduler scheduler = scheduler((_, _) -> false);
-    time.passed = time.passed.plusMinutes(11);
+    time.elapsed = time.elapsed.plusMinutes(11);
 
-    lookAtAll(scheduler);
+    runFullCycle(scheduler);
     assertThat(scheduler.all()).as("it could not go now").isEmpty();
 
-    foreseen = DecisionOutcome.SWITCH_OVER;
-    lookAtAll(scheduler);
-    ScheduledSwitchover set = scheduler.all().getFirst();
-    assertThat(set.orderedBy()).isEqualTo(Actor.rule("home"));
-    assertThat(set.target()).isEqualTo("heir");
+    predictedOutcome = DecisionOutcome.SWITCH_OVER;
+    runFullCycle(scheduler);
+    ScheduledSwitchover scheduled = scheduler.all().getFirst();
+    assertThat(scheduled.orderedBy()).isEqualTo(Actor.rule("home"));
+    assertThat(scheduled.target()).isEqualTo("heir");
 
-    scheduler.cancel(set.id(), ADMIN, "not tonight");
-    lookAtAll(scheduler);
-    assertThat(scheduler.all()).extracting(ScheduledSwitchover::id).containsExactly(set.id());
+    scheduler.cancel(scheduled.id(), ADMIN, "not tonight");
+    runFullCycle(scheduler);
+    assertThat(scheduler.all()).extracting(ScheduledSwitchover::id).containsExactly(scheduled.id());
   }
 
   /** Each cluster has its turn within ten minutes. */
-  private void lookAtAll(DefaultSwitchoverScheduler scheduler) throws SQLException {
-    for (int turn = 0; turn < 20; turn++) {
-      time.passed = time.passed.plusSeconds(30);
+  private void runFullCycle(DefaultSwitchoverScheduler scheduler) throws SQLException {
+    for (int round = 0; round < 20; round++) {
+      time.elapsed = time.elapsed.plusSeconds(30);
       lease.renew();
       scheduler.reconcile();
     }
   }
 
   /** But for a minute that is far from now. */
-  private static String allDay() {
+  private static String allDayWindow() {
     int hour = Instant.now().atOffset(ZoneOffset.UTC).getHour();
     return hour < 12 ? "18:01-18:00" : "06:01-06:00";
   }
@@ -343,40 +363,41 @@ class AppointmentsIT extends LeaderClusterFixture {
     SystemTime time = new SystemTime();
     UuidV7 ids = new UuidV7(time, new SecureRandom());
     EventEmitter emitter = new EventEmitter(events::add, ids, time);
-    FakeLeaderInstance nobody = () -> watched;
+    FakeLeaderInstance monitoring = () -> observedClusters;
     MassFailureDetector massFailures = new MassFailureDetector(MassFailureDetector.Limits.DEFAULT);
     SnapshotFactory snapshots =
         new SnapshotFactory(
-            nobody,
+            monitoring,
             new ReadyDatabase(),
             lease,
             new JdbcVoteStore(database, "here"),
             new FailoverCircuitBreaker(massFailures, List::of, lease, emitter, ADMIN, time),
             time);
     return new DefaultSwitchoverScheduler(
-        new FixedInventory(known()),
-        nobody,
+        new FixedInventory(cluster()),
+        monitoring,
         snapshots,
-        new OperationPreview(nobody, snapshots, PreflightChecks.NONE, ManagerClient.NONE),
+        new OperationPreview(monitoring, snapshots, PreflightChecks.NONE, ManagerClient.NONE),
         ManagerClient.NONE,
         lease,
-        orders(),
+        operationService(),
         switchoverPermission,
         new ScheduledSwitchoverStore(audited()),
         emitter,
         this.time,
-        begun::contains);
+        startedOperations::contains);
   }
 
   /**
    * @param from in minutes from now, as {@code to}
    */
-  private UUID appointment(ScheduledSwitchoverStore store, int from, int to) throws SQLException {
+  private UUID scheduleSwitchover(ScheduledSwitchoverStore store, int from, int to)
+      throws SQLException {
     Instant now = new SystemTime().now();
     return store.record(
         new ScheduledSwitchoverStore.Entry(
             new UuidV7(new SystemTime(), new SecureRandom()).next(),
-            known(),
+            cluster(),
             new SwitchoverScheduler.Request(
                 "orders",
                 "heir",
@@ -385,20 +406,20 @@ class AppointmentsIT extends LeaderClusterFixture {
                 "a new kernel"),
             new IdempotentRequest(ADMIN, null, "digest"),
             Set.of("admin")),
-        told());
+        event());
   }
 
-  private static DomainEvent told() {
+  private static DomainEvent event() {
     SystemTime time = new SystemTime();
     return new EventEmitter(event -> {}, new UuidV7(time, new SecureRandom()), time)
         .event("orders", "test.told", ADMIN, "why", Map.of());
   }
 
-  private @Nullable UUID keep(UUID appointment) {
-    return orders()
+  private @Nullable UUID submitScheduled(UUID scheduleId) {
+    return operationService()
         .submitFor(
-            new OperationParent(OperationParent.Type.SCHEDULE, appointment, 1),
-            switchover("heir", "a new kernel"),
+            new OperationParent(OperationParent.Type.SCHEDULE, scheduleId, 1),
+            switchoverRequest("heir", "a new kernel"),
             ADMIN,
             Set.of("admin"))
         .id();

@@ -47,79 +47,80 @@ import org.junit.jupiter.api.Test;
 class ApprovalServiceIT extends OneCluster {
   private static final Actor ANN = Actor.person("ann");
   private static final Actor BOB = Actor.person("bob");
-  private static final Policy FOUR_EYES =
+  private static final Policy APPROVAL_POLICY =
       Policy.FASTEST
           .with(PolicyField.APPROVAL_REQUIRED, true)
           .with(PolicyField.APPROVAL_MINUTES, 7);
 
-  private static final Cluster ORDERS =
-      new Cluster(new ClusterId(CLUSTER), "orders", FOUR_EYES, List.of(), 0, null, false, 0);
+  private static final Cluster ORDERS_CLUSTER =
+      new Cluster(new ClusterId(CLUSTER), "orders", APPROVAL_POLICY, List.of(), 0, null, false, 0);
 
   private final List<DomainEvent> events = new ArrayList<>();
-  private EventStore history = (_, _) -> {};
+  private EventStore eventStore = (_, _) -> {};
   private @Nullable DataLoss loss = new DataLoss.AtRisk(1_000, "no quorum");
 
   @BeforeEach
-  void nothingOrdered() {
+  void resetState() {
     events.clear();
-    history = (_, _) -> {};
+    eventStore = (_, _) -> {};
     loss = new DataLoss.AtRisk(1_000, "no quorum");
   }
 
   @Test
   void lossyFailoverWaitsForApproval() throws FailoverLogException {
-    UUID id = place(ANN);
+    UUID id = submitFailover(ANN);
 
     assertThat(operation(id).state()).isEqualTo(State.AWAITS_APPROVAL);
     assertThat(approval(id).bytesAtRisk()).isEqualTo(1_000);
-    assertThat(approvals().waiting()).extracting(Operation::id).containsExactly(id);
-    assertThat(handedOut()).isEmpty();
+    assertThat(approvalService().waiting()).extracting(Operation::id).containsExactly(id);
+    assertThat(pendingOperations()).isEmpty();
 
-    approvals().approve(id, BOB, 1_000L, "ann is right");
+    approvalService().approve(id, BOB, 1_000L, "ann is right");
 
     assertThat(operation(id).state()).isEqualTo(State.WAITING);
     assertThat(approval(id).answeredBy()).isEqualTo("bob");
-    assertThat(handedOut()).singleElement().matches(PendingOperation::approved);
-    assertThat(approvals().waiting()).isEmpty();
-    assertThat(types())
+    assertThat(pendingOperations()).singleElement().matches(PendingOperation::approved);
+    assertThat(approvalService().waiting()).isEmpty();
+    assertThat(eventTypes())
         .containsExactly("operation.ordered", "operation.awaits_approval", "operation.approved");
     assertThat(events.getLast().actor()).isEqualTo(BOB);
     assertThat(events.getLast().reason()).isEqualTo("ann is right");
   }
 
   @Test
-  void responseIsAtomicWithItsEvent() {
-    UUID id = place(ANN);
-    history = OneCluster::kill;
+  void approvalResponseIsAtomicWithItsEvent() {
+    UUID id = submitFailover(ANN);
+    eventStore = OneCluster::killSession;
 
-    assertThatThrownBy(() -> approvals().approve(id, BOB, 1_000L, "ann is right"))
+    assertThatThrownBy(() -> approvalService().approve(id, BOB, 1_000L, "ann is right"))
         .isInstanceOf(ControlDatabaseException.class);
-    assertThatThrownBy(() -> approvals().deny(id, BOB, "ann is wrong"))
+    assertThatThrownBy(() -> approvalService().deny(id, BOB, "ann is wrong"))
         .isInstanceOf(ControlDatabaseException.class);
 
     assertThat(operation(id).state()).isEqualTo(State.AWAITS_APPROVAL);
-    assertThat(types()).containsExactly("operation.ordered", "operation.awaits_approval");
+    assertThat(eventTypes()).containsExactly("operation.ordered", "operation.awaits_approval");
   }
 
   @Test
   void losslessOrRefusedFailoverNeedsNoApproval() throws FailoverLogException {
     loss = new DataLoss.None();
 
-    UUID id = place(ANN);
+    UUID id = submitFailover(ANN);
 
     assertThat(operation(id).state()).isEqualTo(State.WAITING);
     assertThat(operation(id).approval()).isNull();
-    assertThat(handedOut()).singleElement().matches(ordered -> !ordered.approved());
+    assertThat(pendingOperations()).singleElement().matches(pending -> !pending.approved());
   }
 
   @Test
   void requesterCannotApprove() {
     UUID id =
-        orders().submit(failover(), new Actor("key", "deploy"), Set.of("deploy", "ann"), null);
+        operationService()
+            .submit(failoverRequest(), new Actor("key", "deploy"), Set.of("deploy", "ann"), null);
 
     assertThat(assess(id, "ann").yours()).isTrue();
     assertThat(assess(id, "bob").yours()).isFalse();
-    assertThatThrownBy(() -> approvals().approve(id, ANN, 1_000L, "I am sure"))
+    assertThatThrownBy(() -> approvalService().approve(id, ANN, 1_000L, "I am sure"))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining("another user");
     assertThat(operation(id).state()).isEqualTo(State.AWAITS_APPROVAL);
@@ -127,61 +128,61 @@ class ApprovalServiceIT extends OneCluster {
 
   @Test
   void rejectsApprovalWhenTheLossHasGrown() {
-    UUID id = place(ANN);
+    UUID id = submitFailover(ANN);
     loss = new DataLoss.AtRisk(5_000, "no quorum");
 
     assertThat(assess(id, "bob").grown()).isTrue();
     assertThat(assess(id, "bob").bytesAtRisk()).isEqualTo(5_000);
-    assertThatThrownBy(() -> approvals().approve(id, BOB, 1_000L, "yes"))
+    assertThatThrownBy(() -> approvalService().approve(id, BOB, 1_000L, "yes"))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining("has grown")
         .hasMessageContaining("4.9 kB");
 
-    approvals().approve(id, BOB, 5_000L, "yes, all of it");
+    approvalService().approve(id, BOB, 5_000L, "yes, all of it");
 
     assertThat(approval(id).bytesAtRisk()).isEqualTo(5_000);
   }
 
   @Test
-  void unknownLossCountsAsGrown() {
-    UUID id = place(ANN);
+  void unknownLossCountsAsIncreasedLoss() {
+    UUID id = submitFailover(ANN);
     loss = null;
 
-    assertThatThrownBy(() -> approvals().approve(id, BOB, 1_000L, "yes"))
+    assertThatThrownBy(() -> approvalService().approve(id, BOB, 1_000L, "yes"))
         .hasMessageContaining("unknown");
-    approvals().approve(id, BOB, null, "whatever it is");
+    approvalService().approve(id, BOB, null, "whatever it is");
 
     assertThat(approval(id).bytesAtRisk()).isNull();
   }
 
   @Test
   void deniedOrWithdrawnRequestIsNotExecuted() throws FailoverLogException {
-    UUID denied = place(ANN);
-    approvals().deny(denied, BOB, "wait for the disk");
-    UUID taken = place(ANN);
-    approvals().deny(taken, ANN, "my mistake");
+    UUID deniedId = submitFailover(ANN);
+    approvalService().deny(deniedId, BOB, "wait for the disk");
+    UUID withdrawnId = submitFailover(ANN);
+    approvalService().deny(withdrawnId, ANN, "my mistake");
 
-    assertThat(operation(denied).state()).isEqualTo(State.DENIED);
-    assertThat(operation(denied).outcome()).isEqualTo("denied by bob: wait for the disk");
-    assertThat(operation(taken).state()).isEqualTo(State.DENIED);
-    assertThat(handedOut()).isEmpty();
-    assertThat(types()).contains("operation.denied");
-    assertThatThrownBy(() -> approvals().approve(denied, BOB, 1_000L, "after all"))
+    assertThat(operation(deniedId).state()).isEqualTo(State.DENIED);
+    assertThat(operation(deniedId).outcome()).isEqualTo("denied by bob: wait for the disk");
+    assertThat(operation(withdrawnId).state()).isEqualTo(State.DENIED);
+    assertThat(pendingOperations()).isEmpty();
+    assertThat(eventTypes()).contains("operation.denied");
+    assertThatThrownBy(() -> approvalService().approve(deniedId, BOB, 1_000L, "after all"))
         .hasMessageContaining("no longer awaits approval");
   }
 
   @Test
   void unansweredRequestExpiresWithOneEvent() throws SQLException {
-    UUID id = place(ANN);
+    UUID id = submitFailover(ANN);
     control.execute("update operation set approval_until = now(), expires_at = now()");
 
     assertThat(operation(id).state()).isEqualTo(State.EXPIRED);
-    assertThatThrownBy(() -> approvals().approve(id, BOB, 1_000L, "late"))
+    assertThatThrownBy(() -> approvalService().approve(id, BOB, 1_000L, "late"))
         .hasMessageContaining("no longer awaits approval");
-    approvals().expire();
-    approvals().expire();
+    approvalService().expire();
+    approvalService().expire();
 
-    assertThat(types())
+    assertThat(eventTypes())
         .containsExactly("operation.ordered", "operation.awaits_approval", "operation.expired");
     assertThat(operation(id).state()).isEqualTo(State.EXPIRED);
     assertThat(operation(id).outcome()).contains("not approved in time");
@@ -189,7 +190,7 @@ class ApprovalServiceIT extends OneCluster {
 
   @Test
   void expiryFollowsThePolicy() {
-    Operation operation = operation(place(ANN));
+    Operation operation = operation(submitFailover(ANN));
 
     assertThat(Objects.requireNonNull(operation.approval()).until())
         .isEqualTo(operation.expiresAt())
@@ -200,39 +201,40 @@ class ApprovalServiceIT extends OneCluster {
 
   @Test
   void pendingApprovalAllowsASwitchoverButNoSecondFailover() {
-    UUID first = place(ANN);
-    Request switchover = new Request("orders", Kind.SWITCHOVER, null, List.of(), "it is back");
+    UUID first = submitFailover(ANN);
+    Request switchoverRequest =
+        new Request("orders", Kind.SWITCHOVER, null, List.of(), "it is back");
 
-    assertThatThrownBy(() -> place(BOB)).hasMessageContaining("awaits approval");
-    UUID other = orders().submit(switchover, ANN, null);
+    assertThatThrownBy(() -> submitFailover(BOB)).hasMessageContaining("awaits approval");
+    UUID other = operationService().submit(switchoverRequest, ANN, null);
 
     assertThat(operation(other).state()).isEqualTo(State.WAITING);
-    assertThatThrownBy(() -> approvals().approve(first, BOB, 1_000L, "now"))
+    assertThatThrownBy(() -> approvalService().approve(first, BOB, 1_000L, "now"))
         .hasMessageContaining("is pending or running");
   }
 
   @Test
   void responseRequiresAReasonAndAnExistingOperation() {
-    UUID id = place(ANN);
+    UUID id = submitFailover(ANN);
 
-    assertThatThrownBy(() -> approvals().approve(id, BOB, 1_000L, " "))
+    assertThatThrownBy(() -> approvalService().approve(id, BOB, 1_000L, " "))
         .isInstanceOf(InvalidInputException.class);
-    assertThatThrownBy(() -> approvals().deny(id, BOB, null))
+    assertThatThrownBy(() -> approvalService().deny(id, BOB, null))
         .isInstanceOf(InvalidInputException.class);
-    assertThatThrownBy(() -> approvals().approve(new UUID(0, 1), BOB, 1L, "yes"))
+    assertThatThrownBy(() -> approvalService().approve(new UUID(0, 1), BOB, 1L, "yes"))
         .isInstanceOf(NotInInventoryException.class);
   }
 
-  private UUID place(Actor by) {
-    return orders().submit(failover(), by, null);
+  private UUID submitFailover(Actor actor) {
+    return operationService().submit(failoverRequest(), actor, null);
   }
 
-  private static Request failover() {
+  private static Request failoverRequest() {
     return new Request("orders", Kind.FAILOVER, null, List.of(), "the host burns");
   }
 
-  private Assessment assess(UUID id, String who) {
-    return approvals().assess(id, who);
+  private Assessment assess(UUID id, String userName) {
+    return approvalService().assess(id, userName);
   }
 
   private Operation.Approval approval(UUID id) {
@@ -240,31 +242,31 @@ class ApprovalServiceIT extends OneCluster {
   }
 
   private Operation operation(UUID id) {
-    return orders().operation(id).orElseThrow();
+    return operationService().operation(id).orElseThrow();
   }
 
-  private List<PendingOperation> handedOut() throws FailoverLogException {
+  private List<PendingOperation> pendingOperations() throws FailoverLogException {
     return new PendingOperationStore(new LeaseGuardedStatements(database, "here")).waiting();
   }
 
-  private List<String> types() {
+  private List<String> eventTypes() {
     return events.stream().map(DomainEvent::type).toList();
   }
 
-  private DefaultApprovalService approvals() {
+  private DefaultApprovalService approvalService() {
     return new DefaultApprovalService(
-        orders(),
+        operationService(),
         new OperationReader(audited()),
         new ApprovalStore(audited()),
         emitter(),
         () -> {});
   }
 
-  private DefaultOperationService orders() {
+  private DefaultOperationService operationService() {
     return new DefaultOperationService(
-        new FixedInventory(ORDERS),
+        new FixedInventory(ORDERS_CLUSTER),
         new OperationValidator(Set.of("cool-down")),
-        (cluster, request, checked, by) -> decision(),
+        (cluster, request, checked, actor) -> decision(),
         new OperationStore(audited()),
         new OperationReader(audited()),
         emitter(),
@@ -272,7 +274,7 @@ class ApprovalServiceIT extends OneCluster {
   }
 
   private AuditedDatabase audited() {
-    return new AuditedDatabase(database, history, emitter());
+    return new AuditedDatabase(database, eventStore, emitter());
   }
 
   private EventEmitter emitter() {

@@ -36,31 +36,31 @@ import org.junit.jupiter.api.Test;
 class OperationsIT extends LeaderClusterFixture {
   @Test
   void operationIsPendingUntilTheLeaderClaimsIt() throws FailoverLogException {
-    UUID id = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
+    UUID id = operationService().submit(switchoverRequest("heir", "maintenance"), ADMIN, null);
 
     assertThat(operation(id).state()).isEqualTo(State.WAITING);
-    PendingOperation waiting = repository().pendingOperations().getFirst();
-    assertThat(waiting)
+    PendingOperation pending = repository().pendingOperations().getFirst();
+    assertThat(pending)
         .isEqualTo(
             new PendingOperation(
                 id,
                 new ClusterId(CLUSTER),
                 PendingOperation.Kind.SWITCHOVER,
-                heir.id(),
+                candidate.id(),
                 Set.of(),
                 ADMIN,
                 "maintenance"));
 
     FailoverClaim claim = claim(id);
-    repository().recordIntent(claim, Map.of(FailoverStep.QUIESCE, List.of(old)));
+    repository().recordIntent(claim, Map.of(FailoverStep.QUIESCE, List.of(oldPrimary)));
 
     assertThat(repository().pendingOperations()).isEmpty();
-    assertThat(claim.target()).isEqualTo(heir.id());
+    assertThat(claim.target()).isEqualTo(candidate.id());
     assertThat(repository().running(lease.token())).containsExactly(claim);
     assertThat(operation(id).state()).isEqualTo(State.RUNNING);
     assertThat(operation(id).steps()).extracting(Operation.Step::step).containsExactly("QUIESCE");
 
-    repository().publish(claim, heir, true);
+    repository().publish(claim, candidate, true);
     repository().completed(claim);
 
     assertThat(operation(id).state()).isEqualTo(State.COMPLETED);
@@ -70,20 +70,20 @@ class OperationsIT extends LeaderClusterFixture {
 
   @Test
   void stepRecordedInAdvanceIsListedOnceItRuns() throws FailoverLogException, SQLException {
-    UUID id = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
+    UUID id = operationService().submit(switchoverRequest("heir", "maintenance"), ADMIN, null);
     FailoverClaim claim = claim(id);
     repository()
         .recordIntent(
             claim,
             Map.of(
                 FailoverStep.CUT,
-                List.of(heir),
+                List.of(candidate),
                 FailoverStep.QUIESCE,
-                List.of(old),
+                List.of(oldPrimary),
                 FailoverStep.RESTORE,
-                List.of(heir),
+                List.of(candidate),
                 FailoverStep.RELEASE,
-                List.of(old)));
+                List.of(oldPrimary)));
     assertThat(operation(id).steps()).extracting(Operation.Step::step).containsExactly("QUIESCE");
 
     Sql.update(
@@ -96,7 +96,7 @@ class OperationsIT extends LeaderClusterFixture {
         """,
         claim.incident(),
         "{\"step\": \"RELEASE\", \"term\": %d, \"nodes\": [\"%s\"]}"
-            .formatted(claim.term(), old.name()));
+            .formatted(claim.term(), oldPrimary.name()));
 
     assertThat(operation(id).steps())
         .extracting(Operation.Step::step)
@@ -105,22 +105,24 @@ class OperationsIT extends LeaderClusterFixture {
 
   @Test
   void operationIsAtomicWithItsEvent() {
-    history = LeaderClusterFixture::kill;
+    eventStore = LeaderClusterFixture::killSession;
 
-    assertThatThrownBy(() -> orders().submit(switchover("heir", "maintenance"), ADMIN, null))
+    assertThatThrownBy(
+            () -> operationService().submit(switchoverRequest("heir", "maintenance"), ADMIN, null))
         .isInstanceOf(ControlDatabaseException.class);
 
-    assertThat(orders().page(null, 10)).isEmpty();
+    assertThat(operationService().page(null, 10)).isEmpty();
     assertThat(events).isEmpty();
   }
 
   @Test
   void outageErrorExplainsManualFailover() {
-    history = LeaderClusterFixture::kill;
+    eventStore = LeaderClusterFixture::killSession;
 
-    Request failover = new Request("orders", Kind.FAILOVER, "heir", List.of(), "region lost");
+    Request failoverRequest =
+        new Request("orders", Kind.FAILOVER, "heir", List.of(), "region lost");
 
-    assertThatThrownBy(() -> orders().submit(failover, ADMIN, null))
+    assertThatThrownBy(() -> operationService().submit(failoverRequest, ADMIN, null))
         .isInstanceOf(ControlDatabaseException.class)
         .hasMessageContaining("promote a standby manually");
   }
@@ -128,25 +130,26 @@ class OperationsIT extends LeaderClusterFixture {
   /** An observer that froze while it appended an event holds up orders for seconds. */
   @Test
   void requestWaitingForTheEventStoreDoesNotBlockAClaim() {
-    List<UUID> claimed = new ArrayList<>();
-    history =
+    List<UUID> claimedIds = new ArrayList<>();
+    eventStore =
         (_, _) -> {
           database.setOptions("-c lock_timeout=100ms");
-          claimed.add(claiming(new UUID(0, 9)).id());
+          claimedIds.add(claimOrThrow(new UUID(0, 9)).id());
         };
 
-    orders().submit(switchover("heir", "maintenance"), ADMIN, null);
+    operationService().submit(switchoverRequest("heir", "maintenance"), ADMIN, null);
 
-    assertThat(claimed).containsExactly(new UUID(0, 9));
+    assertThat(claimedIds).containsExactly(new UUID(0, 9));
   }
 
   @Test
-  void serializesRequestsIncludingThePreviousReleases() {
-    history =
+  void serializesRequestsIncludingThoseOfPreviousRelease() {
+    eventStore =
         (_, _) -> {
-          history = (_, _) -> {};
+          eventStore = (_, _) -> {};
           database.setOptions("-c lock_timeout=100ms");
-          assertThatThrownBy(() -> orders().submit(switchover("heir", "another"), ADMIN, null))
+          assertThatThrownBy(() ->
+                  operationService().submit(switchoverRequest("heir", "another"), ADMIN, null))
               .isInstanceOf(ControlDatabaseException.class)
               .hasRootCauseMessage("ERROR: canceling statement due to lock timeout");
           assertThatThrownBy(() ->
@@ -154,12 +157,12 @@ class OperationsIT extends LeaderClusterFixture {
               .hasMessageContaining("lock timeout");
         };
 
-    UUID id = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
+    UUID id = operationService().submit(switchoverRequest("heir", "maintenance"), ADMIN, null);
 
-    assertThat(orders().page(null, 10)).extracting(Operation::id).containsExactly(id);
+    assertThat(operationService().page(null, 10)).extracting(Operation::id).containsExactly(id);
   }
 
-  private FailoverClaim claiming(UUID id) throws SQLException {
+  private FailoverClaim claimOrThrow(UUID id) throws SQLException {
     try {
       return claim(id);
     } catch (FailoverLogException failure) {
@@ -169,7 +172,7 @@ class OperationsIT extends LeaderClusterFixture {
 
   @Test
   void abandonedOperationHasAReason() throws FailoverLogException {
-    UUID id = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
+    UUID id = operationService().submit(switchoverRequest("heir", "maintenance"), ADMIN, null);
 
     repository().abandoned(claim(id), "it did not catch up");
 
@@ -179,7 +182,7 @@ class OperationsIT extends LeaderClusterFixture {
 
   @Test
   void operationIsNotExecutedTwice() throws FailoverLogException {
-    UUID id = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
+    UUID id = operationService().submit(switchoverRequest("heir", "maintenance"), ADMIN, null);
     complete(claim(id));
 
     assertThatThrownBy(() -> claim(id)).isInstanceOf(FailoverLogException.class);
@@ -188,7 +191,7 @@ class OperationsIT extends LeaderClusterFixture {
 
   @Test
   void refusedOperationCannotStart() throws FailoverLogException {
-    UUID id = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
+    UUID id = operationService().submit(switchoverRequest("heir", "maintenance"), ADMIN, null);
 
     repository()
         .recordResult(
@@ -204,35 +207,37 @@ class OperationsIT extends LeaderClusterFixture {
   /** A second leader that asked again would send the primary back. */
   @Test
   void handsAnOperationToPatroniOnce() throws SQLException, FailoverLogException {
-    UUID id = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
-    PendingOperation ordered = repository().pendingOperations().getFirst();
+    UUID id = operationService().submit(switchoverRequest("heir", "maintenance"), ADMIN, null);
+    PendingOperation pending = repository().pendingOperations().getFirst();
     UUID incident = new UUID(0, 8);
 
-    Instant expires = operation(id).expiresAt();
+    Instant expiresAt = operation(id).expiresAt();
 
-    repository().handToPatroni(ordered, incident, lease.token());
+    repository().handToPatroni(pending, incident, lease.token());
 
     assertThat(operation(id).expiresAt())
         .as("the release before would offer it for longer")
-        .isEqualTo(expires);
+        .isEqualTo(expiresAt);
     assertThat(repository().pendingOperations()).isEmpty();
     assertThat(operation(id).state()).isEqualTo(State.RUNNING);
     assertThat(operation(id).incident()).isEqualTo(incident);
-    assertThatThrownBy(() -> repository().handToPatroni(ordered, incident, lease.token()))
+    assertThatThrownBy(() -> repository().handToPatroni(pending, incident, lease.token()))
         .isInstanceOf(FailoverLogException.class);
-    assertThatThrownBy(() -> orders().submit(switchover("heir", "again"), ADMIN, null))
+    assertThatThrownBy(
+            () -> operationService().submit(switchoverRequest("heir", "again"), ADMIN, null))
         .isInstanceOf(InventoryConflictException.class);
 
     control.execute("update operation set expires_at = clock_timestamp()");
     assertThat(operation(id).state()).isEqualTo(State.RUNNING);
-    assertThatThrownBy(() -> orders().submit(switchover("heir", "again"), ADMIN, null))
+    assertThatThrownBy(
+            () -> operationService().submit(switchoverRequest("heir", "again"), ADMIN, null))
         .isInstanceOf(InventoryConflictException.class);
 
     control.execute("update operation set handed_over_at = handed_over_at - interval '3 minutes'");
     assertThat(operation(id).state()).isEqualTo(State.ABANDONED);
     assertThat(operation(id).outcome()).contains("check which node is the primary");
 
-    repository().recordResult(ordered, decision(DecisionOutcome.SWITCH_OVER), lease.token());
+    repository().recordResult(pending, decision(DecisionOutcome.SWITCH_OVER), lease.token());
     assertThat(operation(id).state()).isEqualTo(State.COMPLETED);
     assertThat(operation(id).outcome()).isEqualTo("because");
   }
@@ -240,46 +245,51 @@ class OperationsIT extends LeaderClusterFixture {
   /** Whoever leads goes on with its last step, and nobody with an earlier one. */
   @Test
   void startedClusterSwitchoverDoesNotExpire() throws SQLException, FailoverLogException {
-    UUID id = orders().submit(switchover(null, "maintenance"), ADMIN, null);
-    ClusterId west = new ClusterId(new UUID(0, 77));
+    UUID id = operationService().submit(switchoverRequest(null, "maintenance"), ADMIN, null);
+    ClusterId westClusterId = new ClusterId(new UUID(0, 77));
     control.execute(
         "insert into cluster (id, name, policy, term) values ('%s', 'west', '{}', 1)"
-            .formatted(west.value()));
+            .formatted(westClusterId.value()));
     control.execute(
         "update operation set handed_over_at = clock_timestamp(), successor = '%s'"
-            .formatted(west.value()));
-    PendingOperation waiting = repository().pendingOperations().getFirst();
-    assertThat(waiting.across()).isEqualTo(new ClusterSwitchover(west, null));
+            .formatted(westClusterId.value()));
+    PendingOperation pending = repository().pendingOperations().getFirst();
+    assertThat(pending.across()).isEqualTo(new ClusterSwitchover(westClusterId, null));
     assertThat(operation(id).state()).isEqualTo(State.WAITING);
     assertThat(operation(id).target()).isEqualTo("west");
 
     PatroniStandbyConfig before = new PatroniStandbyConfig("vip", "5432", null);
-    Begun aimed = new Begun(ClusterSwitchover.Step.AIMED, new UUID(0, 8), old.id(), before);
-    repository().intend(waiting, aimed, lease.token());
+    Begun aimedStep =
+        new Begun(ClusterSwitchover.Step.AIMED, new UUID(0, 8), oldPrimary.id(), before);
+    repository().intend(pending, aimedStep, lease.token());
     control.execute("update cluster set paused = true");
-    PendingOperation running = repository().pendingOperations().getFirst();
-    assertThat(running.across()).isEqualTo(new ClusterSwitchover(west, aimed));
+    PendingOperation runningOperation = repository().pendingOperations().getFirst();
+    assertThat(runningOperation.across())
+        .isEqualTo(new ClusterSwitchover(westClusterId, aimedStep));
     assertThat(operation(id).state()).isEqualTo(State.RUNNING);
-    assertThat(operation(id).incident()).isEqualTo(aimed.incident());
+    assertThat(operation(id).incident()).isEqualTo(aimedStep.incident());
 
-    Begun promoted = new Begun(ClusterSwitchover.Step.PROMOTED, aimed.incident(), old.id(), before);
-    repository().intend(running, promoted, lease.token());
-    assertThatThrownBy(() -> repository().intend(running, aimed, lease.token()))
+    Begun promotedStep =
+        new Begun(ClusterSwitchover.Step.PROMOTED, aimedStep.incident(), oldPrimary.id(), before);
+    repository().intend(runningOperation, promotedStep, lease.token());
+    assertThatThrownBy(() -> repository().intend(runningOperation, aimedStep, lease.token()))
         .isInstanceOf(FailoverLogException.class);
-    assertThatThrownBy(() -> orders().submit(switchover("heir", "again"), ADMIN, null))
+    assertThatThrownBy(
+            () -> operationService().submit(switchoverRequest("heir", "again"), ADMIN, null))
         .isInstanceOf(InventoryConflictException.class);
 
     assertThatThrownBy(() -> control.execute("delete from cluster where name = 'west'"))
         .hasMessageContaining("west takes part in a switchover between clusters");
-    assertThatThrownBy(
-            () -> control.execute("delete from node where id = '%s'".formatted(old.id().value())))
+    assertThatThrownBy(() ->
+            control.execute("delete from node where id = '%s'".formatted(oldPrimary.id().value())))
         .hasMessageContaining("takes part in a switchover between clusters");
 
     control.execute("update operation set expires_at = clock_timestamp()");
-    PendingOperation late = repository().pendingOperations().getFirst();
-    assertThat(late.across()).isEqualTo(new ClusterSwitchover(west, promoted, true));
+    PendingOperation overdueOperation = repository().pendingOperations().getFirst();
+    assertThat(overdueOperation.across())
+        .isEqualTo(new ClusterSwitchover(westClusterId, promotedStep, true));
     assertThat(operation(id).state()).isEqualTo(State.RUNNING);
-    repository().recordResult(late, decision(DecisionOutcome.NOTHING), lease.token());
+    repository().recordResult(overdueOperation, decision(DecisionOutcome.NOTHING), lease.token());
     assertThat(repository().pendingOperations()).isEmpty();
     assertThat(operation(id).state()).isEqualTo(State.ABANDONED);
     control.execute("delete from cluster where name = 'west'");
@@ -288,22 +298,22 @@ class OperationsIT extends LeaderClusterFixture {
 
   @Test
   void doesNotHandOverWhenExpiredOrPaused() throws SQLException, FailoverLogException {
-    orders().submit(switchover("heir", "maintenance"), ADMIN, null);
-    PendingOperation ordered = repository().pendingOperations().getFirst();
+    operationService().submit(switchoverRequest("heir", "maintenance"), ADMIN, null);
+    PendingOperation pending = repository().pendingOperations().getFirst();
 
     control.execute("update cluster set paused = true");
-    assertThatThrownBy(() -> repository().handToPatroni(ordered, CLUSTER, lease.token()))
+    assertThatThrownBy(() -> repository().handToPatroni(pending, CLUSTER, lease.token()))
         .isInstanceOf(FailoverLogException.class);
 
     control.execute("update cluster set paused = false");
     control.execute("update operation set expires_at = clock_timestamp()");
-    assertThatThrownBy(() -> repository().handToPatroni(ordered, CLUSTER, lease.token()))
+    assertThatThrownBy(() -> repository().handToPatroni(pending, CLUSTER, lease.token()))
         .isInstanceOf(FailoverLogException.class);
   }
 
   @Test
   void expiredOperationCannotStart() throws SQLException, FailoverLogException {
-    UUID id = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
+    UUID id = operationService().submit(switchoverRequest("heir", "maintenance"), ADMIN, null);
 
     control.execute("update operation set expires_at = clock_timestamp()");
 
@@ -316,52 +326,57 @@ class OperationsIT extends LeaderClusterFixture {
   @Test
   void refusesAnUntargetedSwitchoverAfterAFailover() throws FailoverLogException {
     FailoverClaim failover = claim(new UUID(0, 9));
-    UUID anywhere = orders().submit(switchover(null, "maintenance"), ADMIN, null);
-    repository().publish(failover, heir, true);
+    UUID untargetedId =
+        operationService().submit(switchoverRequest(null, "maintenance"), ADMIN, null);
+    repository().publish(failover, candidate, true);
     repository().completed(failover);
 
     assertThat(repository().pendingOperations()).isEmpty();
 
-    assertThat(operation(anywhere).state()).isEqualTo(State.REFUSED);
-    assertThat(operation(anywhere).outcome())
+    assertThat(operation(untargetedId).state()).isEqualTo(State.REFUSED);
+    assertThat(operation(untargetedId).outcome())
         .isEqualTo(
             "a failover completed after this request; check the current primary and"
                 + " request the switchover again if needed");
-    UUID again = orders().submit(switchover(null, "maintenance"), ADMIN, null);
+    UUID resubmittedId =
+        operationService().submit(switchoverRequest(null, "maintenance"), ADMIN, null);
     assertThat(repository().pendingOperations())
         .extracting(PendingOperation::id)
-        .containsExactly(again);
+        .containsExactly(resubmittedId);
   }
 
   @Test
   void untargetedSwitchoverProceedsAfterAnAbandonedFailover() throws FailoverLogException {
     FailoverClaim failover = claim(new UUID(0, 9));
-    UUID anywhere = orders().submit(switchover(null, "maintenance"), ADMIN, null);
+    UUID untargetedId =
+        operationService().submit(switchoverRequest(null, "maintenance"), ADMIN, null);
     assertThat(repository().pendingOperations()).isEmpty();
 
     repository().abandoned(failover, "the primary is back");
 
     assertThat(repository().pendingOperations())
         .extracting(PendingOperation::id)
-        .containsExactly(anywhere);
+        .containsExactly(untargetedId);
   }
 
   @Test
   void targetedSwitchoverSurvivesAFailover() throws FailoverLogException {
     FailoverClaim failover = claim(new UUID(0, 9));
-    UUID there = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
+    UUID targetedId =
+        operationService().submit(switchoverRequest("heir", "maintenance"), ADMIN, null);
     complete(failover);
 
     assertThat(repository().pendingOperations())
         .extracting(PendingOperation::id)
-        .containsExactly(there);
+        .containsExactly(targetedId);
   }
 
   @Test
   void clientKeyDoesNotBypassTheRollingRestartLock() throws SQLException {
     String key = rollingRestart() + "/2026-01-01T00:00:00Z";
 
-    assertThatThrownBy(() -> orders().submit(switchover("heir", "maintenance"), ADMIN, key))
+    assertThatThrownBy(
+            () -> operationService().submit(switchoverRequest("heir", "maintenance"), ADMIN, key))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining("A rolling restart of orders is running");
   }
@@ -377,71 +392,81 @@ class OperationsIT extends LeaderClusterFixture {
 
     assertThat(submitFor(job, 1).id()).isEqualTo(first);
     assertThat(submitFor(job, 2).rejection()).contains("paused or canceled");
-    assertThat(orders().page(null, 10)).extracting(Operation::id).containsExactly(first);
+    assertThat(operationService().page(null, 10)).extracting(Operation::id).containsExactly(first);
   }
 
   private Submission submitFor(UUID job, int attempt) {
-    return orders()
+    return operationService()
         .submitFor(
             new OperationParent(OperationParent.Type.JOB, job, attempt),
-            switchover("heir", "maintenance"),
+            switchoverRequest("heir", "maintenance"),
             ADMIN,
             Set.of());
   }
 
   @Test
   void sameKeyReturnsTheSameOperation() {
-    UUID first = orders().submit(switchover("heir", "maintenance"), ADMIN, "key-1");
-    UUID again = orders().submit(switchover("heir", "maintenance"), ADMIN, "key-1");
+    UUID first =
+        operationService().submit(switchoverRequest("heir", "maintenance"), ADMIN, "key-1");
+    UUID resubmittedId =
+        operationService().submit(switchoverRequest("heir", "maintenance"), ADMIN, "key-1");
 
-    assertThat(again).isEqualTo(first);
+    assertThat(resubmittedId).isEqualTo(first);
     assertThat(events).extracting(DomainEvent::type).containsExactly("operation.ordered");
-    assertThatThrownBy(() -> orders().submit(switchover(null, "maintenance"), ADMIN, "key-1"))
+    assertThatThrownBy(
+            () -> operationService().submit(switchoverRequest(null, "maintenance"), ADMIN, "key-1"))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining("used for another request");
   }
 
   @Test
   void allowsOnePendingOperationPerCluster() {
-    UUID first = orders().submit(switchover("heir", "maintenance"), ADMIN, null);
+    UUID first = operationService().submit(switchoverRequest("heir", "maintenance"), ADMIN, null);
 
-    assertThatThrownBy(() -> orders().submit(switchover("heir", "again"), ADMIN, null))
+    assertThatThrownBy(
+            () -> operationService().submit(switchoverRequest("heir", "again"), ADMIN, null))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining(first.toString());
   }
 
   @Test
   void reportsAllViolationsAtOnce() {
-    Request wrong = new Request("orders", Kind.SWITCHOVER, "nobody", List.of("cool-down"), " ");
+    Request invalidRequest =
+        new Request("orders", Kind.SWITCHOVER, "nobody", List.of("cool-down"), " ");
 
-    assertThatThrownBy(() -> orders().submit(wrong, ADMIN, null))
+    assertThatThrownBy(() -> operationService().submit(invalidRequest, ADMIN, null))
         .isInstanceOfSatisfying(
             InvalidInputException.class,
             invalid ->
                 assertThat(invalid.violations())
                     .extracting(InvalidInputException.Violation::field)
                     .containsExactly("reason", "target", "override[0]"));
-    assertThatThrownBy(() -> orders().submit(switchover("old", "why"), ADMIN, null))
+    assertThatThrownBy(
+            () -> operationService().submit(switchoverRequest("old", "why"), ADMIN, null))
         .hasMessageContaining("is already the primary");
     assertThatThrownBy(() ->
-            orders()
+            operationService()
                 .submit(
                     new Request("nowhere", Kind.SWITCHOVER, null, List.of(), "why"), ADMIN, null))
         .isInstanceOf(NotInInventoryException.class);
-    assertThat(orders().page(null, 10)).isEmpty();
+    assertThat(operationService().page(null, 10)).isEmpty();
   }
 
   @Test
   void listsOperationsNewestFirst() throws FailoverLogException {
-    UUID first = orders().submit(switchover("heir", "one"), ADMIN, null);
+    UUID first = operationService().submit(switchoverRequest("heir", "one"), ADMIN, null);
     repository()
         .recordResult(
             repository().pendingOperations().getFirst(),
             decision(DecisionOutcome.REFUSE),
             lease.token());
-    UUID second = orders().submit(switchover("heir", "two"), ADMIN, null);
+    UUID second = operationService().submit(switchoverRequest("heir", "two"), ADMIN, null);
 
-    assertThat(orders().page(null, 10)).extracting(Operation::id).containsExactly(second, first);
-    assertThat(orders().page(second, 10)).extracting(Operation::id).containsExactly(first);
+    assertThat(operationService().page(null, 10))
+        .extracting(Operation::id)
+        .containsExactly(second, first);
+    assertThat(operationService().page(second, 10))
+        .extracting(Operation::id)
+        .containsExactly(first);
   }
 }

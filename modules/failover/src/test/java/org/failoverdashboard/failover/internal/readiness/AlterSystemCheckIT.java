@@ -1,9 +1,9 @@
 package org.failoverdashboard.failover.internal.readiness;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.failoverdashboard.failover.internal.LabServers.ask;
-import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
+import static org.failoverdashboard.failover.internal.LabServers.awaitQueryResult;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
+import static org.failoverdashboard.failover.internal.LabServers.queryValue;
 import static org.failoverdashboard.fixtures.NodeFixtures.node;
 
 import java.io.IOException;
@@ -48,13 +48,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** What readiness says of real servers on which ALTER SYSTEM works, or not. */
 @Timeout(120)
 final class AlterSystemCheckIT implements FakeLeaderInstance, Time {
-  private static final UUID INSTALLATION = new UUID(0, 9);
-  private static final ClusterId ORDERS = new ClusterId(new UUID(1, 1));
-  private static final String ENTRIES =
+  private static final UUID INSTALLATION_ID = new UUID(0, 9);
+  private static final ClusterId CLUSTER_ID = new ClusterId(new UUID(1, 1));
+  private static final String SETTINGS_SQL =
       "select string_agg(name || '=' || setting, ',' order by name) from pg_file_settings"
           + " where sourcefile like '%/postgresql.auto.conf'";
 
-  private static final String TRYING =
+  private static final String ACTIVE_CHECKS_SQL =
       "select count(*) from pg_stat_activity"
           + " where state = 'active' and query like 'alter system%'";
 
@@ -63,8 +63,8 @@ final class AlterSystemCheckIT implements FakeLeaderInstance, Time {
   private LabNode primary;
   private LabNode standby;
   private LabServers.Connections connections;
-  private ReadinessMonitor watch;
-  private Duration ahead = Duration.ZERO;
+  private ReadinessMonitor monitor;
+  private Duration clockOffset = Duration.ZERO;
 
   @BeforeEach
   void start() throws Exception {
@@ -75,156 +75,159 @@ final class AlterSystemCheckIT implements FakeLeaderInstance, Time {
     standby = lab.nodes().get(1);
     execute(primary, "create role actor login password 'a'", "grant failover_act to actor");
 
-    awaitAnswer(standby, "select count(*) from pg_roles where rolname = 'actor'", "1");
+    awaitQueryResult(standby, "select count(*) from pg_roles where rolname = 'actor'", "1");
     connections = new LabServers.Connections("actor", "a");
-    watch =
+    monitor =
         new ReadinessMonitor(
             connections,
             this,
-            seen -> FakeLeaderInstance.snapshot(seen, nanoTime()),
+            observed -> FakeLeaderInstance.snapshot(observed, nanoTime()),
             () -> new DeploymentFacts(true, true, null),
             new HostMonitor(new FakeHostScript(), Thread.ofVirtual().factory(), new SystemTime()),
-            cluster -> OwnershipRecord.of(INSTALLATION),
+            cluster -> OwnershipRecord.of(INSTALLATION_ID),
             ManagerClient.NONE,
-            (cluster, acts) -> true,
+            (cluster, ownership) -> true,
             this,
             new EventEmitter(event -> {}, UUID::randomUUID, this),
             changed -> {},
-            FakeLeaderInstance::inPlace,
+            FakeLeaderInstance::sameThreadRunner,
             this);
   }
 
   @AfterEach
-  void end() throws SQLException {
+  void stop() throws SQLException {
     connections.close();
     lab.close();
   }
 
   @Test
   void reportsStandbyThatCannotWriteSettings() throws Exception {
-    Object untouched = file(standby);
-    look();
-    assertThat(file(standby)).as("only watched").isEqualTo(untouched);
+    Object originalChangeTime = settingsChangeTime(standby);
+    recheck();
+    assertThat(settingsChangeTime(standby)).as("only watched").isEqualTo(originalChangeTime);
 
-    hold();
-    String entries = ask(standby, ENTRIES);
-    look();
-    assertThat(file(standby)).as("written anew").isNotEqualTo(untouched);
-    assertThat(ask(standby, ENTRIES)).isEqualTo(entries);
-    assertThat(failing()).isEmpty();
+    writeOwnershipMarker();
+    String settingsBefore = queryValue(standby, SETTINGS_SQL);
+    recheck();
+    assertThat(settingsChangeTime(standby)).as("written anew").isNotEqualTo(originalChangeTime);
+    assertThat(queryValue(standby, SETTINGS_SQL)).isEqualTo(settingsBefore);
+    assertThat(alterSystemFindings()).isEmpty();
 
-    permit("r--------");
-    ahead = ahead.plusSeconds(4);
-    watch.now(ORDERS);
-    assertThat(failing())
+    setFilePermissions("r--------");
+    clockOffset = clockOffset.plusSeconds(4);
+    monitor.now(CLUSTER_ID);
+    assertThat(alterSystemFindings())
         .singleElement()
         .satisfies(finding -> {
           assertThat(finding.node()).isEqualTo(standby.name());
           assertThat(finding.consequence()).contains("postgresql.auto.conf", "Permission denied");
         });
-    assertThat(watch.cached(ORDERS).standbyBlocker(node(standby), Severity::forbidsFailover))
+    assertThat(monitor.cached(CLUSTER_ID).standbyBlocker(node(standby), Severity::forbidsFailover))
         .isPresent();
 
-    permit("rw-------");
-    ahead = ahead.plusMinutes(1);
-    look();
-    assertThat(failing()).isEmpty();
+    setFilePermissions("rw-------");
+    clockOffset = clockOffset.plusMinutes(1);
+    recheck();
+    assertThat(alterSystemFindings()).isEmpty();
   }
 
   /** PostgreSQL shows nothing then of what ALTER SYSTEM wrote. */
   @Test
   void keepsSettingWhileFilesAreUnreadable() throws Exception {
     execute(standby, "alter system set primary_slot_name = 'mine'");
-    hold();
-    String entries = ask(standby, ENTRIES);
+    writeOwnershipMarker();
+    String settingsBefore = queryValue(standby, SETTINGS_SQL);
     Path file = standby.server().dataDirectory().resolve("postgresql.conf");
     String before = Files.readString(file);
     Files.writeString(file, before + "port = = 1\n");
 
-    look();
+    recheck();
 
     Files.writeString(file, before);
-    assertThat(ask(standby, ENTRIES)).isEqualTo(entries).contains("primary_slot_name=mine");
+    assertThat(queryValue(standby, SETTINGS_SQL))
+        .isEqualTo(settingsBefore)
+        .contains("primary_slot_name=mine");
   }
 
   /** The disk does not take what ALTER SYSTEM writes: here a pipe that is full and nobody reads. */
   @Test
   void hungDiskLeavesAtMostOneSession() throws Exception {
-    Path file = settings(standby);
+    Path file = settingsFile(standby);
     Files.writeString(file, "search_path = '" + "x".repeat(100_000) + "'\n");
     Path pipe = file.resolveSibling("postgresql.auto.conf.tmp");
     assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
-    hold();
+    writeOwnershipMarker();
 
-    for (int turn = 0; turn < 3; turn++) {
-      look();
-      assertThat(ask(standby, TRYING)).isEqualTo("1");
+    for (int round = 0; round < 3; round++) {
+      recheck();
+      assertThat(queryValue(standby, ACTIVE_CHECKS_SQL)).isEqualTo("1");
     }
 
-    assertThat(failing())
+    assertThat(alterSystemFindings())
         .singleElement()
         .extracting(Finding::consequence)
         .asString()
         .contains("hangs");
     Files.copy(pipe, OutputStream.nullOutputStream());
-    awaitAnswer(standby, TRYING, "0");
+    awaitQueryResult(standby, ACTIVE_CHECKS_SQL, "0");
   }
 
-  private void look() {
-    watch.invalidate(ORDERS);
-    watch.checkDueClusters();
+  private void recheck() {
+    monitor.invalidate(CLUSTER_ID);
+    monitor.checkDueClusters();
   }
 
-  private List<Finding> failing() {
-    return watch.cached(ORDERS).findings().stream()
+  private List<Finding> alterSystemFindings() {
+    return monitor.cached(CLUSTER_ID).findings().stream()
         .filter(finding -> finding.check().equals("alter-system-fails"))
         .toList();
   }
 
-  private void hold() throws SQLException {
+  private void writeOwnershipMarker() throws SQLException {
     OwnershipMarker ownershipMarker =
-        new OwnershipMarker(INSTALLATION, ORDERS.value(), 0, 1, "here");
+        new OwnershipMarker(INSTALLATION_ID, CLUSTER_ID.value(), 0, 1, "here");
     try (Connection connection = connections.connect(node(primary))) {
       assertThat(OwnershipMarkerWriter.write(connection, "", ownershipMarker.text())).isTrue();
     }
   }
 
-  private static Path settings(LabNode lab) {
+  private static Path settingsFile(LabNode lab) {
     return lab.server().dataDirectory().resolve("postgresql.auto.conf");
   }
 
   /** Another one as soon as it was written anew. */
-  private static Object file(LabNode lab) throws IOException {
-    return Files.getAttribute(settings(lab), "unix:ctime");
+  private static Object settingsChangeTime(LabNode lab) throws IOException {
+    return Files.getAttribute(settingsFile(lab), "unix:ctime");
   }
 
-  private void permit(String rights) throws IOException {
-    Files.setPosixFilePermissions(settings(standby), PosixFilePermissions.fromString(rights));
+  private void setFilePermissions(String permissions) throws IOException {
+    Files.setPosixFilePermissions(
+        settingsFile(standby), PosixFilePermissions.fromString(permissions));
   }
 
-  private ClusterObserved seen() {
-    Cluster cluster = NodeFixtures.cluster(ORDERS, lab, Policy.FASTEST, primary);
-    return FakeLeaderInstance.seen(
+  private ClusterObserved observe() {
+    Cluster cluster = NodeFixtures.cluster(CLUSTER_ID, lab, Policy.FASTEST, primary);
+    return FakeLeaderInstance.observedCluster(
         cluster,
         Diagnosis.Kind.HEALTHY,
         node ->
-            FakeLeaderInstance.answered(
+            FakeLeaderInstance.respondingNode(
                 node, FakeLeaderInstance.state(node.name().equals(standby.name()))));
   }
 
   @Override
   public List<ClusterObserved> all() {
-    return List.of(seen());
+    return List.of(observe());
   }
 
   @Override
   public Instant now() {
-    return Instant.now().plus(ahead);
+    return Instant.now().plus(clockOffset);
   }
 
   @Override
   public long nanoTime() {
-    return System.nanoTime() + ahead.toNanos();
+    return System.nanoTime() + clockOffset.toNanos();
   }
 
   @Override

@@ -31,7 +31,8 @@ final class ControlPlacementTest {
     assertThat(ControlPlacement.betterRegion("us", instances, List.of("eu", "us"))).isEmpty();
   }
 
-  private static RunningInstance instance(String region, boolean near, int ageSeconds) {
+  private static RunningInstance instance(
+      String region, boolean nearControlDatabase, int ageSeconds) {
     return new RunningInstance(
         region,
         new UUID(0, 1),
@@ -40,7 +41,7 @@ final class ControlPlacementTest {
         Duration.ofSeconds(ageSeconds),
         false,
         region,
-        near,
+        nearControlDatabase,
         null);
   }
 }

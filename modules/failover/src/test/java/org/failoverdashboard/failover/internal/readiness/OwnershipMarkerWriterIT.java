@@ -1,8 +1,8 @@
 package org.failoverdashboard.failover.internal.readiness;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.failoverdashboard.failover.internal.LabServers.ask;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
+import static org.failoverdashboard.failover.internal.LabServers.queryValue;
 import static org.failoverdashboard.fixtures.NodeFixtures.node;
 
 import java.nio.file.Path;
@@ -33,9 +33,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class OwnershipMarkerWriterIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
-  private static final OwnershipMarker OURS =
+  private static final OwnershipMarker OWN_MARKER =
       new OwnershipMarker(new UUID(1, 1), new UUID(3, 3), 0, 7, "o'ne");
-  private static final OwnershipMarker THEIRS =
+  private static final OwnershipMarker FOREIGN_MARKER =
       new OwnershipMarker(new UUID(2, 2), new UUID(3, 3), 1, 3, "two");
 
   @TempDir private static Path directory;
@@ -59,34 +59,34 @@ final class OwnershipMarkerWriterIT {
   }
 
   @AfterAll
-  static void end() {
+  static void stop() {
     cluster.close();
   }
 
   @Test
   void markerReplicatesAndRejectsStaleOverwrite() throws Exception {
-    assertThat(write("actor", "", OURS)).isTrue();
-    assertThat(holds(primary)).containsExactly(OURS);
+    assertThat(writeMarker("actor", "", OWN_MARKER)).isTrue();
+    assertThat(holds(primary)).containsExactly(OWN_MARKER);
     await(() -> !holds(standby).isEmpty());
-    assertThat(holds(standby)).containsExactly(OURS);
+    assertThat(holds(standby)).containsExactly(OWN_MARKER);
 
-    assertThat(write("actor", "", THEIRS)).as("seen before ours was there").isFalse();
-    assertThat(write("other", OURS.text(), THEIRS)).isTrue();
-    assertThat(holds(primary)).containsExactlyInAnyOrder(OURS, THEIRS);
+    assertThat(writeMarker("actor", "", FOREIGN_MARKER)).as("seen before ours was there").isFalse();
+    assertThat(writeMarker("other", OWN_MARKER.text(), FOREIGN_MARKER)).isTrue();
+    assertThat(holds(primary)).containsExactlyInAnyOrder(OWN_MARKER, FOREIGN_MARKER);
   }
 
   @Test
   void writesNoMarkerOnFencedServer() throws Exception {
-    String names = ask(primary, "show synchronous_standby_names").replace("'", "''");
-    String fence = "\"failover-dashboard: nobody, fenced\"";
+    String names = queryValue(primary, "show synchronous_standby_names").replace("'", "''");
+    String fencingValue = "\"failover-dashboard: nobody, fenced\"";
     execute(
         primary,
-        "alter system set synchronous_standby_names = '" + fence + "'",
+        "alter system set synchronous_standby_names = '" + fencingValue + "'",
         "select pg_reload_conf()");
-    await(() -> ask(primary, "show synchronous_standby_names").equals(fence));
-    String before = String.join("\n", texts(primary));
+    await(() -> queryValue(primary, "show synchronous_standby_names").equals(fencingValue));
+    String before = String.join("\n", markerTexts(primary));
 
-    assertThat(write("actor", before, THEIRS)).isFalse();
+    assertThat(writeMarker("actor", before, FOREIGN_MARKER)).isFalse();
 
     execute(
         primary,
@@ -98,8 +98,8 @@ final class OwnershipMarkerWriterIT {
   @Test
   void detectsOtherFailoverManagers() throws Exception {
     assertThat(managers()).isEmpty();
-    try (Connection patroni = primary.server().connect("postgres");
-        Statement statement = patroni.createStatement()) {
+    try (Connection patroniConnection = primary.server().connect("postgres");
+        Statement statement = patroniConnection.createStatement()) {
       statement.execute("set application_name = 'Patroni heartbeat'");
       statement.execute("select pg_create_physical_replication_slot('pgautofailover_standby_7')");
       statement.execute("select pg_create_physical_replication_slot('stolon_0a1b2c3d')");
@@ -130,25 +130,27 @@ final class OwnershipMarkerWriterIT {
   }
 
   private static List<OwnershipMarker> holds(LabNode server) throws SQLException {
-    List<OwnershipMarker> holds = new ArrayList<>();
-    texts(server).forEach(text -> holds.add(OwnershipMarker.parse(text).orElseThrow()));
-    return holds;
+    List<OwnershipMarker> markers = new ArrayList<>();
+    markerTexts(server).forEach(text -> markers.add(OwnershipMarker.parse(text).orElseThrow()));
+    return markers;
   }
 
-  private static List<String> texts(LabNode server) throws SQLException {
+  private static List<String> markerTexts(LabNode server) throws SQLException {
     return facts(server, Kind.HOLD).stream().sorted().toList();
   }
 
   private static List<String> facts(LabNode server, Kind kind) throws SQLException {
     try (LabServers.Connections connections = new LabServers.Connections("actor", "a")) {
-      ServerInspection found =
+      ServerInspection inspection =
           connections.withNewConnection(
-              node(server), TIMEOUT, connection -> ReadinessQueries.ask(connection, node(server)));
-      return found.all(kind).map(Fact::name).toList();
+              node(server),
+              TIMEOUT,
+              connection -> ReadinessQueries.collectFacts(connection, node(server)));
+      return inspection.all(kind).map(Fact::name).toList();
     }
   }
 
-  private static boolean write(String role, String before, OwnershipMarker ownershipMarker)
+  private static boolean writeMarker(String role, String before, OwnershipMarker ownershipMarker)
       throws SQLException {
     try (LabServers.Connections connections = new LabServers.Connections(role, "a")) {
       return connections.withNewConnection(

@@ -54,163 +54,164 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /** No servers run; each test defines how connections fail. */
 class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time {
-  private final List<String> asked = new ArrayList<>();
-  private final Map<String, Duration> maxWait = new HashMap<>();
-  private final List<DomainEvent> told = new ArrayList<>();
+  private final List<String> inspectedNodes = new ArrayList<>();
+  private final Map<String, Duration> timeouts = new HashMap<>();
+  private final List<DomainEvent> events = new ArrayList<>();
   private final List<ReadinessChanged> changes = new ArrayList<>();
   private final Set<String> wrongPasswords = new HashSet<>();
-  private final Set<String> unseen = new HashSet<>();
-  private final Set<String> answering = new HashSet<>();
-  private Kind diagnosed = Kind.HEALTHY;
-  private boolean declared;
+  private final Set<String> unprobedNodes = new HashSet<>();
+  private final Set<String> respondingNodes = new HashSet<>();
+  private Kind diagnosisKind = Kind.HEALTHY;
+  private boolean patroniConfigured;
   private List<Node> nodes = List.of(node("alpha", 1), node("beta", 2));
   private long nanos;
   private final FakeHostScript hostScript = new FakeHostScript();
-  private final ReadinessMonitor watch =
+  private final ReadinessMonitor monitor =
       new ReadinessMonitor(
           this,
           this,
-          seen -> FakeLeaderInstance.snapshot(seen, nanoTime()),
+          observed -> FakeLeaderInstance.snapshot(observed, nanoTime()),
           () -> new DeploymentFacts(true, true, null),
-          new HostMonitor(hostScript, FakeLeaderInstance::inPlace, this),
+          new HostMonitor(hostScript, FakeLeaderInstance::sameThreadRunner, this),
           cluster -> OwnershipRecord.of(new UUID(0, 9)),
           new DeclaredPatroni(),
-          (cluster, acts) -> true,
+          (cluster, ownership) -> true,
           this,
-          new EventEmitter(told::add, () -> new UUID(0, 7), this),
+          new EventEmitter(events::add, () -> new UUID(0, 7), this),
           changes::add,
-          FakeLeaderInstance::inPlace,
+          FakeLeaderInstance::sameThreadRunner,
           this);
 
   @Test
   void checksNewClusterAtOnceThenPeriodically() {
-    watch.checkDueClusters();
-    assertThat(asked).containsExactlyInAnyOrder("alpha", "beta");
+    monitor.checkDueClusters();
+    assertThat(inspectedNodes).containsExactlyInAnyOrder("alpha", "beta");
 
-    for (int turn = 0; turn < 60; turn++) {
-      watch.checkDueClusters();
+    for (int round = 0; round < 60; round++) {
+      monitor.checkDueClusters();
     }
-    assertThat(asked).containsExactlyInAnyOrder("alpha", "beta", "alpha", "beta");
+    assertThat(inspectedNodes).containsExactlyInAnyOrder("alpha", "beta", "alpha", "beta");
   }
 
   @Test
   void waitsUntilEveryNodeWasProbed() {
-    unseen.add("beta");
-    watch.checkDueClusters();
-    assertThat(asked).isEmpty();
+    unprobedNodes.add("beta");
+    monitor.checkDueClusters();
+    assertThat(inspectedNodes).isEmpty();
 
-    unseen.clear();
-    watch.checkDueClusters();
-    assertThat(asked).isNotEmpty();
+    unprobedNodes.clear();
+    monitor.checkDueClusters();
+    assertThat(inspectedNodes).isNotEmpty();
   }
 
   @Test
   void rechecksChangedClusterAtOnce() {
-    watch.checkDueClusters();
+    monitor.checkDueClusters();
     nodes = List.of(node("alpha", 1), node("gamma", 3));
-    watch.checkDueClusters();
+    monitor.checkDueClusters();
 
-    assertThat(asked).contains("gamma");
+    assertThat(inspectedNodes).contains("gamma");
   }
 
   @Test
   void rechecksWhenServerReturns() {
-    answering.add("alpha");
-    watch.checkDueClusters();
-    asked.clear();
-    watch.checkDueClusters();
-    assertThat(asked).isEmpty();
+    respondingNodes.add("alpha");
+    monitor.checkDueClusters();
+    inspectedNodes.clear();
+    monitor.checkDueClusters();
+    assertThat(inspectedNodes).isEmpty();
 
-    answering.add("beta");
-    watch.checkDueClusters();
-    assertThat(asked).contains("beta");
+    respondingNodes.add("beta");
+    monitor.checkDueClusters();
+    assertThat(inspectedNodes).contains("beta");
   }
 
   @Test
   void operationIgnoresResultFromBeforeServerReturned() throws InterruptedException {
-    answering.add("alpha");
-    watch.checkDueClusters();
-    asked.clear();
+    respondingNodes.add("alpha");
+    monitor.checkDueClusters();
+    inspectedNodes.clear();
 
-    answering.add("beta");
-    watch.checkNow(all().getFirst());
+    respondingNodes.add("beta");
+    monitor.checkNow(all().getFirst());
 
-    assertThat(asked).contains("beta");
+    assertThat(inspectedNodes).contains("beta");
   }
 
   /** Every server answers all along, also in a switchover that is undone. */
   @Test
   void rechecksWhenClusterBecomesHealthy() {
-    answering.addAll(List.of("alpha", "beta"));
-    diagnosed = Kind.NO_PRIMARY;
-    watch.checkDueClusters();
-    asked.clear();
+    respondingNodes.addAll(List.of("alpha", "beta"));
+    diagnosisKind = Kind.NO_PRIMARY;
+    monitor.checkDueClusters();
+    inspectedNodes.clear();
 
-    diagnosed = Kind.HEALTHY;
-    watch.checkDueClusters();
-    assertThat(asked).contains("alpha", "beta");
+    diagnosisKind = Kind.HEALTHY;
+    monitor.checkDueClusters();
+    assertThat(inspectedNodes).contains("alpha", "beta");
 
-    asked.clear();
-    watch.checkDueClusters();
-    assertThat(asked).isEmpty();
+    inspectedNodes.clear();
+    monitor.checkDueClusters();
+    assertThat(inspectedNodes).isEmpty();
   }
 
   @Test
   void retriesServerThatRespondsToMonitoring() {
-    answering.add("beta");
-    watch.checkDueClusters();
+    respondingNodes.add("beta");
+    monitor.checkDueClusters();
 
-    assertThat(asked).containsExactlyInAnyOrder("alpha", "beta", "beta");
-    assertThat(maxWait.get("alpha"))
+    assertThat(inspectedNodes).containsExactlyInAnyOrder("alpha", "beta", "beta");
+    assertThat(timeouts.get("alpha"))
         .as("whoever does not holds up no order")
         .isLessThan(Duration.ofSeconds(1));
-    assertThat(maxWait.get("beta")).isGreaterThan(Duration.ofSeconds(1));
+    assertThat(timeouts.get("beta")).isGreaterThan(Duration.ofSeconds(1));
   }
 
   @Test
   void manualFailoverInspectsBlockedStandbysAgain() throws InterruptedException {
-    watch.checkDueClusters();
-    asked.clear();
-    diagnosed = Kind.PRIMARY_DEAD;
+    monitor.checkDueClusters();
+    inspectedNodes.clear();
+    diagnosisKind = Kind.PRIMARY_DEAD;
     wrongPasswords.add("beta");
 
-    assertThat(watch.forManualFailover(seen()).findings())
+    assertThat(monitor.forManualFailover(observeCluster()).findings())
         .extracting(Finding::check)
         .contains("password-refused")
         .doesNotContain("no-sign-in");
-    assertThat(asked).containsExactly("beta");
+    assertThat(inspectedNodes).containsExactly("beta");
   }
 
   @Test
   void skipsChecksWhilePrimaryIsLost() {
-    diagnosed = Kind.PRIMARY_SUSPECTED;
+    diagnosisKind = Kind.PRIMARY_SUSPECTED;
 
-    watch.checkDueClusters();
+    monitor.checkDueClusters();
 
-    assertThat(asked).isEmpty();
+    assertThat(inspectedNodes).isEmpty();
   }
 
   @Test
   void operationUsesRecentResultOrRechecks() throws InterruptedException {
-    watch.checkNow(seen());
-    watch.checkNow(seen());
-    assertThat(asked).hasSize(2);
+    monitor.checkNow(observeCluster());
+    monitor.checkNow(observeCluster());
+    assertThat(inspectedNodes).hasSize(2);
 
     nanos += Duration.ofSeconds(4).toNanos();
     wrongPasswords.add("beta");
 
-    assertThat(watch.checkNow(seen()).findings())
+    assertThat(monitor.checkNow(observeCluster()).findings())
         .extracting(Finding::check)
         .contains("password-refused");
-    assertThat(watch.cached(new ClusterId(new UUID(1, 1)))).isEqualTo(watch.checkNow(seen()));
+    assertThat(monitor.cached(new ClusterId(new UUID(1, 1))))
+        .isEqualTo(monitor.checkNow(observeCluster()));
   }
 
   @Test
   void dryRunUsesRecentResultOrRechecks() throws InterruptedException {
-    watch.checkNow(seen());
+    monitor.checkNow(observeCluster());
     nanos += Duration.ofSeconds(4).toNanos();
     wrongPasswords.add("alpha");
-    EventEmitter emitter = new EventEmitter(told::add, () -> new UUID(0, 7), this);
+    EventEmitter emitter = new EventEmitter(events::add, () -> new UUID(0, 7), this);
     Actor ann = Actor.person("ann");
     FailoverCircuitBreaker breaker =
         new FailoverCircuitBreaker(
@@ -225,10 +226,10 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
         new SnapshotFactory(this, new ReadyDatabase(), this, jdbcVoteStore, breaker, this);
 
     Decision decision =
-        new OperationPreview(this, snapshotFactory, watch, ManagerClient.NONE)
+        new OperationPreview(this, snapshotFactory, monitor, ManagerClient.NONE)
             .decide(
-                seen().observations().cluster(),
-                LeaderClusterFixture.switchover("beta", "why"),
+                observeCluster().observations().cluster(),
+                LeaderClusterFixture.switchoverRequest("beta", "why"),
                 new OperationValidator.Checked(Optional.of(nodes.getLast()), "why"),
                 ann);
 
@@ -238,50 +239,52 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   @Test
   void rechecksOnDemandUnlessFailoverIsImminent() throws InterruptedException {
     ClusterId cluster = new ClusterId(new UUID(1, 1));
-    watch.now(cluster);
+    monitor.now(cluster);
     nanos += Duration.ofSeconds(4).toNanos();
-    watch.now(cluster);
-    assertThat(asked).hasSize(4);
+    monitor.now(cluster);
+    assertThat(inspectedNodes).hasSize(4);
 
     nanos += Duration.ofSeconds(4).toNanos();
-    diagnosed = Kind.PRIMARY_SUSPECTED;
-    assertThat(watch.now(cluster)).isPresent();
-    assertThat(asked).hasSize(4);
+    diagnosisKind = Kind.PRIMARY_SUSPECTED;
+    assertThat(monitor.now(cluster)).isPresent();
+    assertThat(inspectedNodes).hasSize(4);
   }
 
   /** Somebody else may act on them. Whoever failed to answer is not waited for. */
   @Test
   void rechecksStaleOwnershipBeforeChangingServers() throws InterruptedException {
-    diagnosed = Kind.PRIMARY_DEAD;
-    unseen.add("beta");
+    diagnosisKind = Kind.PRIMARY_DEAD;
+    unprobedNodes.add("beta");
 
-    watch.recent(seen());
-    watch.recent(seen());
-    assertThat(asked).containsExactly("beta");
+    monitor.recent(observeCluster());
+    monitor.recent(observeCluster());
+    assertThat(inspectedNodes).containsExactly("beta");
 
-    nanos += ReadinessMonitor.SHORT_WHILE.toNanos();
-    watch.recent(seen());
-    assertThat(asked).containsExactly("beta", "beta");
+    nanos += ReadinessMonitor.MAX_RESULT_AGE.toNanos();
+    monitor.recent(observeCluster());
+    assertThat(inspectedNodes).containsExactly("beta", "beta");
   }
 
   /** Patroni may restart the primary at once. */
   @Test
   void defersToPatroniAsSoonAsConfigured() throws InterruptedException {
-    watch.checkNow(seen());
-    asked.clear();
-    declared = true;
-    diagnosed = Kind.PRIMARY_DEAD;
+    monitor.checkNow(observeCluster());
+    inspectedNodes.clear();
+    patroniConfigured = true;
+    diagnosisKind = Kind.PRIMARY_DEAD;
 
-    assertThat(watch.recent(seen()).watchedOnly()).isTrue();
-    assertThat(watch.recent(seen()).findings()).extracting(Finding::check).contains("patroni");
-    assertThat(watch.cached(new ClusterId(new UUID(1, 1))).watchedOnly()).isTrue();
-    assertThat(asked).as("nobody waits for an answer").isEmpty();
+    assertThat(monitor.recent(observeCluster()).watchedOnly()).isTrue();
+    assertThat(monitor.recent(observeCluster()).findings())
+        .extracting(Finding::check)
+        .contains("patroni");
+    assertThat(monitor.cached(new ClusterId(new UUID(1, 1))).watchedOnly()).isTrue();
+    assertThat(inspectedNodes).as("nobody waits for an answer").isEmpty();
   }
 
   private final class DeclaredPatroni implements ManagerClient {
     @Override
     public boolean manages(ClusterId cluster) {
-      return declared;
+      return patroniConfigured;
     }
 
     @Override
@@ -291,7 +294,10 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
 
     @Override
     public ManagerResponse changeLeader(
-        Cluster cluster, DecisionOutcome wanted, ManagerStatus known, @Nullable Node target) {
+        Cluster cluster,
+        DecisionOutcome requestedOutcome,
+        ManagerStatus knownStatus,
+        @Nullable Node target) {
       throw new AssertionError("nothing is ordered");
     }
   }
@@ -299,20 +305,20 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
   /** What is there for a moment is no news; what stays is told once, and so is its end. */
   @Test
   void recordsFindingAfterTwoConsecutiveChecks() throws InterruptedException {
-    look();
+    advanceAndCheck();
     wrongPasswords.add("beta");
-    look();
+    advanceAndCheck();
     wrongPasswords.clear();
-    look();
-    look();
-    assertThat(told).isEmpty();
+    advanceAndCheck();
+    advanceAndCheck();
+    assertThat(events).isEmpty();
     assertThat(changes).hasSize(3);
 
     wrongPasswords.add("beta");
-    look();
-    look();
-    look();
-    assertThat(told)
+    advanceAndCheck();
+    advanceAndCheck();
+    advanceAndCheck();
+    assertThat(events)
         .singleElement()
         .satisfies(event -> {
           assertThat(event.type()).isEqualTo("cluster.readiness_changed");
@@ -320,24 +326,24 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
         });
 
     wrongPasswords.clear();
-    look();
-    look();
-    assertThat(told.getLast().payload()).containsEntry("ended", List.of("password-refused beta"));
-    assertThat(told.getLast().reason())
+    advanceAndCheck();
+    advanceAndCheck();
+    assertThat(events.getLast().payload()).containsEntry("ended", List.of("password-refused beta"));
+    assertThat(events.getLast().reason())
         .endsWith("beta no longer has the finding password-refused.");
   }
 
-  private void look() throws InterruptedException {
+  private void advanceAndCheck() throws InterruptedException {
     nanos += Duration.ofSeconds(30).toNanos();
-    watch.checkNow(seen());
+    monitor.checkNow(observeCluster());
   }
 
   private static Node node(String name, int id) {
-    HostPort nobody = new HostPort("127.0.0.1", 1);
-    return NodeFixtures.node(new UUID(2, id), name, "eu", nobody);
+    HostPort unreachableAddress = new HostPort("127.0.0.1", 1);
+    return NodeFixtures.node(new UUID(2, id), name, "eu", unreachableAddress);
   }
 
-  private ClusterObserved seen() {
+  private ClusterObserved observeCluster() {
     Cluster cluster =
         new Cluster(
             new ClusterId(new UUID(1, 1)),
@@ -348,23 +354,23 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
             nodes.getFirst().id(),
             false,
             1);
-    return FakeLeaderInstance.seen(cluster, diagnosed, this::observed);
+    return FakeLeaderInstance.observedCluster(cluster, diagnosisKind, this::observeNode);
   }
 
-  private NodeObservations observed(Node node) {
-    NodeObservations none = NodeObservations.none(node);
-    if (unseen.contains(node.name())) {
-      return none;
+  private NodeObservations observeNode(Node node) {
+    NodeObservations unprobed = NodeObservations.none(node);
+    if (unprobedNodes.contains(node.name())) {
+      return unprobed;
     }
-    return answering.contains(node.name())
-        ? FakeLeaderInstance.answered(node, FakeLeaderInstance.state(true))
-        : FakeLeaderInstance.refused(none);
+    return respondingNodes.contains(node.name())
+        ? FakeLeaderInstance.respondingNode(node, FakeLeaderInstance.state(true))
+        : FakeLeaderInstance.withRefusedProbe(unprobed);
   }
 
   @Override
   public <T> T withNewConnection(Node node, Duration timeout, Work<T> work) throws SQLException {
-    asked.add(node.name());
-    maxWait.put(node.name(), timeout);
+    inspectedNodes.add(node.name());
+    timeouts.put(node.name(), timeout);
     throw new SQLException("no", wrongPasswords.contains(node.name()) ? "28P01" : "08001");
   }
 
@@ -385,7 +391,7 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
 
   @Override
   public List<ClusterObserved> all() {
-    return List.of(seen());
+    return List.of(observeCluster());
   }
 
   @Override
@@ -405,16 +411,16 @@ class ReadinessMonitorTest implements NodeConnections, FakeLeaderInstance, Time 
 
   @Test
   void hostResultsExpireAndThenCountAsUnverified() throws InterruptedException {
-    answering.addAll(List.of("alpha", "beta"));
+    respondingNodes.addAll(List.of("alpha", "beta"));
     hostScript.respond(127, "failover-host: not found");
     ClusterObserved cluster = all().getFirst();
-    assertThat(watch.now(cluster.observations().cluster().id()).orElseThrow().findings())
+    assertThat(monitor.now(cluster.observations().cluster().id()).orElseThrow().findings())
         .extracting(Finding::check)
         .contains("host-script");
 
     nanos += Duration.ofHours(1).toNanos();
 
-    assertThat(watch.checkNow(cluster).unverified())
-        .anyMatch(check -> check.consequence().contains("the check is pending"));
+    assertThat(monitor.checkNow(cluster).unverified())
+        .anyMatch(finding -> finding.consequence().contains("the check is pending"));
   }
 }

@@ -2,9 +2,9 @@ package org.failoverdashboard.failover.internal.readiness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.failoverdashboard.failover.internal.LabServers.ask;
-import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
+import static org.failoverdashboard.failover.internal.LabServers.awaitQueryResult;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
+import static org.failoverdashboard.failover.internal.LabServers.queryValue;
 import static org.failoverdashboard.fixtures.NodeFixtures.node;
 
 import java.io.IOException;
@@ -54,7 +54,8 @@ final class ReadinessQueriesIT {
           "reserved_connections", "5");
 
   /** Returns once the standby has all earlier WAL, which a checkpoint may then remove. */
-  private static final String SYNCHRONOUS_WRITE = "select pg_logical_emit_message(true, 'wal', '')";
+  private static final String SYNCHRONOUS_WRITE_SQL =
+      "select pg_logical_emit_message(true, 'wal', '')";
 
   @TempDir private static Path directory;
   private static LabCluster cluster;
@@ -84,27 +85,27 @@ final class ReadinessQueriesIT {
   }
 
   @AfterAll
-  static void end() {
+  static void stop() {
     cluster.close();
   }
 
   @Test
   void reportsSwitchoverBlockersOnPrimary() throws SQLException {
     try (Connection superuser = primary.server().connect("postgres")) {
-      ServerInspection found = inspect(primary, "actor", "a");
+      ServerInspection inspection = inspect(primary, "actor", "a");
 
       assertThat(superuser.isValid(1)).isTrue();
-      assertThat(facts(found, Kind.SERVER)).extracting(Fact::name).containsExactly("primary");
-      assertThat(facts(found, Kind.SUBSCRIPTION))
+      assertThat(facts(inspection, Kind.SERVER)).extracting(Fact::name).containsExactly("primary");
+      assertThat(facts(inspection, Kind.SUBSCRIPTION))
           .containsExactly(
               new Fact(Kind.SUBSCRIPTION, "feed", "postgres", "ALTER SUBSCRIPTION feed DISABLE"));
-      assertThat(facts(found, Kind.SUPERUSER_SESSION)).isNotEmpty();
-      assertThat(facts(found, Kind.SENDER)).extracting(Fact::name).contains(standby.name());
-      assertThat(facts(found, Kind.SETTING))
+      assertThat(facts(inspection, Kind.SUPERUSER_SESSION)).isNotEmpty();
+      assertThat(facts(inspection, Kind.SENDER)).extracting(Fact::name).contains(standby.name());
+      assertThat(facts(inspection, Kind.SETTING))
           .extracting(Fact::name)
           .contains("synchronous_standby_names", "max_connections", "allow_alter_system")
           .doesNotContain("primary_conninfo");
-      assertThat(facts(found, Kind.SETTING))
+      assertThat(facts(inspection, Kind.SETTING))
           .filteredOn(fact -> fact.name().equals("archive_command"))
           .extracting(Fact::value)
           .containsExactly("false");
@@ -128,58 +129,61 @@ final class ReadinessQueriesIT {
 
   @Test
   void reportsUpstreamOfStandby() throws SQLException {
-    ServerInspection found = inspect(standby, "actor", "a");
+    ServerInspection inspection = inspect(standby, "actor", "a");
 
-    assertThat(facts(found, Kind.SERVER)).extracting(Fact::name).containsExactly("standby");
-    assertThat(facts(found, Kind.RECEIVER)).extracting(Fact::name).containsExactly(standby.name());
-    assertThat(facts(found, Kind.REPLAY)).extracting(Fact::value).containsExactly("");
-    assertThat(facts(found, Kind.UNREADABLE_UPSTREAM)).isEmpty();
+    assertThat(facts(inspection, Kind.SERVER)).extracting(Fact::name).containsExactly("standby");
+    assertThat(facts(inspection, Kind.RECEIVER))
+        .extracting(Fact::name)
+        .containsExactly(standby.name());
+    assertThat(facts(inspection, Kind.REPLAY)).extracting(Fact::value).containsExactly("");
+    assertThat(facts(inspection, Kind.UNREADABLE_UPSTREAM)).isEmpty();
   }
 
   /** PostgreSQL shows them without quotes. */
   @Test
   void readsApplicationNameWithSpaces() throws SQLException {
-    String upstream = ask(standby, "select current_setting('primary_conninfo')");
+    String upstream = queryValue(standby, "select current_setting('primary_conninfo')");
     try {
-      streamBy(upstream + " application_name='DC1 db 2'", "DC1 db 2");
+      setUpstream(upstream + " application_name='DC1 db 2'", "DC1 db 2");
 
       assertThat(facts(inspect(standby, "actor", "a"), Kind.RECEIVER))
           .extracting(Fact::name)
           .containsExactly("DC1 db 2");
     } finally {
-      streamBy(upstream, standby.name());
+      setUpstream(upstream, standby.name());
     }
   }
 
-  private static void streamBy(String upstream, String name) throws SQLException {
+  private static void setUpstream(String upstream, String name) throws SQLException {
     execute(
         standby,
         "alter system set primary_conninfo = '" + upstream.replace("'", "''") + "'",
         "select pg_reload_conf()");
-    awaitAnswer(
+    awaitQueryResult(
         primary, "select string_agg(application_name, ', ') from pg_stat_replication", name);
   }
 
   /** A superuser's report keeps the standby from replaying that a table is gone. */
   @ParameterizedTest
   @ValueSource(strings = {"on", "off"})
-  void reportsWhatBlocksReplay(String tracked) throws SQLException {
+  void reportsWhatBlocksReplay(String trackActivities) throws SQLException {
     execute(primary, "create table reported ()");
-    awaitAnswer(standby, "select count(*) from pg_class where relname = 'reported'", "1");
+    awaitQueryResult(standby, "select count(*) from pg_class where relname = 'reported'", "1");
     try (Connection report = standby.server().connect("postgres")) {
-      report.createStatement().execute("set track_activities = " + tracked);
+      report.createStatement().execute("set track_activities = " + trackActivities);
       report.setAutoCommit(false);
       report.createStatement().execute("select from reported");
       execute(primary, "set synchronous_commit = local", "drop table reported");
-      awaitAnswer(
+      awaitQueryResult(
           standby,
-          "select %s ~ '%s'".formatted(ReplayProgress.STARTUP, ReplayProgress.CONFLICT),
+          "select %s ~ '%s'"
+              .formatted(ReplayProgress.STARTUP_WAIT_SQL, ReplayProgress.CONFLICT_REGEX),
           "t");
 
       assertThat(facts(inspect(standby, "actor", "a"), Kind.REPLAY))
           .extracting(Fact::more)
           .containsExactly("superuser");
-      assertThat(facts(inspectBySuperuser(standby), Kind.REPLAY))
+      assertThat(facts(inspectAsSuperuser(standby), Kind.REPLAY))
           .extracting(Fact::more)
           .containsExactly("sessions");
     }
@@ -192,38 +196,38 @@ final class ReadinessQueriesIT {
     try (Connection report = standby.server().connect("postgres")) {
       report.setAutoCommit(false);
       report.createStatement().execute("select from pg_class limit 1");
-      AtomicBoolean enough = new AtomicBoolean();
-      Thread load =
+      AtomicBoolean stopRequested = new AtomicBoolean();
+      Thread loadThread =
           Thread.startVirtualThread(() -> {
-            while (!enough.get()) {
-              insertMany();
+            while (!stopRequested.get()) {
+              insertManyRows();
             }
           });
-      Fact replay;
+      Fact replayFact;
       do {
-        replay = facts(inspect(standby, "actor", "a"), Kind.REPLAY).getFirst();
-        assertThat(replay.more()).as(replay.name()).isEmpty();
-      } while (!replay.name().isEmpty());
-      enough.set(true);
-      load.join();
+        replayFact = facts(inspect(standby, "actor", "a"), Kind.REPLAY).getFirst();
+        assertThat(replayFact.more()).as(replayFact.name()).isEmpty();
+      } while (!replayFact.name().isEmpty());
+      stopRequested.set(true);
+      loadThread.join();
     }
   }
 
-  private static void insertMany() {
+  private static void insertManyRows() {
     SqlClient.on(primary).execute("insert into busy select generate_series(1, 20000)");
   }
 
   @Test
   void unloggedTablesAreFoundInEveryDatabase() throws Exception {
     execute(primary, "create database shop");
-    try (Connection shop = primary.server().connect("shop")) {
-      shop.createStatement().execute("create unlogged table baskets ()");
+    try (Connection shopConnection = primary.server().connect("shop")) {
+      shopConnection.createStatement().execute("create unlogged table baskets ()");
     }
     try (LabServers.Connections connections = new LabServers.Connections("actor", "a")) {
       UnloggedTableFinder tables =
           new UnloggedTableFinder(connections, Thread::new, new SystemTime());
-      Eventually.holds("the unlogged table", () -> !tables.of(node(primary)).isEmpty());
-      assertThat(tables.of(node(primary)))
+      Eventually.holds("the unlogged table", () -> !tables.cachedFacts(node(primary)).isEmpty());
+      assertThat(tables.cachedFacts(node(primary)))
           .containsExactly(new Fact(Kind.UNLOGGED, "shop", "1", ""));
     }
   }
@@ -233,8 +237,8 @@ final class ReadinessQueriesIT {
   void reportsConfigurationFileError() throws Exception {
     Path file = standby.server().dataDirectory().resolve("postgresql.conf");
     String before = Files.readString(file);
-    for (String mistake : List.of("max_conections = 100", "work_mem = 4MB 5MB")) {
-      Files.writeString(file, before + mistake + "\n");
+    for (String invalidSetting : List.of("max_conections = 100", "work_mem = 4MB 5MB")) {
+      Files.writeString(file, before + invalidSetting + "\n");
 
       assertThat(facts(inspect(standby, "actor", "a"), Kind.BROKEN_FILE))
           .singleElement()
@@ -256,15 +260,15 @@ final class ReadinessQueriesIT {
   void reportsReplicationHbaEntries() throws Exception {
     assertThat(facts(inspect(standby, "actor", "a"), Kind.STREAMS_TO_NOBODY)).hasSize(1);
 
-    Path rules = standby.server().dataDirectory().resolve("pg_hba.conf");
+    Path hbaFile = standby.server().dataDirectory().resolve("pg_hba.conf");
     String line = "hostssl replication all 10.0.0.7/32 scram-sha-256\n";
-    Files.writeString(rules, line, StandardOpenOption.APPEND);
-    ServerInspection found = inspect(standby, "actor", "a");
-    assertThat(facts(found, Kind.STREAMS_TO_NOBODY)).isEmpty();
-    assertThat(facts(found, Kind.REPLICATION_RULE))
+    Files.writeString(hbaFile, line, StandardOpenOption.APPEND);
+    ServerInspection inspection = inspect(standby, "actor", "a");
+    assertThat(facts(inspection, Kind.STREAMS_TO_NOBODY)).isEmpty();
+    assertThat(facts(inspection, Kind.REPLICATION_RULE))
         .as("to one foreign address only")
         .endsWith(new Fact(Kind.REPLICATION_RULE, "10.0.0.7", "255.255.255.255", "scram-sha-256"));
-    assertThat(facts(found, Kind.CLIENT_RULE))
+    assertThat(facts(inspection, Kind.CLIENT_RULE))
         .as("to clients of this host only")
         .isNotEmpty()
         .extracting(Fact::name)
@@ -277,14 +281,14 @@ final class ReadinessQueriesIT {
   /** Another library stands in for the extension: only its name is asked for. */
   @Test
   void slotSyncedByExtensionIsReady() throws Exception {
-    Path libraries =
-        Path.of(ask(primary, "select setting from pg_config where name = 'PKGLIBDIR'"));
+    Path libraryDirectory =
+        Path.of(queryValue(primary, "select setting from pg_config where name = 'PKGLIBDIR'"));
     Path extension = directory.resolve("pg_failover_slots");
-    Files.copy(libraries.resolve("pgoutput.so"), directory.resolve("pg_failover_slots.so"));
-    AtomicBoolean enough = new AtomicBoolean();
-    Thread snapshots =
+    Files.copy(libraryDirectory.resolve("pgoutput.so"), directory.resolve("pg_failover_slots.so"));
+    AtomicBoolean stopRequested = new AtomicBoolean();
+    Thread snapshotThread =
         Thread.startVirtualThread(() -> {
-          while (!enough.get()) {
+          while (!stopRequested.get()) {
             logSnapshot();
           }
         });
@@ -297,8 +301,8 @@ final class ReadinessQueriesIT {
       assertThat(facts(inspect(standby, "actor", "a"), Kind.LOGICAL_SLOT))
           .contains(new Fact(Kind.LOGICAL_SLOT, "kept", "postgres", "ready"));
     } finally {
-      enough.set(true);
-      snapshots.join();
+      stopRequested.set(true);
+      snapshotThread.join();
       restart();
       execute(standby, "select pg_drop_replication_slot('kept')");
     }
@@ -311,7 +315,7 @@ final class ReadinessQueriesIT {
 
   @Test
   void reportsCommandLineSettings() throws Exception {
-    String upstream = ask(standby, "show primary_conninfo");
+    String upstream = queryValue(standby, "show primary_conninfo");
     restart(
         "synchronous_standby_names=x",
         "synchronous_commit=local",
@@ -332,27 +336,27 @@ final class ReadinessQueriesIT {
   /** PostgreSQL ends with a command that ends so (its xlogarchive.c). */
   @Test
   void reportsPotentiallyFatalRecoveryCommand() throws Exception {
-    assertThat(fatal("ssh archive cat wal/%f > %p")).containsExactly("restore_command");
-    assertThat(fatal("exit 255")).containsExactly("restore_command");
-    assertThat(fatal("ssh archive cat wal/%f > %p || false")).isEmpty();
-    assertThat(fatal("ssh archive cat wal/%f.gz | gunzip > %p")).isEmpty();
-    assertThat(fatal("rsync -a archive:wal/%f %p")).containsExactly("restore_command");
-    assertThat(fatal("rsync -a /archive/%f %p")).isEmpty();
-    assertThat(fatal("/nowhere/fetch %f %p || cp /archive/%f %p")).isEmpty();
-    assertThat(facts(inspectBySuperuser(standby), Kind.MISSING_PROGRAM)).isEmpty();
-    assertThat(fatal("/nowhere/fetch %f %p")).isEmpty();
-    assertThat(facts(inspectBySuperuser(standby), Kind.MISSING_PROGRAM))
+    assertThat(fatalCommandFacts("ssh archive cat wal/%f > %p")).containsExactly("restore_command");
+    assertThat(fatalCommandFacts("exit 255")).containsExactly("restore_command");
+    assertThat(fatalCommandFacts("ssh archive cat wal/%f > %p || false")).isEmpty();
+    assertThat(fatalCommandFacts("ssh archive cat wal/%f.gz | gunzip > %p")).isEmpty();
+    assertThat(fatalCommandFacts("rsync -a archive:wal/%f %p")).containsExactly("restore_command");
+    assertThat(fatalCommandFacts("rsync -a /archive/%f %p")).isEmpty();
+    assertThat(fatalCommandFacts("/nowhere/fetch %f %p || cp /archive/%f %p")).isEmpty();
+    assertThat(facts(inspectAsSuperuser(standby), Kind.MISSING_PROGRAM)).isEmpty();
+    assertThat(fatalCommandFacts("/nowhere/fetch %f %p")).isEmpty();
+    assertThat(facts(inspectAsSuperuser(standby), Kind.MISSING_PROGRAM))
         .containsExactly(new Fact(Kind.MISSING_PROGRAM, "restore_command", "/nowhere/fetch", ""));
-    assertThat(fatal("/bin/false")).isEmpty();
-    assertThat(facts(inspectBySuperuser(standby), Kind.MISSING_PROGRAM)).isEmpty();
+    assertThat(fatalCommandFacts("/bin/false")).isEmpty();
+    assertThat(facts(inspectAsSuperuser(standby), Kind.MISSING_PROGRAM)).isEmpty();
 
     execute(standby, "alter system reset restore_command", "select pg_reload_conf()");
   }
 
-  private static List<String> fatal(String command) throws Exception {
+  private static List<String> fatalCommandFacts(String command) throws Exception {
     execute(
         standby, "alter system set restore_command = '" + command + "'", "select pg_reload_conf()");
-    awaitAnswer(standby, "show restore_command", command);
+    awaitQueryResult(standby, "show restore_command", command);
     return facts(inspect(standby, "actor", "a"), Kind.FATAL_COMMAND).stream()
         .map(Fact::name)
         .toList();
@@ -363,14 +367,14 @@ final class ReadinessQueriesIT {
   void reportsRecoveryTargetUntilCleared() throws Exception {
     execute(standby, "alter system set recovery_target_time = '2100-01-01 00:00:00+00'");
     restart();
-    assertThat(target()).startsWith("2100-01-01");
+    assertThat(recoveryTarget()).startsWith("2100-01-01");
 
     execute(standby, "ALTER SYSTEM SET recovery_target_time = ''");
     restart();
-    assertThat(target()).isEmpty();
+    assertThat(recoveryTarget()).isEmpty();
   }
 
-  private static String target() throws SQLException {
+  private static String recoveryTarget() throws SQLException {
     return facts(inspect(standby, "actor", "a"), Kind.SETTING).stream()
         .filter(fact -> fact.name().equals("recovery_target_time"))
         .findFirst()
@@ -391,7 +395,7 @@ final class ReadinessQueriesIT {
   /** A standby lets nobody drop what it copied: that goes with the primary's. */
   @Test
   void reportsInvalidatedSlotWhereItCanBeDropped() throws Exception {
-    String upstream = ask(standby, "show primary_conninfo");
+    String upstream = queryValue(standby, "show primary_conninfo");
     execute(
         primary,
         "select pg_create_physical_replication_slot('copier')",
@@ -405,7 +409,7 @@ final class ReadinessQueriesIT {
         "alter system set sync_replication_slots = on",
         "select pg_reload_conf()");
     try {
-      awaitAnswer(standby, "select count(*) from pg_replication_slots where synced", "1");
+      awaitQueryResult(standby, "select count(*) from pg_replication_slots where synced", "1");
       execute(
           primary,
           "alter system set max_slot_wal_keep_size = '1MB'",
@@ -413,13 +417,13 @@ final class ReadinessQueriesIT {
           "select pg_logical_emit_message(false, 'wal', repeat('x', 1000000))"
               + " from generate_series(1, 5)");
       // The checkpoint must not invalidate the standby's own slot.
-      awaitAnswer(
+      awaitQueryResult(
           primary,
           "select restart_lsn >= '%s' from pg_replication_slots where slot_name = 'copier'"
-              .formatted(ask(primary, SYNCHRONOUS_WRITE)),
+              .formatted(queryValue(primary, SYNCHRONOUS_WRITE_SQL)),
           "t");
       execute(primary, "checkpoint");
-      awaitAnswer(
+      awaitQueryResult(
           standby,
           "select count(*) from pg_replication_slots where synced and wal_status = 'lost'",
           "1");
@@ -448,7 +452,7 @@ final class ReadinessQueriesIT {
   /** As pg_basebackup names it, and as libpq finds it in the home of the server's user. */
   @ParameterizedTest
   @ValueSource(strings = {"passfile='%s/.pgpass'", ""})
-  void reportsPasswordFileHosts(String named) throws SQLException, IOException {
+  void reportsPasswordFileHosts(String extraParameters) throws SQLException, IOException {
     Files.writeString(
         directory.resolve(".pgpass"),
         """
@@ -459,17 +463,19 @@ final class ReadinessQueriesIT {
         db3:5432:replication:other:secret
         """);
     ConnectionString upstream =
-        ConnectionString.parse("host=db1 user=repl " + named.formatted(directory));
+        ConnectionString.parse("host=db1 user=repl " + extraParameters.formatted(directory));
 
     try (Connection superuser = standby.server().connect("postgres")) {
-      assertThat(PasswordFile.lines(superuser, upstream))
+      assertThat(PasswordFile.readMatchingLines(superuser, upstream))
           .containsExactly(
               new Fact(Kind.PASSWORD_LINE, "db1", "5432", ""),
               new Fact(Kind.PASSWORD_LINE, "fd00::1", "*", ""));
     }
-    try (LabServers.Connections actors = new LabServers.Connections("actor", "a");
-        Connection actor = actors.connect(node(standby))) {
-      assertThat(PasswordFile.lines(actor, upstream)).as("it may read no files").isEmpty();
+    try (LabServers.Connections actorConnections = new LabServers.Connections("actor", "a");
+        Connection actor = actorConnections.connect(node(standby))) {
+      assertThat(PasswordFile.readMatchingLines(actor, upstream))
+          .as("it may read no files")
+          .isEmpty();
     }
   }
 
@@ -481,18 +487,20 @@ final class ReadinessQueriesIT {
         primary,
         "select pg_create_logical_replication_slot('forgotten', 'pgoutput')",
         "select pg_switch_wal()",
-        SYNCHRONOUS_WRITE,
+        SYNCHRONOUS_WRITE_SQL,
         "alter system set idle_replication_slot_timeout = '1s'",
         "select pg_reload_conf()",
         "select pg_sleep(1.1)",
         "checkpoint");
     try {
-      awaitAnswer(primary, "select invalidation_reason" + slot, "idle_timeout");
-      long kept = Long.parseLong(ask(primary, "select restart_lsn - '0/0'::pg_lsn" + slot));
+      awaitQueryResult(primary, "select invalidation_reason" + slot, "idle_timeout");
+      long restartPosition =
+          Long.parseLong(queryValue(primary, "select restart_lsn - '0/0'::pg_lsn" + slot));
 
       assertThat(facts(inspect(primary, "actor", "a"), Kind.OLDEST_WAL))
           .singleElement()
-          .satisfies(oldest -> assertThat(Long.parseLong(oldest.name())).isGreaterThan(kept));
+          .satisfies(oldestWal ->
+              assertThat(Long.parseLong(oldestWal.name())).isGreaterThan(restartPosition));
     } finally {
       execute(
           primary,
@@ -505,8 +513,10 @@ final class ReadinessQueriesIT {
   @Test
   void inspectsPrimaryWithAllConnectionsInUse() throws Exception {
     List<Connection> clients = new ArrayList<>();
-    try (LabServers.Connections strangers = new LabServers.Connections("stranger", "s")) {
-      assertThatThrownBy(() -> takeAll(strangers, clients)).hasMessageContaining("reserved");
+    try (LabServers.Connections otherUserConnections =
+        new LabServers.Connections("stranger", "s")) {
+      assertThatThrownBy(() -> exhaustConnections(otherUserConnections, clients))
+          .hasMessageContaining("reserved");
 
       assertThat(facts(inspect(primary, "actor", "a"), Kind.SERVER)).hasSize(1);
     } finally {
@@ -516,23 +526,24 @@ final class ReadinessQueriesIT {
     }
   }
 
-  private static ServerInspection inspectBySuperuser(LabNode lab) throws SQLException {
+  private static ServerInspection inspectAsSuperuser(LabNode lab) throws SQLException {
     return inspect(lab, cluster.observer().user(), cluster.observer().password());
   }
 
-  private static void takeAll(LabServers.Connections strangers, List<Connection> taken)
+  private static void exhaustConnections(
+      LabServers.Connections otherUserConnections, List<Connection> openConnections)
       throws SQLException {
     while (true) {
-      taken.add(strangers.connect(node(primary)));
+      openConnections.add(otherUserConnections.connect(node(primary)));
     }
   }
 
   @Test
   void reportsExpiringPassword() throws SQLException {
-    String until =
+    String setExpirySql =
         "do $$ begin execute format('alter role actor valid until %L', now() + interval '9 days');"
             + " end $$";
-    execute(primary, until);
+    execute(primary, setExpirySql);
     assertThat(facts(inspect(primary, "actor", "a"), Kind.PASSWORD_END))
         .extracting(Fact::name)
         .containsExactly("actor");
@@ -561,9 +572,9 @@ final class ReadinessQueriesIT {
     try {
       Files.writeString(file, before + "allow_alter_system = off\n");
       execute(standby, "select pg_reload_conf()");
-      awaitAnswer(standby, "show allow_alter_system", "off");
+      awaitQueryResult(standby, "show allow_alter_system", "off");
 
-      assertThat(inspectBySuperuser(standby).rights())
+      assertThat(inspectAsSuperuser(standby).rights())
           .filteredOn(right -> right.right().startsWith("set-"))
           .isNotEmpty()
           .allSatisfy(right -> {
@@ -573,19 +584,19 @@ final class ReadinessQueriesIT {
     } finally {
       Files.writeString(file, before);
       execute(standby, "select pg_reload_conf()");
-      awaitAnswer(standby, "show allow_alter_system", "on");
+      awaitQueryResult(standby, "show allow_alter_system", "on");
     }
   }
 
-  private static List<Fact> facts(ServerInspection found, Kind kind) {
-    return found.facts().stream().filter(fact -> fact.kind() == kind).toList();
+  private static List<Fact> facts(ServerInspection inspection, Kind kind) {
+    return inspection.facts().stream().filter(fact -> fact.kind() == kind).toList();
   }
 
   private static ServerInspection inspect(LabNode lab, String user, String password)
       throws SQLException {
     try (LabServers.Connections connections = new LabServers.Connections(user, password)) {
       return connections.withNewConnection(
-          node(lab), TIMEOUT, connection -> ReadinessQueries.ask(connection, node(lab)));
+          node(lab), TIMEOUT, connection -> ReadinessQueries.collectFacts(connection, node(lab)));
     }
   }
 }

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("slow")
 class RepmgrIT {
-  private static final Path SERVER = Path.of("/usr/lib/postgresql/15");
+  private static final Path POSTGRES_HOME = Path.of("/usr/lib/postgresql/15");
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir private Path directory;
@@ -43,10 +43,11 @@ class RepmgrIT {
   @Test
   void detectsRepmgrWithAnyDatabaseName() throws Exception {
     assertTrue(
-        Files.exists(SERVER.resolve("lib/repmgr.so")), "apt-get install postgresql-15-repmgr");
+        Files.exists(POSTGRES_HOME.resolve("lib/repmgr.so")),
+        "apt-get install postgresql-15-repmgr");
     PostgresSettings settings =
         PostgresSettings.of("one", directory.resolve("one"), PortAllocator.shared().next(), "s3c")
-            .installedIn(SERVER)
+            .installedIn(POSTGRES_HOME)
             .with(Map.of("shared_preload_libraries", "repmgr"));
     try (PostgresServer server = new PostgresServer(settings, new SystemTime())) {
       server.start();
@@ -64,17 +65,17 @@ class RepmgrIT {
           promote_command='true'
           follow_command='true'
           """
-              .formatted(server.port(), server.dataDirectory(), SERVER.resolve("bin")));
-      ChildProcess registering = run("repmgr", "-f", file.toString(), "primary", "register");
-      assertThat(registering.awaitExit(TIMEOUT)).isTrue();
-      assertThat(registering.exitCode()).as(registering.logTail()).isZero();
-      assertThat(managers(server)).isEmpty();
+              .formatted(server.port(), server.dataDirectory(), POSTGRES_HOME.resolve("bin")));
+      ChildProcess registration = run("repmgr", "-f", file.toString(), "primary", "register");
+      assertThat(registration.awaitExit(TIMEOUT)).isTrue();
+      assertThat(registration.exitCode()).as(registration.logTail()).isZero();
+      assertThat(detectedManagers(server)).isEmpty();
 
       ChildProcess repmgrd =
           run("repmgrd", "-f", file.toString(), "--daemonize=false", "--no-pid-file");
       try {
-        Eventually.holds(repmgrd::logTail, TIMEOUT, () -> !managers(server).isEmpty());
-        assertThat(managers(server)).as(repmgrd.logTail()).containsExactly("repmgrd");
+        Eventually.holds(repmgrd::logTail, TIMEOUT, () -> !detectedManagers(server).isEmpty());
+        assertThat(detectedManagers(server)).as(repmgrd.logTail()).containsExactly("repmgrd");
       } finally {
         repmgrd.killTree();
       }
@@ -89,10 +90,13 @@ class RepmgrIT {
         ProcessUser.detect(), command, environment, directory, directory.resolve(program + ".log"));
   }
 
-  private static List<String> managers(PostgresServer server) throws SQLException {
+  private static List<String> detectedManagers(PostgresServer server) throws SQLException {
     Node node = NodeFixtures.node(new UUID(0, 1), "one", "here", server.address());
     try (Connection connection = server.connect("postgres")) {
-      return ReadinessQueries.ask(connection, node).all(Kind.MANAGER).map(Fact::name).toList();
+      return ReadinessQueries.collectFacts(connection, node)
+          .all(Kind.MANAGER)
+          .map(Fact::name)
+          .toList();
     }
   }
 }

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Test;
 
 /** On a real control database: what makes a failover happen once. */
 final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
-  private static final String ROOM_TAKEN =
+  private static final String DISK_USAGE_SQL =
       """
       select sum(pg_table_size(oid) + pg_indexes_size(oid)) from pg_class
       where relname in ('cluster', 'failover', 'failover_step', 'open_incident', 'stray_fence',
@@ -57,8 +57,9 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
 
   @Test
   void quorumChangesAndFailoversExcludeEachOther() throws Exception {
-    control.execute("update cluster set version = 0, primary_node = '" + old.id().value() + "'");
-    SynchronousQuorum quorum = new SynchronousQuorum(1, old.id(), 1, List.of("heir"), true);
+    control.execute(
+        "update cluster set version = 0, primary_node = '" + oldPrimary.id().value() + "'");
+    SynchronousQuorum quorum = new SynchronousQuorum(1, oldPrimary.id(), 1, List.of("heir"), true);
     assertRefused(() -> repository(second).recordQuorum(cluster(), quorum, first.token()));
     repository(first).recordQuorum(cluster(), quorum, first.token());
     repository(first).recordQuorum(cluster(), null, first.token());
@@ -69,7 +70,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
     control.execute("update cluster set quorum_revision = 0");
     claim(first);
     assertRefused(
-        () -> repository(first).recordQuorum(electorate(1).cluster(), quorum, first.token()));
+        () -> repository(first).recordQuorum(topology(1).cluster(), quorum, first.token()));
   }
 
   @Test
@@ -109,10 +110,10 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   /** As with another secret key than the one that the passwords were stored with. */
   @Test
   void instanceWithoutPasswordsYieldsLeadership() throws SQLException {
-    AtomicBoolean opens = new AtomicBoolean();
-    AtomicBoolean sees = new AtomicBoolean();
+    AtomicBoolean canDecrypt = new AtomicBoolean();
+    AtomicBoolean hasConnections = new AtomicBoolean();
     LeaderElection leaderElection =
-        new LeaderElection(first, new Keyed(electorate().cluster(), opens), sees::get);
+        new LeaderElection(first, new Keyed(topology().cluster(), canDecrypt), hasConnections::get);
 
     leaderElection.renew();
     second.renew();
@@ -120,12 +121,12 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
     assertThat(second.leading()).isTrue();
 
     second.release();
-    opens.set(true);
+    canDecrypt.set(true);
     leaderElection.renew();
     assertThat(first.leading()).isTrue();
 
-    opens.set(false);
-    sees.set(true);
+    canDecrypt.set(false);
+    hasConnections.set(true);
     leaderElection.renew();
     assertThat(first.leading()).as("over the connections that it has").isTrue();
   }
@@ -136,8 +137,8 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
 
     assertThat(claim.term()).isEqualTo(1);
     assertThatThrownBy(() -> claim(first)).isInstanceOf(FailoverLogException.class);
-    assertThat(number("select term from cluster")).isEqualTo(1);
-    assertThat(number("select count(*) from failover")).isEqualTo(1);
+    assertThat(queryLong("select term from cluster")).isEqualTo(1);
+    assertThat(queryLong("select count(*) from failover")).isEqualTo(1);
   }
 
   /** Nothing is tried on the servers meanwhile. */
@@ -148,7 +149,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
     ownershipStore.read();
     assertThat(ownershipStore.of(new ClusterId(CLUSTER)).acting()).isTrue();
 
-    repository(first).publish(claim, heir, true);
+    repository(first).publish(claim, candidate, true);
     repository(first).completed(claim);
     ownershipStore.read();
     assertThat(ownershipStore.of(new ClusterId(CLUSTER)).acting()).isFalse();
@@ -162,7 +163,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
             (_, _) -> {
               throw new SQLException("no room");
             });
-    DomainEvent told =
+    DomainEvent event =
         new DomainEvent(
             new UUID(0, 9),
             "orders",
@@ -173,10 +174,10 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
             "",
             Map.of());
 
-    assertThatThrownBy(() -> ownershipStore.recordTakeover(new ClusterId(CLUSTER), 2, told))
+    assertThatThrownBy(() -> ownershipStore.recordTakeover(new ClusterId(CLUSTER), 2, event))
         .isInstanceOf(SQLException.class);
 
-    assertThat(number("select count(*) from take_over")).isZero();
+    assertThat(queryLong("select count(*) from take_over")).isZero();
   }
 
   @Test
@@ -184,7 +185,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
     second.renew();
 
     assertRefused(() -> claim(second));
-    assertThat(number("select term from cluster")).isZero();
+    assertThat(queryLong("select term from cluster")).isZero();
   }
 
   @Test
@@ -192,7 +193,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
     control.execute("update cluster set paused = true");
 
     assertRefused(() -> claim(first));
-    assertThat(number("select count(*) from failover")).isZero();
+    assertThat(queryLong("select count(*) from failover")).isZero();
   }
 
   @Test
@@ -201,44 +202,45 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
     control.execute("update lease set expires_at = clock_timestamp() - interval '1 s'");
     second.renew();
 
-    assertRefused(
-        () -> repository(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir))));
-    assertRefused(() -> repository(first).publish(claim, heir, true));
+    assertRefused(() ->
+        repository(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(candidate))));
+    assertRefused(() -> repository(first).publish(claim, candidate, true));
     assertRefused(() -> repository(first).completed(claim));
-    assertThat(number("select count(*) from failover_step")).isZero();
+    assertThat(queryLong("select count(*) from failover_step")).isZero();
 
     repository(second)
-        .recordIntent(carriedOnBy(second, claim), Map.of(FailoverStep.PROMOTE, List.of(heir)));
-    assertThat(number("select count(*) from failover_step")).isEqualTo(1);
+        .recordIntent(
+            claimResumedBy(second, claim), Map.of(FailoverStep.PROMOTE, List.of(candidate)));
+    assertThat(queryLong("select count(*) from failover_step")).isEqualTo(1);
   }
 
   @Test
   void nextLeaderReadsTheSameTopology() throws FailoverLogException, SQLException {
-    PreFailoverTopology seen = electorate();
-    PreFailoverTopology ordered =
+    PreFailoverTopology topology = topology();
+    PreFailoverTopology manualTopology =
         new PreFailoverTopology(
-            seen.cluster(),
-            seen.oldPrimary(),
+            topology.cluster(),
+            topology.oldPrimary(),
             "7585994203847104532",
-            seen.position(),
-            seen.timeline(),
+            topology.position(),
+            topology.timeline(),
             new SynchronousCommitConfig(
                 "ANY 1 (heir)",
                 "remote_apply",
                 List.of("heir", "heir", "b,{\"}"),
-                Map.of(old.id(), "the old, \"{one}"),
+                Map.of(oldPrimary.id(), "the old, \"{one}"),
                 List.of("ROLE \"a,b\"")),
             true,
             new ManualFailoverRequest(
-                Actor.person("ops"), "it burns", heir.id(), Set.of("cool-down")));
+                Actor.person("ops"), "it burns", candidate.id(), Set.of("cool-down")));
 
     repository(first)
-        .claim(UUID.randomUUID(), UUID.randomUUID(), ordered, decision(), first.token());
+        .claim(UUID.randomUUID(), UUID.randomUUID(), manualTopology, decision(), first.token());
 
-    assertThat(read(ordered.cluster())).isEqualTo(ordered);
+    assertThat(readTopology(manualTopology.cluster())).isEqualTo(manualTopology);
   }
 
-  private PreFailoverTopology read(Cluster cluster) throws SQLException {
+  private PreFailoverTopology readTopology(Cluster cluster) throws SQLException {
     try (Connection connection = database.getConnection();
         Statement statement = connection.createStatement();
         ResultSet row =
@@ -251,33 +253,34 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   @Test
   void nextLeaderReadsTheProgress() throws FailoverLogException {
     FailoverClaim claim = claim(first);
-    repository(first).recordDetachIntent(claim, Map.of(heir, "host=old"));
-    repository(first).recordDetachIntent(claim, Map.of(heir, ""));
+    repository(first).recordDetachIntent(claim, Map.of(candidate, "host=old"));
+    repository(first).recordDetachIntent(claim, Map.of(candidate, ""));
     assertThat(repository(second).progress(claim))
-        .isEqualTo(new FailoverProgress(null, false, Map.of(heir.id(), "host=old")));
+        .isEqualTo(new FailoverProgress(null, false, Map.of(candidate.id(), "host=old")));
 
-    repository(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir)));
+    repository(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(candidate)));
 
-    assertThat(repository(second).progress(claim).promoting()).isEqualTo(heir.id());
+    assertThat(repository(second).progress(claim).promoting()).isEqualTo(candidate.id());
   }
 
   @Test
   void publishesToTheInventoryAndRejectsWritesAfterTheEnd() throws FailoverLogException {
     FailoverClaim claim = claim(first);
 
-    repository(first).publish(claim, heir, true);
+    repository(first).publish(claim, candidate, true);
     repository(first).completed(claim);
 
-    assertThat(number("select count(*) from cluster where primary_node = '" + heir.id() + "'"))
+    assertThat(
+            queryLong("select count(*) from cluster where primary_node = '" + candidate.id() + "'"))
         .isEqualTo(1);
-    assertRefused(() -> repository(first).publish(claim, old, true));
+    assertRefused(() -> repository(first).publish(claim, oldPrimary, true));
   }
 
   @Test
   void listsTimelinesEndedByALosslessFailover() throws FailoverLogException {
     FailoverClaim claim = claim(first);
-    repository(first).publish(claim, heir, false);
-    repository(first).publish(claim, heir, true);
+    repository(first).publish(claim, candidate, false);
+    repository(first).publish(claim, candidate, true);
     assertThat(repository(second).losslessTimelines(cluster().id())).as("still running").isEmpty();
 
     repository(first).completed(claim);
@@ -290,8 +293,8 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   void dryRunStoresNothing() throws FailoverLogException {
     repository(first).dryRun(first.token());
 
-    assertThat(number("select count(*) from failover")).isZero();
-    assertThat(number("select term from cluster")).isZero();
+    assertThat(queryLong("select count(*) from failover")).isZero();
+    assertThat(queryLong("select term from cluster")).isZero();
   }
 
   /** Scenario 18: it leads again when it wakes, and another was the leader meanwhile. */
@@ -305,11 +308,11 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
 
     assertThat(first.leading()).isTrue();
     assertThat(first.token()).isGreaterThan(claim.token());
-    assertRefused(
-        () -> repository(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir))));
-    assertRefused(() -> repository(first).publish(claim, heir, true));
-    assertRefused(() -> repository(first).adopt(cluster(), heir.id(), claim.token()));
-    assertThat(number("select count(*) from failover_step")).isZero();
+    assertRefused(() ->
+        repository(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(candidate))));
+    assertRefused(() -> repository(first).publish(claim, candidate, true));
+    assertRefused(() -> repository(first).adopt(cluster(), candidate.id(), claim.token()));
+    assertThat(queryLong("select count(*) from failover_step")).isZero();
   }
 
   @Test
@@ -322,39 +325,42 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
 
   @Test
   void rejectsAFenceIntentAfterTheClusterChanged() throws SQLException, FailoverLogException {
-    control.execute("update cluster set primary_node = '" + heir.id() + "'");
-    repository(first).intendFence(cluster(), old, first.token());
-    repository(first).intendFence(cluster(), old, first.token());
-    assertThat(number("select count(*) from stray_fence")).isEqualTo(1);
+    control.execute("update cluster set primary_node = '" + candidate.id() + "'");
+    repository(first).intendFence(cluster(), oldPrimary, first.token());
+    repository(first).intendFence(cluster(), oldPrimary, first.token());
+    assertThat(queryLong("select count(*) from stray_fence")).isEqualTo(1);
 
-    assertRefused(() -> repository(first).intendFence(cluster(), old, first.token() + 1));
+    assertRefused(() -> repository(first).intendFence(cluster(), oldPrimary, first.token() + 1));
     control.execute("update cluster set paused = true");
-    assertRefused(() -> repository(first).intendFence(cluster(), old, first.token()));
-    control.execute("update cluster set paused = false, primary_node = '" + old.id() + "'");
-    assertRefused(() -> repository(first).intendFence(cluster(), old, first.token()));
-    control.execute("update cluster set primary_node = '" + heir.id() + "', term = 1");
-    assertRefused(() -> repository(first).intendFence(cluster(), old, first.token()));
+    assertRefused(() -> repository(first).intendFence(cluster(), oldPrimary, first.token()));
+    control.execute("update cluster set paused = false, primary_node = '" + oldPrimary.id() + "'");
+    assertRefused(() -> repository(first).intendFence(cluster(), oldPrimary, first.token()));
+    control.execute("update cluster set primary_node = '" + candidate.id() + "', term = 1");
+    assertRefused(() -> repository(first).intendFence(cluster(), oldPrimary, first.token()));
   }
 
   @Test
   void keepsVotesSeparatePerNode() throws FailoverLogException {
-    Diagnosis dead = new Diagnosis(Diagnosis.Kind.PRIMARY_DEAD, old.id(), "it is dead");
-    JdbcVoteStore here = new JdbcVoteStore(database, "here");
-    JdbcVoteStore there = new JdbcVoteStore(database, "there");
-    there.castAndRead(new ClusterId(CLUSTER), old.id(), dead);
+    Diagnosis deadDiagnosis =
+        new Diagnosis(Diagnosis.Kind.PRIMARY_DEAD, oldPrimary.id(), "it is dead");
+    JdbcVoteStore localStore = new JdbcVoteStore(database, "here");
+    JdbcVoteStore remoteStore = new JdbcVoteStore(database, "there");
+    remoteStore.castAndRead(new ClusterId(CLUSTER), oldPrimary.id(), deadDiagnosis);
 
-    assertThat(here.castAndRead(new ClusterId(CLUSTER), old.id(), dead)).hasSize(2);
-    assertThat(here.castAndRead(new ClusterId(CLUSTER), heir.id(), dead)).hasSize(1);
+    assertThat(localStore.castAndRead(new ClusterId(CLUSTER), oldPrimary.id(), deadDiagnosis))
+        .hasSize(2);
+    assertThat(localStore.castAndRead(new ClusterId(CLUSTER), candidate.id(), deadDiagnosis))
+        .hasSize(1);
   }
 
   @Test
   void listsAnIncidentUntilItIsClosed() throws FailoverLogException {
-    RecordedIncident told = new RecordedIncident(new UUID(0, 5), new ClusterId(CLUSTER), "old");
-    repository(first).openIncident(told);
-    repository(first).openIncident(told);
-    assertThat(repository(second).openIncidents()).containsExactly(told);
+    RecordedIncident incident = new RecordedIncident(new UUID(0, 5), new ClusterId(CLUSTER), "old");
+    repository(first).openIncident(incident);
+    repository(first).openIncident(incident);
+    assertThat(repository(second).openIncidents()).containsExactly(incident);
 
-    repository(second).closeIncident(told.id());
+    repository(second).closeIncident(incident.id());
     assertThat(repository(first).openIncidents()).isEmpty();
   }
 
@@ -362,21 +368,21 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   @Test
   void limitsConnectionsForSimultaneousIncidents() throws SQLException, InterruptedException {
     JdbcFailoverRepository repository = repository(first);
-    RecordedIncident told = new RecordedIncident(new UUID(0, 5), new ClusterId(CLUSTER), "old");
-    List<Thread> telling = new ArrayList<>();
-    List<FailoverLogException> refused = Collections.synchronizedList(new ArrayList<>());
-    try (Connection busy = database.getConnection();
-        Statement lock = busy.createStatement()) {
-      busy.setAutoCommit(false);
+    RecordedIncident incident = new RecordedIncident(new UUID(0, 5), new ClusterId(CLUSTER), "old");
+    List<Thread> writerThreads = new ArrayList<>();
+    List<FailoverLogException> failures = Collections.synchronizedList(new ArrayList<>());
+    try (Connection blockingConnection = database.getConnection();
+        Statement lock = blockingConnection.createStatement()) {
+      blockingConnection.setAutoCommit(false);
       lock.execute("lock table open_incident");
       for (int i = 0; i < 30; i++) {
-        telling.add(
+        writerThreads.add(
             Thread.ofPlatform()
                 .start(() -> {
                   try {
-                    repository.openIncident(told);
-                  } catch (FailoverLogException tooLate) {
-                    refused.add(tooLate);
+                    repository.openIncident(incident);
+                  } catch (FailoverLogException failure) {
+                    failures.add(failure);
                   }
                 }));
       }
@@ -384,14 +390,16 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
           "all but four wait for their turn",
           Duration.ofSeconds(10),
           () ->
-              telling.stream().filter(it -> it.getState() == Thread.State.TIMED_WAITING).count()
+              writerThreads.stream()
+                      .filter(it -> it.getState() == Thread.State.TIMED_WAITING)
+                      .count()
                   == 26);
     }
-    for (Thread each : telling) {
-      each.join();
+    for (Thread thread : writerThreads) {
+      thread.join();
     }
-    assertThat(refused).isEmpty();
-    assertThat(number("select count(*) from open_incident")).isEqualTo(1);
+    assertThat(failures).isEmpty();
+    assertThat(queryLong("select count(*) from open_incident")).isEqualTo(1);
   }
 
   @Test
@@ -399,7 +407,7 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
     FailoverClaim claim = claim(first);
     assertThat(repository(second).failingOver()).containsExactly(new ClusterId(CLUSTER));
 
-    repository(first).publish(claim, heir, true);
+    repository(first).publish(claim, candidate, true);
     repository(first).completed(claim);
 
     assertThat(repository(second).failingOver()).isEmpty();
@@ -410,18 +418,18 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
     FailoverClaim claim = claim(first);
     assertThat(repository(second).promoting()).isEmpty();
 
-    repository(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir)));
+    repository(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(candidate)));
 
     assertThat(repository(second).promoting())
-        .containsExactly(Map.entry(new ClusterId(CLUSTER), heir.id()));
+        .containsExactly(Map.entry(new ClusterId(CLUSTER), candidate.id()));
   }
 
   @Test
-  void marksAFormerPrimaryThatCommitsAwait() throws FailoverLogException {
+  void marksFormerPrimaryAwaitedByCommits() throws FailoverLogException {
     FailoverClaim claim = claim(first);
-    repository(first).recordIntent(claim, Map.of(FailoverStep.FENCE, List.of(old)));
+    repository(first).recordIntent(claim, Map.of(FailoverStep.FENCE, List.of(oldPrimary)));
     assertThat(repository(second).progress(claim).fencing()).isTrue();
-    repository(first).publish(claim, heir, true);
+    repository(first).publish(claim, candidate, true);
     repository(first).awaitsStandby(claim);
     repository(first).completed(claim);
 
@@ -437,14 +445,14 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   @Test
   void listsAFailedPromotedNodeUntilItRejoins() throws FailoverLogException {
     FailoverClaim claim = claim(first);
-    repository(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(spare)));
-    repository(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir)));
-    repository(first).publish(claim, heir, true);
+    repository(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(spareStandby)));
+    repository(first).recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(candidate)));
+    repository(first).publish(claim, candidate, true);
     repository(first).completed(claim);
     JdbcFailoverRepository reader = repository(second);
     assertThat(reader.rejoinCandidates())
         .extracting(RejoinCandidate::node, RejoinCandidate::passedOver)
-        .containsExactlyInAnyOrder(tuple(old.id(), false), tuple(spare.id(), true));
+        .containsExactlyInAnyOrder(tuple(oldPrimary.id(), false), tuple(spareStandby.id(), true));
 
     for (RejoinCandidate rejoinCandidate : reader.rejoinCandidates()) {
       assertThat(reader.markRejoined(rejoinCandidate)).isTrue();
@@ -456,18 +464,26 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   /** As after a promotion by hand: heir is adopted, and old comes back. */
   @Test
   void listsAFencedNodeUntilItRejoins() throws FailoverLogException, SQLException {
-    control.execute("update cluster set primary_node = '" + old.id() + "'");
+    control.execute("update cluster set primary_node = '" + oldPrimary.id() + "'");
     JdbcFailoverRepository repository = repository(first);
-    repository.adopt(cluster(), heir.id(), first.token());
+    repository.adopt(cluster(), candidate.id(), first.token());
     assertThat(repository.rejoinCandidates()).isEmpty();
-    Cluster adopted = cluster().withTerm(1, heir.id());
+    Cluster adoptedCluster = cluster().withTerm(1, candidate.id());
     for (int time = 0; time < 2; time++) {
-      repository.intendFence(adopted, old, first.token());
+      repository.intendFence(adoptedCluster, oldPrimary, first.token());
 
       RejoinCandidate left = repository.rejoinCandidates().getFirst();
       assertThat(left)
           .isEqualTo(
-              new RejoinCandidate(null, null, adopted.id(), 1, heir.id(), old.id(), false, false));
+              new RejoinCandidate(
+                  null,
+                  null,
+                  adoptedCluster.id(),
+                  1,
+                  candidate.id(),
+                  oldPrimary.id(),
+                  false,
+                  false));
       assertThat(repository.markRejoined(left)).isTrue();
       assertThat(repository.markRejoined(left)).as("a second time").isFalse();
       assertThat(repository.rejoinCandidates()).isEmpty();
@@ -478,9 +494,10 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
   void listsAReplacedAndFencedNodeOnce() throws FailoverLogException {
     FailoverClaim claim = claim(first);
     JdbcFailoverRepository repository = repository(first);
-    repository.publish(claim, heir, true);
+    repository.publish(claim, candidate, true);
     repository.completed(claim);
-    repository.intendFence(cluster().withTerm(claim.term(), heir.id()), old, first.token());
+    repository.intendFence(
+        cluster().withTerm(claim.term(), candidate.id()), oldPrimary, first.token());
 
     RejoinCandidate left = repository.rejoinCandidates().getFirst();
     assertThat(repository.rejoinCandidates()).hasSize(1);
@@ -494,109 +511,129 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
     control.execute("select make_room(100)");
     control.execute(
         "vacuum cluster, failover, failover_step, open_incident, stray_fence, vote, lost_standby");
-    assertThat(number("select count(*) from cluster")).isEqualTo(1);
-    long before = number(ROOM_TAKEN);
+    assertThat(queryLong("select count(*) from cluster")).isEqualTo(1);
+    long before = queryLong(DISK_USAGE_SQL);
 
     for (int term = 0; term < 50; term++) {
       first.renew();
-      PreFailoverTopology at = electorate(term);
+      PreFailoverTopology topology = topology(term);
       JdbcFailoverRepository repository = repository(first);
       FailoverClaim claim =
-          repository.claim(UUID.randomUUID(), UUID.randomUUID(), at, decision(), first.token());
-      repository.recordDetachIntent(claim, Map.of(heir, "host=old"));
+          repository.claim(
+              UUID.randomUUID(), UUID.randomUUID(), topology, decision(), first.token());
+      repository.recordDetachIntent(claim, Map.of(candidate, "host=old"));
       repository.recordIntent(
-          claim, Map.of(FailoverStep.PROMOTE, List.of(heir), FailoverStep.FENCE, List.of(old)));
-      repository.publish(claim, heir, true);
+          claim,
+          Map.of(
+              FailoverStep.PROMOTE, List.of(candidate), FailoverStep.FENCE, List.of(oldPrimary)));
+      repository.publish(claim, candidate, true);
       repository.completed(claim);
       first.renew();
-      Cluster after = at.cluster().withTerm(claim.term(), heir.id());
-      repository.intendFence(after, old, first.token());
-      repository.intendFollow(after, spare, first.token());
+      Cluster after = topology.cluster().withTerm(claim.term(), candidate.id());
+      repository.intendFence(after, oldPrimary, first.token());
+      repository.intendFollow(after, spareStandby, first.token());
       new JdbcVoteStore(database, "here")
-          .castAndRead(after.id(), old.id(), lost(Diagnosis.Kind.HEALTHY));
+          .castAndRead(after.id(), oldPrimary.id(), diagnosis(Diagnosis.Kind.HEALTHY));
     }
 
-    assertThat(number(ROOM_TAKEN)).isEqualTo(before);
+    assertThat(queryLong(DISK_USAGE_SQL)).isEqualTo(before);
   }
 
   @Test
   void missingSecretKeyFailsTheDryRunAndStoresNoUpstream() throws FailoverLogException {
     FailoverClaim claim = claim(first);
-    JdbcFailoverRepository keyless =
+    JdbcFailoverRepository keylessRepository =
         new JdbcFailoverRepository(
             database,
             first.holder(),
             new NoSecretKey(),
             new FixedInventory(),
             "first",
-            recovered::add,
+            recoveredClusters::add,
             Thread.ofVirtual().factory());
 
-    assertThatThrownBy(keyless::checkEncryption)
+    assertThatThrownBy(keylessRepository::checkEncryption)
         .isInstanceOf(FailoverLogException.class)
         .hasMessageContaining("no key");
-    assertThatThrownBy(() -> keyless.recordDetachIntent(claim, Map.of(heir, "host=old")))
+    assertThatThrownBy(
+            () -> keylessRepository.recordDetachIntent(claim, Map.of(candidate, "host=old")))
         .isInstanceOf(FailoverLogException.class);
   }
 
   @Test
   void readsAnotherInstancesSuspicion() throws FailoverLogException, SQLException {
-    JdbcVoteStore here = new JdbcVoteStore(database, "here");
-    JdbcVoteStore there = new JdbcVoteStore(database, "there");
-    ClusterId orders = new ClusterId(CLUSTER);
-    assertThat(there.suspected()).isEmpty();
+    JdbcVoteStore localStore = new JdbcVoteStore(database, "here");
+    JdbcVoteStore remoteStore = new JdbcVoteStore(database, "there");
+    ClusterId clusterId = new ClusterId(CLUSTER);
+    assertThat(remoteStore.suspected()).isEmpty();
 
-    here.castAndRead(orders, old.id(), lost(Diagnosis.Kind.PRIMARY_UNREACHABLE));
-    assertThat(here.suspected()).as("its own suspicion").isEmpty();
-    assertThat(there.suspected()).containsExactly(orders);
+    localStore.castAndRead(
+        clusterId, oldPrimary.id(), diagnosis(Diagnosis.Kind.PRIMARY_UNREACHABLE));
+    assertThat(localStore.suspected()).as("its own suspicion").isEmpty();
+    assertThat(remoteStore.suspected()).containsExactly(clusterId);
 
-    there.castAndRead(orders, old.id(), lost(Diagnosis.Kind.HEALTHY));
-    assertThat(here.castAndRead(orders, old.id(), lost(Diagnosis.Kind.PRIMARY_UNREACHABLE)))
+    remoteStore.castAndRead(clusterId, oldPrimary.id(), diagnosis(Diagnosis.Kind.HEALTHY));
+    assertThat(
+            localStore.castAndRead(
+                clusterId, oldPrimary.id(), diagnosis(Diagnosis.Kind.PRIMARY_UNREACHABLE)))
         .contains(new InstanceVote("there", Diagnosis.Kind.HEALTHY));
-    assertThat(here.suspected()).as("nobody else has lost it").isEmpty();
+    assertThat(localStore.suspected()).as("nobody else has lost it").isEmpty();
 
     control.execute("update vote set cast_at = cast_at - interval '3 s'");
-    assertThat(there.suspected()).as("long ago").isEmpty();
+    assertThat(remoteStore.suspected()).as("long ago").isEmpty();
   }
 
   /** So it follows old as a cascade, should that come back first. */
   @Test
   void unavailableStandbyMissedTheFailoverUntilRepointed() throws FailoverLogException {
-    ClusterId orders = cluster().id();
+    ClusterId clusterId = cluster().id();
     JdbcFailoverRepository repository = repository(first);
     FailoverClaim claim = claim(first);
-    repository.publish(claim, heir, true);
-    assertThat(repository.missedReplacement(orders, old.id(), spare.id())).as("it runs").isFalse();
+    repository.publish(claim, candidate, true);
+    assertThat(repository.missedReplacement(clusterId, oldPrimary.id(), spareStandby.id()))
+        .as("it runs")
+        .isFalse();
     repository.completed(claim);
 
-    assertThat(repository.missedReplacement(orders, old.id(), spare.id())).isTrue();
-    assertThat(repository.missedReplacement(orders, heir.id(), spare.id())).isFalse();
-    assertThat(repository.missedReplacement(orders, old.id(), old.id())).as("replaced").isFalse();
-    NodeId added = new NodeId(new UUID(-1, -1));
-    assertThat(repository.missedReplacement(orders, old.id(), added)).as("since").isFalse();
+    assertThat(repository.missedReplacement(clusterId, oldPrimary.id(), spareStandby.id()))
+        .isTrue();
+    assertThat(repository.missedReplacement(clusterId, candidate.id(), spareStandby.id()))
+        .isFalse();
+    assertThat(repository.missedReplacement(clusterId, oldPrimary.id(), oldPrimary.id()))
+        .as("replaced")
+        .isFalse();
+    NodeId addedNodeId = new NodeId(new UUID(-1, -1));
+    assertThat(repository.missedReplacement(clusterId, oldPrimary.id(), addedNodeId))
+        .as("since")
+        .isFalse();
 
-    repository.intendFollow(cluster().withTerm(claim.term(), heir.id()), spare, first.token());
-    assertThat(repository.missedReplacement(orders, old.id(), spare.id())).isTrue();
-    repository.confirmFollow(cluster().withTerm(claim.term(), heir.id()), spare, first.token());
-    assertThat(repository.missedReplacement(orders, old.id(), spare.id())).isFalse();
+    repository.intendFollow(
+        cluster().withTerm(claim.term(), candidate.id()), spareStandby, first.token());
+    assertThat(repository.missedReplacement(clusterId, oldPrimary.id(), spareStandby.id()))
+        .isTrue();
+    repository.confirmFollow(
+        cluster().withTerm(claim.term(), candidate.id()), spareStandby, first.token());
+    assertThat(repository.missedReplacement(clusterId, oldPrimary.id(), spareStandby.id()))
+        .isFalse();
   }
 
   @Test
   void repointedStandbyDidNotMissTheFailover() throws FailoverLogException {
     JdbcFailoverRepository repository = repository(first);
     FailoverClaim claim = claim(first);
-    repository.recordIntent(claim, Map.of(FailoverStep.REPOINT, List.of(spare)));
-    repository.publish(claim, heir, true);
+    repository.recordIntent(claim, Map.of(FailoverStep.REPOINT, List.of(spareStandby)));
+    repository.publish(claim, candidate, true);
     repository.completed(claim);
 
-    assertThat(repository.missedReplacement(cluster().id(), old.id(), spare.id())).isFalse();
+    assertThat(repository.missedReplacement(cluster().id(), oldPrimary.id(), spareStandby.id()))
+        .isFalse();
   }
 
-  private Diagnosis lost(Diagnosis.Kind kind) {
-    return new Diagnosis(kind, old.id(), "as the test says");
+  private Diagnosis diagnosis(Diagnosis.Kind kind) {
+    return new Diagnosis(kind, oldPrimary.id(), "as the test says");
   }
 
-  private static FailoverClaim carriedOnBy(LeaderLease lease, FailoverClaim claim) {
+  private static FailoverClaim claimResumedBy(LeaderLease lease, FailoverClaim claim) {
     return new FailoverClaim(
         claim.id(), claim.incident(), claim.term(), claim.electorate(), lease.token());
   }
@@ -608,23 +645,23 @@ final class JdbcFailoverRepositoryIT extends TwoInstancesFixture {
     }
 
     @Override
-    public String decrypt(UUID context, byte[] sealed) {
+    public String decrypt(UUID context, byte[] ciphertext) {
       throw new MissingSecretException("no key");
     }
   }
 
   /** One cluster, whose passwords may be had or not. */
   private static final class Keyed extends FixedInventory {
-    private final AtomicBoolean opens;
+    private final AtomicBoolean canDecrypt;
 
-    Keyed(Cluster cluster, AtomicBoolean opens) {
+    Keyed(Cluster cluster, AtomicBoolean canDecrypt) {
       super(cluster);
-      this.opens = opens;
+      this.canDecrypt = canDecrypt;
     }
 
     @Override
     public Credentials credentials(NodeId node) {
-      if (!opens.get()) {
+      if (!canDecrypt.get()) {
         throw new MissingSecretException("it does not open");
       }
       return new Credentials("u", "p", "d");

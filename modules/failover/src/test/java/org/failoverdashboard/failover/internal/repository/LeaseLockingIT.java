@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Holds commits back, as a distant synchronous standby does, and checks which statements wait. */
 final class LeaseLockingIT extends TwoInstancesFixture {
   @Test
-  void claimWaitsForNeitherAStandbyNorOtherRenewals() throws Exception {
+  void claimDoesNotWaitForStandbyOrOtherRenewals() throws Exception {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       requireStandby("absent");
       try {
@@ -44,25 +44,25 @@ final class LeaseLockingIT extends TwoInstancesFixture {
   @Test
   void newLeaderWaitsForAGuardedWriteInProgress() throws Exception {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-        Connection write = database.getConnection()) {
-      write.setAutoCommit(false);
+        Connection writeConnection = database.getConnection()) {
+      writeConnection.setAutoCommit(false);
       Sql.call(
-          write,
-          LeaseGuardedStatements.HELD + "select token from held",
+          writeConnection,
+          LeaseGuardedStatements.LEASE_HELD_CTE + "select token from held",
           LeaderLease.NAME,
           "first",
           first.token());
       first.release();
 
-      Future<Boolean> leads =
+      Future<Boolean> becomesLeader =
           threads.submit(() -> {
             second.renew();
             return second.leading();
           });
 
       awaitSessions(1, "wait_event_type = 'Lock'");
-      write.commit();
-      assertThat(leads.get()).isTrue();
+      writeConnection.commit();
+      assertThat(becomesLeader.get()).isTrue();
     }
   }
 

@@ -24,39 +24,44 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
   /** It failed over without its last second, or was restored. */
   @Test
   void restoresAndReportsALostTerm() throws SQLException, FailoverLogException {
-    Cluster known = cluster().withTerm(7, heir.id());
+    Cluster knownCluster = cluster().withTerm(7, candidate.id());
 
-    assertThat(repository(first).restoreTerm(known, first.token())).isTrue();
-    assertThat(repository(first).restoreTerm(known, first.token())).as("a second time").isFalse();
-    assertThat(repository(first).restoreTerm(known.withTerm(6, old.id()), first.token())).isFalse();
+    assertThat(repository(first).restoreTerm(knownCluster, first.token())).isTrue();
+    assertThat(repository(first).restoreTerm(knownCluster, first.token()))
+        .as("a second time")
+        .isFalse();
+    assertThat(
+            repository(first).restoreTerm(knownCluster.withTerm(6, oldPrimary.id()), first.token()))
+        .isFalse();
 
-    assertThat(number("select term from cluster")).isEqualTo(7);
-    assertThat(number("select count(*) from cluster where primary_node = '" + heir.id() + "'"))
+    assertThat(queryLong("select term from cluster")).isEqualTo(7);
+    assertThat(
+            queryLong("select count(*) from cluster where primary_node = '" + candidate.id() + "'"))
         .isEqualTo(1);
-    assertThat(recovered).containsExactly(known);
+    assertThat(recoveredClusters).containsExactly(knownCluster);
   }
 
   /** Its standby took its place, and had not received the last second. */
   @Test
   void restoresALostTerm() throws FailoverLogException, SQLException {
-    Cluster known = cluster().withTerm(3, heir.id());
+    Cluster knownCluster = cluster().withTerm(3, candidate.id());
     second.renew();
-    assertRefused(() -> repository(second).intendFence(known, old, second.token()));
-    assertThat(number("select term from cluster")).isZero();
+    assertRefused(() -> repository(second).intendFence(knownCluster, oldPrimary, second.token()));
+    assertThat(queryLong("select term from cluster")).isZero();
 
-    repository(first).intendFence(known, old, first.token());
+    repository(first).intendFence(knownCluster, oldPrimary, first.token());
 
-    assertThat(number("select term from cluster where primary_node = '" + heir.id() + "'"))
+    assertThat(queryLong("select term from cluster where primary_node = '" + candidate.id() + "'"))
         .isEqualTo(3);
-    assertThat(number("select term from stray_fence")).isEqualTo(3);
+    assertThat(queryLong("select term from stray_fence")).isEqualTo(3);
   }
 
   /** A cluster that was switched away from has a term and no primary. */
   @Test
   void restoresATermWithoutAPrimary() throws FailoverLogException, SQLException {
-    repository(first).adopt(cluster().withTerm(3, null), heir.id(), first.token());
+    repository(first).adopt(cluster().withTerm(3, null), candidate.id(), first.token());
 
-    assertThat(number("select term from cluster where primary_node = '" + heir.id() + "'"))
+    assertThat(queryLong("select term from cluster where primary_node = '" + candidate.id() + "'"))
         .isEqualTo(4);
   }
 
@@ -64,97 +69,97 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
   void restoresALostFailover() throws FailoverLogException, SQLException {
     JdbcFailoverRepository repository = repository(first);
     FailoverClaim claim = claim(repository, first);
-    repository.recordDetachIntent(claim, Map.of(heir, "host=old"));
+    repository.recordDetachIntent(claim, Map.of(candidate, "host=old"));
     control.execute("delete from failover");
     control.execute("update cluster set term = 0");
     assertThatThrownBy(() ->
-            repository.claim(claim.id(), claim.incident(), electorate(), decision(), first.token()))
+            repository.claim(claim.id(), claim.incident(), topology(), decision(), first.token()))
         .as("begun anew by the order that seems to wait again")
         .isInstanceOf(FailoverLogException.class);
 
     repository.running(first.token());
 
-    assertThat(number("select count(*) from failover where state = 'RUNNING'")).isEqualTo(1);
-    assertThat(number("select term from cluster")).isEqualTo(1);
-    assertThat(repository.progress(claim).upstreams()).containsEntry(heir.id(), "host=old");
+    assertThat(queryLong("select count(*) from failover where state = 'RUNNING'")).isEqualTo(1);
+    assertThat(queryLong("select term from cluster")).isEqualTo(1);
+    assertThat(repository.progress(claim).upstreams()).containsEntry(candidate.id(), "host=old");
   }
 
   @Test
   void upstreamSurvivesALostFailover() throws FailoverLogException, SQLException {
     JdbcFailoverRepository repository = repository(first);
     FailoverClaim claim = claim(repository, first);
-    assertThat(repository.lastUpstream(heir)).isEmpty();
-    repository.recordDetachIntent(claim, Map.of(heir, "host=before"));
-    assertThat(repository.lastUpstream(heir)).isEqualTo("host=before");
+    assertThat(repository.lastUpstream(candidate)).isEmpty();
+    repository.recordDetachIntent(claim, Map.of(candidate, "host=before"));
+    assertThat(repository.lastUpstream(candidate)).isEqualTo("host=before");
 
-    new StandbyUpstreamStore(database, new PlaintextCipher()).save(heir.id(), "host=since");
-    assertThat(repository.lastUpstream(heir)).isEqualTo("host=since");
+    new StandbyUpstreamStore(database, new PlaintextCipher()).save(candidate.id(), "host=since");
+    assertThat(repository.lastUpstream(candidate)).isEqualTo("host=since");
 
     control.execute("delete from failover");
-    assertThat(repository.lastUpstream(heir)).isEqualTo("host=since");
+    assertThat(repository.lastUpstream(candidate)).isEqualTo("host=since");
   }
 
   @Test
   void restoresAnEndedFailoverAsEnded() throws FailoverLogException, SQLException {
     JdbcFailoverRepository repository = repository(first);
     FailoverClaim claim = claim(repository, first);
-    repository.publish(claim, heir, true);
+    repository.publish(claim, candidate, true);
     repository.completed(claim);
     control.execute("delete from failover");
-    control.execute("update cluster set term = 0, primary_node = '" + old.id() + "'");
+    control.execute("update cluster set term = 0, primary_node = '" + oldPrimary.id() + "'");
 
     repository.running(first.token());
 
     assertThat(repository.rejoinCandidates())
         .extracting(RejoinCandidate::node)
-        .containsExactly(old.id());
-    assertThat(number("select term from cluster where primary_node = '" + heir.id() + "'"))
+        .containsExactly(oldPrimary.id());
+    assertThat(queryLong("select term from cluster where primary_node = '" + candidate.id() + "'"))
         .isEqualTo(1);
   }
 
   /** The inventory has read meanwhile that the old primary is published in that term. */
   @Test
   void restoresALostEndRecord() throws FailoverLogException, SQLException {
-    List<NodeId> published = new ArrayList<>();
+    List<NodeId> publishedNodes = new ArrayList<>();
     JdbcFailoverRepository repository =
         repository(
             first,
-            new FixedInventory(cluster().withTerm(1, old.id())) {
+            new FixedInventory(cluster().withTerm(1, oldPrimary.id())) {
               @Override
               public void published(ClusterId cluster, long term, NodeId primary) {
-                published.add(primary);
+                publishedNodes.add(primary);
               }
             });
     FailoverClaim claim = claim(repository, first);
-    repository.publish(claim, heir, true);
+    repository.publish(claim, candidate, true);
     repository.completed(claim);
-    loseAllButTheClaim();
-    published.clear();
+    deleteRecordsExceptClaim();
+    publishedNodes.clear();
 
     assertThat(repository.running(first.token())).isEmpty();
 
     assertThat(repository.rejoinCandidates())
         .extracting(RejoinCandidate::node)
-        .containsExactly(old.id());
-    assertThat(published).containsExactly(heir.id());
-    assertThat(recovered).hasSize(1);
+        .containsExactly(oldPrimary.id());
+    assertThat(publishedNodes).containsExactly(candidate.id());
+    assertThat(recoveredClusters).hasSize(1);
   }
 
   @Test
   void restoresLostStepsBeforeResuming() throws FailoverLogException, SQLException {
     JdbcFailoverRepository repository =
-        repository(first, new FixedInventory(cluster().withTerm(1, old.id())));
+        repository(first, new FixedInventory(cluster().withTerm(1, oldPrimary.id())));
     FailoverClaim claim = claim(repository, first);
-    repository.recordDetachIntent(claim, Map.of(heir, "host=old"));
-    repository.recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(spare)));
-    repository.recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir)));
-    repository.recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(heir)));
+    repository.recordDetachIntent(claim, Map.of(candidate, "host=old"));
+    repository.recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(spareStandby)));
+    repository.recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(candidate)));
+    repository.recordIntent(claim, Map.of(FailoverStep.PROMOTE, List.of(candidate)));
     FailoverProgress before = repository.progress(claim);
-    assertThat(recovered).as("while nothing is lost").isEmpty();
-    loseAllButTheClaim();
+    assertThat(recoveredClusters).as("while nothing is lost").isEmpty();
+    deleteRecordsExceptClaim();
 
     assertThat(repository.progress(claim)).isEqualTo(before);
-    assertThat(before.promoting()).isEqualTo(heir.id());
+    assertThat(before.promoting()).isEqualTo(candidate.id());
   }
 
   /** Else the old primary would stay published in its term. */
@@ -162,8 +167,8 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
   void doesNotCompleteWhenThePublicationIsLost() throws FailoverLogException, SQLException {
     JdbcFailoverRepository repository = repository(first, new FixedInventory(cluster()));
     FailoverClaim claim = claim(repository, first);
-    repository.publish(claim, heir, true);
-    loseAllButTheClaim();
+    repository.publish(claim, candidate, true);
+    deleteRecordsExceptClaim();
 
     assertRefused(() -> repository.completed(claim));
 
@@ -175,21 +180,22 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
   void doesNotRestoreAFailoverResumedElsewhere() throws FailoverLogException, SQLException {
     JdbcFailoverRepository repository = repository(first, new FixedInventory(cluster()));
     FailoverClaim claim = claim(repository, first);
-    repository.publish(claim, heir, true);
+    repository.publish(claim, candidate, true);
     repository.completed(claim);
-    loseAllButTheClaim();
+    deleteRecordsExceptClaim();
     first.release();
     second.renew();
     JdbcFailoverRepository other = repository(second, new FixedInventory(cluster()));
     other.recordIntent(
-        other.running(second.token()).getFirst(), Map.of(FailoverStep.PROMOTE, List.of(spare)));
+        other.running(second.token()).getFirst(),
+        Map.of(FailoverStep.PROMOTE, List.of(spareStandby)));
     second.release();
     first.renew();
 
-    FailoverClaim running = repository.running(first.token()).getFirst();
+    FailoverClaim runningClaim = repository.running(first.token()).getFirst();
 
-    assertThat(repository.progress(running).promoting()).isEqualTo(spare.id());
-    assertThat(number("select count(new_primary) from failover")).isZero();
+    assertThat(repository.progress(runningClaim).promoting()).isEqualTo(spareStandby.id());
+    assertThat(queryLong("select count(new_primary) from failover")).isZero();
   }
 
   @Test
@@ -201,12 +207,12 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
         "update cluster set term = 0",
         "update lease set expires_at = clock_timestamp()");
     repository.running(first.token());
-    assertThat(number("select count(*) from failover")).isZero();
+    assertThat(queryLong("select count(*) from failover")).isZero();
 
     first.renew();
     repository.running(first.token());
 
-    assertThat(number("select count(*) from failover")).isEqualTo(1);
+    assertThat(queryLong("select count(*) from failover")).isEqualTo(1);
   }
 
   /** People read it on the page of the incident. */
@@ -216,16 +222,16 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
     FailoverClaim claim = claim(repository, first);
     database.setOptions("-c default_transaction_read_only=on");
 
-    assertThatThrownBy(() -> repository.recordDetachIntent(claim, Map.of(heir, "host=old")))
+    assertThatThrownBy(() -> repository.recordDetachIntent(claim, Map.of(candidate, "host=old")))
         .hasMessage(
             "control database error: ERROR: cannot execute INSERT in a read-only transaction");
   }
 
-  private void loseAllButTheClaim() throws SQLException {
+  private void deleteRecordsExceptClaim() throws SQLException {
     control.execute(
         "delete from failover_step",
         "update failover set state = 'RUNNING', ended_at = null, new_primary = null",
-        "update cluster set primary_node = '" + old.id() + "'");
+        "update cluster set primary_node = '" + oldPrimary.id() + "'");
   }
 
   @Test
@@ -237,7 +243,7 @@ final class LostFailoverRecordsIT extends TwoInstancesFixture {
 
     repository.running(first.token());
 
-    assertThat(number("select count(*) from failover")).isZero();
-    assertThat(number("select term from cluster")).isEqualTo(2);
+    assertThat(queryLong("select count(*) from failover")).isZero();
+    assertThat(queryLong("select term from cluster")).isEqualTo(2);
   }
 }

@@ -30,14 +30,14 @@ import org.junit.jupiter.api.BeforeEach;
 
 /** Two test instances that compete for the lease of one control database. */
 abstract class TwoInstancesFixture extends OneCluster {
-  final Node spare = node("spare", 3);
-  final List<Cluster> recovered = new ArrayList<>();
+  final Node spareStandby = node("spare", 3);
+  final List<Cluster> recoveredClusters = new ArrayList<>();
   LeaderLease first;
   LeaderLease second;
 
   @BeforeEach
-  void noLeader() throws SQLException {
-    recovered.clear();
+  void resetLeases() throws SQLException {
+    recoveredClusters.clear();
     first = new LeaderLease(database, "first", new SystemTime(), Duration.ofMinutes(5));
     second = new LeaderLease(database, "second", new SystemTime(), Duration.ofMinutes(5));
     first.renew();
@@ -51,7 +51,7 @@ abstract class TwoInstancesFixture extends OneCluster {
     assertThatThrownBy(attempt::run)
         .isInstanceOfSatisfying(
             FailoverLogException.class,
-            refused -> assertThat(refused.kind()).isEqualTo(Kind.NOT_LEADING));
+            failure -> assertThat(failure.kind()).isEqualTo(Kind.NOT_LEADING));
   }
 
   FailoverClaim claim(LeaderLease lease) throws FailoverLogException {
@@ -61,7 +61,7 @@ abstract class TwoInstancesFixture extends OneCluster {
   FailoverClaim claim(JdbcFailoverRepository repository, LeaderLease lease)
       throws FailoverLogException {
     return repository.claim(
-        UUID.randomUUID(), UUID.randomUUID(), electorate(), decision(), lease.token());
+        UUID.randomUUID(), UUID.randomUUID(), topology(), decision(), lease.token());
   }
 
   JdbcFailoverRepository repository(LeaderLease lease) {
@@ -75,32 +75,32 @@ abstract class TwoInstancesFixture extends OneCluster {
         new PlaintextCipher(),
         inventory,
         lease.holder(),
-        recovered::add,
+        recoveredClusters::add,
         Thread.ofVirtual().factory());
   }
 
   Cluster cluster() {
-    return electorate().cluster();
+    return topology().cluster();
   }
 
-  PreFailoverTopology electorate() {
-    return electorate(0);
+  PreFailoverTopology topology() {
+    return topology(0);
   }
 
-  PreFailoverTopology electorate(long term) {
+  PreFailoverTopology topology(long term) {
     Cluster cluster =
         new Cluster(
             new ClusterId(CLUSTER),
             "orders",
             Policy.FASTEST,
-            List.of(old, heir),
+            List.of(oldPrimary, candidate),
             term,
-            old.id(),
+            oldPrimary.id(),
             false,
             0);
     return new PreFailoverTopology(
         cluster,
-        old.id(),
+        oldPrimary.id(),
         new Lsn(1000),
         1,
         new SynchronousCommitConfig("", "on", List.of()),
@@ -121,7 +121,7 @@ abstract class TwoInstancesFixture extends OneCluster {
         List.of());
   }
 
-  long number(String sql) {
+  long queryLong(String sql) {
     return SqlClient.on(database).number(sql);
   }
 }

@@ -2,8 +2,8 @@ package org.failoverdashboard.failover.internal.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.failoverdashboard.failover.internal.LabServers.ask;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
+import static org.failoverdashboard.failover.internal.LabServers.queryValue;
 import static org.failoverdashboard.fixtures.NodeFixtures.node;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -53,31 +53,31 @@ import org.junit.jupiter.api.Test;
 /** What is told of an old primary that stays up beside the new one. */
 @Tag("slow")
 final class FenceMonitorIT extends OldPrimary {
-  private static final Path BEFORE_16 = Path.of("/usr/lib/postgresql/15");
+  private static final Path POSTGRES_15_HOME = Path.of("/usr/lib/postgresql/15");
 
-  private final AtomicBoolean leads = new AtomicBoolean(true);
+  private final AtomicBoolean leading = new AtomicBoolean(true);
   private final PassingTime clock = new PassingTime();
 
   /** It waits within the statement, whose timeout ends that with a warning and success. */
   @Test
   void timeoutDoesNotAcknowledgePreparedTransaction() throws Exception {
-    acknowledged("plain", "begin", "insert into t values (1)", "prepare transaction 'x'");
-    servers.fencePermanently(node(old));
-    List<DomainEvent> told = new ArrayList<>();
-    FenceMonitor keeper = keeper(new ArrayList<>(), told);
-    keeper.reconcile();
-    Properties patient = new Properties();
-    patient.setProperty("socketTimeout", "10");
-    try (Connection client = connect("plain", patient);
+    isAcknowledged("plain", "begin", "insert into t values (1)", "prepare transaction 'x'");
+    servers.fencePermanently(node(oldPrimary));
+    List<DomainEvent> events = new ArrayList<>();
+    FenceMonitor monitor = fenceMonitor(new ArrayList<>(), events);
+    monitor.reconcile();
+    Properties properties = new Properties();
+    properties.setProperty("socketTimeout", "10");
+    try (Connection client = connect("plain", properties);
         Statement statement = client.createStatement();
-        ExecutorService keeping = Executors.newVirtualThreadPerTaskExecutor()) {
+        ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
       statement.execute("set statement_timeout = '3s'");
-      AtomicBoolean over = new AtomicBoolean();
-      Future<?> tended =
-          keeping.submit(() -> {
-            while (!over.get()) {
+      AtomicBoolean stopRequested = new AtomicBoolean();
+      Future<?> monitorTask =
+          executor.submit(() -> {
+            while (!stopRequested.get()) {
               time.sleep(Duration.ofMillis(500));
-              keeper.reconcile();
+              monitor.reconcile();
             }
             return null;
           });
@@ -85,12 +85,12 @@ final class FenceMonitorIT extends OldPrimary {
         assertThatThrownBy(() -> statement.execute("commit prepared 'x'"))
             .isInstanceOf(SQLException.class);
       } finally {
-        over.set(true);
+        stopRequested.set(true);
       }
-      tended.get();
+      monitorTask.get();
     }
-    keeper.reconcile();
-    assertThat(told)
+    monitor.reconcile();
+    assertThat(events)
         .singleElement()
         .satisfies(event ->
             assertThat(event.reason())
@@ -100,12 +100,12 @@ final class FenceMonitorIT extends OldPrimary {
   /** One that stands in the catalog is too short for any look, and is taken away by the fence. */
   @Test
   void roleTimeoutDoesNotAcknowledgePreparedTransaction() throws Exception {
-    acknowledged("plain", "begin", "insert into t values (1)", "prepare transaction 'y'");
-    execute(old, "alter role plain set statement_timeout = '100ms'");
-    servers.fencePermanently(node(old));
-    Properties patient = new Properties();
-    patient.setProperty("socketTimeout", "2");
-    try (Connection client = connect("plain", patient);
+    isAcknowledged("plain", "begin", "insert into t values (1)", "prepare transaction 'y'");
+    execute(oldPrimary, "alter role plain set statement_timeout = '100ms'");
+    servers.fencePermanently(node(oldPrimary));
+    Properties properties = new Properties();
+    properties.setProperty("socketTimeout", "2");
+    try (Connection client = connect("plain", properties);
         Statement statement = client.createStatement()) {
       assertThatThrownBy(() -> statement.execute("commit prepared 'y'"))
           .isInstanceOf(SQLException.class);
@@ -115,199 +115,209 @@ final class FenceMonitorIT extends OldPrimary {
   /** The page would say that a write that insists is not acknowledged. */
   @Test
   void reportsCommitThatBypassedFence() throws Exception {
-    servers.fencePermanently(node(old));
-    List<WriteCheck.@Nullable Result> shown = new ArrayList<>();
-    List<DomainEvent> told = new ArrayList<>();
-    FenceMonitor keeper = keeper(shown, told);
-    while (shown.isEmpty()) {
-      keeper.reconcile();
+    servers.fencePermanently(node(oldPrimary));
+    List<WriteCheck.@Nullable Result> publishedResults = new ArrayList<>();
+    List<DomainEvent> events = new ArrayList<>();
+    FenceMonitor monitor = fenceMonitor(publishedResults, events);
+    while (publishedResults.isEmpty()) {
+      monitor.reconcile();
     }
-    assertThat(shown).containsExactly(new WriteCheck.Fenced(true, ""));
+    assertThat(publishedResults).containsExactly(new WriteCheck.Fenced(true, ""));
 
-    assertThat(insists("insert into t values (1)")).isTrue();
-    keeper.reconcile();
+    assertThat(commitsWithOverrides("insert into t values (1)")).isTrue();
+    monitor.reconcile();
 
-    assertThat(shown.getLast())
+    assertThat(publishedResults.getLast())
         .isInstanceOfSatisfying(
             WriteCheck.Fenced.class, fenced -> assertThat(fenced.held()).isFalse());
-    assertThat(told)
+    assertThat(events)
         .singleElement()
         .satisfies(event ->
             assertThat(event.reason())
                 .contains("but acknowledged a commit while next", "These writes will be lost"));
 
-    leads.set(false);
-    keeper.reconcile();
+    leading.set(false);
+    monitor.reconcile();
 
-    assertThat(shown.getLast()).as("the next leader looks after it").isNull();
+    assertThat(publishedResults.getLast()).as("the next leader looks after it").isNull();
   }
 
   /** It takes up no setting during a hurried checkpoint, and commits wait only once it has. */
   @Test
   void reportsFenceAsEffectiveAfterCheckpointerReloads() throws Exception {
-    List<WriteCheck.@Nullable Result> shown = new ArrayList<>();
-    List<DomainEvent> told = new ArrayList<>();
-    FenceMonitor keeper = keeper(shown, told);
+    List<WriteCheck.@Nullable Result> publishedResults = new ArrayList<>();
+    List<DomainEvent> events = new ArrayList<>();
+    FenceMonitor monitor = fenceMonitor(publishedResults, events);
     ProcessHandle checkpointer =
         ProcessHandle.of(
                 Long.parseLong(
-                    ask(
-                        old,
+                    queryValue(
+                        oldPrimary,
                         "select pid from pg_stat_activity where backend_type = 'checkpointer'")))
             .orElseThrow();
     Signal.STOP.sendTo(checkpointer);
     try {
-      servers.fence(node(old));
-      while (shown.isEmpty()) {
-        keeper.reconcile();
+      servers.fence(node(oldPrimary));
+      while (publishedResults.isEmpty()) {
+        monitor.reconcile();
       }
-      assertThat(shown).containsExactly(new WriteCheck.Fenced(false, ""));
+      assertThat(publishedResults).containsExactly(new WriteCheck.Fenced(false, ""));
     } finally {
       Signal.CONT.sendTo(checkpointer);
     }
 
-    while (!new WriteCheck.Fenced(true, "").equals(shown.getLast())) {
+    while (!new WriteCheck.Fenced(true, "").equals(publishedResults.getLast())) {
       clock.sleep(Duration.ofMinutes(1));
-      keeper.reconcile();
+      monitor.reconcile();
     }
 
-    assertThat(told).noneMatch(event -> event.reason().contains("acknowledged"));
+    assertThat(events).noneMatch(event -> event.reason().contains("acknowledged"));
   }
 
   /** Before PostgreSQL 16 it may have been autovacuum, for which nobody is to be ended. */
   @Test
   void reportsPossibleAutovacuumCommitAsUncertain() throws Exception {
-    assertTrue(Files.exists(BEFORE_16), "apt-get install postgresql-15");
-    replaceBy(BEFORE_16);
-    servers.fencePermanently(node(old));
-    List<WriteCheck.@Nullable Result> shown = new ArrayList<>();
-    List<DomainEvent> told = new ArrayList<>();
-    FenceMonitor keeper = keeper(shown, told);
-    while (shown.isEmpty()) {
-      keeper.reconcile();
+    assertTrue(Files.exists(POSTGRES_15_HOME), "apt-get install postgresql-15");
+    restartWithInstallation(POSTGRES_15_HOME);
+    servers.fencePermanently(node(oldPrimary));
+    List<WriteCheck.@Nullable Result> publishedResults = new ArrayList<>();
+    List<DomainEvent> events = new ArrayList<>();
+    FenceMonitor monitor = fenceMonitor(publishedResults, events);
+    while (publishedResults.isEmpty()) {
+      monitor.reconcile();
     }
-    try (Connection bystander = connect("plain")) {
-      assertThat(insists("insert into t values (1)")).isTrue();
-      keeper.reconcile();
-      assertThat(told)
+    try (Connection idleConnection = connect("plain")) {
+      assertThat(commitsWithOverrides("insert into t values (1)")).isTrue();
+      monitor.reconcile();
+      assertThat(events)
           .singleElement()
           .satisfies(
               event -> assertThat(event.reason()).contains("may have acknowledged a commit"));
-      assertThat(bystander.isValid(5)).isTrue();
+      assertThat(idleConnection.isValid(5)).isTrue();
 
-      assertThat(insists("insert into t values (2)")).isTrue();
-      keeper.reconcile();
-      assertThat(told).hasSize(2);
-      assertThat(told.getLast().reason()).contains("but acknowledged a commit");
-      assertThat(bystander.isValid(5)).isFalse();
+      assertThat(commitsWithOverrides("insert into t values (2)")).isTrue();
+      monitor.reconcile();
+      assertThat(events).hasSize(2);
+      assertThat(events.getLast().reason()).contains("but acknowledged a commit");
+      assertThat(idleConnection.isValid(5)).isFalse();
     }
   }
 
   /** One that is far away, or hangs, would leave the writers on all others alone meanwhile. */
   @Test
   void checksFormerPrimariesInParallel() throws Exception {
-    CyclicBarrier together = new CyclicBarrier(2);
-    List<String> met = new CopyOnWriteArrayList<>();
-    try (LabServers.Connections meeting =
+    CyclicBarrier barrier = new CyclicBarrier(2);
+    List<String> checkedNodes = new CopyOnWriteArrayList<>();
+    try (LabServers.Connections barrierConnections =
         new LabServers.Connections(cluster.observer().user(), cluster.observer().password()) {
           @Override
           public <T> T with(Node node, Duration timeout, Work<T> work) throws SQLException {
             try {
-              together.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-            } catch (InterruptedException | BrokenBarrierException | TimeoutException alone) {
-              throw new SQLException(alone);
+              barrier.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            } catch (InterruptedException
+                | BrokenBarrierException
+                | TimeoutException barrierFailure) {
+              throw new SQLException(barrierFailure);
             }
-            met.add(node.name());
+            checkedNodes.add(node.name());
             return super.with(node, timeout, work);
           }
         }) {
-      keeper(
-              meeting,
-              List.of(beside(named("slow"), 1), beside(named("quick"), 1)),
+      fenceMonitor(
+              barrierConnections,
+              List.of(
+                  clusterWithFencedNode(nodeNamed("slow"), 1),
+                  clusterWithFencedNode(nodeNamed("quick"), 1)),
               new ArrayList<>(),
               new ArrayList<>())
           .reconcile();
     }
 
-    assertThat(met).containsExactlyInAnyOrder("slow", "quick");
+    assertThat(checkedNodes).containsExactlyInAnyOrder("slow", "quick");
   }
 
   /** Two that were promoted one after the other from the first timeline both began the second. */
   @Test
   void checksFormerPrimaryWithSameTimelineId() throws Exception {
-    servers.fencePermanently(node(old));
-    List<DomainEvent> told = new ArrayList<>();
-    FenceMonitor keeper =
-        keeper(connections, List.of(beside(node(old), 2)), new ArrayList<>(), told);
-    keeper.reconcile();
+    servers.fencePermanently(node(oldPrimary));
+    List<DomainEvent> events = new ArrayList<>();
+    FenceMonitor monitor =
+        fenceMonitor(
+            connections,
+            List.of(clusterWithFencedNode(node(oldPrimary), 2)),
+            new ArrayList<>(),
+            events);
+    monitor.reconcile();
 
-    assertThat(insists("insert into t values (1)")).isTrue();
-    keeper.reconcile();
+    assertThat(commitsWithOverrides("insert into t values (1)")).isTrue();
+    monitor.reconcile();
 
-    assertThat(told)
+    assertThat(events)
         .singleElement()
         .satisfies(event -> assertThat(event.reason()).contains("These writes will be lost"));
   }
 
-  private FenceMonitor keeper(List<WriteCheck.@Nullable Result> shown, List<DomainEvent> told) {
-    return keeper(connections, List.of(beside(node(old), 1)), shown, told);
+  private FenceMonitor fenceMonitor(
+      List<WriteCheck.@Nullable Result> publishedResults, List<DomainEvent> events) {
+    return fenceMonitor(
+        connections, List.of(clusterWithFencedNode(node(oldPrimary), 1)), publishedResults, events);
   }
 
-  private Node named(String name) {
-    return NodeFixtures.node(NodeFixtures.id(name), name, "there", old.address());
+  private Node nodeNamed(String name) {
+    return NodeFixtures.node(NodeFixtures.id(name), name, "there", oldPrimary.address());
   }
 
   /** A cluster whose primary is on the second timeline, and an old one that stands fenced. */
-  private ClusterObserved beside(Node fenced, int timeline) {
-    Node next = named("next");
+  private ClusterObserved clusterWithFencedNode(Node fencedNode, int timeline) {
+    Node next = nodeNamed("next");
     Cluster cluster =
         new Cluster(
-            new ClusterId(fenced.id().value()),
+            new ClusterId(fencedNode.id().value()),
             "orders",
             Policy.FASTEST,
-            List.of(fenced, next),
+            List.of(fencedNode, next),
             2,
             next.id(),
             false,
             1);
-    return FakeLeaderInstance.seen(
+    return FakeLeaderInstance.observedCluster(
         cluster,
         Diagnosis.Kind.HEALTHY,
         node ->
-            FakeLeaderInstance.answered(
+            FakeLeaderInstance.respondingNode(
                 node,
                 node.equals(next)
                     ? FakeLeaderInstance.state(false, 2, new Lsn(100), null, false)
                     : FakeLeaderInstance.state(false, timeline, new Lsn(100), null, true)));
   }
 
-  private FenceMonitor keeper(
+  private FenceMonitor fenceMonitor(
       NodeConnections connections,
-      List<ClusterObserved> seen,
-      List<WriteCheck.@Nullable Result> shown,
-      List<DomainEvent> told) {
-    FakeLeaderInstance here =
+      List<ClusterObserved> observedClusters,
+      List<WriteCheck.@Nullable Result> publishedResults,
+      List<DomainEvent> events) {
+    FakeLeaderInstance leaderInstance =
         new FakeLeaderInstance() {
           @Override
           public List<ClusterObserved> all() {
-            return seen;
+            return observedClusters;
           }
 
           @Override
           public boolean leading() {
-            return leads.get();
+            return leading.get();
           }
 
           @Override
           public void recordWriteCheck(ClusterId id, NodeId node, @Nullable WriteCheck check) {
-            shown.add(check == null ? null : check.result());
+            publishedResults.add(check == null ? null : check.result());
           }
         };
     return new FenceMonitor(
         new NodeSql(connections, node -> false),
         new WalSenderBlocker(connections, Thread.ofVirtual().factory()),
-        here,
-        here,
+        leaderInstance,
+        leaderInstance,
         new VirtualThreadExecutor(Thread.ofVirtual().factory()),
         new PreflightChecks() {
           @Override
@@ -320,7 +330,7 @@ final class FenceMonitorIT extends OldPrimary {
             throw new AssertionError("nobody ordered anything");
           }
         },
-        new EventEmitter(told::add, () -> new UUID(0, 7), time),
+        new EventEmitter(events::add, () -> new UUID(0, 7), time),
         clock);
   }
 }

@@ -2,10 +2,10 @@ package org.failoverdashboard.failover.internal.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.failoverdashboard.failover.internal.LabServers.ask;
-import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
+import static org.failoverdashboard.failover.internal.LabServers.awaitQueryResult;
 import static org.failoverdashboard.failover.internal.LabServers.awaitSetting;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
+import static org.failoverdashboard.failover.internal.LabServers.queryValue;
 import static org.failoverdashboard.fixtures.NodeFixtures.node;
 
 import java.nio.file.Files;
@@ -62,15 +62,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 final class JdbcNodeOperationsIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
-  private static final ClusterId ORDERS = new ClusterId(new UUID(0, 1));
+  private static final ClusterId CLUSTER_ID = new ClusterId(new UUID(0, 1));
 
   private final Time time = new SystemTime();
 
   @TempDir private Path directory;
   private LabCluster cluster;
   private LabServers.Connections connections;
-  private LabNode old;
-  private LabNode chosen;
+  private LabNode oldPrimary;
+  private LabNode candidate;
   private LabNode other;
   private WalReceiverControl walReceiverControl;
   private JdbcNodeOperations servers;
@@ -80,112 +80,116 @@ final class JdbcNodeOperationsIT {
     cluster =
         LabCluster.start(
             LabSpec.synchronous("orders", directory, "eu-west-1", "us-east-1", "us-west-2"), time);
-    old = cluster.nodes().get(0);
-    chosen = cluster.nodes().get(1);
+    oldPrimary = cluster.nodes().get(0);
+    candidate = cluster.nodes().get(1);
     other = cluster.nodes().get(2);
     connections =
         new LabServers.Connections(cluster.observer().user(), cluster.observer().password());
     servers = new JdbcNodeOperations(connections, node -> false, node -> 1, time);
-    walReceiverControl = servers.receivers();
+    walReceiverControl = servers.walReceiverControl();
   }
 
   @AfterEach
-  void end() throws SQLException {
+  void stop() throws SQLException {
     connections.close();
     cluster.close();
   }
 
   @Test
   void detachStopsReceiverAndReturnsPosition() throws Exception {
-    NodeOperations.Upstream found = servers.upstream(node(chosen));
-    String upstream = found.connection();
-    assertThat(upstream).contains("application_name=" + chosen.name());
-    assertThat(found.database())
-        .isEqualTo(ask(old, "select system_identifier::text from pg_control_system()"));
+    NodeOperations.Upstream currentUpstream = servers.upstream(node(candidate));
+    String upstream = currentUpstream.connection();
+    assertThat(upstream).contains("application_name=" + candidate.name());
+    assertThat(currentUpstream.database())
+        .isEqualTo(
+            queryValue(oldPrimary, "select system_identifier::text from pg_control_system()"));
 
-    StandbyPosition standbyPosition = walReceiverControl.detach(node(chosen), TIMEOUT);
+    StandbyPosition standbyPosition = walReceiverControl.detach(node(candidate), TIMEOUT);
 
     // A receiver that has just begun names the start of its segment, which replay is past.
-    String held = "greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())::text";
-    assertThat(standbyPosition.position()).isEqualTo(Lsn.parse(ask(chosen, "select " + held)));
+    String positionSql = "greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())::text";
+    assertThat(standbyPosition.position())
+        .isEqualTo(Lsn.parse(queryValue(candidate, "select " + positionSql)));
     assertThat(standbyPosition.timeline()).isEqualTo(1);
-    assertThat(servers.upstream(node(chosen)).connection()).isEmpty();
-    assertThat(ask(chosen, "select count(*) from pg_stat_wal_receiver")).isEqualTo("0");
+    assertThat(servers.upstream(node(candidate)).connection()).isEmpty();
+    assertThat(queryValue(candidate, "select count(*) from pg_stat_wal_receiver")).isEqualTo("0");
 
-    servers.reattach(node(chosen), upstream);
-    assertThat(cluster.awaitStreaming(old)).isTrue();
+    servers.reattach(node(candidate), upstream);
+    assertThat(cluster.awaitStreaming(oldPrimary)).isTrue();
   }
 
   /** As Patroni signs in, a moment after it was started; asked over a session from before. */
   @Test
   void detectsOtherManagerWhenReadingUpstream() throws Exception {
-    assertThat(servers.upstream(node(chosen)).manager()).isEmpty();
+    assertThat(servers.upstream(node(candidate)).manager()).isEmpty();
 
-    try (Connection patroni = chosen.server().connect("postgres")) {
-      patroni.setClientInfo("ApplicationName", "Patroni heartbeat");
-      assertThat(servers.upstream(node(chosen)).manager()).isEqualTo("Patroni");
+    try (Connection patroniConnection = candidate.server().connect("postgres")) {
+      patroniConnection.setClientInfo("ApplicationName", "Patroni heartbeat");
+      assertThat(servers.upstream(node(candidate)).manager()).isEqualTo("Patroni");
     }
   }
 
   /** What is changed in that file weeks later would have no effect otherwise. */
   @Test
   void restoreKeepsUpstreamInOriginalFile() throws Exception {
-    String upstream = ask(chosen, "show primary_conninfo");
+    String upstream = queryValue(candidate, "show primary_conninfo");
     Files.writeString(
-        Path.of(ask(chosen, "show config_file")),
+        Path.of(queryValue(candidate, "show config_file")),
         "\nprimary_conninfo = '" + upstream.replace("'", "''") + "'\n",
         StandardOpenOption.APPEND);
-    execute(chosen, "alter system reset primary_conninfo", "select pg_reload_conf()");
-    Path written = Path.of(ask(chosen, "show data_directory")).resolve("postgresql.auto.conf");
-    String before = Files.readString(written);
+    execute(candidate, "alter system reset primary_conninfo", "select pg_reload_conf()");
+    Path configFile =
+        Path.of(queryValue(candidate, "show data_directory")).resolve("postgresql.auto.conf");
+    String before = Files.readString(configFile);
 
-    walReceiverControl.detach(node(chosen), TIMEOUT);
-    assertThat(Files.readString(written)).isNotEqualTo(before);
-    servers.reattach(node(chosen), upstream);
+    walReceiverControl.detach(node(candidate), TIMEOUT);
+    assertThat(Files.readString(configFile)).isNotEqualTo(before);
+    servers.reattach(node(candidate), upstream);
 
-    assertThat(Files.readString(written)).isEqualTo(before);
-    assertThat(cluster.awaitStreaming(old)).isTrue();
+    assertThat(Files.readString(configFile)).isEqualTo(before);
+    assertThat(cluster.awaitStreaming(oldPrimary)).isTrue();
   }
 
   /** Before 17.10 and 18.4 a promotion waits for it until TCP gives the old primary up. */
   @Test
   void promotionTerminatesBlockedSlotSyncWorker() throws Exception {
-    execute(old, "alter system set wal_level = logical");
-    old.server().restart();
+    execute(oldPrimary, "alter system set wal_level = logical");
+    oldPrimary.server().restart();
     execute(
-        old,
+        oldPrimary,
         "select pg_create_physical_replication_slot('chosen')",
         "select pg_create_logical_replication_slot('feed', 'pgoutput', false, false, true)");
-    String upstream = ask(chosen, "show primary_conninfo") + " dbname=postgres";
+    String upstream = queryValue(candidate, "show primary_conninfo") + " dbname=postgres";
     execute(
-        chosen,
+        candidate,
         "alter system set primary_conninfo = '" + upstream.replace("'", "''") + "'",
         "alter system set primary_slot_name = 'chosen'",
         "alter system set hot_standby_feedback = on",
         "alter system set sync_replication_slots = on",
         "alter system set wal_level = logical");
-    chosen.server().restart();
-    awaitAnswer(chosen, "select count(*) from pg_replication_slots where slot_name = 'feed'", "1");
-    old.server().pause();
-    awaitAnswer(
-        chosen,
+    candidate.server().restart();
+    awaitQueryResult(
+        candidate, "select count(*) from pg_replication_slots where slot_name = 'feed'", "1");
+    oldPrimary.server().pause();
+    awaitQueryResult(
+        candidate,
         "select max(wait_event) from pg_stat_activity where backend_type = 'slotsync worker'",
         "LibpqwalreceiverReceive");
 
-    walReceiverControl.detach(node(chosen), TIMEOUT);
-    servers.promote(node(chosen), Duration.ofSeconds(5));
+    walReceiverControl.detach(node(candidate), TIMEOUT);
+    servers.promote(node(candidate), Duration.ofSeconds(5));
 
-    assertThat(chosen.isPrimary()).isTrue();
+    assertThat(candidate.isPrimary()).isTrue();
   }
 
   /** ALTER SYSTEM changes nothing there: it would go on confirming what the old primary writes. */
   @Test
   void rejectsUpstreamSetOnCommandLine() throws Exception {
-    String upstream = ask(chosen, "show primary_conninfo");
-    chosen.server().stop(StopMode.FAST);
-    chosen.server().start("-c", "primary_conninfo=" + upstream);
+    String upstream = queryValue(candidate, "show primary_conninfo");
+    candidate.server().stop(StopMode.FAST);
+    candidate.server().start("-c", "primary_conninfo=" + upstream);
 
-    assertThatThrownBy(() -> servers.upstream(node(chosen)))
+    assertThatThrownBy(() -> servers.upstream(node(candidate)))
         .hasMessageContaining("is set on the command line")
         .hasMessageNotContaining(upstream);
   }
@@ -193,21 +197,21 @@ final class JdbcNodeOperationsIT {
   /** It could not be turned towards a new primary, and would stay cut. */
   @Test
   void rejectsUnparsableUpstream() throws Exception {
-    execute(chosen, "alter system set primary_conninfo = 'host'", "select pg_reload_conf()");
-    awaitSetting(chosen, "primary_conninfo", "host");
+    execute(candidate, "alter system set primary_conninfo = 'host'", "select pg_reload_conf()");
+    awaitSetting(candidate, "primary_conninfo", "host");
 
-    assertThatThrownBy(() -> servers.upstream(node(chosen)))
+    assertThatThrownBy(() -> servers.upstream(node(candidate)))
         .isInstanceOf(NodeOperationException.class)
         .hasMessageContaining("cannot be read");
   }
 
   @Test
   void promotesDetachedStandbyAndRepointsOther() throws Exception {
-    Promoted promoted = replaceThePrimary();
+    Promoted promoted = replacePrimary();
 
     assertThat(promoted.timeline()).isEqualTo(2);
-    assertThat(chosen.isPrimary()).isTrue();
-    assertThat(other.streamsFrom(chosen)).isTrue();
+    assertThat(candidate.isPrimary()).isTrue();
+    assertThat(other.streamsFrom(candidate)).isTrue();
   }
 
   /** An old primary that came back meanwhile is fenced once nothing else is under way. */
@@ -215,16 +219,16 @@ final class JdbcNodeOperationsIT {
   void failsImmediatelyForNodeOutOfRecovery() throws Exception {
     String upstream = servers.upstream(node(other)).connection();
 
-    assertThatThrownBy(
-            () -> servers.repoint(node(old), upstream, node(chosen), 1, Duration.ofMinutes(20)))
-        .hasMessage(old.name() + " is not a standby any more");
+    assertThatThrownBy(() ->
+            servers.repoint(node(oldPrimary), upstream, node(candidate), 1, Duration.ofMinutes(20)))
+        .hasMessage(oldPrimary.name() + " is not a standby any more");
   }
 
   /** Its control file names the timeline before until the next restart point. */
   @Test
   void detachReportsNewTimelineAfterRepointing() throws Exception {
-    replaceThePrimary();
-    execute(chosen, "create table written_on_the_new_timeline ()");
+    replacePrimary();
+    execute(candidate, "create table written_on_the_new_timeline ()");
 
     StandbyPosition standbyPosition = walReceiverControl.detach(node(other), TIMEOUT);
 
@@ -234,33 +238,33 @@ final class JdbcNodeOperationsIT {
   /** As a host that went down in the middle of its promotion leaves it. */
   @Test
   void ignoresWalFileWithoutTimelineHistory() throws Exception {
-    Path wal = chosen.server().dataDirectory().resolve("pg_wal");
-    String file = ask(old, "select pg_walfile_name(pg_current_wal_lsn())");
-    Files.copy(wal.resolve(file), wal.resolve("00000002" + file.substring(8)));
+    Path walDirectory = candidate.server().dataDirectory().resolve("pg_wal");
+    String file = queryValue(oldPrimary, "select pg_walfile_name(pg_current_wal_lsn())");
+    Files.copy(walDirectory.resolve(file), walDirectory.resolve("00000002" + file.substring(8)));
 
-    assertThat(walReceiverControl.detach(node(chosen), TIMEOUT).timeline()).isEqualTo(1);
+    assertThat(walReceiverControl.detach(node(candidate), TIMEOUT).timeline()).isEqualTo(1);
   }
 
   @Test
   void querySurvivesRecoveryConflictDuringWait() throws Exception {
-    String conflict = "do $$ begin raise serialization_failure; end $$";
-    try (Connection connection = chosen.server().connect("postgres")) {
+    String conflictSql = "do $$ begin raise serialization_failure; end $$";
+    try (Connection connection = candidate.server().connect("postgres")) {
       assertThat(
               NodeSql.<Integer>roundTripWaiting(
-                  connection, row -> row.getInt(1), List.of(), conflict, "select 1"))
+                  connection, row -> row.getInt(1), List.of(), conflictSql, "select 1"))
           .isEqualTo(1);
     }
   }
 
   @Test
   void waitTimesOutWithSlowCondition() throws Exception {
-    String wait = NodeSql.waitUntil("false", "perform pg_sleep(0.1)");
-    try (Connection connection = chosen.server().connect("postgres")) {
+    String waitSql = NodeSql.waitUntil("false", "perform pg_sleep(0.1)");
+    try (Connection connection = candidate.server().connect("postgres")) {
       connection.createStatement().execute("set statement_timeout = '10s'");
 
       assertThat(
               NodeSql.<Integer>roundTripWaiting(
-                  connection, row -> row.getInt(1), List.of(), wait, "select 1"))
+                  connection, row -> row.getInt(1), List.of(), waitSql, "select 1"))
           .isEqualTo(1);
     }
   }
@@ -268,67 +272,76 @@ final class JdbcNodeOperationsIT {
   /** It has confirmed more than it shows, until it has replayed that. */
   @Test
   void waitsForRestartedStandbyToReplayLocalWal() throws Exception {
-    execute(chosen, "alter system set recovery_min_apply_delay = '10min'");
-    execute(chosen, "select pg_reload_conf()");
-    awaitSetting(chosen, "recovery_min_apply_delay", "10min");
-    execute(old, "create table confirmed ()");
-    Lsn confirmed = Lsn.parse(ask(old, "select pg_current_wal_flush_lsn()"));
-    old.server().killHost();
-    chosen.server().stop(StopMode.FAST);
-    chosen.server().start();
+    execute(candidate, "alter system set recovery_min_apply_delay = '10min'");
+    execute(candidate, "select pg_reload_conf()");
+    awaitSetting(candidate, "recovery_min_apply_delay", "10min");
+    execute(oldPrimary, "create table confirmed ()");
+    Lsn confirmedLsn = Lsn.parse(queryValue(oldPrimary, "select pg_current_wal_flush_lsn()"));
+    oldPrimary.server().killHost();
+    candidate.server().stop(StopMode.FAST);
+    candidate.server().start();
 
-    StandbyPosition replaying = walReceiverControl.detach(node(chosen), Duration.ofSeconds(1));
-    assertThat(replaying.extent()).isEqualTo(StandbyPosition.Extent.REPLAYING);
-    assertThat(replaying.position()).isLessThan(confirmed);
-    assertThat(replaying.heldUpBy()).contains("10min");
+    StandbyPosition duringReplay =
+        walReceiverControl.detach(node(candidate), Duration.ofSeconds(1));
+    assertThat(duringReplay.extent()).isEqualTo(StandbyPosition.Extent.REPLAYING);
+    assertThat(duringReplay.position()).isLessThan(confirmedLsn);
+    assertThat(duringReplay.heldUpBy()).contains("10min");
 
-    execute(chosen, "alter system reset recovery_min_apply_delay");
-    StandbyPosition through = walReceiverControl.detach(node(chosen), TIMEOUT);
-    assertThat(through.complete()).isTrue();
-    assertThat(through.position()).isGreaterThanOrEqualTo(confirmed);
+    execute(candidate, "alter system reset recovery_min_apply_delay");
+    StandbyPosition afterReplay = walReceiverControl.detach(node(candidate), TIMEOUT);
+    assertThat(afterReplay.complete()).isTrue();
+    assertThat(afterReplay.position()).isGreaterThanOrEqualTo(confirmedLsn);
   }
 
   /** Its disk lost the end of it, say: what is missing may have been acknowledged. */
   @ParameterizedTest
   @CsvSource({"F/0, 0/0", "0/0, F/0"})
-  void marksPositionIncompleteWhenStandbyLostWal(String toldUs, String toldItsPrimary)
-      throws Exception {
-    Lsn confirmed = Lsn.parse(toldItsPrimary);
+  void marksPositionIncompleteWhenStandbyLostWal(
+      String standbyReportedLsn, String primaryReportedLsn) throws Exception {
+    Lsn confirmedLsn = Lsn.parse(primaryReportedLsn);
     ServerState.Sender sender =
         new ServerState.Sender(
-            chosen.name(), "streaming", "sync", confirmed, confirmed, confirmed, confirmed, null);
-    Node primary = node(old);
-    List<Node> nodes = List.of(primary, node(chosen));
-    Cluster orders =
-        new Cluster(ORDERS, "orders", Policy.FASTEST, nodes, 1, primary.id(), false, 1);
-    ClusterObserved seen =
-        FakeLeaderInstance.seen(
-            orders,
+            candidate.name(),
+            "streaming",
+            "sync",
+            confirmedLsn,
+            confirmedLsn,
+            confirmedLsn,
+            confirmedLsn,
+            null);
+    Node primary = node(oldPrimary);
+    List<Node> nodes = List.of(primary, node(candidate));
+    Cluster ordersCluster =
+        new Cluster(CLUSTER_ID, "orders", Policy.FASTEST, nodes, 1, primary.id(), false, 1);
+    ClusterObserved observed =
+        FakeLeaderInstance.observedCluster(
+            ordersCluster,
             Diagnosis.Kind.UNKNOWN,
             node ->
-                FakeLeaderInstance.answered(
+                FakeLeaderInstance.respondingNode(
                     node,
                     node.equals(primary)
-                        ? state(false, confirmed, List.of(sender))
-                        : state(true, Lsn.parse(toldUs), List.of())));
-    FakeLeaderInstance watching = () -> List.of(seen);
+                        ? state(false, confirmedLsn, List.of(sender))
+                        : state(true, Lsn.parse(standbyReportedLsn), List.of())));
+    FakeLeaderInstance monitoring = () -> List.of(observed);
     JdbcNodeOperations servers =
         new JdbcNodeOperations(
             connections,
-            new ObservedNodeState(watching, ORDERS),
+            new ObservedNodeState(monitoring, CLUSTER_ID),
             new WalSenderBlocker(connections, Thread.ofVirtual().factory()),
             time);
 
-    assertThat(servers.detach(node(chosen), TIMEOUT).extent())
+    assertThat(servers.detach(node(candidate), TIMEOUT).extent())
         .isEqualTo(StandbyPosition.Extent.LESS_THAN_BEFORE);
   }
 
-  private static ServerState state(boolean standby, Lsn held, List<ServerState.Sender> senders) {
+  private static ServerState state(
+      boolean standby, Lsn position, List<ServerState.Sender> senders) {
     return new ServerState(
         standby,
         1,
-        held,
-        held,
+        position,
+        position,
         null,
         senders,
         false,
@@ -342,7 +355,7 @@ final class JdbcNodeOperationsIT {
         Instant.EPOCH,
         Duration.ZERO,
         null,
-        standby ? new ReplayProgress(true, held, null) : null,
+        standby ? new ReplayProgress(true, position, null) : null,
         null,
         null);
   }
@@ -353,51 +366,58 @@ final class JdbcNodeOperationsIT {
     execute(other, "alter system set recovery_min_apply_delay = '1h'");
     execute(other, "select pg_reload_conf()");
     awaitSetting(other, "recovery_min_apply_delay", "1h");
-    execute(old, "create table replayed_later ()");
-    awaitAnswer(other, "select %s like '%%Delay'".formatted(ReplayProgress.STARTUP), "t");
+    execute(oldPrimary, "create table replayed_later ()");
+    awaitQueryResult(
+        other, "select %s like '%%Delay'".formatted(ReplayProgress.STARTUP_WAIT_SQL), "t");
 
-    StandbyPosition sleeping = walReceiverControl.detach(node(other), Duration.ofMinutes(30));
+    StandbyPosition delayedPosition =
+        walReceiverControl.detach(node(other), Duration.ofMinutes(30));
 
-    assertThat(sleeping.receivesFrom()).isEqualTo(node(old).replicationAddress());
-    assertThat(sleeping.heldUpBy()).contains("1h");
+    assertThat(delayedPosition.receivesFrom()).isEqualTo(node(oldPrimary).replicationAddress());
+    assertThat(delayedPosition.heldUpBy()).contains("1h");
   }
 
   /** Nor is it waited for, but its sender can be ended. */
   @Test
   void pausedStandbyStopsReceivingWhenSenderEnds() throws Exception {
     execute(other, "select pg_wal_replay_pause()");
-    awaitAnswer(other, "select %s like '%%/RecoveryPause'".formatted(ReplayProgress.STARTUP), "t");
-    StandbyPosition paused = walReceiverControl.detach(node(other), Duration.ofMinutes(30));
-    assertThat(paused.receivesFrom()).isEqualTo(node(old).replicationAddress());
-    String senders = "select string_agg(application_name, ',') from pg_stat_replication";
+    awaitQueryResult(
+        other, "select %s like '%%/RecoveryPause'".formatted(ReplayProgress.STARTUP_WAIT_SQL), "t");
+    StandbyPosition pausedPosition = walReceiverControl.detach(node(other), Duration.ofMinutes(30));
+    assertThat(pausedPosition.receivesFrom()).isEqualTo(node(oldPrimary).replicationAddress());
+    String sendersSql = "select string_agg(application_name, ',') from pg_stat_replication";
 
-    assertThat(walReceiverControl.endSenders(node(old), List.of(other.name()))).isEqualTo(1);
+    assertThat(walReceiverControl.terminateSenders(node(oldPrimary), List.of(other.name())))
+        .isEqualTo(1);
 
-    assertThat(ask(old, senders)).isEqualTo(chosen.name());
-    awaitAnswer(other, "select count(*) from pg_stat_wal_receiver", "0");
-    assertThat(walReceiverControl.endSenders(node(old), List.of(other.name()))).isZero();
+    assertThat(queryValue(oldPrimary, sendersSql)).isEqualTo(candidate.name());
+    awaitQueryResult(other, "select count(*) from pg_stat_wal_receiver", "0");
+    assertThat(walReceiverControl.terminateSenders(node(oldPrimary), List.of(other.name())))
+        .isZero();
   }
 
   /** With track_activities off no session says that it is in a transaction. */
   @ParameterizedTest
   @ValueSource(strings = {"on", "off"})
-  void promotionTerminatesConflictingSessions(String tracked) throws Exception {
-    execute(chosen, "alter system set track_activities = " + tracked);
-    execute(chosen, "alter system set max_standby_streaming_delay = -1");
-    execute(chosen, "select pg_reload_conf()");
-    awaitSetting(chosen, "max_standby_streaming_delay", "-1");
-    execute(old, "create table seen as select 1 as i", "grant select on seen to writer");
-    awaitAnswer(
-        chosen, "select count(*) from pg_class where relname = 'seen' and relacl is not null", "1");
+  void promotionTerminatesConflictingSessions(String trackActivities) throws Exception {
+    execute(candidate, "alter system set track_activities = " + trackActivities);
+    execute(candidate, "alter system set max_standby_streaming_delay = -1");
+    execute(candidate, "select pg_reload_conf()");
+    awaitSetting(candidate, "max_standby_streaming_delay", "-1");
+    execute(oldPrimary, "create table seen as select 1 as i", "grant select on seen to writer");
+    awaitQueryResult(
+        candidate,
+        "select count(*) from pg_class where relname = 'seen' and relacl is not null",
+        "1");
     try (Connection report =
-        chosen.server().connect("postgres", "writer", cluster.writer().password())) {
+        candidate.server().connect("postgres", "writer", cluster.writer().password())) {
       report.setAutoCommit(false);
       report.createStatement().execute("select * from seen");
-      execute(old, "drop table seen");
-      old.server().killHost();
-      walReceiverControl.detach(node(chosen), TIMEOUT);
+      execute(oldPrimary, "drop table seen");
+      oldPrimary.server().killHost();
+      walReceiverControl.detach(node(candidate), TIMEOUT);
 
-      servers.promote(node(chosen), Duration.ofSeconds(5));
+      servers.promote(node(candidate), Duration.ofSeconds(5));
 
       assertThat(report.isValid(5)).isFalse();
     }
@@ -408,8 +428,8 @@ final class JdbcNodeOperationsIT {
   void repointTerminatesConflictingSessionsWhenCommitsWait() throws Exception {
     execute(other, "alter system set max_standby_streaming_delay = -1", "select pg_reload_conf()");
     awaitSetting(other, "max_standby_streaming_delay", "-1");
-    execute(old, "create table seen as select 1 as i", "grant select on seen to writer");
-    awaitAnswer(
+    execute(oldPrimary, "create table seen as select 1 as i", "grant select on seen to writer");
+    awaitQueryResult(
         other, "select count(*) from pg_class where relname = 'seen' and relacl is not null", "1");
     String upstream = servers.upstream(node(other)).connection();
     try (Connection report =
@@ -417,78 +437,80 @@ final class JdbcNodeOperationsIT {
         ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
       report.setAutoCommit(false);
       report.createStatement().execute("select * from seen");
-      execute(old, "drop table seen");
-      awaitAnswer(
+      execute(oldPrimary, "drop table seen");
+      awaitQueryResult(
           other,
-          "select %s ~ '%s'".formatted(ReplayProgress.STARTUP, ReplayProgress.CONFLICT),
+          "select %s ~ '%s'"
+              .formatted(ReplayProgress.STARTUP_WAIT_SQL, ReplayProgress.CONFLICT_REGEX),
           "t");
-      old.server().killHost();
-      walReceiverControl.detach(node(chosen), TIMEOUT);
+      oldPrimary.server().killHost();
+      walReceiverControl.detach(node(candidate), TIMEOUT);
       walReceiverControl.detach(node(other), TIMEOUT);
-      servers.promote(node(chosen), TIMEOUT);
+      servers.promote(node(candidate), TIMEOUT);
 
-      assertThatThrownBy(() -> follow(upstream, Duration.ofSeconds(2)))
+      assertThatThrownBy(() -> repointOtherStandby(upstream, Duration.ofSeconds(2)))
           .hasMessageContaining("does not stream");
       assertThat(report.isValid(5)).isTrue();
 
       Future<NodeOperations.WriteDurability> commit =
-          clients.submit(() -> servers.verifyWrite(node(chosen), true, TIMEOUT));
-      follow(upstream, Duration.ofSeconds(10));
+          clients.submit(() -> servers.verifyWrite(node(candidate), true, TIMEOUT));
+      repointOtherStandby(upstream, Duration.ofSeconds(10));
       assertThat(commit.get()).isEqualTo(NodeOperations.WriteDurability.ACKNOWLEDGED);
       assertThat(report.isValid(5)).isFalse();
     }
   }
 
-  private void follow(String upstream, Duration timeout) throws Exception {
-    servers.repoint(node(other), upstream, node(chosen), 1, timeout);
+  private void repointOtherStandby(String upstream, Duration timeout) throws Exception {
+    servers.repoint(node(other), upstream, node(candidate), 1, timeout);
   }
 
   @Test
   void blockedArchiveKeepsStandbyInRecovery() throws Exception {
-    execute(chosen, "alter system set restore_command = 'sleep 2; false'");
-    execute(chosen, "select pg_reload_conf()");
-    awaitSetting(chosen, "restore_command", "sleep 2; false");
-    old.server().killHost();
+    execute(candidate, "alter system set restore_command = 'sleep 2; false'");
+    execute(candidate, "select pg_reload_conf()");
+    awaitSetting(candidate, "restore_command", "sleep 2; false");
+    oldPrimary.server().killHost();
 
-    StandbyPosition standbyPosition = servers.detach(node(chosen), TIMEOUT);
+    StandbyPosition standbyPosition = servers.detach(node(candidate), TIMEOUT);
     assertThat(standbyPosition.complete()).isTrue();
     assertThat(standbyPosition.heldUpBy()).isEqualTo("its restore_command is running");
     assertThat(servers.detach(node(other), TIMEOUT).heldUpBy()).isNull();
 
-    assertThatThrownBy(() -> servers.promote(node(chosen), Duration.ofSeconds(1)))
+    assertThatThrownBy(() -> servers.promote(node(candidate), Duration.ofSeconds(1)))
         .isInstanceOf(PromotionTimeoutException.class)
         .hasMessageEndingWith("its restore_command is running");
-    assertThat(servers.fenceInRecovery(node(chosen))).isTrue();
-    awaitAnswer(chosen, "select pg_is_in_recovery()", "f");
-    assertThat(ask(chosen, "show default_transaction_read_only")).isEqualTo("on");
-    assertThat(servers.fenceInRecovery(node(chosen))).isFalse();
+    assertThat(servers.fenceInRecovery(node(candidate))).isTrue();
+    awaitQueryResult(candidate, "select pg_is_in_recovery()", "f");
+    assertThat(queryValue(candidate, "show default_transaction_read_only")).isEqualTo("on");
+    assertThat(servers.fenceInRecovery(node(candidate))).isFalse();
   }
 
   /** PostgreSQL has switched the timeline by then (xlog.c, {@code StartupXLOG}). */
   @Test
   void blockedRecoveryEndCommandKeepsNewTimelineInRecovery() throws Exception {
-    execute(chosen, "alter system set recovery_end_command = 'sleep 5'", "select pg_reload_conf()");
-    awaitSetting(chosen, "recovery_end_command", "sleep 5");
-    old.server().killHost();
-    servers.detach(node(chosen), TIMEOUT);
+    execute(
+        candidate, "alter system set recovery_end_command = 'sleep 5'", "select pg_reload_conf()");
+    awaitSetting(candidate, "recovery_end_command", "sleep 5");
+    oldPrimary.server().killHost();
+    servers.detach(node(candidate), TIMEOUT);
 
-    assertThatThrownBy(() -> servers.promote(node(chosen), Duration.ofSeconds(1)))
+    assertThatThrownBy(() -> servers.promote(node(candidate), Duration.ofSeconds(1)))
         .isInstanceOf(PromotionTimeoutException.class)
         .hasMessageEndingWith("its recovery_end_command is running");
-    assertThat(servers.detach(node(chosen), TIMEOUT).timeline()).isEqualTo(2);
-    assertThat(servers.fenceInRecovery(node(chosen))).isTrue();
+    assertThat(servers.detach(node(candidate), TIMEOUT).timeline()).isEqualTo(2);
+    assertThat(servers.fenceInRecovery(node(candidate))).isTrue();
 
-    awaitAnswer(chosen, "select pg_is_in_recovery()", "f");
-    assertThat(ask(chosen, "show default_transaction_read_only")).isEqualTo("on");
+    awaitQueryResult(candidate, "select pg_is_in_recovery()", "f");
+    assertThat(queryValue(candidate, "show default_transaction_read_only")).isEqualTo("on");
   }
 
-  private Promoted replaceThePrimary() throws Exception {
+  private Promoted replacePrimary() throws Exception {
     String upstream = servers.upstream(node(other)).connection();
-    old.server().killHost();
-    walReceiverControl.detach(node(chosen), TIMEOUT);
+    oldPrimary.server().killHost();
+    walReceiverControl.detach(node(candidate), TIMEOUT);
     walReceiverControl.detach(node(other), TIMEOUT);
-    Promoted promoted = servers.promote(node(chosen), TIMEOUT);
-    servers.repoint(node(other), upstream, node(chosen), 1, TIMEOUT);
+    Promoted promoted = servers.promote(node(candidate), TIMEOUT);
+    servers.repoint(node(other), upstream, node(candidate), 1, TIMEOUT);
     return promoted;
   }
 
@@ -498,35 +520,35 @@ final class JdbcNodeOperationsIT {
    */
   @Test
   void promotesBeforeSessionHasReloaded() throws Exception {
-    old.server().killHost();
-    walReceiverControl.detach(node(chosen), TIMEOUT);
-    execute(chosen, "alter system set primary_conninfo = 'host=/nowhere'");
-    execute(chosen, "select pg_reload_conf()");
-    awaitSetting(chosen, "primary_conninfo", "host=/nowhere");
-    execute(chosen, "alter system set primary_conninfo = ''");
+    oldPrimary.server().killHost();
+    walReceiverControl.detach(node(candidate), TIMEOUT);
+    execute(candidate, "alter system set primary_conninfo = 'host=/nowhere'");
+    execute(candidate, "select pg_reload_conf()");
+    awaitSetting(candidate, "primary_conninfo", "host=/nowhere");
+    execute(candidate, "alter system set primary_conninfo = ''");
 
-    servers.promote(node(chosen), TIMEOUT);
+    servers.promote(node(candidate), TIMEOUT);
 
-    assertThat(chosen.isPrimary()).isTrue();
+    assertThat(candidate.isPrimary()).isTrue();
   }
 
   @Test
   void promotionIsIdempotent() throws Exception {
-    old.server().killHost();
-    walReceiverControl.detach(node(chosen), TIMEOUT);
-    Promoted first = servers.promote(node(chosen), TIMEOUT);
+    oldPrimary.server().killHost();
+    walReceiverControl.detach(node(candidate), TIMEOUT);
+    Promoted first = servers.promote(node(candidate), TIMEOUT);
 
-    Promoted again = servers.promote(node(chosen), TIMEOUT);
+    Promoted second = servers.promote(node(candidate), TIMEOUT);
 
-    assertThat(again.timeline()).isEqualTo(first.timeline());
+    assertThat(second.timeline()).isEqualTo(first.timeline());
   }
 
   @Test
   void doesNotPromoteReattachedStandby() throws Exception {
-    assertThatThrownBy(() -> servers.promote(node(chosen), TIMEOUT))
+    assertThatThrownBy(() -> servers.promote(node(candidate), TIMEOUT))
         .isInstanceOf(NodeOperationException.class)
         .hasMessageContaining("primary_conninfo is set again");
-    assertThat(chosen.isPrimary()).isFalse();
+    assertThat(candidate.isPrimary()).isFalse();
   }
 
   @Test
@@ -535,36 +557,36 @@ final class JdbcNodeOperationsIT {
   }
 
   private void assertPromotionRemovesFence() throws Exception {
-    execute(chosen, "alter system set default_transaction_read_only = on");
-    execute(chosen, "select pg_reload_conf()");
-    old.server().killHost();
-    walReceiverControl.detach(node(chosen), TIMEOUT);
+    execute(candidate, "alter system set default_transaction_read_only = on");
+    execute(candidate, "select pg_reload_conf()");
+    oldPrimary.server().killHost();
+    walReceiverControl.detach(node(candidate), TIMEOUT);
 
-    servers.promote(node(chosen), TIMEOUT);
+    servers.promote(node(candidate), TIMEOUT);
 
-    assertThat(ask(chosen, "show default_transaction_read_only")).isEqualTo("off");
+    assertThat(queryValue(candidate, "show default_transaction_read_only")).isEqualTo("off");
   }
 
   /** Its clients were helped by hand, and no commit would ever be acknowledged. */
   @Test
   void promotionRemovesPartialFence() throws Exception {
-    String nobody = FencingStandbyNames.encode("", null, OptionalLong.empty());
-    execute(chosen, "alter system set synchronous_standby_names = '" + nobody + "'");
-    execute(chosen, "select pg_reload_conf()");
-    awaitSetting(chosen, "synchronous_standby_names", nobody);
-    old.server().killHost();
-    walReceiverControl.detach(node(chosen), TIMEOUT);
+    String fencingValue = FencingStandbyNames.encode("", null, OptionalLong.empty());
+    execute(candidate, "alter system set synchronous_standby_names = '" + fencingValue + "'");
+    execute(candidate, "select pg_reload_conf()");
+    awaitSetting(candidate, "synchronous_standby_names", fencingValue);
+    oldPrimary.server().killHost();
+    walReceiverControl.detach(node(candidate), TIMEOUT);
 
-    servers.promote(node(chosen), TIMEOUT);
+    servers.promote(node(candidate), TIMEOUT);
 
-    awaitSetting(chosen, "synchronous_standby_names", "");
+    awaitSetting(candidate, "synchronous_standby_names", "");
   }
 
   /** To the program's own sessions it looks as if it were not fenced. */
   @Test
   void promotionRemovesFenceHiddenByRoleSetting() throws Exception {
-    execute(old, "alter role failover set default_transaction_read_only = off");
-    awaitAnswer(chosen, "select count(*) from pg_db_role_setting", "1");
+    execute(oldPrimary, "alter role failover set default_transaction_read_only = off");
+    awaitQueryResult(candidate, "select count(*) from pg_db_role_setting", "1");
 
     assertPromotionRemovesFence();
   }
@@ -572,96 +594,102 @@ final class JdbcNodeOperationsIT {
   /** Whoever makes a standby's sessions read-only by its file does not think of its promotion. */
   @Test
   void promotionOverridesReadOnlyConfiguration() throws Exception {
-    Path file = chosen.server().dataDirectory().resolve("postgresql.conf");
+    Path file = candidate.server().dataDirectory().resolve("postgresql.conf");
     Files.writeString(file, "\ndefault_transaction_read_only = on\n", StandardOpenOption.APPEND);
-    execute(chosen, "select pg_reload_conf()");
-    awaitSetting(chosen, "default_transaction_read_only", "on");
-    old.server().killHost();
-    walReceiverControl.detach(node(chosen), TIMEOUT);
+    execute(candidate, "select pg_reload_conf()");
+    awaitSetting(candidate, "default_transaction_read_only", "on");
+    oldPrimary.server().killHost();
+    walReceiverControl.detach(node(candidate), TIMEOUT);
 
-    servers.promote(node(chosen), TIMEOUT);
+    servers.promote(node(candidate), TIMEOUT);
 
-    assertThat(ask(chosen, "show default_transaction_read_only")).isEqualTo("off");
+    assertThat(queryValue(candidate, "show default_transaction_read_only")).isEqualTo("off");
   }
 
   @Test
   void worksWithoutPlpgsql() throws Exception {
-    execute(old, "drop extension plpgsql");
-    assertThat(cluster.awaitStreaming(old)).isTrue();
-    old.server().stop(StopMode.FAST);
+    execute(oldPrimary, "drop extension plpgsql");
+    assertThat(cluster.awaitStreaming(oldPrimary)).isTrue();
+    oldPrimary.server().stop(StopMode.FAST);
 
-    walReceiverControl.detach(node(chosen), TIMEOUT);
-    servers.promote(node(chosen), TIMEOUT);
+    walReceiverControl.detach(node(candidate), TIMEOUT);
+    servers.promote(node(candidate), TIMEOUT);
 
-    assertThat(chosen.isPrimary()).isTrue();
-    assertThat(ask(chosen, "select count(*) from pg_language where lanname = 'plpgsql'"))
+    assertThat(candidate.isPrimary()).isTrue();
+    assertThat(queryValue(candidate, "select count(*) from pg_language where lanname = 'plpgsql'"))
         .isEqualTo("0");
   }
 
   @Test
-  void pausesAndReattachesAStandbyThatCannotWriteItsConfiguration() throws Exception {
-    String upstream = servers.upstream(node(chosen)).connection();
-    Files.createDirectory(Path.of(ask(chosen, "show data_directory"), "postgresql.auto.conf.tmp"));
-    old.server().killHost();
+  void pausesAndReattachesStandbyWithUnwritableConfiguration() throws Exception {
+    String upstream = servers.upstream(node(candidate)).connection();
+    Files.createDirectory(
+        Path.of(queryValue(candidate, "show data_directory"), "postgresql.auto.conf.tmp"));
+    oldPrimary.server().killHost();
 
-    assertThatThrownBy(() -> servers.detach(node(chosen), TIMEOUT))
+    assertThatThrownBy(() -> servers.detach(node(candidate), TIMEOUT))
         .hasMessageContaining("postgresql.auto.conf.tmp");
-    StandbyPosition paused = servers.pauseReplication(node(chosen), TIMEOUT);
-    assertThat(paused.complete()).isTrue();
-    assertThat(paused.replayPaused()).isTrue();
-    assertThat(paused.receivesFrom()).isNull();
+    StandbyPosition pausedPosition = servers.pauseReplication(node(candidate), TIMEOUT);
+    assertThat(pausedPosition.complete()).isTrue();
+    assertThat(pausedPosition.replayPaused()).isTrue();
+    assertThat(pausedPosition.receivesFrom()).isNull();
 
-    servers.reattach(node(chosen), upstream);
-    assertThat(ask(chosen, "select pg_is_wal_replay_paused()")).isEqualTo("f");
+    servers.reattach(node(candidate), upstream);
+    assertThat(queryValue(candidate, "select pg_is_wal_replay_paused()")).isEqualTo("f");
   }
 
   @Test
-  void promotesAStandbyOnWhichTheFailedPrimaryLeftCatalogsLocked() throws Exception {
+  void promotesStandbyWithCatalogsLockedByFailedPrimary() throws Exception {
     connections.with(
-        node(chosen),
+        node(candidate),
         TIMEOUT,
         session -> NodeSql.text(session, "select set_config('lock_timeout', '10s', false)"));
-    servers.upstream(node(chosen));
-    try (Connection holder = old.server().connect("postgres");
-        Connection standby = chosen.server().connect("postgres")) {
-      String locks = "select count(*) from pg_locks where mode = 'AccessExclusiveLock'";
-      NodeSql.text(standby, locks);
-      holder.setAutoCommit(false);
-      NodeSql.execute(holder, "lock pg_db_role_setting, pg_authid; select pg_switch_wal()");
-      while (!NodeSql.text(standby, locks).equals("2")) {
+    servers.upstream(node(candidate));
+    try (Connection lockHolder = oldPrimary.server().connect("postgres");
+        Connection standby = candidate.server().connect("postgres")) {
+      String lockCountSql = "select count(*) from pg_locks where mode = 'AccessExclusiveLock'";
+      NodeSql.text(standby, lockCountSql);
+      lockHolder.setAutoCommit(false);
+      NodeSql.execute(lockHolder, "lock pg_db_role_setting, pg_authid; select pg_switch_wal()");
+      while (!NodeSql.text(standby, lockCountSql).equals("2")) {
         time.sleep(Duration.ofMillis(10));
       }
-      old.server().killHost();
+      oldPrimary.server().killHost();
     }
 
-    assertThat(servers.detach(node(chosen), TIMEOUT).complete()).isTrue();
-    assertThat(servers.promote(node(chosen), TIMEOUT).timeline()).isEqualTo(2);
+    assertThat(servers.detach(node(candidate), TIMEOUT).complete()).isTrue();
+    assertThat(servers.promote(node(candidate), TIMEOUT).timeline()).isEqualTo(2);
   }
 
   @Test
   void changingManagedStandbysReleasesWaitingCommits() throws Exception {
     execute(
-        chosen,
+        candidate,
         "alter system set wal_receiver_status_interval = '1h'",
         "alter system set wal_receiver_timeout = 0",
         "select pg_reload_conf()");
     String before = ManagedStandbyNames.of(List.of("lost"));
     execute(
-        old,
+        oldPrimary,
         "alter system set wal_sender_timeout = 0",
         "alter system set synchronous_standby_names = '" + before + "'",
         "select pg_reload_conf()");
-    awaitAnswer(old, "select count(*) from pg_stat_replication where sync_priority > 0", "0");
+    awaitQueryResult(
+        oldPrimary, "select count(*) from pg_stat_replication where sync_priority > 0", "0");
     FutureTask<String> commit =
-        new FutureTask<>(() -> ask(old, "select pg_logical_emit_message(true, 'test', '')"));
+        new FutureTask<>(
+            () -> queryValue(oldPrimary, "select pg_logical_emit_message(true, 'test', '')"));
     Thread.ofVirtual().start(commit);
-    awaitAnswer(old, "select count(*) from pg_stat_activity where wait_event = 'SyncRep'", "1");
-    awaitAnswer(
-        old, "select bool_and(replay_lsn = pg_current_wal_lsn()) from pg_stat_replication", "t");
+    awaitQueryResult(
+        oldPrimary, "select count(*) from pg_stat_activity where wait_event = 'SyncRep'", "1");
+    awaitQueryResult(
+        oldPrimary,
+        "select bool_and(replay_lsn = pg_current_wal_lsn()) from pg_stat_replication",
+        "t");
 
-    try (Connection session = connections.connect(node(old))) {
+    try (Connection session = connections.connect(node(oldPrimary))) {
       ManagedStandbyWriter.write(
-          session, false, before, ManagedStandbyNames.of(List.of(chosen.name())), () -> {});
+          session, false, before, ManagedStandbyNames.of(List.of(candidate.name())), () -> {});
     }
 
     // The background writer logs a record after 15 seconds, which would also release the commit.

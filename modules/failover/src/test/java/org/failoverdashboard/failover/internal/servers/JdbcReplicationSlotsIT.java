@@ -1,9 +1,9 @@
 package org.failoverdashboard.failover.internal.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.failoverdashboard.failover.internal.LabServers.ask;
-import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
+import static org.failoverdashboard.failover.internal.LabServers.awaitQueryResult;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
+import static org.failoverdashboard.failover.internal.LabServers.queryValue;
 import static org.failoverdashboard.fixtures.NodeFixtures.node;
 
 import java.io.ByteArrayOutputStream;
@@ -55,18 +55,18 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class JdbcReplicationSlotsIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
-  private static final String OF_SLOT =
+  private static final String SLOT_COLUMN_SQL =
       "select %s from pg_replication_slots where slot_name = '%s'";
 
   private final Time time = new SystemTime();
-  private final Map<NodeId, String> known = new HashMap<>();
+  private final Map<NodeId, String> slotNames = new HashMap<>();
 
   @TempDir private Path directory;
   private LabCluster cluster;
   private LabServers.Connections connections;
-  private LabNode old;
-  private LabNode chosen;
-  private LabNode behind;
+  private LabNode oldPrimary;
+  private LabNode candidate;
+  private LabNode laggingStandby;
   private NodeSql sql;
   private JdbcReplicationSlots slots;
 
@@ -75,51 +75,57 @@ final class JdbcReplicationSlotsIT {
     LabSpec spec =
         LabSpec.asynchronous("orders", directory, "eu-west-1", "us-east-1", "us-west-2")
             .with(Map.of("wal_keep_size", "0", "wal_retrieve_retry_interval", "100ms"));
-    String home = System.getProperty("postgres.home");
-    cluster = LabCluster.start(home == null ? spec : spec.installedIn(Path.of(home)), time);
-    old = cluster.nodes().get(0);
-    chosen = cluster.nodes().get(1);
-    behind = cluster.nodes().get(2);
+    String postgresHome = System.getProperty("postgres.home");
+    cluster =
+        LabCluster.start(
+            postgresHome == null ? spec : spec.installedIn(Path.of(postgresHome)), time);
+    oldPrimary = cluster.nodes().get(0);
+    candidate = cluster.nodes().get(1);
+    laggingStandby = cluster.nodes().get(2);
     connections =
         new LabServers.Connections(cluster.observer().user(), cluster.observer().password());
     sql = new NodeSql(connections, node -> false);
     slots = new JdbcReplicationSlots(sql);
     for (LabNode node : cluster.nodes()) {
-      execute(node, "alter system set primary_slot_name = '" + slot(node) + "'");
+      execute(node, "alter system set primary_slot_name = '" + slotName(node) + "'");
       execute(node, "select pg_reload_conf()");
     }
   }
 
   @AfterEach
-  void end() throws SQLException {
+  void stop() throws SQLException {
     connections.close();
     cluster.close();
   }
 
   @Test
   void newPrimaryRetainsWalForLaggingStandby() throws Exception {
-    tend(old);
-    assertThat(cluster.awaitStreaming(old)).isTrue();
-    assertThat(slotsOf(old)).containsExactlyInAnyOrder(slot(chosen), slot(behind));
-    assertThat(slotsOf(chosen)).containsExactlyInAnyOrder(slot(old), slot(behind));
+    reconcileSlots(oldPrimary);
+    assertThat(cluster.awaitStreaming(oldPrimary)).isTrue();
+    assertThat(slotsOf(oldPrimary))
+        .containsExactlyInAnyOrder(slotName(candidate), slotName(laggingStandby));
+    assertThat(slotsOf(candidate))
+        .containsExactlyInAnyOrder(slotName(oldPrimary), slotName(laggingStandby));
     JdbcNodeOperations servers =
         new JdbcNodeOperations(connections, node -> false, node -> 1, time);
-    WalReceiverControl walReceiverControl = servers.receivers();
-    String upstream = servers.upstream(node(behind)).connection();
-    walReceiverControl.detach(node(behind), TIMEOUT);
+    WalReceiverControl walReceiverControl = servers.walReceiverControl();
+    String upstream = servers.upstream(node(laggingStandby)).connection();
+    walReceiverControl.detach(node(laggingStandby), TIMEOUT);
     recycleWal();
-    tend(old);
-    old.server().killHost();
-    walReceiverControl.detach(node(chosen), TIMEOUT);
+    reconcileSlots(oldPrimary);
+    oldPrimary.server().killHost();
+    walReceiverControl.detach(node(candidate), TIMEOUT);
 
-    servers.promote(node(chosen), TIMEOUT);
-    servers.repoint(node(behind), upstream, node(chosen), 1, TIMEOUT);
+    servers.promote(node(candidate), TIMEOUT);
+    servers.repoint(node(laggingStandby), upstream, node(candidate), 1, TIMEOUT);
 
-    assertThat(behind.streamsFrom(chosen)).isTrue();
+    assertThat(laggingStandby.streamsFrom(candidate)).isTrue();
     assertThat(
-            ask(
-                chosen,
-                "select active from pg_replication_slots where slot_name = '" + slot(behind) + "'"))
+            queryValue(
+                candidate,
+                "select active from pg_replication_slots where slot_name = '"
+                    + slotName(laggingStandby)
+                    + "'"))
         .isEqualTo("t");
   }
 
@@ -127,268 +133,290 @@ final class JdbcReplicationSlotsIT {
   @Test
   void createsSlotWhileNewPrimaryAwaitsStandby() throws Exception {
     // The other standby cannot follow if it has received more WAL than the promoted one.
-    execute(old, "select pg_create_physical_replication_slot('" + slot(chosen) + "')");
-    String written = ask(old, "select pg_current_wal_flush_lsn()");
-    awaitAnswer(chosen, "select pg_last_wal_receive_lsn() >= '" + written + "'", "t");
-    execute(chosen, "alter system set synchronous_standby_names = '*'");
-    execute(chosen, "select pg_reload_conf()");
+    execute(
+        oldPrimary, "select pg_create_physical_replication_slot('" + slotName(candidate) + "')");
+    String flushLsn = queryValue(oldPrimary, "select pg_current_wal_flush_lsn()");
+    awaitQueryResult(candidate, "select pg_last_wal_receive_lsn() >= '" + flushLsn + "'", "t");
+    execute(candidate, "alter system set synchronous_standby_names = '*'");
+    execute(candidate, "select pg_reload_conf()");
     JdbcNodeOperations servers =
         new JdbcNodeOperations(connections, node -> false, node -> 1, time);
-    WalReceiverControl walReceiverControl = servers.receivers();
-    String upstream = servers.upstream(node(behind)).connection();
-    old.server().killHost();
-    walReceiverControl.detach(node(behind), TIMEOUT);
-    walReceiverControl.detach(node(chosen), TIMEOUT);
-    servers.promote(node(chosen), TIMEOUT);
+    WalReceiverControl walReceiverControl = servers.walReceiverControl();
+    String upstream = servers.upstream(node(laggingStandby)).connection();
+    oldPrimary.server().killHost();
+    walReceiverControl.detach(node(laggingStandby), TIMEOUT);
+    walReceiverControl.detach(node(candidate), TIMEOUT);
+    servers.promote(node(candidate), TIMEOUT);
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      Future<NodeOperations.WriteDurability> proof =
-          threads.submit(() -> servers.verifyWrite(node(chosen), true, TIMEOUT));
-      awaitAnswer(
-          chosen, "select count(*) from pg_stat_activity where wait_event = 'SyncRep'", "1");
+      Future<NodeOperations.WriteDurability> writeCheck =
+          threads.submit(() -> servers.verifyWrite(node(candidate), true, TIMEOUT));
+      awaitQueryResult(
+          candidate, "select count(*) from pg_stat_activity where wait_event = 'SyncRep'", "1");
 
-      servers.repoint(node(behind), upstream, node(chosen), 1, TIMEOUT);
+      servers.repoint(node(laggingStandby), upstream, node(candidate), 1, TIMEOUT);
 
-      assertThat(proof.get()).isEqualTo(NodeOperations.WriteDurability.ACKNOWLEDGED);
+      assertThat(writeCheck.get()).isEqualTo(NodeOperations.WriteDurability.ACKNOWLEDGED);
     }
   }
 
   @Test
   void advancesStandbySlotAndDropsDeadNodeSlotAtLimit() throws Exception {
-    tend(old);
-    assertThat(cluster.awaitStreaming(old)).isTrue();
-    String before = restart(chosen, slot(behind));
+    reconcileSlots(oldPrimary);
+    assertThat(cluster.awaitStreaming(oldPrimary)).isTrue();
+    String before = restartLsn(candidate, slotName(laggingStandby));
     recycleWal();
-    tend(old);
-    assertThat(restart(chosen, slot(behind))).isNotEqualTo(before);
+    reconcileSlots(oldPrimary);
+    assertThat(restartLsn(candidate, slotName(laggingStandby))).isNotEqualTo(before);
 
-    behind.server().killHost();
+    laggingStandby.server().killHost();
     recycleWal();
-    tend(old, 2L << 20, old, chosen);
+    reconcileSlots(oldPrimary, 2L << 20, oldPrimary, candidate);
 
-    assertThat(slotsOf(old)).containsExactly(slot(chosen));
-    assertThat(slotsOf(chosen)).containsExactly(slot(old));
+    assertThat(slotsOf(oldPrimary)).containsExactly(slotName(candidate));
+    assertThat(slotsOf(candidate)).containsExactly(slotName(oldPrimary));
   }
 
   @Test
   void advancesSlotOfCascadingStandbyOnPrimary() throws Exception {
-    tend(old);
-    assertThat(cluster.awaitStreaming(old)).isTrue();
-    turnBehindTo(chosen);
+    reconcileSlots(oldPrimary);
+    assertThat(cluster.awaitStreaming(oldPrimary)).isTrue();
+    repointLaggingStandby(candidate);
     recycleWal();
-    String end = ask(old, "select pg_current_wal_flush_lsn()::text");
-    await(behind, "select pg_last_wal_replay_lsn() >= '" + end + "'::pg_lsn");
+    String end = queryValue(oldPrimary, "select pg_current_wal_flush_lsn()::text");
+    awaitTrue(laggingStandby, "select pg_last_wal_replay_lsn() >= '" + end + "'::pg_lsn");
 
-    tend(old);
+    reconcileSlots(oldPrimary);
 
-    assertThat(Lsn.parse(restart(old, slot(behind)))).isGreaterThanOrEqualTo(Lsn.parse(end));
+    assertThat(Lsn.parse(restartLsn(oldPrimary, slotName(laggingStandby))))
+        .isGreaterThanOrEqualTo(Lsn.parse(end));
   }
 
   /** Nobody but this program moves that on there, and the cascade passes it to the primary. */
   @Test
   void abandonedCascadeSlotRetainsNoRows() throws Exception {
-    String keepsRows =
+    String hasXminSql =
         "select xmin is not null from pg_replication_slots where slot_name = '"
-            + slot(behind)
+            + slotName(laggingStandby)
             + "'";
-    execute(behind, "alter system set hot_standby_feedback = on");
-    tend(old);
-    turnBehindTo(chosen);
-    awaitAnswer(chosen, keepsRows, "t");
-    turnBehindTo(old);
-    assertThat(ask(chosen, keepsRows)).isEqualTo("t");
+    execute(laggingStandby, "alter system set hot_standby_feedback = on");
+    reconcileSlots(oldPrimary);
+    repointLaggingStandby(candidate);
+    awaitQueryResult(candidate, hasXminSql, "t");
+    repointLaggingStandby(oldPrimary);
+    assertThat(queryValue(candidate, hasXminSql)).isEqualTo("t");
 
-    tend(old);
+    reconcileSlots(oldPrimary);
 
-    assertThat(ask(chosen, keepsRows)).isEqualTo("f");
+    assertThat(queryValue(candidate, hasXminSql)).isEqualTo("f");
   }
 
-  private void turnBehindTo(LabNode upstream) throws Exception {
+  private void repointLaggingStandby(LabNode upstream) throws Exception {
     PrimaryConninfoEditor conninfoEditor =
         new PrimaryConninfoEditor(sql, new WalReceiverControl(sql, _ -> 1, time), time);
     conninfoEditor.repoint(
-        node(behind),
-        conninfoEditor.upstream(node(behind)).connection(),
+        node(laggingStandby),
+        conninfoEditor.upstream(node(laggingStandby)).connection(),
         node(upstream),
         0,
         TIMEOUT);
-    awaitAnswer(behind, "select sender_port::text from pg_stat_wal_receiver", port(upstream));
+    awaitQueryResult(
+        laggingStandby, "select sender_port::text from pg_stat_wal_receiver", port(upstream));
   }
 
   /** It tells for ever where its replay ended. */
   @Test
   void advancesSlotOnPromotedServer() throws Exception {
-    execute(chosen, "select pg_promote()");
-    execute(chosen, "select pg_create_physical_replication_slot('away', true)");
-    execute(chosen, "select pg_logical_emit_message(true, 'test', 'more')");
-    String end = ask(chosen, "select pg_current_wal_flush_lsn()::text");
+    execute(candidate, "select pg_promote()");
+    execute(candidate, "select pg_create_physical_replication_slot('away', true)");
+    execute(candidate, "select pg_logical_emit_message(true, 'test', 'more')");
+    String end = queryValue(candidate, "select pg_current_wal_flush_lsn()::text");
 
-    slots.execute(new SlotTask.Advance(node(chosen), "away", Lsn.parse(end)));
+    slots.execute(new SlotTask.Advance(node(candidate), "away", Lsn.parse(end)));
 
-    assertThat(restart(chosen, "away")).isEqualTo(end);
+    assertThat(restartLsn(candidate, "away")).isEqualTo(end);
   }
 
   @Test
   void streamsWithoutSlotWhenSlotsAreExhausted() throws Exception {
     PrimaryConninfoEditor conninfoEditor =
         new PrimaryConninfoEditor(sql, new WalReceiverControl(sql, _ -> 1, time), time);
-    String upstream = conninfoEditor.upstream(node(behind)).connection();
-    new WalReceiverControl(sql, node -> 1, time).detach(node(behind), TIMEOUT);
-    execute(chosen, "select pg_promote()");
+    String upstream = conninfoEditor.upstream(node(laggingStandby)).connection();
+    new WalReceiverControl(sql, node -> 1, time).detach(node(laggingStandby), TIMEOUT);
+    execute(candidate, "select pg_promote()");
     execute(
-        chosen,
+        candidate,
         "select pg_create_physical_replication_slot('full_' || i)"
             + " from generate_series(1, current_setting('max_replication_slots')::int) i");
 
-    conninfoEditor.repoint(node(behind), upstream, node(chosen), 1, TIMEOUT);
+    conninfoEditor.repoint(node(laggingStandby), upstream, node(candidate), 1, TIMEOUT);
 
     // One that streams already begins anew where the slot's name changes only then.
-    awaitAnswer(behind, "select sender_port::text from pg_stat_wal_receiver", port(chosen));
-    assertThat(ask(behind, "select current_setting('primary_slot_name')")).isEmpty();
+    awaitQueryResult(
+        laggingStandby, "select sender_port::text from pg_stat_wal_receiver", port(candidate));
+    assertThat(queryValue(laggingStandby, "select current_setting('primary_slot_name')")).isEmpty();
   }
 
   /** Each streamed from a server of its own until then. */
   @Test
   void secondStandbyWithSameSlotNameStreamsWithoutSlot() throws Exception {
-    tend(old);
-    assertThat(cluster.awaitStreaming(old)).isTrue();
+    reconcileSlots(oldPrimary);
+    assertThat(cluster.awaitStreaming(oldPrimary)).isTrue();
     PrimaryConninfoEditor conninfoEditor =
         new PrimaryConninfoEditor(sql, new WalReceiverControl(sql, _ -> 1, time), time);
-    String upstream = conninfoEditor.upstream(node(behind)).connection();
-    new WalReceiverControl(sql, node -> 1, time).detach(node(behind), TIMEOUT);
-    execute(behind, "alter system set primary_slot_name = '" + slot(chosen) + "'");
-    execute(behind, "select pg_reload_conf()");
-    ByteArrayOutputStream said = new ByteArrayOutputStream();
-    StreamHandler log = new StreamHandler(said, new SimpleFormatter());
+    String upstream = conninfoEditor.upstream(node(laggingStandby)).connection();
+    new WalReceiverControl(sql, node -> 1, time).detach(node(laggingStandby), TIMEOUT);
+    execute(laggingStandby, "alter system set primary_slot_name = '" + slotName(candidate) + "'");
+    execute(laggingStandby, "select pg_reload_conf()");
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    StreamHandler log = new StreamHandler(output, new SimpleFormatter());
     Logger logger = Logger.getLogger(PrimaryConninfoEditor.class.getName());
     logger.addHandler(log);
 
-    conninfoEditor.repoint(node(behind), upstream, node(old), 0, TIMEOUT);
+    conninfoEditor.repoint(node(laggingStandby), upstream, node(oldPrimary), 0, TIMEOUT);
 
     logger.removeHandler(log);
     log.flush();
-    assertThat(behind.streamsFrom(old)).isTrue();
-    assertThat(ask(behind, "select current_setting('primary_slot_name')")).isEmpty();
-    assertThat(ask(chosen, "select slot_name from pg_stat_wal_receiver")).isEqualTo(slot(chosen));
-    assertThat(said.toString(StandardCharsets.UTF_8))
-        .contains(behind.name() + " streams without its slot " + slot(chosen))
-        .contains("is using it on " + old.name());
+    assertThat(laggingStandby.streamsFrom(oldPrimary)).isTrue();
+    assertThat(queryValue(laggingStandby, "select current_setting('primary_slot_name')")).isEmpty();
+    assertThat(queryValue(candidate, "select slot_name from pg_stat_wal_receiver"))
+        .isEqualTo(slotName(candidate));
+    assertThat(output.toString(StandardCharsets.UTF_8))
+        .contains(laggingStandby.name() + " streams without its slot " + slotName(candidate))
+        .contains("is using it on " + oldPrimary.name());
   }
 
   /** From 18 on nobody can stream by one that was invalidated, nor can it be moved on. */
   @Test
   void recreatesInvalidatedSlotBeforeRepointing() throws Exception {
     String status = "select wal_status from pg_replication_slots where slot_name = 'away'";
-    execute(old, "alter system set max_slot_wal_keep_size = '1MB'");
-    execute(old, "select pg_reload_conf()");
-    execute(old, "select pg_create_physical_replication_slot('away', true)");
-    recycleWalOfThePrimary();
-    assertThat(ask(old, status)).isEqualTo("lost");
+    execute(oldPrimary, "alter system set max_slot_wal_keep_size = '1MB'");
+    execute(oldPrimary, "select pg_reload_conf()");
+    execute(oldPrimary, "select pg_create_physical_replication_slot('away', true)");
+    recyclePrimaryWal();
+    assertThat(queryValue(oldPrimary, status)).isEqualTo("lost");
 
-    boolean made = sql.on(node(old), connection -> JdbcReplicationSlots.ensure(connection, "away"));
+    boolean created =
+        sql.run(
+            node(oldPrimary), connection -> JdbcReplicationSlots.ensureSlot(connection, "away"));
 
-    assertThat(made).isTrue();
-    assertThat(ask(old, status)).isEqualTo("reserved");
+    assertThat(created).isTrue();
+    assertThat(queryValue(oldPrimary, status)).isEqualTo("reserved");
   }
 
   /** On 16 and 17 it streams by the old one again, which keeps nothing for its next absence. */
   @Test
   void recreatesInvalidatedSlotInUse() throws Exception {
-    tend(old);
-    assertThat(cluster.awaitStreaming(old)).isTrue();
-    streamBySlot(behind, "");
-    await(old, OF_SLOT.formatted("not active", slot(behind)));
-    execute(old, "alter system set max_slot_wal_keep_size = '1MB'");
-    execute(old, "select pg_reload_conf()");
-    recycleWalOfThePrimary(chosen, behind);
-    assertThat(ask(old, OF_SLOT.formatted("invalidation_reason", slot(behind))))
+    reconcileSlots(oldPrimary);
+    assertThat(cluster.awaitStreaming(oldPrimary)).isTrue();
+    streamFromSlot(laggingStandby, "");
+    awaitTrue(oldPrimary, SLOT_COLUMN_SQL.formatted("not active", slotName(laggingStandby)));
+    execute(oldPrimary, "alter system set max_slot_wal_keep_size = '1MB'");
+    execute(oldPrimary, "select pg_reload_conf()");
+    recyclePrimaryWal(candidate, laggingStandby);
+    assertThat(
+            queryValue(
+                oldPrimary,
+                SLOT_COLUMN_SQL.formatted("invalidation_reason", slotName(laggingStandby))))
         .isEqualTo("wal_removed");
-    streamBySlot(behind, slot(behind));
-    if (ask(old, "select current_setting('server_version_num')").startsWith("17")) {
+    streamFromSlot(laggingStandby, slotName(laggingStandby));
+    if (queryValue(oldPrimary, "select current_setting('server_version_num')").startsWith("17")) {
       // It confirms what it has, and is shown as unreserved from then on.
-      awaitAnswer(old, OF_SLOT.formatted("wal_status", slot(behind)), "unreserved");
-      commitsWaitFor('"' + behind.name() + '"');
-      tend(old);
-      assertThat(ask(old, OF_SLOT.formatted("invalidation_reason", slot(behind))))
+      awaitQueryResult(
+          oldPrimary,
+          SLOT_COLUMN_SQL.formatted("wal_status", slotName(laggingStandby)),
+          "unreserved");
+      setSynchronousStandby('"' + laggingStandby.name() + '"');
+      reconcileSlots(oldPrimary);
+      assertThat(
+              queryValue(
+                  oldPrimary,
+                  SLOT_COLUMN_SQL.formatted("invalidation_reason", slotName(laggingStandby))))
           .as("nobody else could confirm commits meanwhile")
           .isEqualTo("wal_removed");
-      commitsWaitFor("");
+      setSynchronousStandby("");
     }
 
-    tend(old);
+    reconcileSlots(oldPrimary);
 
-    awaitAnswer(
-        old, OF_SLOT.formatted("active and invalidation_reason is null", slot(behind)), "t");
-    assertThat(slots.read(node(old)).slots())
+    awaitQueryResult(
+        oldPrimary,
+        SLOT_COLUMN_SQL.formatted(
+            "active and invalidation_reason is null", slotName(laggingStandby)),
+        "t");
+    assertThat(slots.read(node(oldPrimary)).slots())
         .allSatisfy(slot -> assertThat(slot.restart()).isNotNull())
         .noneMatch(ReplicationSlot::lost);
   }
 
-  private void commitsWaitFor(String name) throws SQLException {
-    execute(old, "alter system set synchronous_standby_names = '%s'".formatted(name));
-    execute(old, "select pg_reload_conf()");
-    awaitAnswer(
-        old,
+  private void setSynchronousStandby(String name) throws SQLException {
+    execute(oldPrimary, "alter system set synchronous_standby_names = '%s'".formatted(name));
+    execute(oldPrimary, "select pg_reload_conf()");
+    awaitQueryResult(
+        oldPrimary,
         "select count(*) from pg_stat_replication where sync_state = 'sync'",
         name.isEmpty() ? "0" : "1");
   }
 
-  private static void streamBySlot(LabNode standby, String slot) throws SQLException {
+  private static void streamFromSlot(LabNode standby, String slot) throws SQLException {
     execute(standby, "alter system set primary_slot_name = '" + slot + "'");
     execute(standby, "select pg_reload_conf()");
-    awaitAnswer(standby, "select current_setting('primary_slot_name')", slot);
+    awaitQueryResult(standby, "select current_setting('primary_slot_name')", slot);
   }
 
   /** As it is without {@code immediately_reserve}. */
   @Test
   void manuallyCreatedStandbySlotStartsRetainingWal() throws Exception {
-    execute(chosen, "select pg_create_physical_replication_slot('" + slot(behind) + "')");
-    assertThat(restart(chosen, slot(behind))).isNull();
+    execute(
+        candidate,
+        "select pg_create_physical_replication_slot('" + slotName(laggingStandby) + "')");
+    assertThat(restartLsn(candidate, slotName(laggingStandby))).isNull();
 
-    tend(old);
+    reconcileSlots(oldPrimary);
 
-    assertThat(restart(chosen, slot(behind))).contains("/");
+    assertThat(restartLsn(candidate, slotName(laggingStandby))).contains("/");
   }
 
   /** Fills segment after segment, and has every server forget what no slot keeps. */
   private void recycleWal() throws SQLException {
-    recycleWalOfThePrimary();
-    String end = ask(old, "select pg_current_wal_lsn()::text");
+    recyclePrimaryWal();
+    String end = queryValue(oldPrimary, "select pg_current_wal_lsn()::text");
     for (LabNode standby : cluster.nodes()) {
-      if (standby != old && standby.streamsFrom(old)) {
-        await(standby, "select pg_last_wal_replay_lsn() >= '" + end + "'::pg_lsn");
+      if (standby != oldPrimary && standby.streamsFrom(oldPrimary)) {
+        awaitTrue(standby, "select pg_last_wal_replay_lsn() >= '" + end + "'::pg_lsn");
         execute(standby, "checkpoint");
       }
     }
   }
 
   /** Removes old WAL once the given standbys have replayed it, so that they can keep streaming. */
-  private void recycleWalOfThePrimary(LabNode... standbys) throws SQLException {
+  private void recyclePrimaryWal(LabNode... standbys) throws SQLException {
     for (int i = 0; i < 4; i++) {
-      execute(old, "select pg_logical_emit_message(true, 'test', 'a segment')");
-      execute(old, "select pg_switch_wal()");
+      execute(oldPrimary, "select pg_logical_emit_message(true, 'test', 'a segment')");
+      execute(oldPrimary, "select pg_switch_wal()");
     }
     for (LabNode standby : standbys) {
-      String end = ask(old, "select pg_logical_emit_message(true, 'test', 'end')");
-      await(standby, "select pg_last_wal_replay_lsn() >= '" + end + "'");
+      String end = queryValue(oldPrimary, "select pg_logical_emit_message(true, 'test', 'end')");
+      awaitTrue(standby, "select pg_last_wal_replay_lsn() >= '" + end + "'");
     }
-    execute(old, "checkpoint");
+    execute(oldPrimary, "checkpoint");
   }
 
-  private void await(LabNode node, String condition) throws SQLException {
-    awaitAnswer(node, condition, "t");
+  private void awaitTrue(LabNode node, String condition) throws SQLException {
+    awaitQueryResult(node, condition, "t");
   }
 
-  private void tend(LabNode primary) throws Exception {
-    tend(primary, 0, cluster.nodes().toArray(LabNode[]::new));
+  private void reconcileSlots(LabNode primary) throws Exception {
+    reconcileSlots(primary, 0, cluster.nodes().toArray(LabNode[]::new));
   }
 
-  private void tend(LabNode primary, long limit, LabNode... answering) throws Exception {
+  private void reconcileSlots(LabNode primary, long limit, LabNode... respondingNodes)
+      throws Exception {
     List<ServerSlotState> servers = new ArrayList<>();
-    for (LabNode node : answering) {
+    for (LabNode node : respondingNodes) {
       servers.add(slots.read(node(node)));
     }
-    servers.forEach(server -> known.put(server.node().id(), server.ownSlot()));
-    for (SlotTask task : SlotRules.tasks(clusterOf(primary, limit), servers, known)) {
+    servers.forEach(server -> slotNames.put(server.node().id(), server.ownSlot()));
+    for (SlotTask task : SlotRules.tasks(clusterOf(primary, limit), servers, slotNames)) {
       slots.execute(task);
     }
   }
@@ -400,12 +428,13 @@ final class JdbcReplicationSlotsIT {
 
   private List<String> slotsOf(LabNode node) throws SQLException {
     String names =
-        ask(node, "select coalesce(string_agg(slot_name, ','), '') from pg_replication_slots");
+        queryValue(
+            node, "select coalesce(string_agg(slot_name, ','), '') from pg_replication_slots");
     return names.isEmpty() ? List.of() : List.of(names.split(",", -1));
   }
 
-  private String restart(LabNode node, String slot) throws SQLException {
-    return ask(
+  private String restartLsn(LabNode node, String slot) throws SQLException {
+    return queryValue(
         node,
         "select restart_lsn::text from pg_replication_slots where slot_name = '" + slot + "'");
   }
@@ -414,7 +443,7 @@ final class JdbcReplicationSlotsIT {
     return Integer.toString(node.replicationAddress().port());
   }
 
-  private static String slot(LabNode node) {
+  private static String slotName(LabNode node) {
     return node.name().replace('-', '_');
   }
 }

@@ -3,10 +3,10 @@ package org.failoverdashboard.failover.internal.servers;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.failoverdashboard.failover.internal.LabServers.ask;
-import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
+import static org.failoverdashboard.failover.internal.LabServers.awaitQueryResult;
 import static org.failoverdashboard.failover.internal.LabServers.awaitSetting;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
+import static org.failoverdashboard.failover.internal.LabServers.queryValue;
 import static org.failoverdashboard.fixtures.NodeFixtures.node;
 
 import java.net.Socket;
@@ -45,12 +45,12 @@ final class LeastPrivilegeIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final Time time = new SystemTime();
-  private final List<LabServers.Connections> opened = new ArrayList<>();
+  private final List<LabServers.Connections> openConnections = new ArrayList<>();
 
   @TempDir private Path directory;
   private LabCluster cluster;
-  private LabNode old;
-  private LabNode chosen;
+  private LabNode oldPrimary;
+  private LabNode candidate;
   private LabNode other;
 
   @BeforeEach
@@ -58,66 +58,66 @@ final class LeastPrivilegeIT {
     cluster =
         LabCluster.start(
             LabSpec.synchronous("orders", directory, "eu-west-1", "us-east-1", "us-west-2"), time);
-    old = cluster.nodes().get(0);
-    chosen = cluster.nodes().get(1);
+    oldPrimary = cluster.nodes().get(0);
+    candidate = cluster.nodes().get(1);
     other = cluster.nodes().get(2);
     execute(
-        old,
+        oldPrimary,
         "create role watcher login password 'w'",
         "grant failover_watch to watcher",
         "create role actor login password 'a'",
         "grant failover_act to actor");
-    for (LabNode standby : new LabNode[] {chosen, other}) {
+    for (LabNode standby : new LabNode[] {candidate, other}) {
       awaitRole(standby);
     }
   }
 
   @AfterEach
-  void end() throws SQLException {
-    for (LabServers.Connections each : opened) {
-      each.close();
+  void stop() throws SQLException {
+    for (LabServers.Connections connections : openConnections) {
+      connections.close();
     }
     cluster.close();
   }
 
   @Test
   void switchoverSucceedsWithMinimalPrivileges() throws Exception {
-    JdbcNodeOperations servers = serversOf("actor", "a");
+    JdbcNodeOperations servers = operationsAs("actor", "a");
     String upstream = servers.upstream(node(other)).connection();
 
-    Lsn end = servers.quiesce(node(old), 1, TIMEOUT);
+    Lsn end = servers.quiesce(node(oldPrimary), 1, TIMEOUT);
     // A quiesced primary still writes some WAL, which must not reach only the other standby.
-    Lsn received = servers.detach(node(other), TIMEOUT).position();
-    servers.catchUp(node(chosen), end.max(received), TIMEOUT);
-    servers.detach(node(chosen), TIMEOUT);
-    Promoted promoted = servers.promote(node(chosen), TIMEOUT);
-    servers.verifyWrite(node(chosen), false, TIMEOUT);
-    servers.repoint(node(other), upstream, node(chosen), 1, TIMEOUT);
+    Lsn receivedLsn = servers.detach(node(other), TIMEOUT).position();
+    servers.catchUp(node(candidate), end.max(receivedLsn), TIMEOUT);
+    servers.detach(node(candidate), TIMEOUT);
+    Promoted promoted = servers.promote(node(candidate), TIMEOUT);
+    servers.verifyWrite(node(candidate), false, TIMEOUT);
+    servers.repoint(node(other), upstream, node(candidate), 1, TIMEOUT);
 
     assertThat(promoted.timeline()).isEqualTo(2);
-    assertThat(other.streamsFrom(chosen)).isTrue();
-    assertThat(ask(old, "show default_transaction_read_only")).isEqualTo("on");
+    assertThat(other.streamsFrom(candidate)).isTrue();
+    assertThat(queryValue(oldPrimary, "show default_transaction_read_only")).isEqualTo("on");
   }
 
   /** He is acknowledged, and the new primary would lack his row. */
   @Test
   void detectsAsynchronousWriterBeforePromotion() throws Exception {
-    execute(old, "create table seen (i int)", "grant all on seen to watcher");
-    JdbcNodeOperations servers = serversOf("actor", "a");
-    Lsn end = servers.quiesce(node(old), 1, TIMEOUT);
-    try (Connection insisting =
+    execute(oldPrimary, "create table seen (i int)", "grant all on seen to watcher");
+    JdbcNodeOperations servers = operationsAs("actor", "a");
+    Lsn end = servers.quiesce(node(oldPrimary), 1, TIMEOUT);
+    try (Connection writerConnection =
         connect(
-            old.address()
+            oldPrimary.address()
                 + "/postgres?options=-c%20default_transaction_read_only=off%20-c%20synchronous_commit=off",
             "watcher",
             "w")) {
-      assertThat(insisting.createStatement().executeUpdate("insert into seen values (1)"))
+      assertThat(writerConnection.createStatement().executeUpdate("insert into seen values (1)"))
           .isEqualTo(1);
-      servers.catchUp(node(chosen), end, TIMEOUT);
+      servers.catchUp(node(candidate), end, TIMEOUT);
 
-      assertThatThrownBy(() -> servers.detach(node(chosen), TIMEOUT))
+      assertThatThrownBy(() -> servers.detach(node(candidate), TIMEOUT))
           .isInstanceOf(NodeOperationException.class)
-          .hasMessageContaining("a client keeps writing on " + old.name())
+          .hasMessageContaining("a client keeps writing on " + oldPrimary.name())
           .hasMessageContaining("watcher");
     }
   }
@@ -125,12 +125,12 @@ final class LeastPrivilegeIT {
   /** Another observer took the switchover for abandoned while this one's host stood still. */
   @Test
   void releasedPrimaryPreventsPromotion() throws Exception {
-    JdbcNodeOperations servers = serversOf("actor", "a");
-    Lsn end = servers.quiesce(node(old), 1, TIMEOUT);
-    servers.catchUp(node(chosen), end, TIMEOUT);
-    serversOf("actor", "a").release(node(old), 1);
+    JdbcNodeOperations servers = operationsAs("actor", "a");
+    Lsn end = servers.quiesce(node(oldPrimary), 1, TIMEOUT);
+    servers.catchUp(node(candidate), end, TIMEOUT);
+    operationsAs("actor", "a").release(node(oldPrimary), 1);
 
-    assertThatThrownBy(() -> servers.detach(node(chosen), TIMEOUT))
+    assertThatThrownBy(() -> servers.detach(node(candidate), TIMEOUT))
         .isInstanceOf(NodeOperationException.class)
         .hasMessageContaining("writes were enabled again");
   }
@@ -138,47 +138,48 @@ final class LeastPrivilegeIT {
   /** Versions from 18 on show a session before its client has said who it is. */
   @Test
   void authenticatingClientDoesNotBlockSwitchover() throws Exception {
-    try (Socket _ = signingIn(old)) {
-      assertThat(serversOf("actor", "a").quiesce(node(old), 1, TIMEOUT)).isNotNull();
+    try (Socket _ = startAuthentication(oldPrimary)) {
+      assertThat(operationsAs("actor", "a").quiesce(node(oldPrimary), 1, TIMEOUT)).isNotNull();
     }
   }
 
   /** It is in a transaction as well, and whoever tries to end it ends nobody after it. */
   @Test
   void authenticatingClientDoesNotBlockConflictResolution() throws Exception {
-    execute(chosen, "alter system set max_standby_streaming_delay = -1", "select pg_reload_conf()");
-    execute(old, "create table seen (i int); grant select on seen to watcher");
-    awaitAnswer(chosen, "select count(*) from pg_class where relname = 'seen'", "1");
-    JdbcNodeOperations servers = serversOf("actor", "a");
-    try (Socket _ = signingIn(chosen);
-        Connection report = connect(chosen, "watcher", "w")) {
+    execute(
+        candidate, "alter system set max_standby_streaming_delay = -1", "select pg_reload_conf()");
+    execute(oldPrimary, "create table seen (i int); grant select on seen to watcher");
+    awaitQueryResult(candidate, "select count(*) from pg_class where relname = 'seen'", "1");
+    JdbcNodeOperations servers = operationsAs("actor", "a");
+    try (Socket _ = startAuthentication(candidate);
+        Connection report = connect(candidate, "watcher", "w")) {
       report.setAutoCommit(false);
       report.createStatement().execute("select * from seen");
-      execute(old, "drop table seen");
-      old.server().killHost();
-      servers.detach(node(chosen), TIMEOUT);
+      execute(oldPrimary, "drop table seen");
+      oldPrimary.server().killHost();
+      servers.detach(node(candidate), TIMEOUT);
 
-      servers.promote(node(chosen), Duration.ofSeconds(5));
+      servers.promote(node(candidate), Duration.ofSeconds(5));
 
       assertThat(report.isValid(5)).isFalse();
     }
   }
 
   /** A client that was asked for its password, and has not answered yet. */
-  private static Socket signingIn(LabNode node) throws Exception {
-    Path rules = Path.of(ask(node, "show hba_file"));
-    Files.writeString(rules, "host all watcher all scram-sha-256\n" + Files.readString(rules));
+  private static Socket startAuthentication(LabNode node) throws Exception {
+    Path hbaFile = Path.of(queryValue(node, "show hba_file"));
+    Files.writeString(hbaFile, "host all watcher all scram-sha-256\n" + Files.readString(hbaFile));
     execute(node, "select pg_reload_conf()");
     Socket client = new Socket("127.0.0.1", node.server().port());
     client.setSoTimeout((int) TIMEOUT.toMillis());
-    byte[] who = "user\0watcher\0database\0postgres\0\0".getBytes(UTF_8);
+    byte[] startupParameters = "user\0watcher\0database\0postgres\0\0".getBytes(UTF_8);
     client
         .getOutputStream()
         .write(
-            ByteBuffer.allocate(8 + who.length)
-                .putInt(8 + who.length)
+            ByteBuffer.allocate(8 + startupParameters.length)
+                .putInt(8 + startupParameters.length)
                 .putInt(3 << 16)
-                .put(who)
+                .put(startupParameters)
                 .array());
     assertThat(client.getInputStream().read()).as("asked for its password").isEqualTo('R');
     return client;
@@ -187,10 +188,11 @@ final class LeastPrivilegeIT {
   /** By then it receives nothing any more, and nobody else would read where it stands. */
   @Test
   void readsStandbyWithoutFileListingPrivilege() throws Exception {
-    execute(old, "revoke execute on function pg_ls_waldir() from pg_monitor");
-    awaitAnswer(chosen, "select has_function_privilege('actor', 'pg_ls_waldir()', 'execute')", "f");
+    execute(oldPrimary, "revoke execute on function pg_ls_waldir() from pg_monitor");
+    awaitQueryResult(
+        candidate, "select has_function_privilege('actor', 'pg_ls_waldir()', 'execute')", "f");
 
-    StandbyPosition standbyPosition = serversOf("actor", "a").detach(node(chosen), TIMEOUT);
+    StandbyPosition standbyPosition = operationsAs("actor", "a").detach(node(candidate), TIMEOUT);
 
     assertThat(standbyPosition.timeline()).isEqualTo(1);
     assertThat(standbyPosition.position()).isGreaterThan(Lsn.ZERO);
@@ -199,76 +201,79 @@ final class LeastPrivilegeIT {
   /** PostgreSQL lets nobody but superusers end a superuser's session. */
   @Test
   void onlySuperuserSessionsSurviveFencing() throws Exception {
-    JdbcNodeOperations servers = serversOf("actor", "a");
-    try (Connection owner = old.server().connect("postgres");
-        Connection client = connect(old, "watcher", "w")) {
-      assertThat(servers.fence(node(old))).isPositive();
+    JdbcNodeOperations servers = operationsAs("actor", "a");
+    try (Connection owner = oldPrimary.server().connect("postgres");
+        Connection client = connect(oldPrimary, "watcher", "w")) {
+      assertThat(servers.fence(node(oldPrimary))).isPositive();
 
       assertThat(owner.isValid(5)).isTrue();
       assertThat(client.isValid(5)).isFalse();
     }
-    servers.unfence(node(old));
-    awaitSetting(old, "default_transaction_read_only", "off");
+    servers.unfence(node(oldPrimary));
+    awaitSetting(oldPrimary, "default_transaction_read_only", "off");
   }
 
   @Test
   void slotsRequireReplicationAttribute() throws Exception {
-    String create = "select pg_create_physical_replication_slot('kept', true)";
-    assertThatThrownBy(() -> by("actor", "a", create)).hasMessageContaining("replication slots");
+    String createSlotSql = "select pg_create_physical_replication_slot('kept', true)";
+    assertThatThrownBy(() -> executeAs("actor", "a", createSlotSql))
+        .hasMessageContaining("replication slots");
 
-    execute(old, "alter role actor replication");
+    execute(oldPrimary, "alter role actor replication");
 
-    by("actor", "a", create);
-    assertThat(ask(old, "select count(*) from pg_replication_slots where slot_name = 'kept'"))
+    executeAs("actor", "a", createSlotSql);
+    assertThat(
+            queryValue(
+                oldPrimary, "select count(*) from pg_replication_slots where slot_name = 'kept'"))
         .isEqualTo("1");
   }
 
   /** Its clients, or other observers, have taken every other place on the new primary. */
   @Test
   void createsSlotWhenConnectionsAreExhausted() throws Exception {
-    execute(old, "alter role actor replication connection limit 1");
-    awaitAnswer(chosen, "select rolconnlimit from pg_roles where rolname = 'actor'", "1");
+    execute(oldPrimary, "alter role actor replication connection limit 1");
+    awaitQueryResult(candidate, "select rolconnlimit from pg_roles where rolname = 'actor'", "1");
 
-    replaceThePrimaryOfASlot();
+    replacePrimaryWithSlot();
 
-    assertThat(ask(chosen, "select slot_name from pg_replication_slots where active"))
+    assertThat(queryValue(candidate, "select slot_name from pg_replication_slots where active"))
         .isEqualTo("kept");
   }
 
   /** Commits would wait for a standby that waits for its slot. */
   @Test
   void streamsWithoutSlotWhenCreationFails() throws Exception {
-    replaceThePrimaryOfASlot();
+    replacePrimaryWithSlot();
 
-    assertThat(ask(other, "show primary_slot_name")).isEmpty();
+    assertThat(queryValue(other, "show primary_slot_name")).isEmpty();
   }
 
-  private void replaceThePrimaryOfASlot() throws Exception {
-    execute(old, "select pg_create_physical_replication_slot('kept')");
+  private void replacePrimaryWithSlot() throws Exception {
+    execute(oldPrimary, "select pg_create_physical_replication_slot('kept')");
     execute(other, "alter system set primary_slot_name = 'kept'", "select pg_reload_conf()");
-    JdbcNodeOperations servers = serversOf("actor", "a");
+    JdbcNodeOperations servers = operationsAs("actor", "a");
     String upstream = servers.upstream(node(other)).connection();
-    servers.catchUp(node(chosen), servers.detach(node(other), TIMEOUT).position(), TIMEOUT);
-    old.server().killHost();
-    servers.detach(node(chosen), TIMEOUT);
-    servers.promote(node(chosen), TIMEOUT);
+    servers.catchUp(node(candidate), servers.detach(node(other), TIMEOUT).position(), TIMEOUT);
+    oldPrimary.server().killHost();
+    servers.detach(node(candidate), TIMEOUT);
+    servers.promote(node(candidate), TIMEOUT);
 
-    servers.repoint(node(other), upstream, node(chosen), 1, TIMEOUT);
+    servers.repoint(node(other), upstream, node(candidate), 1, TIMEOUT);
 
-    assertThat(other.streamsFrom(chosen)).isTrue();
+    assertThat(other.streamsFrom(candidate)).isTrue();
   }
 
   @Test
   void monitoringRoleCannotChangeServers() {
-    JdbcNodeOperations servers = serversOf("watcher", "w");
+    JdbcNodeOperations servers = operationsAs("watcher", "w");
 
-    assertThatThrownBy(() -> servers.detach(node(chosen), TIMEOUT))
+    assertThatThrownBy(() -> servers.detach(node(candidate), TIMEOUT))
         .isInstanceOf(NodeOperationException.class)
         .hasMessageContaining("permission denied");
-    assertThatThrownBy(() -> servers.promote(node(chosen), TIMEOUT))
+    assertThatThrownBy(() -> servers.promote(node(candidate), TIMEOUT))
         .isInstanceOf(NodeOperationException.class)
         .hasMessageContaining("permission denied");
-    assertThatThrownBy(() -> servers.fence(node(old)))
+    assertThatThrownBy(() -> servers.fence(node(oldPrimary)))
         .isInstanceOf(NodeOperationException.class)
         .hasMessageContaining("permission denied");
   }
@@ -287,18 +292,18 @@ final class LeastPrivilegeIT {
             "select count(*) from pg_authid");
     assertThat(commands)
         .allSatisfy(command ->
-            assertThatThrownBy(() -> by("actor", "a", command))
+            assertThatThrownBy(() -> executeAs("actor", "a", command))
                 .hasMessageContaining("permission denied"));
   }
 
-  private JdbcNodeOperations serversOf(String user, String password) {
+  private JdbcNodeOperations operationsAs(String user, String password) {
     LabServers.Connections connections = new LabServers.Connections(user, password);
-    opened.add(connections);
+    openConnections.add(connections);
     return new JdbcNodeOperations(connections, node -> false, node -> 1, time);
   }
 
-  private void by(String user, String password, String command) throws SQLException {
-    try (Connection connection = connect(old, user, password);
+  private void executeAs(String user, String password, String command) throws SQLException {
+    try (Connection connection = connect(oldPrimary, user, password);
         Statement statement = connection.createStatement()) {
       statement.execute(command);
     }
@@ -315,8 +320,8 @@ final class LeastPrivilegeIT {
   }
 
   private void awaitRole(LabNode standby) throws SQLException {
-    awaitAnswer(
+    awaitQueryResult(
         standby, "select count(*) from pg_roles where rolname in ('watcher', 'actor')", "2");
-    awaitAnswer(standby, "select pg_has_role('actor', 'failover_act', 'usage')", "t");
+    awaitQueryResult(standby, "select pg_has_role('actor', 'failover_act', 'usage')", "t");
   }
 }

@@ -27,7 +27,7 @@ abstract class OldPrimary {
   static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /** What {@code ALTER SYSTEM} has written there. */
-  static final String WRITTEN =
+  static final String FILE_SETTINGS_SQL =
       """
       select string_agg(name || '=' || setting, '; ' order by name) from pg_file_settings
       where sourcefile like '%/postgresql.auto.conf'
@@ -39,7 +39,7 @@ abstract class OldPrimary {
   LabCluster cluster;
   LabServers.Connections connections;
   JdbcNodeOperations servers;
-  LabNode old;
+  LabNode oldPrimary;
 
   @BeforeEach
   void start() throws SQLException {
@@ -47,11 +47,11 @@ abstract class OldPrimary {
   }
 
   /** Puts one of that installation in its place. */
-  void replaceBy(Path installed) throws SQLException {
-    end();
+  void restartWithInstallation(Path postgresHome) throws SQLException {
+    stop();
     start(
         LabSpec.asynchronous("orders", directory.resolve("other"), "eu-west-1")
-            .installedIn(installed));
+            .installedIn(postgresHome));
   }
 
   private void start(LabSpec spec) throws SQLException {
@@ -60,12 +60,12 @@ abstract class OldPrimary {
             spec.with(Map.of("max_prepared_transactions", "5", "wal_level", "logical")), time);
     // Only a superuser can remove the role and database settings that bypass a fence.
     cluster.grantSuperuser();
-    old = cluster.nodes().getFirst();
+    oldPrimary = cluster.nodes().getFirst();
     connections =
         new LabServers.Connections(cluster.observer().user(), cluster.observer().password());
     servers = new JdbcNodeOperations(connections, node -> false, node -> 1, time);
     execute(
-        old,
+        oldPrimary,
         "create table t (i int)",
         "create role plain login password 'x'",
         "create role app login password 'x'",
@@ -78,12 +78,12 @@ abstract class OldPrimary {
   }
 
   @AfterEach
-  void end() throws SQLException {
+  void stop() throws SQLException {
     connections.close();
     cluster.close();
   }
 
-  boolean insists(String statement) throws SQLException {
+  boolean commitsWithOverrides(String statement) throws SQLException {
     Properties options = new Properties();
     options.setProperty(
         "options", "-c default_transaction_read_only=off -c synchronous_commit=off");
@@ -92,14 +92,14 @@ abstract class OldPrimary {
     }
   }
 
-  boolean acknowledged(String user, String... statements) {
+  boolean isAcknowledged(String user, String... statements) {
     try (Connection connection = connect(user);
         Statement statement = connection.createStatement()) {
-      for (String each : statements) {
-        statement.execute(each);
+      for (String sql : statements) {
+        statement.execute(sql);
       }
       return statement.getWarnings() == null;
-    } catch (SQLException refusedOrSilent) {
+    } catch (SQLException failure) {
       return false;
     }
   }
@@ -113,6 +113,6 @@ abstract class OldPrimary {
     properties.setProperty("password", "x");
     properties.putIfAbsent("socketTimeout", "2");
     return DriverManager.getConnection(
-        "jdbc:postgresql://" + old.address() + "/postgres", properties);
+        "jdbc:postgresql://" + oldPrimary.address() + "/postgres", properties);
   }
 }

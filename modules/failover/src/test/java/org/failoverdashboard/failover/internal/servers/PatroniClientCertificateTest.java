@@ -70,13 +70,17 @@ class PatroniClientCertificateTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void reportsAMissingCertificateAndUsesANewOne(boolean required) throws Exception {
+  void reportsAMissingCertificateAndUsesANewOne(boolean certificateRequired) throws Exception {
     AtomicReference<PrivateKeyEntry> current = new AtomicReference<>();
-    try (StandInPatroni patroni = StandInPatroni.verifyingClients(server, required)) {
+    try (StandInPatroni patroni =
+        StandInPatroni.withClientVerification(server, certificateRequired)) {
       PatroniRestClient client = client(patroni, "s:t", () -> Optional.ofNullable(current.get()));
 
-      ManagerStatus without = client.status(CLUSTER);
-      assertThat(required ? without.silence() : without.denial())
+      ManagerStatus statusWithoutCertificate = client.status(CLUSTER);
+      assertThat(
+              certificateRequired
+                  ? statusWithoutCertificate.silence()
+                  : statusWithoutCertificate.denial())
           .contains("FAILOVER_PATRONI_CERTIFICATE_FILE");
       assertThat(client.pause(CLUSTER, true).begun()).isFalse();
 
@@ -90,24 +94,24 @@ class PatroniClientCertificateTest {
 
   @Test
   void reportsAWrongPasswordWithoutChangingAnything() throws Exception {
-    try (StandInPatroni patroni = StandInPatroni.verifyingClients(server, false)) {
+    try (StandInPatroni patroni = StandInPatroni.withClientVerification(server, false)) {
       assertThat(client(patroni, "wrong", () -> Optional.of(key)).status(CLUSTER).denial())
           .contains("not authenticated");
-      assertThat(patroni.asked).containsExactly("PATCH /config {}");
+      assertThat(patroni.requests).containsExactly("PATCH /config {}");
     }
   }
 
   @Test
   void sendsNothingIfTheCertificateCannotBeLoaded() throws Exception {
-    try (StandInPatroni patroni = StandInPatroni.verifyingClients(server, false)) {
-      PatroniClientCertificate damaged =
+    try (StandInPatroni patroni = StandInPatroni.withClientVerification(server, false)) {
+      PatroniClientCertificate damagedCertificate =
           () -> {
             throw new IOException("damaged key");
           };
 
-      assertThat(client(patroni, "s:t", damaged).pause(CLUSTER, true))
+      assertThat(client(patroni, "s:t", damagedCertificate).pause(CLUSTER, true))
           .isEqualTo(new ManagerResponse(false, false, "n1: cannot set up TLS; damaged key"));
-      assertThat(patroni.asked).isEmpty();
+      assertThat(patroni.requests).isEmpty();
     }
   }
 

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PatroniRestClientTest implements Inventory {
-  private static final ManagerStatus KNOWN =
+  private static final ManagerStatus KNOWN_STATUS =
       new ManagerStatus(
           false,
           List.of(
@@ -85,13 +85,13 @@ class PatroniRestClientTest implements Inventory {
   /** Nobody listens on the first node. */
   @Test
   void readsClusterFromAnyMember() throws InterruptedException {
-    ManagerStatus said = rest.status(cluster);
+    ManagerStatus status = rest.status(cluster);
 
-    assertThat(said.silence()).isNull();
-    assertThat(said.paused()).isTrue();
-    assertThat(patroni.asked).as("access is not tested without TLS").isEmpty();
-    assertThat(said.leader()).map(Member::name).contains("n1");
-    assertThat(said.member(cluster.nodes().getLast()))
+    assertThat(status.silence()).isNull();
+    assertThat(status.paused()).isTrue();
+    assertThat(patroni.requests).as("access is not tested without TLS").isEmpty();
+    assertThat(status.leader()).map(Member::name).contains("n1");
+    assertThat(status.member(cluster.nodes().getLast()))
         .contains(
             new Member("n2", "replica", "streaming", new HostPort("127.0.0.2", 5432), true, true));
   }
@@ -100,13 +100,13 @@ class PatroniRestClientTest implements Inventory {
   void sendsOperationInDocumentedFormat() throws InterruptedException {
     assertThat(
             rest.changeLeader(
-                cluster, DecisionOutcome.SWITCH_OVER, KNOWN, cluster.nodes().getLast()))
+                cluster, DecisionOutcome.SWITCH_OVER, KNOWN_STATUS, cluster.nodes().getLast()))
         .isEqualTo(new ManagerResponse(true, true, "Successfully switched over to \"n2\""));
-    rest.changeLeader(cluster, DecisionOutcome.FAIL_OVER, KNOWN, cluster.nodes().getLast());
+    rest.changeLeader(cluster, DecisionOutcome.FAIL_OVER, KNOWN_STATUS, cluster.nodes().getLast());
     rest.pause(cluster, true);
     rest.pause(cluster, false);
 
-    assertThat(patroni.asked)
+    assertThat(patroni.requests)
         .containsExactly(
             "POST /switchover {\"leader\":\"n1\",\"candidate\":\"n2\"}",
             "POST /failover {\"candidate\":\"n2\"}",
@@ -118,25 +118,25 @@ class PatroniRestClientTest implements Inventory {
   void readsAndPatchesConfiguration() throws InterruptedException {
     assertThat(rest.config(cluster)).containsEntry("ttl", 30);
 
-    Map<String, @Nullable Object> change =
+    Map<String, @Nullable Object> patch =
         PatroniStandbyConfig.following(new HostPort("n1", 5432)).redirection();
-    assertThat(rest.patchConfig(cluster, cluster.nodes().getLast(), change).done()).isTrue();
+    assertThat(rest.patchConfig(cluster, cluster.nodes().getLast(), patch).done()).isTrue();
 
-    assertThat(patroni.asked)
+    assertThat(patroni.requests)
         .containsExactly(
             "PATCH /config {\"standby_cluster\":{\"host\":\"n1\",\"port\":\"5432\",\"primary_slot_name\":null}}");
   }
 
   @Test
   void distinguishesRefusalFromPossiblyStartedOperation() throws InterruptedException {
-    patroni.words = "leader name does not match";
+    patroni.responseBody = "leader name does not match";
     patroni.status = 412;
-    assertThat(rest.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, KNOWN, null))
+    assertThat(rest.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, KNOWN_STATUS, null))
         .isEqualTo(new ManagerResponse(false, false, "leader name does not match"));
 
-    patroni.words = "Switchover failed";
+    patroni.responseBody = "Switchover failed";
     patroni.status = 503;
-    assertThat(rest.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, KNOWN, null))
+    assertThat(rest.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, KNOWN_STATUS, null))
         .isEqualTo(new ManagerResponse(false, true, "Switchover failed"));
   }
 
@@ -147,11 +147,11 @@ class PatroniRestClientTest implements Inventory {
     "504, Gateway Timeout",
     "200, Switched over to \"n3\" instead of \"n2\""
   })
-  void leavesAnUncertainResultToTheProbes(int status, String message) throws InterruptedException {
+  void defersUncertainResultToProbes(int status, String message) throws InterruptedException {
     patroni.status = status;
-    patroni.words = message;
+    patroni.responseBody = message;
 
-    assertThat(rest.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, KNOWN, null))
+    assertThat(rest.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, KNOWN_STATUS, null))
         .isEqualTo(ManagerResponse.inProgress(message));
   }
 
@@ -159,7 +159,7 @@ class PatroniRestClientTest implements Inventory {
   void explainsMissingCredentials() throws InterruptedException {
     api = new PatroniApi(false, patroni.port(), null, null);
 
-    assertThat(rest.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, KNOWN, null).words())
+    assertThat(rest.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, KNOWN_STATUS, null).words())
         .contains("no auth header received", "https://user:password@{host}:8008");
   }
 
@@ -170,40 +170,49 @@ class PatroniRestClientTest implements Inventory {
         new PatroniApi(false, patroni.port(), "op", null)
             .withSecret(PatroniApi.secret(List.of("127.0.0.1"), "s:t"));
 
-    assertThat(rest.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, KNOWN, null).done())
+    assertThat(rest.changeLeader(cluster, DecisionOutcome.SWITCH_OVER, KNOWN_STATUS, null).done())
         .isFalse();
-    assertThat(patroni.asked).isEmpty();
+    assertThat(patroni.requests).isEmpty();
     assertThat(rest.status(cluster).silence()).as("questions need none").isNull();
   }
 
   /** When its host is back, its Patroni would have whoever leads by then step down. */
   @Test
   void doesNotSendFailoverToFailedPrimary() throws InterruptedException {
-    Cluster lost = clusterOf(node("n2", 2), node("n1", 1), node("n3", 3));
+    Cluster failedCluster = clusterOf(node("n2", 2), node("n1", 1), node("n3", 3));
 
     ManagerResponse response =
-        rest.changeLeader(lost, DecisionOutcome.FAIL_OVER, KNOWN, lost.nodes().getLast());
+        rest.changeLeader(
+            failedCluster,
+            DecisionOutcome.FAIL_OVER,
+            KNOWN_STATUS,
+            failedCluster.nodes().getLast());
 
     assertThat(response.begun()).isFalse();
     assertThat(response.words()).startsWith("n3: ").contains("; n1: ").doesNotContain("n2");
-    assertThat(patroni.asked).isEmpty();
+    assertThat(patroni.requests).isEmpty();
   }
 
   /** It would carry out later what it was sent meanwhile. */
   @Test
   void sendsNoOperationToFrozenHost() throws IOException, InterruptedException {
-    try (ServerSocket still =
+    try (ServerSocket frozenServer =
         new ServerSocket(patroni.port(), 1, InetAddress.getByName("127.0.0.3"))) {
-      still.setSoTimeout(1_000);
-      Cluster half = clusterOf(node("n1", 1), node("n3", 3), node("n2", 2));
+      frozenServer.setSoTimeout(1_000);
+      Cluster partlyFrozenCluster = clusterOf(node("n1", 1), node("n3", 3), node("n2", 2));
 
       ManagerResponse response =
-          rest.changeLeader(half, DecisionOutcome.FAIL_OVER, KNOWN, half.nodes().get(1));
+          rest.changeLeader(
+              partlyFrozenCluster,
+              DecisionOutcome.FAIL_OVER,
+              KNOWN_STATUS,
+              partlyFrozenCluster.nodes().get(1));
 
       assertThat(response.done()).isTrue();
-      try (Socket heard = still.accept()) {
-        heard.setSoTimeout(1_000);
-        assertThat(new String(heard.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+      try (Socket acceptedSocket = frozenServer.accept()) {
+        acceptedSocket.setSoTimeout(1_000);
+        assertThat(
+                new String(acceptedSocket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
             .startsWith("GET /cluster ")
             .doesNotContain("POST");
       }
@@ -235,9 +244,10 @@ class PatroniRestClientTest implements Inventory {
   /** The checks of readiness go on, and so does what they protect. */
   @Test
   void treatsInvalidHostAsUnreachable() throws InterruptedException {
-    Cluster odd = clusterOf(node("n1", 1, "pg_1"));
+    Cluster invalidHostCluster = clusterOf(node("n1", 1, "pg_1"));
 
-    assertThat(rest.status(odd).silence()).contains("no request can be made to pg_1");
+    assertThat(rest.status(invalidHostCluster).silence())
+        .contains("no request can be made to pg_1");
   }
 
   @Test

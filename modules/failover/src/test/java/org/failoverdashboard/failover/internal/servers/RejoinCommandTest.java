@@ -28,14 +28,14 @@ import org.junit.jupiter.api.io.TempDir;
 class RejoinCommandTest {
   @TempDir private Path directory;
 
-  private final Node old = node("old", 1);
+  private final Node oldPrimary = node("old", 1);
   private final Node primary = node("new", 2);
   private final Cluster cluster =
       new Cluster(
           new ClusterId(new UUID(0, 9)),
           "orders",
           Policy.FASTEST,
-          List.of(old, primary),
+          List.of(oldPrimary, primary),
           1,
           primary.id(),
           false,
@@ -139,8 +139,8 @@ class RejoinCommandTest {
   @Timeout(20)
   void stopsChildProcessesOnTimeout() throws Exception {
     Path script = directory.resolve("rejoin");
-    Path started = directory.resolve("started");
-    Files.writeString(script, "sleep 60 & echo $! > " + started + "; wait");
+    Path pidFile = directory.resolve("started");
+    Files.writeString(script, "sleep 60 & echo $! > " + pidFile + "; wait");
 
     new RejoinCommand(
             "bash " + script,
@@ -150,8 +150,8 @@ class RejoinCommandTest {
             new SystemTime())
         .run(request("pg_old", true));
 
-    long copy = Long.parseLong(Files.readString(started).strip());
-    assertThat(ProcessHandle.of(copy).filter(ProcessHandle::isAlive)).isEmpty();
+    long childPid = Long.parseLong(Files.readString(pidFile).strip());
+    assertThat(ProcessHandle.of(childPid).filter(ProcessHandle::isAlive)).isEmpty();
   }
 
   @Test
@@ -183,7 +183,7 @@ class RejoinCommandTest {
   }
 
   private RejoinAction.Request request(String applicationName, boolean mustSave) {
-    return new RejoinAction.Request(cluster, old, primary, applicationName, null, mustSave);
+    return new RejoinAction.Request(cluster, oldPrimary, primary, applicationName, null, mustSave);
   }
 
   private static RejoinCommand command(String template) {
@@ -224,7 +224,7 @@ class RejoinCommandTest {
             () -> command("bash " + script).rebuild(request("pg_old", true), interruptOnceStarted))
         .isInstanceOf(InterruptedException.class);
 
-    long child = Long.parseLong(Files.readString(pid).strip());
-    assertThat(ProcessHandle.of(child).flatMap(it -> it.info().command())).isEmpty();
+    long childPid = Long.parseLong(Files.readString(pid).strip());
+    assertThat(ProcessHandle.of(childPid).flatMap(it -> it.info().command())).isEmpty();
   }
 }

@@ -9,16 +9,16 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RejoinOutputTest {
-  private static final String ROW = "rejoin-report: [\"é secret\"]\n";
-  private static final String END = "rejoin-report: {\"type\":\"end\"}\n";
+  private static final String ROW_LINE = "rejoin-report: [\"é secret\"]\n";
+  private static final String END_LINE = "rejoin-report: {\"type\":\"end\"}\n";
 
   private final List<String> reports = new ArrayList<>();
   private final RejoinOutput output = new RejoinOutput(reports::add);
 
   @Test
   void deliversTheReportBeforeTheCommandEnds() {
-    for (byte each : ("saved\n" + ROW + END + "done").getBytes(UTF_8)) {
-      output.append(new byte[] {each});
+    for (byte nextByte : ("saved\n" + ROW_LINE + END_LINE + "done").getBytes(UTF_8)) {
+      output.append(new byte[] {nextByte});
     }
 
     assertThat(reports).containsExactly("[\"é secret\"]\n");
@@ -28,7 +28,7 @@ class RejoinOutputTest {
 
   @Test
   void hidesTheRowsOfATruncatedReport() {
-    output.append(ROW.strip().getBytes(UTF_8));
+    output.append(ROW_LINE.strip().getBytes(UTF_8));
 
     assertThat(output.finish()).contains("ended early").doesNotContain("secret");
     assertThat(reports).isEmpty();
@@ -37,7 +37,7 @@ class RejoinOutputTest {
   @Test
   void rejectsAnOversizedReport() {
     output.append(
-        (("rejoin-report: " + "x".repeat(1_000_000) + "\n").repeat(17) + END).getBytes(UTF_8));
+        (("rejoin-report: " + "x".repeat(1_000_000) + "\n").repeat(17) + END_LINE).getBytes(UTF_8));
 
     assertThat(output.finish()).contains("exceeds 16 MB");
     assertThat(reports).isEmpty();
@@ -45,14 +45,14 @@ class RejoinOutputTest {
 
   @Test
   void retriesAndReportsAStorageFailure() {
-    RejoinOutput failing =
+    RejoinOutput failingOutput =
         new RejoinOutput(lines -> {
           reports.add(lines);
           throw new SQLException("connection refused");
         });
-    failing.append((ROW + END).getBytes(UTF_8));
+    failingOutput.append((ROW_LINE + END_LINE).getBytes(UTF_8));
 
-    assertThat(failing.finish()).contains("was not stored: connection refused");
+    assertThat(failingOutput.finish()).contains("was not stored: connection refused");
     assertThat(reports).hasSize(2);
   }
 }

@@ -48,8 +48,8 @@ class RejoinScriptIT {
 
   @ParameterizedTest
   @CsvSource({"debian, rewind", "plain, copy"})
-  void formerPrimaryRejoinsWithItsOwnSettings(String layout, String way) throws Exception {
-    run(asPostgres("bash", directory + "/trial.sh", layout, way, port(), port()));
+  void formerPrimaryRejoinsWithItsOwnSettings(String layout, String method) throws Exception {
+    run(asPostgres("bash", directory + "/trial.sh", layout, method, freePort(), freePort()));
   }
 
   @Test
@@ -59,17 +59,18 @@ class RejoinScriptIT {
         start(asPostgres("unshare", "--map-current-user", "--mount", "true")).waitFor() == 0,
         "needs user namespaces, for mounts of its own");
 
-    run(asPostgres("bash", directory + "/trial.sh", "disks", "copy", port(), port()));
+    run(asPostgres("bash", directory + "/trial.sh", "disks", "copy", freePort(), freePort()));
   }
 
   @Test
-  void killedRewindEndsInABaseBackupAndReportsWhatWasLost() throws Exception {
-    ScriptReport.Parts parts = diverge("interrupted");
+  void killedRewindFallsBackToBaseBackupAndReportsLoss() throws Exception {
+    ScriptReport.Parts parts = runDivergenceScenario("interrupted");
 
     ScriptReport script = new ScriptReport("a", parts.summary(), false);
     LostTransactionReport report = script.report(true);
     assertThat(report.transactionCount()).isEqualTo(5);
-    assertThat(report.transactions().stream().flatMap(each -> each.changes().stream()))
+    assertThat(
+            report.transactions().stream().flatMap(transaction -> transaction.changes().stream()))
         .filteredOn(change -> !change.table().contains("pg_catalog."))
         .containsExactly(
             new LostChange("postgres.public.orders", 1, 0, 0),
@@ -88,7 +89,7 @@ class RejoinScriptIT {
 
   @Test
   void sqlDownloadsRestoreEachLostRowOnce() throws Exception {
-    ScriptReport.Parts parts = diverge("rows");
+    ScriptReport.Parts parts = runDivergenceScenario("rows");
     ScriptReport script = new ScriptReport("a", parts.summary(), false);
     assertThat(script.report(true).rowsComplete()).isTrue();
     Files.write(
@@ -98,7 +99,7 @@ class RejoinScriptIT {
             .map(LostRowsSql::script)
             .toList());
 
-    run(asPostgres("bash", directory + "/diverged.sh", "restore", port(), port()));
+    run(asPostgres("bash", directory + "/diverged.sh", "restore", freePort(), freePort()));
 
     assertThat(directory.resolve("restored"))
         .hasSameTextualContentAs(directory.resolve("expected"));
@@ -114,7 +115,7 @@ class RejoinScriptIT {
 
   @Test
   void primaryThatDivergedBeforeTheForkGetsABaseBackup() throws Exception {
-    ScriptReport.Parts parts = diverge("snapshot");
+    ScriptReport.Parts parts = runDivergenceScenario("snapshot");
 
     assertThat(directory.resolve("output")).content().contains("pg_rewind cannot detect");
     assertThat(new ScriptReport("a", parts.summary(), false).report(true).transactions())
@@ -125,23 +126,23 @@ class RejoinScriptIT {
   @ValueSource(
       strings = {"clean_stop", "abandoned_stop", "default_retention", "stop_first", "rebuilds"})
   void recoversOnDefaultSettings(String scenario) throws Exception {
-    run(asPostgres("bash", directory + "/recovery.sh", scenario, port(), port()));
+    run(asPostgres("bash", directory + "/recovery.sh", scenario, freePort(), freePort()));
   }
 
   @Test
   void rebuildRestoresWithPgBackRestAndFallsBackAtAnArchiveGap() throws Exception {
-    restoresOrFallsBack("restore_and_gap");
+    restoresFromBackupOrFallsBackToBaseBackup("restore_and_gap");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"bad_commands", "interrupted", "new_host", "tablespace"})
   @Tag("long")
-  void restoresOrFallsBack(String scenario) throws Exception {
-    run(asPostgres("bash", directory + "/backup.sh", scenario, port(), port()));
+  void restoresFromBackupOrFallsBackToBaseBackup(String scenario) throws Exception {
+    run(asPostgres("bash", directory + "/backup.sh", scenario, freePort(), freePort()));
   }
 
-  private ScriptReport.Parts diverge(String scenario) throws Exception {
-    run(asPostgres("bash", directory + "/diverged.sh", scenario, port(), port()));
+  private ScriptReport.Parts runDivergenceScenario(String scenario) throws Exception {
+    run(asPostgres("bash", directory + "/diverged.sh", scenario, freePort(), freePort()));
     List<String> reports = new ArrayList<>();
     new RejoinOutput(reports::add).append(Files.readAllBytes(directory.resolve("output")));
     assertThat(reports).hasSize(1);
@@ -149,7 +150,7 @@ class RejoinScriptIT {
   }
 
   @BeforeEach
-  void give() throws Exception {
+  void copyScripts() throws Exception {
     Files.copy(Path.of("../failover/src/main/bash/rejoin.sh"), directory.resolve("rejoin.sh"));
     Files.copy(Path.of("src/test/resources/rejoin-trial.sh"), directory.resolve("trial.sh"));
     Files.copy(Path.of("src/test/resources/diverged-trial.sh"), directory.resolve("diverged.sh"));
@@ -163,29 +164,29 @@ class RejoinScriptIT {
   }
 
   private static List<String> asPostgres(String... command) {
-    List<String> words = new ArrayList<>();
+    List<String> commandLine = new ArrayList<>();
     if (isRoot()) {
-      words.addAll(List.of("runuser", "-u", "postgres", "--"));
+      commandLine.addAll(List.of("runuser", "-u", "postgres", "--"));
     }
-    words.addAll(List.of(command));
-    return words;
+    commandLine.addAll(List.of(command));
+    return commandLine;
   }
 
   private static boolean isRoot() {
     return System.getProperty("user.name").equals("root");
   }
 
-  private static void run(List<String> words) throws IOException, InterruptedException {
-    Process process = start(words);
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(said).isZero();
+  private static void run(List<String> command) throws IOException, InterruptedException {
+    Process process = start(command);
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
   }
 
-  private static Process start(List<String> words) throws IOException {
-    return new ProcessBuilder(words).redirectErrorStream(true).start();
+  private static Process start(List<String> command) throws IOException {
+    return new ProcessBuilder(command).redirectErrorStream(true).start();
   }
 
-  private static String port() {
+  private static String freePort() {
     return Integer.toString(PortAllocator.shared().next());
   }
 }

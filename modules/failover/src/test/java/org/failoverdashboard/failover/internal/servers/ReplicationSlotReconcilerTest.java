@@ -46,28 +46,28 @@ class ReplicationSlotReconcilerTest
         ReplicationSlotReconciler.SlotAccess,
         FakeLeaderInstance,
         ParallelExecutor {
-  private static final long MORE_THAN_HALF = Policy.FASTEST.slotLimitBytes() / 2 + 1;
+  private static final long OVER_HALF_LIMIT_BYTES = Policy.FASTEST.slotLimitBytes() / 2 + 1;
 
   private final Node alpha = OneCluster.node("alpha", 1);
   private final Node beta = OneCluster.node("beta", 2);
-  private final Map<NodeId, String> noted = new HashMap<>();
+  private final Map<NodeId, String> storedValues = new HashMap<>();
   private final Upstreams upstreams = new Upstreams();
   private String upstream = "host=alpha";
   private final Map<Node, List<ReplicationSlot>> slots = new HashMap<>();
-  private final List<String> done = new ArrayList<>();
-  private final List<String> read = new ArrayList<>();
-  private final List<DomainEvent> told = new ArrayList<>();
-  private final List<String> failing = new ArrayList<>();
-  private final List<String> down = new ArrayList<>();
-  private Kind diagnosed = Kind.HEALTHY;
+  private final List<String> executedTasks = new ArrayList<>();
+  private final List<String> queriedNodes = new ArrayList<>();
+  private final List<DomainEvent> events = new ArrayList<>();
+  private final List<String> failingTasks = new ArrayList<>();
+  private final List<String> downNodes = new ArrayList<>();
+  private Kind diagnosisKind = Kind.HEALTHY;
   private boolean paused;
-  private boolean watchedOnly;
-  private boolean leads = true;
-  private boolean nothingToDo;
-  private @Nullable WriteCheck checked;
-  private int notes;
-  private Runnable afterEach = () -> {};
-  private final ReplicationSlotReconciler keeper =
+  private boolean monitorOnly;
+  private boolean leading = true;
+  private boolean taskAlreadyDone;
+  private @Nullable WriteCheck writeCheck;
+  private int saveCount;
+  private Runnable afterEachTask = () -> {};
+  private final ReplicationSlotReconciler reconciler =
       new ReplicationSlotReconciler(
           this,
           this,
@@ -78,23 +78,23 @@ class ReplicationSlotReconcilerTest
           new PreflightChecks() {
             @Override
             public Readiness cached(ClusterId cluster) {
-              return new Readiness(Instant.EPOCH, 0, "alpha", watchedOnly, List.of());
+              return new Readiness(Instant.EPOCH, 0, "alpha", monitorOnly, List.of());
             }
 
             @Override
-            public Readiness checkNow(ClusterObserved seen) {
-              done.add("Check readiness");
-              return Readiness.CLEAR;
+            public Readiness checkNow(ClusterObserved observed) {
+              executedTasks.add("Check readiness");
+              return Readiness.NO_FINDINGS;
             }
           },
-          new EventEmitter(told::add, () -> new UUID(0, 7), new SystemTime()));
+          new EventEmitter(events::add, () -> new UUID(0, 7), new SystemTime()));
 
   @Test
   void createsAndReportsMissingSlot() throws SQLException {
-    keeper.reconcile();
+    reconciler.reconcile();
 
-    assertThat(done).containsExactly("Create beta on alpha");
-    assertThat(told)
+    assertThat(executedTasks).containsExactly("Create beta on alpha");
+    assertThat(events)
         .singleElement()
         .satisfies(event -> {
           assertThat(event.type()).isEqualTo("node.slot_created");
@@ -109,71 +109,71 @@ class ReplicationSlotReconcilerTest
 
   @Test
   void storesSlotNameOnce() throws SQLException {
-    keeper.reconcile();
-    keeper.reconcile();
+    reconciler.reconcile();
+    reconciler.reconcile();
 
-    assertThat(noted).containsExactly(Map.entry(beta.id(), "beta"));
-    assertThat(notes).isEqualTo(1);
+    assertThat(storedValues).containsExactly(Map.entry(beta.id(), "beta"));
+    assertThat(saveCount).isEqualTo(1);
   }
 
   /** One that is cut says nothing, and the control database may have gone back. */
   @Test
   void storesUpstreamWheneverItIsMissing() throws SQLException {
-    keeper.reconcile();
+    reconciler.reconcile();
     upstream = "";
-    keeper.reconcile();
-    assertThat(upstreams.noted).containsExactly(Map.entry(beta.id(), "host=alpha"));
+    reconciler.reconcile();
+    assertThat(upstreams.storedValues).containsExactly(Map.entry(beta.id(), "host=alpha"));
 
     upstream = "host=alpha password=another";
-    keeper.reconcile();
-    keeper.reconcile();
-    assertThat(upstreams.noted).containsEntry(beta.id(), "host=alpha password=another");
-    assertThat(upstreams.notes).isEqualTo(2);
+    reconciler.reconcile();
+    reconciler.reconcile();
+    assertThat(upstreams.storedValues).containsEntry(beta.id(), "host=alpha password=another");
+    assertThat(upstreams.saveCount).isEqualTo(2);
 
-    upstreams.noted.clear();
-    keeper.reconcile();
-    assertThat(upstreams.noted).containsKey(beta.id());
+    upstreams.storedValues.clear();
+    reconciler.reconcile();
+    assertThat(upstreams.storedValues).containsKey(beta.id());
   }
 
   @Test
   void changesNothingWithoutLeadership() throws SQLException {
-    leads = false;
+    leading = false;
 
-    keeper.reconcile();
+    reconciler.reconcile();
 
-    assertThat(read).isEmpty();
-    assertThat(done).isEmpty();
+    assertThat(queriedNodes).isEmpty();
+    assertThat(executedTasks).isEmpty();
   }
 
   @Test
   void stopsAfterLosingLeadership() throws SQLException {
     slots.put(beta, List.of(new ReplicationSlot("beta", false, new Lsn(1), 1, false, false)));
-    afterEach = () -> leads = false;
+    afterEachTask = () -> leading = false;
 
-    keeper.reconcile();
+    reconciler.reconcile();
 
-    assertThat(done).hasSize(1);
-    leads = true;
-    keeper.reconcile();
-    assertThat(done).hasSize(2);
+    assertThat(executedTasks).hasSize(1);
+    leading = true;
+    reconciler.reconcile();
+    assertThat(executedTasks).hasSize(2);
   }
 
   @Test
   void skipsPausedCluster() throws SQLException {
     paused = true;
 
-    keeper.reconcile();
+    reconciler.reconcile();
 
-    assertThat(read).isEmpty();
+    assertThat(queriedNodes).isEmpty();
   }
 
   @Test
   void skipsMonitorOnlyCluster() throws SQLException {
-    watchedOnly = true;
+    monitorOnly = true;
 
-    keeper.reconcile();
+    reconciler.reconcile();
 
-    assertThat(read).isEmpty();
+    assertThat(queriedNodes).isEmpty();
   }
 
   @ParameterizedTest
@@ -181,90 +181,94 @@ class ReplicationSlotReconcilerTest
       mode = Mode.EXCLUDE,
       names = {"HEALTHY", "DEGRADED", "COMMITS_STALLED"})
   void skipsClusterWithoutWritablePrimary(Kind kind) throws SQLException {
-    diagnosed = kind;
+    diagnosisKind = kind;
 
-    keeper.reconcile();
+    reconciler.reconcile();
 
-    assertThat(read).isEmpty();
+    assertThat(queriedNodes).isEmpty();
   }
 
   @Test
   void limitsSlotsWhenDiskIsFull() throws SQLException {
-    diagnosed = Kind.WRITES_STALLED;
-    checked = new WriteCheck(0, new WriteCheck.NoRoom("No space left on device"));
+    diagnosisKind = Kind.WRITES_STALLED;
+    writeCheck = new WriteCheck(0, new WriteCheck.NoRoom("No space left on device"));
     slots.put(
         alpha,
-        List.of(new ReplicationSlot("beta", false, new Lsn(1), 2 * MORE_THAN_HALF, false, false)));
+        List.of(
+            new ReplicationSlot(
+                "beta", false, new Lsn(1), 2 * OVER_HALF_LIMIT_BYTES, false, false)));
 
-    keeper.reconcile();
+    reconciler.reconcile();
 
-    assertThat(done).containsExactly("Drop beta on alpha");
+    assertThat(executedTasks).containsExactly("Drop beta on alpha");
   }
 
   /** A missing slot may be all that keeps the standby away for which commits wait. */
   @Test
   void createsSlotWhileCommitsAreStalled() throws SQLException {
-    diagnosed = Kind.COMMITS_STALLED;
+    diagnosisKind = Kind.COMMITS_STALLED;
 
-    keeper.reconcile();
+    reconciler.reconcile();
 
-    assertThat(done).containsExactly("Create beta on alpha");
+    assertThat(executedTasks).containsExactly("Create beta on alpha");
   }
 
   @Test
   void keepsSlotOfUnresponsiveNode() throws SQLException {
-    keeper.reconcile();
+    reconciler.reconcile();
     slots.put(alpha, List.of(new ReplicationSlot("beta", false, new Lsn(1), 1, false, false)));
-    done.clear();
-    read.clear();
-    down.add("beta");
-    diagnosed = Kind.DEGRADED;
+    executedTasks.clear();
+    queriedNodes.clear();
+    downNodes.add("beta");
+    diagnosisKind = Kind.DEGRADED;
 
-    keeper.reconcile();
+    reconciler.reconcile();
 
-    assertThat(read).containsExactly("alpha");
-    assertThat(done).isEmpty();
+    assertThat(queriedNodes).containsExactly("alpha");
+    assertThat(executedTasks).isEmpty();
   }
 
   @Test
   void warnsOncePerPeriodOfHighRetention() throws SQLException {
-    noted.put(beta.id(), "beta");
-    down.add("beta");
+    storedValues.put(beta.id(), "beta");
+    downNodes.add("beta");
     slots.put(
         alpha,
-        List.of(new ReplicationSlot("beta", false, new Lsn(1), MORE_THAN_HALF, false, false)));
-    keeper.reconcile();
-    keeper.reconcile();
-    assertThat(told).extracting(DomainEvent::type).containsExactly("node.slot_keeps_much");
+        List.of(
+            new ReplicationSlot("beta", false, new Lsn(1), OVER_HALF_LIMIT_BYTES, false, false)));
+    reconciler.reconcile();
+    reconciler.reconcile();
+    assertThat(events).extracting(DomainEvent::type).containsExactly("node.slot_keeps_much");
 
     slots.put(alpha, List.of(new ReplicationSlot("beta", true, new Lsn(1), 0, false, false)));
-    keeper.reconcile();
+    reconciler.reconcile();
     slots.put(
         alpha,
-        List.of(new ReplicationSlot("beta", false, new Lsn(1), MORE_THAN_HALF, false, false)));
-    keeper.reconcile();
+        List.of(
+            new ReplicationSlot("beta", false, new Lsn(1), OVER_HALF_LIMIT_BYTES, false, false)));
+    reconciler.reconcile();
 
-    assertThat(told).hasSize(2);
+    assertThat(events).hasSize(2);
   }
 
   @Test
   void dropsAndReportsOversizedSlotOfUnavailableNode() throws SQLException {
-    noted.put(beta.id(), "beta");
-    down.add("beta");
+    storedValues.put(beta.id(), "beta");
+    downNodes.add("beta");
     slots.put(
         alpha,
         List.of(
             new ReplicationSlot(
                 "beta", false, new Lsn(1), Policy.FASTEST.slotLimitBytes() + 1, false, false)));
 
-    keeper.reconcile();
+    reconciler.reconcile();
 
-    assertThat(done).containsExactly("Check readiness");
+    assertThat(executedTasks).containsExactly("Check readiness");
 
-    keeper.reconcile();
+    reconciler.reconcile();
 
-    assertThat(done).containsExactly("Check readiness", "Drop beta on alpha");
-    assertThat(told)
+    assertThat(executedTasks).containsExactly("Check readiness", "Drop beta on alpha");
+    assertThat(events)
         .singleElement()
         .satisfies(event -> {
           assertThat(event.type()).isEqualTo("node.slot_dropped");
@@ -275,29 +279,29 @@ class ReplicationSlotReconcilerTest
   @Test
   void continuesWithoutEventAfterFailedTask() throws SQLException {
     slots.put(beta, List.of(new ReplicationSlot("beta", false, new Lsn(1), 1, false, false)));
-    failing.add("Create beta on alpha");
+    failingTasks.add("Create beta on alpha");
 
-    keeper.reconcile();
+    reconciler.reconcile();
 
-    assertThat(done).containsExactly("Drop beta on beta");
-    assertThat(told).extracting(DomainEvent::type).containsExactly("node.slot_dropped");
+    assertThat(executedTasks).containsExactly("Drop beta on beta");
+    assertThat(events).extracting(DomainEvent::type).containsExactly("node.slot_dropped");
   }
 
   @Test
   void emitsNoEventForTaskAlreadyDone() throws SQLException {
-    nothingToDo = true;
+    taskAlreadyDone = true;
 
-    keeper.reconcile();
+    reconciler.reconcile();
 
-    assertThat(done).hasSize(1);
-    assertThat(told).isEmpty();
+    assertThat(executedTasks).hasSize(1);
+    assertThat(events).isEmpty();
   }
 
   // ---- the servers
 
   @Override
   public ServerSlotState read(Node node) {
-    read.add(node.name());
+    queriedNodes.add(node.name());
     boolean standby = node.equals(beta);
     return new ServerSlotState(
         node,
@@ -312,39 +316,40 @@ class ReplicationSlotReconcilerTest
 
   @Override
   public boolean execute(SlotTask task) throws NodeOperationException {
-    String what = task.getClass().getSimpleName() + " " + task.slot() + " on " + task.on().name();
-    if (failing.contains(what)) {
+    String description =
+        task.getClass().getSimpleName() + " " + task.slot() + " on " + task.on().name();
+    if (failingTasks.contains(description)) {
       throw new NodeOperationException(false, task.on().name() + " does not do it");
     }
-    done.add(what);
-    afterEach.run();
-    return !nothingToDo;
+    executedTasks.add(description);
+    afterEachTask.run();
+    return !taskAlreadyDone;
   }
 
   @Override
   public Map<NodeId, String> read() {
-    return Map.copyOf(noted);
+    return Map.copyOf(storedValues);
   }
 
   @Override
   public void save(NodeId node, String slot) {
-    notes++;
-    noted.put(node, slot);
+    saveCount++;
+    storedValues.put(node, slot);
   }
 
   private static final class Upstreams implements ReplicationSlotReconciler.NodeSettingStore {
-    private final Map<NodeId, String> noted = new HashMap<>();
-    private int notes;
+    private final Map<NodeId, String> storedValues = new HashMap<>();
+    private int saveCount;
 
     @Override
     public Map<NodeId, String> read() {
-      return Map.copyOf(noted);
+      return Map.copyOf(storedValues);
     }
 
     @Override
     public void save(NodeId node, String upstream) {
-      notes++;
-      noted.put(node, upstream);
+      saveCount++;
+      storedValues.put(node, upstream);
     }
   }
 
@@ -362,37 +367,38 @@ class ReplicationSlotReconcilerTest
             alpha.id(),
             paused,
             1);
-    ClusterObserved seen = FakeLeaderInstance.seen(cluster, diagnosed, this::observed);
+    ClusterObserved observed =
+        FakeLeaderInstance.observedCluster(cluster, diagnosisKind, this::observeNode);
     return List.of(
         new ClusterObserved(
-            seen.observations().withWriteCheck(alpha.id(), checked), seen.diagnosis()));
+            observed.observations().withWriteCheck(alpha.id(), writeCheck), observed.diagnosis()));
   }
 
-  private NodeObservations observed(Node node) {
-    return down.contains(node.name())
-        ? FakeLeaderInstance.refused(NodeObservations.none(node))
-        : FakeLeaderInstance.answered(node, FakeLeaderInstance.state(node.equals(beta)));
+  private NodeObservations observeNode(Node node) {
+    return downNodes.contains(node.name())
+        ? FakeLeaderInstance.withRefusedProbe(NodeObservations.none(node))
+        : FakeLeaderInstance.respondingNode(node, FakeLeaderInstance.state(node.equals(beta)));
   }
 
   @Override
   public boolean leading() {
-    return leads;
+    return leading;
   }
 
   @Override
   public <T> Pending<T> begin(Collection<Node> nodes, Task<T> task) {
-    Map<Node, T> all = new LinkedHashMap<>();
+    Map<Node, T> results = new LinkedHashMap<>();
     for (Node node : nodes) {
       try {
-        all.put(node, task.with(node));
-      } catch (NodeOperationException | InterruptedException impossible) {
-        throw new AssertionError(impossible);
+        results.put(node, task.with(node));
+      } catch (NodeOperationException | InterruptedException unexpected) {
+        throw new AssertionError(unexpected);
       }
     }
     return new Pending<>() {
       @Override
       public Map<Node, T> await() {
-        return all;
+        return results;
       }
 
       @Override

@@ -13,30 +13,31 @@ import org.junit.jupiter.api.Test;
 
 /** By which slot a node streams, and from whom, is known from the control database. */
 class SlotNameStoreIT extends OneCluster {
-  private static final String KEY = "MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=";
+  private static final String SECRET_KEY = "MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=";
 
   @Test
   void remembersSlotsOfUnavailableNodes() throws SQLException {
     SlotNameStore slots = new SlotNameStore(database);
 
-    slots.save(heir.id(), "first");
-    slots.save(heir.id(), "heir");
+    slots.save(candidate.id(), "first");
+    slots.save(candidate.id(), "heir");
     slots.save(new NodeId(new UUID(0, 77)), "of_no_node_here");
 
-    assertThat(new SlotNameStore(database).read()).containsExactly(Map.entry(heir.id(), "heir"));
+    assertThat(new SlotNameStore(database).read())
+        .containsExactly(Map.entry(candidate.id(), "heir"));
   }
 
   @Test
   void storesUpstreamEncrypted() throws SQLException {
     StandbyUpstreamStore upstreams =
-        new StandbyUpstreamStore(database, SecretTools.cipher(KEY, null));
+        new StandbyUpstreamStore(database, SecretTools.cipher(SECRET_KEY, null));
 
-    upstreams.save(heir.id(), "host=old password=x");
-    upstreams.save(heir.id(), "host=old password=y");
+    upstreams.save(candidate.id(), "host=old password=x");
+    upstreams.save(candidate.id(), "host=old password=y");
     upstreams.save(new NodeId(new UUID(0, 77)), "host=of_no_node_here");
 
-    assertThat(upstreams.read()).containsExactly(Map.entry(heir.id(), "host=old password=y"));
-    String other = KEY.replace('M', 'N');
+    assertThat(upstreams.read()).containsExactly(Map.entry(candidate.id(), "host=old password=y"));
+    String other = SECRET_KEY.replace('M', 'N');
     assertThat(new StandbyUpstreamStore(database, SecretTools.cipher(other, null)).read())
         .isEmpty();
   }

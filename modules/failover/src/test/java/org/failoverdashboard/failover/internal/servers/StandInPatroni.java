@@ -21,17 +21,17 @@ import javax.net.ssl.SSLPeerUnverifiedException;
  */
 final class StandInPatroni implements AutoCloseable {
   /** Of user {@code op} with the password {@code s:t}. */
-  private static final String BASIC = "Basic b3A6czp0";
+  private static final String BASIC_AUTH_HEADER = "Basic b3A6czp0";
 
   /** To change something. */
-  final List<String> asked = Collections.synchronizedList(new ArrayList<>());
+  final List<String> requests = Collections.synchronizedList(new ArrayList<>());
 
   private final HttpServer server;
 
   /** What it answers to an order. */
   int status = 200;
 
-  String words = "Successfully switched over to \"n2\"";
+  String responseBody = "Successfully switched over to \"n2\"";
 
   StandInPatroni(String host, int port) throws IOException {
     this(HttpServer.create(new InetSocketAddress(host, port), 0));
@@ -39,24 +39,27 @@ final class StandInPatroni implements AutoCloseable {
 
   private StandInPatroni(HttpServer server) {
     this.server = server;
-    server.createContext("/", this::answer);
+    server.createContext("/", this::handleRequest);
     server.start();
   }
 
-  /** Starts one with {@code verify_client} set to {@code required} or {@code optional}. */
-  static StandInPatroni verifyingClients(SSLContext context, boolean required) throws IOException {
+  /**
+   * Starts one with {@code verify_client} set to {@code certificateRequired} or {@code optional}.
+   */
+  static StandInPatroni withClientVerification(SSLContext context, boolean certificateRequired)
+      throws IOException {
     HttpsServer server = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     server.setHttpsConfigurator(
         new HttpsConfigurator(context) {
           @Override
-          public void configure(HttpsParameters connection) {
+          public void configure(HttpsParameters tlsParameters) {
             SSLParameters parameters = context.getDefaultSSLParameters();
-            if (required) {
+            if (certificateRequired) {
               parameters.setNeedClientAuth(true);
             } else {
               parameters.setWantClientAuth(true);
             }
-            connection.setSSLParameters(parameters);
+            tlsParameters.setSSLParameters(parameters);
           }
         });
     return new StandInPatroni(server);
@@ -65,7 +68,7 @@ final class StandInPatroni implements AutoCloseable {
   private static boolean hasCertificate(HttpsExchange request) {
     try {
       return request.getSSLSession().getPeerCertificates().length > 0;
-    } catch (SSLPeerUnverifiedException none) {
+    } catch (SSLPeerUnverifiedException noCertificate) {
       return false;
     }
   }
@@ -74,11 +77,11 @@ final class StandInPatroni implements AutoCloseable {
     return server.getAddress().getPort();
   }
 
-  private void answer(HttpExchange request) throws IOException {
+  private void handleRequest(HttpExchange request) throws IOException {
     String path = request.getRequestURI().getPath();
     String body = new String(request.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
     if (!request.getRequestMethod().equals("GET")) {
-      asked.add(request.getRequestMethod() + " " + path + " " + body);
+      requests.add(request.getRequestMethod() + " " + path + " " + body);
     }
     String authorization = request.getRequestHeaders().getFirst("Authorization");
     if (path.equals("/cluster")) {
@@ -89,12 +92,12 @@ final class StandInPatroni implements AutoCloseable {
       send(request, 403, "client certificate required");
     } else if (authorization == null) {
       send(request, 401, "no auth header received");
-    } else if (!authorization.equals(BASIC)) {
+    } else if (!authorization.equals(BASIC_AUTH_HEADER)) {
       send(request, 401, "not authenticated");
     } else if (body.equals("{}")) {
       send(request, 400, "<html>Bad Request</html>");
     } else {
-      send(request, status, path.equals("/config") ? "{\"ttl\": 30}" : words);
+      send(request, status, path.equals("/config") ? "{\"ttl\": 30}" : responseBody);
     }
   }
 

@@ -1,9 +1,9 @@
 package org.failoverdashboard.failover.internal.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.failoverdashboard.failover.internal.LabServers.ask;
-import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
+import static org.failoverdashboard.failover.internal.LabServers.awaitQueryResult;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
+import static org.failoverdashboard.failover.internal.LabServers.queryValue;
 import static org.failoverdashboard.fixtures.NodeFixtures.node;
 
 import java.io.PrintStream;
@@ -71,7 +71,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Switchovers of real servers, with a writer that is promised its rows, and one that insists. */
 @Timeout(180)
 class SwitchoverIT {
-  private static final Duration OFTEN = Duration.ofMillis(5);
+  private static final Duration WRITE_INTERVAL = Duration.ofMillis(5);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);
 
@@ -82,12 +82,12 @@ class SwitchoverIT {
   @ParameterizedTest(name = "synchronous: {0}")
   @ValueSource(booleans = {true, false})
   void roundTripLosesNoAcknowledgedRows(boolean synchronous) throws Exception {
-    try (LabCluster lab = lab(synchronous);
-        LabWriter writer = LabWriter.start(lab, OFTEN, TIMEOUT, time);
+    try (LabCluster lab = startLab(synchronous);
+        LabWriter writer = LabWriter.start(lab, WRITE_INTERVAL, TIMEOUT, time);
         Insisting insisting = new Insisting(lab)) {
       LabNode first = lab.nodes().get(0);
       LabNode second = lab.nodes().get(1);
-      await(() -> writer.acknowledged().size() > 50 && insisting.acknowledged.size() > 20);
+      await(() -> writer.acknowledged().size() > 50 && insisting.acknowledgedIds.size() > 20);
 
       switchOver(lab, first, second, writer, insisting);
       assertThat(lab.rejoin(first.name(), second.name())).isTrue();
@@ -100,35 +100,36 @@ class SwitchoverIT {
   private void switchOver(
       LabCluster lab, LabNode from, LabNode to, LabWriter writer, Insisting insisting)
       throws Exception {
-    long began = time.nanoTime();
+    long startNanos = time.nanoTime();
     FailoverResult end = switchover(lab, from, to).begin();
-    double took = (time.nanoTime() - began) / 1e6;
+    double elapsedMillis = (time.nanoTime() - startNanos) / 1e6;
 
     assertThat(end)
         .isInstanceOfSatisfying(
             FailoverResult.Completed.class,
             completed -> assertThat(completed.primary().name()).isEqualTo(to.name()));
     await(() -> writer.latest().filter(row -> row.node().equals(to.name())).isPresent());
-    CommitGap gap = writer.longestGapSince(began - Duration.ofMillis(50).toNanos()).orElseThrow();
+    CommitGap gap =
+        writer.longestGapSince(startNanos - Duration.ofMillis(50).toNanos()).orElseThrow();
     OUT.printf(
         "switchover %s -> %s: took %.1f ms, writes were out for %.1f ms%n",
-        from.name(), to.name(), took, gap.length().toNanos() / 1e6);
+        from.name(), to.name(), elapsedMillis, gap.length().toNanos() / 1e6);
     assertThat(writer.lostRows(to)).isEmpty();
-    assertThat(insisting.lost(to)).isEmpty();
-    assertThat(ask(from, "show default_transaction_read_only")).isEqualTo("on");
-    assertThat(ask(to, "show default_transaction_read_only")).isEqualTo("off");
-    assertThat(ask(to, "show synchronous_standby_names")).doesNotContain("nobody");
+    assertThat(insisting.lostIds(to)).isEmpty();
+    assertThat(queryValue(from, "show default_transaction_read_only")).isEqualTo("on");
+    assertThat(queryValue(to, "show default_transaction_read_only")).isEqualTo("off");
+    assertThat(queryValue(to, "show synchronous_standby_names")).doesNotContain("nobody");
   }
 
   @Test
   @Tag("slow")
   void releasesPrimaryWhenTargetCannotCatchUp() throws Exception {
-    try (LabCluster lab = lab(false);
-        LabWriter writer = LabWriter.start(lab, OFTEN, TIMEOUT, time)) {
+    try (LabCluster lab = startLab(false);
+        LabWriter writer = LabWriter.start(lab, WRITE_INTERVAL, TIMEOUT, time)) {
       LabNode primary = lab.nodes().get(0);
       LabNode target = lab.nodes().get(1);
       await(() -> writer.acknowledged().size() > 20);
-      String names = ask(primary, "show synchronous_standby_names");
+      String names = queryValue(primary, "show synchronous_standby_names");
       primary.replicationProxy().fault(target.name(), LinkFault.SILENT);
       int before = writer.acknowledged().size();
       await(() -> writer.acknowledged().size() > before + 5);
@@ -144,8 +145,8 @@ class SwitchoverIT {
       await(() -> writer.acknowledged().size() > after + 20);
       assertThat(writer.latest().orElseThrow().node()).isEqualTo(primary.name());
       assertThat(writer.lostRows(primary)).isEmpty();
-      assertThat(ask(primary, "show synchronous_standby_names")).isEqualTo(names);
-      assertThat(ask(primary, "show default_transaction_read_only")).isEqualTo("off");
+      assertThat(queryValue(primary, "show synchronous_standby_names")).isEqualTo(names);
+      assertThat(queryValue(primary, "show default_transaction_read_only")).isEqualTo("off");
       assertThat(target.isPrimary()).isFalse();
     }
   }
@@ -154,46 +155,49 @@ class SwitchoverIT {
   @Test
   @Tag("slow")
   void longQueryOnOtherStandbyDoesNotBlockWrites() throws Exception {
-    try (LabCluster lab = lab(true);
-        LabWriter writer = LabWriter.start(lab, OFTEN, TIMEOUT, time)) {
+    try (LabCluster lab = startLab(true);
+        LabWriter writer = LabWriter.start(lab, WRITE_INTERVAL, TIMEOUT, time)) {
       LabNode first = lab.nodes().get(0);
       LabNode second = lab.nodes().get(1);
-      LabNode third = lab.nodes().get(2);
+      LabNode otherStandby = lab.nodes().get(2);
       await(() -> writer.acknowledged().size() > 20);
       execute(
-          third, "alter system set max_standby_streaming_delay = -1", "select pg_reload_conf()");
-      awaitAnswer(third, "show max_standby_streaming_delay", "-1");
+          otherStandby,
+          "alter system set max_standby_streaming_delay = -1",
+          "select pg_reload_conf()");
+      awaitQueryResult(otherStandby, "show max_standby_streaming_delay", "-1");
       execute(first, "create table seen as select 1 as i", "grant select on seen to writer");
-      awaitAnswer(
-          third,
+      awaitQueryResult(
+          otherStandby,
           "select count(*) from pg_class where relname = 'seen' and relacl is not null",
           "1");
       try (Connection report =
-          third.server().connect("postgres", "writer", lab.writer().password())) {
+          otherStandby.server().connect("postgres", "writer", lab.writer().password())) {
         report.setAutoCommit(false);
         report.createStatement().execute("select * from seen");
         execute(first, "drop table seen");
-        awaitAnswer(
-            third,
-            "select %s ~ '%s'".formatted(ReplayProgress.STARTUP, ReplayProgress.CONFLICT),
+        awaitQueryResult(
+            otherStandby,
+            "select %s ~ '%s'"
+                .formatted(ReplayProgress.STARTUP_WAIT_SQL, ReplayProgress.CONFLICT_REGEX),
             "t");
 
         assertThat(switchover(lab, first, second).begin())
             .isInstanceOf(FailoverResult.Completed.class);
 
         await(() -> writer.latest().filter(row -> row.node().equals(second.name())).isPresent());
-        assertThat(third.streamsFrom(second)).isTrue();
+        assertThat(otherStandby.streamsFrom(second)).isTrue();
         assertThat(writer.lostRows(second)).isEmpty();
       }
     }
   }
 
-  private LabCluster lab(boolean synchronous) {
-    Path place = directory.resolve("lab-" + synchronous);
+  private LabCluster startLab(boolean synchronous) {
+    Path labDirectory = directory.resolve("lab-" + synchronous);
     return LabCluster.start(
         synchronous
-            ? LabSpec.synchronous("orders", place, "one", "two", "three")
-            : LabSpec.asynchronous("catalog", place, "one", "two", "three"),
+            ? LabSpec.synchronous("orders", labDirectory, "one", "two", "three")
+            : LabSpec.asynchronous("catalog", labDirectory, "one", "two", "three"),
         time);
   }
 
@@ -201,7 +205,8 @@ class SwitchoverIT {
     Node primary = node(from);
     Cluster cluster =
         NodeFixtures.cluster(new ClusterId(new UUID(0, 1)), lab, Policy.FASTEST, from);
-    int timeline = Integer.parseInt(ask(from, "select timeline_id from pg_control_checkpoint()"));
+    int timeline =
+        Integer.parseInt(queryValue(from, "select timeline_id from pg_control_checkpoint()"));
     PreFailoverTopology preFailoverTopology =
         new PreFailoverTopology(
             cluster,
@@ -209,7 +214,7 @@ class SwitchoverIT {
             Lsn.ZERO,
             timeline,
             new SynchronousCommitConfig(
-                ask(from, "show synchronous_standby_names"), "on", List.of()),
+                queryValue(from, "show synchronous_standby_names"), "on", List.of()),
             false,
             null);
     FailoverClaim claim =
@@ -241,7 +246,7 @@ class SwitchoverIT {
    * comes back at once whenever its session is ended.
    */
   private static final class Insisting implements AutoCloseable {
-    final List<Long> acknowledged = Collections.synchronizedList(new ArrayList<>());
+    final List<Long> acknowledgedIds = Collections.synchronizedList(new ArrayList<>());
     private final LabCluster lab;
     private final Thread thread;
     private volatile boolean closed;
@@ -275,21 +280,21 @@ class SwitchoverIT {
           statement.clearWarnings();
           statement.executeUpdate("insert into ticks (id, at) values (" + id + ", now())");
           if (statement.getWarnings() == null) {
-            acknowledged.add(id);
+            acknowledgedIds.add(id);
           }
         }
-      } catch (SQLException again) {
+      } catch (SQLException ignored) {
         // Ended, read-only, or a standby: the next one, or the same once more.
       }
     }
 
     /** Those acknowledged so far that are not on the node. */
-    List<Long> lost(LabNode node) throws SQLException {
-      List<Long> promised = List.copyOf(acknowledged);
-      Set<Long> kept =
+    List<Long> lostIds(LabNode node) throws SQLException {
+      List<Long> expectedIds = List.copyOf(acknowledgedIds);
+      Set<Long> storedIds =
           Set.copyOf(
               SqlClient.on(node.server(), "app").numbers("select id from ticks where id < 0"));
-      return promised.stream().filter(row -> !kept.contains(row)).toList();
+      return expectedIds.stream().filter(row -> !storedIds.contains(row)).toList();
     }
 
     @Override
@@ -302,7 +307,7 @@ class SwitchoverIT {
   /** One kept connection for each node, as an observer's. */
   private static final class Connections implements NodeConnections {
     private final LabCluster lab;
-    private final Map<NodeId, Connection> open = new ConcurrentHashMap<>();
+    private final Map<NodeId, Connection> openConnections = new ConcurrentHashMap<>();
     private final Map<NodeId, ReentrantLock> locks = new ConcurrentHashMap<>();
 
     /** Opened ahead of need, as an observer does. */
@@ -318,10 +323,10 @@ class SwitchoverIT {
       ReentrantLock lock = locks.computeIfAbsent(node.id(), id -> new ReentrantLock());
       lock.lock();
       try {
-        Connection connection = open.get(node.id());
+        Connection connection = openConnections.get(node.id());
         if (connection == null || connection.isClosed()) {
           connection = connect(node);
-          open.put(node.id(), connection);
+          openConnections.put(node.id(), connection);
         }
         connection.setNetworkTimeout(Runnable::run, Math.toIntExact(timeout.toMillis()));
         return work.on(connection);
@@ -376,7 +381,7 @@ class SwitchoverIT {
     }
 
     @Override
-    public void publish(FailoverClaim claim, Node primary, boolean nothingLost) {}
+    public void publish(FailoverClaim claim, Node primary, boolean lossless) {}
 
     @Override
     public void awaitsStandby(FailoverClaim claim) {}
@@ -400,15 +405,15 @@ class SwitchoverIT {
     }
 
     @Override
-    public boolean isProvenDead(Node promoted) {
+    public boolean isProvenDead(Node promotedNode) {
       return false;
     }
 
     @Override
-    public void onWritable(Node promoted) {}
+    public void onWritable(Node promotedNode) {}
 
     @Override
-    public void onStreaming(Node standby, Node promoted) {}
+    public void onStreaming(Node standby, Node promotedNode) {}
   }
 
   private static final class Silent implements SwitchoverListener {
@@ -427,10 +432,10 @@ class SwitchoverIT {
     }
 
     @Override
-    public void fenced(String how) {}
+    public void fenced(String description) {}
 
     @Override
-    public void notFenced(String why) {}
+    public void notFenced(String reason) {}
 
     @Override
     public void awaitingStandby(Node node) {}
@@ -445,6 +450,6 @@ class SwitchoverIT {
     public void published(Node node) {}
 
     @Override
-    public void streamingAgain(Collection<Node> streaming, Collection<Node> missing) {}
+    public void streamingAgain(Collection<Node> streamingNodes, Collection<Node> missingNodes) {}
   }
 }

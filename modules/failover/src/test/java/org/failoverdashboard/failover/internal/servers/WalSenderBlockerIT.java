@@ -2,8 +2,8 @@ package org.failoverdashboard.failover.internal.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.failoverdashboard.failover.internal.LabServers.ask;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
+import static org.failoverdashboard.failover.internal.LabServers.queryValue;
 import static org.failoverdashboard.fixtures.NodeFixtures.node;
 
 import java.sql.Connection;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class WalSenderBlockerIT extends OldPrimary {
   /** Whether the program has every place for receivers of WAL there. */
-  private static final String ALL_TAKEN =
+  private static final String ALL_SENDERS_USED_SQL =
       """
       select count(*) = current_setting('max_wal_senders')::int from pg_stat_activity
       where backend_type = 'walsender' and application_name = 'failover-dashboard'
@@ -30,15 +30,15 @@ final class WalSenderBlockerIT extends OldPrimary {
   /** What it wrote since would keep a standby from following the new primary. */
   @Test
   void replacedPrimarySendsNoWal() throws Exception {
-    try (Connection standby = receiver();
+    try (Connection standby = connectAsReceiver();
         Statement statement = standby.createStatement()) {
       statement.execute("IDENTIFY_SYSTEM");
 
-      while (ask(old, ALL_TAKEN).equals("f")) {
-        servers.fencePermanently(node(old));
+      while (queryValue(oldPrimary, ALL_SENDERS_USED_SQL).equals("f")) {
+        servers.fencePermanently(node(oldPrimary));
       }
 
-      assertThat(refusal()).contains("max_wal_senders");
+      assertThat(receiverConnectError()).contains("max_wal_senders");
       assertThatThrownBy(() -> statement.execute("IDENTIFY_SYSTEM"))
           .isInstanceOf(SQLException.class);
     }
@@ -48,16 +48,16 @@ final class WalSenderBlockerIT extends OldPrimary {
   void releasesBlockedWalSenders() throws Exception {
     WalSenderBlocker walSenderBlocker =
         new WalSenderBlocker(connections, Thread.ofVirtual().factory());
-    while (ask(old, ALL_TAKEN).equals("f")) {
-      walSenderBlocker.block(node(old));
+    while (queryValue(oldPrimary, ALL_SENDERS_USED_SQL).equals("f")) {
+      walSenderBlocker.block(node(oldPrimary));
       time.sleep(Duration.ofMillis(100));
     }
-    walSenderBlocker.releaseAllExcept(Set.of(node(old).id()));
-    assertThat(refusal()).contains("max_wal_senders");
+    walSenderBlocker.releaseAllExcept(Set.of(node(oldPrimary).id()));
+    assertThat(receiverConnectError()).contains("max_wal_senders");
 
     walSenderBlocker.releaseAllExcept(Set.of());
 
-    while (!refusal().isEmpty()) {
+    while (!receiverConnectError().isEmpty()) {
       time.sleep(Duration.ofMillis(20));
     }
   }
@@ -65,15 +65,16 @@ final class WalSenderBlockerIT extends OldPrimary {
   /** Its host lost its power, and the server has not noticed. */
   @Test
   void unblocksSendersOfFailedInstanceOnPublishedPrimary() throws Exception {
-    WalSenderBlocker vanished = new WalSenderBlocker(connections, Thread.ofVirtual().factory());
-    while (ask(old, ALL_TAKEN).equals("f")) {
-      vanished.block(node(old));
+    WalSenderBlocker failedInstanceBlocker =
+        new WalSenderBlocker(connections, Thread.ofVirtual().factory());
+    while (queryValue(oldPrimary, ALL_SENDERS_USED_SQL).equals("f")) {
+      failedInstanceBlocker.block(node(oldPrimary));
       time.sleep(Duration.ofMillis(100));
     }
 
-    new WalSenderBlocker(connections, Thread.ofVirtual().factory()).unblock(node(old));
+    new WalSenderBlocker(connections, Thread.ofVirtual().factory()).unblock(node(oldPrimary));
 
-    while (!refusal().isEmpty()) {
+    while (!receiverConnectError().isEmpty()) {
       time.sleep(Duration.ofMillis(20));
     }
   }
@@ -81,35 +82,36 @@ final class WalSenderBlockerIT extends OldPrimary {
   @Test
   void reservesHalfOfConnectionLimitForMonitoring() throws Exception {
     execute(
-        old,
+        oldPrimary,
         "create role few login replication connection limit 19 password 'x'",
         "grant pg_monitor, pg_signal_backend to few");
-    try (LabServers.Connections limited = new LabServers.Connections("few", "x")) {
+    try (LabServers.Connections limitedConnections = new LabServers.Connections("few", "x")) {
       WalSenderBlocker walSenderBlocker =
-          new WalSenderBlocker(limited, FakeLeaderInstance::inPlace);
-      walSenderBlocker.block(node(old));
-      assertThat(refusal()).as("ten places of 19 sessions").isEmpty();
+          new WalSenderBlocker(limitedConnections, FakeLeaderInstance::sameThreadRunner);
+      walSenderBlocker.block(node(oldPrimary));
+      assertThat(receiverConnectError()).as("ten places of 19 sessions").isEmpty();
 
-      execute(old, "alter role few connection limit 20");
-      walSenderBlocker.block(node(old));
-      assertThat(ask(old, ALL_TAKEN)).isEqualTo("t");
+      execute(oldPrimary, "alter role few connection limit 20");
+      walSenderBlocker.block(node(oldPrimary));
+      assertThat(queryValue(oldPrimary, ALL_SENDERS_USED_SQL)).isEqualTo("t");
       walSenderBlocker.releaseAllExcept(Set.of());
     }
   }
 
   /** Why no receiver is let in; empty when one is. */
-  private String refusal() {
+  private String receiverConnectError() {
     try {
-      receiver().close();
+      connectAsReceiver().close();
       return "";
-    } catch (SQLException refused) {
-      return String.valueOf(refused.getMessage());
+    } catch (SQLException failure) {
+      return String.valueOf(failure.getMessage());
     }
   }
 
-  private Connection receiver() throws SQLException {
+  private Connection connectAsReceiver() throws SQLException {
     return DriverManager.getConnection(
-        "jdbc:postgresql://%s/postgres?%s".formatted(old.address(), LabServers.AS_RECEIVER),
+        "jdbc:postgresql://%s/postgres?%s"
+            .formatted(oldPrimary.address(), LabServers.REPLICATION_URL_PARAMETERS),
         cluster.observer().user(),
         cluster.observer().password());
   }

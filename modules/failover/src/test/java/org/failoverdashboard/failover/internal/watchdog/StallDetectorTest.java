@@ -19,17 +19,18 @@ final class StallDetectorTest {
 
   @Test
   void detectsThatAllLoopsStopped() {
-    assertThat(firstStall(_ -> loops(5, 7))).hasValue(StallDetector.CHECKS_FOR_ALL);
+    assertThat(firstStall(_ -> loops(5, 7))).hasValue(StallDetector.ALL_LOOPS_IDLE_LIMIT);
   }
 
   @Test
   void waitsLongerWhileOtherLoopsRun() {
-    assertThat(firstStall(check -> loops(5, check))).hasValue(StallDetector.CHECKS_FOR_ONE);
+    assertThat(firstStall(checkNumber -> loops(5, checkNumber)))
+        .hasValue(StallDetector.SINGLE_LOOP_IDLE_LIMIT);
   }
 
   @Test
   void acceptsSlowLoopsAndAnEmptyInventory() {
-    assertThat(firstStall(check -> loops(check / 15, check / 100))).isEmpty();
+    assertThat(firstStall(checkNumber -> loops(checkNumber / 15, checkNumber / 100))).isEmpty();
     assertThat(firstStall(_ -> List.of())).isEmpty();
   }
 
@@ -53,8 +54,10 @@ final class StallDetectorTest {
   private static OptionalInt firstStall(IntFunction<List<LoopProgress>> loopsAtCheck) {
     StallDetector detector = new StallDetector();
     return IntStream.range(0, 1_000)
-        .filter(check ->
-            detector.check(loopsAtCheck.apply(check), LoopProgress::isInBoundedWait).isPresent())
+        .filter(checkNumber ->
+            detector
+                .findStalledThread(loopsAtCheck.apply(checkNumber), LoopProgress::isInBoundedWait)
+                .isPresent())
         .findFirst();
   }
 }

@@ -79,13 +79,13 @@ class ServerSupportIT {
     sql.execute(
         "create role customer createrole", "grant pg_monitor to customer with admin option");
     String roles = Files.readString(Path.of("../regions/src/main/sql/roles.sql"));
-    String documented =
+    String documentation =
         Files.readString(Path.of("../../docs/reference/compatibility.md"))
             .split("```(sql)?", -1)[1];
 
     assertThatThrownBy(() -> sql.execute("set role customer", roles))
         .hasMessageContaining("permission denied");
-    sql.execute("set role customer", documented.replace("'...'", "'" + PASSWORD + "'"));
+    sql.execute("set role customer", documentation.replace("'...'", "'" + PASSWORD + "'"));
 
     assertThat(discover(server.port(), "postgres", "failover").complete()).isTrue();
   }
@@ -94,11 +94,11 @@ class ServerSupportIT {
   @Tag("long")
   void refusesPgpool() throws IOException {
     int port = PortAllocator.shared().next();
-    Path home = Files.createDirectory(directory.resolve("pgpool"));
-    Files.writeString(home.resolve("pcp.conf"), "");
-    Files.writeString(home.resolve("pool_passwd"), "postgres:TEXT" + PASSWORD + "\n");
+    Path pgpoolDirectory = Files.createDirectory(directory.resolve("pgpool"));
+    Files.writeString(pgpoolDirectory.resolve("pcp.conf"), "");
+    Files.writeString(pgpoolDirectory.resolve("pool_passwd"), "postgres:TEXT" + PASSWORD + "\n");
     Files.writeString(
-        home.resolve("pgpool.conf"),
+        pgpoolDirectory.resolve("pgpool.conf"),
         """
         backend_clustering_mode = 'streaming_replication'
         listen_addresses = '127.0.0.1'
@@ -114,15 +114,20 @@ class ServerSupportIT {
         logdir = '%3$s'
         pid_file_name = '%3$s/pid'
         """
-            .formatted(port, server.port(), home));
+            .formatted(port, server.port(), pgpoolDirectory));
     ChildProcess pgpool =
         ChildProcess.start(
             new ProcessUser.CurrentOsUser(),
             List.of(
-                "/usr/sbin/pgpool", "-n", "-f", home + "/pgpool.conf", "-F", home + "/pcp.conf"),
+                "/usr/sbin/pgpool",
+                "-n",
+                "-f",
+                pgpoolDirectory + "/pgpool.conf",
+                "-F",
+                pgpoolDirectory + "/pcp.conf"),
             Map.of(),
-            home,
-            home.resolve("log"));
+            pgpoolDirectory,
+            pgpoolDirectory.resolve("log"));
     try {
       Eventually.holds(
           "Pgpool-II listens",
@@ -147,7 +152,7 @@ class ServerSupportIT {
             Proxy.newProxyInstance(
                 Inventory.class.getClassLoader(),
                 new Class<?>[] {Inventory.class},
-                (_, _, _) -> ServerTls.WHERE_OFFERED);
+                (_, _, _) -> ServerTls.PREFERRED);
     discovery.addresses = new NodeAddressAllowlist(List.of());
     return discovery.discover(
         new DiscoveryForm(

@@ -2,9 +2,9 @@ package org.failoverdashboard.regions.internal.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.failoverdashboard.failover.internal.LabServers.ask;
-import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
+import static org.failoverdashboard.failover.internal.LabServers.awaitQueryResult;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
+import static org.failoverdashboard.failover.internal.LabServers.queryValue;
 import static org.failoverdashboard.fixtures.NodeFixtures.id;
 import static org.failoverdashboard.fixtures.NodeFixtures.node;
 
@@ -69,13 +69,13 @@ import org.postgresql.ds.PGSimpleDataSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 class ServersOfOthersIT {
-  private static final String NAMES = "synchronous_standby_names";
+  private static final String STANDBY_NAMES_SETTING = "synchronous_standby_names";
   private static final Actor ANN = Actor.person("ann");
 
   private final Time time = new SystemTime();
   private LabCluster lab;
   private Cluster cluster;
-  private JdbcSynchronousReplicationService waiting;
+  private JdbcSynchronousReplicationService replicationService;
 
   @BeforeAll
   void start(@TempDir Path directory) throws SQLException {
@@ -93,7 +93,7 @@ class ServersOfOthersIT {
                         "off")),
             time);
     cluster = cluster("eu", "us", "ap");
-    waiting = waiting();
+    replicationService = createService();
     execute(primary(), "alter role failover set synchronous_commit = on");
     execute(primary(), "alter role failover set default_transaction_read_only = on");
     execute(primary(), "create schema ours");
@@ -108,14 +108,14 @@ class ServersOfOthersIT {
   }
 
   @BeforeEach
-  void waitForNobody() throws SQLException {
+  void resetSynchronousSettings() throws SQLException {
     cluster = cluster("eu", "us", "ap");
     for (LabNode node : lab.nodes()) {
-      execute(node, "alter system reset " + NAMES);
+      execute(node, "alter system reset " + STANDBY_NAMES_SETTING);
       execute(node, "alter system reset synchronous_commit");
       execute(node, "select pg_reload_conf()");
-      awaitAnswer(node, "show " + NAMES, "");
-      awaitAnswer(node, "show synchronous_commit", "off");
+      awaitQueryResult(node, "show " + STANDBY_NAMES_SETTING, "");
+      awaitQueryResult(node, "show synchronous_commit", "off");
     }
   }
 
@@ -124,9 +124,9 @@ class ServersOfOthersIT {
   }
 
   @Test
-  void aClusterIsDiscoveredWhateverItsServersAndRolesHaveForADefault() {
+  void discoversClusterRegardlessOfServerAndRoleDefaults() {
     JdbcClusterDiscovery discovery = new JdbcClusterDiscovery();
-    discovery.inventory = fake(Inventory.class, (_, _, _) -> ServerTls.WHERE_OFFERED);
+    discovery.inventory = fake(Inventory.class, (_, _, _) -> ServerTls.PREFERRED);
     discovery.editor =
         fake(
             InventoryEditor.class,
@@ -134,33 +134,32 @@ class ServersOfOthersIT {
               throw new InventoryConflictException("name", "there is a cluster orders already");
             });
     discovery.addresses = new NodeAddressAllowlist(List.of());
-    RotatingSecretCipher sealing =
+    RotatingSecretCipher cipher =
         new RotatingSecretCipher(Optional.empty(), Optional.empty(), new SecureRandom());
     discovery.passwords =
-        new NodePasswords(
-            sealing, Map.<String, String>of()::get, new SecretFiles(Optional.empty()));
+        new NodePasswords(cipher, Map.<String, String>of()::get, new SecretFiles(Optional.empty()));
     Map<String, String> addresses =
         lab.nodes().stream()
             .collect(Collectors.toMap(LabNode::name, node -> node.address().toString()));
 
-    DiscoveredCluster found = discovery.discover(form(lab.observer(), addresses));
+    DiscoveredCluster discovered = discovery.discover(discoveryForm(lab.observer(), addresses));
 
-    assertThat(found.notes())
+    assertThat(discovered.notes())
         .containsExactly("Creating the cluster would fail: there is a cluster orders already.");
-    assertThat(found.complete()).isTrue();
-    assertThat(found.cluster().nodes())
+    assertThat(discovered.complete()).isTrue();
+    assertThat(discovered.cluster().nodes())
         .extracting(NodeForm::name)
         .containsExactlyInAnyOrderElementsOf(addresses.keySet());
   }
 
-  private DiscoveryForm form(Credentials observer, Map<String, String> addresses) {
+  private DiscoveryForm discoveryForm(Credentials credentials, Map<String, String> addresses) {
     return new DiscoveryForm(
         "orders",
         "127.0.0.1",
         primary().address().port(),
-        observer.database(),
-        observer.user(),
-        observer.password(),
+        credentials.database(),
+        credentials.user(),
+        credentials.password(),
         null,
         "eu",
         null,
@@ -170,12 +169,12 @@ class ServersOfOthersIT {
 
   /** Its conninfo is a URI, with keywords or without, or the pairs that pg_basebackup writes. */
   @Test
-  void aStandbyStreamsOnUnderTheNameThatItIsAdvisedToTake() throws SQLException {
+  void standbyKeepsStreamingUnderRecommendedName() throws SQLException {
     LabNode standby = lab.nodes().get(3);
     execute(primary(), "create role streamer login replication password 'what?'");
     String server = "127.0.0.1:" + primary().address().port();
-    String before = ask(standby, "show primary_conninfo");
-    String statement = advised();
+    String before = queryValue(standby, "show primary_conninfo");
+    String statement = recommendedRenameStatement();
     String name = statement.replaceAll("(?s).*application_name=([a-z0-9-]+).*", "$1");
     try {
       for (String upstream :
@@ -184,21 +183,23 @@ class ServersOfOthersIT {
               "postgres://streamer:what%3F@" + server + "/?",
               "postgresql://streamer:what?@" + server + "?sslmode=disable",
               "user=streamer password=what? host=127.0.0.1 port=" + primary().address().port())) {
-        set(standby, "primary_conninfo", upstream);
-        awaitAnswer(primary(), streaming(standby.name()), "1");
+        alterSystem(standby, "primary_conninfo", upstream);
+        awaitQueryResult(primary(), streamingCountSql(standby.name()), "1");
 
         runAsPsql(standby, statement);
 
-        awaitAnswer(primary(), streaming(name), "1");
-        assertThat(ask(primary(), streaming(standby.name()))).as(upstream).isEqualTo("0");
+        awaitQueryResult(primary(), streamingCountSql(name), "1");
+        assertThat(queryValue(primary(), streamingCountSql(standby.name())))
+            .as(upstream)
+            .isEqualTo("0");
       }
     } finally {
-      set(standby, "primary_conninfo", before);
-      awaitAnswer(primary(), streaming(standby.name()), "1");
+      alterSystem(standby, "primary_conninfo", before);
+      awaitQueryResult(primary(), streamingCountSql(standby.name()), "1");
     }
   }
 
-  private static String streaming(String name) {
+  private static String streamingCountSql(String name) {
     return "select count(*) from pg_stat_replication where state = 'streaming'"
         + " and application_name = '"
         + name
@@ -206,13 +207,13 @@ class ServersOfOthersIT {
   }
 
   /** Of two standbys that stream under one name. */
-  private String advised() {
+  private String recommendedRenameStatement() {
     List<DiscoveredServer> servers =
         Stream.of(0, 1, 2)
             .map(i -> new DiscoveredServer("15/main", lab.nodes().get(i).address(), null, i == 0))
             .toList();
     return DiscoveryForms.proposal(
-            form(lab.observer(), Map.of()),
+            discoveryForm(lab.observer(), Map.of()),
             new TopologyWalker.Result("7431", servers, List.of(), List.of()),
             true)
         .notes()
@@ -224,150 +225,156 @@ class ServersOfOthersIT {
   private static void runAsPsql(LabNode node, String statement) throws SQLException {
     String[] parts = statement.split(Pattern.quote(" \\gexec \\\\ "), -1);
     assertThat(parts).hasSize(2);
-    execute(node, ask(node, parts[0]));
+    execute(node, queryValue(node, parts[0]));
     execute(node, parts[1]);
   }
 
   /** The program's own role has another synchronous_commit than the server. */
   @Test
-  void commitsWaitForTheNodesOfTodayUntilWhatWasThereBeforeIsGivenBack() throws Exception {
-    String names = waiting.enable("orders", SynchronousChoice.DEFAULT, ANN);
+  void commitsWaitForCurrentNodesUntilOriginalSettingsAreRestored() throws Exception {
+    String names = replicationService.enable("orders", SynchronousChoice.DEFAULT, ANN);
     assertThat(names).isEqualTo(ManagedStandbyNames.of(List.of("orders-us", "orders-ap")));
     assertThat(cluster.policy().maxLossBytes()).isZero();
     for (LabNode node : lab.nodes().subList(0, 3)) {
-      awaitAnswer(node, "show synchronous_commit", "on");
-      awaitAnswer(node, "show " + NAMES, managedList(node));
+      awaitQueryResult(node, "show synchronous_commit", "on");
+      awaitQueryResult(node, "show " + STANDBY_NAMES_SETTING, managedList(node));
     }
 
     cluster = cluster("eu", "us", "sa").with(cluster.policy());
-    names = waiting.enable("orders", SynchronousChoice.DEFAULT, ANN);
+    names = replicationService.enable("orders", SynchronousChoice.DEFAULT, ANN);
     assertThat(names).isEqualTo(managedList(primary()));
-    awaitAnswer(lab.node("orders-sa"), "show " + NAMES, managedList(lab.node("orders-sa")));
+    awaitQueryResult(
+        lab.node("orders-sa"), "show " + STANDBY_NAMES_SETTING, managedList(lab.node("orders-sa")));
     // The leader instance changes an existing managed list.
-    assertThat(ask(primary(), "show " + NAMES)).contains("orders-ap");
+    assertThat(queryValue(primary(), "show " + STANDBY_NAMES_SETTING)).contains("orders-ap");
 
-    set(lab.node("orders-us"), NAMES, "chosen");
-    assertThatThrownBy(() -> waiting.enable("orders", SynchronousChoice.DEFAULT, ANN))
+    alterSystem(lab.node("orders-us"), STANDBY_NAMES_SETTING, "chosen");
+    assertThatThrownBy(() -> replicationService.enable("orders", SynchronousChoice.DEFAULT, ANN))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining("= 'chosen', which was not changed");
 
-    assertThat(waiting.revert("orders", ANN))
+    assertThat(replicationService.revert("orders", ANN))
         .contains(
             "orders-eu: reset synchronous_standby_names.",
             "orders-us keeps synchronous_standby_names = 'chosen', which was set outside Failover Dashboard.",
             "Restored max_loss_bytes = 7 in the policy.");
     assertThat(cluster.policy().maxLossBytes()).isEqualTo(7);
     for (String node : List.of("orders-eu", "orders-sa")) {
-      awaitAnswer(lab.node(node), "show " + NAMES, "");
-      awaitAnswer(lab.node(node), "show synchronous_commit", "off");
+      awaitQueryResult(lab.node(node), "show " + STANDBY_NAMES_SETTING, "");
+      awaitQueryResult(lab.node(node), "show synchronous_commit", "off");
     }
-    assertThat(waiting.revert("orders", ANN))
+    assertThat(replicationService.revert("orders", ANN))
         .containsExactly(
             "orders-us keeps synchronous_standby_names = 'chosen', which was set outside Failover Dashboard.");
-    set(lab.node("orders-us"), NAMES, "");
-    assertThat(waiting.revert("orders", ANN)).isEmpty();
+    alterSystem(lab.node("orders-us"), STANDBY_NAMES_SETTING, "");
+    assertThat(replicationService.revert("orders", ANN)).isEmpty();
   }
 
   /** It has the form of the program's own, as readiness advises it. */
   @Test
-  void aListThatSomebodySetByHandIsNeverTakenAway() throws Exception {
-    String byHand = "ANY 1 (\"orders-ap\", \"orders-us\", \"orders-eu\")";
+  void keepsManuallyConfiguredStandbyList() throws Exception {
+    String manualList = "ANY 1 (\"orders-ap\", \"orders-us\", \"orders-eu\")";
     List<LabNode> servers = lab.nodes().subList(0, 3);
     for (LabNode node : servers) {
-      set(node, NAMES, byHand);
+      alterSystem(node, STANDBY_NAMES_SETTING, manualList);
     }
 
-    assertThat(waiting.revert("orders", ANN))
+    assertThat(replicationService.revert("orders", ANN))
         .hasSize(3)
-        .allSatisfy(said -> assertThat(said).contains(" keeps " + NAMES + " = '" + byHand));
+        .allSatisfy(message ->
+            assertThat(message).contains(" keeps " + STANDBY_NAMES_SETTING + " = '" + manualList));
     for (LabNode node : servers) {
-      assertThat(ask(node, "show " + NAMES)).isEqualTo(byHand);
+      assertThat(queryValue(node, "show " + STANDBY_NAMES_SETTING)).isEqualTo(manualList);
     }
 
-    String ordered = waiting.enable("orders", SynchronousChoice.DEFAULT, ANN);
-    assertThat(ordered).isNotEqualTo(byHand);
+    String enableResult = replicationService.enable("orders", SynchronousChoice.DEFAULT, ANN);
+    assertThat(enableResult).isNotEqualTo(manualList);
     for (LabNode node : servers) {
-      awaitAnswer(node, "show " + NAMES, managedList(node));
+      awaitQueryResult(node, "show " + STANDBY_NAMES_SETTING, managedList(node));
     }
-    waiting.enable("orders", SynchronousChoice.DEFAULT, ANN);
-    waiting.revert("orders", ANN);
+    replicationService.enable("orders", SynchronousChoice.DEFAULT, ANN);
+    replicationService.revert("orders", ANN);
     for (LabNode node : servers) {
-      awaitAnswer(node, "show " + NAMES, byHand);
+      awaitQueryResult(node, "show " + STANDBY_NAMES_SETTING, manualList);
     }
   }
 
   /** Once it is a standby again it has the list that its fence stands for. */
   @Test
-  void nothingIsGivenBackWhileAServerIsFenced() throws Exception {
-    String names = waiting.enable("orders", SynchronousChoice.DEFAULT, ANN);
-    set(lab.node("orders-us"), NAMES, "\"failover-dashboard: nobody, instead of it\"");
+  void restoresNoSettingsWhileServerIsFenced() throws Exception {
+    String names = replicationService.enable("orders", SynchronousChoice.DEFAULT, ANN);
+    alterSystem(
+        lab.node("orders-us"),
+        STANDBY_NAMES_SETTING,
+        "\"failover-dashboard: nobody, instead of it\"");
 
-    assertThatThrownBy(() -> waiting.revert("orders", ANN))
+    assertThatThrownBy(() -> replicationService.revert("orders", ANN))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageStartingWith("orders-us is fenced");
-    awaitAnswer(primary(), "show " + NAMES, names);
+    awaitQueryResult(primary(), "show " + STANDBY_NAMES_SETTING, names);
 
-    set(lab.node("orders-us"), NAMES, names);
-    waiting.revert("orders", ANN);
-    awaitAnswer(primary(), "show " + NAMES, "");
+    alterSystem(lab.node("orders-us"), STANDBY_NAMES_SETTING, names);
+    replicationService.revert("orders", ANN);
+    awaitQueryResult(primary(), "show " + STANDBY_NAMES_SETTING, "");
   }
 
   @Test
-  void whatSomebodyChangedSinceTheOrderStays() throws Exception {
-    LabNode emptied = lab.node("orders-us");
-    set(primary(), "synchronous_commit", "off");
-    waiting.enable("orders", SynchronousChoice.DEFAULT, ANN);
-    awaitAnswer(primary(), "show synchronous_commit", "on");
-    set(primary(), "synchronous_commit", "remote_apply");
-    set(emptied, NAMES, "");
+  void keepsSettingsChangedManuallyAfterEnabling() throws Exception {
+    LabNode clearedNode = lab.node("orders-us");
+    alterSystem(primary(), "synchronous_commit", "off");
+    replicationService.enable("orders", SynchronousChoice.DEFAULT, ANN);
+    awaitQueryResult(primary(), "show synchronous_commit", "on");
+    alterSystem(primary(), "synchronous_commit", "remote_apply");
+    alterSystem(clearedNode, STANDBY_NAMES_SETTING, "");
 
-    assertThat(waiting.revert("orders", ANN))
+    assertThat(replicationService.revert("orders", ANN))
         .contains(
             "orders-eu: reset synchronous_standby_names.",
             "orders-eu keeps synchronous_commit = 'remote_apply', which was set outside Failover Dashboard.",
             "orders-us: reset synchronous_commit.");
-    awaitAnswer(primary(), "show " + NAMES, "");
-    assertThat(ask(primary(), "show synchronous_commit")).isEqualTo("remote_apply");
-    awaitAnswer(emptied, "show synchronous_commit", "off");
+    awaitQueryResult(primary(), "show " + STANDBY_NAMES_SETTING, "");
+    assertThat(queryValue(primary(), "show synchronous_commit")).isEqualTo("remote_apply");
+    awaitQueryResult(clearedNode, "show synchronous_commit", "off");
   }
 
-  private JdbcSynchronousReplicationService waiting() throws SQLException {
+  private JdbcSynchronousReplicationService createService() throws SQLException {
     execute(primary(), "create database control");
-    PGSimpleDataSource control = new PGSimpleDataSource();
-    control.setUrl(primary().server().jdbcUrl("control"));
-    control.setUser(primary().server().settings().superuser());
-    control.setPassword(primary().server().settings().password());
-    Flyway.configure().dataSource(control).load().migrate();
-    SqlClient.on(control)
+    PGSimpleDataSource controlDatabase = new PGSimpleDataSource();
+    controlDatabase.setUrl(primary().server().jdbcUrl("control"));
+    controlDatabase.setUser(primary().server().settings().superuser());
+    controlDatabase.setPassword(primary().server().settings().password());
+    Flyway.configure().dataSource(controlDatabase).load().migrate();
+    SqlClient.on(controlDatabase)
         .execute(
             "insert into cluster (id, name, policy) values ('%s', 'orders', '{}')"
                 .formatted(cluster.id().value()));
-    JdbcSynchronousReplicationService waiting = new JdbcSynchronousReplicationService();
-    waiting.control = control;
-    waiting.time = time;
-    waiting.idGenerator = new UuidV7(time, new SecureRandom());
-    waiting.happened = fake(Event.class, (_, _, _) -> null);
-    waiting.inventory =
+    JdbcSynchronousReplicationService replicationService = new JdbcSynchronousReplicationService();
+    replicationService.controlDatabase = controlDatabase;
+    replicationService.time = time;
+    replicationService.idGenerator = new UuidV7(time, new SecureRandom());
+    replicationService.events = fake(Event.class, (_, _, _) -> null);
+    replicationService.inventory =
         fake(
             Inventory.class,
             (_, method, _) ->
                 switch (method.getName()) {
                   case "cluster" -> Optional.of(cluster);
                   case "credentials" -> lab.observer();
-                  default -> ServerTls.WHERE_OFFERED;
+                  default -> ServerTls.PREFERRED;
                 });
-    waiting.editor =
+    replicationService.editor =
         fake(
             InventoryEditor.class,
-            (_, _, given) -> {
-              cluster = cluster.with(((ReplacePolicy) given[0]).form().or(Policy.FASTEST));
+            (_, _, arguments) -> {
+              cluster = cluster.with(((ReplacePolicy) arguments[0]).form().or(Policy.FASTEST));
               return List.of();
             });
-    return waiting;
+    return replicationService;
   }
 
   private Cluster cluster(String... regions) {
-    List<Node> nodes = Stream.of(regions).map(each -> node(lab.node("orders-" + each))).toList();
+    List<Node> nodes =
+        Stream.of(regions).map(region -> node(lab.node("orders-" + region))).toList();
     return new Cluster(
         new ClusterId(id("orders")),
         "orders",
@@ -380,14 +387,14 @@ class ServersOfOthersIT {
   }
 
   @SuppressWarnings("unchecked") // an event of any type is fired in the same way
-  private static <T> T fake(Class<?> type, InvocationHandler answers) {
-    return (T) Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, answers);
+  private static <T> T fake(Class<?> type, InvocationHandler handler) {
+    return (T) Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler);
   }
 
-  private void set(LabNode node, String setting, String value) throws SQLException {
+  private void alterSystem(LabNode node, String setting, String value) throws SQLException {
     execute(node, "alter system set " + setting + " = '" + value.replace("'", "''") + "'");
     execute(node, "select pg_reload_conf()");
-    awaitAnswer(node, "show " + setting, value);
+    awaitQueryResult(node, "show " + setting, value);
   }
 
   private String managedList(LabNode node) {

@@ -21,13 +21,14 @@ public record AuditCursor(Instant at, long position) {
    * @throws IllegalArgumentException if the text is malformed
    */
   public static AuditCursor parse(String text) {
-    int dash = text.indexOf('-');
-    if (dash < 1 || !text.matches("\\d{1,17}-\\d{1,18}")) {
+    int dashIndex = text.indexOf('-');
+    if (dashIndex < 1 || !text.matches("\\d{1,17}-\\d{1,18}")) {
       throw new IllegalArgumentException("Invalid audit cursor: " + text);
     }
-    long micros = Long.parseLong(text.substring(0, dash));
+    long micros = Long.parseLong(text.substring(0, dashIndex));
     return new AuditCursor(
-        Instant.EPOCH.plus(micros, ChronoUnit.MICROS), Long.parseLong(text.substring(dash + 1)));
+        Instant.EPOCH.plus(micros, ChronoUnit.MICROS),
+        Long.parseLong(text.substring(dashIndex + 1)));
   }
 
   @Override

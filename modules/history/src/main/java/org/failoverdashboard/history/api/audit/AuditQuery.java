@@ -33,22 +33,22 @@ public record AuditQuery(
   /** Creates a query over all clusters. */
   public AuditQuery(
       @Nullable String actor,
-      @Nullable String object,
+      @Nullable String objectName,
       @Nullable Instant from,
       @Nullable Instant to,
-      List<String> words) {
-    this(actor, object, from, to, null, words);
+      List<String> searchTerms) {
+    this(actor, objectName, from, to, null, searchTerms);
   }
 
   /** This query, narrowed to these clusters. */
-  public AuditQuery of(Set<String> only) {
-    return new AuditQuery(actor, object, from, to, Set.copyOf(only), words);
+  public AuditQuery of(Set<String> clusterNames) {
+    return new AuditQuery(actor, object, from, to, Set.copyOf(clusterNames), words);
   }
 
   /** Splits search text into lower-case alphanumeric words. */
   public static List<String> words(String text) {
     return Stream.of(text.toLowerCase(Locale.ROOT).split("[^\\p{L}\\p{N}]+", -1))
-        .filter(word -> !word.isEmpty())
+        .filter(term -> !term.isEmpty())
         .toList();
   }
 }

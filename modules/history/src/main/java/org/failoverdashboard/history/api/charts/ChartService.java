@@ -12,21 +12,21 @@ import org.jspecify.annotations.Nullable;
 /** Queries node metrics over time. */
 public interface ChartService {
   int MAX_POINTS = 5_000;
-  int MAX_MARKS = 100;
+  int MAX_ANNOTATIONS = 100;
 
   /**
    * Returns the chart of a node.
    *
-   * @param observer the sampling instance; null prefers this instance
+   * @param instanceName the sampling instance; null prefers this instance
    * @param from before {@code to}
    * @param points the maximum, 1 to {@link #MAX_POINTS}
    * @throws HistoryUnavailableException if the control database is unavailable
    */
-  Chart chart(NodeId node, @Nullable String observer, Instant from, Instant to, int points);
+  Chart chart(NodeId node, @Nullable String instanceName, Instant from, Instant to, int points);
 
   /** Returns a {@link #chart} with the lag by stage, which costs one more row read per point. */
   Chart chartWithStages(
-      NodeId node, @Nullable String observer, Instant from, Instant to, int points);
+      NodeId node, @Nullable String instanceName, Instant from, Instant to, int points);
 
   /**
    * A node's normal latency at one hour of the day: the median of the p95 values of seven days.
@@ -53,7 +53,7 @@ public interface ChartService {
   Optional<LagOnset> lagOnset(NodeId node, Duration limit);
 
   /**
-   * Returns the latest {@link #MAX_MARKS} annotations in the range, oldest first.
+   * Returns the latest {@link #MAX_ANNOTATIONS} annotations in the range, oldest first.
    *
    * @throws HistoryUnavailableException if the control database is unavailable
    */

@@ -31,13 +31,13 @@ public record NodeSample(
   /** Creates a sample without commit latency and lag stages. */
   public NodeSample(
       NodeId node,
-      Instant at,
+      Instant sampledAt,
       boolean available,
       @Nullable Long lagBytes,
       @Nullable Double lagMs,
       @Nullable Double latencyMs,
       @Nullable Double walRate) {
-    this(node, at, available, lagBytes, lagMs, latencyMs, walRate, null, null);
+    this(node, sampledAt, available, lagBytes, lagMs, latencyMs, walRate, null, null);
   }
 
   public NodeSample {

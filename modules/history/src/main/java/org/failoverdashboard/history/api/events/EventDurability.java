@@ -13,9 +13,9 @@ public interface EventDurability {
   /**
    * Waits until all events fired so far are durable.
    *
-   * @param lostBefore the value of {@link #lost} before they were fired
+   * @param previousLostCount the value of {@link #lost} before they were fired
    * @param timeout the longest wait without progress
    * @return false if an event is only in memory or may have been dropped
    */
-  boolean awaitDurable(long lostBefore, Duration timeout) throws InterruptedException;
+  boolean awaitDurable(long previousLostCount, Duration timeout) throws InterruptedException;
 }

@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the append-only event log. */
 public interface EventLog {
-  int MAX_PAGE = 500;
+  int MAX_PAGE_SIZE = 500;
 
   /**
    * Returns a page of events, newest first.
    *
    * @param stream null for all streams
    * @param before an exclusive position; null for the first page
-   * @param limit 1 to {@link #MAX_PAGE}
+   * @param limit 1 to {@link #MAX_PAGE_SIZE}
    * @throws HistoryUnavailableException if the control database is unavailable
    */
   List<RecordedEvent> page(@Nullable String stream, @Nullable Long before, int limit);
@@ -29,7 +29,7 @@ public interface EventLog {
    * @param streams null for all streams
    */
   List<RecordedEvent> correlatedWith(
-      UUID correlation, @Nullable Set<String> streams, @Nullable Long before, int limit);
+      UUID correlationId, @Nullable Set<String> streams, @Nullable Long before, int limit);
 
   /** Returns the latest events from memory, newest first, including those not yet stored. */
   List<RecordedEvent> recent(int limit);

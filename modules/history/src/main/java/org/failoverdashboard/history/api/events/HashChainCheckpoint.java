@@ -12,11 +12,11 @@ import java.util.regex.Pattern;
  *     hexadecimal
  */
 public record HashChainCheckpoint(long position, String digest) {
-  private static final Pattern TEXT = Pattern.compile("(\\d{1,18}):([0-9a-f]{64})");
+  private static final Pattern TEXT_PATTERN = Pattern.compile("(\\d{1,18}):([0-9a-f]{64})");
 
   /** Reads what {@link #toString} wrote; empty for anything else. */
   public static Optional<HashChainCheckpoint> parse(String text) {
-    Matcher matcher = TEXT.matcher(text.strip());
+    Matcher matcher = TEXT_PATTERN.matcher(text.strip());
     return matcher.matches()
         ? Optional.of(new HashChainCheckpoint(Long.parseLong(matcher.group(1)), matcher.group(2)))
         : Optional.empty();

@@ -64,7 +64,7 @@ public record Incident(
       List<Phase> phases,
       @Nullable Boolean lossExcluded,
       @Nullable Instant actsAt,
-      @Nullable Assignee holder,
+      @Nullable Assignee assignee,
       @Nullable String region) {
     this(
         id,
@@ -80,7 +80,7 @@ public record Incident(
         phases,
         lossExcluded,
         actsAt,
-        holder,
+        assignee,
         region,
         false,
         false,

@@ -51,9 +51,14 @@ public record ReliabilityReport(
   public record Distribution(int count, long p50, long p95, long max) {}
 
   /** Reliability of the clusters whose names are wanted. */
-  public ReliabilityReport of(Predicate<String> wanted) {
+  public ReliabilityReport of(Predicate<String> clusterFilter) {
     return new ReliabilityReport(
-        from, to, complete, clusters.stream().filter(one -> wanted.test(one.cluster())).toList());
+        from,
+        to,
+        complete,
+        clusters.stream()
+            .filter(reliability -> clusterFilter.test(reliability.cluster()))
+            .toList());
   }
 
   public ReliabilityReport {

@@ -24,7 +24,7 @@ public record OutageEstimate(@Nullable Long durationMs, String reason) {
     if (!failsOver) {
       return new OutageEstimate(null, "no standby would be promoted without an operator");
     }
-    List<Long> measured =
+    List<Long> durationsMs =
         incidents.stream()
             .filter(incident -> incident.cluster().equals(cluster))
             .filter(incident ->
@@ -33,10 +33,10 @@ public record OutageEstimate(@Nullable Long durationMs, String reason) {
             .filter(Objects::nonNull)
             .sorted()
             .toList();
-    return measured.isEmpty()
+    return durationsMs.isEmpty()
         ? new OutageEstimate(null, "this cluster has had no failover yet from which to estimate")
         : new OutageEstimate(
-            median(measured), "the median of " + measured.size() + " measured before");
+            median(durationsMs), "the median of " + durationsMs.size() + " measured before");
   }
 
   /** Of an even number the mean of the two in the middle. */

@@ -34,18 +34,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RegionFailureDetector {
   /** Failures this close together belong to one group, as for the circuit breaker. */
-  static final Duration TOGETHER = Duration.ofSeconds(10);
+  static final Duration GROUPING_WINDOW = Duration.ofSeconds(10);
 
   /** A single failure is covered by its incident report. */
-  private static final int SEVERAL = 2;
+  private static final int MIN_CLUSTERS = 2;
 
   /** How long a suspicion may wait for confirmation or in the failover queue. */
-  private static final Duration PROVED_WITHIN = Duration.ofMinutes(1);
+  private static final Duration CONFIRMATION_WINDOW = Duration.ofMinutes(1);
 
-  private static final Actor RULES = Actor.rule("primary-dead");
+  private static final Actor RULE_ACTOR = Actor.rule("primary-dead");
 
   private final Map<String, String> failureDomains;
-  private final Map<String, String> standing = new HashMap<>();
+  private final Map<String, String> nodeRegions = new HashMap<>();
 
   /**
    * @param clusters supply the primary's region for incidents that did not record it
@@ -54,7 +54,7 @@ public final class RegionFailureDetector {
     failureDomains = regions.stream().collect(toMap(Region::code, Region::failureDomain));
     for (Cluster cluster : clusters) {
       for (Node node : cluster.nodes()) {
-        standing.put(cluster.name() + "/" + node.name(), node.region());
+        nodeRegions.put(cluster.name() + "/" + node.name(), node.region());
       }
     }
   }
@@ -77,7 +77,7 @@ public final class RegionFailureDetector {
   public List<Loss> detect(Collection<Incident> incidents, Instant now) {
     Map<String, List<Lost>> byDomain = new HashMap<>();
     incidents.stream()
-        .filter(RegionFailureDetector::wasLost)
+        .filter(RegionFailureDetector::isPrimaryFailure)
         .flatMap(incident -> region(incident).map(region -> new Lost(incident, region)).stream())
         .sorted(Comparator.comparing(lost -> lost.incident().startedAt()))
         .forEach(lost ->
@@ -88,19 +88,19 @@ public final class RegionFailureDetector {
                 .add(lost));
     List<Loss> losses = new ArrayList<>();
     byDomain.forEach((domain, lost) ->
-        together(lost).stream()
-            .filter(RegionFailureDetector::counts)
-            .map(group -> loss(domain, group, now))
+        groupByTime(lost).stream()
+            .filter(RegionFailureDetector::isRegionFailure)
+            .map(group -> createLoss(domain, group, now))
             .forEach(losses::add));
     losses.sort(Comparator.comparing((Loss loss) -> loss.move().orderedAt()).reversed());
     return losses;
   }
 
   /** Returns whether the primary failed, which includes drills with an injected fault. */
-  static boolean wasLost(Incident incident) {
+  static boolean isPrimaryFailure(Incident incident) {
     return switch (incident.kind()) {
       case FAILOVER -> true;
-      case DRILL -> phase(incident, IncidentPhase.ORDERED).isEmpty();
+      case DRILL -> findPhase(incident, IncidentPhase.ORDERED).isEmpty();
       case STALL, SWITCHOVER -> false;
     };
   }
@@ -108,37 +108,37 @@ public final class RegionFailureDetector {
   private Optional<String> region(Incident incident) {
     return Optional.ofNullable(incident.region())
         .or(() ->
-            Optional.ofNullable(standing.get(incident.cluster() + "/" + incident.oldPrimary())));
+            Optional.ofNullable(nodeRegions.get(incident.cluster() + "/" + incident.oldPrimary())));
   }
 
   /**
    * @param lost in the order in which they were
    */
-  private static List<List<Lost>> together(List<Lost> lost) {
+  private static List<List<Lost>> groupByTime(List<Lost> lost) {
     List<List<Lost>> groups = new ArrayList<>();
     Instant last = Instant.MIN;
     for (Lost next : lost) {
-      Instant at = next.incident().startedAt();
-      if (groups.isEmpty() || last.plus(TOGETHER).isBefore(at)) {
+      Instant startedAt = next.incident().startedAt();
+      if (groups.isEmpty() || last.plus(GROUPING_WINDOW).isBefore(startedAt)) {
         groups.add(new ArrayList<>());
       }
       groups.getLast().add(next);
-      last = at;
+      last = startedAt;
     }
     return groups;
   }
 
   /** Several clusters, and more than a suspicion that passed by itself. */
-  private static boolean counts(List<Lost> group) {
-    return group.stream().map(lost -> lost.incident().cluster()).distinct().count() >= SEVERAL
+  private static boolean isRegionFailure(List<Lost> group) {
+    return group.stream().map(lost -> lost.incident().cluster()).distinct().count() >= MIN_CLUSTERS
         && group.stream()
             .flatMap(lost -> lost.incident().phases().stream())
-            .anyMatch(reached ->
-                reached.phase() != IncidentPhase.SUSPECTED
-                    && reached.phase() != IncidentPhase.RECOVERED);
+            .anyMatch(phase ->
+                phase.phase() != IncidentPhase.SUSPECTED
+                    && phase.phase() != IncidentPhase.RECOVERED);
   }
 
-  private static Loss loss(String domain, List<Lost> group, Instant now) {
+  private static Loss createLoss(String domain, List<Lost> group, Instant now) {
     List<Incident> incidents = group.stream().map(Lost::incident).toList();
     Incident first = incidents.getFirst();
     List<String> regions = group.stream().map(Lost::region).distinct().sorted().toList();
@@ -148,13 +148,13 @@ public final class RegionFailureDetector {
                 toMap(
                     Incident::cluster,
                     Function.identity(),
-                    RegionFailureDetector::knowing,
+                    RegionFailureDetector::selectIncident,
                     LinkedHashMap::new))
             .values()
             .stream()
             .map(incident -> member(incident, now))
             .toList();
-    Instant ended =
+    Instant endedAt =
         members.stream().anyMatch(member -> member.endedAt() == null)
             ? null
             : members.stream()
@@ -170,12 +170,12 @@ public final class RegionFailureDetector {
             regions.size() == 1 ? regions.getFirst() : domain,
             regions,
             first.phases().isEmpty() ? "" : first.phases().getFirst().reason(),
-            RULES,
+            RULE_ACTOR,
             first.startedAt(),
-            Progress.of(ended != null, false, members),
+            Progress.of(endedAt != null, false, members),
             false,
             false,
-            ended,
+            endedAt,
             members),
         incidents);
   }
@@ -183,37 +183,39 @@ public final class RegionFailureDetector {
   /**
    * Picks the later of a cluster's two incidents, unless only the earlier one saw the promotion.
    */
-  private static Incident knowing(Incident before, Incident later) {
-    boolean sameLoss = Objects.equals(before.oldPrimary(), later.oldPrimary());
-    return sameLoss && writable(before) != null && writable(later) == null ? before : later;
+  private static Incident selectIncident(Incident before, Incident laterIncident) {
+    boolean samePrimary = Objects.equals(before.oldPrimary(), laterIncident.oldPrimary());
+    return samePrimary && writablePhase(before) != null && writablePhase(laterIncident) == null
+        ? before
+        : laterIncident;
   }
 
   private static Member member(Incident incident, Instant now) {
     State state = state(incident, now);
     // Incidents of earlier releases do not name an externally promoted node.
-    String unreplaced = state == State.CAME_BACK ? null : incident.oldPrimary();
+    String remainingPrimary = state == State.CAME_BACK ? null : incident.oldPrimary();
     return new Member(
         incident.cluster(),
         state,
         incident.oldPrimary(),
-        incident.newPrimary() == null ? unreplaced : incident.newPrimary(),
+        incident.newPrimary() == null ? remainingPrimary : incident.newPrimary(),
         null,
         incident.id(),
         List.of(incident.id()),
         incident.startedAt(),
         endedAt(incident, state),
-        said(incident, state),
+        reason(incident, state),
         state == State.MOVED);
   }
 
   /** A cluster counts as moved once it accepts writes. */
   private static State state(Incident incident, Instant now) {
-    if (writable(incident) != null) {
+    if (writablePhase(incident) != null) {
       return State.MOVED;
     }
     return switch (incident.state()) {
-      case RUNNING -> running(incident, now);
-      case BLOCKED -> actsByItself(incident, now) ? State.WAITING : State.LEFT;
+      case RUNNING -> runningState(incident, now);
+      case BLOCKED -> isOnlyDelayed(incident, now) ? State.WAITING : State.LEFT;
       case CLOSED -> State.LEFT;
       case RESOLVED -> State.MOVED;
       case RECOVERED, RESTORED -> State.CAME_BACK;
@@ -221,42 +223,44 @@ public final class RegionFailureDetector {
   }
 
   /** Returns whether the failover is only delayed, as by a cool-down. */
-  private static boolean actsByItself(Incident incident, Instant now) {
-    return incident.actsAt() != null && now.isBefore(incident.actsAt().plus(PROVED_WITHIN));
+  private static boolean isOnlyDelayed(Incident incident, Instant now) {
+    return incident.actsAt() != null && now.isBefore(incident.actsAt().plus(CONFIRMATION_WINDOW));
   }
 
   /** Without a witness or candidate, the incident stays a suspicion. */
-  private static State running(Incident incident, Instant now) {
-    if (phase(incident, IncidentPhase.CONFIRMED).isPresent()) {
+  private static State runningState(Incident incident, Instant now) {
+    if (findPhase(incident, IncidentPhase.CONFIRMED).isPresent()) {
       return State.MOVING;
     }
-    return now.isBefore(incident.startedAt().plus(PROVED_WITHIN)) ? State.WAITING : State.LEFT;
+    return now.isBefore(incident.startedAt().plus(CONFIRMATION_WINDOW))
+        ? State.WAITING
+        : State.LEFT;
   }
 
   private static @Nullable Instant endedAt(Incident incident, State state) {
-    Incident.Phase writable = writable(incident);
+    Incident.Phase writablePhase = writablePhase(incident);
     return switch (state) {
       case WAITING, MOVING -> null;
-      case LEFT -> leftAt(incident);
-      case MOVED, CAME_BACK -> writable == null ? incident.endedAt() : writable.at();
+      case LEFT -> givenUpAt(incident);
+      case MOVED, CAME_BACK -> writablePhase == null ? incident.endedAt() : writablePhase.at();
     };
   }
 
   /** Later events, such as deleting the cluster, do not extend the failure. */
-  private static Instant leftAt(Incident incident) {
-    Instant latest = incident.startedAt().plus(PROVED_WITHIN);
-    return phase(incident, IncidentPhase.BLOCKED)
-        .or(() -> phase(incident, IncidentPhase.CLOSED))
+  private static Instant givenUpAt(Incident incident) {
+    Instant deadline = incident.startedAt().plus(CONFIRMATION_WINDOW);
+    return findPhase(incident, IncidentPhase.BLOCKED)
+        .or(() -> findPhase(incident, IncidentPhase.CLOSED))
         .map(Incident.Phase::at)
-        .filter(latest::isAfter)
-        .orElse(latest);
+        .filter(deadline::isAfter)
+        .orElse(deadline);
   }
 
   /** Returns the reason of the first write, or else of the latest phase. */
-  private static @Nullable String said(Incident incident, State state) {
-    Incident.Phase writable = writable(incident);
-    if (writable != null) {
-      return writable.reason();
+  private static @Nullable String reason(Incident incident, State state) {
+    Incident.Phase writablePhase = writablePhase(incident);
+    if (writablePhase != null) {
+      return writablePhase.reason();
     }
     if (incident.phases().isEmpty()) {
       return null;
@@ -269,11 +273,12 @@ public final class RegionFailureDetector {
         : last.reason();
   }
 
-  private static Incident.@Nullable Phase writable(Incident incident) {
-    return phase(incident, IncidentPhase.WRITABLE).orElse(null);
+  private static Incident.@Nullable Phase writablePhase(Incident incident) {
+    return findPhase(incident, IncidentPhase.WRITABLE).orElse(null);
   }
 
-  private static Optional<Incident.Phase> phase(Incident incident, IncidentPhase wanted) {
-    return incident.phases().stream().filter(reached -> reached.phase() == wanted).findFirst();
+  private static Optional<Incident.Phase> findPhase(
+      Incident incident, IncidentPhase incidentPhase) {
+    return incident.phases().stream().filter(phase -> phase.phase() == incidentPhase).findFirst();
   }
 }

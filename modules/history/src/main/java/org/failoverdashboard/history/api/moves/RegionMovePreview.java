@@ -54,40 +54,42 @@ public record RegionMovePreview(
   /**
    * @param incidents of all clusters
    */
-  public static RegionMovePreview of(List<ClusterMovePreview> foreseen, List<Incident> incidents) {
+  public static RegionMovePreview of(List<ClusterMovePreview> previews, List<Incident> incidents) {
     return new RegionMovePreview(
-        foreseen.stream().map(one -> item(one, incidents)).toList(),
-        foreseen.stream()
+        previews.stream().map(preview -> createItem(preview, incidents)).toList(),
+        previews.stream()
             .map(ClusterMovePreview::targetRegion)
             .filter(Objects::nonNull)
             .collect(groupingBy(region -> region, TreeMap::new, counting())),
-        foreseen.stream()
-            .filter(one -> one.target() != null && one.standbysLeft() == 0)
+        previews.stream()
+            .filter(preview -> preview.target() != null && preview.standbysLeft() == 0)
             .map(ClusterMovePreview::cluster)
             .toList(),
-        foreseen.stream()
-            .filter(one -> one.writesWait() != null)
+        previews.stream()
+            .filter(preview -> preview.writesWait() != null)
             .map(ClusterMovePreview::cluster)
             .toList());
   }
 
-  private static Item item(ClusterMovePreview one, List<Incident> incidents) {
-    DataLoss loss = one.loss();
-    List<Incident> alike = incidents.stream().filter(it -> isPlanned(it) != one.lost()).toList();
+  private static Item createItem(ClusterMovePreview preview, List<Incident> incidents) {
+    DataLoss loss = preview.loss();
+    List<Incident> similarIncidents =
+        incidents.stream().filter(it -> isPlanned(it) != preview.lost()).toList();
     return new Item(
-        one.cluster(),
-        one.from(),
-        one.target(),
-        one.targetRegion(),
+        preview.cluster(),
+        preview.from(),
+        preview.target(),
+        preview.targetRegion(),
         loss == null ? null : loss.bytes(),
         loss == null ? null : Boolean.valueOf(loss.isExcluded()),
-        OutageEstimate.of(one.cluster(), one.target() != null, alike),
-        one.blockedBy());
+        OutageEstimate.of(preview.cluster(), preview.target() != null, similarIncidents),
+        preview.blockedBy());
   }
 
   /** Returns whether the incident is a switchover, including a drill without a fault. */
   public static boolean isPlanned(Incident incident) {
     return incident.kind() == Incident.Kind.SWITCHOVER
-        || incident.kind() == Incident.Kind.DRILL && !RegionFailureDetector.wasLost(incident);
+        || incident.kind() == Incident.Kind.DRILL
+            && !RegionFailureDetector.isPrimaryFailure(incident);
   }
 }

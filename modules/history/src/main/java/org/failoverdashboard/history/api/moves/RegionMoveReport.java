@@ -49,23 +49,23 @@ public record RegionMoveReport(
       @Nullable Long rpoBytes,
       @Nullable Boolean lossExcluded,
       @Nullable Instant writableAt) {
-    static Outage of(Incident incident) {
-      Instant quiesced = at(incident, IncidentPhase.QUIESCED);
-      Instant ended = incident.endedAt();
-      if (incident.state() == Incident.State.RESTORED && quiesced != null && ended != null) {
+    static Outage fromIncident(Incident incident) {
+      Instant quiescedAt = phaseTime(incident, IncidentPhase.QUIESCED);
+      Instant endedAt = incident.endedAt();
+      if (incident.state() == Incident.State.RESTORED && quiescedAt != null && endedAt != null) {
         // The same primary goes on with all it had.
-        long rtoMs = Math.max(0, Duration.between(quiesced, ended).toMillis());
-        return new Outage(incident.cluster(), rtoMs, 0L, true, ended);
+        long rtoMs = Math.max(0, Duration.between(quiescedAt, endedAt).toMillis());
+        return new Outage(incident.cluster(), rtoMs, 0L, true, endedAt);
       }
       return new Outage(
           incident.cluster(),
           incident.rtoMs(),
           incident.rpoBytes(),
           incident.lossExcluded(),
-          at(incident, IncidentPhase.WRITABLE));
+          phaseTime(incident, IncidentPhase.WRITABLE));
     }
 
-    private static @Nullable Instant at(Incident incident, IncidentPhase phase) {
+    private static @Nullable Instant phaseTime(Incident incident, IncidentPhase phase) {
       return incident.reached(phase).orElse(null);
     }
 
@@ -73,45 +73,50 @@ public record RegionMoveReport(
      * Returns the possibly ongoing outage in a region failure. The loss of an external promotion is
      * unknown.
      */
-    static Outage of(Incident incident, Instant now) {
-      Outage told = of(incident);
-      if (told.writableAt() != null || incident.state() == Incident.State.CLOSED) {
-        return told;
+    static Outage fromIncident(Incident incident, Instant now) {
+      Outage outage = fromIncident(incident);
+      if (outage.writableAt() != null || incident.state() == Incident.State.CLOSED) {
+        return outage;
       }
-      Instant ended = incident.endedAt();
-      Instant until = ended == null ? now : ended;
+      Instant endedAt = incident.endedAt();
+      Instant end = endedAt == null ? now : endedAt;
       return new Outage(
-          told.cluster(),
-          Math.max(0, Duration.between(incident.startedAt(), until).toMillis()),
-          told.rpoBytes(),
-          told.lossExcluded(),
-          ended);
+          outage.cluster(),
+          Math.max(0, Duration.between(incident.startedAt(), end).toMillis()),
+          outage.rpoBytes(),
+          outage.lossExcluded(),
+          endedAt);
     }
 
     /** The same cluster was tried again, or was lost on the way as well. */
-    private Outage and(Outage later) {
-      Outage longest = rtoMs == null || later.rtoMs != null && later.rtoMs > rtoMs ? later : this;
-      @Nullable Boolean excluded = excluded(later);
+    private Outage merge(Outage laterOutage) {
+      Outage longest =
+          rtoMs == null || laterOutage.rtoMs != null && laterOutage.rtoMs > rtoMs
+              ? laterOutage
+              : this;
+      @Nullable Boolean mergedExcluded = mergeLossExcluded(laterOutage);
       return new Outage(
           cluster,
           longest.rtoMs,
-          excluded == null ? null : greatest(Stream.of(this, later).map(Outage::rpoBytes)),
-          excluded,
+          mergedExcluded == null
+              ? null
+              : maxOrNull(Stream.of(this, laterOutage).map(Outage::rpoBytes)),
+          mergedExcluded,
           longest.writableAt);
     }
 
-    private @Nullable Boolean excluded(Outage later) {
-      if (Boolean.FALSE.equals(lossExcluded) || Boolean.FALSE.equals(later.lossExcluded)) {
+    private @Nullable Boolean mergeLossExcluded(Outage laterOutage) {
+      if (Boolean.FALSE.equals(lossExcluded) || Boolean.FALSE.equals(laterOutage.lossExcluded)) {
         return false;
       }
-      if (isUnjudged() || later.isUnjudged()) {
+      if (lacksLossAssessment() || laterOutage.lacksLossAssessment()) {
         return null;
       }
-      return lossExcluded == null ? later.lossExcluded : lossExcluded;
+      return lossExcluded == null ? laterOutage.lossExcluded : lossExcluded;
     }
 
     /** Returns whether a promotion happened without a recorded loss assessment. */
-    private boolean isUnjudged() {
+    private boolean lacksLossAssessment() {
       return writableAt != null && lossExcluded == null;
     }
   }
@@ -124,57 +129,61 @@ public record RegionMoveReport(
    * @param incidents finds an incident by its id
    */
   public static RegionMoveReport of(RegionMove move, Function<UUID, Optional<Incident>> incidents) {
-    return of(move, incidents, Outage::of);
+    return fromIncident(move, incidents, Outage::fromIncident);
   }
 
   public static RegionMoveReport of(Loss loss, Instant now) {
     Map<UUID, Incident> incidents =
         loss.incidents().stream().collect(Collectors.toMap(Incident::id, Function.identity()));
-    return of(
+    return fromIncident(
         loss.move(),
         id -> Optional.ofNullable(incidents.get(id)),
-        incident -> Outage.of(incident, now));
+        incident -> Outage.fromIncident(incident, now));
   }
 
-  private static RegionMoveReport of(
+  private static RegionMoveReport fromIncident(
       RegionMove move,
       Function<UUID, Optional<Incident>> incidents,
       Function<Incident, Outage> outage) {
-    List<List<Incident>> tries =
+    List<List<Incident>> attempts =
         move.clusters().stream()
             .map(cluster ->
                 cluster.incidents().stream().map(incidents).flatMap(Optional::stream).toList())
             .toList();
-    List<Outage> each = tries.stream().flatMap(List::stream).map(outage).toList();
-    Instant last = greatest(each.stream().map(Outage::writableAt));
+    List<Outage> outages = attempts.stream().flatMap(List::stream).map(outage).toList();
+    Instant last = maxOrNull(outages.stream().map(Outage::writableAt));
     return new RegionMoveReport(
         move,
         count(move, State.MOVED),
         count(move, State.LEFT),
-        greatest(each.stream().map(Outage::rtoMs)),
+        maxOrNull(outages.stream().map(Outage::rtoMs)),
         last == null ? null : Duration.between(move.orderedAt(), last).toMillis(),
-        tries.stream().flatMap(those -> together(those, outage).stream()).toList());
+        attempts.stream()
+            .flatMap(clusterAttempts -> mergeAttempts(clusterAttempts, outage).stream())
+            .toList());
   }
 
   /** Merges the attempts. The duration is unknown while one of them still blocks writes. */
-  private static Optional<Outage> together(
-      List<Incident> tries, Function<Incident, Outage> outage) {
-    boolean away = tries.stream().anyMatch(RegionMoveReport::blocksWrites);
-    return tries.stream()
+  private static Optional<Outage> mergeAttempts(
+      List<Incident> attempts, Function<Incident, Outage> outage) {
+    boolean writesBlocked = attempts.stream().anyMatch(RegionMoveReport::blocksWrites);
+    return attempts.stream()
         .map(outage)
-        .reduce(Outage::and)
-        .map(all ->
-            away ? new Outage(all.cluster(), null, all.rpoBytes(), all.lossExcluded(), null) : all);
+        .reduce(Outage::merge)
+        .map(merged ->
+            writesBlocked
+                ? new Outage(merged.cluster(), null, merged.rpoBytes(), merged.lossExcluded(), null)
+                : merged);
   }
 
   private static boolean blocksWrites(Incident incident) {
     return incident.endedAt() == null
-        && Outage.at(incident, IncidentPhase.QUIESCED) != null
-        && Outage.at(incident, IncidentPhase.WRITABLE) == null;
+        && Outage.phaseTime(incident, IncidentPhase.QUIESCED) != null
+        && Outage.phaseTime(incident, IncidentPhase.WRITABLE) == null;
   }
 
-  private static <T extends Comparable<T>> @Nullable T greatest(Stream<@Nullable T> known) {
-    return known.filter(Objects::nonNull).max(Comparator.naturalOrder()).orElse(null);
+  private static <T extends Comparable<T>> @Nullable T maxOrNull(Stream<@Nullable T> values) {
+    return values.filter(Objects::nonNull).max(Comparator.naturalOrder()).orElse(null);
   }
 
   private static long count(RegionMove move, State state) {

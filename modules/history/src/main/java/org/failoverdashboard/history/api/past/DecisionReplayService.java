@@ -8,10 +8,11 @@ import org.failoverdashboard.regions.api.policy.Policy;
 /** Replays recorded decisions under another policy, without side effects. */
 public interface DecisionReplayService {
   /**
-   * @param changed makes the other policy of the one that stood at a moment
+   * @param policyChange makes the other policy of the one that stood at a moment
    * @throws HistoryUnavailableException when the control database does not answer
    */
-  DecisionReplay redecide(String cluster, Instant from, Instant to, UnaryOperator<Policy> changed);
+  DecisionReplay redecide(
+      String cluster, Instant from, Instant to, UnaryOperator<Policy> policyChange);
 
   /**
    * Compares the timing profiles on the newest 2,000 decisions recorded since that time.

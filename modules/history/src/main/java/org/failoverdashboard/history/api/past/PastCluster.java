@@ -37,13 +37,13 @@ public record PastCluster(
   }
 
   /** A copy whose nodes have the numbers of their samples. */
-  public PastCluster with(List<PastNode> sampled, boolean stillWatched) {
+  public PastCluster with(List<PastNode> sampledNodes, boolean stillMonitored) {
     return new PastCluster(
         id,
         name,
         observer,
         changedAt,
-        stillWatched,
+        stillMonitored,
         term,
         primary,
         diagnosis,
@@ -51,6 +51,6 @@ public record PastCluster(
         paused,
         tags,
         since,
-        sampled);
+        sampledNodes);
   }
 }

@@ -8,7 +8,7 @@ import org.failoverdashboard.history.api.HistoryUnavailableException;
 /** Reconstructs the state at a past time from events and samples. */
 public interface PointInTimeService {
   /** At most so much can be played at once. */
-  Duration LONGEST_PLAYBACK = Duration.ofDays(1);
+  Duration MAX_PLAYBACK_DURATION = Duration.ofDays(1);
 
   /**
    * Returns the fleet at a past time, preferring this instance's views.
@@ -16,7 +16,7 @@ public interface PointInTimeService {
    * @throws TimeOutOfRangeException if the time is outside the stored history
    * @throws HistoryUnavailableException if the control database is unavailable
    */
-  PastFleet fleet(Instant at);
+  PastFleet fleet(Instant time);
 
   /**
    * One cluster at a moment; empty when there was none of that name.
@@ -24,12 +24,12 @@ public interface PointInTimeService {
    * @throws TimeOutOfRangeException when nothing is known of that moment
    * @throws HistoryUnavailableException when the control database does not answer
    */
-  Optional<PastCluster> cluster(String name, Instant at);
+  Optional<PastCluster> cluster(String name, Instant time);
 
   /**
    * Returns the changes of a cluster in a range; empty if it was never monitored.
    *
-   * @param from at most {@link #LONGEST_PLAYBACK} before {@code to}
+   * @param from at most {@link #MAX_PLAYBACK_DURATION} before {@code to}
    * @throws TimeOutOfRangeException if the range is outside the stored history
    * @throws HistoryUnavailableException if the control database is unavailable
    */

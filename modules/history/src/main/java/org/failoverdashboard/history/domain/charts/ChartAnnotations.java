@@ -20,23 +20,31 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives chart annotations from a cluster's events, with one per incident or restart. */
 public final class ChartAnnotations {
-  private static final String SUSPECTED = "incident.suspected";
-  private static final String ORDERED = "incident.ordered";
-  private static final String PROMOTED = "incident.promoted";
-  private static final String STATE = "node.state_changed";
-  private static final String PAUSED = "cluster.paused";
-  private static final String RESUMED = "cluster.resumed";
-  private static final String MAINTAINED = "node.maintenance_began";
-  private static final String RELEASED = "node.maintenance_ended";
+  private static final String SUSPECTED_TYPE = "incident.suspected";
+  private static final String REQUESTED_TYPE = "incident.ordered";
+  private static final String PROMOTED_TYPE = "incident.promoted";
+  private static final String STATE_CHANGED_TYPE = "node.state_changed";
+  private static final String PAUSED_TYPE = "cluster.paused";
+  private static final String RESUMED_TYPE = "cluster.resumed";
+  private static final String MAINTENANCE_BEGAN_TYPE = "node.maintenance_began";
+  private static final String MAINTENANCE_ENDED_TYPE = "node.maintenance_ended";
 
-  public static final Set<String> TYPES =
-      Set.of(SUSPECTED, ORDERED, PROMOTED, STATE, PAUSED, RESUMED, MAINTAINED, RELEASED);
+  public static final Set<String> EVENT_TYPES =
+      Set.of(
+          SUSPECTED_TYPE,
+          REQUESTED_TYPE,
+          PROMOTED_TYPE,
+          STATE_CHANGED_TYPE,
+          PAUSED_TYPE,
+          RESUMED_TYPE,
+          MAINTENANCE_BEGAN_TYPE,
+          MAINTENANCE_ENDED_TYPE);
 
   /** States of a server that is stopped or does not accept connections. */
-  private static final Set<String> GONE = Set.of("DOWN", "STARTING", "REJECTING");
+  private static final Set<String> UNAVAILABLE_STATES = Set.of("DOWN", "STARTING", "REJECTING");
 
   /** What is seen of a node is one of these when it serves again. */
-  private static final Set<String> SERVING =
+  private static final Set<String> SERVING_STATES =
       Set.of("PRIMARY", "STREAMING", "LAGGING", "DISCONNECTED", "FENCED", "STRAY");
 
   private ChartAnnotations() {}
@@ -45,84 +53,87 @@ public final class ChartAnnotations {
    * @param events of one cluster, the oldest first
    */
   public static List<ChartAnnotation> of(List<DomainEvent> events) {
-    List<ChartAnnotation> marks = new ArrayList<>(restarts(events));
+    List<ChartAnnotation> annotations = new ArrayList<>(annotateRestarts(events));
     events.stream()
-        .filter(event -> event.incident() != null && !event.type().equals(STATE))
+        .filter(event -> event.incident() != null && !event.type().equals(STATE_CHANGED_TYPE))
         .collect(groupingBy(DomainEvent::incident, LinkedHashMap::new, toList()))
-        .forEach((incident, own) -> marks.add(incident(incident, own)));
-    events.stream().flatMap(event -> suspensions(event).stream()).forEach(marks::add);
-    marks.sort(Comparator.comparing(ChartAnnotation::at));
-    return marks;
+        .forEach((incident, incidentEvents) ->
+            annotations.add(annotateIncident(incident, incidentEvents)));
+    events.stream().flatMap(event -> annotateSuspensions(event).stream()).forEach(annotations::add);
+    annotations.sort(Comparator.comparing(ChartAnnotation::at));
+    return annotations;
   }
 
-  private static ChartAnnotation incident(UUID id, List<DomainEvent> own) {
-    DomainEvent begun = own.getFirst();
-    DomainEvent promoted = last(own, PROMOTED);
+  private static ChartAnnotation annotateIncident(UUID id, List<DomainEvent> incidentEvents) {
+    DomainEvent firstEvent = incidentEvents.getFirst();
+    DomainEvent promotion = lastEvent(incidentEvents, PROMOTED_TYPE);
     boolean planned =
-        own.stream().anyMatch(event -> "SWITCHOVER".equals(event.payload().get("kind")));
-    String before = String.valueOf(begun.payload().getOrDefault("primary", "the primary"));
-    if (promoted != null) {
-      String text = "%s took over from %s".formatted(promoted.payload().get("node"), before);
+        incidentEvents.stream().anyMatch(event -> "SWITCHOVER".equals(event.payload().get("kind")));
+    String before = String.valueOf(firstEvent.payload().getOrDefault("primary", "the primary"));
+    if (promotion != null) {
+      String text = "%s took over from %s".formatted(promotion.payload().get("node"), before);
       return new ChartAnnotation(
-          promoted.at(), planned ? Kind.SWITCHOVER : Kind.FAILOVER, text, id);
+          promotion.at(), planned ? Kind.SWITCHOVER : Kind.FAILOVER, text, id);
     }
     return planned
-        ? new ChartAnnotation(begun.at(), Kind.SWITCHOVER, "a switchover was requested", id)
+        ? new ChartAnnotation(firstEvent.at(), Kind.SWITCHOVER, "a switchover was requested", id)
         : new ChartAnnotation(
-            begun.at(), Kind.TROUBLE, before + " had an incident without a failover", id);
+            firstEvent.at(), Kind.TROUBLE, before + " had an incident without a failover", id);
   }
 
-  private static @Nullable DomainEvent last(List<DomainEvent> events, String type) {
+  private static @Nullable DomainEvent lastEvent(List<DomainEvent> events, String type) {
     return events.reversed().stream()
         .filter(event -> event.type().equals(type))
         .findFirst()
         .orElse(null);
   }
 
-  private static List<ChartAnnotation> suspensions(DomainEvent event) {
-    String by = " by " + event.actor().name() + ": " + event.reason();
+  private static List<ChartAnnotation> annotateSuspensions(DomainEvent event) {
+    String attribution = " by " + event.actor().name() + ": " + event.reason();
     Object node = event.payload().getOrDefault("name", "a node");
     return switch (event.type()) {
-      case PAUSED -> List.of(new ChartAnnotation(event.at(), Kind.PAUSE, "paused" + by, null));
-      case RESUMED -> List.of(new ChartAnnotation(event.at(), Kind.PAUSE, "resumed" + by, null));
-      case MAINTAINED ->
+      case PAUSED_TYPE ->
+          List.of(new ChartAnnotation(event.at(), Kind.PAUSE, "paused" + attribution, null));
+      case RESUMED_TYPE ->
+          List.of(new ChartAnnotation(event.at(), Kind.PAUSE, "resumed" + attribution, null));
+      case MAINTENANCE_BEGAN_TYPE ->
           List.of(
               new ChartAnnotation(
-                  event.at(), Kind.MAINTENANCE, node + " in maintenance" + by, null));
-      case RELEASED ->
+                  event.at(), Kind.MAINTENANCE, node + " in maintenance" + attribution, null));
+      case MAINTENANCE_ENDED_TYPE ->
           List.of(
               new ChartAnnotation(
-                  event.at(), Kind.MAINTENANCE, node + " out of maintenance" + by, null));
+                  event.at(), Kind.MAINTENANCE, node + " out of maintenance" + attribution, null));
       default -> List.of();
     };
   }
 
   /** From the moment in which a node stopped serving to the one in which it did again. */
-  private static List<ChartAnnotation> restarts(List<DomainEvent> events) {
-    Map<Object, DomainEvent> gone = new HashMap<>();
-    List<ChartAnnotation> marks = new ArrayList<>();
+  private static List<ChartAnnotation> annotateRestarts(List<DomainEvent> events) {
+    Map<Object, DomainEvent> stopEvents = new HashMap<>();
+    List<ChartAnnotation> annotations = new ArrayList<>();
     for (DomainEvent event : events) {
-      if (!event.type().equals(STATE)) {
+      if (!event.type().equals(STATE_CHANGED_TYPE)) {
         continue;
       }
       Object node = event.payload().getOrDefault("node", "a node");
       String state = String.valueOf(event.payload().get("to"));
-      if (GONE.contains(state)) {
-        gone.putIfAbsent(node, event);
-      } else if (SERVING.contains(state) && gone.containsKey(node)) {
-        DomainEvent stopped = gone.remove(node);
-        Duration away = Duration.between(stopped.at(), event.at());
-        marks.add(
+      if (UNAVAILABLE_STATES.contains(state)) {
+        stopEvents.putIfAbsent(node, event);
+      } else if (SERVING_STATES.contains(state) && stopEvents.containsKey(node)) {
+        DomainEvent stopEvent = stopEvents.remove(node);
+        Duration downtime = Duration.between(stopEvent.at(), event.at());
+        annotations.add(
             new ChartAnnotation(
-                stopped.at(),
+                stopEvent.at(),
                 Kind.RESTART,
-                node + " was unavailable for " + UnitFormat.time(away),
+                node + " was unavailable for " + UnitFormat.time(downtime),
                 null));
       }
     }
-    gone.forEach((node, stopped) ->
-        marks.add(
-            new ChartAnnotation(stopped.at(), Kind.RESTART, node + " became unavailable", null)));
-    return marks;
+    stopEvents.forEach((node, stopEvent) ->
+        annotations.add(
+            new ChartAnnotation(stopEvent.at(), Kind.RESTART, node + " became unavailable", null)));
+    return annotations;
   }
 }

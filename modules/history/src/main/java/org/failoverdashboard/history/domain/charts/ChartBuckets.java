@@ -39,23 +39,23 @@ public final class ChartBuckets {
   }
 
   /** The step in which this moment lies; the first for a sum that began before it. */
-  public Step at(Instant moment) {
-    long number = Math.max(0, Duration.between(from, moment).toMillis() / stepMs);
+  public Step at(Instant time) {
+    long number = Math.max(0, Duration.between(from, time).toMillis() / stepMs);
     return steps.computeIfAbsent(number, _ -> new Step(exact));
   }
 
   /** In the order of time. */
   public List<Point> points() {
     return steps.entrySet().stream()
-        .map(step -> step.getValue().point(from.plusMillis(step.getKey() * stepMs)))
+        .map(step -> step.getValue().toPoint(from.plusMillis(step.getKey() * stepMs)))
         .toList();
   }
 
   /** What lies in one step. */
   public static final class Step {
     private final List<BandSum> bands;
-    private long samples;
-    private long available;
+    private long sampleCount;
+    private long availableCount;
     private double peakLagBytes = -1;
     private @Nullable LagStages peakStages;
 
@@ -64,9 +64,9 @@ public final class ChartBuckets {
     }
 
     /** So many samples, and in how many of them the node could be used. */
-    public void count(long more, long usable) {
-      samples += more;
-      available += usable;
+    public void count(long addedSamples, long addedAvailable) {
+      sampleCount += addedSamples;
+      availableCount += addedAvailable;
     }
 
     /** Lag in bytes, lag in ms, round trip, rate of WAL: 0 to 3. */
@@ -82,11 +82,11 @@ public final class ChartBuckets {
       }
     }
 
-    private Point point(Instant at) {
+    private Point toPoint(Instant time) {
       return new Point(
-          at,
-          samples,
-          available / (double) samples,
+          time,
+          sampleCount,
+          availableCount / (double) sampleCount,
           bands.get(0).band(),
           bands.get(1).band(),
           bands.get(2).band(),
@@ -97,15 +97,15 @@ public final class ChartBuckets {
 
   /** What the known values of one metric add up to. */
   public static final class BandSum {
-    private static final double SHARE = 0.95;
+    private static final double PERCENTILE = 0.95;
 
     private final boolean exact;
     private double[] values = {};
-    private long known;
-    private double least = Double.POSITIVE_INFINITY;
-    private double greatest = Double.NEGATIVE_INFINITY;
+    private long valueCount;
+    private double minValue = Double.POSITIVE_INFINITY;
+    private double maxValue = Double.NEGATIVE_INFINITY;
     private double sum;
-    private double greatestP95 = Double.NEGATIVE_INFINITY;
+    private double maxP95 = Double.NEGATIVE_INFINITY;
 
     /**
      * @param exact true: every value comes by itself and is kept for the percentile
@@ -116,8 +116,8 @@ public final class ChartBuckets {
 
     public void add(double value) {
       if (exact) {
-        values = known < values.length ? values : Arrays.copyOf(values, values.length * 2 + 1);
-        values[(int) known] = value;
+        values = valueCount < values.length ? values : Arrays.copyOf(values, values.length * 2 + 1);
+        values[(int) valueCount] = value;
       }
       add(1, value, value, value, value);
     }
@@ -129,28 +129,28 @@ public final class ChartBuckets {
      * @param total of all of them
      */
     public void add(long count, double min, double max, double total, double p95) {
-      known += count;
-      least = Math.min(least, min);
-      greatest = Math.max(greatest, max);
+      valueCount += count;
+      minValue = Math.min(minValue, min);
+      maxValue = Math.max(maxValue, max);
       sum += total;
-      greatestP95 = Math.max(greatestP95, p95);
+      maxP95 = Math.max(maxP95, p95);
     }
 
     /** Null when no value was known. */
     @Nullable Band band() {
-      return known == 0
+      return valueCount == 0
           ? null
-          : new Band(least, sum / known, greatest, exact ? percentile() : greatestP95);
+          : new Band(minValue, sum / valueCount, maxValue, exact ? percentile() : maxP95);
     }
 
     /** Between the two nearest values, as {@code percentile_cont} of PostgreSQL. */
     private double percentile() {
-      double[] sorted = Arrays.copyOf(values, (int) known);
+      double[] sorted = Arrays.copyOf(values, (int) valueCount);
       Arrays.sort(sorted);
-      double rank = SHARE * (sorted.length - 1);
-      double below = sorted[(int) Math.floor(rank)];
-      double above = sorted[(int) Math.ceil(rank)];
-      return below + (rank - Math.floor(rank)) * (above - below);
+      double rank = PERCENTILE * (sorted.length - 1);
+      double lowerValue = sorted[(int) Math.floor(rank)];
+      double upperValue = sorted[(int) Math.ceil(rank)];
+      return lowerValue + (rank - Math.floor(rank)) * (upperValue - lowerValue);
     }
   }
 }

@@ -14,13 +14,13 @@ import org.failoverdashboard.history.api.charts.ChartService.LagOnset;
  */
 public final class LagOnsetFinder {
   /** What is looked through first: most lag is younger. */
-  private static final Duration FIRST = Duration.ofHours(3);
+  private static final Duration INITIAL_SPAN = Duration.ofHours(3);
 
   /** As many minutes as a chart has points. */
-  private static final Duration EACH = Duration.ofDays(3);
+  private static final Duration SUBSEQUENT_SPAN = Duration.ofDays(3);
 
   /** A node without samples for this long is no longer monitored. */
-  private static final Duration LATELY = Duration.ofMinutes(3);
+  private static final Duration RECENT_WINDOW = Duration.ofMinutes(3);
 
   private LagOnsetFinder() {}
 
@@ -35,17 +35,17 @@ public final class LagOnsetFinder {
   public static Optional<LagOnset> of(
       Minutes minutes, Instant now, Instant oldest, Duration limit) {
     Instant to = now;
-    Duration span = FIRST;
+    Duration span = INITIAL_SPAN;
     Instant since = null;
     while (to.isAfter(oldest)) {
       Instant from = to.minus(span).truncatedTo(ChronoUnit.MINUTES);
       int points = Math.toIntExact(Math.ceilDiv(Duration.between(from, to).toSeconds(), 60));
       for (Point minute : minutes.between(from, to, Math.max(1, points)).reversed()) {
-        if (since == null && minute.at().isBefore(now.minus(LATELY))) {
+        if (since == null && minute.at().isBefore(now.minus(RECENT_WINDOW))) {
           return Optional.empty();
         }
-        if (isInTime(minute, limit)) {
-          return Optional.ofNullable(since).map(late -> new LagOnset(late, false));
+        if (isWithinLagLimit(minute, limit)) {
+          return Optional.ofNullable(since).map(onset -> new LagOnset(onset, false));
         }
         since = minute.lagMs() == null ? since : minute.at();
       }
@@ -53,12 +53,12 @@ public final class LagOnsetFinder {
         return Optional.empty();
       }
       to = from;
-      span = EACH;
+      span = SUBSEQUENT_SPAN;
     }
-    return Optional.ofNullable(since).map(late -> new LagOnset(late, true));
+    return Optional.ofNullable(since).map(onset -> new LagOnset(onset, true));
   }
 
-  private static boolean isInTime(Point minute, Duration limit) {
+  private static boolean isWithinLagLimit(Point minute, Duration limit) {
     return minute.lagMs() != null && minute.lagMs().max() <= limit.toMillis();
   }
 }

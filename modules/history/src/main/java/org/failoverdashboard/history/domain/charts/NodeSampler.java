@@ -23,13 +23,14 @@ public final class NodeSampler {
   private Map<NodeId, Mark> marks = Map.of();
 
   /**
-   * @param commits how long small writes take a cluster's primary to commit; empty when unknown
+   * @param commitLatencies how long small writes take a cluster's primary to commit; empty when
+   *     unknown
    * @param now by the wall clock
    * @param nanos the same moment by the monotonic clock: rates must not jump with the wall clock
    */
   public List<NodeSample> take(
       List<ClusterView> clusters,
-      Function<ClusterId, Optional<Duration>> commits,
+      Function<ClusterId, Optional<Duration>> commitLatencies,
       Instant now,
       long nanos) {
     List<NodeSample> samples = new ArrayList<>();
@@ -38,8 +39,9 @@ public final class NodeSampler {
       for (NodeView node : cluster.nodes()) {
         if (wasObserved(node)) {
           boolean primary = node.id().equals(cluster.primary());
-          Duration commit = primary ? commits.apply(cluster.id()).orElse(null) : null;
-          samples.add(sample(node, commit, now, nanos));
+          Duration commitLatency =
+              primary ? commitLatencies.apply(cluster.id()).orElse(null) : null;
+          samples.add(sample(node, commitLatency, now, nanos));
         }
         if (node.position() != null && node.timeline() != null) {
           next.put(node.id(), new Mark(node.timeline(), node.position(), nanos));
@@ -50,17 +52,18 @@ public final class NodeSampler {
     return samples;
   }
 
-  private NodeSample sample(NodeView node, @Nullable Duration commit, Instant now, long nanos) {
+  private NodeSample sample(
+      NodeView node, @Nullable Duration commitLatency, Instant now, long nanos) {
     boolean available = isAvailable(node);
     return new NodeSample(
         node.id(),
         now,
         available,
         available ? node.lagBytes() : null,
-        available ? ms(node.lagTime()) : null,
-        available ? ms(node.roundTrip()) : null,
+        available ? toMillis(node.lagTime()) : null,
+        available ? toMillis(node.roundTrip()) : null,
         walRate(node, nanos),
-        available ? ms(commit) : null,
+        available ? toMillis(commitLatency) : null,
         available ? node.lagStages() : null);
   }
 
@@ -106,7 +109,7 @@ public final class NodeSampler {
     return position.bytesAheadOf(before.position()) * 1e9 / (nanos - before.nanos());
   }
 
-  private static @Nullable Double ms(@Nullable Duration duration) {
+  private static @Nullable Double toMillis(@Nullable Duration duration) {
     return duration == null ? null : duration.toNanos() / 1e6;
   }
 }

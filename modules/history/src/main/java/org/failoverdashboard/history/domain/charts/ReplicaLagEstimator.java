@@ -42,9 +42,9 @@ public final class ReplicaLagEstimator {
    * How old at most is what a replica shows that has replayed up to a position; empty when it is
    * older than all that is known.
    */
-  public Optional<Duration> behind(long replayed, long nowNanos) {
+  public Optional<Duration> behind(long replayPosition, long nowNanos) {
     return newestFirst.stream()
-        .filter(seen -> seen.position() <= replayed)
+        .filter(seen -> seen.position() <= replayPosition)
         .findFirst()
         .map(seen -> Duration.ofNanos(nowNanos - seen.nanos()));
   }

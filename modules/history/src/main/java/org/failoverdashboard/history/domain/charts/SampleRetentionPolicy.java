@@ -15,31 +15,32 @@ public record SampleRetentionPolicy(Map<SampleResolution, Duration> kept) {
       of(Duration.ofDays(7), Duration.ofDays(90), Duration.ofDays(731));
 
   /** One answer reads about so many rows at most: tens of milliseconds. */
-  private static final long MOST_ROWS = 25_000;
+  private static final long MAX_ROWS = 25_000;
 
   public SampleRetentionPolicy {
     kept = Map.copyOf(kept);
   }
 
-  public static SampleRetentionPolicy of(Duration raw, Duration minutes, Duration hours) {
-    Map<SampleResolution, Duration> kept = new EnumMap<>(SampleResolution.class);
-    kept.put(SampleResolution.RAW, raw);
-    kept.put(SampleResolution.MINUTE, minutes);
-    kept.put(SampleResolution.HOUR, hours);
-    return new SampleRetentionPolicy(kept);
+  public static SampleRetentionPolicy of(Duration rawRetention, Duration minutes, Duration hours) {
+    Map<SampleResolution, Duration> retention = new EnumMap<>(SampleResolution.class);
+    retention.put(SampleResolution.RAW, rawRetention);
+    retention.put(SampleResolution.MINUTE, minutes);
+    retention.put(SampleResolution.HOUR, hours);
+    return new SampleRetentionPolicy(retention);
   }
 
   /** How long each level is kept for a cluster whose policy, in days, may ask for longer. */
   public SampleRetentionPolicy orLonger(int rawDays, int minutesDays, int hoursDays) {
-    Map<SampleResolution, Duration> longer = new EnumMap<>(kept);
+    Map<SampleResolution, Duration> extendedRetention = new EnumMap<>(kept);
     of(Duration.ofDays(rawDays), Duration.ofDays(minutesDays), Duration.ofDays(hoursDays))
         .kept()
-        .forEach((level, asked) -> longer.merge(level, asked, SampleRetentionPolicy::longer));
-    return new SampleRetentionPolicy(longer);
+        .forEach((level, requested) ->
+            extendedRetention.merge(level, requested, SampleRetentionPolicy::max));
+    return new SampleRetentionPolicy(extendedRetention);
   }
 
-  private static Duration longer(Duration one, Duration other) {
-    return one.compareTo(other) > 0 ? one : other;
+  private static Duration max(Duration first, Duration other) {
+    return first.compareTo(other) > 0 ? first : other;
   }
 
   /** Rows of the level that lie wholly before this moment are dropped. */
@@ -55,16 +56,18 @@ public record SampleRetentionPolicy(Map<SampleResolution, Duration> kept) {
     Duration range = Duration.between(from, to);
     for (SampleResolution level :
         new SampleResolution[] {SampleResolution.HOUR, SampleResolution.MINUTE}) {
-      boolean hasEnough = range.dividedBy(level.width()) >= points;
-      boolean finerIsTooMuch = range.dividedBy(finer(level).width()) > MOST_ROWS;
-      if (hasEnough || finerIsTooMuch || from.isBefore(keptSince(finer(level), now))) {
+      boolean hasEnoughPoints = range.dividedBy(level.width()) >= points;
+      boolean finerExceedsLimit = range.dividedBy(finerResolution(level).width()) > MAX_ROWS;
+      if (hasEnoughPoints
+          || finerExceedsLimit
+          || from.isBefore(keptSince(finerResolution(level), now))) {
         return level;
       }
     }
     return SampleResolution.RAW;
   }
 
-  private static SampleResolution finer(SampleResolution level) {
+  private static SampleResolution finerResolution(SampleResolution level) {
     return switch (level) {
       case HOUR -> SampleResolution.MINUTE;
       case MINUTE, RAW -> SampleResolution.RAW;

@@ -40,7 +40,7 @@ public record EventContent(
         event.id(),
         event.stream(),
         event.type(),
-        EventSchemas.KNOWN.current(event.type()),
+        EventSchemas.CURRENT.current(event.type()),
         event.at(),
         event.actor(),
         event.incident(),
@@ -53,7 +53,7 @@ public record EventContent(
   /** The event as it would be written now. */
   public DomainEvent toDomainEvent() {
     Map<String, Object> now =
-        EventSchemas.KNOWN.upcast(type, schemaVersion, PayloadJson.read(payload));
+        EventSchemas.CURRENT.upcast(type, schemaVersion, PayloadJson.read(payload));
     return new DomainEvent(id, stream, type, at, actor, incident, reason, now)
         .withRequest(correlation);
   }
@@ -61,7 +61,7 @@ public record EventContent(
   /** As one line of JSON, for a place that is not the store. */
   public byte[] toJson() {
     try {
-      return PayloadJson.PLAIN.writeValueAsBytes(this);
+      return PayloadJson.PLAIN_MAPPER.writeValueAsBytes(this);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("Cannot serialize the event", e);
     }
@@ -74,7 +74,7 @@ public record EventContent(
    */
   public static EventContent fromJson(byte[] json) {
     try {
-      return PayloadJson.PLAIN.readValue(json, EventContent.class);
+      return PayloadJson.PLAIN_MAPPER.readValue(json, EventContent.class);
     } catch (IOException e) {
       throw new IllegalArgumentException("Cannot parse the event: " + e.getMessage(), e);
     }

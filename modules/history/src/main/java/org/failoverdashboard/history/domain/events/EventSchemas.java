@@ -14,10 +14,10 @@ import org.failoverdashboard.history.domain.past.ViewEvents;
  * version to the tests.
  */
 public final class EventSchemas {
-  public static final EventSchemas KNOWN =
+  public static final EventSchemas CURRENT =
       new EventSchemas(
           List.of(
-              new Upcaster(ViewEvents.TYPE, 1, EventSchemas::untagged),
+              new Upcaster(ViewEvents.TYPE, 1, EventSchemas::addEmptyTags),
               // The second version names the node; who it was before, only the sentence says.
               new Upcaster("cluster.primary_adopted", 1, UnaryOperator.identity()),
               // The second version lists what was closed beyond the fence, and what is still open.
@@ -25,7 +25,7 @@ public final class EventSchemas {
               // The second version names the region that the primary was in.
               new Upcaster("incident.suspected", 1, UnaryOperator.identity())));
 
-  private static final int FIRST = 1;
+  private static final int FIRST_VERSION = 1;
 
   /**
    * One change of a payload's shape.
@@ -45,19 +45,19 @@ public final class EventSchemas {
     Map<String, List<Upcaster>> byType = new HashMap<>();
     for (Upcaster upcaster : upcasters) {
       List<Upcaster> before = byType.getOrDefault(upcaster.type(), List.of());
-      if (upcaster.from() != FIRST + before.size()) {
+      if (upcaster.from() != FIRST_VERSION + before.size()) {
         throw new IllegalArgumentException(
             "The upcaster of %s from version %d is out of sequence"
                 .formatted(upcaster.type(), upcaster.from()));
       }
-      byType.put(upcaster.type(), plus(before, upcaster));
+      byType.put(upcaster.type(), append(before, upcaster));
     }
     this.upcasters = Map.copyOf(byType);
   }
 
   /** In which version an event of the type is written now. */
   public int current(String type) {
-    return FIRST + upcasters.getOrDefault(type, List.of()).size();
+    return FIRST_VERSION + upcasters.getOrDefault(type, List.of()).size();
   }
 
   /**
@@ -66,23 +66,23 @@ public final class EventSchemas {
    * @param version the stored version
    */
   public Map<String, Object> upcast(String type, int version, Map<String, Object> payload) {
-    Map<String, Object> upcast = payload;
+    Map<String, Object> upcastPayload = payload;
     for (Upcaster upcaster : upcasters.getOrDefault(type, List.of())) {
       if (upcaster.from() >= version) {
-        upcast = upcaster.change().apply(upcast);
+        upcastPayload = upcaster.change().apply(upcastPayload);
       }
     }
-    return upcast;
+    return upcastPayload;
   }
 
   /** Views of clusters from before these had tags. */
-  private static Map<String, Object> untagged(Map<String, Object> payload) {
+  private static Map<String, Object> addEmptyTags(Map<String, Object> payload) {
     Map<String, Object> view = new HashMap<>(payload);
     view.put("tags", List.of());
     return view;
   }
 
-  private static List<Upcaster> plus(List<Upcaster> before, Upcaster one) {
-    return Stream.concat(before.stream(), Stream.of(one)).toList();
+  private static List<Upcaster> append(List<Upcaster> before, Upcaster upcaster) {
+    return Stream.concat(before.stream(), Stream.of(upcaster)).toList();
   }
 }

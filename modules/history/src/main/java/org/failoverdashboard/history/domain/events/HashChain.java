@@ -44,13 +44,14 @@ public final class HashChain {
    * @param events whole streams from their first event, each in its order; streams may alternate
    */
   public static Optional<Break> firstBreak(Iterable<StoredEvent> events) {
-    Map<String, Link> ends = new HashMap<>();
+    Map<String, Link> lastLinks = new HashMap<>();
     for (StoredEvent event : events) {
-      Optional<Break> found = breakAt(ends.getOrDefault(event.content().stream(), START), event);
-      if (found.isPresent()) {
-        return found;
+      Optional<Break> chainBreak =
+          breakAt(lastLinks.getOrDefault(event.content().stream(), START), event);
+      if (chainBreak.isPresent()) {
+        return chainBreak;
       }
-      ends.put(event.content().stream(), new Link(event.version(), event.hash()));
+      lastLinks.put(event.content().stream(), new Link(event.version(), event.hash()));
     }
     return Optional.empty();
   }
@@ -61,10 +62,11 @@ public final class HashChain {
    * @param before the end of its stream before it
    */
   public static Optional<Break> breakAt(Link before, StoredEvent event) {
-    return Optional.ofNullable(mismatch(before, event)).map(reason -> new Break(event, reason));
+    return Optional.ofNullable(describeMismatch(before, event))
+        .map(reason -> new Break(event, reason));
   }
 
-  private static @Nullable String mismatch(Link before, StoredEvent event) {
+  private static @Nullable String describeMismatch(Link before, StoredEvent event) {
     Link expected = before.next(event.content());
     if (event.version() != expected.version()) {
       return "Event %s of stream %s has version %d, but %d was expected: an event is missing before it."
@@ -86,12 +88,12 @@ public final class HashChain {
   private static String hash(Link before, EventContent content) {
     MessageDigest digest = Sha256.digest();
     digest.update(HexFormat.of().parseHex(before.hash()));
-    digest.update(canonical(before.version() + 1, content).getBytes(StandardCharsets.UTF_8));
+    digest.update(canonicalJson(before.version() + 1, content).getBytes(StandardCharsets.UTF_8));
     return HexFormat.of().formatHex(digest.digest());
   }
 
   /** A JSON array: quoting keeps neighbouring fields apart, null differs from "null". */
-  private static String canonical(long version, EventContent content) {
+  private static String canonicalJson(long version, EventContent content) {
     ArrayNode fields =
         JsonNodeFactory.instance
             .arrayNode()

@@ -17,9 +17,9 @@ public final class PayloadJson {
   private static final TypeReference<Map<String, Object>> OBJECT = new TypeReference<>() {};
 
   /** What PostgreSQL's jsonb makes of U+0000: it refuses it. */
-  private static final String NUL = "\\u0000";
+  private static final String ESCAPED_NUL = "\\u0000";
 
-  static final ObjectMapper PLAIN =
+  static final ObjectMapper PLAIN_MAPPER =
       JsonMapper.builder()
           .addModule(new JavaTimeModule())
           .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
@@ -29,7 +29,7 @@ public final class PayloadJson {
    * One text for all texts that mean the same: names sorted, numbers exact and plain. What jsonb
    * gives back differs from what it was given in order, spaces and 1e3 for 1000, not in this text.
    */
-  private static final ObjectMapper CANONICAL =
+  private static final ObjectMapper CANONICAL_MAPPER =
       JsonMapper.builder()
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .enable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
@@ -44,7 +44,7 @@ public final class PayloadJson {
    */
   public static String write(Map<String, Object> payload) {
     try {
-      return PLAIN.writeValueAsString(payload).replace(NUL, "\\ufffd");
+      return PLAIN_MAPPER.writeValueAsString(payload).replace(ESCAPED_NUL, "\\ufffd");
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException(
           "The payload is not valid JSON: " + e.getOriginalMessage(), e);
@@ -53,9 +53,9 @@ public final class PayloadJson {
 
   public static Map<String, Object> read(String payload) {
     try {
-      Map<String, Object> read = PLAIN.readValue(payload, OBJECT);
-      read.values().removeIf(value -> value == null);
-      return read;
+      Map<String, Object> parsed = PLAIN_MAPPER.readValue(payload, OBJECT);
+      parsed.values().removeIf(value -> value == null);
+      return parsed;
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException(
           "The payload is not valid JSON: " + e.getOriginalMessage(), e);
@@ -64,7 +64,7 @@ public final class PayloadJson {
 
   public static JsonNode canonicalTree(String payload) {
     try {
-      return CANONICAL.readTree(payload);
+      return CANONICAL_MAPPER.readTree(payload);
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException(
           "The payload is not valid JSON: " + e.getOriginalMessage(), e);
@@ -73,7 +73,7 @@ public final class PayloadJson {
 
   public static String canonical(JsonNode tree) {
     try {
-      return CANONICAL.writeValueAsString(tree);
+      return CANONICAL_MAPPER.writeValueAsString(tree);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("Cannot serialize the JSON tree", e);
     }

@@ -32,33 +32,34 @@ public record PurgedEvents(String stream, Link end, long events) {
    * @param before the retention cutoff
    */
   public static DomainEvent toEvent(
-      UUID id, Instant at, Actor by, Instant before, List<PurgedEvents> retired) {
-    long events = retired.stream().mapToLong(PurgedEvents::events).sum();
+      UUID id, Instant purgedAt, Actor actor, Instant before, List<PurgedEvents> purges) {
+    long events = purges.stream().mapToLong(PurgedEvents::events).sum();
     return new DomainEvent(
         id,
         STREAM,
         TYPE,
-        at,
-        by,
+        purgedAt,
+        actor,
         null,
         "Retention deleted %,d events in %,d streams that were older than %s."
-            .formatted(events, retired.size(), before),
+            .formatted(events, purges.size(), before),
         Map.of(
             "before",
             before.toString(),
             "events",
             events,
             "streams",
-            retired.stream().map(PurgedEvents::payload).toList()));
+            purges.stream().map(PurgedEvents::payload).toList()));
   }
 
   /** Returns the retention cutoff; empty for other event types. */
   public static Optional<Instant> before(DomainEvent event) {
-    if (!event.type().equals(TYPE) || !(event.payload().get("before") instanceof String moment)) {
+    if (!event.type().equals(TYPE)
+        || !(event.payload().get("before") instanceof String timestamp)) {
       return Optional.empty();
     }
     try {
-      return Optional.of(Instant.parse(moment));
+      return Optional.of(Instant.parse(timestamp));
     } catch (DateTimeParseException e) {
       return Optional.empty();
     }

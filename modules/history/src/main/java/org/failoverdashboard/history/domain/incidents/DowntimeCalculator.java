@@ -18,19 +18,19 @@ final class DowntimeCalculator {
    *
    * @param now the end of what has not ended
    */
-  static Duration total(List<Incident> incidents, TimeRanges monitored, Instant now) {
+  static Duration totalDowntime(List<Incident> incidents, TimeRanges monitoredRanges, Instant now) {
     List<Range> outages =
-        incidents.stream().flatMap(incident -> of(incident, now).stream()).toList();
-    return new TimeRanges(outages).intersect(monitored).length();
+        incidents.stream().flatMap(incident -> outageRange(incident, now).stream()).toList();
+    return new TimeRanges(outages).intersect(monitoredRanges).length();
   }
 
   /** Returns empty for a switchover that has not blocked writes. */
-  static Optional<Range> of(Incident incident, Instant now) {
-    Optional<Instant> begin =
+  static Optional<Range> outageRange(Incident incident, Instant now) {
+    Optional<Instant> startedAt =
         isPlanned(incident)
             ? incident.reached(IncidentPhase.QUIESCED)
             : Optional.of(incident.startedAt());
-    return begin.map(from -> new Range(from, later(from, end(incident, from, now))));
+    return startedAt.map(from -> new Range(from, max(from, outageEnd(incident, from, now))));
   }
 
   /** A drill is either a switchover or an injected fault. */
@@ -42,7 +42,7 @@ final class DowntimeCalculator {
     };
   }
 
-  private static Instant end(Incident incident, Instant from, Instant now) {
+  private static Instant outageEnd(Incident incident, Instant from, Instant now) {
     if (incident.rtoMs() != null) {
       return from.plusMillis(incident.rtoMs());
     }
@@ -51,7 +51,7 @@ final class DowntimeCalculator {
         .orElse(incident.endedAt() == null ? now : incident.endedAt());
   }
 
-  private static Instant later(Instant one, Instant other) {
-    return one.isAfter(other) ? one : other;
+  private static Instant max(Instant first, Instant other) {
+    return first.isAfter(other) ? first : other;
   }
 }

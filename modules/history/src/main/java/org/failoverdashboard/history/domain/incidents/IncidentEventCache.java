@@ -24,27 +24,27 @@ public final class IncidentEventCache {
       Comparator.comparing(UUID::toString).reversed();
 
   /** Large enough to track every incident when a region with a thousand clusters fails. */
-  public static final int MOST_OPEN = 2_000;
+  public static final int MAX_OPEN_INCIDENTS = 2_000;
 
   private final int capacity;
-  private final int mostOpen;
+  private final int maxOpen;
 
   /** See {@link Incident#open}. */
-  private final Set<UUID> open = new HashSet<>();
+  private final Set<UUID> openIncidents = new HashSet<>();
 
   private final TreeMap<UUID, Map<UUID, DomainEvent>> newestFirst = new TreeMap<>(NEWEST_FIRST);
 
   /**
    * @param capacity how many incidents are kept; the oldest go first, and of the open ones {@link
-   *     #MOST_OPEN} are kept beyond
+   *     #MAX_OPEN_INCIDENTS} are kept beyond
    */
   public IncidentEventCache(int capacity) {
-    this(capacity, MOST_OPEN);
+    this(capacity, MAX_OPEN_INCIDENTS);
   }
 
-  IncidentEventCache(int capacity, int mostOpen) {
+  IncidentEventCache(int capacity, int maxOpen) {
     this.capacity = capacity;
-    this.mostOpen = mostOpen;
+    this.maxOpen = maxOpen;
   }
 
   /** Adds what happened last; the incident as it stands now, empty when nothing is new. */
@@ -53,52 +53,55 @@ public final class IncidentEventCache {
     if (id == null || !IncidentProjection.affectsIncident(event)) {
       return Optional.empty();
     }
-    boolean known = newestFirst.containsKey(id);
-    Map<UUID, DomainEvent> trail = newestFirst.computeIfAbsent(id, _ -> new LinkedHashMap<>());
-    if (trail.putIfAbsent(event.id(), event) != null) {
+    boolean cached = newestFirst.containsKey(id);
+    Map<UUID, DomainEvent> incidentEvents =
+        newestFirst.computeIfAbsent(id, _ -> new LinkedHashMap<>());
+    if (incidentEvents.putIfAbsent(event.id(), event) != null) {
       return Optional.empty();
     }
-    Optional<Incident> now = project(trail);
+    Optional<Incident> now = project(incidentEvents);
     if (now.filter(Incident::open).isPresent()) {
-      open.add(id);
+      openIncidents.add(id);
     } else {
-      open.remove(id);
+      openIncidents.remove(id);
     }
-    if (!known) {
-      forgetOldest();
+    if (!cached) {
+      evictOldest();
     }
     return now.filter(_ -> newestFirst.containsKey(id));
   }
 
-  private void forgetOldest() {
-    int beyond = 0;
-    for (UUID older : newestFirst.keySet().stream().skip(capacity).toList()) {
-      if (!open.contains(older) || ++beyond > mostOpen) {
-        newestFirst.remove(older);
-        open.remove(older);
+  private void evictOldest() {
+    int overflowCount = 0;
+    for (UUID olderId : newestFirst.keySet().stream().skip(capacity).toList()) {
+      if (!openIncidents.contains(olderId) || ++overflowCount > maxOpen) {
+        newestFirst.remove(olderId);
+        openIncidents.remove(olderId);
       }
     }
   }
 
   /** Puts events that happened before all that is here in front, in their order. */
   public void addEarlier(List<DomainEvent> events) {
-    List<DomainEvent> later =
-        newestFirst.values().stream().flatMap(trail -> trail.values().stream()).toList();
+    List<DomainEvent> laterEvents =
+        newestFirst.values().stream()
+            .flatMap(incidentEvents -> incidentEvents.values().stream())
+            .toList();
     newestFirst.clear();
-    open.clear();
+    openIncidents.clear();
     events.forEach(this::add);
-    later.forEach(this::add);
+    laterEvents.forEach(this::add);
   }
 
   /** Forgets the incidents of which all that was kept happened before a moment, but for some. */
-  public void forget(Instant before, Set<UUID> butFor) {
+  public void forget(Instant before, Set<UUID> keptIds) {
     newestFirst
         .entrySet()
-        .removeIf(trail ->
-            !butFor.contains(trail.getKey())
-                && trail.getValue().values().stream()
+        .removeIf(entry ->
+            !keptIds.contains(entry.getKey())
+                && entry.getValue().values().stream()
                     .allMatch(event -> event.at().isBefore(before)));
-    open.retainAll(newestFirst.keySet());
+    openIncidents.retainAll(newestFirst.keySet());
   }
 
   public Optional<Incident> incident(UUID id) {
@@ -106,15 +109,20 @@ public final class IncidentEventCache {
   }
 
   public List<Incident> newestFirst() {
-    return newestFirst.values().stream().flatMap(trail -> project(trail).stream()).toList();
+    return newestFirst.values().stream()
+        .flatMap(incidentEvents -> project(incidentEvents).stream())
+        .toList();
   }
 
   /** Returns the open incidents, newest first. */
   public List<Incident> open() {
-    return open.stream().sorted(NEWEST_FIRST).flatMap(id -> incident(id).stream()).toList();
+    return openIncidents.stream()
+        .sorted(NEWEST_FIRST)
+        .flatMap(id -> incident(id).stream())
+        .toList();
   }
 
-  private static Optional<Incident> project(Map<UUID, DomainEvent> trail) {
-    return IncidentProjection.project(new ArrayList<>(trail.values()));
+  private static Optional<Incident> project(Map<UUID, DomainEvent> incidentEvents) {
+    return IncidentProjection.project(new ArrayList<>(incidentEvents.values()));
   }
 }

@@ -27,12 +27,12 @@ public final class IncidentProjection {
   public static final String TYPE_PREFIX = "incident.";
 
   /** The event type of an acknowledgement. */
-  public static final String TAKEN = "incident.taken";
+  public static final String ASSIGNED_TYPE = "incident.taken";
 
   /** Identifies a lossless promotion in events that predate the {@code loss_excluded} field. */
-  private static final String NOTHING_LOST = "nothing ";
+  private static final String NO_LOSS_PREFIX = "nothing ";
 
-  private static final String CLUSTER_STREAM = DomainEvent.clusterStream("");
+  private static final String CLUSTER_STREAM_PREFIX = DomainEvent.clusterStream("");
 
   private static final Map<String, IncidentPhase> PHASES =
       Arrays.stream(IncidentPhase.values())
@@ -43,16 +43,16 @@ public final class IncidentProjection {
      * Uses the monotonic duration if one instance saw the whole incident, otherwise the wall clock.
      */
     double elapsedMs(Instant startedAt) {
-      return event.payload().get("elapsed_ms") instanceof Number ms
-          ? ms.doubleValue()
+      return event.payload().get("elapsed_ms") instanceof Number millis
+          ? millis.doubleValue()
           : Duration.between(startedAt, event.at()).toNanos() / 1e6;
     }
 
-    @Nullable String text(String field) {
+    @Nullable String textField(String field) {
       return event.payload().get(field) instanceof String text ? text : null;
     }
 
-    @Nullable Long number(String field) {
+    @Nullable Long numberField(String field) {
       return event.payload().get(field) instanceof Number number
           ? Long.valueOf(Math.round(number.doubleValue()))
           : null;
@@ -67,9 +67,9 @@ public final class IncidentProjection {
 
   /** Returns whether the event changes an incident's phase, assignee or closure. */
   public static boolean affectsIncident(DomainEvent event) {
-    return step(event).isPresent()
+    return toStep(event).isPresent()
         || (event.incident() != null
-            && (event.type().equals(TAKEN) || ClosureEvents.includes(event)));
+            && (event.type().equals(ASSIGNED_TYPE) || ClosureEvents.includes(event)));
   }
 
   /**
@@ -78,12 +78,12 @@ public final class IncidentProjection {
    * @param events of one incident, in chronological order
    */
   public static Optional<Incident> project(List<DomainEvent> events) {
-    List<Step> steps = events.stream().flatMap(event -> step(event).stream()).toList();
+    List<Step> steps = events.stream().flatMap(event -> toStep(event).stream()).toList();
     UUID id = steps.isEmpty() ? null : steps.getFirst().event().incident();
-    return id == null ? Optional.empty() : Optional.of(incident(id, steps, events));
+    return id == null ? Optional.empty() : Optional.of(toIncident(id, steps, events));
   }
 
-  private static Optional<Step> step(DomainEvent event) {
+  private static Optional<Step> toStep(DomainEvent event) {
     IncidentPhase phase = PHASES.get(event.type());
     return phase == null || event.incident() == null
         ? Optional.empty()
@@ -91,48 +91,51 @@ public final class IncidentProjection {
   }
 
   /** The last who took it. */
-  private static @Nullable Assignee holder(List<DomainEvent> events) {
+  private static @Nullable Assignee assignee(List<DomainEvent> events) {
     return events.reversed().stream()
-        .filter(event -> event.type().equals(TAKEN))
+        .filter(event -> event.type().equals(ASSIGNED_TYPE))
         .findFirst()
         .map(event -> new Assignee(event.actor(), event.at()))
         .orElse(null);
   }
 
-  private static Incident incident(UUID id, List<Step> steps, List<DomainEvent> events) {
+  private static Incident toIncident(UUID id, List<Step> steps, List<DomainEvent> events) {
     DomainEvent first = steps.getFirst().event();
-    Optional<Step> begun =
-        last(steps, IncidentPhase.SUSPECTED).or(() -> last(steps, IncidentPhase.ORDERED));
-    Optional<Step> promoted = last(steps, IncidentPhase.PROMOTED);
-    Optional<Step> writable = writable(steps);
-    Step deciding = deciding(steps);
+    Optional<Step> startStep =
+        lastStep(steps, IncidentPhase.SUSPECTED).or(() -> lastStep(steps, IncidentPhase.ORDERED));
+    Optional<Step> promotedStep = lastStep(steps, IncidentPhase.PROMOTED);
+    Optional<Step> writableStep = writableStep(steps);
+    Step decisiveStep = decisiveStep(steps);
     Instant startedAt = startedAt(steps.getFirst());
-    State state = state(deciding, promoted.isPresent());
-    Kind kind = kind(begun, last(steps, IncidentPhase.CONFIRMED).isPresent());
+    State state = state(decisiveStep, promotedStep.isPresent());
+    Kind kind = kind(startStep, lastStep(steps, IncidentPhase.CONFIRMED).isPresent());
     Optional<String> replacement = ClosureEvents.replacement(events);
     Optional<LossReview> review = ClosureEvents.lossReview(events);
     return new Incident(
         id,
-        first.stream().substring(CLUSTER_STREAM.length()),
+        first.stream().substring(CLUSTER_STREAM_PREFIX.length()),
         kind,
         state,
         startedAt,
-        hasEnded(state) ? deciding.event().at() : null,
-        begun.map(step -> step.text("primary")).orElse(null),
+        hasEnded(state) ? decisiveStep.event().at() : null,
+        startStep.map(step -> step.textField("primary")).orElse(null),
         // A promoted node may have died, and another one have taken its place.
-        last(steps, IncidentPhase.PUBLISHED)
-            .or(() -> promoted)
-            .or(() -> writable)
-            .map(step -> step.text("node"))
+        lastStep(steps, IncidentPhase.PUBLISHED)
+            .or(() -> promotedStep)
+            .or(() -> writableStep)
+            .map(step -> step.textField("node"))
             .or(() -> replacement)
             .orElse(null),
-        writable.map(step -> rtoMs(steps, step, startedAt)).orElse(null),
+        writableStep.map(step -> rtoMs(steps, step, startedAt)).orElse(null),
         rpoBytes(steps),
-        steps.stream().map(step -> phase(step, startedAt)).toList(),
+        steps.stream().map(step -> toPhase(step, startedAt)).toList(),
         lossExcluded(steps),
-        state == State.BLOCKED ? actsAt(deciding) : null,
-        holder(events),
-        begun.map(step -> step.text("region")).filter(region -> !region.isEmpty()).orElse(null),
+        state == State.BLOCKED ? actsAt(decisiveStep) : null,
+        assignee(events),
+        startStep
+            .map(step -> step.textField("region"))
+            .filter(region -> !region.isEmpty())
+            .orElse(null),
         replacement.isPresent() && !ClosureEvents.protectionWaitEnded(events),
         replacement.isPresent() && review.isEmpty() && mayHaveLostCommits(steps, kind),
         review.orElse(null));
@@ -143,110 +146,111 @@ public final class IncidentProjection {
    */
   private static boolean mayHaveLostCommits(List<Step> steps, Kind kind) {
     Long bytes = rpoBytes(steps);
-    boolean planned = kind != Kind.FAILOVER && last(steps, IncidentPhase.ORDERED).isPresent();
+    boolean planned = kind != Kind.FAILOVER && lastStep(steps, IncidentPhase.ORDERED).isPresent();
     return Boolean.FALSE.equals(lossExcluded(steps)) || (bytes == null ? !planned : bytes > 0);
   }
 
-  private static @Nullable Instant actsAt(Step blocked) {
-    Long in = blocked.number("acts_in_ms");
-    return in == null ? null : blocked.event().at().plusMillis(in);
+  private static @Nullable Instant actsAt(Step blockedStep) {
+    Long in = blockedStep.numberField("acts_in_ms");
+    return in == null ? null : blockedStep.event().at().plusMillis(in);
   }
 
   /**
    * Returns the first write on the final primary. A new leader instance repeats the check, and
    * earlier releases recorded another write under the former primary's name when it rejoined.
    */
-  private static Optional<Step> writable(List<Step> steps) {
-    return last(steps, IncidentPhase.PUBLISHED)
-        .flatMap(step -> firstWrite(steps, step.text("node")))
+  private static Optional<Step> writableStep(List<Step> steps) {
+    return lastStep(steps, IncidentPhase.PUBLISHED)
+        .flatMap(step -> firstWrite(steps, step.textField("node")))
         .or(() ->
-            last(steps, IncidentPhase.WRITABLE)
-                .flatMap(step -> firstWrite(steps, step.text("node"))));
+            lastStep(steps, IncidentPhase.WRITABLE)
+                .flatMap(step -> firstWrite(steps, step.textField("node"))));
   }
 
   private static Optional<Step> firstWrite(List<Step> steps, @Nullable String node) {
     return steps.stream()
         .filter(step -> step.phase() == IncidentPhase.WRITABLE)
-        .filter(step -> Objects.equals(step.text("node"), node))
+        .filter(step -> Objects.equals(step.textField("node"), node))
         .findFirst();
   }
 
   /**
    * Uses the monotonic duration if one instance saw the whole incident, otherwise the wall clock.
    */
-  private static Long rtoMs(List<Step> steps, Step writable, Instant startedAt) {
-    Long told = writable.number("rto_ms");
-    if (told != null) {
-      return told;
+  private static Long rtoMs(List<Step> steps, Step writableStep, Instant startedAt) {
+    Long recordedMs = writableStep.numberField("rto_ms");
+    if (recordedMs != null) {
+      return recordedMs;
     }
-    Instant begun =
+    Instant outageStart =
         steps.stream()
             .filter(step -> step.phase() == IncidentPhase.QUIESCED)
             .map(step -> step.event().at())
             .findFirst()
             .orElse(startedAt);
-    return Math.max(0, Duration.between(begun, writable.event().at()).toMillis());
+    return Math.max(0, Duration.between(outageStart, writableStep.event().at()).toMillis());
   }
 
   /** Uses the estimate made when the candidate was chosen. A resumed promotion records none. */
   private static @Nullable Long rpoBytes(List<Step> steps) {
-    return judged(steps).map(step -> step.number("loss_bytes")).orElse(null);
+    return lossAssessmentStep(steps).map(step -> step.numberField("loss_bytes")).orElse(null);
   }
 
   /** Where the promotion judged the loss. */
-  private static Optional<Step> judged(List<Step> steps) {
+  private static Optional<Step> lossAssessmentStep(List<Step> steps) {
     return steps.reversed().stream()
         .filter(step -> step.phase() == IncidentPhase.PROMOTED)
-        .filter(step -> step.number("loss_bytes") != null || step.text("loss") != null)
+        .filter(step -> step.numberField("loss_bytes") != null || step.textField("loss") != null)
         .findFirst();
   }
 
   /** Nothing known to be missing is no proof that nothing is. */
   private static @Nullable Boolean lossExcluded(List<Step> steps) {
-    return judged(steps)
+    return lossAssessmentStep(steps)
         .map(step ->
-            step.event().payload().get("loss_excluded") instanceof Boolean told
-                ? told
-                : Boolean.valueOf(String.valueOf(step.text("loss")).startsWith(NOTHING_LOST)))
+            step.event().payload().get("loss_excluded") instanceof Boolean excluded
+                ? excluded
+                : Boolean.valueOf(
+                    String.valueOf(step.textField("loss")).startsWith(NO_LOSS_PREFIX)))
         .orElse(null);
   }
 
   /** What began as a stall may have ended as a failover. */
-  private static Kind kind(Optional<Step> begun, boolean confirmed) {
-    Kind kind = begun.map(IncidentProjection::kind).orElse(Kind.FAILOVER);
+  private static Kind kind(Optional<Step> startStep, boolean confirmed) {
+    Kind kind = startStep.map(IncidentProjection::kind).orElse(Kind.FAILOVER);
     return kind == Kind.STALL && confirmed ? Kind.FAILOVER : kind;
   }
 
-  private static Kind kind(Step begun) {
-    String named = begun.text("kind");
+  private static Kind kind(Step startStep) {
+    String kindName = startStep.textField("kind");
     return Arrays.stream(Kind.values())
-        .filter(kind -> kind.name().equals(named))
+        .filter(kind -> kind.name().equals(kindName))
         .findFirst()
         .orElse(Kind.FAILOVER);
   }
 
   /** The step that says how the incident stands. */
-  private static Step deciding(List<Step> steps) {
-    Step deciding = steps.getFirst();
+  private static Step decisiveStep(List<Step> steps) {
+    Step decisiveStep = steps.getFirst();
     for (Step step : steps) {
-      deciding = changes(deciding, step) ? step : deciding;
+      decisiveStep = changesState(decisiveStep, step) ? step : decisiveStep;
     }
-    return deciding;
+    return decisiveStep;
   }
 
   /**
    * Ignores rejoins, events after the cluster's deletion, and a recovery after the end. An instance
    * that opened an incident without a leader cannot know that another has ended it.
    */
-  private static boolean changes(Step before, Step step) {
+  private static boolean changesState(Step before, Step step) {
     return before.phase() != IncidentPhase.CLOSED
         && step.phase() != IncidentPhase.REJOINED
         && (step.phase() != IncidentPhase.RECOVERED || !hasEnded(stateAfter(before.phase())));
   }
 
   /** An instance that sees a recovery may be unaware of an earlier promotion. */
-  private static State state(Step deciding, boolean promoted) {
-    State state = stateAfter(deciding.phase());
+  private static State state(Step decisiveStep, boolean promoted) {
+    State state = stateAfter(decisiveStep.phase());
     return promoted && state == State.RECOVERED ? State.RESOLVED : state;
   }
 
@@ -280,16 +284,16 @@ public final class IncidentProjection {
 
   /** By the monotonic clock, should the first event kept not be the first that happened. */
   private static Instant startedAt(Step first) {
-    Instant at = first.event().at();
-    return at.minus(Duration.ofNanos(Math.round(first.elapsedMs(at) * 1e6)));
+    Instant eventTime = first.event().at();
+    return eventTime.minus(Duration.ofNanos(Math.round(first.elapsedMs(eventTime) * 1e6)));
   }
 
-  private static Phase phase(Step step, Instant startedAt) {
+  private static Phase toPhase(Step step, Instant startedAt) {
     DomainEvent event = step.event();
     return new Phase(step.phase(), event.at(), step.elapsedMs(startedAt), event.reason());
   }
 
-  private static Optional<Step> last(List<Step> steps, IncidentPhase phase) {
+  private static Optional<Step> lastStep(List<Step> steps, IncidentPhase phase) {
     return steps.reversed().stream().filter(step -> step.phase() == phase).findFirst();
   }
 }

@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates incident notes and follow-ups, and converts them to and from events. */
 public final class NoteEvents {
-  public static final String NOTE = "incident.note_added";
-  public static final String FOLLOW_UP = "incident.follow_up_added";
-  public static final String DONE = "incident.follow_up_done";
+  public static final String NOTE_ADDED = "incident.note_added";
+  public static final String FOLLOW_UP_ADDED = "incident.follow_up_added";
+  public static final String FOLLOW_UP_DONE = "incident.follow_up_done";
 
-  private static final int LONGEST_TEXT = 4_000;
-  private static final int LONGEST_OWNER = 200;
+  private static final int MAX_TEXT_LENGTH = 4_000;
+  private static final int MAX_OWNER_LENGTH = 200;
 
   private NoteEvents() {}
 
@@ -33,11 +33,11 @@ public final class NoteEvents {
    *
    * @throws InvalidInputException when it is missing or too long
    */
-  public static String text(String field, @Nullable String given) {
-    String text = stripped(given);
-    wrongText(field, text)
-        .ifPresent(wrong -> {
-          throw new InvalidInputException(List.of(wrong));
+  public static String text(String field, @Nullable String input) {
+    String text = stripOrEmpty(input);
+    validateText(field, text)
+        .ifPresent(violation -> {
+          throw new InvalidInputException(List.of(violation));
         });
     return text;
   }
@@ -48,27 +48,28 @@ public final class NoteEvents {
    * @throws InvalidInputException with every field that is wrong
    */
   public static Map<String, Object> followUp(FollowUpForm form) {
-    List<Violation> wrong = new ArrayList<>();
-    wrongText("what", stripped(form.what())).ifPresent(wrong::add);
-    String owner = stripped(form.owner());
-    if (owner.length() > LONGEST_OWNER) {
-      wrong.add(new Violation("owner", "must have at most " + LONGEST_OWNER + " characters"));
+    List<Violation> violations = new ArrayList<>();
+    validateText("what", stripOrEmpty(form.what())).ifPresent(violations::add);
+    String owner = stripOrEmpty(form.owner());
+    if (owner.length() > MAX_OWNER_LENGTH) {
+      violations.add(
+          new Violation("owner", "must have at most " + MAX_OWNER_LENGTH + " characters"));
     }
-    String due = stripped(form.due());
-    if (!due.isEmpty() && day(due) == null) {
-      wrong.add(new Violation("due", "must be a date such as 2026-12-24, was " + due));
+    String dueDate = stripOrEmpty(form.due());
+    if (!dueDate.isEmpty() && parseDate(dueDate) == null) {
+      violations.add(new Violation("due", "must be a date such as 2026-12-24, was " + dueDate));
     }
-    InvalidInputException.throwIfAny(wrong);
+    InvalidInputException.throwIfAny(violations);
     Map<String, Object> payload = new HashMap<>();
     putUnlessEmpty(payload, "owner", owner);
-    putUnlessEmpty(payload, "due", due);
+    putUnlessEmpty(payload, "due", dueDate);
     return payload;
   }
 
   /** The notes among these events, in their order. */
   static List<Note> notes(List<DomainEvent> events) {
     return events.stream()
-        .filter(event -> event.type().equals(NOTE))
+        .filter(event -> event.type().equals(NOTE_ADDED))
         .map(event -> new Note(event.id(), event.at(), event.actor(), event.reason()))
         .toList();
   }
@@ -76,40 +77,40 @@ public final class NoteEvents {
   /** The follow-ups among these events, in their order, open or done. */
   public static List<FollowUp> followUps(List<DomainEvent> events) {
     return events.stream()
-        .filter(event -> event.type().equals(FOLLOW_UP))
-        .map(event -> followUp(event, done(event.id(), events)))
+        .filter(event -> event.type().equals(FOLLOW_UP_ADDED))
+        .map(event -> toFollowUp(event, findCompletion(event.id(), events)))
         .toList();
   }
 
-  private static FollowUp followUp(DomainEvent event, @Nullable Done done) {
+  private static FollowUp toFollowUp(DomainEvent event, @Nullable Done done) {
     return new FollowUp(
         event.id(),
         event.at(),
         event.actor(),
         event.reason(),
-        textOf(event, "owner"),
-        Optional.ofNullable(textOf(event, "due")).map(NoteEvents::day).orElse(null),
+        payloadText(event, "owner"),
+        Optional.ofNullable(payloadText(event, "due")).map(NoteEvents::parseDate).orElse(null),
         done);
   }
 
-  private static @Nullable Done done(UUID followUp, List<DomainEvent> events) {
+  private static @Nullable Done findCompletion(UUID followUpId, List<DomainEvent> events) {
     return events.stream()
-        .filter(event -> event.type().equals(DONE))
-        .filter(event -> followUp.toString().equals(textOf(event, "follow_up")))
+        .filter(event -> event.type().equals(FOLLOW_UP_DONE))
+        .filter(event -> followUpId.toString().equals(payloadText(event, "follow_up")))
         .findFirst()
         .map(event -> new Done(event.at(), event.actor(), event.reason()))
         .orElse(null);
   }
 
-  private static Optional<Violation> wrongText(String field, String text) {
-    return text.isEmpty() || text.length() > LONGEST_TEXT
+  private static Optional<Violation> validateText(String field, String text) {
+    return text.isEmpty() || text.length() > MAX_TEXT_LENGTH
         ? Optional.of(
-            new Violation(field, "is required: enter 1 to " + LONGEST_TEXT + " characters"))
+            new Violation(field, "is required: enter 1 to " + MAX_TEXT_LENGTH + " characters"))
         : Optional.empty();
   }
 
-  private static String stripped(@Nullable String given) {
-    return given == null ? "" : given.strip();
+  private static String stripOrEmpty(@Nullable String input) {
+    return input == null ? "" : input.strip();
   }
 
   private static void putUnlessEmpty(Map<String, Object> payload, String name, String value) {
@@ -118,7 +119,7 @@ public final class NoteEvents {
     }
   }
 
-  private static @Nullable LocalDate day(String text) {
+  private static @Nullable LocalDate parseDate(String text) {
     try {
       return LocalDate.parse(text);
     } catch (DateTimeParseException e) {
@@ -126,7 +127,7 @@ public final class NoteEvents {
     }
   }
 
-  private static @Nullable String textOf(DomainEvent event, String field) {
+  private static @Nullable String payloadText(DomainEvent event, String field) {
     return event.payload().get(field) instanceof String text ? text : null;
   }
 }

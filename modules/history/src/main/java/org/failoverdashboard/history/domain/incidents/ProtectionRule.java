@@ -14,7 +14,7 @@ import org.failoverdashboard.monitoring.api.views.NodeView;
 /** Decides when a cluster is as protected as its configuration allows after a change of primary. */
 public final class ProtectionRule {
   /** With all standbys streaming, these findings result from the policy or the number of nodes. */
-  private static final Set<String> BY_DESIGN =
+  private static final Set<String> INTENTIONAL_BLOCKERS =
       Set.of(
           "automatic-failover-off",
           "loss-not-allowed",
@@ -37,7 +37,7 @@ public final class ProtectionRule {
                 node.state() != NodeState.MAINTENANCE || node.name().equals(incident.oldPrimary()))
             .toList();
     if (!cluster.diagnosis().kind().acceptsWrites()
-        || !standbys.stream().allMatch(ProtectionRule::streams)
+        || !standbys.stream().allMatch(ProtectionRule::isStreaming)
         || !isCurrent(readiness, incident, cluster)
         || hasFault(readiness)) {
       return Optional.empty();
@@ -49,7 +49,7 @@ public final class ProtectionRule {
                 + String.join(", ", standbys.stream().map(NodeView::name).toList()));
   }
 
-  private static boolean streams(NodeView node) {
+  private static boolean isStreaming(NodeView node) {
     return node.state() == NodeState.STREAMING
         || node.state() == NodeState.LAGGING
         || (node.state() == NodeState.MAINTENANCE && node.sender() != null);
@@ -69,6 +69,7 @@ public final class ProtectionRule {
 
   private static boolean hasFault(Readiness readiness) {
     return !readiness.watchedOnly()
-        && readiness.blockers().stream().anyMatch(finding -> !BY_DESIGN.contains(finding.check()));
+        && readiness.blockers().stream()
+            .anyMatch(finding -> !INTENTIONAL_BLOCKERS.contains(finding.check()));
   }
 }

@@ -39,76 +39,81 @@ public record ReliabilityProjection(
   public List<ClusterReliability> of(List<String> clusters, List<Incident> incidents) {
     TreeMap<String, List<Incident>> byCluster =
         incidents.stream()
-            .filter(this::touches)
+            .filter(this::overlapsPeriod)
             .collect(Collectors.groupingBy(Incident::cluster, TreeMap::new, Collectors.toList()));
     clusters.forEach(cluster -> byCluster.putIfAbsent(cluster, List.of()));
-    return byCluster.entrySet().stream().map(each -> of(each.getKey(), each.getValue())).toList();
+    return byCluster.entrySet().stream()
+        .map(entry -> clusterReliability(entry.getKey(), entry.getValue()))
+        .toList();
   }
 
-  private boolean touches(Incident incident) {
+  private boolean overlapsPeriod(Incident incident) {
     Instant end = incident.endedAt() == null ? now : incident.endedAt();
     return incident.startedAt().isBefore(to) && !end.isBefore(from);
   }
 
-  private ClusterReliability of(String cluster, List<Incident> incidents) {
-    TimeRanges covered = monitored.apply(cluster).intersect(TimeRanges.between(from, to));
-    long span = covered.length().toMillis();
-    long down = DowntimeCalculator.total(incidents, covered, now).toMillis();
-    double asked = objective.applyAsDouble(cluster);
-    long budget = Math.round(span * (1 - asked));
+  private ClusterReliability clusterReliability(String cluster, List<Incident> incidents) {
+    TimeRanges monitoredRanges = monitored.apply(cluster).intersect(TimeRanges.between(from, to));
+    long monitoredMs = monitoredRanges.length().toMillis();
+    long downtimeMs = DowntimeCalculator.totalDowntime(incidents, monitoredRanges, now).toMillis();
+    double targetAvailability = objective.applyAsDouble(cluster);
+    long errorBudgetMs = Math.round(monitoredMs * (1 - targetAvailability));
     return new ClusterReliability(
         cluster,
-        asked,
-        span == 0 ? 1 : 1 - down / (double) span,
-        span,
-        down,
-        budget,
-        budget - down,
+        targetAvailability,
+        monitoredMs == 0 ? 1 : 1 - downtimeMs / (double) monitoredMs,
+        monitoredMs,
+        downtimeMs,
+        errorBudgetMs,
+        errorBudgetMs - downtimeMs,
         incidents.size(),
         meanTimeToRecover(incidents),
-        spread(incidents, Incident::rtoMs),
-        spread(incidents, ReliabilityProjection::provedRpo),
-        causes(incidents));
+        distribution(incidents, Incident::rtoMs),
+        distribution(incidents, ReliabilityProjection::verifiedRpo),
+        countByCause(incidents));
   }
 
   private static @Nullable Long meanTimeToRecover(List<Incident> incidents) {
-    List<Long> times =
+    List<Long> recoveryTimes =
         incidents.stream()
             .filter(incident -> incident.kind() == Kind.FAILOVER || incident.kind() == Kind.STALL)
             .filter(incident -> incident.endedAt() != null && incident.state() != State.CLOSED)
-            .map(ReliabilityProjection::lasted)
+            .map(ReliabilityProjection::durationMs)
             .toList();
-    return times.isEmpty()
+    return recoveryTimes.isEmpty()
         ? null
-        : Long.valueOf(times.stream().mapToLong(Long::longValue).sum() / times.size());
+        : Long.valueOf(
+            recoveryTimes.stream().mapToLong(Long::longValue).sum() / recoveryTimes.size());
   }
 
-  private static long lasted(Incident incident) {
+  private static long durationMs(Incident incident) {
     return Duration.between(incident.startedAt(), Objects.requireNonNull(incident.endedAt()))
         .toMillis();
   }
 
   /** Where nothing is known to be lost, and nothing proves it, there is no figure. */
-  private static @Nullable Long provedRpo(Incident incident) {
-    Long lost = incident.rpoBytes();
-    boolean unknown = lost != null && lost == 0 && Boolean.FALSE.equals(incident.lossExcluded());
-    return unknown ? null : lost;
+  private static @Nullable Long verifiedRpo(Incident incident) {
+    Long lostBytes = incident.rpoBytes();
+    boolean lossUnknown =
+        lostBytes != null && lostBytes == 0 && Boolean.FALSE.equals(incident.lossExcluded());
+    return lossUnknown ? null : lostBytes;
   }
 
-  private static @Nullable Distribution spread(
-      List<Incident> incidents, Function<Incident, @Nullable Long> figure) {
-    List<Long> sorted = incidents.stream().map(figure).filter(Objects::nonNull).sorted().toList();
+  private static @Nullable Distribution distribution(
+      List<Incident> incidents, Function<Incident, @Nullable Long> metric) {
+    List<Long> sorted = incidents.stream().map(metric).filter(Objects::nonNull).sorted().toList();
     return sorted.isEmpty()
         ? null
-        : new Distribution(sorted.size(), rank(sorted, 0.5), rank(sorted, 0.95), sorted.getLast());
+        : new Distribution(
+            sorted.size(), percentile(sorted, 0.5), percentile(sorted, 0.95), sorted.getLast());
   }
 
   /** The nearest rank: the smallest value that at least this share does not exceed. */
-  private static long rank(List<Long> sorted, double share) {
-    return sorted.get((int) Math.ceil(share * sorted.size()) - 1);
+  private static long percentile(List<Long> sorted, double fraction) {
+    return sorted.get((int) Math.ceil(fraction * sorted.size()) - 1);
   }
 
-  private static Map<String, Integer> causes(List<Incident> incidents) {
+  private static Map<String, Integer> countByCause(List<Incident> incidents) {
     Map<String, Integer> causes = new TreeMap<>();
     incidents.forEach(incident -> causes.merge(cause(incident), 1, Integer::sum));
     return causes;

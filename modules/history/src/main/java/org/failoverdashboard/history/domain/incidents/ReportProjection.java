@@ -25,28 +25,32 @@ public record ReportProjection(List<DomainEvent> own, List<RecordedEvent> timeli
   private static final String STEP_INTENDED = "failover.step_intended";
   private static final String STEP_FAILED = "failover.step_failed";
   private static final String RULE = "rule";
-  private static final Set<String> PEOPLE = Set.of("person", "key");
+  private static final Set<String> USER_ACTOR_KINDS = Set.of("person", "key");
 
   /**
-   * @param own of the incident, oldest first
-   * @param meanwhile what else happened to the cluster, oldest first
+   * @param incidentEvents of the incident, oldest first
+   * @param concurrentEvents what else happened to the cluster, oldest first
    */
-  public static ReportProjection of(List<RecordedEvent> own, List<RecordedEvent> meanwhile) {
+  public static ReportProjection of(
+      List<RecordedEvent> incidentEvents, List<RecordedEvent> concurrentEvents) {
     return new ReportProjection(
-        own.stream().map(RecordedEvent::event).toList(),
-        Stream.concat(own.stream(), meanwhile.stream())
+        incidentEvents.stream().map(RecordedEvent::event).toList(),
+        Stream.concat(incidentEvents.stream(), concurrentEvents.stream())
             .sorted(Comparator.comparing(recorded -> recorded.event().at()))
             .toList());
   }
 
   public List<RuleDecision> decisions() {
-    return own.stream().filter(ReportProjection::decides).map(ReportProjection::ruling).toList();
+    return own.stream()
+        .filter(ReportProjection::isRuleDecision)
+        .map(ReportProjection::toRuleDecision)
+        .toList();
   }
 
   public List<StepTaken> steps() {
     return own.stream()
         .filter(event -> event.type().equals(STEP_INTENDED) || event.type().equals(STEP_FAILED))
-        .map(ReportProjection::step)
+        .map(ReportProjection::toStep)
         .toList();
   }
 
@@ -54,7 +58,7 @@ public record ReportProjection(List<DomainEvent> own, List<RecordedEvent> timeli
   public List<UserAction> deeds() {
     return timeline.stream()
         .map(RecordedEvent::event)
-        .filter(event -> PEOPLE.contains(event.actor().kind()))
+        .filter(event -> USER_ACTOR_KINDS.contains(event.actor().kind()))
         .map(event -> new UserAction(event.at(), event.actor(), event.type(), event.reason()))
         .toList();
   }
@@ -67,11 +71,11 @@ public record ReportProjection(List<DomainEvent> own, List<RecordedEvent> timeli
     return NoteEvents.followUps(own);
   }
 
-  private static boolean decides(DomainEvent event) {
+  private static boolean isRuleDecision(DomainEvent event) {
     return event.actor().kind().equals(RULE) || event.payload().containsKey(RULE);
   }
 
-  private static RuleDecision ruling(DomainEvent event) {
+  private static RuleDecision toRuleDecision(DomainEvent event) {
     Map<String, Object> payload = event.payload();
     return new RuleDecision(
         event.id(),
@@ -79,35 +83,35 @@ public record ReportProjection(List<DomainEvent> own, List<RecordedEvent> timeli
         event.type(),
         payload.get(RULE) instanceof String rule ? rule : event.actor().name(),
         event.reason(),
-        objects(payload.get("votes")),
-        objects(payload.get("vetoes")),
-        texts(payload.get("lifted")),
-        objects(payload.get("candidates")),
+        toMapList(payload.get("votes")),
+        toMapList(payload.get("vetoes")),
+        toStringList(payload.get("lifted")),
+        toMapList(payload.get("candidates")),
         payload.get("loss") instanceof String loss ? loss : null,
         payload.get("loss_bytes") instanceof Number bytes ? bytes.longValue() : null);
   }
 
-  private static StepTaken step(DomainEvent event) {
+  private static StepTaken toStep(DomainEvent event) {
     Map<String, Object> payload = event.payload();
     return new StepTaken(
         event.at(),
         payload.get("elapsed_ms") instanceof Number ms ? ms.doubleValue() : null,
         Objects.toString(payload.get("step"), ""),
-        texts(payload.get("nodes")),
+        toStringList(payload.get("nodes")),
         event.actor(),
         event.type().equals(STEP_FAILED) ? event.reason() : null);
   }
 
-  private static List<String> texts(@Nullable Object value) {
+  private static List<String> toStringList(@Nullable Object value) {
     return value instanceof List<?> list ? list.stream().map(String::valueOf).toList() : List.of();
   }
 
   @SuppressWarnings("unchecked") // JSON objects have names for keys.
-  private static List<Map<String, Object>> objects(@Nullable Object value) {
+  private static List<Map<String, Object>> toMapList(@Nullable Object value) {
     return value instanceof List<?> list
         ? list.stream()
             .filter(Map.class::isInstance)
-            .map(each -> (Map<String, Object>) each)
+            .map(element -> (Map<String, Object>) element)
             .toList()
         : List.of();
   }

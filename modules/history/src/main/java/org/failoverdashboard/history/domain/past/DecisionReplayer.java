@@ -32,139 +32,140 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DecisionReplayer {
   /** Twice the longest pause between two records of one trouble. */
-  static final Duration ENDED_AFTER = Duration.ofMinutes(2);
+  static final Duration INCIDENT_GAP = Duration.ofMinutes(2);
 
-  private final UnaryOperator<Policy> changed;
+  private final UnaryOperator<Policy> policyChange;
   private final List<Step> steps = new ArrayList<>();
-  private int beyond;
-  private int unreadable;
-  private boolean parted;
+  private int omittedSteps;
+  private int unreadableCount;
+  private boolean diverged;
   private @Nullable Instant before;
-  private int looked;
+  private int eventCount;
 
-  private DecisionReplayer(UnaryOperator<Policy> changed) {
-    this.changed = changed;
+  private DecisionReplayer(UnaryOperator<Policy> policyChange) {
+    this.policyChange = policyChange;
   }
 
   /**
-   * @param considered events of the type {@code cluster.considered} of one cluster, oldest first;
-   *     each is asked for when the one before was looked at
+   * @param decisionEvents events of the type {@code cluster.considered} of one cluster, oldest
+   *     first; each is asked for when the one before was looked at
    * @param complete false when there were more of them
    */
   public static DecisionReplay redecide(
-      Iterable<DomainEvent> considered,
-      UnaryOperator<Policy> changed,
+      Iterable<DomainEvent> decisionEvents,
+      UnaryOperator<Policy> policyChange,
       Instant from,
       Instant to,
       boolean complete) {
-    DecisionReplayer decisionReplayer = new DecisionReplayer(changed);
-    considered.forEach(decisionReplayer::take);
+    DecisionReplayer decisionReplayer = new DecisionReplayer(policyChange);
+    decisionEvents.forEach(decisionReplayer::replayEvent);
     return new DecisionReplay(
         from,
         to,
-        decisionReplayer.looked,
-        decisionReplayer.beyond,
-        decisionReplayer.unreadable,
+        decisionReplayer.eventCount,
+        decisionReplayer.omittedSteps,
+        decisionReplayer.unreadableCount,
         complete,
         decisionReplayer.steps);
   }
 
-  private void take(DomainEvent event) {
-    looked++;
-    if (isOfAnotherTrouble(event)) {
-      parted = false;
+  private void replayEvent(DomainEvent event) {
+    eventCount++;
+    if (startsNewIncident(event)) {
+      diverged = false;
     }
     before = event.at();
-    DecisionSnapshot snapshot = snapshot(event).orElse(null);
+    DecisionSnapshot snapshot = readSnapshot(event).orElse(null);
     if (snapshot == null) {
-      unreadable++;
+      unreadableCount++;
       return;
     }
     if (snapshot.diagnosis().kind().acceptsWrites()) {
-      parted = false;
+      diverged = false;
     }
-    if (parted) {
-      beyond++;
+    if (diverged) {
+      omittedSteps++;
       return;
     }
-    Step step = step(event, snapshot);
-    if (steps.isEmpty() || !alike(steps.getLast(), step)) {
+    Step step = replayStep(event, snapshot);
+    if (steps.isEmpty() || !isSameStep(steps.getLast(), step)) {
       steps.add(step);
     }
-    parted = isParting(step);
+    diverged = isDivergence(step);
   }
 
-  private boolean isOfAnotherTrouble(DomainEvent event) {
-    return before != null && event.at().isAfter(before.plus(ENDED_AFTER));
+  private boolean startsNewIncident(DomainEvent event) {
+    return before != null && event.at().isAfter(before.plus(INCIDENT_GAP));
   }
 
-  static Optional<DecisionSnapshot> snapshot(DomainEvent event) {
+  static Optional<DecisionSnapshot> readSnapshot(DomainEvent event) {
     try {
       return event.payload().get("snapshot") instanceof Map<?, ?> snapshot
           ? Optional.of(SnapshotPayload.read(snapshot))
           : Optional.empty();
-    } catch (IllegalArgumentException ofAnotherVersion) {
+    } catch (IllegalArgumentException incompatibleVersion) {
       return Optional.empty();
     }
   }
 
-  private Step step(DomainEvent event, DecisionSnapshot snapshot) {
-    String observer = event.actor().name();
-    DecisionSnapshot other = under(snapshot, observer, changed);
-    Decision decided = snapshot.decide();
-    Decision otherwise = other.decide();
+  private Step replayStep(DomainEvent event, DecisionSnapshot snapshot) {
+    String instanceName = event.actor().name();
+    DecisionSnapshot other = applyPolicyChange(snapshot, instanceName, policyChange);
+    Decision actualDecision = snapshot.decide();
+    Decision replayedDecision = other.decide();
     return new Step(
         event.at(),
-        observer,
+        instanceName,
         Objects.toString(event.payload().get("rule"), ""),
         snapshot.diagnosis(),
-        decided,
+        actualDecision,
         other.diagnosis(),
-        otherwise,
-        !same(decided, otherwise));
+        replayedDecision,
+        !isSameDecision(actualDecision, replayedDecision));
   }
 
   /** What was observed stays; what it means, and what is done about it, is the policy's. */
-  static DecisionSnapshot under(
-      DecisionSnapshot snapshot, String observer, UnaryOperator<Policy> changed) {
+  static DecisionSnapshot applyPolicyChange(
+      DecisionSnapshot snapshot, String instanceName, UnaryOperator<Policy> policyChange) {
     Cluster cluster = snapshot.observations().cluster();
-    Policy policy = changed.apply(cluster.policy());
-    ClusterObservations seen = snapshot.observations().with(cluster.with(policy));
-    Diagnosis meaning =
-        meansTheSame(cluster.policy(), policy)
+    Policy policy = policyChange.apply(cluster.policy());
+    ClusterObservations observations = snapshot.observations().with(cluster.with(policy));
+    Diagnosis diagnosis =
+        hasSameDiagnosisSettings(cluster.policy(), policy)
             ? snapshot.diagnosis()
-            : Diagnosis.of(seen, snapshot.nowNanos());
+            : Diagnosis.of(observations, snapshot.nowNanos());
     List<InstanceVote> votes =
         snapshot.votes().stream()
             .map(vote ->
-                vote.observer().equals(observer)
-                    ? new InstanceVote(observer, meaning.kind())
+                vote.observer().equals(instanceName)
+                    ? new InstanceVote(instanceName, diagnosis.kind())
                     : vote)
             .toList();
     return new DecisionSnapshot(
-        seen, meaning, votes, snapshot.circumstances(), snapshot.nowNanos());
+        observations, diagnosis, votes, snapshot.circumstances(), snapshot.nowNanos());
   }
 
   /** Whether nothing differs that a diagnosis depends on. */
-  private static boolean meansTheSame(Policy one, Policy other) {
-    return one.silenceLimit().equals(other.silenceLimit())
-        && one.probeInterval().equals(other.probeInterval())
-        && one.writeProbeInterval().equals(other.writeProbeInterval())
-        && one.writeStallLimit().equals(other.writeStallLimit());
+  private static boolean hasSameDiagnosisSettings(Policy first, Policy other) {
+    return first.silenceLimit().equals(other.silenceLimit())
+        && first.probeInterval().equals(other.probeInterval())
+        && first.writeProbeInterval().equals(other.writeProbeInterval())
+        && first.writeStallLimit().equals(other.writeStallLimit());
   }
 
-  private static boolean alike(Step one, Step other) {
-    return same(one.decided(), other.decided())
-        && same(one.otherwise(), other.otherwise())
-        && one.seen().kind() == other.seen().kind()
-        && one.otherwiseSeen().kind() == other.otherwiseSeen().kind();
+  private static boolean isSameStep(Step first, Step other) {
+    return isSameDecision(first.decided(), other.decided())
+        && isSameDecision(first.otherwise(), other.otherwise())
+        && first.seen().kind() == other.seen().kind()
+        && first.otherwiseSeen().kind() == other.otherwiseSeen().kind();
   }
 
-  private static boolean same(Decision one, Decision other) {
-    return one.rule().equals(other.rule()) && first(one).equals(first(other));
+  private static boolean isSameDecision(Decision first, Decision other) {
+    return first.rule().equals(other.rule())
+        && bestCandidateName(first).equals(bestCandidateName(other));
   }
 
-  private static String first(Decision decision) {
+  private static String bestCandidateName(Decision decision) {
     return decision
         .bestCandidate()
         .map(PromotionCandidate::node)
@@ -172,7 +173,7 @@ public final class DecisionReplayer {
         .orElse("");
   }
 
-  private static boolean isParting(Step step) {
+  private static boolean isDivergence(Step step) {
     return step.differs()
         && (step.decided().outcome() == DecisionOutcome.FAIL_OVER
             || step.otherwise().outcome() == DecisionOutcome.FAIL_OVER);

@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InventoryProjection {
   /** As fine as the database keeps it. */
-  private static final DateTimeFormatter MICROSECONDS =
+  private static final DateTimeFormatter MICROSECOND_FORMAT =
       new DateTimeFormatterBuilder().appendInstant(6).toFormatter();
 
   /** Event fields that are not part of the state. */
-  private static final Set<String> NO_STATE =
+  private static final Set<String> IGNORED_FIELDS =
       Set.of("password", "password_stored", "patroni_password", "client_secrets", "role");
 
-  private static final Set<String> CREATIONS =
+  private static final Set<String> CREATION_TYPES =
       Set.of("inventory.region_created", "inventory.cluster_created");
 
   /** Makes of a state the next one; null when there is nothing any more. */
@@ -38,23 +38,23 @@ public final class InventoryProjection {
 
   private static final Map<String, Change> CHANGES =
       Map.ofEntries(
-          entry("inventory.region_created", InventoryProjection::changed),
-          entry("inventory.region_changed", InventoryProjection::changed),
+          entry("inventory.region_created", InventoryProjection::applyChanges),
+          entry("inventory.region_changed", InventoryProjection::applyChanges),
           entry("inventory.region_deleted", (_, _) -> null),
-          entry("inventory.cluster_created", InventoryProjection::changed),
-          entry("inventory.cluster_changed", InventoryProjection::changed),
+          entry("inventory.cluster_created", InventoryProjection::applyChanges),
+          entry("inventory.cluster_changed", InventoryProjection::applyChanges),
           entry("inventory.cluster_deleted", (_, _) -> null),
           entry("cluster.paused", (cluster, event) -> suspend(cluster, "paused", event)),
           entry("cluster.resumed", (cluster, _) -> resume(cluster, "paused")),
-          entry("inventory.node_created", InventoryProjection::joined),
-          entry("inventory.node_changed", ofNode(InventoryProjection::changed)),
-          entry("inventory.node_deleted", ofNode((_, _) -> null)),
+          entry("inventory.node_created", InventoryProjection::addNode),
+          entry("inventory.node_changed", nodeChange(InventoryProjection::applyChanges)),
+          entry("inventory.node_deleted", nodeChange((_, _) -> null)),
           entry(
               "node.maintenance_began",
-              ofNode((node, event) -> suspend(node, "maintenance", event))),
-          entry("node.maintenance_ended", ofNode((node, _) -> resume(node, "maintenance"))),
-          entry("incident.ordered", InventoryProjection::inTerm),
-          entry("failover.step_intended", InventoryProjection::inTerm),
+              nodeChange((node, event) -> suspend(node, "maintenance", event))),
+          entry("node.maintenance_ended", nodeChange((node, _) -> resume(node, "maintenance"))),
+          entry("incident.ordered", InventoryProjection::advanceTerm),
+          entry("failover.step_intended", InventoryProjection::advanceTerm),
           entry("incident.published", InventoryProjection::withPrimary),
           entry("cluster.primary_adopted", InventoryProjection::withPrimary));
 
@@ -77,31 +77,31 @@ public final class InventoryProjection {
     if (change == null) {
       return before;
     }
-    if (CREATIONS.contains(event.type())) {
+    if (CREATION_TYPES.contains(event.type())) {
       return change.after(Map.of(), event);
     }
     return before == null ? null : change.after(before, event);
   }
 
-  private static Map<String, Object> changed(Map<String, Object> state, DomainEvent event) {
+  private static Map<String, Object> applyChanges(Map<String, Object> state, DomainEvent event) {
     Map<String, Object> after = new HashMap<>(state);
     if (event.payload().get("changes") instanceof List<?> changes) {
-      for (Object each : changes) {
-        if (each instanceof Map<?, ?> change && change.get("field") instanceof String field) {
-          put(after, field, change.get("to"));
+      for (Object element : changes) {
+        if (element instanceof Map<?, ?> change && change.get("field") instanceof String field) {
+          putOrRemove(after, field, change.get("to"));
         }
       }
     }
-    after.keySet().removeAll(NO_STATE);
-    for (String hands : List.of("paused", "maintenance")) {
-      if (!Boolean.TRUE.equals(after.get(hands))) {
-        after.remove(suspensionField(hands));
+    after.keySet().removeAll(IGNORED_FIELDS);
+    for (String flag : List.of("paused", "maintenance")) {
+      if (!Boolean.TRUE.equals(after.get(flag))) {
+        after.remove(suspensionField(flag));
       }
     }
     return after;
   }
 
-  private static void put(Map<String, Object> state, String field, @Nullable Object value) {
+  private static void putOrRemove(Map<String, Object> state, String field, @Nullable Object value) {
     if (value == null) {
       state.remove(field);
     } else {
@@ -109,42 +109,43 @@ public final class InventoryProjection {
     }
   }
 
-  private static Map<String, Object> with(Map<String, Object> state, String field, Object value) {
+  private static Map<String, Object> withField(
+      Map<String, Object> state, String field, Object value) {
     Map<String, Object> after = new HashMap<>(state);
     after.put(field, value);
     return after;
   }
 
-  private static String suspensionField(String hands) {
-    return hands + "_said";
+  private static String suspensionField(String flag) {
+    return flag + "_said";
   }
 
   private static Map<String, Object> suspend(
-      Map<String, Object> state, String hands, DomainEvent event) {
-    Map<String, Object> by =
+      Map<String, Object> state, String flag, DomainEvent event) {
+    Map<String, Object> suspension =
         Map.of(
             "kind", event.actor().kind(),
             "name", event.actor().name(),
-            "since", MICROSECONDS.format(event.at()),
+            "since", MICROSECOND_FORMAT.format(event.at()),
             "reason", event.reason());
-    return with(with(state, hands, true), suspensionField(hands), by);
+    return withField(withField(state, flag, true), suspensionField(flag), suspension);
   }
 
-  private static Map<String, Object> resume(Map<String, Object> state, String hands) {
-    Map<String, Object> after = with(state, hands, false);
-    after.remove(suspensionField(hands));
+  private static Map<String, Object> resume(Map<String, Object> state, String flag) {
+    Map<String, Object> after = withField(state, flag, false);
+    after.remove(suspensionField(flag));
     return after;
   }
 
-  private static Map<String, Object> joined(Map<String, Object> cluster, DomainEvent event) {
-    Map<String, Object> after = withNode(cluster, event, _ -> changed(Map.of(), event));
+  private static Map<String, Object> addNode(Map<String, Object> cluster, DomainEvent event) {
+    Map<String, Object> after = withNode(cluster, event, _ -> applyChanges(Map.of(), event));
     return event.payload().get("changes") instanceof List<?> changes
             && changes.contains(Map.of("field", "role", "to", "primary"))
-        ? with(after, "primary", nodeName(event))
+        ? withField(after, "primary", nodeName(event))
         : after;
   }
 
-  private static Change ofNode(Change change) {
+  private static Change nodeChange(Change change) {
     return (cluster, event) ->
         withNode(cluster, event, node -> node == null ? null : change.after(node, event));
   }
@@ -155,12 +156,12 @@ public final class InventoryProjection {
       DomainEvent event,
       Function<@Nullable Map<String, Object>, @Nullable Map<String, Object>> change) {
     Map<String, Object> nodes = new HashMap<>();
-    if (cluster.get("nodes") instanceof Map<?, ?> known) {
-      nodes.putAll((Map<String, Object>) known);
+    if (cluster.get("nodes") instanceof Map<?, ?> existingNodes) {
+      nodes.putAll((Map<String, Object>) existingNodes);
     }
     String name = nodeName(event);
-    put(nodes, name, change.apply((Map<String, Object>) nodes.get(name)));
-    return with(cluster, "nodes", nodes);
+    putOrRemove(nodes, name, change.apply((Map<String, Object>) nodes.get(name)));
+    return withField(cluster, "nodes", nodes);
   }
 
   /** Node events use the name {@code cluster/node}. */
@@ -170,20 +171,20 @@ public final class InventoryProjection {
   }
 
   /** Any action in a term implies that the term was claimed. */
-  private static Map<String, Object> inTerm(Map<String, Object> cluster, DomainEvent event) {
+  private static Map<String, Object> advanceTerm(Map<String, Object> cluster, DomainEvent event) {
     return term(event.payload()) > term(cluster)
-        ? with(cluster, "term", term(event.payload()))
+        ? withField(cluster, "term", term(event.payload()))
         : cluster;
   }
 
   private static Map<String, Object> withPrimary(Map<String, Object> cluster, DomainEvent event) {
     return term(event.payload()) >= term(cluster)
             && event.payload().get("node") instanceof String primary
-        ? with(inTerm(cluster, event), "primary", primary)
-        : inTerm(cluster, event);
+        ? withField(advanceTerm(cluster, event), "primary", primary)
+        : advanceTerm(cluster, event);
   }
 
-  private static long term(Map<String, Object> of) {
-    return of.get("term") instanceof Number term ? term.longValue() : 0;
+  private static long term(Map<String, Object> fields) {
+    return fields.get("term") instanceof Number term ? term.longValue() : 0;
   }
 }

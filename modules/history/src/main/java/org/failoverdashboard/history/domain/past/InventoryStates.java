@@ -30,8 +30,8 @@ public final class InventoryStates {
   }
 
   /** Begins with what was kept of events that are gone. */
-  public void begin(RetentionSnapshot kept) {
-    states.compute(kept.stream(), (_, _) -> kept.state());
+  public void begin(RetentionSnapshot snapshot) {
+    states.compute(snapshot.stream(), (_, _) -> snapshot.state());
   }
 
   public void add(DomainEvent event) {
@@ -40,25 +40,25 @@ public final class InventoryStates {
 
   /** Compares these replayed states with the stored ones. */
   public InventoryVerification compare(InventoryStates stored) {
-    JsonNode told = tree();
-    JsonNode there = stored.tree();
+    JsonNode replayedTree = toJsonTree();
+    JsonNode storedTree = stored.toJsonTree();
     return new InventoryVerification(
-        PayloadJson.canonical(told),
-        PayloadJson.canonical(there),
-        difference("", told, there).orElse(null));
+        PayloadJson.canonical(replayedTree),
+        PayloadJson.canonical(storedTree),
+        findDifference("", replayedTree, storedTree).orElse(null));
   }
 
-  private JsonNode tree() {
-    Map<String, Object> all = new HashMap<>();
+  private JsonNode toJsonTree() {
+    Map<String, Object> statesByStream = new HashMap<>();
     states.forEach((stream, state) -> {
-      Map<String, Object> whole = new HashMap<>(state);
+      Map<String, Object> fullState = new HashMap<>(state);
       if (DomainEvent.clusterOf(stream).isPresent()) {
-        DEFAULTS.forEach(whole::putIfAbsent);
+        DEFAULTS.forEach(fullState::putIfAbsent);
       }
-      whole.putIfAbsent("tags", List.of());
-      all.put(stream, whole);
+      fullState.putIfAbsent("tags", List.of());
+      statesByStream.put(stream, fullState);
     });
-    return PayloadJson.canonicalTree(PayloadJson.write(all));
+    return PayloadJson.canonicalTree(PayloadJson.write(statesByStream));
   }
 
   private static Map<String, Object> defaults() {
@@ -70,28 +70,29 @@ public final class InventoryStates {
     return Map.copyOf(defaults);
   }
 
-  private static Optional<Difference> difference(
-      String path, @Nullable JsonNode told, @Nullable JsonNode stored) {
-    if (Objects.equals(told, stored)) {
+  private static Optional<Difference> findDifference(
+      String path, @Nullable JsonNode replayed, @Nullable JsonNode stored) {
+    if (Objects.equals(replayed, stored)) {
       return Optional.empty();
     }
-    if (told == null || stored == null || !told.isObject() || !stored.isObject()) {
+    if (replayed == null || stored == null || !replayed.isObject() || !stored.isObject()) {
       // As text: 50 and 50.0 are one number, and two kinds of nodes.
-      return Objects.equals(text(told), text(stored))
+      return Objects.equals(canonicalJson(replayed), canonicalJson(stored))
           ? Optional.empty()
-          : Optional.of(new Difference(path, text(told), text(stored)));
+          : Optional.of(new Difference(path, canonicalJson(replayed), canonicalJson(stored)));
     }
     TreeSet<String> names = new TreeSet<>();
-    told.fieldNames().forEachRemaining(names::add);
+    replayed.fieldNames().forEachRemaining(names::add);
     stored.fieldNames().forEachRemaining(names::add);
     return names.stream()
         .flatMap(name ->
-            difference(path.isEmpty() ? name : path + "/" + name, told.get(name), stored.get(name))
+            findDifference(
+                path.isEmpty() ? name : path + "/" + name, replayed.get(name), stored.get(name))
                 .stream())
         .findFirst();
   }
 
-  private static @Nullable String text(@Nullable JsonNode value) {
+  private static @Nullable String canonicalJson(@Nullable JsonNode value) {
     return value == null ? null : PayloadJson.canonical(value);
   }
 }

@@ -14,39 +14,39 @@ import org.jspecify.annotations.Nullable;
  * restored, because the deletion event has no coordinates.
  */
 public final class PastRegions {
-  private static final String PREFIX = "inventory.region_";
-  private static final String CREATED = PREFIX + "created";
-  private static final String CHANGED = PREFIX + "changed";
+  private static final String TYPE_PREFIX = "inventory.region_";
+  private static final String REGION_CREATED = TYPE_PREFIX + "created";
+  private static final String REGION_CHANGED = TYPE_PREFIX + "changed";
 
   private PastRegions() {}
 
   /** Returns the event types that create or change regions. */
   public static List<String> types() {
-    return List.of(CREATED, CHANGED);
+    return List.of(REGION_CREATED, REGION_CHANGED);
   }
 
   /**
-   * @param since what was recorded of regions after the moment, the newest first
+   * @param laterEvents what was recorded of regions after the moment, the newest first
    */
-  public static List<Region> before(List<DomainEvent> since, List<Region> now) {
+  public static List<Region> before(List<DomainEvent> laterEvents, List<Region> now) {
     Map<String, Region> regions = new TreeMap<>();
     now.forEach(region -> regions.put(region.code(), region));
-    for (DomainEvent event : since) {
+    for (DomainEvent event : laterEvents) {
       String code = Objects.toString(event.payload().get("name"), "");
-      if (event.type().equals(CREATED)) {
+      if (event.type().equals(REGION_CREATED)) {
         regions.remove(code);
-      } else if (event.type().equals(CHANGED)) {
-        regions.computeIfPresent(code, (_, region) -> undone(region, event));
+      } else if (event.type().equals(REGION_CHANGED)) {
+        regions.computeIfPresent(code, (_, region) -> undoChange(region, event));
       }
     }
     return List.copyOf(regions.values());
   }
 
-  private static Region undone(Region region, DomainEvent change) {
+  private static Region undoChange(Region region, DomainEvent change) {
     Map<String, Object> before = new HashMap<>();
     if (change.payload().get("changes") instanceof List<?> changes) {
-      for (Object each : changes) {
-        if (each instanceof Map<?, ?> field && field.get("from") != null) {
+      for (Object element : changes) {
+        if (element instanceof Map<?, ?> field && field.get("from") != null) {
           before.put(String.valueOf(field.get("field")), field.get("from"));
         }
       }
@@ -54,14 +54,14 @@ public final class PastRegions {
     return new Region(
         region.code(),
         before.get("name") instanceof String name ? name : region.name(),
-        degrees(before.get("latitude"), region.latitude()),
-        degrees(before.get("longitude"), region.longitude()),
+        degreesOrDefault(before.get("latitude"), region.latitude()),
+        degreesOrDefault(before.get("longitude"), region.longitude()),
         before.get("failure_domain") instanceof String domain ? domain : region.failureDomain(),
-        before.containsKey("tags") ? ViewEvents.tags(before.get("tags")) : region.tags(),
+        before.containsKey("tags") ? ViewEvents.parseTags(before.get("tags")) : region.tags(),
         region.version());
   }
 
-  private static double degrees(@Nullable Object value, double otherwise) {
-    return value instanceof Number number ? number.doubleValue() : otherwise;
+  private static double degreesOrDefault(@Nullable Object value, double fallback) {
+    return value instanceof Number number ? number.doubleValue() : fallback;
   }
 }

@@ -16,10 +16,10 @@ import org.failoverdashboard.history.api.past.PastNode.SampledMetrics;
 /** Computes cluster states at a past time from the preceding views and samples. */
 public final class PointInTimeProjection {
   /** Samples are taken every second, so a gap this long means that monitoring had stopped. */
-  public static final Duration UNWATCHED_AFTER = Duration.ofSeconds(15);
+  public static final Duration MONITORING_TIMEOUT = Duration.ofSeconds(15);
 
-  private static final String CREATED = "inventory.cluster_created";
-  private static final String DELETED = "inventory.cluster_deleted";
+  private static final String CLUSTER_CREATED = "inventory.cluster_created";
+  private static final String CLUSTER_DELETED = "inventory.cluster_deleted";
 
   /** Whose samples, and of which node. */
   public record Series(String observer, String node) {}
@@ -36,13 +36,13 @@ public final class PointInTimeProjection {
       deleted = Map.copyOf(deleted);
     }
 
-    private boolean isGone(PastCluster view) {
+    private boolean isDeleted(PastCluster view) {
       Instant end = deleted.get(view.name());
       if (end == null) {
         return false;
       }
-      Instant begin = created.get(view.name());
-      return begin == null || !begin.isAfter(end) || view.changedAt().isBefore(begin);
+      Instant createdAt = created.get(view.name());
+      return createdAt == null || !createdAt.isAfter(end) || view.changedAt().isBefore(createdAt);
     }
   }
 
@@ -50,12 +50,12 @@ public final class PointInTimeProjection {
 
   /** The type of the event after which there is a cluster of that name. */
   public static String creation() {
-    return CREATED;
+    return CLUSTER_CREATED;
   }
 
   /** The type of the event after which there is no cluster of that name. */
   public static String deletion() {
-    return DELETED;
+    return CLUSTER_DELETED;
   }
 
   /**
@@ -63,37 +63,38 @@ public final class PointInTimeProjection {
    * instance, then the latest change.
    *
    * @param views the latest view of each cluster and instance
-   * @param numbers the preceding samples within {@link #UNWATCHED_AFTER}
-   * @param here this instance's name
+   * @param metrics the preceding samples within {@link #MONITORING_TIMEOUT}
+   * @param localInstance this instance's name
    */
   public static List<PastCluster> clusters(
       Collection<PastCluster> views,
       Existence existence,
-      Map<Series, SampledMetrics> numbers,
-      String here,
-      Instant at) {
-    Comparator<PastCluster> better =
+      Map<Series, SampledMetrics> metrics,
+      String localInstance,
+      Instant instant) {
+    Comparator<PastCluster> preference =
         Comparator.comparing(PastCluster::watched)
-            .thenComparing(view -> view.observer().equals(here))
+            .thenComparing(view -> view.observer().equals(localInstance))
             .thenComparing(PastCluster::changedAt);
     return views.stream()
-        .filter(view -> !existence.isGone(view))
-        .map(view -> sampled(view, numbers, at))
-        .collect(Collectors.groupingBy(PastCluster::name, TreeMap::new, Collectors.maxBy(better)))
+        .filter(view -> !existence.isDeleted(view))
+        .map(view -> withMetrics(view, metrics, instant))
+        .collect(
+            Collectors.groupingBy(PastCluster::name, TreeMap::new, Collectors.maxBy(preference)))
         .values()
         .stream()
         .flatMap(Optional::stream)
         .toList();
   }
 
-  private static PastCluster sampled(
-      PastCluster view, Map<Series, SampledMetrics> numbers, Instant at) {
+  private static PastCluster withMetrics(
+      PastCluster view, Map<Series, SampledMetrics> metrics, Instant instant) {
     List<PastNode> nodes =
         view.nodes().stream()
-            .map(node -> node.with(numbers.get(new Series(view.observer(), node.id()))))
+            .map(node -> node.with(metrics.get(new Series(view.observer(), node.id()))))
             .toList();
-    boolean changedLately = !view.changedAt().isBefore(at.minus(UNWATCHED_AFTER));
-    boolean watched = changedLately || nodes.stream().anyMatch(node -> node.numbers() != null);
-    return view.with(nodes, watched);
+    boolean recentlyChanged = !view.changedAt().isBefore(instant.minus(MONITORING_TIMEOUT));
+    boolean monitored = recentlyChanged || nodes.stream().anyMatch(node -> node.numbers() != null);
+    return view.with(nodes, monitored);
   }
 }

@@ -37,46 +37,48 @@ public final class ProfileReplay {
   /**
    * Compares the profiles.
    *
-   * @param considered one cluster's {@code cluster.considered} events, oldest first
+   * @param decisionEvents one cluster's {@code cluster.considered} events, oldest first
    * @param complete false if older events were left out
    */
-  public static ProfileComparison compare(Iterable<DomainEvent> considered, boolean complete) {
+  public static ProfileComparison compare(Iterable<DomainEvent> decisionEvents, boolean complete) {
     List<Suspicion> suspicions = new ArrayList<>();
-    Suspicion open = null;
+    Suspicion openSuspicion = null;
     boolean readable = true;
-    for (DomainEvent event : considered) {
-      DecisionSnapshot snapshot = DecisionReplayer.snapshot(event).orElse(null);
+    for (DomainEvent event : decisionEvents) {
+      DecisionSnapshot snapshot = DecisionReplayer.readSnapshot(event).orElse(null);
       if (snapshot == null) {
         readable = false;
         continue;
       }
       Cluster cluster = snapshot.observations().cluster();
-      if (open != null
-          && (open.term != cluster.term()
-              || event.at().isAfter(open.lastAt.plus(DecisionReplayer.ENDED_AFTER)))) {
-        open = null;
+      if (openSuspicion != null
+          && (openSuspicion.term != cluster.term()
+              || event
+                  .at()
+                  .isAfter(openSuspicion.lastEventAt.plus(DecisionReplayer.INCIDENT_GAP)))) {
+        openSuspicion = null;
       }
       if (snapshot.circumstances().failoverRunning() || snapshot.circumstances().order() != null) {
         continue;
       }
-      if (open == null && snapshot.diagnosis().kind().primaryLost()) {
-        open = new Suspicion(cluster.term());
-        suspicions.add(open);
+      if (openSuspicion == null && snapshot.diagnosis().kind().primaryLost()) {
+        openSuspicion = new Suspicion(cluster.term());
+        suspicions.add(openSuspicion);
       }
-      if (open != null) {
-        open.add(event, snapshot);
+      if (openSuspicion != null) {
+        openSuspicion.add(event, snapshot);
         if (snapshot.diagnosis().kind().acceptsWrites()) {
-          open = null;
+          openSuspicion = null;
         }
       }
     }
     return new ProfileComparison(
         suspicions.size(),
         complete && readable,
-        Arrays.stream(TimingProfile.values()).map(it -> count(it, suspicions)).toList());
+        Arrays.stream(TimingProfile.values()).map(it -> countOutcomes(it, suspicions)).toList());
   }
 
-  private static ProfileOutcome count(TimingProfile profile, List<Suspicion> suspicions) {
+  private static ProfileOutcome countOutcomes(TimingProfile profile, List<Suspicion> suspicions) {
     List<Result> results = suspicions.stream().map(it -> it.replay(profile).result()).toList();
     return new ProfileOutcome(
         profile.word(),
@@ -89,7 +91,7 @@ public final class ProfileReplay {
   private static final class Suspicion {
     private final long term;
     private final Map<TimingProfile, Replay> replays = new EnumMap<>(TimingProfile.class);
-    private Instant lastAt = Instant.EPOCH;
+    private Instant lastEventAt = Instant.EPOCH;
 
     Suspicion(long term) {
       this.term = term;
@@ -100,7 +102,7 @@ public final class ProfileReplay {
     }
 
     void add(DomainEvent event, DecisionSnapshot snapshot) {
-      lastAt = event.at();
+      lastEventAt = event.at();
       for (TimingProfile profile : TimingProfile.values()) {
         replay(profile).add(event, snapshot);
       }
@@ -124,28 +126,29 @@ public final class ProfileReplay {
       this.profile = profile;
     }
 
-    void add(DomainEvent event, DecisionSnapshot recorded) {
+    void add(DomainEvent event, DecisionSnapshot recordedSnapshot) {
       if (failedOver) {
         return;
       }
       evidenceMissing |= deadline != null && event.at().isAfter(deadline);
       deadline = null;
-      if (recorded.diagnosis().kind().acceptsWrites()) {
+      if (recordedSnapshot.diagnosis().kind().acceptsWrites()) {
         settled = true;
         return;
       }
-      Policy actual = recorded.observations().cluster().policy();
-      FailoverState actualState = FailoverVerdict.duringOutage(recorded).state();
-      if (profile.applyTo(actual).equals(actual)) {
+      Policy actualPolicy = recordedSnapshot.observations().cluster().policy();
+      FailoverState actualState = FailoverVerdict.duringOutage(recordedSnapshot).state();
+      if (profile.applyTo(actualPolicy).equals(actualPolicy)) {
         // This profile was in effect, so the record itself has the answer.
         failedOver = DecisionOutcome.FAIL_OVER.name().equals(event.payload().get("outcome"));
         settled = actualState == FailoverState.ACTION_REQUIRED;
         return;
       }
-      DecisionSnapshot replayed =
-          DecisionReplayer.under(recorded, event.actor().name(), profile::applyTo);
-      FailoverVerdict verdict = FailoverVerdict.duringOutage(replayed);
-      failedOver = replayed.decide().outcome() == DecisionOutcome.FAIL_OVER;
+      DecisionSnapshot replayedSnapshot =
+          DecisionReplayer.applyPolicyChange(
+              recordedSnapshot, event.actor().name(), profile::applyTo);
+      FailoverVerdict verdict = FailoverVerdict.duringOutage(replayedSnapshot);
+      failedOver = replayedSnapshot.decide().outcome() == DecisionOutcome.FAIL_OVER;
       settled = verdict.state() == FailoverState.ACTION_REQUIRED;
       if (verdict.actsInMs() != null) {
         deadline = event.at().plusMillis(verdict.actsInMs());

@@ -20,13 +20,13 @@ public record RetentionSnapshot(String stream, @Nullable Map<String, Object> sta
   /** The event type. */
   public static final String TYPE = "history.state_kept";
 
-  public DomainEvent toEvent(UUID id, Instant at, Actor by) {
+  public DomainEvent toEvent(UUID id, Instant occurredAt, Actor actor) {
     Map<String, Object> payload = new HashMap<>(Map.of("stream", stream));
     if (state != null) {
       payload.put("state", state);
     }
     String reason = "Saved the state of " + stream + " before retention deleted its oldest events.";
-    return new DomainEvent(id, PurgedEvents.STREAM, TYPE, at, by, null, reason, payload);
+    return new DomainEvent(id, PurgedEvents.STREAM, TYPE, occurredAt, actor, null, reason, payload);
   }
 
   /** Returns empty for other event types. */

@@ -19,64 +19,70 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ViewChangeThrottle {
   /** A failover and its end take some twenty. */
-  private static final int BURST = 60;
+  private static final int CLUSTER_BURST = 60;
 
-  private static final double PER_SECOND = 1;
+  private static final double CLUSTER_RATE_PER_SECOND = 1;
 
   /** A thousand clusters that are seen for the first time take some four each. */
   private static final int FLEET_BURST = 5_000;
 
-  private static final double FLEET_PER_SECOND = 200;
+  private static final double FLEET_RATE_PER_SECOND = 200;
 
   /** A view and when it was seen. */
   public record Seen(ClusterView view, Instant at) {}
 
   private final Map<ClusterId, Known> known = new ConcurrentHashMap<>();
-  private final TokenBucket fleet;
+  private final TokenBucket fleetBucket;
 
   public ViewChangeThrottle(long nowNanos) {
-    this.fleet = new TokenBucket(FLEET_BURST, FLEET_PER_SECOND, nowNanos);
+    this.fleetBucket = new TokenBucket(FLEET_BURST, FLEET_RATE_PER_SECOND, nowNanos);
   }
 
   /** The view, when it is to be recorded now. */
-  public Optional<Seen> changed(ClusterView view, Instant at, long nowNanos) {
-    return known.computeIfAbsent(view.id(), _ -> new Known(nowNanos)).changed(view, at, nowNanos);
+  public Optional<Seen> changed(ClusterView view, Instant changedAt, long nowNanos) {
+    return known
+        .computeIfAbsent(view.id(), _ -> new Known(nowNanos))
+        .offerChange(view, changedAt, nowNanos);
   }
 
   /** Those that waited and are to be recorded now. */
-  public List<Seen> due(Set<ClusterId> watched, long nowNanos) {
-    known.keySet().retainAll(watched);
-    return known.values().stream().flatMap(each -> each.due(nowNanos).stream()).toList();
+  public List<Seen> due(Set<ClusterId> monitoredClusters, long nowNanos) {
+    known.keySet().retainAll(monitoredClusters);
+    return known.values().stream()
+        .flatMap(clusterThrottle -> clusterThrottle.pollDue(nowNanos).stream())
+        .toList();
   }
 
   private final class Known {
-    private final TokenBucket own;
-    private @Nullable ClusterView recorded;
-    private @Nullable Seen waiting;
+    private final TokenBucket clusterBucket;
+    private @Nullable ClusterView lastRecorded;
+    private @Nullable Seen pendingChange;
 
     private Known(long nowNanos) {
-      this.own = new TokenBucket(BURST, PER_SECOND, nowNanos);
+      this.clusterBucket = new TokenBucket(CLUSTER_BURST, CLUSTER_RATE_PER_SECOND, nowNanos);
     }
 
-    synchronized Optional<Seen> changed(ClusterView view, Instant at, long nowNanos) {
-      if (recorded != null && ViewEvents.sameState(recorded, view)) {
-        waiting = null;
+    synchronized Optional<Seen> offerChange(ClusterView view, Instant changedAt, long nowNanos) {
+      if (lastRecorded != null && ViewEvents.sameState(lastRecorded, view)) {
+        pendingChange = null;
         return Optional.empty();
       }
       // What has waited in vain keeps the moment at which it became so.
-      if (waiting == null || !ViewEvents.sameState(waiting.view(), view)) {
-        waiting = new Seen(view, at);
+      if (pendingChange == null || !ViewEvents.sameState(pendingChange.view(), view)) {
+        pendingChange = new Seen(view, changedAt);
       }
-      return due(nowNanos);
+      return pollDue(nowNanos);
     }
 
-    synchronized Optional<Seen> due(long nowNanos) {
-      Seen seen = waiting;
-      if (seen == null || !own.tryAcquire(nowNanos) || !fleet.tryAcquire(nowNanos)) {
+    synchronized Optional<Seen> pollDue(long nowNanos) {
+      Seen seen = pendingChange;
+      if (seen == null
+          || !clusterBucket.tryAcquire(nowNanos)
+          || !fleetBucket.tryAcquire(nowNanos)) {
         return Optional.empty();
       }
-      waiting = null;
-      recorded = seen.view();
+      pendingChange = null;
+      lastRecorded = seen.view();
       return Optional.of(seen);
     }
   }

@@ -25,36 +25,36 @@ public final class ViewEvents {
   private ViewEvents() {}
 
   /** Whether two views differ in words and numbers only, which is not worth an event. */
-  static boolean sameState(ClusterView one, ClusterView other) {
-    return one.term() == other.term()
-        && one.paused() == other.paused()
-        && one.tags().equals(other.tags())
-        && one.diagnosis().kind() == other.diagnosis().kind()
-        && one.name().equals(other.name())
-        && Objects.equals(one.primary(), other.primary())
-        && sameNodes(one.nodes(), other.nodes());
+  static boolean sameState(ClusterView first, ClusterView other) {
+    return first.term() == other.term()
+        && first.paused() == other.paused()
+        && first.tags().equals(other.tags())
+        && first.diagnosis().kind() == other.diagnosis().kind()
+        && first.name().equals(other.name())
+        && Objects.equals(first.primary(), other.primary())
+        && sameNodes(first.nodes(), other.nodes());
   }
 
-  private static boolean sameNodes(List<NodeView> some, List<NodeView> others) {
-    if (some.size() != others.size()) {
+  private static boolean sameNodes(List<NodeView> nodes, List<NodeView> otherNodes) {
+    if (nodes.size() != otherNodes.size()) {
       return false;
     }
-    for (int i = 0; i < some.size(); i++) {
-      if (!sameState(some.get(i), others.get(i))) {
+    for (int i = 0; i < nodes.size(); i++) {
+      if (!sameState(nodes.get(i), otherNodes.get(i))) {
         return false;
       }
     }
     return true;
   }
 
-  private static boolean sameState(NodeView one, NodeView other) {
-    return one.state() == other.state()
-        && one.id().equals(other.id())
-        && one.name().equals(other.name())
-        && one.region().equals(other.region())
-        && one.role().equals(other.role())
-        && Objects.equals(one.timeline(), other.timeline())
-        && Objects.equals(one.syncState(), other.syncState());
+  private static boolean sameState(NodeView first, NodeView other) {
+    return first.state() == other.state()
+        && first.id().equals(other.id())
+        && first.name().equals(other.name())
+        && first.region().equals(other.region())
+        && first.role().equals(other.role())
+        && Objects.equals(first.timeline(), other.timeline())
+        && Objects.equals(first.syncState(), other.syncState());
   }
 
   public static Map<String, Object> payload(ClusterView view) {
@@ -67,14 +67,14 @@ public final class ViewEvents {
     payload.put("paused", view.paused());
     payload.put("tags", view.tags());
     payload.put("since", view.since().toString());
-    payload.put("nodes", view.nodes().stream().map(ViewEvents::payload).toList());
+    payload.put("nodes", view.nodes().stream().map(ViewEvents::toPayload).toList());
     view.nodes().stream()
         .filter(node -> node.id().equals(view.primary()))
         .forEach(node -> payload.put("primary", node.name()));
     return payload;
   }
 
-  private static Map<String, Object> payload(NodeView node) {
+  private static Map<String, Object> toPayload(NodeView node) {
     Map<String, Object> payload = new HashMap<>();
     payload.put("id", node.id().toString());
     payload.put("name", node.name());
@@ -87,9 +87,9 @@ public final class ViewEvents {
     if (timeline != null) {
       payload.put("timeline", timeline);
     }
-    String sync = node.syncState();
-    if (sync != null) {
-      payload.put("sync", sync);
+    String syncState = node.syncState();
+    if (syncState != null) {
+      payload.put("sync", syncState);
     }
     return payload;
   }
@@ -98,60 +98,60 @@ public final class ViewEvents {
   public static PastCluster read(DomainEvent event) {
     Map<String, Object> payload = event.payload();
     return new PastCluster(
-        text(payload, "id"),
-        text(payload, "name"),
+        readText(payload, "id"),
+        readText(payload, "name"),
         event.actor().name(),
         event.at(),
         true,
         payload.get("term") instanceof Number term ? term.longValue() : 0,
         payload.get("primary") instanceof String primary ? primary : null,
-        constant(Diagnosis.Kind.values(), payload.get("diagnosis"), Diagnosis.Kind.UNKNOWN),
-        text(payload, "evidence"),
+        parseEnum(Diagnosis.Kind.values(), payload.get("diagnosis"), Diagnosis.Kind.UNKNOWN),
+        readText(payload, "evidence"),
         Boolean.TRUE.equals(payload.get("paused")),
-        tags(payload.get("tags")),
-        moment(payload, event.at()),
+        parseTags(payload.get("tags")),
+        parseSince(payload, event.at()),
         payload.get("nodes") instanceof List<?> nodes
             ? nodes.stream()
                 .filter(Map.class::isInstance)
-                .map(node -> node((Map<?, ?>) node, event.at()))
+                .map(node -> parseNode((Map<?, ?>) node, event.at()))
                 .toList()
             : List.of());
   }
 
-  private static PastNode node(Map<?, ?> node, Instant at) {
+  private static PastNode parseNode(Map<?, ?> node, Instant eventTime) {
     return new PastNode(
-        text(node, "id"),
-        text(node, "name"),
-        text(node, "region"),
-        text(node, "role"),
-        constant(NodeState.values(), node.get("state"), NodeState.UNKNOWN),
-        text(node, "detail"),
+        readText(node, "id"),
+        readText(node, "name"),
+        readText(node, "region"),
+        readText(node, "role"),
+        parseEnum(NodeState.values(), node.get("state"), NodeState.UNKNOWN),
+        readText(node, "detail"),
         node.get("timeline") instanceof Number timeline ? timeline.intValue() : null,
-        node.get("sync") instanceof String sync ? sync : null,
-        moment(node, at),
+        node.get("sync") instanceof String syncState ? syncState : null,
+        parseSince(node, eventTime),
         null);
   }
 
-  private static String text(Map<?, ?> payload, String field) {
+  private static String readText(Map<?, ?> payload, String field) {
     return Objects.toString(payload.get(field), "");
   }
 
-  private static Instant moment(Map<?, ?> payload, Instant otherwise) {
-    return payload.get("since") instanceof String since ? Instant.parse(since) : otherwise;
+  private static Instant parseSince(Map<?, ?> payload, Instant fallback) {
+    return payload.get("since") instanceof String since ? Instant.parse(since) : fallback;
   }
 
   /** A later version may know more constants than this one. */
-  private static <E extends Enum<E>> E constant(E[] known, @Nullable Object name, E otherwise) {
-    for (E constant : known) {
+  private static <E extends Enum<E>> E parseEnum(E[] constants, @Nullable Object name, E fallback) {
+    for (E constant : constants) {
       if (constant.name().equals(name)) {
         return constant;
       }
     }
-    return otherwise;
+    return fallback;
   }
 
   /** Tags as the payloads of events hold them; none where it is no list. */
-  static List<String> tags(@Nullable Object value) {
+  static List<String> parseTags(@Nullable Object value) {
     return value instanceof List<?> tags ? tags.stream().map(String::valueOf).toList() : List.of();
   }
 }

@@ -14,53 +14,53 @@ import org.jspecify.annotations.Nullable;
 /** Appends the conditions of an audit search to a SQL statement. */
 record AuditConditions(SqlStatementBuilder sql, AuditQuery query, @Nullable AuditCursor before) {
   /** As the indexes of V80 and V118 have it, word for word. */
-  static final String AUDITED = "(actor_kind in ('person', 'key') or stream = 'access')";
+  static final String AUDITED_CONDITION = "(actor_kind in ('person', 'key') or stream = 'access')";
 
   /** What {@code audit_words} of V80 takes words from. */
-  static final String TEXT =
+  static final String SEARCH_TEXT_SQL =
       "lower(type || ' ' || actor_name || ' ' || stream || ' ' || reason || ' ' || payload::text)";
 
   /** As the index of V118 has it, word for word. */
-  private static final String WORDS_OF_MONTH =
+  private static final String MONTH_WORDS_SQL =
       "audit_words_of_month(at, type, actor_name, stream, reason, payload)";
 
   /** Of one event: no index holds it. */
-  private static final String WORDS = "audit_words(type, actor_name, stream, reason, payload)";
+  private static final String WORDS_SQL = "audit_words(type, actor_name, stream, reason, payload)";
 
-  private static final String WANTED = "to_tsquery('simple', ?)";
+  private static final String SEARCH_QUERY_SQL = "to_tsquery('simple', ?)";
 
   /** A name, as {@code audit_words} of V80 cuts it into words. */
-  private static final String ACTORS_WORDS =
+  private static final String ACTOR_QUERY_SQL =
       "plainto_tsquery('simple', translate(?, '{}[]\":,._/\\-+@=&?#<>', '                    '))";
 
-  private static final Pattern ASCII = Pattern.compile("[a-z0-9]+");
+  private static final Pattern ASCII_WORD_PATTERN = Pattern.compile("[a-z0-9]+");
 
   /** What the order of time and the actors' index answer. */
-  void ordered() {
-    within();
+  void addScopeAndActor() {
+    addScope();
     if (query.actor() != null) {
       sql.add(" and actor_name = ?", query.actor());
     }
   }
 
-  private void within() {
-    sql.add(AUDITED);
+  private void addScope() {
+    sql.add(AUDITED_CONDITION);
     Set<String> clusters = query.clusters();
     if (clusters != null) {
-      sql.add(" and stream = any(?::text[])", (Object) streams(clusters));
+      sql.add(" and stream = any(?::text[])", (Object) streamNames(clusters));
     }
-    when();
+    addTimeRange();
   }
 
-  void when() {
+  void addTimeRange() {
     if (query.from() != null) {
-      sql.add(" and at >= ?", utc(query.from()));
+      sql.add(" and at >= ?", toUtc(query.from()));
     }
     if (query.to() != null) {
-      sql.add(" and at < ?", utc(query.to()));
+      sql.add(" and at < ?", toUtc(query.to()));
     }
     if (before != null) {
-      sql.add(" and (at, position) < (?, ?)", utc(before.at()), before.position());
+      sql.add(" and (at, position) < (?, ?)", toUtc(before.at()), before.position());
     }
   }
 
@@ -69,21 +69,23 @@ record AuditConditions(SqlStatementBuilder sql, AuditQuery query, @Nullable Audi
    * among the words of what they did, so one index holds both who and what. Left to itself
    * PostgreSQL takes all that the person ever did apart into words: seconds of it.
    *
-   * @param rare the words that the index is asked for
+   * @param rareWords the words that the index is asked for
    */
-  void worded(List<String> rare) {
-    within();
-    sql.add(" and " + WORDS_OF_MONTH + " @@ audit_query(month, " + WANTED, wanted(rare));
+  void addWordIndexFilter(List<String> rareWords) {
+    addScope();
+    sql.add(
+        " and " + MONTH_WORDS_SQL + " @@ audit_query(month, " + SEARCH_QUERY_SQL,
+        toPrefixQuery(rareWords));
     String actor = query.actor();
     if (actor == null) {
       sql.add(")");
     } else {
-      sql.add(" && " + ACTORS_WORDS + ") and actor_name || '' = ?", actor, actor);
+      sql.add(" && " + ACTOR_QUERY_SQL + ") and actor_name || '' = ?", actor, actor);
     }
-    if (rare.size() == query.words().size()) {
-      about();
+    if (rareWords.size() == query.words().size()) {
+      addObjectFilter();
     } else {
-      holding();
+      addContentFilter();
     }
   }
 
@@ -92,31 +94,31 @@ record AuditConditions(SqlStatementBuilder sql, AuditQuery query, @Nullable Audi
    * apart takes ten times as long, and PostgreSQL asks the cheaper question first. Letters beyond
    * ASCII have more than one lower case.
    */
-  void holding() {
+  void addContentFilter() {
     query.words().stream()
-        .filter(word -> ASCII.matcher(word).matches())
-        .forEach(word -> sql.add(" and strpos(" + TEXT + ", ?) > 0", word));
+        .filter(word -> ASCII_WORD_PATTERN.matcher(word).matches())
+        .forEach(word -> sql.add(" and strpos(" + SEARCH_TEXT_SQL + ", ?) > 0", word));
     if (!query.words().isEmpty()) {
-      sql.add(" and " + WORDS + " @@ " + WANTED, wanted(query.words()));
+      sql.add(" and " + WORDS_SQL + " @@ " + SEARCH_QUERY_SQL, toPrefixQuery(query.words()));
     }
-    about();
+    addObjectFilter();
   }
 
-  void about() {
+  void addObjectFilter() {
     if (query.object() != null) {
       sql.add(" and audit_objects(stream, payload) @> array[?::text]", query.object());
     }
   }
 
-  private static String wanted(List<String> words) {
+  private static String toPrefixQuery(List<String> words) {
     return words.stream().map(word -> word + ":*").collect(Collectors.joining(" & "));
   }
 
-  private static String[] streams(Set<String> clusters) {
+  private static String[] streamNames(Set<String> clusters) {
     return clusters.stream().map(DomainEvent::clusterStream).toArray(String[]::new);
   }
 
-  private static Object utc(Instant at) {
-    return at.atOffset(ZoneOffset.UTC);
+  private static Object toUtc(Instant instant) {
+    return instant.atOffset(ZoneOffset.UTC);
   }
 }

@@ -16,19 +16,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class AuditSql {
   /** So many of the newest events are looked through one by one: 2 ms, or 20 where all hold it. */
-  static final int FEW = 400;
+  static final int SAMPLE_SIZE = 400;
 
   /** No more than that are ever looked through. */
-  static final int MANY = 2_500;
+  static final int MAX_SCANNED_EVENTS = 2_500;
 
-  /** A word that stands in no more of {@link #FEW} events is rare: one of twenty. */
-  static final int RARE = FEW / 20;
+  /** A word that stands in no more of {@link #SAMPLE_SIZE} events is rare: one of twenty. */
+  static final int RARE_WORD_THRESHOLD = SAMPLE_SIZE / 20;
 
   /**
    * Matches before they are put into order: for the newest alone PostgreSQL would read event after
    * event rather than an index.
    */
-  private static final String GATHERED =
+  private static final String CANDIDATES_CTE =
       "with gathered as materialized (select at, position from event where ";
 
   private static final String NEWEST_FIRST = " order by at desc, position desc";
@@ -46,107 +46,119 @@ final class AuditSql {
   }
 
   /** What needs no more than the order of time. */
-  static SqlStatementBuilder plain(AuditQuery query, @Nullable AuditCursor before, int limit) {
-    AuditSql made = new AuditSql(query, before);
-    made.sql.add(EventReader.SELECT + "where ");
-    made.filter.ordered();
-    return made.newest(limit);
+  static SqlStatementBuilder selectByTime(
+      AuditQuery query, @Nullable AuditCursor before, int limit) {
+    AuditSql builder = new AuditSql(query, before);
+    builder.sql.add(EventReader.SELECT_SQL + "where ");
+    builder.filter.addScopeAndActor();
+    return builder.addOrderAndLimit(limit);
   }
 
   /**
    * How many of the newest events probably hold the matches that are wanted.
    *
-   * @param found among {@link #FEW} of them
+   * @param matchCount among {@link #SAMPLE_SIZE} of them
    */
-  static int enough(int found, int wanted) {
-    return found == 0 ? Integer.MAX_VALUE : FEW * wanted / found * 5 / 4;
+  static int estimateScanSize(int matchCount, int limit) {
+    return matchCount == 0 ? Integer.MAX_VALUE : SAMPLE_SIZE * limit / matchCount * 5 / 4;
   }
 
   /**
    * The matches among the newest events.
    *
-   * @param among so many events
+   * @param scanSize so many events
    */
-  static SqlStatementBuilder recent(
-      AuditQuery query, @Nullable AuditCursor before, int limit, int among) {
-    AuditSql made = new AuditSql(query, before);
-    made.newestOnes("*", among);
-    made.sql.add(EventReader.SELECT.replace("from event", "from recent")).add("where true");
-    made.filter.holding();
-    return made.newest(limit);
+  static SqlStatementBuilder selectRecentMatches(
+      AuditQuery query, @Nullable AuditCursor before, int limit, int scanSize) {
+    AuditSql builder = new AuditSql(query, before);
+    builder.addRecentCte("*", scanSize);
+    builder.sql.add(EventReader.SELECT_SQL.replace("from event", "from recent")).add("where true");
+    builder.filter.addContentFilter();
+    return builder.addOrderAndLimit(limit);
   }
 
-  /** How many of the newest {@link #FEW} events hold each word, in the order of the words. */
-  static SqlStatementBuilder counts(AuditQuery query, @Nullable AuditCursor before) {
-    AuditSql made = new AuditSql(query, before);
-    made.newestOnes(AuditConditions.TEXT + " as text", FEW);
+  /**
+   * How many of the newest {@link #SAMPLE_SIZE} events hold each word, in the order of the words.
+   */
+  static SqlStatementBuilder selectWordCounts(AuditQuery query, @Nullable AuditCursor before) {
+    AuditSql builder = new AuditSql(query, before);
+    builder.addRecentCte(AuditConditions.SEARCH_TEXT_SQL + " as text", SAMPLE_SIZE);
     String separator = "select ";
     for (String word : query.words()) {
-      made.sql.add(separator + "count(*) filter (where strpos(text, ?) > 0)", word);
+      builder.sql.add(separator + "count(*) filter (where strpos(text, ?) > 0)", word);
       separator = ", ";
     }
-    return made.sql.add(" from recent");
+    return builder.sql.add(" from recent");
   }
 
   /**
    * The newest matches by the index.
    *
-   * @param rare the words that the index is asked for: it gathers all events that hold a common one
+   * @param rareWords the words that the index is asked for: it gathers all events that hold a
+   *     common one
    * @param limit null for all matches
    */
-  static SqlStatementBuilder indexed(
-      AuditQuery query, @Nullable AuditCursor before, List<String> rare, @Nullable Integer limit) {
-    AuditSql made = new AuditSql(query, before);
-    made.sql.add("with matched as materialized (");
+  static SqlStatementBuilder selectByIndex(
+      AuditQuery query,
+      @Nullable AuditCursor before,
+      List<String> rareWords,
+      @Nullable Integer limit) {
+    AuditSql builder = new AuditSql(query, before);
+    builder.sql.add("with matched as materialized (");
     if (query.words().isEmpty()) {
-      made.about(limit);
+      builder.addObjectSearch(limit);
     } else {
-      made.worded(rare, limit);
+      builder.addWordSearch(rareWords, limit);
     }
-    return made.sql
+    return builder
+        .sql
         .add(") ")
-        .add(EventReader.SELECT)
+        .add(EventReader.SELECT_SQL)
         .add("where position in (select position from matched)")
         .add(NEWEST_FIRST);
   }
 
-  private void newestOnes(String what, int among) {
-    sql.add("with recent as materialized (select " + what + " from event where ");
-    filter.ordered();
-    newest(among).add(") ");
+  private void addRecentCte(String columns, int scanSize) {
+    sql.add("with recent as materialized (select " + columns + " from event where ");
+    filter.addScopeAndActor();
+    addOrderAndLimit(scanSize).add(") ");
   }
 
-  private void about(@Nullable Integer limit) {
-    sql.add(GATHERED);
-    filter.ordered();
-    filter.about();
-    newestGathered(limit);
+  private void addObjectSearch(@Nullable Integer limit) {
+    sql.add(CANDIDATES_CTE);
+    filter.addScopeAndActor();
+    filter.addObjectFilter();
+    addNewestCandidates(limit);
   }
 
   /** PostgreSQL asks for one month after another, and for no more once it has enough. */
-  private void worded(List<String> rare, @Nullable Integer limit) {
+  private void addWordSearch(List<String> rareWords, @Nullable Integer limit) {
     sql.add("select found.at, found.position from generate_series(");
-    monthOf("max");
+    addMonthBound("max");
     sql.add(", ");
-    monthOf("min");
-    sql.add(", -1) month cross join lateral (" + GATHERED);
-    filter.worded(rare);
-    newestGathered(limit);
+    addMonthBound("min");
+    sql.add(", -1) month cross join lateral (" + CANDIDATES_CTE);
+    filter.addWordIndexFilter(rareWords);
+    addNewestCandidates(limit);
     sql.add(") found").limit(limit);
   }
 
-  private void monthOf(String end) {
-    sql.add("(select audit_month(" + end + "(at)) from event where " + AuditConditions.AUDITED);
-    filter.when();
+  private void addMonthBound(String end) {
+    sql.add(
+        "(select audit_month("
+            + end
+            + "(at)) from event where "
+            + AuditConditions.AUDITED_CONDITION);
+    filter.addTimeRange();
     sql.add(")");
   }
 
-  private void newestGathered(@Nullable Integer limit) {
+  private void addNewestCandidates(@Nullable Integer limit) {
     sql.add(") select at, position from gathered");
-    newest(limit);
+    addOrderAndLimit(limit);
   }
 
-  private SqlStatementBuilder newest(@Nullable Integer limit) {
+  private SqlStatementBuilder addOrderAndLimit(@Nullable Integer limit) {
     return sql.add(NEWEST_FIRST).limit(limit);
   }
 }

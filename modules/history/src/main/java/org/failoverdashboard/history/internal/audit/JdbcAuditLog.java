@@ -18,59 +18,61 @@ import org.jspecify.annotations.Nullable;
 
 /** Searches the audit log in the control database. */
 public final class JdbcAuditLog implements AuditLog {
-  private static final int ROWS_AT_A_TIME = 1_000;
+  private static final int FETCH_SIZE = 1_000;
 
-  private final DataSource control;
+  private final DataSource controlDatabase;
 
-  public JdbcAuditLog(DataSource control) {
-    this.control = control;
+  public JdbcAuditLog(DataSource controlDatabase) {
+    this.controlDatabase = controlDatabase;
   }
 
   @Override
   public List<RecordedEvent> page(AuditQuery query, @Nullable AuditCursor before, int limit) {
-    try (Connection connection = control.getConnection()) {
+    try (Connection connection = controlDatabase.getConnection()) {
       if (!AuditSql.isSelective(query)) {
-        return read(connection, AuditSql.plain(query, before, limit));
+        return read(connection, AuditSql.selectByTime(query, before, limit));
       }
-      return selected(connection, query, before, limit);
+      return searchSelectively(connection, query, before, limit);
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
     }
   }
 
-  private static List<RecordedEvent> selected(
+  private static List<RecordedEvent> searchSelectively(
       Connection connection, AuditQuery query, @Nullable AuditCursor before, int limit)
       throws SQLException {
-    List<RecordedEvent> recent =
-        read(connection, AuditSql.recent(query, before, limit, AuditSql.FEW));
-    int enough = AuditSql.enough(recent.size(), limit);
-    if (recent.size() < limit && enough <= AuditSql.MANY) {
-      recent = read(connection, AuditSql.recent(query, before, limit, enough));
+    List<RecordedEvent> recentMatches =
+        read(connection, AuditSql.selectRecentMatches(query, before, limit, AuditSql.SAMPLE_SIZE));
+    int scanSize = AuditSql.estimateScanSize(recentMatches.size(), limit);
+    if (recentMatches.size() < limit && scanSize <= AuditSql.MAX_SCANNED_EVENTS) {
+      recentMatches =
+          read(connection, AuditSql.selectRecentMatches(query, before, limit, scanSize));
     }
-    if (recent.size() == limit) {
-      return recent;
+    if (recentMatches.size() == limit) {
+      return recentMatches;
     }
-    List<String> rare = rare(connection, query, before);
-    return read(connection, AuditSql.indexed(query, before, rare, limit));
+    List<String> rareWords = findRareWords(connection, query, before);
+    return read(connection, AuditSql.selectByIndex(query, before, rareWords, limit));
   }
 
   /** All words, where none of them is rare. */
-  private static List<String> rare(
+  private static List<String> findRareWords(
       Connection connection, AuditQuery query, @Nullable AuditCursor before) throws SQLException {
     List<String> words = query.words();
     if (words.size() < 2) {
       return words;
     }
-    try (PreparedStatement statement = AuditSql.counts(query, before).prepare(connection);
+    try (PreparedStatement statement =
+            AuditSql.selectWordCounts(query, before).prepare(connection);
         ResultSet row = statement.executeQuery()) {
       row.next();
-      List<String> rare = new ArrayList<>();
+      List<String> rareWords = new ArrayList<>();
       for (int i = 0; i < words.size(); i++) {
-        if (row.getInt(i + 1) <= AuditSql.RARE) {
-          rare.add(words.get(i));
+        if (row.getInt(i + 1) <= AuditSql.RARE_WORD_THRESHOLD) {
+          rareWords.add(words.get(i));
         }
       }
-      return rare.isEmpty() ? words : rare;
+      return rareWords.isEmpty() ? words : rareWords;
     }
   }
 
@@ -79,21 +81,22 @@ public final class JdbcAuditLog implements AuditLog {
       AuditQuery query, AuditEventConsumer<X> auditEventConsumer) throws X {
     SqlStatementBuilder sql =
         AuditSql.isSelective(query)
-            ? AuditSql.indexed(query, null, query.words(), null)
-            : AuditSql.plain(query, null, Integer.MAX_VALUE);
+            ? AuditSql.selectByIndex(query, null, query.words(), null)
+            : AuditSql.selectByTime(query, null, Integer.MAX_VALUE);
     try {
       // The driver fetches rows in batches only inside a transaction.
-      Transactions.<X>run(control, connection -> hand(connection, sql, auditEventConsumer));
+      Transactions.<X>run(
+          controlDatabase, connection -> streamEvents(connection, sql, auditEventConsumer));
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
     }
   }
 
-  private static <X extends Exception> void hand(
+  private static <X extends Exception> void streamEvents(
       Connection connection, SqlStatementBuilder sql, AuditEventConsumer<X> auditEventConsumer)
       throws SQLException, X {
     try (PreparedStatement statement = sql.prepare(connection)) {
-      statement.setFetchSize(ROWS_AT_A_TIME);
+      statement.setFetchSize(FETCH_SIZE);
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
           auditEventConsumer.accept(EventReader.event(rows).recorded());
@@ -104,13 +107,13 @@ public final class JdbcAuditLog implements AuditLog {
 
   private static List<RecordedEvent> read(Connection connection, SqlStatementBuilder sql)
       throws SQLException {
-    List<RecordedEvent> found = new ArrayList<>();
+    List<RecordedEvent> events = new ArrayList<>();
     try (PreparedStatement statement = sql.prepare(connection);
         ResultSet rows = statement.executeQuery()) {
       while (rows.next()) {
-        found.add(EventReader.event(rows).recorded());
+        events.add(EventReader.event(rows).recorded());
       }
     }
-    return found;
+    return events;
   }
 }

@@ -26,21 +26,21 @@ public record ChartQuery(
   private static final List<String> METRICS =
       List.of("lag_bytes", "lag_ms", "latency_ms", "wal_rate");
 
-  private static final String RAW =
+  private static final String RAW_SQL =
       "select at, available::integer, "
-          + each(metric -> metric)
+          + joinPerMetric(metric -> metric)
           + " from sample where series = ? and at >= ? and at < ?";
 
   /** The server puts rows into steps: one comes for many. */
-  private static final String SUMS =
+  private static final String ROLLUP_SQL =
       "select date_bin(?, at, ?), max(at), sum(samples), sum(available), "
-          + each(metric ->
+          + joinPerMetric(metric ->
               "sum(%1$s_n), min(%1$s_min), max(%1$s_max), sum(%1$s_mean * %1$s_n), max(%1$s_p95)"
                   .formatted(metric))
           + " from %s where series = ? and at >= ? and at < ? group by 1";
 
   /** The stages are in no index, so only the row with each step's highest lag is fetched. */
-  private static final String STAGES =
+  private static final String LAG_STAGES_SQL =
       """
       select peak.at, peak.lag, lag_send, lag_write, lag_flush, lag_replay
         from (select distinct on (1) date_bin(?, at, ?), series, at, %2$s as lag
@@ -52,23 +52,26 @@ public record ChartQuery(
 
   /** Puts what there is from the steps' beginning on into them. */
   void read(SampleResolution level, ChartBuckets steps) throws SQLException {
-    Instant begin = steps.from();
-    for (SampleResolution each : level.andFiner()) {
-      if (begin.isBefore(to)) {
+    Instant start = steps.from();
+    for (SampleResolution resolution : level.andFiner()) {
+      if (start.isBefore(to)) {
         if (withStages) {
-          stages(each, begin, steps);
+          readLagStages(resolution, start, steps);
         }
-        begin = each == SampleResolution.RAW ? raw(begin, steps) : sums(each, begin, steps);
+        start =
+            resolution == SampleResolution.RAW
+                ? readRaw(start, steps)
+                : readRollups(resolution, start, steps);
       }
     }
   }
 
-  private Instant raw(Instant begin, ChartBuckets steps) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(RAW)) {
-      bind(statement, 1, begin);
+  private Instant readRaw(Instant start, ChartBuckets steps) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(RAW_SQL)) {
+      bind(statement, 1, start);
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
-          ChartBuckets.Step step = steps.at(at(rows, 1));
+          ChartBuckets.Step step = steps.at(readInstant(rows, 1));
           step.count(1, rows.getInt(2));
           for (int metric = 0; metric < METRICS.size(); metric++) {
             double value = rows.getDouble(3 + metric);
@@ -84,35 +87,35 @@ public record ChartQuery(
 
   /** The primary keys of minutes and hours hold every column that is read here. */
   public static String sqlOfSums(SampleResolution level) {
-    return SUMS.formatted(level.table());
+    return ROLLUP_SQL.formatted(level.table());
   }
 
   /** Where the level ends. A row that began before and reaches into the range belongs to it. */
-  private Instant sums(SampleResolution level, Instant begin, ChartBuckets steps)
+  private Instant readRollups(SampleResolution level, Instant start, ChartBuckets steps)
       throws SQLException {
-    Instant end = begin;
+    Instant end = start;
     try (PreparedStatement statement = connection.prepareStatement(sqlOfSums(level))) {
-      bindSteps(statement, level, begin, steps);
+      bindSteps(statement, level, start, steps);
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
-          Instant after = at(rows, 2).plus(level.width());
+          Instant after = readInstant(rows, 2).plus(level.width());
           end = after.isAfter(end) ? after : end;
-          add(rows, steps.at(at(rows, 1)));
+          addRow(rows, steps.at(readInstant(rows, 1)));
         }
       }
     }
     return end;
   }
 
-  private static void add(ResultSet row, ChartBuckets.Step step) throws SQLException {
+  private static void addRow(ResultSet row, ChartBuckets.Step step) throws SQLException {
     step.count(row.getLong(3), row.getLong(4));
     int column = 5;
     for (int metric = 0; metric < METRICS.size(); metric++) {
-      long known = row.getLong(column);
-      if (known > 0) {
+      long valueCount = row.getLong(column);
+      if (valueCount > 0) {
         step.band(metric)
             .add(
-                known,
+                valueCount,
                 row.getDouble(column + 1),
                 row.getDouble(column + 2),
                 row.getDouble(column + 3),
@@ -122,12 +125,12 @@ public record ChartQuery(
     }
   }
 
-  private void stages(SampleResolution level, Instant begin, ChartBuckets steps)
+  private void readLagStages(SampleResolution level, Instant start, ChartBuckets steps)
       throws SQLException {
     String lag = level == SampleResolution.RAW ? "lag_bytes" : "lag_bytes_max";
     try (PreparedStatement statement =
-        connection.prepareStatement(STAGES.formatted(level.table(), lag))) {
-      bindSteps(statement, level, begin, steps);
+        connection.prepareStatement(LAG_STAGES_SQL.formatted(level.table(), lag))) {
+      bindSteps(statement, level, start, steps);
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
           LagStages stages =
@@ -136,33 +139,33 @@ public record ChartQuery(
                   (long) rows.getFloat(4),
                   (long) rows.getFloat(5),
                   (long) rows.getFloat(6));
-          steps.at(at(rows, 1)).addStages(rows.getDouble(2), stages);
+          steps.at(readInstant(rows, 1)).addStages(rows.getDouble(2), stages);
         }
       }
     }
   }
 
   private void bindSteps(
-      PreparedStatement statement, SampleResolution level, Instant begin, ChartBuckets steps)
+      PreparedStatement statement, SampleResolution level, Instant start, ChartBuckets steps)
       throws SQLException {
     statement.setObject(1, step.toMillis() + " ms", Types.OTHER);
     statement.setObject(2, SamplePartitions.utc(steps.from()));
     long width = level.width().toMillis();
-    Instant rollupStart = Instant.ofEpochMilli(begin.toEpochMilli() / width * width);
-    bind(statement, 3, level == SampleResolution.RAW ? begin : rollupStart);
+    Instant rollupStart = Instant.ofEpochMilli(start.toEpochMilli() / width * width);
+    bind(statement, 3, level == SampleResolution.RAW ? start : rollupStart);
   }
 
-  private void bind(PreparedStatement statement, int first, Instant begin) throws SQLException {
+  private void bind(PreparedStatement statement, int first, Instant start) throws SQLException {
     statement.setInt(first, series);
-    statement.setObject(first + 1, SamplePartitions.utc(begin));
+    statement.setObject(first + 1, SamplePartitions.utc(start));
     statement.setObject(first + 2, SamplePartitions.utc(to));
   }
 
-  private static Instant at(ResultSet row, int column) throws SQLException {
+  private static Instant readInstant(ResultSet row, int column) throws SQLException {
     return row.getObject(column, OffsetDateTime.class).toInstant();
   }
 
-  private static String each(UnaryOperator<String> sql) {
+  private static String joinPerMetric(UnaryOperator<String> sql) {
     return METRICS.stream().map(sql).collect(Collectors.joining(", "));
   }
 }

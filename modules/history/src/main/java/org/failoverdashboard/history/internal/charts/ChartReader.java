@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads charts from stored samples at a resolution that suits the time range. */
 public final class ChartReader implements ChartService {
-  private static final int DAYS = 7;
+  private static final int BASELINE_DAYS = 7;
 
-  private static final String USUAL =
+  private static final String LATENCY_BASELINE_SQL =
       """
       select node_id, percentile_cont(0.5) within group (order by latency_ms_p95),
              case when count(commit_ms_p95) >= 3
@@ -50,35 +50,39 @@ public final class ChartReader implements ChartService {
   private record Series(int id, String observer, SampleRetentionPolicy levels) {}
 
   /** An incident has some ten of them. */
-  private static final int MOST_EVENTS = 2_000;
+  private static final int MAX_EVENTS = 2_000;
 
-  private final DataSource control;
-  private final String observer;
+  private final DataSource controlDatabase;
+  private final String instanceName;
   private final SampleRetentionPolicy retentionPolicy;
   private final Time time;
 
   public ChartReader(
-      DataSource control, String observer, SampleRetentionPolicy retentionPolicy, Time time) {
-    this.control = control;
-    this.observer = observer;
+      DataSource controlDatabase,
+      String instanceName,
+      SampleRetentionPolicy retentionPolicy,
+      Time time) {
+    this.controlDatabase = controlDatabase;
+    this.instanceName = instanceName;
     this.retentionPolicy = retentionPolicy;
     this.time = time;
   }
 
   @Override
-  public Chart chart(NodeId node, @Nullable String wanted, Instant from, Instant to, int points) {
-    return read(node, wanted, from, to, points, false);
+  public Chart chart(
+      NodeId node, @Nullable String requestedInstance, Instant from, Instant to, int points) {
+    return read(node, requestedInstance, from, to, points, false);
   }
 
   @Override
   public Chart chartWithStages(
-      NodeId node, @Nullable String wanted, Instant from, Instant to, int points) {
-    return read(node, wanted, from, to, points, true);
+      NodeId node, @Nullable String requestedInstance, Instant from, Instant to, int points) {
+    return read(node, requestedInstance, from, to, points, true);
   }
 
   private Chart read(
       NodeId node,
-      @Nullable String wanted,
+      @Nullable String requestedInstance,
       Instant from,
       Instant to,
       int points,
@@ -87,14 +91,14 @@ public final class ChartReader implements ChartService {
       throw new IllegalArgumentException(
           "Invalid chart request for " + points + " points: " + from + " " + to);
     }
-    try (Connection connection = control.getConnection()) {
-      Optional<Series> series = series(connection, node, wanted);
+    try (Connection connection = controlDatabase.getConnection()) {
+      Optional<Series> series = findSeries(connection, node, requestedInstance);
       SampleResolution level =
           series
               .map(Series::levels)
               .orElse(retentionPolicy)
               .resolutionFor(from, to, points, time.now());
-      Duration step = step(from, to, points, level);
+      Duration step = stepDuration(from, to, points, level);
       ChartBuckets steps = new ChartBuckets(from, step, level);
       if (series.isPresent()) {
         new ChartQuery(connection, series.get().id(), to, step, withStages).read(level, steps);
@@ -110,23 +114,23 @@ public final class ChartReader implements ChartService {
   public Map<NodeId, LatencyBaseline> latencyBaselines(Instant now) {
     Instant hour = now.truncatedTo(ChronoUnit.HOURS);
     Object[] hours =
-        IntStream.rangeClosed(1, DAYS)
+        IntStream.rangeClosed(1, BASELINE_DAYS)
             .mapToObj(day -> hour.minus(Duration.ofDays(day)).atOffset(ZoneOffset.UTC))
             .toArray();
-    try (Connection connection = control.getConnection()) {
-      Map<NodeId, LatencyBaseline> usual = new HashMap<>();
+    try (Connection connection = controlDatabase.getConnection()) {
+      Map<NodeId, LatencyBaseline> baselines = new HashMap<>();
       Sql.each(
           connection,
-          USUAL,
+          LATENCY_BASELINE_SQL,
           row ->
-              usual.put(
+              baselines.put(
                   new NodeId(row.getObject(1, UUID.class)),
                   new LatencyBaseline(
                       ofMillis(row.getDouble(2)),
                       row.getObject(3) == null ? null : ofMillis(row.getDouble(3)))),
-          observer,
+          instanceName,
           connection.createArrayOf("timestamptz", hours));
-      return usual;
+      return baselines;
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
     }
@@ -151,33 +155,35 @@ public final class ChartReader implements ChartService {
   public List<ChartAnnotation> marks(String cluster, Instant from, Instant to) {
     try {
       List<DomainEvent> events =
-          new EventReader(control)
+          new EventReader(controlDatabase)
                   .ofTypesBetween(
                       DomainEvent.clusterStream(cluster),
-                      ChartAnnotations.TYPES,
+                      ChartAnnotations.EVENT_TYPES,
                       from,
                       to,
-                      MOST_EVENTS)
+                      MAX_EVENTS)
                   .reversed()
                   .stream()
                   .map(stored -> stored.recorded().event())
                   .toList();
-      List<ChartAnnotation> marks = ChartAnnotations.of(events);
-      return marks.subList(Math.max(0, marks.size() - MAX_MARKS), marks.size());
+      List<ChartAnnotation> annotations = ChartAnnotations.of(events);
+      return annotations.subList(
+          Math.max(0, annotations.size() - MAX_ANNOTATIONS), annotations.size());
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
     }
   }
 
   /** Whole milliseconds, and never finer than the level is. */
-  private static Duration step(Instant from, Instant to, int points, SampleResolution level) {
-    long range = Duration.between(from, to).toMillis();
-    long step = Math.max(1, Math.ceilDiv(range, points));
-    return Duration.ofMillis(Math.max(step, level.width().toMillis()));
+  private static Duration stepDuration(
+      Instant from, Instant to, int points, SampleResolution level) {
+    long rangeMs = Duration.between(from, to).toMillis();
+    long stepMs = Math.max(1, Math.ceilDiv(rangeMs, points));
+    return Duration.ofMillis(Math.max(stepMs, level.width().toMillis()));
   }
 
-  private Optional<Series> series(Connection connection, NodeId node, @Nullable String wanted)
-      throws SQLException {
+  private Optional<Series> findSeries(
+      Connection connection, NodeId node, @Nullable String requestedInstance) throws SQLException {
     String sql =
         """
         select series.id, series.observer, sample_days('sample', policy),
@@ -198,8 +204,8 @@ public final class ChartReader implements ChartService {
                     row.getString(2),
                     retentionPolicy.orLonger(row.getInt(3), row.getInt(4), row.getInt(5))),
             node.value(),
-            wanted,
-            wanted,
-            observer));
+            requestedInstance,
+            requestedInstance,
+            instanceName));
   }
 }

@@ -24,12 +24,13 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
   private static final Logger LOG = System.getLogger(ReplicaRoutingDataSource.class.getName());
 
   /** Ten minutes, asked every second. */
-  private static final int POSITIONS = 600;
+  private static final int MAX_TRACKED_POSITIONS = 600;
 
-  private static final String POSITION = "select pg_wal_lsn_diff(pg_current_wal_lsn(), '0/0')";
+  private static final String PRIMARY_LSN_SQL =
+      "select pg_wal_lsn_diff(pg_current_wal_lsn(), '0/0')";
 
   /** A server that is not in recovery is not a replica. */
-  private static final String REPLAYED =
+  private static final String REPLAY_LSN_SQL =
       """
       select case when pg_is_in_recovery()
                   then pg_wal_lsn_diff(pg_last_wal_replay_lsn(), '0/0') end\
@@ -46,21 +47,22 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
 
   private final DataSource primary;
   private final @Nullable DataSource replica;
-  private final Duration oldest;
+  private final Duration maxLag;
   private final Time time;
-  private final ReplicaLagEstimator replicaLagEstimator = new ReplicaLagEstimator(POSITIONS);
+  private final ReplicaLagEstimator replicaLagEstimator =
+      new ReplicaLagEstimator(MAX_TRACKED_POSITIONS);
   private volatile Seen seen;
-  private boolean loggedReplica = true;
+  private boolean lastLoggedUsesReplica = true;
 
   /**
    * @param replica null where none is configured
-   * @param oldest how far behind it may be
+   * @param maxLag how far behind it may be
    */
   public ReplicaRoutingDataSource(
-      DataSource primary, @Nullable DataSource replica, Duration oldest, Time time) {
+      DataSource primary, @Nullable DataSource replica, Duration maxLag, Time time) {
     this.primary = primary;
     this.replica = replica;
-    this.oldest = oldest;
+    this.maxLag = maxLag;
     this.time = time;
     this.seen = new Seen(time.nanoTime(), null, "it has not been checked yet", true);
   }
@@ -70,15 +72,15 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
     if (replica == null) {
       return;
     }
-    boolean answers = askPrimary();
-    seen = askReplica(replica, answers);
+    boolean primaryReachable = probePrimary();
+    seen = probeReplica(replica, primaryReachable);
     Optional<ReadSourceStatus> now = current();
-    if (now.isPresent() && now.get().replica() != loggedReplica) {
-      loggedReplica = now.get().replica();
+    if (now.isPresent() && now.get().replica() != lastLoggedUsesReplica) {
+      lastLoggedUsesReplica = now.get().replica();
       LOG.log(
           Level.INFO,
           "Charts, reports and audit are read from {0} {1}",
-          loggedReplica ? "the replica" : "the primary:",
+          lastLoggedUsesReplica ? "the replica" : "the primary:",
           now.get().why());
     }
   }
@@ -89,30 +91,30 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
       return Optional.empty();
     }
     Seen now = seen;
-    Duration behind = behind(now);
+    Duration lag = currentLag(now);
     if (isFresh(now)) {
-      return Optional.of(new ReadSourceStatus(true, behind, ""));
+      return Optional.of(new ReadSourceStatus(true, lag, ""));
     }
-    String why =
-        now.trouble() != null ? "the replica cannot be used: " + now.trouble() : tooOld(behind);
+    String reason =
+        now.trouble() != null ? "the replica cannot be used: " + now.trouble() : describeLag(lag);
     return now.trouble() == null && !now.primary()
-        ? Optional.of(new ReadSourceStatus(true, behind, why + ", and the primary is unavailable"))
-        : Optional.of(new ReadSourceStatus(false, null, why));
+        ? Optional.of(new ReadSourceStatus(true, lag, reason + ", and the primary is unavailable"))
+        : Optional.of(new ReadSourceStatus(false, null, reason));
   }
 
-  private static String tooOld(@Nullable Duration behind) {
-    return behind == null
+  private static String describeLag(@Nullable Duration lag) {
+    return lag == null
         ? "the replica's lag is unknown"
-        : "the replica is %.1f s behind".formatted(behind.toMillis() / 1e3);
+        : "the replica is %.1f s behind".formatted(lag.toMillis() / 1e3);
   }
 
   private boolean isFresh(Seen now) {
-    Duration behind = behind(now);
-    return now.trouble() == null && behind != null && behind.compareTo(oldest) <= 0;
+    Duration lag = currentLag(now);
+    return now.trouble() == null && lag != null && lag.compareTo(maxLag) <= 0;
   }
 
   /** It goes on growing old until it is asked again. */
-  private @Nullable Duration behind(Seen now) {
+  private @Nullable Duration currentLag(Seen now) {
     return now.behind() == null
         ? null
         : now.behind().plusNanos(Math.max(0, time.nanoTime() - now.nanos()));
@@ -128,7 +130,7 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
       try {
         return replica.getConnection();
       } catch (SQLException e) {
-        seen = new Seen(time.nanoTime(), null, reason(e), now.primary());
+        seen = new Seen(time.nanoTime(), null, firstMessageLine(e), now.primary());
         return primary.getConnection();
       }
     }
@@ -143,12 +145,12 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
     }
   }
 
-  private boolean askPrimary() {
+  private boolean probePrimary() {
     try {
-      long asked = time.nanoTime();
-      Long position = number(primary, POSITION);
+      long startNanos = time.nanoTime();
+      Long position = queryLong(primary, PRIMARY_LSN_SQL);
       if (position != null) {
-        replicaLagEstimator.primaryAt(asked, position);
+        replicaLagEstimator.primaryAt(startNanos, position);
       }
       return true;
     } catch (SQLException e) {
@@ -156,20 +158,20 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
     }
   }
 
-  private Seen askReplica(DataSource asked, boolean primaryAnswers) {
+  private Seen probeReplica(DataSource source, boolean primaryReachable) {
     try {
-      Long replayed = number(asked, REPLAYED);
+      Long replayLsn = queryLong(source, REPLAY_LSN_SQL);
       long now = time.nanoTime();
-      return replayed == null
-          ? new Seen(now, null, "it is not a standby", primaryAnswers)
+      return replayLsn == null
+          ? new Seen(now, null, "it is not a standby", primaryReachable)
           : new Seen(
-              now, replicaLagEstimator.behind(replayed, now).orElse(null), null, primaryAnswers);
+              now, replicaLagEstimator.behind(replayLsn, now).orElse(null), null, primaryReachable);
     } catch (SQLException e) {
-      return new Seen(time.nanoTime(), null, reason(e), primaryAnswers);
+      return new Seen(time.nanoTime(), null, firstMessageLine(e), primaryReachable);
     }
   }
 
-  private static @Nullable Long number(DataSource source, String sql) throws SQLException {
+  private static @Nullable Long queryLong(DataSource source, String sql) throws SQLException {
     try (Connection connection = source.getConnection();
         Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(sql)) {
@@ -179,7 +181,7 @@ public final class ReplicaRoutingDataSource implements DataSource, HistoryReadSo
     }
   }
 
-  private static String reason(SQLException e) {
+  private static String firstMessageLine(SQLException e) {
     return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
   }
 

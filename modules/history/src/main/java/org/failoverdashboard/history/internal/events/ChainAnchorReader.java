@@ -21,7 +21,7 @@ final class ChainAnchorReader {
   record Anchor(String stream, Link end, long position) {}
 
   /** A single statement, so that concurrent retention cannot cause a false mismatch. */
-  private static final String UNRECORDED =
+  private static final String UNRECORDED_ANCHORS_SQL =
       """
       with told as (
         select distinct on (item->>'stream') item->>'stream' as stream,
@@ -39,35 +39,37 @@ final class ChainAnchorReader {
        order by 1\
       """;
 
-  private final DataSource control;
+  private final DataSource controlDatabase;
 
-  ChainAnchorReader(DataSource control) {
-    this.control = control;
+  ChainAnchorReader(DataSource controlDatabase) {
+    this.controlDatabase = controlDatabase;
   }
 
   /** Whether this store's version knows of retention at all. */
-  boolean exist() throws SQLException {
+  boolean tableExists() throws SQLException {
     return Sql.one(
-        control, "select to_regclass('event_anchor') is not null", row -> row.getBoolean(1));
+        controlDatabase,
+        "select to_regclass('event_anchor') is not null",
+        row -> row.getBoolean(1));
   }
 
-  List<Anchor> all() throws SQLException {
+  List<Anchor> findAll() throws SQLException {
     return Sql.list(
-        control, "select * from event_anchor order by stream", ChainAnchorReader::anchor);
+        controlDatabase, "select * from event_anchor order by stream", ChainAnchorReader::toAnchor);
   }
 
-  Optional<Anchor> of(String stream) throws SQLException {
+  Optional<Anchor> findByStream(String stream) throws SQLException {
     String sql = "select * from event_anchor where stream = ?";
-    return Sql.list(control, sql, ChainAnchorReader::anchor, stream).stream().findFirst();
+    return Sql.list(controlDatabase, sql, ChainAnchorReader::toAnchor, stream).stream().findFirst();
   }
 
   /** Returns anchors that are missing or do not match the retention log. */
-  List<InvalidEvent> unrecorded() throws SQLException {
-    return Sql.list(control, UNRECORDED, ChainAnchorReader::broken);
+  List<InvalidEvent> findUnrecorded() throws SQLException {
+    return Sql.list(controlDatabase, UNRECORDED_ANCHORS_SQL, ChainAnchorReader::toInvalidEvent);
   }
 
-  private static InvalidEvent broken(ResultSet row) throws SQLException {
-    long told = row.getLong("told_version");
+  private static InvalidEvent toInvalidEvent(ResultSet row) throws SQLException {
+    long loggedVersion = row.getLong("told_version");
     return new InvalidEvent(
         row.getLong("position"),
         row.getString("stream"),
@@ -76,10 +78,10 @@ final class ChainAnchorReader {
         "The earlier events of stream %s are missing, but the retention log records %s."
             .formatted(
                 row.getString("stream"),
-                told == 0 ? "no deletion" : "a deletion up to version " + told));
+                loggedVersion == 0 ? "no deletion" : "a deletion up to version " + loggedVersion));
   }
 
-  private static Anchor anchor(ResultSet row) throws SQLException {
+  private static Anchor toAnchor(ResultSet row) throws SQLException {
     String hash = HexFormat.of().formatHex(row.getBytes("hash"));
     return new Anchor(
         row.getString("stream"), new Link(row.getLong("version"), hash), row.getLong("position"));

@@ -14,7 +14,7 @@ public final class DiskEventJournal implements EventJournal, AutoCloseable {
 
   private final Path file;
   private final DiskJournal journal;
-  private volatile long lost;
+  private volatile long lostCount;
   private boolean full;
 
   private DiskEventJournal(Path file, long maxBytes) throws IOException {
@@ -36,9 +36,9 @@ public final class DiskEventJournal implements EventJournal, AutoCloseable {
   @Override
   public boolean append(List<EventContent> events) {
     try {
-      boolean kept = journal.append(events.stream().map(EventContent::toJson).toList());
-      logWhenFull(kept);
-      return kept;
+      boolean appended = journal.append(events.stream().map(EventContent::toJson).toList());
+      logWhenFull(appended);
+      return appended;
     } catch (IOException e) {
       LOG.log(Level.ERROR, "Events are buffered in memory only: " + file + " cannot be written", e);
       return false;
@@ -50,7 +50,7 @@ public final class DiskEventJournal implements EventJournal, AutoCloseable {
     try {
       List<EventContent> events = new ArrayList<>();
       List<byte[]> records = journal.oldest(limit);
-      records.forEach(record -> read(record, events));
+      records.forEach(record -> parseRecord(record, events));
       if (events.isEmpty() && !records.isEmpty()) {
         journal.removeOldest();
         return oldest(limit);
@@ -77,7 +77,7 @@ public final class DiskEventJournal implements EventJournal, AutoCloseable {
 
   @Override
   public long lost() {
-    return lost;
+    return lostCount;
   }
 
   public long bytes() {
@@ -95,19 +95,19 @@ public final class DiskEventJournal implements EventJournal, AutoCloseable {
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // Written by the one thread that writes.
-  private void read(byte[] record, List<EventContent> into) {
+  private void parseRecord(byte[] record, List<EventContent> events) {
     try {
-      into.add(EventContent.fromJson(record));
+      events.add(EventContent.fromJson(record));
     } catch (IllegalArgumentException e) {
-      lost++;
+      lostCount++;
       LOG.log(Level.ERROR, "An event in " + file + " cannot be read and is lost", e);
     }
   }
 
-  private void logWhenFull(boolean kept) {
-    if (!kept && !full) {
+  private void logWhenFull(boolean appended) {
+    if (!appended && !full) {
       LOG.log(Level.WARNING, "{0} is full. Further events are buffered in memory.", file);
     }
-    full = !kept;
+    full = !appended;
   }
 }

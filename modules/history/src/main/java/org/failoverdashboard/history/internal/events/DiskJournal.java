@@ -27,28 +27,28 @@ import java.util.zip.CRC32C;
 public final class DiskJournal implements AutoCloseable {
   private static final Logger LOG = System.getLogger(DiskJournal.class.getName());
 
-  public static final int FRAME = Integer.BYTES + Integer.BYTES;
+  public static final int HEADER_BYTES = Integer.BYTES + Integer.BYTES;
 
   private final Path file;
   private final long maxBytes;
-  private final boolean forced;
+  private final boolean fsync;
   private final FileChannel channel;
-  private final List<Integer> handedOut = new ArrayList<>();
-  private long head;
+  private final List<Integer> peekedSizes = new ArrayList<>();
+  private long headOffset;
   private volatile long end;
-  private volatile int records;
+  private volatile int recordCount;
 
   /**
    * Opens the file, or makes it, and cuts off what a crash left half-written.
    *
    * @param maxBytes how large it may become
-   * @param forced whether every append is on the disk when it returns
+   * @param fsync whether every append is on the disk when it returns
    * @throws IOException also when another process has it
    */
-  public DiskJournal(Path file, long maxBytes, boolean forced) throws IOException {
+  public DiskJournal(Path file, long maxBytes, boolean fsync) throws IOException {
     this.file = file;
     this.maxBytes = maxBytes;
-    this.forced = forced;
+    this.fsync = fsync;
     Files.createDirectories(file.toAbsolutePath().getParent());
     this.channel =
         FileChannel.open(
@@ -65,7 +65,7 @@ public final class DiskJournal implements AutoCloseable {
   }
 
   public int records() {
-    return records;
+    return recordCount;
   }
 
   public long bytes() {
@@ -77,48 +77,48 @@ public final class DiskJournal implements AutoCloseable {
    *
    * @return whether they are kept
    */
-  public boolean append(List<byte[]> added) throws IOException {
-    int length = added.stream().mapToInt(record -> FRAME + record.length).sum();
+  public boolean append(List<byte[]> newRecords) throws IOException {
+    int length = newRecords.stream().mapToInt(record -> HEADER_BYTES + record.length).sum();
     if (end + length > maxBytes) {
       return false;
     }
     ByteBuffer buffer = ByteBuffer.allocate(length);
-    for (byte[] record : added) {
+    for (byte[] record : newRecords) {
       buffer.putInt(record.length).putInt(checksum(record)).put(record);
     }
     write(buffer.flip(), end);
-    if (forced) {
+    if (fsync) {
       channel.force(false);
     }
     end += length;
-    records += added.size();
+    recordCount += newRecords.size();
     return true;
   }
 
   /** The oldest records, at most so many; they stay until {@link #removeOldest}. */
   public List<byte[]> oldest(int limit) throws IOException {
-    List<byte[]> found = new ArrayList<>();
-    handedOut.clear();
-    long position = head;
-    while (found.size() < limit && position < end) {
-      byte[] record = read(position);
-      found.add(record);
-      handedOut.add(record.length);
-      position += FRAME + record.length;
+    List<byte[]> oldestRecords = new ArrayList<>();
+    peekedSizes.clear();
+    long position = headOffset;
+    while (oldestRecords.size() < limit && position < end) {
+      byte[] record = readRecord(position);
+      oldestRecords.add(record);
+      peekedSizes.add(record.length);
+      position += HEADER_BYTES + record.length;
     }
-    return found;
+    return oldestRecords;
   }
 
   /** Removes the entries last returned by {@link #oldest}. */
   public void removeOldest() throws IOException {
-    for (int length : handedOut) {
-      head += FRAME + length;
-      records--;
+    for (int length : peekedSizes) {
+      headOffset += HEADER_BYTES + length;
+      recordCount--;
     }
-    handedOut.clear();
-    if (head == end) {
+    peekedSizes.clear();
+    if (headOffset == end) {
       channel.truncate(0);
-      head = 0;
+      headOffset = 0;
       end = 0;
     }
   }
@@ -131,50 +131,50 @@ public final class DiskJournal implements AutoCloseable {
   private void recover() throws IOException {
     long size = channel.size();
     long position = 0;
-    while (position < size && isWhole(position, size)) {
-      position += FRAME + length(position);
-      records++;
+    while (position < size && isIntactRecord(position, size)) {
+      position += HEADER_BYTES + readLength(position);
+      recordCount++;
     }
     if (position < size) {
-      Path aside = file.resolveSibling(file.getFileName() + ".damaged");
-      Files.copy(file, aside, StandardCopyOption.REPLACE_EXISTING);
+      Path damagedFile = file.resolveSibling(file.getFileName() + ".damaged");
+      Files.copy(file, damagedFile, StandardCopyOption.REPLACE_EXISTING);
       LOG.log(
           Level.WARNING,
           "{0} ends with {1} bytes that are not a valid record. The file is truncated;"
               + " the original is saved as {2}.",
           file,
           size - position,
-          aside);
+          damagedFile);
       channel.truncate(position);
     }
     end = position;
   }
 
-  private boolean isWhole(long position, long size) throws IOException {
-    if (position + FRAME > size) {
+  private boolean isIntactRecord(long position, long size) throws IOException {
+    if (position + HEADER_BYTES > size) {
       return false;
     }
-    int length = length(position);
-    if (length < 0 || position + FRAME + length > size) {
+    int length = readLength(position);
+    if (length < 0 || position + HEADER_BYTES + length > size) {
       return false;
     }
     try {
-      read(position);
+      readRecord(position);
       return true;
-    } catch (IOException damaged) {
+    } catch (IOException corruption) {
       return false;
     }
   }
 
-  private int length(long position) throws IOException {
+  private int readLength(long position) throws IOException {
     return readFully(ByteBuffer.allocate(Integer.BYTES), position).getInt();
   }
 
-  private byte[] read(long position) throws IOException {
-    ByteBuffer frame = readFully(ByteBuffer.allocate(FRAME), position);
-    byte[] record = new byte[frame.getInt()];
-    int checksum = frame.getInt();
-    readFully(ByteBuffer.wrap(record), position + FRAME);
+  private byte[] readRecord(long position) throws IOException {
+    ByteBuffer header = readFully(ByteBuffer.allocate(HEADER_BYTES), position);
+    byte[] record = new byte[header.getInt()];
+    int checksum = header.getInt();
+    readFully(ByteBuffer.wrap(record), position + HEADER_BYTES);
     if (checksum(record) != checksum) {
       throw new IOException(file + " is damaged at byte " + position);
     }

@@ -32,9 +32,9 @@ import org.failoverdashboard.regions.api.errors.StaleVersionException;
  */
 public final class EventAppender {
   /** An arbitrary unique lock key: "history" in ASCII. */
-  private static final long APPEND_LOCK = 0x686973746f7279L;
+  private static final long APPEND_LOCK_KEY = 0x686973746f7279L;
 
-  private static final String INSERT =
+  private static final String INSERT_SQL =
       """
       insert into event (id, stream, version, type, schema_version, at, actor_kind, actor_name,
                          incident, cause, correlation, reason, payload, hash)
@@ -42,7 +42,7 @@ public final class EventAppender {
       """;
 
   /** Falls back to the anchor if retention deleted all events of a stream. */
-  private static final String ENDS =
+  private static final String LAST_LINKS_SQL =
       """
       select wanted.stream, coalesce(last.version, anchor.version) as version,
              coalesce(last.hash, anchor.hash) as hash
@@ -54,43 +54,46 @@ public final class EventAppender {
        where coalesce(last.version, anchor.version) is not null\
       """;
 
-  private final DataSource control;
+  private final DataSource controlDatabase;
 
-  public EventAppender(DataSource control) {
-    this.control = control;
+  public EventAppender(DataSource controlDatabase) {
+    this.controlDatabase = controlDatabase;
   }
 
   /** Appends all of them, in their order, or none. */
   public void append(List<EventContent> events) throws SQLException {
-    Transactions.run(control, connection -> append(connection, events));
+    Transactions.run(controlDatabase, connection -> append(connection, events));
   }
 
   /** Returns the stream version to pass to {@link #append(DomainEvent, long)}. */
   public long version(String stream) throws SQLException {
-    return Transactions.call(control, connection -> version(connection, stream));
+    return Transactions.call(controlDatabase, connection -> currentVersion(connection, stream));
   }
 
   /**
    * Appends an event that is right only if nothing else happened to its stream meanwhile.
    *
-   * @param seen the stream's version when it was looked at
+   * @param expectedVersion the stream's version when it was looked at
    * @throws StaleVersionException when something else was appended since; then this one is not
    */
-  public void append(DomainEvent event, long seen) throws SQLException {
+  public void append(DomainEvent event, long expectedVersion) throws SQLException {
     Transactions.run(
-        control,
+        controlDatabase,
         connection -> {
           lock(connection);
-          long now = version(connection, event.stream());
-          if (now != seen) {
-            throw new StaleVersionException("The history of " + event.stream(), seen, now);
+          long now = currentVersion(connection, event.stream());
+          if (now != expectedVersion) {
+            throw new StaleVersionException(
+                "The history of " + event.stream(), expectedVersion, now);
           }
           appendTo(connection, List.of(event));
         });
   }
 
-  private static long version(Connection connection, String stream) throws SQLException {
-    return ends(connection, Set.of(stream)).getOrDefault(stream, HashChain.START).version();
+  private static long currentVersion(Connection connection, String stream) throws SQLException {
+    return readLastLinks(connection, Set.of(stream))
+        .getOrDefault(stream, HashChain.START)
+        .version();
   }
 
   /** Appends events in the transaction of the change that they describe. */
@@ -102,7 +105,7 @@ public final class EventAppender {
   /** Appends them as a part of the connection's transaction. */
   public static void append(Connection connection, List<EventContent> events) throws SQLException {
     lock(connection);
-    insert(connection, missing(connection, events));
+    insert(connection, findUnstored(connection, events));
   }
 
   /**
@@ -114,34 +117,35 @@ public final class EventAppender {
         connection.prepareStatement(
             "select set_config('idle_in_transaction_session_timeout', '5s', true),"
                 + " pg_advisory_xact_lock(?)")) {
-      statement.setLong(1, APPEND_LOCK);
+      statement.setLong(1, APPEND_LOCK_KEY);
       statement.execute();
     }
   }
 
-  private static List<EventContent> missing(Connection connection, List<EventContent> events)
+  private static List<EventContent> findUnstored(Connection connection, List<EventContent> events)
       throws SQLException {
-    Set<UUID> there = new HashSet<>();
+    Set<UUID> storedIds = new HashSet<>();
     Object[] ids = events.stream().map(EventContent::id).toArray();
     try (PreparedStatement statement =
         connection.prepareStatement("select id from event where id = any (?)")) {
       statement.setArray(1, connection.createArrayOf("uuid", ids));
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
-          there.add(rows.getObject(1, UUID.class));
+          storedIds.add(rows.getObject(1, UUID.class));
         }
       }
     }
-    return events.stream().filter(event -> there.add(event.id())).toList();
+    return events.stream().filter(event -> storedIds.add(event.id())).toList();
   }
 
   private static void insert(Connection connection, List<EventContent> events) throws SQLException {
-    Map<String, Link> ends =
-        ends(connection, events.stream().map(EventContent::stream).collect(Collectors.toSet()));
-    try (PreparedStatement statement = connection.prepareStatement(INSERT)) {
+    Map<String, Link> lastLinks =
+        readLastLinks(
+            connection, events.stream().map(EventContent::stream).collect(Collectors.toSet()));
+    try (PreparedStatement statement = connection.prepareStatement(INSERT_SQL)) {
       for (EventContent event : events) {
-        Link link = ends.getOrDefault(event.stream(), HashChain.START).next(event);
-        ends.put(event.stream(), link);
+        Link link = lastLinks.getOrDefault(event.stream(), HashChain.START).next(event);
+        lastLinks.put(event.stream(), link);
         bind(statement, event, link);
         statement.addBatch();
       }
@@ -149,20 +153,20 @@ public final class EventAppender {
     }
   }
 
-  private static Map<String, Link> ends(Connection connection, Set<String> streams)
+  private static Map<String, Link> readLastLinks(Connection connection, Set<String> streams)
       throws SQLException {
-    Map<String, Link> ends = new HashMap<>();
-    Array wanted = connection.createArrayOf("text", streams.toArray());
-    try (PreparedStatement statement = connection.prepareStatement(ENDS)) {
-      statement.setArray(1, wanted);
+    Map<String, Link> lastLinks = new HashMap<>();
+    Array streamArray = connection.createArrayOf("text", streams.toArray());
+    try (PreparedStatement statement = connection.prepareStatement(LAST_LINKS_SQL)) {
+      statement.setArray(1, streamArray);
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
           String hash = HexFormat.of().formatHex(rows.getBytes("hash"));
-          ends.put(rows.getString("stream"), new Link(rows.getLong("version"), hash));
+          lastLinks.put(rows.getString("stream"), new Link(rows.getLong("version"), hash));
         }
       }
     }
-    return ends;
+    return lastLinks;
   }
 
   private static void bind(PreparedStatement statement, EventContent event, Link link)

@@ -23,43 +23,43 @@ import org.failoverdashboard.common.settings.Setting;
  */
 @SingletonBean
 public final class EventQueue {
-  private final int bound;
-  private final int viewBound;
+  private final int capacity;
+  private final int viewCapacity;
   private final LinkedBlockingQueue<DomainEvent> events = new LinkedBlockingQueue<>();
-  private final AtomicInteger waiting = new AtomicInteger();
-  private final LongAdder refused = new LongAdder();
-  private final LongAdder refusedViews = new LongAdder();
+  private final AtomicInteger pendingCount = new AtomicInteger();
+  private final LongAdder rejectedCount = new LongAdder();
+  private final LongAdder rejectedViewCount = new LongAdder();
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition moreDone = lock.newCondition();
-  private final Condition awaited = lock.newCondition();
-  private volatile long offered;
-  private long done;
-  private int awaiting;
+  private final Condition progressMade = lock.newCondition();
+  private final Condition flushRequested = lock.newCondition();
+  private volatile long offeredCount;
+  private long completedCount;
+  private int waiterCount;
 
   /** Counts calls to wait, so that a short wait is not missed. */
-  private long asked;
+  private long flushRequestCount;
 
   /**
    * One event takes about a kilobyte, a decision with all it was decided from some ten times that.
    * As those get a quarter of the room, the default is some 65 MB at worst, mostly below 20 MB.
    */
   @Inject
-  public EventQueue(@Setting.Value(Setting.HISTORY_WAITING_EVENTS) int bound) {
-    this.bound = bound;
-    this.viewBound = Math.ceilDiv(bound, 4);
+  public EventQueue(@Setting.Value(Setting.HISTORY_WAITING_EVENTS) int capacity) {
+    this.capacity = capacity;
+    this.viewCapacity = Math.ceilDiv(capacity, 4);
   }
 
   /** Returns at once, whether or not there was room. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // One thread at a time offers.
   public void offer(DomainEvent event) {
     boolean view = DomainEvent.isViewStream(event.stream());
-    if (waiting.get() >= (view ? viewBound : bound)) {
-      (view ? refusedViews : refused).increment();
+    if (pendingCount.get() >= (view ? viewCapacity : capacity)) {
+      (view ? rejectedViewCount : rejectedCount).increment();
       return;
     }
-    waiting.incrementAndGet();
+    pendingCount.incrementAndGet();
     events.add(event);
-    offered++;
+    offeredCount++;
   }
 
   /** Takes the oldest events, at most so many; none when none came for so long. */
@@ -78,13 +78,13 @@ public final class EventQueue {
    * Takes a batch, waiting briefly for more events unless a caller awaits durability. Batching
    * leaves CPU and disk capacity to a running failover.
    */
-  public List<DomainEvent> gather(int limit, Duration timeout, Duration moment)
+  public List<DomainEvent> gather(int limit, Duration timeout, Duration batchDelay)
       throws InterruptedException {
     List<DomainEvent> first = take(limit, timeout);
     if (first.isEmpty() || first.size() == limit) {
       return first;
     }
-    awaitAwaited(moment);
+    awaitFlushRequest(batchDelay);
     List<DomainEvent> batch = new ArrayList<>(first);
     events.drainTo(batch, limit - first.size());
     return batch;
@@ -92,11 +92,11 @@ public final class EventQueue {
 
   /** Marks the oldest taken events as processed. */
   public void done(int count) {
-    waiting.addAndGet(-count);
+    pendingCount.addAndGet(-count);
     lock.lock();
     try {
-      done += count;
-      moreDone.signalAll();
+      completedCount += count;
+      progressMade.signalAll();
     } finally {
       lock.unlock();
     }
@@ -107,44 +107,44 @@ public final class EventQueue {
    * for so long, or not all of it for four times as long.
    */
   public boolean awaitDone(Duration timeout) throws InterruptedException {
-    long all = offered;
+    long targetCount = offeredCount;
     lock.lock();
     try {
-      awaiting++;
-      asked++;
-      awaited.signalAll();
+      waiterCount++;
+      flushRequestCount++;
+      flushRequested.signalAll();
       long left = timeout.multipliedBy(4).toNanos();
-      while (done < all && left > 0) {
-        long before = done;
-        left -= waitForMore(Math.min(left, timeout.toNanos()));
-        if (done == before) {
+      while (completedCount < targetCount && left > 0) {
+        long before = completedCount;
+        left -= awaitProgress(Math.min(left, timeout.toNanos()));
+        if (completedCount == before) {
           return false;
         }
       }
-      return done >= all;
+      return completedCount >= targetCount;
     } finally {
-      awaiting--;
+      waiterCount--;
       lock.unlock();
     }
   }
 
   /** Returns for how many nanoseconds it waited. */
-  private long waitForMore(long timeoutNanos) throws InterruptedException {
-    long before = done;
+  private long awaitProgress(long timeoutNanos) throws InterruptedException {
+    long before = completedCount;
     long left = timeoutNanos;
-    while (done == before && left > 0) {
-      left = moreDone.awaitNanos(left);
+    while (completedCount == before && left > 0) {
+      left = progressMade.awaitNanos(left);
     }
     return timeoutNanos - left;
   }
 
-  private void awaitAwaited(Duration moment) throws InterruptedException {
-    long left = moment.toNanos();
+  private void awaitFlushRequest(Duration timeout) throws InterruptedException {
+    long left = timeout.toNanos();
     lock.lock();
     try {
-      long before = asked;
-      while (awaiting == 0 && asked == before && left > 0) {
-        left = awaited.awaitNanos(left);
+      long before = flushRequestCount;
+      while (waiterCount == 0 && flushRequestCount == before && left > 0) {
+        left = flushRequested.awaitNanos(left);
       }
     } finally {
       lock.unlock();
@@ -152,20 +152,20 @@ public final class EventQueue {
   }
 
   public int waiting() {
-    return waiting.get();
+    return pendingCount.get();
   }
 
-  int bound() {
-    return bound;
+  int capacity() {
+    return capacity;
   }
 
   /** How many events found no room, without those that are only for going back in time. */
   public long refused() {
-    return refused.sum();
+    return rejectedCount.sum();
   }
 
   /** How many of those only for going back in time found no room. */
   public long refusedViews() {
-    return refusedViews.sum();
+    return rejectedViewCount.sum();
   }
 }

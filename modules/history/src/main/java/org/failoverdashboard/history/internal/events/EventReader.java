@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the table {@code event}. */
 @SingletonBean
 public final class EventReader {
-  public static final String SELECT =
+  public static final String SELECT_SQL =
       """
       select position, id, stream, version, type, schema_version, at, actor_kind, actor_name,
              incident, cause, correlation, reason, payload::text as payload, hash
@@ -27,10 +27,10 @@ public final class EventReader {
       """;
 
   /** Excludes the view streams, which serve only point-in-time queries. */
-  private static final String NEWS = "stream not like 'view:%'";
+  private static final String NON_VIEW_CONDITION = "stream not like 'view:%'";
 
   /** Goes from stream to stream in the index instead of over all events. */
-  private static final String STREAMS =
+  private static final String STREAM_NAMES_SQL =
       """
       with recursive found as (
         (select stream from event order by stream limit 1)
@@ -40,16 +40,16 @@ public final class EventReader {
       select stream from found where stream is not null\
       """;
 
-  private final DataSource control;
+  private final DataSource controlDatabase;
 
   @Inject
-  public EventReader(DataSource control) {
-    this.control = control;
+  public EventReader(DataSource controlDatabase) {
+    this.controlDatabase = controlDatabase;
   }
 
   /** What was appended after a position, oldest first. */
   public List<StoredEvent> after(long position, int limit) throws SQLException {
-    return read(SELECT + "where position > ? order by position limit ?", position, limit);
+    return read(SELECT_SQL + "where position > ? order by position limit ?", position, limit);
   }
 
   /**
@@ -61,11 +61,14 @@ public final class EventReader {
       throws SQLException {
     return stream == null
         ? read(
-            SELECT + "where position < ? and " + NEWS + " order by position desc limit ?",
+            SELECT_SQL
+                + "where position < ? and "
+                + NON_VIEW_CONDITION
+                + " order by position desc limit ?",
             position,
             limit)
         : read(
-            SELECT + "where stream = ? and position < ? order by position desc limit ?",
+            SELECT_SQL + "where stream = ? and position < ? order by position desc limit ?",
             stream,
             position,
             limit);
@@ -75,7 +78,7 @@ public final class EventReader {
   List<StoredEvent> ofStreamsBefore(Set<String> streams, long position, int limit)
       throws SQLException {
     return read(
-        SELECT
+        SELECT_SQL
             + """
             where position in (select newest.position
                                  from unnest(?::text[]) as wanted(stream),
@@ -97,14 +100,14 @@ public final class EventReader {
    * @param streams only of these; null for all
    */
   List<StoredEvent> correlatedWith(
-      UUID correlation, @Nullable Set<String> streams, long position, int limit)
+      UUID correlationId, @Nullable Set<String> streams, long position, int limit)
       throws SQLException {
     return read(
         """
         with direct as (select position, incident from event
                          where correlation = ? and correlation is distinct from incident)
         """
-            + SELECT
+            + SELECT_SQL
             + """
             where position in (select position from direct
                                union select position from event
@@ -112,16 +115,16 @@ public final class EventReader {
               and position < ? and (?::text[] is null or stream = any (?::text[]))
             order by position desc limit ?\
             """,
-        correlation,
-        correlation,
+        correlationId,
+        correlationId,
         position,
-        texts(streams),
-        texts(streams),
+        toArrayOrNull(streams),
+        toArrayOrNull(streams),
         limit);
   }
 
-  private static String @Nullable [] texts(@Nullable Set<String> texts) {
-    return texts == null ? null : texts.toArray(String[]::new);
+  private static String @Nullable [] toArrayOrNull(@Nullable Set<String> values) {
+    return values == null ? null : values.toArray(String[]::new);
   }
 
   /**
@@ -133,7 +136,7 @@ public final class EventReader {
   public List<StoredEvent> ofStream(String stream, long version, long end, int limit)
       throws SQLException {
     return read(
-        SELECT + "where stream = ? and version > ? and position <= ? order by version limit ?",
+        SELECT_SQL + "where stream = ? and version > ? and position <= ? order by version limit ?",
         stream,
         version,
         end,
@@ -141,18 +144,21 @@ public final class EventReader {
   }
 
   /** The names of all streams, in an order that no server's collation changes. */
-  List<String> streams() throws SQLException {
-    return Sql.list(control, STREAMS, row -> row.getString(1)).stream().sorted().toList();
+  List<String> streamNames() throws SQLException {
+    return Sql.list(controlDatabase, STREAM_NAMES_SQL, row -> row.getString(1)).stream()
+        .sorted()
+        .toList();
   }
 
   /** The place of the newest event; 0 in an empty store. */
   long newestPosition() throws SQLException {
-    return Sql.one(control, "select coalesce(max(position), 0) from event", row -> row.getLong(1));
+    return Sql.one(
+        controlDatabase, "select coalesce(max(position), 0) from event", row -> row.getLong(1));
   }
 
   /** All of an incident, oldest first. */
   public List<StoredEvent> ofIncident(UUID incident) throws SQLException {
-    return read(SELECT + "where incident = ? order by position", incident);
+    return read(SELECT_SQL + "where incident = ? order by position", incident);
   }
 
   /**
@@ -163,7 +169,7 @@ public final class EventReader {
   public List<StoredEvent> ofIncidentsBegun(Instant from, Instant to, int limit)
       throws SQLException {
     return read(
-        SELECT
+        SELECT_SQL
             + """
             where incident in (select incident from event
                                 where type in ('incident.suspected', 'incident.ordered')
@@ -180,21 +186,21 @@ public final class EventReader {
    * Returns the events recorded up to a time, newest first, using the UUIDv7 index. Events
    * backdated later are not included.
    */
-  public List<StoredEvent> until(Instant at, int limit) throws SQLException {
+  public List<StoredEvent> until(Instant instant, int limit) throws SQLException {
     return read(
-        SELECT
+        SELECT_SQL
             + "where position <= coalesce((select position from event where id < ?"
             + " order by id desc limit 1), 0) and at <= ? and "
-            + NEWS
+            + NON_VIEW_CONDITION
             + " order by position desc limit ?",
-        firstId(at.plusMillis(1)),
-        at,
+        firstId(instant.plusMillis(1)),
+        instant,
         limit);
   }
 
   /** No UUIDv7 of this millisecond is smaller (RFC 9562, section 5.7). */
-  public static UUID firstId(Instant at) {
-    return new UUID(at.toEpochMilli() << 16 | 0x7000, Long.MIN_VALUE);
+  public static UUID firstId(Instant instant) {
+    return new UUID(instant.toEpochMilli() << 16 | 0x7000, Long.MIN_VALUE);
   }
 
   /**
@@ -210,7 +216,7 @@ public final class EventReader {
       UUID incident, String stream, long first, long last, Instant from, Instant to, int limit)
       throws SQLException {
     return read(
-        SELECT
+        SELECT_SQL
             + """
             where stream = ? and incident is distinct from ? and at between ? and ?
               and position > coalesce((select position from event
@@ -238,7 +244,7 @@ public final class EventReader {
   public List<StoredEvent> ofTypesBetween(
       String stream, Set<String> types, Instant from, Instant to, int limit) throws SQLException {
     return read(
-        SELECT
+        SELECT_SQL
             + """
             where stream = ? and type = any(?::text[]) and at >= ? and at < ?
               and position > coalesce((select position from event
@@ -247,7 +253,7 @@ public final class EventReader {
             order by position desc limit ?\
             """,
         stream,
-        texts(types),
+        toArrayOrNull(types),
         from,
         to,
         stream,
@@ -264,7 +270,7 @@ public final class EventReader {
   public List<StoredEvent> ofIncidentsBefore(Set<String> streams, UUID before, int limit)
       throws SQLException {
     return read(
-        SELECT
+        SELECT_SQL
             + """
             where incident in (select incident from event
                                 where type in ('incident.suspected', 'incident.ordered') and incident < ?
@@ -285,7 +291,7 @@ public final class EventReader {
    */
   public List<StoredEvent> ofIncidentsBefore(UUID before, int limit) throws SQLException {
     return read(
-        SELECT
+        SELECT_SQL
             + """
             where incident in (select incident from event
                                 where type in ('incident.suspected', 'incident.ordered') and incident < ?
@@ -304,7 +310,7 @@ public final class EventReader {
    */
   public List<StoredEvent> ofOpenIncidents(int limit) throws SQLException {
     return read(
-        SELECT
+        SELECT_SQL
             + """
             where incident in (select incident
                                  from (select distinct incident from event
@@ -317,7 +323,7 @@ public final class EventReader {
   }
 
   public List<StoredEvent> read(String sql, @Nullable Object... parameters) throws SQLException {
-    return Sql.list(control, sql, EventReader::event, parameters);
+    return Sql.list(controlDatabase, sql, EventReader::event, parameters);
   }
 
   public static StoredEvent event(ResultSet row) throws SQLException {

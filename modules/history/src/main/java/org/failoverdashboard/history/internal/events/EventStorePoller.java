@@ -21,10 +21,10 @@ import org.failoverdashboard.history.domain.incidents.IncidentEventCache;
  * by one thread.
  */
 public final class EventStorePoller {
-  private static final int PAGE = 500;
+  private static final int PAGE_SIZE = 500;
 
   /** Above every UUID. */
-  public static final UUID NEWEST = new UUID(-1, -1);
+  public static final UUID MAX_UUID = new UUID(-1, -1);
 
   private final EventReader reader;
   private final RecentHistory recent;
@@ -41,46 +41,46 @@ public final class EventStorePoller {
     if (loaded) {
       return;
     }
-    List<StoredEvent> newest = reader.before(null, Long.MAX_VALUE, RecentHistory.EVENTS);
-    List<StoredEvent> ofIncidents =
-        new ArrayList<>(reader.ofOpenIncidents(IncidentEventCache.MOST_OPEN));
-    ofIncidents.addAll(reader.ofIncidentsBefore(NEWEST, RecentHistory.INCIDENTS));
+    List<StoredEvent> newestEvents = reader.before(null, Long.MAX_VALUE, RecentHistory.MAX_EVENTS);
+    List<StoredEvent> incidentEvents =
+        new ArrayList<>(reader.ofOpenIncidents(IncidentEventCache.MAX_OPEN_INCIDENTS));
+    incidentEvents.addAll(reader.ofIncidentsBefore(MAX_UUID, RecentHistory.MAX_INCIDENTS));
     recent.loaded(
-        newest.reversed().stream().map(StoredEvent::recorded).toList(),
-        ofIncidents.stream().map(event -> event.content().toDomainEvent()).toList());
-    position = newest.isEmpty() ? 0 : newest.getFirst().position();
+        newestEvents.reversed().stream().map(StoredEvent::recorded).toList(),
+        incidentEvents.stream().map(event -> event.content().toDomainEvent()).toList());
+    position = newestEvents.isEmpty() ? 0 : newestEvents.getFirst().position();
     loaded = true;
   }
 
   /**
    * Takes in what was appended since the last time.
    *
-   * @param own the ids of those among them that were recorded here
+   * @param localEventIds the ids of those among them that were recorded here
    */
-  void follow(Set<UUID> own) throws SQLException {
+  void poll(Set<UUID> localEventIds) throws SQLException {
     List<StoredEvent> page;
-    Optional<Instant> gone = Optional.empty();
+    Optional<Instant> purgedBefore = Optional.empty();
     do {
-      page = reader.after(position, PAGE);
+      page = reader.after(position, PAGE_SIZE);
       for (StoredEvent event : page) {
         position = event.position();
-        takeIn(event, own.contains(event.content().id()));
+        cacheEvent(event, localEventIds.contains(event.content().id()));
         if (event.content().type().equals(PurgedEvents.TYPE)) {
-          gone = PurgedEvents.before(event.content().toDomainEvent());
+          purgedBefore = PurgedEvents.before(event.content().toDomainEvent());
         }
       }
-    } while (page.size() == PAGE);
-    if (gone.isPresent()) {
-      forget(gone.get());
+    } while (page.size() == PAGE_SIZE);
+    if (purgedBefore.isPresent()) {
+      evictPurged(purgedBefore.get());
     }
   }
 
-  private void forget(Instant before) throws SQLException {
-    recent.forget(
+  private void evictPurged(Instant before) throws SQLException {
+    recent.evictPurged(
         before,
-        ids(reader.before(null, Long.MAX_VALUE, RecentHistory.EVENTS), EventContent::id),
+        ids(reader.before(null, Long.MAX_VALUE, RecentHistory.MAX_EVENTS), EventContent::id),
         ids(
-            reader.ofIncidentsBefore(NEWEST, RecentHistory.INCIDENTS),
+            reader.ofIncidentsBefore(MAX_UUID, RecentHistory.MAX_INCIDENTS),
             event -> Objects.requireNonNull(event.incident())));
   }
 
@@ -88,11 +88,11 @@ public final class EventStorePoller {
     return events.stream().map(event -> id.apply(event.content())).collect(Collectors.toSet());
   }
 
-  private void takeIn(StoredEvent event, boolean own) {
+  private void cacheEvent(StoredEvent event, boolean local) {
     if (DomainEvent.isViewStream(event.content().stream())) {
       return;
     }
-    if (own) {
+    if (local) {
       recent.written(event.recorded());
       return;
     }

@@ -28,19 +28,20 @@ import org.failoverdashboard.history.domain.events.EventContent;
 public final class EventWriter implements Runnable, EventBacklog, EventDurability {
   private static final Logger LOG = System.getLogger(EventWriter.class.getName());
 
-  private static final int BATCH = 500;
+  private static final int BATCH_SIZE = 500;
 
   /** So often it is looked whether another observer stored an event. */
-  private static final Duration FOLLOW_EVERY = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   /** What is recorded within this time is stored together; everybody here sees it meanwhile. */
-  private static final Duration MOMENT = Duration.ofMillis(50);
+  private static final Duration BATCH_DELAY = Duration.ofMillis(50);
 
-  private static final Backoff RETRY = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
+  private static final Backoff RETRY_BACKOFF =
+      new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
 
   private final EventQueue queue;
   private final EventAppender appender;
-  private final EventStorePoller follower;
+  private final EventStorePoller poller;
   private final ControlDatabase database;
   private final EventJournal journal;
   private final Time time;
@@ -48,40 +49,41 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
   private List<EventContent> batch = List.of();
 
   /** So many were taken for the batch; those that can never be stored are among them. */
-  private int taken;
+  private int dequeuedCount;
 
   /** So many at the head of the journal were kept by an earlier run. */
-  private int inherited;
+  private int previousRunCount;
 
-  private volatile long unstorable;
-  private volatile boolean storing;
+  private volatile long unstorableCount;
+  private volatile boolean storeAvailable;
   private volatile boolean stopping;
 
   public EventWriter(
       EventQueue queue,
       EventAppender appender,
-      EventStorePoller follower,
+      EventStorePoller poller,
       ControlDatabase database,
       EventJournal journal,
       Time time) {
     this.queue = queue;
     this.appender = appender;
-    this.follower = follower;
+    this.poller = poller;
     this.database = database;
     this.journal = journal;
-    this.inherited = journal.size();
+    this.previousRunCount = journal.size();
     this.time = time;
   }
 
   @Override
   public Status status() {
-    int kept = journal.size();
-    return new Status(storing, queue.waiting() + kept, kept, queue.bound(), lost());
+    int journaledCount = journal.size();
+    return new Status(
+        storeAvailable, queue.waiting() + journaledCount, journaledCount, queue.capacity(), lost());
   }
 
   @Override
   public long lost() {
-    return queue.refused() + unstorable + journal.lost();
+    return queue.refused() + unstorableCount + journal.lost();
   }
 
   @Override
@@ -95,14 +97,14 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
     long failures = 0;
     try {
       while (!database.migrated() && !stopping) {
-        keepMeanwhile(RETRY.initial());
+        bufferUntilRetry(RETRY_BACKOFF.initial());
       }
       while (!stopping || queue.waiting() > 0) {
-        if (database.migrated() && writes()) {
+        if (database.migrated() && tryWriteBatch()) {
           failures = 0;
           continue;
         }
-        keepMeanwhile(RETRY.delay(++failures));
+        bufferUntilRetry(RETRY_BACKOFF.delay(++failures));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -115,73 +117,76 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
   }
 
   /** Puts into the journal what comes until it is time to try the store again. */
-  private void keepMeanwhile(Duration pause) throws InterruptedException {
-    long begun = time.nanoTime();
-    Duration left = pause;
+  private void bufferUntilRetry(Duration retryDelay) throws InterruptedException {
+    long startNanos = time.nanoTime();
+    Duration left = retryDelay;
     while (true) {
       if (!batch.isEmpty() && !journal.append(batch)) {
-        time.sleep(left.isPositive() ? left : RETRY.initial());
+        time.sleep(left.isPositive() ? left : RETRY_BACKOFF.initial());
         return;
       }
-      batchDone();
+      completeBatch();
       if (!left.isPositive() || (stopping && queue.waiting() == 0)) {
         return;
       }
-      batch = contents(queue.take(BATCH, left));
-      left = pause.minusNanos(time.nanoTime() - begun);
+      batch = toContents(queue.take(BATCH_SIZE, left));
+      left = retryDelay.minusNanos(time.nanoTime() - startNanos);
     }
   }
 
   /** Whether the store could be reached. */
-  private boolean writes() throws InterruptedException {
+  private boolean tryWriteBatch() throws InterruptedException {
     try {
-      follower.loadOnce();
+      poller.loadOnce();
       if (journal.size() > 0) {
-        queueUpInJournal();
+        moveQueueToJournal();
       }
-      List<EventContent> kept = journal.oldest(BATCH);
-      if (!kept.isEmpty()) {
-        int before = Math.min(inherited, kept.size());
-        write(kept, kept.subList(before, kept.size()));
+      List<EventContent> journaledEvents = journal.oldest(BATCH_SIZE);
+      if (!journaledEvents.isEmpty()) {
+        int before = Math.min(previousRunCount, journaledEvents.size());
+        write(journaledEvents, journaledEvents.subList(before, journaledEvents.size()));
         journal.removeOldest();
-        inherited -= before;
+        previousRunCount -= before;
         return true;
       }
       if (batch.isEmpty()) {
-        batch = contents(queue.gather(BATCH, FOLLOW_EVERY, stopping ? Duration.ZERO : MOMENT));
+        batch =
+            toContents(
+                queue.gather(BATCH_SIZE, POLL_INTERVAL, stopping ? Duration.ZERO : BATCH_DELAY));
       }
       write(batch, batch);
-      batchDone();
+      completeBatch();
       return true;
     } catch (SQLException e) {
-      SQLException because = Sql.withoutRows(e);
+      SQLException cause = Sql.withoutRows(e);
       database.reportUnavailable(
-          "Cannot write events to the control database: " + because.getMessage());
-      missed(because);
+          "Cannot write events to the control database: " + cause.getMessage());
+      recordFailure(cause);
     } catch (RuntimeException e) {
       // Nothing may end the only writer.
-      missed(e);
+      recordFailure(e);
     }
     return false;
   }
 
   /** While the journal is emptied into the store, what comes meanwhile is safe behind it. */
-  private void queueUpInJournal() throws InterruptedException {
+  private void moveQueueToJournal() throws InterruptedException {
     if (batch.isEmpty()) {
-      batch = contents(queue.take(BATCH, Duration.ZERO));
+      batch = toContents(queue.take(BATCH_SIZE, Duration.ZERO));
     }
     if (batch.isEmpty() || journal.append(batch)) {
-      batchDone();
+      completeBatch();
     }
   }
 
   /**
-   * @param own those that were recorded in this run and are in memory already
+   * @param localEvents those that were recorded in this run and are in memory already
    */
-  private void write(List<EventContent> events, List<EventContent> own) throws SQLException {
+  private void write(List<EventContent> events, List<EventContent> localEvents)
+      throws SQLException {
     store(events);
-    follower.follow(own.stream().map(EventContent::id).collect(Collectors.toSet()));
-    reached(!events.isEmpty());
+    poller.poll(localEvents.stream().map(EventContent::id).collect(Collectors.toSet()));
+    recordSuccess(!events.isEmpty());
   }
 
   private void store(List<EventContent> events) throws SQLException {
@@ -207,51 +212,51 @@ public final class EventWriter implements Runnable, EventBacklog, EventDurabilit
         if (!SqlErrors.isInvalidData(e)) {
           throw e;
         }
-        lost(event.type(), event.id(), e);
+        recordLoss(event.type(), event.id(), e);
       }
     }
   }
 
-  private void batchDone() {
-    queue.done(taken);
-    taken = 0;
+  private void completeBatch() {
+    queue.done(dequeuedCount);
+    dequeuedCount = 0;
     batch = List.of();
   }
 
-  private List<EventContent> contents(List<DomainEvent> events) {
-    taken += events.size();
+  private List<EventContent> toContents(List<DomainEvent> events) {
+    dequeuedCount += events.size();
     List<EventContent> contents = new ArrayList<>();
     for (DomainEvent event : events) {
       try {
         contents.add(EventContent.of(event));
       } catch (IllegalArgumentException e) {
-        lost(event.type(), event.id(), e);
+        recordLoss(event.type(), event.id(), e);
       }
     }
     return List.copyOf(contents);
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // Written by the one thread that writes.
-  private void lost(String type, UUID id, Exception because) {
-    unstorable++;
-    LOG.log(Level.ERROR, "Event " + id + " (" + type + ") cannot be stored and is lost", because);
+  private void recordLoss(String type, UUID id, Exception cause) {
+    unstorableCount++;
+    LOG.log(Level.ERROR, "Event " + id + " (" + type + ") cannot be stored and is lost", cause);
   }
 
-  private void reached(boolean stored) {
-    storing = true;
+  private void recordSuccess(boolean stored) {
+    storeAvailable = true;
     if (stored) {
       database.reportAvailable();
     }
   }
 
-  private void missed(Exception because) {
-    if (storing) {
+  private void recordFailure(Exception cause) {
+    if (storeAvailable) {
       LOG.log(
           Level.WARNING,
           "Cannot store events. They are buffered in {0} and will be retried: {1}",
           journal,
-          because);
+          cause);
     }
-    storing = false;
+    storeAvailable = false;
   }
 }

@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Memory use is limited to one page of events plus the stream names and anchors.
  */
 public final class HashChainVerifier {
-  private static final int PAGE = 1_000;
+  private static final int PAGE_SIZE = 1_000;
 
   private final EventReader reader;
   private final ChainAnchorReader anchors;
   private final EndsDigest ends = new EndsDigest();
   private long events;
-  private long retired;
+  private long purgedCount;
   private int unknownEnds;
   private int brokenStreams;
   private @Nullable InvalidEvent first;
@@ -42,30 +42,30 @@ public final class HashChainVerifier {
   /** One stream, walked once. */
   private record Walked(Link end, long events, @Nullable Break broken) {}
 
-  public HashChainVerifier(DataSource control) {
-    this.reader = new EventReader(control);
-    this.anchors = new ChainAnchorReader(control);
+  public HashChainVerifier(DataSource controlDatabase) {
+    this.reader = new EventReader(controlDatabase);
+    this.anchors = new ChainAnchorReader(controlDatabase);
   }
 
   /**
    * What is appended meanwhile is not looked at.
    *
-   * @param until only events up to this position; null for all
+   * @param maxPosition only events up to this position; null for all
    */
-  public HashChainReport walk(@Nullable Long until) throws SQLException {
-    boolean retention = anchors.exist();
-    long newest = reader.newestPosition();
-    long end = until == null ? newest : Math.min(until, newest);
-    for (String stream : streams(retention)) {
-      walk(stream, end, retention);
+  public HashChainReport walk(@Nullable Long maxPosition) throws SQLException {
+    boolean hasAnchors = anchors.tableExists();
+    long newestPosition = reader.newestPosition();
+    long end = maxPosition == null ? newestPosition : Math.min(maxPosition, newestPosition);
+    for (String stream : streamNames(hasAnchors)) {
+      verifyStream(stream, end, hasAnchors);
     }
-    if (retention) {
-      anchors.unrecorded().forEach(this::note);
+    if (hasAnchors) {
+      anchors.findUnrecorded().forEach(this::recordBrokenStream);
     }
     return new HashChainReport(
         events,
         ends.streams(),
-        retired,
+        purgedCount,
         unknownEnds,
         new HashChainCheckpoint(end, ends.digest()),
         brokenStreams,
@@ -73,26 +73,26 @@ public final class HashChainVerifier {
   }
 
   /** Also those of which no event is left, in an order that no server's collation changes. */
-  private List<String> streams(boolean retention) throws SQLException {
-    TreeSet<String> streams = new TreeSet<>(reader.streams());
-    if (retention) {
-      anchors.all().forEach(anchor -> streams.add(anchor.stream()));
+  private List<String> streamNames(boolean hasAnchors) throws SQLException {
+    TreeSet<String> streams = new TreeSet<>(reader.streamNames());
+    if (hasAnchors) {
+      anchors.findAll().forEach(anchor -> streams.add(anchor.stream()));
     }
     return new ArrayList<>(streams);
   }
 
-  private void walk(String stream, long end, boolean retention) throws SQLException {
-    Anchor anchor = anchor(stream, retention);
-    Walked walked = walked(stream, anchor, end);
-    while (walked.broken() != null && !Objects.equals(anchor, anchor(stream, retention))) {
+  private void verifyStream(String stream, long end, boolean hasAnchors) throws SQLException {
+    Anchor anchor = findAnchor(stream, hasAnchors);
+    Walked walked = verifyFromAnchor(stream, anchor, end);
+    while (walked.broken() != null && !Objects.equals(anchor, findAnchor(stream, hasAnchors))) {
       // Retention deleted more events in the meantime.
-      anchor = anchor(stream, retention);
-      walked = walked(stream, anchor, end);
+      anchor = findAnchor(stream, hasAnchors);
+      walked = verifyFromAnchor(stream, anchor, end);
     }
     events += walked.events();
     if (walked.broken() != null) {
       StoredEvent event = walked.broken().event();
-      note(
+      recordBrokenStream(
           new InvalidEvent(
               event.position(),
               stream,
@@ -101,7 +101,7 @@ public final class HashChainVerifier {
               walked.broken().reason()));
     }
     if (anchor != null) {
-      retired += anchor.end().version();
+      purgedCount += anchor.end().version();
     }
     if (anchor != null && anchor.position() > end) {
       unknownEnds++;
@@ -110,31 +110,33 @@ public final class HashChainVerifier {
     }
   }
 
-  private @Nullable Anchor anchor(String stream, boolean retention) throws SQLException {
-    return retention ? anchors.of(stream).orElse(null) : null;
+  private @Nullable Anchor findAnchor(String stream, boolean hasAnchors) throws SQLException {
+    return hasAnchors ? anchors.findByStream(stream).orElse(null) : null;
   }
 
-  private Walked walked(String stream, @Nullable Anchor anchor, long end) throws SQLException {
+  private Walked verifyFromAnchor(String stream, @Nullable Anchor anchor, long end)
+      throws SQLException {
     Link last = anchor == null ? HashChain.START : anchor.end();
-    Break broken = null;
-    long seen = 0;
+    Break firstBreak = null;
+    long eventCount = 0;
     List<StoredEvent> page;
     do {
-      page = reader.ofStream(stream, last.version(), end, PAGE);
+      page = reader.ofStream(stream, last.version(), end, PAGE_SIZE);
       for (StoredEvent event : page) {
-        Optional<Break> found = broken == null ? HashChain.breakAt(last, event) : Optional.empty();
-        broken = found.orElse(broken);
+        Optional<Break> chainBreak =
+            firstBreak == null ? HashChain.breakAt(last, event) : Optional.empty();
+        firstBreak = chainBreak.orElse(firstBreak);
         last = new Link(event.version(), event.hash());
       }
-      seen += page.size();
-    } while (page.size() == PAGE);
-    return new Walked(last, seen, broken);
+      eventCount += page.size();
+    } while (page.size() == PAGE_SIZE);
+    return new Walked(last, eventCount, firstBreak);
   }
 
-  private void note(InvalidEvent found) {
+  private void recordBrokenStream(InvalidEvent invalidEvent) {
     brokenStreams++;
-    if (first == null || found.position() < first.position()) {
-      first = found;
+    if (first == null || invalidEvent.position() < first.position()) {
+      first = invalidEvent;
     }
   }
 
@@ -144,18 +146,18 @@ public final class HashChainVerifier {
    */
   private static final class EndsDigest {
     private final MessageDigest digest = Sha256.digest();
-    private int streams;
+    private int streamCount;
 
     /** Takes in the end of the next stream; the order of the streams matters. */
     public void add(String stream, Link end) {
       digest.update(
           (stream + '\0' + end.version() + '\0' + end.hash() + '\0')
               .getBytes(StandardCharsets.UTF_8));
-      streams++;
+      streamCount++;
     }
 
     public int streams() {
-      return streams;
+      return streamCount;
     }
 
     /** In lower-case hexadecimal digits; nothing may be added afterwards. */

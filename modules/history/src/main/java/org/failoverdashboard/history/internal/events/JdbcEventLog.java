@@ -31,21 +31,22 @@ public final class JdbcEventLog implements EventLog {
 
   @Override
   public List<RecordedEvent> page(@Nullable String stream, @Nullable Long before, int limit) {
-    return read(before, position -> reader.before(stream, position, limit));
+    return readPage(before, position -> reader.before(stream, position, limit));
   }
 
   @Override
   public List<RecordedEvent> pageOf(Set<String> streams, @Nullable Long before, int limit) {
-    return read(before, position -> reader.ofStreamsBefore(streams, position, limit));
+    return readPage(before, position -> reader.ofStreamsBefore(streams, position, limit));
   }
 
   @Override
   public List<RecordedEvent> correlatedWith(
-      UUID correlation, @Nullable Set<String> streams, @Nullable Long before, int limit) {
-    return read(before, position -> reader.correlatedWith(correlation, streams, position, limit));
+      UUID correlationId, @Nullable Set<String> streams, @Nullable Long before, int limit) {
+    return readPage(
+        before, position -> reader.correlatedWith(correlationId, streams, position, limit));
   }
 
-  private static List<RecordedEvent> read(@Nullable Long before, Page page) {
+  private static List<RecordedEvent> readPage(@Nullable Long before, Page page) {
     try {
       return page.before(before == null ? Long.MAX_VALUE : before).stream()
           .map(StoredEvent::recorded)

@@ -32,10 +32,10 @@ import org.failoverdashboard.history.domain.incidents.IncidentProjection;
  */
 @SingletonBean
 public final class JdbcEventStore implements EventStore {
-  private static final String DELETED = "inventory.cluster_deleted";
+  private static final String CLUSTER_DELETED = "inventory.cluster_deleted";
 
   /** Of a name that was given again, only what began before. Few clusters are ever deleted. */
-  private static final String OF_DELETED =
+  private static final String DELETED_CLUSTER_INCIDENTS_SQL =
       """
       with gone as materialized (
         select stream, max(at) as at from event where type = 'inventory.cluster_deleted' group by stream),
@@ -52,7 +52,7 @@ public final class JdbcEventStore implements EventStore {
    * Excludes incidents that the leader instance will end: those in {@code open_incident}, running
    * failovers, and failovers whose commits wait for a former primary that still exists.
    */
-  private static final String SEEN_WELL =
+  private static final String RECOVERED_INCIDENTS_SQL =
       """
       with begun as materialized (
         select distinct incident, stream from event
@@ -81,22 +81,22 @@ public final class JdbcEventStore implements EventStore {
        order by begun.incident\
       """;
 
-  private final DataSource control;
-  private final Actor by;
+  private final DataSource controlDatabase;
+  private final Actor actor;
   private final IdGenerator idGenerator;
   private final Time time;
 
   /**
-   * @param observer who says so
+   * @param instanceName who says so
    */
   @Inject
   public JdbcEventStore(
-      DataSource control,
-      @Setting.Value(Setting.INSTANCE) String observer,
+      DataSource controlDatabase,
+      @Setting.Value(Setting.INSTANCE) String instanceName,
       IdGenerator idGenerator,
       Time time) {
-    this.control = control;
-    this.by = Actor.observer(observer);
+    this.controlDatabase = controlDatabase;
+    this.actor = Actor.observer(instanceName);
     this.idGenerator = idGenerator;
     this.time = time;
   }
@@ -104,60 +104,70 @@ public final class JdbcEventStore implements EventStore {
   @Override
   public void append(Connection connection, List<DomainEvent> events) throws SQLException {
     EventAppender.appendTo(connection, events);
-    if (events.stream().anyMatch(event -> event.type().equals(DELETED))) {
-      appendAll(connection, ofDeleted(connection));
+    if (events.stream().anyMatch(event -> event.type().equals(CLUSTER_DELETED))) {
+      appendAll(connection, closingEventsForDeleted(connection));
     }
   }
 
   /** Closes abandoned incidents. It takes the append lock only if there are any. */
   public void closeAbandonedIncidents() throws SQLException {
-    try (Connection connection = control.getConnection()) {
-      if (recovered(connection).isEmpty() && ofDeleted(connection).isEmpty()) {
+    try (Connection connection = controlDatabase.getConnection()) {
+      if (closingEventsForRecovered(connection).isEmpty()
+          && closingEventsForDeleted(connection).isEmpty()) {
         return;
       }
     }
     Transactions.call(
-        control,
+        controlDatabase,
         connection -> {
           // Hold the lock so that each incident is closed once.
           EventAppender.lock(connection);
-          return appendAll(connection, recovered(connection))
-              + appendAll(connection, ofDeleted(connection));
+          return appendAll(connection, closingEventsForRecovered(connection))
+              + appendAll(connection, closingEventsForDeleted(connection));
         });
   }
 
-  private static int appendAll(Connection connection, List<DomainEvent> ends) throws SQLException {
-    if (!ends.isEmpty()) {
-      EventAppender.appendTo(connection, ends);
+  private static int appendAll(Connection connection, List<DomainEvent> closingEvents)
+      throws SQLException {
+    if (!closingEvents.isEmpty()) {
+      EventAppender.appendTo(connection, closingEvents);
     }
-    return ends.size();
+    return closingEvents.size();
   }
 
-  private List<DomainEvent> recovered(Connection connection) throws SQLException {
+  private List<DomainEvent> closingEventsForRecovered(Connection connection) throws SQLException {
     String reason =
         "the cluster recovered, but no instance recorded the end of the incident at the time";
-    return ends(connection, SEEN_WELL, IncidentPhase.RECOVERED, reason);
+    return buildClosingEvents(connection, RECOVERED_INCIDENTS_SQL, IncidentPhase.RECOVERED, reason);
   }
 
-  private List<DomainEvent> ofDeleted(Connection connection) throws SQLException {
-    return ends(connection, OF_DELETED, IncidentPhase.CLOSED, "its cluster was deleted");
+  private List<DomainEvent> closingEventsForDeleted(Connection connection) throws SQLException {
+    return buildClosingEvents(
+        connection, DELETED_CLUSTER_INCIDENTS_SQL, IncidentPhase.CLOSED, "its cluster was deleted");
   }
 
   /**
    * @param sql of each incident its id, its stream and when it ended; null for now
    */
-  private List<DomainEvent> ends(
+  private List<DomainEvent> buildClosingEvents(
       Connection connection, String sql, IncidentPhase phase, String reason) throws SQLException {
     return Sql.list(
         connection,
         sql,
         row -> {
           UUID incident = row.getObject(1, UUID.class);
-          OffsetDateTime at = row.getObject(3, OffsetDateTime.class);
-          Instant ended = at == null ? time.now() : at.toInstant();
+          OffsetDateTime timestamp = row.getObject(3, OffsetDateTime.class);
+          Instant endedAt = timestamp == null ? time.now() : timestamp.toInstant();
           String type = IncidentProjection.type(phase);
           return new DomainEvent(
-              idGenerator.next(), row.getString(2), type, ended, by, incident, reason, Map.of());
+              idGenerator.next(),
+              row.getString(2),
+              type,
+              endedAt,
+              actor,
+              incident,
+              reason,
+              Map.of());
         });
   }
 }

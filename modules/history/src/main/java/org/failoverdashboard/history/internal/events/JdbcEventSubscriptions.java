@@ -22,9 +22,9 @@ import org.failoverdashboard.history.domain.events.StoredEvent;
  */
 @SingletonBean
 public final class JdbcEventSubscriptions implements EventSubscriptions {
-  private static final int PAGE = 100;
+  private static final int PAGE_SIZE = 100;
 
-  private static final String BEGIN =
+  private static final String SUBSCRIBE_SQL =
       """
       insert into subscription (name, position)
         select ?, coalesce(max(position), 0) from event
@@ -32,30 +32,30 @@ public final class JdbcEventSubscriptions implements EventSubscriptions {
       """;
 
   /** Nothing while another observer hands over. */
-  private static final String HOLD =
+  private static final String LOCK_POSITION_SQL =
       "select position from subscription where name = ? for update skip locked";
 
-  private static final String AFTER =
-      EventReader.SELECT
+  private static final String NEXT_EVENTS_SQL =
+      EventReader.SELECT_SQL
           + "where position > ? and position <= ? and type = any (?::text[])"
           + " order by position limit ?";
 
-  private final DataSource control;
+  private final DataSource controlDatabase;
   private final EventReader reader;
 
   @Inject
-  public JdbcEventSubscriptions(DataSource control) {
-    this.control = control;
-    this.reader = new EventReader(control);
+  public JdbcEventSubscriptions(DataSource controlDatabase) {
+    this.controlDatabase = controlDatabase;
+    this.reader = new EventReader(controlDatabase);
   }
 
   @Override
   public int deliver(String name, Set<String> types, Subscriber subscriber) {
     try {
       return Transactions.call(
-          control,
+          controlDatabase,
           connection -> {
-            OptionalLong position = hold(connection, name);
+            OptionalLong position = lockPosition(connection, name);
             return position.isEmpty()
                 ? 0
                 : deliver(connection, name, position.getAsLong(), types, subscriber);
@@ -65,28 +65,30 @@ public final class JdbcEventSubscriptions implements EventSubscriptions {
     }
   }
 
-  private static OptionalLong hold(Connection connection, String name) throws SQLException {
-    Sql.update(connection, BEGIN, name);
-    Long position = Sql.first(connection, HOLD, row -> row.getLong(1), name);
+  private static OptionalLong lockPosition(Connection connection, String name) throws SQLException {
+    Sql.update(connection, SUBSCRIBE_SQL, name);
+    Long position = Sql.first(connection, LOCK_POSITION_SQL, row -> row.getLong(1), name);
     return position == null ? OptionalLong.empty() : OptionalLong.of(position);
   }
 
   private int deliver(
       Connection connection, String name, long from, Set<String> types, Subscriber subscriber)
       throws SQLException {
-    long newest = reader.newestPosition();
-    List<StoredEvent> page = reader.read(AFTER, from, newest, types.toArray(String[]::new), PAGE);
-    int taken = 0;
-    while (taken < page.size() && subscriber.accept(page.get(taken).recorded())) {
-      taken++;
+    long newestPosition = reader.newestPosition();
+    List<StoredEvent> page =
+        reader.read(NEXT_EVENTS_SQL, from, newestPosition, types.toArray(String[]::new), PAGE_SIZE);
+    int deliveredCount = 0;
+    while (deliveredCount < page.size() && subscriber.accept(page.get(deliveredCount).recorded())) {
+      deliveredCount++;
     }
-    boolean all = taken == page.size() && page.size() < PAGE;
-    long reached = taken == 0 ? from : page.get(taken - 1).position();
-    move(connection, name, all ? newest : reached);
-    return taken;
+    boolean caughtUp = deliveredCount == page.size() && page.size() < PAGE_SIZE;
+    long deliveredPosition = deliveredCount == 0 ? from : page.get(deliveredCount - 1).position();
+    updatePosition(connection, name, caughtUp ? newestPosition : deliveredPosition);
+    return deliveredCount;
   }
 
-  private static void move(Connection connection, String name, long position) throws SQLException {
+  private static void updatePosition(Connection connection, String name, long position)
+      throws SQLException {
     Sql.update(connection, "update subscription set position = ? where name = ?", position, name);
   }
 }

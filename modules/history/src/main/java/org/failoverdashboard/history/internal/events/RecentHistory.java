@@ -18,8 +18,8 @@ import org.failoverdashboard.history.domain.incidents.IncidentEventCache;
  * <p>Each event appears once, in arrival order. Events loaded at startup precede newer ones.
  */
 public final class RecentHistory {
-  public static final int EVENTS = 500;
-  static final int INCIDENTS = 200;
+  public static final int MAX_EVENTS = 500;
+  static final int MAX_INCIDENTS = 200;
 
   /** Receives new events and incident changes. It must not block. */
   public interface Listener {
@@ -40,7 +40,7 @@ public final class RecentHistory {
 
   private final Listener listener;
   private final LinkedHashMap<UUID, RecordedEvent> events = new LinkedHashMap<>();
-  private final IncidentEventCache trails = new IncidentEventCache(INCIDENTS);
+  private final IncidentEventCache incidentCache = new IncidentEventCache(MAX_INCIDENTS);
 
   public RecentHistory(Listener listener) {
     this.listener = listener;
@@ -50,14 +50,14 @@ public final class RecentHistory {
   public synchronized void add(RecordedEvent event) {
     if (events.containsKey(event.event().id())) {
       // Already recorded here, and stored in the transaction of its change.
-      if (event.position() != RecordedEvent.WAITING) {
+      if (event.position() != RecordedEvent.NOT_STORED) {
         written(event);
       }
       return;
     }
-    keep(event);
+    cacheEvent(event);
     listener.recorded(event);
-    trails.add(event.event()).ifPresent(listener::changed);
+    incidentCache.add(event.event()).ifPresent(listener::changed);
   }
 
   /** An event from here was written: its place in the store is known now. */
@@ -68,32 +68,33 @@ public final class RecentHistory {
   /**
    * Puts what the store holds before what happened meanwhile.
    *
-   * @param stored the newest events, oldest first
-   * @param ofIncidents all events of the newest incidents and of open ones, of each oldest first
+   * @param storedEvents the newest events, oldest first
+   * @param incidentEvents all events of the newest incidents and of open ones, of each oldest first
    */
-  public synchronized void loaded(List<RecordedEvent> stored, List<DomainEvent> ofIncidents) {
-    Map<UUID, RecordedEvent> later = new LinkedHashMap<>(events);
+  public synchronized void loaded(
+      List<RecordedEvent> storedEvents, List<DomainEvent> incidentEvents) {
+    Map<UUID, RecordedEvent> newerEvents = new LinkedHashMap<>(events);
     events.clear();
-    stored.forEach(this::keep);
-    later.values().removeIf(event -> events.containsKey(event.event().id()));
-    later.values().forEach(this::keep);
-    trails.addEarlier(ofIncidents);
+    storedEvents.forEach(this::cacheEvent);
+    newerEvents.values().removeIf(event -> events.containsKey(event.event().id()));
+    newerEvents.values().forEach(this::cacheEvent);
+    incidentCache.addEarlier(incidentEvents);
   }
 
   /**
    * Evicts entries that retention deleted, so that all instances show the same history.
    *
-   * @param stored the IDs of the newest remaining events
-   * @param incidents the IDs of the newest remaining incidents
+   * @param storedEventIds the IDs of the newest remaining events
+   * @param incidentIds the IDs of the newest remaining incidents
    */
-  synchronized void forget(Instant before, Set<UUID> stored, Set<UUID> incidents) {
+  synchronized void evictPurged(Instant before, Set<UUID> storedEventIds, Set<UUID> incidentIds) {
     events
         .values()
         .removeIf(event ->
-            event.position() != RecordedEvent.WAITING
+            event.position() != RecordedEvent.NOT_STORED
                 && event.event().at().isBefore(before)
-                && !stored.contains(event.event().id()));
-    trails.forget(before, incidents);
+                && !storedEventIds.contains(event.event().id()));
+    incidentCache.forget(before, incidentIds);
   }
 
   public synchronized List<RecordedEvent> newestEvents(int limit) {
@@ -101,20 +102,20 @@ public final class RecentHistory {
   }
 
   public synchronized List<Incident> newestIncidents() {
-    return trails.newestFirst();
+    return incidentCache.newestFirst();
   }
 
   public synchronized List<Incident> openIncidents() {
-    return trails.open();
+    return incidentCache.open();
   }
 
   public synchronized Optional<Incident> incident(UUID id) {
-    return trails.incident(id);
+    return incidentCache.incident(id);
   }
 
-  private void keep(RecordedEvent event) {
+  private void cacheEvent(RecordedEvent event) {
     events.put(event.event().id(), event);
-    if (events.size() > EVENTS) {
+    if (events.size() > MAX_EVENTS) {
       events.pollFirstEntry();
     }
   }

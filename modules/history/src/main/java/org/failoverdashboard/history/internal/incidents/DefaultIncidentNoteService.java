@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** Records incident notes, acknowledgements and follow-ups in the cluster's event stream. */
 public final class DefaultIncidentNoteService implements IncidentNoteService {
 
-  private static final int ATTEMPTS = 10;
+  private static final int MAX_ATTEMPTS = 10;
 
   /** Reads all events of an incident. */
   public interface IncidentEventSource {
@@ -37,7 +37,7 @@ public final class DefaultIncidentNoteService implements IncidentNoteService {
 
   private final IncidentService incidentService;
   private final IncidentEventSource incidentEvents;
-  private final Consumer<DomainEvent> happened;
+  private final Consumer<DomainEvent> eventPublisher;
   private final EventAppender appender;
   private final IdGenerator idGenerator;
   private final Time time;
@@ -45,89 +45,101 @@ public final class DefaultIncidentNoteService implements IncidentNoteService {
   public DefaultIncidentNoteService(
       IncidentService incidentService,
       IncidentEventSource incidentEventSource,
-      Consumer<DomainEvent> happened,
+      Consumer<DomainEvent> eventPublisher,
       EventAppender appender,
       IdGenerator idGenerator,
       Time time) {
     this.incidentService = incidentService;
     this.incidentEvents = incidentEventSource;
-    this.happened = happened;
+    this.eventPublisher = eventPublisher;
     this.appender = appender;
     this.idGenerator = idGenerator;
     this.time = time;
   }
 
   @Override
-  public UUID addNote(UUID incident, @Nullable String text, Actor by) {
-    return emit(incident(incident), NoteEvents.NOTE, by, NoteEvents.text("text", text), Map.of());
+  public UUID addNote(UUID incident, @Nullable String text, Actor actor) {
+    return emit(
+        requireIncident(incident),
+        NoteEvents.NOTE_ADDED,
+        actor,
+        NoteEvents.text("text", text),
+        Map.of());
   }
 
   @Override
-  public void acknowledge(UUID incident, Actor by) {
-    Incident taken = incident(incident);
-    if (taken.endedAt() != null) {
+  public void acknowledge(UUID incident, Actor actor) {
+    Incident existingIncident = requireIncident(incident);
+    if (existingIncident.endedAt() != null) {
       throw new InvalidInputException(
           "id", "refers to an incident that has ended and can no longer be acknowledged");
     }
-    Incident.Assignee before = taken.holder();
-    if (before == null || !before.by().equals(by)) {
+    Incident.Assignee before = existingIncident.holder();
+    if (before == null || !before.by().equals(actor)) {
       String from = before == null ? "" : ", taking over from " + before.by().name();
       emit(
-          taken,
-          IncidentProjection.TAKEN,
-          by,
-          by.name() + " acknowledged the incident" + from,
+          existingIncident,
+          IncidentProjection.ASSIGNED_TYPE,
+          actor,
+          actor.name() + " acknowledged the incident" + from,
           Map.of());
     }
   }
 
   @Override
-  public UUID addFollowUp(UUID incident, FollowUpForm form, Actor by) {
+  public UUID addFollowUp(UUID incident, FollowUpForm form, Actor actor) {
     Map<String, Object> payload = NoteEvents.followUp(form);
     return emit(
-        incident(incident),
-        NoteEvents.FOLLOW_UP,
-        by,
+        requireIncident(incident),
+        NoteEvents.FOLLOW_UP_ADDED,
+        actor,
         NoteEvents.text("what", form.what()),
         payload);
   }
 
   @Override
-  public void completeFollowUp(UUID incident, UUID followUp, @Nullable String how, Actor by) {
-    Incident of = incident(incident);
-    String what = NoteEvents.text("how", how);
-    DomainEvent done =
-        event(of, NoteEvents.DONE, by, what, Map.of("follow_up", followUp.toString()));
+  public void completeFollowUp(
+      UUID incident, UUID followUpId, @Nullable String resolution, Actor actor) {
+    Incident existingIncident = requireIncident(incident);
+    String resolutionText = NoteEvents.text("how", resolution);
+    DomainEvent completionEvent =
+        createEvent(
+            existingIncident,
+            NoteEvents.FOLLOW_UP_DONE,
+            actor,
+            resolutionText,
+            Map.of("follow_up", followUpId.toString()));
     try {
-      appendIf(() -> refuseUnlessOpen(incident, followUp), done);
+      appendIf(() -> requireOpenFollowUp(incident, followUpId), completionEvent);
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
     }
   }
 
   @Override
-  public void reviewLoss(UUID id, @Nullable String note, Actor by) {
-    Incident incident = incident(id);
-    DomainEvent review =
-        event(incident, ClosureEvents.LOSS_REVIEWED, by, NoteEvents.text("note", note), Map.of());
+  public void reviewLoss(UUID id, @Nullable String note, Actor actor) {
+    Incident incident = requireIncident(id);
+    DomainEvent reviewEvent =
+        createEvent(
+            incident, ClosureEvents.LOSS_REVIEWED, actor, NoteEvents.text("note", note), Map.of());
     try {
-      appendIf(() -> requireUnreviewedLoss(incident), review);
+      appendIf(() -> requireUnreviewedLoss(incident), reviewEvent);
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
     }
     // Makes the review visible to the caller's next request. The store ignores the duplicate.
-    happened.accept(review);
+    eventPublisher.accept(reviewEvent);
   }
 
   private void requireUnreviewedLoss(Incident incident) throws SQLException {
-    Optional<Incident.LossReview> earlier =
+    Optional<Incident.LossReview> existingReview =
         ClosureEvents.lossReview(
             incidentEvents.of(incident.id()).stream().map(RecordedEvent::event).toList());
-    if (earlier.isPresent()) {
+    if (existingReview.isPresent()) {
       throw new InvalidInputException(
           "",
           "The data loss was already reviewed by %s. Add a note to the incident report instead."
-              .formatted(earlier.get().by().name()));
+              .formatted(existingReview.get().by().name()));
     }
     if (!incident.lossUnreviewed()) {
       throw new InvalidInputException(
@@ -142,46 +154,46 @@ public final class DefaultIncidentNoteService implements IncidentNoteService {
   /** Uses optimistic locking, so that only one of two concurrent requests succeeds. */
   private void appendIf(Precondition precondition, DomainEvent event) throws SQLException {
     for (int attempt = 1; ; attempt++) {
-      long seen = appender.version(event.stream());
+      long expectedVersion = appender.version(event.stream());
       precondition.check();
       try {
-        appender.append(event, seen);
+        appender.append(event, expectedVersion);
         return;
-      } catch (StaleVersionException meanwhile) {
-        if (attempt == ATTEMPTS) {
-          throw meanwhile;
+      } catch (StaleVersionException conflict) {
+        if (attempt == MAX_ATTEMPTS) {
+          throw conflict;
         }
       }
     }
   }
 
-  private void refuseUnlessOpen(UUID incident, UUID followUp) throws SQLException {
+  private void requireOpenFollowUp(UUID incident, UUID followUpId) throws SQLException {
     boolean open =
         NoteEvents.followUps(
                 incidentEvents.of(incident).stream().map(RecordedEvent::event).toList())
             .stream()
-            .anyMatch(known -> known.id().equals(followUp) && known.done() == null);
+            .anyMatch(existing -> existing.id().equals(followUpId) && existing.done() == null);
     if (!open) {
       throw new InvalidInputException(
-          "follow_up", "must be an open follow-up of the incident, was " + followUp);
+          "follow_up", "must be an open follow-up of the incident, was " + followUpId);
     }
   }
 
-  private Incident incident(UUID id) {
+  private Incident requireIncident(UUID id) {
     return incidentService.incident(id).orElseThrow(() -> new UnknownIncidentException(id));
   }
 
   private UUID emit(
-      Incident incident, String type, Actor by, String reason, Map<String, Object> payload) {
-    DomainEvent event = event(incident, type, by, reason, payload);
-    happened.accept(event);
+      Incident incident, String type, Actor actor, String reason, Map<String, Object> payload) {
+    DomainEvent event = createEvent(incident, type, actor, reason, payload);
+    eventPublisher.accept(event);
     return event.id();
   }
 
-  private DomainEvent event(
-      Incident incident, String type, Actor by, String reason, Map<String, Object> payload) {
+  private DomainEvent createEvent(
+      Incident incident, String type, Actor actor, String reason, Map<String, Object> payload) {
     String stream = DomainEvent.clusterStream(incident.cluster());
     return new DomainEvent(
-        idGenerator.next(), stream, type, time.now(), by, incident.id(), reason, payload);
+        idGenerator.next(), stream, type, time.now(), actor, incident.id(), reason, payload);
   }
 }

@@ -14,7 +14,7 @@ import org.failoverdashboard.history.api.incidents.DrillHistory;
 /** Reads the event store, because a drill can be older than the incidents in memory. */
 @SingletonBean
 public final class JdbcDrillHistory implements DrillHistory {
-  private static final String LAST_DRILLS =
+  private static final String LAST_DRILLS_SQL =
       """
       select substr(stream, length('cluster:') + 1) as cluster, max(at) as at
       from event started
@@ -25,19 +25,19 @@ public final class JdbcDrillHistory implements DrillHistory {
       group by stream
       """;
 
-  private final DataSource control;
+  private final DataSource controlDatabase;
 
   @Inject
-  public JdbcDrillHistory(DataSource control) {
-    this.control = control;
+  public JdbcDrillHistory(DataSource controlDatabase) {
+    this.controlDatabase = controlDatabase;
   }
 
   @Override
   public Map<String, Instant> lastDrills() {
     try {
       return Sql.list(
-              control,
-              LAST_DRILLS,
+              controlDatabase,
+              LAST_DRILLS_SQL,
               row -> Map.entry(row.getString("cluster"), Sql.instant(row, "at")))
           .stream()
           .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));

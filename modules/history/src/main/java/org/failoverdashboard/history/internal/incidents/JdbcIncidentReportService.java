@@ -29,10 +29,10 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 /** Builds incident reports from stored events, pending events and samples. */
 public final class JdbcIncidentReportService implements IncidentReportService {
   /** What happened so shortly before and after belongs to the story, too. */
-  private static final Duration MARGIN = Duration.ofSeconds(30);
+  private static final Duration TIME_MARGIN = Duration.ofSeconds(30);
 
-  private static final int MOST_MEANWHILE = 1_000;
-  private static final int POINTS = 240;
+  private static final int MAX_CONCURRENT_EVENTS = 1_000;
+  private static final int CHART_POINTS = 240;
 
   private final EventReader reader;
   private final RecentHistory recent;
@@ -56,10 +56,12 @@ public final class JdbcIncidentReportService implements IncidentReportService {
   @Override
   public Optional<IncidentReport> report(UUID id) {
     try {
-      List<RecordedEvent> own = eventsOf(id);
+      List<RecordedEvent> events = eventsOf(id);
       Optional<Incident> incident =
-          IncidentProjection.project(own.stream().map(RecordedEvent::event).toList());
-      return incident.isEmpty() ? Optional.empty() : Optional.of(report(incident.get(), own));
+          IncidentProjection.project(events.stream().map(RecordedEvent::event).toList());
+      return incident.isEmpty()
+          ? Optional.empty()
+          : Optional.of(buildReport(incident.get(), events));
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
     }
@@ -69,76 +71,79 @@ public final class JdbcIncidentReportService implements IncidentReportService {
   public List<RecordedEvent> eventsOf(UUID incident) throws SQLException {
     List<RecordedEvent> events = new ArrayList<>();
     reader.ofIncident(incident).stream().map(StoredEvent::recorded).forEach(events::add);
-    Set<UUID> stored = new HashSet<>();
-    events.forEach(recorded -> stored.add(recorded.event().id()));
-    recent.newestEvents(RecentHistory.EVENTS).reversed().stream()
+    Set<UUID> storedIds = new HashSet<>();
+    events.forEach(recorded -> storedIds.add(recorded.event().id()));
+    recent.newestEvents(RecentHistory.MAX_EVENTS).reversed().stream()
         .filter(recorded -> incident.equals(recorded.event().incident()))
-        .filter(recorded -> stored.add(recorded.event().id()))
+        .filter(recorded -> storedIds.add(recorded.event().id()))
         .forEach(events::add);
     return events;
   }
 
-  private IncidentReport report(Incident incident, List<RecordedEvent> own) throws SQLException {
-    Instant from = incident.startedAt().minus(MARGIN);
-    Instant to = end(incident);
-    List<RecordedEvent> meanwhile = meanwhile(incident, own, from, to);
-    ReportProjection told = ReportProjection.of(own, meanwhile);
+  private IncidentReport buildReport(Incident incident, List<RecordedEvent> events)
+      throws SQLException {
+    Instant from = incident.startedAt().minus(TIME_MARGIN);
+    Instant to = reportEnd(incident);
+    List<RecordedEvent> concurrentEvents = findConcurrentEvents(incident, events, from, to);
+    ReportProjection projection = ReportProjection.of(events, concurrentEvents);
     return new IncidentReport(
         incident,
         from,
         to,
-        told.timeline(),
-        meanwhile.size() < MOST_MEANWHILE,
-        told.decisions(),
-        told.steps(),
-        told.deeds(),
-        told.notes(),
-        told.followUps(),
-        lag(incident, from, to));
+        projection.timeline(),
+        concurrentEvents.size() < MAX_CONCURRENT_EVENTS,
+        projection.decisions(),
+        projection.steps(),
+        projection.deeds(),
+        projection.notes(),
+        projection.followUps(),
+        readNodeLags(incident, from, to));
   }
 
   /** The old primary may rejoin long after the incident ended. */
-  private Instant end(Incident incident) {
+  private Instant reportEnd(Incident incident) {
     Instant now = time.now();
     if (incident.endedAt() == null) {
       return now;
     }
-    Instant end = incident.phases().getLast().at().plus(MARGIN);
+    Instant end = incident.phases().getLast().at().plus(TIME_MARGIN);
     return end.isBefore(now) ? end : now;
   }
 
-  private List<RecordedEvent> meanwhile(
-      Incident incident, List<RecordedEvent> own, Instant from, Instant to) throws SQLException {
-    List<RecordedEvent> placed =
-        own.stream()
-            .filter(recorded -> recorded.position() != RecordedEvent.WAITING)
+  private List<RecordedEvent> findConcurrentEvents(
+      Incident incident, List<RecordedEvent> events, Instant from, Instant to) throws SQLException {
+    List<RecordedEvent> storedEvents =
+        events.stream()
+            .filter(recorded -> recorded.position() != RecordedEvent.NOT_STORED)
             .filter(recorded -> !recorded.event().at().isAfter(to))
             .toList();
-    if (placed.isEmpty()) {
+    if (storedEvents.isEmpty()) {
       return List.of();
     }
     return reader
         .between(
             incident.id(),
             DomainEvent.clusterStream(incident.cluster()),
-            placed.getFirst().position(),
-            placed.getLast().position(),
+            storedEvents.getFirst().position(),
+            storedEvents.getLast().position(),
             from,
             to,
-            MOST_MEANWHILE)
+            MAX_CONCURRENT_EVENTS)
         .stream()
         .map(StoredEvent::recorded)
         .toList();
   }
 
-  private List<NodeLag> lag(Incident incident, Instant from, Instant to) {
+  private List<NodeLag> readNodeLags(Incident incident, Instant from, Instant to) {
     if (!from.isBefore(to)) {
       return List.of();
     }
     return inventory.cluster(incident.cluster()).map(Cluster::nodes).orElse(List.of()).stream()
         .map(node ->
             new NodeLag(
-                node.name(), node.region(), chartService.chart(node.id(), null, from, to, POINTS)))
+                node.name(),
+                node.region(),
+                chartService.chart(node.id(), null, from, to, CHART_POINTS)))
         .toList();
   }
 }

@@ -48,39 +48,40 @@ public final class JdbcIncidentService implements IncidentService {
 
   @Override
   public List<Incident> page(@Nullable UUID before, int limit) {
-    UUID end = end(before);
-    return page(stored(() -> reader.ofIncidentsBefore(end, limit), limit), _ -> true, end, limit);
+    UUID end = upperBound(before);
+    return mergePage(
+        loadStored(() -> reader.ofIncidentsBefore(end, limit), limit), _ -> true, end, limit);
   }
 
   @Override
   public List<Incident> pageOf(Set<String> clusters, @Nullable UUID before, int limit) {
-    UUID end = end(before);
+    UUID end = upperBound(before);
     Set<String> streams =
         clusters.stream().map(DomainEvent::clusterStream).collect(Collectors.toUnmodifiableSet());
-    return page(
-        stored(() -> reader.ofIncidentsBefore(streams, end, limit), limit),
+    return mergePage(
+        loadStored(() -> reader.ofIncidentsBefore(streams, end, limit), limit),
         incident -> clusters.contains(incident.cluster()),
         end,
         limit);
   }
 
-  private static UUID end(@Nullable UUID before) {
-    return before == null ? EventStorePoller.NEWEST : before;
+  private static UUID upperBound(@Nullable UUID before) {
+    return before == null ? EventStorePoller.MAX_UUID : before;
   }
 
-  private List<Incident> page(
-      List<Incident> stored, Predicate<Incident> wanted, UUID end, int limit) {
-    TreeMap<UUID, Incident> found = new TreeMap<>(IncidentEventCache.NEWEST_FIRST);
-    stored.forEach(incident -> found.put(incident.id(), incident));
+  private List<Incident> mergePage(
+      List<Incident> storedIncidents, Predicate<Incident> filter, UUID end, int limit) {
+    TreeMap<UUID, Incident> incidentsById = new TreeMap<>(IncidentEventCache.NEWEST_FIRST);
+    storedIncidents.forEach(incident -> incidentsById.put(incident.id(), incident));
     recent.newestIncidents().stream()
-        .filter(wanted)
-        .forEach(incident -> found.put(incident.id(), incident));
-    return found.tailMap(end, false).values().stream().limit(limit).toList();
+        .filter(filter)
+        .forEach(incident -> incidentsById.put(incident.id(), incident));
+    return incidentsById.tailMap(end, false).values().stream().limit(limit).toList();
   }
 
   @Override
   public Optional<Incident> incident(UUID id) {
-    return recent.incident(id).or(() -> stored(id));
+    return recent.incident(id).or(() -> loadStored(id));
   }
 
   /** Reads the events of incidents. */
@@ -88,17 +89,19 @@ public final class JdbcIncidentService implements IncidentService {
     List<StoredEvent> events() throws SQLException;
   }
 
-  private static List<Incident> stored(Reading reading, int limit) {
-    IncidentEventCache trails = new IncidentEventCache(limit);
+  private static List<Incident> loadStored(Reading reading, int limit) {
+    IncidentEventCache incidentCache = new IncidentEventCache(limit);
     try {
-      reading.events().stream().map(event -> event.content().toDomainEvent()).forEach(trails::add);
+      reading.events().stream()
+          .map(event -> event.content().toDomainEvent())
+          .forEach(incidentCache::add);
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
     }
-    return trails.newestFirst();
+    return incidentCache.newestFirst();
   }
 
-  private Optional<Incident> stored(UUID id) {
+  private Optional<Incident> loadStored(UUID id) {
     try {
       return IncidentProjection.project(
           reader.ofIncident(id).stream().map(event -> event.content().toDomainEvent()).toList());

@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
 @SingletonBean
 public final class JdbcReliabilityService implements ReliabilityService {
   /** Whatever began before that and has not ended is in memory. */
-  private static final Duration LONGEST_INCIDENT = Duration.ofDays(7);
+  private static final Duration MAX_INCIDENT_DURATION = Duration.ofDays(7);
 
   /** Some 40 events each, which all are in memory at once. */
-  private static final int MOST = 1_000;
+  private static final int MAX_INCIDENTS = 1_000;
 
   private final ReplicaRoutingDataSource replica;
   private final EventReader reader;
@@ -54,28 +54,28 @@ public final class JdbcReliabilityService implements ReliabilityService {
 
   @Override
   public ReliabilityReport between(Instant from, Instant to, @Nullable Double objective) {
-    List<Incident> stored = stored(from.minus(LONGEST_INCIDENT), to);
+    List<Incident> storedIncidents = loadIncidents(from.minus(MAX_INCIDENT_DURATION), to);
     Map<UUID, Incident> incidents = new HashMap<>();
-    stored.forEach(incident -> incidents.put(incident.id(), incident));
+    storedIncidents.forEach(incident -> incidents.put(incident.id(), incident));
     recent.newestIncidents().forEach(incident -> incidents.put(incident.id(), incident));
     List<Cluster> clusters = inventory.clusters();
     ReliabilityProjection projection =
         new ReliabilityProjection(
             from,
             to,
-            name -> objective == null ? objective(clusters, name) : objective,
-            monitored(),
+            name -> objective == null ? availabilityObjective(clusters, name) : objective,
+            readMonitoredPeriods(),
             time.now());
     return new ReliabilityReport(
         from,
         to,
-        stored.size() < MOST,
+        storedIncidents.size() < MAX_INCIDENTS,
         projection.of(
             clusters.stream().map(Cluster::name).toList(), List.copyOf(incidents.values())));
   }
 
   /** The default's for one that was deleted. */
-  private static double objective(List<Cluster> clusters, String name) {
+  private static double availabilityObjective(List<Cluster> clusters, String name) {
     Policy policy =
         clusters.stream()
             .filter(cluster -> cluster.name().equals(name))
@@ -86,19 +86,19 @@ public final class JdbcReliabilityService implements ReliabilityService {
   }
 
   /** One at a time, since each holds that many. */
-  private synchronized List<Incident> stored(Instant from, Instant to) {
-    IncidentEventCache trails = new IncidentEventCache(MOST);
+  private synchronized List<Incident> loadIncidents(Instant from, Instant to) {
+    IncidentEventCache incidentCache = new IncidentEventCache(MAX_INCIDENTS);
     try {
-      reader.ofIncidentsBegun(from, to, MOST).stream()
+      reader.ofIncidentsBegun(from, to, MAX_INCIDENTS).stream()
           .map(event -> event.content().toDomainEvent())
-          .forEach(trails::add);
+          .forEach(incidentCache::add);
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
     }
-    return trails.newestFirst();
+    return incidentCache.newestFirst();
   }
 
-  private Function<String, TimeRanges> monitored() {
+  private Function<String, TimeRanges> readMonitoredPeriods() {
     try {
       return MonitoredPeriods.read(replica, time.now());
     } catch (SQLException e) {

@@ -26,7 +26,7 @@ public final class ProtectionTracker {
   private final RecentHistory recent;
   private final LiveClusterViews live;
   private final ReadinessService readiness;
-  private final DataSource control;
+  private final DataSource controlDatabase;
   private final IdGenerator idGenerator;
   private final Time time;
 
@@ -35,13 +35,13 @@ public final class ProtectionTracker {
       RecentHistory recent,
       LiveClusterViews live,
       ReadinessService readiness,
-      DataSource control,
+      DataSource controlDatabase,
       IdGenerator idGenerator,
       Time time) {
     this.recent = recent;
     this.live = live;
     this.readiness = readiness;
-    this.control = control;
+    this.controlDatabase = controlDatabase;
     this.idGenerator = idGenerator;
     this.time = time;
   }
@@ -50,22 +50,24 @@ public final class ProtectionTracker {
   public void check(Actor instance, Consumer<DomainEvent> events) throws SQLException {
     for (Incident incident : recent.openIncidents()) {
       if (incident.awaitingProtection() && incident.endedAt() != null) {
-        endOfWait(incident).map(reason -> event(incident, instance, reason)).ifPresent(events);
+        findClosureReason(incident)
+            .map(reason -> createEvent(incident, instance, reason))
+            .ifPresent(events);
       }
     }
   }
 
-  private Optional<String> endOfWait(Incident incident) throws SQLException {
+  private Optional<String> findClosureReason(Incident incident) throws SQLException {
     ClusterView cluster = live.cluster(incident.cluster()).orElse(null);
     if (cluster != null) {
       return readiness
           .latest(cluster.id())
-          .flatMap(checks -> ProtectionRule.endOfWait(incident, cluster, checks));
+          .flatMap(latestReadiness -> ProtectionRule.endOfWait(incident, cluster, latestReadiness));
     }
     // Just after startup, an existing cluster has no view either.
     boolean exists =
         Sql.one(
-            control,
+            controlDatabase,
             "select exists (select from cluster where name = ?)",
             row -> row.getBoolean(1),
             incident.cluster());
@@ -73,7 +75,7 @@ public final class ProtectionTracker {
   }
 
   /** The SQL function {@code incident_awaits_closure} reads the payload. */
-  private DomainEvent event(Incident incident, Actor instance, String reason) {
+  private DomainEvent createEvent(Incident incident, Actor instance, String reason) {
     return new DomainEvent(
         idGenerator.next(),
         DomainEvent.clusterStream(incident.cluster()),

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads recorded cluster views from the event store. */
 public final class ClusterViewReader {
-  private static final String TYPE = "type = 'cluster.view_changed'";
+  private static final String TYPE_CONDITION = "type = 'cluster.view_changed'";
 
   /** Every stream and observer, without a look at the events between. */
-  private static final String SERIES =
+  private static final String SERIES_CTE =
       """
       with recursive series as (
         (select stream, actor_name from event where {type} and {ours}
@@ -30,7 +30,7 @@ public final class ClusterViewReader {
              order by stream, actor_name limit 1) next)
       """;
 
-  private static final String LAST =
+  private static final String LAST_VIEWS_SQL =
       """
       select last.* from series cross join lateral (
         {select} where {type} and event.stream = series.stream
@@ -38,13 +38,13 @@ public final class ClusterViewReader {
          order by at desc, position desc limit 1) last\
       """;
 
-  private static final String BETWEEN =
+  private static final String VIEWS_BETWEEN_SQL =
       """
       {select} where {type} and stream = ? and actor_name = ? and at > ? and at <= ?
       order by at, position limit ?\
       """;
 
-  private static final String CHANGES =
+  private static final String CHANGE_COUNTS_SQL =
       """
       select series.actor_name,
              (select count(*) from event where {type} and event.stream = series.stream
@@ -52,13 +52,13 @@ public final class ClusterViewReader {
         from series\
       """;
 
-  private static final String FIRST =
-      EventReader.SELECT + "where type = 'cluster.view_changed' order by position limit 1";
+  private static final String FIRST_VIEW_SQL =
+      EventReader.SELECT_SQL + "where type = 'cluster.view_changed' order by position limit 1";
 
-  private final DataSource control;
+  private final DataSource controlDatabase;
 
-  public ClusterViewReader(DataSource control) {
-    this.control = control;
+  public ClusterViewReader(DataSource controlDatabase) {
+    this.controlDatabase = controlDatabase;
   }
 
   /**
@@ -66,37 +66,38 @@ public final class ClusterViewReader {
    *
    * @param stream only of this one; null for all
    */
-  List<StoredEvent> last(@Nullable String stream, Instant at) throws SQLException {
+  List<StoredEvent> lastViews(@Nullable String stream, Instant instant) throws SQLException {
     return stream == null
-        ? read(sql(SERIES + LAST, "true"), at)
-        : read(sql(SERIES + LAST, "stream = ?"), stream, stream, at);
+        ? read(expandSql(SERIES_CTE + LAST_VIEWS_SQL, "true"), instant)
+        : read(expandSql(SERIES_CTE + LAST_VIEWS_SQL, "stream = ?"), stream, stream, instant);
   }
 
   /** The views of one observer between two moments, oldest first. */
-  List<StoredEvent> between(String stream, String observer, Instant from, Instant to, int limit)
-      throws SQLException {
-    return read(sql(BETWEEN, "true"), stream, observer, from, to, limit);
+  List<StoredEvent> viewsBetween(
+      String stream, String instanceName, Instant from, Instant to, int limit) throws SQLException {
+    return read(expandSql(VIEWS_BETWEEN_SQL, "true"), stream, instanceName, from, to, limit);
   }
 
   /** How many changes each observer saw between two moments, of all that ever had a view. */
-  Map<String, Long> changes(String stream, Instant from, Instant to) throws SQLException {
-    Map<String, Long> changes = new HashMap<>();
+  Map<String, Long> countChangesByInstance(String stream, Instant from, Instant to)
+      throws SQLException {
+    Map<String, Long> changeCounts = new HashMap<>();
     Sql.each(
-        control,
-        sql(SERIES + CHANGES, "stream = ?"),
-        row -> changes.put(row.getString("actor_name"), row.getLong("changes")),
+        controlDatabase,
+        expandSql(SERIES_CTE + CHANGE_COUNTS_SQL, "stream = ?"),
+        row -> changeCounts.put(row.getString("actor_name"), row.getLong("changes")),
         stream,
         stream,
         from,
         to);
-    return changes;
+    return changeCounts;
   }
 
   /** What the leader decided about a cluster in trouble between two moments, oldest first. */
-  List<StoredEvent> considered(String stream, Instant from, Instant to, int limit)
+  List<StoredEvent> decisionsBetween(String stream, Instant from, Instant to, int limit)
       throws SQLException {
     return read(
-        EventReader.SELECT
+        EventReader.SELECT_SQL
             + "where type = 'cluster.considered' and stream = ? and at >= ? and at <= ?"
             + " order by at, position limit ?",
         stream,
@@ -106,9 +107,9 @@ public final class ClusterViewReader {
   }
 
   /** Returns the recorded decisions since that time, newest first. */
-  List<StoredEvent> latestConsidered(String stream, Instant since, int limit) throws SQLException {
+  List<StoredEvent> latestDecisions(String stream, Instant since, int limit) throws SQLException {
     return read(
-        EventReader.SELECT
+        EventReader.SELECT_SQL
             + "where type = 'cluster.considered' and stream = ? and at >= ?"
             + " order by at desc, position desc limit ?",
         stream,
@@ -120,46 +121,46 @@ public final class ClusterViewReader {
    * From when on views are complete: when the first was recorded, or until when retention has let
    * them go; empty before there is one.
    */
-  Optional<Instant> begin() throws SQLException {
-    Optional<Instant> recorded =
-        read(FIRST).stream().map(event -> event.content().at()).findFirst();
-    Instant cut = cut();
-    return recorded.map(first -> first.isBefore(cut) ? cut : first);
+  Optional<Instant> historyStart() throws SQLException {
+    Optional<Instant> firstRecordedAt =
+        read(FIRST_VIEW_SQL).stream().map(event -> event.content().at()).findFirst();
+    Instant cutoff = retentionCutoff();
+    return firstRecordedAt.map(first -> first.isBefore(cutoff) ? cutoff : first);
   }
 
-  private Instant cut() throws SQLException {
+  private Instant retentionCutoff() throws SQLException {
     String sql = "select coalesce(max(cut), 'epoch') from event_keeping";
-    return Sql.one(control, sql, row -> Sql.instant(row, "coalesce"));
+    return Sql.one(controlDatabase, sql, row -> Sql.instant(row, "coalesce"));
   }
 
   /** Of events of a type the last at or before the moment, of each stream. */
-  List<StoredEvent> lastOf(String type, Instant at) throws SQLException {
+  List<StoredEvent> lastEventsOfType(String type, Instant instant) throws SQLException {
     return read(
-        EventReader.SELECT
+        EventReader.SELECT_SQL
             + "where type = ? and at <= ? and position in"
             + " (select max(position) from event where type = ? and at <= ? group by stream)",
         type,
-        at,
+        instant,
         type,
-        at);
+        instant);
   }
 
   /** Events of these types after a moment, newest first. */
-  List<StoredEvent> since(List<String> types, Instant at) throws SQLException {
+  List<StoredEvent> eventsSince(List<String> types, Instant instant) throws SQLException {
     return read(
-        EventReader.SELECT + "where type = any (?::text[]) and at > ? order by position desc",
+        EventReader.SELECT_SQL + "where type = any (?::text[]) and at > ? order by position desc",
         types.toArray(String[]::new),
-        at);
+        instant);
   }
 
-  private static String sql(String template, String ours) {
+  private static String expandSql(String template, String streamCondition) {
     return template
-        .replace("{select}", EventReader.SELECT)
-        .replace("{type}", TYPE)
-        .replace("{ours}", ours);
+        .replace("{select}", EventReader.SELECT_SQL)
+        .replace("{type}", TYPE_CONDITION)
+        .replace("{ours}", streamCondition);
   }
 
   private List<StoredEvent> read(String sql, Object... parameters) throws SQLException {
-    return Sql.list(control, sql, EventReader::event, parameters);
+    return Sql.list(controlDatabase, sql, EventReader::event, parameters);
   }
 }

@@ -23,7 +23,7 @@ public final class ClusterViewRecorder {
   private final ViewChangeThrottle changes;
   private final EventRecorder recorder;
   private final LiveClusterViews live;
-  private final Actor observer;
+  private final Actor actor;
   private final IdGenerator idGenerator;
   private final Time time;
 
@@ -31,13 +31,13 @@ public final class ClusterViewRecorder {
   public ClusterViewRecorder(
       EventRecorder recorder,
       LiveClusterViews live,
-      @Setting.Value(Setting.INSTANCE) String observer,
+      @Setting.Value(Setting.INSTANCE) String instanceName,
       IdGenerator idGenerator,
       Time time) {
     this.changes = new ViewChangeThrottle(time.nanoTime());
     this.recorder = recorder;
     this.live = live;
-    this.observer = Actor.observer(observer);
+    this.actor = Actor.observer(instanceName);
     this.idGenerator = idGenerator;
     this.time = time;
   }
@@ -49,9 +49,9 @@ public final class ClusterViewRecorder {
 
   /** Records what waited, since more changed than may be written at once. */
   public void catchUp() {
-    Set<ClusterId> watched =
+    Set<ClusterId> monitoredClusters =
         live.clusters().stream().map(ClusterView::id).collect(Collectors.toSet());
-    changes.due(watched, time.nanoTime()).forEach(this::record);
+    changes.due(monitoredClusters, time.nanoTime()).forEach(this::record);
   }
 
   private void record(ViewChangeThrottle.Seen seen) {
@@ -62,7 +62,7 @@ public final class ClusterViewRecorder {
             DomainEvent.viewStream(view.name()),
             ViewEvents.TYPE,
             seen.at(),
-            observer,
+            actor,
             null,
             view.diagnosis().evidence(),
             ViewEvents.payload(view)));

@@ -8,7 +8,7 @@ import org.failoverdashboard.history.api.HistoryUnavailableException;
 
 /** Limits concurrent memory-intensive history queries, so that they cannot starve a failover. */
 public final class HistoryQueryLimiter {
-  private final Semaphore free;
+  private final Semaphore semaphore;
   private final Duration timeout;
 
   /**
@@ -16,7 +16,7 @@ public final class HistoryQueryLimiter {
    * @param timeout how long one waits for a place
    */
   public HistoryQueryLimiter(int permits, Duration timeout) {
-    this.free = new Semaphore(permits, true);
+    this.semaphore = new Semaphore(permits, true);
     this.timeout = timeout;
   }
 
@@ -25,18 +25,18 @@ public final class HistoryQueryLimiter {
    *
    * @throws HistoryUnavailableException when there was none in time
    */
-  public <T> T with(Supplier<T> work) {
-    take();
+  public <T> T with(Supplier<T> query) {
+    acquirePermit();
     try {
-      return work.get();
+      return query.get();
     } finally {
-      free.release();
+      semaphore.release();
     }
   }
 
-  private void take() {
+  private void acquirePermit() {
     try {
-      if (free.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (semaphore.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
         return;
       }
     } catch (InterruptedException e) {

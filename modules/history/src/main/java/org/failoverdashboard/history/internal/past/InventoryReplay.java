@@ -18,14 +18,14 @@ import org.failoverdashboard.history.internal.events.EventReader;
 
 /** Rebuilds the inventory from events and compares it with the inventory tables. */
 public final class InventoryReplay {
-  private static final int PAGE = 1_000;
+  private static final int PAGE_SIZE = 1_000;
 
   /** What was kept of events that are gone comes first: nothing that is there is older. */
-  private static final String EVENTS =
-      EventReader.SELECT + "where type = any (?) order by type <> ?, position";
+  private static final String EVENTS_SQL =
+      EventReader.SELECT_SQL + "where type = any (?) order by type <> ?, position";
 
   /** The tables in the words of the events. */
-  private static final String TABLES =
+  private static final String STORED_STATE_SQL =
       """
       select 'region:' || code as stream,
              jsonb_build_object('name', name, 'latitude', latitude, 'longitude', longitude,
@@ -56,40 +56,43 @@ public final class InventoryReplay {
         from cluster\
       """;
 
-  private final DataSource control;
+  private final DataSource controlDatabase;
 
-  public InventoryReplay(DataSource control) {
-    this.control = control;
+  public InventoryReplay(DataSource controlDatabase) {
+    this.controlDatabase = controlDatabase;
   }
 
   /** Both are read as of one moment: an edit and its events are in both or in neither. */
   public InventoryVerification compare() throws SQLException {
     return Transactions.snapshot(
-        control, connection -> replayed(connection).compare(stored(connection)));
+        controlDatabase,
+        connection -> replayEvents(connection).compare(readStoredStates(connection)));
   }
 
-  private static InventoryStates replayed(Connection connection) throws SQLException {
-    InventoryStates told = new InventoryStates();
+  private static InventoryStates replayEvents(Connection connection) throws SQLException {
+    InventoryStates states = new InventoryStates();
     Set<String> types = new HashSet<>(InventoryProjection.types());
     types.add(RetentionSnapshot.TYPE);
-    try (PreparedStatement statement = connection.prepareStatement(EVENTS)) {
-      statement.setFetchSize(PAGE);
+    try (PreparedStatement statement = connection.prepareStatement(EVENTS_SQL)) {
+      statement.setFetchSize(PAGE_SIZE);
       statement.setArray(1, connection.createArrayOf("text", types.toArray()));
       statement.setString(2, RetentionSnapshot.TYPE);
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
           DomainEvent event = EventReader.event(rows).content().toDomainEvent();
-          RetentionSnapshot.of(event).ifPresentOrElse(told::begin, () -> told.add(event));
+          RetentionSnapshot.of(event).ifPresentOrElse(states::begin, () -> states.add(event));
         }
       }
     }
-    return told;
+    return states;
   }
 
-  private static InventoryStates stored(Connection connection) throws SQLException {
-    InventoryStates stored = new InventoryStates();
+  private static InventoryStates readStoredStates(Connection connection) throws SQLException {
+    InventoryStates states = new InventoryStates();
     Sql.each(
-        connection, TABLES, row -> stored.put(row.getString("stream"), row.getString("state")));
-    return stored;
+        connection,
+        STORED_STATE_SQL,
+        row -> states.put(row.getString("stream"), row.getString("state")));
+    return states;
   }
 }

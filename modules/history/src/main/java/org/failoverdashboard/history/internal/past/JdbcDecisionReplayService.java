@@ -16,30 +16,35 @@ import org.failoverdashboard.regions.api.policy.Policy;
 
 /** Replays stored decision snapshots. It deserializes one at a time to limit memory use. */
 public final class JdbcDecisionReplayService implements DecisionReplayService {
-  private static final int MOST = 2_000;
+  private static final int MAX_DECISIONS = 2_000;
 
   private final ClusterViewReader reader;
-  private final HistoryQueryLimiter permits;
+  private final HistoryQueryLimiter queryLimiter;
 
-  public JdbcDecisionReplayService(ClusterViewReader reader, HistoryQueryLimiter permits) {
+  public JdbcDecisionReplayService(ClusterViewReader reader, HistoryQueryLimiter queryLimiter) {
     this.reader = reader;
-    this.permits = permits;
+    this.queryLimiter = queryLimiter;
   }
 
   @Override
   public DecisionReplay redecide(
-      String cluster, Instant from, Instant to, UnaryOperator<Policy> changed) {
-    return permits.with(() -> decided(cluster, from, to, changed));
+      String cluster, Instant from, Instant to, UnaryOperator<Policy> policyChange) {
+    return queryLimiter.with(() -> replayDecisions(cluster, from, to, policyChange));
   }
 
-  private DecisionReplay decided(
-      String cluster, Instant from, Instant to, UnaryOperator<Policy> changed) {
+  private DecisionReplay replayDecisions(
+      String cluster, Instant from, Instant to, UnaryOperator<Policy> policyChange) {
     try {
       List<StoredEvent> found =
-          reader.considered(DomainEvent.viewStream(cluster), from, to, MOST + 1);
+          reader.decisionsBetween(DomainEvent.viewStream(cluster), from, to, MAX_DECISIONS + 1);
       Iterable<DomainEvent> events =
-          () -> found.stream().limit(MOST).map(it -> it.content().toDomainEvent()).iterator();
-      return DecisionReplayer.redecide(events, changed, from, to, found.size() <= MOST);
+          () ->
+              found.stream()
+                  .limit(MAX_DECISIONS)
+                  .map(it -> it.content().toDomainEvent())
+                  .iterator();
+      return DecisionReplayer.redecide(
+          events, policyChange, from, to, found.size() <= MAX_DECISIONS);
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
     }
@@ -47,14 +52,15 @@ public final class JdbcDecisionReplayService implements DecisionReplayService {
 
   @Override
   public ProfileComparison compareProfiles(String cluster, Instant since) {
-    return permits.with(() -> {
+    return queryLimiter.with(() -> {
       try {
-        List<StoredEvent> found =
-            reader.latestConsidered(DomainEvent.viewStream(cluster), since, MOST + 1);
-        List<StoredEvent> oldestFirst = found.subList(0, Math.min(MOST, found.size())).reversed();
+        List<StoredEvent> events =
+            reader.latestDecisions(DomainEvent.viewStream(cluster), since, MAX_DECISIONS + 1);
+        List<StoredEvent> oldestFirst =
+            events.subList(0, Math.min(MAX_DECISIONS, events.size())).reversed();
         return ProfileReplay.compare(
             () -> oldestFirst.stream().map(it -> it.content().toDomainEvent()).iterator(),
-            found.size() <= MOST);
+            events.size() <= MAX_DECISIONS);
       } catch (SQLException e) {
         throw new HistoryUnavailableException(e);
       }

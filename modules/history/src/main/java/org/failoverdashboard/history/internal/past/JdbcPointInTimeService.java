@@ -36,64 +36,65 @@ import org.jspecify.annotations.Nullable;
 
 /** Reconstructs past states from stored views, events and samples. */
 public final class JdbcPointInTimeService implements PointInTimeService {
-  private static final int INCIDENTS = 20;
-  private static final int EVENTS = 60;
-  private static final int FRAMES = 2_000;
-  private static final int POINTS = 1_200;
+  private static final int MAX_INCIDENTS = 20;
+  private static final int MAX_EVENTS = 60;
+  private static final int MAX_FRAMES = 2_000;
+  private static final int CHART_POINTS = 1_200;
 
   private final EventReader events;
   private final ClusterViewReader views;
-  private final PastSampleReader numbers;
+  private final PastSampleReader sampleReader;
   private final ChartService chartService;
   private final Supplier<List<Region>> regions;
-  private final HistoryQueryLimiter permits;
-  private final String here;
+  private final HistoryQueryLimiter queryLimiter;
+  private final String localInstance;
   private final Time time;
 
   /**
    * @param regions the current regions
-   * @param permits limits concurrent playbacks
-   * @param here this instance's name
+   * @param queryLimiter limits concurrent playbacks
+   * @param localInstance this instance's name
    */
   public JdbcPointInTimeService(
       EventReader events,
       ClusterViewReader views,
-      PastSampleReader numbers,
+      PastSampleReader sampleReader,
       ChartService chartService,
       Supplier<List<Region>> regions,
-      HistoryQueryLimiter permits,
-      String here,
+      HistoryQueryLimiter queryLimiter,
+      String localInstance,
       Time time) {
     this.events = events;
     this.views = views;
-    this.numbers = numbers;
+    this.sampleReader = sampleReader;
     this.chartService = chartService;
     this.regions = regions;
-    this.permits = permits;
-    this.here = here;
+    this.queryLimiter = queryLimiter;
+    this.localInstance = localInstance;
     this.time = time;
   }
 
   @Override
-  public PastFleet fleet(Instant at) {
+  public PastFleet fleet(Instant instant) {
     try {
-      requireKnown(at, at);
+      requireWithinHistory(instant, instant);
       return new PastFleet(
-          at,
-          clusters(null, at),
-          PastRegions.before(domain(views.since(PastRegions.types(), at)), regions.get()),
-          incidents(at),
-          domain(events.until(at, EVENTS)));
+          instant,
+          clustersAt(null, instant),
+          PastRegions.before(
+              toDomainEvents(views.eventsSince(PastRegions.types(), instant)), regions.get()),
+          incidentsAt(instant),
+          toDomainEvents(events.until(instant, MAX_EVENTS)));
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
     }
   }
 
   @Override
-  public Optional<PastCluster> cluster(String name, Instant at) {
+  public Optional<PastCluster> cluster(String name, Instant instant) {
     try {
-      requireKnown(at, at);
-      return clusters(DomainEvent.viewStream(name), at).stream().findFirst();
+      requireWithinHistory(instant, instant);
+      return clustersAt(DomainEvent.viewStream(name), instant).stream().findFirst();
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
     }
@@ -101,18 +102,18 @@ public final class JdbcPointInTimeService implements PointInTimeService {
 
   @Override
   public Optional<ClusterPlayback> playback(String name, Instant from, Instant to) {
-    return permits.with(() -> played(DomainEvent.viewStream(name), from, to));
+    return queryLimiter.with(() -> loadPlayback(DomainEvent.viewStream(name), from, to));
   }
 
-  private Optional<ClusterPlayback> played(String stream, Instant from, Instant to) {
+  private Optional<ClusterPlayback> loadPlayback(String stream, Instant from, Instant to) {
     try {
       Instant now = time.now();
       Instant end = to.isAfter(now) ? now : to;
-      requireKnown(from, end);
-      Optional<String> observer = observer(stream, from, end);
-      return observer.isEmpty()
+      requireWithinHistory(from, end);
+      Optional<String> instanceName = selectInstance(stream, from, end);
+      return instanceName.isEmpty()
           ? Optional.empty()
-          : Optional.of(playback(stream, observer.get(), from, end));
+          : Optional.of(buildPlayback(stream, instanceName.get(), from, end));
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
     }
@@ -122,81 +123,94 @@ public final class JdbcPointInTimeService implements PointInTimeService {
    * Selects this instance if it was monitoring, otherwise the instance that saw the most changes.
    * Returns empty if there are no views.
    */
-  private Optional<String> observer(String stream, Instant from, Instant to) throws SQLException {
-    Map<String, Long> changes = views.changes(stream, from, to);
-    List<PastCluster> seen = domain(views.last(stream, to)).stream().map(ViewEvents::read).toList();
-    Set<String> watching = numbers.watching(seen, from, to, time.now());
-    Long ours = changes.get(here);
-    if (ours != null && (ours > 0 || watching.contains(here))) {
-      return Optional.of(here);
+  private Optional<String> selectInstance(String stream, Instant from, Instant to)
+      throws SQLException {
+    Map<String, Long> changeCounts = views.countChangesByInstance(stream, from, to);
+    List<PastCluster> lastViews =
+        toDomainEvents(views.lastViews(stream, to)).stream().map(ViewEvents::read).toList();
+    Set<String> monitoringInstances =
+        sampleReader.monitoringInstances(lastViews, from, to, time.now());
+    Long localChangeCount = changeCounts.get(localInstance);
+    if (localChangeCount != null
+        && (localChangeCount > 0 || monitoringInstances.contains(localInstance))) {
+      return Optional.of(localInstance);
     }
-    Comparator<Map.Entry<String, Long>> better =
+    Comparator<Map.Entry<String, Long>> preference =
         Map.Entry.<String, Long>comparingByValue()
-            .thenComparing(one -> watching.contains(one.getKey()))
-            .thenComparing(one -> one.getKey().equals(here));
-    return changes.entrySet().stream().max(better).map(Map.Entry::getKey);
+            .thenComparing(entry -> monitoringInstances.contains(entry.getKey()))
+            .thenComparing(entry -> entry.getKey().equals(localInstance));
+    return changeCounts.entrySet().stream().max(preference).map(Map.Entry::getKey);
   }
 
-  private ClusterPlayback playback(String stream, String observer, Instant from, Instant to)
-      throws SQLException {
+  private ClusterPlayback buildPlayback(
+      String stream, String instanceName, Instant from, Instant to) throws SQLException {
     Stream<StoredEvent> before =
-        views.last(stream, from).stream()
-            .filter(event -> event.content().actor().name().equals(observer));
-    List<StoredEvent> meanwhile = views.between(stream, observer, from, to, FRAMES + 1);
+        views.lastViews(stream, from).stream()
+            .filter(event -> event.content().actor().name().equals(instanceName));
+    List<StoredEvent> viewChanges =
+        views.viewsBetween(stream, instanceName, from, to, MAX_FRAMES + 1);
     List<PastCluster> frames =
-        Stream.concat(before, meanwhile.stream().limit(FRAMES))
+        Stream.concat(before, viewChanges.stream().limit(MAX_FRAMES))
             .map(event -> ViewEvents.read(event.content().toDomainEvent()))
             .toList();
-    List<Chart> all =
+    List<Chart> nodeCharts =
         frames.stream()
             .flatMap(frame -> frame.nodes().stream())
             .map(node -> NodeId.of(node.id()))
             .distinct()
-            .map(node -> chartService.chart(node, observer, from, to, POINTS))
+            .map(node -> chartService.chart(node, instanceName, from, to, CHART_POINTS))
             .toList();
-    return new ClusterPlayback(from, to, frames, meanwhile.size() <= FRAMES, all);
+    return new ClusterPlayback(from, to, frames, viewChanges.size() <= MAX_FRAMES, nodeCharts);
   }
 
-  private List<PastCluster> clusters(@Nullable String stream, Instant at) throws SQLException {
-    List<PastCluster> seen = domain(views.last(stream, at)).stream().map(ViewEvents::read).toList();
+  private List<PastCluster> clustersAt(@Nullable String stream, Instant instant)
+      throws SQLException {
+    List<PastCluster> lastViews =
+        toDomainEvents(views.lastViews(stream, instant)).stream().map(ViewEvents::read).toList();
     Existence existence =
         new Existence(
-            lastByName(PointInTimeProjection.creation(), at),
-            lastByName(PointInTimeProjection.deletion(), at));
+            lastEventTimesByName(PointInTimeProjection.creation(), instant),
+            lastEventTimesByName(PointInTimeProjection.deletion(), instant));
     return PointInTimeProjection.clusters(
-        seen, existence, numbers.at(seen, at, time.now()), here, at);
+        lastViews,
+        existence,
+        sampleReader.metricsAt(lastViews, instant, time.now()),
+        localInstance,
+        instant);
   }
 
-  private Map<String, Instant> lastByName(String type, Instant at) throws SQLException {
+  private Map<String, Instant> lastEventTimesByName(String type, Instant instant)
+      throws SQLException {
     Map<String, Instant> last = new HashMap<>();
-    for (DomainEvent event : domain(views.lastOf(type, at))) {
+    for (DomainEvent event : toDomainEvents(views.lastEventsOfType(type, instant))) {
       last.put(Objects.toString(event.payload().get("name"), ""), event.at());
     }
     return last;
   }
 
   /** As far as each had come by then. */
-  private List<Incident> incidents(Instant at) throws SQLException {
-    UUID begun = EventReader.firstId(at.plusMillis(1));
-    IncidentEventCache trails = new IncidentEventCache(INCIDENTS);
-    domain(events.ofIncidentsBefore(begun, INCIDENTS)).stream()
-        .filter(event -> !event.at().isAfter(at))
-        .forEach(trails::add);
-    return trails.newestFirst();
+  private List<Incident> incidentsAt(Instant instant) throws SQLException {
+    UUID upperBoundId = EventReader.firstId(instant.plusMillis(1));
+    IncidentEventCache incidentCache = new IncidentEventCache(MAX_INCIDENTS);
+    toDomainEvents(events.ofIncidentsBefore(upperBoundId, MAX_INCIDENTS)).stream()
+        .filter(event -> !event.at().isAfter(instant))
+        .forEach(incidentCache::add);
+    return incidentCache.newestFirst();
   }
 
-  private void requireKnown(Instant from, Instant to) throws SQLException {
+  private void requireWithinHistory(Instant from, Instant to) throws SQLException {
     Instant now = time.now();
     if (from.isAfter(now)) {
       throw new TimeOutOfRangeException("is in the future (the current time is " + now + ")");
     }
-    Instant begin = views.begin().orElse(now);
-    if (to.isBefore(begin)) {
-      throw new TimeOutOfRangeException("is before the stored history, which begins at " + begin);
+    Instant historyStart = views.historyStart().orElse(now);
+    if (to.isBefore(historyStart)) {
+      throw new TimeOutOfRangeException(
+          "is before the stored history, which begins at " + historyStart);
     }
   }
 
-  private static List<DomainEvent> domain(List<StoredEvent> events) {
+  private static List<DomainEvent> toDomainEvents(List<StoredEvent> events) {
     return events.stream().map(event -> event.content().toDomainEvent()).toList();
   }
 }

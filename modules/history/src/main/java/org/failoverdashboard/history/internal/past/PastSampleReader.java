@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads node metrics at a past time, at the finest resolution still retained. */
 public final class PastSampleReader {
-  private static final String RAW =
+  private static final String RAW_SQL =
       """
       select series.node_id, series.observer, kept.at, kept.lag_bytes, kept.lag_ms,
              kept.latency_ms
@@ -35,7 +35,7 @@ public final class PastSampleReader {
        where series.node_id = any (?)\
       """;
 
-  private static final String SUMS =
+  private static final String ROLLUP_SQL =
       """
       select series.node_id, series.observer, kept.at, kept.lag_bytes_mean as lag_bytes,
              kept.lag_ms_mean as lag_ms, kept.latency_ms_mean as latency_ms
@@ -45,7 +45,7 @@ public final class PastSampleReader {
        where series.node_id = any (?)\
       """;
 
-  private static final String WATCHING =
+  private static final String MONITORING_INSTANCES_SQL =
       """
       select distinct series.observer from sample_series series
        where series.node_id = any (?) and exists (
@@ -53,47 +53,47 @@ public final class PastSampleReader {
               where kept.series = series.id and kept.at > ? and kept.at <= ?)\
       """;
 
-  private final DataSource control;
+  private final DataSource controlDatabase;
   private final SampleRetentionPolicy retentionPolicy;
 
-  public PastSampleReader(DataSource control, SampleRetentionPolicy retentionPolicy) {
-    this.control = control;
+  public PastSampleReader(DataSource controlDatabase, SampleRetentionPolicy retentionPolicy) {
+    this.controlDatabase = controlDatabase;
     this.retentionPolicy = retentionPolicy;
   }
 
   /** By observer and node; where there is nothing close enough there is no entry. */
-  Map<Series, SampledMetrics> at(Collection<PastCluster> clusters, Instant at, Instant now)
-      throws SQLException {
-    SampleResolution level = level(at, now);
-    Map<Series, SampledMetrics> numbers = new HashMap<>();
-    try (Connection connection = control.getConnection()) {
+  Map<Series, SampledMetrics> metricsAt(
+      Collection<PastCluster> clusters, Instant instant, Instant now) throws SQLException {
+    SampleResolution level = resolutionAt(instant, now);
+    Map<Series, SampledMetrics> metrics = new HashMap<>();
+    try (Connection connection = controlDatabase.getConnection()) {
       Sql.each(
           connection,
-          sql(level),
+          sqlFor(level),
           row ->
-              numbers.put(
-                  new Series(row.getString("observer"), row.getString("node_id")), read(row)),
-          after(level, at),
-          at,
-          connection.createArrayOf("uuid", nodes(clusters)));
+              metrics.put(
+                  new Series(row.getString("observer"), row.getString("node_id")), toMetrics(row)),
+          lowerBound(level, instant),
+          instant,
+          connection.createArrayOf("uuid", nodeIds(clusters)));
     }
-    return numbers;
+    return metrics;
   }
 
   /** Who took samples of nodes of these clusters between two moments. */
-  Set<String> watching(Collection<PastCluster> clusters, Instant from, Instant to, Instant now)
-      throws SQLException {
-    SampleResolution level = level(from, now);
-    Instant after = level == SampleResolution.RAW ? from : after(level, from);
-    String sql = WATCHING.replace("{level}", level.table());
-    try (Connection connection = control.getConnection()) {
-      Array nodes = connection.createArrayOf("uuid", nodes(clusters));
+  Set<String> monitoringInstances(
+      Collection<PastCluster> clusters, Instant from, Instant to, Instant now) throws SQLException {
+    SampleResolution level = resolutionAt(from, now);
+    Instant after = level == SampleResolution.RAW ? from : lowerBound(level, from);
+    String sql = MONITORING_INSTANCES_SQL.replace("{level}", level.table());
+    try (Connection connection = controlDatabase.getConnection()) {
+      Array nodeIds = connection.createArrayOf("uuid", nodeIds(clusters));
       return new HashSet<>(
-          Sql.list(connection, sql, row -> row.getString("observer"), nodes, after, to));
+          Sql.list(connection, sql, row -> row.getString("observer"), nodeIds, after, to));
     }
   }
 
-  private static UUID[] nodes(Collection<PastCluster> clusters) {
+  private static UUID[] nodeIds(Collection<PastCluster> clusters) {
     return clusters.stream()
         .flatMap(cluster -> cluster.nodes().stream())
         .map(node -> UUID.fromString(node.id()))
@@ -101,41 +101,41 @@ public final class PastSampleReader {
         .toArray(UUID[]::new);
   }
 
-  private SampleResolution level(Instant at, Instant now) {
-    if (at.isAfter(retentionPolicy.keptSince(SampleResolution.RAW, now))) {
+  private SampleResolution resolutionAt(Instant instant, Instant now) {
+    if (instant.isAfter(retentionPolicy.keptSince(SampleResolution.RAW, now))) {
       return SampleResolution.RAW;
     }
-    return at.isAfter(retentionPolicy.keptSince(SampleResolution.MINUTE, now))
+    return instant.isAfter(retentionPolicy.keptSince(SampleResolution.MINUTE, now))
         ? SampleResolution.MINUTE
         : SampleResolution.HOUR;
   }
 
-  private static String sql(SampleResolution level) {
+  private static String sqlFor(SampleResolution level) {
     return switch (level) {
-      case RAW -> RAW;
-      case MINUTE, HOUR -> SUMS.replace("{level}", level.table());
+      case RAW -> RAW_SQL;
+      case MINUTE, HOUR -> ROLLUP_SQL.replace("{level}", level.table());
     };
   }
 
   /** A sum is of the moment when it holds it: its row begins at the last full minute or hour. */
-  private static Instant after(SampleResolution level, Instant at) {
+  private static Instant lowerBound(SampleResolution level, Instant instant) {
     return switch (level) {
-      case RAW -> at.minus(PointInTimeProjection.UNWATCHED_AFTER);
-      case MINUTE -> at.truncatedTo(ChronoUnit.MINUTES).minus(Duration.ofMillis(1));
-      case HOUR -> at.truncatedTo(ChronoUnit.HOURS).minus(Duration.ofMillis(1));
+      case RAW -> instant.minus(PointInTimeProjection.MONITORING_TIMEOUT);
+      case MINUTE -> instant.truncatedTo(ChronoUnit.MINUTES).minus(Duration.ofMillis(1));
+      case HOUR -> instant.truncatedTo(ChronoUnit.HOURS).minus(Duration.ofMillis(1));
     };
   }
 
-  private static SampledMetrics read(ResultSet row) throws SQLException {
-    Double lagBytes = number(row, "lag_bytes");
+  private static SampledMetrics toMetrics(ResultSet row) throws SQLException {
+    Double lagBytes = readRounded(row, "lag_bytes");
     return new SampledMetrics(
         Sql.instant(row, "at"),
         lagBytes == null ? null : Long.valueOf(Math.round(lagBytes)),
-        number(row, "lag_ms"),
-        number(row, "latency_ms"));
+        readRounded(row, "lag_ms"),
+        readRounded(row, "latency_ms"));
   }
 
-  private static @Nullable Double number(ResultSet row, String column) throws SQLException {
+  private static @Nullable Double readRounded(ResultSet row, String column) throws SQLException {
     double value = row.getDouble(column);
     return row.wasNull() ? null : Double.valueOf(Math.round(value * 1e3) / 1e3);
   }

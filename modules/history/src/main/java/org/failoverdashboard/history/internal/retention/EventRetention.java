@@ -43,31 +43,31 @@ public final class EventRetention {
   private static final Logger LOG = System.getLogger(EventRetention.class.getName());
 
   /** Less than a second, so that no timeout of a connection cuts it off. */
-  public static final int EVENTS_AT_ONCE = 5_000;
+  public static final int BATCH_SIZE = 5_000;
 
   /** Of a backlog the rest goes the next time. */
-  private static final int TURNS = 20;
+  private static final int MAX_BATCHES = 20;
 
   private record Gone(Instant before, List<PurgedEvents> retired) {}
 
-  private final DataSource control;
+  private final DataSource controlDatabase;
   private final StateReader stateReader;
-  private final Actor by;
+  private final Actor actor;
   private final IdGenerator idGenerator;
   private final Time time;
 
   /**
-   * @param observer who asks
+   * @param instanceName who asks
    */
   @Inject
   public EventRetention(
-      DataSource control,
-      @Setting.Value(Setting.INSTANCE) String observer,
+      DataSource controlDatabase,
+      @Setting.Value(Setting.INSTANCE) String instanceName,
       IdGenerator idGenerator,
       Time time) {
-    this.control = control;
-    this.stateReader = new StateReader(control);
-    this.by = Actor.observer(observer);
+    this.controlDatabase = controlDatabase;
+    this.stateReader = new StateReader(controlDatabase);
+    this.actor = Actor.observer(instanceName);
     this.idGenerator = idGenerator;
     this.time = time;
   }
@@ -75,12 +75,12 @@ public final class EventRetention {
   /** How many events went. */
   public long purge() throws SQLException {
     long events = 0;
-    for (int turn = 0; turn < TURNS; turn++) {
-      long went = retireSome();
-      if (went == 0) {
+    for (int batch = 0; batch < MAX_BATCHES; batch++) {
+      long purgedCount = purgeBatch();
+      if (purgedCount == 0) {
         break;
       }
-      events += went;
+      events += purgedCount;
     }
     if (events > 0) {
       LOG.log(Level.INFO, "Retention deleted {0} expired events", events);
@@ -88,11 +88,11 @@ public final class EventRetention {
     return events;
   }
 
-  private long retireSome() throws SQLException {
+  private long purgeBatch() throws SQLException {
     return Transactions.call(
-        control,
+        controlDatabase,
         connection -> {
-          Gone gone = ask(connection);
+          Gone gone = deleteExpired(connection);
           if (!gone.retired().isEmpty()) {
             EventAppender.appendTo(connection, toEvents(gone));
           }
@@ -101,28 +101,29 @@ public final class EventRetention {
   }
 
   private List<DomainEvent> toEvents(Gone gone) throws SQLException {
-    List<DomainEvent> told = new ArrayList<>();
-    for (PurgedEvents retired : gone.retired()) {
+    List<DomainEvent> events = new ArrayList<>();
+    for (PurgedEvents purged : gone.retired()) {
       // By another connection, which sees what this transaction deleted until it is committed.
       stateReader
-          .after(retired.stream(), retired.end().version())
-          .ifPresent(kept -> told.add(kept.toEvent(idGenerator.next(), time.now(), by)));
+          .snapshotAt(purged.stream(), purged.end().version())
+          .ifPresent(
+              snapshot -> events.add(snapshot.toEvent(idGenerator.next(), time.now(), actor)));
     }
-    told.add(
-        PurgedEvents.toEvent(idGenerator.next(), time.now(), by, gone.before(), gone.retired()));
-    return told;
+    events.add(
+        PurgedEvents.toEvent(idGenerator.next(), time.now(), actor, gone.before(), gone.retired()));
+    return events;
   }
 
-  private static Gone ask(Connection connection) throws SQLException {
+  private static Gone deleteExpired(Connection connection) throws SQLException {
     Instant before = Instant.MIN;
-    List<PurgedEvents> retired = new ArrayList<>();
+    List<PurgedEvents> purged = new ArrayList<>();
     try (PreparedStatement statement =
         connection.prepareStatement("select * from retire_events(?)")) {
-      statement.setInt(1, EVENTS_AT_ONCE);
+      statement.setInt(1, BATCH_SIZE);
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
           before = rows.getObject("before", OffsetDateTime.class).toInstant();
-          retired.add(
+          purged.add(
               new PurgedEvents(
                   rows.getString("stream"),
                   new Link(
@@ -131,41 +132,41 @@ public final class EventRetention {
         }
       }
     }
-    return new Gone(before, retired);
+    return new Gone(before, purged);
   }
 
   /** Reads what a region or a cluster was by some version of its stream. */
   private static final class StateReader {
-    private static final String CHANGES =
-        EventReader.SELECT
+    private static final String CHANGES_SQL =
+        EventReader.SELECT_SQL
             + "where stream = ? and version <= ? and type = any (?::text[]) order by version";
 
-    private static final String KEPT =
-        EventReader.SELECT
+    private static final String SNAPSHOT_SQL =
+        EventReader.SELECT_SQL
             + "where type = ? and payload->>'stream' = ? order by position desc limit 1";
 
     private final EventReader reader;
 
-    StateReader(DataSource control) {
-      this.reader = new EventReader(control);
+    StateReader(DataSource controlDatabase) {
+      this.reader = new EventReader(controlDatabase);
     }
 
     /** Empty when no event up to that version, of those that are there, changed anything. */
-    Optional<RetentionSnapshot> after(String stream, long version) throws SQLException {
+    Optional<RetentionSnapshot> snapshotAt(String stream, long version) throws SQLException {
       String[] types = InventoryProjection.types().toArray(String[]::new);
-      List<StoredEvent> changes = reader.read(CHANGES, stream, version, types);
+      List<StoredEvent> changes = reader.read(CHANGES_SQL, stream, version, types);
       if (changes.isEmpty()) {
         return Optional.empty();
       }
-      Map<String, Object> state = kept(stream);
+      Map<String, Object> state = lastSnapshotState(stream);
       for (StoredEvent change : changes) {
         state = InventoryProjection.after(state, change.content().toDomainEvent());
       }
       return Optional.of(new RetentionSnapshot(stream, state));
     }
 
-    private @Nullable Map<String, Object> kept(String stream) throws SQLException {
-      return reader.read(KEPT, RetentionSnapshot.TYPE, stream).stream()
+    private @Nullable Map<String, Object> lastSnapshotState(String stream) throws SQLException {
+      return reader.read(SNAPSHOT_SQL, RetentionSnapshot.TYPE, stream).stream()
           .flatMap(event -> RetentionSnapshot.of(event.content().toDomainEvent()).stream())
           .map(RetentionSnapshot::state)
           .findFirst()

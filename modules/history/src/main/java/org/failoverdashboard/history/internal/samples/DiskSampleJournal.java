@@ -17,16 +17,17 @@ public final class DiskSampleJournal implements SampleJournal, AutoCloseable {
 
   private final Path file;
   private final DiskJournal journal;
-  private volatile long samples;
-  private volatile long lost;
-  private int handedOut;
+  private volatile long sampleCount;
+  private volatile long lostCount;
+  private int peekedCount;
 
   private DiskSampleJournal(Path file, long maxBytes) throws IOException {
     this.file = file;
     this.journal = new DiskJournal(file, maxBytes, false);
     // A record is nothing but whole samples.
-    this.samples =
-        (journal.bytes() - (long) journal.records() * DiskJournal.FRAME) / SampleCodec.BYTES;
+    this.sampleCount =
+        (journal.bytes() - (long) journal.records() * DiskJournal.HEADER_BYTES)
+            / SampleCodec.SAMPLE_BYTES;
   }
 
   /** The journal in that directory; memory alone where it cannot be used, which is logged. */
@@ -44,9 +45,9 @@ public final class DiskSampleJournal implements SampleJournal, AutoCloseable {
   @SuppressWarnings("NonAtomicVolatileUpdate") // Written by the one thread that writes.
   public boolean append(List<NodeSample> batch) {
     try {
-      boolean kept = journal.append(List.of(SampleCodec.write(batch)));
-      samples += kept ? batch.size() : 0;
-      return kept;
+      boolean appended = journal.append(List.of(SampleCodec.write(batch)));
+      sampleCount += appended ? batch.size() : 0;
+      return appended;
     } catch (IOException e) {
       LOG.log(
           Level.ERROR, "Samples are buffered in memory only: " + file + " cannot be written", e);
@@ -58,8 +59,9 @@ public final class DiskSampleJournal implements SampleJournal, AutoCloseable {
   public List<NodeSample> oldest() {
     try {
       List<byte[]> records = journal.oldest(1);
-      handedOut = records.stream().mapToInt(record -> record.length / SampleCodec.BYTES).sum();
-      return records.isEmpty() ? List.of() : read(records.getFirst());
+      peekedCount =
+          records.stream().mapToInt(record -> record.length / SampleCodec.SAMPLE_BYTES).sum();
+      return records.isEmpty() ? List.of() : parseRecord(records.getFirst());
     } catch (IOException e) {
       throw new IllegalStateException("Cannot read buffered samples from " + file, e);
     }
@@ -70,8 +72,8 @@ public final class DiskSampleJournal implements SampleJournal, AutoCloseable {
   public void removeOldest() {
     try {
       journal.removeOldest();
-      samples -= handedOut;
-      handedOut = 0;
+      sampleCount -= peekedCount;
+      peekedCount = 0;
     } catch (IOException e) {
       throw new IllegalStateException("Cannot remove stored samples from " + file, e);
     }
@@ -79,12 +81,12 @@ public final class DiskSampleJournal implements SampleJournal, AutoCloseable {
 
   @Override
   public long samples() {
-    return samples;
+    return sampleCount;
   }
 
   @Override
   public long lost() {
-    return lost;
+    return lostCount;
   }
 
   @Override
@@ -99,12 +101,12 @@ public final class DiskSampleJournal implements SampleJournal, AutoCloseable {
 
   /** Written by another version, say. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // Written by the one thread that writes.
-  private List<NodeSample> read(byte[] record) {
+  private List<NodeSample> parseRecord(byte[] record) {
     try {
       return SampleCodec.read(record);
     } catch (BufferUnderflowException | IllegalArgumentException e) {
-      lost += handedOut;
-      LOG.log(Level.ERROR, handedOut + " samples in " + file + " cannot be read and are lost", e);
+      lostCount += peekedCount;
+      LOG.log(Level.ERROR, peekedCount + " samples in " + file + " cannot be read and are lost", e);
       removeOldest();
       return List.of();
     }

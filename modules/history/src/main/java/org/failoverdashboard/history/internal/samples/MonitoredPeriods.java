@@ -24,19 +24,19 @@ public final class MonitoredPeriods {
   /** Samples are taken every second, but a busy instance takes and writes them late. */
   private static final Duration MAX_GAP = Duration.ofSeconds(10);
 
-  private static final String EXTEND =
+  private static final String EXTEND_SQL =
       """
       update monitored_period set ended_at = greatest(ended_at, ?)
       where observer = ? and started_at <= ? and ended_at >= ?
       """;
 
-  private static final String INSERT =
+  private static final String INSERT_SQL =
       """
       insert into monitored_period (observer, started_at, ended_at) values (?, ?, ?)
       on conflict do nothing
       """;
 
-  private static final String INVENTORY_CHANGES =
+  private static final String INVENTORY_CHANGES_SQL =
       """
       select stream, at, type = 'inventory.cluster_created' as created from event
       where type in ('inventory.cluster_created', 'inventory.cluster_deleted') order by position
@@ -44,17 +44,20 @@ public final class MonitoredPeriods {
 
   private MonitoredPeriods() {}
 
-  static void record(Connection connection, String observer, List<NodeSample> samples)
+  static void record(Connection connection, String instanceName, List<NodeSample> samples)
       throws SQLException {
     List<Range> periods = new ArrayList<>();
-    for (Instant at : samples.stream().map(NodeSample::at).distinct().sorted().toList()) {
-      boolean continues = !periods.isEmpty() && !periods.getLast().to().plus(MAX_GAP).isBefore(at);
-      periods.add(new Range(continues ? periods.removeLast().from() : at, at));
+    for (Instant sampledAt : samples.stream().map(NodeSample::at).distinct().sorted().toList()) {
+      boolean extendsLastPeriod =
+          !periods.isEmpty() && !periods.getLast().to().plus(MAX_GAP).isBefore(sampledAt);
+      periods.add(
+          new Range(extendsLastPeriod ? periods.removeLast().from() : sampledAt, sampledAt));
     }
     for (Range period : periods) {
       Instant from = period.from();
-      if (Sql.update(connection, EXTEND, period.to(), observer, from, from.minus(MAX_GAP)) == 0) {
-        Sql.update(connection, INSERT, observer, from, period.to());
+      if (Sql.update(connection, EXTEND_SQL, period.to(), instanceName, from, from.minus(MAX_GAP))
+          == 0) {
+        Sql.update(connection, INSERT_SQL, instanceName, from, period.to());
       }
     }
   }
@@ -64,7 +67,7 @@ public final class MonitoredPeriods {
    */
   public static Function<String, TimeRanges> read(DataSource database, Instant now)
       throws SQLException {
-    TimeRanges running =
+    TimeRanges uptime =
         new TimeRanges(
             Sql.list(
                 database,
@@ -74,27 +77,28 @@ public final class MonitoredPeriods {
                   return new Range(
                       Sql.instant(row, "started_at"), end.plus(MAX_GAP).isAfter(now) ? now : end);
                 }));
-    Map<String, List<Range>> lifetimes = lifetimes(database);
+    Map<String, List<Range>> lifetimes = readLifetimes(database);
     return cluster -> {
       List<Range> lifetime = lifetimes.get(DomainEvent.clusterStream(cluster));
-      return lifetime == null ? running : running.intersect(new TimeRanges(lifetime));
+      return lifetime == null ? uptime : uptime.intersect(new TimeRanges(lifetime));
     };
   }
 
   /** A name can be reused, and retention may have deleted the event of its first creation. */
-  private static Map<String, List<Range>> lifetimes(DataSource database) throws SQLException {
+  private static Map<String, List<Range>> readLifetimes(DataSource database) throws SQLException {
     Map<String, List<Range>> byStream = new HashMap<>();
     Sql.each(
         database,
-        INVENTORY_CHANGES,
+        INVENTORY_CHANGES_SQL,
         row -> {
           List<Range> ranges =
               byStream.computeIfAbsent(row.getString("stream"), _ -> new ArrayList<>());
-          Instant at = Sql.instant(row, "at");
+          Instant changedAt = Sql.instant(row, "at");
           if (row.getBoolean("created")) {
-            ranges.add(new Range(at, Instant.MAX));
+            ranges.add(new Range(changedAt, Instant.MAX));
           } else {
-            ranges.add(new Range(ranges.isEmpty() ? Instant.MIN : ranges.removeLast().from(), at));
+            ranges.add(
+                new Range(ranges.isEmpty() ? Instant.MIN : ranges.removeLast().from(), changedAt));
           }
         });
     return byStream;

@@ -27,12 +27,12 @@ import org.failoverdashboard.history.domain.charts.SampleRetentionPolicy;
 public final class SampleMaintenance {
   private static final Logger LOG = System.getLogger(SampleMaintenance.class.getName());
 
-  private static final int BUCKETS = 500;
+  private static final int MAX_BUCKETS_PER_RUN = 500;
 
   /** How a cluster did before an incident belongs to it. */
-  private static final Duration BEFORE_INCIDENT = Duration.ofHours(1);
+  private static final Duration INCIDENT_MARGIN = Duration.ofHours(1);
 
-  private final DataSource control;
+  private final DataSource controlDatabase;
   private final IncidentService incidentService;
   private final SampleRetentionPolicy retentionPolicy;
   private final Time time;
@@ -41,50 +41,52 @@ public final class SampleMaintenance {
 
   @Inject
   public SampleMaintenance(
-      DataSource control,
+      DataSource controlDatabase,
       IncidentService incidentService,
       SampleRetentionPolicy retentionPolicy,
       Time time) {
-    this.control = control;
+    this.controlDatabase = controlDatabase;
     this.incidentService = incidentService;
     this.retentionPolicy = retentionPolicy;
     this.time = time;
-    this.partitions = new SamplePartitions(control);
-    this.sampleRollup = new SampleRollup(control);
+    this.partitions = new SamplePartitions(controlDatabase);
+    this.sampleRollup = new SampleRollup(controlDatabase);
   }
 
   /** Makes the partitions of the days to come, so that a failure to do it shows long before. */
   public void createUpcomingPartitions() throws SQLException {
     Instant now = time.now();
     for (SampleResolution level : SampleResolution.values()) {
-      partitions.make(level, now.minus(Duration.ofDays(1)), now.plus(ahead(level)));
+      partitions.make(level, now.minus(Duration.ofDays(1)), now.plus(partitionLookahead(level)));
     }
   }
 
   /** Runs the pending rollups and returns the number of buckets processed. */
   public int rollUp() throws SQLException {
-    return sampleRollup.all(BUCKETS);
+    return sampleRollup.all(MAX_BUCKETS_PER_RUN);
   }
 
   /** Drops what is kept no longer; the names of what was dropped. */
   public List<String> dropExpired() throws SQLException {
-    Instant needed = neededSince();
+    Instant neededSince = oldestNeededSampleTime();
     Instant now = time.now();
-    List<String> dropped = new ArrayList<>();
+    List<String> droppedPartitions = new ArrayList<>();
     for (SampleResolution level : SampleResolution.values()) {
-      Instant kept = retentionPolicy.keptSince(level, now);
-      dropped.addAll(partitions.drop(level, kept.isBefore(needed) ? kept : needed));
+      Instant retentionCutoff = retentionPolicy.keptSince(level, now);
+      droppedPartitions.addAll(
+          partitions.dropBefore(
+              level, retentionCutoff.isBefore(neededSince) ? retentionCutoff : neededSince));
     }
-    if (!dropped.isEmpty()) {
-      LOG.log(Level.INFO, "Dropped expired sample partitions: {0}", dropped);
+    if (!droppedPartitions.isEmpty()) {
+      LOG.log(Level.INFO, "Dropped expired sample partitions: {0}", droppedPartitions);
     }
-    return dropped;
+    return droppedPartitions;
   }
 
-  private Instant neededSince() throws SQLException {
+  private Instant oldestNeededSampleTime() throws SQLException {
     return Stream.concat(
             incidentService.running().stream().map(Incident::startedAt), oldestOpenIncident())
-        .map(start -> start.minus(BEFORE_INCIDENT))
+        .map(start -> start.minus(INCIDENT_MARGIN))
         .min(Instant::compareTo)
         .orElse(Instant.MAX);
   }
@@ -92,10 +94,10 @@ public final class SampleMaintenance {
   /** Reads the database, because old open incidents may not be in memory. */
   private Stream<Instant> oldestOpenIncident() throws SQLException {
     String sql = "select min(told_at) from open_incident";
-    return Sql.one(control, sql, row -> Stream.ofNullable(Sql.instantOrNull(row, "min")));
+    return Sql.one(controlDatabase, sql, row -> Stream.ofNullable(Sql.instantOrNull(row, "min")));
   }
 
-  private static Duration ahead(SampleResolution level) {
+  private static Duration partitionLookahead(SampleResolution level) {
     return switch (level) {
       case RAW -> Duration.ofDays(3);
       case MINUTE -> Duration.ofDays(35);

@@ -18,17 +18,17 @@ import org.failoverdashboard.history.api.charts.SampleResolution;
  */
 public final class SamplePartitions {
   /** More than any batch reaches over, so that a wild clock makes no thousands of tables. */
-  private static final Duration WIDEST_BATCH = Duration.ofDays(31);
+  private static final Duration MAX_BATCH_SPAN = Duration.ofDays(31);
 
-  private final DataSource control;
+  private final DataSource controlDatabase;
 
-  public SamplePartitions(DataSource control) {
-    this.control = control;
+  public SamplePartitions(DataSource controlDatabase) {
+    this.controlDatabase = controlDatabase;
   }
 
   /** Creates the missing partitions for a time range. */
   public void make(SampleResolution level, Instant from, Instant to) throws SQLException {
-    try (Connection connection = control.getConnection()) {
+    try (Connection connection = controlDatabase.getConnection()) {
       make(connection, level, from, to);
     }
   }
@@ -39,22 +39,22 @@ public final class SamplePartitions {
   }
 
   /** Drops those whose every row lies before the moment; their names. */
-  List<String> drop(SampleResolution level, Instant before) throws SQLException {
+  List<String> dropBefore(SampleResolution level, Instant before) throws SQLException {
     String sql = "select * from drop_sample_partitions(?, ?)";
-    return Sql.list(control, sql, row -> row.getString(1), level.table(), before);
+    return Sql.list(controlDatabase, sql, row -> row.getString(1), level.table(), before);
   }
 
   /** A statement that makes what these samples need. */
-  static String covering(List<NodeSample> samples) {
+  static String createPartitionsSql(List<NodeSample> samples) {
     Instant first = samples.getFirst().at();
     Instant last = samples.getLast().at();
-    return Duration.between(first, last).abs().compareTo(WIDEST_BATCH) > 0
+    return Duration.between(first, last).abs().compareTo(MAX_BATCH_SPAN) > 0
         ? "select 1"
         : "select make_sample_partitions('sample', least('%s'::timestamptz, '%s'), greatest('%s'::timestamptz, '%s'))"
             .formatted(first, last, first, last);
   }
 
-  public static OffsetDateTime utc(Instant at) {
-    return OffsetDateTime.ofInstant(at, ZoneOffset.UTC);
+  public static OffsetDateTime utc(Instant instant) {
+    return OffsetDateTime.ofInstant(instant, ZoneOffset.UTC);
   }
 }

@@ -14,26 +14,26 @@ import org.failoverdashboard.history.api.charts.NodeSample;
 /** A bounded queue of samples waiting to be stored. A full queue drops and counts new samples. */
 @SingletonBean
 public final class SampleQueue {
-  private final int bound;
+  private final int capacity;
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition filled = lock.newCondition();
+  private final Condition notEmpty = lock.newCondition();
   private final ArrayDeque<NodeSample> samples = new ArrayDeque<>();
-  private long refused;
+  private long rejectedCount;
 
   /** A sample takes about a hundred bytes: the default is some 20 MB. */
   @Inject
-  public SampleQueue(@Setting.Value(Setting.HISTORY_WAITING_SAMPLES) int bound) {
-    this.bound = bound;
+  public SampleQueue(@Setting.Value(Setting.HISTORY_WAITING_SAMPLES) int capacity) {
+    this.capacity = capacity;
   }
 
   /** Returns at once, whether or not there was room. */
-  public void offer(List<NodeSample> taken) {
+  public void offer(List<NodeSample> newSamples) {
     lock.lock();
     try {
-      int room = Math.min(bound - samples.size(), taken.size());
-      samples.addAll(taken.subList(0, room));
-      refused += taken.size() - room;
-      filled.signalAll();
+      int acceptedCount = Math.min(capacity - samples.size(), newSamples.size());
+      samples.addAll(newSamples.subList(0, acceptedCount));
+      rejectedCount += newSamples.size() - acceptedCount;
+      notEmpty.signalAll();
     } finally {
       lock.unlock();
     }
@@ -45,7 +45,7 @@ public final class SampleQueue {
     try {
       long nanos = timeout.toNanos();
       while (samples.isEmpty() && nanos > 0) {
-        nanos = filled.awaitNanos(nanos);
+        nanos = notEmpty.awaitNanos(nanos);
       }
       List<NodeSample> batch = new ArrayList<>(Math.min(limit, samples.size()));
       while (batch.size() < limit && !samples.isEmpty()) {
@@ -57,7 +57,7 @@ public final class SampleQueue {
     }
   }
 
-  int waiting() {
+  int size() {
     lock.lock();
     try {
       return samples.size();
@@ -66,15 +66,15 @@ public final class SampleQueue {
     }
   }
 
-  int bound() {
-    return bound;
+  int capacity() {
+    return capacity;
   }
 
   /** How many samples found no room. */
-  long refused() {
+  long rejectedCount() {
     lock.lock();
     try {
-      return refused;
+      return rejectedCount;
     } finally {
       lock.unlock();
     }

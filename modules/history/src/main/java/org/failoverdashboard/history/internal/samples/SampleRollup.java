@@ -23,26 +23,26 @@ import org.failoverdashboard.history.api.charts.SampleResolution;
  */
 public final class SampleRollup {
   /** Samples of a bucket may come so much later than its end, by the server's clock. */
-  private static final String GRACE = "15 seconds";
+  private static final String GRACE_PERIOD = "15 seconds";
 
   /** Arrays compare element by element, so this finds the sample with the highest lag. */
-  private static final String PEAK =
+  private static final String PEAK_LAG_SQL =
       "(max(array[lag_bytes, lag_send, lag_write, lag_flush, lag_replay])"
           + " filter (where lag_send is not null))";
 
-  private static final String SUMS =
+  private static final String ROLLUP_COLUMNS =
       "samples, available, commit_ms_p95, lag_send, lag_write, lag_flush, lag_replay, "
-          + each("%1$s_n, %1$s_min, %1$s_max, %1$s_mean, %1$s_p50, %1$s_p95, %1$s_p99");
+          + joinPerMetric("%1$s_n, %1$s_min, %1$s_max, %1$s_mean, %1$s_p50, %1$s_p95, %1$s_p99");
 
-  private static final String SUM =
+  private static final String ROLLUP_SQL =
       "insert into %s as kept (at, series, "
-          + SUMS
+          + ROLLUP_COLUMNS
           + """
           ) select ?::timestamptz, series, count(*), count(*) filter (where available),
           percentile_cont(0.95) within group (order by commit_ms),\
           """
-          + "%1$s[2], %1$s[3], %1$s[4], %1$s[5], ".formatted(PEAK)
-          + each(
+          + "%1$s[2], %1$s[3], %1$s[4], %1$s[5], ".formatted(PEAK_LAG_SQL)
+          + joinPerMetric(
               """
               count(%1$s), min(%1$s), max(%1$s), avg(%1$s),
               percentile_cont(0.5) within group (order by %1$s),
@@ -51,50 +51,55 @@ public final class SampleRollup {
               """)
           + " from sample where at >= ? and at < ? group by series"
           + " on conflict (series, at) do update set ("
-          + SUMS
+          + ROLLUP_COLUMNS
           + ") = row (excluded.samples, excluded.available, excluded.commit_ms_p95, "
           + "excluded.lag_send, excluded.lag_write, excluded.lag_flush, excluded.lag_replay, "
-          + each(
+          + joinPerMetric(
               """
               excluded.%1$s_n, excluded.%1$s_min, excluded.%1$s_max, excluded.%1$s_mean,
               excluded.%1$s_p50, excluded.%1$s_p95, excluded.%1$s_p99\
               """)
           + ") where excluded.samples >= kept.samples";
 
-  private final DataSource control;
+  private final DataSource controlDatabase;
 
-  public SampleRollup(DataSource control) {
-    this.control = control;
+  public SampleRollup(DataSource controlDatabase) {
+    this.controlDatabase = controlDatabase;
   }
 
   /** Adds up what is due, one bucket a transaction, the oldest first. */
   public int all(int limit) throws SQLException {
-    int done = 0;
-    while (done < limit && next(SampleResolution.MINUTE)) {
-      done++;
+    int bucketCount = 0;
+    while (bucketCount < limit && rollUpNextBucket(SampleResolution.MINUTE)) {
+      bucketCount++;
     }
-    while (done < limit && next(SampleResolution.HOUR)) {
-      done++;
+    while (bucketCount < limit && rollUpNextBucket(SampleResolution.HOUR)) {
+      bucketCount++;
     }
-    return done;
+    return bucketCount;
   }
 
   /** Whether there was one. */
-  private boolean next(SampleResolution level) throws SQLException {
+  private boolean rollUpNextBucket(SampleResolution level) throws SQLException {
     return Transactions.call(
-        control,
+        controlDatabase,
         connection -> {
-          Optional<Instant> due = claim(connection, level);
-          if (due.isPresent()) {
-            Instant at = due.get();
-            SamplePartitions.make(connection, level, at, at);
-            Sql.call(connection, SUM.formatted(level.table()), at, at, at.plus(level.width()));
+          Optional<Instant> dueBucket = claimDueBucket(connection, level);
+          if (dueBucket.isPresent()) {
+            Instant bucketStart = dueBucket.get();
+            SamplePartitions.make(connection, level, bucketStart, bucketStart);
+            Sql.call(
+                connection,
+                ROLLUP_SQL.formatted(level.table()),
+                bucketStart,
+                bucketStart,
+                bucketStart.plus(level.width()));
           }
-          return due.isPresent();
+          return dueBucket.isPresent();
         });
   }
 
-  private static Optional<Instant> claim(Connection connection, SampleResolution level)
+  private static Optional<Instant> claimDueBucket(Connection connection, SampleResolution level)
       throws SQLException {
     String sql =
         """
@@ -104,16 +109,16 @@ public final class SampleRollup {
                                order by at limit 1 for update skip locked)
         returning at\
         """
-            .formatted(GRACE);
+            .formatted(GRACE_PERIOD);
     String name = level == SampleResolution.HOUR ? "hour" : "minute";
     String width = level.width().toSeconds() + " seconds";
     return Optional.ofNullable(
         Sql.first(connection, sql, row -> Sql.instant(row, "at"), name, width));
   }
 
-  private static String each(String sqlOfMetric) {
+  private static String joinPerMetric(String sqlTemplate) {
     return Stream.of("lag_bytes", "lag_ms", "latency_ms", "wal_rate")
-        .map(sqlOfMetric::formatted)
+        .map(sqlTemplate::formatted)
         .collect(Collectors.joining(",\n"));
   }
 }

@@ -32,7 +32,7 @@ import org.postgresql.PGConnection;
  * aggregated.
  */
 public final class SampleStore {
-  private static final String DUE =
+  private static final String MARK_DUE_SQL =
       """
       insert into sample_due (level, at, touched)
       select 'minute', minute, now() from unnest(?::timestamptz[]) minute
@@ -43,13 +43,13 @@ public final class SampleStore {
           on conflict (level, at) do update set touched = excluded.touched\
       """;
 
-  private final DataSource control;
-  private final String observer;
-  private final Map<NodeId, Integer> series = new HashMap<>();
+  private final DataSource controlDatabase;
+  private final String instanceName;
+  private final Map<NodeId, Integer> seriesIds = new HashMap<>();
 
-  public SampleStore(DataSource control, String observer) {
-    this.control = control;
-    this.observer = observer;
+  public SampleStore(DataSource controlDatabase, String instanceName) {
+    this.controlDatabase = controlDatabase;
+    this.instanceName = instanceName;
   }
 
   /** Writes samples that were never tried before, all or none. */
@@ -67,71 +67,73 @@ public final class SampleStore {
         "copy sample_again (" + SampleCopy.COLUMNS + ") from stdin",
         List.of(
             "create temporary table sample_again (like sample) on commit drop",
-            SamplePartitions.covering(samples)),
+            SamplePartitions.createPartitionsSql(samples)),
         List.of("insert into sample select * from sample_again on conflict do nothing"));
   }
 
-  private void write(List<NodeSample> samples, String copy, List<String> before, List<String> after)
+  private void write(
+      List<NodeSample> samples, String copySql, List<String> before, List<String> after)
       throws SQLException {
     try {
       Transactions.run(
-          control,
+          controlDatabase,
           connection -> {
-            learnSeries(connection, samples);
+            loadSeriesIds(connection, samples);
             Sql.execute(connection, before.toArray(String[]::new));
-            copy(connection, copy, SampleCopy.lines(samples, series));
+            copy(connection, copySql, SampleCopy.formatLines(samples, seriesIds));
             Sql.execute(connection, after.toArray(String[]::new));
-            MonitoredPeriods.record(connection, observer, samples);
+            MonitoredPeriods.record(connection, instanceName, samples);
             markDue(connection, samples);
           });
     } catch (SQLException | RuntimeException e) {
-      series.clear();
+      seriesIds.clear();
       throw e;
     }
   }
 
-  private static void copy(Connection connection, String copy, byte[] lines) throws SQLException {
+  private static void copy(Connection connection, String copySql, byte[] lines)
+      throws SQLException {
     try (InputStream in = new ByteArrayInputStream(lines)) {
-      connection.unwrap(PGConnection.class).getCopyAPI().copyIn(copy, in);
+      connection.unwrap(PGConnection.class).getCopyAPI().copyIn(copySql, in);
     } catch (IOException e) {
       throw new SQLException("The connection was lost while samples were copied", "08006", e);
     }
   }
 
-  private void learnSeries(Connection connection, List<NodeSample> samples) throws SQLException {
-    UUID[] unknown =
+  private void loadSeriesIds(Connection connection, List<NodeSample> samples) throws SQLException {
+    UUID[] unknownNodes =
         samples.stream()
             .map(NodeSample::node)
-            .filter(node -> !series.containsKey(node))
+            .filter(node -> !seriesIds.containsKey(node))
             .map(NodeId::value)
             .distinct()
             .sorted()
             .toArray(UUID[]::new);
-    if (unknown.length == 0) {
+    if (unknownNodes.length == 0) {
       return;
     }
-    Array nodes = connection.createArrayOf("uuid", unknown);
+    Array nodeIds = connection.createArrayOf("uuid", unknownNodes);
     Sql.call(
         connection,
         "insert into sample_series (node_id, observer)"
             + " select node, ? from unnest(?) node on conflict do nothing",
-        observer,
-        nodes);
+        instanceName,
+        nodeIds);
     Sql.each(
         connection,
         "select node_id, id from sample_series where observer = ? and node_id = any (?)",
-        row -> series.put(new NodeId(row.getObject(1, UUID.class)), row.getInt(2)),
-        observer,
-        nodes);
+        row -> seriesIds.put(new NodeId(row.getObject(1, UUID.class)), row.getInt(2)),
+        instanceName,
+        nodeIds);
   }
 
   private static void markDue(Connection connection, List<NodeSample> samples) throws SQLException {
     TreeSet<Instant> minutes = new TreeSet<>();
     samples.forEach(sample -> minutes.add(sample.at().truncatedTo(ChronoUnit.MINUTES)));
-    Object[] marks =
+    Object[] timestamps =
         minutes.stream().map(minute -> OffsetDateTime.ofInstant(minute, ZoneOffset.UTC)).toArray();
-    Array due = connection.createArrayOf("timestamptz", marks);
-    Sql.call(connection, DUE, due, due);
+    Array dueMinutes = connection.createArrayOf("timestamptz", timestamps);
+    Sql.call(connection, MARK_DUE_SQL, dueMinutes, dueMinutes);
   }
 
   /** Samples as lines of COPY's text format (PostgreSQL manual, COPY). */
@@ -140,34 +142,34 @@ public final class SampleStore {
         "at, lag_bytes, wal_rate, series, lag_ms, latency_ms, commit_ms,"
             + " lag_send, lag_write, lag_flush, lag_replay, available";
 
-    private static final String NULL = "\\N";
+    private static final String NULL_MARKER = "\\N";
 
     private SampleCopy() {}
 
-    static byte[] lines(List<NodeSample> samples, Map<NodeId, Integer> series) {
+    static byte[] formatLines(List<NodeSample> samples, Map<NodeId, Integer> seriesIds) {
       StringBuilder lines = new StringBuilder(samples.size() * 64);
       for (NodeSample sample : samples) {
-        line(lines, sample, String.valueOf(series.get(sample.node())));
+        appendLine(lines, sample, String.valueOf(seriesIds.get(sample.node())));
       }
       return lines.toString().getBytes(StandardCharsets.US_ASCII);
     }
 
-    private static void line(StringBuilder lines, NodeSample sample, String series) {
-      Instant at = sample.at();
-      lines.append(at).append('\t');
-      lines.append(orNull(sample.lagBytes())).append('\t');
-      lines.append(orNull(sample.walRate())).append('\t');
-      lines.append(series).append('\t');
-      lines.append(real(sample.lagMs())).append('\t');
-      lines.append(real(sample.latencyMs())).append('\t');
-      lines.append(real(sample.commitMs())).append('\t');
-      stages(lines, sample.lagStages());
+    private static void appendLine(StringBuilder lines, NodeSample sample, String seriesId) {
+      Instant sampledAt = sample.at();
+      lines.append(sampledAt).append('\t');
+      lines.append(formatNullable(sample.lagBytes())).append('\t');
+      lines.append(formatNullable(sample.walRate())).append('\t');
+      lines.append(seriesId).append('\t');
+      lines.append(formatReal(sample.lagMs())).append('\t');
+      lines.append(formatReal(sample.latencyMs())).append('\t');
+      lines.append(formatReal(sample.commitMs())).append('\t');
+      appendLagStages(lines, sample.lagStages());
       lines.append(sample.available() ? 't' : 'f').append('\n');
     }
 
-    private static void stages(StringBuilder lines, @Nullable LagStages stages) {
+    private static void appendLagStages(StringBuilder lines, @Nullable LagStages stages) {
       if (stages == null) {
-        lines.repeat(NULL + '\t', 4);
+        lines.repeat(NULL_MARKER + '\t', 4);
         return;
       }
       lines.append(stages.sendBytes()).append('\t');
@@ -176,13 +178,13 @@ public final class SampleStore {
       lines.append(stages.replayBytes()).append('\t');
     }
 
-    private static String orNull(@Nullable Object value) {
-      return value == null ? NULL : value.toString();
+    private static String formatNullable(@Nullable Object value) {
+      return value == null ? NULL_MARKER : value.toString();
     }
 
     /** Columns of four bytes: what is more exact would be rounded there. */
-    private static String real(@Nullable Double value) {
-      return value == null ? NULL : Float.toString(value.floatValue());
+    private static String formatReal(@Nullable Double value) {
+      return value == null ? NULL_MARKER : Float.toString(value.floatValue());
     }
   }
 }

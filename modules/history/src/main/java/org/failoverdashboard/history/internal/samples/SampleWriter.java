@@ -20,9 +20,9 @@ import org.failoverdashboard.history.api.charts.SampleBacklog;
 public final class SampleWriter implements Runnable, SampleBacklog {
   private static final Logger LOG = System.getLogger(SampleWriter.class.getName());
 
-  private static final int BATCH = 10_000;
+  private static final int BATCH_SIZE = 10_000;
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
-  private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private final SampleQueue queue;
   private final SampleStore store;
@@ -31,14 +31,14 @@ public final class SampleWriter implements Runnable, SampleBacklog {
   private final Time time;
 
   private List<NodeSample> batch = List.of();
-  private boolean tried;
+  private boolean attempted;
 
   /** Whether a partition is known to be there: those of a new installation are made meanwhile. */
-  private boolean partitioned;
+  private boolean partitionsCreated;
 
-  private volatile long unstorable;
-  private volatile int taken;
-  private volatile boolean storing;
+  private volatile long unstorableCount;
+  private volatile int dequeuedCount;
+  private volatile boolean storeAvailable;
   private volatile boolean stopping;
 
   public SampleWriter(
@@ -56,22 +56,22 @@ public final class SampleWriter implements Runnable, SampleBacklog {
 
   @Override
   public Status status() {
-    long kept = journal.samples();
+    long journaledCount = journal.samples();
     return new Status(
-        storing,
-        queue.waiting() + taken + kept,
-        kept,
-        queue.bound(),
-        queue.refused() + unstorable + journal.lost());
+        storeAvailable,
+        queue.size() + dequeuedCount + journaledCount,
+        journaledCount,
+        queue.capacity(),
+        queue.rejectedCount() + unstorableCount + journal.lost());
   }
 
   /** Writes until it is stopped and nothing waits, or until it is interrupted. */
   @Override
   public void run() {
     try {
-      while (!stopping || queue.waiting() > 0) {
-        if (!database.migrated() || !writes()) {
-          keepMeanwhile();
+      while (!stopping || queue.size() > 0) {
+        if (!database.migrated() || !tryWriteBatch()) {
+          bufferUntilRetry();
         }
       }
     } catch (InterruptedException e) {
@@ -85,90 +85,90 @@ public final class SampleWriter implements Runnable, SampleBacklog {
   }
 
   /** Puts what waits into the journal; samples are worth less than a write for each second. */
-  private void keepMeanwhile() throws InterruptedException {
-    take(Duration.ZERO);
+  private void bufferUntilRetry() throws InterruptedException {
+    takeBatch(Duration.ZERO);
     if (!batch.isEmpty() && journal.append(batch)) {
-      done();
+      completeBatch();
     }
     if (!stopping) {
-      time.sleep(RETRY);
+      time.sleep(RETRY_DELAY);
     }
   }
 
-  private void take(Duration timeout) throws InterruptedException {
+  private void takeBatch(Duration timeout) throws InterruptedException {
     if (batch.isEmpty()) {
-      batch = queue.take(BATCH, timeout);
-      taken = batch.size();
-      tried = false;
+      batch = queue.take(BATCH_SIZE, timeout);
+      dequeuedCount = batch.size();
+      attempted = false;
     }
   }
 
   /** Whether the store could be reached. */
-  private boolean writes() throws InterruptedException {
+  private boolean tryWriteBatch() throws InterruptedException {
     try {
-      List<NodeSample> kept = journal.oldest();
-      if (!kept.isEmpty()) {
-        storeAgain(kept);
+      List<NodeSample> journaledSamples = journal.oldest();
+      if (!journaledSamples.isEmpty()) {
+        retryStore(journaledSamples);
         journal.removeOldest();
         return true;
       }
-      take(POLL_TIMEOUT);
-      store();
-      done();
-      storing = true;
+      takeBatch(POLL_TIMEOUT);
+      storeBatch();
+      completeBatch();
+      storeAvailable = true;
       return true;
     } catch (SQLException e) {
-      missed(e);
+      recordFailure(e);
     } catch (RuntimeException e) {
       // Nothing may end the only writer.
-      missed(e);
+      recordFailure(e);
     }
     return false;
   }
 
-  private void store() throws SQLException {
+  private void storeBatch() throws SQLException {
     if (batch.isEmpty()) {
       return;
     }
-    if (tried || !partitioned) {
-      storeAgain(batch);
-      partitioned = true;
+    if (attempted || !partitionsCreated) {
+      retryStore(batch);
+      partitionsCreated = true;
       return;
     }
-    tried = true;
+    attempted = true;
     store.append(batch);
   }
 
-  private void storeAgain(List<NodeSample> samples) throws SQLException {
+  private void retryStore(List<NodeSample> samples) throws SQLException {
     try {
       store.appendAgain(samples);
     } catch (SQLException e) {
       if (!SqlErrors.isInvalidData(e)) {
         throw e;
       }
-      lost(samples.size(), e);
+      recordLoss(samples.size(), e);
     }
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // Written by the one thread that writes.
-  private void lost(int count, SQLException because) {
-    unstorable += count;
-    LOG.log(Level.ERROR, count + " samples cannot be stored and are lost", because);
+  private void recordLoss(int count, SQLException cause) {
+    unstorableCount += count;
+    LOG.log(Level.ERROR, count + " samples cannot be stored and are lost", cause);
   }
 
-  private void done() {
+  private void completeBatch() {
     batch = List.of();
-    taken = 0;
+    dequeuedCount = 0;
   }
 
-  private void missed(Exception because) {
-    if (storing) {
+  private void recordFailure(Exception cause) {
+    if (storeAvailable) {
       LOG.log(
           Level.WARNING,
           "Cannot store samples. They are buffered in {0} and will be retried: {1}",
           journal,
-          because);
+          cause);
     }
-    storing = false;
+    storeAvailable = false;
   }
 }

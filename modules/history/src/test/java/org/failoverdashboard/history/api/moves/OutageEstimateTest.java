@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class OutageEstimateTest {
   @Test
-  void theMedianOfTheClustersOwnIncidentsIsTheEstimate() {
+  void estimatesMedianOfClusterIncidents() {
     List<Incident> incidents =
         List.of(
             incident("orders", 900L),
@@ -24,14 +24,14 @@ class OutageEstimateTest {
   }
 
   @Test
-  void ofAnEvenNumberItIsTheMeanOfTheTwoInTheMiddle() {
+  void medianOfEvenCountAveragesMiddleValues() {
     List<Incident> incidents = List.of(incident("orders", 100L), incident("orders", 200L));
 
     assertThat(OutageEstimate.of("orders", true, incidents).durationMs()).isEqualTo(150);
   }
 
   @Test
-  void withoutHistoryThereIsAReasonInsteadOfAGuess() {
+  void givesReasonInsteadOfEstimateWithoutHistory() {
     OutageEstimate estimate = OutageEstimate.of("orders", true, List.of());
 
     assertThat(estimate.durationMs()).isNull();
@@ -39,7 +39,7 @@ class OutageEstimateTest {
   }
 
   @Test
-  void whereNothingWouldBeDoneNothingIsEstimated() {
+  void givesNoEstimateWithoutAutomaticFailover() {
     OutageEstimate estimate = OutageEstimate.of("orders", false, List.of(incident("orders", 100L)));
 
     assertThat(estimate.durationMs()).isNull();

@@ -20,26 +20,27 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class RegionFailureDetectorTest {
-  static final Instant AT = Instant.parse("2026-12-01T12:00:00Z");
-  private static final Instant LATER = AT.plus(Duration.ofHours(3));
+  static final Instant START_TIME = Instant.parse("2026-12-01T12:00:00Z");
+  private static final Instant THREE_HOURS_LATER = START_TIME.plus(Duration.ofHours(3));
 
   private final RegionFailureDetector regions =
       new RegionFailureDetector(
           List.of(region("eu-1", "eu"), region("eu-2", "eu"), region("us-1", "us-1")), List.of());
 
   @Test
-  void whatOneRegionLostTogetherIsOneReport() {
-    Incident ledger = replaced("ledger", "eu-1", 0, 900);
-    Incident shop = replaced("shop", "eu-1", 2_000, 1_200);
-    Incident stuck = blocked("stuck", "eu-1", 1_000);
-    Incident elsewhere = replaced("far", "us-1", 500, 100);
+  void groupsSimultaneousRegionFailuresIntoOneReport() {
+    Incident ledgerFailover = failoverIncident("ledger", "eu-1", 0, 900);
+    Incident shopFailover = failoverIncident("shop", "eu-1", 2_000, 1_200);
+    Incident blockedIncident = blockedIncident("stuck", "eu-1", 1_000);
+    Incident otherRegionFailover = failoverIncident("far", "us-1", 500, 100);
 
-    Loss loss = only(shop, elsewhere, stuck, ledger);
+    Loss loss =
+        detectSingleLoss(shopFailover, otherRegionFailover, blockedIncident, ledgerFailover);
 
     RegionMove move = loss.move();
     assertThat(move.kind()).isEqualTo(RegionMove.Kind.LOSS);
     assertThat(move.place()).isEqualTo("eu-1");
-    assertThat(move.orderedAt()).as("the first sign").isEqualTo(AT);
+    assertThat(move.orderedAt()).as("the first sign").isEqualTo(START_TIME);
     assertThat(move.state()).isEqualTo(Progress.LEFT_BEHIND);
     assertThat(move.clusters())
         .extracting(Member::cluster, Member::state, Member::primary)
@@ -49,14 +50,17 @@ class RegionFailureDetectorTest {
             tuple("shop", State.MOVED, "shop-b"));
     assertThat(move.clusters().get(1).said()).isEqualTo("the cluster is paused");
 
-    RegionMoveReport report = RegionMoveReport.of(loss, LATER);
+    RegionMoveReport report = RegionMoveReport.of(loss, THREE_HOURS_LATER);
     assertThat(report.lastWritableMs()).isEqualTo(3_200);
     assertThat(report.left()).isEqualTo(1);
   }
 
   @Test
-  void regionsThatMayFailTogetherAreOneLoss() {
-    RegionMove loss = only(replaced("a", "eu-1", 0, 9), replaced("b", "eu-2", 9_000, 9)).move();
+  void groupsRegionsOfSameFailureDomain() {
+    RegionMove loss =
+        detectSingleLoss(
+                failoverIncident("a", "eu-1", 0, 9), failoverIncident("b", "eu-2", 9_000, 9))
+            .move();
 
     assertThat(loss.place()).isEqualTo("eu");
     assertThat(loss.regions()).containsExactly("eu-1", "eu-2");
@@ -64,140 +68,168 @@ class RegionFailureDetectorTest {
   }
 
   @Test
-  void oneClusterAloneOrLaterOrASuspicionThatPassedIsNone() {
-    assertThat(among(replaced("a", "eu-1", 0, 9))).isEmpty();
-    assertThat(among(replaced("a", "eu-1", 0, 9), replaced("b", "eu-1", 10_001, 9))).isEmpty();
-    assertThat(among(passed("a", "eu-1", 0), passed("b", "eu-1", 0))).isEmpty();
+  void ignoresSingleLateOrRecoveredFailures() {
+    assertThat(detectLosses(failoverIncident("a", "eu-1", 0, 9))).isEmpty();
+    assertThat(
+            detectLosses(
+                failoverIncident("a", "eu-1", 0, 9), failoverIncident("b", "eu-1", 10_001, 9)))
+        .isEmpty();
+    assertThat(detectLosses(recoveredIncident("a", "eu-1", 0), recoveredIncident("b", "eu-1", 0)))
+        .isEmpty();
   }
 
   @Test
-  void aRegionThatFailedOnPurposeIsADrillUnlessMoreWasLost() {
-    Incident ledger = onPurpose(replaced("ledger", "eu-1", 0, 900));
-    Incident shop = onPurpose(replaced("shop", "eu-1", 300, 1_200));
+  void deliberateRegionFailureIsDrillUnlessOtherClustersFail() {
+    Incident ledgerFailover = asDrill(failoverIncident("ledger", "eu-1", 0, 900));
+    Incident shopFailover = asDrill(failoverIncident("shop", "eu-1", 300, 1_200));
 
-    RegionMove drill = only(ledger, shop, ordered("moved", 90)).move();
+    RegionMove drill =
+        detectSingleLoss(ledgerFailover, shopFailover, requestedDrill("moved", 90)).move();
 
     assertThat(drill.drill()).isTrue();
     assertThat(drill.clusters()).extracting(Member::cluster).containsExactly("ledger", "shop");
-    assertThat(only(ledger, shop, replaced("real", "eu-1", 0, 9)).move().drill()).isFalse();
+    assertThat(
+            detectSingleLoss(ledgerFailover, shopFailover, failoverIncident("real", "eu-1", 0, 9))
+                .move()
+                .drill())
+        .isFalse();
   }
 
   /** Patroni, or somebody, may have promoted another node, which the program adopted. */
   @Test
-  void whatWasLostWhereOthersMayHavePromotedIsUnknown() {
-    Loss loss = only(passed("back", "eu-1", 0), replaced("other", "eu-1", 0, 9));
+  void dataLossIsUnknownAfterPossibleExternalPromotion() {
+    Loss loss =
+        detectSingleLoss(
+            recoveredIncident("back", "eu-1", 0), failoverIncident("other", "eu-1", 0, 9));
 
     assertThat(loss.move().clusters())
         .extracting(Member::state, Member::primary)
         .containsExactly(tuple(State.CAME_BACK, null), tuple(State.MOVED, "other-b"));
-    assertThat(RegionMoveReport.of(loss, LATER).outages().getFirst())
-        .isEqualTo(new Outage("back", 4_000L, null, null, AT.plusSeconds(4)));
+    assertThat(RegionMoveReport.of(loss, THREE_HOURS_LATER).outages().getFirst())
+        .isEqualTo(new Outage("back", 4_000L, null, null, START_TIME.plusSeconds(4)));
   }
 
   @Test
-  void whoeverIsStillDownIsOutUntilNow() {
-    Loss loss = only(replaced("a", "eu-1", 0, 9), blocked("b", "eu-1", 0), deleted("c", "eu-1", 0));
+  void ongoingOutageLastsUntilNow() {
+    Loss loss =
+        detectSingleLoss(
+            failoverIncident("a", "eu-1", 0, 9),
+            blockedIncident("b", "eu-1", 0),
+            deletedClusterIncident("c", "eu-1", 0));
 
-    RegionMoveReport report = RegionMoveReport.of(loss, LATER);
+    RegionMoveReport report = RegionMoveReport.of(loss, THREE_HOURS_LATER);
 
-    assertThat(report.longestMs()).isEqualTo(Duration.between(AT, LATER).toMillis());
+    assertThat(report.longestMs())
+        .isEqualTo(Duration.between(START_TIME, THREE_HOURS_LATER).toMillis());
     assertThat(report.outages())
         .extracting(Outage::rtoMs, Outage::writableAt)
         .containsExactly(
-            tuple(9L, AT.plusMillis(9)), tuple(report.longestMs(), null), tuple(null, null));
+            tuple(9L, START_TIME.plusMillis(9)),
+            tuple(report.longestMs(), null),
+            tuple(null, null));
   }
 
   @Test
-  void aClusterOfWhichSeveralObserversToldHasOneRow() {
-    Incident seen = replaced("a", "eu-1", 10, 900);
-    Incident blind = blocked("a", "eu-1", 20);
-    Incident before = blocked("b", "eu-1", 0);
-    Incident latest = blocked("b", "eu-1", 30);
+  void clusterReportedBySeveralInstancesHasOneRow() {
+    Incident failover = failoverIncident("a", "eu-1", 10, 900);
+    Incident blockedDuplicate = blockedIncident("a", "eu-1", 20);
+    Incident before = blockedIncident("b", "eu-1", 0);
+    Incident latestIncident = blockedIncident("b", "eu-1", 30);
 
-    Loss loss = only(seen, blind, before, latest);
+    Loss loss = detectSingleLoss(failover, blockedDuplicate, before, latestIncident);
 
     assertThat(loss.move().clusters())
         .extracting(Member::incident)
-        .containsExactly(latest.id(), seen.id());
+        .containsExactly(latestIncident.id(), failover.id());
     assertThat(loss.incidents()).as("any finds the report").hasSize(4);
   }
 
   @Test
-  void whatIsToldLaterOfThoseLeftBehindMakesNoLossLonger() {
-    Incident again =
+  void laterEventsOfBlockedClustersDoNotExtendFailure() {
+    Incident repeatedIncident =
         incident(
             "b",
             "eu-1",
             Incident.State.BLOCKED,
-            AT,
+            START_TIME,
             null,
             null,
-            phase(IncidentPhase.SUSPECTED, AT, "it is silent"),
-            phase(IncidentPhase.BLOCKED, AT.plusMillis(300), "the cluster is paused"),
-            phase(IncidentPhase.BLOCKED, AT.plusSeconds(7_000), "no standby answers"));
+            phase(IncidentPhase.SUSPECTED, START_TIME, "it is silent"),
+            phase(IncidentPhase.BLOCKED, START_TIME.plusMillis(300), "the cluster is paused"),
+            phase(IncidentPhase.BLOCKED, START_TIME.plusSeconds(7_000), "no standby answers"));
 
-    assertThat(only(replaced("a", "eu-1", 0, 900), again).move().endedAt())
-        .isEqualTo(AT.plusMillis(900));
-    assertThat(only(replaced("a", "eu-1", 0, 900), deleted("c", "eu-1", 0)).move().endedAt())
-        .isEqualTo(AT.plusSeconds(60));
+    assertThat(
+            detectSingleLoss(failoverIncident("a", "eu-1", 0, 900), repeatedIncident)
+                .move()
+                .endedAt())
+        .isEqualTo(START_TIME.plusMillis(900));
+    assertThat(
+            detectSingleLoss(
+                    failoverIncident("a", "eu-1", 0, 900), deletedClusterIncident("c", "eu-1", 0))
+                .move()
+                .endedAt())
+        .isEqualTo(START_TIME.plusSeconds(60));
   }
 
   @Test
   void unconfirmedFailureCountsAsWaitingForOneMinute() {
-    Incident suspected =
+    Incident suspectedIncident =
         incident(
             "b",
             "eu-1",
             Incident.State.RUNNING,
-            AT,
+            START_TIME,
             null,
             null,
-            phase(IncidentPhase.SUSPECTED, AT, "it is silent"));
-    List<Incident> both = List.of(replaced("a", "eu-1", 0, 900), suspected);
+            phase(IncidentPhase.SUSPECTED, START_TIME, "it is silent"));
+    List<Incident> incidents = List.of(failoverIncident("a", "eu-1", 0, 900), suspectedIncident);
 
-    RegionMove early = regions.detect(both, AT.plusSeconds(59)).getFirst().move();
-    RegionMove late = regions.detect(both, AT.plusSeconds(60)).getFirst().move();
+    RegionMove beforeTimeout =
+        regions.detect(incidents, START_TIME.plusSeconds(59)).getFirst().move();
+    RegionMove afterTimeout =
+        regions.detect(incidents, START_TIME.plusSeconds(60)).getFirst().move();
 
-    assertThat(early.state()).isEqualTo(Progress.MOVING);
-    assertThat(early.clusters())
+    assertThat(beforeTimeout.state()).isEqualTo(Progress.MOVING);
+    assertThat(beforeTimeout.clusters())
         .extracting(Member::state, Member::said)
         .contains(tuple(State.WAITING, "it is silent"));
-    assertThat(late.state()).isEqualTo(Progress.LEFT_BEHIND);
-    assertThat(late.clusters())
+    assertThat(afterTimeout.state()).isEqualTo(Progress.LEFT_BEHIND);
+    assertThat(afterTimeout.clusters())
         .extracting(Member::said)
         .contains(
             "no standby was promoted because the failure was not confirmed; first symptom: it is silent");
   }
 
   @Test
-  void whoeverWillBeReplacedAfterACoolDownWaitsForIt() {
-    Incident cooling =
+  void clusterInCooldownCountsAsWaiting() {
+    Incident cooldownIncident =
         incident(
             "b",
             "eu-1",
             Incident.State.BLOCKED,
-            AT,
+            START_TIME,
             null,
             null,
-            AT.plusSeconds(120),
-            phase(IncidentPhase.SUSPECTED, AT, "it is silent"),
-            phase(IncidentPhase.BLOCKED, AT.plusMillis(300), "it was failed over lately"));
-    List<Incident> both = List.of(replaced("a", "eu-1", 0, 900), cooling);
+            START_TIME.plusSeconds(120),
+            phase(IncidentPhase.SUSPECTED, START_TIME, "it is silent"),
+            phase(IncidentPhase.BLOCKED, START_TIME.plusMillis(300), "it was failed over lately"));
+    List<Incident> incidents = List.of(failoverIncident("a", "eu-1", 0, 900), cooldownIncident);
 
-    RegionMove early = regions.detect(both, AT.plusSeconds(119)).getFirst().move();
+    RegionMove beforeTimeout =
+        regions.detect(incidents, START_TIME.plusSeconds(119)).getFirst().move();
 
-    assertThat(early.clusters()).extracting(Member::state).contains(State.WAITING);
-    assertThat(early.endedAt()).isNull();
-    assertThat(regions.detect(both, LATER).getFirst().move().state())
+    assertThat(beforeTimeout.clusters()).extracting(Member::state).contains(State.WAITING);
+    assertThat(beforeTimeout.endedAt()).isNull();
+    assertThat(regions.detect(incidents, THREE_HOURS_LATER).getFirst().move().state())
         .isEqualTo(Progress.LEFT_BEHIND);
   }
 
-  private List<Loss> among(Incident... incidents) {
-    return regions.detect(List.of(incidents), LATER);
+  private List<Loss> detectLosses(Incident... incidents) {
+    return regions.detect(List.of(incidents), THREE_HOURS_LATER);
   }
 
-  private Loss only(Incident... incidents) {
-    List<Loss> losses = among(incidents);
+  private Loss detectSingleLoss(Incident... incidents) {
+    List<Loss> losses = detectLosses(incidents);
     assertThat(losses).hasSize(1);
     return losses.getFirst();
   }
@@ -206,8 +238,8 @@ class RegionFailureDetectorTest {
     return new Region(code, code, 0, 0, domain, List.of(), 1);
   }
 
-  static Incident replaced(String cluster, String region, long afterMs, long rtoMs) {
-    Instant from = AT.plusMillis(afterMs);
+  static Incident failoverIncident(String cluster, String region, long afterMs, long rtoMs) {
+    Instant from = START_TIME.plusMillis(afterMs);
     return incident(
         cluster,
         region,
@@ -219,27 +251,30 @@ class RegionFailureDetectorTest {
         phase(IncidentPhase.WRITABLE, from.plusMillis(rtoMs), "it writes"));
   }
 
-  private static Incident blocked(String cluster, String region, long afterMs) {
+  private static Incident blockedIncident(String cluster, String region, long afterMs) {
     Incident.Phase last =
-        phase(IncidentPhase.BLOCKED, AT.plusMillis(afterMs + 300), "the cluster is paused");
-    return unreplaced(cluster, region, afterMs, Incident.State.BLOCKED, last);
+        phase(IncidentPhase.BLOCKED, START_TIME.plusMillis(afterMs + 300), "the cluster is paused");
+    return incidentWithoutFailover(cluster, region, afterMs, Incident.State.BLOCKED, last);
   }
 
-  private static Incident passed(String cluster, String region, long afterMs) {
+  private static Incident recoveredIncident(String cluster, String region, long afterMs) {
     Incident.Phase last =
-        phase(IncidentPhase.RECOVERED, AT.plusMillis(afterMs + 4_000), "it answers");
-    return unreplaced(cluster, region, afterMs, Incident.State.RECOVERED, last);
+        phase(IncidentPhase.RECOVERED, START_TIME.plusMillis(afterMs + 4_000), "it answers");
+    return incidentWithoutFailover(cluster, region, afterMs, Incident.State.RECOVERED, last);
   }
 
-  private static Incident deleted(String cluster, String region, long afterMs) {
+  private static Incident deletedClusterIncident(String cluster, String region, long afterMs) {
     Incident.Phase last =
-        phase(IncidentPhase.CLOSED, AT.plusMillis(afterMs + 5_000_000), "the cluster was deleted");
-    return unreplaced(cluster, region, afterMs, Incident.State.CLOSED, last);
+        phase(
+            IncidentPhase.CLOSED,
+            START_TIME.plusMillis(afterMs + 5_000_000),
+            "the cluster was deleted");
+    return incidentWithoutFailover(cluster, region, afterMs, Incident.State.CLOSED, last);
   }
 
-  private static Incident unreplaced(
+  private static Incident incidentWithoutFailover(
       String cluster, String region, long afterMs, Incident.State state, Incident.Phase last) {
-    Instant from = AT.plusMillis(afterMs);
+    Instant from = START_TIME.plusMillis(afterMs);
     return incident(
         cluster,
         region,
@@ -275,7 +310,7 @@ class RegionFailureDetectorTest {
       @Nullable Long rtoMs,
       @Nullable Instant actsAt,
       Incident.Phase... phases) {
-    boolean replaced = state == Incident.State.RESOLVED;
+    boolean failedOver = state == Incident.State.RESOLVED;
     return new Incident(
         new UUID(from.toEpochMilli() << 16, cluster.hashCode()),
         cluster,
@@ -284,23 +319,25 @@ class RegionFailureDetectorTest {
         from,
         to,
         cluster + "-a",
-        replaced ? cluster + "-b" : null,
+        failedOver ? cluster + "-b" : null,
         rtoMs,
-        replaced ? 0L : null,
+        failedOver ? 0L : null,
         List.of(phases),
-        replaced ? true : null,
+        failedOver ? true : null,
         actsAt,
         null,
         region);
   }
 
   /** A drill by an order. */
-  static Incident ordered(String cluster, long rtoMs) {
-    Incident.Phase order = phase(IncidentPhase.ORDERED, AT, "to see");
-    return onPurpose(incident(cluster, "eu-1", Incident.State.RESOLVED, AT, AT, rtoMs, order));
+  static Incident requestedDrill(String cluster, long rtoMs) {
+    Incident.Phase requestPhase = phase(IncidentPhase.ORDERED, START_TIME, "to see");
+    return asDrill(
+        incident(
+            cluster, "eu-1", Incident.State.RESOLVED, START_TIME, START_TIME, rtoMs, requestPhase));
   }
 
-  static Incident onPurpose(Incident incident) {
+  static Incident asDrill(Incident incident) {
     return new Incident(
         incident.id(),
         incident.cluster(),

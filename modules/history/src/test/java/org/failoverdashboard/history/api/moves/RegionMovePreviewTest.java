@@ -14,18 +14,20 @@ import org.junit.jupiter.api.Test;
 
 class RegionMovePreviewTest {
   private static final ClusterMovePreview MOVES =
-      foreseen("moves", "us", 1, null, new DataLoss.None());
-  private static final ClusterMovePreview STAYS = foreseen("stays", null, 0, null, null);
+      clusterPreview("moves", "us", 1, null, new DataLoss.None());
+  private static final ClusterMovePreview UNMOVED_CLUSTER =
+      clusterPreview("stays", null, 0, null, null);
 
   @Test
-  void eachClusterSaysWhatItMayLoseAndEachRegionWhatItWouldCarry() {
-    ClusterMovePreview waits =
-        foreseen("waits", "us", 1, null, new DataLoss.Unwaited(0, List.of("ROLE batch")));
-    ClusterMovePreview risky =
-        foreseen("risky", "ap", 0, "it waits", new DataLoss.AtRisk(2_048, "it is silent"));
+  void reportsClusterDataLossAndRegionLoad() {
+    ClusterMovePreview unwaitedLossPreview =
+        clusterPreview("waits", "us", 1, null, new DataLoss.Unwaited(0, List.of("ROLE batch")));
+    ClusterMovePreview atRiskPreview =
+        clusterPreview("risky", "ap", 0, "it waits", new DataLoss.AtRisk(2_048, "it is silent"));
 
     RegionMovePreview preview =
-        RegionMovePreview.of(List.of(MOVES, waits, risky, STAYS), List.of());
+        RegionMovePreview.of(
+            List.of(MOVES, unwaitedLossPreview, atRiskPreview, UNMOVED_CLUSTER), List.of());
 
     assertThat(preview.arriving()).containsOnly(entry("us", 2L), entry("ap", 1L));
     assertThat(preview.withoutStandby()).containsExactly("risky");
@@ -41,15 +43,15 @@ class RegionMovePreviewTest {
 
   /** A drill by a fault takes as long as a failover. */
   @Test
-  void aMoveTakesAsLongAsSwitchoversTookAndNotAsFailovers() {
-    Incident failover = RegionFailureDetectorTest.replaced("moves", "eu", 0, 900);
+  void estimatesDurationFromSwitchoversNotFailovers() {
+    Incident failover = RegionFailureDetectorTest.failoverIncident("moves", "eu", 0, 900);
 
-    assertThat(estimated(failover)).isNull();
-    assertThat(estimated(RegionFailureDetectorTest.onPurpose(failover))).isNull();
-    assertThat(estimated(RegionFailureDetectorTest.ordered("moves", 90))).isEqualTo(90);
+    assertThat(estimateFrom(failover)).isNull();
+    assertThat(estimateFrom(RegionFailureDetectorTest.asDrill(failover))).isNull();
+    assertThat(estimateFrom(RegionFailureDetectorTest.requestedDrill("moves", 90))).isEqualTo(90);
   }
 
-  private static @Nullable Long estimated(Incident before) {
+  private static @Nullable Long estimateFrom(Incident before) {
     return RegionMovePreview.of(List.of(MOVES), List.of(before))
         .clusters()
         .getFirst()
@@ -57,15 +59,23 @@ class RegionMovePreviewTest {
         .durationMs();
   }
 
-  private static ClusterMovePreview foreseen(
+  private static ClusterMovePreview clusterPreview(
       String cluster,
       @Nullable String region,
       int standbysLeft,
-      @Nullable String writesWait,
+      @Nullable String writesWaitReason,
       @Nullable DataLoss loss) {
     String target = region == null ? null : cluster + "-b";
-    String why = region == null ? "the cluster is paused" : null;
+    String reason = region == null ? "the cluster is paused" : null;
     return new ClusterMovePreview(
-        cluster, cluster + "-a", target, region, why, standbysLeft, writesWait, false, loss);
+        cluster,
+        cluster + "-a",
+        target,
+        region,
+        reason,
+        standbysLeft,
+        writesWaitReason,
+        false,
+        loss);
   }
 }

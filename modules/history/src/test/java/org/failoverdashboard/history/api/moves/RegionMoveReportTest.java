@@ -22,130 +22,137 @@ import org.failoverdashboard.history.api.moves.RegionMoveReport.Outage;
 import org.junit.jupiter.api.Test;
 
 class RegionMoveReportTest {
-  private static final Instant AT = RegionFailureDetectorTest.AT;
+  private static final Instant START_TIME = RegionFailureDetectorTest.START_TIME;
 
   /** Its target died on the way; it took writes again where it was. */
   @Test
-  void aSwitchoverThatWasUndoneTookTheWritersAwayToo() {
-    RegionMoveReport told =
-        told(IncidentPhase.ORDERED, IncidentPhase.QUIESCED, IncidentPhase.RESTORED);
+  void rolledBackSwitchoverCountsAsOutage() {
+    RegionMoveReport report =
+        buildReport(IncidentPhase.ORDERED, IncidentPhase.QUIESCED, IncidentPhase.RESTORED);
 
-    assertThat(told.outages())
-        .containsExactly(new Outage("stock", 1_000L, 0L, true, AT.plusSeconds(2)));
-    assertThat(told.longestMs()).isEqualTo(1_000);
+    assertThat(report.outages())
+        .containsExactly(new Outage("stock", 1_000L, 0L, true, START_TIME.plusSeconds(2)));
+    assertThat(report.longestMs()).isEqualTo(1_000);
   }
 
   @Test
-  void oneThatWasGivenUpBeforeTookNobodyAway() {
-    RegionMoveReport told = told(IncidentPhase.ORDERED, IncidentPhase.RESTORED);
+  void switchoverAbortedBeforeQuiesceCausesNoOutage() {
+    RegionMoveReport report = buildReport(IncidentPhase.ORDERED, IncidentPhase.RESTORED);
 
-    assertThat(told.outages()).containsExactly(new Outage("stock", null, null, null, null));
+    assertThat(report.outages()).containsExactly(new Outage("stock", null, null, null, null));
   }
 
   /** Its target died, and the next try took 200 ms. */
   @Test
-  void aTryThatFailedBeforeIsNotForgotten() {
-    Incident moved = RegionFailureDetectorTest.replaced("stock", "eu", 60_000, 200);
+  void earlierFailedAttemptIsIncludedInOutage() {
+    Incident successfulMove =
+        RegionFailureDetectorTest.failoverIncident("stock", "eu", 60_000, 200);
 
-    RegionMoveReport told =
-        told(undone(IncidentPhase.ORDERED, IncidentPhase.QUIESCED, IncidentPhase.RESTORED), moved);
+    RegionMoveReport report =
+        buildReport(
+            rolledBackSwitchover(
+                IncidentPhase.ORDERED, IncidentPhase.QUIESCED, IncidentPhase.RESTORED),
+            successfulMove);
 
-    assertThat(told.outages())
-        .containsExactly(new Outage("stock", 1_000L, 0L, true, AT.plusSeconds(2)));
-    assertThat(told.longestMs()).isEqualTo(1_000);
-    assertThat(told.lastWritableMs()).isEqualTo(60_200);
+    assertThat(report.outages())
+        .containsExactly(new Outage("stock", 1_000L, 0L, true, START_TIME.plusSeconds(2)));
+    assertThat(report.longestMs()).isEqualTo(1_000);
+    assertThat(report.lastWritableMs()).isEqualTo(60_200);
   }
 
   /** Whoever promoted a node died before it told of that, and another observer went on. */
   @Test
-  void whatNobodyLivedToTellIsNotNothing() {
-    Incident replaced = RegionFailureDetectorTest.replaced("stock", "eu", 60_000, 200);
-    Incident untold =
+  void unmeasuredOutageIsNotCountedAsZero() {
+    Incident failover = RegionFailureDetectorTest.failoverIncident("stock", "eu", 60_000, 200);
+    Incident unmeasuredIncident =
         new Incident(
-            replaced.id(),
-            replaced.cluster(),
-            replaced.kind(),
-            replaced.state(),
-            replaced.startedAt(),
-            replaced.endedAt(),
-            replaced.oldPrimary(),
-            replaced.newPrimary(),
+            failover.id(),
+            failover.cluster(),
+            failover.kind(),
+            failover.state(),
+            failover.startedAt(),
+            failover.endedAt(),
+            failover.oldPrimary(),
+            failover.newPrimary(),
             null,
             null,
-            replaced.phases());
+            failover.phases());
 
-    Outage told =
-        told(undone(IncidentPhase.ORDERED, IncidentPhase.QUIESCED, IncidentPhase.RESTORED), untold)
+    Outage outage =
+        buildReport(
+                rolledBackSwitchover(
+                    IncidentPhase.ORDERED, IncidentPhase.QUIESCED, IncidentPhase.RESTORED),
+                unmeasuredIncident)
             .outages()
             .getFirst();
 
-    assertThat(told.rpoBytes()).isNull();
-    assertThat(told.lossExcluded()).isNull();
-    assertThat(told.rtoMs()).isEqualTo(1_000);
+    assertThat(outage.rpoBytes()).isNull();
+    assertThat(outage.lossExcluded()).isNull();
+    assertThat(outage.rtoMs()).isEqualTo(1_000);
   }
 
   @Test
-  void whileWritersAreAwayAnEarlierTryIsNotTheEnd() {
-    Incident replaced = RegionFailureDetectorTest.replaced("stock", "eu", 60_000, 200);
+  void earlierAttemptDoesNotEndOngoingOutage() {
+    Incident failover = RegionFailureDetectorTest.failoverIncident("stock", "eu", 60_000, 200);
 
-    RegionMoveReport told = told(running(), replaced);
+    RegionMoveReport report = buildReport(runningSwitchover(), failover);
 
-    assertThat(told.outages())
+    assertThat(report.outages())
         .containsExactly(
-            new Outage("stock", null, replaced.rpoBytes(), replaced.lossExcluded(), null));
-    assertThat(told.longestMs()).isEqualTo(200);
+            new Outage("stock", null, failover.rpoBytes(), failover.lossExcluded(), null));
+    assertThat(report.longestMs()).isEqualTo(200);
   }
 
-  private static Incident running() {
-    List<Incident.Phase> reached =
+  private static Incident runningSwitchover() {
+    List<Incident.Phase> reachedPhases =
         List.of(
-            new Incident.Phase(IncidentPhase.ORDERED, AT, 0, ""),
-            new Incident.Phase(IncidentPhase.QUIESCED, AT, 0, ""));
+            new Incident.Phase(IncidentPhase.ORDERED, START_TIME, 0, ""),
+            new Incident.Phase(IncidentPhase.QUIESCED, START_TIME, 0, ""));
     return new Incident(
         new UUID(0, 2),
         "stock",
         Incident.Kind.SWITCHOVER,
         Incident.State.RUNNING,
-        AT,
+        START_TIME,
         null,
         "stock-eu",
         null,
         null,
         null,
-        reached);
+        reachedPhases);
   }
 
-  private static RegionMoveReport told(IncidentPhase... phases) {
-    return told(undone(phases));
+  private static RegionMoveReport buildReport(IncidentPhase... phases) {
+    return buildReport(rolledBackSwitchover(phases));
   }
 
   /** A second passes from each phase to the next. */
-  private static Incident undone(IncidentPhase... phases) {
-    List<Incident.Phase> reached =
+  private static Incident rolledBackSwitchover(IncidentPhase... phases) {
+    List<Incident.Phase> reachedPhases =
         Arrays.stream(phases)
             .map(phase ->
                 new Incident.Phase(
-                    phase, AT.plusSeconds(Arrays.asList(phases).indexOf(phase)), 0, ""))
+                    phase, START_TIME.plusSeconds(Arrays.asList(phases).indexOf(phase)), 0, ""))
             .toList();
     return new Incident(
         new UUID(0, 1),
         "stock",
         Incident.Kind.SWITCHOVER,
         Incident.State.RESTORED,
-        AT,
-        reached.getLast().at(),
+        START_TIME,
+        reachedPhases.getLast().at(),
         "stock-eu",
         null,
         null,
         null,
-        reached);
+        reachedPhases);
   }
 
-  private static RegionMoveReport told(Incident... incidents) {
-    Map<UUID, Incident> known =
+  private static RegionMoveReport buildReport(Incident... incidents) {
+    Map<UUID, Incident> incidentsById =
         Arrays.stream(incidents).collect(Collectors.toMap(Incident::id, Function.identity()));
     List<UUID> ids = Arrays.stream(incidents).map(Incident::id).toList();
-    Member stayed =
+    Member unmovedMember =
         new Member(
             "stock",
             State.LEFT,
@@ -154,7 +161,7 @@ class RegionMoveReportTest {
             null,
             ids.getLast(),
             ids,
-            AT,
+            START_TIME,
             null,
             "it died",
             false);
@@ -167,12 +174,12 @@ class RegionMoveReportTest {
             List.of("eu"),
             "new racks",
             Actor.person("ann"),
-            AT,
+            START_TIME,
             Progress.LEFT_BEHIND,
             false,
             true,
-            AT,
-            List.of(stayed));
-    return RegionMoveReport.of(move, id -> Optional.ofNullable(known.get(id)));
+            START_TIME,
+            List.of(unmovedMember));
+    return RegionMoveReport.of(move, id -> Optional.ofNullable(incidentsById.get(id)));
   }
 }

@@ -15,84 +15,91 @@ import org.failoverdashboard.history.api.charts.ChartAnnotation.Kind;
 import org.junit.jupiter.api.Test;
 
 class ChartAnnotationsTest {
-  private static final Instant BEGIN = TestEvents.BEGIN;
+  private static final Instant START_TIME = TestEvents.START_TIME;
 
   private final TestEvents events = new TestEvents();
   private final UUID incident = events.nextId();
 
   @Test
-  void aFailoverIsMarkedOnceWhereTheOtherOneTookOver() {
-    List<ChartAnnotation> marks =
+  void failoverIsAnnotatedOnceAtPromotion() {
+    List<ChartAnnotation> annotations =
         ChartAnnotations.of(
             List.of(
-                events.phase(incident, IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu")),
-                events.phase(incident, IncidentPhase.PROMOTED, 80, Map.of("node", "orders-us"))));
+                events.phaseEvent(
+                    incident, IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu")),
+                events.phaseEvent(
+                    incident, IncidentPhase.PROMOTED, 80, Map.of("node", "orders-us"))));
 
-    assertThat(marks)
+    assertThat(annotations)
         .containsExactly(
             new ChartAnnotation(
-                BEGIN.plusMillis(80),
+                START_TIME.plusMillis(80),
                 Kind.FAILOVER,
                 "orders-us took over from orders-eu",
                 incident));
   }
 
   @Test
-  void aSwitchoverIsToldFromAFailoverAndFromTroubleThatPassed() {
+  void distinguishesSwitchoverFromFailoverAndRecovery() {
     UUID other = events.nextId();
 
-    List<ChartAnnotation> marks =
+    List<ChartAnnotation> annotations =
         ChartAnnotations.of(
             List.of(
-                events.phase(other, IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu")),
-                events.phase(
+                events.phaseEvent(
+                    other, IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu")),
+                events.phaseEvent(
                     incident,
                     IncidentPhase.ORDERED,
                     10,
                     Map.of("kind", "SWITCHOVER", "primary", "orders-eu")),
-                events.phase(incident, IncidentPhase.PROMOTED, 90, Map.of("node", "orders-us"))));
+                events.phaseEvent(
+                    incident, IncidentPhase.PROMOTED, 90, Map.of("node", "orders-us"))));
 
-    assertThat(marks)
+    assertThat(annotations)
         .extracting(ChartAnnotation::kind)
         .containsExactly(Kind.TROUBLE, Kind.SWITCHOVER);
   }
 
   @Test
   void restartAnnotationCoversTheDowntime() {
-    List<ChartAnnotation> marks =
+    List<ChartAnnotation> annotations =
         ChartAnnotations.of(
             List.of(
-                state(0, "DOWN"), state(2, "STARTING"), state(5, "STREAMING"), state(9, "DOWN")));
+                stateChangeEvent(0, "DOWN"),
+                stateChangeEvent(2, "STARTING"),
+                stateChangeEvent(5, "STREAMING"),
+                stateChangeEvent(9, "DOWN")));
 
-    assertThat(marks)
+    assertThat(annotations)
         .extracting(ChartAnnotation::text)
         .containsExactly("orders-us was unavailable for 5 s", "orders-us became unavailable");
   }
 
   @Test
-  void aPauseSaysWhoAndWhy() {
-    DomainEvent paused =
+  void pauseAnnotationIncludesActorAndReason() {
+    DomainEvent pauseEvent =
         new DomainEvent(
             events.nextId(),
             "cluster:orders",
             "cluster.paused",
-            BEGIN,
+            START_TIME,
             Actor.person("ann"),
             null,
             "moving the site",
             Map.of("name", "orders"));
 
-    assertThat(ChartAnnotations.of(List.of(paused)))
+    assertThat(ChartAnnotations.of(List.of(pauseEvent)))
         .containsExactly(
-            new ChartAnnotation(BEGIN, Kind.PAUSE, "paused by ann: moving the site", null));
+            new ChartAnnotation(START_TIME, Kind.PAUSE, "paused by ann: moving the site", null));
   }
 
-  private DomainEvent state(int second, String to) {
+  private DomainEvent stateChangeEvent(int second, String to) {
     return new DomainEvent(
         events.nextId(),
         "cluster:orders",
         "node.state_changed",
-        BEGIN.plusSeconds(second),
+        START_TIME.plusSeconds(second),
         Actor.observer("here"),
         null,
         "It happened",

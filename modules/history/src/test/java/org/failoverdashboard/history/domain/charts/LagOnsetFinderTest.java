@@ -17,78 +17,78 @@ import org.junit.jupiter.api.Test;
 
 class LagOnsetFinderTest {
   private static final Instant NOW = Instant.parse("2026-12-20T12:00:30Z");
-  private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final Duration LAG_THRESHOLD = Duration.ofSeconds(10);
 
   /** The greatest delay of each minute in ms; null where it was not known. */
   private final Map<Instant, Optional<Double>> delays = new TreeMap<>();
 
   @Test
-  void itIsLateSinceTheLastMinuteInWhichItNeverWas() {
-    minutes(600, 400, 5.0);
-    minutes(400, 0, 20_000.0);
+  void onsetFollowsLastMinuteWithoutLag() {
+    setDelayForMinutes(600, 400, 5.0);
+    setDelayForMinutes(400, 0, 20_000.0);
 
-    assertThat(late()).contains(new LagOnset(minute(400), false));
+    assertThat(findOnset()).contains(new LagOnset(minutesAgo(400), false));
   }
 
   @Test
-  void oneThatIsInTimeNowIsNotLate() {
-    minutes(100, 1, 20_000.0);
-    minutes(1, 0, 5.0);
+  void findsNoOnsetWhenNotLaggingNow() {
+    setDelayForMinutes(100, 1, 20_000.0);
+    setDelayForMinutes(1, 0, 5.0);
 
-    assertThat(late()).isEmpty();
+    assertThat(findOnset()).isEmpty();
   }
 
   @Test
-  void minutesInWhichNothingWasKnownEndNothing() {
-    minutes(100, 90, 5.0);
-    minutes(90, 60, 20_000.0);
-    minutes(60, 30, null);
-    minutes(30, 0, 20_000.0);
+  void minutesWithoutDataDoNotEndLag() {
+    setDelayForMinutes(100, 90, 5.0);
+    setDelayForMinutes(90, 60, 20_000.0);
+    setDelayForMinutes(60, 30, null);
+    setDelayForMinutes(30, 0, 20_000.0);
 
-    assertThat(late()).contains(new LagOnset(minute(90), false));
+    assertThat(findOnset()).contains(new LagOnset(minutesAgo(90), false));
   }
 
   @Test
-  void ofOneThatNobodySampledLatelyNothingIsKnown() {
-    minutes(100, 10, 20_000.0);
+  void findsNoOnsetWithoutRecentSamples() {
+    setDelayForMinutes(100, 10, 20_000.0);
 
-    assertThat(late()).isEmpty();
+    assertThat(findOnset()).isEmpty();
   }
 
   @Test
-  void whereNothingOlderIsKeptItSaysSo() {
-    minutes(60 * 24 * 10, 0, 20_000.0);
+  void flagsOnsetLimitedByRetention() {
+    setDelayForMinutes(60 * 24 * 10, 0, 20_000.0);
 
-    assertThat(late()).contains(new LagOnset(minute(60 * 24 * 10), true));
+    assertThat(findOnset()).contains(new LagOnset(minutesAgo(60 * 24 * 10), true));
   }
 
-  private Optional<LagOnset> late() {
+  private Optional<LagOnset> findOnset() {
     return LagOnsetFinder.of(
         (from, to, _) ->
             delays.entrySet().stream()
-                .filter(each -> !each.getKey().isBefore(from) && each.getKey().isBefore(to))
-                .map(each -> point(each.getKey(), each.getValue().orElse(null)))
+                .filter(entry -> !entry.getKey().isBefore(from) && entry.getKey().isBefore(to))
+                .map(entry -> point(entry.getKey(), entry.getValue().orElse(null)))
                 .toList(),
         NOW,
         NOW.minus(Duration.ofDays(20)),
-        LIMIT);
+        LAG_THRESHOLD);
   }
 
-  private static Point point(Instant at, @Nullable Double delay) {
+  private static Point point(Instant time, @Nullable Double delay) {
     Band band = delay == null ? null : new Band(0, delay, delay, delay);
-    return new Point(at, 60, 1, null, band, null, null, null);
+    return new Point(time, 60, 1, null, band, null, null, null);
   }
 
-  private void minutes(int from, int to, @Nullable Double delay) {
-    List<Instant> all = new ArrayList<>();
-    for (int ago = from; ago > to; ago--) {
-      all.add(minute(ago));
+  private void setDelayForMinutes(int from, int to, @Nullable Double delay) {
+    List<Instant> instants = new ArrayList<>();
+    for (int minutesAgo = from; minutesAgo > to; minutesAgo--) {
+      instants.add(minutesAgo(minutesAgo));
     }
-    all.forEach(at -> delays.put(at, Optional.ofNullable(delay)));
+    instants.forEach(instant -> delays.put(instant, Optional.ofNullable(delay)));
   }
 
   /** The first is the one that has just begun. */
-  private static Instant minute(int ago) {
-    return Instant.parse("2026-12-20T12:01:00Z").minus(Duration.ofMinutes(ago));
+  private static Instant minutesAgo(int minutes) {
+    return Instant.parse("2026-12-20T12:01:00Z").minus(Duration.ofMinutes(minutes));
   }
 }

@@ -25,8 +25,8 @@ class NodeSamplerTest {
   private final NodeSampler sampler = new NodeSampler();
 
   @Test
-  void aNodeThatAnswersIsSampledWithItsNumbers() {
-    NodeSample sample = take(node(NodeState.STREAMING, 1, 1_000L), 0);
+  void samplesMetricsOfReachableNode() {
+    NodeSample sample = takeSample(node(NodeState.STREAMING, 1, 1_000L), 0);
 
     assertThat(sample.available()).isTrue();
     assertThat(sample.lagBytes()).isEqualTo(77);
@@ -38,22 +38,23 @@ class NodeSamplerTest {
   }
 
   @Test
-  void theWalRateIsWhatTheMonotonicClockMakesOfTwoPositions() {
-    take(node(NodeState.PRIMARY, 1, 1_000L), 0);
+  void computesWalRateFromPositionsAndMonotonicClock() {
+    takeSample(node(NodeState.PRIMARY, 1, 1_000L), 0);
 
-    assertThat(take(node(NodeState.PRIMARY, 1, 3_000L), 500_000_000).walRate()).isEqualTo(4_000);
+    assertThat(takeSample(node(NodeState.PRIMARY, 1, 3_000L), 500_000_000).walRate())
+        .isEqualTo(4_000);
   }
 
   @Test
-  void acrossTimelinesOrBackwardsThereIsNoRate() {
-    take(node(NodeState.PRIMARY, 1, 1_000L), 0);
-    assertThat(take(node(NodeState.PRIMARY, 2, 2_000L), 1_000).walRate()).isNull();
-    assertThat(take(node(NodeState.PRIMARY, 2, 1_500L), 2_000).walRate()).isNull();
+  void noWalRateAcrossTimelinesOrWhenLsnDecreases() {
+    takeSample(node(NodeState.PRIMARY, 1, 1_000L), 0);
+    assertThat(takeSample(node(NodeState.PRIMARY, 2, 2_000L), 1_000).walRate()).isNull();
+    assertThat(takeSample(node(NodeState.PRIMARY, 2, 1_500L), 2_000).walRate()).isNull();
   }
 
   @Test
-  void ofANodeThatCannotBeUsedOnlyThatIsSampled() {
-    NodeSample sample = take(node(NodeState.DOWN, 1, 1_000L), 0);
+  void unavailableNodeIsSampledWithoutMetrics() {
+    NodeSample sample = takeSample(node(NodeState.DOWN, 1, 1_000L), 0);
 
     assertThat(sample.available()).isFalse();
     assertThat(sample.lagBytes()).isNull();
@@ -62,7 +63,7 @@ class NodeSamplerTest {
   }
 
   @Test
-  void onlyThePrimaryCommits() {
+  void onlyPrimaryHasCommitTime() {
     ClusterView cluster = cluster(node(NodeState.STREAMING, 1, null));
     ClusterView other =
         new ClusterView(
@@ -82,7 +83,7 @@ class NodeSamplerTest {
   }
 
   @Test
-  void aNodeThatWasNeverSeenIsNotSampled() {
+  void skipsNodeThatWasNeverProbed() {
     assertThat(
             sampler.take(
                 List.of(cluster(node(NodeState.UNKNOWN, 1, null))),
@@ -92,7 +93,7 @@ class NodeSamplerTest {
         .isEmpty();
   }
 
-  private NodeSample take(NodeView node, long nanos) {
+  private NodeSample takeSample(NodeView node, long nanos) {
     return sampler.take(List.of(cluster(node)), NodeSamplerTest::commitTime, NOW, nanos).getFirst();
   }
 

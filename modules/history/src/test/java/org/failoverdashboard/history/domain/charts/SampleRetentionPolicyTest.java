@@ -20,7 +20,7 @@ class SampleRetentionPolicyTest {
     "P6D, 100, HOUR",
     "P90D, 1000, HOUR"
   })
-  void theCoarsestLevelWithARowForEveryPointAnswers(
+  void selectsCoarsestResolutionWithRowPerPoint(
       Duration range, int points, SampleResolution level) {
     assertThat(SampleRetentionPolicy.DEFAULT.resolutionFor(NOW.minus(range), NOW, points, NOW))
         .isEqualTo(level);
@@ -28,15 +28,15 @@ class SampleRetentionPolicyTest {
 
   @ParameterizedTest
   @CsvSource({"PT7H, 5000, MINUTE", "P17D, 5000, MINUTE", "P18D, 5000, HOUR", "P90D, 5000, HOUR"})
-  void noAnswerReadsTooManyRows(Duration range, int points, SampleResolution level) {
+  void selectedResolutionLimitsRowsRead(Duration range, int points, SampleResolution level) {
     assertThat(SampleRetentionPolicy.DEFAULT.resolutionFor(NOW.minus(range), NOW, points, NOW))
         .isEqualTo(level);
   }
 
   @ParameterizedTest
   @CsvSource({"P6D, RAW", "P8D, MINUTE", "P91D, HOUR", "P3000D, HOUR"})
-  void whatIsKeptNoLongerAnswersNot(Duration ago, SampleResolution level) {
-    Instant from = NOW.minus(ago);
+  void skipsResolutionBeyondItsRetention(Duration age, SampleResolution level) {
+    Instant from = NOW.minus(age);
     assertThat(SampleRetentionPolicy.DEFAULT.resolutionFor(from, from.plusSeconds(60), 1_000, NOW))
         .isEqualTo(level);
   }

@@ -12,59 +12,60 @@ import org.junit.jupiter.api.Test;
 
 /** What belongs together, and what led to what. */
 class EventContentTest {
-  private static final UUID REQUEST = new UUID(7, 7);
+  private static final UUID REQUEST_ID = new UUID(7, 7);
 
   private final TestEvents events = new TestEvents();
 
   @Test
-  void whatHappensInARequestBelongsToIt() {
+  void eventIsCorrelatedWithCurrentRequest() {
     CurrentRequest.runWithId(
-        REQUEST,
+        REQUEST_ID,
         () -> {
-          EventContent content = EventContent.of(CurrentRequest.correlate(events.numbered(1)));
-          assertThat(content.correlation()).isEqualTo(REQUEST);
+          EventContent content = EventContent.of(CurrentRequest.correlate(events.numberedEvent(1)));
+          assertThat(content.correlation()).isEqualTo(REQUEST_ID);
           assertThat(content.cause()).isNull();
-          assertThat(content.toDomainEvent().correlation()).isEqualTo(REQUEST);
+          assertThat(content.toDomainEvent().correlation()).isEqualTo(REQUEST_ID);
           return null;
         });
 
-    assertThat(EventContent.of(CurrentRequest.correlate(events.numbered(2))).correlation())
+    assertThat(EventContent.of(CurrentRequest.correlate(events.numberedEvent(2))).correlation())
         .isNull();
   }
 
   @Test
-  void anIncidentFollowsFromItsOrderAndEverythingInItFromTheIncident() {
-    UUID order = events.nextId();
+  void operationCausesIncidentAndIncidentCausesItsEvents() {
+    UUID operationId = events.nextId();
     UUID incident = events.nextId();
-    Map<String, Object> ordered = Map.of("operation", order.toString());
-    DomainEvent begun = events.phase(incident, IncidentPhase.ORDERED, 0, ordered);
-    DomainEvent promoted =
-        events.phase(incident, IncidentPhase.PROMOTED, 5, Map.of()).withRequest(REQUEST);
+    Map<String, Object> payload = Map.of("operation", operationId.toString());
+    DomainEvent startEvent = events.phaseEvent(incident, IncidentPhase.ORDERED, 0, payload);
+    DomainEvent promotedEvent =
+        events.phaseEvent(incident, IncidentPhase.PROMOTED, 5, Map.of()).withRequest(REQUEST_ID);
 
-    assertThat(EventContent.of(begun).correlation()).isEqualTo(order);
-    assertThat(EventContent.of(begun).cause()).isEqualTo(order);
-    assertThat(EventContent.of(promoted).correlation()).isEqualTo(incident);
-    assertThat(EventContent.of(promoted).cause()).isEqualTo(incident);
+    assertThat(EventContent.of(startEvent).correlation()).isEqualTo(operationId);
+    assertThat(EventContent.of(startEvent).cause()).isEqualTo(operationId);
+    assertThat(EventContent.of(promotedEvent).correlation()).isEqualTo(incident);
+    assertThat(EventContent.of(promotedEvent).cause()).isEqualTo(incident);
   }
 
   @Test
-  void whatBeginsAnOrderHasNoCause() {
-    UUID order = events.nextId();
-    DomainEvent ordered =
-        events.event("cluster:orders", "operation.ordered", Map.of("operation", order.toString()));
+  void initialOperationEventHasNoCause() {
+    UUID operationId = events.nextId();
+    DomainEvent operationEvent =
+        events.event(
+            "cluster:orders", "operation.ordered", Map.of("operation", operationId.toString()));
     DomainEvent first =
         new DomainEvent(
-            order,
-            ordered.stream(),
-            ordered.type(),
-            ordered.at(),
-            ordered.actor(),
+            operationId,
+            operationEvent.stream(),
+            operationEvent.type(),
+            operationEvent.at(),
+            operationEvent.actor(),
             null,
-            ordered.reason(),
-            ordered.payload());
+            operationEvent.reason(),
+            operationEvent.payload());
 
     assertThat(first.cause()).isNull();
-    assertThat(first.correlation()).isEqualTo(order);
-    assertThat(ordered.cause()).isEqualTo(order);
+    assertThat(first.correlation()).isEqualTo(operationId);
+    assertThat(operationEvent.cause()).isEqualTo(operationId);
   }
 }

@@ -17,45 +17,52 @@ class EventSchemasTest {
               new Upcaster(
                   "lag.seen",
                   1,
-                  old -> with(old, "lag_bytes", Objects.requireNonNull(old.get("lag")), "lag")),
-              new Upcaster("other.seen", 1, old -> Map.of()),
-              new Upcaster("lag.seen", 2, old -> with(old, "unit", "bytes", ""))));
+                  oldPayload ->
+                      replaceField(
+                          oldPayload,
+                          "lag_bytes",
+                          Objects.requireNonNull(oldPayload.get("lag")),
+                          "lag")),
+              new Upcaster("other.seen", 1, oldPayload -> Map.of()),
+              new Upcaster(
+                  "lag.seen", 2, oldPayload -> replaceField(oldPayload, "unit", "bytes", ""))));
 
   @Test
-  void whatWasWrittenFirstIsReadAsWhatIsWrittenNow() {
+  void upcastsFirstVersionToCurrent() {
     assertThat(schemas.current("lag.seen")).isEqualTo(3);
     assertThat(schemas.upcast("lag.seen", 1, Map.of("node", "a", "lag", 7)))
         .isEqualTo(Map.of("node", "a", "lag_bytes", 7, "unit", "bytes"));
   }
 
   @Test
-  void eachVersionGoesOnlyTheWayThatIsLeft() {
+  void appliesOnlyRemainingUpcasters() {
     assertThat(schemas.upcast("lag.seen", 2, Map.of("lag_bytes", 7)))
         .isEqualTo(Map.of("lag_bytes", 7, "unit", "bytes"));
-    Map<String, Object> newest = Map.of("lag_bytes", 7, "unit", "bytes");
-    assertThat(schemas.upcast("lag.seen", 3, newest)).isSameAs(newest);
-    assertThat(schemas.upcast("lag.seen", 9, newest)).isSameAs(newest);
+    Map<String, Object> currentPayload = Map.of("lag_bytes", 7, "unit", "bytes");
+    assertThat(schemas.upcast("lag.seen", 3, currentPayload)).isSameAs(currentPayload);
+    assertThat(schemas.upcast("lag.seen", 9, currentPayload)).isSameAs(currentPayload);
   }
 
   @Test
-  void whatNeverChangedIsInItsFirstVersion() {
+  void typeWithoutUpcastersStaysAtFirstVersion() {
     Map<String, Object> payload = Map.of("a", 1);
     assertThat(schemas.current("nothing.changed")).isEqualTo(1);
     assertThat(schemas.upcast("nothing.changed", 1, payload)).isSameAs(payload);
   }
 
   @Test
-  void aVersionThatIsLeftOutIsRefused() {
-    assertThatThrownBy(() -> new EventSchemas(List.of(new Upcaster("lag.seen", 2, old -> old))))
+  void rejectsGapInVersions() {
+    assertThatThrownBy(
+            () -> new EventSchemas(List.of(new Upcaster("lag.seen", 2, oldPayload -> oldPayload))))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("lag.seen from version 2");
   }
 
-  private static Map<String, Object> with(
-      Map<String, Object> old, String name, Object value, String without) {
-    Map<String, Object> changed = new HashMap<>(old);
-    changed.remove(without);
-    changed.put(name, value);
-    return changed;
+  private static Map<String, Object> replaceField(
+      Map<String, Object> oldPayload, String name, Object value, String removedField) {
+    Map<String, Object> newPayload = new HashMap<>(oldPayload);
+    newPayload.remove(removedField);
+    newPayload.put(name, value);
+    return newPayload;
   }
 }

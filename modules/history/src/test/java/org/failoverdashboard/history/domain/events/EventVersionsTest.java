@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 class EventVersionsTest {
   private static final JsonMapper JSON = new JsonMapper();
 
-  private final List<StoredEvent> samples = samples();
+  private final List<StoredEvent> samples = loadSamples();
 
   @Test
   void storedHashesStillVerify() {
@@ -48,7 +48,7 @@ class EventVersionsTest {
   }
 
   @Test
-  void everyPhaseAndEveryTypeOfAReportHasASample() {
+  void everyPhaseAndReportEventTypeHasSample() {
     Set<String> types = contents().stream().map(EventContent::type).collect(Collectors.toSet());
 
     for (IncidentPhase phase : IncidentPhase.values()) {
@@ -58,9 +58,9 @@ class EventVersionsTest {
         .contains(
             "failover.step_intended",
             "failover.step_failed",
-            NoteEvents.NOTE,
-            NoteEvents.FOLLOW_UP,
-            NoteEvents.DONE,
+            NoteEvents.NOTE_ADDED,
+            NoteEvents.FOLLOW_UP_ADDED,
+            NoteEvents.FOLLOW_UP_DONE,
             ViewEvents.TYPE);
   }
 
@@ -78,8 +78,8 @@ class EventVersionsTest {
 
   @Test
   void oldEventsProduceTheSameReport() {
-    List<RecordedEvent> own = samples.stream().map(StoredEvent::recorded).toList();
-    ReportProjection report = ReportProjection.of(own, List.of());
+    List<RecordedEvent> incidentEvents = samples.stream().map(StoredEvent::recorded).toList();
+    ReportProjection report = ReportProjection.of(incidentEvents, List.of());
 
     assertThat(report.decisions().getFirst().votes().getFirst())
         .containsEntry("observer", "here")
@@ -103,30 +103,30 @@ class EventVersionsTest {
   }
 
   @Test
-  void everyVersionOfATypeHasASampleAndIsRead() {
+  void everySchemaVersionHasReadableSample() {
     Map<String, Set<Integer>> versions = new TreeMap<>();
     for (EventContent sample : contents()) {
       assertThat(sample.toDomainEvent().type()).isEqualTo(sample.type());
       versions.computeIfAbsent(sample.type(), _ -> new TreeSet<>()).add(sample.schemaVersion());
     }
-    versions.forEach((type, found) ->
-        assertThat(found)
+    versions.forEach((type, sampleVersions) ->
+        assertThat(sampleVersions)
             .as(type)
             .containsExactlyElementsOf(
-                IntStream.rangeClosed(1, EventSchemas.KNOWN.current(type)).boxed().toList()));
+                IntStream.rangeClosed(1, EventSchemas.CURRENT.current(type)).boxed().toList()));
     assertThat(versions).hasSizeGreaterThan(60);
   }
 
   @Test
   void storedSnapshotsProduceTheSameDecision() {
-    List<DomainEvent> considered =
+    List<DomainEvent> decisionEvents =
         contents().stream()
             .filter(sample -> sample.type().equals("cluster.considered"))
             .map(EventContent::toDomainEvent)
             .toList();
 
-    assertThat(considered).isNotEmpty();
-    for (DomainEvent event : considered) {
+    assertThat(decisionEvents).isNotEmpty();
+    for (DomainEvent event : decisionEvents) {
       Map<?, ?> snapshot = (Map<?, ?>) event.payload().get("snapshot");
       assertThat(SnapshotPayload.read(Objects.requireNonNull(snapshot)).decide().rule())
           .isEqualTo(event.payload().get("rule"));
@@ -136,12 +136,12 @@ class EventVersionsTest {
   private List<EventContent> contents() {
     return Stream.concat(
             samples.stream().map(StoredEvent::content),
-            lines("/event-samples-v1.jsonl").stream()
+            readLines("/event-samples-v1.jsonl").stream()
                 .map(line -> EventContent.fromJson(line.getBytes(StandardCharsets.UTF_8))))
         .toList();
   }
 
-  private static List<String> lines(String resource) {
+  private static List<String> readLines(String resource) {
     try (InputStream file =
         Objects.requireNonNull(EventVersionsTest.class.getResourceAsStream(resource))) {
       return new String(file.readAllBytes(), StandardCharsets.UTF_8)
@@ -157,10 +157,10 @@ class EventVersionsTest {
     return samples.stream().map(sample -> sample.content().toDomainEvent()).toList();
   }
 
-  private static List<StoredEvent> samples() {
+  private static List<StoredEvent> loadSamples() {
     List<StoredEvent> samples = new ArrayList<>();
     try {
-      for (String line : lines("/events-v1.jsonl")) {
+      for (String line : readLines("/events-v1.jsonl")) {
         JsonNode sample = JSON.readTree(line);
         byte[] content = sample.path("content").toString().getBytes(StandardCharsets.UTF_8);
         samples.add(

@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Test;
 
 class HashChainTest {
   private final TestEvents events = new TestEvents();
-  private final Map<String, Link> ends = new HashMap<>();
+  private final Map<String, Link> lastLinks = new HashMap<>();
   private final List<StoredEvent> stored = new ArrayList<>();
 
   @Test
-  void untouchedStreamsHoldTogether() {
+  void unmodifiedStreamsVerify() {
     store("cluster:orders", Map.of("node", "a"));
     store("cluster:catalog", Map.of("node", "b"));
     store("cluster:orders", Map.of("node", "c"));
@@ -26,12 +26,12 @@ class HashChainTest {
   }
 
   @Test
-  void aChangedEventIsNamed() {
+  void detectsModifiedEvent() {
     store("system", Map.of("bytes", 1));
     store("system", Map.of("bytes", 2));
     store("system", Map.of("bytes", 3));
-    StoredEvent victim = stored.get(1);
-    stored.set(1, withPayload(victim, "{\"bytes\":0}"));
+    StoredEvent tamperedEvent = stored.get(1);
+    stored.set(1, withPayload(tamperedEvent, "{\"bytes\":0}"));
 
     assertThat(HashChain.firstBreak(stored))
         .get()
@@ -47,44 +47,44 @@ class HashChainTest {
     StoredEvent next = stored.get(2);
     stored.remove(1);
 
-    Break found = HashChain.firstBreak(stored).orElseThrow();
-    assertThat(found.event()).isEqualTo(next);
-    assertThat(found.reason()).contains("version 3, but 2 was expected");
+    Break chainBreak = HashChain.firstBreak(stored).orElseThrow();
+    assertThat(chainBreak.event()).isEqualTo(next);
+    assertThat(chainBreak.reason()).contains("version 3, but 2 was expected");
   }
 
   @Test
-  void theSameJsonWrittenOtherwiseIsTheSameContent() {
+  void jsonFormattingDoesNotAffectHash() {
     store("system", Map.of("a", 1000.0, "b", List.of(0.10, 1e-7), "c", Map.of("y", 1, "x", 2)));
     StoredEvent event = stored.getFirst();
-    String asJsonbWritesIt =
+    String jsonbFormatted =
         "{\"b\": [0.1, 0.00000010], \"c\": {\"x\": 2, \"y\": 1}, \"a\": 1000.0}";
-    stored.set(0, withPayload(event, asJsonbWritesIt));
+    stored.set(0, withPayload(event, jsonbFormatted));
 
     assertThat(HashChain.firstBreak(stored)).isEmpty();
   }
 
   private void store(String stream, Map<String, Object> payload) {
     EventContent content = EventContent.of(events.event(stream, "test.happened", payload));
-    Link link = ends.getOrDefault(stream, HashChain.START).next(content);
-    ends.put(stream, link);
+    Link link = lastLinks.getOrDefault(stream, HashChain.START).next(content);
+    lastLinks.put(stream, link);
     stored.add(new StoredEvent(stored.size() + 1, link.version(), content, link.hash()));
   }
 
   private static StoredEvent withPayload(StoredEvent event, String payload) {
-    EventContent old = event.content();
-    EventContent changed =
+    EventContent original = event.content();
+    EventContent modified =
         new EventContent(
-            old.id(),
-            old.stream(),
-            old.type(),
-            old.schemaVersion(),
-            old.at(),
-            old.actor(),
-            old.incident(),
-            old.cause(),
-            old.correlation(),
-            old.reason(),
+            original.id(),
+            original.stream(),
+            original.type(),
+            original.schemaVersion(),
+            original.at(),
+            original.actor(),
+            original.incident(),
+            original.cause(),
+            original.correlation(),
+            original.reason(),
             payload);
-    return new StoredEvent(event.position(), event.version(), changed, event.hash());
+    return new StoredEvent(event.position(), event.version(), modified, event.hash());
   }
 }

@@ -1,7 +1,7 @@
 package org.failoverdashboard.history.domain.incidents;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.failoverdashboard.history.TestEvents.BEGIN;
+import static org.failoverdashboard.history.TestEvents.START_TIME;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,11 +26,11 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.junit.jupiter.api.Test;
 
 class IncidentClosureTest {
-  private static final Instant LATER = BEGIN.plusSeconds(60);
+  private static final Instant LATER = START_TIME.plusSeconds(60);
 
   private final TestEvents events = new TestEvents();
   private final UUID id = events.nextId();
-  private final NodeView rejoined = node("old", NodeState.STREAMING);
+  private final NodeView rejoinedNode = node("old", NodeState.STREAMING);
 
   @Test
   void failoverNeedsReviewUnlessProvedLossless() {
@@ -45,8 +45,8 @@ class IncidentClosureTest {
   void switchoverWithoutEstimateAwaitsOnlyProtection() {
     Incident incident =
         project(
-            events.phase(id, IncidentPhase.ORDERED, 0, Map.of("kind", "SWITCHOVER")),
-            promoted(Map.of()));
+            events.phaseEvent(id, IncidentPhase.ORDERED, 0, Map.of("kind", "SWITCHOVER")),
+            promotedEvent(Map.of()));
 
     assertThat(incident.awaitingProtection()).isTrue();
     assertThat(incident.lossUnreviewed()).isFalse();
@@ -54,23 +54,23 @@ class IncidentClosureTest {
 
   @Test
   void incidentOfEarlierReleaseStaysClosed() {
-    DomainEvent promoted =
-        events.phase(
+    DomainEvent promotedEvent =
+        events.phaseEvent(
             id,
             IncidentPhase.PROMOTED,
             5,
             Map.of("node", "new", "loss_bytes", 512, "loss_excluded", false));
 
-    assertThat(project(suspected(), promoted, streaming()).open()).isFalse();
+    assertThat(project(suspectedEvent(), promotedEvent, streamingEvent()).open()).isFalse();
   }
 
   @Test
   void externalPromotionKeepsIncidentOpen() {
     Incident incident =
         project(
-            suspected(),
+            suspectedEvent(),
             event("cluster.primary_adopted", Map.of("node", "new", "awaits_protection", true)),
-            events.phase(id, IncidentPhase.RECOVERED, 9, Map.of()));
+            events.phaseEvent(id, IncidentPhase.RECOVERED, 9, Map.of()));
 
     assertThat(incident.newPrimary()).isEqualTo("new");
     assertThat(incident.awaitingProtection()).isTrue();
@@ -79,45 +79,61 @@ class IncidentClosureTest {
 
   @Test
   void closingNeedsBothEventsAndKeepsStateAndEnd() {
-    DomainEvent waitEnded = event(ClosureEvents.PROTECTION_WAIT_ENDED, Map.of());
-    DomainEvent review = event(ClosureEvents.LOSS_REVIEWED, Map.of());
+    DomainEvent waitEndedEvent = event(ClosureEvents.PROTECTION_WAIT_ENDED, Map.of());
+    DomainEvent reviewEvent = event(ClosureEvents.LOSS_REVIEWED, Map.of());
 
-    assertThat(project(suspected(), promoted(Map.of()), streaming(), waitEnded).open()).isTrue();
-    assertThat(project(suspected(), promoted(Map.of()), streaming(), review).open()).isTrue();
-    Incident closed = project(suspected(), promoted(Map.of()), streaming(), review, waitEnded);
-    assertThat(closed.open()).isFalse();
-    assertThat(closed.state()).isEqualTo(Incident.State.RESOLVED);
-    assertThat(closed.endedAt()).isEqualTo(streaming().at());
+    assertThat(
+            project(suspectedEvent(), promotedEvent(Map.of()), streamingEvent(), waitEndedEvent)
+                .open())
+        .isTrue();
+    assertThat(
+            project(suspectedEvent(), promotedEvent(Map.of()), streamingEvent(), reviewEvent)
+                .open())
+        .isTrue();
+    Incident closedIncident =
+        project(
+            suspectedEvent(),
+            promotedEvent(Map.of()),
+            streamingEvent(),
+            reviewEvent,
+            waitEndedEvent);
+    assertThat(closedIncident.open()).isFalse();
+    assertThat(closedIncident.state()).isEqualTo(Incident.State.RESOLVED);
+    assertThat(closedIncident.endedAt()).isEqualTo(streamingEvent().at());
   }
 
   @Test
   void formerPrimaryMustRejoinOrBeRemoved() {
-    assertThat(waitEnds(readiness(), node("old", NodeState.DOWN))).isFalse();
-    assertThat(waitEnds(readiness(), node("old", NodeState.MAINTENANCE))).isFalse();
-    assertThat(waitEnds(readiness(), rejoined)).isTrue();
-    assertThat(waitEnds(readiness("no-standby"))).isTrue();
+    assertThat(isWaitOver(readiness(), node("old", NodeState.DOWN))).isFalse();
+    assertThat(isWaitOver(readiness(), node("old", NodeState.MAINTENANCE))).isFalse();
+    assertThat(isWaitOver(readiness(), rejoinedNode)).isTrue();
+    assertThat(isWaitOver(readiness("no-standby"))).isTrue();
   }
 
   @Test
   void otherStandbysMustStreamOrBeInMaintenance() {
-    assertThat(waitEnds(readiness(), rejoined, node("third", NodeState.DISCONNECTED))).isFalse();
-    assertThat(waitEnds(readiness(), rejoined, node("third", NodeState.MAINTENANCE))).isTrue();
+    assertThat(isWaitOver(readiness(), rejoinedNode, node("third", NodeState.DISCONNECTED)))
+        .isFalse();
+    assertThat(isWaitOver(readiness(), rejoinedNode, node("third", NodeState.MAINTENANCE)))
+        .isTrue();
   }
 
   @Test
   void faultsProlongTheWaitButPolicyDoesNot() {
-    assertThat(waitEnds(readiness("standbys-cannot-follow"), rejoined)).isFalse();
-    assertThat(waitEnds(readiness("automatic-failover-off"), rejoined)).isTrue();
-    assertThat(waitEnds(readiness("patroni").asMonitorOnly(), rejoined)).isTrue();
+    assertThat(isWaitOver(readiness("standbys-cannot-follow"), rejoinedNode)).isFalse();
+    assertThat(isWaitOver(readiness("automatic-failover-off"), rejoinedNode)).isTrue();
+    assertThat(isWaitOver(readiness("patroni").asMonitorOnly(), rejoinedNode)).isTrue();
   }
 
   @Test
   void outdatedReadinessDoesNotEndTheWait() {
-    assertThat(waitEnds(new Readiness(BEGIN, 0, "new", false, List.of()), rejoined)).isFalse();
-    assertThat(waitEnds(new Readiness(LATER, 0, "old", false, List.of()), rejoined)).isFalse();
+    assertThat(isWaitOver(new Readiness(START_TIME, 0, "new", false, List.of()), rejoinedNode))
+        .isFalse();
+    assertThat(isWaitOver(new Readiness(LATER, 0, "old", false, List.of()), rejoinedNode))
+        .isFalse();
   }
 
-  private boolean waitEnds(Readiness readiness, NodeView... standbys) {
+  private boolean isWaitOver(Readiness readiness, NodeView... standbys) {
     NodeView primary = node("new", NodeState.PRIMARY);
     List<NodeView> nodes = new ArrayList<>(List.of(standbys));
     nodes.add(primary);
@@ -168,21 +184,21 @@ class IncidentClosureTest {
   }
 
   private Incident failover(Map<String, Object> loss) {
-    return project(suspected(), promoted(loss), streaming());
+    return project(suspectedEvent(), promotedEvent(loss), streamingEvent());
   }
 
-  private DomainEvent suspected() {
-    return events.phase(id, IncidentPhase.SUSPECTED, 0, Map.of("primary", "old"));
+  private DomainEvent suspectedEvent() {
+    return events.phaseEvent(id, IncidentPhase.SUSPECTED, 0, Map.of("primary", "old"));
   }
 
-  private DomainEvent promoted(Map<String, Object> loss) {
+  private DomainEvent promotedEvent(Map<String, Object> loss) {
     Map<String, Object> payload = new HashMap<>(loss);
     payload.putAll(Map.of("node", "new", "awaits_protection", true));
-    return events.phase(id, IncidentPhase.PROMOTED, 5, payload);
+    return events.phaseEvent(id, IncidentPhase.PROMOTED, 5, payload);
   }
 
-  private DomainEvent streaming() {
-    return events.phase(id, IncidentPhase.STREAMING_AGAIN, 9, Map.of());
+  private DomainEvent streamingEvent() {
+    return events.phaseEvent(id, IncidentPhase.STREAMING_AGAIN, 9, Map.of());
   }
 
   private DomainEvent event(String type, Map<String, Object> payload) {

@@ -15,77 +15,81 @@ import org.junit.jupiter.api.Test;
 
 class IncidentEventCacheTest {
   private final TestEvents events = new TestEvents();
-  private final IncidentEventCache trails = new IncidentEventCache(2);
+  private final IncidentEventCache cache = new IncidentEventCache(2);
 
   @Test
-  void anEventCountsOnce() {
-    DomainEvent suspected = suspected(events.nextId());
+  void duplicateEventCountsOnce() {
+    DomainEvent suspectedEvent = suspectedEvent(events.nextId());
 
-    assertThat(trails.add(suspected)).isPresent();
-    assertThat(trails.add(suspected)).isEmpty();
-    assertThat(trails.newestFirst().getFirst().phases()).hasSize(1);
+    assertThat(cache.add(suspectedEvent)).isPresent();
+    assertThat(cache.add(suspectedEvent)).isEmpty();
+    assertThat(cache.newestFirst().getFirst().phases()).hasSize(1);
   }
 
   @Test
-  void theOldestIncidentIsForgottenFirst() {
-    UUID oldest = events.nextId();
-    UUID middle = events.nextId();
-    UUID newest = events.nextId();
-    for (UUID id : List.of(newest, oldest, middle)) {
-      trails.add(events.phase(id, IncidentPhase.RECOVERED, 0, Map.of()));
+  void evictsOldestIncidentFirst() {
+    UUID oldestId = events.nextId();
+    UUID middleId = events.nextId();
+    UUID newestId = events.nextId();
+    for (UUID id : List.of(newestId, oldestId, middleId)) {
+      cache.add(events.phaseEvent(id, IncidentPhase.RECOVERED, 0, Map.of()));
     }
 
-    assertThat(trails.newestFirst()).extracting(Incident::id).containsExactly(newest, middle);
-    assertThat(trails.incident(oldest)).isEmpty();
+    assertThat(cache.newestFirst()).extracting(Incident::id).containsExactly(newestId, middleId);
+    assertThat(cache.incident(oldestId)).isEmpty();
   }
 
   @Test
-  void whatHasNotEndedIsKeptBeyondTheNewest() {
-    UUID open = events.nextId();
-    trails.add(suspected(open));
+  void keepsOpenIncidentBeyondCapacity() {
+    UUID openIncidentId = events.nextId();
+    cache.add(suspectedEvent(openIncidentId));
     for (int i = 0; i < 5; i++) {
-      trails.add(events.phase(events.nextId(), IncidentPhase.RECOVERED, 0, Map.of()));
+      cache.add(events.phaseEvent(events.nextId(), IncidentPhase.RECOVERED, 0, Map.of()));
     }
-    assertThat(trails.newestFirst()).hasSize(3).last().extracting(Incident::id).isEqualTo(open);
+    assertThat(cache.newestFirst())
+        .hasSize(3)
+        .last()
+        .extracting(Incident::id)
+        .isEqualTo(openIncidentId);
 
-    assertThat(trails.add(events.phase(open, IncidentPhase.RECOVERED, 9, Map.of())))
+    assertThat(cache.add(events.phaseEvent(openIncidentId, IncidentPhase.RECOVERED, 9, Map.of())))
         .as("and its end is told")
         .hasValueSatisfying(incident -> assertThat(incident.phases()).hasSize(2));
-    trails.add(suspected(events.nextId()));
-    assertThat(trails.incident(open)).isEmpty();
+    cache.add(suspectedEvent(events.nextId()));
+    assertThat(cache.incident(openIncidentId)).isEmpty();
   }
 
   @Test
-  void whateverFallsTogetherIsToldToItsEnd() {
+  void tracksSimultaneousIncidentsUntilTheyEnd() {
     List<UUID> ids = Stream.generate(events::nextId).limit(1_000).toList();
-    ids.forEach(id -> trails.add(suspected(id)));
+    ids.forEach(id -> cache.add(suspectedEvent(id)));
 
     assertThat(ids)
         .allSatisfy(id ->
-            assertThat(trails.add(events.phase(id, IncidentPhase.RECOVERED, 9, Map.of())))
+            assertThat(cache.add(events.phaseEvent(id, IncidentPhase.RECOVERED, 9, Map.of())))
                 .hasValueSatisfying(incident -> assertThat(incident.phases()).hasSize(2)));
   }
 
   @Test
-  void thereIsALimitToWhatIsKeptThatHasNotEnded() {
-    IncidentEventCache trails = new IncidentEventCache(2, 2);
+  void limitsNumberOfOpenIncidents() {
+    IncidentEventCache cache = new IncidentEventCache(2, 2);
     List<UUID> ids = Stream.generate(events::nextId).limit(9).toList();
-    ids.forEach(id -> trails.add(suspected(id)));
+    ids.forEach(id -> cache.add(suspectedEvent(id)));
 
-    assertThat(trails.newestFirst())
+    assertThat(cache.newestFirst())
         .extracting(Incident::id)
         .containsExactlyElementsOf(ids.reversed().subList(0, 4));
   }
 
   @Test
-  void whatTheStoreHeldStandsBeforeWhatHappenedMeanwhile() {
+  void ordersStoredEventsBeforeLiveEvents() {
     UUID id = events.nextId();
-    DomainEvent stored = suspected(id);
-    trails.add(events.phase(id, IncidentPhase.CONFIRMED, 10, Map.of()));
+    DomainEvent storedEvent = suspectedEvent(id);
+    cache.add(events.phaseEvent(id, IncidentPhase.CONFIRMED, 10, Map.of()));
 
-    trails.addEarlier(List.of(stored));
+    cache.addEarlier(List.of(storedEvent));
 
-    Incident incident = trails.incident(id).orElseThrow();
+    Incident incident = cache.incident(id).orElseThrow();
     assertThat(incident.oldPrimary()).isEqualTo("orders-eu");
     assertThat(incident.state()).isEqualTo(State.RUNNING);
     assertThat(incident.phases())
@@ -93,7 +97,7 @@ class IncidentEventCacheTest {
         .containsExactly(IncidentPhase.SUSPECTED, IncidentPhase.CONFIRMED);
   }
 
-  private DomainEvent suspected(UUID incident) {
-    return events.phase(incident, IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu"));
+  private DomainEvent suspectedEvent(UUID incident) {
+    return events.phaseEvent(incident, IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu"));
   }
 }

@@ -18,23 +18,23 @@ import org.junit.jupiter.api.Test;
 class IncidentProjectionTest {
   private final TestEvents events = new TestEvents();
   private final UUID id = events.nextId();
-  private final List<DomainEvent> happened = new ArrayList<>();
+  private final List<DomainEvent> history = new ArrayList<>();
 
   @Test
-  void nothingIsKnownBeforeTheFirstPhase() {
-    happened.add(events.event("cluster:orders", "node.state_changed", Map.of("node", "a")));
+  void projectsNoIncidentBeforeFirstPhase() {
+    history.add(events.event("cluster:orders", "node.state_changed", Map.of("node", "a")));
 
-    assertThat(IncidentProjection.project(happened)).isEmpty();
+    assertThat(IncidentProjection.project(history)).isEmpty();
   }
 
   @Test
   void suspicionOpensAnIncidentThatNamesTheOldPrimary() {
-    reached(IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu"));
+    addPhase(IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu"));
 
     Incident incident = incident();
     assertThat(incident.state()).isEqualTo(State.RUNNING);
     assertThat(incident.cluster()).isEqualTo("orders");
-    assertThat(incident.startedAt()).isEqualTo(TestEvents.BEGIN);
+    assertThat(incident.startedAt()).isEqualTo(TestEvents.START_TIME);
     assertThat(incident.oldPrimary()).isEqualTo("orders-eu");
     assertThat(incident.endedAt()).isNull();
     assertThat(incident.newPrimary()).isNull();
@@ -43,12 +43,12 @@ class IncidentProjectionTest {
   }
 
   @Test
-  void whoTookItLastHasItInHand() {
-    reached(IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu"));
+  void lastUserToTakeIncidentIsHolder() {
+    addPhase(IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu"));
     assertThat(incident().holder()).isNull();
 
-    happened.add(taken("ann"));
-    happened.add(taken("bob"));
+    history.add(takenEvent("ann"));
+    history.add(takenEvent("bob"));
 
     assertThat(incident().holder()).isNotNull();
     assertThat(incident().holder().by().name()).isEqualTo("bob");
@@ -56,21 +56,21 @@ class IncidentProjectionTest {
 
   @Test
   void writeRecordedAtTheRejoinDoesNotExtendTheOutage() {
-    reached(IncidentPhase.SUSPECTED, 0, Map.of("primary", "a"));
-    reached(IncidentPhase.WRITABLE, 16_000, Map.of("node", "b"));
-    reached(IncidentPhase.PUBLISHED, 16_010, Map.of("node", "b"));
-    reached(IncidentPhase.REJOINED, 24_000, Map.of("node", "a"));
-    reached(IncidentPhase.WRITABLE, 24_000, Map.of("node", "a"));
+    addPhase(IncidentPhase.SUSPECTED, 0, Map.of("primary", "a"));
+    addPhase(IncidentPhase.WRITABLE, 16_000, Map.of("node", "b"));
+    addPhase(IncidentPhase.PUBLISHED, 16_010, Map.of("node", "b"));
+    addPhase(IncidentPhase.REJOINED, 24_000, Map.of("node", "a"));
+    addPhase(IncidentPhase.WRITABLE, 24_000, Map.of("node", "a"));
 
     assertThat(incident().rtoMs()).isEqualTo(16_000);
   }
 
-  private DomainEvent taken(String name) {
+  private DomainEvent takenEvent(String name) {
     return new DomainEvent(
         events.nextId(),
         "cluster:orders",
-        IncidentProjection.TAKEN,
-        TestEvents.BEGIN,
+        IncidentProjection.ASSIGNED_TYPE,
+        TestEvents.START_TIME,
         Actor.person(name),
         id,
         "",
@@ -78,44 +78,44 @@ class IncidentProjectionTest {
   }
 
   @Test
-  void notProvedIsNotNothing() {
-    reached(IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu"));
-    reached(IncidentPhase.PROMOTED, 9, Map.of("loss_bytes", 0, "loss_excluded", false));
+  void unprovenLossIsNotReportedAsExcluded() {
+    addPhase(IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu"));
+    addPhase(IncidentPhase.PROMOTED, 9, Map.of("loss_bytes", 0, "loss_excluded", false));
     assertThat(incident().lossExcluded()).isFalse();
 
-    reached(
+    addPhase(
         IncidentPhase.PROMOTED, 9, Map.of("loss_bytes", 0, "loss", "nothing acknowledged is lost"));
     assertThat(incident().lossExcluded()).as("as it was told before").isTrue();
   }
 
   @Test
-  void whatFailsOverByItselfSaysWhen() {
-    reached(IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu"));
-    reached(IncidentPhase.BLOCKED, 10, Map.of("acts_in_ms", 31_000));
+  void reportsTimeOfPendingAutomaticFailover() {
+    addPhase(IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu"));
+    addPhase(IncidentPhase.BLOCKED, 10, Map.of("acts_in_ms", 31_000));
 
-    assertThat(incident().actsAt()).isEqualTo(TestEvents.BEGIN.plusMillis(31_010));
+    assertThat(incident().actsAt()).isEqualTo(TestEvents.START_TIME.plusMillis(31_010));
   }
 
   @Test
-  void whatBeganAsAStallAndWasFailedOverIsAFailover() {
-    reached(IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu", "kind", "STALL"));
+  void stallEndingInPromotionBecomesFailover() {
+    addPhase(IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu", "kind", "STALL"));
     assertThat(incident().kind()).isEqualTo(Incident.Kind.STALL);
 
-    reached(IncidentPhase.CONFIRMED, 10, Map.of());
+    addPhase(IncidentPhase.CONFIRMED, 10, Map.of());
 
     assertThat(incident().kind()).isEqualTo(Incident.Kind.FAILOVER);
   }
 
   @Test
-  void aWholeFailoverIsMeasuredAndEndsWhenTheStandbysStreamAgain() {
-    failover();
+  void completeFailoverIsMeasuredAndEndsWhenStandbysStream() {
+    addFailoverPhases();
 
     Incident incident = incident();
     assertThat(incident.state()).isEqualTo(State.RESOLVED);
     assertThat(incident.newPrimary()).isEqualTo("orders-us");
     assertThat(incident.rtoMs()).isEqualTo(65);
     assertThat(incident.rpoBytes()).isZero();
-    assertThat(incident.endedAt()).isEqualTo(TestEvents.BEGIN.plusMillis(90));
+    assertThat(incident.endedAt()).isEqualTo(TestEvents.START_TIME.plusMillis(90));
     assertThat(incident.phases())
         .extracting(Phase::phase)
         .containsExactly(
@@ -129,96 +129,96 @@ class IncidentProjectionTest {
   }
 
   @Test
-  void theOldPrimarysReturnIsAPhaseAfterTheEnd() {
-    failover();
-    reached(IncidentPhase.REJOINED, 800, Map.of("node", "orders-eu"));
+  void oldPrimaryRejoinIsPhaseAfterIncidentEnd() {
+    addFailoverPhases();
+    addPhase(IncidentPhase.REJOINED, 800, Map.of("node", "orders-eu"));
 
     Incident incident = incident();
     assertThat(incident.state()).isEqualTo(State.RESOLVED);
-    assertThat(incident.endedAt()).isEqualTo(TestEvents.BEGIN.plusMillis(90));
+    assertThat(incident.endedAt()).isEqualTo(TestEvents.START_TIME.plusMillis(90));
     assertThat(incident.newPrimary()).isEqualTo("orders-us");
     assertThat(incident.phases().getLast().elapsedMs()).isEqualTo(800);
   }
 
   @Test
-  void aReturnBeforeTheOthersStreamLeavesTheIncidentRunning() {
-    reached(IncidentPhase.SUSPECTED, 0, Map.of());
-    reached(IncidentPhase.PUBLISHED, 70, Map.of());
-    reached(IncidentPhase.REJOINED, 800, Map.of());
+  void rejoinBeforeStandbysStreamKeepsIncidentRunning() {
+    addPhase(IncidentPhase.SUSPECTED, 0, Map.of());
+    addPhase(IncidentPhase.PUBLISHED, 70, Map.of());
+    addPhase(IncidentPhase.REJOINED, 800, Map.of());
 
     assertThat(incident().state()).isEqualTo(State.RUNNING);
     assertThat(incident().endedAt()).isNull();
   }
 
   @Test
-  void anUnknownLossIsNotZero() {
-    reached(IncidentPhase.PROMOTED, 40, Map.of("node", "orders-us"));
+  void unknownLossIsNotZero() {
+    addPhase(IncidentPhase.PROMOTED, 40, Map.of("node", "orders-us"));
 
     assertThat(incident().rpoBytes()).isNull();
   }
 
   @Test
-  void whoFinishesAPromotionTakesNothingFromWhatMayBeLost() {
-    reached(IncidentPhase.PROMOTED, 40, Map.of("node", "orders-us", "loss_bytes", 16_384));
-    reached(IncidentPhase.PROMOTED, 90, Map.of("node", "orders-us"));
+  void resumedPromotionKeepsLossEstimate() {
+    addPhase(IncidentPhase.PROMOTED, 40, Map.of("node", "orders-us", "loss_bytes", 16_384));
+    addPhase(IncidentPhase.PROMOTED, 90, Map.of("node", "orders-us"));
 
     assertThat(incident().rpoBytes()).isEqualTo(16_384);
   }
 
   @Test
-  void aPrimaryThatComesBackEndsTheIncident() {
-    reached(IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu"));
-    reached(IncidentPhase.RECOVERED, 1200.5, Map.of());
+  void primaryRecoveryEndsIncident() {
+    addPhase(IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu"));
+    addPhase(IncidentPhase.RECOVERED, 1200.5, Map.of());
 
     assertThat(incident().state()).isEqualTo(State.RECOVERED);
-    assertThat(incident().endedAt()).isEqualTo(TestEvents.BEGIN.plusNanos(1_200_500_000));
+    assertThat(incident().endedAt()).isEqualTo(TestEvents.START_TIME.plusNanos(1_200_500_000));
   }
 
   @Test
-  void nothingOpensAnIncidentWhoseClusterWasDeleted() {
-    reached(IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu"));
-    reached(IncidentPhase.CLOSED, 40, Map.of());
-    reached(IncidentPhase.BLOCKED, 41, Map.of("rule", "paused"));
+  void incidentOfDeletedClusterNeverReopens() {
+    addPhase(IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu"));
+    addPhase(IncidentPhase.CLOSED, 40, Map.of());
+    addPhase(IncidentPhase.BLOCKED, 41, Map.of("rule", "paused"));
 
     assertThat(incident().state()).isEqualTo(State.CLOSED);
-    assertThat(incident().endedAt()).isEqualTo(TestEvents.BEGIN.plusMillis(40));
+    assertThat(incident().endedAt()).isEqualTo(TestEvents.START_TIME.plusMillis(40));
   }
 
   @Test
-  void whoTookThePlaceOfAPromotedNodeThatDiedIsTheNewPrimary() {
-    reached(IncidentPhase.PROMOTED, 40, Map.of("node", "orders-us"));
-    reached(IncidentPhase.WRITABLE, 90, Map.of("node", "orders-ap"));
-    reached(IncidentPhase.PUBLISHED, 95, Map.of("node", "orders-ap"));
+  void replacementOfFailedPromotedNodeIsNewPrimary() {
+    addPhase(IncidentPhase.PROMOTED, 40, Map.of("node", "orders-us"));
+    addPhase(IncidentPhase.WRITABLE, 90, Map.of("node", "orders-ap"));
+    addPhase(IncidentPhase.PUBLISHED, 95, Map.of("node", "orders-ap"));
 
     assertThat(incident().newPrimary()).isEqualTo("orders-ap");
   }
 
   @Test
-  void aClusterThatIsWellAfterAPromotionDidNotRecoverByItself() {
-    reached(IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu"));
-    reached(IncidentPhase.PROMOTED, 40, Map.of("node", "orders-us"));
-    reached(IncidentPhase.RECOVERED, 95, Map.of());
+  void healthyClusterAfterPromotionIsNotSelfRecovered() {
+    addPhase(IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu"));
+    addPhase(IncidentPhase.PROMOTED, 40, Map.of("node", "orders-us"));
+    addPhase(IncidentPhase.RECOVERED, 95, Map.of());
 
     assertThat(incident().state()).isEqualTo(State.RESOLVED);
   }
 
   @Test
-  void whatHasEndedDoesNotEndOnceMore() {
-    failover();
-    reached(IncidentPhase.RECOVERED, 95, Map.of());
+  void endedIncidentKeepsItsEndTime() {
+    addFailoverPhases();
+    addPhase(IncidentPhase.RECOVERED, 95, Map.of());
 
     assertThat(incident().state()).isEqualTo(State.RESOLVED);
-    assertThat(incident().endedAt()).isEqualTo(TestEvents.BEGIN.plusMillis(90));
+    assertThat(incident().endedAt()).isEqualTo(TestEvents.START_TIME.plusMillis(90));
   }
 
   @Test
-  void aSwitchoverThatSomebodyOrderedIsAnIncidentOfItsOwnKind() {
-    reached(IncidentPhase.ORDERED, 0, Map.of("kind", "SWITCHOVER", "primary", "orders-eu"));
-    reached(IncidentPhase.QUIESCED, 12, Map.of("node", "orders-eu"));
+  void requestedSwitchoverIsSwitchoverIncident() {
+    addPhase(IncidentPhase.ORDERED, 0, Map.of("kind", "SWITCHOVER", "primary", "orders-eu"));
+    addPhase(IncidentPhase.QUIESCED, 12, Map.of("node", "orders-eu"));
     assertThat(incident().state()).isEqualTo(State.RUNNING);
-    reached(IncidentPhase.PROMOTED, 45, Map.of("node", "orders-us", "loss_bytes", 0));
-    reached(IncidentPhase.WRITABLE, 64.6, Map.of("node", "orders-us", "rto_ms", 58.1));
-    reached(IncidentPhase.STREAMING_AGAIN, 90, Map.of("nodes", List.of("orders-ap")));
+    addPhase(IncidentPhase.PROMOTED, 45, Map.of("node", "orders-us", "loss_bytes", 0));
+    addPhase(IncidentPhase.WRITABLE, 64.6, Map.of("node", "orders-us", "rto_ms", 58.1));
+    addPhase(IncidentPhase.STREAMING_AGAIN, 90, Map.of("nodes", List.of("orders-ap")));
 
     assertThat(incident().kind()).isEqualTo(Incident.Kind.SWITCHOVER);
     assertThat(incident().state()).isEqualTo(State.RESOLVED);
@@ -227,9 +227,9 @@ class IncidentProjectionTest {
   }
 
   @Test
-  void aSwitchoverThatWasGivenUpHasEnded() {
-    reached(IncidentPhase.ORDERED, 0, Map.of("kind", "SWITCHOVER", "primary", "orders-eu"));
-    reached(IncidentPhase.RESTORED, 5_100, Map.of("node", "orders-eu"));
+  void abortedSwitchoverEndsIncident() {
+    addPhase(IncidentPhase.ORDERED, 0, Map.of("kind", "SWITCHOVER", "primary", "orders-eu"));
+    addPhase(IncidentPhase.RESTORED, 5_100, Map.of("node", "orders-eu"));
 
     assertThat(incident().state()).isEqualTo(State.RESTORED);
     assertThat(incident().endedAt()).isNotNull();
@@ -237,80 +237,81 @@ class IncidentProjectionTest {
   }
 
   @Test
-  void aBlockedIncidentWaitsAndMayGoOn() {
-    reached(IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu"));
-    reached(IncidentPhase.BLOCKED, 10, Map.of("rule", "paused"));
+  void blockedIncidentCanResume() {
+    addPhase(IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu"));
+    addPhase(IncidentPhase.BLOCKED, 10, Map.of("rule", "paused"));
     assertThat(incident().state()).isEqualTo(State.BLOCKED);
     assertThat(incident().endedAt()).isNull();
 
-    reached(IncidentPhase.CONFIRMED, 5000, Map.of());
+    addPhase(IncidentPhase.CONFIRMED, 5000, Map.of());
     assertThat(incident().state()).isEqualTo(State.RUNNING);
   }
 
   @Test
-  void anIncidentWhoseBeginningIsLostStillBeganThen() {
-    reached(IncidentPhase.CONFIRMED, 12.5, Map.of());
+  void derivesStartTimeWhenFirstEventIsMissing() {
+    addPhase(IncidentPhase.CONFIRMED, 12.5, Map.of());
 
-    assertThat(incident().startedAt()).isEqualTo(TestEvents.BEGIN);
+    assertThat(incident().startedAt()).isEqualTo(TestEvents.START_TIME);
   }
 
   @Test
-  void aPhaseToldByAnObserverThatDidNotSeeTheBeginningIsTimedByTheWallClock() {
-    reached(IncidentPhase.SUSPECTED, 0, Map.of());
-    took(IncidentPhase.REJOINED, 800, Map.of("node", "orders-eu"));
+  void phaseFromAnotherInstanceIsTimedByWallClock() {
+    addPhase(IncidentPhase.SUSPECTED, 0, Map.of());
+    addPhaseFromOtherInstance(IncidentPhase.REJOINED, 800, Map.of("node", "orders-eu"));
 
     assertThat(incident().phases().getLast().elapsedMs()).isEqualTo(800);
   }
 
   @Test
-  void whereAnotherObserverTookOverTheOutageIsMeasuredByTheTimesOfItsEvents() {
-    reached(IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu"));
-    took(IncidentPhase.WRITABLE, 7_000, Map.of("node", "orders-us"));
+  void measuresOutageByEventTimesAfterLeaderChange() {
+    addPhase(IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu"));
+    addPhaseFromOtherInstance(IncidentPhase.WRITABLE, 7_000, Map.of("node", "orders-us"));
     assertThat(incident().rtoMs()).isEqualTo(7_000);
 
-    took(IncidentPhase.WRITABLE, 9_000, Map.of("node", "orders-us"));
+    addPhaseFromOtherInstance(IncidentPhase.WRITABLE, 9_000, Map.of("node", "orders-us"));
     assertThat(incident().rtoMs()).as("until its first write").isEqualTo(7_000);
   }
 
   @Test
-  void aSwitchoverThatAnotherObserverEndedIsMeasuredFromWhereTheWritersWereTakenAway() {
-    reached(IncidentPhase.ORDERED, 0, Map.of("kind", "SWITCHOVER", "primary", "orders-eu"));
-    reached(IncidentPhase.QUIESCED, 500, Map.of("node", "orders-eu"));
-    took(IncidentPhase.WRITABLE, 7_000, Map.of("node", "orders-us"));
+  void measuresSwitchoverFromQuiesceAfterLeaderChange() {
+    addPhase(IncidentPhase.ORDERED, 0, Map.of("kind", "SWITCHOVER", "primary", "orders-eu"));
+    addPhase(IncidentPhase.QUIESCED, 500, Map.of("node", "orders-eu"));
+    addPhaseFromOtherInstance(IncidentPhase.WRITABLE, 7_000, Map.of("node", "orders-us"));
 
     assertThat(incident().rtoMs()).isEqualTo(6_500);
   }
 
   /** Told by an observer that did not see the beginning. */
-  private void took(IncidentPhase phase, double elapsedMs, Map<String, Object> payload) {
-    DomainEvent told = events.phase(id, phase, elapsedMs, payload);
-    happened.add(
+  private void addPhaseFromOtherInstance(
+      IncidentPhase phase, double elapsedMs, Map<String, Object> payload) {
+    DomainEvent event = events.phaseEvent(id, phase, elapsedMs, payload);
+    history.add(
         new DomainEvent(
-            told.id(),
-            told.stream(),
-            told.type(),
-            told.at(),
-            told.actor(),
+            event.id(),
+            event.stream(),
+            event.type(),
+            event.at(),
+            event.actor(),
             id,
-            told.reason(),
+            event.reason(),
             payload));
   }
 
-  private void failover() {
-    reached(IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu"));
-    reached(IncidentPhase.CONFIRMED, 12.5, Map.of("rule", "primary-dead"));
-    reached(IncidentPhase.FENCED, 15, Map.of("how", "connection refused"));
-    reached(IncidentPhase.PROMOTED, 45, Map.of("node", "orders-us", "loss_bytes", 0));
-    reached(IncidentPhase.WRITABLE, 64.6, Map.of("node", "orders-us", "rto_ms", 64.6));
-    reached(IncidentPhase.PUBLISHED, 70, Map.of("node", "orders-us", "term", 2));
-    reached(IncidentPhase.STREAMING_AGAIN, 90, Map.of("nodes", List.of("orders-ap")));
+  private void addFailoverPhases() {
+    addPhase(IncidentPhase.SUSPECTED, 0, Map.of("primary", "orders-eu"));
+    addPhase(IncidentPhase.CONFIRMED, 12.5, Map.of("rule", "primary-dead"));
+    addPhase(IncidentPhase.FENCED, 15, Map.of("how", "connection refused"));
+    addPhase(IncidentPhase.PROMOTED, 45, Map.of("node", "orders-us", "loss_bytes", 0));
+    addPhase(IncidentPhase.WRITABLE, 64.6, Map.of("node", "orders-us", "rto_ms", 64.6));
+    addPhase(IncidentPhase.PUBLISHED, 70, Map.of("node", "orders-us", "term", 2));
+    addPhase(IncidentPhase.STREAMING_AGAIN, 90, Map.of("nodes", List.of("orders-ap")));
   }
 
-  private void reached(IncidentPhase phase, double elapsedMs, Map<String, Object> payload) {
-    happened.add(events.phase(id, phase, elapsedMs, payload));
+  private void addPhase(IncidentPhase phase, double elapsedMs, Map<String, Object> payload) {
+    history.add(events.phaseEvent(id, phase, elapsedMs, payload));
   }
 
   private Incident incident() {
-    return IncidentProjection.project(happened).orElseThrow();
+    return IncidentProjection.project(history).orElseThrow();
   }
 }

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 
 class ReliabilityProjectionTest {
   private static final Instant FROM = Instant.parse("2026-11-01T00:00:00Z");
-  private static final Duration SPAN = Duration.ofDays(10);
-  private static final Instant TO = FROM.plus(SPAN);
+  private static final Duration PERIOD = Duration.ofDays(10);
+  private static final Instant TO = FROM.plus(PERIOD);
 
   private final ReliabilityProjection projection =
       new ReliabilityProjection(
@@ -32,14 +32,14 @@ class ReliabilityProjectionTest {
           TO.plusSeconds(60));
 
   @Test
-  void aClusterWithoutIncidentsWasThereAllTheTime() {
-    ClusterReliability quiet = projection.of(List.of("quiet"), List.of()).getFirst();
+  void clusterWithoutIncidentsIsFullyAvailable() {
+    ClusterReliability reliability = projection.of(List.of("quiet"), List.of()).getFirst();
 
-    assertThat(quiet.availability()).isEqualTo(1);
-    assertThat(quiet.budgetMs()).isEqualTo(864_000);
-    assertThat(quiet.budgetLeftMs()).isEqualTo(864_000);
-    assertThat(quiet.mttrMs()).isNull();
-    assertThat(quiet.rtoMs()).isNull();
+    assertThat(reliability.availability()).isEqualTo(1);
+    assertThat(reliability.budgetMs()).isEqualTo(864_000);
+    assertThat(reliability.budgetLeftMs()).isEqualTo(864_000);
+    assertThat(reliability.mttrMs()).isNull();
+    assertThat(reliability.rtoMs()).isNull();
   }
 
   @Test
@@ -70,128 +70,130 @@ class ReliabilityProjectionTest {
 
   @Test
   void eachClusterIsMeasuredAgainstItsOwnObjective() {
-    List<ClusterReliability> told = projection.of(List.of("lax", "quiet"), List.of());
+    List<ClusterReliability> results = projection.of(List.of("lax", "quiet"), List.of());
 
-    assertThat(told).extracting(ClusterReliability::objective).containsExactly(0.9, 0.999);
-    assertThat(told)
+    assertThat(results).extracting(ClusterReliability::objective).containsExactly(0.9, 0.999);
+    assertThat(results)
         .extracting(ClusterReliability::budgetMs)
         .containsExactly(86_400_000L, 864_000L);
   }
 
   @Test
-  void anOutageLastsFromTheSuspicionToTheFirstWrite() {
-    ClusterReliability told = told(failover(FROM.plusSeconds(100), 4_000L, 60));
+  void outageLastsFromSuspicionToFirstWrite() {
+    ClusterReliability result = reliabilityOf(failover(FROM.plusSeconds(100), 4_000L, 60));
 
-    assertThat(told.downtimeMs()).isEqualTo(4_000);
-    assertThat(told.budgetLeftMs()).isEqualTo(860_000);
-    assertThat(told.availability()).isCloseTo(1 - 4_000.0 / SPAN.toMillis(), within(1e-12));
-    assertThat(told.mttrMs()).isEqualTo(60_000);
-    assertThat(told.byCause()).isEqualTo(Map.of("FAILOVER", 1));
+    assertThat(result.downtimeMs()).isEqualTo(4_000);
+    assertThat(result.budgetLeftMs()).isEqualTo(860_000);
+    assertThat(result.availability()).isCloseTo(1 - 4_000.0 / PERIOD.toMillis(), within(1e-12));
+    assertThat(result.mttrMs()).isEqualTo(60_000);
+    assertThat(result.byCause()).isEqualTo(Map.of("FAILOVER", 1));
   }
 
   @Test
-  void outagesThatOverlapOrReachOverTheSpanCountOnceAndWithinIt() {
-    ClusterReliability told =
-        told(
+  void outagesAreMergedAndClippedToPeriod() {
+    ClusterReliability result =
+        reliabilityOf(
             failover(FROM.minusSeconds(2), 5_000L, 5),
             failover(FROM.plusSeconds(2), 3_000L, 5),
             failover(TO.minusSeconds(1), 9_000L, 9),
             failover(FROM.minusSeconds(500), 5_000L, 5));
 
-    assertThat(told.downtimeMs()).isEqualTo(5_000 + 1_000);
-    assertThat(told.incidents()).isEqualTo(3);
+    assertThat(result.downtimeMs()).isEqualTo(5_000 + 1_000);
+    assertThat(result.incidents()).isEqualTo(3);
   }
 
   @Test
-  void aPrimaryThatConfirmsNoWriteIsOutThoughItAnswers() {
-    ClusterReliability told =
-        told(
+  void writeStallCountsAsOutage() {
+    ClusterReliability result =
+        reliabilityOf(
             incident(
                 Kind.STALL, State.RECOVERED, FROM.plusSeconds(10), FROM.plusSeconds(40), null));
 
-    assertThat(told.downtimeMs()).isEqualTo(30_000);
-    assertThat(told.mttrMs()).isEqualTo(30_000);
-    assertThat(told.byCause()).isEqualTo(Map.of("STALL", 1));
+    assertThat(result.downtimeMs()).isEqualTo(30_000);
+    assertThat(result.mttrMs()).isEqualTo(30_000);
+    assertThat(result.byCause()).isEqualTo(Map.of("STALL", 1));
   }
 
   @Test
-  void whatHasNotEndedIsOutUntilNow() {
-    ClusterReliability told =
-        told(incident(Kind.FAILOVER, State.BLOCKED, TO.minusSeconds(7), null, null));
+  void ongoingOutageLastsUntilNow() {
+    ClusterReliability result =
+        reliabilityOf(incident(Kind.FAILOVER, State.BLOCKED, TO.minusSeconds(7), null, null));
 
-    assertThat(told.downtimeMs()).isEqualTo(7_000);
-    assertThat(told.mttrMs()).isNull();
+    assertThat(result.downtimeMs()).isEqualTo(7_000);
+    assertThat(result.mttrMs()).isNull();
   }
 
   @Test
-  void aSwitchoverIsOutFromTheMomentInWhichItTakesTheWritersAway() {
-    Instant begun = FROM.plusSeconds(10);
-    Incident done =
+  void switchoverOutageStartsAtQuiesce() {
+    Instant start = FROM.plusSeconds(10);
+    Incident completedSwitchover =
         incident(
             Kind.SWITCHOVER,
             State.RESOLVED,
-            begun,
-            begun.plusSeconds(30),
+            start,
+            start.plusSeconds(30),
             40L,
-            phase(IncidentPhase.ORDERED, begun),
-            phase(IncidentPhase.QUIESCED, begun.plusSeconds(1)));
-    Incident refusedBefore =
-        incident(Kind.SWITCHOVER, State.RESTORED, begun, begun.plusSeconds(5), null);
+            phase(IncidentPhase.ORDERED, start),
+            phase(IncidentPhase.QUIESCED, start.plusSeconds(1)));
+    Incident abortedSwitchover =
+        incident(Kind.SWITCHOVER, State.RESTORED, start, start.plusSeconds(5), null);
 
-    ClusterReliability told = told(done, refusedBefore);
+    ClusterReliability result = reliabilityOf(completedSwitchover, abortedSwitchover);
 
-    assertThat(told.downtimeMs()).isEqualTo(40);
-    assertThat(told.mttrMs()).isNull();
-    assertThat(told.byCause()).isEqualTo(Map.of("SWITCHOVER", 2));
+    assertThat(result.downtimeMs()).isEqualTo(40);
+    assertThat(result.mttrMs()).isNull();
+    assertThat(result.byCause()).isEqualTo(Map.of("SWITCHOVER", 2));
   }
 
   @Test
-  void aDrillThatCausesAFaultIsOutAsAFailoverAndOneThatSwitchesOverAsASwitchover() {
-    Instant begun = FROM.plusSeconds(10);
+  void drillOutageCountsAsFailoverOrSwitchoverByType() {
+    Instant start = FROM.plusSeconds(10);
 
-    assertThat(told(incident(Kind.DRILL, State.RESOLVED, begun, begun.plusSeconds(9), 700L)))
+    assertThat(
+            reliabilityOf(incident(Kind.DRILL, State.RESOLVED, start, start.plusSeconds(9), 700L)))
         .extracting(ClusterReliability::downtimeMs)
         .isEqualTo(700L);
     assertThat(
-            told(
+            reliabilityOf(
                 incident(
                     Kind.DRILL,
                     State.RESTORED,
-                    begun,
-                    begun.plusSeconds(9),
+                    start,
+                    start.plusSeconds(9),
                     null,
-                    phase(IncidentPhase.ORDERED, begun))))
+                    phase(IncidentPhase.ORDERED, start))))
         .extracting(ClusterReliability::downtimeMs)
         .isEqualTo(0L);
   }
 
   @Test
-  void figuresAreSpreadByNearestRank() {
-    Incident[] twenty = new Incident[20];
-    for (int i = 0; i < twenty.length; i++) {
-      twenty[i] = failover(FROM.plusSeconds(1_000L * i), 100L * (i + 1), 5);
+  void percentilesUseNearestRank() {
+    Incident[] incidents = new Incident[20];
+    for (int i = 0; i < incidents.length; i++) {
+      incidents[i] = failover(FROM.plusSeconds(1_000L * i), 100L * (i + 1), 5);
     }
 
-    assertThat(told(twenty).rtoMs()).isEqualTo(new Distribution(20, 1_000, 1_900, 2_000));
+    assertThat(reliabilityOf(incidents).rtoMs())
+        .isEqualTo(new Distribution(20, 1_000, 1_900, 2_000));
   }
 
   @Test
-  void aPrimaryThatCameBackByItselfIsACauseOfItsOwn() {
-    ClusterReliability told =
-        told(
+  void selfRecoveryIsSeparateCause() {
+    ClusterReliability result =
+        reliabilityOf(
             incident(
                 Kind.FAILOVER, State.RECOVERED, FROM.plusSeconds(1), FROM.plusSeconds(4), null));
 
-    assertThat(told.byCause()).isEqualTo(Map.of("RECOVERED", 1));
-    assertThat(told.downtimeMs()).isEqualTo(3_000);
+    assertThat(result.byCause()).isEqualTo(Map.of("RECOVERED", 1));
+    assertThat(result.downtimeMs()).isEqualTo(3_000);
   }
 
-  private ClusterReliability told(Incident... incidents) {
+  private ClusterReliability reliabilityOf(Incident... incidents) {
     return projection.of(List.of(), List.of(incidents)).getFirst();
   }
 
-  private static Incident failover(Instant at, Long rtoMs, int seconds) {
-    return incident(Kind.FAILOVER, State.RESOLVED, at, at.plusSeconds(seconds), rtoMs);
+  private static Incident failover(Instant start, Long rtoMs, int seconds) {
+    return incident(Kind.FAILOVER, State.RESOLVED, start, start.plusSeconds(seconds), rtoMs);
   }
 
   private static Incident incident(
@@ -215,7 +217,7 @@ class ReliabilityProjectionTest {
         List.of(phases));
   }
 
-  private static Phase phase(IncidentPhase phase, Instant at) {
-    return new Phase(phase, at, 0, "because");
+  private static Phase phase(IncidentPhase phase, Instant time) {
+    return new Phase(phase, time, 0, "because");
   }
 }

@@ -25,9 +25,9 @@ class ReportProjectionTest {
   private final UUID incident = events.nextId();
 
   @Test
-  void aDecisionIsToldWithItsVotesVetoesAndCandidates() {
-    DomainEvent confirmed =
-        events.phase(
+  void decisionIncludesVotesVetoesAndCandidates() {
+    DomainEvent confirmedEvent =
+        events.phaseEvent(
             incident,
             IncidentPhase.CONFIRMED,
             40,
@@ -40,7 +40,7 @@ class ReportProjectionTest {
                 "loss", "nothing is lost",
                 "loss_bytes", 0));
 
-    var decision = of(confirmed).decisions().getFirst();
+    var decision = project(confirmedEvent).decisions().getFirst();
 
     assertThat(decision.rule()).isEqualTo("primary-dead");
     assertThat(decision.votes()).extracting(vote -> vote.get("observer")).containsExactly("a");
@@ -53,11 +53,11 @@ class ReportProjectionTest {
   }
 
   @Test
-  void stepsAreToldWithWhatDidNotWork() {
+  void stepsIncludeTheirFailures() {
     var steps =
-        of(
-                said("failover.step_intended", "about to cut", step()),
-                said("failover.step_failed", "refused", step()))
+        project(
+                userEvent("failover.step_intended", "about to cut", stepPayload()),
+                userEvent("failover.step_failed", "refused", stepPayload()))
             .steps();
 
     assertThat(steps).extracting(step -> step.failure()).containsExactly(null, "refused");
@@ -67,45 +67,48 @@ class ReportProjectionTest {
   }
 
   @Test
-  void whatPeopleDidMeanwhileIsToldInTheOrderOfTime() {
-    DomainEvent note = said(NoteEvents.NOTE, "a fibre was cut", Map.of());
-    DomainEvent paused =
+  void listsUserActionsChronologically() {
+    DomainEvent note = userEvent(NoteEvents.NOTE_ADDED, "a fibre was cut", Map.of());
+    DomainEvent pauseEvent =
         new DomainEvent(
             events.nextId(),
             "cluster:orders",
             "cluster.paused",
-            TestEvents.BEGIN.minusSeconds(5),
+            TestEvents.START_TIME.minusSeconds(5),
             Actor.person("ann"),
             null,
             "to be sure",
             Map.of());
 
-    ReportProjection told =
+    ReportProjection projection =
         ReportProjection.of(
-            Stream.of(events.phase(incident, IncidentPhase.SUSPECTED, 0, Map.of()), note)
+            Stream.of(events.phaseEvent(incident, IncidentPhase.SUSPECTED, 0, Map.of()), note)
                 .map(RecordedEvent::waiting)
                 .toList(),
-            List.of(RecordedEvent.waiting(paused)));
+            List.of(RecordedEvent.waiting(pauseEvent)));
 
-    assertThat(told.deeds())
+    assertThat(projection.deeds())
         .extracting(userAction -> userAction.reason())
         .containsExactly("to be sure", "a fibre was cut");
-    assertThat(told.timeline().getFirst().event()).isEqualTo(paused);
-    assertThat(told.notes()).extracting(each -> each.text()).containsExactly("a fibre was cut");
+    assertThat(projection.timeline().getFirst().event()).isEqualTo(pauseEvent);
+    assertThat(projection.notes())
+        .extracting(recordedNote -> recordedNote.text())
+        .containsExactly("a fibre was cut");
   }
 
   @Test
-  void aFollowUpIsOpenUntilSomebodySaysItWasDone() {
+  void followUpStaysOpenUntilCompleted() {
     DomainEvent first =
-        said(
-            NoteEvents.FOLLOW_UP,
+        userEvent(
+            NoteEvents.FOLLOW_UP_ADDED,
             "test the disks",
             NoteEvents.followUp(new FollowUpForm("test the disks", " bob ", "2026-12-24")));
-    DomainEvent second = said(NoteEvents.FOLLOW_UP, "buy disks", Map.of());
-    DomainEvent done =
-        said(NoteEvents.DONE, "all tested", Map.of("follow_up", first.id().toString()));
+    DomainEvent second = userEvent(NoteEvents.FOLLOW_UP_ADDED, "buy disks", Map.of());
+    DomainEvent completionEvent =
+        userEvent(
+            NoteEvents.FOLLOW_UP_DONE, "all tested", Map.of("follow_up", first.id().toString()));
 
-    List<FollowUp> followUps = of(first, second, done).followUps();
+    List<FollowUp> followUps = project(first, second, completionEvent).followUps();
 
     assertThat(followUps.getFirst().owner()).isEqualTo("bob");
     assertThat(followUps.getFirst().due()).isEqualTo(LocalDate.of(2026, 12, 24));
@@ -114,36 +117,37 @@ class ReportProjectionTest {
   }
 
   @Test
-  void everythingThatIsWrongWithAFollowUpIsSaid() {
+  void reportsAllFollowUpViolations() {
     assertThatThrownBy(
             () -> NoteEvents.followUp(new FollowUpForm(" ", "b".repeat(201), "tomorrow")))
         .isInstanceOfSatisfying(
             InvalidInputException.class,
-            wrong ->
-                assertThat(wrong.violations())
+            exception ->
+                assertThat(exception.violations())
                     .extracting(Violation::field)
                     .containsExactly("what", "owner", "due"));
     assertThatThrownBy(() -> NoteEvents.text("text", "x".repeat(4_001)))
         .hasMessageContaining("1 to 4000");
   }
 
-  private static Map<String, Object> step() {
+  private static Map<String, Object> stepPayload() {
     return Map.of("step", "CUT", "nodes", List.of("orders-us"), "elapsed_ms", 12.5);
   }
 
-  private DomainEvent said(String type, String reason, Map<String, Object> payload) {
+  private DomainEvent userEvent(String type, String reason, Map<String, Object> payload) {
     return new DomainEvent(
         events.nextId(),
         "cluster:orders",
         type,
-        TestEvents.BEGIN,
+        TestEvents.START_TIME,
         Actor.person("bob"),
         incident,
         reason,
         payload);
   }
 
-  private static ReportProjection of(DomainEvent... own) {
-    return ReportProjection.of(Stream.of(own).map(RecordedEvent::waiting).toList(), List.of());
+  private static ReportProjection project(DomainEvent... incidentEvents) {
+    return ReportProjection.of(
+        Stream.of(incidentEvents).map(RecordedEvent::waiting).toList(), List.of());
   }
 }

@@ -44,58 +44,59 @@ import org.junit.jupiter.api.Test;
 
 /** A primary with one asynchronous standby that is 24 bytes behind when the primary is lost. */
 class DecisionReplayerTest {
-  private static final Instant BEGIN = Instant.parse("2026-11-24T12:00:00Z");
-  private static final long MS = 1_000_000;
+  private static final Instant START_TIME = Instant.parse("2026-11-24T12:00:00Z");
+  private static final long NANOS_PER_MS = 1_000_000;
   private static final Node PRIMARY = node("eu", 1);
   private static final Node STANDBY = node("us", 2);
-  private static final Policy LOSING = PolicyForm.fastest(1_000L, 0L, 0L).over(Policy.FASTEST);
+  private static final Policy LOSS_TOLERANT_POLICY =
+      PolicyForm.fastest(1_000L, 0L, 0L).over(Policy.FASTEST);
 
   private final List<DomainEvent> events = new ArrayList<>();
 
   @Test
-  void underTheSamePolicyTheSameIsDecided() {
-    refuses(0, LOSING);
-    over(500, LOSING);
+  void samePolicyGivesSameDecisions() {
+    addRefusedSnapshot(0, LOSS_TOLERANT_POLICY);
+    addHealthySnapshot(500, LOSS_TOLERANT_POLICY);
 
-    DecisionReplay same = redecide(PolicyForm.fastest(1_000L, null, null));
-    assertThat(same.steps()).noneMatch(Step::differs);
-    assertThat(same.steps().getFirst().decided().outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
-    assertThat(same.steps().getFirst().recordedRule()).isEqualTo("primary-dead");
-    assertThat(same.considered()).isEqualTo(2);
+    DecisionReplay replay = redecide(PolicyForm.fastest(1_000L, null, null));
+    assertThat(replay.steps()).noneMatch(Step::differs);
+    assertThat(replay.steps().getFirst().decided().outcome()).isEqualTo(DecisionOutcome.FAIL_OVER);
+    assertThat(replay.steps().getFirst().recordedRule()).isEqualTo("primary-dead");
+    assertThat(replay.considered()).isEqualTo(2);
   }
 
   @Test
-  void aPolicyThatAllowsNoLossWouldHaveAskedWithSoManyBytesAtRisk() {
-    refuses(0, LOSING);
+  void zeroLossPolicyRequiresOperatorAndReportsBytesAtRisk() {
+    addRefusedSnapshot(0, LOSS_TOLERANT_POLICY);
 
     Step step = redecide(PolicyForm.fastest(0L, null, null)).steps().getFirst();
     assertThat(step.differs()).isTrue();
-    assertThat(step.at()).isEqualTo(BEGIN);
+    assertThat(step.at()).isEqualTo(START_TIME);
     assertThat(step.otherwise().outcome()).isEqualTo(DecisionOutcome.REFUSE);
     assertThat(step.otherwise().rule()).isEqualTo("loss-not-allowed");
     assertThat(Objects.requireNonNull(step.otherwise().loss()).bytes()).isEqualTo(24);
   }
 
   @Test
-  void afterOnlyOneWouldHaveActedNothingIsComparedUntilTheTroubleIsOver() {
-    refuses(0, LOSING);
-    refuses(100, LOSING);
-    refuses(200, LOSING);
-    over(1_000, LOSING);
-    refuses(2_000, LOSING);
+  void stopsComparingAfterDivergenceUntilIncidentEnds() {
+    addRefusedSnapshot(0, LOSS_TOLERANT_POLICY);
+    addRefusedSnapshot(100, LOSS_TOLERANT_POLICY);
+    addRefusedSnapshot(200, LOSS_TOLERANT_POLICY);
+    addHealthySnapshot(1_000, LOSS_TOLERANT_POLICY);
+    addRefusedSnapshot(2_000, LOSS_TOLERANT_POLICY);
 
     DecisionReplay other = redecide(PolicyForm.fastest(0L, null, null));
     assertThat(other.beyond()).isEqualTo(2);
     assertThat(other.steps())
-        .extracting(step -> Duration.between(BEGIN, step.at()).toMillis())
+        .extracting(step -> Duration.between(START_TIME, step.at()).toMillis())
         .containsExactly(0L, 1_000L, 2_000L);
   }
 
   @Test
-  void aTroubleWhoseEndIsMissingEndsWhereNothingWasRecordedForTwoMinutes() {
-    refuses(0, LOSING);
-    refuses(120_000, LOSING);
-    refuses(240_001, LOSING);
+  void incidentWithoutEndEndsAfterTwoMinuteGap() {
+    addRefusedSnapshot(0, LOSS_TOLERANT_POLICY);
+    addRefusedSnapshot(120_000, LOSS_TOLERANT_POLICY);
+    addRefusedSnapshot(240_001, LOSS_TOLERANT_POLICY);
 
     DecisionReplay other = redecide(PolicyForm.fastest(0L, null, null));
     assertThat(other.beyond()).isEqualTo(1);
@@ -103,46 +104,48 @@ class DecisionReplayerTest {
   }
 
   @Test
-  void silenceIsJudgedByTheLimitOfTheOtherPolicy() {
-    silent(0, 300, LOSING);
-    silent(400, 700, LOSING);
+  void usesSilenceLimitOfReplayedPolicy() {
+    addSilentSnapshot(0, 300, LOSS_TOLERANT_POLICY);
+    addSilentSnapshot(400, 700, LOSS_TOLERANT_POLICY);
 
-    DecisionReplay patient = redecide(silence(5_000));
-    assertThat(patient.steps()).hasSize(2);
-    assertThat(patient.steps().getLast().seen().kind()).isEqualTo(Kind.PRIMARY_DEAD);
-    assertThat(patient.steps().getLast().otherwiseSeen().kind()).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    DecisionReplay hasty = redecide(silence(250));
-    assertThat(hasty.steps().getFirst().otherwiseSeen().kind()).isEqualTo(Kind.PRIMARY_DEAD);
-    assertThat(hasty.steps().getFirst().otherwise().votes())
+    DecisionReplay longLimitReplay = redecide(silenceLimitForm(5_000));
+    assertThat(longLimitReplay.steps()).hasSize(2);
+    assertThat(longLimitReplay.steps().getLast().seen().kind()).isEqualTo(Kind.PRIMARY_DEAD);
+    assertThat(longLimitReplay.steps().getLast().otherwiseSeen().kind())
+        .isEqualTo(Kind.PRIMARY_SUSPECTED);
+    DecisionReplay shortLimitReplay = redecide(silenceLimitForm(250));
+    assertThat(shortLimitReplay.steps().getFirst().otherwiseSeen().kind())
+        .isEqualTo(Kind.PRIMARY_DEAD);
+    assertThat(shortLimitReplay.steps().getFirst().otherwise().votes())
         .containsExactly(new InstanceVote("here", Kind.PRIMARY_DEAD));
   }
 
   @Test
-  void momentsAtWhichNothingBecameAnotherAreToldOnce() {
-    silent(0, 100, LOSING);
-    silent(100, 200, LOSING);
-    silent(200, 300, LOSING);
+  void mergesConsecutiveIdenticalSteps() {
+    addSilentSnapshot(0, 100, LOSS_TOLERANT_POLICY);
+    addSilentSnapshot(100, 200, LOSS_TOLERANT_POLICY);
+    addSilentSnapshot(200, 300, LOSS_TOLERANT_POLICY);
 
     assertThat(redecide(PolicyForm.fastest(0L, null, null)).steps()).hasSize(1);
   }
 
   @Test
-  void whatCannotBeReadIsCounted() {
+  void countsUnreadableSnapshots() {
     events.add(event(0, "primary-dead", Map.of("nowNanos", "tomorrow")));
 
-    DecisionReplay none = redecide(PolicyForm.fastest(0L, null, null));
-    assertThat(none.unreadable()).isEqualTo(1);
-    assertThat(none.steps()).isEmpty();
+    DecisionReplay replay = redecide(PolicyForm.fastest(0L, null, null));
+    assertThat(replay.unreadable()).isEqualTo(1);
+    assertThat(replay.steps()).isEmpty();
   }
 
   @Test
   void outageSurvivedUnderBalancedCountsAsFailoverUnderFastest() {
-    Policy policy = profile(TimingProfile.BALANCED);
-    silent(0, 100, policy);
-    silent(800, 900, policy);
-    over(1_500, policy);
-    silent(10_000, 100, policy);
-    over(10_200, policy);
+    Policy policy = policyWithProfile(TimingProfile.BALANCED);
+    addSilentSnapshot(0, 100, policy);
+    addSilentSnapshot(800, 900, policy);
+    addHealthySnapshot(1_500, policy);
+    addSilentSnapshot(10_000, 100, policy);
+    addHealthySnapshot(10_200, policy);
 
     assertThat(ProfileReplay.compare(events, true))
         .isEqualTo(
@@ -156,7 +159,7 @@ class DecisionReplayerTest {
 
   @Test
   void failoverUnderFastestLeavesBalancedUndetermined() {
-    silent(0, 900, profile(TimingProfile.FASTEST));
+    addSilentSnapshot(0, 900, policyWithProfile(TimingProfile.FASTEST));
 
     assertThat(ProfileReplay.compare(events, true).profiles())
         .containsExactly(
@@ -165,45 +168,52 @@ class DecisionReplayerTest {
 
   @Test
   void waitEndingBetweenTwoRecordsIsUndetermined() {
-    silent(0, 100, profile(TimingProfile.BALANCED));
-    over(800, profile(TimingProfile.BALANCED));
+    addSilentSnapshot(0, 100, policyWithProfile(TimingProfile.BALANCED));
+    addHealthySnapshot(800, policyWithProfile(TimingProfile.BALANCED));
 
     assertThat(ProfileReplay.compare(events, true).profiles())
         .containsExactly(
             new ProfileOutcome("balanced", 0, 1, 0), new ProfileOutcome("fastest", 0, 0, 1));
   }
 
-  private static Policy profile(TimingProfile profile) {
-    return profile.applyTo(LOSING).with(PolicyField.ON_SILENCE_WITHOUT_QUORUM, "fail_over");
+  private static Policy policyWithProfile(TimingProfile profile) {
+    return profile
+        .applyTo(LOSS_TOLERANT_POLICY)
+        .with(PolicyField.ON_SILENCE_WITHOUT_QUORUM, "fail_over");
   }
 
   private DecisionReplay redecide(PolicyForm form) {
     return DecisionReplayer.redecide(
-        events, then -> form.over(then), BEGIN, BEGIN.plusSeconds(60), true);
+        events,
+        recordedPolicy -> form.over(recordedPolicy),
+        START_TIME,
+        START_TIME.plusSeconds(60),
+        true);
   }
 
-  private static PolicyForm silence(long ms) {
-    return PolicyForm.EMPTY.with(PolicyField.SILENCE_LIMIT_MS, ms);
+  private static PolicyForm silenceLimitForm(long limitMs) {
+    return PolicyForm.EMPTY.with(PolicyField.SILENCE_LIMIT_MS, limitMs);
   }
 
-  private void refuses(long ms, Policy policy) {
-    add(ms, policy, primaryFails(FailureKind.REFUSED, 50), standby(false));
+  private void addRefusedSnapshot(long offsetMs, Policy policy) {
+    addSnapshot(offsetMs, policy, failedPrimary(FailureKind.REFUSED, 50), standby(false));
   }
 
   /** So long after the primary's last answer; the standby heard nothing for longer. */
-  private void silent(long ms, long silentMs, Policy policy) {
-    add(ms, policy, primaryFails(FailureKind.TIMED_OUT, silentMs), standby(false));
+  private void addSilentSnapshot(long offsetMs, long silentMs, Policy policy) {
+    addSnapshot(offsetMs, policy, failedPrimary(FailureKind.TIMED_OUT, silentMs), standby(false));
   }
 
-  private void over(long ms, Policy policy) {
-    add(
-        ms,
+  private void addHealthySnapshot(long offsetMs, Policy policy) {
+    addSnapshot(
+        offsetMs,
         policy,
-        NodeObservations.none(PRIMARY).after(answer(PRIMARY, 1_024, false, 0)),
+        NodeObservations.none(PRIMARY).after(successfulProbe(PRIMARY, 1_024, false, 0)),
         standby(true));
   }
 
-  private void add(long ms, Policy policy, NodeObservations primary, NodeObservations standby) {
+  private void addSnapshot(
+      long offsetMs, Policy policy, NodeObservations primary, NodeObservations standby) {
     Cluster cluster =
         new Cluster(
             new ClusterId(new UUID(2, 2)),
@@ -214,19 +224,19 @@ class DecisionReplayerTest {
             PRIMARY.id(),
             false,
             1);
-    ClusterObservations seen = new ClusterObservations(cluster, List.of(primary, standby));
-    Diagnosis diagnosis = Diagnosis.of(seen, 0);
+    ClusterObservations observations = new ClusterObservations(cluster, List.of(primary, standby));
+    Diagnosis diagnosis = Diagnosis.of(observations, 0);
     DecisionSnapshot snapshot =
         new DecisionSnapshot(
-            seen,
+            observations,
             diagnosis,
             List.of(new InstanceVote("here", diagnosis.kind())),
             new DecisionContext(true, true, false, Duration.ofHours(1), null, null, null),
             0);
-    events.add(event(ms, snapshot.decide().rule(), SnapshotPayload.of(snapshot)));
+    events.add(event(offsetMs, snapshot.decide().rule(), SnapshotPayload.of(snapshot)));
   }
 
-  private static DomainEvent event(long ms, String rule, Map<String, Object> snapshot) {
+  private static DomainEvent event(long offsetMs, String rule, Map<String, Object> snapshot) {
     Map<String, Object> payload =
         Map.of(
             "rule",
@@ -236,42 +246,47 @@ class DecisionReplayerTest {
             "snapshot",
             snapshot);
     return new DomainEvent(
-        new UUID(3, ms),
+        new UUID(3, offsetMs),
         DomainEvent.viewStream("orders"),
         "cluster.considered",
-        BEGIN.plusMillis(ms),
+        START_TIME.plusMillis(offsetMs),
         Actor.observer("here"),
         null,
         "",
         PayloadJson.read(PayloadJson.write(payload)));
   }
 
-  private static NodeObservations primaryFails(FailureKind kind, long sinceMs) {
+  private static NodeObservations failedPrimary(FailureKind kind, long sinceMs) {
     return NodeObservations.none(PRIMARY)
-        .after(answer(PRIMARY, 1_024, false, sinceMs + 10))
+        .after(successfulProbe(PRIMARY, 1_024, false, sinceMs + 10))
         .after(
             new Observation(
-                PRIMARY.id(), "here", BEGIN, -sinceMs * MS, new ProbeResult.Failed(kind, "gone")));
+                PRIMARY.id(),
+                "here",
+                START_TIME,
+                -sinceMs * NANOS_PER_MS,
+                new ProbeResult.Failed(kind, "gone")));
   }
 
   /** It streamed a second ago; what it hears now is for the test to say. */
-  private static NodeObservations standby(boolean streams) {
+  private static NodeObservations standby(boolean streaming) {
     return NodeObservations.none(STANDBY)
-        .after(answer(STANDBY, 1_000, true, 1_000))
-        .after(answer(STANDBY, 1_000, streams, 0));
+        .after(successfulProbe(STANDBY, 1_000, true, 1_000))
+        .after(successfulProbe(STANDBY, 1_000, streaming, 0));
   }
 
-  private static Observation answer(Node node, long position, boolean streams, long agoMs) {
+  private static Observation successfulProbe(
+      Node node, long position, boolean streaming, long agoMs) {
     boolean primary = node.equals(PRIMARY);
     ServerState.Receiver receiver =
-        streams && !primary
-            ? new ServerState.Receiver("streaming", "eu", 5432, 7, Duration.ZERO, BEGIN)
+        streaming && !primary
+            ? new ServerState.Receiver("streaming", "eu", 5432, 7, Duration.ZERO, START_TIME)
             : null;
     return new Observation(
         node.id(),
         "here",
-        BEGIN,
-        -agoMs * MS,
+        START_TIME,
+        -agoMs * NANOS_PER_MS,
         new ProbeResult.Answered(state(primary, position, receiver)));
   }
 
@@ -291,8 +306,8 @@ class DecisionReplayerTest {
         true,
         "4711",
         180_000,
-        BEGIN,
-        BEGIN,
+        START_TIME,
+        START_TIME,
         Duration.ofMillis(1),
         null,
         null,

@@ -24,146 +24,168 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class PointInTimeProjectionTest {
-  private static final Instant AT = Instant.parse("2026-11-24T12:10:00Z");
+  private static final Instant QUERY_TIME = Instant.parse("2026-11-24T12:10:00Z");
 
-  private final Map<Series, SampledMetrics> numbers = new HashMap<>();
-  private final Map<String, Instant> created = new HashMap<>();
-  private final Map<String, Instant> deleted = new HashMap<>();
+  private final Map<Series, SampledMetrics> metrics = new HashMap<>();
+  private final Map<String, Instant> creationTimes = new HashMap<>();
+  private final Map<String, Instant> deletionTimes = new HashMap<>();
 
   @Test
-  void aViewIsReadAsItWasWritten() {
-    PastCluster read = seen(TestViews.healthy(), "here", AT);
+  void viewSurvivesRoundTrip() {
+    PastCluster pastCluster = pastView(TestViews.healthyView(), "here", QUERY_TIME);
 
-    assertThat(read.name()).isEqualTo("orders");
-    assertThat(read.term()).isEqualTo(3);
-    assertThat(read.primary()).isEqualTo("orders-eu");
-    assertThat(read.diagnosis()).isEqualTo(Diagnosis.Kind.HEALTHY);
-    assertThat(read.evidence()).isEqualTo("it is HEALTHY");
-    assertThat(read.tags()).containsExactly("tier-1");
-    assertThat(read.since()).isEqualTo(TestViews.BEGIN);
-    assertThat(read.nodes())
+    assertThat(pastCluster.name()).isEqualTo("orders");
+    assertThat(pastCluster.term()).isEqualTo(3);
+    assertThat(pastCluster.primary()).isEqualTo("orders-eu");
+    assertThat(pastCluster.diagnosis()).isEqualTo(Diagnosis.Kind.HEALTHY);
+    assertThat(pastCluster.evidence()).isEqualTo("it is HEALTHY");
+    assertThat(pastCluster.tags()).containsExactly("tier-1");
+    assertThat(pastCluster.since()).isEqualTo(TestViews.START_TIME);
+    assertThat(pastCluster.nodes())
         .containsExactly(
             node(TestViews.PRIMARY.toString(), "eu", "primary", NodeState.PRIMARY, null),
             node(STANDBY.toString(), "us", "standby", NodeState.STREAMING, "sync"));
   }
 
   @Test
-  void aViewOfAnotherVersionIsReadAsFarAsItIsUnderstood() {
-    DomainEvent later =
-        event("cluster.view_changed", AT, Map.of("name", "orders", "diagnosis", "SPLENDID"));
+  void readsKnownFieldsOfViewFromNewerVersion() {
+    DomainEvent newerVersionEvent =
+        event(
+            "cluster.view_changed", QUERY_TIME, Map.of("name", "orders", "diagnosis", "SPLENDID"));
 
-    PastCluster read = ViewEvents.read(later);
-    assertThat(read.diagnosis()).isEqualTo(Diagnosis.Kind.UNKNOWN);
-    assertThat(read.nodes()).isEmpty();
+    PastCluster pastCluster = ViewEvents.read(newerVersionEvent);
+    assertThat(pastCluster.diagnosis()).isEqualTo(Diagnosis.Kind.UNKNOWN);
+    assertThat(pastCluster.nodes()).isEmpty();
   }
 
   @Test
-  void nodesGetTheNumbersOfWhoeverSawThem() {
-    SampledMetrics ours = new SampledMetrics(AT.minusMillis(300), 77L, 1.5, 20.0);
-    numbers.put(new Series("here", STANDBY.toString()), ours);
-    numbers.put(new Series("there", STANDBY.toString()), new SampledMetrics(AT, 1L, 1.0, 1.0));
+  void nodesGetMetricsOfObservingInstance() {
+    SampledMetrics localMetrics = new SampledMetrics(QUERY_TIME.minusMillis(300), 77L, 1.5, 20.0);
+    metrics.put(new Series("here", STANDBY.toString()), localMetrics);
+    metrics.put(
+        new Series("there", STANDBY.toString()), new SampledMetrics(QUERY_TIME, 1L, 1.0, 1.0));
 
-    PastCluster shown = only(seen(TestViews.healthy(), "here", AT.minusSeconds(3_600)));
-    assertThat(shown.watched()).isTrue();
-    assertThat(shown.nodes().get(1).numbers()).isEqualTo(ours);
-    assertThat(shown.nodes().get(0).numbers()).isNull();
+    PastCluster cluster =
+        projectSingle(pastView(TestViews.healthyView(), "here", QUERY_TIME.minusSeconds(3_600)));
+    assertThat(cluster.watched()).isTrue();
+    assertThat(cluster.nodes().get(1).numbers()).isEqualTo(localMetrics);
+    assertThat(cluster.nodes().get(0).numbers()).isNull();
   }
 
   @Test
-  void withoutSamplesAndChangesNobodyWatched() {
-    assertThat(only(seen(TestViews.healthy(), "here", AT.minusSeconds(16))).watched()).isFalse();
-    assertThat(only(seen(TestViews.healthy(), "here", AT.minusSeconds(14))).watched()).isTrue();
+  void clusterIsUnmonitoredWithoutSamplesOrChanges() {
+    assertThat(
+            projectSingle(pastView(TestViews.healthyView(), "here", QUERY_TIME.minusSeconds(16)))
+                .watched())
+        .isFalse();
+    assertThat(
+            projectSingle(pastView(TestViews.healthyView(), "here", QUERY_TIME.minusSeconds(14)))
+                .watched())
+        .isTrue();
   }
 
   @Test
-  void whoWatchedCountsMoreThanThisObserverAndThisOneMoreThanOthers() {
-    PastCluster old = seen(TestViews.healthy(), "here", AT.minusSeconds(600));
-    PastCluster fresh = seen(TestViews.dead(), "there", AT.minusSeconds(5));
-    PastCluster ours = seen(TestViews.healthy(), "here", AT.minusSeconds(9));
+  void prefersMonitoringInstanceThenLocalInstance() {
+    PastCluster staleView = pastView(TestViews.healthyView(), "here", QUERY_TIME.minusSeconds(600));
+    PastCluster remoteView =
+        pastView(TestViews.deadPrimaryView(), "there", QUERY_TIME.minusSeconds(5));
+    PastCluster localView = pastView(TestViews.healthyView(), "here", QUERY_TIME.minusSeconds(9));
 
-    assertThat(only(old, fresh).observer()).isEqualTo("there");
-    assertThat(only(ours, fresh).observer()).isEqualTo("here");
+    assertThat(projectSingle(staleView, remoteView).observer()).isEqualTo("there");
+    assertThat(projectSingle(localView, remoteView).observer()).isEqualTo("here");
   }
 
   @Test
-  void whatWasDeletedByThenIsGoneUnlessItCameBack() {
-    deleted.put("orders", AT.minusSeconds(10));
+  void omitsDeletedClusterUnlessRecreated() {
+    deletionTimes.put("orders", QUERY_TIME.minusSeconds(10));
 
-    assertThat(shown(seen(TestViews.healthy(), "here", AT.minusSeconds(60)))).isEmpty();
-    created.put("orders", AT.minusSeconds(7));
-    assertThat(shown(seen(TestViews.healthy(), "here", AT.minusSeconds(5)))).hasSize(1);
+    assertThat(project(pastView(TestViews.healthyView(), "here", QUERY_TIME.minusSeconds(60))))
+        .isEmpty();
+    creationTimes.put("orders", QUERY_TIME.minusSeconds(7));
+    assertThat(project(pastView(TestViews.healthyView(), "here", QUERY_TIME.minusSeconds(5))))
+        .hasSize(1);
   }
 
   @Test
-  void aViewOfWhoHadNotYetHeardOfTheDeletionBringsNothingBack() {
-    PastCluster late = seen(TestViews.healthy(), "there", AT.minusSeconds(9));
-    created.put("orders", AT.minusSeconds(600));
-    deleted.put("orders", AT.minusSeconds(10));
-    assertThat(shown(late)).isEmpty();
+  void lateViewDoesNotRestoreDeletedCluster() {
+    PastCluster lateView = pastView(TestViews.healthyView(), "there", QUERY_TIME.minusSeconds(9));
+    creationTimes.put("orders", QUERY_TIME.minusSeconds(600));
+    deletionTimes.put("orders", QUERY_TIME.minusSeconds(10));
+    assertThat(project(lateView)).isEmpty();
 
-    created.put("orders", AT.minusSeconds(7));
-    assertThat(shown(late)).isEmpty();
+    creationTimes.put("orders", QUERY_TIME.minusSeconds(7));
+    assertThat(project(lateView)).isEmpty();
   }
 
   @Test
-  void regionsAreWhatTheyWereBeforeTheyWereChanged() {
+  void restoresRegionsAsBeforeLaterChanges() {
     Region now = new Region("eu", "Frankfurt", 50.1, 8.6, "alps", List.of("emea"), 4);
-    Region fresh = new Region("us", "Ashburn", 39, -77, "us", List.of(), 1);
-    Map<String, Object> moved = Map.of("field", "latitude", "from", 1.5, "to", 50.1);
-    Map<String, Object> named = Map.of("field", "name", "from", "Bonn", "to", "Frankfurt");
+    Region newRegion = new Region("us", "Ashburn", 39, -77, "us", List.of(), 1);
+    Map<String, Object> latitudeChange = Map.of("field", "latitude", "from", 1.5, "to", 50.1);
+    Map<String, Object> nameChange = Map.of("field", "name", "from", "Bonn", "to", "Frankfurt");
 
-    Map<String, Object> tagged =
+    Map<String, Object> tagsChange =
         Map.of("field", "tags", "from", List.of("new"), "to", List.of("emea"));
 
     List<Region> before =
         PastRegions.before(
             List.of(
-                region("changed", "eu", tagged),
-                region("changed", "eu", named),
-                region("created", "us", Map.of()),
-                region("changed", "eu", moved)),
-            List.of(now, fresh));
+                regionEvent("changed", "eu", tagsChange),
+                regionEvent("changed", "eu", nameChange),
+                regionEvent("created", "us", Map.of()),
+                regionEvent("changed", "eu", latitudeChange)),
+            List.of(now, newRegion));
 
     assertThat(before)
         .containsExactly(new Region("eu", "Bonn", 1.5, 8.6, "alps", List.of("new"), 4));
   }
 
-  private static DomainEvent region(String done, String code, Map<String, Object> change) {
-    return event("inventory.region_" + done, AT, Map.of("name", code, "changes", List.of(change)));
+  private static DomainEvent regionEvent(String action, String code, Map<String, Object> change) {
+    return event(
+        "inventory.region_" + action, QUERY_TIME, Map.of("name", code, "changes", List.of(change)));
   }
 
-  private List<PastCluster> shown(PastCluster... views) {
+  private List<PastCluster> project(PastCluster... views) {
     return PointInTimeProjection.clusters(
-        List.of(views), new Existence(created, deleted), numbers, "here", AT);
+        List.of(views), new Existence(creationTimes, deletionTimes), metrics, "here", QUERY_TIME);
   }
 
-  private PastCluster only(PastCluster... views) {
-    assertThat(shown(views)).hasSize(1);
-    return shown(views).getFirst();
+  private PastCluster projectSingle(PastCluster... views) {
+    assertThat(project(views)).hasSize(1);
+    return project(views).getFirst();
   }
 
-  private static PastCluster seen(ClusterView view, String observer, Instant at) {
+  private static PastCluster pastView(ClusterView view, String instanceName, Instant observedAt) {
     return ViewEvents.read(
         new DomainEvent(
             new UUID(0, 1),
             DomainEvent.viewStream(view.name()),
             ViewEvents.TYPE,
-            at,
-            Actor.observer(observer),
+            observedAt,
+            Actor.observer(instanceName),
             null,
             "",
             ViewEvents.payload(view)));
   }
 
-  private static DomainEvent event(String type, Instant at, Map<String, Object> payload) {
+  private static DomainEvent event(String type, Instant occurredAt, Map<String, Object> payload) {
     return new DomainEvent(
-        new UUID(0, 1), "view:orders", type, at, Actor.observer("here"), null, "", payload);
+        new UUID(0, 1), "view:orders", type, occurredAt, Actor.observer("here"), null, "", payload);
   }
 
   private static PastNode node(
-      String id, String region, String role, NodeState state, @Nullable String sync) {
+      String id, String region, String role, NodeState state, @Nullable String syncState) {
     String name = "orders-" + region;
     return new PastNode(
-        id, name, region, role, state, name + " is " + state, 7, sync, TestViews.BEGIN, null);
+        id,
+        name,
+        region,
+        role,
+        state,
+        name + " is " + state,
+        7,
+        syncState,
+        TestViews.START_TIME,
+        null);
   }
 }

@@ -1,9 +1,9 @@
 package org.failoverdashboard.history.domain.past;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.failoverdashboard.history.TestViews.BEGIN;
-import static org.failoverdashboard.history.TestViews.dead;
-import static org.failoverdashboard.history.TestViews.healthy;
+import static org.failoverdashboard.history.TestViews.START_TIME;
+import static org.failoverdashboard.history.TestViews.deadPrimaryView;
+import static org.failoverdashboard.history.TestViews.healthyView;
 
 import java.time.Instant;
 import java.util.List;
@@ -14,25 +14,25 @@ import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.junit.jupiter.api.Test;
 
 class ViewChangeThrottleTest {
-  private static final long SECOND = 1_000_000_000;
+  private static final long SECOND_NANOS = 1_000_000_000;
 
   private final ViewChangeThrottle changes = new ViewChangeThrottle(0);
 
   @Test
-  void theFirstViewAndEveryOtherStateIsRecorded() {
-    assertThat(changed(healthy(), 0)).isTrue();
-    assertThat(changed(dead(), 1)).isTrue();
-    assertThat(changed(healthy(), 2)).isTrue();
+  void recordsFirstViewAndEveryStateChange() {
+    assertThat(offerChange(healthyView(), 0)).isTrue();
+    assertThat(offerChange(deadPrimaryView(), 1)).isTrue();
+    assertThat(offerChange(healthyView(), 2)).isTrue();
   }
 
   @Test
-  void otherTagsAreRecorded() {
-    changed(healthy(), 0);
+  void recordsTagChanges() {
+    offerChange(healthyView(), 0);
 
-    assertThat(changed(tagged(healthy(), "tier-2"), 1)).isTrue();
+    assertThat(offerChange(withTag(healthyView(), "tier-2"), 1)).isTrue();
   }
 
-  private static ClusterView tagged(ClusterView view, String tag) {
+  private static ClusterView withTag(ClusterView view, String tag) {
     return new ClusterView(
         view.id(),
         view.name(),
@@ -46,53 +46,58 @@ class ViewChangeThrottleTest {
   }
 
   @Test
-  void numbersAndWordsAreNoChange() {
-    changed(healthy(), 0);
+  void ignoresMetricAndMessageChanges() {
+    offerChange(healthyView(), 0);
 
-    assertThat(changed(healthy().with(moved(healthy().nodes())), 1)).isFalse();
-    assertThat(due(SECOND)).isEmpty();
+    assertThat(offerChange(healthyView().with(withChangedMetrics(healthyView().nodes())), 1))
+        .isFalse();
+    assertThat(pollDue(SECOND_NANOS)).isEmpty();
   }
 
   @Test
-  void aClusterThatFlapsIsRecordedOnceASecondInTheLongRun() {
-    int recorded = 0;
-    for (int tenth = 0; tenth < 3_000; tenth++) {
-      recorded += changed(tenth % 2 == 0 ? dead() : healthy(), tenth * SECOND / 10) ? 1 : 0;
+  void throttlesFlappingClusterToOneEventPerSecond() {
+    int recordedCount = 0;
+    for (int tick = 0; tick < 3_000; tick++) {
+      recordedCount +=
+          offerChange(tick % 2 == 0 ? deadPrimaryView() : healthyView(), tick * SECOND_NANOS / 10)
+              ? 1
+              : 0;
     }
 
-    assertThat(recorded).isBetween(300, 370);
+    assertThat(recordedCount).isBetween(300, 370);
   }
 
   @Test
-  void whatWasTooMuchIsRecordedLaterAsItThenIsWithItsOwnMoment() {
+  void recordsThrottledChangeLaterWithOriginalTime() {
     int flaps = 0;
-    while (changed(flaps % 2 == 0 ? dead() : healthy(), 0)) {
+    while (offerChange(flaps % 2 == 0 ? deadPrimaryView() : healthyView(), 0)) {
       flaps++;
     }
-    ClusterView last = flaps % 2 == 0 ? dead() : healthy();
+    ClusterView last = flaps % 2 == 0 ? deadPrimaryView() : healthyView();
 
-    assertThat(due(1)).isEmpty();
-    assertThat(due(2 * SECOND)).containsExactly(new ViewChangeThrottle.Seen(last, BEGIN));
-    assertThat(due(4 * SECOND)).isEmpty();
+    assertThat(pollDue(1)).isEmpty();
+    assertThat(pollDue(2 * SECOND_NANOS))
+        .containsExactly(new ViewChangeThrottle.Seen(last, START_TIME));
+    assertThat(pollDue(4 * SECOND_NANOS)).isEmpty();
   }
 
   @Test
-  void whatIsWatchedNoMoreIsForgotten() {
-    changed(healthy(), 0);
+  void forgetsClusterThatIsNoLongerMonitored() {
+    offerChange(healthyView(), 0);
     changes.due(Set.of(), 1);
 
-    assertThat(changed(healthy(), 2)).isTrue();
+    assertThat(offerChange(healthyView(), 2)).isTrue();
   }
 
-  private boolean changed(ClusterView view, long nanos) {
-    return changes.changed(view, BEGIN, nanos).isPresent();
+  private boolean offerChange(ClusterView view, long nanos) {
+    return changes.changed(view, START_TIME, nanos).isPresent();
   }
 
-  private List<ViewChangeThrottle.Seen> due(long nanos) {
-    return changes.due(Set.of(healthy().id()), nanos);
+  private List<ViewChangeThrottle.Seen> pollDue(long nanos) {
+    return changes.due(Set.of(healthyView().id()), nanos);
   }
 
-  private static List<NodeView> moved(List<NodeView> nodes) {
+  private static List<NodeView> withChangedMetrics(List<NodeView> nodes) {
     return nodes.stream()
         .map(node ->
             new NodeView(

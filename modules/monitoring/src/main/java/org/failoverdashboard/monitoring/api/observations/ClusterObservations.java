@@ -32,10 +32,10 @@ public record ClusterObservations(
     boolean ledElsewhere,
     List<RejoinFailure> rejoinFailures) {
   /** One second to connect and one to authenticate: the driver's shortest timeouts. */
-  private static final Duration SLOWEST_PROBE = Duration.ofSeconds(2);
+  private static final Duration MAX_CONNECT_TIME = Duration.ofSeconds(2);
 
   /** The default of {@code wal_sender_timeout} and {@code wal_receiver_timeout}. */
-  private static final Duration SLOWEST_END = Duration.ofMinutes(1);
+  private static final Duration DEFAULT_REPLICATION_TIMEOUT = Duration.ofMinutes(1);
 
   public ClusterObservations {
     nodes = List.copyOf(nodes);
@@ -49,10 +49,11 @@ public record ClusterObservations(
   }
 
   /** Returns a copy with the given successor; null for none. */
-  public ClusterObservations withSuccessor(@Nullable NodeId by) {
-    return Objects.equals(successor, by)
+  public ClusterObservations withSuccessor(@Nullable NodeId newSuccessor) {
+    return Objects.equals(successor, newSuccessor)
         ? this
-        : new ClusterObservations(cluster, nodes, by, replaced, ledElsewhere, rejoinFailures);
+        : new ClusterObservations(
+            cluster, nodes, newSuccessor, replaced, ledElsewhere, rejoinFailures);
   }
 
   /** Returns a copy with the given former primaries. */
@@ -62,8 +63,8 @@ public record ClusterObservations(
   }
 
   /** Returns a copy with a new value of {@link #ledElsewhere}. */
-  public ClusterObservations withExternalManagement(boolean is) {
-    return new ClusterObservations(cluster, nodes, successor, replaced, is, rejoinFailures);
+  public ClusterObservations withExternalManagement(boolean external) {
+    return new ClusterObservations(cluster, nodes, successor, replaced, external, rejoinFailures);
   }
 
   public ClusterObservations withRejoinFailures(List<RejoinFailure> failures) {
@@ -97,9 +98,9 @@ public record ClusterObservations(
 
   public Optional<NodeObservations> node(NodeId id) {
     // A plain loop, because this runs dozens of times per diagnosis.
-    for (NodeObservations seen : nodes) {
-      if (seen.node().id().equals(id)) {
-        return Optional.of(seen);
+    for (NodeObservations observed : nodes) {
+      if (observed.node().id().equals(id)) {
+        return Optional.of(observed);
       }
     }
     return Optional.empty();
@@ -112,12 +113,14 @@ public record ClusterObservations(
 
   /** Whether every node has been probed, successfully or not. */
   public boolean complete() {
-    return nodes.stream().allMatch(seen -> seen.latest() != null);
+    return nodes.stream().allMatch(observed -> observed.latest() != null);
   }
 
   /** Every node but the published primary. */
   public List<NodeObservations> others() {
-    return nodes.stream().filter(seen -> !seen.node().id().equals(cluster.primary())).toList();
+    return nodes.stream()
+        .filter(observed -> !observed.node().id().equals(cluster.primary()))
+        .toList();
   }
 
   /**
@@ -125,7 +128,9 @@ public record ClusterObservations(
    * and allows duplicates.
    */
   public List<NodeObservations> nodesWithApplicationName(String name) {
-    return nodes.stream().filter(seen -> seen.receiverName().equalsIgnoreCase(name)).toList();
+    return nodes.stream()
+        .filter(observed -> observed.receiverName().equalsIgnoreCase(name))
+        .toList();
   }
 
   /**
@@ -133,22 +138,24 @@ public record ClusterObservations(
    * another node also uses does not count.
    */
   public boolean sends(NodeObservations from, NodeObservations to) {
-    return lists(from, from.current(), to);
+    return listsAsReceiver(from, from.current(), to);
   }
 
   /**
    * Whether a failed standby was another standby's upstream until it failed. A standby that
    * received messages long after the failure must have had a different upstream.
    */
-  public boolean sentLast(NodeObservations gone, NodeObservations to) {
-    return lists(gone, gone.lastKnown().filter(ServerState::inRecovery), to)
-        && gone.unusableSince().stream()
-            .anyMatch(since -> !to.receivedMessageSince(since + SLOWEST_END.toNanos()));
+  public boolean sentLast(NodeObservations lostNode, NodeObservations to) {
+    return listsAsReceiver(lostNode, lostNode.lastKnown().filter(ServerState::inRecovery), to)
+        && lostNode.unusableSince().stream()
+            .anyMatch(sinceNanos ->
+                !to.receivedMessageSince(sinceNanos + DEFAULT_REPLICATION_TIMEOUT.toNanos()));
   }
 
-  private boolean lists(NodeObservations from, Optional<ServerState> said, NodeObservations to) {
+  private boolean listsAsReceiver(
+      NodeObservations from, Optional<ServerState> senderState, NodeObservations to) {
     return !from.equals(to)
-        && said.stream()
+        && senderState.stream()
             .flatMap(state -> state.senders().stream())
             .map(ServerState.Sender::name)
             .filter(name ->
@@ -169,16 +176,16 @@ public record ClusterObservations(
 
   /** Returns how many receivers with the standby's application name each node last reported. */
   public SharedApplicationName<NodeObservations> nameOf(
-      NodeObservations standby, Set<NodeObservations> bearers) {
+      NodeObservations standby, Set<NodeObservations> nodesWithName) {
     String name = standby.receiverName();
     return new SharedApplicationName<>(
-        primary().map(it -> receivers(it, name)).orElse(0L),
-        others().stream().collect(Collectors.toMap(it -> it, it -> receivers(it, name))),
-        bearers);
+        primary().map(it -> countReceivers(it, name)).orElse(0L),
+        others().stream().collect(Collectors.toMap(it -> it, it -> countReceivers(it, name))),
+        nodesWithName);
   }
 
-  private static long receivers(NodeObservations of, String name) {
-    return of.lastKnown().stream()
+  private static long countReceivers(NodeObservations upstream, String name) {
+    return upstream.lastKnown().stream()
         .flatMap(state -> state.senders().stream())
         .filter(sender -> sender.name().equalsIgnoreCase(name))
         .count();
@@ -193,64 +200,65 @@ public record ClusterObservations(
    */
   public Lsn confirmedBy(NodeObservations standby) {
     List<ServerState.Sender> senders = sendersTo(standby);
-    Lsn confirmed =
+    Lsn confirmedLsn =
         senders.stream()
             .map(sender -> ReplayProgress.lastRecord(sender.flushed(), sender.replayed()))
             .min(Comparator.naturalOrder())
             .orElse(Lsn.ZERO);
-    long holders =
+    long holderCount =
         nodesWithApplicationName(standby.receiverName()).stream()
-            .filter(other -> !other.equals(standby) && holds(other, confirmed))
+            .filter(other -> !other.equals(standby) && hasWalUpTo(other, confirmedLsn))
             .count();
-    return holders < senders.size() ? confirmed : Lsn.ZERO;
+    return holderCount < senders.size() ? confirmedLsn : Lsn.ZERO;
   }
 
   /** Whether the standby responds and has the published primary's WAL up to the position. */
-  private boolean holds(NodeObservations standby, Lsn position) {
-    ServerState led = primary().flatMap(NodeObservations::lastKnown).orElse(null);
-    return led != null
+  private boolean hasWalUpTo(NodeObservations standby, Lsn position) {
+    ServerState primaryState = primary().flatMap(NodeObservations::lastKnown).orElse(null);
+    return primaryState != null
         && standby
             .current()
             .filter(ServerState::inRecovery)
-            .filter(state -> state.systemIdentifier().equals(led.systemIdentifier()))
-            .filter(state -> state.timeline() == led.timeline())
+            .filter(state -> state.systemIdentifier().equals(primaryState.systemIdentifier()))
+            .filter(state -> state.timeline() == primaryState.timeline())
             .filter(state -> state.position().compareTo(position) >= 0)
             .isPresent();
   }
 
   /** Returns the lowest position that the standby must have reached by its last probe. */
   public Lsn expectedPosition(NodeObservations standby) {
-    boolean since =
+    boolean probedAfterPrimary =
         primary()
             .map(NodeObservations::lastAnswer)
-            .filter(answer -> standby.respondedSince(answer.endNanos()))
+            .filter(lastResponse -> standby.respondedSince(lastResponse.endNanos()))
             .isPresent();
-    Lsn own = standby.highestPosition();
-    return since ? own.max(confirmedBy(standby)) : own;
+    Lsn standbyPosition = standby.highestPosition();
+    return probedAfterPrimary ? standbyPosition.max(confirmedBy(standby)) : standbyPosition;
   }
 
   public ClusterObservations after(Observation observation) {
-    boolean primaryWrites =
+    boolean primaryWritable =
         observation.node().equals(cluster.primary())
             && observation
                 .answer()
                 .filter(state -> !state.inRecovery() && !state.readOnly())
                 .isPresent();
-    return each(seen -> {
-      if (seen.node().id().equals(observation.node())) {
-        return seen.after(observation);
+    return mapNodes(observed -> {
+      if (observed.node().id().equals(observation.node())) {
+        return observed.after(observation);
       }
-      return primaryWrites ? seen.withWritablePrimary(observation) : seen;
+      return primaryWritable ? observed.withWritablePrimary(observation) : observed;
     });
   }
 
   /** Returns a copy with the result of a test write on a node. */
   public ClusterObservations withWriteCheck(NodeId id, @Nullable WriteCheck check) {
-    return each(seen -> seen.node().id().equals(id) ? seen.withWriteCheck(check) : seen);
+    return mapNodes(
+        observed -> observed.node().id().equals(id) ? observed.withWriteCheck(check) : observed);
   }
 
   /** No transaction ID is left (PostgreSQL manual, 24.1.5). */
-  private static final String NO_IDS = "54000";
+  private static final String XID_EXHAUSTED_SQLSTATE = "54000";
 
   /**
    * Whether the primary is out of disk space or transaction IDs. Its standbys hold the same data,
@@ -263,32 +271,37 @@ public record ClusterObservations(
         .filter(result ->
             result instanceof WriteCheck.NoRoom
                 || (result instanceof WriteCheck.Refused refused
-                    && refused.sqlState().equals(NO_IDS)))
+                    && refused.sqlState().equals(XID_EXHAUSTED_SQLSTATE)))
         .isPresent();
   }
 
   /** Returns a copy in which the standby is known to stream from the given address. */
   public ClusterObservations withStreaming(NodeId id, HostPort from, long atNanos) {
-    return each(seen -> seen.node().id().equals(id) ? seen.withStreaming(from, atNanos) : seen);
+    return mapNodes(observed ->
+        observed.node().id().equals(id) ? observed.withStreaming(from, atNanos) : observed);
   }
 
   /** Returns a copy with a node's timeline history. */
   public ClusterObservations withHistory(NodeId id, TimelineHistory history) {
-    return each(seen -> seen.node().id().equals(id) ? seen.withHistory(history) : seen);
+    return mapNodes(
+        observed -> observed.node().id().equals(id) ? observed.withHistory(history) : observed);
   }
 
   /** Returns the observations after an attempt to open a new connection; null means success. */
   public ClusterObservations connectChecked(NodeId id, ProbeResult.@Nullable Failed failure) {
-    return each(seen ->
-        seen.node().id().equals(id) ? seen.with(seen.writes().connectChecked(failure)) : seen);
+    return mapNodes(observed ->
+        observed.node().id().equals(id)
+            ? observed.withWriteStatus(observed.writes().withConnectResult(failure))
+            : observed);
   }
 
   /** Returns the observations without anything that a node has reported so far. */
   public ClusterObservations forgetting(NodeId id) {
-    return each(seen -> seen.node().id().equals(id) ? NodeObservations.none(seen.node()) : seen);
+    return mapNodes(observed ->
+        observed.node().id().equals(id) ? NodeObservations.none(observed.node()) : observed);
   }
 
-  private ClusterObservations each(UnaryOperator<NodeObservations> change) {
+  private ClusterObservations mapNodes(UnaryOperator<NodeObservations> change) {
     return new ClusterObservations(
         cluster,
         nodes.stream().map(change).toList(),
@@ -301,32 +314,36 @@ public record ClusterObservations(
   /** Returns where a node's WAL diverges from the published primary's, if it is known to. */
   public Optional<WalLineage.Fork> fork(NodeObservations node) {
     return node.lineage()
-        .flatMap(theirs ->
+        .flatMap(nodeLineage ->
             primary()
-                .flatMap(primary -> primary.lineage().or(() -> ancestorOf(theirs, primary)))
-                .flatMap(theirs::divergenceFrom));
+                .flatMap(primary -> primary.lineage().or(() -> ancestorOf(nodeLineage, primary)))
+                .flatMap(nodeLineage::divergenceFrom));
   }
 
   /** Derives a primary's unreadable history from a later timeline, assumed to descend from it. */
-  private static Optional<WalLineage> ancestorOf(WalLineage later, NodeObservations primary) {
+  private static Optional<WalLineage> ancestorOf(
+      WalLineage laterLineage, NodeObservations primary) {
     return primary
         .lastKnown()
-        .filter(state -> state.timeline() < later.history().timeline())
-        .map(state -> new WalLineage(later.history().until(state.timeline()), state.position()));
+        .filter(state -> state.timeline() < laterLineage.history().timeline())
+        .map(state ->
+            new WalLineage(
+                laterLineage.history().ancestorHistory(state.timeline()), state.position()));
   }
 
   /** Returns a copy for a changed inventory. Remaining nodes keep their observations. */
-  public ClusterObservations with(Cluster changed) {
+  public ClusterObservations with(Cluster newCluster) {
     return new ClusterObservations(
-        changed,
-        changed.nodes().stream()
+        newCluster,
+        newCluster.nodes().stream()
             .map(node ->
                 node(node.id())
-                    .map(seen -> seen.with(node))
-                    .map(seen -> wasPromoted(seen, changed) ? seen.awaitingProbe() : seen)
+                    .map(observed -> observed.with(node))
+                    .map(observed ->
+                        wasPromoted(observed, newCluster) ? observed.awaitingProbe() : observed)
                     .orElseGet(() -> NodeObservations.none(node)))
             .toList(),
-        changed.term() == cluster.term() ? successor : null,
+        newCluster.term() == cluster.term() ? successor : null,
         replaced,
         ledElsewhere,
         rejoinFailures);
@@ -336,10 +353,10 @@ public record ClusterObservations(
    * Whether a newly published primary was last observed as a standby. That observation must be
    * dropped, or the former primary would be published again.
    */
-  private boolean wasPromoted(NodeObservations seen, Cluster changed) {
-    return changed.term() > cluster.term()
-        && seen.node().id().equals(changed.primary())
-        && seen.current().filter(ServerState::inRecovery).isPresent();
+  private boolean wasPromoted(NodeObservations observed, Cluster newCluster) {
+    return newCluster.term() > cluster.term()
+        && observed.node().id().equals(newCluster.primary())
+        && observed.current().filter(ServerState::inRecovery).isPresent();
   }
 
   /**
@@ -350,7 +367,7 @@ public record ClusterObservations(
   public Duration staleAfter() {
     Policy policy = cluster.policy();
     long probeNanos = policy.probeInterval().toNanos();
-    long lookNanos = policy.silenceLimit().toNanos() + SLOWEST_PROBE.toNanos();
-    return Duration.ofNanos(4 * probeNanos + 2 * lookNanos);
+    long probeTimeoutNanos = policy.silenceLimit().toNanos() + MAX_CONNECT_TIME.toNanos();
+    return Duration.ofNanos(4 * probeNanos + 2 * probeTimeoutNanos);
   }
 }

@@ -97,8 +97,8 @@ public record Diagnosis(Kind kind, @Nullable NodeId primary, String evidence) {
    *
    * @param nowNanos the monotonic clock of the instance that made the observations
    */
-  public static Diagnosis of(ClusterObservations seen, long nowNanos) {
-    return ClusterDiagnoser.diagnose(seen, nowNanos);
+  public static Diagnosis of(ClusterObservations observations, long nowNanos) {
+    return ClusterDiagnoser.diagnose(observations, nowNanos);
   }
 
   /**
@@ -107,8 +107,9 @@ public record Diagnosis(Kind kind, @Nullable NodeId primary, String evidence) {
    *
    * @param nowNanos as in {@link #of}
    */
-  public static Optional<Duration> commitTime(ClusterObservations seen, long nowNanos) {
-    return seen.primary()
-        .flatMap(primary -> WriteStallDetector.commitTime(seen, primary, nowNanos));
+  public static Optional<Duration> commitTime(ClusterObservations observations, long nowNanos) {
+    return observations
+        .primary()
+        .flatMap(primary -> WriteStallDetector.commitTime(observations, primary, nowNanos));
   }
 }

@@ -61,16 +61,16 @@ public enum FailureKind {
   }
 
   private final Meaning meaning;
-  private final String words;
+  private final String description;
 
-  FailureKind(Meaning meaning, String words) {
+  FailureKind(Meaning meaning, String description) {
     this.meaning = meaning;
-    this.words = words;
+    this.description = description;
   }
 
   /** Returns a phrase to follow the node's name, such as {@code refuses connections}. */
   public String description() {
-    return words;
+    return description;
   }
 
   public Meaning meaning() {

@@ -16,30 +16,33 @@ import org.jspecify.annotations.Nullable;
 public record LastWalMessage(long atNanos, @Nullable HostPort from) {
 
   /** Extracts the last message from a probe; empty without a WAL receiver or a new message. */
-  static Optional<LastWalMessage> in(Observation observation, @Nullable Observation before) {
-    return observation.answer().flatMap(state -> in(observation, state, before));
+  static Optional<LastWalMessage> extractFrom(
+      Observation observation, @Nullable Observation before) {
+    return observation.answer().flatMap(state -> extractFrom(observation, state, before));
   }
 
-  private static Optional<LastWalMessage> in(
+  private static Optional<LastWalMessage> extractFrom(
       Observation observation, ServerState state, @Nullable Observation before) {
     ServerState.Receiver receiver = state.receiver();
     if (receiver == null || receiver.lastMessageAge() == null) {
       return Optional.empty();
     }
-    long answeredAt = observation.atNanos() + state.roundTrip().toNanos();
-    ServerState.Receiver known = before == null ? null : receiver(before);
-    if (before == null || known == null) {
-      return Optional.of(new LastWalMessage(answeredAt - age(receiver), receiver.from()));
+    long responseNanos = observation.atNanos() + state.roundTrip().toNanos();
+    ServerState.Receiver previousReceiver = before == null ? null : receiver(before);
+    if (before == null || previousReceiver == null) {
+      return Optional.of(new LastWalMessage(responseNanos - ageNanos(receiver), receiver.from()));
     }
-    if (known.lastMessageAt() != null && known.lastMessageAt().equals(receiver.lastMessageAt())) {
+    if (previousReceiver.lastMessageAt() != null
+        && previousReceiver.lastMessageAt().equals(receiver.lastMessageAt())) {
       return Optional.empty();
     }
-    long sinceBefore = Math.max(0, answeredAt - before.atNanos());
+    long elapsedNanos = Math.max(0, responseNanos - before.atNanos());
     return Optional.of(
-        new LastWalMessage(answeredAt - Math.min(sinceBefore, age(receiver)), receiver.from()));
+        new LastWalMessage(
+            responseNanos - Math.min(elapsedNanos, ageNanos(receiver)), receiver.from()));
   }
 
-  private static long age(ServerState.Receiver receiver) {
+  private static long ageNanos(ServerState.Receiver receiver) {
     Duration age = receiver.lastMessageAge();
     return age == null || age.isNegative() ? 0 : age.toNanos();
   }

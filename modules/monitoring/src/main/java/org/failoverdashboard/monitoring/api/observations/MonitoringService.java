@@ -25,11 +25,11 @@ public interface MonitoringService {
    * @param nowNanos the monotonic clock
    */
   default Optional<Duration> commitTime(ClusterId id, long nowNanos) {
-    return cluster(id).flatMap(seen -> Diagnosis.commitTime(seen.observations(), nowNanos));
+    return cluster(id).flatMap(observed -> Diagnosis.commitTime(observed.observations(), nowNanos));
   }
 
   /** Diagnoses the given observations, which may be hypothetical, at the current time. */
-  Diagnosis diagnosisOf(ClusterObservations seen);
+  Diagnosis diagnosisOf(ClusterObservations observations);
 
   /**
    * Probes the nodes in parallel over their control connections and records the results. Returns
@@ -55,7 +55,7 @@ public interface MonitoringService {
    * Sets whether the cluster is managed externally. If so, monitoring changes nothing on its
    * servers, not even {@code wal_receiver_timeout}.
    */
-  default void setExternallyManaged(ClusterId cluster, boolean alone) {}
+  default void setExternallyManaged(ClusterId cluster, boolean externallyManaged) {}
 
   /** Sets the recorded former primaries that have not rejoined. */
   default void setFormerPrimaries(ClusterId cluster, Set<NodeId> nodes) {}

@@ -70,14 +70,14 @@ public record NodeObservations(
    */
   public record OutageEnd(long sinceNanos, long beforeNanos) {
     /** Allows for a standby's reconnect interval, which is 5 s by default. */
-    private static final Duration RECONNECTING = Duration.ofSeconds(10);
+    private static final Duration RECONNECT_WINDOW = Duration.ofSeconds(10);
 
     /** A longer series of outages indicates a bad link; the standbys had time to reconnect. */
-    private static final Duration LONGEST = Duration.ofSeconds(30);
+    private static final Duration MAX_OUTAGE_SERIES = Duration.ofSeconds(30);
 
     /** Whether its standbys may not have reconnected by the given time. */
     public boolean isRecent(long nanos) {
-      return nanos - sinceNanos < RECONNECTING.toNanos();
+      return nanos - sinceNanos < RECONNECT_WINDOW.toNanos();
     }
   }
 
@@ -130,33 +130,34 @@ public record NodeObservations(
   public NodeObservations after(Observation observation) {
     if (observation.result() instanceof ProbeResult.Answered answered) {
       ServerState state = answered.state();
-      Observation kept =
-          observation.withState(lastKnown().map(state::after).orElseGet(state::first));
+      Observation mergedObservation =
+          observation.withState(
+              lastKnown().map(state::mergeWithPrevious).orElseGet(state::asFirstState));
       return new NodeObservations(
           node,
-          kept,
-          kept,
+          mergedObservation,
+          mergedObservation,
           null,
-          heard(kept),
-          streaming(kept),
-          writes.after(kept, state),
+          nextLastMessage(mergedObservation),
+          nextLastStreamingNanos(mergedObservation),
+          writes.afterProbe(mergedObservation, state),
           history,
           null,
-          rise(kept, state),
-          streamingSince(kept),
-          comeback(kept));
+          detectPromotion(mergedObservation, state),
+          nextStreamingSinceNanos(mergedObservation),
+          nextOutageEnd(mergedObservation));
     }
-    long since = unusableSinceNanos == null ? observation.atNanos() : unusableSinceNanos;
+    long sinceNanos = unusableSinceNanos == null ? observation.atNanos() : unusableSinceNanos;
     return new NodeObservations(
         node,
         observation,
         lastAnswer,
-        since,
+        sinceNanos,
         lastHeard,
         lastStreamingNanos,
         WriteStatus.UNKNOWN,
         history,
-        rejected(observation),
+        nextRejectedNanos(observation),
         rise,
         streamingSinceNanos,
         comeback);
@@ -201,9 +202,9 @@ public record NodeObservations(
     if (rise == null) {
       return this;
     }
-    boolean beside = rise.beside() || primary.atNanos() - rise.sinceNanos() >= 0;
-    boolean apart = rise.apart() || wasPromotedInTheLifeOf(primary);
-    if (beside == rise.beside() && apart == rise.apart()) {
+    boolean concurrentWrites = rise.beside() || primary.atNanos() - rise.sinceNanos() >= 0;
+    boolean independent = rise.apart() || wasPromotedWhileRunning(primary);
+    if (concurrentWrites == rise.beside() && independent == rise.apart()) {
       return this;
     }
     return new NodeObservations(
@@ -216,13 +217,14 @@ public record NodeObservations(
         writes,
         history,
         rejectedNanos,
-        new ObservedPromotion(rise.standby(), rise.wasStandby(), rise.sinceNanos(), beside, apart),
+        new ObservedPromotion(
+            rise.standby(), rise.wasStandby(), rise.sinceNanos(), concurrentWrites, independent),
         streamingSinceNanos,
         comeback);
   }
 
   /** False for a returning former primary, which started after its successor was promoted. */
-  private boolean wasPromotedInTheLifeOf(Observation primary) {
+  private boolean wasPromotedWhileRunning(Observation primary) {
     return promotedAt().isPresent()
         && primary
             .answer()
@@ -236,16 +238,16 @@ public record NodeObservations(
    * or an unknown history.
    */
   Optional<Instant> promotedAt() {
-    Instant since = lineage().map(way -> way.history().since()).orElse(null);
-    return lastAnswer == null || since == null
+    Instant timelineStart = lineage().map(walLineage -> walLineage.history().since()).orElse(null);
+    return lastAnswer == null || timelineStart == null
         ? Optional.empty()
-        : Optional.of(lastAnswer.toLocalClock(since));
+        : Optional.of(lastAnswer.toLocalClock(timelineStart));
   }
 
   /** Returns a copy with a changed inventory entry. */
-  public NodeObservations with(Node changed) {
+  public NodeObservations with(Node newNode) {
     return new NodeObservations(
-        changed,
+        newNode,
         latest,
         lastAnswer,
         unusableSinceNanos,
@@ -259,25 +261,26 @@ public record NodeObservations(
         comeback);
   }
 
-  private @Nullable OutageEnd comeback(Observation answer) {
+  private @Nullable OutageEnd nextOutageEnd(Observation response) {
     if (lastAnswer == null || unusableSinceNanos == null) {
       return comeback;
     }
     long before =
         comeback != null
                 && comeback.isRecent(lastAnswer.atNanos())
-                && lastAnswer.atNanos() - comeback.beforeNanos() < OutageEnd.LONGEST.toNanos()
+                && lastAnswer.atNanos() - comeback.beforeNanos()
+                    < OutageEnd.MAX_OUTAGE_SERIES.toNanos()
             ? comeback.beforeNanos()
             : lastAnswer.atNanos();
-    return new OutageEnd(answer.atNanos(), before);
+    return new OutageEnd(response.atNanos(), before);
   }
 
-  private @Nullable ObservedPromotion rise(Observation observation, ServerState state) {
+  private @Nullable ObservedPromotion detectPromotion(Observation observation, ServerState state) {
     if (state.inRecovery()) {
       return null;
     }
     Optional<ServerState> before =
-        lastKnown().filter(known -> known.startedAt().equals(state.startedAt()));
+        lastKnown().filter(lastState -> lastState.startedAt().equals(state.startedAt()));
     if (rise == null) {
       ServerState standby = before.filter(ServerState::inRecovery).orElse(null);
       return new ObservedPromotion(standby, standby != null, observation.atNanos(), false, false);
@@ -288,7 +291,7 @@ public record NodeObservations(
             null, rise.wasStandby(), rise.sinceNanos(), rise.beside(), rise.apart());
   }
 
-  private @Nullable Long rejected(Observation observation) {
+  private @Nullable Long nextRejectedNanos(Observation observation) {
     boolean alive =
         observation.result() instanceof ProbeResult.Failed failed
             && failed.kind().meaning() == FailureKind.Meaning.ALIVE;
@@ -300,27 +303,27 @@ public record NodeObservations(
     return rejectedNanos != null && rejectedNanos - nanos >= 0;
   }
 
-  private @Nullable LastWalMessage heard(Observation observation) {
-    return LastWalMessage.in(observation, lastAnswer)
+  private @Nullable LastWalMessage nextLastMessage(Observation observation) {
+    return LastWalMessage.extractFrom(observation, lastAnswer)
         .filter(lastWalMessage -> !receivedMessageSince(lastWalMessage.atNanos()))
         .orElse(lastHeard);
   }
 
-  private @Nullable Long streaming(Observation observation) {
+  private @Nullable Long nextLastStreamingNanos(Observation observation) {
     return streamingReceiver(observation) == null
         ? lastStreamingNanos
         : Long.valueOf(observation.atNanos());
   }
 
-  private @Nullable Long streamingSince(Observation observation) {
+  private @Nullable Long nextStreamingSinceNanos(Observation observation) {
     ServerState.Receiver receiver = streamingReceiver(observation);
     if (receiver == null) {
       return streamingSinceNanos;
     }
     ServerState.Receiver before = latest == null ? null : streamingReceiver(latest);
-    boolean still =
+    boolean sameUpstream =
         before != null && before.from() != null && before.from().equals(receiver.from());
-    return still ? streamingSinceNanos : Long.valueOf(observation.atNanos());
+    return sameUpstream ? streamingSinceNanos : Long.valueOf(observation.atNanos());
   }
 
   private static ServerState.@Nullable Receiver streamingReceiver(Observation observation) {
@@ -372,10 +375,10 @@ public record NodeObservations(
 
   /** Returns a copy with the result of a test write. */
   NodeObservations withWriteCheck(@Nullable WriteCheck check) {
-    return with(writes.withCheck(check));
+    return withWriteStatus(writes.withCheck(check));
   }
 
-  NodeObservations with(WriteStatus changed) {
+  NodeObservations withWriteStatus(WriteStatus newStatus) {
     return new NodeObservations(
         node,
         latest,
@@ -383,7 +386,7 @@ public record NodeObservations(
         unusableSinceNanos,
         lastHeard,
         lastStreamingNanos,
-        changed,
+        newStatus,
         history,
         rejectedNanos,
         rise,
@@ -392,7 +395,7 @@ public record NodeObservations(
   }
 
   /** Returns a copy with the given timeline history. */
-  NodeObservations withHistory(TimelineHistory read) {
+  NodeObservations withHistory(TimelineHistory newHistory) {
     return new NodeObservations(
         node,
         latest,
@@ -401,7 +404,7 @@ public record NodeObservations(
         lastHeard,
         lastStreamingNanos,
         writes,
-        read,
+        newHistory,
         rejectedNanos,
         rise,
         streamingSinceNanos,
@@ -412,16 +415,16 @@ public record NodeObservations(
   public Optional<WalLineage> lineage() {
     return lastKnown()
         .filter(state -> history != null && history.timeline() == state.timeline())
-        .map(state -> new WalLineage(Objects.requireNonNull(history), end(state)));
+        .map(state -> new WalLineage(Objects.requireNonNull(history), walEnd(state)));
   }
 
   /**
    * Ignores a partial last record. A timeline that starts before it is no divergence, because
    * PostgreSQL compares the replay position (xlogrecovery.c, {@code rescanLatestTimeLine}).
    */
-  private static Lsn end(ServerState state) {
+  private static Lsn walEnd(ServerState state) {
     return state.inRecovery()
-            && state.position().bytesAheadOf(state.replayed()) < ReplayProgress.PAGE
+            && state.position().bytesAheadOf(state.replayed()) < ReplayProgress.WAL_PAGE_BYTES
         ? ReplayProgress.lastRecord(state.position(), state.replayed())
         : state.position();
   }

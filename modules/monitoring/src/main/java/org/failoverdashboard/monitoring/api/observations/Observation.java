@@ -30,10 +30,10 @@ public record Observation(
   }
 
   /** Converts a server time to this instance's clock, using the offset at this probe. */
-  Instant toLocalClock(Instant moment) {
+  Instant toLocalClock(Instant serverTime) {
     return answer()
-        .map(state -> moment.plus(Duration.between(state.serverClock(), at)))
-        .orElse(moment);
+        .map(state -> serverTime.plus(Duration.between(state.serverClock(), at)))
+        .orElse(serverTime);
   }
 
   /** Returns a copy with the given state. */

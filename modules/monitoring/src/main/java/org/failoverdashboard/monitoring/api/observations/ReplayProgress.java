@@ -20,66 +20,68 @@ import org.jspecify.annotations.Nullable;
  */
 public record ReplayProgress(boolean complete, Lsn held, @Nullable String heldUpBy) {
   /** SQL for a process's wait event in {@code pg_stat_get_activity}. */
-  public static final String WAITS_FOR = "coalesce(wait_event_type || '/' || wait_event, '')";
+  public static final String WAIT_EVENT_SQL = "coalesce(wait_event_type || '/' || wait_event, '')";
 
   /**
    * SQL for the startup process's wait event, as {@code type/event}. The value is empty if it is
    * not waiting, or waits for a command before version 15, and null without {@code pg_monitor}.
    */
-  public static final String STARTUP =
+  public static final String STARTUP_WAIT_SQL =
       "(select %s from pg_stat_get_activity(null) where backend_type = 'startup')"
-          .formatted(WAITS_FOR);
+          .formatted(WAIT_EVENT_SQL);
 
   /** The wait event of {@code restore_command}, since PostgreSQL 15. */
-  public static final String RESTORING = "IPC/RestoreCommand";
+  public static final String RESTORE_COMMAND_WAIT = "IPC/RestoreCommand";
 
   /** The wait event of {@code recovery_end_command}, since PostgreSQL 15. */
-  private static final String ENDING = "IPC/RecoveryEndCommand";
+  private static final String RECOVERY_END_WAIT = "IPC/RecoveryEndCommand";
 
   /**
    * Matches the wait events of recovery conflicts (PostgreSQL's standby.c), in Java and in SQL.
    * Version 19 renames the pin wait to {@code BufferCleanup}; its other buffer waits are brief
    * locks.
    */
-  public static final String CONFLICT =
+  public static final String CONFLICT_REGEX =
       "^(IPC/RecoveryConflict|Lock/|BufferPin/|Buffer/BufferCleanup)";
 
   /**
-   * The {@link #heldUpBy} value for a recovery conflict. This text and {@link #BY_DELAY} are
-   * compared with stored snapshots, so they must not change.
+   * The {@link #blockingReason} value for a recovery conflict. This text and {@link
+   * #DELAY_REASON_PREFIX} are compared with stored snapshots, so they must not change.
    */
-  public static final String BY_SESSIONS = "sessions of clients hold its replay up";
+  public static final String BLOCKED_BY_SESSIONS = "sessions of clients hold its replay up";
 
-  private static final String BY_DELAY = "its replay is delayed by ";
+  private static final String DELAY_REASON_PREFIX = "its replay is delayed by ";
 
-  private static final Pattern DELAY = Pattern.compile(BY_DELAY + "(\\d{1,10})([a-z]*)");
-  private static final Pattern IN_CONFLICT = Pattern.compile(CONFLICT);
+  private static final Pattern DELAY_PATTERN =
+      Pattern.compile(DELAY_REASON_PREFIX + "(\\d{1,10})([a-z]*)");
+  private static final Pattern CONFLICT_PATTERN = Pattern.compile(CONFLICT_REGEX);
 
   /** The wait events of a standby that has replayed all available WAL, since PostgreSQL 13. */
-  private static final Set<String> AT_THE_END =
+  private static final Set<String> END_OF_WAL_WAITS =
       Set.of("RecoveryWalStream", "RecoveryRetrieveRetryInterval");
 
   /** In bytes, {@code XLOG_BLCKSZ}. */
-  static final int PAGE = 8192;
+  static final int WAL_PAGE_BYTES = 8192;
 
   /** A backlog, in bytes, that takes several seconds to replay. */
   private static final long LARGE_BACKLOG_BYTES = 256L << 20;
 
   /**
    * @param received {@code pg_last_wal_receive_lsn()}; null if nothing was received yet
-   * @param startup the value of {@link #STARTUP}; null if it was not queried
+   * @param startupWait the value of {@link #STARTUP_WAIT_SQL}; null if it was not queried
    * @param delay {@code recovery_min_apply_delay}, as {@code SHOW} prints it
    */
   public static ReplayProgress of(
-      @Nullable Lsn received, Lsn replayed, @Nullable String startup, @Nullable String delay) {
-    String waitsFor = startup == null ? "" : startup;
+      @Nullable Lsn received, Lsn replayed, @Nullable String startupWait, @Nullable String delay) {
+    String waitEvent = startupWait == null ? "" : startupWait;
     Lsn end = received == null ? replayed : received.max(replayed);
     boolean complete =
-        received != null || AT_THE_END.contains(waitsFor.substring(waitsFor.indexOf('/') + 1));
+        received != null
+            || END_OF_WAL_WAITS.contains(waitEvent.substring(waitEvent.indexOf('/') + 1));
     return new ReplayProgress(
         complete,
         lastRecord(end, replayed),
-        heldUpBy(waitsFor, delay, end.bytesAheadOf(replayed) > LARGE_BACKLOG_BYTES));
+        blockingReason(waitEvent, delay, end.bytesAheadOf(replayed) > LARGE_BACKLOG_BYTES));
   }
 
   /**
@@ -89,39 +91,43 @@ public record ReplayProgress(boolean complete, Lsn held, @Nullable String heldUp
    * on restart.
    */
   static Lsn lastRecord(Lsn flushed, Lsn replayed) {
-    return flushed.bytes() % PAGE == 0 ? replayed : flushed.max(replayed);
+    return flushed.bytes() % WAL_PAGE_BYTES == 0 ? replayed : flushed.max(replayed);
   }
 
-  private static @Nullable String heldUpBy(String waitsFor, @Nullable String delay, boolean much) {
-    if (waitsFor.equals(RESTORING)) {
+  private static @Nullable String blockingReason(
+      String waitEvent, @Nullable String delay, boolean largeBacklog) {
+    if (waitEvent.equals(RESTORE_COMMAND_WAIT)) {
       return "its restore_command is running";
     }
-    if (waitsFor.equals(ENDING)) {
+    if (waitEvent.equals(RECOVERY_END_WAIT)) {
       return "its recovery_end_command is running";
     }
-    if (isConflict(waitsFor)) {
-      return BY_SESSIONS;
+    if (isConflict(waitEvent)) {
+      return BLOCKED_BY_SESSIONS;
     }
     if (delay != null && !delay.equals("0")) {
-      return BY_DELAY + delay + " (recovery_min_apply_delay)";
+      return DELAY_REASON_PREFIX + delay + " (recovery_min_apply_delay)";
     }
-    return much ? "it has more than " + (LARGE_BACKLOG_BYTES >> 20) + " MB of WAL to replay" : null;
+    return largeBacklog
+        ? "it has more than " + (LARGE_BACKLOG_BYTES >> 20) + " MB of WAL to replay"
+        : null;
   }
 
   /**
    * Whether the cause of the delay is {@code recovery_min_apply_delay}.
    *
-   * @param heldUpBy a value of {@link #heldUpBy}
+   * @param blockingReason a value of {@link #blockingReason}
    */
-  public static boolean isDelay(@Nullable String heldUpBy) {
-    return heldUpBy != null && heldUpBy.startsWith(BY_DELAY);
+  public static boolean isDelay(@Nullable String blockingReason) {
+    return blockingReason != null && blockingReason.startsWith(DELAY_REASON_PREFIX);
   }
 
   /**
-   * Returns the {@code recovery_min_apply_delay} that a value of {@link #heldUpBy} names, or zero.
+   * Returns the {@code recovery_min_apply_delay} that a value of {@link #blockingReason} names, or
+   * zero.
    */
-  public static Duration applyDelay(@Nullable String heldUpBy) {
-    Matcher delay = DELAY.matcher(heldUpBy == null ? "" : heldUpBy);
+  public static Duration applyDelay(@Nullable String blockingReason) {
+    Matcher delay = DELAY_PATTERN.matcher(blockingReason == null ? "" : blockingReason);
     if (!delay.lookingAt()) {
       return Duration.ZERO;
     }
@@ -137,7 +143,7 @@ public record ReplayProgress(boolean complete, Lsn held, @Nullable String heldUp
 
   /** Whether the startup process's wait event is a recovery conflict. */
   public static boolean isConflict(String waitEvent) {
-    return IN_CONFLICT.matcher(waitEvent).find();
+    return CONFLICT_PATTERN.matcher(waitEvent).find();
   }
 
   /** Returns a copy that includes a position reached earlier on the same timeline. */

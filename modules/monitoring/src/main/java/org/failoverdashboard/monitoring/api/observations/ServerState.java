@@ -62,7 +62,8 @@ public record ServerState(
     @Nullable Lsn waitsSince) {
 
   /** The levels at which a commit waits for a standby at all (PostgreSQL manual, 19.5.1). */
-  private static final Set<String> WAITS = Set.of("on", "remote_apply", "remote_write");
+  private static final Set<String> SYNCHRONOUS_COMMIT_LEVELS =
+      Set.of("on", "remote_apply", "remote_write");
 
   public ServerState {
     senders = List.copyOf(senders);
@@ -78,7 +79,7 @@ public record ServerState(
   /** Whether this is a primary with fewer streaming synchronous standbys than its commits need. */
   public boolean commitsLackStandbys() {
     return !inRecovery
-        && WAITS.contains(synchronousCommit)
+        && SYNCHRONOUS_COMMIT_LEVELS.contains(synchronousCommit)
         && synchronousSenders().size() < SynchronousSetting.of(synchronousStandbyNames).needed();
   }
 
@@ -90,37 +91,37 @@ public record ServerState(
    * unless it follows a later timeline. Its application name is kept when no setting reveals it, as
    * when it is detached or uses a service file.
    */
-  ServerState after(ServerState before) {
-    boolean sameLife = inRecovery && before.startedAt.equals(startedAt);
-    int known = sameLife ? Math.max(timeline, before.timeline) : timeline;
+  ServerState mergeWithPrevious(ServerState before) {
+    boolean sameServerRun = inRecovery && before.startedAt.equals(startedAt);
+    int knownTimeline = sameServerRun ? Math.max(timeline, before.timeline) : timeline;
     boolean sameHistory =
-        known <= before.timeline && before.systemIdentifier.equals(systemIdentifier);
-    Lsn held = before.recovery == null ? Lsn.ZERO : before.recovery.held();
-    boolean receives = inRecovery && hasUpstream;
-    return with(
-        known,
-        (receives && receiverName != null) || before.receiverName == null
+        knownTimeline <= before.timeline && before.systemIdentifier.equals(systemIdentifier);
+    Lsn previousHeldLsn = before.recovery == null ? Lsn.ZERO : before.recovery.held();
+    boolean expectsReceiver = inRecovery && hasUpstream;
+    return copyWith(
+        knownTimeline,
+        (expectsReceiver && receiverName != null) || before.receiverName == null
             ? receiverName
             : before.receiverName,
-        recovery == null || !sameHistory ? recovery : recovery.withEarlierPosition(held),
+        recovery == null || !sameHistory ? recovery : recovery.withEarlierPosition(previousHeldLsn),
         exempt == null ? before.exempt : exempt,
-        waitsSince(before));
+        synchronousSince(before));
   }
 
   /** Marks this as the first known state, whose synchronous settings may have just changed. */
-  ServerState first() {
-    return with(timeline, receiverName, recovery, exempt, waitsSince(null));
+  ServerState asFirstState() {
+    return copyWith(timeline, receiverName, recovery, exempt, synchronousSince(null));
   }
 
-  private ServerState with(
-      int known,
+  private ServerState copyWith(
+      int newTimeline,
       @Nullable String name,
-      @Nullable ReplayProgress recovered,
-      @Nullable List<String> whom,
-      @Nullable Lsn since) {
+      @Nullable ReplayProgress newRecovery,
+      @Nullable List<String> exemptOwners,
+      @Nullable Lsn syncStartLsn) {
     return new ServerState(
         inRecovery,
-        known,
+        newTimeline,
         position,
         replayed,
         receiver,
@@ -136,9 +137,9 @@ public record ServerState(
         startedAt,
         roundTrip,
         name,
-        recovered,
-        whom,
-        since);
+        newRecovery,
+        exemptOwners,
+        syncStartLsn);
   }
 
   /**
@@ -148,11 +149,11 @@ public record ServerState(
    *
    * @param before null if there is no previous state
    */
-  private @Nullable Lsn waitsSince(@Nullable ServerState before) {
+  private @Nullable Lsn synchronousSince(@Nullable ServerState before) {
     if (inRecovery) {
       return null;
     }
-    boolean changed =
+    boolean settingChanged =
         before == null
             || before.inRecovery
             || !synchronousStandbyNames.equals(before.synchronousStandbyNames)
@@ -160,17 +161,17 @@ public record ServerState(
     boolean fenced =
         ServerSettingsSql.isFence(synchronousStandbyNames)
             || (before != null && ServerSettingsSql.isFence(before.synchronousStandbyNames));
-    Lsn known = before == null ? null : before.waitsSince;
-    Lsn since = changed && !fenced ? position : known;
-    return since == null || areConfirmedUpTo(since) ? null : since;
+    Lsn previousLsn = before == null ? null : before.waitsSince;
+    Lsn syncStartLsn = settingChanged && !fenced ? position : previousLsn;
+    return syncStartLsn == null || areConfirmedUpTo(syncStartLsn) ? null : syncStartLsn;
   }
 
   private boolean areConfirmedUpTo(Lsn end) {
-    long holding =
+    long confirmingCount =
         synchronousSenders().stream()
             .filter(sender -> sender.flushed().compareTo(end) >= 0)
             .count();
-    return holding >= SynchronousSetting.of(synchronousStandbyNames).needed();
+    return confirmingCount >= SynchronousSetting.of(synchronousStandbyNames).needed();
   }
 
   /**
@@ -227,9 +228,9 @@ public record ServerState(
      * JSON escapes. Other bytes stay encoded: PostgreSQL does not keep them in a name, and an
      * invalid sequence would fail the probe.
      *
-     * @param written SQL for the connection string as configured
+     * @param conninfoSql SQL for the connection string as configured
      */
-    public static String nameBy(String written) {
+    public static String nameBy(String conninfoSql) {
       return """
       (select coalesce(
                 case when upstream ~ '^postgres(ql)?://'
@@ -247,7 +248,7 @@ public record ServerState(
                     regexp_replace(upstream, '^.*\\mapplication_name\\s*=', 'application_name=') as tail
              from (select %s::text) written(upstream)) split)\
       """
-          .formatted(written);
+          .formatted(conninfoSql);
     }
 
     /** Returns a receiver whose process is running but not yet connected. */

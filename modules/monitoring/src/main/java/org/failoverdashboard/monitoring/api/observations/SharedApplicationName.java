@@ -19,8 +19,8 @@ public record SharedApplicationName<T>(long primary, Map<T, Long> standbys, Set<
     if (onlyPrimarySendsTo(standby)) {
       return Optional.of(false);
     }
-    long certain = bearers.stream().filter(this::onlyPrimarySendsTo).count();
-    return primary <= certain ? Optional.of(true) : Optional.empty();
+    long certainCount = bearers.stream().filter(this::onlyPrimarySendsTo).count();
+    return primary <= certainCount ? Optional.of(true) : Optional.empty();
   }
 
   /** A standby cannot stream from itself. */

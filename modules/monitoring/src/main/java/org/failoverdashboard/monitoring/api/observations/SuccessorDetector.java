@@ -25,10 +25,10 @@ public final class SuccessorDetector {
    * (xlog.c, {@code XLogBackgroundFlush}); the next timeline begins after the last whole record
    * (xlogrecovery.c, {@code FinishWalRecovery}).
    */
-  private static final int PAGE_OF_WAL = 8_192;
+  private static final int WAL_PAGE_BYTES = 8_192;
 
   /** Failures of a server that may still serve other clients. */
-  private static final Set<FailureKind> SERVING =
+  private static final Set<FailureKind> POSSIBLY_SERVING_FAILURES =
       EnumSet.of(
           FailureKind.AUTHENTICATION,
           FailureKind.NO_PASSWORD,
@@ -45,79 +45,86 @@ public final class SuccessorDetector {
    * @param nowNanos the monotonic clock of the observing instance
    */
   public static Optional<NodeObservations> of(
-      ClusterObservations seen, Diagnosis.Kind diagnosis, long nowNanos) {
-    NodeObservations primary = seen.primary().orElse(null);
+      ClusterObservations observations, Diagnosis.Kind diagnosis, long nowNanos) {
+    NodeObservations primary = observations.primary().orElse(null);
     if (primary == null) {
       return Optional.empty();
     }
-    Optional<NodeObservations> before = seenBefore(seen, nowNanos);
+    Optional<NodeObservations> before = previousSuccessor(observations, nowNanos);
     if (before.isPresent()) {
       return before;
     }
     List<NodeObservations> successors =
-        otherWritableNodes(seen).stream()
-            .filter(writer -> isCopy(primary, writer))
-            .filter(writer -> succeeds(seen, primary, writer, diagnosis, nowNanos))
+        otherWritableNodes(observations).stream()
+            .filter(writer -> hasSameSystemIdentifier(primary, writer))
+            .filter(writer -> isSuccessor(observations, primary, writer, diagnosis, nowNanos))
             .toList();
     return successors.size() == 1 ? Optional.of(successors.getFirst()) : Optional.empty();
   }
 
   /** Returns the observations with the current successor stored in them. */
   public static ClusterObservations withSuccessor(
-      ClusterObservations seen, Diagnosis.Kind diagnosis, long nowNanos) {
-    return seen.withSuccessor(
-        of(seen, diagnosis, nowNanos).map(node -> node.node().id()).orElse(null));
+      ClusterObservations observations, Diagnosis.Kind diagnosis, long nowNanos) {
+    return observations.withSuccessor(
+        of(observations, diagnosis, nowNanos).map(node -> node.node().id()).orElse(null));
   }
 
   /**
    * Returns a second writable node that was promoted before the published primary started. Without
    * a witness, it may be either a successor or a restored copy.
    */
-  public static Optional<NodeObservations> possibleSuccessor(ClusterObservations seen) {
-    NodeObservations primary = seen.primary().filter(NodeObservations::acceptsWrites).orElse(null);
-    if (primary == null || seen.successor() != null) {
+  public static Optional<NodeObservations> possibleSuccessor(ClusterObservations observations) {
+    NodeObservations primary =
+        observations.primary().filter(NodeObservations::acceptsWrites).orElse(null);
+    if (primary == null || observations.successor() != null) {
       return Optional.empty();
     }
     List<NodeObservations> followers =
-        seen.others().stream().filter(node -> follows(seen, node, primary)).toList();
-    return otherWritableNodes(seen).stream()
-        .filter(writer -> isCopy(primary, writer) && !isIndependentCopy(primary, writer))
+        observations.others().stream()
+            .filter(node -> follows(observations, node, primary))
+            .toList();
+    return otherWritableNodes(observations).stream()
+        .filter(writer ->
+            hasSameSystemIdentifier(primary, writer) && !isIndependentCopy(primary, writer))
         .filter(writer -> startedAfterPromotionOf(primary, writer))
         .filter(writer -> followers.stream().allMatch(it -> startedAfterPromotionOf(it, writer)))
         .findFirst();
   }
 
   /** Returns the writable nodes other than the published primary. */
-  public static List<NodeObservations> otherWritableNodes(ClusterObservations seen) {
-    return seen.others().stream().filter(NodeObservations::acceptsWrites).toList();
+  public static List<NodeObservations> otherWritableNodes(ClusterObservations observations) {
+    return observations.others().stream().filter(NodeObservations::acceptsWrites).toList();
   }
 
   /**
    * Returns a standby that was promoted externally while the published primary accepted no writes,
    * even if it lacks data or is unresponsive. Unfencing the primary would then create two writers.
    */
-  public static Optional<NodeObservations> externallyPromoted(ClusterObservations seen) {
-    return allExternallyPromoted(seen).findFirst();
+  public static Optional<NodeObservations> externallyPromoted(ClusterObservations observations) {
+    return allExternallyPromoted(observations).findFirst();
   }
 
   /** Returns every node that qualifies for {@link #externallyPromoted}. */
-  public static Stream<NodeObservations> allExternallyPromoted(ClusterObservations seen) {
-    NodeObservations primary = seen.primary().filter(it -> !it.acceptsWrites()).orElse(null);
+  public static Stream<NodeObservations> allExternallyPromoted(ClusterObservations observations) {
+    NodeObservations primary =
+        observations.primary().filter(it -> !it.acceptsWrites()).orElse(null);
     if (primary == null || primary.lastKnown().isEmpty()) {
       return Stream.empty();
     }
     int left = primary.lastKnown().get().timeline();
-    boolean answers = primary.current().isPresent();
-    return seen.others().stream()
+    boolean primaryResponds = primary.current().isPresent();
+    return observations.others().stream()
         .filter(writer ->
             writer.acceptsWrites()
-                ? promotedAfterPrimaryLoss(seen, writer) || wasStandby(writer) || tookOver(writer)
-                : answers && wrote(writer) && tookOver(writer))
-        .filter(writer -> isCopy(primary, writer) && timeline(writer) > left);
+                ? promotedAfterPrimaryLoss(observations, writer)
+                    || wasStandby(writer)
+                    || tookOver(writer)
+                : primaryResponds && wasWritable(writer) && tookOver(writer))
+        .filter(writer -> hasSameSystemIdentifier(primary, writer) && timeline(writer) > left);
   }
 
   /** Whether the node accepted writes when it last responded. */
-  private static boolean wrote(NodeObservations node) {
+  private static boolean wasWritable(NodeObservations node) {
     return node.lastKnown().filter(state -> !state.inRecovery() && !state.readOnly()).isPresent();
   }
 
@@ -135,47 +142,51 @@ public final class SuccessorDetector {
    * A detected successor keeps its role until it is published, even if it restarts or the former
    * primary returns.
    */
-  private static Optional<NodeObservations> seenBefore(ClusterObservations seen, long nowNanos) {
-    return Optional.ofNullable(seen.successor())
-        .filter(successor -> !successor.equals(seen.cluster().primary()))
-        .flatMap(seen::node)
-        .filter(SuccessorDetector::wrote)
+  private static Optional<NodeObservations> previousSuccessor(
+      ClusterObservations observations, long nowNanos) {
+    return Optional.ofNullable(observations.successor())
+        .filter(successor -> !successor.equals(observations.cluster().primary()))
+        .flatMap(observations::node)
+        .filter(SuccessorDetector::wasWritable)
         .filter(node ->
-            nowNanos - node.unusableSince().orElse(nowNanos) < seen.staleAfter().toNanos()
-                || (seen.primary()
-                        .filter(old -> old.acceptsWrites() && timeline(old) < timeline(node))
+            nowNanos - node.unusableSince().orElse(nowNanos) < observations.staleAfter().toNanos()
+                || (observations
+                        .primary()
+                        .filter(oldPrimary ->
+                            oldPrimary.acceptsWrites() && timeline(oldPrimary) < timeline(node))
                         .isPresent()
-                    && otherWritableNodes(seen).stream()
+                    && otherWritableNodes(observations).stream()
                         .noneMatch(it -> timeline(it) > timeline(node))));
   }
 
-  private static boolean succeeds(
-      ClusterObservations seen,
+  private static boolean isSuccessor(
+      ClusterObservations observations,
       NodeObservations primary,
       NodeObservations writer,
       Diagnosis.Kind diagnosis,
       long nowNanos) {
     if (primary.acceptsWrites() && diagnosis != Diagnosis.Kind.PRIMARY_DEAD) {
       return !isIndependentCopy(primary, writer)
-          && othersFollow(seen, writer)
+          && allStandbysFollow(observations, writer)
           && startedAfterPromotionOf(primary, writer);
     }
     boolean standby = primary.current().filter(ServerState::inRecovery).isPresent();
-    if (standby && follows(seen, primary, writer)) {
+    if (standby && follows(observations, primary, writer)) {
       return true;
     }
     if (isIndependentCopy(primary, writer)) {
       return false;
     }
-    boolean givenUp =
+    boolean primaryLost =
         diagnosis == Diagnosis.Kind.PRIMARY_DEAD || diagnosis == Diagnosis.Kind.NO_PRIMARY;
-    boolean followed = othersFollow(seen, writer) || isLedElsewhere(seen, writer);
-    return givenUp
-        ? followed || holdsAll(seen, primary, writer)
-        : lostForLong(seen, primary, nowNanos)
-            && (followed
+    boolean hasFollowers =
+        allStandbysFollow(observations, writer) || isExternallyPromotedLeader(observations, writer);
+    return primaryLost
+        ? hasFollowers || hasAllPrimaryWal(observations, primary, writer)
+        : isLostBeyondTimeout(observations, primary, nowNanos)
+            && (hasFollowers
                 || (diagnosis == Diagnosis.Kind.PRIMARY_SUSPECTED
-                    && replacesWithoutWitness(seen, primary, writer)));
+                    && replacesWithoutWitness(observations, primary, writer)));
   }
 
   /**
@@ -185,32 +196,34 @@ public final class SuccessorDetector {
    * instance may have lost the primary.
    */
   private static boolean replacesWithoutWitness(
-      ClusterObservations seen, NodeObservations primary, NodeObservations writer) {
-    ServerState asStandby = writer.rise() == null ? null : writer.rise().standby();
+      ClusterObservations observations, NodeObservations primary, NodeObservations writer) {
+    ServerState standbyState = writer.rise() == null ? null : writer.rise().standby();
     boolean lostStream =
-        asStandby != null && (asStandby.receiver() == null || !asStandby.receiver().streaming());
-    boolean ended =
+        standbyState != null
+            && (standbyState.receiver() == null || !standbyState.receiver().streaming());
+    boolean processExited =
         primary
             .failure()
             .filter(failed -> failed.kind().meaning() == FailureKind.Meaning.DEAD_AT_ONCE)
             .isPresent();
-    return (ended || lostStream)
-        && seen.others().stream().noneMatch(node -> follows(seen, node, primary))
-        && holdsAllKnownWal(seen, primary, writer);
+    return (processExited || lostStream)
+        && observations.others().stream().noneMatch(node -> follows(observations, node, primary))
+        && holdsAllKnownWal(observations, primary, writer);
   }
 
   private static boolean holdsAllKnownWal(
-      ClusterObservations seen, NodeObservations primary, NodeObservations writer) {
-    return promotedAfterPrimaryLoss(seen, writer)
-        && holdsAll(seen, primary, writer)
-        && !standbysHoldMore(seen, timeline(primary), writer);
+      ClusterObservations observations, NodeObservations primary, NodeObservations writer) {
+    return promotedAfterPrimaryLoss(observations, writer)
+        && hasAllPrimaryWal(observations, primary, writer)
+        && !standbysHoldMore(observations, timeline(primary), writer);
   }
 
   /** An external failover manager has already accepted any data loss. */
-  private static boolean isLedElsewhere(ClusterObservations seen, NodeObservations writer) {
-    return seen.ledElsewhere()
-        && promotedAfterPrimaryLoss(seen, writer)
-        && allExternallyPromoted(seen).anyMatch(writer::equals);
+  private static boolean isExternallyPromotedLeader(
+      ClusterObservations observations, NodeObservations writer) {
+    return observations.ledElsewhere()
+        && promotedAfterPrimaryLoss(observations, writer)
+        && allExternallyPromoted(observations).anyMatch(writer::equals);
   }
 
   /**
@@ -231,20 +244,21 @@ public final class SuccessorDetector {
    * that the records are outdated.
    */
   private static boolean startedAfterPromotionOf(NodeObservations node, NodeObservations writer) {
-    Instant promoted = timeline(writer) > timeline(node) ? writer.promotedAt().orElse(null) : null;
-    Observation looked = node.latest();
-    return promoted != null
-        && looked != null
+    Instant promotedAt =
+        timeline(writer) > timeline(node) ? writer.promotedAt().orElse(null) : null;
+    Observation latestProbe = node.latest();
+    return promotedAt != null
+        && latestProbe != null
         && node.current()
-            .filter(state -> looked.toLocalClock(state.startedAt()).isAfter(promoted))
+            .filter(state -> latestProbe.toLocalClock(state.startedAt()).isAfter(promotedAt))
             .isPresent();
   }
 
   /** Without witnesses, the primary is never diagnosed as dead, so the duration decides. */
-  private static boolean lostForLong(
-      ClusterObservations seen, NodeObservations primary, long nowNanos) {
-    long silent = nowNanos - primary.unusableSince().orElse(nowNanos);
-    return silent >= seen.cluster().policy().silenceLimit().toNanos()
+  private static boolean isLostBeyondTimeout(
+      ClusterObservations observations, NodeObservations primary, long nowNanos) {
+    long silentNanos = nowNanos - primary.unusableSince().orElse(nowNanos);
+    return silentNanos >= observations.cluster().policy().silenceLimit().toNanos()
         && primary.failure().filter(failed -> mayBeDead(failed.kind().meaning())).isPresent();
   }
 
@@ -258,33 +272,33 @@ public final class SuccessorDetector {
    * or by its timeline history. The history is not sufficient for a node that was writable
    * alongside the primary.
    */
-  private static boolean holdsAll(
-      ClusterObservations seen, NodeObservations primary, NodeObservations writer) {
+  private static boolean hasAllPrimaryWal(
+      ClusterObservations observations, NodeObservations primary, NodeObservations writer) {
     ServerState last = primary.lastKnown().orElse(null);
     if (last == null || timeline(writer) <= last.timeline()) {
       return false;
     }
-    Optional<WalLineage.Fork> fork = seen.fork(writer);
+    Optional<WalLineage.Fork> fork = observations.fork(writer);
     if (receivedAll(writer, last)) {
       return fork.isEmpty()
           || (fork.get().timeline() == last.timeline()
-              && last.position().bytesAheadOf(fork.get().at()) < PAGE_OF_WAL);
+              && last.position().bytesAheadOf(fork.get().at()) < WAL_PAGE_BYTES);
     }
     // Two promotions can produce the same timeline ID, so the primary's history is needed.
-    boolean known = primary.lineage().isPresent() || last.timeline() == 1;
-    return known
+    boolean historyKnown = primary.lineage().isPresent() || last.timeline() == 1;
+    return historyKnown
         && writer.lineage().isPresent()
         && fork.isEmpty()
-        && !wroteBeside(primary, writer)
-        && !standbysHoldMore(seen, last.timeline(), writer);
+        && !wroteConcurrently(primary, writer)
+        && !standbysHoldMore(observations, last.timeline(), writer);
   }
 
   /** The standbys may have replayed WAL that the primary wrote after its last probe. */
   private static boolean standbysHoldMore(
-      ClusterObservations seen, int timeline, NodeObservations writer) {
+      ClusterObservations observations, int timeline, NodeObservations writer) {
     Lsn left =
         writer.lineage().stream()
-            .flatMap(way -> way.history().ended().stream())
+            .flatMap(lineage -> lineage.history().ended().stream())
             .filter(ended -> ended.timeline() == timeline)
             .map(TimelineHistory.Ended::at)
             .findFirst()
@@ -294,7 +308,7 @@ public final class SuccessorDetector {
                     .map(ServerState::position))
             .orElse(null);
     return left != null
-        && seen.others().stream()
+        && observations.others().stream()
             .filter(other -> other != writer)
             .flatMap(other -> other.lastKnown().stream())
             .filter(state -> state.inRecovery() && state.timeline() == timeline)
@@ -309,63 +323,67 @@ public final class SuccessorDetector {
   }
 
   /** The probes of the two nodes may have completed out of order. */
-  private static boolean wroteBeside(NodeObservations primary, NodeObservations writer) {
+  private static boolean wroteConcurrently(NodeObservations primary, NodeObservations writer) {
     NodeObservations.ObservedPromotion observedPromotion = writer.rise();
     Observation last = primary.lastAnswer();
     return observedPromotion != null
         && (observedPromotion.beside()
-            || (wrote(primary)
+            || (wasWritable(primary)
                 && last != null
                 && last.atNanos() - observedPromotion.sinceNanos() >= 0));
   }
 
   /** Whether the node became writable only after the published primary was lost. */
   public static boolean promotedAfterPrimaryLoss(
-      ClusterObservations seen, NodeObservations writer) {
-    return seen.primary()
+      ClusterObservations observations, NodeObservations writer) {
+    return observations
+        .primary()
         .filter(primary -> primary.lastAnswer() != null)
-        .filter(primary -> !wroteBeside(primary, writer))
+        .filter(primary -> !wroteConcurrently(primary, writer))
         .isPresent();
   }
 
   /** Whether at least one standby responds, and all that respond stream from the writer. */
-  private static boolean othersFollow(ClusterObservations seen, NodeObservations writer) {
+  private static boolean allStandbysFollow(
+      ClusterObservations observations, NodeObservations writer) {
     List<NodeObservations> standbys =
-        seen.others().stream()
+        observations.others().stream()
             .filter(node -> node.current().filter(ServerState::inRecovery).isPresent())
             .toList();
-    return !standbys.isEmpty() && standbys.stream().allMatch(node -> follows(seen, node, writer));
+    return !standbys.isEmpty()
+        && standbys.stream().allMatch(node -> follows(observations, node, writer));
   }
 
   /** Whether a standby streams from that writer, directly or through other standbys. */
   private static boolean follows(
-      ClusterObservations seen, NodeObservations standby, NodeObservations writer) {
-    NodeObservations at = standby;
-    for (int hops = 0; hops < seen.nodes().size(); hops++) {
+      ClusterObservations observations, NodeObservations standby, NodeObservations writer) {
+    NodeObservations current = standby;
+    for (int hops = 0; hops < observations.nodes().size(); hops++) {
       ServerState.Receiver receiver =
-          at.current()
+          current
+              .current()
               .map(ServerState::receiver)
               .filter(ServerState.Receiver::streaming)
               .orElse(null);
       if (receiver == null) {
         return false;
       }
-      NodeObservations from = sender(seen, receiver.from()).orElse(null);
+      NodeObservations from = findUpstream(observations, receiver.from()).orElse(null);
       if (from == null) {
         // It may call its upstream by an address that the inventory does not know.
-        return seen.sends(writer, at);
+        return observations.sends(writer, current);
       }
       if (from == writer) {
         return true;
       }
-      at = from;
+      current = from;
     }
     return false;
   }
 
-  private static Optional<NodeObservations> sender(
-      ClusterObservations seen, @Nullable HostPort address) {
-    return seen.nodes().stream()
+  private static Optional<NodeObservations> findUpstream(
+      ClusterObservations observations, @Nullable HostPort address) {
+    return observations.nodes().stream()
         .filter(node ->
             node.node().replicationAddress().equals(address)
                 || node.node().address().equals(address))
@@ -376,37 +394,43 @@ public final class SuccessorDetector {
    * Whether a former primary is running again but rejects probes, so that it may accept writes
    * undetected.
    */
-  public static boolean mayAcceptWrites(ClusterObservations seen, NodeObservations node) {
+  public static boolean mayAcceptWrites(ClusterObservations observations, NodeObservations node) {
     boolean wasPrimary =
-        node.lastAnswer() == null ? seen.replaced().contains(node.node().id()) : wrote(node);
+        node.lastAnswer() == null
+            ? observations.replaced().contains(node.node().id())
+            : wasWritable(node);
     return wasPrimary
         && rejectsProbes(node)
         && !node.node().maintenance()
-        && !node.node().id().equals(seen.cluster().primary())
-        && seen.primary().filter(primary -> seen.sends(primary, node)).isEmpty()
-        && !isOneOfItsReceivers(seen, node);
+        && !node.node().id().equals(observations.cluster().primary())
+        && observations.primary().filter(primary -> observations.sends(primary, node)).isEmpty()
+        && !isPrimaryReceiver(observations, node);
   }
 
   /**
    * Whether the primary has an extra WAL sender with this node's name. The node was then rebuilt as
    * a standby, and its pg_hba.conf rejects probes.
    */
-  private static boolean isOneOfItsReceivers(ClusterObservations seen, NodeObservations node) {
-    long others =
-        seen.others().stream()
+  private static boolean isPrimaryReceiver(
+      ClusterObservations observations, NodeObservations node) {
+    long sameNameCount =
+        observations.others().stream()
             .filter(other -> other != node)
             .filter(other -> other.receiverName().equalsIgnoreCase(node.receiverName()))
             .count();
     return node.failure().filter(failed -> failed.kind() == FailureKind.AUTHENTICATION).isPresent()
-        && seen.sendersTo(node).size() > others;
+        && observations.sendersTo(node).size() > sameNameCount;
   }
 
   /** Whether the node rejects probes but may serve other clients. */
   public static boolean rejectsProbes(NodeObservations node) {
-    return node.failure().filter(failed -> SERVING.contains(failed.kind())).isPresent();
+    return node.failure()
+        .filter(failed -> POSSIBLY_SERVING_FAILURES.contains(failed.kind()))
+        .isPresent();
   }
 
-  private static boolean isCopy(NodeObservations primary, NodeObservations writer) {
+  private static boolean hasSameSystemIdentifier(
+      NodeObservations primary, NodeObservations writer) {
     Optional<String> database = primary.lastKnown().map(ServerState::systemIdentifier);
     return database.isEmpty()
         || database.equals(writer.lastKnown().map(ServerState::systemIdentifier));
@@ -420,37 +444,39 @@ public final class SuccessorDetector {
    * Explains why each other writable node is not adopted. Returns clauses to append to a message,
    * or an empty string.
    */
-  public static String whyNoSuccessor(ClusterObservations seen) {
-    Stream<String> silent =
-        externallyPromoted(seen).filter(node -> !node.acceptsWrites()).stream()
+  public static String whyNoSuccessor(ClusterObservations observations) {
+    Stream<String> unresponsiveNodes =
+        externallyPromoted(observations).filter(node -> !node.acceptsWrites()).stream()
             .map(node -> node.node().name() + " was promoted in its place and is not responding");
-    List<String> others =
+    List<String> descriptions =
         Stream.concat(
-                otherWritableNodes(seen).stream()
-                    .map(stray -> stray.node().name() + " " + whyNotAdopted(seen, stray)),
-                silent)
+                otherWritableNodes(observations).stream()
+                    .map(
+                        writer -> writer.node().name() + " " + whyNotAdopted(observations, writer)),
+                unresponsiveNodes)
             .toList();
-    return others.isEmpty()
+    return descriptions.isEmpty()
         ? ""
-        : others.stream()
+        : descriptions.stream()
             .map(other -> "; " + other)
             .collect(Collectors.joining("", "", "; adopt the node whose data you want to keep"));
   }
 
   /** Explains why a writable node is not adopted, as a clause that follows its name. */
-  public static String whyNotAdopted(ClusterObservations seen, NodeObservations writer) {
-    NodeObservations primary = seen.primary().orElse(null);
+  public static String whyNotAdopted(ClusterObservations observations, NodeObservations writer) {
+    NodeObservations primary = observations.primary().orElse(null);
     if (primary == null) {
       return "is one of several nodes that accept writes";
     }
     String name = primary.node().name();
-    if (!isCopy(primary, writer)) {
+    if (!hasSameSystemIdentifier(primary, writer)) {
       return "accepts writes and has a different system identifier than " + name;
     }
-    if (primary.current().isEmpty() && holdsAllKnownWal(seen, primary, writer)) {
+    if (primary.current().isEmpty() && holdsAllKnownWal(observations, primary, writer)) {
       return "accepts writes and holds all known WAL, but %s may still be running".formatted(name);
     }
-    if (seen.fork(writer).isEmpty() && standbysHoldMore(seen, timeline(primary), writer)) {
+    if (observations.fork(writer).isEmpty()
+        && standbysHoldMore(observations, timeline(primary), writer)) {
       return "accepts writes, but lacks WAL that another standby received from " + name;
     }
     String last =
@@ -459,7 +485,8 @@ public final class SuccessorDetector {
             .filter(state -> primary.current().isEmpty())
             .map(state -> ", last seen at " + state.position())
             .orElse("");
-    return seen.fork(writer)
+    return observations
+        .fork(writer)
         .map(fork ->
             "accepts writes, and its history diverges from %s's on timeline %d at %s%s"
                 .formatted(name, fork.timeline(), fork.at(), last))

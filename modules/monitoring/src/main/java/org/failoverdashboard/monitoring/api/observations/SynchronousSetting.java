@@ -17,13 +17,13 @@ import org.failoverdashboard.common.postgres.ManagedStandbyNames;
  *     receiver
  */
 public record SynchronousSetting(int needed, List<String> names) {
-  private static final Pattern WITH_COUNT =
+  private static final Pattern COUNTED_LIST_PATTERN =
       Pattern.compile("(?:(any|first)\\s+)?(\\d+)\\s*\\((.*)\\)", Pattern.CASE_INSENSITIVE);
 
   /** A double-quoted name, in which quotes are doubled, or an unquoted name. */
   private static final Pattern NAME = Pattern.compile("\"((?:[^\"]|\"\")*)\"|[^\\s,\"]+");
 
-  private static final String EVERY = "*";
+  private static final String WILDCARD = "*";
 
   public SynchronousSetting {
     names = List.copyOf(names);
@@ -34,15 +34,15 @@ public record SynchronousSetting(int needed, List<String> names) {
     if (text.isEmpty()) {
       return new SynchronousSetting(0, List.of());
     }
-    Matcher counted = WITH_COUNT.matcher(text);
-    return counted.matches()
-        ? new SynchronousSetting(Integer.parseInt(counted.group(2)), names(counted.group(3)))
-        : new SynchronousSetting(1, names(text));
+    Matcher matcher = COUNTED_LIST_PATTERN.matcher(text);
+    return matcher.matches()
+        ? new SynchronousSetting(Integer.parseInt(matcher.group(2)), parseNames(matcher.group(3)))
+        : new SynchronousSetting(1, parseNames(text));
   }
 
   /** Whether any receiver counts, including one outside the inventory. */
   public boolean anyReceiver() {
-    return names.contains(EVERY);
+    return names.contains(WILDCARD);
   }
 
   /** Whether a receiver with the given name can confirm synchronous commits. */
@@ -50,7 +50,7 @@ public record SynchronousSetting(int needed, List<String> names) {
     return anyReceiver() || names.contains(receiver.toLowerCase(Locale.ROOT));
   }
 
-  private static List<String> names(String list) {
+  private static List<String> parseNames(String list) {
     return NAME.matcher(list)
         .results()
         .map(name -> name.group(1) == null ? name.group() : name.group(1).replace("\"\"", "\""))

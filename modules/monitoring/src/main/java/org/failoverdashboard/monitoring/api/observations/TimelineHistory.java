@@ -28,14 +28,15 @@ public record TimelineHistory(int timeline, List<Ended> ended, @Nullable Instant
   }
 
   /** Returns a copy with the time at which the file was written. */
-  public TimelineHistory since(@Nullable Instant written) {
-    return new TimelineHistory(timeline, ended, written);
+  public TimelineHistory since(@Nullable Instant startedAt) {
+    return new TimelineHistory(timeline, ended, startedAt);
   }
 
   /** Returns the history of an earlier timeline, assuming that it is an ancestor. */
-  TimelineHistory until(int earlier) {
+  TimelineHistory ancestorHistory(int earlierTimeline) {
     return new TimelineHistory(
-        earlier, ended.stream().filter(before -> before.timeline() < earlier).toList());
+        earlierTimeline,
+        ended.stream().filter(before -> before.timeline() < earlierTimeline).toList());
   }
 
   /**

@@ -24,39 +24,39 @@ public record WalLineage(TimelineHistory history, Lsn position) {
    */
   public Optional<Fork> divergenceFrom(WalLineage other) {
     for (int i = 0; ; i++) {
-      Ended here = step(i);
-      Ended there = other.step(i);
-      if (here.timeline() != there.timeline()) {
-        Ended shared = i == 0 ? new Ended(0, Lsn.ZERO) : step(i - 1);
-        return Optional.of(new Fork(shared.timeline(), shared.at()));
+      Ended ownEnd = timelineEndAt(i);
+      Ended otherEnd = other.timelineEndAt(i);
+      if (ownEnd.timeline() != otherEnd.timeline()) {
+        Ended lastCommonEnd = i == 0 ? new Ended(0, Lsn.ZERO) : timelineEndAt(i - 1);
+        return Optional.of(new Fork(lastCommonEnd.timeline(), lastCommonEnd.at()));
       }
-      if (endsAt(i) || other.endsAt(i)) {
-        return partsOnLast(i, other);
+      if (isLastTimeline(i) || other.isLastTimeline(i)) {
+        return findForkOnLastTimeline(i, other);
       }
-      if (!here.at().equals(there.at())) {
-        Lsn first = here.at().compareTo(there.at()) < 0 ? here.at() : there.at();
-        return Optional.of(new Fork(here.timeline(), first));
+      if (!ownEnd.at().equals(otherEnd.at())) {
+        Lsn first = ownEnd.at().compareTo(otherEnd.at()) < 0 ? ownEnd.at() : otherEnd.at();
+        return Optional.of(new Fork(ownEnd.timeline(), first));
       }
     }
   }
 
   /** A server still on this timeline has diverged only if it is past the other's switch point. */
-  private Optional<Fork> partsOnLast(int i, WalLineage other) {
-    if (endsAt(i) && other.endsAt(i)) {
+  private Optional<Fork> findForkOnLastTimeline(int i, WalLineage other) {
+    if (isLastTimeline(i) && other.isLastTimeline(i)) {
       return Optional.empty();
     }
-    WalLineage standing = endsAt(i) ? this : other;
-    Ended left = endsAt(i) ? other.step(i) : step(i);
-    return standing.position().compareTo(left.at()) > 0
+    WalLineage stillOnTimeline = isLastTimeline(i) ? this : other;
+    Ended left = isLastTimeline(i) ? other.timelineEndAt(i) : timelineEndAt(i);
+    return stillOnTimeline.position().compareTo(left.at()) > 0
         ? Optional.of(new Fork(left.timeline(), left.at()))
         : Optional.empty();
   }
 
-  private boolean endsAt(int i) {
+  private boolean isLastTimeline(int i) {
     return i == history.ended().size();
   }
 
-  private Ended step(int i) {
-    return endsAt(i) ? new Ended(history.timeline(), position) : history.ended().get(i);
+  private Ended timelineEndAt(int i) {
+    return isLastTimeline(i) ? new Ended(history.timeline(), position) : history.ended().get(i);
   }
 }

@@ -25,11 +25,11 @@ public record WriteStatus(
   public static final WriteStatus UNKNOWN = new WriteStatus(null, null, null, null);
 
   /** Returns the status after a successful probe. */
-  WriteStatus after(Observation observation, ServerState state) {
+  WriteStatus afterProbe(Observation observation, ServerState state) {
     if (!state.commitsLackStandbys()) {
-      Long since = Objects.requireNonNullElse(committingSinceNanos, observation.atNanos());
+      Long sinceNanos = Objects.requireNonNullElse(committingSinceNanos, observation.atNanos());
       boolean writable = !state.inRecovery() && !state.readOnly();
-      return new WriteStatus(check, null, connectFailure, writable ? since : null);
+      return new WriteStatus(check, null, connectFailure, writable ? sinceNanos : null);
     }
     return waitingSinceNanos == null
         ? new WriteStatus(check, observation.atNanos(), connectFailure, null)
@@ -37,24 +37,27 @@ public record WriteStatus(
   }
 
   /** Returns the status after a test write. */
-  WriteStatus withCheck(@Nullable WriteCheck latest) {
+  WriteStatus withCheck(@Nullable WriteCheck latestCheck) {
     return new WriteStatus(
-        latest, waitingSinceNanos, connectFailure, failed(latest) ? null : committingSinceNanos);
+        latestCheck,
+        waitingSinceNanos,
+        connectFailure,
+        isFailure(latestCheck) ? null : committingSinceNanos);
   }
 
   /** Returns the status after an attempt to open a new connection. */
-  WriteStatus connectChecked(ProbeResult.@Nullable Failed failure) {
+  WriteStatus withConnectResult(ProbeResult.@Nullable Failed failure) {
     return new WriteStatus(check, waitingSinceNanos, failure, committingSinceNanos);
   }
 
   /** Returns how long clients have been able to commit; empty if they cannot. */
   public Optional<Duration> committingFor(long nowNanos) {
-    return committingSinceNanos == null || failed(check)
+    return committingSinceNanos == null || isFailure(check)
         ? Optional.empty()
         : Optional.of(Duration.ofNanos(nowNanos - committingSinceNanos));
   }
 
-  private static boolean failed(@Nullable WriteCheck check) {
+  private static boolean isFailure(@Nullable WriteCheck check) {
     return check != null
         && switch (check.result()) {
           case WriteCheck.Accepted _, WriteCheck.Fenced _ -> false;

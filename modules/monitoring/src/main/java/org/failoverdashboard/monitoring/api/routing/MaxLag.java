@@ -15,11 +15,11 @@ public sealed interface MaxLag {
   /** In bytes of write-ahead log not replayed yet. */
   record OfBytes(long limit) implements MaxLag {}
 
-  Pattern FORM = Pattern.compile("(\\d{1,12})\\s*(ms|s|min|h|b|kb|mb|gb)");
+  Pattern FORMAT_PATTERN = Pattern.compile("(\\d{1,12})\\s*(ms|s|min|h|b|kb|mb|gb)");
 
   /** Reads {@code 500ms}, {@code 10s}, {@code 16MB}; units as in postgresql.conf, 1 kB = 1024 B. */
   static Optional<MaxLag> parse(String text) {
-    Matcher matcher = FORM.matcher(text.strip().toLowerCase(Locale.ROOT));
+    Matcher matcher = FORMAT_PATTERN.matcher(text.strip().toLowerCase(Locale.ROOT));
     if (!matcher.matches()) {
       return Optional.empty();
     }

@@ -26,22 +26,22 @@ public record RoutingDecision(boolean usable, String why) {
   public static RoutingDecision of(
       ClusterView cluster, NodeView node, TrafficType trafficType, @Nullable MaxLag maxLag) {
     return switch (trafficType) {
-      case PRIMARY -> primary(cluster, node);
-      case REPLICA -> replica(node, maxLag);
-      case ANY -> any(cluster, node);
+      case PRIMARY -> decidePrimary(cluster, node);
+      case REPLICA -> decideReplica(node, maxLag);
+      case ANY -> decideAny(cluster, node);
     };
   }
 
-  private static RoutingDecision primary(ClusterView cluster, NodeView node) {
+  private static RoutingDecision decidePrimary(ClusterView cluster, NodeView node) {
     if (node.id().equals(cluster.successor()) && serves(node)) {
-      return yes(node, "accepts writes and has replaced the primary of term " + cluster.term());
+      return accept(node, "accepts writes and has replaced the primary of term " + cluster.term());
     }
     if (cluster.successor() != null || !node.id().equals(cluster.primary())) {
-      return no(node, "is not the primary of term " + cluster.term());
+      return reject(node, "is not the primary of term " + cluster.term());
     }
     return serves(node)
-        ? yes(node, "is the primary of term " + cluster.term())
-        : no(node, "is the primary, but its state is " + node.state());
+        ? accept(node, "is the primary of term " + cluster.term())
+        : reject(node, "is the primary, but its state is " + node.state());
   }
 
   /** A primary in maintenance still gets traffic, because clients have no alternative. */
@@ -52,34 +52,34 @@ public record RoutingDecision(boolean usable, String why) {
             && !node.unresponsive());
   }
 
-  private static RoutingDecision replica(NodeView node, @Nullable MaxLag maxLag) {
+  private static RoutingDecision decideReplica(NodeView node, @Nullable MaxLag maxLag) {
     if (maxLag == null) {
       return node.state() == NodeState.STREAMING
-          ? yes(node, "is streaming")
-          : no(node, "is " + node.state());
+          ? accept(node, "is streaming")
+          : reject(node, "is " + node.state());
     }
-    if (!streams(node)) {
-      return no(node, "is " + node.state());
+    if (!isStreaming(node)) {
+      return reject(node, "is " + node.state());
     }
     return maxLag.allows(node)
-        ? yes(node, "is streaming within the lag limit")
-        : no(node, "is streaming, but is too far behind or its lag is unknown");
+        ? accept(node, "is streaming within the lag limit")
+        : reject(node, "is streaming, but is too far behind or its lag is unknown");
   }
 
-  private static RoutingDecision any(ClusterView cluster, NodeView node) {
-    return streams(node) ? yes(node, "is streaming") : primary(cluster, node);
+  private static RoutingDecision decideAny(ClusterView cluster, NodeView node) {
+    return isStreaming(node) ? accept(node, "is streaming") : decidePrimary(cluster, node);
   }
 
-  private static boolean streams(NodeView node) {
+  private static boolean isStreaming(NodeView node) {
     return node.state() == NodeState.STREAMING || node.state() == NodeState.LAGGING;
   }
 
-  private static RoutingDecision yes(NodeView node, String why) {
-    return new RoutingDecision(true, node.name() + " " + why + ".");
+  private static RoutingDecision accept(NodeView node, String reason) {
+    return new RoutingDecision(true, node.name() + " " + reason + ".");
   }
 
-  private static RoutingDecision no(NodeView node, String why) {
-    return new RoutingDecision(false, node.name() + " " + why + ".");
+  private static RoutingDecision reject(NodeView node, String reason) {
+    return new RoutingDecision(false, node.name() + " " + reason + ".");
   }
 
   /** What a load balancer wants a node for. */
@@ -92,10 +92,10 @@ public record RoutingDecision(boolean usable, String why) {
     ANY;
 
     public static Optional<TrafficType> named(String text) {
-      return Stream.of(values()).filter(value -> value.word().equals(text)).findFirst();
+      return Stream.of(values()).filter(value -> value.lowercaseName().equals(text)).findFirst();
     }
 
-    private String word() {
+    private String lowercaseName() {
       return name().toLowerCase(Locale.ROOT);
     }
   }

@@ -9,18 +9,18 @@ public interface SharedCounters {
   /**
    * Increments a counter.
    *
-   * @param keptFor its time to live after the last increment
+   * @param retention its time to live after the last increment
    * @return the total across all instances; empty while sharing is unavailable
    */
-  OptionalLong add(String key, Duration keptFor);
+  OptionalLong add(String key, Duration retention);
 
   /**
    * Adds to several counters in one call.
    *
-   * @param keptFor their time to live after the last increment
+   * @param retention their time to live after the last increment
    * @return the totals across all instances; empty while sharing is unavailable
    */
-  Map<String, Long> addAll(Map<String, Integer> more, Duration keptFor);
+  Map<String, Long> addAll(Map<String, Integer> increments, Duration retention);
 
   /** Resets a counter. Does nothing while sharing is unavailable. */
   void reset(String key);

@@ -21,7 +21,7 @@ public interface FaultSimulationService {
    *     running, or the lab refuses
    * @throws org.failoverdashboard.common.ControlDatabaseException if it cannot be recorded
    */
-  Simulation start(SimulationForm form, Actor by);
+  Simulation start(SimulationForm form, Actor actor);
 
   /**
    * Stops a simulation early.
@@ -29,7 +29,7 @@ public interface FaultSimulationService {
    * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if it is not running
    * @throws org.failoverdashboard.common.ControlDatabaseException if it cannot be recorded
    */
-  void stop(UUID id, Actor by);
+  void stop(UUID id, Actor actor);
 
   /**
    * Stops all simulations.
@@ -37,13 +37,13 @@ public interface FaultSimulationService {
    * @return how many were stopped
    * @throws org.failoverdashboard.common.ControlDatabaseException if it cannot be recorded
    */
-  int stopAll(Actor by);
+  int stopAll(Actor actor);
 
   /** Whether the node belongs to a lab, where faults are really injected. */
   boolean isLab(String cluster, String node);
 
   /** Returns a copy of the view for display, with the simulated faults applied and labeled. */
-  ClusterView applyTo(ClusterView observed);
+  ClusterView applyTo(ClusterView observedView);
 
   /** A CDI event fired when a simulation starts or ends on any instance. */
   record SimulationsChanged() {}

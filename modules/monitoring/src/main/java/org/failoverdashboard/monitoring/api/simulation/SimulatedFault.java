@@ -22,7 +22,7 @@ public enum SimulatedFault {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  public static Optional<SimulatedFault> of(String word) {
-    return Stream.of(values()).filter(fault -> fault.word().equals(word)).findFirst();
+  public static Optional<SimulatedFault> of(String name) {
+    return Stream.of(values()).filter(fault -> fault.word().equals(name)).findFirst();
   }
 }

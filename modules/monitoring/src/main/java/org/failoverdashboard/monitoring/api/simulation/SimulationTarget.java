@@ -43,10 +43,10 @@ public sealed interface SimulationTarget {
   }
 
   /** Parses the form of {@link #word}; empty if the text is invalid. */
-  static Optional<SimulationTarget> of(String word) {
-    int colon = word.indexOf(':');
-    String[] names = word.substring(colon + 1).split("/", -1);
-    return switch ((colon < 0 ? "" : word.substring(0, colon)) + " " + names.length) {
+  static Optional<SimulationTarget> of(String text) {
+    int colonIndex = text.indexOf(':');
+    String[] names = text.substring(colonIndex + 1).split("/", -1);
+    return switch ((colonIndex < 0 ? "" : text.substring(0, colonIndex)) + " " + names.length) {
       case "node 2" -> Optional.of(new OfNode(names[0], names[1]));
       case "link 3" -> Optional.of(new OfLink(names[0], names[1], names[2]));
       case "region 1" -> Optional.of(new OfRegion(names[0]));

@@ -3,7 +3,7 @@ package org.failoverdashboard.monitoring.api.sql;
 /** SQL fragments that read the timeline of a standby without a WAL receiver. */
 public final class StandbyTimelineSql {
   /** The timeline in the control file, which is at least that of the last restartpoint. */
-  public static final String RECORDED =
+  public static final String CONTROL_FILE_TIMELINE_SQL =
       "(select min_recovery_end_timeline from pg_control_recovery())";
 
   /**
@@ -11,7 +11,7 @@ public final class StandbyTimelineSql {
    * come from an incomplete promotion and are ignored. Preallocated files use the timeline being
    * replayed (xlog.c, {@code CreateRestartPoint}). Requires {@code pg_monitor}.
    */
-  public static final String RECEIVED =
+  public static final String WAL_FILE_TIMELINE_SQL =
       """
       (with wal as materialized (select name from pg_ls_waldir())
        select ('x' || substr(name, 1, 8))::bit(32)::int from wal

@@ -50,9 +50,9 @@ public record ClusterView(
     this(id, name, term, primary, diagnosis, paused, tags, nodes, since, null, null);
   }
 
-  public ClusterView with(List<NodeView> others) {
+  public ClusterView with(List<NodeView> newNodes) {
     return new ClusterView(
-        id, name, term, primary, diagnosis, paused, tags, others, since, successor, claimant);
+        id, name, term, primary, diagnosis, paused, tags, newNodes, since, successor, claimant);
   }
 
   /**

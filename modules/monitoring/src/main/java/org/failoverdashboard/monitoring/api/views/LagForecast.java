@@ -27,16 +27,16 @@ public record LagForecast(
   public String summary() {
     String outlook =
         catchUp != null
-            ? "Catches up in about " + rounded(catchUp) + "."
+            ? "Catches up in about " + formatRounded(catchUp) + "."
             : trend == Trend.NOT_CATCHING_UP ? "Not catching up." : "No catch-up forecast yet.";
     return failoverDelay == null || failoverDelay.toSeconds() == 0
         ? outlook
-        : outlook + " Replay would add about " + rounded(failoverDelay) + " to a failover.";
+        : outlook + " Replay would add about " + formatRounded(failoverDelay) + " to a failover.";
   }
 
-  private static String rounded(Duration estimate) {
-    long step = estimate.toMinutes() >= 5 ? 60 : estimate.toMinutes() >= 1 ? 10 : 1;
-    long steps = Math.max(1, Math.round(estimate.toMillis() / 1e3 / step));
-    return UnitFormat.time(Duration.ofSeconds(steps * step));
+  private static String formatRounded(Duration estimate) {
+    long stepSeconds = estimate.toMinutes() >= 5 ? 60 : estimate.toMinutes() >= 1 ? 10 : 1;
+    long steps = Math.max(1, Math.round(estimate.toMillis() / 1e3 / stepSeconds));
+    return UnitFormat.time(Duration.ofSeconds(steps * stepSeconds));
   }
 }

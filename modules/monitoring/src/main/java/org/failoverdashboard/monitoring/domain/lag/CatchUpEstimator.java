@@ -9,9 +9,9 @@ final class CatchUpEstimator {
   static final int MIN_SAMPLES = 8;
 
   /** A decline counts if it exceeds this many standard errors, so that noise is no forecast. */
-  private static final int SIGNIFICANCE = 8;
+  private static final int SIGNIFICANCE_FACTOR = 8;
 
-  private static final Duration HORIZON = Duration.ofDays(7);
+  private static final Duration MAX_ESTIMATE = Duration.ofDays(7);
 
   private CatchUpEstimator() {}
 
@@ -22,14 +22,14 @@ final class CatchUpEstimator {
    * @return empty unless the backlog is clearly shrinking
    */
   static Optional<Duration> estimate(List<LagSample> samples) {
-    int peak = 0;
+    int peakIndex = 0;
     for (int i = 1; i < samples.size(); i++) {
-      if (samples.get(i).stages().total() >= samples.get(peak).stages().total()) {
-        peak = i;
+      if (samples.get(i).stages().total() >= samples.get(peakIndex).stages().total()) {
+        peakIndex = i;
       }
     }
-    List<LagSample> decline = samples.subList(peak, samples.size());
-    return extrapolate(decline).or(() -> extrapolate(samples));
+    List<LagSample> samplesSincePeak = samples.subList(peakIndex, samples.size());
+    return extrapolate(samplesSincePeak).or(() -> extrapolate(samples));
   }
 
   /** Fits a line by least squares. Its slope is the WAL rate minus the replay rate. */
@@ -44,19 +44,20 @@ final class CatchUpEstimator {
         samples.stream().mapToLong(it -> it.stages().total()).average().orElseThrow();
     double timeSquares = 0;
     double byteSquares = 0;
-    double products = 0;
+    double crossProducts = 0;
     for (LagSample sample : samples) {
       double time = sample.secondsSince(last) - meanTime;
       double bytes = sample.stages().total() - meanBytes;
       timeSquares += time * time;
       byteSquares += bytes * bytes;
-      products += time * bytes;
+      crossProducts += time * bytes;
     }
-    double slope = products / timeSquares;
+    double slope = crossProducts / timeSquares;
     double error =
-        Math.sqrt(Math.max(0, byteSquares - slope * products) / (samples.size() - 2) / timeSquares);
+        Math.sqrt(
+            Math.max(0, byteSquares - slope * crossProducts) / (samples.size() - 2) / timeSquares);
     double seconds = last.stages().total() / -slope;
-    return -slope > SIGNIFICANCE * error && seconds < HORIZON.toSeconds()
+    return -slope > SIGNIFICANCE_FACTOR * error && seconds < MAX_ESTIMATE.toSeconds()
         ? Optional.of(Duration.ofMillis(Math.round(seconds * 1e3)))
         : Optional.empty();
   }

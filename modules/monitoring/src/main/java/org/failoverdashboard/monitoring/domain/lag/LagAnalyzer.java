@@ -33,7 +33,7 @@ public final class LagAnalyzer {
   private static final Duration MIN_LAG = Duration.ofSeconds(5);
 
   private static final long MIN_LAG_BYTES = 50L << 20;
-  private static final long SAMPLE_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long SAMPLE_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** Covers the transfer and the probe intervals, by which a delayed standby lags further. */
   private static final Duration DELAY_TOLERANCE = Duration.ofSeconds(5);
@@ -84,7 +84,7 @@ public final class LagAnalyzer {
       long atNanos,
       Function<Lsn, Optional<Duration>> lagOf) {
     Standby standby = standbys.get(id);
-    if ((standby != null && atNanos - standby.sampledNanos < SAMPLE_NANOS)
+    if ((standby != null && atNanos - standby.sampledNanos < SAMPLE_INTERVAL_NANOS)
         || !isMeasurable(cluster, id)) {
       return;
     }
@@ -108,11 +108,11 @@ public final class LagAnalyzer {
             (double) lagTime.toNanos() / limitNanos,
             (double) end.bytesAheadOf(state.replayed()) / MIN_LAG_BYTES);
     if (standby.episode != null || level > 1) {
-      advance(standby, sample(cluster, node, end, lagTime, atNanos), level < 0.5);
+      advanceEpisode(standby, takeSample(cluster, node, end, lagTime, atNanos), level < 0.5);
     }
   }
 
-  private void advance(Standby standby, LagSample sample, boolean recovered) {
+  private void advanceEpisode(Standby standby, LagSample sample, boolean recovered) {
     LagEpisode episode =
         standby.episode == null
             ? new LagEpisode(sample.replayed(), standby.replaySpeed)
@@ -124,8 +124,9 @@ public final class LagAnalyzer {
             .toList();
     episode.add(sample, recovered, waits, wal);
     standby.replaySpeed = episode.replaySpeed();
-    standby.episode = episode.ended() ? null : episode;
-    standby.needsWaits = !episode.ended() && episode.analysis() != null && !sample.intentional();
+    standby.episode = episode.hasEnded() ? null : episode;
+    standby.needsWaits =
+        !episode.hasEnded() && episode.analysis() != null && !sample.isIntentional();
   }
 
   /** Without the primary's current position, every standby would appear to catch up. */
@@ -144,7 +145,7 @@ public final class LagAnalyzer {
             .isPresent();
   }
 
-  private LagSample sample(
+  private LagSample takeSample(
       ClusterObservations cluster, NodeObservations node, Lsn end, Duration lagTime, long atNanos) {
     ServerState state = node.current().orElseThrow();
     Optional<NodeObservations> upstream =
@@ -161,10 +162,11 @@ public final class LagAnalyzer {
                     distance(it.flushed(), state.position())
                         + distance(it.replayed(), state.replayed())))
             .orElse(null);
-    long missing = end.bytesAheadOf(state.position());
-    LagSample.Upstream lagging =
+    long missingBytes = end.bytesAheadOf(state.position());
+    LagSample.Upstream laggingUpstream =
         upstream
-            .filter(it -> end.bytesAheadOf(it.current().orElseThrow().position()) > missing / 2)
+            .filter(
+                it -> end.bytesAheadOf(it.current().orElseThrow().position()) > missingBytes / 2)
             .map(it ->
                 new LagSample.Upstream(
                     it.node().name(),
@@ -172,19 +174,24 @@ public final class LagAnalyzer {
             .orElse(null);
     LagStages stages = LagStages.of(end, sender, state.position(), state.replayed());
     return new LagSample(
-        atNanos, state.replayed(), stages, hold(state, lagTime), sender != null, lagging);
+        atNanos,
+        state.replayed(),
+        stages,
+        replayHold(state, lagTime),
+        sender != null,
+        laggingUpstream);
   }
 
-  private static long distance(Lsn one, Lsn other) {
-    return one.bytesAheadOf(other) + other.bytesAheadOf(one);
+  private static long distance(Lsn first, Lsn other) {
+    return first.bytesAheadOf(other) + other.bytesAheadOf(first);
   }
 
-  private static LagSample.Hold hold(ServerState state, Duration lagTime) {
+  private static LagSample.Hold replayHold(ServerState state, Duration lagTime) {
     if (state.replayPaused()) {
       return LagSample.Hold.PAUSE;
     }
     String reason = state.recovery() == null ? null : state.recovery().heldUpBy();
-    if (ReplayProgress.BY_SESSIONS.equals(reason)) {
+    if (ReplayProgress.BLOCKED_BY_SESSIONS.equals(reason)) {
       return LagSample.Hold.CONFLICT;
     }
     Duration delay = ReplayProgress.applyDelay(reason);

@@ -38,23 +38,26 @@ final class LagClassifier {
     }
     if (latest.hold() == LagSample.Hold.DELAY
         || evidence.supports(
-            REPLAY_DELAYED, evidence.share(it -> it.startup().endsWith("/RecoveryApplyDelay")))) {
+            REPLAY_DELAYED,
+            evidence.waitFraction(it -> it.startup().endsWith("/RecoveryApplyDelay")))) {
       return new Explanation(REPLAY_DELAYED, "Replay waits for recovery_min_apply_delay.");
     }
     if (evidence.hasWaits()
         ? evidence.supports(
-            BLOCKING_SESSION, evidence.share(it -> ReplayProgress.isConflict(it.startup())))
+            BLOCKING_SESSION, evidence.waitFraction(it -> ReplayProgress.isConflict(it.startup())))
         : latest.hold() == LagSample.Hold.CONFLICT) {
-      return conflict(evidence.waits());
+      return explainConflict(evidence.waits());
     }
     double replayShare =
         evidence.mean(LagStages::replayBytes) / Math.max(1, evidence.mean(LagStages::total));
-    return withBurst(
+    return attributeToBurst(
         evidence,
-        evidence.supports(SLOW_REPLAY, replayShare) ? replay(evidence) : transfer(evidence));
+        evidence.supports(SLOW_REPLAY, replayShare)
+            ? explainReplayLag(evidence)
+            : explainTransferLag(evidence));
   }
 
-  private static Explanation conflict(List<WaitSample> waits) {
+  private static Explanation explainConflict(List<WaitSample> waits) {
     WaitSample sample =
         waits.reversed().stream()
             .filter(it -> ReplayProgress.isConflict(it.startup()))
@@ -76,10 +79,10 @@ final class LagClassifier {
     return new Explanation(BLOCKING_SESSION, reason + sessions + ".", sample.blockers());
   }
 
-  private static Explanation replay(LagEvidence evidence) {
+  private static Explanation explainReplayLag(LagEvidence evidence) {
     String backlog = bytes(evidence.latest().stages().replayBytes()) + " of WAL awaits replay";
     if (!evidence.hasWaits()) {
-      return withoutWaits(backlog);
+      return explainWithoutWaits(backlog);
     }
     return new Explanation(
         SLOW_REPLAY,
@@ -87,7 +90,7 @@ final class LagClassifier {
             .formatted(
                 backlog,
                 bytes(LagSample.replayRate(evidence.samples())),
-                percent(evidence.share(it -> it.startup().startsWith("IO/"))),
+                formatPercent(evidence.waitFraction(it -> it.startup().startsWith("IO/"))),
                 evidence.heldEarlier() ? " Replay was paused, delayed or blocked earlier." : ""));
   }
 
@@ -95,30 +98,34 @@ final class LagClassifier {
    * One process receives, writes and flushes WAL. A slow disk therefore leaves the WAL on the
    * primary just as a slow network does, and only the receiver's wait events tell them apart.
    */
-  private static Explanation transfer(LagEvidence evidence) {
+  private static Explanation explainTransferLag(LagEvidence evidence) {
     LagSample latest = evidence.latest();
     LagSample.Upstream upstream = latest.laggingUpstream();
     if (upstream != null) {
       // A standby forwards WAL before it replays it, so its replay cannot be the cause.
-      boolean inherited = Set.of(NETWORK, STANDBY_DISK, WAL_BURST).contains(upstream.cause());
+      boolean inheritsCause = Set.of(NETWORK, STANDBY_DISK, WAL_BURST).contains(upstream.cause());
       return new Explanation(
-          inherited ? upstream.cause() : UNKNOWN,
+          inheritsCause ? upstream.cause() : UNKNOWN,
           "Its upstream standby " + upstream.name() + " lacks the WAL too; check that first.");
     }
     String backlog =
         bytes(latest.stages().total() - latest.stages().replayBytes())
             + " of WAL has not reached the standby's disk";
     if (!evidence.hasWaits()) {
-      return withoutWaits(backlog);
+      return explainWithoutWaits(backlog);
     }
-    double disk = evidence.share(it -> it.receiver().startsWith("IO/"));
-    if (evidence.supports(STANDBY_DISK, disk)) {
+    double diskWaitShare = evidence.waitFraction(it -> it.receiver().startsWith("IO/"));
+    if (evidence.supports(STANDBY_DISK, diskWaitShare)) {
       return new Explanation(
           STANDBY_DISK,
-          backlog + ". Its WAL receiver waits for I/O " + percent(disk) + " of the time.");
+          backlog
+              + ". Its WAL receiver waits for I/O "
+              + formatPercent(diskWaitShare)
+              + " of the time.");
     }
-    double idle = evidence.share(it -> it.receiver().equals("Activity/WalReceiverMain"));
-    if (!evidence.supports(NETWORK, idle)) {
+    double idleShare =
+        evidence.waitFraction(it -> it.receiver().equals("Activity/WalReceiverMain"));
+    if (!evidence.supports(NETWORK, idleShare)) {
       return new Explanation(
           UNKNOWN, backlog + ". Its WAL receiver mainly waits for neither I/O nor data.");
     }
@@ -131,11 +138,15 @@ final class LagClassifier {
           UNKNOWN, backlog + ". Little is in transit, so the WAL sender may be slow.");
     }
     return new Explanation(
-        NETWORK, backlog + ". Its WAL receiver waits for data " + percent(idle) + " of the time.");
+        NETWORK,
+        backlog
+            + ". Its WAL receiver waits for data "
+            + formatPercent(idleShare)
+            + " of the time.");
   }
 
   /** A burst is the cause only if the standby is fast, and would keep up with the usual load. */
-  private static Explanation withBurst(LagEvidence evidence, Explanation bottleneck) {
+  private static Explanation attributeToBurst(LagEvidence evidence, Explanation bottleneck) {
     WalRateTracker.Burst burst = evidence.burst();
     if (burst == null
         || evidence.heldEarlier()
@@ -143,21 +154,23 @@ final class LagClassifier {
             WAL_BURST, burst.bytes() / Math.max(1, evidence.mean(LagStages::total)))) {
       return bottleneck;
     }
-    String written =
+    String burstSummary =
         "The primary wrote %s of WAL at %s/s; its usual rate is %s/s."
             .formatted(bytes(burst.bytes()), bytes(burst.rate()), bytes(burst.usualRate()));
-    long rate = LagSample.replayRate(evidence.samples());
-    long fast = Math.max(WalRateTracker.MIN_BURST_RATE, 2 * burst.usualRate());
-    return rate >= (evidence.previous() == WAL_BURST ? fast / 2 : fast)
-        ? new Explanation(WAL_BURST, written + " The standby follows at " + bytes(rate) + "/s.")
-        : new Explanation(bottleneck.cause(), bottleneck.summary() + " " + written);
+    long replayRate = LagSample.replayRate(evidence.samples());
+    long fastRateThreshold = Math.max(WalRateTracker.MIN_BURST_RATE, 2 * burst.usualRate());
+    return replayRate
+            >= (evidence.previous() == WAL_BURST ? fastRateThreshold / 2 : fastRateThreshold)
+        ? new Explanation(
+            WAL_BURST, burstSummary + " The standby follows at " + bytes(replayRate) + "/s.")
+        : new Explanation(bottleneck.cause(), bottleneck.summary() + " " + burstSummary);
   }
 
-  private static Explanation withoutWaits(String backlog) {
+  private static Explanation explainWithoutWaits(String backlog) {
     return new Explanation(UNKNOWN, backlog + ". Wait events are not available yet.");
   }
 
-  private static String percent(double fraction) {
+  private static String formatPercent(double fraction) {
     return Math.round(fraction * 10) * 10 + "%";
   }
 }

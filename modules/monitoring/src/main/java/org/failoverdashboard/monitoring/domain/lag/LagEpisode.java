@@ -30,7 +30,7 @@ final class LagEpisode {
   private @Nullable Long replaySpeed;
   private LagClassifier.@Nullable Explanation explanation;
   private LagForecast forecast = LagForecast.UNKNOWN;
-  private boolean heldEarlier;
+  private boolean previouslyBlocked;
   private int recoveredSamples;
   private int otherCauseSamples;
   private int noEstimateSamples;
@@ -49,7 +49,7 @@ final class LagEpisode {
    */
   void add(LagSample sample, boolean recovered, List<WaitSample> waits, WalRateTracker wal) {
     boolean reconfigured =
-        !samples.isEmpty() && samples.getLast().intentional() != sample.intentional();
+        !samples.isEmpty() && samples.getLast().isIntentional() != sample.isIntentional();
     if (reconfigured) {
       samples.clear();
       forecast = LagForecast.UNKNOWN;
@@ -62,17 +62,21 @@ final class LagEpisode {
       explanation = null;
     }
     if (!recovered && (explanation != null || samples.size() >= ONSET_SAMPLES)) {
-      explain(
+      updateExplanation(
           LagClassifier.classify(
               new LagEvidence(
-                  recent(CAUSE_SAMPLES), waits, wal.burstAfter(start), heldEarlier, cause())),
+                  recentSamples(CAUSE_SAMPLES),
+                  waits,
+                  wal.burstAfter(start),
+                  previouslyBlocked,
+                  cause())),
           reconfigured);
     }
     measureReplaySpeed();
     updateForecast(sample, recovered);
   }
 
-  private void explain(LagClassifier.Explanation next, boolean immediately) {
+  private void updateExplanation(LagClassifier.Explanation next, boolean immediately) {
     otherCauseSamples++;
     if (immediately
         || cause() == LagCause.UNKNOWN
@@ -81,7 +85,7 @@ final class LagEpisode {
       explanation = next;
       otherCauseSamples = 0;
     }
-    heldEarlier |=
+    previouslyBlocked |=
         switch (cause()) {
           case REPLAY_PAUSED, REPLAY_DELAYED, BLOCKING_SESSION -> true;
           case WAL_BURST, NETWORK, STANDBY_DISK, SLOW_REPLAY, UNKNOWN -> false;
@@ -90,36 +94,38 @@ final class LagEpisode {
 
   /** The replay rate shows the standby's capacity only while replay has work and is free to run. */
   private void measureReplaySpeed() {
-    List<LagSample> busy =
-        recent(CAUSE_SAMPLES).reversed().stream()
+    List<LagSample> busySamples =
+        recentSamples(CAUSE_SAMPLES).reversed().stream()
             .takeWhile(it ->
                 it.hold() == LagSample.Hold.NONE && it.stages().replayBytes() > SMALL_BACKLOG_BYTES)
             .toList()
             .reversed();
-    if (busy.size() >= ONSET_SAMPLES && cause() != LagCause.REPLAY_DELAYED) {
-      long rate = LagSample.replayRate(busy);
+    if (busySamples.size() >= ONSET_SAMPLES && cause() != LagCause.REPLAY_DELAYED) {
+      long rate = LagSample.replayRate(busySamples);
       replaySpeed = rate == 0 ? null : rate;
     }
   }
 
   private void updateForecast(LagSample sample, boolean recovered) {
     Duration delay = failoverDelay(sample.stages().replayBytes());
-    if (sample.intentional()) {
+    if (sample.isIntentional()) {
       forecast = new LagForecast(Trend.NOT_CATCHING_UP, null, delay);
       return;
     }
-    List<LagSample> recent = recent(CatchUpEstimator.MIN_SAMPLES);
-    boolean stalled = !recovered && LagSample.replayRate(recent) == 0;
-    Duration catchUp = stalled ? null : CatchUpEstimator.estimate(samples).orElse(null);
-    noEstimateSamples = catchUp == null ? noEstimateSamples + 1 : 0;
-    if (catchUp == null && !stalled && noEstimateSamples < CONFIRMATIONS) {
-      catchUp = forecast.catchUp();
+    List<LagSample> recentSamples = recentSamples(CatchUpEstimator.MIN_SAMPLES);
+    boolean stalled = !recovered && LagSample.replayRate(recentSamples) == 0;
+    Duration catchUpTime = stalled ? null : CatchUpEstimator.estimate(samples).orElse(null);
+    noEstimateSamples = catchUpTime == null ? noEstimateSamples + 1 : 0;
+    if (catchUpTime == null && !stalled && noEstimateSamples < CONFIRMATIONS) {
+      catchUpTime = forecast.catchUp();
     }
-    Trend otherwise =
-        recovered || recent.size() < CatchUpEstimator.MIN_SAMPLES
+    Trend fallbackTrend =
+        recovered || recentSamples.size() < CatchUpEstimator.MIN_SAMPLES
             ? Trend.UNKNOWN
             : Trend.NOT_CATCHING_UP;
-    forecast = new LagForecast(catchUp == null ? otherwise : Trend.CATCHING_UP, catchUp, delay);
+    forecast =
+        new LagForecast(
+            catchUpTime == null ? fallbackTrend : Trend.CATCHING_UP, catchUpTime, delay);
   }
 
   private @Nullable Duration failoverDelay(long unreplayedBytes) {
@@ -131,7 +137,7 @@ final class LagEpisode {
         : Duration.ofMillis(Math.round(unreplayedBytes * 1e3 / replaySpeed));
   }
 
-  private List<LagSample> recent(int count) {
+  private List<LagSample> recentSamples(int count) {
     return samples.subList(Math.max(0, samples.size() - count), samples.size());
   }
 
@@ -139,7 +145,7 @@ final class LagEpisode {
     return explanation == null ? LagCause.UNKNOWN : explanation.cause();
   }
 
-  boolean ended() {
+  boolean hasEnded() {
     return recoveredSamples >= (explanation == null ? 1 : CONFIRMATIONS);
   }
 

@@ -36,7 +36,7 @@ record LagEvidence(
   }
 
   /** Returns the fraction of the wait samples that match; 0 if there are too few. */
-  double share(Predicate<WaitSample> condition) {
+  double waitFraction(Predicate<WaitSample> condition) {
     return hasWaits() ? (double) waits.stream().filter(condition).count() / waits.size() : 0;
   }
 

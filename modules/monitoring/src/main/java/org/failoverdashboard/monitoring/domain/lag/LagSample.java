@@ -32,7 +32,7 @@ record LagSample(
   record Upstream(String name, LagCause cause) {}
 
   /** Whether an operator has paused or delayed replay, which needs no further evidence. */
-  boolean intentional() {
+  boolean isIntentional() {
     return hold == Hold.PAUSE || hold == Hold.DELAY;
   }
 

@@ -53,9 +53,9 @@ final class WalRateTracker {
       positions.removeFirst();
     }
     Position first = positions.getFirst();
-    double span = (atNanos - first.atNanos()) / 1e9;
-    if (span >= MIN_RATE_SECONDS) {
-      rate = Math.round(lsn.bytesAheadOf(first.lsn()) / span);
+    double spanSeconds = (atNanos - first.atNanos()) / 1e9;
+    if (spanSeconds >= MIN_RATE_SECONDS) {
+      rate = Math.round(lsn.bytesAheadOf(first.lsn()) / spanSeconds);
     }
   }
 

@@ -26,30 +26,30 @@ final class PeerViewCache implements PeerViews {
 
   private record Heard(PeerView sight, long atNanos) {}
 
-  private final String self;
-  private final Consumer<PeerView> changed;
+  private final String instanceName;
+  private final Consumer<PeerView> onChange;
   private final Time time;
   private final Map<Source, Heard> heard = new ConcurrentHashMap<>();
 
   /**
-   * @param self this instance's name; its own messages are ignored
-   * @param changed called when another instance's view changes
+   * @param instanceName this instance's name; its own messages are ignored
+   * @param onChange called when another instance's view changes
    */
-  PeerViewCache(String self, Consumer<PeerView> changed, Time time) {
-    this.self = self;
-    this.changed = changed;
+  PeerViewCache(String instanceName, Consumer<PeerView> onChange, Time time) {
+    this.instanceName = instanceName;
+    this.onChange = onChange;
     this.time = time;
   }
 
   /** Handles a message from the topic, and ignores a malformed one. */
-  void heard(String message) {
+  void onMessage(String message) {
     try {
       PeerView peerView = SharedViewMessage.parsePeerView(message);
-      if (!peerView.observer().equals(self)) {
-        take(peerView);
+      if (!peerView.observer().equals(instanceName)) {
+        store(peerView);
       }
-    } catch (RuntimeException unreadable) {
-      LOG.log(Level.DEBUG, "Ignored a malformed view from another instance", unreadable);
+    } catch (RuntimeException parseFailure) {
+      LOG.log(Level.DEBUG, "Ignored a malformed view from another instance", parseFailure);
     }
   }
 
@@ -58,22 +58,22 @@ final class PeerViewCache implements PeerViews {
     long now = time.nanoTime();
     heard.values().removeIf(it -> now - it.atNanos() > RedisKeyLayout.TIME_TO_LIVE.toNanos());
     return heard.values().stream()
-        .map(it -> aged(it.sight(), Duration.ofNanos(now - it.atNanos())))
+        .map(it -> withAge(it.sight(), Duration.ofNanos(now - it.atNanos())))
         .sorted(Comparator.comparing(PeerView::observer).thenComparing(PeerView::name))
         .toList();
   }
 
-  private void take(PeerView peerView) {
+  private void store(PeerView peerView) {
     Heard before =
         heard.put(
             new Source(peerView.observer(), peerView.cluster()),
             new Heard(peerView, time.nanoTime()));
     if (before == null || !before.sight().hasSameState(peerView)) {
-      changed.accept(peerView);
+      onChange.accept(peerView);
     }
   }
 
-  private static PeerView aged(PeerView peerView, Duration age) {
+  private static PeerView withAge(PeerView peerView, Duration age) {
     return new PeerView(
         peerView.observer(),
         peerView.cluster(),

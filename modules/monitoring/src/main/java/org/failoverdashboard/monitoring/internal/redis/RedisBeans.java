@@ -32,16 +32,16 @@ class RedisBeans {
   @Singleton
   RedisLiveStore liveStore(
       @Setting.Value(Setting.REDIS_URL) String url,
-      @Setting.Value(Setting.REDIS_CA_FILE) Optional<String> authorities,
-      MonitoringService monitors,
+      @Setting.Value(Setting.REDIS_CA_FILE) Optional<String> caFile,
+      MonitoringService monitoring,
       Time time) {
-    return RedisLiveStore.at(url, authorities.map(Path::of), monitors, threads, time);
+    return RedisLiveStore.create(url, caFile.map(Path::of), monitoring, threads, time);
   }
 
   @Produces
   @Singleton
   SharedCounters counts(RedisLiveStore store, Time time) {
-    return store.counts(time);
+    return store.counters(time);
   }
 
   /** A newer term from another instance only triggers an inventory refresh, never an action. */
@@ -49,9 +49,12 @@ class RedisBeans {
   @Singleton
   @Typed({PeerViewCache.class, PeerViews.class})
   PeerViewCache sights(
-      MonitoringService monitors, Inventory inventory, Event<PeerViewChanged> changed, Time time) {
+      MonitoringService monitoring,
+      Inventory inventory,
+      Event<PeerViewChanged> changed,
+      Time time) {
     return new PeerViewCache(
-        monitors.instanceName(),
+        monitoring.instanceName(),
         peerView -> {
           if (inventory
               .cluster(peerView.cluster())
@@ -64,7 +67,7 @@ class RedisBeans {
         time);
   }
 
-  static void changed(
+  static void onChange(
       @Observes ClusterViewChanged changed,
       RedisLiveStore store,
       ViewChangeFilter viewChangeFilter) {
@@ -74,7 +77,7 @@ class RedisBeans {
   }
 
   /** The event fires only on a real change, so instances do not notify each other in a loop. */
-  static void changed(@Observes InventoryChanged changed, RedisLiveStore store) {
+  static void onChange(@Observes InventoryChanged changed, RedisLiveStore store) {
     store.publishInventoryEdit();
   }
 }

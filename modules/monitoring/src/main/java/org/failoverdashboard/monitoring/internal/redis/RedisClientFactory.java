@@ -26,30 +26,30 @@ import org.redisson.config.SslVerificationMode;
 final class RedisClientFactory {
   private static final int CONNECT_TIMEOUT_MS = 1_000;
   private static final int COMMAND_TIMEOUT_MS = 500;
-  private static final int RETRIES = 1;
-  private static final int THREADS = 2;
-  private static final int CONNECTIONS = 4;
+  private static final int MAX_RETRIES = 1;
+  private static final int THREAD_COUNT = 2;
+  private static final int POOL_SIZE = 4;
 
   private RedisClientFactory() {}
 
-  static RedissonClient of(RedisUrl url) {
-    return of(url, Optional.empty());
+  static RedissonClient create(RedisUrl url) {
+    return create(url, Optional.empty());
   }
 
   /**
    * Creates a client that verifies the certificate chain and host name when it uses TLS.
    *
-   * @param authorities a PEM file of trusted CAs; empty for Java's trust store
+   * @param caFile a PEM file of trusted CAs; empty for Java's trust store
    * @throws IllegalArgumentException if the file is unreadable or the URL does not use TLS
    */
-  static RedissonClient of(RedisUrl url, Optional<Path> authorities) {
+  static RedissonClient create(RedisUrl url, Optional<Path> caFile) {
     Config config = new Config();
     config.setSslVerificationMode(SslVerificationMode.STRICT);
-    authorities.ifPresent(file -> config.setSslTrustManagerFactory(trusted(url, file)));
+    caFile.ifPresent(file -> config.setSslTrustManagerFactory(loadTrustManagers(url, file)));
     config.setLazyInitialization(true);
     config.setCodec(StringCodec.INSTANCE);
-    config.setThreads(THREADS);
-    config.setNettyThreads(THREADS);
+    config.setThreads(THREAD_COUNT);
+    config.setNettyThreads(THREAD_COUNT);
     if (url.user() != null) {
       config.setUsername(url.user());
     }
@@ -57,24 +57,24 @@ final class RedisClientFactory {
       config.setPassword(url.password());
     }
     switch (url.topology()) {
-      case SINGLE -> single(config, url);
-      case SENTINEL -> sentinel(config, url);
-      case CLUSTER -> cluster(config, url);
+      case SINGLE -> configureSingleServer(config, url);
+      case SENTINEL -> configureSentinel(config, url);
+      case CLUSTER -> configureCluster(config, url);
     }
     return Redisson.create(config);
   }
 
-  private static void single(Config config, RedisUrl url) {
+  private static void configureSingleServer(Config config, RedisUrl url) {
     withTimeouts(config.useSingleServer())
         .setAddress(url.addresses().getFirst())
         .setDatabase(url.database())
         .setConnectionMinimumIdleSize(1)
-        .setConnectionPoolSize(CONNECTIONS)
+        .setConnectionPoolSize(POOL_SIZE)
         .setSubscriptionConnectionPoolSize(1);
   }
 
-  private static void sentinel(Config config, RedisUrl url) {
-    masters(config.useSentinelServers())
+  private static void configureSentinel(Config config, RedisUrl url) {
+    withMasterReads(config.useSentinelServers())
         .setMasterName(url.master())
         .setSentinelUsername(url.sentinelUser())
         .setSentinelPassword(url.sentinelPassword())
@@ -82,38 +82,39 @@ final class RedisClientFactory {
         .addSentinelAddress(url.addresses().toArray(String[]::new));
   }
 
-  private static void cluster(Config config, RedisUrl url) {
-    masters(config.useClusterServers()).addNodeAddress(url.addresses().toArray(String[]::new));
+  private static void configureCluster(Config config, RedisUrl url) {
+    withMasterReads(config.useClusterServers())
+        .addNodeAddress(url.addresses().toArray(String[]::new));
   }
 
-  private static <T extends BaseMasterSlaveServersConfig<T>> T masters(T config) {
+  private static <T extends BaseMasterSlaveServersConfig<T>> T withMasterReads(T config) {
     return withTimeouts(config)
         .setReadMode(ReadMode.MASTER)
         .setMasterConnectionMinimumIdleSize(1)
-        .setMasterConnectionPoolSize(CONNECTIONS);
+        .setMasterConnectionPoolSize(POOL_SIZE);
   }
 
   private static <T extends BaseConfig<T>> T withTimeouts(T config) {
     return config
         .setConnectTimeout(CONNECT_TIMEOUT_MS)
         .setTimeout(COMMAND_TIMEOUT_MS)
-        .setRetryAttempts(RETRIES)
+        .setRetryAttempts(MAX_RETRIES)
         .setRetryDelay(new ConstantDelay(Duration.ofMillis(100)))
         .setReconnectionDelay(new ConstantDelay(Duration.ofMillis(500)));
   }
 
-  private static TrustManagerFactory trusted(RedisUrl url, Path authorities) {
+  private static TrustManagerFactory loadTrustManagers(RedisUrl url, Path caFile) {
     if (!url.tls()) {
       throw new IllegalArgumentException(
           "FAILOVER_REDIS_CA_FILE is set, but FAILOVER_REDIS_URL does not use TLS."
               + " Start the URL with rediss:// or end it with ?tls=true");
     }
     try {
-      return TrustedCertificates.of(Optional.of(authorities));
-    } catch (IOException unreadable) {
+      return TrustedCertificates.of(Optional.of(caFile));
+    } catch (IOException readFailure) {
       throw new IllegalArgumentException(
-          "FAILOVER_REDIS_CA_FILE " + authorities + " cannot be read: " + unreadable.getMessage(),
-          unreadable);
+          "FAILOVER_REDIS_CA_FILE " + caFile + " cannot be read: " + readFailure.getMessage(),
+          readFailure);
     }
   }
 }

@@ -18,7 +18,7 @@ import org.redisson.api.RedissonClient;
  */
 final class RedisCounters implements SharedCounters {
   private static final System.Logger LOG = System.getLogger(RedisCounters.class.getName());
-  private static final String PREFIX = "failover:count:";
+  private static final String KEY_PREFIX = "failover:count:";
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(5);
 
   private final RedissonClient redis;
@@ -32,65 +32,65 @@ final class RedisCounters implements SharedCounters {
   }
 
   @Override
-  public OptionalLong add(String key, Duration keptFor) {
-    if (pauses()) {
+  public OptionalLong add(String key, Duration ttl) {
+    if (isPaused()) {
       return OptionalLong.empty();
     }
     try {
-      RAtomicLong count = redis.getAtomicLong(PREFIX + key);
+      RAtomicLong count = redis.getAtomicLong(KEY_PREFIX + key);
       long now = count.incrementAndGet();
-      count.expire(keptFor);
+      count.expire(ttl);
       failed = false;
       return OptionalLong.of(now);
-    } catch (RuntimeException unreachable) {
-      missed(unreachable);
+    } catch (RuntimeException failure) {
+      recordFailure(failure);
       return OptionalLong.empty();
     }
   }
 
   @Override
-  public Map<String, Long> addAll(Map<String, Integer> more, Duration keptFor) {
-    if (more.isEmpty() || pauses()) {
+  public Map<String, Long> addAll(Map<String, Integer> increments, Duration ttl) {
+    if (increments.isEmpty() || isPaused()) {
       return Map.of();
     }
     try {
       RBatch batch = redis.createBatch();
       Map<String, RFuture<Long>> counts = new HashMap<>();
-      more.forEach((key, many) -> {
-        counts.put(key, batch.getAtomicLong(PREFIX + key).addAndGetAsync(many));
-        var _ = batch.getAtomicLong(PREFIX + key).expireAsync(keptFor);
+      increments.forEach((key, increment) -> {
+        counts.put(key, batch.getAtomicLong(KEY_PREFIX + key).addAndGetAsync(increment));
+        var _ = batch.getAtomicLong(KEY_PREFIX + key).expireAsync(ttl);
       });
       batch.execute();
       failed = false;
       return counts.entrySet().stream()
           .collect(
               Collectors.toMap(
-                  Map.Entry::getKey, each -> each.getValue().toCompletableFuture().join()));
-    } catch (RuntimeException unreachable) {
-      missed(unreachable);
+                  Map.Entry::getKey, entry -> entry.getValue().toCompletableFuture().join()));
+    } catch (RuntimeException failure) {
+      recordFailure(failure);
       return Map.of();
     }
   }
 
   @Override
   public void reset(String key) {
-    if (pauses()) {
+    if (isPaused()) {
       return;
     }
     try {
-      redis.getAtomicLong(PREFIX + key).delete();
-    } catch (RuntimeException unreachable) {
-      missed(unreachable);
+      redis.getAtomicLong(KEY_PREFIX + key).delete();
+    } catch (RuntimeException failure) {
+      recordFailure(failure);
     }
   }
 
-  private boolean pauses() {
+  private boolean isPaused() {
     return failed && time.nanoTime() - failedAtNanos < PAUSE_AFTER_FAILURE.toNanos();
   }
 
-  private void missed(RuntimeException unreachable) {
+  private void recordFailure(RuntimeException failure) {
     failed = true;
     failedAtNanos = time.nanoTime();
-    LOG.log(System.Logger.Level.DEBUG, "Cannot update a counter in Redis", unreachable);
+    LOG.log(System.Logger.Level.DEBUG, "Cannot update a counter in Redis", failure);
   }
 }

@@ -28,16 +28,16 @@ import org.redisson.client.codec.StringCodec;
  */
 final class RedisKeyLayout {
   static final Duration TIME_TO_LIVE = Duration.ofSeconds(15);
-  static final String CHANGES = "failover:changes";
-  static final String INVENTORY = "failover:inventory";
+  static final String CHANGES_TOPIC = "failover:changes";
+  static final String INVENTORY_TOPIC = "failover:inventory";
 
   private RedisKeyLayout() {}
 
-  static String viewKey(ClusterId cluster, String observer) {
-    return "failover:view:{" + cluster + "}:" + observer;
+  static String viewKey(ClusterId cluster, String instanceName) {
+    return "failover:view:{" + cluster + "}:" + instanceName;
   }
 
-  static String observersKey(ClusterId cluster) {
+  static String instancesKey(ClusterId cluster) {
     return "failover:observers:{" + cluster + "}";
   }
 
@@ -48,24 +48,25 @@ final class RedisKeyLayout {
    */
   static void write(RedissonClient redis, SharedViewMessage document) {
     ClusterId cluster = document.view().id();
-    String json = document.json();
+    String json = document.toJson();
     RBatch batch =
         redis.createBatch(BatchOptions.defaults().executionMode(ExecutionMode.IN_MEMORY_ATOMIC));
     var _ =
         batch
             .<String>getBucket(viewKey(cluster, document.observer()), StringCodec.INSTANCE)
             .setAsync(json, TIME_TO_LIVE);
-    addObserver(batch, cluster, document.observer(), document.at());
-    var _ = batch.getTopic(CHANGES, StringCodec.INSTANCE).publishAsync(json);
+    addInstance(batch, cluster, document.observer(), document.at());
+    var _ = batch.getTopic(CHANGES_TOPIC, StringCodec.INSTANCE).publishAsync(json);
     batch.execute();
   }
 
-  private static void addObserver(RBatch batch, ClusterId cluster, String observer, Instant at) {
-    RScoredSortedSetAsync<String> observers =
-        batch.getScoredSortedSet(observersKey(cluster), StringCodec.INSTANCE);
-    long expired = at.minus(TIME_TO_LIVE).toEpochMilli();
-    var _ = observers.addAsync(at.toEpochMilli(), observer);
-    var _ = observers.removeRangeByScoreAsync(0, true, expired, true);
-    var _ = observers.expireAsync(TIME_TO_LIVE);
+  private static void addInstance(
+      RBatch batch, ClusterId cluster, String instanceName, Instant writtenAt) {
+    RScoredSortedSetAsync<String> instances =
+        batch.getScoredSortedSet(instancesKey(cluster), StringCodec.INSTANCE);
+    long cutoffMillis = writtenAt.minus(TIME_TO_LIVE).toEpochMilli();
+    var _ = instances.addAsync(writtenAt.toEpochMilli(), instanceName);
+    var _ = instances.removeRangeByScoreAsync(0, true, cutoffMillis, true);
+    var _ = instances.expireAsync(TIME_TO_LIVE);
   }
 }

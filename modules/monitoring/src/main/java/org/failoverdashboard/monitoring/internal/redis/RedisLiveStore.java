@@ -33,54 +33,55 @@ import org.redisson.client.codec.StringCodec;
 public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   private static final Logger LOG = System.getLogger(RedisLiveStore.class.getName());
   private static final Duration PING_TIMEOUT = Duration.ofMillis(300);
-  private static final Duration PING_REMEMBERED = Duration.ofSeconds(1);
+  private static final Duration PING_CACHE_TTL = Duration.ofSeconds(1);
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(500);
 
   /**
    * How long the view of a failed primary is deferred, to leave the CPU to its failover. No
    * decision reads shared views. The view with the new primary is written immediately.
    */
-  private static final Duration FAILOVER_FIRST = Duration.ofMillis(250);
+  private static final Duration FAILOVER_WRITE_DELAY = Duration.ofMillis(250);
 
   private record Ping(boolean answered, long atNanos) {}
 
   private final RedissonClient redis;
-  private final MonitoringService monitors;
+  private final MonitoringService monitoring;
   private final ThreadFactory threads;
   private final Time time;
   private final ViewWriteQueue viewWriteQueue = new ViewWriteQueue();
   private final Thread writer;
-  private final AtomicBoolean hearing = new AtomicBoolean();
+  private final AtomicBoolean subscribed = new AtomicBoolean();
   private volatile boolean connected;
   private volatile boolean closed;
   private boolean failing;
   private @Nullable Ping lastPing;
 
   RedisLiveStore(
-      RedissonClient redis, MonitoringService monitors, ThreadFactory threads, Time time) {
+      RedissonClient redis, MonitoringService monitoring, ThreadFactory threads, Time time) {
     this.redis = redis;
-    this.monitors = monitors;
+    this.monitoring = monitoring;
     this.threads = threads;
     this.time = time;
-    this.writer = threads.newThread(this::writeAll);
+    this.writer = threads.newThread(this::runWriteLoop);
     writer.setName("share-live-state");
   }
 
   /** Creates a store for a URL in the form of {@code FAILOVER_REDIS_URL}. */
   public static RedisLiveStore at(
-      String url, MonitoringService monitors, ThreadFactory threads, Time time) {
-    return new RedisLiveStore(RedisClientFactory.of(RedisUrl.parse(url)), monitors, threads, time);
+      String url, MonitoringService monitoring, ThreadFactory threads, Time time) {
+    return new RedisLiveStore(
+        RedisClientFactory.create(RedisUrl.parse(url)), monitoring, threads, time);
   }
 
   /** Creates a store that trusts the CAs in the given PEM file, if there is one. */
-  static RedisLiveStore at(
+  static RedisLiveStore create(
       String url,
-      Optional<Path> authorities,
-      MonitoringService monitors,
+      Optional<Path> caFile,
+      MonitoringService monitoring,
       ThreadFactory threads,
       Time time) {
     return new RedisLiveStore(
-        RedisClientFactory.of(RedisUrl.parse(url), authorities), monitors, threads, time);
+        RedisClientFactory.create(RedisUrl.parse(url), caFile), monitoring, threads, time);
   }
 
   public void start() {
@@ -92,30 +93,30 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
    * others' inventory edits. Call it periodically to retry; an established subscription survives
    * Redis outages.
    */
-  void ensureSubscribed(Consumer<String> listener, Runnable editedElsewhere) {
-    if (hearing.compareAndSet(false, true)) {
-      threads.newThread(() -> subscribe(listener, editedElsewhere)).start();
+  void ensureSubscribed(Consumer<String> listener, Runnable onRemoteEdit) {
+    if (subscribed.compareAndSet(false, true)) {
+      threads.newThread(() -> subscribe(listener, onRemoteEdit)).start();
     }
   }
 
-  private void subscribe(Consumer<String> listener, Runnable editedElsewhere) {
+  private void subscribe(Consumer<String> listener, Runnable onRemoteEdit) {
     try {
       redis
-          .getTopic(RedisKeyLayout.CHANGES, StringCodec.INSTANCE)
+          .getTopic(RedisKeyLayout.CHANGES_TOPIC, StringCodec.INSTANCE)
           .addListener(String.class, (_, message) -> listener.accept(message));
       redis
-          .getTopic(RedisKeyLayout.INVENTORY, StringCodec.INSTANCE)
+          .getTopic(RedisKeyLayout.INVENTORY_TOPIC, StringCodec.INSTANCE)
           .addListener(
               String.class,
-              (_, editor) -> {
-                if (!editor.equals(monitors.instanceName())) {
-                  threads.newThread(editedElsewhere).start();
+              (_, editingInstance) -> {
+                if (!editingInstance.equals(monitoring.instanceName())) {
+                  threads.newThread(onRemoteEdit).start();
                 }
               });
       connected = true;
-    } catch (RuntimeException unreachable) {
-      hearing.set(false);
-      LOG.log(Level.DEBUG, "Cannot subscribe to Redis yet; retrying", unreachable);
+    } catch (RuntimeException failure) {
+      subscribed.set(false);
+      LOG.log(Level.DEBUG, "Cannot subscribe to Redis yet; retrying", failure);
     }
   }
 
@@ -123,15 +124,15 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   public void share(ClusterView view) {
     if (!view.diagnosis().kind().primaryLost()) {
       viewWriteQueue.put(view);
-    } else if (viewWriteQueue.hold(view)) {
+    } else if (viewWriteQueue.defer(view)) {
       threads.newThread(() -> releaseLater(view.id())).start();
     }
   }
 
   private void releaseLater(ClusterId cluster) {
     try {
-      time.sleep(FAILOVER_FIRST);
-    } catch (InterruptedException stopped) {
+      time.sleep(FAILOVER_WRITE_DELAY);
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
     viewWriteQueue.release(cluster);
@@ -143,7 +144,7 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   }
 
   /** Returns shared counters that use the same connections. */
-  SharedCounters counts(Time clock) {
+  SharedCounters counters(Time clock) {
     return new RedisCounters(redis, clock);
   }
 
@@ -153,14 +154,14 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
         .newThread(() -> {
           try {
             redis
-                .getTopic(RedisKeyLayout.INVENTORY, StringCodec.INSTANCE)
-                .publish(monitors.instanceName());
-          } catch (RuntimeException unreachable) {
+                .getTopic(RedisKeyLayout.INVENTORY_TOPIC, StringCodec.INSTANCE)
+                .publish(monitoring.instanceName());
+          } catch (RuntimeException failure) {
             LOG.log(
                 Level.DEBUG,
                 "Cannot publish an inventory edit; other instances will see it at their"
                     + " next refresh",
-                unreachable);
+                failure);
           }
         })
         .start();
@@ -169,7 +170,7 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   @Override
   public synchronized boolean available() {
     Ping last = lastPing;
-    if (last == null || time.nanoTime() - last.atNanos() > PING_REMEMBERED.toNanos()) {
+    if (last == null || time.nanoTime() - last.atNanos() > PING_CACHE_TTL.toNanos()) {
       last = new Ping(ping(), time.nanoTime());
       lastPing = last;
     }
@@ -189,57 +190,61 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
    */
   private boolean ping() {
     try {
-      RBucket<String> any = redis.getBucket("failover:ping", StringCodec.INSTANCE);
-      Future<?> answer =
+      RBucket<String> bucket = redis.getBucket("failover:ping", StringCodec.INSTANCE);
+      Future<?> response =
           connected
-              ? any.isExistsAsync()
+              ? bucket.isExistsAsync()
               : CompletableFuture.runAsync(
                   () -> {
-                    any.isExists();
+                    bucket.isExists();
                     connected = true;
                   },
-                  asking -> threads.newThread(asking).start());
-      answer.get(PING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                  task -> threads.newThread(task).start());
+      response.get(PING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       return true;
-    } catch (TimeoutException | ExecutionException | RuntimeException silent) {
+    } catch (TimeoutException | ExecutionException | RuntimeException pingFailure) {
       return false;
-    } catch (InterruptedException stopped) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return false;
     }
   }
 
-  private void writeAll() {
+  private void runWriteLoop() {
     try {
       while (!Thread.currentThread().isInterrupted()) {
         write(viewWriteQueue.take());
       }
-    } catch (InterruptedException stopped) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
   }
 
   private void write(ClusterView view) throws InterruptedException {
-    var seen = monitors.cluster(view.id()).orElse(null);
-    if (seen == null) {
+    var observation = monitoring.cluster(view.id()).orElse(null);
+    if (observation == null) {
       return;
     }
     try {
       RedisKeyLayout.write(
           redis,
-          SharedViewMessage.of(
-              monitors.instanceName(), view, seen.observations(), time.nanoTime(), time.now()));
+          SharedViewMessage.create(
+              monitoring.instanceName(),
+              view,
+              observation.observations(),
+              time.nanoTime(),
+              time.now()));
       logAvailabilityChange(false, "");
-    } catch (RuntimeException unreachable) {
+    } catch (RuntimeException failure) {
       if (closed) {
         return;
       }
-      logAvailabilityChange(true, String.valueOf(unreachable.getMessage()));
+      logAvailabilityChange(true, String.valueOf(failure.getMessage()));
       time.sleep(PAUSE_AFTER_FAILURE);
     }
   }
 
-  private void logAvailabilityChange(boolean failingNow, String why) {
+  private void logAvailabilityChange(boolean failingNow, String reason) {
     if (failingNow == failing) {
       return;
     }
@@ -248,7 +253,7 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
       LOG.log(
           Level.WARNING,
           "Live state is not shared with other instances: cannot write to Redis ("
-              + why
+              + reason
               + "). Monitoring and failover continue. Check FAILOVER_REDIS_URL and the"
               + " Redis server.");
     } else {

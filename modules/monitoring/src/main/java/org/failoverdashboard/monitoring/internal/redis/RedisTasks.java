@@ -27,7 +27,7 @@ class RedisTasks {
     store.start();
     PeriodicTask.Action renew =
         () -> {
-          store.ensureSubscribed(peerViews::heard, inventory::refresh);
+          store.ensureSubscribed(peerViews::onMessage, inventory::refresh);
           batcher.next(live.clusters(), ClusterView::id).forEach(store::renew);
         };
     return new PeriodicTask("renew-live-state", INTERVAL, renew)

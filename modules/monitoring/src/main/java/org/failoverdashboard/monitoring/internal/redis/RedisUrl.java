@@ -53,14 +53,14 @@ record RedisUrl(
    * @throws IllegalArgumentException with a message for the administrator that omits the password
    */
   static RedisUrl parse(String text) {
-    URI uri = uri(text);
+    URI uri = parseUri(text);
     String scheme = uri.getScheme() == null ? "" : uri.getScheme().toLowerCase(Locale.ROOT);
-    boolean tls = scheme.equals("rediss") || "true".equals(parameter(uri, "tls"));
+    boolean tls = scheme.equals("rediss") || "true".equals(queryParameter(uri, "tls"));
     return switch (scheme) {
-      case "redis", "rediss" -> of(Topology.SINGLE, tls, uri);
-      case "sentinel" -> of(Topology.SENTINEL, tls, uri);
-      case "cluster" -> of(Topology.CLUSTER, tls, uri);
-      default -> throw wrong("must start with redis://, rediss://, sentinel:// or cluster://");
+      case "redis", "rediss" -> fromUri(Topology.SINGLE, tls, uri);
+      case "sentinel" -> fromUri(Topology.SENTINEL, tls, uri);
+      case "cluster" -> fromUri(Topology.CLUSTER, tls, uri);
+      default -> throw invalidUrl("must start with redis://, rediss://, sentinel:// or cluster://");
     };
   }
 
@@ -75,66 +75,66 @@ record RedisUrl(
     return topology + " at " + servers;
   }
 
-  private static RedisUrl of(Topology topology, boolean tls, URI uri) {
+  private static RedisUrl fromUri(Topology topology, boolean tls, URI uri) {
     String authority = uri.getRawAuthority();
     if (authority == null) {
-      throw wrong("has no host");
+      throw invalidUrl("has no host");
     }
-    int at = authority.lastIndexOf('@');
-    if (at < 0 && uri.toString().contains("@")) {
-      throw wrong("has a /, ? or # in its password: write %2F, %3F and %23 for them");
+    int atIndex = authority.lastIndexOf('@');
+    if (atIndex < 0 && uri.toString().contains("@")) {
+      throw invalidUrl("has a /, ? or # in its password: write %2F, %3F and %23 for them");
     }
-    String[] signIn = at < 0 ? new String[0] : authority.substring(0, at).split(":", 2);
+    String[] userInfo = atIndex < 0 ? new String[0] : authority.substring(0, atIndex).split(":", 2);
     int port = topology == Topology.SENTINEL ? DEFAULT_SENTINEL_PORT : DEFAULT_PORT;
     List<HostPort> servers =
-        Arrays.stream(authority.substring(at + 1).split(",", -1))
-            .map(server -> server(server, port))
+        Arrays.stream(authority.substring(atIndex + 1).split(",", -1))
+            .map(server -> parseServer(server, port))
             .toList();
     if (topology == Topology.SINGLE && servers.size() > 1) {
-      throw wrong("lists several servers, which requires sentinel:// or cluster://");
+      throw invalidUrl("lists several servers, which requires sentinel:// or cluster://");
     }
     return new RedisUrl(
         topology,
         tls,
-        signIn.length < 2 ? null : decoded(signIn[0]),
-        signIn.length == 0 ? null : decoded(signIn[signIn.length - 1]),
+        userInfo.length < 2 ? null : decode(userInfo[0]),
+        userInfo.length == 0 ? null : decode(userInfo[userInfo.length - 1]),
         servers,
-        topology == Topology.SENTINEL ? 0 : database(topology, uri),
-        topology == Topology.SENTINEL ? master(uri) : null,
-        parameter(uri, "sentinel_user"),
-        parameter(uri, "sentinel_password"));
+        topology == Topology.SENTINEL ? 0 : parseDatabase(topology, uri),
+        topology == Topology.SENTINEL ? parseMasterName(uri) : null,
+        queryParameter(uri, "sentinel_user"),
+        queryParameter(uri, "sentinel_password"));
   }
 
-  private static @Nullable String parameter(URI uri, String name) {
+  private static @Nullable String queryParameter(URI uri, String name) {
     String query = uri.getRawQuery() == null ? "" : uri.getRawQuery();
     for (String pair : query.split("&", -1)) {
       if (pair.startsWith(name + "=")) {
-        return decoded(pair.substring(name.length() + 1));
+        return decode(pair.substring(name.length() + 1));
       }
     }
     return null;
   }
 
-  private static HostPort server(String text, int defaultPort) {
+  private static HostPort parseServer(String text, int defaultPort) {
     int colon = text.lastIndexOf(':');
     boolean hasPort = colon > text.lastIndexOf(']');
     try {
       return hasPort
           ? new HostPort(text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)))
           : new HostPort(text, defaultPort);
-    } catch (IllegalArgumentException notAnAddress) {
+    } catch (IllegalArgumentException invalidAddress) {
       // Do not quote the text: it may be a password whose @ is missing.
-      throw wrong("has a server address that is not host:port");
+      throw invalidUrl("has a server address that is not host:port");
     }
   }
 
-  private static int database(Topology topology, URI uri) {
+  private static int parseDatabase(Topology topology, URI uri) {
     String path = uri.getPath() == null ? "" : uri.getPath().replaceFirst("^/", "");
     if (path.isEmpty() || path.equals("0")) {
       return 0;
     }
     if (topology == Topology.CLUSTER || !path.matches("\\d{1,6}")) {
-      throw wrong(
+      throw invalidUrl(
           topology == Topology.CLUSTER
               ? "selects a database, but Redis Cluster supports only database 0"
               : "has an invalid database number after the host");
@@ -142,36 +142,36 @@ record RedisUrl(
     return Integer.parseInt(path);
   }
 
-  private static String master(URI uri) {
+  private static String parseMasterName(URI uri) {
     String path = uri.getPath() == null ? "" : uri.getPath();
     if (path.length() < 2) {
-      throw wrong("lacks the master's name: sentinel://host:26379/NAME");
+      throw invalidUrl("lacks the master's name: sentinel://host:26379/NAME");
     }
     return path.substring(1);
   }
 
   /** Decodes like redis-cli: a plus sign is not a space. */
-  private static @Nullable String decoded(String text) {
+  private static @Nullable String decode(String text) {
     return text.isEmpty()
         ? null
         : URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
   }
 
-  private static URI uri(String text) {
+  private static URI parseUri(String text) {
     try {
       return new URI(text.strip());
     } catch (URISyntaxException malformed) {
-      throw wrong(
+      throw invalidUrl(
           "is not a valid URL: character "
               + (malformed.getIndex() + 1)
               + " must be percent-encoded");
     }
   }
 
-  private static IllegalArgumentException wrong(String what) {
+  private static IllegalArgumentException invalidUrl(String problem) {
     return new IllegalArgumentException(
         "FAILOVER_REDIS_URL "
-            + what
+            + problem
             + "; it should look like redis://:password@host:6379,"
             + " sentinel://host:26379,host:26379/master or cluster://host:6379,host:6379");
   }

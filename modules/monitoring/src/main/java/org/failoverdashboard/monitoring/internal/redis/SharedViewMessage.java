@@ -53,30 +53,36 @@ record SharedViewMessage(String observer, Instant at, ClusterView view, List<Unu
    */
   record Unusable(NodeId node, FailureKind kind, Instant since) {}
 
-  static SharedViewMessage of(
-      String observer, ClusterView view, ClusterObservations seen, long nowNanos, Instant now) {
+  static SharedViewMessage create(
+      String instanceName,
+      ClusterView view,
+      ClusterObservations observations,
+      long nowNanos,
+      Instant now) {
     List<Unusable> unusable =
-        seen.nodes().stream()
-            .map(node -> unusable(node, nowNanos, now))
+        observations.nodes().stream()
+            .map(node -> toUnusable(node, nowNanos, now))
             .flatMap(Optional::stream)
             .toList();
-    return new SharedViewMessage(observer, now, view, unusable);
+    return new SharedViewMessage(instanceName, now, view, unusable);
   }
 
-  String json() {
+  String toJson() {
     try {
       return JSON.writeValueAsString(this);
-    } catch (JsonProcessingException impossible) {
-      throw new IllegalStateException("Cannot serialize a cluster view", impossible);
+    } catch (JsonProcessingException unexpected) {
+      throw new IllegalStateException("Cannot serialize a cluster view", unexpected);
     }
   }
 
-  private static Optional<Unusable> unusable(NodeObservations node, long nowNanos, Instant now) {
-    long since = node.unusableSince().orElse(nowNanos);
+  private static Optional<Unusable> toUnusable(NodeObservations node, long nowNanos, Instant now) {
+    long sinceNanos = node.unusableSince().orElse(nowNanos);
     return node.failure()
         .map(failed ->
             new Unusable(
-                node.node().id(), failed.kind(), now.minus(Duration.ofNanos(nowNanos - since))));
+                node.node().id(),
+                failed.kind(),
+                now.minus(Duration.ofNanos(nowNanos - sinceNanos))));
   }
 
   /**
@@ -95,33 +101,33 @@ record SharedViewMessage(String observer, Instant at, ClusterView view, List<Unu
           new ClusterId(UUID.fromString(view.path("id").asText())),
           view.path("name").asText(),
           view.path("term").asLong(),
-          kind(Diagnosis.Kind.class, view.path("diagnosis"), Diagnosis.Kind.UNKNOWN),
+          parseKind(Diagnosis.Kind.class, view.path("diagnosis"), Diagnosis.Kind.UNKNOWN),
           view.path("diagnosis").path("evidence").asText(),
-          unusable(document.path("unusable"), names),
+          toUnusable(document.path("unusable"), names),
           Duration.ZERO);
     } catch (JsonProcessingException | DateTimeParseException malformed) {
       throw new IllegalArgumentException("Malformed cluster view message", malformed);
     }
   }
 
-  private static List<PeerView.Unusable> unusable(JsonNode all, Map<String, String> names) {
+  private static List<PeerView.Unusable> toUnusable(JsonNode entries, Map<String, String> names) {
     List<PeerView.Unusable> unusable = new ArrayList<>();
-    for (JsonNode one : all) {
-      String id = one.path("node").asText();
+    for (JsonNode entry : entries) {
+      String id = entry.path("node").asText();
       unusable.add(
           new PeerView.Unusable(
               names.getOrDefault(id, id),
-              kind(FailureKind.class, one, FailureKind.ERROR),
-              Instant.parse(one.path("since").asText())));
+              parseKind(FailureKind.class, entry, FailureKind.ERROR),
+              Instant.parse(entry.path("since").asText())));
     }
     return unusable;
   }
 
-  private static <E extends Enum<E>> E kind(Class<E> type, JsonNode holder, E otherwise) {
+  private static <E extends Enum<E>> E parseKind(Class<E> type, JsonNode parent, E fallback) {
     try {
-      return Enum.valueOf(type, holder.path("kind").asText());
-    } catch (IllegalArgumentException ofAnotherVersion) {
-      return otherwise;
+      return Enum.valueOf(type, parent.path("kind").asText());
+    } catch (IllegalArgumentException unknownValue) {
+      return fallback;
     }
   }
 }

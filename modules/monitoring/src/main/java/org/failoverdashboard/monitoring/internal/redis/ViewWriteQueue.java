@@ -21,15 +21,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: each cluster has at most one queued and one deferred view, so the queue is bounded.
  */
 final class ViewWriteQueue {
-  private final Map<ClusterId, ClusterView> news = new LinkedHashMap<>();
-  private final Map<ClusterId, ClusterView> held = new HashMap<>();
+  private final Map<ClusterId, ClusterView> changedViews = new LinkedHashMap<>();
+  private final Map<ClusterId, ClusterView> deferredViews = new HashMap<>();
   private final Map<ClusterId, ClusterView> renewals = new LinkedHashMap<>();
 
   /** Queues a changed view without blocking. */
   synchronized void put(ClusterView view) {
     renewals.remove(view.id());
-    held.remove(view.id());
-    news.put(view.id(), view);
+    deferredViews.remove(view.id());
+    changedViews.put(view.id(), view);
     notifyAll();
   }
 
@@ -38,12 +38,12 @@ final class ViewWriteQueue {
    *
    * @return whether the cluster had no deferred view yet
    */
-  synchronized boolean hold(ClusterView view) {
-    return held.put(view.id(), view) == null;
+  synchronized boolean defer(ClusterView view) {
+    return deferredViews.put(view.id(), view) == null;
   }
 
   synchronized void release(ClusterId cluster) {
-    ClusterView view = held.get(cluster);
+    ClusterView view = deferredViews.get(cluster);
     if (view != null) {
       put(view);
     }
@@ -51,7 +51,7 @@ final class ViewWriteQueue {
 
   /** Queues an unchanged view to renew its expiry, without blocking. */
   synchronized void renew(ClusterView view) {
-    if (!news.containsKey(view.id()) && !held.containsKey(view.id())) {
+    if (!changedViews.containsKey(view.id()) && !deferredViews.containsKey(view.id())) {
       renewals.put(view.id(), view);
       notifyAll();
     }
@@ -59,10 +59,11 @@ final class ViewWriteQueue {
 
   /** Waits until there is a view, and takes it out. */
   synchronized ClusterView take() throws InterruptedException {
-    while (news.isEmpty() && renewals.isEmpty()) {
+    while (changedViews.isEmpty() && renewals.isEmpty()) {
       wait();
     }
-    Iterator<ClusterView> next = (news.isEmpty() ? renewals : news).values().iterator();
+    Iterator<ClusterView> next =
+        (changedViews.isEmpty() ? renewals : changedViews).values().iterator();
     ClusterView view = next.next();
     next.remove();
     return view;
@@ -81,7 +82,7 @@ final class ViewWriteQueue {
         Diagnosis.Kind diagnosis,
         List<NodeState> nodes) {}
 
-    private final Map<ClusterId, SharedSummary> told = new ConcurrentHashMap<>();
+    private final Map<ClusterId, SharedSummary> lastSummaries = new ConcurrentHashMap<>();
 
     /** Records the view and returns whether it differs significantly from the previous one. */
     boolean hasChanged(ClusterView view) {
@@ -92,7 +93,7 @@ final class ViewWriteQueue {
               view.paused(),
               view.diagnosis().kind(),
               view.nodes().stream().map(NodeView::state).toList());
-      return !now.equals(told.put(view.id(), now));
+      return !now.equals(lastSummaries.put(view.id(), now));
     }
   }
 }

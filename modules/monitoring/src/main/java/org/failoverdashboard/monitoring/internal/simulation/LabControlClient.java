@@ -23,7 +23,7 @@ import org.failoverdashboard.common.network.BoundedHttpClient;
  * from a file on every request, because the lab rewrites the file at each start.
  */
 final class LabControlClient {
-  private static final Duration LIMIT = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final JsonMapper JSON = new JsonMapper();
 
   private final Path file;
@@ -45,27 +45,27 @@ final class LabControlClient {
     }
   }
 
-  void command(String name, Map<String, String> parameters) throws LabRefusedException {
+  void sendCommand(String name, Map<String, String> parameters) throws LabRefusedException {
     send("POST", name, parameters);
   }
 
   private String send(String method, String name, Map<String, String> parameters)
       throws LabRefusedException {
     try {
-      Properties control = new Properties();
-      control.load(new StringReader(Files.readString(file)));
-      String address = "http://127.0.0.1:" + control.getProperty("port") + "/" + name;
+      Properties properties = new Properties();
+      properties.load(new StringReader(Files.readString(file)));
+      String address = "http://127.0.0.1:" + properties.getProperty("port") + "/" + name;
       HttpRequest request =
-          HttpRequest.newBuilder(URI.create(address + query(parameters)))
-              .timeout(LIMIT)
-              .header("Authorization", "Bearer " + control.getProperty("token"))
+          HttpRequest.newBuilder(URI.create(address + toQueryString(parameters)))
+              .timeout(TIMEOUT)
+              .header("Authorization", "Bearer " + properties.getProperty("token"))
               .method(method, BodyPublishers.noBody())
               .build();
-      HttpResponse<String> answer = http.send(request);
-      if (answer.statusCode() != 200) {
-        throw new LabRefusedException("The lab refused: " + answer.body());
+      HttpResponse<String> response = http.send(request);
+      if (response.statusCode() != 200) {
+        throw new LabRefusedException("The lab refused: " + response.body());
       }
-      return answer.body();
+      return response.body();
     } catch (IOException e) {
       throw new LabRefusedException(
           "The lab is not responding. Check that it is still running.", e);
@@ -76,7 +76,7 @@ final class LabControlClient {
     }
   }
 
-  private static String query(Map<String, String> parameters) {
+  private static String toQueryString(Map<String, String> parameters) {
     return parameters.entrySet().stream()
         .map(it -> it.getKey() + "=" + URLEncoder.encode(it.getValue(), StandardCharsets.UTF_8))
         .collect(Collectors.joining("&", "?", ""));
@@ -86,12 +86,12 @@ final class LabControlClient {
   static final class LabRefusedException extends Exception {
     private static final long serialVersionUID = 1;
 
-    LabRefusedException(String sentence) {
-      super(sentence);
+    LabRefusedException(String message) {
+      super(message);
     }
 
-    LabRefusedException(String sentence, Throwable cause) {
-      super(sentence, cause);
+    LabRefusedException(String message, Throwable cause) {
+      super(message, cause);
     }
   }
 }

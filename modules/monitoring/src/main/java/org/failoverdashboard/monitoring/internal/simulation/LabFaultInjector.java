@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * cluster name is not enough.
  */
 final class LabFaultInjector {
-  private static final Duration REMEMBERED = Duration.ofSeconds(5);
+  private static final Duration ADDRESS_CACHE_TTL = Duration.ofSeconds(5);
 
   /** The cached node addresses of the lab. */
   private record Known(Map<String, String> nodeByAddress, long atNanos) {}
@@ -41,7 +41,7 @@ final class LabFaultInjector {
     this.time = time;
   }
 
-  boolean isLab(String cluster, String node) {
+  boolean isLabNode(String cluster, String node) {
     return labName(cluster, node).isPresent();
   }
 
@@ -53,43 +53,43 @@ final class LabFaultInjector {
                 it.cluster(),
                 it.node(),
                 it.peer(),
-                isLab(it.cluster(), it.node())
-                    && (it.peer() == null || isLab(it.cluster(), it.peer()))))
+                isLabNode(it.cluster(), it.node())
+                    && (it.peer() == null || isLabNode(it.cluster(), it.peer()))))
         .toList();
   }
 
   /**
    * @throws LabRefusedException if a fault could not be injected; earlier ones stay active
    */
-  void begin(Simulation simulation, Duration lasting) throws LabRefusedException {
+  void injectFaults(Simulation simulation, Duration duration) throws LabRefusedException {
     for (Place place : simulation.places()) {
       if (line != null && place.real()) {
-        line.command("simulate", parameters(simulation, place, lasting));
+        line.sendCommand("simulate", parameters(simulation, place, duration));
       }
     }
   }
 
   /** Removes the faults. They also expire in the lab, so a failure here is harmless. */
-  void end(Simulation simulation) throws LabRefusedException {
+  void removeFaults(Simulation simulation) throws LabRefusedException {
     for (Place place : simulation.places()) {
       if (line != null && place.real()) {
-        line.command("end", Map.of("id", id(simulation, place)));
+        line.sendCommand("end", Map.of("id", faultId(simulation, place)));
       }
     }
   }
 
-  private Map<String, String> parameters(Simulation simulation, Place place, Duration lasting)
+  private Map<String, String> parameters(Simulation simulation, Place place, Duration duration)
       throws LabRefusedException {
-    String[] lab =
+    String[] labNameParts =
         labName(place.cluster(), place.node())
             .orElseThrow(() -> new LabRefusedException("The lab has no node " + place.node() + "."))
             .split("/", 2);
     Map<String, String> parameters = new HashMap<>();
-    parameters.put("id", id(simulation, place));
+    parameters.put("id", faultId(simulation, place));
     parameters.put("fault", simulation.fault().word());
-    parameters.put("cluster", lab[0]);
-    parameters.put("node", lab[1]);
-    parameters.put("for_ms", String.valueOf(lasting.toMillis()));
+    parameters.put("cluster", labNameParts[0]);
+    parameters.put("node", labNameParts[1]);
+    parameters.put("for_ms", String.valueOf(duration.toMillis()));
     if (simulation.fault() == SimulatedFault.LAG) {
       parameters.put("lag_ms", String.valueOf(simulation.lag().toMillis()));
     }
@@ -103,25 +103,25 @@ final class LabFaultInjector {
     return parameters;
   }
 
-  private static String id(Simulation simulation, Place place) {
+  private static String faultId(Simulation simulation, Place place) {
     return simulation.id() + "." + place.cluster() + "." + place.node();
   }
 
   private Optional<String> labName(String cluster, String node) {
-    Map<String, String> lab = nodeByAddress();
-    return lab.isEmpty()
+    Map<String, String> labNodes = nodeByAddress();
+    return labNodes.isEmpty()
         ? Optional.empty()
         : inventory
             .cluster(cluster)
             .flatMap(it -> it.node(node))
             .map(Node::address)
-            .map(address -> lab.get(address.toString()));
+            .map(address -> labNodes.get(address.toString()));
   }
 
   private Map<String, String> nodeByAddress() {
     Known last = known;
     long now = time.nanoTime();
-    if (last != null && now - last.atNanos() < REMEMBERED.toNanos()) {
+    if (last != null && now - last.atNanos() < ADDRESS_CACHE_TTL.toNanos()) {
       return last.nodeByAddress();
     }
     Map<String, String> nodes = new HashMap<>();
@@ -129,7 +129,7 @@ final class LabFaultInjector {
       if (line != null) {
         line.addresses().forEach((name, address) -> nodes.put(address, name));
       }
-    } catch (LabRefusedException notUp) {
+    } catch (LabRefusedException labUnavailable) {
       // No fault can be injected while the lab is down.
       nodes.clear();
     }

@@ -45,7 +45,7 @@ final class RunningSimulations implements FaultSimulationService {
    * A lab standby requests a keepalive after 5 s and disconnects after 10 s ({@code
    * wal_receiver_timeout}), so much more lag would cause an outage.
    */
-  private static final Duration MOST_REAL_LAG = Duration.ofSeconds(3);
+  private static final Duration MAX_REAL_LAG = Duration.ofSeconds(3);
 
   /**
    * The dependencies of the service.
@@ -64,14 +64,15 @@ final class RunningSimulations implements FaultSimulationService {
 
   private final SimulationStore store;
   private final LabFaultInjector lab;
-  private final SimulationDependencies around;
-  private final ReentrantLock refreshing = new ReentrantLock();
+  private final SimulationDependencies dependencies;
+  private final ReentrantLock refreshLock = new ReentrantLock();
   private volatile List<Simulation> running = List.of();
 
-  RunningSimulations(SimulationStore store, LabFaultInjector lab, SimulationDependencies around) {
+  RunningSimulations(
+      SimulationStore store, LabFaultInjector lab, SimulationDependencies dependencies) {
     this.store = store;
     this.lab = lab;
-    this.around = around;
+    this.dependencies = dependencies;
   }
 
   @Override
@@ -80,45 +81,48 @@ final class RunningSimulations implements FaultSimulationService {
   }
 
   @Override
-  public ClusterView applyTo(ClusterView observed) {
+  public ClusterView applyTo(ClusterView view) {
     List<Simulation> now = running;
-    return now.isEmpty() ? observed : SimulationOverlay.apply(observed, now, around.time().now());
+    return now.isEmpty() ? view : SimulationOverlay.apply(view, now, dependencies.time().now());
   }
 
   @Override
   public boolean isLab(String cluster, String node) {
-    return lab.isLab(cluster, node);
+    return lab.isLabNode(cluster, node);
   }
 
   @Override
-  public Simulation start(SimulationForm form, Actor by) {
+  public Simulation start(SimulationForm form, Actor actor) {
     ValidatedSimulation validatedSimulation =
-        SimulationValidator.validate(form, around.inventory());
+        SimulationValidator.validate(form, dependencies.inventory());
     List<Place> places = lab.markLabPlaces(validatedSimulation.places());
-    if (validatedSimulation.lag().compareTo(MOST_REAL_LAG) > 0
+    if (validatedSimulation.lag().compareTo(MAX_REAL_LAG) > 0
         && places.stream().anyMatch(Place::real)) {
       throw new InvalidInputException(
           "lag_ms",
           "must be at most %d ms in a lab, because more lag disconnects its standbys, was %d"
-              .formatted(MOST_REAL_LAG.toMillis(), validatedSimulation.lag().toMillis()));
+              .formatted(MAX_REAL_LAG.toMillis(), validatedSimulation.lag().toMillis()));
     }
-    UUID id = around.ids().next();
-    Simulation begun =
-        query(() -> store.begin(id, validatedSimulation, places, by, MAX_RUNNING))
+    UUID id = dependencies.ids().next();
+    Simulation simulation =
+        query(() -> store.insert(id, validatedSimulation, places, actor, MAX_RUNNING))
             .orElseThrow(() ->
                 new InventoryConflictException(
                     "", MAX_RUNNING + " simulations are already running. Stop one first."));
     // Register the simulation first, so that its effects are attributed to it.
     refresh();
-    begin(begun, validatedSimulation.lasting());
+    startInLab(simulation, validatedSimulation.lasting());
     recordEvent(
-        begun, "simulation.started", by, begun.words() + " is simulated; " + begun.manner());
-    return begun;
+        simulation,
+        "simulation.started",
+        actor,
+        simulation.words() + " is simulated; " + simulation.manner());
+    return simulation;
   }
 
-  private void begin(Simulation simulation, Duration lasting) {
+  private void startInLab(Simulation simulation, Duration duration) {
     try {
-      lab.begin(simulation, lasting);
+      lab.injectFaults(simulation, duration);
     } catch (LabRefusedException refused) {
       query(() -> store.end(simulation.id(), End.FAILED));
       endInLab(simulation);
@@ -128,21 +132,21 @@ final class RunningSimulations implements FaultSimulationService {
   }
 
   @Override
-  public void stop(UUID id, Actor by) {
-    Simulation ended =
+  public void stop(UUID id, Actor actor) {
+    Simulation simulation =
         query(() -> store.end(id, End.STOPPED))
             .orElseThrow(
                 () -> new NotInInventoryException("Simulation " + id + " is not running."));
-    ended(ended, by, "was stopped");
+    finish(simulation, actor, "was stopped");
     refresh();
   }
 
   @Override
-  public int stopAll(Actor by) {
+  public int stopAll(Actor actor) {
     int count = 0;
-    for (Simulation simulation : query(store::running)) {
+    for (Simulation simulation : query(store::findRunning)) {
       if (query(() -> store.end(simulation.id(), End.STOPPED)).isPresent()) {
-        ended(simulation, by, "was stopped");
+        finish(simulation, actor, "was stopped");
         count++;
       }
     }
@@ -152,19 +156,21 @@ final class RunningSimulations implements FaultSimulationService {
 
   /** Ends expired simulations and loads the changes made by other instances. */
   void refresh() {
-    refreshing.lock();
+    refreshLock.lock();
     try {
-      if (around.control().migrated()) {
-        store.endOverdue().forEach(it -> ended(it, Actor.observer(around.observer()), "expired"));
-        replaceRunning(store.running());
+      if (dependencies.control().migrated()) {
+        store
+            .endExpired()
+            .forEach(it -> finish(it, Actor.observer(dependencies.observer()), "expired"));
+        replaceRunning(store.findRunning());
       }
-    } catch (SQLException notNow) {
+    } catch (SQLException failure) {
       // An outage of the control database is reported elsewhere.
-      LOG.log(DEBUG, "Cannot read the running simulations", notNow);
+      LOG.log(DEBUG, "Cannot read the running simulations", failure);
       replaceRunning(
-          running.stream().filter(it -> it.endsAt().isAfter(around.time().now())).toList());
+          running.stream().filter(it -> it.endsAt().isAfter(dependencies.time().now())).toList());
     } finally {
-      refreshing.unlock();
+      refreshLock.unlock();
     }
   }
 
@@ -174,21 +180,24 @@ final class RunningSimulations implements FaultSimulationService {
       return;
     }
     running = List.copyOf(now);
-    List<Simulation> gone = new ArrayList<>(before);
-    gone.removeAll(now);
-    gone.forEach(this::endInLab);
-    around.changed().run();
+    List<Simulation> endedSimulations = new ArrayList<>(before);
+    endedSimulations.removeAll(now);
+    endedSimulations.forEach(this::endInLab);
+    dependencies.changed().run();
   }
 
-  private void ended(Simulation simulation, Actor by, String how) {
+  private void finish(Simulation simulation, Actor actor, String outcome) {
     endInLab(simulation);
     recordEvent(
-        simulation, "simulation.ended", by, "the simulated " + simulation.words() + " " + how);
+        simulation,
+        "simulation.ended",
+        actor,
+        "the simulated " + simulation.words() + " " + outcome);
   }
 
   private void endInLab(Simulation simulation) {
     try {
-      lab.end(simulation);
+      lab.removeFaults(simulation);
     } catch (LabRefusedException refused) {
       LOG.log(
           WARNING,
@@ -197,18 +206,18 @@ final class RunningSimulations implements FaultSimulationService {
     }
   }
 
-  private void recordEvent(Simulation simulation, String type, Actor by, String what) {
-    around
+  private void recordEvent(Simulation simulation, String type, Actor actor, String description) {
+    dependencies
         .events()
         .accept(
             new DomainEvent(
-                around.ids().next(),
+                dependencies.ids().next(),
                 simulation.target().stream(),
                 type,
-                around.time().now(),
-                by,
+                dependencies.time().now(),
+                actor,
                 null,
-                what + " (" + simulation.reason() + ")",
+                description + " (" + simulation.reason() + ")",
                 Map.of(
                     "simulation", simulation.id().toString(),
                     "fault", simulation.fault().word(),
@@ -223,7 +232,7 @@ final class RunningSimulations implements FaultSimulationService {
   }
 
   private <T> T query(Question<T> question) {
-    around.control().requireMigrated();
+    dependencies.control().requireMigrated();
     try {
       return question.ask();
     } catch (SQLException e) {

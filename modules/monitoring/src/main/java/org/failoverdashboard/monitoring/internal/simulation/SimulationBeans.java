@@ -32,14 +32,14 @@ class SimulationBeans {
   RunningSimulations simulations(
       ControlDatabase control,
       Inventory inventory,
-      @Setting.Value(Setting.LAB_CONTROL) Optional<String> labControl,
-      @Setting.Value(Setting.INSTANCE) String observer,
+      @Setting.Value(Setting.LAB_CONTROL) Optional<String> labControlFile,
+      @Setting.Value(Setting.INSTANCE) String instanceName,
       Event<DomainEvent> events,
       Event<SimulationsChanged> changed,
       IdGenerator idGenerator,
       Time time) {
     LabControlClient line =
-        labControl.map(file -> new LabControlClient(Path.of(file))).orElse(null);
+        labControlFile.map(file -> new LabControlClient(Path.of(file))).orElse(null);
     return new RunningSimulations(
         new SimulationStore(database),
         new LabFaultInjector(line, inventory, time),
@@ -48,7 +48,7 @@ class SimulationBeans {
             inventory,
             events::fire,
             () -> changed.fire(new SimulationsChanged()),
-            observer,
+            instanceName,
             idGenerator,
             time));
   }

@@ -31,7 +31,7 @@ final class SimulationStore {
       " id, fault, target, lag_ms, started_at, ends_at, by_kind, by_name, reason, places ";
 
   /** Enforces the limit on running simulations, except against concurrent inserts. */
-  private static final String INSERT =
+  private static final String INSERT_SQL =
       """
       insert into simulation (id, fault, target, lag_ms, places, reason, by_kind, by_name, ends_at)
       select ?, ?, ?, ?, ?::jsonb, ?, ?, ?, clock_timestamp() + ? * interval '1 ms'
@@ -40,11 +40,11 @@ final class SimulationStore {
       """
           + COLUMNS;
 
-  private static final String RUNNING =
+  private static final String SELECT_RUNNING_SQL =
       "select" + COLUMNS + "from simulation where ended_at is null order by id desc";
 
   /** Only one instance ends a simulation; the others update no row. */
-  private static final String END =
+  private static final String END_SQL =
       """
       update simulation set ended_at = clock_timestamp(), ended_as = ?
       where id = ? and ended_at is null
@@ -52,7 +52,7 @@ final class SimulationStore {
       """
           + COLUMNS;
 
-  private static final String RAN_OUT =
+  private static final String END_EXPIRED_SQL =
       """
       update simulation set ended_at = clock_timestamp(), ended_as = 'RAN_OUT'
       where ended_at is null and ends_at <= clock_timestamp()
@@ -69,49 +69,49 @@ final class SimulationStore {
   }
 
   /** Records a new simulation; empty if the limit is reached. */
-  Optional<Simulation> begin(
+  Optional<Simulation> insert(
       UUID id,
       ValidatedSimulation validatedSimulation,
       List<Simulation.Place> places,
-      Actor by,
-      int most)
+      Actor actor,
+      int maxRunning)
       throws SQLException {
-    return ask(
-            INSERT,
+    return query(
+            INSERT_SQL,
             id,
             validatedSimulation.fault().name(),
             validatedSimulation.target().word(),
             validatedSimulation.lag().toMillis(),
-            json(places),
+            toJson(places),
             validatedSimulation.reason(),
-            by.kind(),
-            by.name(),
+            actor.kind(),
+            actor.name(),
             validatedSimulation.lasting().toMillis(),
-            most)
+            maxRunning)
         .stream()
         .findFirst();
   }
 
   /** Returns the running simulations, newest first. */
-  List<Simulation> running() throws SQLException {
-    return ask(RUNNING);
+  List<Simulation> findRunning() throws SQLException {
+    return query(SELECT_RUNNING_SQL);
   }
 
   /** Ends a simulation; empty if it was not running. */
   Optional<Simulation> end(UUID id, End end) throws SQLException {
-    return ask(END, end.name(), id).stream().findFirst();
+    return query(END_SQL, end.name(), id).stream().findFirst();
   }
 
   /** Ends the expired simulations and returns those that this call ended. */
-  List<Simulation> endOverdue() throws SQLException {
-    return ask(RAN_OUT);
+  List<Simulation> endExpired() throws SQLException {
+    return query(END_EXPIRED_SQL);
   }
 
-  private List<Simulation> ask(String sql, Object... parameters) throws SQLException {
-    return Sql.list(database, sql, SimulationStore::read, parameters);
+  private List<Simulation> query(String sql, Object... parameters) throws SQLException {
+    return Sql.list(database, sql, SimulationStore::parseRow, parameters);
   }
 
-  private static Simulation read(ResultSet row) throws SQLException {
+  private static Simulation parseRow(ResultSet row) throws SQLException {
     String target = row.getString("target");
     return new Simulation(
         row.getObject("id", UUID.class),
@@ -123,18 +123,18 @@ final class SimulationStore {
         Sql.instant(row, "ends_at"),
         new Actor(row.getString("by_kind"), row.getString("by_name")),
         row.getString("reason"),
-        places(row.getString("places")));
+        parsePlaces(row.getString("places")));
   }
 
-  private static String json(List<Simulation.Place> places) {
+  private static String toJson(List<Simulation.Place> places) {
     try {
       return JSON.writeValueAsString(places);
-    } catch (JsonProcessingException impossible) {
-      throw new IllegalStateException("Cannot serialize the nodes of a simulation", impossible);
+    } catch (JsonProcessingException unexpected) {
+      throw new IllegalStateException("Cannot serialize the nodes of a simulation", unexpected);
     }
   }
 
-  private static List<Simulation.Place> places(String json) throws SQLException {
+  private static List<Simulation.Place> parsePlaces(String json) throws SQLException {
     try {
       return JSON.readValue(json, new TypeReference<>() {});
     } catch (JsonProcessingException e) {

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.monitoring.ServerStates.detachedStandby;
 import static org.failoverdashboard.monitoring.ServerStates.disconnectedStandby;
 import static org.failoverdashboard.monitoring.ServerStates.primary;
-import static org.failoverdashboard.monitoring.ServerStates.recovering;
-import static org.failoverdashboard.monitoring.ServerStates.reporting;
 import static org.failoverdashboard.monitoring.ServerStates.standbyOf;
+import static org.failoverdashboard.monitoring.ServerStates.withReceiverName;
+import static org.failoverdashboard.monitoring.ServerStates.withReplayProgress;
 
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.monitoring.ObservationScenario;
@@ -29,10 +29,10 @@ class ReplayProgressTest {
     ", , false"
   })
   void isCompleteOnceLocalWalIsReplayed(
-      @Nullable String received, @Nullable String startup, boolean complete) {
-    Lsn end = received == null ? null : Lsn.parse(received);
+      @Nullable String receiveLsn, @Nullable String startupWait, boolean complete) {
+    Lsn end = receiveLsn == null ? null : Lsn.parse(receiveLsn);
 
-    assertThat(ReplayProgress.of(end, Lsn.parse("0/1000"), startup, "0").complete())
+    assertThat(ReplayProgress.of(end, Lsn.parse("0/1000"), startupWait, "0").complete())
         .isEqualTo(complete);
   }
 
@@ -53,38 +53,45 @@ class ReplayProgressTest {
     ", 0, 0/1000,"
   })
   void namesCauseOfPromotionDelay(
-      @Nullable String startup, String delay, String received, @Nullable String heldUpBy) {
+      @Nullable String startupWait,
+      String delay,
+      String receiveLsn,
+      @Nullable String expectedCause) {
     assertThat(
-            ReplayProgress.of(Lsn.parse(received), Lsn.parse("0/1000"), startup, delay).heldUpBy())
-        .isEqualTo(heldUpBy);
+            ReplayProgress.of(Lsn.parse(receiveLsn), Lsn.parse("0/1000"), startupWait, delay)
+                .heldUpBy())
+        .isEqualTo(expectedCause);
   }
 
   /** A partial record is useless and is discarded on restart. */
   @Test
   void usesReplayPositionWhenReceivedWalEndsAtPageBoundary() {
-    assertThat(held("0/4000", "0/3F00")).isEqualTo(Lsn.parse("0/3F00"));
-    assertThat(held("0/4010", "0/3F00")).isEqualTo(Lsn.parse("0/4010"));
+    assertThat(availableLsn("0/4000", "0/3F00")).isEqualTo(Lsn.parse("0/3F00"));
+    assertThat(availableLsn("0/4010", "0/3F00")).isEqualTo(Lsn.parse("0/4010"));
   }
 
-  private static Lsn held(String received, String replayed) {
-    return ReplayProgress.of(Lsn.parse(received), Lsn.parse(replayed), null, "0").held();
+  private static Lsn availableLsn(String receiveLsn, String replayLsn) {
+    return ReplayProgress.of(Lsn.parse(receiveLsn), Lsn.parse(replayLsn), null, "0").held();
   }
 
   @Test
   void remembersHighestReportedPosition() {
     ObservationScenario observationScenario = ObservationScenario.healthy("eu", "us");
-    observationScenario.answers("us", recovering(standbyOf("eu", "0/2010"), at("0/2010")));
-    observationScenario.answers("us", recovering(standbyOf("eu", "0/1010"), at("0/1010")));
+    observationScenario.responds(
+        "us", withReplayProgress(standbyOf("eu", "0/2010"), progressAt("0/2010")));
+    observationScenario.responds(
+        "us", withReplayProgress(standbyOf("eu", "0/1010"), progressAt("0/1010")));
 
-    NodeObservations us = observationScenario.seen().others().getFirst();
-    assertThat(us.highestPosition()).isEqualTo(Lsn.parse("0/2010"));
-    assertThat(observationScenario.seen().expectedPosition(us)).isEqualTo(Lsn.parse("0/2010"));
+    NodeObservations usNode = observationScenario.observations().others().getFirst();
+    assertThat(usNode.highestPosition()).isEqualTo(Lsn.parse("0/2010"));
+    assertThat(observationScenario.observations().expectedPosition(usNode))
+        .isEqualTo(Lsn.parse("0/2010"));
   }
 
   /**
    * Both standbys are named walreceiver. Only {@code us} was streaming, and it confirmed 0/3000.
    *
-   * @param usNow its current position; null if it does not respond
+   * @param usPosition its current position; null if it does not respond
    */
   @ParameterizedTest(name = "{0}")
   @CsvSource({
@@ -92,53 +99,57 @@ class ReplayProgressTest {
     "it came back with less, 0/2800, 0/3000, 0/3000",
     "it is away, , 0/3000, 0/3000"
   })
-  void walConfirmedUnderSharedNameIsExpectedUnlessAnotherStandbyHasIt(
-      String where, @Nullable String usNow, String apHeld, String usHeld) {
-    Lsn at = Lsn.parse("0/3000");
+  void expectsWalConfirmedUnderSharedNameUnlessAnotherStandbyHasIt(
+      String description, @Nullable String usPosition, String apExpectedLsn, String usExpectedLsn) {
+    Lsn lsn = Lsn.parse("0/3000");
     ObservationScenario observationScenario =
         ObservationScenario.healthy("eu", "us", "ap")
-            .answers("us", reporting("walreceiver", standbyOf("eu", "0/1000")))
+            .responds("us", withReceiverName("walreceiver", standbyOf("eu", "0/1000")))
             .at(10)
-            .answers(
+            .responds(
                 "eu",
                 primary(
                     "0/3000",
-                    new Sender("walreceiver", "streaming", "quorum", at, at, at, at, null)))
+                    new Sender("walreceiver", "streaming", "quorum", lsn, lsn, lsn, lsn, null)))
             .at(20)
-            .answers("ap", reporting("walreceiver", disconnectedStandby("0/2000")));
-    if (usNow == null) {
+            .responds("ap", withReceiverName("walreceiver", disconnectedStandby("0/2000")));
+    if (usPosition == null) {
       observationScenario.fails("us", FailureKind.REFUSED);
     } else {
-      observationScenario.answers("us", reporting("walreceiver", disconnectedStandby(usNow)));
+      observationScenario.responds(
+          "us", withReceiverName("walreceiver", disconnectedStandby(usPosition)));
     }
 
-    ClusterObservations seen = observationScenario.seen();
-    assertThat(seen.expectedPosition(observationScenario.seen("ap"))).isEqualTo(Lsn.parse(apHeld));
-    assertThat(seen.confirmedBy(observationScenario.seen("us"))).isEqualTo(Lsn.parse(usHeld));
+    ClusterObservations observations = observationScenario.observations();
+    assertThat(observations.expectedPosition(observationScenario.observations("ap")))
+        .isEqualTo(Lsn.parse(apExpectedLsn));
+    assertThat(observations.confirmedBy(observationScenario.observations("us")))
+        .isEqualTo(Lsn.parse(usExpectedLsn));
   }
 
-  private static ReplayProgress at(String position) {
+  private static ReplayProgress progressAt(String position) {
     return ReplayProgress.of(Lsn.parse(position), Lsn.parse(position), null, "0");
   }
 
   @Test
   void detachedStandbyKeepsApplicationName() {
     ObservationScenario observationScenario = ObservationScenario.healthy("eu", "us");
-    assertThat(observationScenario.seen().others().getFirst().receiverName()).isEqualTo("us");
+    assertThat(observationScenario.observations().others().getFirst().receiverName())
+        .isEqualTo("us");
 
-    observationScenario.answers("us", reporting("db_us", standbyOf("eu", "0/1000")));
-    observationScenario.answers("us", reporting("15/main", detachedStandby("0/1000")));
+    observationScenario.responds("us", withReceiverName("db_us", standbyOf("eu", "0/1000")));
+    observationScenario.responds("us", withReceiverName("15/main", detachedStandby("0/1000")));
 
-    assertThat(observationScenario.seen().nodesWithApplicationName("DB_US")).hasSize(1);
+    assertThat(observationScenario.observations().nodesWithApplicationName("DB_US")).hasSize(1);
   }
 
   /** Only a connected receiver reports that name. */
   @Test
   void nameFromServiceFileIsKept() {
     ObservationScenario observationScenario = ObservationScenario.healthy("eu", "us");
-    observationScenario.answers("us", reporting("db_us", standbyOf("eu", "0/1000")));
-    observationScenario.answers("us", reporting(null, standbyOf("eu", "0/1000")));
+    observationScenario.responds("us", withReceiverName("db_us", standbyOf("eu", "0/1000")));
+    observationScenario.responds("us", withReceiverName(null, standbyOf("eu", "0/1000")));
 
-    assertThat(observationScenario.seen().nodesWithApplicationName("db_us")).hasSize(1);
+    assertThat(observationScenario.observations().nodesWithApplicationName("db_us")).hasSize(1);
   }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests cascade detection among standbys that share a name, such as Debian's 15/main. */
 class SharedApplicationNameTest {
   /**
-   * @param lists how many receivers of that name each standby lists
+   * @param receiverCounts how many receivers of that name each standby lists
    */
   @ParameterizedTest
   @CsvSource({
@@ -24,15 +24,15 @@ class SharedApplicationNameTest {
     "1, b=1 c=1 d=0, d, unknown"
   })
   void infersCascadingFromReceiverCounts(
-      long primary, String lists, String standby, String cascades) {
+      long primary, String receiverCounts, String standby, String expected) {
     Map<String, Long> standbys =
-        Arrays.stream(lists.split(" "))
-            .map(each -> each.split("="))
-            .collect(Collectors.toMap(each -> each[0], each -> Long.valueOf(each[1])));
+        Arrays.stream(receiverCounts.split(" "))
+            .map(entry -> entry.split("="))
+            .collect(Collectors.toMap(pair -> pair[0], pair -> Long.valueOf(pair[1])));
 
     SharedApplicationName<String> name =
         new SharedApplicationName<>(primary, standbys, Set.copyOf(standbys.keySet()));
 
-    assertThat(name.cascades(standby).map(String::valueOf).orElse("unknown")).isEqualTo(cascades);
+    assertThat(name.cascades(standby).map(String::valueOf).orElse("unknown")).isEqualTo(expected);
   }
 }

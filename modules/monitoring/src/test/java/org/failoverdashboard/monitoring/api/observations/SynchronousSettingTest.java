@@ -23,12 +23,12 @@ class SynchronousSettingTest {
           anyone               | 1 | anyone
           "nobody, ANY 1 (a, ""b"")" | 1 | nobody, any 1 (a, "b")
           """)
-  void parsesSettingLikePostgresql(String setting, int needed, String names) {
-    SynchronousSetting read = SynchronousSetting.of(setting);
+  void parsesSettingLikePostgresql(String setting, int requiredCount, String names) {
+    SynchronousSetting parsedSetting = SynchronousSetting.of(setting);
 
-    assertThat(read.needed()).isEqualTo(needed);
-    assertThat(String.join(" ", read.names())).isEqualTo(names);
-    assertThat(read.anyReceiver()).isEqualTo(names.equals("*"));
+    assertThat(parsedSetting.needed()).isEqualTo(requiredCount);
+    assertThat(String.join(" ", parsedSetting.names())).isEqualTo(names);
+    assertThat(parsedSetting.anyReceiver()).isEqualTo(names.equals("*"));
   }
 
   @Test

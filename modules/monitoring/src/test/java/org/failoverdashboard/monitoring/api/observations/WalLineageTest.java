@@ -41,26 +41,28 @@ class WalLineageTest {
     "1@60 2@80 4@90, 1@60 2@80 3@95, 2@80",
     "5@90,           1@60 2@95,      0@0"
   })
-  void findsDivergencePoint(String one, String other, String expected) {
+  void findsDivergencePoint(String first, String other, String expected) {
     Optional<WalLineage.Fork> fork =
-        expected.equals("one") ? Optional.empty() : Optional.of(fork(step(expected)));
+        expected.equals("one") ? Optional.empty() : Optional.of(toFork(parseStep(expected)));
 
-    assertThat(way(one).divergenceFrom(way(other))).isEqualTo(fork);
-    assertThat(way(other).divergenceFrom(way(one))).as("seen from the other").isEqualTo(fork);
+    assertThat(parseLineage(first).divergenceFrom(parseLineage(other))).isEqualTo(fork);
+    assertThat(parseLineage(other).divergenceFrom(parseLineage(first)))
+        .as("seen from the other")
+        .isEqualTo(fork);
   }
 
-  private static WalLineage.Fork fork(Ended step) {
+  private static WalLineage.Fork toFork(Ended step) {
     return new WalLineage.Fork(step.timeline(), step.at());
   }
 
-  private static WalLineage way(String text) {
-    List<Ended> steps = List.of(text.split(" ")).stream().map(WalLineageTest::step).toList();
+  private static WalLineage parseLineage(String text) {
+    List<Ended> steps = List.of(text.split(" ")).stream().map(WalLineageTest::parseStep).toList();
     Ended last = steps.getLast();
     return new WalLineage(
         new TimelineHistory(last.timeline(), steps.subList(0, steps.size() - 1)), last.at());
   }
 
-  private static Ended step(String text) {
+  private static Ended parseStep(String text) {
     String[] parts = text.split("@");
     return new Ended(Integer.parseInt(parts[0]), new Lsn(Long.parseLong(parts[1])));
   }

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 /** Feeds a cluster monitor with the probes of a modeled primary and standby. Rates are in MB/s. */
 class LagAnalyzerTest {
   private static final long MB = 1 << 20;
-  private static final String IDLE = "Activity/WalReceiverMain";
+  private static final String RECEIVER_IDLE_WAIT = "Activity/WalReceiverMain";
 
   private final ManualTime time = new ManualTime();
   private final Cluster cluster = ObservationScenario.cluster("a", "b", "c");
@@ -51,19 +51,19 @@ class LagAnalyzerTest {
           time);
 
   private long end = MB;
-  private long received = MB;
-  private long replayed = MB;
-  private long inTransit = MB;
+  private long receiveLsn = MB;
+  private long replayLsn = MB;
+  private long bytesInTransit = MB;
   private boolean paused;
   private String delay = "0";
   private Instant startedAt = Instant.EPOCH;
-  private @Nullable WaitSample waits = new WaitSample("", IDLE, List.of());
+  private @Nullable WaitSample waits = new WaitSample("", RECEIVER_IDLE_WAIT, List.of());
 
   @Test
   void healthyClusterHasAWalRateAndNeedsNoQueries() {
-    run(70, 20, 99, 99);
+    simulate(70, 20, 99, 99);
     assertThat(view(0).walBytesPerSecond()).isEqualTo(20 * MB);
-    run(70, 0, 99, 99);
+    simulate(70, 0, 99, 99);
     assertThat(view(0).walBytesPerSecond()).isZero();
     assertThat(analysis()).isNull();
     assertThat(monitor.needsWaitSamples(standby)).isFalse();
@@ -71,149 +71,149 @@ class LagAnalyzerTest {
 
   @Test
   void briefSpikeIsNotAnalyzed() {
-    run(2, 60, 0, 0);
+    simulate(2, 60, 0, 0);
     assertThat(analysis()).isNull();
-    run(2, 0, 200, 200);
+    simulate(2, 0, 200, 200);
     assertThat(analysis()).isNull();
   }
 
   @Test
   void forecastUsesOnlyTheRatesSinceTheFaultEnded() {
-    run(60, 4, 99, 1);
+    simulate(60, 4, 99, 1);
     assertThat(analysis().cause()).isEqualTo(LagCause.SLOW_REPLAY);
     assertThat(analysis().forecast().summary())
         .isEqualTo("Not catching up. Replay would add about 3 min to a failover.");
-    run(15, 4, 99, 6);
+    simulate(15, 4, 99, 6);
     assertThat(analysis().forecast())
         .isEqualTo(
             new LagForecast(Trend.CATCHING_UP, Duration.ofSeconds(75), Duration.ofSeconds(25)));
-    run(8, 0, 99, 0);
+    simulate(8, 0, 99, 0);
     assertThat(analysis().forecast().trend()).isEqualTo(Trend.NOT_CATCHING_UP);
-    run(6, 0, 99, 999);
+    simulate(6, 0, 99, 999);
     assertThat(analysis()).isNull();
   }
 
   @Test
   void noisyConstantBacklogIsNotCatchingUp() {
-    run(30, 4, 0, 99);
+    simulate(30, 4, 0, 99);
     Random random = new Random(1);
     for (int second = 0; second < 1_000; second++) {
-      run(1, 4, (double) (end - received) / MB - 118 + 4 * random.nextDouble(), 99);
+      simulate(1, 4, (double) (end - receiveLsn) / MB - 118 + 4 * random.nextDouble(), 99);
       assertThat(analysis().forecast().trend()).isEqualTo(Trend.NOT_CATCHING_UP);
     }
   }
 
   @Test
   void causeChangesOnlyIfTheNewEvidenceLasts() {
-    run(20, 4, 1, 99);
+    simulate(20, 4, 1, 99);
     waits = new WaitSample("", "IO/WalSync", List.of());
-    run(4, 4, 1, 99);
+    simulate(4, 4, 1, 99);
     assertThat(analysis().cause()).isEqualTo(LagCause.NETWORK);
-    run(1, 4, 1, 99);
+    simulate(1, 4, 1, 99);
     assertThat(analysis().cause()).isEqualTo(LagCause.STANDBY_DISK);
   }
 
   @Test
   void causeIsUnknownWithoutWaitEvents() {
     waits = null;
-    run(20, 4, 1, 99);
+    simulate(20, 4, 1, 99);
     assertThat(analysis().cause()).isEqualTo(LagCause.UNKNOWN);
   }
 
   @Test
   void causeSurvivesAShortGapInSamplingButNotALongOne() {
-    run(20, 4, 1, 99);
+    simulate(20, 4, 1, 99);
     waits = null;
-    run(10, 4, 1, 99);
+    simulate(10, 4, 1, 99);
     assertThat(analysis().cause()).isEqualTo(LagCause.NETWORK);
-    run(15, 4, 1, 99);
+    simulate(15, 4, 1, 99);
     assertThat(analysis().cause()).isEqualTo(LagCause.UNKNOWN);
   }
 
   @Test
   void slowSenderIsNotBlamedOnTheNetwork() {
-    inTransit = 0;
-    run(20, 4, 1, 99);
+    bytesInTransit = 0;
+    simulate(20, 4, 1, 99);
     assertThat(analysis().cause()).isEqualTo(LagCause.UNKNOWN);
     assertThat(analysis().summary()).contains("WAL sender may be slow");
   }
 
   @Test
-  void latencyWithLittleWalIsTheNetwork() {
-    run(8, 0.001, 0, 99);
-    run(40, 0.001, 0.001, 99);
+  void attributesLatencyWithLittleWalToNetwork() {
+    simulate(8, 0.001, 0, 99);
+    simulate(40, 0.001, 0.001, 99);
     assertThat(analysis().cause()).isEqualTo(LagCause.NETWORK);
     assertThat(analysis().forecast().summary()).isEqualTo("Not catching up.");
   }
 
   @Test
   void burstIsTheCauseOnlyWhileTheStandbyIsFast() {
-    run(60, 2, 20, 99);
-    run(20, 100, 20, 99);
-    run(40, 2, 20, 99);
+    simulate(60, 2, 20, 99);
+    simulate(20, 100, 20, 99);
+    simulate(40, 2, 20, 99);
     assertThat(analysis().cause()).isEqualTo(LagCause.WAL_BURST);
     assertThat(analysis().summary()).contains("at 100.0 MB/s; its usual rate is 2.0 MB/s");
-    run(20, 2, 1, 99);
+    simulate(20, 2, 1, 99);
     assertThat(analysis().cause()).isEqualTo(LagCause.NETWORK);
   }
 
   @Test
   void constantHighLoadIsNoBurst() {
-    run(60, 100, 50, 99);
+    simulate(60, 100, 50, 99);
     assertThat(analysis().cause()).isEqualTo(LagCause.NETWORK);
   }
 
   @Test
   void pauseNeedsNoQueriesAndIsNotReportedAfterTheResume() {
     paused = true;
-    run(20, 4, 99, 0);
+    simulate(20, 4, 99, 0);
     assertThat(analysis().cause()).isEqualTo(LagCause.REPLAY_PAUSED);
     assertThat(analysis().forecast().failoverDelay()).isNull();
     assertThat(monitor.needsWaitSamples(standby)).isFalse();
     paused = false;
-    run(1, 4, 99, 5);
+    simulate(1, 4, 99, 5);
     assertThat(analysis().cause()).isNotEqualTo(LagCause.REPLAY_PAUSED);
   }
 
   @Test
   void applyDelayExplainsOnlyLagOfItsOwnLength() {
     delay = "1min";
-    run(60, 4, 99, 0);
+    simulate(60, 4, 99, 0);
     assertThat(analysis().cause()).isEqualTo(LagCause.REPLAY_DELAYED);
-    run(60, 4, 99, 1);
+    simulate(60, 4, 99, 1);
     assertThat(analysis().cause()).isEqualTo(LagCause.SLOW_REPLAY);
   }
 
   @Test
   void cascadedStandbyPointsToItsUpstream() {
-    run(20, 4, 1, 99);
+    simulate(20, 4, 1, 99);
     assertThat(view(2).lagAnalysis().cause()).isEqualTo(LagCause.NETWORK);
     assertThat(view(2).lagAnalysis().summary()).contains("upstream standby b");
   }
 
   @Test
   void restartDiscardsTheMeasurements() {
-    run(20, 4, 1, 99);
+    simulate(20, 4, 1, 99);
     startedAt = time.now();
-    run(1, 4, 1, 99);
+    simulate(1, 4, 1, 99);
     assertThat(analysis()).isNull();
   }
 
   @Test
   void failureOfThePrimaryEndsSamplingAtOnce() {
-    run(20, 4, 1, 99);
+    simulate(20, 4, 1, 99);
     assertThat(monitor.needsWaitSamples(standby)).isTrue();
     observe(0, new ProbeResult.Failed(FailureKind.TIMED_OUT, "timed out"));
     assertThat(monitor.needsWaitSamples(standby)).isFalse();
     assertThat(analysis()).isNull();
   }
 
-  private void run(int seconds, double walRate, double receiveRate, double replayRate) {
+  private void simulate(int seconds, double walRate, double receiveRate, double replayRate) {
     for (int second = 0; second < seconds; second++) {
       time.pass(Duration.ofSeconds(1));
       end += (long) (walRate * MB);
-      received = Math.min(end, received + (long) (receiveRate * MB));
-      replayed = Math.min(received, replayed + (long) (replayRate * MB));
+      receiveLsn = Math.min(end, receiveLsn + (long) (receiveRate * MB));
+      replayLsn = Math.min(receiveLsn, replayLsn + (long) (replayRate * MB));
       if (waits != null && monitor.needsWaitSamples(standby)) {
         Collections.nCopies(20, waits).forEach(it -> monitor.addWaitSample(standby, it));
       }
@@ -221,10 +221,11 @@ class LagAnalyzerTest {
           0,
           new ProbeResult.Answered(
               ServerStates.primary(
-                  new Lsn(end).toString(), sender("b", Math.min(end, received + inTransit)))));
+                  new Lsn(end).toString(),
+                  sender("b", Math.min(end, receiveLsn + bytesInTransit)))));
       observe(1, new ProbeResult.Answered(standbyState()));
       observe(
-          2, new ProbeResult.Answered(ServerStates.standbyOf("b", new Lsn(received).toString())));
+          2, new ProbeResult.Answered(ServerStates.standbyOf("b", new Lsn(receiveLsn).toString())));
     }
   }
 
@@ -232,10 +233,10 @@ class LagAnalyzerTest {
     return new ServerState(
         true,
         1,
-        new Lsn(received),
-        new Lsn(replayed),
+        new Lsn(receiveLsn),
+        new Lsn(replayLsn),
         ServerStates.standbyOf("a", "0/0").receiver(),
-        List.of(sender("c", received)),
+        List.of(sender("c", receiveLsn)),
         false,
         "",
         "on",
@@ -247,20 +248,20 @@ class LagAnalyzerTest {
         startedAt,
         Duration.ZERO,
         "b",
-        ReplayProgress.of(new Lsn(received), new Lsn(replayed), "", delay),
+        ReplayProgress.of(new Lsn(receiveLsn), new Lsn(replayLsn), "", delay),
         null,
         null);
   }
 
-  private ServerState.Sender sender(String name, long sent) {
+  private ServerState.Sender sender(String name, long sentLsn) {
     return new ServerState.Sender(
         name,
         "streaming",
         "async",
-        new Lsn(sent),
-        new Lsn(received),
-        new Lsn(received),
-        new Lsn(replayed),
+        new Lsn(sentLsn),
+        new Lsn(receiveLsn),
+        new Lsn(receiveLsn),
+        new Lsn(replayLsn),
         null);
   }
 

@@ -19,43 +19,43 @@ record InlineRedisClient(int port, String password) {
       socket.setSoTimeout(5_000);
       InputStream in = new BufferedInputStream(socket.getInputStream());
       if (!password.isEmpty()) {
-        ask(socket, in, "AUTH " + password);
+        send(socket, in, "AUTH " + password);
       }
-      return String.join("\n", ask(socket, in, command));
+      return String.join("\n", send(socket, in, command));
     } catch (IOException e) {
       throw new UncheckedIOException("telling Redis " + command, e);
     }
   }
 
-  private static List<String> ask(Socket socket, InputStream in, String command)
+  private static List<String> send(Socket socket, InputStream in, String command)
       throws IOException {
     socket.getOutputStream().write((command + "\r\n").getBytes(StandardCharsets.US_ASCII));
     List<String> values = new ArrayList<>();
-    read(in, values);
+    readReply(in, values);
     return values;
   }
 
-  private static void read(InputStream in, List<String> values) throws IOException {
-    String line = line(in);
-    String rest = line.substring(1);
+  private static void readReply(InputStream in, List<String> values) throws IOException {
+    String line = readLine(in);
+    String payload = line.substring(1);
     switch (line.charAt(0)) {
       case '*' -> {
-        for (int i = 0; i < Integer.parseInt(rest); i++) {
-          read(in, values);
+        for (int i = 0; i < Integer.parseInt(payload); i++) {
+          readReply(in, values);
         }
       }
       case '$' -> {
-        int length = Integer.parseInt(rest);
+        int length = Integer.parseInt(payload);
         if (length >= 0) {
           values.add(new String(in.readNBytes(length), StandardCharsets.UTF_8));
           in.skipNBytes(2);
         }
       }
-      default -> values.add(rest);
+      default -> values.add(payload);
     }
   }
 
-  private static String line(InputStream in) throws IOException {
+  private static String readLine(InputStream in) throws IOException {
     StringBuilder line = new StringBuilder();
     for (int next = in.read(); next != '\r'; next = in.read()) {
       if (next < 0) {

@@ -18,70 +18,71 @@ import org.junit.jupiter.api.Test;
 class PeerViewCacheTest {
   private final ObservationScenario observationScenario = ObservationScenario.healthy("eu", "us");
   private final ManualTime time = new ManualTime();
-  private final List<PeerView> told = new ArrayList<>();
-  private final PeerViewCache sights = new PeerViewCache("one", told::add, time);
+  private final List<PeerView> notifications = new ArrayList<>();
+  private final PeerViewCache cache = new PeerViewCache("one", notifications::add, time);
 
   @Test
   void storesViewOfAnotherInstance() {
     observationScenario.at(100).fails("us", FailureKind.REFUSED);
 
-    sights.heard(document("two"));
+    cache.onMessage(messageFrom("two"));
 
-    PeerView heard = sights.all().getFirst();
-    assertThat(heard.observer()).isEqualTo("two");
-    assertThat(heard.name()).isEqualTo("orders");
-    assertThat(heard.diagnosis()).isEqualTo(diagnosis().kind());
-    assertThat(heard.unusable()).hasSize(1);
-    assertThat(heard.unusable().getFirst().kind()).isEqualTo(FailureKind.REFUSED);
+    PeerView peerView = cache.all().getFirst();
+    assertThat(peerView.observer()).isEqualTo("two");
+    assertThat(peerView.name()).isEqualTo("orders");
+    assertThat(peerView.diagnosis()).isEqualTo(diagnosis().kind());
+    assertThat(peerView.unusable()).hasSize(1);
+    assertThat(peerView.unusable().getFirst().kind()).isEqualTo(FailureKind.REFUSED);
   }
 
   @Test
   void notifiesOnlyOnChange() {
-    sights.heard(document("two"));
-    sights.heard(document("two"));
+    cache.onMessage(messageFrom("two"));
+    cache.onMessage(messageFrom("two"));
     observationScenario.at(100).fails("us", FailureKind.REFUSED);
-    sights.heard(document("two"));
-    sights.heard(document("two"));
+    cache.onMessage(messageFrom("two"));
+    cache.onMessage(messageFrom("two"));
 
-    assertThat(told).hasSize(2);
+    assertThat(notifications).hasSize(2);
   }
 
   @Test
   void ignoresOwnAndMalformedMessages() {
-    sights.heard(document("one"));
-    sights.heard("{\"observer\":\"two\"}");
-    sights.heard("no JSON");
+    cache.onMessage(messageFrom("one"));
+    cache.onMessage("{\"observer\":\"two\"}");
+    cache.onMessage("no JSON");
 
-    assertThat(sights.all()).isEmpty();
-    assertThat(told).isEmpty();
+    assertThat(cache.all()).isEmpty();
+    assertThat(notifications).isEmpty();
   }
 
   @Test
   void mapsUnrecognizedDiagnosisToUnknown() {
-    sights.heard(document("two").replace(diagnosis().kind().name(), "BEWITCHED"));
+    cache.onMessage(messageFrom("two").replace(diagnosis().kind().name(), "BEWITCHED"));
 
-    assertThat(sights.all().getFirst().diagnosis()).isEqualTo(Diagnosis.Kind.UNKNOWN);
+    assertThat(cache.all().getFirst().diagnosis()).isEqualTo(Diagnosis.Kind.UNKNOWN);
   }
 
   @Test
   void expiresViewThatIsNotRenewed() {
-    sights.heard(document("two"));
+    cache.onMessage(messageFrom("two"));
     time.pass(Duration.ofSeconds(10));
 
-    assertThat(sights.all().getFirst().age()).isEqualTo(Duration.ofSeconds(10));
+    assertThat(cache.all().getFirst().age()).isEqualTo(Duration.ofSeconds(10));
 
     time.pass(RedisKeyLayout.TIME_TO_LIVE);
 
-    assertThat(sights.all()).isEmpty();
+    assertThat(cache.all()).isEmpty();
   }
 
   private Diagnosis diagnosis() {
-    return ClusterDiagnoser.diagnose(observationScenario.seen(), observationScenario.nowNanos());
+    return ClusterDiagnoser.diagnose(
+        observationScenario.observations(), observationScenario.nowNanos());
   }
 
-  private String document(String observer) {
-    observationScenario.answers("eu", primary("0/2000"));
-    var cluster = observationScenario.seen().cluster();
+  private String messageFrom(String instanceName) {
+    observationScenario.responds("eu", primary("0/2000"));
+    var cluster = observationScenario.observations().cluster();
     ClusterView view =
         new ClusterView(
             cluster.id(),
@@ -93,12 +94,12 @@ class PeerViewCacheTest {
             List.of(),
             List.of(),
             observationScenario.now());
-    return SharedViewMessage.of(
-            observer,
+    return SharedViewMessage.create(
+            instanceName,
             view,
-            observationScenario.seen(),
+            observationScenario.observations(),
             observationScenario.nowNanos(),
             observationScenario.now())
-        .json();
+        .toJson();
   }
 }

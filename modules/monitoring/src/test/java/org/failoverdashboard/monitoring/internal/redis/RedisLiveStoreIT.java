@@ -40,11 +40,11 @@ import org.redisson.client.codec.StringCodec;
 /** Tests state sharing against a real Redis server, including outages. */
 @Timeout(60)
 class RedisLiveStoreIT {
-  private static final Duration LIMIT = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final Time time = new SystemTime();
   private final ObservationScenario observationScenario = ObservationScenario.healthy("eu", "us");
-  private final StubMonitoringService watched = new StubMonitoringService(observationScenario);
+  private final StubMonitoringService monitoring = new StubMonitoringService(observationScenario);
   private RedisServer redis;
   private RedissonClient client;
   private RedisLiveStore store;
@@ -54,11 +54,11 @@ class RedisLiveStoreIT {
     redis =
         new RedisServer(
             new RedisSettings(directory, PortAllocator.shared().next(), "s3cret", false), time);
-    client = RedisClientFactory.of(RedisUrl.parse(redis.url()));
+    client = RedisClientFactory.create(RedisUrl.parse(redis.url()));
     store =
         new RedisLiveStore(
-            RedisClientFactory.of(RedisUrl.parse(redis.url())),
-            watched,
+            RedisClientFactory.create(RedisUrl.parse(redis.url())),
+            monitoring,
             Thread.ofVirtual().factory(),
             time);
     store.start();
@@ -76,17 +76,17 @@ class RedisLiveStoreIT {
     redis.start();
     observationScenario.at(100).fails("us", FailureKind.REFUSED);
 
-    store.share(watched.view());
-    await(() -> stored() != null);
+    store.share(monitoring.view());
+    await(() -> storedView() != null);
 
-    assertThat(stored())
+    assertThat(storedView())
         .contains("\"observer\":\"scene\"", "\"kind\":\"REFUSED\"", "\"name\":\"orders\"");
-    assertThat(client.getBucket(watched.key()).remainTimeToLive())
+    assertThat(client.getBucket(monitoring.viewKey()).remainTimeToLive())
         .isBetween(1L, RedisKeyLayout.TIME_TO_LIVE.toMillis());
     assertThat(
             client
                 .<String>getScoredSortedSet(
-                    RedisKeyLayout.observersKey(observationScenario.seen().cluster().id()),
+                    RedisKeyLayout.instancesKey(observationScenario.observations().cluster().id()),
                     StringCodec.INSTANCE)
                 .readAll())
         .containsExactly("scene");
@@ -95,55 +95,55 @@ class RedisLiveStoreIT {
   @Test
   void publishesViewChanges() throws InterruptedException {
     redis.start();
-    LinkedBlockingQueue<String> heard = new LinkedBlockingQueue<>();
+    LinkedBlockingQueue<String> messages = new LinkedBlockingQueue<>();
     client
-        .getTopic(RedisKeyLayout.CHANGES, StringCodec.INSTANCE)
-        .addListener(String.class, (_, message) -> heard.add(message));
+        .getTopic(RedisKeyLayout.CHANGES_TOPIC, StringCodec.INSTANCE)
+        .addListener(String.class, (_, message) -> messages.add(message));
 
-    store.share(watched.view());
+    store.share(monitoring.view());
 
-    assertThat(heard.poll(20, TimeUnit.SECONDS)).contains("\"name\":\"orders\"");
+    assertThat(messages.poll(20, TimeUnit.SECONDS)).contains("\"name\":\"orders\"");
   }
 
   @Test
   void inventoryEditNotifiesOnlyOtherInstances() throws InterruptedException {
     redis.start();
-    LinkedBlockingQueue<String> heard = new LinkedBlockingQueue<>();
-    LinkedBlockingQueue<String> heardHere = new LinkedBlockingQueue<>();
-    RTopic edits = client.getTopic(RedisKeyLayout.INVENTORY, StringCodec.INSTANCE);
-    edits.addListener(String.class, (_, editor) -> heard.add(editor));
-    store.ensureSubscribed(_ -> {}, () -> heardHere.add("here"));
-    await(() -> edits.countSubscribers() == 2);
+    LinkedBlockingQueue<String> messages = new LinkedBlockingQueue<>();
+    LinkedBlockingQueue<String> localMessages = new LinkedBlockingQueue<>();
+    RTopic editTopic = client.getTopic(RedisKeyLayout.INVENTORY_TOPIC, StringCodec.INSTANCE);
+    editTopic.addListener(String.class, (_, editingInstance) -> messages.add(editingInstance));
+    store.ensureSubscribed(_ -> {}, () -> localMessages.add("here"));
+    await(() -> editTopic.countSubscribers() == 2);
 
     store.publishInventoryEdit();
-    await(() -> heard.contains("scene"));
-    edits.publish("another");
+    await(() -> messages.contains("scene"));
+    editTopic.publish("another");
 
-    assertThat(heardHere.poll(20, TimeUnit.SECONDS)).isNotNull();
-    assertThat(heardHere.poll(300, TimeUnit.MILLISECONDS)).as("heard of its own edit").isNull();
+    assertThat(localMessages.poll(20, TimeUnit.SECONDS)).isNotNull();
+    assertThat(localMessages.poll(300, TimeUnit.MILLISECONDS)).as("heard of its own edit").isNull();
   }
 
   @Test
   void countersAreSharedAndExpire() {
     redis.start();
-    SharedCounters here = store.counts(time);
-    SharedCounters there = new RedisCounters(client, time);
-    await(() -> here.add("once", Duration.ofMinutes(1)).isPresent());
+    SharedCounters localCounters = store.counters(time);
+    SharedCounters remoteCounters = new RedisCounters(client, time);
+    await(() -> localCounters.add("once", Duration.ofMinutes(1)).isPresent());
 
-    there.addAll(Map.of("jane", 3, "joan", 1), Duration.ofMinutes(1));
+    remoteCounters.addAll(Map.of("jane", 3, "joan", 1), Duration.ofMinutes(1));
 
-    assertThat(here.addAll(Map.of("jane", 4, "joan", 0), Duration.ofMinutes(1)))
+    assertThat(localCounters.addAll(Map.of("jane", 4, "joan", 0), Duration.ofMinutes(1)))
         .isEqualTo(Map.of("jane", 7L, "joan", 1L));
     assertThat(client.getAtomicLong("failover:count:jane").remainTimeToLive())
         .isBetween(1L, Duration.ofMinutes(1).toMillis());
     redis.kill();
-    assertThat(here.addAll(Map.of("jane", 1), Duration.ofMinutes(1))).isEmpty();
+    assertThat(localCounters.addAll(Map.of("jane", 1), Duration.ofMinutes(1))).isEmpty();
   }
 
   @Test
   void usesDatabaseFromUrl() {
     redis.start();
-    RedissonClient second = RedisClientFactory.of(RedisUrl.parse(redis.url() + "/2"));
+    RedissonClient second = RedisClientFactory.create(RedisUrl.parse(redis.url() + "/2"));
     try {
       second.<String>getBucket("here").set("written");
     } finally {
@@ -169,47 +169,47 @@ class RedisLiveStoreIT {
     int port = PortAllocator.shared().next();
     RedisSettings settings =
         new RedisSettings(directory, port, "s3cret", false, Role.SERVER, List.of("user " + user));
-    BlockingQueue<String> heard = new LinkedBlockingQueue<>();
-    try (RedisServer limited = new RedisServer(settings, time)) {
-      limited.start();
-      try (RedisLiveStore sharing =
+    BlockingQueue<String> messages = new LinkedBlockingQueue<>();
+    try (RedisServer aclServer = new RedisServer(settings, time)) {
+      aclServer.start();
+      try (RedisLiveStore aclStore =
           RedisLiveStore.at(
               "redis://failover:PASSWORD@127.0.0.1:" + port,
-              watched,
+              monitoring,
               Thread.ofVirtual().factory(),
               time)) {
-        sharing.start();
-        await(sharing::available);
-        sharing.ensureSubscribed(heard::add, () -> {});
+        aclStore.start();
+        await(aclStore::available);
+        aclStore.ensureSubscribed(messages::add, () -> {});
         await(() -> {
-          sharing.share(watched.view());
-          return !heard.isEmpty();
+          aclStore.share(monitoring.view());
+          return !messages.isEmpty();
         });
-        sharing.publishInventoryEdit();
-        SharedCounters counts = sharing.counts(time);
-        assertThat(counts.add("jane", Duration.ofMinutes(1))).hasValue(1);
-        assertThat(counts.addAll(Map.of("jane", 2), Duration.ofMinutes(1)))
+        aclStore.publishInventoryEdit();
+        SharedCounters counters = aclStore.counters(time);
+        assertThat(counters.add("jane", Duration.ofMinutes(1))).hasValue(1);
+        assertThat(counters.addAll(Map.of("jane", 2), Duration.ofMinutes(1)))
             .isEqualTo(Map.of("jane", 3L));
-        counts.reset("jane");
-        assertThat(counts.add("jane", Duration.ofMinutes(1))).hasValue(1);
+        counters.reset("jane");
+        assertThat(counters.add("jane", Duration.ofMinutes(1))).hasValue(1);
       }
     }
   }
 
   @Test
   void startsWithoutRedisAndRecoversAfterOutages() {
-    store.share(watched.view());
+    store.share(monitoring.view());
     assertThat(store.available()).isFalse();
 
     redis.start();
     await(store::available);
-    sharesAgain();
+    awaitSharing();
 
     redis.kill();
     await(() -> !store.available());
     redis.start();
     await(store::available);
-    sharesAgain();
+    awaitSharing();
   }
 
   /** As in the seconds after a start, when every node is probed for the first time. */
@@ -218,12 +218,12 @@ class RedisLiveStoreIT {
     redis.start();
     AtomicBoolean busy = new AtomicBoolean();
     ManualTime clock = new ManualTime();
-    ThreadFactory threads = work -> Thread.ofVirtual().unstarted(busy.get() ? () -> {} : work);
-    try (RedisLiveStore asked = RedisLiveStore.at(redis.url(), watched, threads, clock)) {
+    ThreadFactory threads = task -> Thread.ofVirtual().unstarted(busy.get() ? () -> {} : task);
+    try (RedisLiveStore testStore = RedisLiveStore.at(redis.url(), monitoring, threads, clock)) {
       BooleanSupplier availableLater =
           () -> {
             clock.pass(Duration.ofSeconds(2));
-            return asked.available();
+            return testStore.available();
           };
       await(availableLater);
 
@@ -241,53 +241,53 @@ class RedisLiveStoreIT {
     redis.start();
     AtomicBoolean busy = new AtomicBoolean();
     ManualTime clock = new ManualTime();
-    ThreadFactory threads = work -> Thread.ofVirtual().unstarted(busy.get() ? () -> {} : work);
-    try (RedisLiveStore asked = RedisLiveStore.at(redis.url(), watched, threads, clock)) {
+    ThreadFactory threads = task -> Thread.ofVirtual().unstarted(busy.get() ? () -> {} : task);
+    try (RedisLiveStore testStore = RedisLiveStore.at(redis.url(), monitoring, threads, clock)) {
       await(() -> {
         busy.set(false);
-        asked.ensureSubscribed(_ -> {}, () -> {});
+        testStore.ensureSubscribed(_ -> {}, () -> {});
         busy.set(true);
         clock.pass(Duration.ofSeconds(2));
-        return asked.available();
+        return testStore.available();
       });
 
-      assertThat(client.getTopic(RedisKeyLayout.CHANGES).countSubscribers()).isOne();
+      assertThat(client.getTopic(RedisKeyLayout.CHANGES_TOPIC).countSubscribers()).isOne();
     }
   }
 
   @Test
   void healthCheckReturnsQuicklyWithoutRedis() {
-    long asked = time.nanoTime();
+    long startNanos = time.nanoTime();
     for (int i = 0; i < 100; i++) {
       assertThat(store.available()).isFalse();
     }
-    assertThat(Duration.ofNanos(time.nanoTime() - asked))
+    assertThat(Duration.ofNanos(time.nanoTime() - startNanos))
         .as("far less than one connect timeout per call")
         .isLessThan(Duration.ofSeconds(30));
   }
 
   @Test
   void sharingNeverWaitsForRedis() {
-    List<ClusterView> views = List.of(watched.view());
-    long began = time.nanoTime();
+    List<ClusterView> views = List.of(monitoring.view());
+    long startNanos = time.nanoTime();
     for (int i = 0; i < 10_000; i++) {
       views.forEach(store::share);
     }
-    assertThat(Duration.ofNanos(time.nanoTime() - began)).isLessThan(Duration.ofSeconds(30));
+    assertThat(Duration.ofNanos(time.nanoTime() - startNanos)).isLessThan(Duration.ofSeconds(30));
   }
 
-  private void sharesAgain() {
+  private void awaitSharing() {
     await(() -> {
-      store.share(watched.view());
-      return stored() != null;
+      store.share(monitoring.view());
+      return storedView() != null;
     });
   }
 
-  private @Nullable String stored() {
-    return client.<String>getBucket(watched.key(), StringCodec.INSTANCE).get();
+  private @Nullable String storedView() {
+    return client.<String>getBucket(monitoring.viewKey(), StringCodec.INSTANCE).get();
   }
 
   private void await(BooleanSupplier condition) {
-    Eventually.holds("what the test asks for", LIMIT, condition::getAsBoolean);
+    Eventually.holds("what the test asks for", TIMEOUT, condition::getAsBoolean);
   }
 }

@@ -19,19 +19,19 @@ import org.failoverdashboard.fixtures.Eventually;
 
 /** Runs real Redis processes as a Sentinel group or a Redis Cluster. */
 final class RedisProcesses implements AutoCloseable {
-  static final String MASTER = "live";
+  static final String MASTER_NAME = "live";
   private static final String PASSWORD = "s3cret";
-  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Path directory;
   private final Time time;
   private final Names names;
-  private final Optional<ServerCertificate> shown;
+  private final Optional<ServerCertificate> certificate;
   private final Map<Integer, RedisServer> servers = new LinkedHashMap<>();
   private final List<RedisServer> sentinels = new ArrayList<>();
 
   /** Each server's public port, by the plaintext port that this class uses. */
-  private final Map<Integer, Integer> doors = new HashMap<>();
+  private final Map<Integer, Integer> clientPorts = new HashMap<>();
 
   /** How the processes announce themselves to each other and to clients. */
   enum Names {
@@ -40,80 +40,85 @@ final class RedisProcesses implements AutoCloseable {
     /** With the settings that docs/reference/security.md names. */
     HOSTS("localhost");
 
-    private final String here;
+    private final String host;
 
-    Names(String here) {
-      this.here = here;
+    Names(String host) {
+      this.host = host;
     }
   }
 
   private RedisProcesses(
-      Path directory, Time time, Names names, Optional<ServerCertificate> shown) {
+      Path directory, Time time, Names names, Optional<ServerCertificate> certificate) {
     this.directory = directory;
     this.time = time;
     this.names = names;
-    this.shown = shown;
+    this.certificate = certificate;
   }
 
   /**
    * A master with one replica, and three Sentinels that watch them.
    *
-   * @param shown by all of them, which then talk by TLS among themselves, too; empty for no TLS
+   * @param certificate by all of them, which then talk by TLS among themselves, too; empty for no
+   *     TLS
    */
   static RedisProcesses behindSentinels(
-      Path directory, Time time, Names names, Optional<ServerCertificate> shown) {
-    RedisProcesses all = new RedisProcesses(directory, time, names, shown);
-    int master = all.server();
-    all.server("replicaof " + names.here + " " + all.doors.get(master));
+      Path directory, Time time, Names names, Optional<ServerCertificate> certificate) {
+    RedisProcesses processes = new RedisProcesses(directory, time, names, certificate);
+    int masterPort = processes.startServer();
+    processes.startServer("replicaof " + names.host + " " + processes.clientPorts.get(masterPort));
     for (int i = 0; i < 3; i++) {
-      all.sentinel(master);
+      processes.startSentinel(masterPort);
     }
-    all.await(() ->
-        all.sentinels.stream()
+    processes.await(() ->
+        processes.sentinels.stream()
             .allMatch(it -> {
-              String said = new InlineRedisClient(it.port(), "").run("INFO sentinel");
-              return said.contains("slaves=1,sentinels=3");
+              String info = new InlineRedisClient(it.port(), "").run("INFO sentinel");
+              return info.contains("slaves=1,sentinels=3");
             }));
-    return all;
+    return processes;
   }
 
   /**
    * Three masters, each with a replica; the slots are shared out.
    *
-   * @param shown as above
+   * @param certificate as above
    */
   static RedisProcesses cluster(
-      Path directory, Time time, Names names, Optional<ServerCertificate> shown) {
-    RedisProcesses all = new RedisProcesses(directory, time, names, shown);
+      Path directory, Time time, Names names, Optional<ServerCertificate> certificate) {
+    RedisProcesses processes = new RedisProcesses(directory, time, names, certificate);
     for (int i = 0; i < 6; i++) {
-      int bus = PortAllocator.shared().next();
-      all.server("cluster-enabled yes", "cluster-node-timeout 1000", "cluster-port " + bus);
+      int busPort = PortAllocator.shared().next();
+      processes.startServer(
+          "cluster-enabled yes", "cluster-node-timeout 1000", "cluster-port " + busPort);
     }
-    List<Integer> ports = List.copyOf(all.servers.keySet());
-    all.tell(ports.get(0), "CLUSTER ADDSLOTSRANGE 0 5460");
-    all.tell(ports.get(1), "CLUSTER ADDSLOTSRANGE 5461 10922");
-    all.tell(ports.get(2), "CLUSTER ADDSLOTSRANGE 10923 16383");
+    List<Integer> ports = List.copyOf(processes.servers.keySet());
+    processes.runCommand(ports.get(0), "CLUSTER ADDSLOTSRANGE 0 5460");
+    processes.runCommand(ports.get(1), "CLUSTER ADDSLOTSRANGE 5461 10922");
+    processes.runCommand(ports.get(2), "CLUSTER ADDSLOTSRANGE 10923 16383");
     for (int i = 1; i < 6; i++) {
-      all.meet(ports.get(0), ports.get(i));
+      processes.joinCluster(ports.get(0), ports.get(i));
     }
-    all.await(() ->
+    processes.await(() ->
         ports.stream()
-            .allMatch(port -> all.tell(port, "CLUSTER INFO").contains("cluster_known_nodes:6")));
+            .allMatch(port ->
+                processes.runCommand(port, "CLUSTER INFO").contains("cluster_known_nodes:6")));
     for (int i = 0; i < 3; i++) {
-      String master = all.tell(ports.get(i), "CLUSTER MYID");
-      int replica = ports.get(3 + i);
-      all.await(() -> all.tell(replica, "CLUSTER REPLICATE " + master).equals("OK"));
+      String masterId = processes.runCommand(ports.get(i), "CLUSTER MYID");
+      int replicaPort = ports.get(3 + i);
+      processes.await(
+          () -> processes.runCommand(replicaPort, "CLUSTER REPLICATE " + masterId).equals("OK"));
     }
-    all.await(() ->
+    processes.await(() ->
         ports.stream()
             .allMatch(port -> {
-              String info = all.tell(port, "CLUSTER INFO");
+              String info = processes.runCommand(port, "CLUSTER INFO");
               return info.contains("cluster_state:ok") && info.contains("cluster_size:3");
             }));
-    all.await(() ->
+    processes.await(() ->
         ports.subList(0, 3).stream()
-            .allMatch(port -> all.tell(port, "INFO replication").contains("state=online")));
-    return all;
+            .allMatch(
+                port -> processes.runCommand(port, "INFO replication").contains("state=online")));
+    return processes;
   }
 
   /** As {@code FAILOVER_REDIS_URL} wants it. */
@@ -127,25 +132,31 @@ final class RedisProcesses implements AutoCloseable {
   }
 
   String sentinelUrl() {
-    return "sentinel://:" + PASSWORD + "@" + hosts(sentinels) + "/" + MASTER + query();
+    return "sentinel://:"
+        + PASSWORD
+        + "@"
+        + formatHosts(sentinels)
+        + "/"
+        + MASTER_NAME
+        + urlQuery();
   }
 
   /** By one name that leads to a replica, or by the addresses of all. */
   String clusterUrl() {
-    List<RedisServer> all = List.copyOf(servers.values());
-    List<RedisServer> told = names == Names.HOSTS ? List.of(all.getLast()) : all;
-    return "cluster://:" + PASSWORD + "@" + hosts(told) + query();
+    List<RedisServer> allServers = List.copyOf(servers.values());
+    List<RedisServer> seeds = names == Names.HOSTS ? List.of(allServers.getLast()) : allServers;
+    return "cluster://:" + PASSWORD + "@" + formatHosts(seeds) + urlQuery();
   }
 
-  private String query() {
-    return shown.isPresent() ? "?tls=true" : "";
+  private String urlQuery() {
+    return certificate.isPresent() ? "?tls=true" : "";
   }
 
   /** Ends the master behind the Sentinels; its replica takes over by itself. */
   void killMaster() {
     servers.values().stream()
         .filter(it -> it.pid().isPresent())
-        .filter(it -> tell(it.port(), "ROLE").startsWith("master"))
+        .filter(it -> runCommand(it.port(), "ROLE").startsWith("master"))
         .findFirst()
         .orElseThrow()
         .kill();
@@ -154,17 +165,17 @@ final class RedisProcesses implements AutoCloseable {
   /** Ends the master that keeps the slot of that key; its replica takes over by itself. */
   void killMasterOf(String key) {
     int port = List.copyOf(servers.keySet()).get(0);
-    String slot = tell(port, "CLUSTER KEYSLOT " + key);
+    String slot = runCommand(port, "CLUSTER KEYSLOT " + key);
     servers.values().stream()
-        .filter(it -> tell(it.port(), "ROLE").startsWith("master"))
-        .filter(it -> keeps(it.port(), Integer.parseInt(slot)))
+        .filter(it -> runCommand(it.port(), "ROLE").startsWith("master"))
+        .filter(it -> ownsSlot(it.port(), Integer.parseInt(slot)))
         .findFirst()
         .orElseThrow()
         .kill();
   }
 
-  private boolean keeps(int port, int slot) {
-    return tell(port, "CLUSTER NODES")
+  private boolean ownsSlot(int port, int slot) {
+    return runCommand(port, "CLUSTER NODES")
         .lines()
         .filter(line -> line.contains("myself"))
         .map(line -> line.substring(line.lastIndexOf(' ') + 1).split("-", 2))
@@ -172,51 +183,59 @@ final class RedisProcesses implements AutoCloseable {
             range -> Integer.parseInt(range[0]) <= slot && slot <= Integer.parseInt(range[1]));
   }
 
-  private void meet(int one, int other) {
-    String bus = tell(other, "CONFIG GET cluster-port").lines().toList().getLast();
-    tell(one, "CLUSTER MEET 127.0.0.1 " + doors.get(other) + " " + bus);
+  private void joinCluster(int port, int other) {
+    String busPort = runCommand(other, "CONFIG GET cluster-port").lines().toList().getLast();
+    runCommand(port, "CLUSTER MEET 127.0.0.1 " + clientPorts.get(other) + " " + busPort);
   }
 
-  private int server(String... lines) {
+  private int startServer(String... lines) {
     List<String> configuration =
         new ArrayList<>(List.of("masterauth " + PASSWORD, "repl-diskless-sync-delay 0"));
     configuration.addAll(List.of(lines));
     if (names == Names.HOSTS) {
-      configuration.add("replica-announce-ip " + names.here);
+      configuration.add("replica-announce-ip " + names.host);
     }
     RedisServer server = start(PASSWORD, Role.SERVER, configuration);
     servers.put(server.port(), server);
     return server.port();
   }
 
-  private void sentinel(int master) {
+  private void startSentinel(int masterPort) {
     List<String> lines = new ArrayList<>();
     if (names == Names.HOSTS) {
       lines.add("sentinel resolve-hostnames yes");
       lines.add("sentinel announce-hostnames yes");
-      lines.add("sentinel announce-ip " + names.here);
+      lines.add("sentinel announce-ip " + names.host);
     }
-    lines.add("sentinel monitor " + MASTER + " " + names.here + " " + doors.get(master) + " 2");
-    lines.add("sentinel auth-pass " + MASTER + " " + PASSWORD);
-    lines.add("sentinel down-after-milliseconds " + MASTER + " 500");
-    lines.add("sentinel failover-timeout " + MASTER + " 3000");
+    lines.add(
+        "sentinel monitor "
+            + MASTER_NAME
+            + " "
+            + names.host
+            + " "
+            + clientPorts.get(masterPort)
+            + " 2");
+    lines.add("sentinel auth-pass " + MASTER_NAME + " " + PASSWORD);
+    lines.add("sentinel down-after-milliseconds " + MASTER_NAME + " 500");
+    lines.add("sentinel failover-timeout " + MASTER_NAME + " 3000");
     sentinels.add(start("", Role.SENTINEL, lines));
   }
 
   private RedisServer start(String password, Role role, List<String> lines) {
     int port = PortAllocator.shared().next();
-    int door = shown.isPresent() ? PortAllocator.shared().next() : port;
-    doors.put(port, door);
-    List<String> all = new ArrayList<>(lines);
-    shown.ifPresent(certificate -> all.addAll(tls(certificate, door)));
-    Path own = directory.resolve(role + "-" + port);
+    int clientPort = certificate.isPresent() ? PortAllocator.shared().next() : port;
+    clientPorts.put(port, clientPort);
+    List<String> configLines = new ArrayList<>(lines);
+    certificate.ifPresent(certificate -> configLines.addAll(tlsSettings(certificate, clientPort)));
+    Path serverDirectory = directory.resolve(role + "-" + port);
     RedisServer server =
-        new RedisServer(new RedisSettings(own, port, password, false, role, all), time);
+        new RedisServer(
+            new RedisSettings(serverDirectory, port, password, false, role, configLines), time);
     server.start();
     return server;
   }
 
-  private static List<String> tls(ServerCertificate certificate, int port) {
+  private static List<String> tlsSettings(ServerCertificate certificate, int port) {
     return List.of(
         "tls-port " + port,
         "tls-cert-file " + certificate.certificates(),
@@ -227,17 +246,17 @@ final class RedisProcesses implements AutoCloseable {
         "tls-cluster yes");
   }
 
-  private String tell(int port, String command) {
+  private String runCommand(int port, String command) {
     return new InlineRedisClient(port, PASSWORD).run(command);
   }
 
-  private String hosts(List<RedisServer> all) {
+  private String formatHosts(List<RedisServer> allServers) {
     return String.join(
-        ",", all.stream().map(it -> names.here + ":" + doors.get(it.port())).toList());
+        ",", allServers.stream().map(it -> names.host + ":" + clientPorts.get(it.port())).toList());
   }
 
   private void await(BooleanSupplier condition) {
-    Eventually.holds("the Redis processes come together", LIMIT, condition::getAsBoolean);
+    Eventually.holds("the Redis processes come together", TIMEOUT, condition::getAsBoolean);
   }
 
   @Override

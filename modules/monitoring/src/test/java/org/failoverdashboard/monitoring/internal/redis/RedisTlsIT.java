@@ -28,25 +28,26 @@ class RedisTlsIT {
 
   private Path directory;
   private CertificateAuthority authority;
-  private CertificateAuthority another;
+  private CertificateAuthority otherAuthority;
 
   @BeforeAll
-  void found(@TempDir Path temporary) {
-    directory = temporary;
+  void createAuthorities(@TempDir Path tempDir) {
+    directory = tempDir;
     authority = CertificateAuthority.in(directory.resolve("authority"));
-    another = CertificateAuthority.in(directory.resolve("another"));
+    otherAuthority = CertificateAuthority.in(directory.resolve("another"));
   }
 
   @Test
   void connectsOnlyWithTrustedCertificateAndCorrectPassword() {
     int port = PortAllocator.shared().next();
     try (RedisServer _ = start(authority.sign("right", "dns:localhost"), port)) {
-      assertThat(written(url(PASSWORD, port), authority)).isEqualTo("written");
-      assertThatThrownBy(() -> written(url("wrong", port), authority))
+      assertThat(writeAndRead(url(PASSWORD, port), authority)).isEqualTo("written");
+      assertThatThrownBy(() -> writeAndRead(url("wrong", port), authority))
           .hasStackTraceContaining("WRONGPASS");
-      assertThatThrownBy(() -> written(url(PASSWORD, port), another))
+      assertThatThrownBy(() -> writeAndRead(url(PASSWORD, port), otherAuthority))
           .hasStackTraceContaining("PKIX path");
-      assertThatThrownBy(() -> written("redis://:" + PASSWORD + "@localhost:" + port, authority))
+      assertThatThrownBy(
+              () -> writeAndRead("redis://:" + PASSWORD + "@localhost:" + port, authority))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("FAILOVER_REDIS_URL does not use TLS");
     }
@@ -56,7 +57,7 @@ class RedisTlsIT {
   void rejectsCertificateOfAnotherHost() {
     int port = PortAllocator.shared().next();
     try (RedisServer _ = start(authority.sign("other", "dns:redis.example.com"), port)) {
-      assertThatThrownBy(() -> written(url(PASSWORD, port), authority))
+      assertThatThrownBy(() -> writeAndRead(url(PASSWORD, port), authority))
           .isInstanceOf(RedisException.class)
           .hasStackTraceContaining("localhost");
     }
@@ -65,7 +66,7 @@ class RedisTlsIT {
   @Test
   void reportsMissingCaFile() {
     assertThatThrownBy(() ->
-            RedisClientFactory.of(
+            RedisClientFactory.create(
                 RedisUrl.parse("rediss://localhost"), Optional.of(Path.of("/nowhere/ca.pem"))))
         .hasMessageContaining("FAILOVER_REDIS_CA_FILE /nowhere/ca.pem cannot be read");
   }
@@ -74,8 +75,9 @@ class RedisTlsIT {
     return "rediss://:" + password + "@localhost:" + port;
   }
 
-  private static String written(String url, CertificateAuthority trusted) {
-    RedissonClient client = RedisClientFactory.of(RedisUrl.parse(url), Optional.of(trusted.file()));
+  private static String writeAndRead(String url, CertificateAuthority trustedCa) {
+    RedissonClient client =
+        RedisClientFactory.create(RedisUrl.parse(url), Optional.of(trustedCa.file()));
     try {
       client.<String>getBucket("tls").set("written");
       return client.<String>getBucket("tls").get();
@@ -85,7 +87,7 @@ class RedisTlsIT {
   }
 
   /** Also opens a plaintext port for the startup check. */
-  private RedisServer start(ServerCertificate shown, int port) {
+  private RedisServer start(ServerCertificate certificate, int port) {
     RedisSettings settings =
         new RedisSettings(
             directory.resolve("redis-" + port),
@@ -95,8 +97,8 @@ class RedisTlsIT {
             Role.SERVER,
             List.of(
                 "tls-port " + port,
-                "tls-cert-file " + shown.certificates(),
-                "tls-key-file " + shown.key(),
+                "tls-cert-file " + certificate.certificates(),
+                "tls-key-file " + certificate.key(),
                 "tls-ca-cert-file " + authority.file(),
                 "tls-auth-clients no"));
     RedisServer redis = new RedisServer(settings, new SystemTime());

@@ -25,11 +25,11 @@ import org.redisson.client.codec.StringCodec;
 @Timeout(120)
 @Tag("slow")
 class RedisTopologiesIT {
-  private static final Duration LIMIT = Duration.ofSeconds(40);
+  private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
   @TempDir private Path directory;
   private final Time time = new SystemTime();
-  private final StubMonitoringService watched =
+  private final StubMonitoringService monitoring =
       new StubMonitoringService(ObservationScenario.healthy("eu", "us"));
 
   @Test
@@ -37,7 +37,7 @@ class RedisTopologiesIT {
     try (RedisProcesses redis =
         RedisProcesses.behindSentinels(directory, time, Names.ADDRESSES, Optional.empty())) {
       redis.requireSentinelPassword("a&b");
-      sharesAndGoesOn(
+      assertSharingSurvivesKill(
           redis.sentinelUrl() + "?sentinel_password=a%26b", Optional.empty(), redis::killMaster);
     }
   }
@@ -46,48 +46,50 @@ class RedisTopologiesIT {
   void clusterSharingSurvivesMasterFailure() {
     try (RedisProcesses redis =
         RedisProcesses.cluster(directory, time, Names.ADDRESSES, Optional.empty())) {
-      sharesAndGoesOn(
-          redis.clusterUrl(), Optional.empty(), () -> redis.killMasterOf(watched.key()));
+      assertSharingSurvivesKill(
+          redis.clusterUrl(), Optional.empty(), () -> redis.killMasterOf(monitoring.viewKey()));
     }
   }
 
   /** Certificates that name what these servers call each other, and nothing else. */
   @ParameterizedTest
   @CsvSource({"ADDRESSES, ip:127.0.0.1", "HOSTS, dns:localhost"})
-  void sentinelSharingWorksOverTls(Names names, String named) {
+  void sentinelSharingWorksOverTls(Names names, String subjectAltName) {
     CertificateAuthority authority = CertificateAuthority.in(directory.resolve("authority"));
-    Optional<ServerCertificate> shown = Optional.of(authority.sign("redis", named));
-    try (RedisProcesses redis = RedisProcesses.behindSentinels(directory, time, names, shown)) {
-      sharesAndGoesOn(redis.sentinelUrl(), Optional.of(authority.file()), redis::killMaster);
+    Optional<ServerCertificate> certificate = Optional.of(authority.sign("redis", subjectAltName));
+    try (RedisProcesses redis =
+        RedisProcesses.behindSentinels(directory, time, names, certificate)) {
+      assertSharingSurvivesKill(
+          redis.sentinelUrl(), Optional.of(authority.file()), redis::killMaster);
     }
   }
 
   @ParameterizedTest
   @CsvSource({"ADDRESSES, ip:127.0.0.1", "HOSTS, dns:localhost"})
   @Tag("long")
-  void clusterSharingWorksOverTls(Names names, String named) {
+  void clusterSharingWorksOverTls(Names names, String subjectAltName) {
     CertificateAuthority authority = CertificateAuthority.in(directory.resolve("authority"));
-    Optional<ServerCertificate> shown = Optional.of(authority.sign("redis", named));
-    try (RedisProcesses redis = RedisProcesses.cluster(directory, time, names, shown)) {
-      sharesAndGoesOn(
+    Optional<ServerCertificate> certificate = Optional.of(authority.sign("redis", subjectAltName));
+    try (RedisProcesses redis = RedisProcesses.cluster(directory, time, names, certificate)) {
+      assertSharingSurvivesKill(
           redis.clusterUrl(),
           Optional.of(authority.file()),
-          () -> redis.killMasterOf(watched.key()));
+          () -> redis.killMasterOf(monitoring.viewKey()));
     }
   }
 
-  private void sharesAndGoesOn(String url, Optional<Path> authorities, Runnable kill) {
-    RedissonClient reader = RedisClientFactory.of(RedisUrl.parse(url), authorities);
-    AtomicInteger heard = new AtomicInteger();
+  private void assertSharingSurvivesKill(String url, Optional<Path> caFile, Runnable killMaster) {
+    RedissonClient reader = RedisClientFactory.create(RedisUrl.parse(url), caFile);
+    AtomicInteger messageCount = new AtomicInteger();
     try (RedisLiveStore store =
-        RedisLiveStore.at(url, authorities, watched, Thread.ofVirtual().factory(), time)) {
+        RedisLiveStore.create(url, caFile, monitoring, Thread.ofVirtual().factory(), time)) {
       store.start();
-      store.ensureSubscribed(_ -> heard.incrementAndGet(), () -> {});
-      sharedAndHeard(store, reader, heard);
+      store.ensureSubscribed(_ -> messageCount.incrementAndGet(), () -> {});
+      awaitStoredAndPublished(store, reader, messageCount);
 
-      kill.run();
+      killMaster.run();
 
-      sharedAndHeard(store, reader, heard);
+      awaitStoredAndPublished(store, reader, messageCount);
       await("Redis is reported as available", store::available);
     } finally {
       reader.shutdown();
@@ -95,28 +97,29 @@ class RedisTopologiesIT {
   }
 
   /** Waits until a new view is both stored and published. */
-  private void sharedAndHeard(RedisLiveStore store, RedissonClient reader, AtomicInteger heard) {
-    int before = heard.get();
-    String mark = time.now().toString();
+  private void awaitStoredAndPublished(
+      RedisLiveStore store, RedissonClient reader, AtomicInteger messageCount) {
+    int before = messageCount.get();
+    String startedAt = time.now().toString();
     await(
         "a newer view is stored and heard",
         () -> {
-          store.share(watched.view());
-          return stored(reader).compareTo(mark) > 0 && heard.get() > before;
+          store.share(monitoring.view());
+          return storedTimestamp(reader).compareTo(startedAt) > 0 && messageCount.get() > before;
         });
   }
 
   /** When the stored view was written; empty when there is none, or Redis does not answer yet. */
-  private String stored(RedissonClient reader) {
+  private String storedTimestamp(RedissonClient reader) {
     try {
-      String json = reader.<String>getBucket(watched.key(), StringCodec.INSTANCE).get();
+      String json = reader.<String>getBucket(monitoring.viewKey(), StringCodec.INSTANCE).get();
       return json == null ? "" : json.replaceFirst(".*\"at\":\"([^\"]*)\".*", "$1");
-    } catch (RuntimeException notYet) {
+    } catch (RuntimeException unavailable) {
       return "";
     }
   }
 
-  private void await(String what, BooleanSupplier condition) {
-    Eventually.holds(what, LIMIT, condition::getAsBoolean);
+  private void await(String description, BooleanSupplier condition) {
+    Eventually.holds(description, TIMEOUT, condition::getAsBoolean);
   }
 }

@@ -23,14 +23,14 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 record StubMonitoringService(ObservationScenario scene) implements MonitoringService {
   /** Records another probe of the primary and returns the view. */
   ClusterView view() {
-    scene.answers("eu", primary("0/2000"));
-    Cluster cluster = scene.seen().cluster();
+    scene.responds("eu", primary("0/2000"));
+    Cluster cluster = scene.observations().cluster();
     return new ClusterView(
         cluster.id(),
         cluster.name(),
         cluster.term(),
         cluster.primary(),
-        ClusterDiagnoser.diagnose(scene.seen(), scene.nowNanos()),
+        ClusterDiagnoser.diagnose(scene.observations(), scene.nowNanos()),
         cluster.paused(),
         List.of(),
         List.of(),
@@ -38,15 +38,16 @@ record StubMonitoringService(ObservationScenario scene) implements MonitoringSer
   }
 
   /** Returns the view's Redis key. */
-  String key() {
-    return RedisKeyLayout.viewKey(scene.seen().cluster().id(), instanceName());
+  String viewKey() {
+    return RedisKeyLayout.viewKey(scene.observations().cluster().id(), instanceName());
   }
 
   @Override
   public List<ClusterObserved> all() {
     return List.of(
         new ClusterObserved(
-            scene.seen(), ClusterDiagnoser.diagnose(scene.seen(), scene.nowNanos())));
+            scene.observations(),
+            ClusterDiagnoser.diagnose(scene.observations(), scene.nowNanos())));
   }
 
   @Override
@@ -55,8 +56,8 @@ record StubMonitoringService(ObservationScenario scene) implements MonitoringSer
   }
 
   @Override
-  public Diagnosis diagnosisOf(ClusterObservations seen) {
-    return ClusterDiagnoser.diagnose(seen, scene.nowNanos());
+  public Diagnosis diagnosisOf(ClusterObservations observations) {
+    return ClusterDiagnoser.diagnose(observations, scene.nowNanos());
   }
 
   @Override

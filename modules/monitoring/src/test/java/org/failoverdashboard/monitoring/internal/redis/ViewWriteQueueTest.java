@@ -30,31 +30,31 @@ class ViewWriteQueueTest {
 
   @Test
   void changesAreTakenBeforeRenewals() throws InterruptedException {
-    ClusterView renewed = view("orders", 1);
-    ClusterView news = view("catalog", 1);
-    viewWriteQueue.renew(renewed);
-    viewWriteQueue.put(news);
+    ClusterView renewedView = view("orders", 1);
+    ClusterView changedView = view("catalog", 1);
+    viewWriteQueue.renew(renewedView);
+    viewWriteQueue.put(changedView);
 
-    assertThat(viewWriteQueue.take()).isEqualTo(news);
-    assertThat(viewWriteQueue.take()).isEqualTo(renewed);
+    assertThat(viewWriteQueue.take()).isEqualTo(changedView);
+    assertThat(viewWriteQueue.take()).isEqualTo(renewedView);
   }
 
   @Test
   void renewalNeverReplacesOrFollowsQueuedChange() throws InterruptedException {
-    ClusterView news = view("orders", 2);
+    ClusterView changedView = view("orders", 2);
     viewWriteQueue.renew(view("orders", 1));
-    viewWriteQueue.put(news);
+    viewWriteQueue.put(changedView);
     viewWriteQueue.renew(view("orders", 1));
     viewWriteQueue.put(view("catalog", 1));
 
-    assertThat(viewWriteQueue.take()).isEqualTo(news);
+    assertThat(viewWriteQueue.take()).isEqualTo(changedView);
     assertThat(viewWriteQueue.take()).isEqualTo(view("catalog", 1));
   }
 
   @Test
   void deferredViewIsTakenAfterRelease() throws InterruptedException {
-    assertThat(viewWriteQueue.hold(view("orders", 1))).isTrue();
-    assertThat(viewWriteQueue.hold(view("orders", 2))).isFalse();
+    assertThat(viewWriteQueue.defer(view("orders", 1))).isTrue();
+    assertThat(viewWriteQueue.defer(view("orders", 2))).isFalse();
     viewWriteQueue.renew(view("orders", 1));
     viewWriteQueue.renew(view("catalog", 1));
     assertThat(viewWriteQueue.take()).isEqualTo(view("catalog", 1));
@@ -66,7 +66,7 @@ class ViewWriteQueueTest {
 
   @Test
   void newerViewDiscardsDeferredView() throws InterruptedException {
-    viewWriteQueue.hold(view("orders", 1));
+    viewWriteQueue.defer(view("orders", 1));
     viewWriteQueue.put(view("orders", 2));
     viewWriteQueue.release(view("orders", 1).id());
     viewWriteQueue.renew(view("catalog", 1));

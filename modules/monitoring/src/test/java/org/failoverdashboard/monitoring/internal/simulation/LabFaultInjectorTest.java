@@ -36,31 +36,33 @@ class LabFaultInjectorTest {
 
   private final FixedInventory inventory =
       new FixedInventory(ObservationScenario.cluster("n1", "n2"));
-  private final List<String> asked = new CopyOnWriteArrayList<>();
-  private HttpServer control;
+  private final List<String> requests = new CopyOnWriteArrayList<>();
+  private HttpServer controlServer;
   private LabFaultInjector lab;
   private String token = "secret";
 
   @BeforeEach
   void start(@TempDir Path directory) throws IOException {
-    control = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    control.createContext("/", this::answer);
-    control.start();
+    controlServer =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    controlServer.createContext("/", this::handleRequest);
+    controlServer.start();
     Path file = directory.resolve("lab-control.properties");
-    Files.writeString(file, "port=%d%ntoken=secret%n".formatted(control.getAddress().getPort()));
+    Files.writeString(
+        file, "port=%d%ntoken=secret%n".formatted(controlServer.getAddress().getPort()));
     lab = new LabFaultInjector(new LabControlClient(file), inventory, new SystemTime());
   }
 
   @AfterEach
   void stop() {
-    control.stop(0);
+    controlServer.stop(0);
   }
 
   @Test
   void nodeBelongsToLabOnlyWhenAddressMatches() {
-    assertThat(lab.isLab("orders", "n2")).isTrue();
-    assertThat(lab.isLab("orders", "n1")).isFalse();
-    assertThat(lab.isLab("catalog", "n2")).isFalse();
+    assertThat(lab.isLabNode("orders", "n2")).isTrue();
+    assertThat(lab.isLabNode("orders", "n1")).isFalse();
+    assertThat(lab.isLabNode("catalog", "n2")).isFalse();
     assertThat(lab.markLabPlaces(List.of(place("n1", false), place("n2", false))))
         .extracting(Place::real)
         .containsExactly(false, true);
@@ -73,46 +75,48 @@ class LabFaultInjectorTest {
   void sendsOnlyLabNodesUsingLabNames() throws LabRefusedException {
     Simulation simulation = simulation(List.of(place("n1", false), place("n2", true)));
 
-    lab.begin(simulation, Duration.ofSeconds(60));
-    lab.end(simulation);
+    lab.injectFaults(simulation, Duration.ofSeconds(60));
+    lab.removeFaults(simulation);
 
-    assertThat(asked).filteredOn(it -> it.startsWith("POST")).hasSize(2);
-    assertThat(asked)
+    assertThat(requests).filteredOn(it -> it.startsWith("POST")).hasSize(2);
+    assertThat(requests)
         .anySatisfy(it ->
             assertThat(it)
                 .startsWith("POST /simulate?")
                 .contains("fault=lag", "lag_ms=2000", "for_ms=60000", "cluster=lab", "node=two")
                 .contains("outside=here"));
-    assertThat(asked).anySatisfy(it -> assertThat(it).startsWith("POST /end?id=" + ID));
+    assertThat(requests).anySatisfy(it -> assertThat(it).startsWith("POST /end?id=" + ID));
   }
 
   @Test
   void reportsRefusalByLab() {
-    assertThat(lab.isLab("orders", "n2")).isTrue();
+    assertThat(lab.isLabNode("orders", "n2")).isTrue();
     token = "another";
 
     assertThatThrownBy(
-            () -> lab.begin(simulation(List.of(place("n2", true))), Duration.ofSeconds(60)))
+            () -> lab.injectFaults(simulation(List.of(place("n2", true))), Duration.ofSeconds(60)))
         .isInstanceOf(LabRefusedException.class)
         .hasMessageContaining("refused");
   }
 
   @Test
-  void noNodeBelongsToMissingLab(@TempDir Path empty) {
-    LabControlClient nobody = new LabControlClient(empty.resolve("lab-control.properties"));
+  void noNodeIsInLabWhenLabIsMissing(@TempDir Path emptyDirectory) {
+    LabControlClient missingLab =
+        new LabControlClient(emptyDirectory.resolve("lab-control.properties"));
 
-    assertThat(new LabFaultInjector(null, inventory, new SystemTime()).isLab("orders", "n2"))
+    assertThat(new LabFaultInjector(null, inventory, new SystemTime()).isLabNode("orders", "n2"))
         .isFalse();
-    assertThat(new LabFaultInjector(nobody, inventory, new SystemTime()).isLab("orders", "n2"))
+    assertThat(
+            new LabFaultInjector(missingLab, inventory, new SystemTime()).isLabNode("orders", "n2"))
         .isFalse();
   }
 
-  private void answer(HttpExchange exchange) throws IOException {
-    asked.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());
-    boolean known =
+  private void handleRequest(HttpExchange exchange) throws IOException {
+    requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());
+    boolean authorized =
         ("Bearer " + token).equals(exchange.getRequestHeaders().getFirst("Authorization"));
     byte[] body = "{\"lab/two\": \"n2:5432\"}".getBytes(StandardCharsets.UTF_8);
-    exchange.sendResponseHeaders(known ? 200 : 401, body.length);
+    exchange.sendResponseHeaders(authorized ? 200 : 401, body.length);
     exchange.getResponseBody().write(body);
     exchange.close();
   }

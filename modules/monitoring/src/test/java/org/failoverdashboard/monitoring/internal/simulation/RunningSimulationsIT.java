@@ -36,9 +36,9 @@ class RunningSimulationsIT {
   private final SystemTime time = new SystemTime();
   private final List<DomainEvent> events = new ArrayList<>();
   private ControlPostgres control;
-  private int changes;
-  private RunningSimulations here;
-  private RunningSimulations there;
+  private int changeCount;
+  private RunningSimulations local;
+  private RunningSimulations remote;
 
   @BeforeAll
   void start(@TempDir Path directory) {
@@ -51,23 +51,23 @@ class RunningSimulationsIT {
   }
 
   @BeforeEach
-  void nothingRuns() throws SQLException {
+  void resetSimulations() throws SQLException {
     control.execute("truncate simulation");
-    here = observer("here");
-    there = observer("there");
+    local = createInstance("here");
+    remote = createInstance("there");
     events.clear();
-    changes = 0;
+    changeCount = 0;
   }
 
   @Test
   void simulationIsVisibleToOtherInstances() {
-    Simulation begun = here.start(outage("node:orders/n2"), ADMIN);
-    there.refresh();
+    Simulation simulation = local.start(outage("node:orders/n2"), ADMIN);
+    remote.refresh();
 
-    assertThat(here.running()).containsExactly(begun);
-    assertThat(there.running()).containsExactly(begun);
-    assertThat(begun.real()).isFalse();
-    assertThat(changes).isEqualTo(2);
+    assertThat(local.running()).containsExactly(simulation);
+    assertThat(remote.running()).containsExactly(simulation);
+    assertThat(simulation.real()).isFalse();
+    assertThat(changeCount).isEqualTo(2);
     assertThat(events).extracting(DomainEvent::type).containsExactly("simulation.started");
     assertThat(events.getFirst().reason())
         .isEqualTo(
@@ -77,15 +77,15 @@ class RunningSimulationsIT {
 
   @Test
   void expiryIsRecordedOnce() throws SQLException {
-    here.start(outage("node:orders/n2"), ADMIN);
-    there.refresh();
+    local.start(outage("node:orders/n2"), ADMIN);
+    remote.refresh();
 
     control.execute("update simulation set ends_at = clock_timestamp()");
-    here.refresh();
-    there.refresh();
+    local.refresh();
+    remote.refresh();
 
-    assertThat(here.running()).isEmpty();
-    assertThat(there.running()).isEmpty();
+    assertThat(local.running()).isEmpty();
+    assertThat(remote.running()).isEmpty();
     assertThat(events)
         .extracting(DomainEvent::type)
         .containsExactly("simulation.started", "simulation.ended");
@@ -94,40 +94,40 @@ class RunningSimulationsIT {
 
   @Test
   void anyInstanceCanStopSimulationOnce() {
-    UUID id = here.start(outage("region:region-n1"), ADMIN).id();
+    UUID id = local.start(outage("region:region-n1"), ADMIN).id();
 
-    there.stop(id, Actor.person("other"));
-    here.refresh();
+    remote.stop(id, Actor.person("other"));
+    local.refresh();
 
-    assertThat(here.running()).isEmpty();
+    assertThat(local.running()).isEmpty();
     assertThat(events.getLast().type()).isEqualTo("simulation.ended");
     assertThat(events.getLast().stream()).isEqualTo("region:region-n1");
     assertThat(events.getLast().actor()).isEqualTo(Actor.person("other"));
-    assertThatThrownBy(() -> here.stop(id, ADMIN)).isInstanceOf(NotInInventoryException.class);
+    assertThatThrownBy(() -> local.stop(id, ADMIN)).isInstanceOf(NotInInventoryException.class);
   }
 
   @Test
   void stopAllEndsEverySimulation() {
-    here.start(outage("node:orders/n1"), ADMIN);
-    there.start(outage("link:orders/n1/n2"), ADMIN);
+    local.start(outage("node:orders/n1"), ADMIN);
+    remote.start(outage("link:orders/n1/n2"), ADMIN);
 
-    assertThat(here.stopAll(ADMIN)).isEqualTo(2);
-    assertThat(here.running()).isEmpty();
-    assertThat(here.stopAll(ADMIN)).isZero();
+    assertThat(local.stopAll(ADMIN)).isEqualTo(2);
+    assertThat(local.running()).isEmpty();
+    assertThat(local.stopAll(ADMIN)).isZero();
   }
 
   @Test
   void rejectsSimulationsBeyondLimit() {
     for (int i = 0; i < 20; i++) {
-      here.start(outage("node:orders/n1"), ADMIN);
+      local.start(outage("node:orders/n1"), ADMIN);
     }
 
-    assertThatThrownBy(() -> here.start(outage("node:orders/n1"), ADMIN))
+    assertThatThrownBy(() -> local.start(outage("node:orders/n1"), ADMIN))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining("20 simulations are already running");
   }
 
-  private RunningSimulations observer(String name) {
+  private RunningSimulations createInstance(String name) {
     FixedInventory inventory = new FixedInventory(ObservationScenario.cluster("n1", "n2"));
     return new RunningSimulations(
         new SimulationStore(control.dataSource()),
@@ -136,7 +136,7 @@ class RunningSimulationsIT {
             new ReadyDatabase(),
             inventory,
             events::add,
-            () -> changes++,
+            () -> changeCount++,
             name,
             new UuidV7(time, new SecureRandom()),
             time));

@@ -10,7 +10,7 @@ import org.failoverdashboard.common.text.Resources;
  * public region lists.
  */
 public final class CloudRegions {
-  private static final List<RegionForm> ALL = read();
+  private static final List<RegionForm> ALL = loadRegions();
 
   private CloudRegions() {}
 
@@ -19,17 +19,17 @@ public final class CloudRegions {
   }
 
   public static Optional<RegionForm> of(String code) {
-    return ALL.stream().filter(place -> code.equals(place.code())).findFirst();
+    return ALL.stream().filter(region -> code.equals(region.code())).findFirst();
   }
 
-  private static List<RegionForm> read() {
+  private static List<RegionForm> loadRegions() {
     return Resources.text(CloudRegions.class, "places.csv")
         .lines()
-        .map(line -> region(line.split(",", -1)))
+        .map(line -> parseRegion(line.split(",", -1)))
         .toList();
   }
 
-  private static RegionForm region(String... row) {
+  private static RegionForm parseRegion(String... row) {
     return new RegionForm(
         row[0], row[1], Double.valueOf(row[2]), Double.valueOf(row[3]), null, null);
   }

@@ -39,9 +39,9 @@ public record ClusterForm(
       @Nullable PolicyForm policy,
       @Nullable Boolean paused,
       @Nullable List<String> tags,
-      @Nullable String patroni,
+      @Nullable String patroniUrl,
       @Nullable List<NodeForm> nodes) {
-    this(name, policy, paused, tags, patroni, nodes, null, null, null);
+    this(name, policy, paused, tags, patroniUrl, nodes, null, null, null);
   }
 
   /** Creates a form that leaves the Patroni address unchanged. */

@@ -61,8 +61,8 @@ public sealed interface InventoryEdit {
   record Maintenance(
       String cluster, String node, boolean on, @Nullable String reason, @Nullable Instant until)
       implements InventoryEdit {
-    public Maintenance(String cluster, String node, boolean on, @Nullable String reason) {
-      this(cluster, node, on, reason, null);
+    public Maintenance(String cluster, String node, boolean enabled, @Nullable String reason) {
+      this(cluster, node, enabled, reason, null);
     }
   }
 
@@ -91,6 +91,6 @@ public sealed interface InventoryEdit {
     List<InventoryChange> changes();
 
     /** Writes it, with its events, in the transaction of the inventory. */
-    void write(Connection connection, Actor by) throws SQLException;
+    void write(Connection connection, Actor actor) throws SQLException;
   }
 }

@@ -12,17 +12,19 @@ public record InventoryForm(
     @Nullable List<RegionForm> regions, @Nullable List<ClusterForm> clusters) {
 
   /** Returns a copy with only the matching clusters and regions. */
-  public InventoryForm only(Predicate<String> clusterWanted, Predicate<String> regionWanted) {
+  public InventoryForm only(Predicate<String> clusterFilter, Predicate<String> regionFilter) {
     return new InventoryForm(
         regions == null
             ? null
-            : regions.stream().filter(one -> named(one.code(), regionWanted)).toList(),
+            : regions.stream().filter(region -> matchesName(region.code(), regionFilter)).toList(),
         clusters == null
             ? null
-            : clusters.stream().filter(one -> named(one.name(), clusterWanted)).toList());
+            : clusters.stream()
+                .filter(cluster -> matchesName(cluster.name(), clusterFilter))
+                .toList());
   }
 
-  private static boolean named(@Nullable String name, Predicate<String> wanted) {
-    return name != null && wanted.test(name);
+  private static boolean matchesName(@Nullable String name, Predicate<String> filter) {
+    return name != null && filter.test(name);
   }
 }

@@ -4,13 +4,13 @@ package org.failoverdashboard.regions.api.errors;
 public class StaleVersionException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  public StaleVersionException(String what, long seen, long stored) {
+  public StaleVersionException(String subject, long expectedVersion, long storedVersion) {
     super(
-        what
+        subject
             + " was modified concurrently: you read version "
-            + seen
+            + expectedVersion
             + ", but it is now version "
-            + stored
+            + storedVersion
             + ". Reload it and repeat your change");
   }
 }

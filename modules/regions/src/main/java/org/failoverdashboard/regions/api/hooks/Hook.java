@@ -30,18 +30,18 @@ public enum Hook {
 
   /** Returns the names of the placeholders that the command may use. */
   public List<String> placeholders() {
-    Stream<String> specific =
+    Stream<String> specificNames =
         switch (this) {
-          case FENCE, FENCE_TEST, RESTART -> ofNode("node");
+          case FENCE, FENCE_TEST, RESTART -> nodePlaceholders("node");
           case BEFORE_PROMOTION, AFTER_PROMOTION ->
-              Stream.concat(ofNode("old_primary"), ofNode("new_primary"));
-          case AFTER_FAILURE -> Stream.concat(ofNode("old_primary"), Stream.of("rule"));
+              Stream.concat(nodePlaceholders("old_primary"), nodePlaceholders("new_primary"));
+          case AFTER_FAILURE -> Stream.concat(nodePlaceholders("old_primary"), Stream.of("rule"));
         };
-    Stream<String> common =
+    Stream<String> commonNames =
         this == FENCE_TEST || this == RESTART
             ? Stream.of("cluster")
             : Stream.of("cluster", "operation", "incident", "term");
-    return Stream.concat(common, specific).toList();
+    return Stream.concat(commonNames, specificNames).toList();
   }
 
   /** Returns the placeholder values that describe a node in the given role. */
@@ -57,7 +57,7 @@ public enum Hook {
         node.region());
   }
 
-  private static Stream<String> ofNode(String role) {
+  private static Stream<String> nodePlaceholders(String role) {
     return Stream.of(role, role + "_host", role + "_port", role + "_region");
   }
 }

@@ -22,8 +22,8 @@ public final class HookSettings {
 
   private static final List<Setting> TIMEOUTS =
       List.of(Setting.FENCE_TIMEOUT, Setting.HOOK_TIMEOUT, Setting.RESTART_TIMEOUT);
-  private static final String FOR_CLUSTER = "_FOR_";
-  private static final Pattern CLUSTER_SUFFIX = Pattern.compile(FOR_CLUSTER + "[A-Z0-9_]+$");
+  private static final String CLUSTER_SEPARATOR = "_FOR_";
+  private static final Pattern CLUSTER_SUFFIX = Pattern.compile(CLUSTER_SEPARATOR + "[A-Z0-9_]+$");
   private static final Pattern PLACEHOLDER = Pattern.compile("\\{([\\w-]+)}");
 
   /** An empty list disables the command. */
@@ -62,17 +62,17 @@ public final class HookSettings {
   }
 
   public boolean has(Hook hook, String cluster) {
-    return (hook == Hook.RESTART || !empty) && !template(hook, cluster).isEmpty();
+    return (hook == Hook.RESTART || !empty) && !commandTemplate(hook, cluster).isEmpty();
   }
 
   /** Fills in the placeholders. A value never adds an argument and is not expanded again. */
   public List<String> arguments(Hook hook, String cluster, Map<String, String> values) {
-    return template(hook, cluster).stream()
-        .map(word ->
+    return commandTemplate(hook, cluster).stream()
+        .map(argument ->
             PLACEHOLDER
-                .matcher(word)
+                .matcher(argument)
                 .replaceAll(
-                    found -> Matcher.quoteReplacement(values.getOrDefault(found.group(1), ""))))
+                    match -> Matcher.quoteReplacement(values.getOrDefault(match.group(1), ""))))
         .toList();
   }
 
@@ -84,13 +84,14 @@ public final class HookSettings {
           case BEFORE_PROMOTION, AFTER_PROMOTION, AFTER_FAILURE -> Setting.HOOK_TIMEOUT;
         };
     return timeouts.getOrDefault(
-        setting.variable() + suffix(cluster),
+        setting.variable() + clusterSuffix(cluster),
         timeouts.getOrDefault(setting.variable(), setting.parse(Duration.class, null)));
   }
 
   /** Returns the commands that are set for a cluster other than the given ones. */
   public List<String> unused(List<String> clusters) {
-    Set<String> suffixes = clusters.stream().map(HookSettings::suffix).collect(Collectors.toSet());
+    Set<String> suffixes =
+        clusters.stream().map(HookSettings::clusterSuffix).collect(Collectors.toSet());
     return commands.keySet().stream()
         .filter(name -> !name.equals(baseName(name)))
         .filter(name -> !suffixes.contains(name.substring(baseName(name).length())))
@@ -99,11 +100,11 @@ public final class HookSettings {
 
   /** Detects a wrong path at startup instead of during a failover. */
   public void requireExecutables() {
-    commands.forEach((name, words) -> {
-      if (!words.isEmpty() && !isExecutable(Path.of(words.getFirst()))) {
+    commands.forEach((name, arguments) -> {
+      if (!arguments.isEmpty() && !isExecutable(Path.of(arguments.getFirst()))) {
         throw new IllegalArgumentException(
             "%s: %s is not an executable file. Check the path and its permissions."
-                .formatted(name, words.getFirst()));
+                .formatted(name, arguments.getFirst()));
       }
     });
   }
@@ -112,30 +113,31 @@ public final class HookSettings {
     return Files.isRegularFile(file) && Files.isExecutable(file);
   }
 
-  private List<String> template(Hook hook, String cluster) {
+  private List<String> commandTemplate(Hook hook, String cluster) {
     // The installation's test says nothing about a cluster's own fence command.
     boolean inherits =
-        hook != Hook.FENCE_TEST || !commands.containsKey(Hook.FENCE.setting() + suffix(cluster));
+        hook != Hook.FENCE_TEST
+            || !commands.containsKey(Hook.FENCE.setting() + clusterSuffix(cluster));
     return commands.getOrDefault(
-        hook.setting() + suffix(cluster),
+        hook.setting() + clusterSuffix(cluster),
         inherits ? commands.getOrDefault(hook.setting(), List.of()) : List.of());
   }
 
-  private void rejectFenceAsTest(String name, List<String> words) {
+  private void rejectFenceAsTest(String name, List<String> arguments) {
     if (baseName(name).equals(Hook.FENCE_TEST.setting())
-        && !words.isEmpty()
+        && !arguments.isEmpty()
         && commands.entrySet().stream()
             .anyMatch(other ->
                 baseName(other.getKey()).equals(Hook.FENCE.setting())
-                    && other.getValue().equals(words))) {
+                    && other.getValue().equals(arguments))) {
       throw new IllegalArgumentException(
           name
               + " is the same as a fence command and would fence healthy nodes. Use a command without effect, such as a status query.");
     }
   }
 
-  private static String suffix(String cluster) {
-    return FOR_CLUSTER + cluster.toUpperCase(Locale.ROOT).replace('-', '_');
+  private static String clusterSuffix(String cluster) {
+    return CLUSTER_SEPARATOR + cluster.toUpperCase(Locale.ROOT).replace('-', '_');
   }
 
   private static String baseName(String name) {
@@ -152,43 +154,43 @@ public final class HookSettings {
     if (text.equals("none")) {
       return List.of();
     }
-    List<String> words = split(name, text);
-    if (!words.getFirst().startsWith("/") || PLACEHOLDER.matcher(words.getFirst()).find()) {
+    List<String> arguments = splitArguments(name, text);
+    if (!arguments.getFirst().startsWith("/") || PLACEHOLDER.matcher(arguments.getFirst()).find()) {
       throw new IllegalArgumentException(
           name + " must be none, or start with an absolute path without placeholders.");
     }
-    Matcher used = PLACEHOLDER.matcher(text);
-    while (used.find()) {
-      if (!hook.placeholders().contains(used.group(1))) {
+    Matcher placeholders = PLACEHOLDER.matcher(text);
+    while (placeholders.find()) {
+      if (!hook.placeholders().contains(placeholders.group(1))) {
         throw new IllegalArgumentException(
             "%s has the unknown placeholder %s. Use one of: %s."
-                .formatted(name, used.group(), String.join(", ", hook.placeholders())));
+                .formatted(name, placeholders.group(), String.join(", ", hook.placeholders())));
       }
     }
-    return words;
+    return arguments;
   }
 
   /** Splits at whitespace outside single or double quotes. There are no escapes. */
-  private static List<String> split(String name, String text) {
-    List<String> words = new ArrayList<>();
-    StringBuilder word = new StringBuilder();
+  private static List<String> splitArguments(String name, String text) {
+    List<String> arguments = new ArrayList<>();
+    StringBuilder argument = new StringBuilder();
     char quote = 0;
     for (int i = 0; i < text.length(); i++) {
       char next = text.charAt(i);
       if (quote == 0 ? next == '"' || next == '\'' : next == quote) {
         quote = quote == 0 ? next : 0;
       } else if (quote != 0 || !Character.isWhitespace(next)) {
-        word.append(next);
+        argument.append(next);
       } else if (!Character.isWhitespace(text.charAt(i - 1))) {
-        words.add(word.toString());
-        word.setLength(0);
+        arguments.add(argument.toString());
+        argument.setLength(0);
       }
     }
     if (quote != 0) {
       throw new IllegalArgumentException(name + " has an unclosed quote.");
     }
-    words.add(word.toString());
-    return List.copyOf(words);
+    arguments.add(argument.toString());
+    return List.copyOf(arguments);
   }
 
   private static Duration parseTimeout(String name, String text) {

@@ -18,8 +18,8 @@ public record ClientRouting(List<Pooler> poolers, @Nullable Dns dns) {
    *
    * @param user a member of its {@code admin_users}
    * @param databases its database entries that lead to the primary
-   * @param configFile the path of its configuration file for each primary, with {@link #NODE}; null
-   *     if it connects through a proxy
+   * @param configFile the path of its configuration file for each primary, with {@link
+   *     #NODE_PLACEHOLDER}; null if it connects through a proxy
    * @param proxy the address of that proxy; null if it runs on the pooler's host
    */
   public record Pooler(
@@ -28,7 +28,7 @@ public record ClientRouting(List<Pooler> poolers, @Nullable Dns dns) {
       List<String> databases,
       @Nullable String configFile,
       @Nullable HostPort proxy) {
-    public static final String NODE = "{node}";
+    public static final String NODE_PLACEHOLDER = "{node}";
 
     public Pooler {
       databases = List.copyOf(databases);

@@ -36,7 +36,7 @@ public record Cluster(
     @Nullable SynchronousQuorum quorum) {
 
   /** A tag {@code tier-1}, {@code tier-2}, ...: the lower the number, the more important. */
-  private static final Pattern TIER = Pattern.compile("tier-(\\d{1,4})");
+  private static final Pattern TIER_PATTERN = Pattern.compile("tier-(\\d{1,4})");
 
   /** Sorts the most important clusters first. */
   public static final Comparator<Cluster> BY_IMPORTANCE =
@@ -90,58 +90,59 @@ public record Cluster(
         id, name, other, nodes, term, primary, paused, pausedBy, tags, version, quorum);
   }
 
-  public Cluster with(List<Node> others) {
+  public Cluster with(List<Node> newNodes) {
     return new Cluster(
-        id, name, policy, others, term, primary, paused, pausedBy, tags, version, quorum);
+        id, name, policy, newNodes, term, primary, paused, pausedBy, tags, version, quorum);
   }
 
   /** Returns a copy with these additional nodes in maintenance. */
-  public Cluster withNodesInMaintenance(Set<NodeId> more) {
+  public Cluster withNodesInMaintenance(Set<NodeId> nodeIds) {
     return with(
         nodes.stream()
-            .map(node -> more.contains(node.id()) ? node.withMaintenance(true) : node)
+            .map(node -> nodeIds.contains(node.id()) ? node.withMaintenance(true) : node)
             .toList());
   }
 
   /** Returns a copy in which exactly these regions are closed to promotion. */
   public Cluster withClosedRegions(Set<String> regions) {
-    if (nodes.stream().noneMatch(node -> changes(node, regions))) {
+    if (nodes.stream().noneMatch(node -> changesPromotion(node, regions))) {
       return this;
     }
     return with(
         nodes.stream()
             .map(node ->
-                changes(node, regions)
+                changesPromotion(node, regions)
                     ? node.with(
                         regions.contains(node.region()) ? Promotion.CLOSED : Promotion.ALLOWED)
                     : node)
             .toList());
   }
 
-  private static boolean changes(Node node, Set<String> closed) {
+  private static boolean changesPromotion(Node node, Set<String> closedRegions) {
     return node.promotion()
-        == (closed.contains(node.region()) ? Promotion.ALLOWED : Promotion.CLOSED);
+        == (closedRegions.contains(node.region()) ? Promotion.ALLOWED : Promotion.CLOSED);
   }
 
   /** Nodes in regions that the policy prefers to the primary's, the most preferred first. */
   public List<Node> failbackCandidates() {
-    int here = Optional.ofNullable(primary).flatMap(this::node).map(this::regionRank).orElse(0);
+    int primaryRank =
+        Optional.ofNullable(primary).flatMap(this::node).map(this::regionRank).orElse(0);
     return nodes.stream()
-        .filter(node -> regionRank(node) < here)
+        .filter(node -> regionRank(node) < primaryRank)
         .filter(node -> node.promotion() == Promotion.ALLOWED && !node.maintenance())
         .sorted(Comparator.comparingInt(this::regionRank))
         .toList();
   }
 
   private int regionRank(Node node) {
-    int place = policy.regionOrder().indexOf(node.region());
-    return place < 0 ? Integer.MAX_VALUE : place;
+    int index = policy.regionOrder().indexOf(node.region());
+    return index < 0 ? Integer.MAX_VALUE : index;
   }
 
   /** Returns the tier from the tags. Clusters without one sort last. */
   private int tier() {
     return tags.stream()
-        .map(TIER::matcher)
+        .map(TIER_PATTERN::matcher)
         .filter(Matcher::matches)
         .mapToInt(tag -> Integer.parseInt(tag.group(1)))
         .min()
@@ -181,9 +182,11 @@ public record Cluster(
    * primary.
    */
   public List<String> eligibleStandbys(Node node) {
-    List<Node> all = promotableExcept(node);
-    List<Node> remote = all.stream().filter(it -> !it.region().equals(node.region())).toList();
-    boolean remoteOnly = policy.synchronousGoal() == SynchronousGoal.REGION && !remote.isEmpty();
-    return (remoteOnly ? remote : all).stream().map(Node::name).sorted().toList();
+    List<Node> candidates = promotableExcept(node);
+    List<Node> remoteNodes =
+        candidates.stream().filter(it -> !it.region().equals(node.region())).toList();
+    boolean remoteOnly =
+        policy.synchronousGoal() == SynchronousGoal.REGION && !remoteNodes.isEmpty();
+    return (remoteOnly ? remoteNodes : candidates).stream().map(Node::name).sorted().toList();
   }
 }

@@ -43,7 +43,7 @@ public interface Inventory {
   default boolean hasPatroni(ClusterId cluster) {
     try {
       return patroni(cluster).isPresent();
-    } catch (MissingSecretException declaredAllTheSame) {
+    } catch (MissingSecretException missingSecret) {
       return true;
     }
   }
@@ -72,7 +72,7 @@ public interface Inventory {
 
   /** Returns the TLS settings for all node connections. */
   default ServerTls tls() {
-    return ServerTls.WHERE_OFFERED;
+    return ServerTls.PREFERRED;
   }
 
   /** Reads everything again from the control database and fires {@link InventoryChanged}. */

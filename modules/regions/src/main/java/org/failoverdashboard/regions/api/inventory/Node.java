@@ -45,8 +45,9 @@ public record Node(
   }
 
   /** Returns a copy in or out of maintenance. Existing details are kept while in maintenance. */
-  public Node withMaintenance(boolean is) {
-    Suspension by = is ? maintainedBy : null;
-    return new Node(id, name, region, address, replicationAddress, promotion, priority, is, by);
+  public Node withMaintenance(boolean enabled) {
+    Suspension suspension = enabled ? maintainedBy : null;
+    return new Node(
+        id, name, region, address, replicationAddress, promotion, priority, enabled, suspension);
   }
 }

@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
 public record PatroniApi(
     boolean tls, int port, @Nullable String user, @Nullable String password, List<String> trusted) {
   /** The placeholder for each node's host. */
-  private static final String HOST = "{host}";
+  private static final String HOST_PLACEHOLDER = "{host}";
 
-  public static final String FORM =
+  public static final String FORMAT_MESSAGE =
       "must have the form https://{host}:8008 or https://user:password@{host}:8008,"
           + " where {host} is a literal placeholder for each node's host";
 
-  private static final int LARGEST_PORT = 65_535;
+  private static final int MAX_PORT = 65_535;
 
   /** The credentials need no escaping, because the placeholder marks their end. */
-  private static final Pattern ADDRESS =
+  private static final Pattern URL_PATTERN =
       Pattern.compile(
           "(https?)://(?:([^:@/\\p{Cntrl}]{1,100})(?::(\\P{Cntrl}{1,1000}))?@)?\\{host}:(\\d{2,5})/?");
 
@@ -43,8 +43,8 @@ public record PatroniApi(
 
   /** Parses an address, or returns empty if it is malformed. */
   public static Optional<PatroniApi> parse(String text) {
-    Matcher address = ADDRESS.matcher(text.strip());
-    if (!address.matches() || Integer.parseInt(address.group(4)) > LARGEST_PORT) {
+    Matcher address = URL_PATTERN.matcher(text.strip());
+    if (!address.matches() || Integer.parseInt(address.group(4)) > MAX_PORT) {
       return Optional.empty();
     }
     return Optional.of(
@@ -79,16 +79,16 @@ public record PatroniApi(
 
   /** Returns the address without the password. */
   public String displayAddress() {
-    return at((user == null ? "" : user + "@") + HOST);
+    return baseUrl((user == null ? "" : user + "@") + HOST_PLACEHOLDER);
   }
 
   /** Returns the URL of a path on a node. */
   public URI of(Node node, String path) {
-    return of(node.address().host(), path);
+    return uriFor(node.address().host(), path);
   }
 
-  private URI of(String host, String path) {
-    return URI.create(at(host.contains(":") ? "[" + host + "]" : host) + path);
+  private URI uriFor(String host, String path) {
+    return URI.create(baseUrl(host.contains(":") ? "[" + host + "]" : host) + path);
   }
 
   /**
@@ -96,10 +96,10 @@ public record PatroniApi(
    * in a numeric label.
    */
   public boolean isValidHost(String host) {
-    return of(host, "").getHost() != null;
+    return uriFor(host, "").getHost() != null;
   }
 
-  private String at(String host) {
+  private String baseUrl(String host) {
     return (tls ? "https://" : "http://") + host + ":" + port;
   }
 

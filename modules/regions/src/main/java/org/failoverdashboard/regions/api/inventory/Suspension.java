@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  * @param until the expiry; null if it must be ended manually
  */
 public record Suspension(Actor by, Instant since, String reason, @Nullable Instant until) {
-  private static final DateTimeFormatter MOMENT =
+  private static final DateTimeFormatter TIME_FORMAT =
       DateTimeFormatter.ofPattern("d MMM HH:mm 'UTC'", Locale.ENGLISH).withZone(ZoneOffset.UTC);
 
   /** Creates a suspension without an expiry. */
-  public Suspension(Actor by, Instant since, String reason) {
-    this(by, since, reason, null);
+  public Suspension(Actor actor, Instant since, String reason) {
+    this(actor, since, reason, null);
   }
 
   /** Whether it has expired. */
@@ -32,11 +32,12 @@ public record Suspension(Actor by, Instant since, String reason, @Nullable Insta
   /**
    * Returns a message suffix such as {@code " (admin: new kernel)"}, or an empty string for null.
    */
-  public static String describe(@Nullable Suspension said) {
-    if (said == null) {
+  public static String describe(@Nullable Suspension suspension) {
+    if (suspension == null) {
       return "";
     }
-    String until = said.until() == null ? "" : ", until " + MOMENT.format(said.until());
-    return " (" + said.by().name() + until + ": " + said.reason() + ")";
+    String untilText =
+        suspension.until() == null ? "" : ", until " + TIME_FORMAT.format(suspension.until());
+    return " (" + suspension.by().name() + untilText + ": " + suspension.reason() + ")";
   }
 }

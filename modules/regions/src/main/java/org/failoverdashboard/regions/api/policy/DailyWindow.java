@@ -9,13 +9,13 @@ import java.util.regex.Pattern;
 
 /** A daily time window in UTC, such as {@code 02:00-04:00}. It may span midnight. */
 public record DailyWindow(LocalTime from, LocalTime to) {
-  private static final String TIME = "([01]\\d|2[0-3]):[0-5]\\d";
-  private static final Pattern FORM = Pattern.compile(TIME + "-" + TIME);
+  private static final String TIME_REGEX = "([01]\\d|2[0-3]):[0-5]\\d";
+  private static final Pattern WINDOW_PATTERN = Pattern.compile(TIME_REGEX + "-" + TIME_REGEX);
   private static final Duration DAY = Duration.ofDays(1);
 
   /** Parses a window. Returns empty if the text is not a valid one. */
   public static Optional<DailyWindow> of(String text) {
-    if (!FORM.matcher(text).matches()) {
+    if (!WINDOW_PATTERN.matcher(text).matches()) {
       return Optional.empty();
     }
     String[] times = text.split("-", -1);
@@ -30,12 +30,12 @@ public record DailyWindow(LocalTime from, LocalTime to) {
 
   /** Returns the start of the current window, or of the next one. */
   public Instant beginning(Instant now) {
-    Instant today =
+    Instant startToday =
         now.atOffset(ZoneOffset.UTC).toLocalDate().atTime(from).toInstant(ZoneOffset.UTC);
-    Instant before = today.minus(DAY);
+    Instant before = startToday.minus(DAY);
     if (now.isBefore(before.plus(length()))) {
       return before;
     }
-    return now.isBefore(today.plus(length())) ? today : today.plus(DAY);
+    return now.isBefore(startToday.plus(length())) ? startToday : startToday.plus(DAY);
   }
 }

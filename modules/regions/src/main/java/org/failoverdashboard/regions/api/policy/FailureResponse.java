@@ -11,9 +11,9 @@ public enum FailureResponse {
   FAIL_OVER;
 
   /** Parses the name used in documents. Returns null for an unknown name. */
-  public static @Nullable FailureResponse of(@Nullable String word) {
+  public static @Nullable FailureResponse of(@Nullable String text) {
     for (FailureResponse response : values()) {
-      if (response.word().equals(word)) {
+      if (response.word().equals(text)) {
         return response;
       }
     }

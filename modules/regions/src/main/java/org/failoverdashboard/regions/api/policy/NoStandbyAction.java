@@ -12,8 +12,8 @@ public enum NoStandbyAction {
   CONTINUE;
 
   /** Parses the name used in documents. Returns null for an unknown name. */
-  public static @Nullable NoStandbyAction of(@Nullable String word) {
-    return Arrays.stream(values()).filter(it -> it.word().equals(word)).findFirst().orElse(null);
+  public static @Nullable NoStandbyAction of(@Nullable String text) {
+    return Arrays.stream(values()).filter(it -> it.word().equals(text)).findFirst().orElse(null);
   }
 
   public String word() {

@@ -80,7 +80,7 @@ public record Policy(
   /**
    * The defaults with the fastest profile. They also complete stored policies that predate a field.
    */
-  public static final Policy FASTEST = TimingProfile.FASTEST.applyTo(PolicyField.standard());
+  public static final Policy FASTEST = TimingProfile.FASTEST.applyTo(PolicyField.defaultPolicy());
 
   /** The policy of a new cluster. */
   public static final Policy DEFAULT =
@@ -99,7 +99,7 @@ public record Policy(
 
   /** Returns a copy with one field changed. The value has the type used in documents. */
   public Policy with(PolicyField field, Object value) {
-    return field.in(this, value);
+    return field.withValue(this, value);
   }
 
   /** Whether Failover Dashboard chooses the synchronous standbys. */

@@ -21,16 +21,16 @@ import org.jspecify.annotations.Nullable;
  */
 public enum PolicyField {
   AUTOMATIC_FAILOVER(true),
-  SILENCE_LIMIT_MS(Unit.SET_BY_PROFILE, 50, Unit.TEN_MINUTES),
+  SILENCE_LIMIT_MS(Unit.SET_BY_PROFILE, 50, Unit.TEN_MINUTES_MS),
   OBSERVERS_REQUIRED(1, 1, 100),
   MAX_LOSS_BYTES(0L, 0, Unit.TEBIBYTE),
-  COOL_DOWN_MS(60_000L, 0, 7 * Unit.DAY),
-  WARM_UP_MS(5_000L, 0, Unit.DAY),
-  PROBE_INTERVAL_MS(250L, 10, Unit.MINUTE),
-  LAG_WARNING_MS(10_000L, 1, 7 * Unit.DAY),
+  COOL_DOWN_MS(60_000L, 0, 7 * Unit.DAY_MS),
+  WARM_UP_MS(5_000L, 0, Unit.DAY_MS),
+  PROBE_INTERVAL_MS(250L, 10, Unit.MINUTE_MS),
+  LAG_WARNING_MS(10_000L, 1, 7 * Unit.DAY_MS),
   REGION_ORDER(List.of()),
-  WRITE_PROBE_INTERVAL_MS(5_000L, 0, Unit.DAY),
-  WRITE_STALL_LIMIT_MS(3_000L, 100, Unit.TEN_MINUTES),
+  WRITE_PROBE_INTERVAL_MS(5_000L, 0, Unit.DAY_MS),
+  WRITE_STALL_LIMIT_MS(3_000L, 100, Unit.TEN_MINUTES_MS),
   ON_WRITES_STALLED("alert"),
   ON_SILENCE_WITHOUT_QUORUM("alert"),
   DRILLS_ALLOWED(false),
@@ -39,13 +39,13 @@ public enum PolicyField {
   APPROVAL_MINUTES(10, 1, 24 * 60),
   /** 99.9: 43 minutes a month without writes. */
   OBJECTIVE_PERCENT(99.9),
-  KEEP_RAW_DAYS(0, 0, Unit.TEN_YEARS_OF_DAYS),
-  KEEP_MINUTES_DAYS(0, 0, Unit.TEN_YEARS_OF_DAYS),
-  KEEP_HOURS_DAYS(0, 0, Unit.TEN_YEARS_OF_DAYS),
+  KEEP_RAW_DAYS(0, 0, Unit.TEN_YEARS_IN_DAYS),
+  KEEP_MINUTES_DAYS(0, 0, Unit.TEN_YEARS_IN_DAYS),
+  KEEP_HOURS_DAYS(0, 0, Unit.TEN_YEARS_IN_DAYS),
   HOME("never"),
   PROFILE("balanced"),
-  SHUTDOWN_GRACE_MS(Unit.SET_BY_PROFILE, 0, Unit.DAY),
-  DATA_LOSS_DELAY_MS(Unit.SET_BY_PROFILE, 0, Unit.DAY),
+  SHUTDOWN_GRACE_MS(Unit.SET_BY_PROFILE, 0, Unit.DAY_MS),
+  DATA_LOSS_DELAY_MS(Unit.SET_BY_PROFILE, 0, Unit.DAY_MS),
   SYNCHRONOUS_GOAL("none"),
   ON_NO_STANDBY("block"),
   /** Off for stored policies, so that an upgrade changes no server and blocks no switchover. */
@@ -56,25 +56,25 @@ public enum PolicyField {
   /** Constants for the defaults and limits. */
   private static final class Unit {
     static final long SET_BY_PROFILE = 0;
-    static final long MINUTE = 60_000;
-    static final long TEN_MINUTES = 10 * MINUTE;
-    static final long DAY = 24 * 60 * MINUTE;
+    static final long MINUTE_MS = 60_000;
+    static final long TEN_MINUTES_MS = 10 * MINUTE_MS;
+    static final long DAY_MS = 24 * 60 * MINUTE_MS;
     static final long TEBIBYTE = 1L << 40;
-    static final int TEN_YEARS_OF_DAYS = 3_660;
+    static final int TEN_YEARS_IN_DAYS = 3_660;
   }
 
-  private final Object standard;
-  private final long least;
-  private final long most;
+  private final Object defaultValue;
+  private final long min;
+  private final long max;
 
-  PolicyField(Object standard) {
-    this(standard, Long.MIN_VALUE, Long.MAX_VALUE);
+  PolicyField(Object defaultValue) {
+    this(defaultValue, Long.MIN_VALUE, Long.MAX_VALUE);
   }
 
-  PolicyField(Object standard, long least, long most) {
-    this.standard = standard;
-    this.least = least;
-    this.most = most;
+  PolicyField(Object defaultValue, long min, long max) {
+    this.defaultValue = defaultValue;
+    this.min = min;
+    this.max = max;
   }
 
   /** Returns the name used in documents, the database and the API. */
@@ -83,11 +83,11 @@ public enum PolicyField {
   }
 
   public long minimum() {
-    return least;
+    return min;
   }
 
   public long maximum() {
-    return most;
+    return max;
   }
 
   /** Returns the declared value, or null if the form omits the field. */
@@ -97,95 +97,95 @@ public enum PolicyField {
 
   /** Returns all fields by name, with the types used in documents. */
   public static Map<String, Object> all(Policy policy) {
-    Map<String, Object> all = new LinkedHashMap<>();
+    Map<String, Object> values = new LinkedHashMap<>();
     for (PolicyField field : values()) {
-      all.put(field.key(), field.of(policy));
+      values.put(field.key(), field.valueIn(policy));
     }
-    return all;
+    return values;
   }
 
-  private Object of(Policy policy) {
+  private Object valueIn(Policy policy) {
     return switch (component(policy, ordinal())) {
       case Duration duration -> duration.toMillis();
       case FailureResponse response -> response.word();
       case TimingProfile profile -> profile.word();
       case SynchronousGoal goal -> goal.word();
       case NoStandbyAction action -> action.word();
-      case Object same -> same;
+      case Object value -> value;
       case null -> throw new IllegalStateException(this + " has no value");
     };
   }
 
-  static Policy standard() {
-    return make(Shape.POLICY, field -> field.inPolicy(field.standard));
+  static Policy defaultPolicy() {
+    return build(Shape.POLICY, field -> field.toPolicyValue(field.defaultValue));
   }
 
-  /** Builds a policy from the form. Missing or unknown values come from {@code otherwise}. */
-  static Policy policy(PolicyForm form, Policy otherwise) {
-    return make(
+  /** Builds a policy from the form. Missing or unknown values come from {@code fallback}. */
+  static Policy toPolicy(PolicyForm form, Policy fallback) {
+    return build(
         Shape.POLICY,
         field -> {
-          Object declared = field.of(form);
-          Object value = declared == null ? null : field.inPolicy(declared);
-          return value == null ? component(otherwise, field.ordinal()) : value;
+          Object formValue = field.of(form);
+          Object value = formValue == null ? null : field.toPolicyValue(formValue);
+          return value == null ? component(fallback, field.ordinal()) : value;
         });
   }
 
-  static PolicyForm empty() {
-    return make(Shape.FORM, _ -> null);
+  static PolicyForm emptyForm() {
+    return build(Shape.FORM, _ -> null);
   }
 
-  static PolicyForm form(Policy policy) {
-    return make(Shape.FORM, field -> field.of(policy));
+  static PolicyForm toForm(Policy policy) {
+    return build(Shape.FORM, field -> field.valueIn(policy));
   }
 
-  Policy in(Policy policy, Object other) {
-    return make(
+  Policy withValue(Policy policy, Object other) {
+    return build(
         Shape.POLICY,
-        field -> field == this ? inPolicy(other) : component(policy, field.ordinal()));
+        field -> field == this ? toPolicyValue(other) : component(policy, field.ordinal()));
   }
 
-  PolicyForm in(PolicyForm form, @Nullable Object other) {
+  PolicyForm withValue(PolicyForm form, @Nullable Object other) {
     boolean isLong = Shape.FORM.types().get(ordinal()) == Long.class;
     Object value = isLong && other instanceof Number number ? (Object) number.longValue() : other;
-    return make(Shape.FORM, field -> field == this ? value : field.of(form));
+    return build(Shape.FORM, field -> field == this ? value : field.of(form));
   }
 
-  private @Nullable Object inPolicy(Object declared) {
+  private @Nullable Object toPolicyValue(Object formValue) {
     Class<?> type = Shape.POLICY.types().get(ordinal());
-    if (type == Duration.class && declared instanceof Number millis) {
+    if (type == Duration.class && formValue instanceof Number millis) {
       return Duration.ofMillis(millis.longValue());
     }
-    if (type == SynchronousGoal.class && declared instanceof String word) {
-      return SynchronousGoal.of(word);
+    if (type == SynchronousGoal.class && formValue instanceof String text) {
+      return SynchronousGoal.of(text);
     }
-    if (type == NoStandbyAction.class && declared instanceof String word) {
-      return NoStandbyAction.of(word);
+    if (type == NoStandbyAction.class && formValue instanceof String text) {
+      return NoStandbyAction.of(text);
     }
-    if (type == TimingProfile.class && declared instanceof String word) {
-      return TimingProfile.of(word);
+    if (type == TimingProfile.class && formValue instanceof String text) {
+      return TimingProfile.of(text);
     }
-    return type == FailureResponse.class && declared instanceof String word
-        ? FailureResponse.of(word)
-        : declared;
+    return type == FailureResponse.class && formValue instanceof String text
+        ? FailureResponse.of(text)
+        : formValue;
   }
 
   private static @Nullable Object component(Policy policy, int position) {
     return Shape.POLICY.component(policy, position);
   }
 
-  private static <T extends Record> T make(
+  private static <T extends Record> T build(
       Shape<T> shape, Function<PolicyField, @Nullable Object> value) {
-    return shape.make(Arrays.stream(values()).map(value).toArray());
+    return shape.build(Arrays.stream(values()).map(value).toArray());
   }
 
   /** Reflective access to a record's constructor and components. */
   private record Shape<T extends Record>(
       Constructor<T> constructor, List<Class<?>> types, List<Method> accessors) {
-    static final Shape<Policy> POLICY = of(Policy.class);
-    static final Shape<PolicyForm> FORM = of(PolicyForm.class);
+    static final Shape<Policy> POLICY = valueIn(Policy.class);
+    static final Shape<PolicyForm> FORM = valueIn(PolicyForm.class);
 
-    static <T extends Record> Shape<T> of(Class<T> type) {
+    static <T extends Record> Shape<T> valueIn(Class<T> type) {
       List<RecordComponent> components = List.of(type.getRecordComponents());
       List<Class<?>> types = new ArrayList<>();
       components.forEach(component -> types.add(component.getType()));
@@ -207,7 +207,7 @@ public enum PolicyField {
       }
     }
 
-    T make(@Nullable Object... values) {
+    T build(@Nullable Object... values) {
       try {
         return constructor.newInstance(values);
       } catch (ReflectiveOperationException e) {

@@ -44,16 +44,16 @@ public record PolicyForm(
     @Nullable Long walRetentionBytes) {
 
   /** Nothing declared. */
-  public static final PolicyForm EMPTY = PolicyField.empty();
+  public static final PolicyForm EMPTY = PolicyField.emptyForm();
 
   /** The policy with every field filled in. */
   public static PolicyForm of(Policy policy) {
-    return PolicyField.form(policy);
+    return PolicyField.toForm(policy);
   }
 
   /** A copy with one field changed; null leaves it out. */
   public PolicyForm with(PolicyField field, @Nullable Object value) {
-    return field.in(this, value);
+    return field.withValue(this, value);
   }
 
   /** Returns a form with the fastest profile, a loss limit, a cool-down and a warm-up. */
@@ -67,11 +67,12 @@ public record PolicyForm(
   }
 
   /**
-   * Fills omitted fields from the declared profile, then from {@code otherwise}. Does not validate.
+   * Fills omitted fields from the declared profile, then from {@code fallback}. Does not validate.
    */
-  public Policy or(Policy otherwise) {
-    TimingProfile declared = TimingProfile.of(profile);
-    return PolicyField.policy(this, declared == null ? otherwise : declared.applyTo(otherwise));
+  public Policy or(Policy fallback) {
+    TimingProfile timingProfile = TimingProfile.of(profile);
+    return PolicyField.toPolicy(
+        this, timingProfile == null ? fallback : timingProfile.applyTo(fallback));
   }
 
   /**
@@ -79,7 +80,7 @@ public record PolicyForm(
    *
    * @throws InvalidInputException listing every invalid field
    */
-  public Policy over(Policy otherwise) {
-    return PolicyValidator.changed(otherwise, this);
+  public Policy over(Policy fallback) {
+    return PolicyValidator.changed(fallback, this);
   }
 }

@@ -14,8 +14,8 @@ public enum SynchronousGoal {
   REGION;
 
   /** Parses the name used in documents. Returns null for an unknown name. */
-  public static @Nullable SynchronousGoal of(@Nullable String word) {
-    return Arrays.stream(values()).filter(it -> it.word().equals(word)).findFirst().orElse(null);
+  public static @Nullable SynchronousGoal of(@Nullable String text) {
+    return Arrays.stream(values()).filter(it -> it.word().equals(text)).findFirst().orElse(null);
   }
 
   public String word() {

@@ -23,8 +23,8 @@ public enum TimingProfile {
   }
 
   /** Parses the name used in documents. Returns null for an unknown name. */
-  public static @Nullable TimingProfile of(@Nullable String word) {
-    return Arrays.stream(values()).filter(it -> it.word().equals(word)).findFirst().orElse(null);
+  public static @Nullable TimingProfile of(@Nullable String text) {
+    return Arrays.stream(values()).filter(it -> it.word().equals(text)).findFirst().orElse(null);
   }
 
   /** Returns the name used in documents. */
@@ -45,10 +45,10 @@ public enum TimingProfile {
 
   /** Returns the policy with this profile and its delays. Overridden delays are reset. */
   public Policy applyTo(Policy policy) {
-    Policy changed = policy.with(PolicyField.PROFILE, word());
+    Policy newPolicy = policy.with(PolicyField.PROFILE, word());
     for (Map.Entry<PolicyField, Long> delay : delays().entrySet()) {
-      changed = changed.with(delay.getKey(), delay.getValue());
+      newPolicy = newPolicy.with(delay.getKey(), delay.getValue());
     }
-    return changed;
+    return newPolicy;
   }
 }

@@ -11,7 +11,7 @@ import org.failoverdashboard.common.text.Resources;
  * @param command a shell command that adds the line; run as the user postgres on every server
  */
 public record NodeSetupScript(String sql, String hba, String command) {
-  public static final String ROLES = read();
+  public static final String ROLES_SQL = loadRolesSql();
 
   /**
    * Builds the commands. They set {@code password_encryption}, because an MD5 password (the default
@@ -21,7 +21,7 @@ public record NodeSetupScript(String sql, String hba, String command) {
    * @param port selects the server if its host runs several
    */
   public static NodeSetupScript of(String user, String database, String address, int port) {
-    String role = quoted(user);
+    String role = quoteIdentifier(user);
     String sql =
         """
         %s
@@ -30,19 +30,19 @@ public record NodeSetupScript(String sql, String hba, String command) {
         SET password_encryption = 'scram-sha-256';
         \\password %s
         """
-            .formatted(ROLES, role, role, role);
-    String bits = address.contains(":") ? "/128" : "/32";
-    String hba =
+            .formatted(ROLES_SQL, role, role, role);
+    String netmask = address.contains(":") ? "/128" : "/32";
+    String hbaLine =
         "hostssl  %s  %s  %s%s  scram-sha-256"
-            .formatted(inFile(database), inFile(user), address, bits);
+            .formatted(inFile(database), inFile(user), address, netmask);
     String command =
         "echo '%1$s' >>\"$(%2$s 'SHOW hba_file')\" && %2$s 'SELECT pg_reload_conf()'"
-            .formatted(hba.replace("'", "'\\''"), "psql -p " + port + " -XAtc");
-    return new NodeSetupScript(sql, hba, command);
+            .formatted(hbaLine.replace("'", "'\\''"), "psql -p " + port + " -XAtc");
+    return new NodeSetupScript(sql, hbaLine, command);
   }
 
   /** Quotes an identifier where necessary (PostgreSQL manual, 4.1.1). */
-  private static String quoted(String name) {
+  private static String quoteIdentifier(String name) {
     return name.matches("[a-z_][a-z0-9_]*") ? name : '"' + name.replace("\"", "\"\"") + '"';
   }
 
@@ -54,7 +54,7 @@ public record NodeSetupScript(String sql, String hba, String command) {
   }
 
   /** The statements of docs/roles.sql. */
-  private static String read() {
+  private static String loadRolesSql() {
     return Resources.text(NodeSetupScript.class, "roles.sql")
         .lines()
         .filter(line -> !line.isBlank() && !line.startsWith("--"))

@@ -13,34 +13,34 @@ import java.util.stream.Stream;
 /** Queries a server for all privileges that Failover Dashboard uses. docs/roles.sql grants them. */
 public final class PrivilegeQueries {
   /** The first version with per-parameter privileges (PostgreSQL manual, E.19, "GRANT"). */
-  private static final int SETTINGS_GRANTED_SINCE = 15;
+  private static final int PARAMETER_GRANTS_MIN_VERSION = 15;
 
   /**
    * Since version 17, ALTER SYSTEM can be disabled even for superusers (PostgreSQL manual, 19.1,
    * {@code allow_alter_system}). Kubernetes operators do this.
    */
-  private static final String ALTER_SYSTEM =
+  private static final String ALTER_SYSTEM_ALLOWED_SQL =
       "coalesce(current_setting('allow_alter_system', true), 'on')::bool";
 
-  private static final String ALLOW_ALTER_SYSTEM =
+  private static final String ALLOW_ALTER_SYSTEM_HINT =
       "allow_alter_system = on in postgresql.conf, then SELECT pg_reload_conf()";
 
-  private static final String SUPERUSER = "current_setting('is_superuser')::bool";
+  private static final String IS_SUPERUSER_SQL = "current_setting('is_superuser')::bool";
 
   /** The privilege to read {@code pg_file_settings}. */
-  public static final String SETTINGS_FILES = "read-settings-files";
+  public static final String READ_SETTINGS_FILES = "read-settings-files";
 
   /** The privilege to read {@code pg_hba_file_rules}. */
-  public static final String ACCESS_RULES = "read-access-rules";
+  public static final String READ_ACCESS_RULES = "read-access-rules";
 
   /** The privilege to terminate superuser sessions, which only superusers have. */
-  public static final String SUPERUSERS = "end-sessions-of-superusers";
+  public static final String END_SUPERUSER_SESSIONS = "end-sessions-of-superusers";
 
   /** The id prefix of privileges to change a parameter. */
-  private static final String SET = "set-";
+  private static final String SET_PREFIX = "set-";
 
   /** The privilege to change {@code primary_slot_name}. */
-  public static final String SLOT_NAME = SET + "primary-slot-name";
+  public static final String SET_SLOT_NAME = SET_PREFIX + "primary-slot-name";
 
   /**
    * @param condition true where the current user has it
@@ -49,7 +49,7 @@ public final class PrivilegeQueries {
   private record PrivilegeDefinition(
       String right, String condition, String neededFor, String grant) {}
 
-  private static final List<PrivilegeDefinition> ANY_VERSION =
+  private static final List<PrivilegeDefinition> COMMON_PRIVILEGES =
       List.of(
           new PrivilegeDefinition(
               "watch",
@@ -62,14 +62,14 @@ public final class PrivilegeQueries {
               "to save a standby's primary_conninfo before detaching it",
               "GRANT pg_read_all_settings TO %s"),
           new PrivilegeDefinition(
-              SETTINGS_FILES,
+              READ_SETTINGS_FILES,
               "has_table_privilege('pg_file_settings', 'select')"
                   + " and has_function_privilege('pg_show_all_file_settings()', 'execute')",
               "to read ALTER SYSTEM settings before a promotion or switchover",
               "GRANT SELECT ON pg_file_settings TO %1$s;"
                   + " GRANT EXECUTE ON FUNCTION pg_show_all_file_settings() TO %1$s"),
           new PrivilegeDefinition(
-              ACCESS_RULES,
+              READ_ACCESS_RULES,
               "has_table_privilege('pg_hba_file_rules', 'select')"
                   + " and has_function_privilege('pg_hba_file_rules()', 'execute')",
               "to check that other nodes can stream from a promoted standby",
@@ -91,8 +91,8 @@ public final class PrivilegeQueries {
               "to terminate sessions during a switchover and on a former primary",
               "GRANT pg_signal_backend TO %s"),
           new PrivilegeDefinition(
-              SUPERUSERS,
-              SUPERUSER,
+              END_SUPERUSER_SESSIONS,
+              IS_SUPERUSER_SQL,
               "to switch over while a superuser is connected",
               "ALTER ROLE %s SUPERUSER"),
           new PrivilegeDefinition(
@@ -108,62 +108,70 @@ public final class PrivilegeQueries {
               "to find where the timelines of two servers diverged",
               "ALTER ROLE %s REPLICATION"));
 
-  private static final List<PrivilegeDefinition> SETTINGS =
+  private static final List<PrivilegeDefinition> SETTING_PRIVILEGES =
       List.of(
-          setting("primary_conninfo", "to detach standbys and point them to a new primary"),
-          setting(
+          settingPrivilege(
+              "primary_conninfo", "to detach standbys and point them to a new primary"),
+          settingPrivilege(
               "primary_slot_name",
               "to let a standby stream when its replication slot cannot be created"),
-          setting("synchronous_standby_names", "to switch over without data loss"),
-          setting("default_transaction_read_only", "to make a former primary read-only"),
-          setting("wal_keep_size", "to retain the WAL that a rejoin needs"),
-          setting("synchronous_commit", "to block commits on a fenced primary"),
-          setting(
+          settingPrivilege("synchronous_standby_names", "to switch over without data loss"),
+          settingPrivilege("default_transaction_read_only", "to make a former primary read-only"),
+          settingPrivilege("wal_keep_size", "to retain the WAL that a rejoin needs"),
+          settingPrivilege("synchronous_commit", "to block commits on a fenced primary"),
+          settingPrivilege(
               "wal_receiver_timeout",
               "to make standbys request a reply from an unresponsive primary"));
 
   private PrivilegeQueries() {}
 
-  private static PrivilegeDefinition setting(String name, String neededFor) {
+  private static PrivilegeDefinition settingPrivilege(String name, String purpose) {
     return new PrivilegeDefinition(
-        SET + name.toLowerCase(Locale.ROOT).replace('_', '-'),
+        SET_PREFIX + name.toLowerCase(Locale.ROOT).replace('_', '-'),
         "has_parameter_privilege('" + name + "', 'alter system')",
-        neededFor,
+        purpose,
         "GRANT ALTER SYSTEM ON PARAMETER " + name + " TO %s");
   }
 
   /** Before version 15, only superusers can use ALTER SYSTEM. */
-  private static PrivilegeDefinition ofSuperuser(PrivilegeDefinition setting) {
+  private static PrivilegeDefinition asSuperuserPrivilege(PrivilegeDefinition setting) {
     return new PrivilegeDefinition(
-        setting.right(), SUPERUSER, setting.neededFor(), "ALTER ROLE %s SUPERUSER");
+        setting.right(), IS_SUPERUSER_SQL, setting.neededFor(), "ALTER ROLE %s SUPERUSER");
   }
 
   /** Checks all privileges in one round trip. */
   public static List<NodePrivilege> query(Connection connection) throws SQLException {
-    boolean granted = connection.getMetaData().getDatabaseMajorVersion() >= SETTINGS_GRANTED_SINCE;
-    List<PrivilegeDefinition> questions =
+    boolean grantsSupported =
+        connection.getMetaData().getDatabaseMajorVersion() >= PARAMETER_GRANTS_MIN_VERSION;
+    List<PrivilegeDefinition> definitions =
         Stream.concat(
-                ANY_VERSION.stream(),
-                SETTINGS.stream().map(each -> granted ? each : ofSuperuser(each)))
+                COMMON_PRIVILEGES.stream(),
+                SETTING_PRIVILEGES.stream()
+                    .map(definition ->
+                        grantsSupported ? definition : asSuperuserPrivilege(definition)))
             .toList();
     String sql =
-        questions.stream()
+        definitions.stream()
             .map(PrivilegeDefinition::condition)
             .collect(
                 Collectors.joining(
-                    ", ", "select quote_ident(current_user), " + ALTER_SYSTEM + ", ", ""));
+                    ", ",
+                    "select quote_ident(current_user), " + ALTER_SYSTEM_ALLOWED_SQL + ", ",
+                    ""));
     try (PreparedStatement statement = connection.prepareStatement(sql);
         ResultSet row = statement.executeQuery()) {
       row.next();
-      List<NodePrivilege> rights = new ArrayList<>();
-      boolean alterable = row.getBoolean(2);
-      for (PrivilegeDefinition each : questions) {
-        boolean off = !alterable && each.right().startsWith(SET);
-        boolean given = row.getBoolean(rights.size() + 3) && !off;
-        String grant = off ? ALLOW_ALTER_SYSTEM : each.grant().formatted(row.getString(1));
-        rights.add(new NodePrivilege(each.right(), given, each.neededFor(), grant));
+      List<NodePrivilege> privileges = new ArrayList<>();
+      boolean alterSystemAllowed = row.getBoolean(2);
+      for (PrivilegeDefinition definition : definitions) {
+        boolean disabled = !alterSystemAllowed && definition.right().startsWith(SET_PREFIX);
+        boolean hasPrivilege = row.getBoolean(privileges.size() + 3) && !disabled;
+        String grantSql =
+            disabled ? ALLOW_ALTER_SYSTEM_HINT : definition.grant().formatted(row.getString(1));
+        privileges.add(
+            new NodePrivilege(definition.right(), hasPrivilege, definition.neededFor(), grantSql));
       }
-      return List.copyOf(rights);
+      return List.copyOf(privileges);
     }
   }
 }

@@ -28,7 +28,7 @@ public record SynchronousChoice(
   public Cluster applyTo(Cluster cluster) {
     Policy policy = cluster.policy();
     boolean managed = policy.managesSynchronousStandbys();
-    SynchronousGoal chosen =
+    SynchronousGoal effectiveGoal =
         Objects.requireNonNullElse(
             goal, managed ? policy.synchronousGoal() : SynchronousGoal.REGION);
     long regions =
@@ -38,13 +38,13 @@ public record SynchronousChoice(
             .distinct()
             .count();
     NoStandbyAction fallback =
-        !managed && chosen == SynchronousGoal.REGION && regions == 2
+        !managed && effectiveGoal == SynchronousGoal.REGION && regions == 2
             ? NoStandbyAction.CONTINUE
             : policy.onNoStandby();
     return cluster.with(
         policy
             .with(PolicyField.MAX_LOSS_BYTES, 0L)
-            .with(PolicyField.SYNCHRONOUS_GOAL, chosen)
+            .with(PolicyField.SYNCHRONOUS_GOAL, effectiveGoal)
             .with(PolicyField.ON_NO_STANDBY, Objects.requireNonNullElse(onNoStandby, fallback)));
   }
 }

@@ -18,7 +18,7 @@ public interface SynchronousReplicationService {
    * @throws InventoryConflictException if a precondition fails; commit behavior is then unchanged
    * @throws InvalidInputException if a server rejects the connection or a setting
    */
-  String enable(String cluster, SynchronousChoice choice, Actor by) throws InterruptedException;
+  String enable(String cluster, SynchronousChoice choice, Actor actor) throws InterruptedException;
 
   /**
    * Restores the server settings (the primary first) and the data loss limit that {@link #enable}
@@ -28,5 +28,5 @@ public interface SynchronousReplicationService {
    * @throws NotInInventoryException if the cluster does not exist
    * @throws InvalidInputException if a server rejects the connection; nothing is changed then
    */
-  List<String> revert(String cluster, Actor by);
+  List<String> revert(String cluster, Actor actor);
 }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * {@code walreceiver} (PostgreSQL's walreceiver.c).
  */
 public final class TopologyWalker {
-  private static final int MOST_SERVERS = 100;
+  private static final int MAX_SERVERS = 100;
 
   /** Queries a server's replication state. */
   @FunctionalInterface
@@ -71,7 +71,7 @@ public final class TopologyWalker {
    */
   private record CandidateAddress(@Nullable String name, HostPort address, @Nullable String key) {
     /** Standbys with the same name and address are indistinguishable. */
-    List<String> place() {
+    List<String> identityKey() {
       return List.of(String.valueOf(name), address.toString());
     }
   }
@@ -84,13 +84,13 @@ public final class TopologyWalker {
 
   private final FactsQuery factsQuery;
   private final Map<String, HostPort> addresses;
-  private final Deque<CandidateAddress> leads = new ArrayDeque<>();
-  private final Set<List<String>> followed = new HashSet<>();
+  private final Deque<CandidateAddress> pendingAddresses = new ArrayDeque<>();
+  private final Set<List<String>> visitedKeys = new HashSet<>();
   private final Set<String> keys = new TreeSet<>();
   private final Map<String, Known> known = new HashMap<>();
-  private final List<Known> inOrder = new ArrayList<>();
+  private final List<Known> orderedServers = new ArrayList<>();
   private final List<Missing> missing = new ArrayList<>();
-  private final List<String> endsOfTheWayUp = new ArrayList<>();
+  private final List<String> upstreamNotes = new ArrayList<>();
 
   /**
    * @param addresses address overrides, keyed by standby name or client address
@@ -105,9 +105,9 @@ public final class TopologyWalker {
    */
   public Result from(HostPort seed, ServerFacts first) {
     visit(new CandidateAddress(null, seed, seed.host()), first);
-    while (!leads.isEmpty() && inOrder.size() < MOST_SERVERS) {
-      CandidateAddress candidateAddress = leads.removeFirst();
-      if (followed.add(candidateAddress.place())) {
+    while (!pendingAddresses.isEmpty() && orderedServers.size() < MAX_SERVERS) {
+      CandidateAddress candidateAddress = pendingAddresses.removeFirst();
+      if (visitedKeys.add(candidateAddress.identityKey())) {
         follow(candidateAddress, first.systemIdentifier());
       } else if (candidateAddress.name() != null) {
         recordMissing(
@@ -115,12 +115,13 @@ public final class TopologyWalker {
             "another standby has the same name and address");
       }
     }
-    leads.removeIf(candidateAddress -> followed.contains(candidateAddress.place()));
-    List<String> notes = notes();
-    if (!leads.isEmpty()) {
+    pendingAddresses.removeIf(
+        candidateAddress -> visitedKeys.contains(candidateAddress.identityKey()));
+    List<String> notes = buildNotes();
+    if (!pendingAddresses.isEmpty()) {
       notes.add(
           "Discovery stopped after %d servers, and %d more may belong to the cluster. Add them as nodes manually."
-              .formatted(MOST_SERVERS, leads.size()));
+              .formatted(MAX_SERVERS, pendingAddresses.size()));
     }
     return new Result(first.systemIdentifier(), servers(), List.copyOf(notes), List.copyOf(keys));
   }
@@ -142,65 +143,68 @@ public final class TopologyWalker {
   private void visit(CandidateAddress candidateAddress, ServerFacts facts) {
     Known before = known.get(facts.startedAt());
     if (before != null) {
-      reachedAgain(candidateAddress, before);
+      handleKnownServer(candidateAddress, before);
       return;
     }
     String name = candidateAddress.name() == null ? facts.ownName() : candidateAddress.name();
     Known server = new Known(name, candidateAddress.address(), facts);
     known.put(facts.startedAt(), server);
-    inOrder.add(server);
+    orderedServers.add(server);
     HostPort sender = facts.sender();
     if (sender != null) {
       keys.add(sender.host());
       // A standby found through its upstream needs no lookup of that upstream, whose address
       // may be internal.
       if (candidateAddress.name() == null) {
-        leads.addFirst(new CandidateAddress(null, sender, sender.host()));
+        pendingAddresses.addFirst(new CandidateAddress(null, sender, sender.host()));
       }
     }
     facts
         .standbys()
-        .forEach(standby -> leadTo(standby, facts.standbys(), candidateAddress.address().port()));
+        .forEach(standby ->
+            enqueueStandby(standby, facts.standbys(), candidateAddress.address().port()));
   }
 
   /** Handles a candidate address that leads to a known server, which may still lack a name. */
-  private void reachedAgain(CandidateAddress candidateAddress, Known before) {
+  private void handleKnownServer(CandidateAddress candidateAddress, Known before) {
     String name = candidateAddress.name();
     if (name != null && name.equals(before.name()) && before.facts().inRecovery()) {
       return;
     }
     if (name != null && before.facts().inRecovery() && before.facts().streamsAs() == null) {
-      Known named = new Known(name, before.address(), before.facts());
-      known.put(before.facts().startedAt(), named);
-      inOrder.replaceAll(server -> server.equals(before) ? named : server);
+      Known namedServer = new Known(name, before.address(), before.facts());
+      known.put(before.facts().startedAt(), namedServer);
+      orderedServers.replaceAll(server -> server.equals(before) ? namedServer : server);
       return;
     }
-    recordMissing(candidateAddress, called(before) + " has that address");
+    recordMissing(candidateAddress, displayName(before) + " has that address");
   }
 
-  private static String called(Known server) {
+  private static String displayName(Known server) {
     return server.facts().inRecovery() ? server.name() : "its primary";
   }
 
   private void recordMissing(CandidateAddress candidateAddress, String reason) {
     String name = candidateAddress.name();
-    String who = name == null ? "The server" : "Standby " + name;
+    String subject = name == null ? "The server" : "Standby " + name;
     String note =
-        "%s was not found at %s: %s.".formatted(who, candidateAddress.address(), reason)
-            + advice(candidateAddress.key());
+        "%s was not found at %s: %s.".formatted(subject, candidateAddress.address(), reason)
+            + adviceFor(candidateAddress.key());
     if (name != null) {
       missing.add(new Missing(name, note));
       return;
     }
-    endsOfTheWayUp.add(note);
+    upstreamNotes.add(note);
     // The override is tried second, because it may be meant for a standby on the same host.
-    HostPort given = candidateAddress.key() == null ? null : addresses.get(candidateAddress.key());
-    if (given != null) {
-      leads.addFirst(new CandidateAddress(null, given, candidateAddress.key()));
+    HostPort specifiedAddress =
+        candidateAddress.key() == null ? null : addresses.get(candidateAddress.key());
+    if (specifiedAddress != null) {
+      pendingAddresses.addFirst(
+          new CandidateAddress(null, specifiedAddress, candidateAddress.key()));
     }
   }
 
-  private static String advice(@Nullable String key) {
+  private static String adviceFor(@Nullable String key) {
     return key == null
         ? " Several standbys with that name connect from there. Give each a unique"
             + " application_name."
@@ -212,44 +216,46 @@ public final class TopologyWalker {
   }
 
   /** Reports missing standbys by count per name, and missing upstreams if no primary was found. */
-  private List<String> notes() {
+  private List<String> buildNotes() {
     List<String> notes = new ArrayList<>();
-    if (inOrder.stream().allMatch(server -> server.facts().inRecovery())) {
+    if (orderedServers.stream().allMatch(server -> server.facts().inRecovery())) {
       notes.add("No primary was found. Start discovery from the primary's address.");
-      notes.addAll(endsOfTheWayUp);
+      notes.addAll(upstreamNotes);
     }
     Map<String, Integer> left = new HashMap<>();
-    for (Missing one : missing) {
-      int more = left.computeIfAbsent(one.name(), name -> streaming(name) - found(name));
-      if (more > 0) {
-        notes.add(one.note());
-        left.put(one.name(), more - 1);
+    for (Missing missingServer : missing) {
+      int remaining =
+          left.computeIfAbsent(
+              missingServer.name(), name -> countStreaming(name) - countFound(name));
+      if (remaining > 0) {
+        notes.add(missingServer.note());
+        left.put(missingServer.name(), remaining - 1);
       }
     }
     return notes;
   }
 
-  private int streaming(String name) {
+  private int countStreaming(String name) {
     return Math.toIntExact(
-        inOrder.stream()
+        orderedServers.stream()
             .flatMap(server -> server.facts().standbys().stream())
             .filter(standby -> standby.applicationName().equals(name))
             .count());
   }
 
-  private int found(String name) {
+  private int countFound(String name) {
     return Math.toIntExact(
-        inOrder.stream()
+        orderedServers.stream()
             .filter(server -> server.facts().inRecovery() && server.name().equals(name))
             .count());
   }
 
   /** A name shared by several addresses, such as Debian's {@code 15/main}, cannot be a key. */
-  private void leadTo(Standby standby, List<Standby> all, int port) {
+  private void enqueueStandby(Standby standby, List<Standby> standbys, int port) {
     String name = standby.applicationName();
     String from = standby.clientAddress();
     HostPort address = null;
-    if (all.stream()
+    if (standbys.stream()
         .allMatch(
             it -> !it.applicationName().equals(name) || Objects.equals(it.clientAddress(), from))) {
       keys.add(name);
@@ -259,12 +265,12 @@ public final class TopologyWalker {
       keys.add(from);
       address = address == null ? addresses.getOrDefault(from, new HostPort(from, port)) : address;
     }
-    boolean alone =
-        all.stream()
+    boolean unambiguous =
+        standbys.stream()
             .allMatch(it ->
                 it.applicationName().equals(name) || !Objects.equals(it.clientAddress(), from));
-    String key = from == null || !alone ? name : from;
-    if (Collections.frequency(all, standby) > 1) {
+    String key = from == null || !unambiguous ? name : from;
+    if (Collections.frequency(standbys, standby) > 1) {
       key = null;
     }
     if (address == null) {
@@ -274,14 +280,14 @@ public final class TopologyWalker {
               "Standby "
                   + name
                   + " streams over a Unix socket, so its address is unknown."
-                  + advice(key)));
+                  + adviceFor(key)));
       return;
     }
-    leads.addLast(new CandidateAddress(name, address, key));
+    pendingAddresses.addLast(new CandidateAddress(name, address, key));
   }
 
   private List<DiscoveredServer> servers() {
-    return inOrder.stream()
+    return orderedServers.stream()
         .map(server ->
             new DiscoveredServer(
                 server.name(),
@@ -298,7 +304,7 @@ public final class TopologyWalker {
     }
     List<String> standbys =
         server.facts().standbys().stream().map(Standby::applicationName).toList();
-    return inOrder.stream()
+    return orderedServers.stream()
         .filter(other -> standbys.contains(other.name()))
         .map(other -> other.facts().sender())
         .filter(sender -> sender != null && canBeDeclared(sender))

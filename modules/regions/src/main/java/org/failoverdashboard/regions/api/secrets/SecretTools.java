@@ -39,12 +39,13 @@ public final class SecretTools {
    *
    * @param key the new key, 32 bytes in Base64
    * @param previous the old key
-   * @param leaving whether to skip secrets that neither key decrypts
+   * @param skipUnreadable whether to skip secrets that neither key decrypts
    * @throws MissingSecretException if a key is invalid, or a secret cannot be decrypted or skipped
    * @throws SQLException also after waiting 3 s for a lock
    */
   public static KeyRotationResult reencrypt(
-      DataSource control, String key, String previous, boolean leaving) throws SQLException {
-    return SecretKeyRotation.run(control, key, previous, leaving);
+      DataSource controlDatabase, String key, String previous, boolean skipUnreadable)
+      throws SQLException {
+    return SecretKeyRotation.run(controlDatabase, key, previous, skipUnreadable);
   }
 }

@@ -25,7 +25,7 @@ import org.failoverdashboard.common.secrets.MissingSecretException;
  * <p>Layout: a version byte, a 12-byte nonce, and the ciphertext with its 16-byte tag.
  */
 final class AesGcmCipher {
-  private static final byte VERSION = 1;
+  private static final byte FORMAT_VERSION = 1;
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BITS = 128;
   private static final int KEY_BYTES = 32;
@@ -40,32 +40,32 @@ final class AesGcmCipher {
   }
 
   /**
-   * @param base64 the secret key, 32 bytes in Base64
+   * @param encodedKey the secret key, 32 bytes in Base64
    * @throws MissingSecretException if the key is invalid
    */
-  static AesGcmCipher of(String base64, SecureRandom random) {
-    return of(base64, "FAILOVER_SECRET_KEY", random);
+  static AesGcmCipher fromBase64(String encodedKey, SecureRandom random) {
+    return fromBase64(encodedKey, "FAILOVER_SECRET_KEY", random);
   }
 
   /**
    * @param setting the setting name for error messages
    */
-  static AesGcmCipher of(String base64, String setting, SecureRandom random) {
+  static AesGcmCipher fromBase64(String encodedKey, String setting, SecureRandom random) {
     try {
-      byte[] secret = Base64.getDecoder().decode(base64.strip());
+      byte[] secret = Base64.getDecoder().decode(encodedKey.strip());
       if (secret.length != KEY_BYTES) {
-        throw notAKey(setting);
+        throw invalidKey(setting);
       }
       var parameters = HKDFParameterSpec.ofExtract().addIKM(secret).thenExpand(LABEL, KEY_BYTES);
       return new AesGcmCipher(KDF.getInstance("HKDF-SHA256").deriveKey("AES", parameters), random);
-    } catch (IllegalArgumentException notBase64) {
-      throw notAKey(setting);
-    } catch (GeneralSecurityException absent) {
-      throw new IllegalStateException("This JVM does not support HKDF-SHA256", absent);
+    } catch (IllegalArgumentException invalidBase64) {
+      throw invalidKey(setting);
+    } catch (GeneralSecurityException cryptoFailure) {
+      throw new IllegalStateException("This JVM does not support HKDF-SHA256", cryptoFailure);
     }
   }
 
-  private static MissingSecretException notAKey(String setting) {
+  private static MissingSecretException invalidKey(String setting) {
     return new MissingSecretException(
         setting + " is not 32 bytes in Base64; generate a key with: openssl rand -base64 32");
   }
@@ -75,39 +75,39 @@ final class AesGcmCipher {
     random.nextBytes(nonce);
     try {
       byte[] ciphertext =
-          cipher(Cipher.ENCRYPT_MODE, nonce, node).doFinal(password.getBytes(UTF_8));
+          initCipher(Cipher.ENCRYPT_MODE, nonce, node).doFinal(password.getBytes(UTF_8));
       return ByteBuffer.allocate(1 + NONCE_BYTES + ciphertext.length)
-          .put(VERSION)
+          .put(FORMAT_VERSION)
           .put(nonce)
           .put(ciphertext)
           .array();
-    } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException("AES-GCM encryption failed", impossible);
+    } catch (GeneralSecurityException unexpected) {
+      throw new IllegalStateException("AES-GCM encryption failed", unexpected);
     }
   }
 
   /**
    * @throws MissingSecretException if the key or owner differs, or the data was modified
    */
-  String decrypt(UUID node, byte[] sealed) {
-    if (sealed.length <= 1 + NONCE_BYTES || sealed[0] != VERSION) {
+  String decrypt(UUID node, byte[] encrypted) {
+    if (encrypted.length <= 1 + NONCE_BYTES || encrypted[0] != FORMAT_VERSION) {
       throw new MissingSecretException(
           "the stored password has a format that this version cannot read");
     }
     byte[] nonce = new byte[NONCE_BYTES];
-    ByteBuffer.wrap(sealed, 1, NONCE_BYTES).get(nonce);
+    ByteBuffer.wrap(encrypted, 1, NONCE_BYTES).get(nonce);
     try {
-      Cipher cipher = cipher(Cipher.DECRYPT_MODE, nonce, node);
+      Cipher cipher = initCipher(Cipher.DECRYPT_MODE, nonce, node);
       int start = 1 + NONCE_BYTES;
-      return new String(cipher.doFinal(sealed, start, sealed.length - start), UTF_8);
-    } catch (GeneralSecurityException doesNotOpen) {
+      return new String(cipher.doFinal(encrypted, start, encrypted.length - start), UTF_8);
+    } catch (GeneralSecurityException decryptFailure) {
       throw new MissingSecretException(
           "the stored password cannot be decrypted with this FAILOVER_SECRET_KEY; set"
               + " the key it was stored with, or enter the password again");
     }
   }
 
-  private Cipher cipher(int mode, byte[] nonce, UUID node) throws GeneralSecurityException {
+  private Cipher initCipher(int mode, byte[] nonce, UUID node) throws GeneralSecurityException {
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
     cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce));
     cipher.updateAAD(node.toString().getBytes(US_ASCII));

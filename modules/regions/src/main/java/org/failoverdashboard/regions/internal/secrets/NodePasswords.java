@@ -44,11 +44,11 @@ public final class NodePasswords {
   /**
    * @throws MissingSecretException if the password cannot be resolved
    */
-  public String of(NodeId node, StoredNodeCredentials access) {
-    if (access.encrypted() != null) {
-      return secretCipher.decrypt(node.value(), access.encrypted());
+  public String of(NodeId node, StoredNodeCredentials credentials) {
+    if (credentials.encrypted() != null) {
+      return secretCipher.decrypt(node.value(), credentials.encrypted());
     }
-    return resolve(access.reference());
+    return resolve(credentials.reference());
   }
 
   /**
@@ -77,15 +77,15 @@ public final class NodePasswords {
   }
 
   /** Whether the stored password equals this one; false if it cannot be decrypted. */
-  public boolean isStored(NodeId node, StoredNodeCredentials access, String password) {
-    return isStored(node.value(), access.encrypted(), password);
+  public boolean isStored(NodeId node, StoredNodeCredentials credentials, String password) {
+    return isStored(node.value(), credentials.encrypted(), password);
   }
 
   /** Whether the ciphertext decrypts to this password. */
-  public boolean isStored(UUID context, byte @Nullable [] sealed, @Nullable String password) {
+  public boolean isStored(UUID context, byte @Nullable [] encrypted, @Nullable String password) {
     try {
-      return sealed != null && secretCipher.decrypt(context, sealed).equals(password);
-    } catch (MissingSecretException doesNotOpen) {
+      return encrypted != null && secretCipher.decrypt(context, encrypted).equals(password);
+    } catch (MissingSecretException decryptFailure) {
       return false;
     }
   }
@@ -94,25 +94,25 @@ public final class NodePasswords {
    * @throws MissingSecretException if the reference cannot be resolved
    */
   public String resolve(@Nullable String reference) {
-    PasswordReference parsed =
+    PasswordReference parsedReference =
         PasswordReference.parse(reference)
             .orElseThrow(() -> new MissingSecretException("the password reference is invalid"));
-    return switch (parsed) {
-      case PasswordReference.Variable(String name) -> variable(name);
-      case PasswordReference.InFile(String path) -> firstLine(path);
+    return switch (parsedReference) {
+      case PasswordReference.Variable(String name) -> readVariable(name);
+      case PasswordReference.InFile(String path) -> readFirstLine(path);
     };
   }
 
   /** Returns why a reference is forbidden, if it is. Does not check that its target exists. */
   public Optional<String> refusal(String reference) {
     return PasswordReference.parse(reference)
-        .flatMap(parsed ->
-            parsed instanceof PasswordReference.InFile(String path)
-                ? files.refusal(path)
+        .flatMap(parsedReference ->
+            parsedReference instanceof PasswordReference.InFile(String path)
+                ? files.rejectionReason(path)
                 : Optional.empty());
   }
 
-  private String variable(String name) {
+  private String readVariable(String name) {
     String value = environment.apply(name);
     if (value == null || value.isEmpty()) {
       throw new MissingSecretException(
@@ -121,14 +121,14 @@ public final class NodePasswords {
     return value;
   }
 
-  private String firstLine(String path) {
-    try (var lines = Files.newBufferedReader(files.find(path))) {
+  private String readFirstLine(String path) {
+    try (var lines = Files.newBufferedReader(files.resolve(path))) {
       String line = lines.readLine();
       if (line == null || line.isEmpty()) {
         throw new MissingSecretException("the file " + path + " is empty");
       }
       return line;
-    } catch (IOException unreadable) {
+    } catch (IOException readFailure) {
       throw new MissingSecretException(
           "the file "
               + path

@@ -11,7 +11,7 @@ import org.failoverdashboard.common.secrets.SecretCipher;
  * one. A missing key causes an error only when the cipher is used.
  */
 public final class RotatingSecretCipher implements SecretCipher {
-  private final Optional<AesGcmCipher> box;
+  private final Optional<AesGcmCipher> cipher;
   private final Optional<AesGcmCipher> other;
 
   /**
@@ -21,32 +21,33 @@ public final class RotatingSecretCipher implements SecretCipher {
    */
   public RotatingSecretCipher(
       Optional<String> key, Optional<String> previous, SecureRandom random) {
-    box = key.filter(text -> !text.isBlank()).map(text -> AesGcmCipher.of(text, random));
+    cipher = key.filter(text -> !text.isBlank()).map(text -> AesGcmCipher.fromBase64(text, random));
     other =
         previous
             .filter(text -> !text.isBlank())
-            .map(text -> AesGcmCipher.of(text, SecretKeyRotation.PREVIOUS, random));
+            .map(text ->
+                AesGcmCipher.fromBase64(text, SecretKeyRotation.PREVIOUS_KEY_SETTING, random));
   }
 
   @Override
   public byte[] encrypt(UUID context, String secret) {
-    return box().encrypt(context, secret);
+    return requireCipher().encrypt(context, secret);
   }
 
   @Override
-  public String decrypt(UUID context, byte[] sealed) {
+  public String decrypt(UUID context, byte[] encrypted) {
     try {
-      return box().decrypt(context, sealed);
-    } catch (MissingSecretException withThisOne) {
+      return requireCipher().decrypt(context, encrypted);
+    } catch (MissingSecretException currentKeyFailure) {
       if (other.isEmpty()) {
-        throw withThisOne;
+        throw currentKeyFailure;
       }
-      return other.get().decrypt(context, sealed);
+      return other.get().decrypt(context, encrypted);
     }
   }
 
-  private AesGcmCipher box() {
-    return box.orElseThrow(() ->
+  private AesGcmCipher requireCipher() {
+    return cipher.orElseThrow(() ->
         new MissingSecretException(
             "FAILOVER_SECRET_KEY is not set; generate a key with: openssl rand -base64 32"));
   }

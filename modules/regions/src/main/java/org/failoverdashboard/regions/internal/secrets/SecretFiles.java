@@ -17,19 +17,20 @@ public final class SecretFiles {
    * @param directory empty for no files at all
    */
   public SecretFiles(Optional<Path> directory) {
-    this.directory = directory.map(each -> each.toAbsolutePath().normalize()).orElse(null);
+    this.directory = directory.map(path -> path.toAbsolutePath().normalize()).orElse(null);
   }
 
   /** Returns why a path is forbidden, if it is, without accessing the file system. */
-  Optional<String> refusal(String path) {
+  Optional<String> rejectionReason(String path) {
     if (directory == null) {
       return Optional.of(
           "must be env:NAME, because file references require FAILOVER_SECRETS_DIRECTORY"
               + " to be set");
     }
-    Path wanted = Path.of(path);
-    boolean below = wanted.equals(wanted.normalize()) && isBelow(wanted, directory);
-    return below ? Optional.empty() : Optional.of(outside(directory));
+    Path requested = Path.of(path);
+    boolean insideDirectory =
+        requested.equals(requested.normalize()) && isBelow(requested, directory);
+    return insideDirectory ? Optional.empty() : Optional.of(outsideDirectoryMessage(directory));
   }
 
   /**
@@ -39,28 +40,28 @@ public final class SecretFiles {
    * @throws IOException if the file does not exist
    * @throws MissingSecretException if the path is forbidden
    */
-  Path find(String path) throws IOException {
+  Path resolve(String path) throws IOException {
     Path root = directory;
-    Optional<String> refused = refusal(path);
-    if (root == null || refused.isPresent()) {
-      throw new MissingSecretException("the reference file:" + path + " " + refused.orElse(""));
+    Optional<String> rejection = rejectionReason(path);
+    if (root == null || rejection.isPresent()) {
+      throw new MissingSecretException("the reference file:" + path + " " + rejection.orElse(""));
     }
-    Path found = Path.of(path).toRealPath();
-    if (!isBelow(found, root.toRealPath())) {
+    Path realPath = Path.of(path).toRealPath();
+    if (!isBelow(realPath, root.toRealPath())) {
       throw new MissingSecretException(
           "the file "
               + path
               + " links to a file outside the secrets directory; it "
-              + outside(root));
+              + outsideDirectoryMessage(root));
     }
-    return found;
+    return realPath;
   }
 
   private static boolean isBelow(Path file, Path directory) {
     return file.startsWith(directory) && !file.equals(directory);
   }
 
-  private static String outside(Path directory) {
+  private static String outsideDirectoryMessage(Path directory) {
     return "must be below " + directory + " (FAILOVER_SECRETS_DIRECTORY), with no .. in its path";
   }
 }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * are short, because a running failover must be able to write.
  */
 public final class SecretKeyRotation {
-  static final String PREVIOUS = "FAILOVER_SECRET_KEY_PREVIOUS";
+  static final String PREVIOUS_KEY_SETTING = "FAILOVER_SECRET_KEY_PREVIOUS";
 
   /**
    * A column that {@link RotatingSecretCipher} encrypts.
@@ -40,22 +40,26 @@ public final class SecretKeyRotation {
       String what, String table, String context, String column, String owner) {}
 
   /** Qualifies a node name with its cluster, or falls back to the id of a deleted node. */
-  private static final String NODE =
+  private static final String NODE_NAME_TEMPLATE =
       """
       coalesce((select cluster.name || '/' || named.name
                 from node named join cluster on cluster.id = named.cluster_id
                 where named.id = %1$s), %1$s::text)\
       """;
 
-  private static final String OF_NODE = NODE.formatted("node_id");
+  private static final String NODE_NAME_SQL = NODE_NAME_TEMPLATE.formatted("node_id");
 
   /** The maximum number of secrets listed in an error. A wrong key affects all of them. */
-  private static final int NAMED = 5;
+  private static final int MAX_LISTED = 5;
 
-  private static final List<EncryptedColumn> ALL =
+  private static final List<EncryptedColumn> ENCRYPTED_COLUMNS =
       List.of(
           new EncryptedColumn(
-              "node passwords", "node", "id", "password_encrypted", NODE.formatted("node.id")),
+              "node passwords",
+              "node",
+              "id",
+              "password_encrypted",
+              NODE_NAME_TEMPLATE.formatted("node.id")),
           new EncryptedColumn("Patroni passwords", "cluster", "id", "patroni_password", "name"),
           new EncryptedColumn("pooler and DNS secrets", "cluster", "id", "client_secrets", "name"),
           new EncryptedColumn(
@@ -63,9 +67,9 @@ public final class SecretKeyRotation {
               "failover_step",
               "node_id",
               "upstream",
-              OF_NODE),
+              NODE_NAME_SQL),
           new EncryptedColumn(
-              "standby connection strings", "node_upstream", "node_id", "upstream", OF_NODE),
+              "standby connection strings", "node_upstream", "node_id", "upstream", NODE_NAME_SQL),
           new EncryptedColumn("SSH keys", "ssh_key", "id", "sealed_key", "id"),
           new EncryptedColumn("token signing keys", "signing_key", "id", "sealed_pair", "id"),
           new EncryptedColumn(
@@ -81,13 +85,13 @@ public final class SecretKeyRotation {
 
   private final AesGcmCipher now;
   private final AesGcmCipher before;
-  private final boolean leaving;
+  private final boolean skipUnreadable;
   private final Set<String> left = new LinkedHashSet<>();
 
-  private SecretKeyRotation(AesGcmCipher now, AesGcmCipher before, boolean leaving) {
+  private SecretKeyRotation(AesGcmCipher now, AesGcmCipher before, boolean skipUnreadable) {
     this.now = now;
     this.before = before;
-    this.leaving = leaving;
+    this.skipUnreadable = skipUnreadable;
   }
 
   /** Creates a cipher that encrypts with the first key and decrypts with either. */
@@ -97,94 +101,96 @@ public final class SecretKeyRotation {
   }
 
   /**
-   * @param leaving whether to skip secrets that neither key decrypts
+   * @param skipUnreadable whether to skip secrets that neither key decrypts
    */
   public static KeyRotationResult run(
-      DataSource control, String key, String previous, boolean leaving) throws SQLException {
+      DataSource controlDatabase, String key, String previous, boolean skipUnreadable)
+      throws SQLException {
     SecureRandom random = new SecureRandom();
-    AesGcmCipher before = AesGcmCipher.of(previous, PREVIOUS, random);
+    AesGcmCipher before = AesGcmCipher.fromBase64(previous, PREVIOUS_KEY_SETTING, random);
     SecretKeyRotation rotation =
-        new SecretKeyRotation(AesGcmCipher.of(key, random), before, leaving);
+        new SecretKeyRotation(AesGcmCipher.fromBase64(key, random), before, skipUnreadable);
     return Transactions.call(
-        control,
+        controlDatabase,
         connection -> {
-          Map<String, Integer> done = rotation.all(connection);
-          return new KeyRotationResult(done, List.copyOf(rotation.left));
+          Map<String, Integer> counts = rotation.reencryptAll(connection);
+          return new KeyRotationResult(counts, List.copyOf(rotation.left));
         });
   }
 
-  private Map<String, Integer> all(Connection connection) throws SQLException {
+  private Map<String, Integer> reencryptAll(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       // Writers queue behind a pending lock request (PostgreSQL manual, Explicit Locking).
       statement.execute("set local lock_timeout = '3s'");
-      for (EncryptedColumn encryptedColumn : ALL) {
+      for (EncryptedColumn encryptedColumn : ENCRYPTED_COLUMNS) {
         // Allows reads but blocks writes, which might use the old key.
         statement.execute("lock table " + encryptedColumn.table() + " in share row exclusive mode");
       }
     }
-    Map<String, Integer> done = new LinkedHashMap<>();
-    for (EncryptedColumn encryptedColumn : ALL) {
-      done.put(encryptedColumn.what(), each(connection, encryptedColumn));
+    Map<String, Integer> counts = new LinkedHashMap<>();
+    for (EncryptedColumn encryptedColumn : ENCRYPTED_COLUMNS) {
+      counts.put(encryptedColumn.what(), reencryptColumn(connection, encryptedColumn));
     }
-    if (!leaving && !left.isEmpty()) {
-      throw unreadable();
+    if (!skipUnreadable && !left.isEmpty()) {
+      throw undecryptableException();
     }
-    return done;
+    return counts;
   }
 
   /** Identifies rows by ctid, which is stable while the table is locked. */
-  private int each(Connection connection, EncryptedColumn encryptedColumn) throws SQLException {
-    String select =
+  private int reencryptColumn(Connection connection, EncryptedColumn encryptedColumn)
+      throws SQLException {
+    String selectSql =
         "select ctid::text, %s, %s, %s from %s where %2$s is not null order by 4"
             .formatted(
                 encryptedColumn.context(),
                 encryptedColumn.column(),
                 encryptedColumn.owner(),
                 encryptedColumn.table());
-    String update =
+    String updateSql =
         "update %s set %s = ? where ctid = ?::tid"
             .formatted(encryptedColumn.table(), encryptedColumn.column());
-    try (PreparedStatement reading = connection.prepareStatement(select);
-        PreparedStatement writing = connection.prepareStatement(update);
-        ResultSet row = reading.executeQuery()) {
-      int changed = 0;
+    try (PreparedStatement selectStatement = connection.prepareStatement(selectSql);
+        PreparedStatement updateStatement = connection.prepareStatement(updateSql);
+        ResultSet row = selectStatement.executeQuery()) {
+      int updatedCount = 0;
       while (row.next()) {
         UUID context = row.getObject(2, UUID.class);
-        byte[] stored = row.getBytes(3);
-        if (decrypts(now, context, stored)) {
+        byte[] encrypted = row.getBytes(3);
+        if (canDecrypt(now, context, encrypted)) {
           continue;
         }
-        if (!decrypts(before, context, stored)) {
+        if (!canDecrypt(before, context, encrypted)) {
           left.add(row.getString(4) + " (" + encryptedColumn.what() + ")");
           continue;
         }
-        writing.setBytes(1, now.encrypt(context, before.decrypt(context, stored)));
-        writing.setString(2, row.getString(1));
-        writing.addBatch();
-        changed++;
+        updateStatement.setBytes(1, now.encrypt(context, before.decrypt(context, encrypted)));
+        updateStatement.setString(2, row.getString(1));
+        updateStatement.addBatch();
+        updatedCount++;
       }
-      writing.executeBatch();
-      return changed;
+      updateStatement.executeBatch();
+      return updatedCount;
     }
   }
 
-  private static boolean decrypts(AesGcmCipher box, UUID context, byte[] stored) {
+  private static boolean canDecrypt(AesGcmCipher cipher, UUID context, byte[] encrypted) {
     try {
-      box.decrypt(context, stored);
+      cipher.decrypt(context, encrypted);
       return true;
     } catch (MissingSecretException other) {
       return false;
     }
   }
 
-  private MissingSecretException unreadable() {
-    String more = left.size() > NAMED ? " and " + (left.size() - NAMED) + " more" : "";
+  private MissingSecretException undecryptableException() {
+    String suffix = left.size() > MAX_LISTED ? " and " + (left.size() - MAX_LISTED) + " more" : "";
     return new MissingSecretException(
         "Neither key decrypts the secrets of "
-            + String.join(", ", left.stream().limit(NAMED).toList())
-            + more
+            + String.join(", ", left.stream().limit(MAX_LISTED).toList())
+            + suffix
             + ". Nothing was changed. Set the key they were stored with in "
-            + PREVIOUS
+            + PREVIOUS_KEY_SETTING
             + ". If that key is lost, skip them with --leave-unreadable on.");
   }
 }

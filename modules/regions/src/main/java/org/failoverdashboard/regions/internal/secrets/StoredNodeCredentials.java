@@ -14,11 +14,11 @@ public record StoredNodeCredentials(
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof StoredNodeCredentials that
-        && user.equals(that.user)
-        && database.equals(that.database)
-        && Objects.equals(reference, that.reference)
-        && Arrays.equals(encrypted, that.encrypted);
+    return other instanceof StoredNodeCredentials otherCredentials
+        && user.equals(otherCredentials.user)
+        && database.equals(otherCredentials.database)
+        && Objects.equals(reference, otherCredentials.reference)
+        && Arrays.equals(encrypted, otherCredentials.encrypted);
   }
 
   @Override

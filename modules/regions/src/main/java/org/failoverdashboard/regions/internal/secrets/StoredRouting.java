@@ -26,7 +26,7 @@ public record StoredRouting(
   /** Treats resubmitted, identical secrets as unchanged. */
   public DeclaredRouting withoutKnownSecrets(DeclaredRouting submitted, SecretCipher cipher) {
     Map<String, PasswordSource> secrets = new HashMap<>(submitted.secrets());
-    readable(cipher)
+    decryptAll(cipher)
         .forEach((id, value) ->
             secrets.replace(id, new PasswordSource.Plain(value), new PasswordSource.Stored()));
     return new DeclaredRouting(submitted.routing(), secrets);
@@ -35,9 +35,9 @@ public record StoredRouting(
   /** Returns the ciphertext to store with a new declaration. */
   public byte @Nullable [] encryptFor(DeclaredRouting next, SecretCipher cipher) {
     if (next.secrets().equals(declared.secrets())) {
-      return encrypted == null ? null : bytes(encrypted);
+      return encrypted == null ? null : toBytes(encrypted);
     }
-    Map<String, String> values = new TreeMap<>(readable(cipher));
+    Map<String, String> values = new TreeMap<>(decryptAll(cipher));
     values.keySet().removeIf(id -> !(next.secrets().get(id) instanceof PasswordSource.Stored));
     next.secrets()
         .forEach((id, secret) -> {
@@ -49,7 +49,7 @@ public record StoredRouting(
   }
 
   String decrypt(String id, SecretCipher cipher) {
-    String value = readable(cipher).get(id);
+    String value = decryptAll(cipher).get(id);
     if (value == null) {
       throw new MissingSecretException(
           "the stored secret cannot be decrypted; check FAILOVER_SECRET_KEY, or enter the secret again");
@@ -58,17 +58,17 @@ public record StoredRouting(
   }
 
   /** Returns no secrets if the key has changed, so that users can enter them again. */
-  private Map<String, String> readable(SecretCipher cipher) {
+  private Map<String, String> decryptAll(SecretCipher cipher) {
     try {
       return encrypted == null
           ? Map.of()
-          : JSON.readValue(cipher.decrypt(cluster, bytes(encrypted)), new TypeReference<>() {});
-    } catch (MissingSecretException | JsonProcessingException unreadable) {
+          : JSON.readValue(cipher.decrypt(cluster, toBytes(encrypted)), new TypeReference<>() {});
+    } catch (MissingSecretException | JsonProcessingException decryptFailure) {
       return Map.of();
     }
   }
 
-  private static byte[] bytes(ByteBuffer buffer) {
+  private static byte[] toBytes(ByteBuffer buffer) {
     byte[] bytes = new byte[buffer.remaining()];
     buffer.duplicate().get(bytes);
     return bytes;

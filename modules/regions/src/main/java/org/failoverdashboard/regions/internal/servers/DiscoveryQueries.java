@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Queries a server's replication role and connections (PostgreSQL manual, 27.2). */
 final class DiscoveryQueries {
-  private static final String SELF =
+  private static final String SERVER_FACTS_SQL =
       """
       select pg_is_in_recovery(),
              (select system_identifier::text from pg_control_system()),
@@ -30,7 +30,7 @@ final class DiscoveryQueries {
    * Excludes logical subscribers and tools such as {@code pg_receivewal} that do not replay WAL
    * (PostgreSQL manual, 27.2.4 "pg_stat_replication").
    */
-  private static final String STANDBYS =
+  private static final String STANDBYS_SQL =
       """
       select application_name, host(client_addr)
         from pg_stat_replication
@@ -42,9 +42,9 @@ final class DiscoveryQueries {
 
   private DiscoveryQueries() {}
 
-  static ServerFacts facts(Connection connection) throws SQLException {
+  static ServerFacts readFacts(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(SELF)) {
+        ResultSet row = statement.executeQuery(SERVER_FACTS_SQL)) {
       row.next();
       return new ServerFacts(
           row.getBoolean(1),
@@ -52,16 +52,17 @@ final class DiscoveryQueries {
           row.getString(3),
           row.getString(4),
           applicationName(row.getString(5)),
-          sender(row.getString(6), row.getInt(7)),
-          standbys(connection));
+          senderAddress(row.getString(6), row.getInt(7)),
+          readStandbys(connection));
     }
   }
 
-  private static List<Standby> standbys(Connection connection) throws SQLException {
-    return Sql.list(connection, STANDBYS, row -> new Standby(row.getString(1), row.getString(2)));
+  private static List<Standby> readStandbys(Connection connection) throws SQLException {
+    return Sql.list(
+        connection, STANDBYS_SQL, row -> new Standby(row.getString(1), row.getString(2)));
   }
 
-  private static @Nullable HostPort sender(@Nullable String host, int port) {
+  private static @Nullable HostPort senderAddress(@Nullable String host, int port) {
     if (host == null || host.isEmpty() || host.startsWith("/") || port < 1) {
       return null;
     }
@@ -73,7 +74,7 @@ final class DiscoveryQueries {
       return connectionString == null
           ? null
           : ConnectionString.parse(connectionString).value("application_name").orElse(null);
-    } catch (IllegalArgumentException unreadable) {
+    } catch (IllegalArgumentException malformed) {
       return null;
     }
   }

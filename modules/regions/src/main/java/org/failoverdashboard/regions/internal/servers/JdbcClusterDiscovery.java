@@ -48,10 +48,10 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class JdbcClusterDiscovery implements ClusterDiscovery {
   /** Optional privileges that docs/roles.sql does not grant. */
-  private static final Set<String> LEFT_OUT =
+  private static final Set<String> OPTIONAL_PRIVILEGES =
       Set.of("end-sessions-of-superusers", "read-histories");
 
-  private static final String REFUSED = "Creating the cluster would fail: %s.";
+  private static final String REJECTION_MESSAGE = "Creating the cluster would fail: %s.";
 
   /** A placeholder, because a dry run records no events. */
   private static final Actor DRY_RUN_ACTOR = Actor.rule("dry-run");
@@ -66,72 +66,76 @@ public class JdbcClusterDiscovery implements ClusterDiscovery {
   public DiscoveredCluster discover(DiscoveryForm form) {
     DeclaredNode seed = DiscoveryForms.seed(form);
     Map<String, HostPort> addresses = DiscoveryForms.addresses(form);
-    Credentials credentials = new Credentials(seed.user(), password(seed), seed.database());
-    FirstAnswer first = firstAnswer(seed.address(), credentials);
+    Credentials credentials = new Credentials(seed.user(), resolvePassword(seed), seed.database());
+    FirstAnswer first = querySeed(seed.address(), credentials);
     TopologyWalker topologyWalker =
-        new TopologyWalker(address -> ask(address, credentials), addresses);
-    DiscoveredCluster found =
+        new TopologyWalker(address -> queryServer(address, credentials), addresses);
+    DiscoveredCluster discovered =
         DiscoveryForms.proposal(
             form, topologyWalker.from(seed.address(), first.facts()), seesStandbys(first));
-    Stream<String> refusals =
-        Boolean.FALSE.equals(form.dryRun()) ? Stream.empty() : refusals(found.cluster());
+    Stream<String> errors =
+        Boolean.FALSE.equals(form.dryRun()) ? Stream.empty() : dryRunErrors(discovered.cluster());
     return new DiscoveredCluster(
-        found.cluster(),
-        found.complete(),
-        Stream.of(found.notes().stream(), missing(first).stream(), refusals)
+        discovered.cluster(),
+        discovered.complete(),
+        Stream.of(discovered.notes().stream(), describeMissingPrivileges(first).stream(), errors)
             .flatMap(notes -> notes)
             .toList());
   }
 
   /** Returns the errors that creating the cluster would cause. */
-  private Stream<String> refusals(ClusterForm cluster) {
+  private Stream<String> dryRunErrors(ClusterForm cluster) {
     try {
       editor.edit(new CreateCluster(cluster), new Options(true, true), DRY_RUN_ACTOR);
       return Stream.empty();
-    } catch (InvalidInputException refused) {
-      return refused.violations().stream()
-          .map(wrong -> REFUSED.formatted(wrong.field() + " " + wrong.reason()));
+    } catch (InvalidInputException invalidInput) {
+      return invalidInput.violations().stream()
+          .map(violation ->
+              REJECTION_MESSAGE.formatted(violation.field() + " " + violation.reason()));
     } catch (InventoryConflictException conflict) {
-      return Stream.of(REFUSED.formatted(conflict.getMessage()));
+      return Stream.of(REJECTION_MESSAGE.formatted(conflict.getMessage()));
     }
   }
 
   @Override
   public NodeSetupScript setupScript(
       @Nullable String host, @Nullable Integer port, String user, String database) {
-    String anywhere = host == null ? "localhost" : host;
+    String hostOrLocalhost = host == null ? "localhost" : host;
     DeclaredNode server =
         DiscoveryForms.seed(
             new DiscoveryForm(
-                null, anywhere, port, database, user, null, null, null, null, null, null));
-    String own = host == null ? ownAddress() : ownAddress(server.address());
-    return NodeSetupScript.of(server.user(), server.database(), own, server.address().port());
+                null, hostOrLocalhost, port, database, user, null, null, null, null, null, null));
+    String localAddress = host == null ? localAddress() : localAddress(server.address());
+    return NodeSetupScript.of(
+        server.user(), server.database(), localAddress, server.address().port());
   }
 
   /** Without {@code pg_monitor}, every server appears to have no standbys. */
   private static boolean seesStandbys(FirstAnswer answer) {
-    return answer.rights().stream().allMatch(each -> each.given() || !each.right().equals("watch"));
+    return answer.rights().stream()
+        .allMatch(privilege -> privilege.given() || !privilege.right().equals("watch"));
   }
 
   private record FirstAnswer(ServerFacts facts, List<NodePrivilege> rights) {}
 
   /** Checks only the first server, because roles are replicated. */
-  private static Optional<String> missing(FirstAnswer answer) {
-    List<NodePrivilege> missing =
+  private static Optional<String> describeMissingPrivileges(FirstAnswer answer) {
+    List<NodePrivilege> missingPrivileges =
         answer.rights().stream()
-            .filter(each -> !each.given() && !LEFT_OUT.contains(each.right()))
+            .filter(
+                privilege -> !privilege.given() && !OPTIONAL_PRIVILEGES.contains(privilege.right()))
             .toList();
-    if (missing.isEmpty()) {
+    if (missingPrivileges.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
         "The database user lacks the privileges "
-            + missing.stream()
-                .map(each -> each.neededFor() + " (" + each.grant() + ")")
+            + missingPrivileges.stream()
+                .map(privilege -> privilege.neededFor() + " (" + privilege.grant() + ")")
                 .collect(Collectors.joining("; ")));
   }
 
-  private String password(DeclaredNode seed) {
+  private String resolvePassword(DeclaredNode seed) {
     try {
       return switch (seed.secret()) {
         case PasswordSource.Plain(String password) -> password;
@@ -146,38 +150,38 @@ public class JdbcClusterDiscovery implements ClusterDiscovery {
     }
   }
 
-  private FirstAnswer firstAnswer(HostPort address, Credentials credentials) {
+  private FirstAnswer querySeed(HostPort address, Credentials credentials) {
     addresses
-        .refusal(address.host())
+        .rejectionReason(address.host())
         .ifPresent(reason -> {
           throw new InvalidInputException("host", reason);
         });
     try (Connection connection = connector.open(address, credentials, inventory.tls())) {
-      Optional<Violation> refusal = ServerSupport.refusal(address, connection);
-      if (refusal.isPresent()) {
-        throw new InvalidInputException(refusal.get().field(), refusal.get().reason());
+      Optional<Violation> violation = ServerSupport.checkSupported(address, connection);
+      if (violation.isPresent()) {
+        throw new InvalidInputException(violation.get().field(), violation.get().reason());
       }
       return new FirstAnswer(
-          DiscoveryQueries.facts(connection), PrivilegeQueries.query(connection));
-    } catch (SQLException refused) {
-      Violation violation = ConnectionErrorTranslator.explain(refused, address, credentials);
+          DiscoveryQueries.readFacts(connection), PrivilegeQueries.query(connection));
+    } catch (SQLException failure) {
+      Violation violation = ConnectionErrorTranslator.translate(failure, address, credentials);
       throw new InvalidInputException(violation.field(), violation.reason());
     }
   }
 
-  private Answer ask(HostPort address, Credentials credentials) {
-    Optional<String> forbidden = addresses.refusal(address.host());
-    if (forbidden.isPresent()) {
-      return new Answer.QueryFailed(forbidden.get());
+  private Answer queryServer(HostPort address, Credentials credentials) {
+    Optional<String> rejection = addresses.rejectionReason(address.host());
+    if (rejection.isPresent()) {
+      return new Answer.QueryFailed(rejection.get());
     }
     try (Connection connection = connector.open(address, credentials, inventory.tls())) {
-      Optional<Violation> refusal = ServerSupport.refusal(address, connection);
-      return refusal.isPresent()
-          ? new Answer.QueryFailed(refusal.get().reason())
-          : new Answer.Facts(DiscoveryQueries.facts(connection));
-    } catch (SQLException refused) {
+      Optional<Violation> violation = ServerSupport.checkSupported(address, connection);
+      return violation.isPresent()
+          ? new Answer.QueryFailed(violation.get().reason())
+          : new Answer.Facts(DiscoveryQueries.readFacts(connection));
+    } catch (SQLException failure) {
       return new Answer.QueryFailed(
-          ConnectionErrorTranslator.explain(refused, address, credentials).reason());
+          ConnectionErrorTranslator.translate(failure, address, credentials).reason());
     }
   }
 
@@ -185,32 +189,32 @@ public class JdbcClusterDiscovery implements ClusterDiscovery {
    * Returns the local address on the route to a server, ignoring NAT. Connecting a datagram socket
    * sends no packets (udp(7)).
    */
-  private static String ownAddress(HostPort server) {
-    InetSocketAddress there = new InetSocketAddress(server.host(), server.port());
+  private static String localAddress(HostPort server) {
+    InetSocketAddress target = new InetSocketAddress(server.host(), server.port());
     try (DatagramSocket socket = new DatagramSocket()) {
-      socket.connect(there);
-      return text(socket.getLocalAddress());
+      socket.connect(target);
+      return formatAddress(socket.getLocalAddress());
     } catch (IOException | RuntimeException noRoute) {
-      return ownAddress();
+      return localAddress();
     }
   }
 
   /** Returns a local address, falling back to loopback. */
-  private static String ownAddress() {
+  private static String localAddress() {
     try {
       return NetworkInterface.networkInterfaces()
           .flatMap(NetworkInterface::inetAddresses)
           .filter(it -> !it.isLoopbackAddress() && !it.isLinkLocalAddress())
-          .map(JdbcClusterDiscovery::text)
-          .min((one, other) -> Boolean.compare(one.contains(":"), other.contains(":")))
+          .map(JdbcClusterDiscovery::formatAddress)
+          .min((first, other) -> Boolean.compare(first.contains(":"), other.contains(":")))
           .orElse("127.0.0.1");
-    } catch (SocketException unknown) {
+    } catch (SocketException socketFailure) {
       return "127.0.0.1";
     }
   }
 
   /** Without the name of the interface, which follows a percent sign. */
-  private static String text(InetAddress address) {
+  private static String formatAddress(InetAddress address) {
     return address.getHostAddress().split("%", 2)[0];
   }
 }

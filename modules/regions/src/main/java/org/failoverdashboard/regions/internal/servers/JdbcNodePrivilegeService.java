@@ -21,9 +21,9 @@ public class JdbcNodePrivilegeService implements NodePrivilegeService {
     Node node =
         inventory
             .cluster(cluster)
-            .flatMap(found -> found.node(name))
+            .flatMap(match -> match.node(name))
             .orElseThrow(
                 () -> new NotInInventoryException("Cluster " + cluster + " has no node " + name));
-    return connector.at(node, inventory, PrivilegeQueries::query);
+    return connector.runOn(node, inventory, PrivilegeQueries::query);
   }
 }

@@ -50,78 +50,81 @@ import org.jspecify.annotations.Nullable;
 /** Configures synchronous replication with ALTER SYSTEM over dedicated connections. */
 @ApplicationScoped
 public class JdbcSynchronousReplicationService implements SynchronousReplicationService {
-  private static final String NAMES = "synchronous_standby_names";
-  private static final String COMMIT = "synchronous_commit";
+  private static final String STANDBY_NAMES_SETTING = "synchronous_standby_names";
+  private static final String COMMIT_SETTING = "synchronous_commit";
 
-  /** The {@link #COMMIT} level that replaces one that does not wait for a standby's flush. */
-  private static final String WAITING = "on";
+  /**
+   * The {@link #COMMIT_SETTING} level that replaces one that does not wait for a standby's flush.
+   */
+  private static final String COMMIT_ON = "on";
 
-  private static final String UPSTREAM = "primary_conninfo";
+  private static final String CONNINFO_SETTING = "primary_conninfo";
 
   /** How long a standby may take to reconnect after its application name changes. */
-  private static final Duration CONNECTED_ANEW = Duration.ofSeconds(15);
+  private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(15);
 
-  private static final Duration POLL = Duration.ofMillis(200);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   /** The prefix of {@code synchronous_standby_names} on a fenced node. */
-  private static final String FENCE = "\"failover-dashboard: nobody";
+  private static final String FENCE_PREFIX = "\"failover-dashboard: nobody";
 
-  private static final String STREAMING =
+  private static final String STREAMING_COUNT_SQL =
       """
       select count(distinct application_name) from pg_stat_replication
        where state = 'streaming' and application_name = any (?)
       """;
 
   @Resource(lookup = "jdbc/control", shareable = false)
-  DataSource control;
+  DataSource controlDatabase;
 
   @Inject Inventory inventory;
   @Inject InventoryEditor editor;
-  @Inject Event<DomainEvent> happened;
+  @Inject Event<DomainEvent> events;
   @Inject IdGenerator idGenerator;
   @Inject Time time;
   private final ServerConnector connector = new ServerConnector();
 
   @Override
-  public String enable(String name, SynchronousChoice choice, Actor by)
+  public String enable(String name, SynchronousChoice choice, Actor actor)
       throws InterruptedException {
-    Cluster cluster = cluster(name);
+    Cluster cluster = requireCluster(name);
     List<Server> servers = new ArrayList<>();
-    ReplacedSettings before = new ReplacedSettings(control);
-    boolean ordered = before.of(cluster.id()).isPresent();
-    Map<String, Map<String, @Nullable String>> replaced = new HashMap<>();
+    ReplacedSettings before = new ReplacedSettings(controlDatabase);
+    boolean enabledBefore = before.find(cluster.id()).isPresent();
+    Map<String, Map<String, @Nullable String>> replacedValues = new HashMap<>();
     for (Node node : cluster.nodes()) {
       servers.add(
-          at(
+          runOn(
               node,
               server -> {
-                replaced.put(node.name(), toBeReplaced(server, ordered));
+                replacedValues.put(node.name(), settingsToSave(server, enabledBefore));
                 return inspect(node, server);
               }));
     }
     boolean managed = cluster.policy().managesSynchronousStandbys();
     SynchronousReplicationPlan plan =
         SynchronousReplicationPlan.of(servers, managed || choice.onNoStandby() != null);
-    Cluster wanted = choice.applyTo(cluster);
+    Cluster desired = choice.applyTo(cluster);
     Node primary = cluster.node(plan.primary()).orElseThrow();
-    String names = ManagedStandbyNames.of(wanted.eligibleStandbys(primary));
+    String names = ManagedStandbyNames.of(desired.eligibleStandbys(primary));
     if (servers.stream().allMatch(server -> server.names().isBlank())) {
-      before.forget(cluster.id());
+      before.delete(cluster.id());
     }
-    before.keep(cluster.id(), new Before(cluster.policy().maxLossBytes(), replaced));
+    before.save(cluster.id(), new Before(cluster.policy().maxLossBytes(), replacedValues));
     recordEvent(
         cluster,
         "cluster.waits_for_standbys",
-        by,
+        actor,
         "requested synchronous replication on every server.",
-        Map.of(NAMES, names, "renamed", plan.renamed()));
+        Map.of(STANDBY_NAMES_SETTING, names, "renamed", plan.renamed()));
     for (String standby : plan.renamed()) {
       Node node = cluster.node(standby).orElseThrow();
-      at(
+      runOn(
           node,
           server -> {
-            String upstream = SystemSettings.inForce(server, UPSTREAM);
-            AlterSystem.writeAndReload(server, UPSTREAM, named(upstream, standby));
+            String upstream = SystemSettings.effectiveValue(server, CONNINFO_SETTING);
+            AlterSystem.writeAndReload(
+                server, CONNINFO_SETTING, withApplicationName(upstream, standby));
             return standby;
           });
     }
@@ -129,25 +132,25 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
         primary,
         cluster.promotableExcept(primary).stream().map(Node::name).toList(),
         plan.streaming());
-    awaitStandbys(primary, wanted.eligibleStandbys(primary), 1);
+    awaitStandbys(primary, desired.eligibleStandbys(primary), 1);
     for (Node node : cluster.nodes()) {
       if (!node.equals(primary)) {
-        enableOn(node, plan, wanted);
+        enableOn(node, plan, desired);
       }
     }
-    enableOn(primary, plan, wanted);
-    changePolicy(name, now -> choice.applyTo(now).policy(), by);
+    enableOn(primary, plan, desired);
+    changePolicy(name, now -> choice.applyTo(now).policy(), actor);
     return names;
   }
 
-  private Cluster cluster(String name) {
+  private Cluster requireCluster(String name) {
     return inventory
         .cluster(name)
         .orElseThrow(() -> new NotInInventoryException("There is no cluster " + name + "."));
   }
 
   private static Server inspect(Node node, Connection server) throws SQLException {
-    if (SystemSettings.isStartedEarly(server)) {
+    if (SystemSettings.hasWeakCommitOnCommandLine(server)) {
       throw new InventoryConflictException(
           "",
           node.name()
@@ -159,8 +162,8 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
     }
     return new Server(
         node.name(),
-        DiscoveryQueries.facts(server),
-        SystemSettings.inForce(server, NAMES),
+        DiscoveryQueries.readFacts(server),
+        SystemSettings.effectiveValue(server, STANDBY_NAMES_SETTING),
         node.promotion() != Promotion.NEVER);
   }
 
@@ -168,97 +171,102 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
    * Returns the settings to save for a later revert, excluding a list that Failover Dashboard set.
    * The format alone is not proof, because readiness recommends the same one to users.
    *
-   * @param ordered whether Failover Dashboard has already enabled synchronous replication
+   * @param enabledBefore whether Failover Dashboard has already enabled synchronous replication
    */
-  private static Map<String, @Nullable String> toBeReplaced(Connection server, boolean ordered)
-      throws SQLException {
-    Map<String, @Nullable String> replaced = new HashMap<>();
-    String names = SystemSettings.written(server, NAMES);
-    replaced.put(
-        NAMES,
-        names != null && (ordered ? isOurs(names) : ManagedStandbyNames.isManaged(names))
+  private static Map<String, @Nullable String> settingsToSave(
+      Connection server, boolean enabledBefore) throws SQLException {
+    Map<String, @Nullable String> replacedValues = new HashMap<>();
+    String names = SystemSettings.alterSystemValue(server, STANDBY_NAMES_SETTING);
+    replacedValues.put(
+        STANDBY_NAMES_SETTING,
+        names != null
+                && (enabledBefore ? isGeneratedList(names) : ManagedStandbyNames.isManaged(names))
             ? null
             : names);
-    if (SystemSettings.commitsEarly(server)) {
-      replaced.put(COMMIT, SystemSettings.written(server, COMMIT));
+    if (SystemSettings.hasWeakCommitInFiles(server)) {
+      replacedValues.put(COMMIT_SETTING, SystemSettings.alterSystemValue(server, COMMIT_SETTING));
     }
-    return replaced;
+    return replacedValues;
   }
 
-  private static boolean isOurs(String names) {
+  private static boolean isGeneratedList(String names) {
     return QuorumStandbyNames.nodes(names).isPresent() || ManagedStandbyNames.isManaged(names);
   }
 
   /** Records the request and its user before any server is changed. */
   private void recordEvent(
-      Cluster cluster, String type, Actor by, String what, Map<String, Object> payload) {
-    happened.fire(
+      Cluster cluster, String type, Actor actor, String description, Map<String, Object> payload) {
+    events.fire(
         new DomainEvent(
             idGenerator.next(),
             DomainEvent.clusterStream(cluster.name()),
             type,
             time.now(),
-            by,
+            actor,
             null,
-            by.name() + " " + what,
+            actor.name() + " " + description,
             payload));
   }
 
-  private static String named(String upstream, String standby) {
+  private static String withApplicationName(String upstream, String standby) {
     try {
       return ConnectionString.parse(upstream).withApplicationName(standby).format();
-    } catch (IllegalArgumentException unreadable) {
+    } catch (IllegalArgumentException malformed) {
       throw new InventoryConflictException(
           "",
-          "The primary_conninfo of " + standby + " cannot be changed: " + unreadable.getMessage());
+          "The primary_conninfo of " + standby + " cannot be changed: " + malformed.getMessage());
     }
   }
 
   /** All writes would block if the primary waited for names that no standby uses. */
-  private void awaitStandbys(Node primary, List<String> standbys, int required)
+  private void awaitStandbys(Node primary, List<String> standbys, int requiredCount)
       throws InterruptedException {
     String[] names = standbys.toArray(String[]::new);
-    long limit = time.nanoTime() + CONNECTED_ANEW.toNanos();
-    int streaming = at(primary, server -> streaming(server, names));
-    while (streaming < required) {
+    long limit = time.nanoTime() + RECONNECT_TIMEOUT.toNanos();
+    int streamingCount = runOn(primary, server -> countStreaming(server, names));
+    while (streamingCount < requiredCount) {
       if (time.nanoTime() > limit) {
         throw new InventoryConflictException(
             "",
             "Synchronous replication needs %d of the standbys %s, but only %d stream from %s under their node names. It was not enabled. Check the logs of the other standbys and try again."
-                .formatted(required, String.join(", ", standbys), streaming, primary.name()));
+                .formatted(
+                    requiredCount, String.join(", ", standbys), streamingCount, primary.name()));
       }
-      time.sleep(POLL);
-      streaming = at(primary, server -> streaming(server, names));
+      time.sleep(POLL_INTERVAL);
+      streamingCount = runOn(primary, server -> countStreaming(server, names));
     }
   }
 
-  private static int streaming(Connection server, String[] names) throws SQLException {
-    return Sql.one(server, STREAMING, row -> row.getInt(1), server.createArrayOf("text", names));
+  private static int countStreaming(Connection server, String[] names) throws SQLException {
+    return Sql.one(
+        server, STREAMING_COUNT_SQL, row -> row.getInt(1), server.createArrayOf("text", names));
   }
 
   /** Checks the setting again, because the node may have been fenced through it in the meantime. */
-  private void enableOn(Node node, SynchronousReplicationPlan plan, Cluster wanted) {
-    at(
+  private void enableOn(Node node, SynchronousReplicationPlan plan, Cluster desired) {
+    runOn(
         node,
         server -> {
-          String now = SystemSettings.inForce(server, NAMES);
+          String now = SystemSettings.effectiveValue(server, STANDBY_NAMES_SETTING);
           SynchronousReplicationPlan.requireReplaceable(node.name(), now, plan.names());
           // Only the leader instance may change a managed list, because it must record the change
           // first.
           if (!ManagedStandbyNames.isManaged(now)) {
             AlterSystem.writeAndReload(
-                server, NAMES, ManagedStandbyNames.of(wanted.eligibleStandbys(node)));
+                server,
+                STANDBY_NAMES_SETTING,
+                ManagedStandbyNames.of(desired.eligibleStandbys(node)));
           }
-          if (SystemSettings.commitsEarly(server)) {
-            AlterSystem.writeAndReload(server, COMMIT, WAITING);
+          if (SystemSettings.hasWeakCommitInFiles(server)) {
+            AlterSystem.writeAndReload(server, COMMIT_SETTING, COMMIT_ON);
           }
           return now;
         });
   }
 
   @Override
-  public List<String> revert(String name, Actor by) {
-    Cluster cluster = cluster(name);
+  public List<String> revert(String name, Actor actor) {
+    Cluster cluster = requireCluster(name);
     // The standbys must keep the setting for as long as the primary has it.
     List<Node> primaryFirst =
         cluster.nodes().stream()
@@ -266,31 +274,31 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
                 Comparator.comparing((Node node) -> !node.id().equals(cluster.primary()))
                     .thenComparing(Node::name))
             .toList();
-    Map<String, String> lists = new LinkedHashMap<>();
+    Map<String, String> standbyLists = new LinkedHashMap<>();
     for (Node node : primaryFirst) {
-      String names = at(node, JdbcSynchronousReplicationService::list);
+      String names = runOn(node, JdbcSynchronousReplicationService::readStandbyNames);
       if (!names.isBlank()) {
-        lists.put(node.name(), names);
+        standbyLists.put(node.name(), names);
       }
     }
-    lists.forEach(JdbcSynchronousReplicationService::requireNoFence);
-    ReplacedSettings replaced = new ReplacedSettings(control);
-    Optional<Before> saved = replaced.of(cluster.id());
-    Before before = saved.orElse(new Before(0, Map.of()));
+    standbyLists.forEach(JdbcSynchronousReplicationService::requireNoFence);
+    ReplacedSettings replaced = new ReplacedSettings(controlDatabase);
+    Optional<Before> savedSettings = replaced.find(cluster.id());
+    Before before = savedSettings.orElse(new Before(0, Map.of()));
     boolean managed =
         cluster.policy().managesSynchronousStandbys()
-            || lists.values().stream().anyMatch(ManagedStandbyNames::isManaged);
-    if (saved.isEmpty() && !managed) {
-      return lists.entrySet().stream()
-          .map(list -> stays(list.getKey(), NAMES, list.getValue()))
+            || standbyLists.values().stream().anyMatch(ManagedStandbyNames::isManaged);
+    if (savedSettings.isEmpty() && !managed) {
+      return standbyLists.entrySet().stream()
+          .map(list -> keptSettingMessage(list.getKey(), STANDBY_NAMES_SETTING, list.getValue()))
           .toList();
     }
     recordEvent(
         cluster,
         "cluster.waits_no_more",
-        by,
+        actor,
         "requested a return to the previous replication settings.",
-        Map.of("nodes", lists.keySet().stream().sorted().toList()));
+        Map.of("nodes", standbyLists.keySet().stream().sorted().toList()));
     if (managed) {
       changePolicy(
           name,
@@ -298,31 +306,32 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
               now.policy()
                   .with(PolicyField.SYNCHRONOUS_GOAL, SynchronousGoal.NONE)
                   .with(PolicyField.ON_NO_STANDBY, NoStandbyAction.BLOCK),
-          by);
+          actor);
       replaced.withdrawQuorum(cluster.id());
     }
-    List<String> said = new ArrayList<>();
+    List<String> messages = new ArrayList<>();
     for (Node node : primaryFirst) {
-      String list = lists.getOrDefault(node.name(), "");
-      if (saved.isEmpty() && !ManagedStandbyNames.isReplaceable(list)) {
-        said.add(stays(node.name(), NAMES, list));
+      String list = standbyLists.getOrDefault(node.name(), "");
+      if (savedSettings.isEmpty() && !ManagedStandbyNames.isReplaceable(list)) {
+        messages.add(keptSettingMessage(node.name(), STANDBY_NAMES_SETTING, list));
         continue;
       }
-      Map<String, @Nullable String> was = before.servers().getOrDefault(node.name(), Map.of());
-      said.addAll(at(node, server -> restore(node, server, was)));
+      Map<String, @Nullable String> savedValues =
+          before.servers().getOrDefault(node.name(), Map.of());
+      messages.addAll(runOn(node, server -> restore(node, server, savedValues)));
     }
     if (cluster.policy().maxLossBytes() == 0 && before.maxLossBytes() > 0) {
       changePolicy(
-          name, now -> now.policy().with(PolicyField.MAX_LOSS_BYTES, before.maxLossBytes()), by);
-      said.add("Restored max_loss_bytes = %d in the policy.".formatted(before.maxLossBytes()));
+          name, now -> now.policy().with(PolicyField.MAX_LOSS_BYTES, before.maxLossBytes()), actor);
+      messages.add("Restored max_loss_bytes = %d in the policy.".formatted(before.maxLossBytes()));
     }
-    replaced.forget(cluster.id());
-    return List.copyOf(said);
+    replaced.delete(cluster.id());
+    return List.copyOf(messages);
   }
 
   /** A fenced node gets its previous list back when it is unfenced. */
   private static void requireNoFence(String node, String names) {
-    if (names.startsWith(FENCE)) {
+    if (names.startsWith(FENCE_PREFIX)) {
       throw new InventoryConflictException(
           "",
           node
@@ -332,32 +341,34 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
   }
 
   /** What {@code ALTER SYSTEM} wrote there. */
-  private static String list(Connection server) throws SQLException {
-    return requireNonNullElse(SystemSettings.written(server, NAMES), "");
+  private static String readStandbyNames(Connection server) throws SQLException {
+    return requireNonNullElse(SystemSettings.alterSystemValue(server, STANDBY_NAMES_SETTING), "");
   }
 
   /** Leaves both settings unchanged if a user has set a different list since. */
   private static List<String> restore(
-      Node node, Connection server, Map<String, @Nullable String> was) throws SQLException {
-    Sql.one(server, ManagedStandbyNames.TERMINATE_WRITERS, row -> row.getInt(1));
-    String names = list(server);
-    if (!names.isBlank() && !isOurs(names)) {
-      return List.of(stays(node.name(), NAMES, names));
+      Node node, Connection server, Map<String, @Nullable String> savedValues) throws SQLException {
+    Sql.one(server, ManagedStandbyNames.TERMINATE_WRITERS_SQL, row -> row.getInt(1));
+    String names = readStandbyNames(server);
+    if (!names.isBlank() && !isGeneratedList(names)) {
+      return List.of(keptSettingMessage(node.name(), STANDBY_NAMES_SETTING, names));
     }
-    List<String> said = new ArrayList<>();
-    if (!names.isBlank() || !requireNonNullElse(was.get(NAMES), "").isBlank()) {
-      said.add(restore(node, server, NAMES, was.get(NAMES)));
+    List<String> messages = new ArrayList<>();
+    if (!names.isBlank()
+        || !requireNonNullElse(savedValues.get(STANDBY_NAMES_SETTING), "").isBlank()) {
+      messages.add(
+          restore(node, server, STANDBY_NAMES_SETTING, savedValues.get(STANDBY_NAMES_SETTING)));
     }
-    if (was.containsKey(COMMIT)) {
-      String before = was.get(COMMIT);
-      String now = SystemSettings.written(server, COMMIT);
-      if (WAITING.equals(now)) {
-        said.add(restore(node, server, COMMIT, before));
+    if (savedValues.containsKey(COMMIT_SETTING)) {
+      String before = savedValues.get(COMMIT_SETTING);
+      String now = SystemSettings.alterSystemValue(server, COMMIT_SETTING);
+      if (COMMIT_ON.equals(now)) {
+        messages.add(restore(node, server, COMMIT_SETTING, before));
       } else if (now != null && !now.equals(before)) {
-        said.add(stays(node.name(), COMMIT, now));
+        messages.add(keptSettingMessage(node.name(), COMMIT_SETTING, now));
       }
     }
-    return said;
+    return messages;
   }
 
   private static String restore(
@@ -368,22 +379,22 @@ public class JdbcSynchronousReplicationService implements SynchronousReplication
         : "%s: restored %s = '%s'.".formatted(node.name(), setting, value);
   }
 
-  private static String stays(String node, String setting, String value) {
+  private static String keptSettingMessage(String node, String setting, String value) {
     return "%s keeps %s = '%s', which was set outside Failover Dashboard."
         .formatted(node, setting, value);
   }
 
   /** Reloads the policy, which may have changed while the standbys reconnected. */
-  private void changePolicy(String name, Function<Cluster, Policy> change, Actor by) {
-    Cluster now = cluster(name);
+  private void changePolicy(String name, Function<Cluster, Policy> change, Actor actor) {
+    Cluster now = requireCluster(name);
     PolicyForm policy = PolicyForm.of(change.apply(now));
     editor.edit(
         new InventoryEdit.ReplacePolicy(name, now.version(), policy),
         new InventoryEditor.Options(false, false),
-        by);
+        actor);
   }
 
-  private <T> T at(Node node, ServerConnector.Work<T> work) {
-    return connector.at(node, inventory, work);
+  private <T> T runOn(Node node, ServerConnector.Work<T> work) {
+    return connector.runOn(node, inventory, work);
   }
 }

@@ -24,46 +24,50 @@ final class NodeAddressAllowlist {
   private final List<CidrRange> networks;
 
   /**
-   * @param allowed CIDR ranges, host names and wildcards such as {@code *.example.com}; empty
+   * @param allowedHosts CIDR ranges, host names and wildcards such as {@code *.example.com}; empty
    *     allows all
    * @throws IllegalArgumentException if an entry is invalid
    */
   @Inject
-  NodeAddressAllowlist(@Setting.Value(Setting.NODES_ALLOWED) List<String> allowed) {
-    List<String> given = allowed.stream().map(String::strip).filter(s -> !s.isEmpty()).toList();
-    this.networks = given.stream().filter(s -> s.contains("/")).map(CidrRange::parse).toList();
+  NodeAddressAllowlist(@Setting.Value(Setting.NODES_ALLOWED) List<String> allowedHosts) {
+    List<String> entries =
+        allowedHosts.stream().map(String::strip).filter(entry -> !entry.isEmpty()).toList();
+    this.networks =
+        entries.stream().filter(entry -> entry.contains("/")).map(CidrRange::parse).toList();
     this.names =
-        given.stream()
-            .filter(s -> !s.contains("/"))
+        entries.stream()
+            .filter(entry -> !entry.contains("/"))
             .map(name -> name.toLowerCase(Locale.ROOT))
             .toList();
   }
 
   /** Returns why a host is rejected, if it is. An unresolvable host is checked by name only. */
-  Optional<String> refusal(String host) {
+  Optional<String> rejectionReason(String host) {
     InetAddress[] addresses;
     try {
       addresses = InetAddress.getAllByName(host);
     } catch (UnknownHostException unresolved) {
-      return unlisted(host, false);
+      return checkAllowlist(host, false);
     }
     return ForbiddenAddresses.refusal(host, addresses)
-        .or(() -> unlisted(host, Stream.of(addresses).allMatch(this::inNetwork)));
+        .or(() -> checkAllowlist(host, Stream.of(addresses).allMatch(this::inNetwork)));
   }
 
-  private Optional<String> unlisted(String host, boolean inNetworks) {
-    boolean everything = names.isEmpty() && networks.isEmpty();
-    return everything || inNetworks || named(host)
+  private Optional<String> checkAllowlist(String host, boolean inNetworks) {
+    boolean allowAll = names.isEmpty() && networks.isEmpty();
+    return allowAll || inNetworks || matchesName(host)
         ? Optional.empty()
         : Optional.of(
             host + ": not allowed by FAILOVER_NODES_ALLOWED; ask your administrator to add it");
   }
 
-  private boolean named(String host) {
-    String lower = host.toLowerCase(Locale.ROOT);
+  private boolean matchesName(String host) {
+    String lowerCaseHost = host.toLowerCase(Locale.ROOT);
     return names.stream()
-        .anyMatch(
-            name -> name.startsWith("*.") ? lower.endsWith(name.substring(1)) : lower.equals(name));
+        .anyMatch(name ->
+            name.startsWith("*.")
+                ? lowerCaseHost.endsWith(name.substring(1))
+                : lowerCaseHost.equals(name));
   }
 
   private boolean inNetwork(InetAddress address) {

@@ -25,11 +25,11 @@ import org.failoverdashboard.regions.internal.secrets.NodePasswords;
 
 /** Tests the connections to new or changed nodes before they are saved. */
 @ApplicationScoped
-@ManagedExecutorDefinition(name = NodeConnectionValidator.THREADS, virtual = true)
+@ManagedExecutorDefinition(name = NodeConnectionValidator.EXECUTOR_NAME, virtual = true)
 public class NodeConnectionValidator {
-  static final String THREADS = "java:app/concurrent/server-check";
+  static final String EXECUTOR_NAME = "java:app/concurrent/server-check";
 
-  @Resource(lookup = THREADS)
+  @Resource(lookup = EXECUTOR_NAME)
   private ManagedExecutorService threads;
 
   @Inject private NodePasswords passwords;
@@ -43,7 +43,7 @@ public class NodeConnectionValidator {
    * @throws InvalidInputException for each one that is forbidden
    */
   public void refuseForbidden(InventoryDraft draft) {
-    ofEach(draft, this::forbidden);
+    checkEachNode(draft, this::checkAllowed);
     List<Violation> violations = new ArrayList<>();
     draft
         .changedRouting()
@@ -52,7 +52,7 @@ public class NodeConnectionValidator {
               .hosts()
               .forEach((field, host) ->
                   addresses
-                      .refusal(host)
+                      .rejectionReason(host)
                       .ifPresent(reason -> violations.add(new Violation(path + field, reason))));
           clients
               .references()
@@ -68,30 +68,30 @@ public class NodeConnectionValidator {
    * @throws InvalidInputException listing each server that cannot be monitored, with the reason
    */
   public void check(InventoryDraft draft) {
-    ofEach(draft, this::check);
+    checkEachNode(draft, this::check);
   }
 
   /** Checks all nodes in parallel, because failing DNS lookups are slow. */
-  private void ofEach(
-      InventoryDraft draft, Function<InventoryDraft.SubmittedNode, Optional<Violation>> question) {
-    List<CompletableFuture<Optional<Violation>>> answers =
+  private void checkEachNode(
+      InventoryDraft draft, Function<InventoryDraft.SubmittedNode, Optional<Violation>> check) {
+    List<CompletableFuture<Optional<Violation>>> results =
         draft.changedConnections().stream()
             .map(submittedNode ->
-                CompletableFuture.supplyAsync(() -> question.apply(submittedNode), threads))
+                CompletableFuture.supplyAsync(() -> check.apply(submittedNode), threads))
             .toList();
     List<Violation> violations = new ArrayList<>();
-    answers.forEach(answer -> answer.join().ifPresent(violations::add));
+    results.forEach(result -> result.join().ifPresent(violations::add));
     InvalidInputException.throwIfAny(violations);
   }
 
-  private Optional<Violation> forbidden(InventoryDraft.SubmittedNode submittedNode) {
+  private Optional<Violation> checkAllowed(InventoryDraft.SubmittedNode submittedNode) {
     return addresses
-        .refusal(submittedNode.node().address().host())
+        .rejectionReason(submittedNode.node().address().host())
         .map(reason -> new Violation(submittedNode.path() + "host", reason))
-        .or(() -> forbidden(submittedNode.path(), submittedNode.node().secret()));
+        .or(() -> checkAllowed(submittedNode.path(), submittedNode.node().secret()));
   }
 
-  private Optional<Violation> forbidden(String path, PasswordSource passwordSource) {
+  private Optional<Violation> checkAllowed(String path, PasswordSource passwordSource) {
     return passwordSource instanceof PasswordSource.Reference(String text)
         ? passwords.refusal(text).map(reason -> new Violation(path + "password_reference", reason))
         : Optional.empty();
@@ -100,8 +100,8 @@ public class NodeConnectionValidator {
   private Optional<Violation> check(InventoryDraft.SubmittedNode submittedNode) {
     try {
       Credentials credentials = credentials(submittedNode);
-      return signIn(submittedNode.node(), credentials)
-          .map(wrong -> under(submittedNode.path(), wrong));
+      return tryLogin(submittedNode.node(), credentials)
+          .map(violation -> withPathPrefix(submittedNode.path(), violation));
     } catch (MissingSecretException missing) {
       return Optional.of(
           new Violation(
@@ -109,16 +109,16 @@ public class NodeConnectionValidator {
     }
   }
 
-  private Optional<Violation> signIn(DeclaredNode node, Credentials credentials) {
+  private Optional<Violation> tryLogin(DeclaredNode node, Credentials credentials) {
     try (Connection connection = connector.open(node.address(), credentials, inventory.tls())) {
-      return ServerSupport.refusal(node.address(), connection);
-    } catch (SQLException refused) {
-      return Optional.of(ConnectionErrorTranslator.explain(refused, node.address(), credentials));
+      return ServerSupport.checkSupported(node.address(), connection);
+    } catch (SQLException failure) {
+      return Optional.of(ConnectionErrorTranslator.translate(failure, node.address(), credentials));
     }
   }
 
-  private static Violation under(String path, Violation wrong) {
-    return new Violation(path + wrong.field(), wrong.reason());
+  private static Violation withPathPrefix(String path, Violation violation) {
+    return new Violation(path + violation.field(), violation.reason());
   }
 
   private Credentials credentials(InventoryDraft.SubmittedNode submittedNode) {
@@ -129,11 +129,12 @@ public class NodeConnectionValidator {
       case PasswordSource.Reference(String text) ->
           new Credentials(node.user(), passwords.resolve(text), node.database());
       case PasswordSource.Stored() ->
-          new Credentials(node.user(), stored(submittedNode).password(), node.database());
+          new Credentials(
+              node.user(), storedCredentials(submittedNode).password(), node.database());
     };
   }
 
-  private Credentials stored(InventoryDraft.SubmittedNode submittedNode) {
+  private Credentials storedCredentials(InventoryDraft.SubmittedNode submittedNode) {
     NodeId id =
         inventory
             .cluster(submittedNode.cluster().name())

@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 /** Stores the settings that were replaced when synchronous replication was enabled. */
 record ReplacedSettings(DataSource control) {
   private static final JsonMapper JSON = new JsonMapper();
-  private static final TypeReference<Map<String, Map<String, @Nullable String>>> SERVERS =
+  private static final TypeReference<Map<String, Map<String, @Nullable String>>> SERVERS_TYPE =
       new TypeReference<>() {};
 
   /** Keeps a server's first saved values, which are the original ones. */
-  private static final String KEEP =
+  private static final String SAVE_SQL =
       """
       insert into replaced_settings (cluster_id, max_loss_bytes, servers) values (?, ?, ?::jsonb)
       on conflict (cluster_id) do update
@@ -38,15 +38,15 @@ record ReplacedSettings(DataSource control) {
     T on(Connection connection) throws SQLException;
   }
 
-  void keep(ClusterId cluster, Before before) {
-    String servers = written(before.servers());
+  void save(ClusterId cluster, Before before) {
+    String servers = toJson(before.servers());
     run(connection ->
-        Sql.update(connection, KEEP, cluster.value(), before.maxLossBytes(), servers));
+        Sql.update(connection, SAVE_SQL, cluster.value(), before.maxLossBytes(), servers));
   }
 
-  Optional<Before> of(ClusterId cluster) {
+  Optional<Before> find(ClusterId cluster) {
     String sql = "select max_loss_bytes, servers from replaced_settings where cluster_id = ?";
-    Sql.RowMapper<Before> before = row -> new Before(row.getLong(1), read(row.getString(2)));
+    Sql.RowMapper<Before> before = row -> new Before(row.getLong(1), fromJson(row.getString(2)));
     return run(
         connection -> Optional.ofNullable(Sql.first(connection, sql, before, cluster.value())));
   }
@@ -60,7 +60,7 @@ record ReplacedSettings(DataSource control) {
     run(connection -> Sql.update(connection, sql, cluster.value()));
   }
 
-  void forget(ClusterId cluster) {
+  void delete(ClusterId cluster) {
     String sql = "delete from replaced_settings where cluster_id = ?";
     run(connection -> Sql.update(connection, sql, cluster.value()));
   }
@@ -74,19 +74,19 @@ record ReplacedSettings(DataSource control) {
     }
   }
 
-  private static String written(Map<String, Map<String, @Nullable String>> servers) {
+  private static String toJson(Map<String, Map<String, @Nullable String>> servers) {
     try {
       return JSON.writeValueAsString(servers);
-    } catch (JsonProcessingException impossible) {
-      throw new IllegalStateException("Could not serialize the replaced settings", impossible);
+    } catch (JsonProcessingException unexpected) {
+      throw new IllegalStateException("Could not serialize the replaced settings", unexpected);
     }
   }
 
-  private static Map<String, Map<String, @Nullable String>> read(String column) {
+  private static Map<String, Map<String, @Nullable String>> fromJson(String column) {
     try {
-      return JSON.readValue(column, SERVERS);
-    } catch (JsonProcessingException damaged) {
-      throw new IllegalStateException("replaced_settings.servers cannot be read", damaged);
+      return JSON.readValue(column, SERVERS_TYPE);
+    } catch (JsonProcessingException malformed) {
+      throw new IllegalStateException("replaced_settings.servers cannot be read", malformed);
     }
   }
 }

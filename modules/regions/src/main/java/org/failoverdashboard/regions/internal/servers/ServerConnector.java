@@ -54,13 +54,13 @@ final class ServerConnector {
    *
    * @throws InvalidInputException naming the node field that caused the failure
    */
-  <T> T at(Node node, Inventory inventory, Work<T> work) {
+  <T> T runOn(Node node, Inventory inventory, Work<T> work) {
     Credentials credentials = inventory.credentials(node.id());
     try (Connection server = open(node.address(), credentials, inventory.tls())) {
       return work.on(server);
-    } catch (SQLException refused) {
+    } catch (SQLException failure) {
       throw new InvalidInputException(
-          List.of(ConnectionErrorTranslator.explain(refused, node.address(), credentials)));
+          List.of(ConnectionErrorTranslator.translate(failure, node.address(), credentials)));
     }
   }
 

@@ -10,7 +10,7 @@ import org.failoverdashboard.common.network.HostPort;
 /** Recognizes servers that accept a connection but cannot be used as a node. */
 final class ServerSupport {
   /** PostgreSQL 12 left support in November 2024; its pg_stat_wal_receiver lacks columns. */
-  private static final int OLDEST_VERSION = 13;
+  private static final int MIN_VERSION = 13;
 
   private static final String FEATURE_NOT_SUPPORTED = "0A000";
   private static final String UNDEFINED_OBJECT = "42704";
@@ -18,14 +18,15 @@ final class ServerSupport {
   private ServerSupport() {}
 
   /** Returns why the server is not supported, if it is not. */
-  static Optional<Violation> refusal(HostPort address, Connection connection) throws SQLException {
+  static Optional<Violation> checkSupported(HostPort address, Connection connection)
+      throws SQLException {
     var server = connection.getMetaData();
-    if (server.getDatabaseMajorVersion() < OLDEST_VERSION) {
+    if (server.getDatabaseMajorVersion() < MIN_VERSION) {
       return Optional.of(
           new Violation(
               "host",
               "%s: the server is PostgreSQL %s; version %d or newer is needed"
-                  .formatted(address, server.getDatabaseProductVersion(), OLDEST_VERSION)));
+                  .formatted(address, server.getDatabaseProductVersion(), MIN_VERSION)));
     }
     // Pgpool-II answers this itself. PostgreSQL has no such parameter.
     if (!failsWith(UNDEFINED_OBJECT, connection, "SHOW pool_version")) {

@@ -69,7 +69,7 @@ class HookSettingsTest {
   }
 
   @Test
-  void restartCommandHasItsOwnTimeoutAndNoPartInFailovers() {
+  void restartCommandHasOwnTimeoutAndDoesNotAffectFailovers() {
     HookSettings settings =
         new HookSettings(
             Map.of(

@@ -10,23 +10,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PatroniApiTest {
-  private static Node at(String host) {
+  private static Node nodeAt(String host) {
     HostPort address = new HostPort(host, 5432);
     return new Node(
         new NodeId(new UUID(0, 1)), "n1", "here", address, address, Promotion.ALLOWED, 0, false);
   }
 
   @Test
-  void theHostIsEachNodesOwn() {
+  void substitutesHostOfEachNode() {
     PatroniApi api = PatroniApi.parse("https://{host}:8008").orElseThrow();
 
-    assertThat(api.of(at("10.1.0.4"), "/cluster")).hasToString("https://10.1.0.4:8008/cluster");
-    assertThat(api.of(at("fd00::4"), "/cluster")).hasToString("https://[fd00::4]:8008/cluster");
+    assertThat(api.of(nodeAt("10.1.0.4"), "/cluster")).hasToString("https://10.1.0.4:8008/cluster");
+    assertThat(api.of(nodeAt("fd00::4"), "/cluster")).hasToString("https://[fd00::4]:8008/cluster");
   }
 
   /** No request could be made to it. */
   @Test
-  void whatIsNoHostToHttpIsNotReached() {
+  void rejectsHostsThatAreInvalidInHttpUrls() {
     PatroniApi api = PatroniApi.parse("http://op:x@{host}:8008").orElseThrow();
 
     assertThat(List.of("db-1.example.com", "db1", "10.1.0.4", "fd00::4"))
@@ -36,7 +36,7 @@ class PatroniApiTest {
 
   /** Nobody has to escape what a password may hold. */
   @Test
-  void thePasswordStandsThereAsItIsAndIsShownToNobody() {
+  void keepsPasswordVerbatimAndNeverDisplaysIt() {
     PatroniApi api = PatroniApi.parse("http://op:a:b@c/%d?@{host}:8008/").orElseThrow();
 
     assertThat(api).isEqualTo(new PatroniApi(false, 8008, "op", "a:b@c/%d?"));
@@ -46,15 +46,15 @@ class PatroniApiTest {
 
   /** Whoever may declare a node would be told the password otherwise. */
   @Test
-  void thePasswordIsForTheHostsThatItWasGivenFor() {
+  void passwordAppliesOnlyToItsOriginalHosts() {
     PatroniApi api =
         new PatroniApi(true, 8008, "op", null)
             .withSecret(PatroniApi.secret(List.of("10.1.0.4", "10.1.0.5"), "a b\nc"));
 
     assertThat(api.password()).isEqualTo("a b\nc");
-    assertThat(api.trusts(at("10.1.0.5"))).isTrue();
-    assertThat(api.trusts(at("10.1.0.6"))).isFalse();
-    assertThat(new PatroniApi(true, 8008, null, null).trusts(at("10.1.0.6"))).isTrue();
+    assertThat(api.trusts(nodeAt("10.1.0.5"))).isTrue();
+    assertThat(api.trusts(nodeAt("10.1.0.6"))).isFalse();
+    assertThat(new PatroniApi(true, 8008, null, null).trusts(nodeAt("10.1.0.6"))).isTrue();
   }
 
   /** By a host of its own, or a path, the program would ask at other doors. */
@@ -71,7 +71,7 @@ class PatroniApiTest {
         "{host}:8008",
         "https://op:\r\nx@{host}:8008"
       })
-  void nothingElseIsAnAddress(String text) {
+  void rejectsInvalidAddresses(String text) {
     assertThat(PatroniApi.parse(text)).isEmpty();
   }
 }

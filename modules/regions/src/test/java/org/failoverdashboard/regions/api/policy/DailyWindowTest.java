@@ -17,16 +17,16 @@ class DailyWindowTest {
     "23:30-00:30, 2026-12-21T00:15:00Z, 2026-12-20T23:30:00Z, 60",
     "23:30-00:30, 2026-12-21T00:30:00Z, 2026-12-21T23:30:00Z, 60",
   })
-  void theyBeginOnceADay(String hours, Instant now, Instant begins, long minutes) {
+  void computesDailyStartAndLength(String hours, Instant now, Instant expectedStart, long minutes) {
     DailyWindow daily = DailyWindow.of(hours).orElseThrow();
 
-    assertThat(daily.beginning(now)).isEqualTo(begins);
+    assertThat(daily.beginning(now)).isEqualTo(expectedStart);
     assertThat(daily.length()).isEqualTo(Duration.ofMinutes(minutes));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "2-4", "02:00", "02:00-24:00", "02:60-03:00", "02:00-02:00", "never"})
-  void whatSaysNoHoursIsNone(String text) {
+  void rejectsTextThatIsNotTimeRange(String text) {
     assertThat(DailyWindow.of(text)).isEmpty();
   }
 }

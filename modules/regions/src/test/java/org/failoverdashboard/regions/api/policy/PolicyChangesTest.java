@@ -7,21 +7,22 @@ import org.failoverdashboard.common.errors.InvalidInputException;
 import org.junit.jupiter.api.Test;
 
 class PolicyChangesTest {
-  private static final Policy THEN = PolicyForm.fastest(77L, 1_000L, 2_000L).over(Policy.DEFAULT);
+  private static final Policy ORIGINAL =
+      PolicyForm.fastest(77L, 1_000L, 2_000L).over(Policy.DEFAULT);
 
   @Test
-  void whatIsNotSaidStays() {
-    Policy changed = PolicyForm.fastest(0L, null, null).over(THEN);
+  void keepsOmittedFields() {
+    Policy newPolicy = PolicyForm.fastest(0L, null, null).over(ORIGINAL);
 
-    assertThat(changed.maxLossBytes()).isZero();
-    assertThat(changed.coolDown()).hasMillis(1_000);
-    assertThat(changed.warmUp()).hasMillis(2_000);
-    assertThat(PolicyForm.EMPTY.over(THEN)).isEqualTo(THEN);
+    assertThat(newPolicy.maxLossBytes()).isZero();
+    assertThat(newPolicy.coolDown()).hasMillis(1_000);
+    assertThat(newPolicy.warmUp()).hasMillis(2_000);
+    assertThat(PolicyForm.EMPTY.over(ORIGINAL)).isEqualTo(ORIGINAL);
   }
 
   @Test
-  void whatIsWrongIsSaidOfTheField() {
-    assertThatThrownBy(() -> PolicyForm.fastest(-1L, null, null).over(THEN))
+  void reportsViolationOnInvalidField() {
+    assertThatThrownBy(() -> PolicyForm.fastest(-1L, null, null).over(ORIGINAL))
         .isInstanceOf(InvalidInputException.class)
         .hasMessageContaining("policy.max_loss_bytes");
   }

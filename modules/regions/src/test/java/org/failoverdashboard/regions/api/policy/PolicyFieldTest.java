@@ -10,23 +10,23 @@ import org.junit.jupiter.api.Test;
 
 class PolicyFieldTest {
   @Test
-  void rowsStandInTheOrderOfTheirComponents() {
+  void fieldOrderMatchesRecordComponents() {
     List<String> keys = Arrays.stream(PolicyField.values()).map(PolicyField::key).toList();
 
-    assertThat(components(PolicyForm.class)).isEqualTo(keys);
+    assertThat(componentNames(PolicyForm.class)).isEqualTo(keys);
     // Without the unit, which is that of the type.
-    assertThat(components(Policy.class))
+    assertThat(componentNames(Policy.class))
         .zipSatisfy(keys, (component, key) -> assertThat(key).startsWith(component));
   }
 
-  private static List<String> components(Class<? extends Record> type) {
+  private static List<String> componentNames(Class<? extends Record> type) {
     return Arrays.stream(type.getRecordComponents())
         .map(component -> component.getName().replaceAll("([A-Z])", "_$1").toLowerCase(Locale.ROOT))
         .toList();
   }
 
   @Test
-  void aPolicyIsTheSameAfterItWasDeclared() {
+  void policyRoundTripsThroughForm() {
     Policy other =
         Policy.DEFAULT
             .with(PolicyField.SILENCE_LIMIT_MS, 77)

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class NodeSetupScriptTest {
   @Test
-  void theProgramGetsTheRolesOfTheScriptAndNoMore() {
+  void grantsOnlyTheRolesInTheScript() {
     NodeSetupScript nodeSetupScript = NodeSetupScript.of("failover", "postgres", "10.0.0.9", 5433);
 
     assertThat(nodeSetupScript.sql())
@@ -21,7 +21,7 @@ class NodeSetupScriptTest {
   }
 
   @Test
-  void namesThatPostgresqlWouldReadOtherwiseAreQuoted() {
+  void quotesNamesWhereRequired() {
     NodeSetupScript nodeSetupScript = NodeSetupScript.of("Failover", "all", "fd00::9", 5432);
 
     assertThat(nodeSetupScript.sql()).contains("GRANT failover_act TO \"Failover\";");

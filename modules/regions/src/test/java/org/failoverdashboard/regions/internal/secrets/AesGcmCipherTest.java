@@ -12,44 +12,46 @@ import org.junit.jupiter.api.Test;
 
 class AesGcmCipherTest {
   private static final UUID NODE = new UUID(1, 1);
-  private static final UUID OTHER = new UUID(1, 2);
+  private static final UUID OTHER_NODE = new UUID(1, 2);
 
-  private final AesGcmCipher box = AesGcmCipher.of(key((byte) 1), new SecureRandom());
+  private final AesGcmCipher cipher = AesGcmCipher.fromBase64(key((byte) 1), new SecureRandom());
 
-  private static String key(byte filling) {
+  private static String key(byte fillByte) {
     byte[] bytes = new byte[32];
-    java.util.Arrays.fill(bytes, filling);
+    java.util.Arrays.fill(bytes, fillByte);
     return Base64.getEncoder().encodeToString(bytes);
   }
 
   @Test
-  void whatIsSealedOpensForTheSameNode() {
-    assertThat(box.decrypt(NODE, box.encrypt(NODE, "pässword"))).isEqualTo("pässword");
+  void decryptsForSameNode() {
+    assertThat(cipher.decrypt(NODE, cipher.encrypt(NODE, "pässword"))).isEqualTo("pässword");
   }
 
   @Test
-  void theSamePasswordIsNeverSealedTheSameWayTwice() {
-    assertThat(box.encrypt(NODE, "p")).isNotEqualTo(box.encrypt(NODE, "p"));
+  void samePasswordEncryptsDifferentlyEachTime() {
+    assertThat(cipher.encrypt(NODE, "p")).isNotEqualTo(cipher.encrypt(NODE, "p"));
   }
 
   @Test
-  void itDoesNotOpenForAnotherNodeOrWithAnotherKeyOrChanged() {
-    byte[] sealed = box.encrypt(NODE, "p");
-    AesGcmCipher otherKey = AesGcmCipher.of(key((byte) 2), new SecureRandom());
-    byte[] changed = sealed.clone();
-    changed[changed.length - 1] ^= 1;
-    assertThatThrownBy(() -> box.decrypt(OTHER, sealed)).isInstanceOf(MissingSecretException.class);
-    assertThatThrownBy(() -> otherKey.decrypt(NODE, sealed))
+  void rejectsOtherNodeOtherKeyAndTamperedData() {
+    byte[] encrypted = cipher.encrypt(NODE, "p");
+    AesGcmCipher otherCipher = AesGcmCipher.fromBase64(key((byte) 2), new SecureRandom());
+    byte[] tampered = encrypted.clone();
+    tampered[tampered.length - 1] ^= 1;
+    assertThatThrownBy(() -> cipher.decrypt(OTHER_NODE, encrypted))
+        .isInstanceOf(MissingSecretException.class);
+    assertThatThrownBy(() -> otherCipher.decrypt(NODE, encrypted))
         .isInstanceOf(MissingSecretException.class)
         .hasMessageContaining("FAILOVER_SECRET_KEY");
-    assertThatThrownBy(() -> box.decrypt(NODE, changed)).isInstanceOf(MissingSecretException.class);
-    assertThatThrownBy(() -> box.decrypt(NODE, "short".getBytes(StandardCharsets.UTF_8)))
+    assertThatThrownBy(() -> cipher.decrypt(NODE, tampered))
+        .isInstanceOf(MissingSecretException.class);
+    assertThatThrownBy(() -> cipher.decrypt(NODE, "short".getBytes(StandardCharsets.UTF_8)))
         .isInstanceOf(MissingSecretException.class);
   }
 
   @Test
-  void aKeyThatIsNoneIsSaidWithHowToMakeOne() {
-    assertThatThrownBy(() -> AesGcmCipher.of("c2hvcnQ=", new SecureRandom()))
+  void invalidKeyErrorExplainsHowToGenerateOne() {
+    assertThatThrownBy(() -> AesGcmCipher.fromBase64("c2hvcnQ=", new SecureRandom()))
         .isInstanceOf(MissingSecretException.class)
         .hasMessageContaining("openssl rand -base64 32");
   }

@@ -21,27 +21,27 @@ class NodePasswordsTest {
   private static final NodeId NODE = new NodeId(new UUID(0, 1));
   private static final String KEY = "MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=";
 
-  private final RotatingSecretCipher sealing =
+  private final RotatingSecretCipher cipher =
       new RotatingSecretCipher(Optional.of(KEY), Optional.empty(), new SecureRandom());
   private @TempDir Path directory = Path.of("");
-  private NodePasswords passwords = reading(Optional.empty());
+  private NodePasswords passwords = passwordsWithDirectory(Optional.empty());
 
   @BeforeEach
-  void readFilesOfTheDirectory() {
-    passwords = reading(Optional.of(directory));
+  void setUp() {
+    passwords = passwordsWithDirectory(Optional.of(directory));
   }
 
-  private NodePasswords reading(Optional<Path> files) {
-    return new NodePasswords(sealing, Map.of("PW", "from-env")::get, new SecretFiles(files));
+  private NodePasswords passwordsWithDirectory(Optional<Path> files) {
+    return new NodePasswords(cipher, Map.of("PW", "from-env")::get, new SecretFiles(files));
   }
 
   @Test
-  void aVariableIsRead() {
+  void readsEnvironmentVariable() {
     assertThat(passwords.resolve("env:PW")).isEqualTo("from-env");
   }
 
   @Test
-  void aFilesFirstLineIsRead() throws IOException {
+  void readsFirstLineOfFile() throws IOException {
     Path file = Files.writeString(directory.resolve("pw"), "from-file\nrest\n");
 
     assertThat(passwords.resolve("file:" + file)).isEqualTo("from-file");
@@ -49,7 +49,7 @@ class NodePasswordsTest {
   }
 
   @Test
-  void aLinkWithinTheDirectoryIsFollowed() throws IOException {
+  void followsSymlinkWithinDirectory() throws IOException {
     Path version = Files.createDirectory(directory.resolve("..2026_11_30"));
     Files.writeString(version.resolve("pw"), "from-file\n");
     Path data = Files.createSymbolicLink(directory.resolve("..data"), version.getFileName());
@@ -59,17 +59,17 @@ class NodePasswordsTest {
   }
 
   @Test
-  void noFileOutsideTheDirectoryIsRead(@TempDir Path elsewhere) throws IOException {
-    Path outside = Files.writeString(elsewhere.resolve("pw"), "of somebody else\n");
-    Path link = Files.createSymbolicLink(directory.resolve("link"), outside);
-    Path neighbour = Path.of(directory + "-more").resolve("pw");
+  void rejectsFileOutsideDirectory(@TempDir Path otherDirectory) throws IOException {
+    Path outsideFile = Files.writeString(otherDirectory.resolve("pw"), "of somebody else\n");
+    Path link = Files.createSymbolicLink(directory.resolve("link"), outsideFile);
+    Path siblingFile = Path.of(directory + "-more").resolve("pw");
 
     for (Path path :
         List.of(
-            outside,
-            neighbour,
+            outsideFile,
+            siblingFile,
             directory,
-            directory.resolve("..").resolve(elsewhere.getFileName()).resolve("pw"))) {
+            directory.resolve("..").resolve(otherDirectory.getFileName()).resolve("pw"))) {
       assertThat(passwords.refusal("file:" + path)).as("%s", path).isPresent();
       assertThatThrownBy(() -> passwords.resolve("file:" + path))
           .isInstanceOf(MissingSecretException.class)
@@ -81,13 +81,13 @@ class NodePasswordsTest {
   }
 
   @Test
-  void withoutADirectoryNoFileIsRead() throws IOException {
+  void rejectsFileReferenceWithoutDirectory() throws IOException {
     Path file = Files.writeString(directory.resolve("pw"), "from-file\n");
-    NodePasswords none = reading(Optional.empty());
+    NodePasswords withoutDirectory = passwordsWithDirectory(Optional.empty());
 
-    assertThat(none.refusal("env:PW")).isEmpty();
-    assertThat(none.refusal("file:" + file)).isPresent();
-    assertThatThrownBy(() -> none.resolve("file:" + file))
+    assertThat(withoutDirectory.refusal("env:PW")).isEmpty();
+    assertThat(withoutDirectory.refusal("file:" + file)).isPresent();
+    assertThatThrownBy(() -> withoutDirectory.resolve("file:" + file))
         .isInstanceOf(MissingSecretException.class)
         .hasMessageContaining("FAILOVER_SECRETS_DIRECTORY");
   }
@@ -110,18 +110,18 @@ class NodePasswordsTest {
 
   @Test
   void decryptsAndComparesStoredPassword() {
-    byte[] sealed = sealing.encrypt(NODE.value(), "stored");
-    StoredNodeCredentials access = new StoredNodeCredentials("u", "db", null, sealed);
-    assertThat(passwords.of(NODE, access)).isEqualTo("stored");
-    assertThat(passwords.isStored(NODE, access, "stored")).isTrue();
-    assertThat(passwords.isStored(NODE, access, "other")).isFalse();
+    byte[] encrypted = cipher.encrypt(NODE.value(), "stored");
+    StoredNodeCredentials credentials = new StoredNodeCredentials("u", "db", null, encrypted);
+    assertThat(passwords.of(NODE, credentials)).isEqualTo("stored");
+    assertThat(passwords.isStored(NODE, credentials, "stored")).isTrue();
+    assertThat(passwords.isStored(NODE, credentials, "other")).isFalse();
   }
 
   @Test
   void encryptionRequiresKey() {
-    RotatingSecretCipher none =
+    RotatingSecretCipher keylessCipher =
         new RotatingSecretCipher(Optional.empty(), Optional.empty(), new SecureRandom());
-    assertThatThrownBy(() -> none.encrypt(NODE.value(), "p"))
+    assertThatThrownBy(() -> keylessCipher.encrypt(NODE.value(), "p"))
         .isInstanceOf(MissingSecretException.class)
         .hasMessageContaining("openssl rand -base64 32");
   }

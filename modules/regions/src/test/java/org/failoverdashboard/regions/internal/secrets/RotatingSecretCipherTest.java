@@ -14,39 +14,39 @@ import org.junit.jupiter.api.Test;
 
 class RotatingSecretCipherTest {
   private static final UUID NODE = new UUID(1, 1);
-  private static final String OLD = Base64.getEncoder().encodeToString(new byte[32]);
-  private static final String NEW =
+  private static final String OLD_KEY = Base64.getEncoder().encodeToString(new byte[32]);
+  private static final String NEW_KEY =
       Base64.getEncoder().encodeToString("a key of thirty-two bytes, exact".getBytes(UTF_8));
 
   @Test
-  void whileAKeyIsReplacedBothOpenAndTheNewOneSeals() {
-    byte[] before = sealing(OLD, null).encrypt(NODE, "secret");
-    RotatingSecretCipher both = sealing(NEW, OLD);
+  void decryptsWithBothKeysAndEncryptsWithNewKey() {
+    byte[] before = cipher(OLD_KEY, null).encrypt(NODE, "secret");
+    RotatingSecretCipher rotatingCipher = cipher(NEW_KEY, OLD_KEY);
 
-    assertThat(both.decrypt(NODE, before)).isEqualTo("secret");
-    assertThat(sealing(NEW, null).decrypt(NODE, both.encrypt(NODE, "another")))
+    assertThat(rotatingCipher.decrypt(NODE, before)).isEqualTo("secret");
+    assertThat(cipher(NEW_KEY, null).decrypt(NODE, rotatingCipher.encrypt(NODE, "another")))
         .isEqualTo("another");
   }
 
   /** An instance that has not been given the new one as its own yet reads what others write. */
   @Test
-  void theOtherKeyMayAlsoBeTheOneThatComesNext() {
-    byte[] after = sealing(NEW, OLD).encrypt(NODE, "secret");
+  void decryptsWithNextKeyConfiguredAsPrevious() {
+    byte[] after = cipher(NEW_KEY, OLD_KEY).encrypt(NODE, "secret");
 
-    assertThat(sealing(OLD, NEW).decrypt(NODE, after)).isEqualTo("secret");
+    assertThat(cipher(OLD_KEY, NEW_KEY).decrypt(NODE, after)).isEqualTo("secret");
   }
 
   @Test
-  void withoutTheOneBeforeNothingOldOpens() {
-    byte[] before = sealing(OLD, null).encrypt(NODE, "secret");
+  void cannotDecryptOldSecretWithoutPreviousKey() {
+    byte[] before = cipher(OLD_KEY, null).encrypt(NODE, "secret");
 
-    assertThatThrownBy(() -> sealing(NEW, null).decrypt(NODE, before))
+    assertThatThrownBy(() -> cipher(NEW_KEY, null).decrypt(NODE, before))
         .isInstanceOf(MissingSecretException.class);
-    assertThatThrownBy(() -> sealing(NEW, " ").decrypt(NODE, before))
+    assertThatThrownBy(() -> cipher(NEW_KEY, " ").decrypt(NODE, before))
         .isInstanceOf(MissingSecretException.class);
   }
 
-  private static RotatingSecretCipher sealing(String key, @Nullable String previous) {
+  private static RotatingSecretCipher cipher(String key, @Nullable String previous) {
     return new RotatingSecretCipher(
         Optional.of(key), Optional.ofNullable(previous), new SecureRandom());
   }

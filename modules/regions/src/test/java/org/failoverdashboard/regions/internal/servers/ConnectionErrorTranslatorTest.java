@@ -18,13 +18,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ConnectionErrorTranslatorTest {
-  private static Violation explain(SQLException failure) {
-    return ConnectionErrorTranslator.explain(
+  private static Violation translate(SQLException failure) {
+    return ConnectionErrorTranslator.translate(
         failure, new HostPort("db1", 5432), new Credentials("observer", "hunter2", "postgres"));
   }
 
-  private static Violation caused(Throwable cause) {
-    return explain(new SQLException("no connection", "08001", cause));
+  private static Violation translateCause(Throwable cause) {
+    return translate(new SQLException("no connection", "08001", cause));
   }
 
   @ParameterizedTest
@@ -35,39 +35,43 @@ class ConnectionErrorTranslatorTest {
     "08P01, port, did not respond as a PostgreSQL server",
     "53300, host, no pg_hba.conf entry"
   })
-  void theSqlStateNamesTheField(String state, String field, String reason) {
-    Violation violation = explain(new SQLException("no pg_hba.conf entry", state));
+  void mapsSqlStateToField(String state, String field, String reason) {
+    Violation violation = translate(new SQLException("no pg_hba.conf entry", state));
     assertThat(violation.field()).isEqualTo(field);
     assertThat(violation.reason()).startsWith("db1:5432").contains(reason);
   }
 
   @Test
-  void theSocketsFailureNamesTheField() {
-    assertThat(caused(new UnknownHostException("db1")).reason())
+  void mapsSocketErrorToField() {
+    assertThat(translateCause(new UnknownHostException("db1")).reason())
         .isEqualTo("db1: the host name does not resolve; check it, and this machine's DNS");
-    assertThat(caused(new SocketTimeoutException("x")).reason()).contains("timed out");
-    assertThat(caused(new NoRouteToHostException("x")).reason()).contains("no route");
-    assertThat(caused(new ConnectException("Connection refused")).field()).isEqualTo("port");
-    assertThat(caused(new ConnectException("Connection timed out")).field()).isEqualTo("host");
-    assertThat(caused(new EOFException()).reason()).contains("not respond as a PostgreSQL server");
+    assertThat(translateCause(new SocketTimeoutException("x")).reason()).contains("timed out");
+    assertThat(translateCause(new NoRouteToHostException("x")).reason()).contains("no route");
+    assertThat(translateCause(new ConnectException("Connection refused")).field())
+        .isEqualTo("port");
+    assertThat(translateCause(new ConnectException("Connection timed out")).field())
+        .isEqualTo("host");
+    assertThat(translateCause(new EOFException()).reason())
+        .contains("not respond as a PostgreSQL server");
   }
 
   @Test
   void reportsUntrustedCertificate() {
-    Violation foreign = caused(new SSLException("x", new CertificateException("no path")));
-    assertThat(foreign.field()).isEqualTo("host");
-    assertThat(foreign.reason()).contains("certificate is not trusted", "FAILOVER_NODES_CA_FILE");
+    Violation untrusted =
+        translateCause(new SSLException("x", new CertificateException("no path")));
+    assertThat(untrusted.field()).isEqualTo("host");
+    assertThat(untrusted.reason()).contains("certificate is not trusted", "FAILOVER_NODES_CA_FILE");
 
-    String driver = "The hostname db1 could not be verified by PgjdbcHostnameVerifier.";
-    assertThat(explain(new SQLException(driver, "08006")).reason())
+    String driverMessage = "The hostname db1 could not be verified by PgjdbcHostnameVerifier.";
+    assertThat(translate(new SQLException(driverMessage, "08006")).reason())
         .contains("issued for other hosts");
-    assertThat(explain(new SQLException("The server does not support SSL.", "08004")).reason())
+    assertThat(translate(new SQLException("The server does not support SSL.", "08004")).reason())
         .isEqualTo("db1:5432: The server does not support SSL.");
   }
 
   @Test
   void omitsPasswordFromError() {
-    assertThat(explain(new SQLException("x", "28P01")).toString()).doesNotContain("hunter2");
+    assertThat(translate(new SQLException("x", "28P01")).toString()).doesNotContain("hunter2");
   }
 
   @ParameterizedTest
@@ -79,7 +83,7 @@ class ConnectionErrorTranslatorTest {
           application_name = 'with space' x=y   | with space
           host=db1 fallback_application_name=no |
           """)
-  void theApplicationNameIsFoundInAConnectionString(String text, String name) {
+  void extractsApplicationNameFromConnectionString(String text, String name) {
     assertThat(DiscoveryQueries.applicationName(text)).isEqualTo(name);
   }
 }

@@ -22,34 +22,38 @@ class NodeAddressAllowlistTest {
         "168.63.129.16"
       })
   void rejectsForbiddenAddresses(String host) {
-    assertThat(new NodeAddressAllowlist(List.of()).refusal(host))
+    assertThat(new NodeAddressAllowlist(List.of()).rejectionReason(host))
         .get()
         .asString()
         .contains("metadata addresses are not allowed");
-    assertThat(new NodeAddressAllowlist(List.of("0.0.0.0/0", "::/0")).refusal(host)).isPresent();
+    assertThat(new NodeAddressAllowlist(List.of("0.0.0.0/0", "::/0")).rejectionReason(host))
+        .isPresent();
   }
 
   @Test
   void allowsOtherAddressesWithoutAllowlist() {
-    NodeAddressAllowlist open = new NodeAddressAllowlist(List.of());
+    NodeAddressAllowlist emptyAllowlist = new NodeAddressAllowlist(List.of());
 
-    assertThat(open.refusal("10.1.2.3")).isEmpty();
-    assertThat(open.refusal("127.0.0.1")).isEmpty();
-    assertThat(open.refusal("no-such-host.invalid")).isEmpty();
+    assertThat(emptyAllowlist.rejectionReason("10.1.2.3")).isEmpty();
+    assertThat(emptyAllowlist.rejectionReason("127.0.0.1")).isEmpty();
+    assertThat(emptyAllowlist.rejectionReason("no-such-host.invalid")).isEmpty();
   }
 
   @Test
   void allowsOnlyListedAddresses() {
-    NodeAddressAllowlist listed =
+    NodeAddressAllowlist allowlist =
         new NodeAddressAllowlist(List.of("10.0.0.0/8", " 192.168.7.0/25", "localhost"));
 
-    assertThat(listed.refusal("10.255.0.1")).isEmpty();
-    assertThat(listed.refusal("192.168.7.127")).isEmpty();
-    assertThat(listed.refusal("LOCALHOST")).isEmpty();
-    assertThat(listed.refusal("192.168.7.128")).get().asString().contains("FAILOVER_NODES_ALLOWED");
-    assertThat(listed.refusal("11.0.0.1")).isPresent();
-    assertThat(listed.refusal("127.0.0.1")).isPresent();
-    assertThat(listed.refusal("no-such-host.invalid")).isPresent();
+    assertThat(allowlist.rejectionReason("10.255.0.1")).isEmpty();
+    assertThat(allowlist.rejectionReason("192.168.7.127")).isEmpty();
+    assertThat(allowlist.rejectionReason("LOCALHOST")).isEmpty();
+    assertThat(allowlist.rejectionReason("192.168.7.128"))
+        .get()
+        .asString()
+        .contains("FAILOVER_NODES_ALLOWED");
+    assertThat(allowlist.rejectionReason("11.0.0.1")).isPresent();
+    assertThat(allowlist.rejectionReason("127.0.0.1")).isPresent();
+    assertThat(allowlist.rejectionReason("no-such-host.invalid")).isPresent();
   }
 
   @Test

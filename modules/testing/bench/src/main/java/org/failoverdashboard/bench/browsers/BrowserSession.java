@@ -23,38 +23,41 @@ import org.failoverdashboard.launcher.LauncherException;
 public record BrowserSession(URI program, String cookie) {
 
   /** A script of the page adds it to the form when that is sent. */
-  private static final Pattern SENT_NONCE = Pattern.compile("PrimeFaces.csp.init\\('([^']*)'\\)");
+  private static final Pattern NONCE_PATTERN =
+      Pattern.compile("PrimeFaces.csp.init\\('([^']*)'\\)");
 
-  public static BrowserSession signIn(URI program, String password) {
-    URI page = program.resolve("/login.xhtml");
+  public static BrowserSession signIn(URI baseUri, String password) {
+    URI page = baseUri.resolve("/login.xhtml");
     try (BoundedHttpClient http = BoundedHttpClient.create()) {
-      HttpResponse<String> shown =
+      HttpResponse<String> loginPage =
           http.send(HttpRequest.newBuilder(page).timeout(Duration.ofMinutes(1)).build());
       HttpRequest request =
           HttpRequest.newBuilder(page)
               .timeout(Duration.ofMinutes(1))
               .header("Content-Type", "application/x-www-form-urlencoded")
-              .POST(HttpRequest.BodyPublishers.ofString(encoded(form(shown.body(), password))))
+              .POST(
+                  HttpRequest.BodyPublishers.ofString(
+                      encodeForm(loginForm(loginPage.body(), password))))
               .build();
-      HttpResponse<Void> answer = http.sendDiscardingBody(request);
-      return answer.headers().allValues("Set-Cookie").stream()
+      HttpResponse<Void> response = http.sendDiscardingBody(request);
+      return response.headers().allValues("Set-Cookie").stream()
           .filter(cookie -> cookie.startsWith("failover_token="))
           .findFirst()
-          .map(cookie -> new BrowserSession(program, cookie.substring(0, cookie.indexOf(';'))))
+          .map(cookie -> new BrowserSession(baseUri, cookie.substring(0, cookie.indexOf(';'))))
           .orElseThrow(() ->
               new LauncherException(
-                  "Cannot sign in as the administrator: HTTP status " + answer.statusCode()));
+                  "Cannot sign in as the administrator: HTTP status " + response.statusCode()));
     } catch (IOException e) {
-      throw new LauncherException("Cannot sign in at " + program + ": " + e.getMessage(), e);
+      throw new LauncherException("Cannot sign in at " + baseUri + ": " + e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new LauncherException("Interrupted while signing in", e);
     }
   }
 
-  private static Map<String, String> form(String page, String password) {
-    Matcher nonce = SENT_NONCE.matcher(page);
-    if (!nonce.find()) {
+  private static Map<String, String> loginForm(String page, String password) {
+    Matcher nonceMatcher = NONCE_PATTERN.matcher(page);
+    if (!nonceMatcher.find()) {
       throw new LauncherException("The sign-in page has no nonce.");
     }
     return Map.of(
@@ -63,11 +66,11 @@ public record BrowserSession(URI program, String cookie) {
         "form:next", "/",
         "form:enter", "",
         "form_SUBMIT", "1",
-        "primefaces.nonce", nonce.group(1),
+        "primefaces.nonce", nonceMatcher.group(1),
         "jakarta.faces.ViewState", "stateless");
   }
 
-  private static String encoded(Map<String, String> form) {
+  private static String encodeForm(Map<String, String> form) {
     return form.entrySet().stream()
         .map(field ->
             URLEncoder.encode(field.getKey(), StandardCharsets.UTF_8)

@@ -16,13 +16,13 @@ final class BrowserSocket implements FrameParser.Sink {
   private final @Nullable BiConsumer<ReceivedPush, Long> reader;
 
   /** The last number heard; negative before the snapshot. */
-  private long seq = -1;
+  private long lastSequence = -1;
 
   /** Of its snapshot. */
   private int missingParts;
 
   private volatile boolean joined;
-  private volatile @Nullable String closed;
+  private volatile @Nullable String closeReason;
 
   BrowserSocket(
       SocketLoop loop, SocketChannel channel, @Nullable BiConsumer<ReceivedPush, Long> reader) {
@@ -42,80 +42,80 @@ final class BrowserSocket implements FrameParser.Sink {
 
   /** Whether the server ended it. */
   boolean isClosed() {
-    return closed != null;
+    return closeReason != null;
   }
 
   /** Why the server ended it; null while it has not. */
-  @Nullable String whyClosed() {
-    return closed;
+  @Nullable String closeReason() {
+    return closeReason;
   }
 
-  void take(ByteBuffer in) {
-    frameParser.take(in);
+  void feed(ByteBuffer in) {
+    frameParser.feed(in);
   }
 
   @Override
   public void text(byte[] bytes, int from, int length) {
-    frame(loop.seen().of(bytes, from, length), length);
+    onFrame(loop.frameCache().parseText(bytes, from, length), length);
   }
 
   @Override
   public void binary(byte[] bytes, int from, int length) {
-    frame(loop.seen().ofPacked(bytes, from, length), length);
+    onFrame(loop.frameCache().parseDeflated(bytes, from, length), length);
   }
 
-  private void frame(List<ReceivedPush> messages, int length) {
-    FrameCounts tally = loop.tally();
-    tally.frames++;
-    tally.bytes += length;
-    for (ReceivedPush pushed : messages) {
-      heard(pushed, tally);
+  private void onFrame(List<ReceivedPush> messages, int length) {
+    FrameCounts counts = loop.counts();
+    counts.frames++;
+    counts.bytes += length;
+    for (ReceivedPush push : messages) {
+      onMessage(push, counts);
       if (reader != null) {
-        reader.accept(pushed, loop.nowMicros());
+        reader.accept(push, loop.nowMicros());
       }
     }
   }
 
   @Override
-  public void closed(String why) {
-    closed = why;
+  public void closed(String reason) {
+    closeReason = reason;
   }
 
-  private void heard(ReceivedPush pushed, FrameCounts tally) {
-    switch (pushed.type()) {
-      case "snapshot" -> snapshot(pushed);
+  private void onMessage(ReceivedPush push, FrameCounts counts) {
+    switch (push.type()) {
+      case "snapshot" -> onSnapshot(push);
       case "part" -> joined |= --missingParts == 0;
       default -> {
-        if (pushed.numbered()) {
-          change(pushed, tally);
+        if (push.isNumbered()) {
+          onChange(push, counts);
         } else {
-          unnumbered(pushed, tally);
+          onUnnumbered(push, counts);
         }
       }
     }
   }
 
   /** It may replace all that waited; after the first one that is for the slow only. */
-  private void snapshot(ReceivedPush pushed) {
-    seq = pushed.seq();
-    missingParts = pushed.parts();
+  private void onSnapshot(ReceivedPush push) {
+    lastSequence = push.seq();
+    missingParts = push.parts();
     joined |= missingParts == 0;
   }
 
-  private void unnumbered(ReceivedPush pushed, FrameCounts tally) {
-    tally.numbers++;
-    tally.lost += Math.max(0, pushed.seq() - seq);
-    seq = Math.max(seq, pushed.seq());
+  private void onUnnumbered(ReceivedPush push, FrameCounts counts) {
+    counts.unnumbered++;
+    counts.lost += Math.max(0, push.seq() - lastSequence);
+    lastSequence = Math.max(lastSequence, push.seq());
   }
 
-  private void change(ReceivedPush pushed, FrameCounts tally) {
-    if (pushed.seq() <= seq) {
-      tally.disordered++;
+  private void onChange(ReceivedPush push, FrameCounts counts) {
+    if (push.seq() <= lastSequence) {
+      counts.disordered++;
       return;
     }
-    tally.lost += pushed.seq() - seq - 1;
-    tally.changes++;
-    tally.latency.record(loop.nowMicros() - pushed.atMicros());
-    seq = pushed.seq();
+    counts.lost += push.seq() - lastSequence - 1;
+    counts.changes++;
+    counts.latency.record(loop.nowMicros() - push.atMicros());
+    lastSequence = push.seq();
   }
 }

@@ -11,7 +11,7 @@ public final class FrameCounts {
   public long frames;
   public long bytes;
   public long changes;
-  long numbers;
+  long unnumbered;
   public long lost;
   public long disordered;
 
@@ -20,7 +20,7 @@ public final class FrameCounts {
     frames += other.frames;
     bytes += other.bytes;
     changes += other.changes;
-    numbers += other.numbers;
+    unnumbered += other.unnumbered;
     lost += other.lost;
     disordered += other.disordered;
   }

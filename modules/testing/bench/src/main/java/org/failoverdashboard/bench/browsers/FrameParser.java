@@ -8,9 +8,9 @@ import java.nio.charset.StandardCharsets;
  * extensions are not supported.
  */
 final class FrameParser {
-  private static final int TEXT = 1;
-  private static final int BINARY = 2;
-  private static final int CLOSE = 8;
+  private static final int OPCODE_TEXT = 1;
+  private static final int OPCODE_BINARY = 2;
+  private static final int OPCODE_CLOSE = 8;
 
   /** Who is told of each frame. */
   interface Sink {
@@ -23,20 +23,20 @@ final class FrameParser {
     /**
      * The other side ends it.
      *
-     * @param why the code and the reason, as far as they are told
+     * @param reason the code and the reason, as far as they are told
      */
-    void closed(String why);
+    void closed(String reason);
   }
 
   private final Sink sink;
-  private final byte[] head = new byte[10];
-  private int headLength;
+  private final byte[] header = new byte[10];
+  private int headerLength;
   private int opcode;
 
   /** Of the frame's payload; negative while its head is read. */
-  private long missing = -1;
+  private long remaining = -1;
 
-  private byte[] partial = {};
+  private byte[] partialPayload = {};
   private int partialLength;
 
   FrameParser(Sink sink) {
@@ -44,60 +44,60 @@ final class FrameParser {
   }
 
   /** Takes all that there is from a buffer that an array stands behind. */
-  void take(ByteBuffer in) {
+  void feed(ByteBuffer in) {
     while (in.hasRemaining()) {
-      if (missing < 0) {
-        takeHead(in.get());
+      if (remaining < 0) {
+        readHeaderByte(in.get());
       } else {
-        takePayload(in);
+        readPayload(in);
       }
-      if (missing == 0) {
-        end(partial, 0, partialLength);
+      if (remaining == 0) {
+        finishFrame(partialPayload, 0, partialLength);
       }
     }
   }
 
-  private void takeHead(byte next) {
-    head[headLength++] = next;
-    if (headLength < 2) {
+  private void readHeaderByte(byte next) {
+    header[headerLength++] = next;
+    if (headerLength < 2) {
       return;
     }
-    int length = head[1] & 0x7f;
-    int extra = length == 126 ? 2 : length == 127 ? 8 : 0;
-    if (headLength == 2 + extra) {
-      opcode = head[0] & 0x0f;
-      missing = extra == 0 ? length : extended(extra);
-      partial = new byte[0];
+    int length = header[1] & 0x7f;
+    int lengthBytes = length == 126 ? 2 : length == 127 ? 8 : 0;
+    if (headerLength == 2 + lengthBytes) {
+      opcode = header[0] & 0x0f;
+      remaining = lengthBytes == 0 ? length : extendedLength(lengthBytes);
+      partialPayload = new byte[0];
       partialLength = 0;
     }
   }
 
-  private long extended(int bytes) {
+  private long extendedLength(int bytes) {
     long length = 0;
     for (int i = 0; i < bytes; i++) {
-      length = (length << 8) | (head[2 + i] & 0xff);
+      length = (length << 8) | (header[2 + i] & 0xff);
     }
     return length;
   }
 
-  private void takePayload(ByteBuffer in) {
-    if (partialLength == 0 && in.remaining() >= missing) {
-      int length = (int) missing;
+  private void readPayload(ByteBuffer in) {
+    if (partialLength == 0 && in.remaining() >= remaining) {
+      int length = (int) remaining;
       int from = in.arrayOffset() + in.position();
       in.position(in.position() + length);
-      end(in.array(), from, length);
+      finishFrame(in.array(), from, length);
       return;
     }
     if (partialLength == 0) {
-      partial = new byte[Math.toIntExact(missing)];
+      partialPayload = new byte[Math.toIntExact(remaining)];
     }
-    int taken = (int) Math.min(missing, in.remaining());
-    in.get(partial, partialLength, taken);
-    partialLength += taken;
-    missing -= taken;
+    int chunkLength = (int) Math.min(remaining, in.remaining());
+    in.get(partialPayload, partialLength, chunkLength);
+    partialLength += chunkLength;
+    remaining -= chunkLength;
   }
 
-  private static String why(byte[] bytes, int from, int length) {
+  private static String parseCloseReason(byte[] bytes, int from, int length) {
     if (length < 2) {
       return "no reason";
     }
@@ -105,17 +105,17 @@ final class FrameParser {
     return code + " " + new String(bytes, from + 2, length - 2, StandardCharsets.UTF_8);
   }
 
-  private void end(byte[] bytes, int from, int length) {
-    missing = -1;
-    headLength = 0;
-    if (opcode == TEXT) {
+  private void finishFrame(byte[] bytes, int from, int length) {
+    remaining = -1;
+    headerLength = 0;
+    if (opcode == OPCODE_TEXT) {
       sink.text(bytes, from, length);
-    } else if (opcode == BINARY) {
+    } else if (opcode == OPCODE_BINARY) {
       sink.binary(bytes, from, length);
-    } else if (opcode == CLOSE) {
-      sink.closed(why(bytes, from, length));
+    } else if (opcode == OPCODE_CLOSE) {
+      sink.closed(parseCloseReason(bytes, from, length));
     }
-    partial = new byte[0];
+    partialPayload = new byte[0];
     partialLength = 0;
   }
 }

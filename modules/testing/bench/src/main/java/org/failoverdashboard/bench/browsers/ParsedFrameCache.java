@@ -16,32 +16,32 @@ import java.util.zip.InflaterInputStream;
  * parsing each copy would saturate the CPU. Not thread-safe.
  */
 final class ParsedFrameCache {
-  private static final int BOUND = 512;
-  private static final int PREFIX = 120;
+  private static final int MAX_ENTRIES = 512;
+  private static final int KEY_PREFIX_BYTES = 120;
 
   private record Key(String beginning, String end, int length) {}
 
-  private final Map<Key, List<ReceivedPush>> seen = new LinkedHashMap<>();
+  private final Map<Key, List<ReceivedPush>> cache = new LinkedHashMap<>();
 
   /** A text frame. */
-  List<ReceivedPush> of(byte[] bytes, int from, int length) {
+  List<ReceivedPush> parseText(byte[] bytes, int from, int length) {
     Key key = key(bytes, from, length);
-    List<ReceivedPush> known = seen.get(key);
-    return known != null ? known : keep(key, ReceivedPush.of(bytes, from, length));
+    List<ReceivedPush> cached = cache.get(key);
+    return cached != null ? cached : store(key, ReceivedPush.parse(bytes, from, length));
   }
 
   /** A binary frame: deflated text. */
-  List<ReceivedPush> ofPacked(byte[] bytes, int from, int length) {
+  List<ReceivedPush> parseDeflated(byte[] bytes, int from, int length) {
     Key key = key(bytes, from, length);
-    List<ReceivedPush> known = seen.get(key);
-    if (known != null) {
-      return known;
+    List<ReceivedPush> cached = cache.get(key);
+    if (cached != null) {
+      return cached;
     }
-    byte[] text = unpacked(bytes, from, length);
-    return keep(key, ReceivedPush.of(text, 0, text.length));
+    byte[] text = inflate(bytes, from, length);
+    return store(key, ReceivedPush.parse(text, 0, text.length));
   }
 
-  private static byte[] unpacked(byte[] bytes, int from, int length) {
+  private static byte[] inflate(byte[] bytes, int from, int length) {
     Inflater inflater = new Inflater(true);
     try (InflaterInputStream text =
         new InflaterInputStream(new ByteArrayInputStream(bytes, from, length), inflater)) {
@@ -54,20 +54,20 @@ final class ParsedFrameCache {
   }
 
   private static Key key(byte[] bytes, int from, int length) {
-    int some = Math.min(PREFIX, length);
+    int prefixLength = Math.min(KEY_PREFIX_BYTES, length);
     return new Key(
-        new String(bytes, from, some, StandardCharsets.ISO_8859_1),
-        new String(bytes, from + length - some, some, StandardCharsets.ISO_8859_1),
+        new String(bytes, from, prefixLength, StandardCharsets.ISO_8859_1),
+        new String(bytes, from + length - prefixLength, prefixLength, StandardCharsets.ISO_8859_1),
         length);
   }
 
-  private List<ReceivedPush> keep(Key key, List<ReceivedPush> read) {
-    seen.put(key, read);
-    if (seen.size() > BOUND) {
-      Iterator<Key> oldest = seen.keySet().iterator();
+  private List<ReceivedPush> store(Key key, List<ReceivedPush> messages) {
+    cache.put(key, messages);
+    if (cache.size() > MAX_ENTRIES) {
+      Iterator<Key> oldest = cache.keySet().iterator();
       oldest.next();
       oldest.remove();
     }
-    return read;
+    return messages;
   }
 }

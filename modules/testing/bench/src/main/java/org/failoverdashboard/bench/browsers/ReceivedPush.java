@@ -19,12 +19,12 @@ import java.util.Set;
  *     generator, which would count as latency
  */
 public record ReceivedPush(String type, long seq, long atMicros, int parts, String json) {
-  private static final Set<String> UNNUMBERED = Set.of("pulse", "numbers", "resumed", "part");
+  private static final Set<String> UNNUMBERED_TYPES = Set.of("pulse", "numbers", "resumed", "part");
   private static final JsonMapper JSON = new JsonMapper();
 
   /** Whether it has a number of its own: what is sent without one is said again anyway. */
-  boolean numbered() {
-    return !UNNUMBERED.contains(type);
+  boolean isNumbered() {
+    return !UNNUMBERED_TYPES.contains(type);
   }
 
   public JsonNode body() {
@@ -36,31 +36,31 @@ public record ReceivedPush(String type, long seq, long atMicros, int parts, Stri
   }
 
   /** The messages of one frame, in their order. */
-  static List<ReceivedPush> of(byte[] text, int from, int length) {
+  static List<ReceivedPush> parse(byte[] text, int from, int length) {
     try {
       JsonNode frame = JSON.readTree(text, from, length);
-      List<ReceivedPush> all = new ArrayList<>();
+      List<ReceivedPush> messages = new ArrayList<>();
       if (frame.isArray()) {
-        frame.forEach(message -> all.add(of(message)));
+        frame.forEach(message -> messages.add(parse(message)));
       } else {
-        all.add(of(frame));
+        messages.add(parse(frame));
       }
-      return all;
+      return messages;
     } catch (IOException e) {
       throw new UncheckedIOException("The pushed message is not valid JSON", e);
     }
   }
 
-  private static ReceivedPush of(JsonNode message) {
+  private static ReceivedPush parse(JsonNode message) {
     return new ReceivedPush(
         message.path("type").asText(),
         message.path("seq").asLong(),
-        micros(message.path("at").asText()),
+        toEpochMicros(message.path("at").asText()),
         message.path("parts").asInt(),
         message.toString());
   }
 
-  static long micros(String instant) {
+  static long toEpochMicros(String instant) {
     return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.parse(instant));
   }
 }

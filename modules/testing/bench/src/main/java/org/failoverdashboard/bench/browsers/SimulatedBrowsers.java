@@ -22,40 +22,40 @@ import org.jspecify.annotations.Nullable;
 
 /** Many browsers with an open WebSocket each, in this JVM. */
 public final class SimulatedBrowsers implements AutoCloseable {
-  private static final int LOOPS = 2;
-  private static final int OPENED_AT_ONCE = 16;
-  private static final Duration LIMIT = Duration.ofMinutes(3);
+  private static final int LOOP_COUNT = 2;
+  private static final int OPEN_BATCH_SIZE = 16;
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-  private final BrowserSession door;
+  private final BrowserSession session;
   private final CommandContext commandContext;
   private final List<SocketLoop> loops = new ArrayList<>();
 
   /** Of those that are read in full: it takes long enough for others to wait behind it. */
-  private final SocketLoop readers;
+  private final SocketLoop readerLoop;
 
-  private final List<BrowserSocket> listeners = new ArrayList<>();
+  private final List<BrowserSocket> sockets = new ArrayList<>();
   private int next;
 
-  public SimulatedBrowsers(BrowserSession door, CommandContext commandContext) {
-    this.door = door;
+  public SimulatedBrowsers(BrowserSession session, CommandContext commandContext) {
+    this.session = session;
     this.commandContext = commandContext;
-    for (int i = 0; i < LOOPS; i++) {
+    for (int i = 0; i < LOOP_COUNT; i++) {
       loops.add(SocketLoop.start("browsers-" + i, commandContext.time()));
     }
-    readers = SocketLoop.start("readers", commandContext.time());
+    readerLoop = SocketLoop.start("readers", commandContext.time());
   }
 
   /** Opens that many and waits until each got its snapshot. */
   public void open(int count) {
-    List<CompletableFuture<BrowserSocket>> opening = new ArrayList<>();
+    List<CompletableFuture<BrowserSocket>> pendingSockets = new ArrayList<>();
     try (ExecutorService threads =
-        Executors.newFixedThreadPool(OPENED_AT_ONCE, Thread.ofVirtual().factory())) {
+        Executors.newFixedThreadPool(OPEN_BATCH_SIZE, Thread.ofVirtual().factory())) {
       for (int i = 0; i < count; i++) {
-        SocketLoop loop = loops.get(next++ % LOOPS);
-        opening.add(CompletableFuture.supplyAsync(() -> open(loop, null, 0), threads));
+        SocketLoop loop = loops.get(next++ % LOOP_COUNT);
+        pendingSockets.add(CompletableFuture.supplyAsync(() -> open(loop, null, 0), threads));
       }
     }
-    opening.forEach(one -> listeners.add(one.join()));
+    pendingSockets.forEach(future -> sockets.add(future.join()));
     awaitJoined();
   }
 
@@ -66,47 +66,48 @@ public final class SimulatedBrowsers implements AutoCloseable {
    * @param receiveBuffer of its socket in bytes; 0 for what the system gives
    */
   public Member openOne(BiConsumer<ReceivedPush, Long> reader, int receiveBuffer) {
-    BrowserSocket listener = open(readers, reader, receiveBuffer);
-    listeners.add(listener);
+    BrowserSocket listener = open(readerLoop, reader, receiveBuffer);
+    sockets.add(listener);
     awaitJoined();
-    return new Member(listener, readers);
+    return new Member(listener, readerLoop);
   }
 
   /** One of them that can be told not to read. */
   public record Member(BrowserSocket listener, SocketLoop loop) {
-    public void reads(boolean reads) {
-      loop.reads(listener, reads);
+    public void reads(boolean reading) {
+      loop.setReading(listener, reading);
     }
   }
 
   /** What all that {@link #open} has opened received since the last call. */
   public FrameCounts restart() {
-    List<CompletableFuture<FrameCounts>> tallies = loops.stream().map(SocketLoop::restart).toList();
-    FrameCounts all = new FrameCounts();
-    tallies.forEach(tally -> all.add(tally.join()));
-    return all;
+    List<CompletableFuture<FrameCounts>> loopCounts =
+        loops.stream().map(SocketLoop::takeCounts).toList();
+    FrameCounts total = new FrameCounts();
+    loopCounts.forEach(future -> total.add(future.join()));
+    return total;
   }
 
   /** How many the server has ended. */
   public long closed() {
-    return listeners.stream().filter(BrowserSocket::isClosed).count();
+    return sockets.stream().filter(BrowserSocket::isClosed).count();
   }
 
   private void awaitJoined() {
-    BooleanSupplier joined =
-        () -> listeners.stream().allMatch(it -> it.hasJoined() || it.isClosed());
-    if (!commandContext.await(LIMIT, Duration.ofMillis(20), joined)) {
+    BooleanSupplier allJoined =
+        () -> sockets.stream().allMatch(it -> it.hasJoined() || it.isClosed());
+    if (!commandContext.await(TIMEOUT, Duration.ofMillis(20), allJoined)) {
       throw new LauncherException("Not every WebSocket got its snapshot within 3 min.");
     }
     if (closed() > 0) {
-      String why =
-          listeners.stream()
-              .map(BrowserSocket::whyClosed)
+      String closeReason =
+          sockets.stream()
+              .map(BrowserSocket::closeReason)
               .filter(Objects::nonNull)
               .distinct()
               .collect(Collectors.joining(", "));
       throw new LauncherException(
-          closed() + " WebSockets were closed immediately by the server: " + why);
+          closed() + " WebSockets were closed immediately by the server: " + closeReason);
     }
   }
 
@@ -117,12 +118,13 @@ public final class SimulatedBrowsers implements AutoCloseable {
       if (receiveBuffer > 0) {
         channel.setOption(StandardSocketOptions.SO_RCVBUF, receiveBuffer);
       }
-      channel.connect(new InetSocketAddress(door.program().getHost(), door.program().getPort()));
+      channel.connect(
+          new InetSocketAddress(session.program().getHost(), session.program().getPort()));
       channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-      channel.write(ByteBuffer.wrap(handshake().getBytes(StandardCharsets.US_ASCII)));
-      ByteBuffer begun = answer(channel);
+      channel.write(ByteBuffer.wrap(handshakeRequest().getBytes(StandardCharsets.US_ASCII)));
+      ByteBuffer leftover = readHandshakeResponse(channel);
       BrowserSocket listener = new BrowserSocket(loop, channel, reader);
-      loop.add(listener, begun);
+      loop.add(listener, leftover);
       return listener;
     } catch (IOException e) {
       throw new LauncherException("Cannot open a WebSocket: " + e.getMessage(), e);
@@ -130,7 +132,7 @@ public final class SimulatedBrowsers implements AutoCloseable {
   }
 
   /** As a browser's: what comes with a cookie and names no origin is refused. */
-  private String handshake() {
+  private String handshakeRequest() {
     return """
     GET /ws/v1/live HTTP/1.1\r
     Host: %s\r
@@ -143,18 +145,19 @@ public final class SimulatedBrowsers implements AutoCloseable {
     Cookie: %s\r
     \r
     """
-        .formatted(door.program().getAuthority(), door.program(), door.cookie());
+        .formatted(session.program().getAuthority(), session.program(), session.cookie());
   }
 
   /** Reads the answer's head; returns what came behind it. */
-  private static ByteBuffer answer(SocketChannel channel) throws IOException {
+  private static ByteBuffer readHandshakeResponse(SocketChannel channel) throws IOException {
     ByteBuffer buffer = ByteBuffer.allocate(8_192);
     while (buffer.hasRemaining() && channel.read(buffer) >= 0) {
-      String soFar = new String(buffer.array(), 0, buffer.position(), StandardCharsets.ISO_8859_1);
-      int end = soFar.indexOf("\r\n\r\n");
+      String received =
+          new String(buffer.array(), 0, buffer.position(), StandardCharsets.ISO_8859_1);
+      int end = received.indexOf("\r\n\r\n");
       if (end >= 0) {
-        if (!soFar.startsWith("HTTP/1.1 101")) {
-          throw new IOException("unexpected response: " + soFar.lines().findFirst().orElse(""));
+        if (!received.startsWith("HTTP/1.1 101")) {
+          throw new IOException("unexpected response: " + received.lines().findFirst().orElse(""));
         }
         return buffer.flip().position(end + 4);
       }
@@ -165,6 +168,6 @@ public final class SimulatedBrowsers implements AutoCloseable {
   @Override
   public void close() {
     loops.forEach(SocketLoop::close);
-    readers.close();
+    readerLoop.close();
   }
 }

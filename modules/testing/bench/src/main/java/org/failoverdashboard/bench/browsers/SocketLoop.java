@@ -16,21 +16,21 @@ import org.failoverdashboard.common.time.Time;
 
 /** Reads many WebSockets on one thread, to keep the load generator's CPU usage low. */
 final class SocketLoop implements AutoCloseable {
-  private static final int BUFFER = 1 << 18;
+  private static final int BUFFER_SIZE = 1 << 18;
 
   /**
    * A browser is another machine. Here Failover Dashboard would pay for waking this thread with
    * each frame that it sends; so what comes within a moment is read together, and counts as
    * received then.
    */
-  private static final Duration MOMENT = Duration.ofMillis(1);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
 
   private final Selector selector;
   private final Time time;
-  private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER);
-  private final ParsedFrameCache seen = new ParsedFrameCache();
-  private final Queue<Runnable> orders = new ConcurrentLinkedQueue<>();
-  private FrameCounts tally = new FrameCounts();
+  private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_SIZE);
+  private final ParsedFrameCache frameCache = new ParsedFrameCache();
+  private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+  private FrameCounts counts = new FrameCounts();
   private long nowMicros;
 
   private SocketLoop(Selector selector, Time time) {
@@ -49,12 +49,12 @@ final class SocketLoop implements AutoCloseable {
   }
 
   /** Where it counts; for the thread of this loop only. */
-  FrameCounts tally() {
-    return tally;
+  FrameCounts counts() {
+    return counts;
   }
 
-  ParsedFrameCache seen() {
-    return seen;
+  ParsedFrameCache frameCache() {
+    return frameCache;
   }
 
   /** When what is being read was read, in µs since 1970. */
@@ -66,23 +66,23 @@ final class SocketLoop implements AutoCloseable {
    * What was received since the last call. The thread that counts hands it over between two reads:
    * nothing is counted twice, and nothing falls between two tallies.
    */
-  CompletableFuture<FrameCounts> restart() {
-    CompletableFuture<FrameCounts> counted = new CompletableFuture<>();
-    order(() -> {
-      FrameCounts before = tally;
-      tally = new FrameCounts();
-      counted.complete(before);
+  CompletableFuture<FrameCounts> takeCounts() {
+    CompletableFuture<FrameCounts> result = new CompletableFuture<>();
+    submit(() -> {
+      FrameCounts before = counts;
+      counts = new FrameCounts();
+      result.complete(before);
     });
-    return counted;
+    return result;
   }
 
-  void add(BrowserSocket listener, ByteBuffer begun) {
-    order(() -> {
+  void add(BrowserSocket listener, ByteBuffer leftover) {
+    submit(() -> {
       try {
         listener.channel().configureBlocking(false);
         listener.channel().register(selector, SelectionKey.OP_READ, listener);
-        nowMicros = micros();
-        listener.take(begun);
+        nowMicros = currentMicros();
+        listener.feed(leftover);
       } catch (IOException e) {
         listener.closed("not reachable: " + e.getMessage());
       }
@@ -90,32 +90,32 @@ final class SocketLoop implements AutoCloseable {
   }
 
   /** From now on it reads nothing, as a suspended browser; or it reads again. */
-  void reads(BrowserSocket listener, boolean reads) {
-    order(() -> {
+  void setReading(BrowserSocket listener, boolean reading) {
+    submit(() -> {
       SelectionKey key = listener.channel().keyFor(selector);
       if (key != null && key.isValid()) {
-        key.interestOps(reads ? SelectionKey.OP_READ : 0);
+        key.interestOps(reading ? SelectionKey.OP_READ : 0);
       }
     });
   }
 
-  private void order(Runnable order) {
-    orders.add(order);
+  private void submit(Runnable task) {
+    tasks.add(task);
     selector.wakeup();
   }
 
   private void run() {
     try {
       while (selector.isOpen()) {
-        time.sleep(MOMENT);
+        time.sleep(POLL_INTERVAL);
         selector.select(this::read);
-        for (Runnable order = orders.poll(); order != null; order = orders.poll()) {
-          order.run();
+        for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+          task.run();
         }
       }
-    } catch (IOException | ClosedSelectorException ended) {
+    } catch (IOException | ClosedSelectorException failure) {
       // The end of the benchmark.
-    } catch (InterruptedException stopped) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
   }
@@ -130,15 +130,15 @@ final class SocketLoop implements AutoCloseable {
         key.cancel();
         return;
       }
-      nowMicros = micros();
-      listener.take(buffer.flip());
-    } catch (IOException gone) {
-      listener.closed("the connection broke: " + gone.getMessage());
+      nowMicros = currentMicros();
+      listener.feed(buffer.flip());
+    } catch (IOException readFailure) {
+      listener.closed("the connection broke: " + readFailure.getMessage());
       key.cancel();
     }
   }
 
-  private long micros() {
+  private long currentMicros() {
     return ChronoUnit.MICROS.between(Instant.EPOCH, time.now());
   }
 

@@ -26,12 +26,12 @@ import org.failoverdashboard.launcher.StateDirectory;
  * bench failover}, because machines differ tenfold.
  */
 public final class BaselineFailoverBench {
-  private static final Duration CALM = Duration.ofSeconds(2);
+  private static final Duration SETTLE_TIME = Duration.ofSeconds(2);
 
   /** Keeps the rejoin's copy from delaying the first commit of another client. */
-  private static final Duration BEFORE_REJOIN = Duration.ofMillis(300);
+  private static final Duration REJOIN_DELAY = Duration.ofMillis(300);
 
-  private static final String ROW = "%-34s %8.1f %8.1f %8.1f %8.1f%n";
+  private static final String ROW_FORMAT = "%-34s %8.1f %8.1f %8.1f %8.1f%n";
 
   /**
    * As it is written.
@@ -44,42 +44,43 @@ public final class BaselineFailoverBench {
   private BaselineFailoverBench() {}
 
   public static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments parsed =
+    CliArguments options =
         CliArguments.parse(arguments, Set.of("runs", "proxies", "set", "wal-segment-mb"));
-    int runs = parsed.count("runs", 20);
+    int runs = options.count("runs", 20);
     Path directory = StateDirectory.of(commandContext.repository(), "bench");
     StateDirectory.lockAndClear(directory, "A benchmark");
     LabSpec spec =
         LabSpec.synchronous("bare", directory.resolve("bare"), FailoverBench.REGIONS)
-            .walSegmentsOf(parsed.walSegment(LabSpec.WAL_SEGMENT_MEGABYTES))
-            .with(parsed.settings("set"));
-    LabSpec networked = parsed.isOn("proxies", false) ? spec : spec.withoutProxies();
-    LabCluster cluster = LabCluster.start(networked, commandContext.time());
+            .walSegmentsOf(options.walSegment(LabSpec.WAL_SEGMENT_MEGABYTES))
+            .with(options.settings("set"));
+    LabSpec effectiveSpec = options.isOn("proxies", false) ? spec : spec.withoutProxies();
+    LabCluster cluster = LabCluster.start(effectiveSpec, commandContext.time());
     ShutdownHook.register("end-bench", cluster::close);
-    List<Moments> all = new ArrayList<>();
+    List<Moments> results = new ArrayList<>();
     for (int number = 1; number <= runs; number++) {
-      commandContext.pause(CALM);
-      all.add(oneRun(FailoverScenario.KILL, cluster, commandContext));
+      commandContext.pause(SETTLE_TIME);
+      results.add(runOnce(FailoverScenario.KILL, cluster, commandContext));
     }
-    commandContext.console().print(table(all));
+    commandContext.console().print(formatTable(results));
     Path file = commandContext.repository().resolve("target/bench/floor.json");
-    ResultFile.write(file, new Result(networked.proxied(), networked.walSegmentMegabytes(), all));
+    ResultFile.write(
+        file, new Result(effectiveSpec.proxied(), effectiveSpec.walSegmentMegabytes(), results));
     commandContext.console().print("Written to " + file);
   }
 
   /** Replaces the primary after a kill or in a switchover, and rejoins it. */
-  static Moments oneRun(
+  static Moments runOnce(
       FailoverScenario scenario, LabCluster cluster, CommandContext commandContext) {
     BaselineFailover baseline = new BaselineFailover(cluster, commandContext.time());
-    LabNode former = cluster.primary().orElseThrow();
+    LabNode formerPrimary = cluster.primary().orElseThrow();
     try {
       Moments moments =
           scenario == FailoverScenario.KILL
-              ? baseline.failOver(former)
-              : baseline.switchOver(former);
-      commandContext.pause(BEFORE_REJOIN);
-      former.server().killHost();
-      cluster.rejoin(former.name(), cluster.primary().orElseThrow().name());
+              ? baseline.failOver(formerPrimary)
+              : baseline.switchOver(formerPrimary);
+      commandContext.pause(REJOIN_DELAY);
+      formerPrimary.server().killHost();
+      cluster.rejoin(formerPrimary.name(), cluster.primary().orElseThrow().name());
       return moments;
     } catch (SQLException e) {
       throw new LauncherException("A bare failover failed: " + e.getMessage(), e);
@@ -89,19 +90,20 @@ public final class BaselineFailoverBench {
     }
   }
 
-  private static String table(List<Moments> all) {
-    return all.size()
+  private static String formatTable(List<Moments> results) {
+    return results.size()
         + " minimal failovers\n"
         + String.format("%-34s %8s %8s %8s %8s%n", "ms", "min", "median", "p95", "max")
-        + row("fault to detected", all, Moments::detected)
-        + row("fault to promoted", all, Moments::promoted)
-        + row("fault to first commit acknowledged", all, Moments::written);
+        + formatRow("fault to detected", results, Moments::detected)
+        + formatRow("fault to promoted", results, Moments::promoted)
+        + formatRow("fault to first commit acknowledged", results, Moments::written);
   }
 
-  private static String row(String name, List<Moments> all, ToDoubleFunction<Moments> figure) {
-    double[] sorted = all.stream().mapToDouble(figure).sorted().toArray();
+  private static String formatRow(
+      String name, List<Moments> results, ToDoubleFunction<Moments> metric) {
+    double[] sorted = results.stream().mapToDouble(metric).sorted().toArray();
     return String.format(
-        ROW,
+        ROW_FORMAT,
         name,
         sorted[0],
         FailoverBenchResult.percentile(sorted, 0.5),

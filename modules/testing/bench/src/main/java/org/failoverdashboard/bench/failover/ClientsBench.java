@@ -40,7 +40,7 @@ import org.failoverdashboard.regions.api.edits.PoolerForm;
  */
 public final class ClientsBench {
   private static final String CLUSTER = "/api/v1/clusters/bench";
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /**
    * @param stallsMs the longest transaction of each switchover, in ascending order
@@ -49,16 +49,16 @@ public final class ClientsBench {
 
   private final CommandContext context;
   private final Path directory;
-  private final LabDashboard system;
+  private final LabDashboard dashboard;
   private final LabCluster cluster;
-  private long transactions;
+  private long transactionCount;
 
   private ClientsBench(CommandContext context) {
     this.context = context;
     directory = StateDirectory.of(context.repository(), "bench");
     StateDirectory.lockAndClear(directory, "A benchmark");
     PortAllocator ports = PortAllocator.shared();
-    system =
+    dashboard =
         LabDashboard.start(
             new LabDashboard.Options(
                 context.repository(),
@@ -71,14 +71,14 @@ public final class ClientsBench {
                     .withoutProxies()),
             UnaryOperator.identity(),
             context.time());
-    ShutdownHook.register("end-bench", system::close);
-    cluster = system.lab().clusters().getFirst();
+    ShutdownHook.register("end-bench", dashboard::close);
+    cluster = dashboard.lab().clusters().getFirst();
   }
 
   public static void run(List<String> arguments, CommandContext context) {
     CliArguments options = CliArguments.parse(arguments, Set.of("runs", "settle"));
     int runs = options.count("runs", 20);
-    Duration settle = Duration.ofSeconds(options.count("settle", 30));
+    Duration settleTime = Duration.ofSeconds(options.count("settle", 30));
     if (!Files.exists(Path.of("/usr/sbin/pgbouncer"))
         || !Files.exists(Path.of("/usr/sbin/haproxy"))
         || !Files.exists(Path.of("/usr/bin/pgbench"))) {
@@ -87,7 +87,7 @@ public final class ClientsBench {
     }
     context.console().print("Starting Failover Dashboard and three servers");
     ClientsBench bench = new ClientsBench(context);
-    context.pause(settle);
+    context.pause(settleTime);
     try {
       bench.measure(runs);
     } catch (IOException e) {
@@ -112,15 +112,19 @@ public final class ClientsBench {
 
   private Result measure(String route, Function<LabNode, HostPort> backend, int runs)
       throws IOException {
-    try (LabPgBouncer one = new LabPgBouncer(directory, cluster, backend);
-        LabPgBouncer two = new LabPgBouncer(directory, cluster, backend)) {
-      declare(List.of(one.form(route.equals("direct")), two.form(route.equals("direct"))));
-      transactions = 0;
+    try (LabPgBouncer firstPooler = new LabPgBouncer(directory, cluster, backend);
+        LabPgBouncer secondPooler = new LabPgBouncer(directory, cluster, backend)) {
+      importPoolers(
+          List.of(
+              firstPooler.form(route.equals("direct")), secondPooler.form(route.equals("direct"))));
+      transactionCount = 0;
       List<Long> stalls = new ArrayList<>();
       for (int run = 1; run <= runs; run++) {
-        system.awaitHealthy();
+        dashboard.awaitHealthy();
         stalls.add(
-            switchOver(Files.createDirectory(directory.resolve(route + run)), List.of(one, two)));
+            switchOver(
+                Files.createDirectory(directory.resolve(route + run)),
+                List.of(firstPooler, secondPooler)));
         context.console().print("%s %d: stall %d ms".formatted(route, run, stalls.getLast()));
       }
       Collections.sort(stalls);
@@ -128,16 +132,17 @@ public final class ClientsBench {
           .console()
           .print(
               "%s: %d switchovers, %d transactions, none failed; median stall %d ms, worst %d ms"
-                  .formatted(route, runs, transactions, stalls.get(runs / 2), stalls.getLast()));
-      declare(List.of());
-      return new Result(route, transactions, stalls);
+                  .formatted(
+                      route, runs, transactionCount, stalls.get(runs / 2), stalls.getLast()));
+      importPoolers(List.of());
+      return new Result(route, transactionCount, stalls);
     }
   }
 
   /** Uses the configuration from the Connect panel. */
   private ChildProcess startHaproxy(HostPort address) throws IOException {
     String text =
-        system.client().get(CLUSTER + "/clients").findValuesAsText("text").stream()
+        dashboard.client().get(CLUSTER + "/clients").findValuesAsText("text").stream()
             .filter(it -> it.startsWith("listen "))
             .findFirst()
             .orElseThrow();
@@ -156,8 +161,8 @@ public final class ClientsBench {
         directory.resolve("haproxy.log"));
   }
 
-  private void declare(List<PoolerForm> poolers) {
-    system.importInventory(inventory ->
+  private void importPoolers(List<PoolerForm> poolers) {
+    dashboard.importInventory(inventory ->
         new InventoryForm(
             inventory.regions(),
             List.of(new ClusterForm("bench", null, null, null, null, null, poolers, null, null))));
@@ -171,44 +176,47 @@ public final class ClientsBench {
   }
 
   /** Returns the longest transaction in milliseconds, and fails if any transaction did. */
-  private long switchOver(Path home, List<LabPgBouncer> poolers) throws IOException {
-    ProcessUser.detect().chown(home);
+  private long switchOver(Path workDirectory, List<LabPgBouncer> poolers) throws IOException {
+    ProcessUser.detect().chown(workDirectory);
     ProcessUser.detect()
         .chown(
             Files.writeString(
-                home.resolve("load.sql"),
+                workDirectory.resolve("load.sql"),
                 "begin;\ninsert into public.load values (:client_id);\ncommit;\n"));
-    List<ChildProcess> loads = new ArrayList<>();
+    List<ChildProcess> loadProcesses = new ArrayList<>();
     for (LabPgBouncer pooler : poolers) {
-      loads.add(pgbench(home, pooler));
+      loadProcesses.add(startPgbench(workDirectory, pooler));
     }
     await(
         "pgbench runs",
         () ->
-            loads.stream()
+            loadProcesses.stream()
                 .allMatch(it -> !it.isAlive() || it.logTail().split("progress:", -1).length > 2));
-    JsonNode accepted =
-        system.client().send("POST", CLUSTER + "/switchover", "{\"reason\":\"benchmark\"}").body();
-    if (!accepted.path("operation").has("id")) {
-      throw new IOException("the switchover was not accepted: " + accepted);
+    JsonNode response =
+        dashboard
+            .client()
+            .send("POST", CLUSTER + "/switchover", "{\"reason\":\"benchmark\"}")
+            .body();
+    if (!response.path("operation").has("id")) {
+      throw new IOException("the switchover was not accepted: " + response);
     }
-    String operation = "/api/v1/operations/" + accepted.path("operation").path("id").asText();
+    String operation = "/api/v1/operations/" + response.path("operation").path("id").asText();
     await("the switchover ends", () -> poll(operation).hasNonNull("ended_at"));
     if (!poll(operation).path("state").asText().equals("COMPLETED")) {
       throw new IOException("the switchover failed: " + poll(operation));
     }
     context.pause(Duration.ofSeconds(1));
-    for (ChildProcess load : loads) {
+    for (ChildProcess load : loadProcesses) {
       // The alarm ends the run as its time limit would, after the open transactions.
       new ProcessBuilder("sh", "-c", "kill -ALRM " + load.pid()).start();
-      if (!load.awaitExit(LIMIT) || load.exitCode() != 0) {
+      if (!load.awaitExit(TIMEOUT) || load.exitCode() != 0) {
         throw new IOException("a transaction failed: " + load.logTail());
       }
     }
-    return longestTransaction(home);
+    return longestTransaction(workDirectory);
   }
 
-  private ChildProcess pgbench(Path home, LabPgBouncer pooler) throws IOException {
+  private ChildProcess startPgbench(Path workDirectory, LabPgBouncer pooler) throws IOException {
     return ChildProcess.start(
         ProcessUser.detect(),
         List.of(
@@ -224,36 +232,37 @@ public final class ClientsBench {
             "-U" + cluster.writer().user(),
             LabPgBouncer.DATABASE),
         Map.of("PGPASSWORD", cluster.writer().password()),
-        home,
-        home.resolve(pooler.port() + ".out"));
+        workDirectory,
+        workDirectory.resolve(pooler.port() + ".out"));
   }
 
-  private long longestTransaction(Path home) throws IOException {
-    long longest = 0;
-    try (DirectoryStream<Path> logs = Files.newDirectoryStream(home, "pgbench_log.*")) {
+  private long longestTransaction(Path workDirectory) throws IOException {
+    long longestDuration = 0;
+    try (DirectoryStream<Path> logs = Files.newDirectoryStream(workDirectory, "pgbench_log.*")) {
       for (Path log : logs) {
         for (String line : Files.readAllLines(log)) {
           // The latency minus the schedule lag, in microseconds.
           String[] columns = line.split(" ", -1);
-          longest = Math.max(longest, Long.parseLong(columns[2]) - Long.parseLong(columns[6]));
-          transactions++;
+          longestDuration =
+              Math.max(longestDuration, Long.parseLong(columns[2]) - Long.parseLong(columns[6]));
+          transactionCount++;
         }
       }
     }
-    return longest / 1_000;
+    return longestDuration / 1_000;
   }
 
-  private void await(String what, BooleanSupplier condition) {
-    long deadline = context.time().nanoTime() + LIMIT.toNanos();
+  private void await(String description, BooleanSupplier condition) {
+    long deadline = context.time().nanoTime() + TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
       if (context.time().nanoTime() - deadline > 0) {
-        throw new LauncherException("Timed out waiting until " + what + ".");
+        throw new LauncherException("Timed out waiting until " + description + ".");
       }
       context.pause(Duration.ofMillis(200));
     }
   }
 
   private JsonNode poll(String path) {
-    return system.client().get(path);
+    return dashboard.client().get(path);
   }
 }

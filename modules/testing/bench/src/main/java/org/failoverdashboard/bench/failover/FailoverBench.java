@@ -47,73 +47,76 @@ public final class FailoverBench {
     LabDashboard.Options options =
         LabDashboard.Options.onFreePorts(
             commandContext.repository(), directory, commandContext.variables());
-    LabDashboard system = LabDashboard.starting(options, commandContext.time());
-    ShutdownHook.register("end-bench", system::close);
+    LabDashboard dashboard = LabDashboard.starting(options, commandContext.time());
+    ShutdownHook.register("end-bench", dashboard::close);
     CliConsole console = commandContext.console();
-    console.step("Starting Failover Dashboard and three servers", () -> bringUp(system, directory));
-    measure(system);
+    console.step(
+        "Starting Failover Dashboard and three servers", () -> startLab(dashboard, directory));
+    measure(dashboard);
   }
 
   /** The kill scenario is also written to failover.json. */
-  private Path write(FailoverScenario scenario, FailoverBenchResult result) {
+  private Path writeResult(FailoverScenario scenario, FailoverBenchResult result) {
     Path directory = commandContext.repository().resolve("target/bench");
     if (scenario == FailoverScenario.KILL) {
       result.write(directory.resolve("failover.json"));
     }
-    Path file = directory.resolve(settings.file(scenario));
+    Path file = directory.resolve(settings.resultFileName(scenario));
     result.write(file);
     return file;
   }
 
-  private void bringUp(LabDashboard system, Path directory) {
-    Path place = directory.resolve("bench");
+  private void startLab(LabDashboard dashboard, Path directory) {
+    Path clusterDirectory = directory.resolve("bench");
     LabSpec spec =
         settings.sync()
-            ? LabSpec.synchronous("bench", place, REGIONS)
-            : LabSpec.asynchronous("bench", place, REGIONS);
-    LabSpec networked = settings.proxies() ? spec : spec.withoutProxies();
-    system.startLab(
-        List.of(networked.with(settings.server()).walSegmentsOf(settings.walSegmentMegabytes())));
+            ? LabSpec.synchronous("bench", clusterDirectory, REGIONS)
+            : LabSpec.asynchronous("bench", clusterDirectory, REGIONS);
+    LabSpec effectiveSpec = settings.proxies() ? spec : spec.withoutProxies();
+    dashboard.startLab(
+        List.of(
+            effectiveSpec.with(settings.server()).walSegmentsOf(settings.walSegmentMegabytes())));
     if (settings.latency()) {
-      RegionLatency.apply(cluster(system), DemoTopology.OBSERVER_REGION);
+      RegionLatency.apply(cluster(dashboard), DemoTopology.INSTANCE_REGION);
     }
-    system.awaitReady();
-    system.importInventory(this::withoutCoolDown);
-    system.awaitHealthy();
+    dashboard.awaitReady();
+    dashboard.importInventory(this::withoutCoolDown);
+    dashboard.awaitHealthy();
   }
 
-  private void measure(LabDashboard system) {
-    LabCluster cluster = cluster(system);
+  private void measure(LabDashboard dashboard) {
+    LabCluster cluster = cluster(dashboard);
     try (BenchClients clients =
         BenchClients.start(cluster, settings.commitTimeout(), commandContext.time())) {
-      settle();
+      warmUp();
       for (FailoverScenario scenario : settings.scenarios()) {
-        FailoverTrial trial = new FailoverTrial(scenario, system, cluster, clients, commandContext);
-        report(scenario, runs(trial, cluster, scenario));
+        FailoverTrial trial =
+            new FailoverTrial(scenario, dashboard, cluster, clients, commandContext);
+        report(scenario, runTrials(trial, cluster, scenario));
       }
     }
   }
 
-  private FailoverBenchResult runs(
+  private FailoverBenchResult runTrials(
       FailoverTrial trial, LabCluster cluster, FailoverScenario scenario) {
     List<Run> runs = new ArrayList<>();
     for (int number = 1; number <= settings.runs(); number++) {
       Run run = trial.run();
       runs.add(run);
-      commandContext.console().print(scenario.word() + " " + run.line(number));
+      commandContext.console().print(scenario.label() + " " + run.formatLine(number));
     }
     return new FailoverBenchResult(
-        scenario.word(),
-        word(settings.sync()),
-        word(settings.latency()),
-        word(settings.proxies()),
+        scenario.label(),
+        formatOnOff(settings.sync()),
+        formatOnOff(settings.latency()),
+        formatOnOff(settings.proxies()),
         settings.walSegmentMegabytes(),
-        version(cluster),
+        serverVersion(cluster),
         runs);
   }
 
   private void report(FailoverScenario scenario, FailoverBenchResult result) {
-    Path file = write(scenario, result);
+    Path file = writeResult(scenario, result);
     CliConsole console = commandContext.console();
     console.print("");
     console.print(
@@ -126,12 +129,12 @@ public final class FailoverBench {
                 result.latency(),
                 result.proxies(),
                 result.walSegmentMb()));
-    console.print(result.table());
+    console.print(result.formatTable());
     console.print("Written to " + file);
   }
 
   /** The JIT compiler uses both cores for a while after startup. */
-  private void settle() {
+  private void warmUp() {
     commandContext
         .console()
         .step(
@@ -141,12 +144,12 @@ public final class FailoverBench {
 
   /** The runs are only seconds apart. */
   private InventoryForm withoutCoolDown(InventoryForm inventory) {
-    Long maxLoss = settings.sync() ? null : Long.valueOf(DemoTopology.CATALOG_MAX_LOSS_BYTES);
+    Long maxLossBytes = settings.sync() ? null : Long.valueOf(DemoTopology.CATALOG_MAX_LOSS_BYTES);
     // With asynchronous replication, an unresponsive primary is not failed over by default.
-    String whenSilent = settings.sync() ? null : "fail_over";
+    String onUnresponsive = settings.sync() ? null : "fail_over";
     PolicyForm policy =
-        PolicyForm.fastest(maxLoss, 0L, 0L)
-            .with(PolicyField.ON_SILENCE_WITHOUT_QUORUM, whenSilent)
+        PolicyForm.fastest(maxLossBytes, 0L, 0L)
+            .with(PolicyField.ON_SILENCE_WITHOUT_QUORUM, onUnresponsive)
             .with(PolicyField.PROFILE, settings.profile().word());
     return withPolicy(inventory, policy);
   }
@@ -161,15 +164,15 @@ public final class FailoverBench {
             .toList());
   }
 
-  private static LabCluster cluster(LabDashboard system) {
-    return system.lab().clusters().getFirst();
+  private static LabCluster cluster(LabDashboard dashboard) {
+    return dashboard.lab().clusters().getFirst();
   }
 
-  private static String word(boolean on) {
-    return on ? "on" : "off";
+  private static String formatOnOff(boolean enabled) {
+    return enabled ? "on" : "off";
   }
 
-  static String version(LabCluster cluster) {
+  static String serverVersion(LabCluster cluster) {
     try (Connection connection = cluster.primary().orElseThrow().server().connect("postgres")) {
       return Sql.one(connection, "SHOW server_version", row -> row.getString(1));
     } catch (SQLException e) {

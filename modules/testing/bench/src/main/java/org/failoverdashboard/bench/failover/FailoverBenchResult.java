@@ -26,7 +26,7 @@ public record FailoverBenchResult(
     int walSegmentMb,
     String pg,
     List<Run> runs) {
-  private static final String ROW = "%-34s %8.1f %8.1f %8.1f %8.1f%n";
+  private static final String ROW_FORMAT = "%-34s %8.1f %8.1f %8.1f %8.1f%n";
   private static final List<String> PHASES =
       List.of("confirmed", "fenced", "promoted", "writable", "published", "streaming_again");
 
@@ -51,7 +51,7 @@ public record FailoverBenchResult(
       int lateCommits,
       Map<String, Double> phasesMs) {
 
-    String line(int number) {
+    String formatLine(int number) {
       return "run %2d: RTO %.1f ms, detected after %.1f ms, promoted in %.1f ms, %d rows lost, %d late commits"
           .formatted(number, rtoMs, detectMs, promoteMs, lostRows, lateCommits);
     }
@@ -62,28 +62,33 @@ public record FailoverBenchResult(
   }
 
   /** Minimum, median, 95th percentile and maximum of each figure. */
-  String table() {
+  String formatTable() {
     StringBuilder table = new StringBuilder();
     table.append(String.format("%-34s %8s %8s %8s %8s%n", "ms", "min", "median", "p95", "max"));
-    append(table, "RTO: last to first commit", Run::rtoMs);
-    append(table, "detection: fault to confirmed", Run::detectMs);
-    append(table, "promotion: confirmed to promoted", Run::promoteMs);
+    appendRow(table, "RTO: last to first commit", Run::rtoMs);
+    appendRow(table, "detection: fault to confirmed", Run::detectMs);
+    appendRow(table, "promotion: confirmed to promoted", Run::promoteMs);
     for (String phase : PHASES) {
-      append(table, "suspected to " + phase, run -> run.phasesMs().getOrDefault(phase, Double.NaN));
+      appendRow(
+          table, "suspected to " + phase, run -> run.phasesMs().getOrDefault(phase, Double.NaN));
     }
-    long lost = runs.stream().mapToLong(Run::lostRows).sum();
-    long late = runs.stream().mapToLong(Run::lateCommits).sum();
-    table.append("acknowledged rows lost in ").append(runs.size()).append(" runs: ").append(lost);
-    table.append(", acknowledged by two nodes at once: ").append(late);
+    long lostRows = runs.stream().mapToLong(Run::lostRows).sum();
+    long lateCommits = runs.stream().mapToLong(Run::lateCommits).sum();
+    table
+        .append("acknowledged rows lost in ")
+        .append(runs.size())
+        .append(" runs: ")
+        .append(lostRows);
+    table.append(", acknowledged by two nodes at once: ").append(lateCommits);
     return table.toString();
   }
 
-  private void append(StringBuilder table, String name, ToDoubleFunction<Run> figure) {
-    double[] sorted = runs.stream().mapToDouble(figure).filter(Double::isFinite).sorted().toArray();
+  private void appendRow(StringBuilder table, String name, ToDoubleFunction<Run> metric) {
+    double[] sorted = runs.stream().mapToDouble(metric).filter(Double::isFinite).sorted().toArray();
     if (sorted.length > 0) {
       table.append(
           String.format(
-              ROW,
+              ROW_FORMAT,
               name,
               sorted[0],
               percentile(sorted, 0.5),
@@ -93,7 +98,7 @@ public record FailoverBenchResult(
   }
 
   /** The smallest value that at least this share of all values does not exceed. */
-  public static double percentile(double[] sorted, double share) {
-    return sorted[Math.max(0, (int) Math.ceil(share * sorted.length) - 1)];
+  public static double percentile(double[] sorted, double quantile) {
+    return sorted[Math.max(0, (int) Math.ceil(quantile * sorted.length) - 1)];
   }
 }

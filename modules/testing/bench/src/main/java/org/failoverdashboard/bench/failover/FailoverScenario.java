@@ -74,7 +74,7 @@ enum FailoverScenario {
   abstract void strike(Target target);
 
   /** Whether the fault is removed after the failover. */
-  boolean isUndone() {
+  boolean needsUndo() {
     return this == HANG || this == PARTITION;
   }
 
@@ -86,18 +86,18 @@ enum FailoverScenario {
   }
 
   /** The name on the command line and in results. */
-  String word() {
+  String label() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  static FailoverScenario of(String word) {
-    Optional<FailoverScenario> found =
-        Stream.of(values()).filter(scenario -> scenario.word().equals(word)).findFirst();
-    return found.orElseThrow(
-        () -> new LauncherException("There is no scenario '" + word + "'; there are: " + words()));
+  static FailoverScenario parse(String text) {
+    Optional<FailoverScenario> match =
+        Stream.of(values()).filter(scenario -> scenario.label().equals(text)).findFirst();
+    return match.orElseThrow(() ->
+        new LauncherException("There is no scenario '" + text + "'; there are: " + allLabels()));
   }
 
-  private static String words() {
-    return Stream.of(values()).map(FailoverScenario::word).collect(Collectors.joining(", "));
+  private static String allLabels() {
+    return Stream.of(values()).map(FailoverScenario::label).collect(Collectors.joining(", "));
   }
 }

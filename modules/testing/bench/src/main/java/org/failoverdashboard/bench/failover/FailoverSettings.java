@@ -40,29 +40,31 @@ record FailoverSettings(
           "wal-segment-mb");
 
   static FailoverSettings parse(List<String> arguments) {
-    CliArguments parsed = CliArguments.parse(arguments, OPTIONS);
+    CliArguments options = CliArguments.parse(arguments, OPTIONS);
     List<FailoverScenario> scenarios =
-        Stream.of(parsed.option("scenario", "kill").split(",")).map(FailoverScenario::of).toList();
-    boolean latency = parsed.isOn("latency", false);
+        Stream.of(options.option("scenario", "kill").split(","))
+            .map(FailoverScenario::parse)
+            .toList();
+    boolean latency = options.isOn("latency", false);
     boolean needsProxies = latency || scenarios.stream().anyMatch(FailoverScenario::needsProxies);
-    boolean proxies = parsed.isOn("proxies", needsProxies);
+    boolean proxies = options.isOn("proxies", needsProxies);
     if (needsProxies && !proxies) {
       throw new LauncherException(
           "Latency and partitions are made by proxies: remove --proxies off.");
     }
-    TimingProfile profile = TimingProfile.of(parsed.option("profile", "fastest"));
+    TimingProfile profile = TimingProfile.of(options.option("profile", "fastest"));
     if (profile == null) {
       throw new LauncherException("--profile must be balanced or fastest.");
     }
     return new FailoverSettings(
-        parsed.count("runs", 20),
-        parsed.isOn("sync", true),
+        options.count("runs", 20),
+        options.isOn("sync", true),
         latency,
         proxies,
-        Duration.ofSeconds(parsed.count("settle", 30)),
+        Duration.ofSeconds(options.count("settle", 30)),
         scenarios,
-        parsed.walSegment(LabSpec.WAL_SEGMENT_MEGABYTES),
-        parsed.settings("set"),
+        options.walSegment(LabSpec.WAL_SEGMENT_MEGABYTES),
+        options.settings("set"),
         profile);
   }
 
@@ -70,7 +72,7 @@ record FailoverSettings(
     return latency ? Duration.ofSeconds(1) : BenchClients.COMMIT_TIMEOUT;
   }
 
-  String file(FailoverScenario scenario) {
-    return "failover-" + scenario.word() + "-" + (sync ? "sync" : "async") + ".json";
+  String resultFileName(FailoverScenario scenario) {
+    return "failover-" + scenario.label() + "-" + (sync ? "sync" : "async") + ".json";
   }
 }

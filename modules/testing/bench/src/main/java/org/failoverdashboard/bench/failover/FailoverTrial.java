@@ -28,32 +28,32 @@ import org.failoverdashboard.launcher.LauncherException;
 
 /** One benchmark run, from the injected primary failure until the cluster is healthy again. */
 final class FailoverTrial {
-  private static final Duration LIMIT = Duration.ofSeconds(90);
-  private static final Duration POLL = Duration.ofMillis(50);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /** How long the clients write before each fault. */
-  static final Duration CALM = Duration.ofSeconds(2);
+  static final Duration SETTLE_TIME = Duration.ofSeconds(2);
 
   /** How long after its successor's first commit the old primary is freed again. */
-  private static final Duration FREED_AFTER = Duration.ofSeconds(3);
+  private static final Duration UNDO_DELAY = Duration.ofSeconds(3);
 
   private final FailoverScenario scenario;
-  private final LabDashboard system;
+  private final LabDashboard dashboard;
   private final LabCluster cluster;
   private final LabWriter writer;
   private final LocalWriters local;
   private final CommandContext commandContext;
   private final Time time;
-  private final Set<Long> lostBefore = new HashSet<>();
+  private final Set<Long> previouslyLost = new HashSet<>();
 
   FailoverTrial(
       FailoverScenario scenario,
-      LabDashboard system,
+      LabDashboard dashboard,
       LabCluster cluster,
       BenchClients clients,
       CommandContext commandContext) {
     this.scenario = scenario;
-    this.system = system;
+    this.dashboard = dashboard;
     this.cluster = cluster;
     this.writer = clients.writer();
     this.local = clients.local();
@@ -62,70 +62,70 @@ final class FailoverTrial {
   }
 
   Run run() {
-    LabNode primary = calmPrimary();
-    lostBefore.addAll(lostOn(primary));
+    LabNode primary = awaitStablePrimary();
+    previouslyLost.addAll(lostRowsOn(primary));
     FailoverScenario.Target target =
-        new FailoverScenario.Target(cluster.name(), primary, system.client());
-    long beforeNanos = time.nanoTime();
-    Instant struckAt = time.now();
+        new FailoverScenario.Target(cluster.name(), primary, dashboard.client());
+    long faultNanos = time.nanoTime();
+    Instant faultAt = time.now();
     scenario.strike(target);
-    await("writes on another node", () -> laterCommit(beforeNanos, primary));
-    if (scenario.isUndone()) {
-      commandContext.pause(FREED_AFTER);
+    await("writes on another node", () -> commitOnNewPrimary(faultNanos, primary));
+    if (scenario.needsUndo()) {
+      commandContext.pause(UNDO_DELAY);
       scenario.undo(target);
     }
-    JsonNode incident = await("the end of the incident", () -> ended(struckAt, primary));
-    system.awaitHealthy();
+    JsonNode incident = await("the end of the incident", () -> findEndedIncident(faultAt, primary));
+    dashboard.awaitHealthy();
     LabNode successor = await("a primary", cluster::primary);
     if (!cluster.awaitStreaming(successor)) {
       throw new LauncherException(
           "Not all standbys streamed from " + successor.name() + " in time.");
     }
-    return measured(incident, primary, successor, struckAt, beforeNanos);
+    return measureRun(incident, primary, successor, faultAt, faultNanos);
   }
 
-  private Run measured(
-      JsonNode incident, LabNode primary, LabNode successor, Instant struckAt, long beforeNanos) {
-    CommitGap gap = writer.longestGapSince(beforeNanos - CALM.toNanos() / 2).orElseThrow();
-    Map<String, Double> phases = phases(incident);
-    List<AcknowledgedCommit> since =
+  private Run measureRun(
+      JsonNode incident, LabNode primary, LabNode successor, Instant faultAt, long faultNanos) {
+    CommitGap gap = writer.longestGapSince(faultNanos - SETTLE_TIME.toNanos() / 2).orElseThrow();
+    Map<String, Double> phases = phaseTimes(incident);
+    List<AcknowledgedCommit> recentCommits =
         Stream.concat(writer.acknowledged().stream(), local.acknowledged().stream())
-            .filter(row -> row.nanoTime() - beforeNanos > 0)
+            .filter(row -> row.nanoTime() - faultNanos > 0)
             .toList();
     return new Run(
         gap.length().toNanos() / 1e6,
-        sinceStrike(incident, "CONFIRMED", struckAt),
+        millisSinceFault(incident, "CONFIRMED", faultAt),
         phases.getOrDefault("promoted", Double.NaN) - phases.getOrDefault("confirmed", Double.NaN),
-        newlyLost(successor),
-        new LateCommits(since, primary.name()).count(),
+        countNewlyLostRows(successor),
+        new LateCommits(recentCommits, primary.name()).count(),
         phases);
   }
 
   /** Everything streams, and the writers have been writing for a while. */
-  private LabNode calmPrimary() {
-    system.awaitHealthy();
+  private LabNode awaitStablePrimary() {
+    dashboard.awaitHealthy();
     LabNode primary = await("a primary", cluster::primary);
     if (!cluster.awaitStreaming(primary)) {
       throw new LauncherException("The standbys of " + primary.name() + " do not stream in time.");
     }
-    commandContext.pause(CALM);
+    commandContext.pause(SETTLE_TIME);
     return primary;
   }
 
-  private Optional<Boolean> laterCommit(long nanoTime, LabNode struck) {
+  private Optional<Boolean> commitOnNewPrimary(long nanoTime, LabNode failedNode) {
     return writer
         .latest()
-        .filter(row -> row.nanoTime() - nanoTime > 0 && !row.node().equals(struck.name()))
+        .filter(row -> row.nanoTime() - nanoTime > 0 && !row.node().equals(failedNode.name()))
         .map(row -> true);
   }
 
-  private Optional<JsonNode> ended(Instant struckAt, LabNode struck) {
-    for (JsonNode incident : system.client().get("/api/v1/incidents?limit=5").path("items")) {
-      boolean ours =
-          incident.path("old_primary").asText().equals(struck.name())
+  private Optional<JsonNode> findEndedIncident(Instant faultAt, LabNode failedNode) {
+    for (JsonNode incident : dashboard.client().get("/api/v1/incidents?limit=5").path("items")) {
+      boolean matches =
+          incident.path("old_primary").asText().equals(failedNode.name())
               && !incident.path("ended_at").isNull()
-              && !Instant.parse(incident.path("ended_at").asText()).isBefore(struckAt);
-      if (ours) {
+              && !Instant.parse(incident.path("ended_at").asText()).isBefore(faultAt);
+      if (matches) {
         return Optional.of(incident);
       }
     }
@@ -133,7 +133,7 @@ final class FailoverTrial {
   }
 
   /** When each was reached first, in ms since the incident began. */
-  static Map<String, Double> phases(JsonNode incident) {
+  static Map<String, Double> phaseTimes(JsonNode incident) {
     Map<String, Double> phases = new LinkedHashMap<>();
     for (JsonNode phase : incident.path("phases")) {
       phases.putIfAbsent(
@@ -144,50 +144,50 @@ final class FailoverTrial {
   }
 
   /** NaN where the incident has no such phase: a switchover confirms nothing. */
-  private static double sinceStrike(JsonNode incident, String name, Instant struckAt) {
+  private static double millisSinceFault(JsonNode incident, String name, Instant faultAt) {
     for (JsonNode phase : incident.path("phases")) {
       if (phase.path("phase").asText().equals(name)) {
-        Instant reached = Instant.parse(phase.path("at").asText());
-        return Duration.between(struckAt, reached).toNanos() / 1e6;
+        Instant reachedAt = Instant.parse(phase.path("at").asText());
+        return Duration.between(faultAt, reachedAt).toNanos() / 1e6;
       }
     }
     return Double.NaN;
   }
 
   /** A row lost in an earlier run is missing on every later primary, too. */
-  private int newlyLost(LabNode successor) {
-    Set<Long> lost = lostOn(successor);
-    lost.removeAll(lostBefore);
-    lostBefore.addAll(lost);
-    return lost.size();
+  private int countNewlyLostRows(LabNode successor) {
+    Set<Long> lostIds = lostRowsOn(successor);
+    lostIds.removeAll(previouslyLost);
+    previouslyLost.addAll(lostIds);
+    return lostIds.size();
   }
 
-  private Set<Long> lostOn(LabNode node) {
+  private Set<Long> lostRowsOn(LabNode node) {
     try {
-      Set<Long> lost = new HashSet<>(writer.lostRows(node));
-      local.lostRows(node).forEach(row -> lost.add(row.id()));
-      return lost;
+      Set<Long> lostIds = new HashSet<>(writer.lostRows(node));
+      local.lostRows(node).forEach(row -> lostIds.add(row.id()));
+      return lostIds;
     } catch (SQLException e) {
       throw new LauncherException("Cannot count the lost rows: " + e.getMessage(), e);
     }
   }
 
-  private <T> T await(String what, Supplier<Optional<T>> condition) {
-    long limit = time.nanoTime() + LIMIT.toNanos();
+  private <T> T await(String description, Supplier<Optional<T>> condition) {
+    long limit = time.nanoTime() + TIMEOUT.toNanos();
     while (time.nanoTime() - limit < 0) {
-      Optional<T> found = condition.get();
-      if (found.isPresent()) {
-        return found.get();
+      Optional<T> result = condition.get();
+      if (result.isPresent()) {
+        return result.get();
       }
-      commandContext.pause(POLL);
+      commandContext.pause(POLL_INTERVAL);
     }
     throw new LauncherException(
         "Timed out after "
-            + LIMIT.toSeconds()
+            + TIMEOUT.toSeconds()
             + " s waiting for "
-            + what
+            + description
             + ": "
-            + system.status(cluster));
+            + dashboard.status(cluster));
   }
 
   /**
@@ -201,7 +201,7 @@ final class FailoverTrial {
 
     /** How many there are; zero means that the two never overlapped. */
     int count() {
-      OptionalLong first = firstElsewhere();
+      OptionalLong first = firstSuccessorCommit();
       if (first.isEmpty()) {
         return 0;
       }
@@ -212,11 +212,11 @@ final class FailoverTrial {
               .count());
     }
 
-    private OptionalLong firstElsewhere() {
+    private OptionalLong firstSuccessorCommit() {
       return commits.stream()
           .filter(row -> !row.node().equals(oldPrimary))
           .mapToLong(AcknowledgedCommit::nanoTime)
-          .reduce((one, other) -> one - other <= 0 ? one : other);
+          .reduce((left, other) -> left - other <= 0 ? left : other);
     }
   }
 }

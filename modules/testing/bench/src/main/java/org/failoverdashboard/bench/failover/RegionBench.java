@@ -40,33 +40,33 @@ public final class RegionBench {
   private static final String REGION = "eu-central-1";
 
   /** Where the standbys stand, by turns: two places that testify when the region is lost. */
-  private static final List<String> ELSEWHERE = List.of("eu-west-1", "us-east-1");
+  private static final List<String> OTHER_REGIONS = List.of("eu-west-1", "us-east-1");
 
   /** Many writers share the cores with the servers; an outage is measured to so much. */
-  private static final Duration WRITE_EVERY = Duration.ofMillis(25);
+  private static final Duration WRITE_INTERVAL = Duration.ofMillis(25);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
   private static final Duration LIMIT = Duration.ofMinutes(5);
-  private static final Duration POLL = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /** The writers write so long before each event. */
-  private static final Duration CALM = Duration.ofSeconds(3);
+  private static final Duration SETTLE_TIME = Duration.ofSeconds(3);
 
   private final int clusters;
-  private final Duration settle;
+  private final Duration settleTime;
   private final CommandContext commandContext;
 
-  private RegionBench(int clusters, Duration settle, CommandContext commandContext) {
+  private RegionBench(int clusters, Duration settleTime, CommandContext commandContext) {
     this.clusters = clusters;
-    this.settle = settle;
+    this.settleTime = settleTime;
     this.commandContext = commandContext;
   }
 
   public static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments parsed = CliArguments.parse(arguments, Set.of("clusters", "settle"));
+    CliArguments options = CliArguments.parse(arguments, Set.of("clusters", "settle"));
     new RegionBench(
-            parsed.count("clusters", 12),
-            Duration.ofSeconds(parsed.count("settle", 30)),
+            options.count("clusters", 12),
+            Duration.ofSeconds(options.count("settle", 30)),
             commandContext)
         .measure();
   }
@@ -74,54 +74,60 @@ public final class RegionBench {
   private void measure() {
     Path directory = StateDirectory.of(commandContext.repository(), "bench");
     StateDirectory.lockAndClear(directory, "A benchmark");
-    LabDashboard system =
+    LabDashboard dashboard =
         LabDashboard.starting(
             LabDashboard.Options.onFreePorts(
                 commandContext.repository(), directory, commandContext.variables()),
             commandContext.time());
-    ShutdownHook.register("end-bench", system::close);
+    ShutdownHook.register("end-bench", dashboard::close);
     CliConsole console = commandContext.console();
     console.step(
         "Starting Failover Dashboard and " + clusters + " clusters of two servers",
-        () -> bringUp(system, directory));
+        () -> startLab(dashboard, directory));
     Map<LabCluster, LabWriter> writers = new LinkedHashMap<>();
-    system.lab().clusters().forEach(cluster -> writers.put(cluster, writer(cluster)));
-    console.step("Warming up", () -> commandContext.pause(settle));
+    dashboard.lab().clusters().forEach(cluster -> writers.put(cluster, startWriter(cluster)));
+    console.step("Warming up", () -> commandContext.pause(settleTime));
     List<Event> events = new ArrayList<>();
     try {
-      events.add(event("evacuated", system, writers, () -> order(system, "evacuate"), false));
-      events.add(event("failed back", system, writers, () -> order(system, "return"), true));
-      events.add(event(RegionResult.LOST, system, writers, () -> lose(system), false));
+      events.add(
+          measureEvent(
+              "evacuated", dashboard, writers, () -> requestMove(dashboard, "evacuate"), false));
+      events.add(
+          measureEvent(
+              "failed back", dashboard, writers, () -> requestMove(dashboard, "return"), true));
+      events.add(
+          measureEvent(
+              RegionResult.REGION_LOST, dashboard, writers, () -> killRegion(dashboard), false));
     } finally {
       writers.values().forEach(LabWriter::close);
     }
     RegionResult result = new RegionResult(clusters, events);
     Path file = commandContext.repository().resolve("target/bench/region.json");
     ResultFile.write(file, result);
-    console.print(result.table());
+    console.print(result.formatTable());
     console.print("Written to " + file);
-    List<String> missed = result.missed();
-    if (!missed.isEmpty()) {
-      throw new LauncherException(String.join(" ", missed));
+    List<String> missedGoals = result.missedGoals();
+    if (!missedGoals.isEmpty()) {
+      throw new LauncherException(String.join(" ", missedGoals));
     }
   }
 
-  private LabWriter writer(LabCluster cluster) {
-    return LabWriter.start(cluster, WRITE_EVERY, TIMEOUT, commandContext.time());
+  private LabWriter startWriter(LabCluster cluster) {
+    return LabWriter.start(cluster, WRITE_INTERVAL, TIMEOUT, commandContext.time());
   }
 
-  private void bringUp(LabDashboard system, Path directory) {
+  private void startLab(LabDashboard dashboard, Path directory) {
     List<LabSpec> specs = new ArrayList<>();
     for (int number = 1; number <= clusters; number++) {
       String name = "c%02d".formatted(number);
-      String other = ELSEWHERE.get(number % ELSEWHERE.size());
+      String other = OTHER_REGIONS.get(number % OTHER_REGIONS.size());
       specs.add(
           LabSpec.asynchronous(name, directory.resolve(name), REGION, other).withoutProxies());
     }
-    system.startLab(specs);
-    system.awaitReady();
-    system.importInventory(RegionBench::withoutCoolDown);
-    system.awaitHealthy();
+    dashboard.startLab(specs);
+    dashboard.awaitReady();
+    dashboard.importInventory(RegionBench::withoutCoolDown);
+    dashboard.awaitHealthy();
   }
 
   /** One event follows the other. */
@@ -133,75 +139,86 @@ public final class RegionBench {
   /**
    * Has it happen, and measures each cluster until it takes writes where it should.
    *
-   * @param home whether that is the region; otherwise it is anywhere else
+   * @param inHomeRegion whether that is the region; otherwise it is anywhere else
    */
-  private Event event(
-      String what,
-      LabDashboard system,
+  private Event measureEvent(
+      String description,
+      LabDashboard dashboard,
       Map<LabCluster, LabWriter> writers,
-      Runnable happens,
-      boolean home) {
-    await("every cluster to be healthy again", () -> isCalm(system));
-    commandContext.pause(CALM);
+      Runnable action,
+      boolean inHomeRegion) {
+    await("every cluster to be healthy again", () -> isSettled(dashboard));
+    commandContext.pause(SETTLE_TIME);
     long before = commandContext.time().nanoTime();
-    Instant begun = commandContext.time().now();
-    happens.run();
+    Instant startedAt = commandContext.time().now();
+    action.run();
     writers.forEach((cluster, writer) ->
         await(
-            cluster.name() + " to accept writes " + (home ? "in " : "outside ") + REGION,
-            () -> writes(cluster, writer, home)));
-    await("the incident of every cluster", () -> phases(system, begun).size() == clusters);
-    Map<String, Map<String, Double>> phases = phases(system, begun);
+            cluster.name() + " to accept writes " + (inHomeRegion ? "in " : "outside ") + REGION,
+            () -> isWriting(cluster, writer, inHomeRegion)));
+    await(
+        "the incident of every cluster", () -> phaseTimes(dashboard, startedAt).size() == clusters);
+    Map<String, Map<String, Double>> phases = phaseTimes(dashboard, startedAt);
     List<Outage> outages = new ArrayList<>();
     writers.forEach((cluster, writer) ->
         outages.add(
-            outage(cluster, writer, before, home, phases.getOrDefault(cluster.name(), Map.of()))));
-    Event event = new Event(what, outages);
-    commandContext.console().print(event.line());
+            measureOutage(
+                cluster,
+                writer,
+                before,
+                inHomeRegion,
+                phases.getOrDefault(cluster.name(), Map.of()))));
+    Event event = new Event(description, outages);
+    commandContext.console().print(event.formatLine());
     return event;
   }
 
   /** Of each cluster that takes writes again, by its newest incident since then. */
-  private static Map<String, Map<String, Double>> phases(LabDashboard system, Instant since) {
+  private static Map<String, Map<String, Double>> phaseTimes(
+      LabDashboard dashboard, Instant since) {
     Map<String, Map<String, Double>> phases = new HashMap<>();
-    for (JsonNode incident : system.client().get("/api/v1/incidents?limit=1000").path("items")) {
-      Map<String, Double> reached = FailoverTrial.phases(incident);
-      if (reached.containsKey("writable")
+    for (JsonNode incident : dashboard.client().get("/api/v1/incidents?limit=1000").path("items")) {
+      Map<String, Double> incidentPhases = FailoverTrial.phaseTimes(incident);
+      if (incidentPhases.containsKey("writable")
           && !Instant.parse(incident.path("started_at").asText()).isBefore(since)) {
-        phases.putIfAbsent(incident.path("cluster").asText(), reached);
+        phases.putIfAbsent(incident.path("cluster").asText(), incidentPhases);
       }
     }
     return phases;
   }
 
   /** Old primaries are copied anew, many at once: that takes its time. */
-  private static boolean isCalm(LabDashboard system) {
-    boolean ended =
-        system
+  private static boolean isSettled(LabDashboard dashboard) {
+    boolean movesEnded =
+        dashboard
             .client()
             .get("/api/v1/moves")
             .path("items")
             .valueStream()
             .noneMatch(move -> move.path("ended_at").isNull());
-    return ended
-        && system.lab().clusters().stream()
-            .map(cluster -> system.status(cluster).path("diagnosis").path("kind").asText())
+    return movesEnded
+        && dashboard.lab().clusters().stream()
+            .map(cluster -> dashboard.status(cluster).path("diagnosis").path("kind").asText())
             .allMatch("HEALTHY"::equals);
   }
 
-  private static boolean writes(LabCluster cluster, LabWriter writer, boolean home) {
+  private static boolean isWriting(LabCluster cluster, LabWriter writer, boolean inHomeRegion) {
     return writer
         .latest()
-        .filter(row -> cluster.node(row.node()).region().equals(REGION) == home)
+        .filter(row -> cluster.node(row.node()).region().equals(REGION) == inHomeRegion)
         .isPresent();
   }
 
-  private static Outage outage(
-      LabCluster cluster, LabWriter writer, long before, boolean home, Map<String, Double> phases) {
-    long servedAgain =
+  private static Outage measureOutage(
+      LabCluster cluster,
+      LabWriter writer,
+      long before,
+      boolean inHomeRegion,
+      Map<String, Double> phases) {
+    long recoveredNanos =
         writer.acknowledged().stream()
             .filter(row -> row.nanoTime() - before > 0)
-            .filter(row -> cluster.node(row.node()).region().equals(REGION) == home)
+            .filter(row -> cluster.node(row.node()).region().equals(REGION) == inHomeRegion)
             .findFirst()
             .orElseThrow()
             .nanoTime();
@@ -209,9 +226,9 @@ public final class RegionBench {
     try {
       return new Outage(
           cluster.name(),
-          longest(writer, before, true),
-          longest(writer, before, false),
-          (servedAgain - before) / 1e6,
+          longestGapMs(writer, before, true),
+          longestGapMs(writer, before, false),
+          (recoveredNanos - before) / 1e6,
           writer.lostRows(successor).size(),
           phases);
     } catch (SQLException e) {
@@ -223,9 +240,9 @@ public final class RegionBench {
    * The cluster's own outage ends on another node than it began; whatever else its client waited
    * for came from the neighbours on the same machine.
    */
-  private static double longest(LabWriter writer, long before, boolean changedNode) {
+  private static double longestGapMs(LabWriter writer, long before, boolean changedNode) {
     return writer
-            .gapsSince(before - CALM.toNanos() / 2)
+            .gapsSince(before - SETTLE_TIME.toNanos() / 2)
             .filter(gap -> gap.changedNode() == changedNode)
             .mapToLong(gap -> gap.length().toNanos())
             .max()
@@ -233,12 +250,14 @@ public final class RegionBench {
         / 1e6;
   }
 
-  private static void order(LabDashboard system, String what) {
+  private static void requestMove(LabDashboard dashboard, String action) {
     Answer answer =
-        system
+        dashboard
             .client()
             .send(
-                "POST", "/api/v1/regions/" + REGION + "/" + what, "{\"reason\": \"a benchmark\"}");
+                "POST",
+                "/api/v1/regions/" + REGION + "/" + action,
+                "{\"reason\": \"a benchmark\"}");
     if (answer.status() >= 300) {
       throw new LauncherException("The request returned " + answer.status() + ": " + answer.body());
     }
@@ -249,9 +268,9 @@ public final class RegionBench {
   }
 
   /** All its hosts lose power at once. */
-  private static void lose(LabDashboard system) {
+  private static void killRegion(LabDashboard dashboard) {
     List<CompletableFuture<Void>> kills =
-        system.lab().clusters().stream()
+        dashboard.lab().clusters().stream()
             .flatMap(cluster -> cluster.nodes().stream())
             .filter(node -> node.region().equals(REGION))
             .map(node -> CompletableFuture.runAsync(node.server()::killHost))
@@ -259,10 +278,10 @@ public final class RegionBench {
     kills.forEach(CompletableFuture::join);
   }
 
-  private void await(String what, BooleanSupplier happened) {
-    if (!commandContext.await(LIMIT, POLL, happened)) {
+  private void await(String description, BooleanSupplier condition) {
+    if (!commandContext.await(LIMIT, POLL_INTERVAL, condition)) {
       throw new LauncherException(
-          "Timed out after " + LIMIT.toMinutes() + " minutes waiting for " + what + ".");
+          "Timed out after " + LIMIT.toMinutes() + " minutes waiting for " + description + ".");
     }
   }
 }

@@ -14,15 +14,15 @@ import java.util.function.ToDoubleFunction;
  */
 @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
 record RegionResult(int clusters, List<Event> events) {
-  static final String LOST = "lost";
+  static final String REGION_LOST = "lost";
 
   /** What a planned move may cost each cluster. */
-  private static final int PLANNED_MS = 300;
+  private static final int MAX_PLANNED_OUTAGE_MS = 300;
 
   /** So long after the loss of its region the last cluster may be served again. */
-  private static final int LAST_SERVED_MS = 5_000;
+  private static final int MAX_RECOVERY_MS = 5_000;
 
-  private static final String ROW = "%-14s %10s %10s %10s %14s %14s %10s%n";
+  private static final String ROW_FORMAT = "%-14s %10s %10s %10s %14s %14s %10s%n";
 
   /**
    * What happened to the region.
@@ -31,25 +31,25 @@ record RegionResult(int clusters, List<Event> events) {
    * @param outages of each cluster
    */
   record Event(String what, List<Outage> outages) {
-    private double[] sorted(ToDoubleFunction<Outage> figure) {
-      return outages.stream().mapToDouble(figure).sorted().toArray();
+    private double[] sortedValues(ToDoubleFunction<Outage> metric) {
+      return outages.stream().mapToDouble(metric).sorted().toArray();
     }
 
-    private double worst(ToDoubleFunction<Outage> figure) {
-      return outages.stream().mapToDouble(figure).max().orElse(0);
+    private double worst(ToDoubleFunction<Outage> metric) {
+      return outages.stream().mapToDouble(metric).max().orElse(0);
     }
 
     int lostRows() {
       return outages.stream().mapToInt(Outage::lostRows).sum();
     }
 
-    String line() {
-      double[] without = sorted(Outage::withoutWritesMs);
+    String formatLine() {
+      double[] outagesMs = sortedValues(Outage::withoutWritesMs);
       return "%s: %d clusters without writes for %.0f ms (median), %.0f ms at worst; %d rows lost"
           .formatted(
               what,
               outages.size(),
-              FailoverBenchResult.percentile(without, 0.5),
+              FailoverBenchResult.percentile(outagesMs, 0.5),
               worst(Outage::withoutWritesMs),
               lostRows());
     }
@@ -77,36 +77,36 @@ record RegionResult(int clusters, List<Event> events) {
    * The goals that were missed, each in a sentence. A region that is really lost may take rows with
    * it that no standby had yet; an order may not.
    */
-  List<String> missed() {
-    List<String> missed = new ArrayList<>();
+  List<String> missedGoals() {
+    List<String> missedGoals = new ArrayList<>();
     for (Event event : events) {
-      if (event.what().equals(LOST)) {
+      if (event.what().equals(REGION_LOST)) {
         double last = event.worst(Outage::servedAfterMs);
-        if (last > LAST_SERVED_MS) {
-          missed.add(
+        if (last > MAX_RECOVERY_MS) {
+          missedGoals.add(
               "The last cluster was served %.0f ms after the loss, and not within %d ms."
-                  .formatted(last, LAST_SERVED_MS));
+                  .formatted(last, MAX_RECOVERY_MS));
         }
         continue;
       }
-      double longest = event.worst(Outage::withoutWritesMs);
-      if (longest > PLANNED_MS) {
-        missed.add(
+      double longestOutageMs = event.worst(Outage::withoutWritesMs);
+      if (longestOutageMs > MAX_PLANNED_OUTAGE_MS) {
+        missedGoals.add(
             "Region %s: a cluster was without writes for %.0f ms, and not for %d ms at most."
-                .formatted(event.what(), longest, PLANNED_MS));
+                .formatted(event.what(), longestOutageMs, MAX_PLANNED_OUTAGE_MS));
       }
       if (event.lostRows() > 0) {
-        missed.add(
+        missedGoals.add(
             "Region %s: %d acknowledged rows were lost.".formatted(event.what(), event.lostRows()));
       }
     }
-    return missed;
+    return missedGoals;
   }
 
-  String table() {
+  String formatTable() {
     StringBuilder table = new StringBuilder();
     table.append(
-        ROW.formatted(
+        ROW_FORMAT.formatted(
             "the region",
             "min",
             "median",
@@ -115,12 +115,12 @@ record RegionResult(int clusters, List<Event> events) {
             "all after, ms",
             "rows lost"));
     for (Event event : events) {
-      double[] without = event.sorted(Outage::withoutWritesMs);
+      double[] outagesMs = event.sortedValues(Outage::withoutWritesMs);
       table.append(
-          ROW.formatted(
+          ROW_FORMAT.formatted(
               event.what(),
-              Math.round(without[0]),
-              Math.round(FailoverBenchResult.percentile(without, 0.5)),
+              Math.round(outagesMs[0]),
+              Math.round(FailoverBenchResult.percentile(outagesMs, 0.5)),
               Math.round(event.worst(Outage::withoutWritesMs)),
               Math.round(event.worst(Outage::otherwiseMs)),
               Math.round(event.worst(Outage::servedAfterMs)),

@@ -33,12 +33,12 @@ import org.failoverdashboard.regions.api.policy.TimingProfile;
  */
 public final class SummaryBench {
   private final CommandContext context;
-  private final LabDashboard system;
+  private final LabDashboard dashboard;
   private final LabCluster unmonitored;
 
-  private SummaryBench(CommandContext context, LabDashboard system, LabCluster unmonitored) {
+  private SummaryBench(CommandContext context, LabDashboard dashboard, LabCluster unmonitored) {
     this.context = context;
-    this.system = system;
+    this.dashboard = dashboard;
     this.unmonitored = unmonitored;
   }
 
@@ -46,13 +46,13 @@ public final class SummaryBench {
     CliArguments options =
         CliArguments.parse(arguments, Set.of("runs", "scenario", "set", "settle", "checkout"));
     int runs = options.count("runs", 11);
-    Duration settle = Duration.ofSeconds(options.count("settle", 20));
+    Duration settleTime = Duration.ofSeconds(options.count("settle", 20));
     Map<String, String> settings = options.settings("set");
     Path checkout =
         LauncherProcess.checkout(options.option("checkout", context.repository().toString()));
     List<FailoverScenario> scenarios =
         Stream.of(options.option("scenario", "kill,switchover,hang,partition").split(","))
-            .map(FailoverScenario::of)
+            .map(FailoverScenario::parse)
             .toList();
 
     SummaryBench bench =
@@ -61,12 +61,12 @@ public final class SummaryBench {
             .stepWithResult(
                 "Starting Failover Dashboard and three clusters",
                 () -> start(context, checkout, settings));
-    context.console().step("Warming up", () -> context.pause(settle));
+    context.console().step("Warming up", () -> context.pause(settleTime));
     List<Row> rows = new ArrayList<>();
     for (FailoverScenario scenario : scenarios) {
       rows.addAll(bench.measure(scenario, runs));
     }
-    bench.report(new SummaryResult(FailoverBench.version(bench.unmonitored), settings, rows));
+    bench.report(new SummaryResult(FailoverBench.serverVersion(bench.unmonitored), settings, rows));
   }
 
   private static SummaryBench start(
@@ -78,29 +78,30 @@ public final class SummaryBench {
             LabSpec.synchronous(name, directory.resolve(name), FailoverBench.REGIONS)
                 .withPostgresDefaults()
                 .with(settings);
-    LabDashboard system =
+    LabDashboard dashboard =
         LabDashboard.starting(
             LabDashboard.Options.onFreePorts(checkout, directory, context.variables()),
             context.time());
-    ShutdownHook.register("end-bench", system::close);
-    system.startLab(List.of(spec.apply("direct").withoutProxies(), spec.apply("proxied")));
+    ShutdownHook.register("end-bench", dashboard::close);
+    dashboard.startLab(List.of(spec.apply("direct").withoutProxies(), spec.apply("proxied")));
     LabCluster unmonitored = LabCluster.start(spec.apply("floor").withoutProxies(), context.time());
     ShutdownHook.register("end-floor", unmonitored::close);
-    system.awaitReady();
-    SummaryBench bench = new SummaryBench(context, system, unmonitored);
+    dashboard.awaitReady();
+    SummaryBench bench = new SummaryBench(context, dashboard, unmonitored);
     bench.useProfile(TimingProfile.BALANCED);
     return bench;
   }
 
   /** A timeout dominates a hang or partition, so these have no floor and need fewer runs. */
   private List<Row> measure(FailoverScenario scenario, int runs) {
-    boolean hasFloor = scenario == FailoverScenario.KILL || scenario == FailoverScenario.SWITCHOVER;
-    int rounds = hasFloor ? runs : Math.ceilDiv(runs, 3);
-    List<Double> floor = new ArrayList<>();
+    boolean hasBaseline =
+        scenario == FailoverScenario.KILL || scenario == FailoverScenario.SWITCHOVER;
+    int rounds = hasBaseline ? runs : Math.ceilDiv(runs, 3);
+    List<Double> baselineMs = new ArrayList<>();
     Map<TimingProfile, List<Run>> results = new EnumMap<>(TimingProfile.class);
     for (int round = 1; round <= rounds; round++) {
-      if (hasFloor) {
-        floor.add(measureFloor(scenario));
+      if (hasBaseline) {
+        baselineMs.add(measureBaseline(scenario));
       }
       for (TimingProfile profile : TimingProfile.values()) {
         Run run = measureOnce(scenario, profile);
@@ -109,30 +110,31 @@ public final class SummaryBench {
             .console()
             .print(
                 "%s, %s, run %d of %d: %.0f ms"
-                    .formatted(scenario.word(), profile.word(), round, rounds, run.rtoMs()));
+                    .formatted(scenario.label(), profile.word(), round, rounds, run.rtoMs()));
       }
     }
     return results.entrySet().stream()
-        .map(entry -> new Row(scenario.word(), entry.getKey().word(), entry.getValue(), floor))
+        .map(
+            entry -> new Row(scenario.label(), entry.getKey().word(), entry.getValue(), baselineMs))
         .toList();
   }
 
   private Run measureOnce(FailoverScenario scenario, TimingProfile profile) {
     useProfile(profile);
-    List<LabCluster> clusters = system.lab().clusters();
+    List<LabCluster> clusters = dashboard.lab().clusters();
     LabCluster cluster = scenario.needsProxies() ? clusters.getLast() : clusters.getFirst();
     try (BenchClients clients =
         BenchClients.start(cluster, BenchClients.COMMIT_TIMEOUT, context.time())) {
-      return new FailoverTrial(scenario, system, cluster, clients, context).run();
+      return new FailoverTrial(scenario, dashboard, cluster, clients, context).run();
     }
   }
 
   /** Returns the outage that the same clients see when the bare procedure replaces the primary. */
-  private double measureFloor(FailoverScenario scenario) {
+  private double measureBaseline(FailoverScenario scenario) {
     try (BenchClients clients =
         BenchClients.start(unmonitored, BenchClients.COMMIT_TIMEOUT, context.time())) {
-      context.pause(FailoverTrial.CALM);
-      BaselineFailoverBench.oneRun(scenario, unmonitored, context);
+      context.pause(FailoverTrial.SETTLE_TIME);
+      BaselineFailoverBench.runOnce(scenario, unmonitored, context);
       List<AcknowledgedCommit> commits = clients.writer().acknowledged();
       for (int i = 1; i < commits.size(); i++) {
         if (!commits.get(i).node().equals(commits.get(i - 1).node())) {
@@ -146,8 +148,8 @@ public final class SummaryBench {
 
   private void useProfile(TimingProfile profile) {
     PolicyForm policy = PolicyForm.fastest(null, 0L, 0L).with(PolicyField.PROFILE, profile.word());
-    system.importInventory(inventory -> FailoverBench.withPolicy(inventory, policy));
-    system.awaitHealthy();
+    dashboard.importInventory(inventory -> FailoverBench.withPolicy(inventory, policy));
+    dashboard.awaitHealthy();
   }
 
   private void report(SummaryResult result) {
@@ -160,7 +162,7 @@ public final class SummaryBench {
                 .formatted(
                     result.pg(),
                     result.settings().isEmpty() ? "" : " except " + result.settings(),
-                    result.table()));
+                    result.formatTable()));
     if (result.lostRows() > 0 || result.lateCommits() > 0) {
       throw new LauncherException(
           "%d acknowledged rows were lost, and a second writer acknowledged %d. See %s"

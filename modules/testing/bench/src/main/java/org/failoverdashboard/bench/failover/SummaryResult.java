@@ -16,7 +16,7 @@ import org.failoverdashboard.bench.failover.FailoverBenchResult.Run;
  * @param settings the PostgreSQL settings given with {@code --set}
  */
 record SummaryResult(String pg, Map<String, String> settings, List<Row> rows) {
-  private static final String LINE = "| %-10s | %-8s | %4s | %10s | %9s | %9s | %5s |%n";
+  private static final String ROW_FORMAT = "| %-10s | %-8s | %4s | %10s | %9s | %9s | %5s |%n";
 
   /**
    * One scenario under one timing profile.
@@ -25,9 +25,9 @@ record SummaryResult(String pg, Map<String, String> settings, List<Row> rows) {
    */
   @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
   record Row(String scenario, String profile, List<Run> runs, List<Double> floorMs) {
-    private String line() {
+    private String formatRow() {
       List<Double> outages = runs.stream().map(Run::rtoMs).toList();
-      return LINE.formatted(
+      return ROW_FORMAT.formatted(
           scenario,
           profile,
           runs.size(),
@@ -41,11 +41,11 @@ record SummaryResult(String pg, Map<String, String> settings, List<Row> rows) {
   }
 
   /** Returns the headline table as Markdown. */
-  String table() {
-    return LINE.formatted(
+  String formatTable() {
+    return ROW_FORMAT.formatted(
             "Scenario", "Profile", "Runs", "Median, ms", "Worst, ms", "Floor, ms", "Ratio")
-        + LINE.formatted("", "", "", "", "", "", "").replace(' ', '-')
-        + rows.stream().map(Row::line).collect(Collectors.joining());
+        + ROW_FORMAT.formatted("", "", "", "", "", "", "").replace(' ', '-')
+        + rows.stream().map(Row::formatRow).collect(Collectors.joining());
   }
 
   int lostRows() {

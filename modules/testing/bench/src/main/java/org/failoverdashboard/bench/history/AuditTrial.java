@@ -24,16 +24,16 @@ import org.jspecify.annotations.Nullable;
  * SQL, so their hashes are invalid. Word frequencies are skewed as in natural language.
  */
 final class AuditTrial {
-  static final String REPORT = "report of an incident";
+  static final String REPORT_LABEL = "report of an incident";
 
-  private static final int PAGE = 51;
-  private static final int STREAM_PAGE = 50;
-  private static final int STREAMS = 200;
-  private static final int WORDS = 20_000;
-  private static final int ROWS_A_STATEMENT = 200_000;
-  private static final int SECONDS_APART = 6;
+  private static final int PAGE_SIZE = 51;
+  private static final int STREAM_PAGE_SIZE = 50;
+  private static final int STREAM_COUNT = 200;
+  private static final int VOCABULARY_SIZE = 20_000;
+  private static final int ROWS_PER_STATEMENT = 200_000;
+  private static final int EVENT_INTERVAL_SECONDS = 6;
 
-  private static final String FILL =
+  private static final String FILL_SQL =
       """
       insert into event (id, stream, version, type, schema_version, at, actor_kind, actor_name, reason, payload, hash)
       select gen_random_uuid(), 'cluster:cluster-' || i %% %1$d, i,
@@ -53,88 +53,95 @@ final class AuditTrial {
   private final ReportTrial reports;
   private final SplittableRandom random = new SplittableRandom(5);
 
-  AuditTrial(DataSource control, CommandContext commandContext) {
-    this.sql = new BenchSql(control);
-    this.history = new StandaloneHistory(control, "bench", commandContext.time());
+  AuditTrial(DataSource controlDatabase, CommandContext commandContext) {
+    this.sql = new BenchSql(controlDatabase);
+    this.history = new StandaloneHistory(controlDatabase, "bench", commandContext.time());
     this.auditLog = history.audit();
     this.commandContext = commandContext;
-    this.reports = new ReportTrial(control, commandContext);
+    this.reports = new ReportTrial(controlDatabase, commandContext);
   }
 
   AuditResult run(int events) throws SQLException {
     commandContext.console().step("Filling %,d events".formatted(events), () -> fill(events));
     reports.fill();
-    Instant begin = Instant.parse("2026-01-01T00:00:00Z");
-    List<HistoryResult.ReadTimes> readings =
+    Instant start = Instant.parse("2026-01-01T00:00:00Z");
+    List<HistoryResult.ReadTimes> readTimes =
         List.of(
-            reading("the newest", () -> page(null, null, null)),
-            reading("one user", () -> page("person-" + random.nextInt(100), null, null)),
-            reading("one cluster", () -> page(null, "cluster-" + 10 * random.nextInt(20), null)),
-            reading("a word, any", () -> page(null, null, word(3))),
-            reading("a word, mostly rare", () -> page(null, null, word(1))),
-            reading("two words", () -> page(null, null, word(3) + " " + word(3))),
-            reading(
-                "a word and a user", () -> page("person-" + random.nextInt(100), null, word(3))),
-            reading("a word with no matches", () -> page(null, null, "nobody" + random.nextInt(9))),
-            reading("a day", () -> day(begin, events)),
-            reading("an old page of a word", () -> old(begin, events)),
-            reading(HistoryTrial.PAGE, () -> streamPage(events)),
-            reports.read());
+            measureRead("the newest", () -> readPage(null, null, null)),
+            measureRead("one user", () -> readPage("person-" + random.nextInt(100), null, null)),
+            measureRead(
+                "one cluster", () -> readPage(null, "cluster-" + 10 * random.nextInt(20), null)),
+            measureRead("a word, any", () -> readPage(null, null, randomWord(3))),
+            measureRead("a word, mostly rare", () -> readPage(null, null, randomWord(1))),
+            measureRead(
+                "two words", () -> readPage(null, null, randomWord(3) + " " + randomWord(3))),
+            measureRead(
+                "a word and a user",
+                () -> readPage("person-" + random.nextInt(100), null, randomWord(3))),
+            measureRead(
+                "a word with no matches", () -> readPage(null, null, "nobody" + random.nextInt(9))),
+            measureRead("a day", () -> readRandomDay(start, events)),
+            measureRead("an old page of a word", () -> readOldPage(start, events)),
+            measureRead(HistoryTrial.PAGE_LABEL, () -> readStreamPage(events)),
+            reports.measureReads());
     return new AuditResult(
-        sql.number("select count(*) from event"),
-        sql.number("select count(*) from event where actor_kind = 'person'"),
-        sql.number(
+        sql.queryNumber("select count(*) from event"),
+        sql.queryNumber("select count(*) from event where actor_kind = 'person'"),
+        sql.queryNumber(
             """
             select sum(pg_relation_size(indexrelid)) from pg_index
              where indrelid = 'event'::regclass and indexrelid::regclass::text like 'event_audit%'\
             """),
-        readings);
+        readTimes);
   }
 
   private void fill(int events) {
-    for (int from = 1; from <= events; from += ROWS_A_STATEMENT) {
-      int to = Math.min(events, from + ROWS_A_STATEMENT - 1);
-      sql.execute(FILL.formatted(STREAMS, SECONDS_APART, WORDS, from, to));
+    for (int from = 1; from <= events; from += ROWS_PER_STATEMENT) {
+      int to = Math.min(events, from + ROWS_PER_STATEMENT - 1);
+      sql.execute(
+          FILL_SQL.formatted(STREAM_COUNT, EVENT_INTERVAL_SECONDS, VOCABULARY_SIZE, from, to));
     }
     sql.execute("vacuum analyze event");
   }
 
-  private List<RecordedEvent> page(
+  private List<RecordedEvent> readPage(
       @Nullable String actor, @Nullable String object, @Nullable String text) {
-    List<String> words = text == null ? List.of() : AuditQuery.words(text);
-    return auditLog.page(new AuditQuery(actor, object, null, null, words), null, PAGE);
+    List<String> searchTerms = text == null ? List.of() : AuditQuery.words(text);
+    return auditLog.page(new AuditQuery(actor, object, null, null, searchTerms), null, PAGE_SIZE);
   }
 
   /** From one of the events on, which stands in it. */
-  private void streamPage(int events) throws SQLException {
-    int newest = 1 + random.nextInt(events);
-    String stream = DomainEvent.clusterStream("cluster-" + newest % STREAMS);
-    if (history.page(stream, newest + 1, STREAM_PAGE) == 0) {
+  private void readStreamPage(int events) throws SQLException {
+    int fromPosition = 1 + random.nextInt(events);
+    String stream = DomainEvent.clusterStream("cluster-" + fromPosition % STREAM_COUNT);
+    if (history.page(stream, fromPosition + 1, STREAM_PAGE_SIZE) == 0) {
       throw new LauncherException("A page of " + stream + " was empty.");
     }
   }
 
-  private List<RecordedEvent> day(Instant begin, int events) {
-    Instant from = begin.plusSeconds(random.nextLong((long) events * SECONDS_APART));
+  private List<RecordedEvent> readRandomDay(Instant start, int events) {
+    Instant from = start.plusSeconds(random.nextLong((long) events * EVENT_INTERVAL_SECONDS));
     return auditLog.page(
-        new AuditQuery(null, null, from, from.plus(Duration.ofDays(1)), List.of()), null, PAGE);
+        new AuditQuery(null, null, from, from.plus(Duration.ofDays(1)), List.of()),
+        null,
+        PAGE_SIZE);
   }
 
-  private List<RecordedEvent> old(Instant begin, int events) {
-    Instant at = begin.plusSeconds(random.nextLong((long) events * SECONDS_APART));
+  private List<RecordedEvent> readOldPage(Instant start, int events) {
+    Instant cursorTime = start.plusSeconds(random.nextLong((long) events * EVENT_INTERVAL_SECONDS));
     return auditLog.page(
-        new AuditQuery(null, null, null, null, AuditQuery.words(word(3))),
-        new AuditCursor(at, Long.MAX_VALUE),
-        PAGE);
+        new AuditQuery(null, null, null, null, AuditQuery.words(randomWord(3))),
+        new AuditCursor(cursorTime, Long.MAX_VALUE),
+        PAGE_SIZE);
   }
 
   /** The higher the power, the more common. A whole word may begin others. */
-  private String word(int power) {
-    return "w" + (int) (WORDS * Math.pow(random.nextDouble(), power));
+  private String randomWord(int skew) {
+    return "w" + (int) (VOCABULARY_SIZE * Math.pow(random.nextDouble(), skew));
   }
 
-  private HistoryResult.ReadTimes reading(String what, Work work) throws SQLException {
-    return HistoryResult.ReadTimes.of(what, commandContext.time(), work);
+  private HistoryResult.ReadTimes measureRead(String label, Work work) throws SQLException {
+    return HistoryResult.ReadTimes.of(label, commandContext.time(), work);
   }
 
   /**
@@ -148,31 +155,35 @@ final class AuditTrial {
   record AuditResult(
       long events, long audited, long indexBytes, List<HistoryResult.ReadTimes> reads) {
 
-    private static final double SEARCH_MS = 200;
-    private static final double REPORT_MS = 300;
+    private static final double SEARCH_TARGET_MS = 200;
+    private static final double REPORT_TARGET_MS = 300;
 
     /** Whether every kind of reading was as quick as asked, 95 times of 100. */
-    boolean met() {
-      return reads.stream().allMatch(read -> read.p95Ms() <= asked(read));
+    boolean meetsTargets() {
+      return reads.stream().allMatch(read -> read.p95Ms() <= targetMs(read));
     }
 
-    private static double asked(HistoryResult.ReadTimes read) {
+    private static double targetMs(HistoryResult.ReadTimes read) {
       return switch (read.what()) {
-        case AuditTrial.REPORT -> REPORT_MS;
-        case HistoryTrial.PAGE -> HistoryResult.PAGE_MS;
-        default -> SEARCH_MS;
+        case AuditTrial.REPORT_LABEL -> REPORT_TARGET_MS;
+        case HistoryTrial.PAGE_LABEL -> HistoryResult.PAGE_TARGET_MS;
+        default -> SEARCH_TARGET_MS;
       };
     }
 
-    String table() {
+    String formatTable() {
       StringBuilder table = new StringBuilder();
       table.append(
           "%,d events, %,d of them by users; the audit indexes use %.0f bytes for each of those%n%n"
               .formatted(events, audited, indexBytes / (double) Math.max(1, audited)));
-      table.append(HistoryResult.table(reads));
+      table.append(HistoryResult.formatTable(reads));
       table.append(
           "Targets: p95 of a search at most %.0f ms, of a report %.0f ms, of a page of a stream %.0f ms: %s%n"
-              .formatted(SEARCH_MS, REPORT_MS, HistoryResult.PAGE_MS, met() ? "met" : "MISSED"));
+              .formatted(
+                  SEARCH_TARGET_MS,
+                  REPORT_TARGET_MS,
+                  HistoryResult.PAGE_TARGET_MS,
+                  meetsTargets() ? "met" : "MISSED"));
       return table.toString();
     }
   }

@@ -13,7 +13,7 @@ record BenchSql(DataSource control) {
   }
 
   /** The first column of the first row. */
-  long number(String sql) throws SQLException {
+  long queryNumber(String sql) throws SQLException {
     return Sql.one(control, sql, row -> row.getLong(1));
   }
 

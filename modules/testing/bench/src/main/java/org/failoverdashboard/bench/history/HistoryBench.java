@@ -33,22 +33,22 @@ import org.jspecify.annotations.Nullable;
  * a dedicated PostgreSQL server with durable commits and one writer each for events and samples.
  */
 public final class HistoryBench {
-  private static final long MEGABYTES = 4_000;
+  private static final long REQUIRED_DISK_MB = 4_000;
 
   /** With indexes, and what a checkpoint leaves of the WAL; more than was ever measured. */
-  private static final int BYTES_OF_EVENT = 1_500;
+  private static final int BYTES_PER_EVENT = 1_500;
 
-  private static final int BYTES_OF_SAMPLE = 150;
+  private static final int BYTES_PER_SAMPLE = 150;
   private static final long MEGABYTE = 1_000_000;
 
   private HistoryBench() {}
 
   public static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments parsed =
+    CliArguments options =
         CliArguments.parse(
             arguments,
             Set.of("seconds", "days", "nodes", "events", "samples", "kills", "seed", "audit"));
-    if (!parsed.words().isEmpty()) {
+    if (!options.words().isEmpty()) {
       throw new LauncherException(
           "Usage: ./failover bench history [--seconds N] [--days N] [--nodes N]"
               + " [--events N] [--samples N], or ./failover bench history --audit EVENTS, or"
@@ -56,84 +56,89 @@ public final class HistoryBench {
     }
     Path directory = StateDirectory.of(commandContext.repository(), "bench-history");
     StateDirectory.lockAndClear(directory, "The history benchmark");
-    DiskSpace.require(directory, MEGABYTES, "The history benchmark");
-    if (parsed.options().containsKey("kills")) {
-      kill(parsed, directory, commandContext);
+    DiskSpace.require(directory, REQUIRED_DISK_MB, "The history benchmark");
+    if (options.options().containsKey("kills")) {
+      runCrashTrial(options, directory, commandContext);
       return;
     }
-    if (parsed.options().containsKey("audit")) {
-      audit(parsed, directory, commandContext);
+    if (options.options().containsKey("audit")) {
+      runAuditTrial(options, directory, commandContext);
       return;
     }
-    writeAndRead(parsed, directory, commandContext);
+    runHistoryTrial(options, directory, commandContext);
   }
 
-  private static void writeAndRead(
-      CliArguments parsed, Path directory, CommandContext commandContext) {
+  private static void runHistoryTrial(
+      CliArguments options, Path directory, CommandContext commandContext) {
     HistoryTrial.Size size =
         new HistoryTrial.Size(
-            Duration.ofSeconds(parsed.count("seconds", 60)),
-            parsed.count("nodes", 10_000),
-            parsed.count("events", 1),
-            parsed.count("samples", 1));
-    long bytes = (long) size.events() * BYTES_OF_EVENT + (long) size.samples() * BYTES_OF_SAMPLE;
-    DiskSpace.require(directory, MEGABYTES + bytes / MEGABYTE, "The history benchmark");
-    int days = parsed.count("days", 90);
+            Duration.ofSeconds(options.count("seconds", 60)),
+            options.count("nodes", 10_000),
+            options.count("events", 1),
+            options.count("samples", 1));
+    long bytes = (long) size.events() * BYTES_PER_EVENT + (long) size.samples() * BYTES_PER_SAMPLE;
+    DiskSpace.require(directory, REQUIRED_DISK_MB + bytes / MEGABYTE, "The history benchmark");
+    int days = options.count("days", 90);
     HistoryResult result =
-        in(
+        withDatabase(
             directory,
             commandContext,
-            control -> new HistoryTrial(control, size, commandContext).run(days));
-    written("history", result, result.table(), commandContext);
-    refuseSlow(result.met());
+            controlDatabase -> new HistoryTrial(controlDatabase, size, commandContext).run(days));
+    report("history", result, result.formatTable(), commandContext);
+    requireTargetsMet(result.meetsTargets());
   }
 
-  private static void refuseSlow(boolean met) {
-    if (!met) {
+  private static void requireTargetsMet(boolean targetsMet) {
+    if (!targetsMet) {
       throw new LauncherException("A performance target was missed.");
     }
   }
 
-  private static void written(
+  private static void report(
       String name, Object result, String table, CommandContext commandContext) {
     Path file = commandContext.repository().resolve("target/bench/" + name + ".json");
     ResultFile.write(file, result);
     commandContext.console().print("\n" + table + "\nWritten to " + file);
   }
 
-  private static void audit(CliArguments parsed, Path directory, CommandContext commandContext) {
-    int events = parsed.count("audit", 1_000_000);
+  private static void runAuditTrial(
+      CliArguments options, Path directory, CommandContext commandContext) {
+    int events = options.count("audit", 1_000_000);
     DiskSpace.require(
-        directory, MEGABYTES + (long) events * BYTES_OF_EVENT / MEGABYTE, "The audit benchmark");
+        directory,
+        REQUIRED_DISK_MB + (long) events * BYTES_PER_EVENT / MEGABYTE,
+        "The audit benchmark");
     AuditResult audit =
-        in(
+        withDatabase(
             directory,
             commandContext,
-            control -> new AuditTrial(control, commandContext).run(events));
-    written("history-audit", audit, audit.table(), commandContext);
-    refuseSlow(audit.met());
+            controlDatabase -> new AuditTrial(controlDatabase, commandContext).run(events));
+    report("history-audit", audit, audit.formatTable(), commandContext);
+    requireTargetsMet(audit.meetsTargets());
   }
 
-  private static void kill(CliArguments parsed, Path directory, CommandContext commandContext) {
-    int kills = parsed.count("kills", 50);
-    int seed = parsed.count("seed", 1);
-    CrashTrialResult killed =
+  private static void runCrashTrial(
+      CliArguments options, Path directory, CommandContext commandContext) {
+    int kills = options.count("kills", 50);
+    int seed = options.count("seed", 1);
+    CrashTrialResult result =
         commandContext
             .console()
             .stepWithResult(
                 "Killing " + kills + " times",
                 () -> new InstanceCrashTrial(directory, seed, commandContext).run(kills));
-    written("history-kills", killed, killed.table(), commandContext);
-    if (!killed.kept()) {
+    report("history-kills", result, result.table(), commandContext);
+    if (!result.kept()) {
       throw new LauncherException("The durability check failed.");
     }
   }
 
   private interface Measuring<T> {
-    T measure(DataSource control) throws SQLException;
+    T measure(DataSource controlDatabase) throws SQLException;
   }
 
-  private static <T> T in(Path directory, CommandContext commandContext, Measuring<T> measuring) {
+  private static <T> T withDatabase(
+      Path directory, CommandContext commandContext, Measuring<T> measuring) {
     PostgresServer server =
         new PostgresServer(
             PostgresSettings.of(
@@ -143,9 +148,9 @@ public final class HistoryBench {
     ShutdownHook.register("stop-postgres", server::close);
     commandContext.console().step("Starting PostgreSQL", server::start);
     try {
-      DataSource control = new OneConnection(server.dataSource()).dataSource();
+      DataSource controlDatabase = new OneConnection(server.dataSource()).dataSource();
       Flyway.configure().dataSource(server.dataSource()).load().migrate();
-      return measuring.measure(control);
+      return measuring.measure(controlDatabase);
     } catch (SQLException e) {
       throw new LauncherException("The benchmark's database failed: " + e.getMessage(), e);
     } finally {
@@ -169,16 +174,18 @@ public final class HistoryBench {
       return proxy(
           DataSource.class,
           (method, arguments) ->
-              method.getName().equals("getConnection") ? lent() : method.invoke(source, arguments));
+              method.getName().equals("getConnection")
+                  ? borrowConnection()
+                  : method.invoke(source, arguments));
     }
 
-    private Connection lent() throws SQLException {
-      Connection open = connection;
-      if (open == null) {
-        open = source.getConnection();
-        connection = open;
+    private Connection borrowConnection() throws SQLException {
+      Connection current = connection;
+      if (current == null) {
+        current = source.getConnection();
+        connection = current;
       }
-      Connection target = open;
+      Connection target = current;
       return proxy(
           Connection.class,
           (method, arguments) ->

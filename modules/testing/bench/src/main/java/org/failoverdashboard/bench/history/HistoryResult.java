@@ -25,10 +25,10 @@ record HistoryResult(
     double rollUpMs,
     double verifyMs,
     List<ReadTimes> reads) {
-  private static final double EVENTS_A_SECOND = 5_000;
-  private static final double SAMPLES_A_SECOND = 50_000;
-  static final double PAGE_MS = 10;
-  private static final double CHART_MS = 50;
+  private static final double TARGET_EVENTS_PER_SECOND = 5_000;
+  private static final double TARGET_SAMPLES_PER_SECOND = 50_000;
+  static final double PAGE_TARGET_MS = 10;
+  private static final double CHART_TARGET_MS = 50;
 
   /**
    * How fast one kind was written.
@@ -52,23 +52,23 @@ record HistoryResult(
   /** How long a kind of reading took, in ms. */
   @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
   record ReadTimes(String what, int times, double medianMs, double p95Ms, double maxMs) {
-    private static final int READS = 100;
+    private static final int READ_COUNT = 100;
 
     /** Reads it over and over, and times each. */
-    static ReadTimes of(String what, Time time, BenchSql.Work read) throws SQLException {
-      double[] times = new double[READS];
-      for (int i = 0; i < READS; i++) {
-        long began = time.nanoTime();
+    static ReadTimes of(String label, Time time, BenchSql.Work read) throws SQLException {
+      double[] durationsMs = new double[READ_COUNT];
+      for (int i = 0; i < READ_COUNT; i++) {
+        long startNanos = time.nanoTime();
         read.run();
-        times[i] = (time.nanoTime() - began) / 1e6;
+        durationsMs[i] = (time.nanoTime() - startNanos) / 1e6;
       }
-      return of(what, times);
+      return of(label, durationsMs);
     }
 
-    static ReadTimes of(String what, double[] times) {
-      double[] sorted = Arrays.stream(times).sorted().toArray();
+    static ReadTimes of(String label, double[] durationsMs) {
+      double[] sorted = Arrays.stream(durationsMs).sorted().toArray();
       return new ReadTimes(
-          what,
+          label,
           sorted.length,
           FailoverBenchResult.percentile(sorted, 0.5),
           FailoverBenchResult.percentile(sorted, 0.95),
@@ -77,38 +77,40 @@ record HistoryResult(
   }
 
   /** Whether everything was as quick as asked. */
-  boolean met() {
-    return events.perSecond() >= EVENTS_A_SECOND
-        && samples.perSecond() >= SAMPLES_A_SECOND
-        && within(HistoryTrial.PAGE, PAGE_MS)
-        && within(HistoryTrial.chartOf(days), CHART_MS);
+  boolean meetsTargets() {
+    return events.perSecond() >= TARGET_EVENTS_PER_SECOND
+        && samples.perSecond() >= TARGET_SAMPLES_PER_SECOND
+        && isWithin(HistoryTrial.PAGE_LABEL, PAGE_TARGET_MS)
+        && isWithin(HistoryTrial.chartLabel(days), CHART_TARGET_MS);
   }
 
-  private boolean within(String what, double ms) {
-    return reads.stream().filter(read -> read.what().equals(what)).allMatch(r -> r.p95Ms() <= ms);
+  private boolean isWithin(String label, double limitMs) {
+    return reads.stream()
+        .filter(read -> read.what().equals(label))
+        .allMatch(times -> times.p95Ms() <= limitMs);
   }
 
-  String table() {
+  String formatTable() {
     StringBuilder table = new StringBuilder();
-    append(table, "events", events);
-    append(table, "samples", samples);
+    appendRate(table, "events", events);
+    appendRate(table, "samples", samples);
     table.append(
         "Aggregating one minute of %,d nodes: %.0f ms. verify-history of %,d events: %.0f ms.%n%n"
             .formatted(nodes, rollUpMs, events.rows(), verifyMs));
-    table.append(table(reads));
+    table.append(formatTable(reads));
     table.append(
         "Targets: %,.0f events and %,.0f samples a second, p95 of a page %.0f ms and of a chart of %d days %.0f ms: %s%n"
             .formatted(
-                EVENTS_A_SECOND,
-                SAMPLES_A_SECOND,
-                PAGE_MS,
+                TARGET_EVENTS_PER_SECOND,
+                TARGET_SAMPLES_PER_SECOND,
+                PAGE_TARGET_MS,
                 days,
-                CHART_MS,
-                met() ? "met" : "MISSED"));
+                CHART_TARGET_MS,
+                meetsTargets() ? "met" : "MISSED"));
     return table.toString();
   }
 
-  static String table(List<ReadTimes> reads) {
+  static String formatTable(List<ReadTimes> reads) {
     StringBuilder table = new StringBuilder();
     table.append("%-34s %8s %8s %8s%n".formatted("ms", "median", "p95", "max"));
     for (ReadTimes read : reads) {
@@ -119,9 +121,9 @@ record HistoryResult(
     return table.toString();
   }
 
-  private static void append(StringBuilder table, String what, Rate rate) {
+  private static void appendRate(StringBuilder table, String label, Rate rate) {
     table.append(
         "%,d %s: %,.0f a second, %,.0f in the worst second, %.0f bytes each on disk%n"
-            .formatted(rate.rows(), what, rate.perSecond(), rate.worstSecond(), rate.bytesEach()));
+            .formatted(rate.rows(), label, rate.perSecond(), rate.worstSecond(), rate.bytesEach()));
   }
 }

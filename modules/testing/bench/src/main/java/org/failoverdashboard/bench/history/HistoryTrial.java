@@ -26,12 +26,12 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /** One run of the benchmark of history against one database. */
 final class HistoryTrial {
-  private static final int STREAMS = 200;
-  private static final int EVENT_BATCH = 500;
-  private static final int POINTS = 1_000;
+  private static final int STREAM_COUNT = 200;
+  private static final int EVENT_BATCH_SIZE = 500;
+  private static final int CHART_POINTS = 1_000;
 
   /** How a read is named whose time is asked for. */
-  static final String PAGE = "page of a stream, 50 events";
+  static final String PAGE_LABEL = "page of a stream, 50 events";
 
   /**
    * How much there is.
@@ -43,80 +43,81 @@ final class HistoryTrial {
    */
   record Size(Duration seconds, int nodes, int events, int samples) {}
 
-  private final DataSource control;
+  private final DataSource controlDatabase;
   private final BenchSql sql;
   private final HistoryFill fill;
   private final StandaloneHistory history;
   private final Size size;
-  private final int nodes;
+  private final int nodeCount;
   private final CommandContext commandContext;
   private final SplittableRandom random = new SplittableRandom(5);
   private final IdGenerator idGenerator;
-  private final Instant begin;
+  private final Instant start;
 
-  HistoryTrial(DataSource control, Size size, CommandContext commandContext) {
-    this.control = control;
-    this.sql = new BenchSql(control);
-    this.history = new StandaloneHistory(control, "bench", commandContext.time());
+  HistoryTrial(DataSource controlDatabase, Size size, CommandContext commandContext) {
+    this.controlDatabase = controlDatabase;
+    this.sql = new BenchSql(controlDatabase);
+    this.history = new StandaloneHistory(controlDatabase, "bench", commandContext.time());
     this.size = size;
-    this.nodes = size.nodes();
+    this.nodeCount = size.nodes();
     this.commandContext = commandContext;
     this.idGenerator = new UuidV7(commandContext.time(), random);
-    this.begin =
+    this.start =
         commandContext.time().now().minus(Duration.ofHours(3)).truncatedTo(ChronoUnit.HOURS);
-    this.fill = new HistoryFill(sql, begin);
+    this.fill = new HistoryFill(sql, start);
   }
 
   HistoryResult run(int days) throws SQLException {
-    Instant end = begin.plus(Duration.ofDays(1));
+    Instant end = start.plus(Duration.ofDays(1));
     // As many partitions as there are at any time: raw samples are kept for a week.
-    Instant oldest = begin.minus(Duration.ofDays(7)).minusSeconds(size.samples() / nodes);
+    Instant oldest = start.minus(Duration.ofDays(7)).minusSeconds(size.samples() / nodeCount);
     history.createPartitions(SampleResolution.RAW, oldest, end);
-    history.createPartitions(SampleResolution.MINUTE, begin.minus(Duration.ofDays(days)), end);
-    history.createPartitions(SampleResolution.HOUR, begin.minus(Duration.ofDays(days)), end);
-    List<Double> eventRates = perSecond("Writing events", this::events, EVENT_BATCH, size.events());
-    long eventBytes = bytes("event");
+    history.createPartitions(SampleResolution.MINUTE, start.minus(Duration.ofDays(days)), end);
+    history.createPartitions(SampleResolution.HOUR, start.minus(Duration.ofDays(days)), end);
+    List<Double> eventRates =
+        measureRates("Writing events", this::writeEventBatch, EVENT_BATCH_SIZE, size.events());
+    long eventBytes = tableBytes("event");
     List<Double> sampleRates = writeSamples();
-    long sampleBytes = bytes("sample");
-    double rollUpMs = rollUp();
+    long sampleBytes = tableBytes("sample");
+    double rollUpMs = measureRollUp();
     commandContext
         .console()
-        .step("Filling in " + days + " days of minutes and hours", () -> fill.sums(days));
-    List<HistoryResult.ReadTimes> readings = readings(days);
-    long began = commandContext.time().nanoTime();
-    HashChainReport chain = StandaloneHistory.verify(control, null);
-    double verifyMs = ms(began);
+        .step("Filling in " + days + " days of minutes and hours", () -> fill.fillAggregates(days));
+    List<HistoryResult.ReadTimes> readTimes = measureReads(days);
+    long startNanos = commandContext.time().nanoTime();
+    HashChainReport chain = StandaloneHistory.verify(controlDatabase, null);
+    double verifyMs = elapsedMs(startNanos);
     if (!chain.intact()) {
       throw new LauncherException("The benchmark broke its own chain: " + chain.first());
     }
     return new HistoryResult(
-        HistoryResult.Rate.of(eventRates, count("event"), eventBytes),
-        HistoryResult.Rate.of(sampleRates, count("sample"), sampleBytes),
-        nodes,
+        HistoryResult.Rate.of(eventRates, countRows("event"), eventBytes),
+        HistoryResult.Rate.of(sampleRates, countRows("sample"), sampleBytes),
+        nodeCount,
         days,
         rollUpMs,
         verifyMs,
-        readings);
+        readTimes);
   }
 
   /** Only what the writer writes is counted in the rates. */
   private List<Double> writeSamples() throws SQLException {
     // The first makes every node known to the database.
-    samples();
+    writeSampleBatch();
     if (size.samples() > 1) {
       commandContext
           .console()
-          .step("Filling in older samples", () -> fill.samples(size.samples(), nodes));
+          .step("Filling in older samples", () -> fill.writeSampleBatch(size.samples(), nodeCount));
     }
-    return perSecond("Writing samples", this::samples, nodes, 1);
+    return measureRates("Writing samples", this::writeSampleBatch, nodeCount, 1);
   }
 
-  private int written;
+  private int eventCount;
 
-  private void events() throws SQLException {
+  private void writeEventBatch() throws SQLException {
     List<DomainEvent> batch = new ArrayList<>();
-    for (int i = 0; i < EVENT_BATCH; i++) {
-      batch.add(event(written++));
+    for (int i = 0; i < EVENT_BATCH_SIZE; i++) {
+      batch.add(event(eventCount++));
     }
     history.append(batch);
   }
@@ -124,7 +125,7 @@ final class HistoryTrial {
   private DomainEvent event(int number) {
     return new DomainEvent(
         idGenerator.next(),
-        DomainEvent.clusterStream("cluster-" + random.nextInt(STREAMS)),
+        DomainEvent.clusterStream("cluster-" + random.nextInt(STREAM_COUNT)),
         "node.changed",
         commandContext.time().now(),
         Actor.observer("bench"),
@@ -144,84 +145,91 @@ final class HistoryTrial {
   private int second;
 
   /** Every node once: a second of a fleet. */
-  private void samples() throws SQLException {
-    Instant at = begin.plusSeconds(second++);
-    List<NodeSample> batch = new ArrayList<>(nodes);
-    for (int node = 0; node < nodes; node++) {
+  private void writeSampleBatch() throws SQLException {
+    Instant sampledAt = start.plusSeconds(second++);
+    List<NodeSample> batch = new ArrayList<>(nodeCount);
+    for (int node = 0; node < nodeCount; node++) {
       double latency = 20 + random.nextDouble() * 5;
       long lag = random.nextLong(100_000);
-      batch.add(new NodeSample(node(node), at, true, lag, lag / 50.0, latency, 1e6 + lag));
+      batch.add(new NodeSample(nodeId(node), sampledAt, true, lag, lag / 50.0, latency, 1e6 + lag));
     }
     history.write(batch);
   }
 
   /** How long adding up a minute of the whole fleet takes, in ms. */
-  private double rollUp() throws SQLException {
-    long began = commandContext.time().nanoTime();
+  private double measureRollUp() throws SQLException {
+    long startNanos = commandContext.time().nanoTime();
     int buckets = history.rollUp();
-    return buckets == 0 ? 0 : ms(began) / buckets;
+    return buckets == 0 ? 0 : elapsedMs(startNanos) / buckets;
   }
 
-  private List<HistoryResult.ReadTimes> readings(int days) throws SQLException {
+  private List<HistoryResult.ReadTimes> measureReads(int days) throws SQLException {
     sql.execute("analyze event; analyze sample");
-    List<NodeId> charted = charted();
-    Instant end = begin.plusSeconds(second);
-    long newest = count("event");
+    List<NodeId> chartedNodes = chartedNodes();
+    Instant end = start.plusSeconds(second);
+    long eventCount = countRows("event");
     return List.of(
-        reading(PAGE, () -> page(newest)),
-        reading(chartOf(days), () -> chart(charted, end, Duration.ofDays(days), POINTS)),
-        reading(
+        measureRead(PAGE_LABEL, () -> readPage(eventCount)),
+        measureRead(
+            chartLabel(days),
+            () -> readChart(chartedNodes, end, Duration.ofDays(days), CHART_POINTS)),
+        measureRead(
             "chart of " + days + " days, 5,000 points",
-            () -> chart(charted, end, Duration.ofDays(days), 5_000)),
-        reading("chart of 7 days", () -> chart(charted, end, Duration.ofDays(7), POINTS)),
-        reading("chart of 15 minutes", () -> chart(charted, end, Duration.ofMinutes(15), POINTS)));
+            () -> readChart(chartedNodes, end, Duration.ofDays(days), 5_000)),
+        measureRead(
+            "chart of 7 days",
+            () -> readChart(chartedNodes, end, Duration.ofDays(7), CHART_POINTS)),
+        measureRead(
+            "chart of 15 minutes",
+            () -> readChart(chartedNodes, end, Duration.ofMinutes(15), CHART_POINTS)));
   }
 
-  private void page(long newest) throws SQLException {
-    String stream = DomainEvent.clusterStream("cluster-" + random.nextInt(STREAMS));
-    history.page(stream, 1 + random.nextLong(newest), 50);
+  private void readPage(long eventCount) throws SQLException {
+    String stream = DomainEvent.clusterStream("cluster-" + random.nextInt(STREAM_COUNT));
+    history.page(stream, 1 + random.nextLong(eventCount), 50);
   }
 
-  private void chart(List<NodeId> charted, Instant end, Duration range, int points) {
-    NodeId node = charted.get(random.nextInt(charted.size()));
-    int found = history.charts().chart(node, null, end.minus(range), end, points).points().size();
-    if (found == 0 || found > points) {
-      throw new LauncherException("A chart of " + points + " points had " + found);
+  private void readChart(List<NodeId> chartedNodes, Instant end, Duration range, int points) {
+    NodeId node = chartedNodes.get(random.nextInt(chartedNodes.size()));
+    int pointCount =
+        history.charts().chart(node, null, end.minus(range), end, points).points().size();
+    if (pointCount == 0 || pointCount > points) {
+      throw new LauncherException("A chart of " + points + " points had " + pointCount);
     }
   }
 
-  private HistoryResult.ReadTimes reading(String what, Work work) throws SQLException {
-    return HistoryResult.ReadTimes.of(what, commandContext.time(), work);
+  private HistoryResult.ReadTimes measureRead(String label, Work work) throws SQLException {
+    return HistoryResult.ReadTimes.of(label, commandContext.time(), work);
   }
 
-  static String chartOf(int days) {
+  static String chartLabel(int days) {
     return "chart of " + days + " days";
   }
 
   /** Does it again and again; how many were written in each whole second. */
-  private List<Double> perSecond(String what, Work work, int each, int atLeast) {
+  private List<Double> measureRates(String label, Work work, int batchSize, int minRows) {
     List<Double> rates = new ArrayList<>();
-    commandContext.console().step(what, () -> rates.addAll(measured(work, each, atLeast)));
+    commandContext.console().step(label, () -> rates.addAll(sampleRates(work, batchSize, minRows)));
     return rates;
   }
 
-  private List<Double> measured(Work work, int each, int atLeast) {
+  private List<Double> sampleRates(Work work, int batchSize, int minRows) {
     List<Double> rates = new ArrayList<>();
     long rows = 0;
-    long began = commandContext.time().nanoTime();
-    long mark = began;
-    long sinceMark = 0;
+    long startNanos = commandContext.time().nanoTime();
+    long windowStart = startNanos;
+    long windowRows = 0;
     try {
-      while (rows < atLeast
-          || commandContext.time().nanoTime() - began < size.seconds().toNanos()) {
+      while (rows < minRows
+          || commandContext.time().nanoTime() - startNanos < size.seconds().toNanos()) {
         work.run();
-        rows += each;
-        sinceMark += each;
+        rows += batchSize;
+        windowRows += batchSize;
         long now = commandContext.time().nanoTime();
-        if (now - mark >= 1_000_000_000L) {
-          rates.add(sinceMark * 1e9 / (now - mark));
-          mark = now;
-          sinceMark = 0;
+        if (now - windowStart >= 1_000_000_000L) {
+          rates.add(windowRows * 1e9 / (now - windowStart));
+          windowStart = now;
+          windowRows = 0;
         }
       }
     } catch (SQLException e) {
@@ -230,22 +238,23 @@ final class HistoryTrial {
     return rates;
   }
 
-  private List<NodeId> charted() throws SQLException {
-    String first = "select node_id from sample_series order by id limit " + HistoryFill.CHARTED;
-    return Sql.list(control, first, row -> new NodeId(row.getObject(1, UUID.class)));
+  private List<NodeId> chartedNodes() throws SQLException {
+    String first =
+        "select node_id from sample_series order by id limit " + HistoryFill.CHARTED_NODES;
+    return Sql.list(controlDatabase, first, row -> new NodeId(row.getObject(1, UUID.class)));
   }
 
-  private static NodeId node(int number) {
+  private static NodeId nodeId(int number) {
     return new NodeId(new UUID(0x0190_0000_0000_7000L, 0x8000_0000_0000_0000L + number));
   }
 
-  private double ms(long began) {
-    return (commandContext.time().nanoTime() - began) / 1e6;
+  private double elapsedMs(long startNanos) {
+    return (commandContext.time().nanoTime() - startNanos) / 1e6;
   }
 
   /** With its indexes and partitions. */
-  private long bytes(String table) throws SQLException {
-    return sql.number(
+  private long tableBytes(String table) throws SQLException {
+    return sql.queryNumber(
         """
         select sum(pg_total_relation_size(part))
           from (select '%1$s'::regclass::oid union all
@@ -254,8 +263,8 @@ final class HistoryTrial {
             .formatted(table));
   }
 
-  private long count(String table) throws SQLException {
-    return sql.number("select count(*) from " + table);
+  private long countRows(String table) throws SQLException {
+    return sql.queryNumber("select count(*) from " + table);
   }
 
   /**
@@ -269,15 +278,15 @@ final class HistoryTrial {
      * Nodes that have sums, and are charted. A page holds some 30 sums: of so many nodes no two of
      * the same one share a page, as in a fleet of thousands.
      */
-    static final int CHARTED = 50;
+    static final int CHARTED_NODES = 50;
 
     /** A chart of more days is made from hours. */
-    private static final int DAYS_OF_MINUTES = 8;
+    private static final int MINUTE_RETENTION_DAYS = 8;
 
-    private static final int HOUR = 3_600;
+    private static final int SECONDS_PER_HOUR = 3_600;
 
     /** A sample of every node a second, until there are so many. The index is made afterwards. */
-    void samples(int count, int nodes) {
+    void writeSampleBatch(int count, int nodeCount) {
       sql.execute(
           """
           set maintenance_work_mem = '512MB';
@@ -289,16 +298,16 @@ final class HistoryTrial {
           alter table sample add constraint sample_once primary key (series, at);
           reset maintenance_work_mem\
           """
-              .formatted(before, count - 1, nodes, nodes, count));
+              .formatted(before, count - 1, nodeCount, nodeCount, count));
     }
 
     /** Minutes and hours. */
-    void sums(int days) {
-      sums("sample_minute", Math.min(days, DAYS_OF_MINUTES), 60);
-      sums("sample_hour", days, HOUR);
+    void fillAggregates(int days) {
+      fillAggregates("sample_minute", Math.min(days, MINUTE_RETENTION_DAYS), 60);
+      fillAggregates("sample_hour", days, SECONDS_PER_HOUR);
     }
 
-    private void sums(String table, int days, int seconds) {
+    private void fillAggregates(String table, int days, int seconds) {
       String metric =
           "%1$d, 10 + random(), 40 + 100 * random(), 25 + random(), 25, 38 + random(), 39 + random()"
               .formatted(seconds);
@@ -312,8 +321,19 @@ final class HistoryTrial {
            order by at\
           """
               .formatted(
-                  table, seconds, seconds, metric, metric, metric, metric, before, days, before,
-                  seconds, seconds, CHARTED));
+                  table,
+                  seconds,
+                  seconds,
+                  metric,
+                  metric,
+                  metric,
+                  metric,
+                  before,
+                  days,
+                  before,
+                  seconds,
+                  seconds,
+                  CHARTED_NODES));
       // As autovacuum does before long; until then no index is read alone.
       sql.execute("vacuum (analyze) " + table);
     }

@@ -38,14 +38,14 @@ import org.jspecify.annotations.Nullable;
  * cluster, with two minutes of samples of three nodes around it.
  */
 final class ReportTrial {
-  static final int INCIDENTS = 100;
+  static final int INCIDENT_COUNT = 100;
 
-  private static final int EVENTS = 40;
-  private static final int MEANWHILE = 100;
-  private static final int NODES = 3;
-  private static final Duration LASTED = Duration.ofSeconds(60);
-  private static final Duration AROUND = Duration.ofSeconds(30);
-  private static final Duration APART = Duration.ofMinutes(10);
+  private static final int EVENTS_PER_INCIDENT = 40;
+  private static final int UNRELATED_EVENTS = 100;
+  private static final int NODE_COUNT = 3;
+  private static final Duration INCIDENT_DURATION = Duration.ofSeconds(60);
+  private static final Duration SAMPLE_MARGIN = Duration.ofSeconds(30);
+  private static final Duration INCIDENT_INTERVAL = Duration.ofMinutes(10);
   private static final List<String> PHASES =
       List.of("suspected", "confirmed", "fenced", "promoted", "writable", "streaming_again");
 
@@ -55,71 +55,75 @@ final class ReportTrial {
   private final SplittableRandom random = new SplittableRandom(7);
   private final IdGenerator idGenerator;
   private final Cluster cluster;
-  private final Instant begin;
+  private final Instant start;
   private final List<UUID> incidents = new ArrayList<>();
 
-  ReportTrial(DataSource control, CommandContext commandContext) {
-    this.history = new StandaloneHistory(control, "bench", commandContext.time());
+  ReportTrial(DataSource controlDatabase, CommandContext commandContext) {
+    this.history = new StandaloneHistory(controlDatabase, "bench", commandContext.time());
     this.commandContext = commandContext;
     this.idGenerator = new UuidV7(commandContext.time(), random.split());
     this.cluster = cluster();
     this.reports = history.reports(new OneCluster(cluster));
-    this.begin =
+    this.start =
         commandContext.time().now().minus(Duration.ofDays(1)).truncatedTo(ChronoUnit.HOURS);
   }
 
   /** Makes them, among what is there. */
   void fill() throws SQLException {
-    Instant end = begin.plus(APART.multipliedBy(INCIDENTS));
-    history.createPartitions(SampleResolution.RAW, begin.minus(Duration.ofDays(1)), end);
-    for (int i = 0; i < INCIDENTS; i++) {
+    Instant end = start.plus(INCIDENT_INTERVAL.multipliedBy(INCIDENT_COUNT));
+    history.createPartitions(SampleResolution.RAW, start.minus(Duration.ofDays(1)), end);
+    for (int i = 0; i < INCIDENT_COUNT; i++) {
       UUID incident = idGenerator.next();
-      Instant at = begin.plus(APART.multipliedBy(i));
-      history.append(events(incident, at));
-      history.write(samples(at));
+      Instant startedAt = start.plus(INCIDENT_INTERVAL.multipliedBy(i));
+      history.append(events(incident, startedAt));
+      history.write(samples(startedAt));
       incidents.add(incident);
     }
   }
 
-  HistoryResult.ReadTimes read() {
-    double[] times = new double[INCIDENTS];
-    for (int i = 0; i < INCIDENTS; i++) {
-      long began = commandContext.time().nanoTime();
-      boolean whole =
+  HistoryResult.ReadTimes measureReads() {
+    double[] durationsMs = new double[INCIDENT_COUNT];
+    for (int i = 0; i < INCIDENT_COUNT; i++) {
+      long startNanos = commandContext.time().nanoTime();
+      boolean complete =
           reports
-              .report(incidents.get(random.nextInt(INCIDENTS)))
-              .filter(report -> report.lag().size() == NODES)
-              .filter(report -> report.timeline().size() >= EVENTS)
+              .report(incidents.get(random.nextInt(INCIDENT_COUNT)))
+              .filter(report -> report.lag().size() == NODE_COUNT)
+              .filter(report -> report.timeline().size() >= EVENTS_PER_INCIDENT)
               .isPresent();
-      times[i] = (commandContext.time().nanoTime() - began) / 1e6;
-      if (!whole) {
+      durationsMs[i] = (commandContext.time().nanoTime() - startNanos) / 1e6;
+      if (!complete) {
         throw new LauncherException("A report is incomplete.");
       }
     }
-    return HistoryResult.ReadTimes.of(AuditTrial.REPORT, times);
+    return HistoryResult.ReadTimes.of(AuditTrial.REPORT_LABEL, durationsMs);
   }
 
-  private List<DomainEvent> events(UUID incident, Instant at) {
+  private List<DomainEvent> events(UUID incident, Instant startedAt) {
     List<DomainEvent> events = new ArrayList<>();
-    for (int i = 0; i < EVENTS + MEANWHILE; i++) {
-      Instant then = at.plus(LASTED.multipliedBy(i).dividedBy(EVENTS + MEANWHILE));
-      boolean own = i % (MEANWHILE / EVENTS + 1) == 0 && i / (MEANWHILE / EVENTS + 1) < EVENTS;
-      int number = i / (MEANWHILE / EVENTS + 1);
+    for (int i = 0; i < EVENTS_PER_INCIDENT + UNRELATED_EVENTS; i++) {
+      Instant occurredAt =
+          startedAt.plus(
+              INCIDENT_DURATION.multipliedBy(i).dividedBy(EVENTS_PER_INCIDENT + UNRELATED_EVENTS));
+      boolean inIncident =
+          i % (UNRELATED_EVENTS / EVENTS_PER_INCIDENT + 1) == 0
+              && i / (UNRELATED_EVENTS / EVENTS_PER_INCIDENT + 1) < EVENTS_PER_INCIDENT;
+      int number = i / (UNRELATED_EVENTS / EVENTS_PER_INCIDENT + 1);
       String type =
-          own
+          inIncident
               ? number < PHASES.size() ? "incident." + PHASES.get(number) : "failover.step_intended"
               : "node.state_changed";
-      events.add(event(type, then, own ? incident : null));
+      events.add(event(type, occurredAt, inIncident ? incident : null));
     }
     return events;
   }
 
-  private DomainEvent event(String type, Instant at, @Nullable UUID incident) {
+  private DomainEvent event(String type, Instant occurredAt, @Nullable UUID incident) {
     return new DomainEvent(
         idGenerator.next(),
         DomainEvent.clusterStream(cluster.name()),
         type,
-        at,
+        occurredAt,
         Actor.observer("bench"),
         incident,
         "The primary does not answer, and no standby hears it",
@@ -131,12 +135,15 @@ final class ReportTrial {
   }
 
   /** Every second of it and around it. */
-  private List<NodeSample> samples(Instant at) {
+  private List<NodeSample> samples(Instant startedAt) {
     List<NodeSample> samples = new ArrayList<>();
-    for (long s = -AROUND.toSeconds(); s < LASTED.plus(AROUND).toSeconds(); s++) {
+    for (long second = -SAMPLE_MARGIN.toSeconds();
+        second < INCIDENT_DURATION.plus(SAMPLE_MARGIN).toSeconds();
+        second++) {
       for (Node node : cluster.nodes()) {
         long lag = random.nextLong(100_000);
-        samples.add(new NodeSample(node.id(), at.plusSeconds(s), true, lag, 2.0, 20.0, 1e6));
+        samples.add(
+            new NodeSample(node.id(), startedAt.plusSeconds(second), true, lag, 2.0, 20.0, 1e6));
       }
     }
     return samples;
@@ -144,7 +151,7 @@ final class ReportTrial {
 
   private static Cluster cluster() {
     List<Node> nodes = new ArrayList<>();
-    for (int i = 0; i < NODES; i++) {
+    for (int i = 0; i < NODE_COUNT; i++) {
       HostPort address = new HostPort("192.0.2." + (i + 1), 5432);
       NodeId id = new NodeId(new UUID(0x0190_0000_0000_7000L, 0x8000_0000_0000_0000L + i));
       nodes.add(
@@ -168,12 +175,12 @@ final class ReportTrial {
 
     @Override
     public Optional<Cluster> cluster(ClusterId id) {
-      return Optional.of(cluster).filter(one -> one.id().equals(id));
+      return Optional.of(cluster).filter(candidate -> candidate.id().equals(id));
     }
 
     @Override
     public Optional<Cluster> cluster(String name) {
-      return Optional.of(cluster).filter(one -> one.name().equals(name));
+      return Optional.of(cluster).filter(candidate -> candidate.name().equals(name));
     }
 
     @Override

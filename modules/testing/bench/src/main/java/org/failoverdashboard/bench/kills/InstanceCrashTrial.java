@@ -31,21 +31,21 @@ import org.failoverdashboard.launcher.LauncherException;
  * that all acknowledged events were stored.
  */
 public final class InstanceCrashTrial {
-  private static final int LONGEST_LIFE_MS = 3_000;
-  private static final int LONGEST_DEATH_MS = 2_000;
+  private static final int MAX_UPTIME_MS = 3_000;
+  private static final int MAX_DOWNTIME_MS = 2_000;
 
   /** Now and then both at once. */
-  private static final int BOTH_EVERY = 5;
+  private static final int KILL_BOTH_PERIOD = 5;
 
-  private static final Duration COMES_BACK = Duration.ofMinutes(3);
-  private static final Duration LAST_WRITES = Duration.ofMinutes(2);
-  private static final Duration LOOK_EVERY = Duration.ofMillis(100);
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration FLUSH_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private final DashboardServerSettings settings;
   private final CommandContext commandContext;
   private final long seed;
   private final SplittableRandom random;
-  private int programKills;
+  private int instanceKills;
   private int databaseKills;
 
   public InstanceCrashTrial(Path directory, long seed, CommandContext commandContext) {
@@ -65,7 +65,7 @@ public final class InstanceCrashTrial {
     DashboardServer dashboardServer = DashboardServer.start(settings, commandContext.time());
     try {
       dashboardServer.awaitReady();
-      return killed(dashboardServer, kills);
+      return runKills(dashboardServer, kills);
     } catch (SQLException e) {
       throw new LauncherException("The benchmark failed: " + e.getMessage(), e);
     } finally {
@@ -73,50 +73,51 @@ public final class InstanceCrashTrial {
     }
   }
 
-  private CrashTrialResult killed(DashboardServer dashboardServer, int kills) throws SQLException {
-    UUID incident = incident();
-    Set<UUID> answered;
-    long unanswered;
+  private CrashTrialResult runKills(DashboardServer dashboardServer, int kills)
+      throws SQLException {
+    UUID incident = createIncident();
+    Set<UUID> acknowledged;
+    long unacknowledged;
     try (NoteClients clients =
         NoteClients.start(dashboardServer, incident, commandContext.time())) {
       for (int i = 0; i < kills; i++) {
-        awaitAnswers(clients);
-        commandContext.pause(Duration.ofMillis(random.nextInt(LONGEST_LIFE_MS)));
+        awaitAcknowledgment(clients);
+        commandContext.pause(Duration.ofMillis(random.nextInt(MAX_UPTIME_MS)));
         kill(dashboardServer, i);
       }
-      awaitAnswers(clients);
+      awaitAcknowledgment(clients);
       clients.close();
-      answered = clients.answered();
-      unanswered = clients.unanswered();
+      acknowledged = clients.acknowledgedIds();
+      unacknowledged = clients.unacknowledgedCount();
     }
-    return counted(answered, unanswered);
+    return buildResult(acknowledged, unacknowledged);
   }
 
-  private void kill(DashboardServer dashboardServer, int turn) {
-    boolean both = turn % BOTH_EVERY == BOTH_EVERY - 1;
-    boolean ofProgram = both || turn % 2 == 0;
-    boolean ofDatabase = both || turn % 2 == 1;
+  private void kill(DashboardServer dashboardServer, int round) {
+    boolean killBoth = round % KILL_BOTH_PERIOD == KILL_BOTH_PERIOD - 1;
+    boolean killInstance = killBoth || round % 2 == 0;
+    boolean killDatabase = killBoth || round % 2 == 1;
     PostgresServer database = Objects.requireNonNull(dashboardServer.database());
-    if (ofProgram) {
+    if (killInstance) {
       dashboardServer.liberty().kill();
-      programKills++;
+      instanceKills++;
     }
-    if (ofDatabase) {
+    if (killDatabase) {
       database.killHost();
       databaseKills++;
     }
-    commandContext.pause(Duration.ofMillis(random.nextInt(LONGEST_DEATH_MS)));
-    if (ofProgram) {
-      until("The HTTP port is free", () -> begun(() -> dashboardServer.liberty().start()));
+    commandContext.pause(Duration.ofMillis(random.nextInt(MAX_DOWNTIME_MS)));
+    if (killInstance) {
+      await("The HTTP port is free", () -> tryStart(() -> dashboardServer.liberty().start()));
     }
-    if (ofDatabase) {
-      commandContext.pause(Duration.ofMillis(random.nextInt(LONGEST_DEATH_MS)));
-      until("The control database starts again", () -> begun(database::start));
+    if (killDatabase) {
+      commandContext.pause(Duration.ofMillis(random.nextInt(MAX_DOWNTIME_MS)));
+      await("The control database starts again", () -> tryStart(database::start));
     }
   }
 
   /** What was killed may hold its port or its memory a moment longer. */
-  private static boolean begun(Runnable start) {
+  private static boolean tryStart(Runnable start) {
     try {
       start.run();
       return true;
@@ -125,20 +126,20 @@ public final class InstanceCrashTrial {
     }
   }
 
-  private void awaitAnswers(NoteClients clients) {
-    int before = clients.answers();
-    until("A request succeeds", () -> clients.answers() > before);
+  private void awaitAcknowledgment(NoteClients clients) {
+    int before = clients.acknowledgedCount();
+    await("A request succeeds", () -> clients.acknowledgedCount() > before);
   }
 
-  private void until(String what, BooleanSupplier condition) {
-    if (!commandContext.await(COMES_BACK, LOOK_EVERY, condition)) {
+  private void await(String description, BooleanSupplier condition) {
+    if (!commandContext.await(RECOVERY_TIMEOUT, POLL_INTERVAL, condition)) {
       throw new LauncherException(
-          what + " not within " + COMES_BACK.toMinutes() + " min; seed " + seed);
+          description + " not within " + RECOVERY_TIMEOUT.toMinutes() + " min; seed " + seed);
     }
   }
 
   /** Something that notes can be added to, from before Failover Dashboard looks. */
-  private UUID incident() throws SQLException {
+  private UUID createIncident() throws SQLException {
     IdGenerator idGenerator = new UuidV7(commandContext.time(), random.split());
     UUID incident = idGenerator.next();
     try (ControlDatabaseHandle control =
@@ -146,13 +147,13 @@ public final class InstanceCrashTrial {
       new StandaloneHistory(control.dataSource(), "bench", commandContext.time())
           .append(
               List.of(
-                  phase(idGenerator, incident, "incident.suspected"),
-                  phase(idGenerator, incident, "incident.recovered")));
+                  phaseEvent(idGenerator, incident, "incident.suspected"),
+                  phaseEvent(idGenerator, incident, "incident.recovered")));
     }
     return incident;
   }
 
-  private DomainEvent phase(IdGenerator idGenerator, UUID incident, String type) {
+  private DomainEvent phaseEvent(IdGenerator idGenerator, UUID incident, String type) {
     return new DomainEvent(
         idGenerator.next(),
         DomainEvent.clusterStream("killed"),
@@ -164,22 +165,23 @@ public final class InstanceCrashTrial {
         Map.of());
   }
 
-  private CrashTrialResult counted(Set<UUID> answered, long unanswered) throws SQLException {
+  private CrashTrialResult buildResult(Set<UUID> acknowledged, long unacknowledged)
+      throws SQLException {
     try (ControlDatabaseHandle control =
         ControlDatabaseHandle.open(settings, commandContext.time())) {
       DataSource source = control.dataSource();
-      long limit = commandContext.time().nanoTime() + LAST_WRITES.toNanos();
-      Counted counted = count(source, answered);
+      long limit = commandContext.time().nanoTime() + FLUSH_TIMEOUT.toNanos();
+      Counted counted = countEvents(source, acknowledged);
       while (counted.missing() > 0 && commandContext.time().nanoTime() < limit) {
-        commandContext.pause(LOOK_EVERY);
-        counted = count(source, answered);
+        commandContext.pause(POLL_INTERVAL);
+        counted = countEvents(source, acknowledged);
       }
       return new CrashTrialResult(
           seed,
-          programKills,
+          instanceKills,
           databaseKills,
-          answered.size(),
-          unanswered,
+          acknowledged.size(),
+          unacknowledged,
           counted.stored(),
           counted.missing(),
           counted.twice(),
@@ -189,15 +191,16 @@ public final class InstanceCrashTrial {
 
   private record Counted(long stored, long missing, long twice) {}
 
-  private static Counted count(DataSource source, Set<UUID> answered) throws SQLException {
-    List<UUID> stored =
+  private static Counted countEvents(DataSource source, Set<UUID> acknowledged)
+      throws SQLException {
+    List<UUID> storedIds =
         Sql.list(
             source,
             "select id from event where type = 'incident.note_added'",
             row -> row.getObject(1, UUID.class));
-    Set<UUID> distinct = new HashSet<>(stored);
-    Set<UUID> left = new HashSet<>(answered);
-    left.removeAll(distinct);
-    return new Counted(stored.size(), left.size(), stored.size() - distinct.size());
+    Set<UUID> distinctIds = new HashSet<>(storedIds);
+    Set<UUID> left = new HashSet<>(acknowledged);
+    left.removeAll(distinctIds);
+    return new Counted(storedIds.size(), left.size(), storedIds.size() - distinctIds.size());
   }
 }

@@ -22,56 +22,56 @@ import org.failoverdashboard.embedded.DashboardServer;
 /** REST clients that continuously add incident notes and collect the acknowledged event IDs. */
 final class NoteClients implements AutoCloseable {
   private static final JsonMapper JSON = new JsonMapper();
-  private static final int PEOPLE = 8;
-  private static final int CREATED = 201;
+  private static final int CLIENT_COUNT = 8;
+  private static final int HTTP_CREATED = 201;
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
-  private static final Duration AFTER_A_REFUSAL = Duration.ofMillis(50);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
   private final URI address;
   private final String authorization;
   private final Time time;
   private final BoundedHttpClient http = BoundedHttpClient.create();
-  private final Set<UUID> answered = ConcurrentHashMap.newKeySet();
-  private final AtomicLong unanswered = new AtomicLong();
-  private final List<Thread> people = new ArrayList<>();
-  private volatile boolean ending;
+  private final Set<UUID> acknowledged = ConcurrentHashMap.newKeySet();
+  private final AtomicLong unacknowledged = new AtomicLong();
+  private final List<Thread> threads = new ArrayList<>();
+  private volatile boolean stopping;
 
   private NoteClients(DashboardServer dashboardServer, UUID incident, Time time) {
-    String pair = "admin:" + dashboardServer.adminPassword();
+    String credentials = "admin:" + dashboardServer.adminPassword();
     this.address = dashboardServer.uri().resolve("/api/v1/incidents/" + incident + "/notes");
     this.authorization =
-        "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8));
+        "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
     this.time = time;
   }
 
   static NoteClients start(DashboardServer dashboardServer, UUID incident, Time time) {
     NoteClients clients = new NoteClients(dashboardServer, incident, time);
-    for (int i = 0; i < PEOPLE; i++) {
-      clients.people.add(Thread.ofPlatform().daemon().start(clients::note));
+    for (int i = 0; i < CLIENT_COUNT; i++) {
+      clients.threads.add(Thread.ofPlatform().daemon().start(clients::postNotes));
     }
     return clients;
   }
 
   /** The ids of the events whose calls were answered. */
-  Set<UUID> answered() {
-    return Set.copyOf(answered);
+  Set<UUID> acknowledgedIds() {
+    return Set.copyOf(acknowledged);
   }
 
-  int answers() {
-    return answered.size();
+  int acknowledgedCount() {
+    return acknowledged.size();
   }
 
   /** Calls that were cut off or refused: what became of them nobody promised. */
-  long unanswered() {
-    return unanswered.get();
+  long unacknowledgedCount() {
+    return unacknowledged.get();
   }
 
   @Override
   public void close() {
-    ending = true;
-    for (Thread person : people) {
+    stopping = true;
+    for (Thread thread : threads) {
       try {
-        person.join();
+        thread.join();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return;
@@ -79,12 +79,12 @@ final class NoteClients implements AutoCloseable {
     }
   }
 
-  private void note() {
+  private void postNotes() {
     try {
-      while (!ending) {
-        if (!noted()) {
-          unanswered.incrementAndGet();
-          time.sleep(AFTER_A_REFUSAL);
+      while (!stopping) {
+        if (!tryPostNote()) {
+          unacknowledged.incrementAndGet();
+          time.sleep(RETRY_DELAY);
         }
       }
     } catch (InterruptedException e) {
@@ -92,7 +92,7 @@ final class NoteClients implements AutoCloseable {
     }
   }
 
-  private boolean noted() throws InterruptedException {
+  private boolean tryPostNote() throws InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(address)
             .timeout(TIMEOUT)
@@ -101,13 +101,13 @@ final class NoteClients implements AutoCloseable {
             .POST(HttpRequest.BodyPublishers.ofString("{\"text\": \"Durability benchmark\"}"))
             .build();
     try {
-      HttpResponse<String> answer = http.send(request);
-      if (answer.statusCode() != CREATED) {
+      HttpResponse<String> response = http.send(request);
+      if (response.statusCode() != HTTP_CREATED) {
         return false;
       }
-      JsonNode note = JSON.readTree(answer.body());
-      return answered.add(UUID.fromString(note.path("id").asText()));
-    } catch (IOException cutOff) {
+      JsonNode note = JSON.readTree(response.body());
+      return acknowledged.add(UUID.fromString(note.path("id").asText()));
+    } catch (IOException requestFailure) {
       return false;
     }
   }

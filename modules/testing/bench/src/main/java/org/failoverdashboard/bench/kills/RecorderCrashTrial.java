@@ -30,18 +30,18 @@ import org.flywaydb.core.Flyway;
 /** Kills the event recorder or the control database at random times and checks for lost events. */
 public final class RecorderCrashTrial {
   private static final String PASSWORD = "killed";
-  private static final int LONGEST_LIFE_MS = 4_000;
-  private static final int LONGEST_DEATH_MS = 600;
-  private static final Duration LAST_WRITES = Duration.ofMinutes(2);
+  private static final int MAX_UPTIME_MS = 4_000;
+  private static final int MAX_DOWNTIME_MS = 600;
+  private static final Duration FLUSH_TIMEOUT = Duration.ofMinutes(2);
 
   private final Path journal;
   private final CommandContext commandContext;
   private final long seed;
   private final SplittableRandom random;
   private final PostgresServer server;
-  private final Set<UUID> answered = ConcurrentHashMap.newKeySet();
-  private final List<Thread> hearing = new ArrayList<>();
-  private int programKills;
+  private final Set<UUID> acknowledged = ConcurrentHashMap.newKeySet();
+  private final List<Thread> readerThreads = new ArrayList<>();
+  private int recorderKills;
   private int databaseKills;
 
   public RecorderCrashTrial(Path directory, long seed, CommandContext commandContext) {
@@ -62,14 +62,14 @@ public final class RecorderCrashTrial {
     try {
       server.start();
       Flyway.configure().dataSource(server.dataSource()).load().migrate();
-      Process program = start();
+      Process recorder = startRecorder();
       for (int i = 0; i < kills; i++) {
-        commandContext.pause(Duration.ofMillis(200 + random.nextInt(LONGEST_LIFE_MS)));
-        program = killOne(program);
+        commandContext.pause(Duration.ofMillis(200 + random.nextInt(MAX_UPTIME_MS)));
+        recorder = killRandomProcess(recorder);
       }
-      awaitAnswer();
-      end(program);
-      return counted();
+      awaitAcknowledgment();
+      stopRecorder(recorder);
+      return buildResult();
     } catch (SQLException | IOException e) {
       throw new LauncherException("The benchmark failed: " + e.getMessage(), e);
     } finally {
@@ -78,37 +78,37 @@ public final class RecorderCrashTrial {
   }
 
   /** On a busy machine all lives may have been too short for one. */
-  private void awaitAnswer() {
-    commandContext.await(LAST_WRITES, Duration.ofMillis(50), () -> !answered.isEmpty());
+  private void awaitAcknowledgment() {
+    commandContext.await(FLUSH_TIMEOUT, Duration.ofMillis(50), () -> !acknowledged.isEmpty());
   }
 
   /** Now and then both. */
-  private Process killOne(Process program) {
-    int which = random.nextInt(5);
-    Process running = program;
-    if (which < 3) {
-      running.destroyForcibly();
+  private Process killRandomProcess(Process recorder) {
+    int choice = random.nextInt(5);
+    Process current = recorder;
+    if (choice < 3) {
+      current.destroyForcibly();
       // Its journal is free only once it is gone.
-      running.onExit().join();
-      programKills++;
+      current.onExit().join();
+      recorderKills++;
     }
-    if (which > 1) {
+    if (choice > 1) {
       server.killHost();
       databaseKills++;
     }
-    commandContext.pause(Duration.ofMillis(random.nextInt(LONGEST_DEATH_MS)));
-    if (which < 3) {
-      running = start();
+    commandContext.pause(Duration.ofMillis(random.nextInt(MAX_DOWNTIME_MS)));
+    if (choice < 3) {
+      current = startRecorder();
     }
-    if (which > 1) {
-      commandContext.pause(Duration.ofMillis(random.nextInt(LONGEST_DEATH_MS)));
-      startAgain();
+    if (choice > 1) {
+      commandContext.pause(Duration.ofMillis(random.nextInt(MAX_DOWNTIME_MS)));
+      restartDatabase();
     }
-    return running;
+    return current;
   }
 
   /** Dying children may hold the shared memory a moment longer. */
-  private void startAgain() {
+  private void restartDatabase() {
     long limit = commandContext.time().nanoTime() + Duration.ofSeconds(30).toNanos();
     while (true) {
       try {
@@ -123,7 +123,7 @@ public final class RecorderCrashTrial {
     }
   }
 
-  private Process start() {
+  private Process startRecorder() {
     ProcessBuilder builder =
         new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -138,7 +138,7 @@ public final class RecorderCrashTrial {
     builder.redirectError(ProcessBuilder.Redirect.DISCARD);
     try {
       Process process = builder.start();
-      hearing.add(Thread.ofPlatform().daemon().start(() -> hear(process)));
+      readerThreads.add(Thread.ofPlatform().daemon().start(() -> readAcknowledgments(process)));
       return process;
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot start the recorder process", e);
@@ -146,52 +146,52 @@ public final class RecorderCrashTrial {
   }
 
   /** A line that was cut off by the kill is no answer. */
-  private void hear(Process process) {
+  private void readAcknowledgments(Process process) {
     try (BufferedReader reader = process.inputReader(StandardCharsets.US_ASCII)) {
       for (String line = reader.readLine(); line != null; line = reader.readLine()) {
         if (line.length() == 36) {
-          answered.add(UUID.fromString(line));
+          acknowledged.add(UUID.fromString(line));
         }
       }
-    } catch (IOException killed) {
+    } catch (IOException streamClosed) {
       // What it said until then is heard.
     }
   }
 
-  private void end(Process program) throws IOException {
-    program.getOutputStream().close();
+  private void stopRecorder(Process recorder) throws IOException {
+    recorder.getOutputStream().close();
     try {
-      if (!program.waitFor(LAST_WRITES.toMillis(), TimeUnit.MILLISECONDS)) {
-        program.destroyForcibly();
-        throw new LauncherException("Pending events were not written within " + LAST_WRITES);
+      if (!recorder.waitFor(FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+        recorder.destroyForcibly();
+        throw new LauncherException("Pending events were not written within " + FLUSH_TIMEOUT);
       }
-      for (Thread thread : hearing) {
+      for (Thread thread : readerThreads) {
         thread.join();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      program.destroyForcibly();
+      recorder.destroyForcibly();
       throw new LauncherException("Interrupted", e);
     }
   }
 
-  private CrashTrialResult counted() throws SQLException {
-    List<UUID> stored =
+  private CrashTrialResult buildResult() throws SQLException {
+    List<UUID> storedIds =
         Sql.list(server.dataSource(), "select id from event", row -> row.getObject(1, UUID.class));
-    Set<UUID> distinct = new HashSet<>(stored);
-    Set<UUID> left = new HashSet<>(answered);
-    left.removeAll(distinct);
-    int twice = stored.size() - distinct.size();
-    boolean holds = StandaloneHistory.verify(server.dataSource(), null).intact();
+    Set<UUID> distinctIds = new HashSet<>(storedIds);
+    Set<UUID> left = new HashSet<>(acknowledged);
+    left.removeAll(distinctIds);
+    int duplicates = storedIds.size() - distinctIds.size();
+    boolean intact = StandaloneHistory.verify(server.dataSource(), null).intact();
     return new CrashTrialResult(
         seed,
-        programKills,
+        recorderKills,
         databaseKills,
-        answered.size(),
+        acknowledged.size(),
         0,
-        stored.size(),
+        storedIds.size(),
         left.size(),
-        twice,
-        holds);
+        duplicates,
+        intact);
   }
 }

@@ -25,14 +25,14 @@ import org.postgresql.ds.PGSimpleDataSource;
  * queue and exits when its input closes.
  */
 public final class RecorderProcess {
-  private static final int THREADS = 8;
+  private static final int THREAD_COUNT = 8;
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
-  private static final Duration LOOK_EVERY = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final int TIMEOUT_SECONDS = 5;
 
   private final StandaloneRecorder recorder;
   private final Time time;
-  private final PrintStream answers = new PrintStream(System.out, true, StandardCharsets.US_ASCII);
+  private final PrintStream output = new PrintStream(System.out, true, StandardCharsets.US_ASCII);
   private final AtomicBoolean stopping = new AtomicBoolean();
 
   private RecorderProcess(StandaloneRecorder recorder, Time time) {
@@ -43,23 +43,23 @@ public final class RecorderProcess {
   /** Wants the URL of the control database, its password, and the journal's directory. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     Time time = new SystemTime();
-    PGSimpleDataSource control = new PGSimpleDataSource();
-    control.setUrl(arguments[0]);
-    control.setUser("postgres");
-    control.setPassword(arguments[1]);
-    control.setConnectTimeout(TIMEOUT_SECONDS);
-    control.setSocketTimeout(TIMEOUT_SECONDS);
+    PGSimpleDataSource dataSource = new PGSimpleDataSource();
+    dataSource.setUrl(arguments[0]);
+    dataSource.setUser("postgres");
+    dataSource.setPassword(arguments[1]);
+    dataSource.setConnectTimeout(TIMEOUT_SECONDS);
+    dataSource.setSocketTimeout(TIMEOUT_SECONDS);
     try (StandaloneRecorder recorder =
-        StandaloneRecorder.start(control, Path.of(arguments[2]), time)) {
-      new RecorderProcess(recorder, time).answerUntilToldToEnd();
+        StandaloneRecorder.start(dataSource, Path.of(arguments[2]), time)) {
+      new RecorderProcess(recorder, time).recordUntilInputCloses();
     }
   }
 
-  private void answerUntilToldToEnd() throws IOException, InterruptedException {
+  private void recordUntilInputCloses() throws IOException, InterruptedException {
     List<Thread> threads = new ArrayList<>();
-    for (int i = 0; i < THREADS; i++) {
+    for (int i = 0; i < THREAD_COUNT; i++) {
       String stream = "cluster:killed-" + i % 3;
-      threads.add(Thread.ofPlatform().start(() -> answer(stream)));
+      threads.add(Thread.ofPlatform().start(() -> recordEvents(stream)));
     }
     while (System.in.read() >= 0) {
       // Nothing is said to it: only the end counts.
@@ -70,11 +70,11 @@ public final class RecorderProcess {
     }
     // Whoever ends may leave the rest in the journal; here all of it is to be counted.
     while (recorder.backlog().status().waiting() > 0) {
-      time.sleep(LOOK_EVERY);
+      time.sleep(POLL_INTERVAL);
     }
   }
 
-  private void answer(String stream) {
+  private void recordEvents(String stream) {
     EventDurability durability = recorder.durability();
     IdGenerator idGenerator = new UuidV7(time, new SecureRandom());
     try {
@@ -83,7 +83,7 @@ public final class RecorderProcess {
         DomainEvent event = event(stream, idGenerator);
         recorder.record(event);
         if (durability.awaitDurable(before, TIMEOUT)) {
-          answers.println(event.id());
+          output.println(event.id());
         }
       }
     } catch (InterruptedException e) {

@@ -32,9 +32,9 @@ import org.failoverdashboard.launcher.StateDirectory;
  * that a healthy cluster under pgbench gets no lag alert.
  */
 public final class LagBench {
-  private static final Duration POLL = Duration.ofMillis(500);
-  private static final Duration FAULT = Duration.ofSeconds(25);
-  private static final int LIMIT_SECONDS = 180;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+  private static final Duration FAULT_DURATION = Duration.ofSeconds(25);
+  private static final int TIMEOUT_SECONDS = 180;
 
   /** The WAL rate is steady only once the table has room for HOT updates. */
   private static final Duration WARM_UP = Duration.ofSeconds(45);
@@ -43,7 +43,7 @@ public final class LagBench {
   private static final int MIN_REMAINING_SECONDS = 5;
 
   /** The standard transaction costs replay too little to keep it busy. */
-  private static final String SCRIPT =
+  private static final String PGBENCH_SCRIPT =
       """
       \\set first random(1, 99000)
       update pgbench_accounts set abalance = abalance + 1 where aid between :first and :first + 99;
@@ -63,14 +63,14 @@ public final class LagBench {
       return node.at("/lag_analysis/catch_up_ms");
     }
 
-    boolean lags() {
-      return node.path("lag_ms").asDouble(Double.MAX_VALUE) > POLL.toMillis();
+    boolean isLagging() {
+      return node.path("lag_ms").asDouble(Double.MAX_VALUE) > POLL_INTERVAL.toMillis();
     }
   }
 
   private final CommandContext context;
   private final Path directory;
-  private final LabDashboard system;
+  private final LabDashboard dashboard;
   private final LabCluster cluster;
   private final LabNode primary;
 
@@ -78,7 +78,7 @@ public final class LagBench {
     this.context = context;
     directory = StateDirectory.of(context.repository(), "bench");
     StateDirectory.lockAndClear(directory, "A benchmark");
-    system =
+    dashboard =
         LabDashboard.start(
             LabDashboard.Options.onFreePorts(context.repository(), directory, Map.of()),
             List.of(
@@ -91,8 +91,8 @@ public final class LagBench {
                     .withPostgresDefaults()),
             UnaryOperator.identity(),
             context.time());
-    ShutdownHook.register("end-bench", system::close);
-    cluster = system.lab().clusters().getFirst();
+    ShutdownHook.register("end-bench", dashboard::close);
+    cluster = dashboard.lab().clusters().getFirst();
     primary = cluster.nodes().getFirst();
   }
 
@@ -118,7 +118,7 @@ public final class LagBench {
     try (Pgbench load = Pgbench.start(primary, "-c4", "-N")) {
       for (int second = 0; second < seconds; second++) {
         context.pause(Duration.ofSeconds(1));
-        JsonNode alerts = system.client().get("/api/v1/alerts");
+        JsonNode alerts = dashboard.client().get("/api/v1/alerts");
         if (alerts.findValuesAsText("kind").contains("lag")) {
           throw new LauncherException("A healthy cluster got a lag alert: " + alerts);
         }
@@ -134,26 +134,29 @@ public final class LagBench {
   }
 
   private List<Run> measure(int runs, double replayShare) throws IOException {
-    Path script = Files.writeString(directory.resolve("load.sql"), SCRIPT);
+    Path script = Files.writeString(directory.resolve("load.sql"), PGBENCH_SCRIPT);
     ProcessUser.detect().chown(script);
-    LabNode replay = cluster.nodes().get(1);
-    LabNode network = cluster.nodes().get(2);
+    LabNode slowReplayNode = cluster.nodes().get(1);
+    LabNode slowNetworkNode = cluster.nodes().get(2);
     List<Run> results = new ArrayList<>();
     try (Pgbench load = Pgbench.start(primary, "-R200", "-f" + script);
-        ReplayThrottle throttle = new ReplayThrottle(replay, 1)) {
+        ReplayThrottle throttle = new ReplayThrottle(slowReplayNode, 1)) {
       context.pause(WARM_UP);
       for (int run = 0; run < runs; run++) {
         long start = walPosition();
         throttle.setShare(0);
-        primary.replicationProxy().fault(network.name(), LinkFault.throttled(512 << 10));
-        context.pause(FAULT);
-        long walRate = (walPosition() - start) / FAULT.toSeconds();
+        primary.replicationProxy().fault(slowNetworkNode.name(), LinkFault.throttled(512 << 10));
+        context.pause(FAULT_DURATION);
+        long walRate = (walPosition() - start) / FAULT_DURATION.toSeconds();
         throttle.setShare(replayShare);
-        primary.replicationProxy().fault(network.name(), LinkFault.throttled(walRate * 7 / 4));
-        Map<LabNode, List<Reading>> readings = awaitCatchUp(List.of(replay, network));
+        primary
+            .replicationProxy()
+            .fault(slowNetworkNode.name(), LinkFault.throttled(walRate * 7 / 4));
+        Map<LabNode, List<Reading>> readings =
+            awaitCatchUp(List.of(slowReplayNode, slowNetworkNode));
         load.requireRunning();
         readings.forEach((node, series) ->
-            results.add(evaluate(node.equals(replay) ? "replay" : "network", series)));
+            results.add(evaluate(node.equals(slowReplayNode) ? "replay" : "network", series)));
       }
     }
     return results;
@@ -168,9 +171,9 @@ public final class LagBench {
     List<LabNode> lagging = new ArrayList<>(standbys);
     long start = context.time().nanoTime();
     while (!lagging.isEmpty()) {
-      JsonNode nodes = system.status(cluster).path("nodes");
+      JsonNode nodes = dashboard.status(cluster).path("nodes");
       double seconds = (context.time().nanoTime() - start) / 1e9;
-      if (seconds > LIMIT_SECONDS) {
+      if (seconds > TIMEOUT_SECONDS) {
         throw new LauncherException("A standby did not catch up. Raise --replay-percent.");
       }
       for (JsonNode node : nodes) {
@@ -179,11 +182,11 @@ public final class LagBench {
         if (lagging.contains(standby)) {
           readings.computeIfAbsent(standby, _ -> new ArrayList<>()).add(reading);
         }
-        if (!reading.lags()) {
+        if (!reading.isLagging()) {
           lagging.remove(standby);
         }
       }
-      context.pause(POLL);
+      context.pause(POLL_INTERVAL);
     }
     return readings;
   }

@@ -21,14 +21,15 @@ import org.failoverdashboard.launcher.StateDirectory;
  * Measures how slow clients (Slowloris) affect other requests, for {@code ./failover bench access}.
  */
 public final class AccessBench {
-  private static final String PART = "access";
-  private static final double P95_MS = 50;
-  private static final int PER_SECOND = 50;
+  private static final String SECTION = "access";
+  private static final double P95_TARGET_MS = 50;
+  private static final int REQUESTS_PER_SECOND = 50;
   private static final Duration WARM_UP = Duration.ofSeconds(10);
-  private static final Duration A_BYTE_EACH = Duration.ofSeconds(5);
+  private static final Duration BYTE_INTERVAL = Duration.ofSeconds(5);
   private static final List<String> PATHS = List.of("/api/v1/me", "/api/v1/clusters");
-  private static final String HEADERS = "GET /api/v1/me HTTP/1.1\r\nHost: localhost\r\nX-Slow: ";
-  private static final String BODY =
+  private static final String PARTIAL_HEADERS =
+      "GET /api/v1/me HTTP/1.1\r\nHost: localhost\r\nX-Slow: ";
+  private static final String PARTIAL_BODY =
       "POST /login.xhtml HTTP/1.1\r\nHost: localhost\r\n"
           + "Content-Type: application/x-www-form-urlencoded\r\nContent-Length: 10000\r\n\r\n";
 
@@ -45,14 +46,14 @@ public final class AccessBench {
 
   /** Runs what the command line asks for. */
   public static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments parsed = CliArguments.parse(arguments, Set.of("connections", "seconds"));
-    if (!parsed.words().isEmpty()) {
+    CliArguments options = CliArguments.parse(arguments, Set.of("connections", "seconds"));
+    if (!options.words().isEmpty()) {
       throw new LauncherException(
           "Usage: ./failover bench access [--connections N] [--seconds N].");
     }
     new AccessBench(
-            parsed.count("connections", 1_000),
-            Duration.ofSeconds(parsed.count("seconds", 30)),
+            options.count("connections", 1_000),
+            Duration.ofSeconds(options.count("seconds", 30)),
             commandContext)
         .measure();
   }
@@ -65,33 +66,39 @@ public final class AccessBench {
         console.stepWithResult("Starting Failover Dashboard", () -> start(directory));
     ShutdownHook.register("end-program", dashboardServer::kill);
     console.step("Waiting until it is ready", dashboardServer::awaitReady);
-    RestLoad asking =
+    RestLoad load =
         new RestLoad(
             BrowserSession.signIn(dashboardServer.uri(), dashboardServer.adminPassword()),
             commandContext);
-    console.step("Warming up", () -> asking.ask(PATHS, PER_SECOND, WARM_UP));
+    console.step("Warming up", () -> load.run(PATHS, REQUESTS_PER_SECOND, WARM_UP));
     console.step(
         "Measuring alone",
         () -> {
-          measurements.times(PART, "alone", asking.ask(PATHS, PER_SECOND, length), 0.95, P95_MS);
+          measurements.recordPercentiles(
+              SECTION, "alone", load.run(PATHS, REQUESTS_PER_SECOND, length), 0.95, P95_TARGET_MS);
         });
     console.step(
-        "Measuring with slow headers", () -> beside(dashboardServer, HEADERS, "headers", asking));
+        "Measuring with slow headers",
+        () -> measureWithSlowSenders(dashboardServer, PARTIAL_HEADERS, "headers", load));
     console.step(
-        "Measuring with slow bodies", () -> beside(dashboardServer, BODY, "bodies", asking));
-    measurements.none(PART, "requests not answered with 200", asking.refused());
+        "Measuring with slow bodies",
+        () -> measureWithSlowSenders(dashboardServer, PARTIAL_BODY, "bodies", load));
+    measurements.expectZero(SECTION, "requests not answered with 200", load.failureCount());
     dashboardServer.kill();
     Path file = commandContext.repository().resolve("target/bench/access.json");
     ResultFile.write(file, measurements.result(0));
-    console.print("\n" + measurements.table() + "\nWritten to " + file);
+    console.print("\n" + measurements.formatTable() + "\nWritten to " + file);
   }
 
-  private void beside(DashboardServer dashboardServer, String begun, String what, RestLoad asking) {
+  private void measureWithSlowSenders(
+      DashboardServer dashboardServer, String requestPrefix, String label, RestLoad load) {
     try (SlowSenders senders =
-        SlowSenders.open(dashboardServer.uri(), connections, begun, A_BYTE_EACH)) {
-      Histogram spread = asking.ask(PATHS, PER_SECOND, length);
-      measurements.times(PART, "beside " + connections + " slow " + what, spread, 0.95, P95_MS);
-      measurements.state(PART, "slow " + what + " closed by the server", senders.ended(), "");
+        SlowSenders.open(dashboardServer.uri(), connections, requestPrefix, BYTE_INTERVAL)) {
+      Histogram latency = load.run(PATHS, REQUESTS_PER_SECOND, length);
+      measurements.recordPercentiles(
+          SECTION, "beside " + connections + " slow " + label, latency, 0.95, P95_TARGET_MS);
+      measurements.recordValue(
+          SECTION, "slow " + label + " closed by the server", senders.closedCount(), "");
     }
   }
 

@@ -27,11 +27,11 @@ import org.failoverdashboard.launcher.StateDirectory;
  * bench alerts}.
  */
 public final class AlertsBench {
-  private static final String METRICS = "metrics";
-  private static final String ALERTS = "alerts";
+  private static final String METRICS_SECTION = "metrics";
+  private static final String ALERTS_SECTION = "alerts";
   private static final int PROBE_INTERVAL_MS = 1_000;
-  private static final Duration SETTLE = Duration.ofSeconds(30);
-  private static final int SCRAPES = 5;
+  private static final Duration SETTLE_TIME = Duration.ofSeconds(30);
+  private static final int SCRAPE_COUNT = 5;
 
   private AlertsBench() {}
 
@@ -44,88 +44,95 @@ public final class AlertsBench {
 
   /** Runs what the command line asks for. */
   public static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments parsed = CliArguments.parse(arguments, Set.of("clusters", "seconds"));
-    if (!parsed.words().isEmpty()) {
+    CliArguments options = CliArguments.parse(arguments, Set.of("clusters", "seconds"));
+    if (!options.words().isEmpty()) {
       throw new LauncherException("Usage: ./failover bench alerts [--clusters N] [--seconds N].");
     }
-    int clusters = parsed.count("clusters", 1_000);
+    int clusters = options.count("clusters", 1_000);
     Path directory = StateDirectory.of(commandContext.repository(), "bench-alerts");
     StateDirectory.lockAndClear(directory, "The alerts benchmark");
     CliConsole console = commandContext.console();
     Measurements measurements = new Measurements();
-    try (LoadTestEnvironment stage =
+    try (LoadTestEnvironment environment =
         console.stepWithResult(
             "Starting Failover Dashboard and " + clusters + " clusters",
             () ->
-                LoadTestEnvironment.set(
+                LoadTestEnvironment.start(
                     directory, ServerKind.STAND_IN, clusters, PROBE_INTERVAL_MS, commandContext))) {
-      ShutdownHook.register("end-alerts", stage::close);
-      console.step("Warming up", () -> commandContext.pause(SETTLE));
-      console.step("Reading the metrics", () -> scrape(stage, measurements));
-      Duration length = Duration.ofSeconds(parsed.count("seconds", 60));
-      console.step("Stopping every server", () -> trouble(stage, length, measurements));
+      ShutdownHook.register("end-alerts", environment::close);
+      console.step("Warming up", () -> commandContext.pause(SETTLE_TIME));
+      console.step("Reading the metrics", () -> measureScrapes(environment, measurements));
+      Duration length = Duration.ofSeconds(options.count("seconds", 60));
+      console.step(
+          "Stopping every server", () -> measureOutageAlerts(environment, length, measurements));
     }
     Path file = commandContext.repository().resolve("target/bench/alerts.json");
     ResultFile.write(file, measurements.result(clusters));
-    console.print("\n" + measurements.table() + "\nWritten to " + file);
+    console.print("\n" + measurements.formatTable() + "\nWritten to " + file);
   }
 
-  private static void scrape(LoadTestEnvironment stage, Measurements measurements) {
-    MetricsScraper metricsScraper = MetricsScraper.of(stage.first());
+  private static void measureScrapes(LoadTestEnvironment environment, Measurements measurements) {
+    MetricsScraper metricsScraper = MetricsScraper.of(environment.firstInstance());
     String text = "";
-    double slowest = 0;
-    for (int i = 0; i < SCRAPES; i++) {
-      long begun = stage.environment().time().nanoTime();
-      text = metricsScraper.read();
-      slowest = Math.max(slowest, (stage.environment().time().nanoTime() - begun) / 1e6);
+    double maxScrapeTime = 0;
+    for (int i = 0; i < SCRAPE_COUNT; i++) {
+      long startNanos = environment.commandContext().time().nanoTime();
+      text = metricsScraper.scrape();
+      maxScrapeTime =
+          Math.max(
+              maxScrapeTime, (environment.commandContext().time().nanoTime() - startNanos) / 1e6);
     }
-    long series = text.lines().filter(line -> !line.startsWith("#")).count();
-    measurements.state(METRICS, "series", series, "");
-    measurements.state(METRICS, "size", text.length() / 1e6, "MB");
-    measurements.state(METRICS, "slowest of " + SCRAPES + " scrapes", slowest, "ms");
+    long seriesCount = text.lines().filter(line -> !line.startsWith("#")).count();
+    measurements.recordValue(METRICS_SECTION, "series", seriesCount, "");
+    measurements.recordValue(METRICS_SECTION, "size", text.length() / 1e6, "MB");
+    measurements.recordValue(
+        METRICS_SECTION, "slowest of " + SCRAPE_COUNT + " scrapes", maxScrapeTime, "ms");
   }
 
-  private static void trouble(
-      LoadTestEnvironment stage, Duration length, Measurements measurements) {
+  private static void measureOutageAlerts(
+      LoadTestEnvironment environment, Duration length, Measurements measurements) {
     Queue<Message> messages = new ConcurrentLinkedQueue<>();
-    HttpServer receiver = receiver(messages, stage.environment());
+    HttpServer receiver = startReceiver(messages, environment.commandContext());
     try {
-      DashboardClient.Answer saved =
-          DashboardClient.of(stage.first())
+      DashboardClient.Answer response =
+          DashboardClient.of(environment.firstInstance())
               .send(
                   "PUT",
                   "/api/v1/alerting/channels/bench",
                   "{\"type\": \"webhook\", \"address\": \"http://127.0.0.1:%d/\"}"
                       .formatted(receiver.getAddress().getPort()));
-      if (saved.status() >= 300) {
-        throw new LauncherException("No alerts can be sent here: " + saved.body());
+      if (response.status() >= 300) {
+        throw new LauncherException("No alerts can be sent here: " + response.body());
       }
-      ProcessStats processStats = stage.vitals(stage.first());
-      ProcessStats.Moment begun = processStats.now();
-      stage.endServers();
-      stage.environment().pause(length);
+      ProcessStats processStats = environment.processStats(environment.firstInstance());
+      ProcessStats.Moment start = processStats.snapshot();
+      environment.stopServers();
+      environment.commandContext().pause(length);
       double first =
-          messages.isEmpty() ? Double.NaN : (messages.peek().atNanos() - begun.atNanos()) / 1e9;
-      measurements.state(ALERTS, "servers stopped to first notification", first, "s");
-      measurements.state(ALERTS, "messages in " + length.toSeconds() + " s", messages.size(), "");
-      measurements.state(
-          ALERTS, "alerts sent", messages.stream().mapToInt(Message::alerts).sum(), "");
-      measurements.state(ALERTS, "CPU usage, of one core", processStats.cpuSince(begun), "%");
+          messages.isEmpty() ? Double.NaN : (messages.peek().atNanos() - start.atNanos()) / 1e9;
+      measurements.recordValue(ALERTS_SECTION, "servers stopped to first notification", first, "s");
+      measurements.recordValue(
+          ALERTS_SECTION, "messages in " + length.toSeconds() + " s", messages.size(), "");
+      measurements.recordValue(
+          ALERTS_SECTION, "alerts sent", messages.stream().mapToInt(Message::alerts).sum(), "");
+      measurements.recordValue(
+          ALERTS_SECTION, "CPU usage, of one core", processStats.cpuSince(start), "%");
     } finally {
       receiver.stop(0);
     }
   }
 
-  private static HttpServer receiver(Queue<Message> messages, CommandContext commandContext) {
+  private static HttpServer startReceiver(Queue<Message> messages, CommandContext commandContext) {
     try {
       HttpServer receiver =
           HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
       receiver.createContext(
           "/",
           exchange -> {
-            long at = commandContext.time().nanoTime();
-            int alerts = new JsonMapper().readTree(exchange.getRequestBody()).path("alerts").size();
-            messages.add(new Message(at, alerts));
+            long receivedNanos = commandContext.time().nanoTime();
+            int alertCount =
+                new JsonMapper().readTree(exchange.getRequestBody()).path("alerts").size();
+            messages.add(new Message(receivedNanos, alertCount));
             exchange.sendResponseHeaders(204, -1);
             exchange.close();
           });

@@ -24,16 +24,16 @@ public final class IdleBench {
 
   /** Runs the benchmark with the given command-line arguments. */
   public static void run(List<String> arguments, CommandContext context) {
-    CliArguments parsed = CliArguments.parse(arguments, Set.of("baseline", "settle", "seconds"));
-    if (!parsed.words().isEmpty()) {
+    CliArguments options = CliArguments.parse(arguments, Set.of("baseline", "settle", "seconds"));
+    if (!options.words().isEmpty()) {
       throw new LauncherException(
           "Usage: ./failover bench idle [--baseline DIR] [--settle SECONDS] [--seconds N].");
     }
-    Duration settle = Duration.ofSeconds(parsed.count("settle", 120));
-    Duration length = Duration.ofSeconds(parsed.count("seconds", 60));
+    Duration settleTime = Duration.ofSeconds(options.count("settle", 120));
+    Duration length = Duration.ofSeconds(options.count("seconds", 60));
     List<Path> checkouts = new ArrayList<>(List.of(context.repository()));
-    if (parsed.options().containsKey("baseline")) {
-      checkouts.add(LauncherProcess.checkout(parsed.option("baseline", "")));
+    if (options.options().containsKey("baseline")) {
+      checkouts.add(LauncherProcess.checkout(options.option("baseline", "")));
     }
     Path directory = StateDirectory.of(context.repository(), "bench-idle");
     StateDirectory.lockAndClear(directory, "The idle benchmark");
@@ -47,12 +47,12 @@ public final class IdleBench {
       }
       console.step(
           "Starting the demo", () -> demos.forEach(demo -> demo.awaitOutput("Ctrl-C stops")));
-      console.step("Warming up", () -> context.pause(settle));
+      console.step("Warming up", () -> context.pause(settleTime));
       Measurements result =
           console.stepWithResult("Measuring", () -> measure(demos, length, context));
       Path file = context.repository().resolve("target/bench/idle.json");
       ResultFile.write(file, result.result(DEMO_NODES));
-      console.print("\n" + result.table() + "\nWritten to " + file);
+      console.print("\n" + result.formatTable() + "\nWritten to " + file);
     } finally {
       demos.forEach(LauncherProcess::stop);
     }
@@ -60,18 +60,20 @@ public final class IdleBench {
 
   private static Measurements measure(
       List<LauncherProcess> demos, Duration length, CommandContext context) {
-    List<ProcessStats> instances = demos.stream().map(LauncherProcess::instance).toList();
-    List<ProcessStats.Moment> before = instances.stream().map(ProcessStats::now).toList();
+    List<ProcessStats> instances = demos.stream().map(LauncherProcess::instanceStats).toList();
+    List<ProcessStats.Moment> before = instances.stream().map(ProcessStats::snapshot).toList();
     context.pause(length);
     Measurements result = new Measurements();
-    double cpu = instances.getFirst().cpuSince(before.getFirst());
-    result.state("idle", "CPU usage, of one core", cpu, "%");
-    result.state("idle", "memory, resident", instances.getFirst().residentMb(), "MB");
+    double cpuPercent = instances.getFirst().cpuSince(before.getFirst());
+    result.recordValue("idle", "CPU usage, of one core", cpuPercent, "%");
+    result.recordValue("idle", "memory, resident", instances.getFirst().residentMb(), "MB");
     if (instances.size() > 1) {
-      double baseline = instances.getLast().cpuSince(before.getLast());
-      result.state("idle", "baseline: CPU usage, of one core", baseline, "%");
-      result.state("idle", "baseline: memory, resident", instances.getLast().residentMb(), "MB");
-      result.state("idle", "CPU usage relative to the baseline", 100 * cpu / baseline, "%");
+      double baselineCpu = instances.getLast().cpuSince(before.getLast());
+      result.recordValue("idle", "baseline: CPU usage, of one core", baselineCpu, "%");
+      result.recordValue(
+          "idle", "baseline: memory, resident", instances.getLast().residentMb(), "MB");
+      result.recordValue(
+          "idle", "CPU usage relative to the baseline", 100 * cpuPercent / baselineCpu, "%");
     }
     return result;
   }

@@ -17,35 +17,34 @@ final class InventoryDocument {
   /**
    * Everything about all nodes as the document that Failover Dashboard imports: JSON is YAML, too.
    */
-  static Map<String, Object> of(NodeServers servers, int nodes, int probeIntervalMs) {
+  static Map<String, Object> build(NodeServers servers, int nodeCount, int probeIntervalMs) {
     List<Object> regions = new ArrayList<>();
     List<Object> clusters = new ArrayList<>();
-    for (int i = 0; i < nodes; i++) {
-      String code = code(i);
+    for (int i = 0; i < nodeCount; i++) {
+      String code = regionCode(i);
       regions.add(
-          fields(
+          mapOf(
               "code", code,
               "name", "Place " + i,
               "latitude", -50.0 + i * 37 % 115,
               "longitude", -170.0 + i * 71 % 340,
               "failure_domain", "domain-" + i % 20));
       clusters.add(
-          fields(
+          mapOf(
               "name", "cluster-" + i,
               "policy",
-                  fields(
-                      "probe_interval_ms", probeIntervalMs, "silence_limit_ms", SILENCE_LIMIT_MS),
+                  mapOf("probe_interval_ms", probeIntervalMs, "silence_limit_ms", SILENCE_LIMIT_MS),
               "nodes", List.of(node(i, code, servers.address(i)))));
     }
-    return fields("regions", regions, "clusters", clusters);
+    return mapOf("regions", regions, "clusters", clusters);
   }
 
-  static String code(int node) {
+  static String regionCode(int node) {
     return String.format("place-%04d", node);
   }
 
   private static Map<String, Object> node(int i, String region, HostPort address) {
-    return fields(
+    return mapOf(
         "name",
         "node-" + i,
         "region",
@@ -64,7 +63,7 @@ final class InventoryDocument {
         NodeServers.PASSWORD);
   }
 
-  private static Map<String, Object> fields(Object... namesAndValues) {
+  private static Map<String, Object> mapOf(Object... namesAndValues) {
     Map<String, Object> fields = new LinkedHashMap<>();
     for (int i = 0; i < namesAndValues.length; i += 2) {
       fields.put((String) namesAndValues[i], namesAndValues[i + 1]);

@@ -18,7 +18,7 @@ import org.failoverdashboard.launcher.LauncherException;
 /** A launcher command, such as {@code ./failover start}, that runs as a child of a benchmark. */
 public record LauncherProcess(ChildProcess process, CommandContext context) {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
-  private static final Duration POLL = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /** Resolves a command-line argument that names another checkout. */
   public static Path checkout(String directory) {
@@ -49,14 +49,15 @@ public record LauncherProcess(ChildProcess process, CommandContext context) {
   }
 
   void awaitOutput(String text) {
-    if (!context.await(TIMEOUT, POLL, () -> process.logTail().contains(text) || !process.isAlive())
+    if (!context.await(
+            TIMEOUT, POLL_INTERVAL, () -> process.logTail().contains(text) || !process.isAlive())
         || !process.isAlive()) {
       throw new LauncherException("Failover Dashboard did not start:\n" + process.logTail());
     }
   }
 
   /** Returns the resource usage of the Liberty process. */
-  ProcessStats instance() {
+  ProcessStats instanceStats() {
     long pid =
         ProcessHandle.of(process.pid()).stream()
             .flatMap(ProcessHandle::descendants)

@@ -23,14 +23,14 @@ public final class LiveBench {
       "part servers regions sessions many seconds settle runs warm-up checkout";
 
   /** For the two instances on one machine; each watches every node over connections of its own. */
-  private static final int NODES_OF_TWO = 100;
+  private static final int TWO_INSTANCE_NODES = 100;
 
   private static final int PROBE_INTERVAL_MS = 1_000;
 
   private final Settings settings;
   private final CommandContext commandContext;
   private final Measurements measurements = new Measurements();
-  private int failed;
+  private int failureCount;
 
   /**
    * The command-line options.
@@ -62,91 +62,95 @@ public final class LiveBench {
 
   /** Runs what the command line asks for. */
   public static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments parsed = CliArguments.parse(arguments, Set.of(OPTIONS.split(" ", -1)));
+    CliArguments options = CliArguments.parse(arguments, Set.of(OPTIONS.split(" ", -1)));
     Settings settings =
         new Settings(
-            Part.of(parsed.option("part", Part.all())),
-            ServerKind.of(parsed.option("servers", ServerKind.STAND_IN.word())),
-            parsed.count("regions", 1_000),
-            parsed.count("sessions", 1_000),
-            parsed.count("many", 10_000),
-            Duration.ofSeconds(parsed.count("seconds", 20)),
-            Duration.ofSeconds(parsed.count("settle", 30)),
-            parsed.count("runs", 1),
-            Duration.ofSeconds(parsed.count("warm-up", 150)),
+            Part.parseList(options.option("part", Part.allLabels())),
+            ServerKind.of(options.option("servers", ServerKind.STAND_IN.word())),
+            options.count("regions", 1_000),
+            options.count("sessions", 1_000),
+            options.count("many", 10_000),
+            Duration.ofSeconds(options.count("seconds", 20)),
+            Duration.ofSeconds(options.count("settle", 30)),
+            options.count("runs", 1),
+            Duration.ofSeconds(options.count("warm-up", 150)),
             LauncherProcess.checkout(
-                parsed.option("checkout", commandContext.repository().toString())));
+                options.option("checkout", commandContext.repository().toString())));
     new LiveBench(settings, commandContext).measure();
   }
 
   private void measure() {
     Path directory = StateDirectory.of(commandContext.repository(), "live");
     StateDirectory.lockAndClear(directory, "A benchmark");
-    List<Part> onOne = settings.parts().stream().filter(part -> part != Part.TWO).toList();
-    if (!onOne.isEmpty()) {
-      on(directory.resolve("one"), settings.regions(), onOne);
+    List<Part> singleInstanceParts =
+        settings.parts().stream().filter(part -> part != Part.TWO).toList();
+    if (!singleInstanceParts.isEmpty()) {
+      measureParts(directory.resolve("one"), settings.regions(), singleInstanceParts);
     }
     if (settings.parts().contains(Part.TWO)) {
-      on(directory.resolve("two"), Math.min(NODES_OF_TWO, settings.regions()), List.of(Part.TWO));
+      measureParts(
+          directory.resolve("two"),
+          Math.min(TWO_INSTANCE_NODES, settings.regions()),
+          List.of(Part.TWO));
     }
     commandContext.console().print("");
-    commandContext.console().print(measurements.table());
-    commandContext.console().print("Written to " + write());
-    if (failed > 0) {
-      throw new LauncherException(failed + " parts could not be measured.");
+    commandContext.console().print(measurements.formatTable());
+    commandContext.console().print("Written to " + writeResult());
+    if (failureCount > 0) {
+      throw new LauncherException(failureCount + " parts could not be measured.");
     }
   }
 
-  private Path write() {
+  private Path writeResult() {
     Path file = commandContext.repository().resolve("target/bench/live.json");
     ResultFile.write(file, measurements.result(settings.regions()));
     return file;
   }
 
-  private void on(Path directory, int nodes, List<Part> parts) {
-    LoadTestEnvironment[] set = new LoadTestEnvironment[1];
+  private void measureParts(Path directory, int nodeCount, List<Part> parts) {
+    LoadTestEnvironment[] holder = new LoadTestEnvironment[1];
     CliConsole console = commandContext.console();
-    CommandContext measured =
+    CommandContext checkoutContext =
         new CommandContext(
             settings.checkout(), commandContext.variables(), commandContext.time(), console);
     console.step(
-        "Starting Failover Dashboard and " + nodes + " regions with a node each",
+        "Starting Failover Dashboard and " + nodeCount + " regions with a node each",
         () ->
-            set[0] =
-                LoadTestEnvironment.set(
-                    directory, settings.servers(), nodes, PROBE_INTERVAL_MS, measured));
-    try (LoadTestEnvironment stage = set[0]) {
-      ShutdownHook.register("end-live", stage::close);
+            holder[0] =
+                LoadTestEnvironment.start(
+                    directory, settings.servers(), nodeCount, PROBE_INTERVAL_MS, checkoutContext));
+    try (LoadTestEnvironment environment = holder[0]) {
+      ShutdownHook.register("end-live", environment::close);
       console.step(
           "Warming up for " + settings.settle().toSeconds() + " s",
           () -> commandContext.pause(settings.settle()));
       for (Part part : parts) {
-        measured(part, stage);
+        measurePart(part, environment);
       }
     }
   }
 
   /** What one part has measured is kept, whatever becomes of the next. */
-  private void measured(Part part, LoadTestEnvironment stage) {
+  private void measurePart(Part part, LoadTestEnvironment environment) {
     CliConsole console = commandContext.console();
     try {
-      console.step("Measuring " + part.word(), () -> measure(part, stage));
-      console.print(measurements.table(part));
+      console.step("Measuring " + part.label(), () -> measure(part, environment));
+      console.print(measurements.formatTable(part));
     } catch (RuntimeException e) {
-      failed++;
-      console.print(part.word() + " could not be measured: " + e);
+      failureCount++;
+      console.print(part.label() + " could not be measured: " + e);
     }
-    write();
+    writeResult();
   }
 
-  private void measure(Part part, LoadTestEnvironment stage) {
+  private void measure(Part part, LoadTestEnvironment environment) {
     switch (part) {
-      case PROBES -> ProbeBench.measure(stage, settings, measurements);
-      case PUSH -> PushBench.measure(stage, settings, measurements);
-      case PAUSED -> StalledBrowserBench.measure(stage, settings, measurements);
-      case REST -> RestBench.measure(stage, measurements);
-      case MANY -> PushBench.measureMany(stage, settings, measurements);
-      case TWO -> TwoInstanceBench.measure(stage, settings, measurements);
+      case PROBES -> ProbeBench.measure(environment, settings, measurements);
+      case PUSH -> PushBench.measure(environment, settings, measurements);
+      case PAUSED -> StalledBrowserBench.measure(environment, settings, measurements);
+      case REST -> RestBench.measure(environment, measurements);
+      case MANY -> PushBench.measureManySessions(environment, settings, measurements);
+      case TWO -> TwoInstanceBench.measure(environment, settings, measurements);
     }
   }
 
@@ -159,26 +163,26 @@ public final class LiveBench {
     MANY,
     TWO;
 
-    String word() {
+    String label() {
       return name().toLowerCase(Locale.ROOT);
     }
 
     /** Those named, with commas between, in the order of measuring. */
-    static List<Part> of(String words) {
-      List<String> wanted = List.of(words.split(",", -1));
-      wanted.stream()
-          .filter(word -> Stream.of(values()).noneMatch(part -> part.word().equals(word)))
+    static List<Part> parseList(String text) {
+      List<String> names = List.of(text.split(",", -1));
+      names.stream()
+          .filter(name -> Stream.of(values()).noneMatch(part -> part.label().equals(name)))
           .findFirst()
-          .ifPresent(unknown -> {
+          .ifPresent(unknownName -> {
             throw new LauncherException(
-                "There is no part '" + unknown + "'; there are: " + all() + ".");
+                "There is no part '" + unknownName + "'; there are: " + allLabels() + ".");
           });
-      return Stream.of(values()).filter(part -> wanted.contains(part.word())).toList();
+      return Stream.of(values()).filter(part -> names.contains(part.label())).toList();
     }
 
     /** All words, with commas between. */
-    static String all() {
-      return Arrays.stream(values()).map(Part::word).collect(Collectors.joining(","));
+    static String allLabels() {
+      return Arrays.stream(values()).map(Part::label).collect(Collectors.joining(","));
     }
   }
 }

@@ -29,112 +29,114 @@ import org.failoverdashboard.launcher.LauncherException;
  */
 final class LoadTestEnvironment implements AutoCloseable {
   private static final JsonMapper JSON = new JsonMapper();
-  private static final Duration HEALTHY_LIMIT = Duration.ofMinutes(3);
-  private static final double ENOUGH = 0.98;
+  private static final Duration HEALTHY_TIMEOUT = Duration.ofMinutes(3);
+  private static final double MIN_HEALTHY_RATIO = 0.98;
 
   /** Every server but the last, whose few nodes are for the slow changes, has as many nodes. */
-  private static final int FEW = 2;
+  private static final int SMALL_GROUP_SIZE = 2;
 
   /** The directory of the first instance. */
-  static final String FIRST = "here";
+  static final String FIRST_INSTANCE = "here";
 
   private final Path directory;
-  private final int nodes;
+  private final int nodeCount;
   private final CommandContext commandContext;
   private final NodeServers servers;
-  private final List<DashboardServer> programs = new ArrayList<>();
+  private final List<DashboardServer> instances = new ArrayList<>();
 
   private LoadTestEnvironment(
-      Path directory, int nodes, NodeServers servers, CommandContext commandContext) {
+      Path directory, int nodeCount, NodeServers servers, CommandContext commandContext) {
     this.directory = directory;
-    this.nodes = nodes;
+    this.nodeCount = nodeCount;
     this.servers = servers;
     this.commandContext = commandContext;
   }
 
   /** Starts the servers and one instance, and waits until it has seen every node. */
-  static LoadTestEnvironment set(
+  static LoadTestEnvironment start(
       Path directory,
       ServerKind kind,
-      int nodes,
+      int nodeCount,
       int probeIntervalMs,
       CommandContext commandContext) {
     NodeServers servers =
-        kind.servers(sizes(nodes, kind.count()), directory, commandContext.time());
-    LoadTestEnvironment stage = new LoadTestEnvironment(directory, nodes, servers, commandContext);
+        kind.servers(groupSizes(nodeCount, kind.count()), directory, commandContext.time());
+    LoadTestEnvironment environment =
+        new LoadTestEnvironment(directory, nodeCount, servers, commandContext);
     try {
-      DashboardServer dashboardServer = stage.begin(FIRST, Map.of());
+      DashboardServer dashboardServer = environment.startInstance(FIRST_INSTANCE, Map.of());
       servers.start();
       dashboardServer.awaitReady();
-      stage.declare(probeIntervalMs);
-      stage.awaitHealthy(stage.first());
-      return stage;
+      environment.importInventory(probeIntervalMs);
+      environment.awaitHealthy(environment.firstInstance());
+      return environment;
     } catch (RuntimeException e) {
-      stage.close();
+      environment.close();
       throw e;
     }
   }
 
-  private static List<Integer> sizes(int nodes, int servers) {
+  private static List<Integer> groupSizes(int nodeCount, int servers) {
     List<Integer> sizes = new ArrayList<>();
-    int left = nodes - FEW;
+    int left = nodeCount - SMALL_GROUP_SIZE;
     for (int i = 0; i < servers; i++) {
       sizes.add(left / servers + (i < left % servers ? 1 : 0));
     }
-    sizes.add(FEW);
+    sizes.add(SMALL_GROUP_SIZE);
     return sizes;
   }
 
   /** Starts another instance at the same control database and Redis. */
-  DashboardServer startSecond() {
-    PostgresServer database = first().database();
-    RedisServer redis = first().redis();
+  DashboardServer startSecondInstance() {
+    PostgresServer database = firstInstance().database();
+    RedisServer redis = firstInstance().redis();
     if (database == null || redis == null) {
       throw new IllegalStateException("the first instance has servers of its own");
     }
-    InstallationSecrets secrets = InstallationSecrets.in(directory.resolve(FIRST));
-    Map<String, String> shared = new HashMap<>();
-    shared.put("FAILOVER_OBSERVER", "there");
-    shared.put("FAILOVER_ADMIN_PASSWORD", secrets.adminPassword());
-    shared.put("FAILOVER_SECRET_KEY", secrets.secretKey());
-    shared.put("FAILOVER_DB_HOST", "127.0.0.1");
-    shared.put("FAILOVER_DB_PORT", Integer.toString(database.port()));
-    shared.put("FAILOVER_DB_NAME", "failover");
-    shared.put("FAILOVER_DB_USER", "failover");
-    shared.put("FAILOVER_DB_PASSWORD", secrets.passwordOf("failover"));
-    shared.put("FAILOVER_REDIS_URL", redis.url());
-    DashboardServer second = begin("there", shared);
+    InstallationSecrets secrets = InstallationSecrets.in(directory.resolve(FIRST_INSTANCE));
+    Map<String, String> sharedVariables = new HashMap<>();
+    sharedVariables.put("FAILOVER_OBSERVER", "there");
+    sharedVariables.put("FAILOVER_ADMIN_PASSWORD", secrets.adminPassword());
+    sharedVariables.put("FAILOVER_SECRET_KEY", secrets.secretKey());
+    sharedVariables.put("FAILOVER_DB_HOST", "127.0.0.1");
+    sharedVariables.put("FAILOVER_DB_PORT", Integer.toString(database.port()));
+    sharedVariables.put("FAILOVER_DB_NAME", "failover");
+    sharedVariables.put("FAILOVER_DB_USER", "failover");
+    sharedVariables.put("FAILOVER_DB_PASSWORD", secrets.passwordOf("failover"));
+    sharedVariables.put("FAILOVER_REDIS_URL", redis.url());
+    DashboardServer second = startInstance("there", sharedVariables);
     second.awaitReady();
     awaitHealthy(second);
     return second;
   }
 
   /** It comes up in the background. */
-  private DashboardServer begin(String name, Map<String, String> variables) {
-    Map<String, String> unlimited = new HashMap<>(variables);
+  private DashboardServer startInstance(String name, Map<String, String> variables) {
+    Map<String, String> unlimitedVariables = new HashMap<>(variables);
     // What is asked here by one person would be too much for one.
-    unlimited.put("FAILOVER_LIMITS_REQUESTS_PER_SECOND", "0");
-    unlimited.put("FAILOVER_LIMITS_WEBSOCKETS_PER_PERSON", "0");
+    unlimitedVariables.put("FAILOVER_LIMITS_REQUESTS_PER_SECOND", "0");
+    unlimitedVariables.put("FAILOVER_LIMITS_WEBSOCKETS_PER_PERSON", "0");
     // As at every start after the first with so many servers.
-    unlimited.put(
-        LibertyServer.TUNING,
-        commandContext.variables().getOrDefault(LibertyServer.TUNING, "large"));
+    unlimitedVariables.put(
+        LibertyServer.TUNING_VARIABLE,
+        commandContext.variables().getOrDefault(LibertyServer.TUNING_VARIABLE, "large"));
     DashboardServer dashboardServer =
         DashboardServer.start(
             DashboardServerSettings.onFreePorts(
-                commandContext.repository(), directory.resolve(name), unlimited),
+                commandContext.repository(), directory.resolve(name), unlimitedVariables),
             commandContext.time());
-    programs.add(dashboardServer);
+    instances.add(dashboardServer);
     return dashboardServer;
   }
 
   /** Declares every node, to be probed that often. */
-  void declare(int probeIntervalMs) {
+  void importInventory(int probeIntervalMs) {
     try {
-      DashboardClient.of(first())
+      DashboardClient.of(firstInstance())
           .postYaml(
               "/api/v1/inventory/import?dry_run=false",
-              JSON.writeValueAsString(InventoryDocument.of(servers, nodes, probeIntervalMs)));
+              JSON.writeValueAsString(
+                  InventoryDocument.build(servers, nodeCount, probeIntervalMs)));
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("The document is not valid JSON", e);
     }
@@ -142,78 +144,79 @@ final class LoadTestEnvironment implements AutoCloseable {
 
   private void awaitHealthy(DashboardServer dashboardServer) {
     DashboardClient client = DashboardClient.of(dashboardServer);
-    long limit = commandContext.time().nanoTime() + HEALTHY_LIMIT.toNanos();
-    long healthy = healthy(client);
-    while (healthy < nodes) {
+    long limit = commandContext.time().nanoTime() + HEALTHY_TIMEOUT.toNanos();
+    long healthyCount = countHealthy(client);
+    while (healthyCount < nodeCount) {
       if (commandContext.time().nanoTime() - limit > 0) {
-        if (healthy >= nodes * ENOUGH) {
+        if (healthyCount >= nodeCount * MIN_HEALTHY_RATIO) {
           commandContext
               .console()
-              .print("Only " + healthy + " of " + nodes + " clusters are healthy.");
+              .print("Only " + healthyCount + " of " + nodeCount + " clusters are healthy.");
           return;
         }
         throw new LauncherException(
-            "Only " + healthy + " of " + nodes + " clusters are healthy within 3 min.");
+            "Only " + healthyCount + " of " + nodeCount + " clusters are healthy within 3 min.");
       }
       commandContext.pause(Duration.ofMillis(500));
-      healthy = healthy(client);
+      healthyCount = countHealthy(client);
     }
   }
 
-  static long healthy(DashboardClient client) {
-    long healthy = 0;
+  static long countHealthy(DashboardClient client) {
+    long healthyCount = 0;
     for (JsonNode cluster : client.get("/api/v1/status").path("clusters")) {
       if (cluster.path("diagnosis").path("kind").asText().equals("HEALTHY")) {
-        healthy++;
+        healthyCount++;
       }
     }
-    return healthy;
+    return healthyCount;
   }
 
-  DashboardServer first() {
-    return programs.getFirst();
+  DashboardServer firstInstance() {
+    return instances.getFirst();
   }
 
   /** A way in to an instance. */
-  BrowserSession door(DashboardServer dashboardServer) {
+  BrowserSession signIn(DashboardServer dashboardServer) {
     return BrowserSession.signIn(dashboardServer.uri(), dashboardServer.adminPassword());
   }
 
-  ProcessStats vitals(DashboardServer dashboardServer) {
+  ProcessStats processStats(DashboardServer dashboardServer) {
     return new ProcessStats(dashboardServer.liberty().pid(), commandContext.time());
   }
 
-  int nodes() {
-    return nodes;
+  int nodeCount() {
+    return nodeCount;
   }
 
   /** Nobody answers any more, for any node. */
-  void endServers() {
+  void stopServers() {
     servers.close();
   }
 
-  CommandContext environment() {
+  CommandContext commandContext() {
     return commandContext;
   }
 
   /** About a hundred changes a second, until it is closed. */
-  ReadOnlyToggler manyChanges() {
-    return ReadOnlyToggler.start(servers.groups().subList(0, last()), commandContext.time());
+  ReadOnlyToggler startFrequentChanges() {
+    return ReadOnlyToggler.start(
+        servers.groups().subList(0, lastGroupIndex()), commandContext.time());
   }
 
   /** About ten changes a second, until it is closed. */
-  ReadOnlyToggler fewChanges() {
+  ReadOnlyToggler startInfrequentChanges() {
     return ReadOnlyToggler.start(
-        servers.groups().subList(last(), last() + 1), commandContext.time());
+        servers.groups().subList(lastGroupIndex(), lastGroupIndex() + 1), commandContext.time());
   }
 
-  private int last() {
+  private int lastGroupIndex() {
     return servers.groups().size() - 1;
   }
 
   @Override
   public void close() {
-    programs.reversed().forEach(DashboardServer::kill);
+    instances.reversed().forEach(DashboardServer::kill);
     servers.close();
   }
 }

@@ -22,24 +22,26 @@ final class Measurements {
   @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
   record Result(int regions, int cores, List<Figure> figures) {}
 
-  void state(String part, String what, double value, String unit) {
-    figures.add(new Figure(part, what, value, unit, null));
+  void recordValue(String section, String label, double value, String unit) {
+    figures.add(new Figure(section, label, value, unit, null));
   }
 
-  void ask(String part, String what, double value, String unit, double atMost) {
-    figures.add(new Figure(part, what, value, unit, atMost));
+  void recordWithLimit(String section, String label, double value, String unit, double limit) {
+    figures.add(new Figure(section, label, value, unit, limit));
   }
 
   /** How often something happened that must not. */
-  void none(String part, String what, long count) {
-    ask(part, what, (double) count, "", 0);
+  void expectZero(String section, String label, long count) {
+    recordWithLimit(section, label, (double) count, "", 0);
   }
 
   /** The percentiles of some times, in ms; the 99th, or the 95th, is asked to be at most that. */
-  void times(String part, String what, Histogram spread, double asked, double atMostMs) {
-    state(part, what + ", median", spread.ms(0.5), "ms");
-    ask(part, what + ", p" + Math.round(asked * 100), spread.ms(asked), "ms", atMostMs);
-    state(part, what + ", worst", spread.ms(1), "ms");
+  void recordPercentiles(
+      String section, String label, Histogram histogram, double quantile, double limitMs) {
+    recordValue(section, label + ", median", histogram.ms(0.5), "ms");
+    recordWithLimit(
+        section, label + ", p" + Math.round(quantile * 100), histogram.ms(quantile), "ms", limitMs);
+    recordValue(section, label + ", worst", histogram.ms(1), "ms");
   }
 
   Result result(int regions) {
@@ -47,41 +49,41 @@ final class Measurements {
   }
 
   /** Every figure on a line, and which of them miss what was asked for. */
-  String table() {
-    return table(figures);
+  String formatTable() {
+    return formatTable(figures);
   }
 
   /** The figures of one part, each on a line. */
-  String table(Part part) {
-    return table(figures.stream().filter(it -> it.part().equals(part.word())).toList());
+  String formatTable(Part part) {
+    return formatTable(figures.stream().filter(it -> it.part().equals(part.label())).toList());
   }
 
-  private static String table(List<Figure> some) {
+  private static String formatTable(List<Figure> selectedFigures) {
     StringBuilder table = new StringBuilder();
-    for (Figure figure : some) {
-      String bound =
+    for (Figure figure : selectedFigures) {
+      String limitText =
           figure.atMost() == null
               ? ""
               : String.format(
                   Locale.ROOT,
                   "at most %s  %s",
-                  number(figure.atMost()),
-                  figure.met() ? "met" : "MISSED");
+                  formatNumber(figure.atMost()),
+                  figure.isMet() ? "met" : "MISSED");
       String line =
           String.format(
               Locale.ROOT,
               "%-7s %-52s %12s %-6s %s",
               figure.part(),
               figure.what(),
-              number(figure.value()),
+              formatNumber(figure.value()),
               figure.unit(),
-              bound);
+              limitText);
       table.append(line.stripTrailing()).append(System.lineSeparator());
     }
     return table.toString();
   }
 
-  private static String number(double value) {
+  private static String formatNumber(double value) {
     return value == Math.rint(value) && Math.abs(value) < 1e12
         ? String.format(Locale.ROOT, "%d", (long) value)
         : String.format(Locale.ROOT, "%.1f", value);
@@ -96,7 +98,7 @@ final class Measurements {
   record Figure(String part, String what, double value, String unit, @Nullable Double atMost) {
 
     /** Whether it is what was asked for; true where nothing was. */
-    boolean met() {
+    boolean isMet() {
       return atMost == null || value <= atMost;
     }
   }

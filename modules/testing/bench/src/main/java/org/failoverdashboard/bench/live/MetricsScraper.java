@@ -28,15 +28,16 @@ final class MetricsScraper {
   }
 
   static MetricsScraper of(DashboardServer dashboardServer) {
-    byte[] pair = ("metrics:" + dashboardServer.metricsPassword()).getBytes(StandardCharsets.UTF_8);
+    byte[] credentials =
+        ("metrics:" + dashboardServer.metricsPassword()).getBytes(StandardCharsets.UTF_8);
     return new MetricsScraper(
         URI.create("https://127.0.0.1:" + dashboardServer.httpsPort() + "/metrics"),
-        "Basic " + Base64.getEncoder().encodeToString(pair));
+        "Basic " + Base64.getEncoder().encodeToString(credentials));
   }
 
   /** The sum of a metric over all its labels; 0 when it is not there. */
-  double value(String name) {
-    return read()
+  double metricSum(String name) {
+    return scrape()
         .lines()
         .filter(line -> line.startsWith(name + "{") || line.startsWith(name + " "))
         .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
@@ -44,18 +45,18 @@ final class MetricsScraper {
   }
 
   /** All of it, as text. */
-  String read() {
-    try (BoundedHttpClient http = BoundedHttpClient.create(trustingAnybody(), null)) {
-      HttpResponse<String> answer =
+  String scrape() {
+    try (BoundedHttpClient http = BoundedHttpClient.create(trustAllContext(), null)) {
+      HttpResponse<String> response =
           http.send(
               HttpRequest.newBuilder(address)
                   .timeout(Duration.ofMinutes(1))
                   .header("Authorization", authorization)
                   .build());
-      if (answer.statusCode() != 200) {
-        throw new LauncherException(address + " returned " + answer.statusCode());
+      if (response.statusCode() != 200) {
+        throw new LauncherException(address + " returned " + response.statusCode());
       }
-      return answer.body();
+      return response.body();
     } catch (IOException | GeneralSecurityException e) {
       throw new LauncherException("Cannot read " + address + ": " + e, e);
     } catch (InterruptedException e) {
@@ -65,8 +66,8 @@ final class MetricsScraper {
   }
 
   /** Failover Dashboard signed its certificate itself a minute ago, on this machine. */
-  private static SSLContext trustingAnybody() throws GeneralSecurityException {
-    X509TrustManager anybody =
+  private static SSLContext trustAllContext() throws GeneralSecurityException {
+    X509TrustManager trustAll =
         new X509TrustManager() {
           @Override
           public void checkClientTrusted(X509Certificate[] chain, String type) {}
@@ -80,7 +81,7 @@ final class MetricsScraper {
           }
         };
     SSLContext context = SSLContext.getInstance("TLS");
-    context.init(null, new TrustManager[] {anybody}, new SecureRandom());
+    context.init(null, new TrustManager[] {trustAll}, new SecureRandom());
     return context;
   }
 }

@@ -6,44 +6,45 @@ import org.failoverdashboard.embedded.DashboardServer;
 
 /** Measures the resource cost and maximum rate of probes. */
 final class ProbeBench {
-  private static final int USUAL_MS = 1_000;
+  private static final int DEFAULT_INTERVAL_MS = 1_000;
   private static final List<Integer> INTERVALS_MS = List.of(500, 333, 250, 200);
 
   /** A changed interval starts every monitor anew, with a sign-in each. */
-  private static final Duration SETTLED = Duration.ofSeconds(12);
+  private static final Duration SETTLE_TIME = Duration.ofSeconds(12);
 
-  private static final Duration LENGTH = Duration.ofSeconds(8);
+  private static final Duration RUN_DURATION = Duration.ofSeconds(8);
 
   private ProbeBench() {}
 
   static void measure(
-      LoadTestEnvironment stage, LiveBench.Settings settings, Measurements measurements) {
-    DashboardServer dashboardServer = stage.first();
-    ProcessStats processStats = stage.vitals(dashboardServer);
-    tell(stage, measurements, USUAL_MS, settings.length());
-    measurements.state("probes", "instance memory", processStats.residentMb(), "MB");
-    measurements.state("probes", "live heap", processStats.liveHeapKb() / 1_024.0, "MB");
+      LoadTestEnvironment environment, LiveBench.Settings settings, Measurements measurements) {
+    DashboardServer dashboardServer = environment.firstInstance();
+    ProcessStats processStats = environment.processStats(dashboardServer);
+    measureInterval(environment, measurements, DEFAULT_INTERVAL_MS, settings.length());
+    measurements.recordValue("probes", "instance memory", processStats.residentMb(), "MB");
+    measurements.recordValue("probes", "live heap", processStats.liveHeapKb() / 1_024.0, "MB");
     for (int interval : INTERVALS_MS) {
-      stage.declare(interval);
-      stage.environment().pause(SETTLED);
-      tell(stage, measurements, interval, LENGTH);
+      environment.importInventory(interval);
+      environment.commandContext().pause(SETTLE_TIME);
+      measureInterval(environment, measurements, interval, RUN_DURATION);
     }
-    stage.declare(USUAL_MS);
-    stage.environment().pause(SETTLED);
+    environment.importInventory(DEFAULT_INTERVAL_MS);
+    environment.commandContext().pause(SETTLE_TIME);
   }
 
-  private static void tell(
-      LoadTestEnvironment stage, Measurements measurements, int intervalMs, Duration length) {
-    ProcessStats processStats = stage.vitals(stage.first());
-    String wanted = "of " + stage.nodes() * 1_000 / intervalMs + " probes a second";
-    MetricsScraper metricsScraper = MetricsScraper.of(stage.first());
-    double before = metricsScraper.value("failover_probe_seconds_count");
-    ProcessStats.Moment begun = processStats.now();
-    stage.environment().pause(length);
-    double seconds = (stage.environment().time().nanoTime() - begun.atNanos()) / 1e9;
-    double cpu = processStats.cpuSince(begun);
-    double answered = (metricsScraper.value("failover_probe_seconds_count") - before) / seconds;
-    measurements.state("probes", wanted + " answered", answered, "/s");
-    measurements.state("probes", wanted + ", instance CPU usage", cpu, "%");
+  private static void measureInterval(
+      LoadTestEnvironment environment, Measurements measurements, int intervalMs, Duration length) {
+    ProcessStats processStats = environment.processStats(environment.firstInstance());
+    String label = "of " + environment.nodeCount() * 1_000 / intervalMs + " probes a second";
+    MetricsScraper metricsScraper = MetricsScraper.of(environment.firstInstance());
+    double before = metricsScraper.metricSum("failover_probe_seconds_count");
+    ProcessStats.Moment start = processStats.snapshot();
+    environment.commandContext().pause(length);
+    double seconds = (environment.commandContext().time().nanoTime() - start.atNanos()) / 1e9;
+    double cpuPercent = processStats.cpuSince(start);
+    double probeRate =
+        (metricsScraper.metricSum("failover_probe_seconds_count") - before) / seconds;
+    measurements.recordValue("probes", label + " answered", probeRate, "/s");
+    measurements.recordValue("probes", label + ", instance CPU usage", cpuPercent, "%");
   }
 }

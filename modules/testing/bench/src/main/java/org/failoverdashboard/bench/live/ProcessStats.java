@@ -17,13 +17,13 @@ record ProcessStats(long pid, Time time) {
   /** The kernel counts in hundredths of a second for all who ask. */
   private static final double TICKS_PER_SECOND = 100;
 
-  private static final Pattern USED = Pattern.compile("used (\\d+)K");
+  private static final Pattern HEAP_USED_PATTERN = Pattern.compile("used (\\d+)K");
 
   /** Processor time at a moment. */
   record Moment(double cpuSeconds, long atNanos) {}
 
-  Moment now() {
-    String stat = read("stat");
+  Moment snapshot() {
+    String stat = readProcFile("stat");
     String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
     double ticks = Double.parseDouble(fields[11]) + Double.parseDouble(fields[12]);
     return new Moment(ticks / TICKS_PER_SECOND, time.nanoTime());
@@ -31,14 +31,14 @@ record ProcessStats(long pid, Time time) {
 
   /** How many percent of one core it took since that moment. */
   double cpuSince(Moment before) {
-    Moment now = now();
+    Moment now = snapshot();
     double seconds = Duration.ofNanos(now.atNanos() - before.atNanos()).toNanos() / 1e9;
     return 100 * (now.cpuSeconds() - before.cpuSeconds()) / seconds;
   }
 
   /** Memory that it holds, in MB. */
   double residentMb() {
-    return read("status")
+    return readProcFile("status")
             .lines()
             .filter(line -> line.startsWith("VmRSS:"))
             .map(line -> line.replaceAll("\\D", ""))
@@ -50,35 +50,35 @@ record ProcessStats(long pid, Time time) {
 
   /** What lives on the heap, in KB: after its garbage was collected. */
   long liveHeapKb() {
-    jcmd("GC.run");
-    Matcher used = USED.matcher(jcmd("GC.heap_info"));
-    if (!used.find()) {
+    runJcmd("GC.run");
+    Matcher matcher = HEAP_USED_PATTERN.matcher(runJcmd("GC.heap_info"));
+    if (!matcher.find()) {
       throw new LauncherException("The JVM does not say how much of its heap is used.");
     }
-    return Long.parseLong(used.group(1));
+    return Long.parseLong(matcher.group(1));
   }
 
-  private String jcmd(String command) {
-    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+  private String runJcmd(String command) {
+    String jcmdPath = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
     try {
-      Process order =
-          new ProcessBuilder(List.of(jcmd, Long.toString(pid), command))
+      Process process =
+          new ProcessBuilder(List.of(jcmdPath, Long.toString(pid), command))
               .redirectErrorStream(true)
               .start();
-      String said = new String(order.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (order.waitFor() != 0) {
-        throw new LauncherException("jcmd " + command + " failed: " + said);
+      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      if (process.waitFor() != 0) {
+        throw new LauncherException("jcmd " + command + " failed: " + output);
       }
-      return said;
+      return output;
     } catch (IOException e) {
-      throw new LauncherException("Cannot run " + jcmd + ": " + e.getMessage(), e);
+      throw new LauncherException("Cannot run " + jcmdPath + ": " + e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new LauncherException("Interrupted while asking the JVM", e);
     }
   }
 
-  private String read(String file) {
+  private String readProcFile(String file) {
     try {
       return Files.readString(Path.of("/proc", Long.toString(pid), file));
     } catch (IOException e) {

@@ -7,37 +7,37 @@ import org.failoverdashboard.bench.servers.ReadOnlyToggler;
 
 /** Measures the latency and resource cost of pushing changes to browsers. */
 final class PushBench {
-  private static final double P99_MS = 100;
+  private static final double P99_TARGET_MS = 100;
 
   /** Sending a thousand snapshots leaves a backlog, which is not part of the measurement. */
-  private static final Duration CATCH_UP = Duration.ofSeconds(10);
+  private static final Duration CATCH_UP_TIME = Duration.ofSeconds(10);
 
-  private static final double MANY_P99_MS = 250;
-  private static final double KB_PER_SESSION = 20;
+  private static final double MANY_P99_TARGET_MS = 250;
+  private static final double MAX_KB_PER_SESSION = 20;
   private static final Duration MANY_WARM_UP = Duration.ofSeconds(30);
 
   private PushBench() {}
 
   /** A thousand browsers and a hundred changes a second. Each run opens new sockets. */
   static void measure(
-      LoadTestEnvironment stage, LiveBench.Settings settings, Measurements measurements) {
-    try (ReadOnlyToggler changes = stage.manyChanges()) {
-      try (SimulatedBrowsers browsers = browsers(stage)) {
+      LoadTestEnvironment environment, LiveBench.Settings settings, Measurements measurements) {
+    try (ReadOnlyToggler toggler = environment.startFrequentChanges()) {
+      try (SimulatedBrowsers browsers = browsers(environment)) {
         browsers.open(settings.sessions());
-        stage.environment().pause(settings.warmUp());
+        environment.commandContext().pause(settings.warmUp());
       }
       for (int run = 1; run <= settings.runs(); run++) {
-        try (SimulatedBrowsers browsers = browsers(stage)) {
+        try (SimulatedBrowsers browsers = browsers(environment)) {
           browsers.open(settings.sessions());
-          stage.environment().pause(CATCH_UP);
-          measurements.state("push", "run", run, "");
+          environment.commandContext().pause(CATCH_UP_TIME);
+          measurements.recordValue("push", "run", run, "");
           measureRun(
-              stage,
+              environment,
               browsers,
               settings.sessions(),
               settings.length(),
               "push",
-              P99_MS,
+              P99_TARGET_MS,
               measurements);
         }
       }
@@ -45,51 +45,60 @@ final class PushBench {
   }
 
   /** Ten thousand browsers, ten changes a second. */
-  static void measureMany(
-      LoadTestEnvironment stage, LiveBench.Settings settings, Measurements measurements) {
-    ProcessStats processStats = stage.vitals(stage.first());
+  static void measureManySessions(
+      LoadTestEnvironment environment, LiveBench.Settings settings, Measurements measurements) {
+    ProcessStats processStats = environment.processStats(environment.firstInstance());
     long before = processStats.liveHeapKb();
-    try (SimulatedBrowsers browsers = browsers(stage)) {
+    try (SimulatedBrowsers browsers = browsers(environment)) {
       browsers.open(settings.many());
-      stage.environment().pause(MANY_WARM_UP);
-      double each = (processStats.liveHeapKb() - before) / (double) settings.many();
-      measurements.ask("many", "heap per session", each, "KB", KB_PER_SESSION);
-      try (ReadOnlyToggler changes = stage.fewChanges()) {
-        stage.environment().pause(MANY_WARM_UP);
+      environment.commandContext().pause(MANY_WARM_UP);
+      double kbPerSession = (processStats.liveHeapKb() - before) / (double) settings.many();
+      measurements.recordWithLimit(
+          "many", "heap per session", kbPerSession, "KB", MAX_KB_PER_SESSION);
+      try (ReadOnlyToggler toggler = environment.startInfrequentChanges()) {
+        environment.commandContext().pause(MANY_WARM_UP);
         measureRun(
-            stage, browsers, settings.many(), settings.length(), "many", MANY_P99_MS, measurements);
+            environment,
+            browsers,
+            settings.many(),
+            settings.length(),
+            "many",
+            MANY_P99_TARGET_MS,
+            measurements);
       }
     }
   }
 
-  private static SimulatedBrowsers browsers(LoadTestEnvironment stage) {
-    return new SimulatedBrowsers(stage.door(stage.first()), stage.environment());
+  private static SimulatedBrowsers browsers(LoadTestEnvironment environment) {
+    return new SimulatedBrowsers(
+        environment.signIn(environment.firstInstance()), environment.commandContext());
   }
 
   private static void measureRun(
-      LoadTestEnvironment stage,
+      LoadTestEnvironment environment,
       SimulatedBrowsers browsers,
       int sessions,
       Duration length,
-      String part,
+      String section,
       double p99Ms,
       Measurements measurements) {
-    ProcessStats processStats = stage.vitals(stage.first());
+    ProcessStats processStats = environment.processStats(environment.firstInstance());
     browsers.restart();
-    ProcessStats.Moment begun = processStats.now();
-    stage.environment().pause(length);
-    double cpu = processStats.cpuSince(begun);
-    FrameCounts tally = browsers.restart();
+    ProcessStats.Moment start = processStats.snapshot();
+    environment.commandContext().pause(length);
+    double cpuPercent = processStats.cpuSince(start);
+    FrameCounts counts = browsers.restart();
     double seconds = length.toMillis() / 1_000.0;
-    measurements.state(part, "sessions", sessions, "");
-    measurements.state(part, "changes a second", tally.changes / seconds / sessions, "");
-    measurements.state(part, "frames a second and session", tally.frames / seconds / sessions, "");
-    measurements.state(part, "received by all", tally.bytes / seconds / 1e6, "MB/s");
-    measurements.times(part, "committed to received", tally.latency, 0.99, p99Ms);
-    measurements.none(part, "changes lost", tally.lost);
-    measurements.none(part, "changes out of order", tally.disordered);
-    measurements.state(part, "instance CPU usage", cpu, "%");
-    measurements.state(part, "instance memory", processStats.residentMb(), "MB");
-    measurements.none(part, "sessions closed by the server", browsers.closed());
+    measurements.recordValue(section, "sessions", sessions, "");
+    measurements.recordValue(section, "changes a second", counts.changes / seconds / sessions, "");
+    measurements.recordValue(
+        section, "frames a second and session", counts.frames / seconds / sessions, "");
+    measurements.recordValue(section, "received by all", counts.bytes / seconds / 1e6, "MB/s");
+    measurements.recordPercentiles(section, "committed to received", counts.latency, 0.99, p99Ms);
+    measurements.expectZero(section, "changes lost", counts.lost);
+    measurements.expectZero(section, "changes out of order", counts.disordered);
+    measurements.recordValue(section, "instance CPU usage", cpuPercent, "%");
+    measurements.recordValue(section, "instance memory", processStats.residentMb(), "MB");
+    measurements.expectZero(section, "sessions closed by the server", browsers.closed());
   }
 }

@@ -22,48 +22,48 @@ import org.failoverdashboard.launcher.CommandContext;
  * scheduling delay to the measurement.
  */
 final class RestLoad {
-  private static final int CONNECTIONS = 64;
-  private static final int LIMIT_MS = 20_000;
+  private static final int CONNECTION_COUNT = 64;
+  private static final int TIMEOUT_MS = 20_000;
 
   /** So long it takes at most until all threads are there. */
-  private static final long BEGINNING_NANOS = 200_000_000;
+  private static final long START_DELAY_NANOS = 200_000_000;
 
-  private final BrowserSession door;
+  private final BrowserSession session;
   private final CommandContext commandContext;
-  private final AtomicLong refused = new AtomicLong();
+  private final AtomicLong failureCount = new AtomicLong();
 
-  RestLoad(BrowserSession door, CommandContext commandContext) {
+  RestLoad(BrowserSession session, CommandContext commandContext) {
     // How many HttpURLConnection keeps open: 5, unless told.
-    System.setProperty("http.maxConnections", Integer.toString(CONNECTIONS));
-    this.door = door;
+    System.setProperty("http.maxConnections", Integer.toString(CONNECTION_COUNT));
+    this.session = session;
     this.commandContext = commandContext;
   }
 
   /** How many requests were not answered with 200. */
-  long refused() {
-    return refused.get();
+  long failureCount() {
+    return failureCount.get();
   }
 
   /**
    * Asks for one path after the other, so often and for so long. A time begins when its request was
    * due, also where that had to wait because no connection was free.
    */
-  Histogram ask(List<String> paths, int perSecond, Duration length) {
+  Histogram run(List<String> paths, int perSecond, Duration length) {
     Plan plan =
         new Plan(
             paths,
             perSecond,
             length.toSeconds() * perSecond,
-            commandContext.time().nanoTime() + BEGINNING_NANOS,
+            commandContext.time().nanoTime() + START_DELAY_NANOS,
             new AtomicLong());
-    Histogram all = new Histogram();
-    try (ExecutorService threads = Executors.newFixedThreadPool(CONNECTIONS)) {
-      Stream.generate(() -> CompletableFuture.supplyAsync(() -> follow(plan), threads))
-          .limit(CONNECTIONS)
+    Histogram total = new Histogram();
+    try (ExecutorService threads = Executors.newFixedThreadPool(CONNECTION_COUNT)) {
+      Stream.generate(() -> CompletableFuture.supplyAsync(() -> sendRequests(plan), threads))
+          .limit(CONNECTION_COUNT)
           .toList()
-          .forEach(spread -> all.add(spread.join()));
+          .forEach(future -> total.add(future.join()));
     }
-    return all;
+    return total;
   }
 
   /**
@@ -73,7 +73,7 @@ final class RestLoad {
    */
   private record Plan(
       List<String> paths, int perSecond, long count, long startNanos, AtomicLong next) {
-    long due(long number) {
+    long dueNanos(long number) {
       return startNanos + number * 1_000_000_000L / perSecond;
     }
 
@@ -84,39 +84,39 @@ final class RestLoad {
   }
 
   /** Takes one request after the other, until none is left. */
-  private Histogram follow(Plan plan) {
-    Histogram spread = new Histogram();
+  private Histogram sendRequests(Plan plan) {
+    Histogram latency = new Histogram();
     for (long i = plan.next.getAndIncrement(); i < plan.count; i = plan.next.getAndIncrement()) {
-      awaitMoment(plan.due(i));
-      if (!isAnswered(plan.path(i))) {
-        refused.incrementAndGet();
+      sleepUntil(plan.dueNanos(i));
+      if (!tryRequest(plan.path(i))) {
+        failureCount.incrementAndGet();
       }
-      spread.record((commandContext.time().nanoTime() - plan.due(i)) / 1_000);
+      latency.record((commandContext.time().nanoTime() - plan.dueNanos(i)) / 1_000);
     }
-    return spread;
+    return latency;
   }
 
-  private void awaitMoment(long due) {
-    for (long early = due - commandContext.time().nanoTime();
-        early > 0;
-        early = due - commandContext.time().nanoTime()) {
-      LockSupport.parkNanos(early);
+  private void sleepUntil(long dueNanos) {
+    for (long remaining = dueNanos - commandContext.time().nanoTime();
+        remaining > 0;
+        remaining = dueNanos - commandContext.time().nanoTime()) {
+      LockSupport.parkNanos(remaining);
     }
   }
 
-  private boolean isAnswered(String path) {
+  private boolean tryRequest(String path) {
     try {
       HttpURLConnection request =
-          (HttpURLConnection) door.program().resolve(path).toURL().openConnection();
-      request.setRequestProperty("Cookie", door.cookie());
+          (HttpURLConnection) session.program().resolve(path).toURL().openConnection();
+      request.setRequestProperty("Cookie", session.cookie());
       request.setRequestProperty("Accept", "application/json");
-      request.setConnectTimeout(LIMIT_MS);
-      request.setReadTimeout(LIMIT_MS);
+      request.setConnectTimeout(TIMEOUT_MS);
+      request.setReadTimeout(TIMEOUT_MS);
       boolean failed = request.getResponseCode() >= HttpURLConnection.HTTP_BAD_REQUEST;
       // Read to its end, whatever it says: else the connection cannot be used again.
-      try (InputStream answer = failed ? request.getErrorStream() : request.getInputStream()) {
-        if (answer != null) {
-          answer.readAllBytes();
+      try (InputStream body = failed ? request.getErrorStream() : request.getInputStream()) {
+        if (body != null) {
+          body.readAllBytes();
         }
       }
       return request.getResponseCode() == HttpURLConnection.HTTP_OK;

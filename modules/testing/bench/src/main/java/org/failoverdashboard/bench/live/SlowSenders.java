@@ -20,51 +20,52 @@ import org.failoverdashboard.launcher.LauncherException;
 final class SlowSenders implements AutoCloseable {
   private static final byte[] BYTE = "a".getBytes(StandardCharsets.US_ASCII);
 
-  private final List<SocketChannel> open = new ArrayList<>();
-  private final CountDownLatch over = new CountDownLatch(1);
-  private final Thread drips;
-  private volatile int ended;
+  private final List<SocketChannel> channels = new ArrayList<>();
+  private final CountDownLatch stopSignal = new CountDownLatch(1);
+  private final Thread senderThread;
+  private volatile int closedCount;
 
-  private SlowSenders(Duration every) {
-    drips = Thread.ofPlatform().daemon().name("slow-senders").unstarted(() -> drip(every));
+  private SlowSenders(Duration interval) {
+    senderThread =
+        Thread.ofPlatform().daemon().name("slow-senders").unstarted(() -> sendSlowly(interval));
   }
 
   /**
    * Opens them all, then sends a byte by each of them again and again.
    *
-   * @param begun what each sends at once
-   * @param every how long all take for a byte each
+   * @param requestPrefix what each sends at once
+   * @param interval how long all take for a byte each
    */
-  static SlowSenders open(URI program, int count, String begun, Duration every) {
-    SlowSenders senders = new SlowSenders(every);
+  static SlowSenders open(URI baseUri, int count, String requestPrefix, Duration interval) {
+    SlowSenders senders = new SlowSenders(interval);
     try {
       for (int i = 0; i < count; i++) {
         SocketChannel channel = SocketChannel.open();
-        senders.open.add(channel);
-        channel.connect(new InetSocketAddress(program.getHost(), program.getPort()));
-        channel.write(ByteBuffer.wrap(begun.getBytes(StandardCharsets.US_ASCII)));
+        senders.channels.add(channel);
+        channel.connect(new InetSocketAddress(baseUri.getHost(), baseUri.getPort()));
+        channel.write(ByteBuffer.wrap(requestPrefix.getBytes(StandardCharsets.US_ASCII)));
         channel.configureBlocking(false);
       }
     } catch (IOException e) {
       senders.close();
       throw new LauncherException("Cannot open " + count + " connections: " + e.getMessage(), e);
     }
-    senders.drips.start();
+    senders.senderThread.start();
     return senders;
   }
 
-  private void drip(Duration every) {
-    long pauseNanos = every.toNanos() / open.size();
+  private void sendSlowly(Duration interval) {
+    long pauseNanos = interval.toNanos() / channels.size();
     try {
       while (true) {
-        int gone = 0;
-        for (SocketChannel channel : open) {
-          if (over.await(pauseNanos, TimeUnit.NANOSECONDS)) {
+        int closed = 0;
+        for (SocketChannel channel : channels) {
+          if (stopSignal.await(pauseNanos, TimeUnit.NANOSECONDS)) {
             return;
           }
-          gone += sent(channel) ? 0 : 1;
+          closed += trySendByte(channel) ? 0 : 1;
         }
-        ended = gone;
+        closedCount = closed;
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -72,7 +73,7 @@ final class SlowSenders implements AutoCloseable {
   }
 
   /** False where Failover Dashboard has ended the connection. */
-  private static boolean sent(SocketChannel channel) {
+  private static boolean trySendByte(SocketChannel channel) {
     try {
       if (channel.isOpen() && channel.read(ByteBuffer.allocate(1_024)) >= 0) {
         channel.write(ByteBuffer.wrap(BYTE));
@@ -86,17 +87,17 @@ final class SlowSenders implements AutoCloseable {
   }
 
   /** How many of them Failover Dashboard had ended when they were last looked at. */
-  int ended() {
-    return ended;
+  int closedCount() {
+    return closedCount;
   }
 
   @Override
   public void close() {
-    over.countDown();
-    for (SocketChannel channel : open) {
+    stopSignal.countDown();
+    for (SocketChannel channel : channels) {
       try {
         channel.close();
-      } catch (IOException gone) {
+      } catch (IOException ignored) {
         // That is what is wanted.
       }
     }

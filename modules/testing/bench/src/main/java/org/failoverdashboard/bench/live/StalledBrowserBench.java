@@ -15,19 +15,19 @@ import org.failoverdashboard.embedded.DashboardServer;
 
 /** Measures push delivery while some browsers stop reading. */
 final class StalledBrowserBench {
-  private static final int PAUSED = 20;
-  private static final double P99_MS = 40;
+  private static final int PAUSED_BROWSERS = 20;
+  private static final double P99_TARGET_MS = 40;
 
   /**
    * In bytes: small, so that what Failover Dashboard sends stays with Failover Dashboard soon, and
    * as long as a packet of the loopback interface, without which TCP would wait for timers.
    */
-  private static final int RECEIVE_BUFFER = 65_536;
+  private static final int RECEIVE_BUFFER_BYTES = 65_536;
 
   /** So long Failover Dashboard is busy with what it sent to a thousand that came together. */
   private static final Duration WARM_UP = Duration.ofSeconds(40);
 
-  private static final Duration CATCH_UP = Duration.ofSeconds(4);
+  private static final Duration CATCH_UP_TIME = Duration.ofSeconds(4);
 
   private StalledBrowserBench() {}
 
@@ -36,16 +36,16 @@ final class StalledBrowserBench {
     private final Map<String, String> states = new ConcurrentHashMap<>();
     private final AtomicInteger messages = new AtomicInteger();
 
-    void heard(ReceivedPush pushed) {
+    void onPush(ReceivedPush push) {
       messages.incrementAndGet();
-      if (pushed.type().equals("snapshot") || pushed.type().equals("part")) {
-        pushed.body().path("clusters").forEach(this::take);
-      } else if (pushed.type().equals("cluster")) {
-        take(pushed.body().path("cluster"));
+      if (push.type().equals("snapshot") || push.type().equals("part")) {
+        push.body().path("clusters").forEach(this::recordState);
+      } else if (push.type().equals("cluster")) {
+        recordState(push.body().path("cluster"));
       }
     }
 
-    private void take(JsonNode cluster) {
+    private void recordState(JsonNode cluster) {
       String state =
           cluster.path("diagnosis").path("kind").asText()
               + cluster.path("term")
@@ -55,60 +55,66 @@ final class StalledBrowserBench {
   }
 
   static void measure(
-      LoadTestEnvironment stage, LiveBench.Settings settings, Measurements measurements) {
-    DashboardServer dashboardServer = stage.first();
-    try (SimulatedBrowsers crowd =
-        new SimulatedBrowsers(stage.door(dashboardServer), stage.environment())) {
+      LoadTestEnvironment environment, LiveBench.Settings settings, Measurements measurements) {
+    DashboardServer dashboardServer = environment.firstInstance();
+    try (SimulatedBrowsers browsers =
+        new SimulatedBrowsers(environment.signIn(dashboardServer), environment.commandContext())) {
       Known reference = new Known();
-      crowd.openOne((pushed, at) -> reference.heard(pushed), 0);
+      browsers.openOne((push, atMicros) -> reference.onPush(push), 0);
       List<Known> known = new ArrayList<>();
       List<SimulatedBrowsers.Member> members = new ArrayList<>();
-      for (int i = 0; i < PAUSED; i++) {
-        Known one = new Known();
-        known.add(one);
-        members.add(crowd.openOne((pushed, at) -> one.heard(pushed), RECEIVE_BUFFER));
+      for (int i = 0; i < PAUSED_BROWSERS; i++) {
+        Known browser = new Known();
+        known.add(browser);
+        members.add(
+            browsers.openOne((push, atMicros) -> browser.onPush(push), RECEIVE_BUFFER_BYTES));
       }
-      crowd.open(settings.sessions() - PAUSED - 1);
-      try (ReadOnlyToggler changes = stage.manyChanges()) {
-        stage.environment().pause(WARM_UP);
-        double all = counted(stage, settings, crowd).latency.ms(0.99);
-        measurements.state("paused", "committed to received, p99 while all read", all, "ms");
+      browsers.open(settings.sessions() - PAUSED_BROWSERS - 1);
+      try (ReadOnlyToggler toggler = environment.startFrequentChanges()) {
+        environment.commandContext().pause(WARM_UP);
+        double baselineP99 = countFrames(environment, settings, browsers).latency.ms(0.99);
+        measurements.recordValue(
+            "paused", "committed to received, p99 while all read", baselineP99, "ms");
         members.forEach(member -> member.reads(false));
-        FrameCounts tally = counted(stage, settings, crowd);
-        measurements.times(
-            "paused", "committed to received by the others", tally.latency, 0.99, P99_MS);
-        measurements.none("paused", "changes lost by the others", tally.lost);
+        FrameCounts counts = countFrames(environment, settings, browsers);
+        measurements.recordPercentiles(
+            "paused", "committed to received by the others", counts.latency, 0.99, P99_TARGET_MS);
+        measurements.expectZero("paused", "changes lost by the others", counts.lost);
       }
-      List<Integer> heard = known.stream().map(one -> one.messages.get()).toList();
+      List<Integer> messageCounts = known.stream().map(browser -> browser.messages.get()).toList();
       members.forEach(member -> member.reads(true));
-      stage.environment().pause(CATCH_UP);
-      measurements.state(
+      environment.commandContext().pause(CATCH_UP_TIME);
+      measurements.recordValue(
           "paused", "seconds without reading", settings.length().toMillis() / 1_000.0, "s");
-      measurements.state("paused", "messages then received by one", caughtUp(known, heard), "");
-      measurements.state(
+      measurements.recordValue(
+          "paused",
+          "messages then received by one",
+          averageCatchUpMessages(known, messageCounts),
+          "");
+      measurements.recordValue(
           "paused", "messages meanwhile received by another", reference.messages.get(), "");
-      measurements.none("paused", "paused sessions closed by the server", crowd.closed());
-      measurements.none(
-          "paused", "paused sessions without the latest state", behind(known, reference));
+      measurements.expectZero("paused", "paused sessions closed by the server", browsers.closed());
+      measurements.expectZero(
+          "paused", "paused sessions without the latest state", countOutOfSync(known, reference));
     }
   }
 
-  private static FrameCounts counted(
-      LoadTestEnvironment stage, LiveBench.Settings settings, SimulatedBrowsers crowd) {
-    crowd.restart();
-    stage.environment().pause(settings.length());
-    return crowd.restart();
+  private static FrameCounts countFrames(
+      LoadTestEnvironment environment, LiveBench.Settings settings, SimulatedBrowsers browsers) {
+    browsers.restart();
+    environment.commandContext().pause(settings.length());
+    return browsers.restart();
   }
 
-  private static double caughtUp(List<Known> known, List<Integer> heard) {
-    double all = 0;
+  private static double averageCatchUpMessages(List<Known> known, List<Integer> messageCounts) {
+    double total = 0;
     for (int i = 0; i < known.size(); i++) {
-      all += known.get(i).messages.get() - heard.get(i);
+      total += known.get(i).messages.get() - messageCounts.get(i);
     }
-    return all / known.size();
+    return total / known.size();
   }
 
-  private static long behind(List<Known> known, Known reference) {
-    return known.stream().filter(one -> !one.states.equals(reference.states)).count();
+  private static long countOutOfSync(List<Known> known, Known reference) {
+    return known.stream().filter(browser -> !browser.states.equals(reference.states)).count();
   }
 }

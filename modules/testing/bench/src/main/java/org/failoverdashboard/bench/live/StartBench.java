@@ -28,14 +28,14 @@ import org.failoverdashboard.launcher.StateDirectory;
  * bench start}.
  */
 public final class StartBench {
-  private static final String PART = "start";
-  private static final int CLUSTERS = 10;
+  private static final String SECTION = "start";
+  private static final int CLUSTER_COUNT = 10;
   private static final String[] REGIONS = {"eu-central-1", "eu-west-1", "us-east-1"};
-  private static final Duration LIMIT = Duration.ofMinutes(5);
-  private static final Duration POLL = Duration.ofMillis(50);
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-  private static final double RESIDENT_MB = 500;
-  private static final double IDLE_PERCENT = 5;
+  private static final double MAX_RESIDENT_MB = 500;
+  private static final double MAX_IDLE_CPU_PERCENT = 5;
 
   private final Path command;
   private final CommandContext commandContext;
@@ -54,12 +54,12 @@ public final class StartBench {
 
   /** Runs what the command line asks for. */
   public static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments parsed = CliArguments.parse(arguments, Set.of("release", "settle", "seconds"));
-    if (!parsed.words().isEmpty()) {
+    CliArguments options = CliArguments.parse(arguments, Set.of("release", "settle", "seconds"));
+    if (!options.words().isEmpty()) {
       throw new LauncherException(
           "Usage: ./failover bench start [--release DIR] [--settle SECONDS] [--seconds N].");
     }
-    String release = parsed.option("release", "");
+    String release = options.option("release", "");
     Path command =
         release.isEmpty()
             ? commandContext.repository().resolve("failover")
@@ -71,36 +71,41 @@ public final class StartBench {
     }
     new StartBench(command, commandContext)
         .measure(
-            Duration.ofSeconds(parsed.count("settle", 120)),
-            Duration.ofSeconds(parsed.count("seconds", 60)));
+            Duration.ofSeconds(options.count("settle", 120)),
+            Duration.ofSeconds(options.count("seconds", 60)));
   }
 
-  private void measure(Duration settle, Duration length) {
+  private void measure(Duration settleTime, Duration length) {
     StateDirectory.lockAndClear(directory, "The startup benchmark");
     CliConsole console = commandContext.console();
     Measurements measurements = new Measurements();
     ShutdownHook.register("end-servers", () -> clusters.forEach(LabCluster::close));
 
     Started first = console.stepWithResult("Starting for the first time", this::start);
-    measurements.state(PART, "ready after the first start", first.seconds(), "s");
-    console.step("Starting %d clusters".formatted(CLUSTERS), this::watchClusters);
+    measurements.recordValue(SECTION, "ready after the first start", first.seconds(), "s");
+    console.step("Starting %d clusters".formatted(CLUSTER_COUNT), this::addClusters);
     first.launcher().stop();
 
-    Started again = console.stepWithResult("Starting again", this::start);
-    measurements.state(PART, "ready after another start", again.seconds(), "s");
+    Started restart = console.stepWithResult("Starting again", this::start);
+    measurements.recordValue(SECTION, "ready after another start", restart.seconds(), "s");
     awaitHealthy();
-    ProcessStats processStats = again.launcher().instance();
-    console.step("Warming up", () -> commandContext.pause(settle));
-    ProcessStats.Moment before = processStats.now();
+    ProcessStats processStats = restart.launcher().instanceStats();
+    console.step("Warming up", () -> commandContext.pause(settleTime));
+    ProcessStats.Moment before = processStats.snapshot();
     console.step("Measuring", () -> commandContext.pause(length));
-    measurements.ask(PART, "memory, resident", processStats.residentMb(), "MB", RESIDENT_MB);
-    measurements.ask(
-        PART, "CPU usage, of one core", processStats.cpuSince(before), "%", IDLE_PERCENT);
-    again.launcher().stop();
+    measurements.recordWithLimit(
+        SECTION, "memory, resident", processStats.residentMb(), "MB", MAX_RESIDENT_MB);
+    measurements.recordWithLimit(
+        SECTION,
+        "CPU usage, of one core",
+        processStats.cpuSince(before),
+        "%",
+        MAX_IDLE_CPU_PERCENT);
+    restart.launcher().stop();
 
     Path file = commandContext.repository().resolve("target/bench/start.json");
-    ResultFile.write(file, measurements.result(CLUSTERS * REGIONS.length));
-    console.print("\n" + measurements.table() + "\nWritten to " + file);
+    ResultFile.write(file, measurements.result(CLUSTER_COUNT * REGIONS.length));
+    console.print("\n" + measurements.formatTable() + "\nWritten to " + file);
   }
 
   /**
@@ -109,7 +114,7 @@ public final class StartBench {
   private record Started(LauncherProcess launcher, double seconds) {}
 
   private Started start() {
-    long begun = commandContext.time().nanoTime();
+    long startNanos = commandContext.time().nanoTime();
     LauncherProcess launcher =
         LauncherProcess.start(
             List.of(command.toString(), "start", "--data", directory.resolve("data").toString()),
@@ -118,11 +123,11 @@ public final class StartBench {
             directory.resolve("start.log"),
             commandContext);
     launcher.awaitOutput("is ready");
-    return new Started(launcher, (commandContext.time().nanoTime() - begun) / 1e9);
+    return new Started(launcher, (commandContext.time().nanoTime() - startNanos) / 1e9);
   }
 
-  private void watchClusters() {
-    for (int number = 1; number <= CLUSTERS; number++) {
+  private void addClusters() {
+    for (int number = 1; number <= CLUSTER_COUNT; number++) {
       String name = "c%02d".formatted(number);
       LabSpec spec = LabSpec.synchronous(name, directory.resolve(name), REGIONS).withoutProxies();
       clusters.add(LabCluster.start(spec, commandContext.time()));
@@ -134,13 +139,15 @@ public final class StartBench {
   }
 
   private void awaitHealthy() {
-    await("every cluster to be healthy", () -> LoadTestEnvironment.healthy(client) == CLUSTERS);
+    await(
+        "every cluster to be healthy",
+        () -> LoadTestEnvironment.countHealthy(client) == CLUSTER_COUNT);
   }
 
-  private void await(String what, BooleanSupplier happened) {
-    if (!commandContext.await(LIMIT, POLL, happened)) {
+  private void await(String description, BooleanSupplier condition) {
+    if (!commandContext.await(TIMEOUT, POLL_INTERVAL, condition)) {
       throw new LauncherException(
-          "Timed out after " + LIMIT.toMinutes() + " minutes waiting for " + what + ".");
+          "Timed out after " + TIMEOUT.toMinutes() + " minutes waiting for " + description + ".");
     }
   }
 }

@@ -18,13 +18,13 @@ import org.failoverdashboard.embedded.DashboardServer;
  * instances monitor every node, so it times the peer view.
  */
 final class TwoInstanceBench {
-  private static final double P99_MS = 60;
+  private static final double P99_TARGET_MS = 60;
   private static final Duration WARM_UP = Duration.ofSeconds(10);
 
-  private static final long LONGEST_MICROS = 5_000_000;
+  private static final long MAX_LATENCY_MICROS = 5_000_000;
 
   /** When the first instance committed what: the cluster's name and its diagnosis. */
-  private final Map<String, List<Long>> committed = new ConcurrentHashMap<>();
+  private final Map<String, List<Long>> commitTimes = new ConcurrentHashMap<>();
 
   private final List<Told> told = new CopyOnWriteArrayList<>();
   private volatile boolean measuring;
@@ -34,67 +34,70 @@ final class TwoInstanceBench {
   private TwoInstanceBench() {}
 
   static void measure(
-      LoadTestEnvironment stage, LiveBench.Settings settings, Measurements measurements) {
-    TwoInstanceBench part = new TwoInstanceBench();
-    DashboardServer second = stage.startSecond();
-    stage.environment().pause(settings.settle());
-    try (SimulatedBrowsers here =
-            new SimulatedBrowsers(stage.door(stage.first()), stage.environment());
-        SimulatedBrowsers there = new SimulatedBrowsers(stage.door(second), stage.environment())) {
-      here.openOne((pushed, at) -> part.seen(pushed), 0);
-      there.openOne(part::told, 0);
-      try (ReadOnlyToggler changes = stage.fewChanges()) {
-        stage.environment().pause(WARM_UP);
-        part.measuring = true;
-        stage.environment().pause(settings.length());
-        part.measuring = false;
+      LoadTestEnvironment environment, LiveBench.Settings settings, Measurements measurements) {
+    TwoInstanceBench bench = new TwoInstanceBench();
+    DashboardServer second = environment.startSecondInstance();
+    environment.commandContext().pause(settings.settle());
+    try (SimulatedBrowsers firstBrowsers =
+            new SimulatedBrowsers(
+                environment.signIn(environment.firstInstance()), environment.commandContext());
+        SimulatedBrowsers secondBrowsers =
+            new SimulatedBrowsers(environment.signIn(second), environment.commandContext())) {
+      firstBrowsers.openOne((push, atMicros) -> bench.recordCommit(push), 0);
+      secondBrowsers.openOne(bench::recordPeerView, 0);
+      try (ReadOnlyToggler toggler = environment.startInfrequentChanges()) {
+        environment.commandContext().pause(WARM_UP);
+        bench.measuring = true;
+        environment.commandContext().pause(settings.length());
+        bench.measuring = false;
       }
     }
-    part.tell(measurements, settings.length());
+    bench.report(measurements, settings.length());
   }
 
   /** The first instance tells its own browser of a cluster, with the moment of the commit. */
-  private void seen(ReceivedPush pushed) {
-    if (pushed.type().equals("cluster")) {
-      JsonNode cluster = pushed.body().path("cluster");
-      String what = what(cluster.path("name"), cluster.path("diagnosis").path("kind"));
-      committed.computeIfAbsent(what, _ -> new CopyOnWriteArrayList<>()).add(pushed.atMicros());
+  private void recordCommit(ReceivedPush push) {
+    if (push.type().equals("cluster")) {
+      JsonNode cluster = push.body().path("cluster");
+      String key = changeKey(cluster.path("name"), cluster.path("diagnosis").path("kind"));
+      commitTimes.computeIfAbsent(key, _ -> new CopyOnWriteArrayList<>()).add(push.atMicros());
     }
   }
 
   /** The second tells what the first sees. */
-  private void told(ReceivedPush pushed, long atMicros) {
+  private void recordPeerView(ReceivedPush push, long atMicros) {
     if (measuring
-        && pushed.type().equals("sees")
-        && pushed.body().path("observer").asText().equals("here")) {
-      JsonNode sees = pushed.body().path("sees");
-      told.add(new Told(what(sees.path("cluster"), sees.path("diagnosis")), atMicros));
+        && push.type().equals("sees")
+        && push.body().path("observer").asText().equals("here")) {
+      JsonNode peerView = push.body().path("sees");
+      told.add(new Told(changeKey(peerView.path("cluster"), peerView.path("diagnosis")), atMicros));
     }
   }
 
-  private void tell(Measurements measurements, Duration length) {
+  private void report(Measurements measurements, Duration length) {
     Histogram latency = new Histogram();
     long unmatched = 0;
-    for (Told one : told) {
-      OptionalLong commit =
-          committed.getOrDefault(one.what(), List.of()).stream()
+    for (Told delivery : told) {
+      OptionalLong commitTime =
+          commitTimes.getOrDefault(delivery.what(), List.of()).stream()
               .mapToLong(Long::longValue)
-              .filter(at -> at <= one.atMicros())
+              .filter(micros -> micros <= delivery.atMicros())
               .max();
-      if (commit.isPresent() && one.atMicros() - commit.getAsLong() < LONGEST_MICROS) {
-        latency.record(one.atMicros() - commit.getAsLong());
+      if (commitTime.isPresent()
+          && delivery.atMicros() - commitTime.getAsLong() < MAX_LATENCY_MICROS) {
+        latency.record(delivery.atMicros() - commitTime.getAsLong());
       } else {
         unmatched++;
       }
     }
-    measurements.state(
+    measurements.recordValue(
         "two", "changes a second", latency.total() / (double) length.toSeconds(), "");
-    measurements.times(
-        "two", "committed in one, received through the other", latency, 0.99, P99_MS);
-    measurements.none("two", "peer changes without a matching commit", unmatched);
+    measurements.recordPercentiles(
+        "two", "committed in one, received through the other", latency, 0.99, P99_TARGET_MS);
+    measurements.expectZero("two", "peer changes without a matching commit", unmatched);
   }
 
-  private static String what(JsonNode cluster, JsonNode diagnosis) {
+  private static String changeKey(JsonNode cluster, JsonNode diagnosis) {
     return cluster.asText() + " " + diagnosis.asText();
   }
 }

@@ -22,7 +22,7 @@ final class BarePromotion {
    * the deployment starts.
    */
   static double measure(int region, ReferenceDeployment deployment, CommandContext context) {
-    List<Integer> survivors = ReferenceDeployment.others(region);
+    List<Integer> survivors = ReferenceDeployment.otherRegions(region);
     deployment.run("create-cluster", region);
     try (ClusterClients clients = new ClusterClients(region, context);
         Connection primary = clients.connectAsSuperuser(region);
@@ -33,7 +33,7 @@ final class BarePromotion {
       }
       clients.start();
       deployment.await(
-          "the standbys to stream", () -> clients.primary() != 0 && clients.hasTwoStandbys());
+          "the standbys to stream", () -> clients.primaryRegion() != 0 && clients.hasTwoStandbys());
       deployment.await("a half-full WAL segment", clients::fillHalfOfSegment);
       String upstream = Sql.one(follower, "show primary_conninfo", row -> row.getString(1));
       // The follower stops first, so that it cannot be ahead of the candidate.
@@ -57,7 +57,7 @@ final class BarePromotion {
     } catch (SQLException failure) {
       throw new LauncherException("The bare promotion failed: " + failure.getMessage());
     } finally {
-      ReferenceDeployment.REGIONS.forEach(each -> deployment.run("kill", each));
+      ReferenceDeployment.REGIONS.forEach(survivor -> deployment.run("kill", survivor));
       deployment.run("reconnect", region);
     }
   }

@@ -24,7 +24,7 @@ import org.failoverdashboard.launcher.LauncherException;
  * primary that still acknowledges commits is therefore detected, even in an isolated region.
  */
 final class ClusterClients implements AutoCloseable {
-  private static final Duration INTERVAL = Duration.ofMillis(100);
+  private static final Duration WRITE_INTERVAL = Duration.ofMillis(100);
 
   /** An acknowledged commit. */
   record Commit(long id, int region, int timeline, long sentNanos, long acknowledgedNanos) {}
@@ -45,7 +45,7 @@ final class ClusterClients implements AutoCloseable {
         region -> Thread.ofPlatform().daemon().start(() -> write(region)));
   }
 
-  int cluster() {
+  int clusterNumber() {
     return cluster;
   }
 
@@ -54,7 +54,7 @@ final class ClusterClients implements AutoCloseable {
   }
 
   /** The region of the latest commit; 0 before the first. */
-  int primary() {
+  int primaryRegion() {
     return commits.isEmpty() ? 0 : commits.getLast().region();
   }
 
@@ -65,7 +65,7 @@ final class ClusterClients implements AutoCloseable {
   }
 
   boolean hasTwoStandbys() {
-    try (Connection connection = connectAsSuperuser(primary())) {
+    try (Connection connection = connectAsSuperuser(primaryRegion())) {
       return Sql.one(
               connection,
               "select count(distinct application_name) from pg_stat_replication where state = 'streaming' and sync_state = 'quorum'",
@@ -83,7 +83,7 @@ final class ClusterClients implements AutoCloseable {
    * @return whether the standbys have caught up
    */
   boolean fillHalfOfSegment() {
-    try (Connection connection = connectAsSuperuser(primary())) {
+    try (Connection connection = connectAsSuperuser(primaryRegion())) {
       Sql.execute(
           connection,
           """
@@ -102,15 +102,15 @@ final class ClusterClients implements AutoCloseable {
 
   /** Counts the acknowledged rows that the primary lacks. */
   int lostRows() {
-    Set<Long> missing =
+    Set<Long> missingIds =
         commits.stream().map(Commit::id).collect(Collectors.toCollection(HashSet::new));
-    try (Connection connection = connectAsSuperuser(primary());
+    try (Connection connection = connectAsSuperuser(primaryRegion());
         Statement statement = connection.createStatement();
         ResultSet rows = statement.executeQuery("select id from bench")) {
       while (rows.next()) {
-        missing.remove(rows.getLong(1));
+        missingIds.remove(rows.getLong(1));
       }
-      return missing.size();
+      return missingIds.size();
     } catch (SQLException failure) {
       throw new LauncherException(
           "Cannot read the rows of cluster" + cluster + ": " + failure.getMessage());
@@ -137,19 +137,19 @@ final class ClusterClients implements AutoCloseable {
         while (!closed) {
           if (!Sql.one(connection, "show transaction_read_only", row -> row.getBoolean(1))) {
             long id = ids.incrementAndGet();
-            long sent = context.time().nanoTime();
+            long sentNanos = context.time().nanoTime();
             int timeline =
                 Sql.one(
                     connection,
                     "insert into bench values (%d) returning left(pg_walfile_name(pg_current_wal_lsn()), 8)"
                         .formatted(id),
                     row -> Integer.parseInt(row.getString(1), 16));
-            commits.add(new Commit(id, region, timeline, sent, context.time().nanoTime()));
+            commits.add(new Commit(id, region, timeline, sentNanos, context.time().nanoTime()));
           }
-          context.pause(INTERVAL);
+          context.pause(WRITE_INTERVAL);
         }
       } catch (SQLException notAcknowledged) {
-        context.pause(INTERVAL);
+        context.pause(WRITE_INTERVAL);
       }
     }
   }

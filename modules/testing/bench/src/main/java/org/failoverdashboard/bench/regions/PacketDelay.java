@@ -45,10 +45,10 @@ public final class PacketDelay {
   private static final FunctionDescriptor TRANSFER =
       FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG);
 
-  private final Transfer read = link(Transfer.class, "read", TRANSFER);
-  private final Transfer write = link(Transfer.class, "write", TRANSFER);
-  private final Arena memory = Arena.ofAuto();
-  private final MemorySegment outgoing = memory.allocate(MTU);
+  private final Transfer read = bindFunction(Transfer.class, "read", TRANSFER);
+  private final Transfer write = bindFunction(Transfer.class, "write", TRANSFER);
+  private final Arena arena = Arena.ofAuto();
+  private final MemorySegment outgoing = arena.allocate(MTU);
   private final ScheduledExecutorService sender =
       Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
   private final List<Integer> roundTripMillis;
@@ -57,13 +57,14 @@ public final class PacketDelay {
   private PacketDelay(List<Integer> roundTripMillis) {
     this.roundTripMillis = roundTripMillis;
     device =
-        link(Open.class, "open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT))
-            .call(memory.allocateFrom("/dev/net/tun"), O_RDWR);
+        bindFunction(Open.class, "open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT))
+            .call(arena.allocateFrom("/dev/net/tun"), O_RDWR);
     // struct ifreq: a name of 16 bytes, then the flags.
-    MemorySegment request = memory.allocate(40, 8);
+    MemorySegment request = arena.allocate(40, 8);
     request.setString(0, "delay");
     request.set(JAVA_SHORT, 16, IFF_TUN_NO_PI);
-    if (link(Ioctl.class, "ioctl", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS))
+    if (bindFunction(
+                Ioctl.class, "ioctl", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS))
             .call(device, TUNSETIFF, request)
         != 0) {
       throw new LauncherException(
@@ -84,7 +85,7 @@ public final class PacketDelay {
   }
 
   private void receive() {
-    MemorySegment incoming = memory.allocate(MTU);
+    MemorySegment incoming = arena.allocate(MTU);
     while (true) {
       byte[] packet = incoming.asSlice(0, read.call(device, incoming, MTU)).toArray(JAVA_BYTE);
       // Region N has the address 10.0.N.2. An IPv4 header has the source at byte 12 and the
@@ -102,7 +103,7 @@ public final class PacketDelay {
     write.call(device, outgoing.copyFrom(MemorySegment.ofArray(packet)), packet.length);
   }
 
-  private static <T> T link(Class<T> type, String name, FunctionDescriptor signature) {
+  private static <T> T bindFunction(Class<T> type, String name, FunctionDescriptor signature) {
     Linker linker = Linker.nativeLinker();
     return MethodHandleProxies.asInterfaceInstance(
         type, linker.downcallHandle(linker.defaultLookup().findOrThrow(name), signature));

@@ -35,20 +35,20 @@ final class ReferenceDeployment {
   static final List<Integer> REGIONS = List.of(1, 2, 3);
 
   static final String PASSWORD = "three-regions-bench";
-  private static final Duration LIMIT = Duration.ofMinutes(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private final CommandContext context;
-  private final Path logs;
+  private final Path logDirectory;
   private final BoundedHttpClient http = BoundedHttpClient.create();
   private final List<DashboardClient> instances = clients(9080);
-  private final List<DashboardClient> patroni = clients(8008);
+  private final List<DashboardClient> patroniClients = clients(8008);
 
   ReferenceDeployment(CommandContext context) {
     this.context = context;
-    this.logs = context.repository().resolve("target/bench/three-regions");
+    this.logDirectory = context.repository().resolve("target/bench/three-regions");
   }
 
-  static List<Integer> others(int region) {
+  static List<Integer> otherRegions(int region) {
     return REGIONS.stream().filter(other -> other != region).toList();
   }
 
@@ -113,7 +113,7 @@ final class ReferenceDeployment {
   }
 
   /** The regions to which an instance routes a cluster's writes. */
-  List<Integer> routes(int instance, int cluster) {
+  List<Integer> routedRegions(int instance, int cluster) {
     return REGIONS.stream()
         .filter(node ->
             isOk(
@@ -122,7 +122,7 @@ final class ReferenceDeployment {
         .toList();
   }
 
-  int leader() {
+  int leaderRegion() {
     AtomicInteger leader = new AtomicInteger();
     await(
         "a leader instance",
@@ -132,7 +132,7 @@ final class ReferenceDeployment {
               .get("/api/v1/observers")
               .valueStream()
               .filter(instance -> instance.path("leads").asBoolean())
-              .forEach(instance -> leader.set(number(instance)));
+              .forEach(instance -> leader.set(regionNumber(instance)));
           return leader.get() != 0;
         });
     return leader.get();
@@ -144,7 +144,7 @@ final class ReferenceDeployment {
 
   /** Queries PostgreSQL, because Patroni names a leader before its promotion ends. */
   boolean hasControlPrimaryOutside(int region) {
-    return others(region).stream()
+    return otherRegions(region).stream()
         .anyMatch(other -> {
           try (Connection connection =
               DriverManager.getConnection(
@@ -175,7 +175,8 @@ final class ReferenceDeployment {
         "the events",
         () -> {
           ResultFile.write(
-              logs.resolve(name + ".json"), instances.getFirst().get("/api/v1/events?limit=200"));
+              logDirectory.resolve(name + ".json"),
+              instances.getFirst().get("/api/v1/events?limit=200"));
           return true;
         });
   }
@@ -187,7 +188,7 @@ final class ReferenceDeployment {
           controlMembers("leader").stream()
               .filter(primary -> primary != region)
               .forEach(primary ->
-                  patroni
+                  patroniClients
                       .get(primary - 1)
                       .send(
                           "POST",
@@ -201,43 +202,45 @@ final class ReferenceDeployment {
 
   void movePrimary(ClusterClients clients, int region) {
     await(
-        "a switchover of cluster" + clients.cluster(),
+        "a switchover of cluster" + clients.clusterNumber(),
         () -> {
-          if (clients.primary() != region) {
+          if (clients.primaryRegion() != region) {
             instances
                 .get(region - 1)
                 .send(
                     "POST",
-                    "/api/v1/clusters/cluster" + clients.cluster() + "/switchover",
+                    "/api/v1/clusters/cluster" + clients.clusterNumber() + "/switchover",
                     "{\"target\": \"region%d\", \"reason\": \"benchmark\"}".formatted(region));
           }
           return context.await(
-              Duration.ofSeconds(5), Duration.ofMillis(100), () -> clients.primary() == region);
+              Duration.ofSeconds(5),
+              Duration.ofMillis(100),
+              () -> clients.primaryRegion() == region);
         });
   }
 
   private List<Integer> controlMembers(String role) {
-    return patroni
+    return patroniClients
         .getFirst()
         .get("/cluster")
         .path("members")
         .valueStream()
         .filter(member -> member.path("role").asText().equals(role))
         .filter(member -> Set.of("running", "streaming").contains(member.path("state").asText()))
-        .map(ReferenceDeployment::number)
+        .map(ReferenceDeployment::regionNumber)
         .toList();
   }
 
-  private static int number(JsonNode named) {
-    return Integer.parseInt(named.path("name").asText().replaceAll("\\D", ""));
+  private static int regionNumber(JsonNode member) {
+    return Integer.parseInt(member.path("name").asText().replaceAll("\\D", ""));
   }
 
   /** Waits for the condition. A failed request is retried, because services come and go. */
-  void await(String what, BooleanSupplier condition) {
+  void await(String description, BooleanSupplier condition) {
     AtomicReference<String> lastError = new AtomicReference<>("");
-    boolean met =
+    boolean satisfied =
         context.await(
-            LIMIT,
+            TIMEOUT,
             Duration.ofMillis(250),
             () -> {
               try {
@@ -247,9 +250,14 @@ final class ReferenceDeployment {
                 return false;
               }
             });
-    if (!met) {
+    if (!satisfied) {
       throw new LauncherException(
-          "Timed out waiting for " + what + ". See the logs in " + logs + "." + lastError.get());
+          "Timed out waiting for "
+              + description
+              + ". See the logs in "
+              + logDirectory
+              + "."
+              + lastError.get());
     }
   }
 
@@ -263,9 +271,9 @@ final class ReferenceDeployment {
               new ProcessUser.CurrentOsUser(),
               List.of(script.toString(), command, Integer.toString(region)),
               Map.of(),
-              logs,
-              logs.resolve("commands.log"));
-      if (!process.awaitExit(LIMIT) || process.exitCode() != 0) {
+              logDirectory,
+              logDirectory.resolve("commands.log"));
+      if (!process.awaitExit(TIMEOUT) || process.exitCode() != 0) {
         throw new LauncherException(
             command + " failed in region" + region + ":\n" + process.logTail());
       }

@@ -1,7 +1,7 @@
 package org.failoverdashboard.bench.regions;
 
 import static org.failoverdashboard.bench.regions.ReferenceDeployment.REGIONS;
-import static org.failoverdashboard.bench.regions.ReferenceDeployment.others;
+import static org.failoverdashboard.bench.regions.ReferenceDeployment.otherRegions;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ public final class ThreeRegionsBench {
       List.of("down", "isolate", "restart", "stop", "control", "leader");
 
   /** Longer than the policy's warm-up, during which a restarted instance starts no failover. */
-  private static final Duration SETTLE = Duration.ofSeconds(7);
+  private static final Duration SETTLE_TIME = Duration.ofSeconds(7);
 
   /**
    * @param writableSeconds until every cluster acknowledged a commit outside the region
@@ -84,7 +84,7 @@ public final class ThreeRegionsBench {
   private final List<ClusterClients> clusters;
   private final List<Round> rounds = new ArrayList<>();
 
-  private final Map<Integer, Double> floors = new HashMap<>();
+  private final Map<Integer, Double> baselineSeconds = new HashMap<>();
   private final Duration unresponsiveTimeout;
 
   /** Whether the regions are far enough apart to be distinguished by latency. */
@@ -135,7 +135,7 @@ public final class ThreeRegionsBench {
   private void measure(List<String> scenarios, String profile) {
     context.console().print("Starting three regions. Logs are in target/bench/three-regions.");
     REGIONS.forEach(
-        region -> floors.put(region, BarePromotion.measure(region, deployment, context)));
+        region -> baselineSeconds.put(region, BarePromotion.measure(region, deployment, context)));
     deployment.start(profile);
     clusters.forEach(ClusterClients::start);
     awaitRecovery();
@@ -165,18 +165,18 @@ public final class ThreeRegionsBench {
     deployment.await(
         "the leader instance and the control primary to share a region",
         () -> {
-          deployment.moveControlPrimary(deployment.leader());
-          context.pause(SETTLE);
-          return deployment.hasControlPrimary(deployment.leader());
+          deployment.moveControlPrimary(deployment.leaderRegion());
+          context.pause(SETTLE_TIME);
+          return deployment.hasControlPrimary(deployment.leaderRegion());
         });
-    int first = deployment.leader();
-    fail(scenario, first);
+    int first = deployment.leaderRegion();
+    failRegion(scenario, first);
     deployment.moveControlPrimary(first);
     // The region without the leader goes first, so that both cases are measured.
-    int leader = deployment.leader();
-    others(first).stream()
+    int leader = deployment.leaderRegion();
+    otherRegions(first).stream()
         .sorted(Comparator.comparing(region -> region == leader))
-        .forEach(region -> fail(scenario, region));
+        .forEach(region -> failRegion(scenario, region));
   }
 
   /**
@@ -187,7 +187,7 @@ public final class ThreeRegionsBench {
     for (int region : REGIONS) {
       if (rounds.stream().noneMatch(round -> round.controlPrimary() && round.region() == region)) {
         deployment.moveControlPrimary(region);
-        fail("control", region);
+        failRegion("control", region);
       }
     }
   }
@@ -197,11 +197,11 @@ public final class ThreeRegionsBench {
    * another one leads.
    */
   private void isolateLeader() {
-    while (deployment.hasControlPrimary(deployment.leader())) {
-      deployment.run("suspend-instance", deployment.leader());
-      context.pause(SETTLE);
+    while (deployment.hasControlPrimary(deployment.leaderRegion())) {
+      deployment.run("suspend-instance", deployment.leaderRegion());
+      context.pause(SETTLE_TIME);
     }
-    fail("leader", deployment.leader());
+    failRegion("leader", deployment.leaderRegion());
   }
 
   /** Signals all services at once, as the shutdown of a host or pod does. */
@@ -218,7 +218,7 @@ public final class ThreeRegionsBench {
                 "stop    region%d: new control primary after %.1f s (target 5 s)",
                 region,
                 secondsSince(start)));
-    context.pause(SETTLE);
+    context.pause(SETTLE_TIME);
     deployment.run("start-control-plane", region);
     awaitRecovery();
   }
@@ -227,39 +227,39 @@ public final class ThreeRegionsBench {
    * Like the floor, a round has one promotion. Several at once would measure this machine's CPU.
    */
   private ClusterClients placeOnePrimaryIn(int region) {
-    ClusterClients chosen =
+    ClusterClients chosenCluster =
         clusters.stream()
-            .filter(cluster -> cluster.primary() == region)
+            .filter(cluster -> cluster.primaryRegion() == region)
             .findFirst()
             .orElse(clusters.get(region - 1));
-    deployment.movePrimary(chosen, region);
+    deployment.movePrimary(chosenCluster, region);
     for (ClusterClients cluster : clusters) {
-      if (cluster != chosen && cluster.primary() == region) {
-        deployment.movePrimary(cluster, others(region).get(cluster.cluster() % 2));
+      if (cluster != chosenCluster && cluster.primaryRegion() == region) {
+        deployment.movePrimary(cluster, otherRegions(region).get(cluster.clusterNumber() % 2));
       }
     }
     awaitRecovery();
-    return chosen;
+    return chosenCluster;
   }
 
-  private void fail(String scenario, int region) {
-    ClusterClients affected = placeOnePrimaryIn(region);
-    deployment.await("a half-full WAL segment", affected::fillHalfOfSegment);
-    context.pause(SETTLE);
+  private void failRegion(String scenario, int region) {
+    ClusterClients affectedCluster = placeOnePrimaryIn(region);
+    deployment.await("a half-full WAL segment", affectedCluster::fillHalfOfSegment);
+    context.pause(SETTLE_TIME);
     boolean controlPrimary = deployment.hasControlPrimary(region);
     if (controlPrimary && distant) {
       deployment.await(
           "readiness to detect the control primary's region",
-          () -> deployment.warnsOfSharedRegion(affected.cluster()));
+          () -> deployment.warnsOfSharedRegion(affectedCluster.clusterNumber()));
     }
-    boolean leader = deployment.leader() == region;
+    boolean leader = deployment.leaderRegion() == region;
     boolean down = scenario.equals("down");
     String startedAt = context.time().now().toString();
 
     long start = context.time().nanoTime();
     // A region that loses power sends no TCP resets, so it is isolated first.
     deployment.run("isolate", region);
-    long isolated = context.time().nanoTime();
+    long isolatedNanos = context.time().nanoTime();
     if (down) {
       deployment.run("kill", region);
     }
@@ -270,24 +270,25 @@ public final class ThreeRegionsBench {
       controlSeconds = secondsSince(start);
       deployment.await(
           "the instances to reconnect",
-          () -> others(region).stream().allMatch(deployment::isReady));
+          () -> otherRegions(region).stream().allMatch(deployment::isReady));
       reconnectSeconds = secondsSince(start) - controlSeconds;
     }
     deployment.await(
         "every cluster to accept writes",
         () ->
             clusters.stream()
-                .allMatch(cluster -> cluster.firstCommitOutside(region, isolated).isPresent()));
-    long writable =
+                .allMatch(
+                    cluster -> cluster.firstCommitOutside(region, isolatedNanos).isPresent()));
+    long writableNanos =
         clusters.stream()
-            .flatMap(cluster -> cluster.firstCommitOutside(region, isolated).stream())
+            .flatMap(cluster -> cluster.firstCommitOutside(region, isolatedNanos).stream())
             .mapToLong(commit -> commit.acknowledgedNanos() - start)
             .max()
             .orElseThrow();
     deployment.await(
         "the remaining instances",
         () ->
-            others(region).stream()
+            otherRegions(region).stream()
                 .allMatch(other -> deployment.isReady(other) && routesToPrimaries(other)));
     Round round =
         new Round(
@@ -296,11 +297,11 @@ public final class ThreeRegionsBench {
             startedAt,
             controlPrimary,
             leader,
-            writable / 1e9,
+            writableNanos / 1e9,
             secondsSince(start),
             controlSeconds,
             reconnectSeconds,
-            Objects.requireNonNull(floors.get(region)));
+            Objects.requireNonNull(baselineSeconds.get(region)));
     rounds.add(round);
     context.console().print(round.summary(unresponsiveTimeout));
 
@@ -316,22 +317,28 @@ public final class ThreeRegionsBench {
   /** A switchover while the instance is down makes its local inventory copy stale. */
   private void restartWithoutControlDatabase() {
     int region =
-        others(deployment.leader()).stream()
+        otherRegions(deployment.leaderRegion()).stream()
             .filter(other -> !deployment.hasControlPrimary(other))
             .findFirst()
             .orElseThrow();
-    ClusterClients moved = clusters.getFirst();
-    int former = moved.primary();
-    context.pause(SETTLE);
+    ClusterClients movedCluster = clusters.getFirst();
+    int formerRegion = movedCluster.primaryRegion();
+    context.pause(SETTLE_TIME);
     deployment.run("kill-instance", region);
     deployment.movePrimary(
-        moved, others(region).stream().filter(other -> other != former).findFirst().orElseThrow());
+        movedCluster,
+        otherRegions(region).stream()
+            .filter(other -> other != formerRegion)
+            .findFirst()
+            .orElseThrow());
     deployment.run("block-control-database", region);
     deployment.run("start-instance", region);
     deployment.await(
         "routing from the local inventory copy",
         () -> {
-          if (deployment.routes(region, moved.cluster()).contains(former)) {
+          if (deployment
+              .routedRegions(region, movedCluster.clusterNumber())
+              .contains(formerRegion)) {
             throw new LauncherException(
                 "The restarted instance routed writes to a former primary.");
           }
@@ -359,12 +366,12 @@ public final class ThreeRegionsBench {
         "all instances to route to the primaries",
         () -> REGIONS.stream().allMatch(this::routesToPrimaries));
     for (ClusterClients cluster : clusters) {
-      int lost = cluster.lostRows();
+      int lostRows = cluster.lostRows();
       long second = ClusterClients.secondWriterCommits(cluster.commits());
-      if (lost > 0 || second > 0) {
+      if (lostRows > 0 || second > 0) {
         throw new LauncherException(
             "cluster%d lost %d acknowledged rows, and a second writer acknowledged %d."
-                .formatted(cluster.cluster(), lost, second));
+                .formatted(cluster.clusterNumber(), lostRows, second));
       }
     }
   }
@@ -372,7 +379,9 @@ public final class ThreeRegionsBench {
   private boolean routesToPrimaries(int instance) {
     return clusters.stream()
         .allMatch(cluster ->
-            deployment.routes(instance, cluster.cluster()).equals(List.of(cluster.primary())));
+            deployment
+                .routedRegions(instance, cluster.clusterNumber())
+                .equals(List.of(cluster.primaryRegion())));
   }
 
   private double secondsSince(long startNanos) {

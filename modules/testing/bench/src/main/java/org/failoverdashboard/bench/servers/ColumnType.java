@@ -15,12 +15,12 @@ enum ColumnType {
   TEXT(25, -1),
   TIMESTAMPTZ(1184, 8);
 
-  private static final DateTimeFormatter ISO =
+  private static final DateTimeFormatter TIMESTAMP_FORMAT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSSSx", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
 
   /** From where the server counts (PostgreSQL's timestamp.h). */
-  private static final Instant EPOCH = Instant.parse("2000-01-01T00:00:00Z");
+  private static final Instant POSTGRES_EPOCH = Instant.parse("2000-01-01T00:00:00Z");
 
   private final int oid;
   private final int bytes;
@@ -47,7 +47,7 @@ enum ColumnType {
         switch (this) {
           case BOOL -> (Boolean) value ? "t" : "f";
           case INT4, TEXT -> value.toString();
-          case TIMESTAMPTZ -> ISO.format((Instant) value);
+          case TIMESTAMPTZ -> TIMESTAMP_FORMAT.format((Instant) value);
         };
     to.put(text.getBytes(StandardCharsets.UTF_8));
   }
@@ -57,7 +57,7 @@ enum ColumnType {
       case BOOL -> to.put((byte) ((Boolean) value ? 1 : 0));
       case INT4 -> to.putInt((Integer) value);
       case TEXT -> sendText(value, to);
-      case TIMESTAMPTZ -> to.putLong(ChronoUnit.MICROS.between(EPOCH, (Instant) value));
+      case TIMESTAMPTZ -> to.putLong(ChronoUnit.MICROS.between(POSTGRES_EPOCH, (Instant) value));
     }
   }
 }

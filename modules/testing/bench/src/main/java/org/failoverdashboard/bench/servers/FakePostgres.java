@@ -10,7 +10,7 @@ import org.failoverdashboard.common.time.Time;
  */
 final class FakePostgres implements NodeServers.Group {
   /** WAL of a transaction that holds one empty message, in bytes. */
-  private static final int WRITE = 112;
+  private static final int WAL_BYTES_PER_WRITE = 112;
 
   private final int number;
   private final int from;
@@ -46,8 +46,8 @@ final class FakePostgres implements NodeServers.Group {
   }
 
   @Override
-  public void readOnly(boolean on) {
-    readOnly = on;
+  public void readOnly(boolean enabled) {
+    readOnly = enabled;
   }
 
   boolean readOnly() {
@@ -76,7 +76,7 @@ final class FakePostgres implements NodeServers.Group {
 
   /** Returns where the write ended. */
   String write() {
-    position = new Lsn(position.bytes() + WRITE);
+    position = new Lsn(position.bytes() + WAL_BYTES_PER_WRITE);
     return position();
   }
 }

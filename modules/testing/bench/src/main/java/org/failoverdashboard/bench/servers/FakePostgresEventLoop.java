@@ -15,23 +15,23 @@ import java.util.List;
 
 /** The event loop that serves all fake PostgreSQL servers. */
 final class FakePostgresEventLoop implements AutoCloseable {
-  private static final int BUFFER = 1 << 16;
-  private static final byte[] NOTHING = {};
+  private static final int BUFFER_SIZE = 1 << 16;
+  private static final byte[] NO_BYTES = {};
 
   /** Every node may be connected to at once. */
-  private static final int BACKLOG = 4_096;
+  private static final int ACCEPT_BACKLOG = 4_096;
 
   private final Selector selector;
-  private final ByteBuffer heard = ByteBuffer.allocateDirect(BUFFER);
-  private final ByteBuffer said = ByteBuffer.allocateDirect(BUFFER);
-  private final ServerMessages say = new ServerMessages(said);
+  private final ByteBuffer input = ByteBuffer.allocateDirect(BUFFER_SIZE);
+  private final ByteBuffer output = ByteBuffer.allocateDirect(BUFFER_SIZE);
+  private final ServerMessages messages = new ServerMessages(output);
   private final Thread thread = Thread.ofPlatform().daemon().name("stand-ins").unstarted(this::run);
-  private volatile boolean ended;
+  private volatile boolean stopped;
 
   /** A session, and the beginning of a message of which the rest has not come yet. */
   private static final class Client {
     final StandInSession session;
-    byte[] begun = NOTHING;
+    byte[] partialMessage = NO_BYTES;
 
     Client(StandInSession session) {
       this.session = session;
@@ -48,17 +48,17 @@ final class FakePostgresEventLoop implements AutoCloseable {
 
   void start(List<FakePostgres> servers) throws IOException {
     for (FakePostgres server : servers) {
-      ServerSocketChannel listening = ServerSocketChannel.open();
-      listening.configureBlocking(false);
-      listening.register(selector, SelectionKey.OP_ACCEPT, server);
-      listening.bind(new InetSocketAddress("0.0.0.0", server.port()), BACKLOG);
+      ServerSocketChannel serverChannel = ServerSocketChannel.open();
+      serverChannel.configureBlocking(false);
+      serverChannel.register(selector, SelectionKey.OP_ACCEPT, server);
+      serverChannel.bind(new InetSocketAddress("0.0.0.0", server.port()), ACCEPT_BACKLOG);
     }
     thread.start();
   }
 
   private void run() {
     try {
-      while (!ended) {
+      while (!stopped) {
         selector.select(this::serve);
       }
       for (SelectionKey key : selector.keys()) {
@@ -73,17 +73,17 @@ final class FakePostgresEventLoop implements AutoCloseable {
     try {
       if (key.attachment() instanceof FakePostgres server) {
         accept((ServerSocketChannel) key.channel(), server);
-      } else if (!converse((SocketChannel) key.channel(), (Client) key.attachment())) {
+      } else if (!exchangeMessages((SocketChannel) key.channel(), (Client) key.attachment())) {
         key.channel().close();
       }
-    } catch (IOException | BufferUnderflowException | BufferOverflowException gone) {
-      end(key);
+    } catch (IOException | BufferUnderflowException | BufferOverflowException failure) {
+      closeConnection(key);
     }
   }
 
   /** Only this machine is answered, as by the real servers. */
-  private void accept(ServerSocketChannel listening, FakePostgres server) throws IOException {
-    SocketChannel channel = listening.accept();
+  private void accept(ServerSocketChannel serverChannel, FakePostgres server) throws IOException {
+    SocketChannel channel = serverChannel.accept();
     if (channel == null) {
       return;
     }
@@ -93,30 +93,31 @@ final class FakePostgresEventLoop implements AutoCloseable {
     }
     channel.configureBlocking(false);
     channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-    channel.register(selector, SelectionKey.OP_READ, new Client(new StandInSession(server, say)));
+    channel.register(
+        selector, SelectionKey.OP_READ, new Client(new StandInSession(server, messages)));
   }
 
   /** Returns false when it is over, also for one that does not read what it asked for. */
-  private boolean converse(SocketChannel channel, Client client) throws IOException {
-    heard.clear().put(client.begun);
-    if (channel.read(heard) <= 0) {
+  private boolean exchangeMessages(SocketChannel channel, Client client) throws IOException {
+    input.clear().put(client.partialMessage);
+    if (channel.read(input) <= 0) {
       return false;
     }
-    said.clear();
-    boolean goesOn = client.session.hear(heard.flip());
-    client.begun = heard.hasRemaining() ? new byte[heard.remaining()] : NOTHING;
-    heard.get(client.begun);
-    channel.write(said.flip());
-    return goesOn && !said.hasRemaining();
+    output.clear();
+    boolean keepOpen = client.session.processInput(input.flip());
+    client.partialMessage = input.hasRemaining() ? new byte[input.remaining()] : NO_BYTES;
+    input.get(client.partialMessage);
+    channel.write(output.flip());
+    return keepOpen && !output.hasRemaining();
   }
 
-  private static void end(SelectionKey key) {
+  private static void closeConnection(SelectionKey key) {
     if (key.attachment() instanceof FakePostgres) {
       return;
     }
     try {
       key.channel().close();
-    } catch (IOException alreadyGone) {
+    } catch (IOException closeFailure) {
       key.cancel();
     }
   }
@@ -124,10 +125,10 @@ final class FakePostgresEventLoop implements AutoCloseable {
   /** Returns when nobody listens any more. */
   @Override
   public void close() {
-    if (ended) {
+    if (stopped) {
       return;
     }
-    ended = true;
+    stopped = true;
     selector.wakeup();
     try {
       thread.join();
@@ -141,17 +142,17 @@ final class FakePostgresEventLoop implements AutoCloseable {
 
   /** One client's session with a stand-in, from the first byte to the last. */
   private static final class StandInSession {
-    private static final int ENCRYPTION_BY_TLS = 80_877_103;
-    private static final int ENCRYPTION_BY_GSS = 80_877_104;
-    private static final int PROTOCOL = 3;
+    private static final int SSL_REQUEST_CODE = 80_877_103;
+    private static final int GSS_REQUEST_CODE = 80_877_104;
+    private static final int PROTOCOL_VERSION = 3;
 
-    private final ServerMessages say;
+    private final ServerMessages messages;
     private final FakePostgresStatements statements;
-    private boolean signedIn;
+    private boolean authenticated;
 
-    StandInSession(FakePostgres server, ServerMessages say) {
-      this.say = say;
-      this.statements = new FakePostgresStatements(server, say);
+    StandInSession(FakePostgres server, ServerMessages messages) {
+      this.messages = messages;
+      this.statements = new FakePostgresStatements(server, messages);
     }
 
     /**
@@ -159,46 +160,46 @@ final class FakePostgresEventLoop implements AutoCloseable {
      *
      * @return false when the session is over
      */
-    boolean hear(ByteBuffer heard) {
+    boolean processInput(ByteBuffer input) {
       while (true) {
-        int typeBytes = signedIn ? 1 : 0;
-        if (heard.remaining() < typeBytes + Integer.BYTES) {
+        int typeBytes = authenticated ? 1 : 0;
+        if (input.remaining() < typeBytes + Integer.BYTES) {
           return true;
         }
-        int length = heard.getInt(heard.position() + typeBytes);
-        int end = heard.position() + typeBytes + length;
-        if (length >= Integer.BYTES && end > heard.limit()) {
+        int length = input.getInt(input.position() + typeBytes);
+        int end = input.position() + typeBytes + length;
+        if (length >= Integer.BYTES && end > input.limit()) {
           return true;
         }
-        if (length < Integer.BYTES || !answer(heard)) {
+        if (length < Integer.BYTES || !handleMessage(input)) {
           return false;
         }
-        heard.position(end);
+        input.position(end);
       }
     }
 
-    private boolean answer(ByteBuffer heard) {
-      if (!signedIn) {
-        heard.getInt();
-        return greet(heard.getInt());
+    private boolean handleMessage(ByteBuffer input) {
+      if (!authenticated) {
+        input.getInt();
+        return handleStartup(input.getInt());
       }
-      char type = (char) heard.get();
-      heard.getInt();
-      return statements.answer(type, heard);
+      char type = (char) input.get();
+      input.getInt();
+      return statements.handleMessage(type, input);
     }
 
     /** A request to cancel something may come first, too: nothing here takes long enough for it. */
-    private boolean greet(int wanted) {
-      if (wanted == ENCRYPTION_BY_TLS || wanted == ENCRYPTION_BY_GSS) {
-        say.noEncryption();
+    private boolean handleStartup(int requestCode) {
+      if (requestCode == SSL_REQUEST_CODE || requestCode == GSS_REQUEST_CODE) {
+        messages.rejectEncryption();
         return true;
       }
-      if (wanted >>> 16 != PROTOCOL) {
+      if (requestCode >>> 16 != PROTOCOL_VERSION) {
         return false;
       }
-      say.signedIn();
-      say.ready('I');
-      signedIn = true;
+      messages.authenticationOk();
+      messages.readyForQuery('I');
+      authenticated = true;
       return true;
     }
   }

@@ -24,80 +24,86 @@ record FakePostgresResponse(String tag, List<Column> columns) {
 
   private record Known(String mark, FakePostgresResponse answer) {}
 
-  private static final String ONE_ROW = "SELECT 1";
+  private static final String ONE_ROW_TAG = "SELECT 1";
 
   private static final Set<String> COMMANDS = Set.of("BEGIN", "COMMIT", "ROLLBACK", "SET", "DO");
 
   /** The columns are those that {@code NodeProbe} of the monitoring reads. */
   private static final FakePostgresResponse PROBE =
       row(
-          is(BOOL, false),
+          constant(BOOL, false),
           new Column(TEXT, FakePostgres::position),
-          unknown(TEXT),
-          unknown(TEXT),
-          is(INT4, 1),
-          unknown(TEXT),
-          unknown(TEXT),
-          unknown(INT4),
-          unknown(INT4),
-          unknown(INT4),
-          unknown(TEXT),
+          nullColumn(TEXT),
+          nullColumn(TEXT),
+          constant(INT4, 1),
+          nullColumn(TEXT),
+          nullColumn(TEXT),
+          nullColumn(INT4),
+          nullColumn(INT4),
+          nullColumn(INT4),
+          nullColumn(TEXT),
           new Column(BOOL, FakePostgres::readOnly),
-          is(TEXT, ""),
-          is(BOOL, false),
+          constant(TEXT, ""),
+          constant(BOOL, false),
           new Column(TEXT, FakePostgres::systemIdentifier),
-          is(INT4, 180_000),
+          constant(INT4, 180_000),
           new Column(TIMESTAMPTZ, FakePostgres::now),
           new Column(TIMESTAMPTZ, FakePostgres::startedAt),
-          is(TEXT, "on"),
-          is(BOOL, true),
-          unknown(TIMESTAMPTZ),
-          is(BOOL, false),
-          unknown(TEXT),
-          unknown(TEXT),
-          unknown(TEXT),
-          unknown(TEXT));
+          constant(TEXT, "on"),
+          constant(BOOL, true),
+          nullColumn(TIMESTAMPTZ),
+          constant(BOOL, false),
+          nullColumn(TEXT),
+          nullColumn(TEXT),
+          nullColumn(TEXT),
+          nullColumn(TEXT));
 
   private static final FakePostgresResponse SLOTS =
       new FakePostgresResponse(
-          "SELECT 0", List.of(unknown(TEXT), unknown(BOOL), unknown(TEXT), unknown(INT4)));
+          "SELECT 0",
+          List.of(nullColumn(TEXT), nullColumn(BOOL), nullColumn(TEXT), nullColumn(INT4)));
 
   /** {@code PrivilegeQueries}: the user, whether ALTER SYSTEM is allowed, and so many rights. */
-  private static final int RIGHTS = 16;
+  private static final int PRIVILEGE_COUNT = 16;
 
-  private static final FakePostgresResponse ALL_RIGHTS =
+  private static final FakePostgresResponse ALL_PRIVILEGES =
       new FakePostgresResponse(
-          ONE_ROW,
+          ONE_ROW_TAG,
           Stream.concat(
-                  Stream.of(is(TEXT, "postgres")),
-                  Stream.generate(() -> is(BOOL, true)).limit(1 + RIGHTS))
+                  Stream.of(constant(TEXT, "postgres")),
+                  Stream.generate(() -> constant(BOOL, true)).limit(1 + PRIVILEGE_COUNT))
               .toList());
 
   /** {@code ReadinessQueries}, without anything that stands in the way. */
-  private static final FakePostgresResponse READY =
-      row(is(TEXT, "SERVER"), is(TEXT, "primary"), is(TEXT, "180000"), is(TEXT, "postgres"));
+  private static final FakePostgresResponse READINESS =
+      row(
+          constant(TEXT, "SERVER"),
+          constant(TEXT, "primary"),
+          constant(TEXT, "180000"),
+          constant(TEXT, "postgres"));
 
-  private static final FakePostgresResponse NOTHING_WRONG =
+  private static final FakePostgresResponse NO_FINDINGS =
       new FakePostgresResponse(
-          "SELECT 0", List.of(unknown(TEXT), unknown(TEXT), unknown(TEXT), unknown(TEXT)));
+          "SELECT 0",
+          List.of(nullColumn(TEXT), nullColumn(TEXT), nullColumn(TEXT), nullColumn(TEXT)));
 
   private static final List<Known> KNOWN =
       List.of(
-          new Known("select 'SERVER', *", READY),
-          new Known("select 'BROKEN_FILE'", NOTHING_WRONG),
-          new Known("select 'STREAMS_TO_NOBODY'", NOTHING_WRONG),
-          new Known("select quote_ident(current_user)", ALL_RIGHTS),
+          new Known("select 'SERVER', *", READINESS),
+          new Known("select 'BROKEN_FILE'", NO_FINDINGS),
+          new Known("select 'STREAMS_TO_NOBODY'", NO_FINDINGS),
+          new Known("select quote_ident(current_user)", ALL_PRIVILEGES),
           new Known("pg_stat_get_wal_senders()", PROBE),
-          new Known("name = 'default_transaction_read_only' and off", row(is(BOOL, false))),
-          new Known("then 'session'", row(is(TEXT, "session"), is(TEXT, "session"))),
+          new Known("name = 'default_transaction_read_only' and off", row(constant(BOOL, false))),
+          new Known("then 'session'", row(constant(TEXT, "session"), constant(TEXT, "session"))),
           new Known("pg_logical_emit_message(", row(new Column(TEXT, FakePostgres::write))),
-          new Known("generate_series(1, 4000)", row(is(INT4, 4_000))),
-          new Known("wait_event_type", row(is(TEXT, "Client/ClientRead"))),
+          new Known("generate_series(1, 4000)", row(constant(INT4, 4_000))),
+          new Known("wait_event_type", row(constant(TEXT, "Client/ClientRead"))),
           new Known(
               "pg_is_in_recovery(), current_setting('primary_slot_name')",
               row(
-                  is(BOOL, false),
-                  is(TEXT, ""),
+                  constant(BOOL, false),
+                  constant(TEXT, ""),
                   new Column(TEXT, FakePostgres::position),
                   new Column(TEXT, FakePostgres::position))),
           new Known("from pg_replication_slots s where slot_type", SLOTS),
@@ -107,10 +113,10 @@ record FakePostgresResponse(String tag, List<Column> columns) {
               row(new Column(TEXT, server -> server.readOnly() ? "on" : "off"))));
 
   /** Null for a statement that a stand-in does not know. */
-  static @Nullable FakePostgresResponse to(String sql) {
-    String word = sql.strip().split("\\W", 2)[0].toUpperCase(Locale.ROOT);
-    if (COMMANDS.contains(word)) {
-      return new FakePostgresResponse(word, List.of());
+  static @Nullable FakePostgresResponse forStatement(String sql) {
+    String keyword = sql.strip().split("\\W", 2)[0].toUpperCase(Locale.ROOT);
+    if (COMMANDS.contains(keyword)) {
+      return new FakePostgresResponse(keyword, List.of());
     }
     return KNOWN.stream()
         .filter(known -> sql.contains(known.mark()))
@@ -120,18 +126,18 @@ record FakePostgresResponse(String tag, List<Column> columns) {
   }
 
   boolean hasRow() {
-    return tag.equals(ONE_ROW);
+    return tag.equals(ONE_ROW_TAG);
   }
 
   private static FakePostgresResponse row(Column... columns) {
-    return new FakePostgresResponse(ONE_ROW, List.of(columns));
+    return new FakePostgresResponse(ONE_ROW_TAG, List.of(columns));
   }
 
-  private static Column is(ColumnType type, Object value) {
+  private static Column constant(ColumnType type, Object value) {
     return new Column(type, server -> value);
   }
 
-  private static Column unknown(ColumnType type) {
+  private static Column nullColumn(ColumnType type) {
     return new Column(type, server -> null);
   }
 }

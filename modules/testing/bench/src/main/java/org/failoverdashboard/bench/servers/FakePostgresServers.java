@@ -16,9 +16,9 @@ final class FakePostgresServers implements NodeServers {
   private final FakePostgresEventLoop loop = new FakePostgresEventLoop();
 
   /** Those of groups of these sizes, in nodes; none answers yet. */
-  FakePostgresServers(List<Integer> sizes, Time time) {
+  FakePostgresServers(List<Integer> groupSizes, Time time) {
     int from = 0;
-    for (int size : sizes) {
+    for (int size : groupSizes) {
       servers.add(
           new FakePostgres(servers.size(), from, size, PortAllocator.shared().next(), time));
       from += size;

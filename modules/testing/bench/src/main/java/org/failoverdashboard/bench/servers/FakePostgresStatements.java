@@ -22,7 +22,7 @@ final class FakePostgresStatements {
   private record Prepared(FakePostgresResponse answer, List<Integer> parameters) {}
 
   private final FakePostgres server;
-  private final ServerMessages say;
+  private final ServerMessages messages;
   private final Map<String, Prepared> prepared = new HashMap<>();
   private @Nullable FakePostgresResponse portal;
   private Formats formats = Formats.TEXT;
@@ -30,11 +30,11 @@ final class FakePostgresStatements {
   /** After an error everything up to the next Sync is passed over. */
   private boolean failed;
 
-  private char transaction = 'I';
+  private char transactionStatus = 'I';
 
-  FakePostgresStatements(FakePostgres server, ServerMessages say) {
+  FakePostgresStatements(FakePostgres server, ServerMessages messages) {
     this.server = server;
-    this.say = say;
+    this.messages = messages;
   }
 
   /**
@@ -42,17 +42,17 @@ final class FakePostgresStatements {
    *
    * @return false when the client says good-bye, or what no stand-in understands
    */
-  boolean answer(char type, ByteBuffer heard) {
+  boolean handleMessage(char type, ByteBuffer input) {
     if (failed && type != 'S' && type != 'X') {
       return true;
     }
     switch (type) {
-      case 'Q' -> query(text(heard));
-      case 'P' -> parse(text(heard), text(heard), heard);
-      case 'B' -> bind(heard);
-      case 'D' -> describe((char) heard.get(), text(heard));
+      case 'Q' -> query(readString(input));
+      case 'P' -> parse(readString(input), readString(input), input);
+      case 'B' -> bind(input);
+      case 'D' -> describe((char) input.get(), readString(input));
       case 'E' -> execute();
-      case 'C' -> close((char) heard.get(), text(heard));
+      case 'C' -> close((char) input.get(), readString(input));
       case 'S' -> sync();
       // Flush: whatever was said is sent anyway.
       case 'H' -> {}
@@ -64,110 +64,110 @@ final class FakePostgresStatements {
   }
 
   private void query(String sql) {
-    FakePostgresResponse answer = known(sql);
-    if (answer != null) {
+    FakePostgresResponse response = lookUpResponse(sql);
+    if (response != null) {
       formats = Formats.TEXT;
-      portal = answer;
-      if (!answer.columns().isEmpty()) {
-        say.columns(answer.columns(), formats);
+      portal = response;
+      if (!response.columns().isEmpty()) {
+        messages.rowDescription(response.columns(), formats);
       }
       execute();
     }
     sync();
   }
 
-  private void parse(String name, String sql, ByteBuffer rest) {
-    FakePostgresResponse answer = known(sql);
-    if (answer != null) {
+  private void parse(String name, String sql, ByteBuffer input) {
+    FakePostgresResponse response = lookUpResponse(sql);
+    if (response != null) {
       List<Integer> types =
-          IntStream.range(0, rest.getShort()).mapToObj(_ -> rest.getInt()).toList();
-      prepared.put(name, new Prepared(answer, types));
-      say.bare('1');
+          IntStream.range(0, input.getShort()).mapToObj(_ -> input.getInt()).toList();
+      prepared.put(name, new Prepared(response, types));
+      messages.writeEmptyMessage('1');
     }
   }
 
-  private void bind(ByteBuffer heard) {
-    text(heard);
-    Prepared statement = prepared.get(text(heard));
+  private void bind(ByteBuffer input) {
+    readString(input);
+    Prepared statement = prepared.get(readString(input));
     if (statement == null) {
       fail("26000", "there is no such prepared statement");
       return;
     }
-    for (int formatsLeft = heard.getShort(); formatsLeft > 0; formatsLeft--) {
-      heard.getShort();
+    for (int formatsLeft = input.getShort(); formatsLeft > 0; formatsLeft--) {
+      input.getShort();
     }
-    for (int valuesLeft = heard.getShort(); valuesLeft > 0; valuesLeft--) {
-      int length = heard.getInt();
-      heard.position(heard.position() + Math.max(0, length));
+    for (int valuesLeft = input.getShort(); valuesLeft > 0; valuesLeft--) {
+      int length = input.getInt();
+      input.position(input.position() + Math.max(0, length));
     }
-    formats = Formats.read(heard);
+    formats = Formats.read(input);
     portal = statement.answer();
-    say.bare('2');
+    messages.writeEmptyMessage('2');
   }
 
-  private void describe(char what, String name) {
-    Prepared statement = what == 'S' ? prepared.get(name) : null;
-    FakePostgresResponse bound = what == 'P' ? portal : null;
+  private void describe(char targetType, String name) {
+    Prepared statement = targetType == 'S' ? prepared.get(name) : null;
+    FakePostgresResponse boundPortal = targetType == 'P' ? portal : null;
     if (statement != null) {
-      say.parameters(statement.parameters());
-      say.columns(statement.answer().columns(), Formats.TEXT);
-    } else if (bound != null) {
-      say.columns(bound.columns(), formats);
+      messages.parameterDescription(statement.parameters());
+      messages.rowDescription(statement.answer().columns(), Formats.TEXT);
+    } else if (boundPortal != null) {
+      messages.rowDescription(boundPortal.columns(), formats);
     } else {
       fail("26000", "there is nothing to describe");
     }
   }
 
   private void execute() {
-    FakePostgresResponse answer = portal;
-    if (answer == null) {
+    FakePostgresResponse response = portal;
+    if (response == null) {
       fail("34000", "there is no portal");
       return;
     }
-    if (answer.hasRow()) {
-      say.row(answer.columns(), formats, server);
+    if (response.hasRow()) {
+      messages.dataRow(response.columns(), formats, server);
     }
-    transaction =
-        switch (answer.tag()) {
+    transactionStatus =
+        switch (response.tag()) {
           case "BEGIN" -> 'T';
           case "COMMIT", "ROLLBACK" -> 'I';
-          default -> transaction;
+          default -> transactionStatus;
         };
-    say.done(answer.tag());
+    messages.commandComplete(response.tag());
   }
 
-  private void close(char what, String name) {
-    if (what == 'S') {
+  private void close(char targetType, String name) {
+    if (targetType == 'S') {
       prepared.remove(name);
     }
-    say.bare('3');
+    messages.writeEmptyMessage('3');
   }
 
   private void sync() {
     failed = false;
-    say.ready(transaction);
+    messages.readyForQuery(transactionStatus);
   }
 
-  private @Nullable FakePostgresResponse known(String sql) {
-    FakePostgresResponse answer = FakePostgresResponse.to(sql);
-    if (answer == null) {
+  private @Nullable FakePostgresResponse lookUpResponse(String sql) {
+    FakePostgresResponse response = FakePostgresResponse.forStatement(sql);
+    if (response == null) {
       fail("0A000", "a stand-in does not know this statement: " + sql);
     }
-    return answer;
+    return response;
   }
 
   private void fail(String sqlState, String message) {
     failed = true;
-    say.error(sqlState, message);
+    messages.errorResponse(sqlState, message);
   }
 
-  private static String text(ByteBuffer heard) {
+  private static String readString(ByteBuffer input) {
     int length = 0;
-    while (heard.get(heard.position() + length) != 0) {
+    while (input.get(input.position() + length) != 0) {
       length++;
     }
     byte[] bytes = new byte[length];
-    heard.get(bytes).get();
+    input.get(bytes).get();
     return new String(bytes, StandardCharsets.UTF_8);
   }
 }

@@ -22,7 +22,7 @@ public interface NodeServers extends AutoCloseable {
     int port();
 
     /** Its transactions are read-only from now on, or no more: each node's next probe sees it. */
-    void readOnly(boolean on);
+    void readOnly(boolean enabled);
   }
 
   void start();

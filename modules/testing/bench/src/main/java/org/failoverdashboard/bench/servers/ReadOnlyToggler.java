@@ -9,12 +9,12 @@ import org.failoverdashboard.common.time.Time;
  * change at its next probe.
  */
 public final class ReadOnlyToggler implements AutoCloseable {
-  private static final Duration EVERY = Duration.ofSeconds(1);
+  private static final Duration TOGGLE_INTERVAL = Duration.ofSeconds(1);
 
   private final List<NodeServers.Group> groups;
   private final Time time;
   private final Thread thread;
-  private volatile boolean ended;
+  private volatile boolean stopped;
 
   private ReadOnlyToggler(List<NodeServers.Group> groups, Time time) {
     this.groups = groups;
@@ -23,26 +23,26 @@ public final class ReadOnlyToggler implements AutoCloseable {
   }
 
   public static ReadOnlyToggler start(List<NodeServers.Group> groups, Time time) {
-    ReadOnlyToggler changes = new ReadOnlyToggler(groups, time);
-    changes.thread.start();
-    return changes;
+    ReadOnlyToggler toggler = new ReadOnlyToggler(groups, time);
+    toggler.thread.start();
+    return toggler;
   }
 
   private void run() {
-    for (boolean readOnly = true; !ended; readOnly = !readOnly) {
+    for (boolean readOnly = true; !stopped; readOnly = !readOnly) {
       for (NodeServers.Group group : groups) {
         group.readOnly(readOnly);
-        if (!pause()) {
+        if (!awaitNextToggle()) {
           return;
         }
       }
     }
   }
 
-  private boolean pause() {
+  private boolean awaitNextToggle() {
     try {
-      time.sleep(EVERY);
-      return !ended;
+      time.sleep(TOGGLE_INTERVAL);
+      return !stopped;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
@@ -52,7 +52,7 @@ public final class ReadOnlyToggler implements AutoCloseable {
   /** Ends it, with every server taking writes. */
   @Override
   public void close() {
-    ended = true;
+    stopped = true;
     try {
       thread.join();
     } catch (InterruptedException e) {

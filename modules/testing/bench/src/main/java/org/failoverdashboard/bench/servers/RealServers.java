@@ -30,10 +30,11 @@ final class RealServers implements NodeServers {
     }
 
     @Override
-    public void readOnly(boolean on) {
+    public void readOnly(boolean enabled) {
       try (Connection connection = server.connect("postgres")) {
         Sql.execute(connection, "SET default_transaction_read_only = off");
-        AlterSystem.writeAndReload(connection, "default_transaction_read_only", String.valueOf(on));
+        AlterSystem.writeAndReload(
+            connection, "default_transaction_read_only", String.valueOf(enabled));
       } catch (SQLException e) {
         throw new LauncherException("Cannot change a server: " + e.getMessage(), e);
       }
@@ -41,9 +42,9 @@ final class RealServers implements NodeServers {
   }
 
   /** Those of groups of these sizes, in nodes; none runs yet. */
-  RealServers(List<Integer> sizes, Path directory, Time time) {
+  RealServers(List<Integer> groupSizes, Path directory, Time time) {
     int from = 0;
-    for (int size : sizes) {
+    for (int size : groupSizes) {
       PostgresServer server = new PostgresServer(settings(groups.size(), size, directory), time);
       groups.add(new RealGroup(server, from, size));
       from += size;
@@ -55,7 +56,7 @@ final class RealServers implements NodeServers {
     groups.forEach(group -> group.server().start());
   }
 
-  private static PostgresSettings settings(int number, int nodes, Path directory) {
+  private static PostgresSettings settings(int number, int nodeCount, Path directory) {
     String name = "server-" + number;
     return PostgresSettings.of(
             name, directory.resolve(name), PortAllocator.shared().next(), PASSWORD)
@@ -65,7 +66,7 @@ final class RealServers implements NodeServers {
                 // 127/8.
                 "listen_addresses", "0.0.0.0",
                 "max_connections",
-                    Integer.toString(nodes * CONNECTIONS_PER_NODE + SPARE_CONNECTIONS),
+                    Integer.toString(nodeCount * CONNECTIONS_PER_NODE + SPARE_CONNECTIONS),
                 "shared_buffers", "16MB",
                 "autovacuum", "off",
                 "fsync", "off"));

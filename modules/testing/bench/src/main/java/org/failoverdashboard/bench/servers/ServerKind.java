@@ -17,12 +17,12 @@ public enum ServerKind {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  public static ServerKind of(String word) {
+  public static ServerKind of(String text) {
     return Stream.of(values())
-        .filter(kind -> kind.word().equals(word))
+        .filter(kind -> kind.word().equals(text))
         .findFirst()
         .orElseThrow(
-            () -> new LauncherException("--servers is stand-in or real, not " + word + "."));
+            () -> new LauncherException("--servers is stand-in or real, not " + text + "."));
   }
 
   /**
@@ -38,10 +38,10 @@ public enum ServerKind {
   }
 
   /** Those of groups of these sizes, in nodes; none runs yet. */
-  public NodeServers servers(List<Integer> sizes, Path directory, Time time) {
+  public NodeServers servers(List<Integer> groupSizes, Path directory, Time time) {
     return switch (this) {
-      case STAND_IN -> new FakePostgresServers(sizes, time);
-      case REAL -> new RealServers(sizes, directory, time);
+      case STAND_IN -> new FakePostgresServers(groupSizes, time);
+      case REAL -> new RealServers(groupSizes, directory, time);
     };
   }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 
 /** Encodes PostgreSQL backend messages (PostgreSQL manual, 55.7 "Message Formats"). */
 final class ServerMessages {
-  private static final int NULL = -1;
+  private static final int NULL_LENGTH = -1;
 
   private final ByteBuffer to;
 
@@ -15,125 +15,125 @@ final class ServerMessages {
   }
 
   /** The only thing that is said without a length. */
-  void noEncryption() {
+  void rejectEncryption() {
     to.put((byte) 'N');
   }
 
-  void signedIn() {
-    int authenticated = begin('R');
+  void authenticationOk() {
+    int start = beginMessage('R');
     to.putInt(0);
-    end(authenticated);
-    setting("server_version", "18.0");
-    setting("server_encoding", "UTF8");
-    setting("client_encoding", "UTF8");
-    setting("DateStyle", "ISO, MDY");
-    setting("TimeZone", "UTC");
-    setting("integer_datetimes", "on");
-    setting("standard_conforming_strings", "on");
-    int keys = begin('K');
+    endMessage(start);
+    parameterStatus("server_version", "18.0");
+    parameterStatus("server_encoding", "UTF8");
+    parameterStatus("client_encoding", "UTF8");
+    parameterStatus("DateStyle", "ISO, MDY");
+    parameterStatus("TimeZone", "UTC");
+    parameterStatus("integer_datetimes", "on");
+    parameterStatus("standard_conforming_strings", "on");
+    int keys = beginMessage('K');
     to.putInt(1).putInt(1);
-    end(keys);
+    endMessage(keys);
   }
 
-  private void setting(String name, String value) {
-    int start = begin('S');
-    text(name);
-    text(value);
-    end(start);
+  private void parameterStatus(String name, String value) {
+    int start = beginMessage('S');
+    writeString(name);
+    writeString(value);
+    endMessage(start);
   }
 
   /**
-   * @param transaction I outside of one, T inside
+   * @param transactionStatus I outside of one, T inside
    */
-  void ready(char transaction) {
-    int start = begin('Z');
-    to.put((byte) transaction);
-    end(start);
+  void readyForQuery(char transactionStatus) {
+    int start = beginMessage('Z');
+    to.put((byte) transactionStatus);
+    endMessage(start);
   }
 
   /** A message that is nothing but its type. */
-  void bare(char type) {
-    end(begin(type));
+  void writeEmptyMessage(char type) {
+    endMessage(beginMessage(type));
   }
 
-  void parameters(List<Integer> types) {
-    int start = begin('t');
+  void parameterDescription(List<Integer> types) {
+    int start = beginMessage('t');
     to.putShort((short) types.size());
     types.forEach(to::putInt);
-    end(start);
+    endMessage(start);
   }
 
-  void columns(List<FakePostgresResponse.Column> columns, Formats formats) {
+  void rowDescription(List<FakePostgresResponse.Column> columns, Formats formats) {
     if (columns.isEmpty()) {
-      bare('n');
+      writeEmptyMessage('n');
       return;
     }
-    int start = begin('T');
+    int start = beginMessage('T');
     to.putShort((short) columns.size());
     for (int i = 0; i < columns.size(); i++) {
       ColumnType type = columns.get(i).type();
-      text("?column?");
+      writeString("?column?");
       to.putInt(0).putShort((short) 0);
       to.putInt(type.oid()).putShort((short) type.bytes()).putInt(-1);
-      to.putShort((short) (formats.binary(i) ? 1 : 0));
+      to.putShort((short) (formats.isBinary(i) ? 1 : 0));
     }
-    end(start);
+    endMessage(start);
   }
 
-  void row(List<FakePostgresResponse.Column> columns, Formats formats, FakePostgres server) {
-    int start = begin('D');
+  void dataRow(List<FakePostgresResponse.Column> columns, Formats formats, FakePostgres server) {
+    int start = beginMessage('D');
     to.putShort((short) columns.size());
     for (int i = 0; i < columns.size(); i++) {
       FakePostgresResponse.Column column = columns.get(i);
       Object value = column.value().apply(server);
       if (value == null) {
-        to.putInt(NULL);
+        to.putInt(NULL_LENGTH);
         continue;
       }
       int length = to.position();
       to.putInt(0);
-      if (formats.binary(i)) {
+      if (formats.isBinary(i)) {
         column.type().sendBinary(value, to);
       } else {
         column.type().sendText(value, to);
       }
       to.putInt(length, to.position() - length - Integer.BYTES);
     }
-    end(start);
+    endMessage(start);
   }
 
-  void done(String tag) {
-    int start = begin('C');
-    text(tag);
-    end(start);
+  void commandComplete(String tag) {
+    int start = beginMessage('C');
+    writeString(tag);
+    endMessage(start);
   }
 
-  void error(String sqlState, String message) {
-    int start = begin('E');
-    field('S', "ERROR");
-    field('V', "ERROR");
-    field('C', sqlState);
-    field('M', message);
+  void errorResponse(String sqlState, String message) {
+    int start = beginMessage('E');
+    writeField('S', "ERROR");
+    writeField('V', "ERROR");
+    writeField('C', sqlState);
+    writeField('M', message);
     to.put((byte) 0);
-    end(start);
+    endMessage(start);
   }
 
-  private void field(char name, String value) {
+  private void writeField(char name, String value) {
     to.put((byte) name);
-    text(value);
+    writeString(value);
   }
 
-  private void text(String text) {
+  private void writeString(String text) {
     to.put(text.getBytes(StandardCharsets.UTF_8)).put((byte) 0);
   }
 
-  private int begin(char type) {
+  private int beginMessage(char type) {
     to.put((byte) type).putInt(0);
     return to.position() - Integer.BYTES;
   }
 
   /** The length counts itself, and not the type. */
-  private void end(int start) {
+  private void endMessage(int start) {
     to.putInt(start, to.position() - start);
   }
 
@@ -158,7 +158,7 @@ final class ServerMessages {
       return new Formats(bits);
     }
 
-    boolean binary(int column) {
+    boolean isBinary(int column) {
       return (bits >>> column & 1) == 1;
     }
   }

@@ -15,31 +15,31 @@ import org.failoverdashboard.launcher.LauncherException;
  * thread-safe.
  */
 final class PauseInjector {
-  private static final Duration CALM_AT_LEAST = Duration.ofSeconds(2);
-  private static final Duration CALM_AT_MOST = Duration.ofSeconds(8);
+  private static final Duration MIN_QUIET_TIME = Duration.ofSeconds(2);
+  private static final Duration MAX_QUIET_TIME = Duration.ofSeconds(8);
 
   private final LibertyServer liberty;
-  private final Duration longestPause;
+  private final Duration maxPause;
   private final RandomGenerator random;
   private final Time time;
-  private int pauses;
-  private int collections;
+  private int pauseCount;
+  private int gcCount;
   private Duration worstPause = Duration.ZERO;
-  private Duration worstCollection = Duration.ZERO;
+  private Duration worstGcTime = Duration.ZERO;
 
-  PauseInjector(LibertyServer liberty, Duration longestPause, RandomGenerator random, Time time) {
+  PauseInjector(LibertyServer liberty, Duration maxPause, RandomGenerator random, Time time) {
     this.liberty = liberty;
-    this.longestPause = longestPause;
+    this.maxPause = maxPause;
     this.random = random;
     this.time = time;
   }
 
-  int pauses() {
-    return pauses;
+  int pauseCount() {
+    return pauseCount;
   }
 
-  int collections() {
-    return collections;
+  int gcCount() {
+    return gcCount;
   }
 
   Duration worstPause() {
@@ -47,20 +47,20 @@ final class PauseInjector {
   }
 
   /** From the order to its end, the time of the ordering process included. */
-  Duration worstCollection() {
-    return worstCollection;
+  Duration worstGcTime() {
+    return worstGcTime;
   }
 
   /** How long nothing happens before the next one. */
-  Duration nextCalm() {
-    return Duration.ofNanos(random.nextLong(CALM_AT_LEAST.toNanos(), CALM_AT_MOST.toNanos()));
+  Duration nextQuietTime() {
+    return Duration.ofNanos(random.nextLong(MIN_QUIET_TIME.toNanos(), MAX_QUIET_TIME.toNanos()));
   }
 
-  void next() throws InterruptedException {
+  void injectNext() throws InterruptedException {
     if (random.nextBoolean()) {
       pause();
     } else {
-      collect();
+      forceGc();
     }
   }
 
@@ -68,38 +68,38 @@ final class PauseInjector {
     long start = time.nanoTime();
     liberty.pause();
     try {
-      time.sleep(Duration.ofNanos(random.nextLong(longestPause.toNanos() + 1)));
+      time.sleep(Duration.ofNanos(random.nextLong(maxPause.toNanos() + 1)));
     } finally {
       liberty.resume();
     }
-    pauses++;
-    worstPause = longer(worstPause, since(start));
+    pauseCount++;
+    worstPause = max(worstPause, elapsedSince(start));
   }
 
-  private void collect() throws InterruptedException {
+  private void forceGc() throws InterruptedException {
     long start = time.nanoTime();
-    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    String jcmdPath = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
     try {
-      Process order =
-          new ProcessBuilder(List.of(jcmd, Long.toString(liberty.pid()), "GC.run"))
+      Process process =
+          new ProcessBuilder(List.of(jcmdPath, Long.toString(liberty.pid()), "GC.run"))
               .redirectErrorStream(true)
               .redirectOutput(ProcessBuilder.Redirect.DISCARD)
               .start();
-      if (!order.waitFor(60, TimeUnit.SECONDS) || order.exitValue() != 0) {
+      if (!process.waitFor(60, TimeUnit.SECONDS) || process.exitValue() != 0) {
         throw new LauncherException("jcmd could not trigger a garbage collection.");
       }
     } catch (IOException e) {
-      throw new LauncherException("Cannot run " + jcmd + ": " + e.getMessage(), e);
+      throw new LauncherException("Cannot run " + jcmdPath + ": " + e.getMessage(), e);
     }
-    collections++;
-    worstCollection = longer(worstCollection, since(start));
+    gcCount++;
+    worstGcTime = max(worstGcTime, elapsedSince(start));
   }
 
-  private Duration since(long start) {
+  private Duration elapsedSince(long start) {
     return Duration.ofNanos(time.nanoTime() - start);
   }
 
-  private static Duration longer(Duration one, Duration other) {
-    return one.compareTo(other) >= 0 ? one : other;
+  private static Duration max(Duration first, Duration other) {
+    return first.compareTo(other) >= 0 ? first : other;
   }
 }

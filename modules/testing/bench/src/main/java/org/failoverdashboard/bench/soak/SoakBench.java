@@ -30,7 +30,7 @@ import org.failoverdashboard.launcher.StateDirectory;
  * ./failover bench soak}.
  */
 public final class SoakBench {
-  private static final Duration WRITE_EVERY = Duration.ofMillis(20);
+  private static final Duration WRITE_INTERVAL = Duration.ofMillis(20);
 
   /** Longer than the latest commit may take, so that a gap is a gap of the database's. */
   private static final Duration WRITER_TIMEOUT = Duration.ofSeconds(20);
@@ -46,34 +46,35 @@ public final class SoakBench {
   }
 
   public static void run(List<String> arguments, CommandContext commandContext) {
-    CliArguments parsed =
+    CliArguments options =
         CliArguments.parse(arguments, Set.of("minutes", "jitter-ms", "pause-ms", "busy", "seed"));
     new SoakBench(
             new Settings(
-                Duration.ofMinutes(parsed.count("minutes", 60)),
-                Duration.ofMillis(parsed.count("jitter-ms", 500)),
-                Duration.ofMillis(parsed.count("pause-ms", 1_000)),
-                parsed.count("busy", Runtime.getRuntime().availableProcessors()),
-                parsed.count("seed", 1)),
+                Duration.ofMinutes(options.count("minutes", 60)),
+                Duration.ofMillis(options.count("jitter-ms", 500)),
+                Duration.ofMillis(options.count("pause-ms", 1_000)),
+                options.count("busy", Runtime.getRuntime().availableProcessors()),
+                options.count("seed", 1)),
             commandContext)
-        .soak();
+        .runSoakTest();
   }
 
-  private void soak() {
+  private void runSoakTest() {
     Path directory = StateDirectory.of(commandContext.repository(), "soak");
     StateDirectory.lockAndClear(directory, "A soak");
-    LabDashboard system =
+    LabDashboard dashboard =
         LabDashboard.starting(
             LabDashboard.Options.onFreePorts(
                 commandContext.repository(), directory, commandContext.variables()),
             commandContext.time());
-    ShutdownHook.register("end-soak", system::close);
+    ShutdownHook.register("end-soak", dashboard::close);
     CliConsole console = commandContext.console();
-    console.step("Starting Failover Dashboard and two clusters", () -> bringUp(system, directory));
-    SoakResult result = disturb(system, directory);
+    console.step(
+        "Starting Failover Dashboard and two clusters", () -> startLab(dashboard, directory));
+    SoakResult result = runWithDisturbances(dashboard, directory);
     Path file = commandContext.repository().resolve("target/bench/soak.json");
     ResultFile.write(file, result);
-    console.print(result.table());
+    console.print(result.formatTable());
     console.print("Written to " + file);
     if (result.failovers() > 0) {
       throw new LauncherException(
@@ -81,28 +82,31 @@ public final class SoakBench {
     }
   }
 
-  private static void bringUp(LabDashboard system, Path directory) {
-    system.startLab(List.of(DemoTopology.orders(directory), DemoTopology.catalog(directory)));
-    for (LabCluster cluster : system.lab().clusters()) {
-      RegionLatency.apply(cluster, DemoTopology.OBSERVER_REGION);
+  private static void startLab(LabDashboard dashboard, Path directory) {
+    dashboard.startLab(List.of(DemoTopology.orders(directory), DemoTopology.catalog(directory)));
+    for (LabCluster cluster : dashboard.lab().clusters()) {
+      RegionLatency.apply(cluster, DemoTopology.INSTANCE_REGION);
     }
-    system.awaitReady();
-    system.importInventory(UnaryOperator.identity());
-    system.awaitHealthy();
+    dashboard.awaitReady();
+    dashboard.importInventory(UnaryOperator.identity());
+    dashboard.awaitHealthy();
   }
 
-  private SoakResult disturb(LabDashboard system, Path directory) {
+  private SoakResult runWithDisturbances(LabDashboard dashboard, Path directory) {
     SplittableRandom random = new SplittableRandom(settings.seed());
     List<LabWriter> writers =
-        system.lab().clusters().stream()
-            .map(c -> LabWriter.start(c, WRITE_EVERY, WRITER_TIMEOUT, commandContext.time()))
+        dashboard.lab().clusters().stream()
+            .map(c -> LabWriter.start(c, WRITE_INTERVAL, WRITER_TIMEOUT, commandContext.time()))
             .toList();
-    makeLate(system, random);
+    addJitter(dashboard, random);
     try (BusyCores busy = BusyCores.start(settings.busy(), directory)) {
-      SoakMonitor watch = new SoakMonitor(system, commandContext);
+      SoakMonitor monitor = new SoakMonitor(dashboard, commandContext);
       PauseInjector pauseInjector =
           new PauseInjector(
-              system.program().liberty(), settings.pause(), random.split(), commandContext.time());
+              dashboard.program().liberty(),
+              settings.pause(),
+              random.split(),
+              commandContext.time());
       commandContext
           .console()
           .step(
@@ -112,15 +116,15 @@ public final class SoakBench {
                       settings.jitter().toMillis(),
                       settings.pause().toMillis(),
                       settings.length().toMinutes()),
-              () -> watch.during(settings.length(), pauseInjector));
-      return SoakResult.of(settings.length(), settings.jitter(), watch, pauseInjector, writers);
+              () -> monitor.monitorFor(settings.length(), pauseInjector));
+      return SoakResult.of(settings.length(), settings.jitter(), monitor, pauseInjector, writers);
     } finally {
       writers.forEach(LabWriter::close);
     }
   }
 
-  private void makeLate(LabDashboard system, SplittableRandom random) {
-    for (LabCluster cluster : system.lab().clusters()) {
+  private void addJitter(LabDashboard dashboard, SplittableRandom random) {
+    for (LabCluster cluster : dashboard.lab().clusters()) {
       for (LabNode node : cluster.nodes()) {
         node.clientProxy().jitter(settings.jitter(), random.split());
         node.replicationProxy().jitter(settings.jitter(), random.split());
@@ -130,7 +134,8 @@ public final class SoakBench {
 
   /** Processes that take all the processor time they get. */
   private static final class BusyCores implements AutoCloseable {
-    private static final List<String> LOOP = List.of("sh", "-c", "while :; do :; done");
+    private static final List<String> BUSY_LOOP_COMMAND =
+        List.of("sh", "-c", "while :; do :; done");
 
     private final List<ChildProcess> processes = new ArrayList<>();
 
@@ -142,7 +147,8 @@ public final class SoakBench {
         for (int i = 0; i < count; i++) {
           Path log = directory.resolve("busy-" + i + ".log");
           busy.processes.add(
-              ChildProcess.start(new ProcessUser.CurrentOsUser(), LOOP, Map.of(), directory, log));
+              ChildProcess.start(
+                  new ProcessUser.CurrentOsUser(), BUSY_LOOP_COMMAND, Map.of(), directory, log));
         }
         return busy;
       } catch (IOException e) {

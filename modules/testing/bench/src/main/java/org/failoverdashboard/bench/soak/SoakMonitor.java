@@ -14,35 +14,35 @@ import org.failoverdashboard.launcher.LauncherException;
 
 /** Polls and counts cluster diagnoses during a soak test. */
 final class SoakMonitor {
-  private static final Duration ASK_EVERY = Duration.ofMillis(200);
-  private static final Set<String> CALM = Set.of("HEALTHY", "DEGRADED");
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+  private static final Set<String> NORMAL_DIAGNOSES = Set.of("HEALTHY", "DEGRADED");
 
-  private final LabDashboard system;
+  private final LabDashboard dashboard;
   private final Time time;
-  private final Map<String, String> kinds = new HashMap<>();
+  private final Map<String, String> diagnoses = new HashMap<>();
   private final Map<String, Integer> suspicions = new TreeMap<>();
   private final Map<String, Long> termsBefore;
-  private Duration worstAnswer = Duration.ZERO;
-  private int unanswered;
+  private Duration worstResponseTime = Duration.ZERO;
+  private int failedPolls;
 
-  SoakMonitor(LabDashboard system, CommandContext commandContext) {
-    this.system = system;
+  SoakMonitor(LabDashboard dashboard, CommandContext commandContext) {
+    this.dashboard = dashboard;
     this.time = commandContext.time();
     this.termsBefore = terms();
   }
 
   /** Watches for so long, while now and then something stops Failover Dashboard. */
-  void during(Duration length, PauseInjector pauseInjector) {
+  void monitorFor(Duration length, PauseInjector pauseInjector) {
     long end = time.nanoTime() + length.toNanos();
-    long nextHiccup = time.nanoTime() + pauseInjector.nextCalm().toNanos();
+    long nextPauseNanos = time.nanoTime() + pauseInjector.nextQuietTime().toNanos();
     try {
       while (time.nanoTime() - end < 0) {
-        ask();
-        if (time.nanoTime() - nextHiccup >= 0) {
-          pauseInjector.next();
-          nextHiccup = time.nanoTime() + pauseInjector.nextCalm().toNanos();
+        poll();
+        if (time.nanoTime() - nextPauseNanos >= 0) {
+          pauseInjector.injectNext();
+          nextPauseNanos = time.nanoTime() + pauseInjector.nextQuietTime().toNanos();
         }
-        time.sleep(ASK_EVERY);
+        time.sleep(POLL_INTERVAL);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -58,13 +58,13 @@ final class SoakMonitor {
     return Map.copyOf(suspicions);
   }
 
-  Duration worstAnswer() {
-    return worstAnswer;
+  Duration worstResponseTime() {
+    return worstResponseTime;
   }
 
   /** How often it did not answer at all within its limit. */
-  int unanswered() {
-    return unanswered;
+  int failedPolls() {
+    return failedPolls;
   }
 
   /** By how much the terms of all clusters together grew: every failover takes one. */
@@ -78,28 +78,29 @@ final class SoakMonitor {
 
   private Map<String, Long> terms() {
     Map<String, Long> terms = new HashMap<>();
-    for (JsonNode cluster : system.client().get("/api/v1/status").path("clusters")) {
+    for (JsonNode cluster : dashboard.client().get("/api/v1/status").path("clusters")) {
       terms.put(cluster.path("name").asText(), cluster.path("term").asLong());
     }
     return terms;
   }
 
-  private void ask() {
+  private void poll() {
     long start = time.nanoTime();
     try {
-      for (JsonNode cluster : system.client().get("/api/v1/status").path("clusters")) {
-        note(cluster.path("name").asText(), cluster.path("diagnosis").path("kind").asText());
+      for (JsonNode cluster : dashboard.client().get("/api/v1/status").path("clusters")) {
+        recordDiagnosis(
+            cluster.path("name").asText(), cluster.path("diagnosis").path("kind").asText());
       }
-      Duration took = Duration.ofNanos(time.nanoTime() - start);
-      worstAnswer = took.compareTo(worstAnswer) > 0 ? took : worstAnswer;
-    } catch (LabException silent) {
-      unanswered++;
+      Duration elapsed = Duration.ofNanos(time.nanoTime() - start);
+      worstResponseTime = elapsed.compareTo(worstResponseTime) > 0 ? elapsed : worstResponseTime;
+    } catch (LabException failure) {
+      failedPolls++;
     }
   }
 
-  private void note(String cluster, String kind) {
-    String before = kinds.put(cluster, kind);
-    if (!kind.equals(before) && !CALM.contains(kind)) {
+  private void recordDiagnosis(String cluster, String kind) {
+    String before = diagnoses.put(cluster, kind);
+    if (!kind.equals(before) && !NORMAL_DIAGNOSES.contains(kind)) {
       suspicions.merge(kind, 1, Integer::sum);
     }
   }

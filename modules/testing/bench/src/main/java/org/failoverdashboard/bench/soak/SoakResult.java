@@ -38,7 +38,7 @@ record SoakResult(
   static SoakResult of(
       Duration length,
       Duration jitter,
-      SoakMonitor watch,
+      SoakMonitor monitor,
       PauseInjector pauseInjector,
       List<LabWriter> writers) {
     long worstGap =
@@ -52,19 +52,19 @@ record SoakResult(
     return new SoakResult(
         length.toMinutes(),
         jitter.toMillis(),
-        watch.failovers(),
-        watch.suspicions(),
-        pauseInjector.pauses(),
+        monitor.failovers(),
+        monitor.suspicions(),
+        pauseInjector.pauseCount(),
         pauseInjector.worstPause().toMillis(),
-        pauseInjector.collections(),
-        pauseInjector.worstCollection().toMillis(),
-        watch.worstAnswer().toMillis(),
-        watch.unanswered(),
+        pauseInjector.gcCount(),
+        pauseInjector.worstGcTime().toMillis(),
+        monitor.worstResponseTime().toMillis(),
+        monitor.failedPolls(),
         worstGap,
         writers.stream().mapToLong(writer -> writer.acknowledged().size()).sum());
   }
 
-  String table() {
+  String formatTable() {
     return """
 
     failovers                         %d

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class BrowserSocketTest {
-  private static final String AT = "\"at\":\"2026-11-24T22:00:00.123456Z\"";
+  private static final String TIMESTAMP_FIELD = "\"at\":\"2026-11-24T22:00:00.123456Z\"";
 
   private final SocketLoop loop = SocketLoop.start("test", new SystemTime());
   private final BrowserSocket listener = new BrowserSocket(loop, SocketChannel.open(), null);
@@ -19,78 +19,78 @@ class BrowserSocketTest {
   BrowserSocketTest() throws IOException {}
 
   @AfterEach
-  void end() throws IOException {
+  void close() throws IOException {
     loop.close();
     listener.channel().close();
   }
 
   @Test
-  void countsChangesAndNothingElse() {
-    snapshot(7);
-    hear("[" + message("cluster", 8) + "," + message("event", 9) + "]");
-    hear(message("numbers", 9));
-    hear(message("pulse", 9));
+  void countsOnlyChangeMessages() {
+    receiveSnapshot(7);
+    receive("[" + message("cluster", 8) + "," + message("event", 9) + "]");
+    receive(message("numbers", 9));
+    receive(message("pulse", 9));
 
-    assertThat(loop.tally().changes).isEqualTo(2);
-    assertThat(loop.tally().lost).isZero();
-    assertThat(loop.tally().disordered).isZero();
+    assertThat(loop.counts().changes).isEqualTo(2);
+    assertThat(loop.counts().lost).isZero();
+    assertThat(loop.counts().disordered).isZero();
   }
 
   @Test
-  void aNumberThatIsNeverHeardIsLost() {
-    snapshot(7);
-    hear(message("cluster", 10));
+  void countsSkippedSequenceNumberAsLost() {
+    receiveSnapshot(7);
+    receive(message("cluster", 10));
 
-    assertThat(loop.tally().lost).isEqualTo(2);
+    assertThat(loop.counts().lost).isEqualTo(2);
   }
 
   @Test
-  void aPulseSaysWhatWasLostBeforeIt() {
-    snapshot(7);
-    hear(message("pulse", 9));
+  void pulseRevealsEarlierLostMessages() {
+    receiveSnapshot(7);
+    receive(message("pulse", 9));
 
-    assertThat(loop.tally().lost).isEqualTo(2);
+    assertThat(loop.counts().lost).isEqualTo(2);
   }
 
   @Test
-  void readsWhatIsPackedAsWhatIsNot() {
-    snapshot(7);
+  void readsCompressedFramesLikeTextFrames() {
+    receiveSnapshot(7);
     byte[] text = ("[" + message("cluster", 8) + "," + message("event", 9) + "]").getBytes(UTF_8);
     Deflater deflater = new Deflater(Deflater.DEFAULT_COMPRESSION, true);
     deflater.setInput(text);
     deflater.finish();
-    byte[] packed = new byte[text.length];
-    listener.binary(packed, 0, deflater.deflate(packed));
+    byte[] compressed = new byte[text.length];
+    listener.binary(compressed, 0, deflater.deflate(compressed));
     deflater.end();
 
-    assertThat(loop.tally().changes).isEqualTo(2);
-    assertThat(loop.tally().lost).isZero();
+    assertThat(loop.counts().changes).isEqualTo(2);
+    assertThat(loop.counts().lost).isZero();
   }
 
   @Test
-  void aNumberThatComesLateIsOutOfOrder() {
-    snapshot(7);
-    hear(message("cluster", 9));
-    hear(message("cluster", 8));
+  void countsLateSequenceNumberAsOutOfOrder() {
+    receiveSnapshot(7);
+    receive(message("cluster", 9));
+    receive(message("cluster", 8));
 
-    assertThat(loop.tally().disordered).isEqualTo(1);
+    assertThat(loop.counts().disordered).isEqualTo(1);
   }
 
-  private void snapshot(long seq) {
+  private void receiveSnapshot(long sequence) {
     String padding = "\"clusters\":\"" + "x".repeat(300) + "\"";
-    hear(
+    receive(
         "{\"type\":\"snapshot\",\"epoch\":\"e\",\"seq\":%d,%s,\"parts\":1,%s}"
-            .formatted(seq, AT, padding));
+            .formatted(sequence, TIMESTAMP_FIELD, padding));
     assertThat(listener.hasJoined()).isFalse();
-    hear(message("part", seq));
+    receive(message("part", sequence));
     assertThat(listener.hasJoined()).isTrue();
   }
 
-  private static String message(String type, long seq) {
-    return "{\"type\":\"" + type + "\",\"seq\":" + seq + "," + AT + "}";
+  private static String message(String type, long sequence) {
+    return "{\"type\":\"" + type + "\",\"seq\":" + sequence + "," + TIMESTAMP_FIELD + "}";
   }
 
-  private void hear(String text) {
+  private void receive(String text) {
     byte[] bytes = text.getBytes(UTF_8);
     listener.text(bytes, 0, bytes.length);
   }

@@ -21,19 +21,20 @@ class FrameParserTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 7, 125, 4_096, 200_000})
-  void everyTextComesWholeHoweverTheBytesAreCut(int piece) throws IOException {
-    byte[] all = wire();
-    for (int from = 0; from < all.length; from += piece) {
-      frameParser.take(ByteBuffer.wrap(all, from, Math.min(piece, all.length - from)).slice());
+  void reassemblesFramesFromAnyChunkSize(int chunkSize) throws IOException {
+    byte[] bytes = encodeFrames();
+    for (int from = 0; from < bytes.length; from += chunkSize) {
+      frameParser.feed(
+          ByteBuffer.wrap(bytes, from, Math.min(chunkSize, bytes.length - from)).slice());
     }
 
     assertThat(heard.texts).isEqualTo(TEXTS);
     assertThat(heard.binaries).containsExactly("packed");
-    assertThat(heard.closed).containsExactly("1013 later");
+    assertThat(heard.closeReasons).containsExactly("1013 later");
   }
 
   /** RFC 6455, 5.2: texts of every kind of length, then a close frame with a status. */
-  private static byte[] wire() throws IOException {
+  private static byte[] encodeFrames() throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     DataOutputStream out = new DataOutputStream(bytes);
     for (String text : TEXTS) {
@@ -62,7 +63,7 @@ class FrameParserTest {
   private static final class Heard implements FrameParser.Sink {
     private final List<String> texts = new ArrayList<>();
     private final List<String> binaries = new ArrayList<>();
-    private final List<String> closed = new ArrayList<>();
+    private final List<String> closeReasons = new ArrayList<>();
 
     @Override
     public void text(byte[] bytes, int from, int length) {
@@ -75,8 +76,8 @@ class FrameParserTest {
     }
 
     @Override
-    public void closed(String why) {
-      closed.add(why);
+    public void closed(String reason) {
+      closeReasons.add(reason);
     }
   }
 }

@@ -12,13 +12,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class FailoverBenchResultTest {
-  private static final Run QUICK = new Run(60, 10, 30, 0, 0, Map.of("confirmed", 5.0));
-  private static final Run SLOW = new Run(200, 40, 90, 2, 1, Map.of("confirmed", 30.0));
+  private static final Run FAST_RUN = new Run(60, 10, 30, 0, 0, Map.of("confirmed", 5.0));
+  private static final Run SLOW_RUN = new Run(200, 40, 90, 2, 1, Map.of("confirmed", 30.0));
   private static final FailoverBenchResult RESULT =
-      new FailoverBenchResult("kill", "on", "off", "off", 16, "18.6", List.of(QUICK, SLOW));
+      new FailoverBenchResult("kill", "on", "off", "off", 16, "18.6", List.of(FAST_RUN, SLOW_RUN));
 
   @Test
-  void aPercentileIsAMeasuredValue() {
+  void percentileIsAMeasuredValue() {
     double[] sorted = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10};
 
     assertThat(FailoverBenchResult.percentile(sorted, 0.5)).isEqualTo(5);
@@ -27,13 +27,13 @@ final class FailoverBenchResultTest {
   }
 
   @Test
-  void theTableAddsUpWhatMustNotBe() {
-    assertThat(RESULT.table())
+  void tableSumsLostRowsAndLateCommits() {
+    assertThat(RESULT.formatTable())
         .endsWith("acknowledged rows lost in 2 runs: 2, acknowledged by two nodes at once: 1");
   }
 
   @Test
-  void theFileNamesItsFieldsInSnakeCase(@TempDir Path directory) throws IOException {
+  void resultFileUsesSnakeCaseFields(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("bench/failover.json");
 
     RESULT.write(file);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class FailoverSettingsTest {
   @Test
-  void onlyWhatDisturbsTheNetworkNeedsProxies() {
+  void onlyNetworkFaultsNeedProxies() {
     assertThat(settings("--scenario", "kill,hang,switchover").proxies()).isFalse();
     assertThat(settings("--scenario", "kill,partition").proxies()).isTrue();
     assertThat(settings("--latency", "on").proxies()).isTrue();
@@ -17,7 +17,7 @@ final class FailoverSettingsTest {
   }
 
   @Test
-  void aPartitionWithoutProxiesIsRefused() {
+  void rejectsPartitionWithoutProxies() {
     assertThatThrownBy(() -> settings("--scenario", "partition", "--proxies", "off"))
         .isInstanceOf(LauncherException.class)
         .hasMessageContaining("--proxies");

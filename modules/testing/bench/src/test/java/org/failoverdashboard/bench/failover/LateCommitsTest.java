@@ -9,32 +9,44 @@ import org.junit.jupiter.api.Test;
 
 final class LateCommitsTest {
   @Test
-  void oneAfterTheOtherIsNone() {
-    assertThat(count(row("old", 1), row("old", 2), row("new", 3), row("new", 4))).isZero();
+  void sequentialPrimariesHaveNoLateCommits() {
+    assertThat(
+            countLateCommits(
+                commit("old", 1), commit("old", 2), commit("new", 3), commit("new", 4)))
+        .isZero();
   }
 
   @Test
-  void whatTheOldOneAcknowledgesAfterTheNewOneBeganCounts() {
-    assertThat(count(row("old", 1), row("new", 3), row("old", 4), row("new", 5), row("old", 6)))
+  void countsOldPrimaryCommitsAfterFirstSuccessorCommit() {
+    assertThat(
+            countLateCommits(
+                commit("old", 1),
+                commit("new", 3),
+                commit("old", 4),
+                commit("new", 5),
+                commit("old", 6)))
         .isEqualTo(2);
   }
 
   @Test
-  void theOrderOfTheListDoesNotMatter() {
-    assertThat(count(row("new", 3), row("new", 5), row("old", 4), row("old", 1))).isEqualTo(1);
+  void ignoresOrderOfCommits() {
+    assertThat(
+            countLateCommits(
+                commit("new", 3), commit("new", 5), commit("old", 4), commit("old", 1)))
+        .isEqualTo(1);
   }
 
   @Test
-  void withoutASuccessorNothingIsLate() {
-    assertThat(count(row("old", 1), row("old", 2))).isZero();
-    assertThat(count()).isZero();
+  void noLateCommitsWithoutSuccessor() {
+    assertThat(countLateCommits(commit("old", 1), commit("old", 2))).isZero();
+    assertThat(countLateCommits()).isZero();
   }
 
-  private static int count(AcknowledgedCommit... rows) {
+  private static int countLateCommits(AcknowledgedCommit... rows) {
     return new LateCommits(List.of(rows), "old").count();
   }
 
-  private static AcknowledgedCommit row(String node, long nanoTime) {
+  private static AcknowledgedCommit commit(String node, long nanoTime) {
     return new AcknowledgedCommit(nanoTime, nanoTime, node);
   }
 }

@@ -9,7 +9,7 @@ import org.failoverdashboard.bench.failover.RegionResult.Outage;
 import org.junit.jupiter.api.Test;
 
 class RegionResultTest {
-  private static final Event EMPTIED =
+  private static final Event EVACUATED =
       new Event(
           "evacuated",
           List.of(
@@ -18,35 +18,42 @@ class RegionResultTest {
               outage("c", 120, 30, 2_500, 0)));
 
   @Test
-  void theMedianTheWorstAndTheLastClusterAreTold() {
-    assertThat(EMPTIED.line())
+  void reportsMedianWorstAndLastRecovery() {
+    assertThat(EVACUATED.formatLine())
         .isEqualTo(
             "evacuated: 3 clusters without writes for 120 ms (median), 250 ms at worst; 1 rows lost");
-    assertThat(new RegionResult(3, List.of(EMPTIED)).table().lines().toList().getLast().split(" +"))
+    assertThat(
+            new RegionResult(3, List.of(EVACUATED))
+                .formatTable()
+                .lines()
+                .toList()
+                .getLast()
+                .split(" +"))
         .containsExactly("evacuated", "90", "120", "250", "700", "4000", "1");
   }
 
   @Test
-  void whatIsLostWithARegionIsNoMistakeOfAnOrder() {
-    Event lost = new Event(RegionResult.LOST, List.of(outage("a", 4_000, 30, 5_000, 7)));
+  void lostRowsMissGoalOnlyInPlannedMoves() {
+    Event regionLoss =
+        new Event(RegionResult.REGION_LOST, List.of(outage("a", 4_000, 30, 5_000, 7)));
 
-    assertThat(new RegionResult(3, List.of(EMPTIED, lost)).missed())
+    assertThat(new RegionResult(3, List.of(EVACUATED, regionLoss)).missedGoals())
         .containsExactly("Region evacuated: 1 acknowledged rows were lost.");
   }
 
   @Test
-  void anOrderThatKeepsWritersWaitingAndALateLastClusterMissTheGoals() {
-    Event evacuated = new Event("evacuated", List.of(outage("a", 301, 30, 5_001, 0)));
-    Event lost = new Event(RegionResult.LOST, List.of(outage("a", 301, 30, 5_001, 0)));
+  void slowEvacuationAndLateRecoveryMissGoals() {
+    Event evacuation = new Event("evacuated", List.of(outage("a", 301, 30, 5_001, 0)));
+    Event regionLoss = new Event(RegionResult.REGION_LOST, List.of(outage("a", 301, 30, 5_001, 0)));
 
-    assertThat(new RegionResult(1, List.of(evacuated, lost)).missed())
+    assertThat(new RegionResult(1, List.of(evacuation, regionLoss)).missedGoals())
         .containsExactly(
             "Region evacuated: a cluster was without writes for 301 ms, and not for 300 ms at most.",
             "The last cluster was served 5001 ms after the loss, and not within 5000 ms.");
   }
 
   private static Outage outage(
-      String cluster, double without, double otherwise, double after, int lostRows) {
-    return new Outage(cluster, without, otherwise, after, lostRows, Map.of());
+      String cluster, double outageMs, double otherGapMs, double after, int lostRows) {
+    return new Outage(cluster, outageMs, otherGapMs, after, lostRows, Map.of());
   }
 }

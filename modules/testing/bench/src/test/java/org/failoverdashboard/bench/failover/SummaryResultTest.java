@@ -21,13 +21,13 @@ class SummaryResultTest {
                   List.of(140.0, 100.0)),
               new Row("hang", "fastest", List.of(run(700, 1)), List.of())));
 
-  private static Run run(double outage, int lostRows) {
-    return new Run(outage, 0, 0, lostRows, 0, Map.of());
+  private static Run run(double outageMs, int lostRows) {
+    return new Run(outageMs, 0, 0, lostRows, 0, Map.of());
   }
 
   @Test
   void showsMedianWorstAndRatioToTheFloor() {
-    assertThat(result.table().replace(" ", "").lines())
+    assertThat(result.formatTable().replace(" ", "").lines())
         .endsWith("|kill|balanced|3|150|400|120|1.25|", "|hang|fastest|1|700|700|||");
   }
 

@@ -20,32 +20,32 @@ class RecorderCrashTrialIT {
 
   @Test
   @Timeout(150)
-  void whatWasAnsweredForIsThereOnceAfterSomeKills() throws Exception {
-    assertKept(3);
+  void acknowledgedEventsAreStoredOnceAfterFewKills() throws Exception {
+    assertNoEventsLost(3);
   }
 
   @Test
   @Tag("long")
   @Timeout(1_200)
-  void whatWasAnsweredForIsThereOnceAfterFiftyKills() throws Exception {
-    assertKept(50);
+  void acknowledgedEventsAreStoredOnceAfterFiftyKills() throws Exception {
+    assertNoEventsLost(50);
   }
 
-  private static void assertKept(int kills) throws Exception {
+  private static void assertNoEventsLost(int kills) throws Exception {
     long seed = Long.getLong("history.seed", 1);
     OUT.println("RecorderCrashTrialIT: -Dhistory.seed=" + seed);
     Path directory = Files.createTempDirectory("failover-kills");
     // A server that runs as another user has to get through.
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
     try {
-      CrashTrialResult killed =
+      CrashTrialResult result =
           new RecorderCrashTrial(directory, seed, CommandContext.ofProcess()).run(kills);
-      OUT.println(killed.table());
+      OUT.println(result.table());
 
-      assertThat(killed.missing()).as(killed.table()).isZero();
-      assertThat(killed.twice()).as(killed.table()).isZero();
-      assertThat(killed.chainHolds()).as(killed.table()).isTrue();
-      assertThat(killed.answered()).isPositive();
+      assertThat(result.missing()).as(result.table()).isZero();
+      assertThat(result.twice()).as(result.table()).isZero();
+      assertThat(result.chainHolds()).as(result.table()).isTrue();
+      assertThat(result.answered()).isPositive();
     } finally {
       BinaryCache.deleteTree(directory);
     }

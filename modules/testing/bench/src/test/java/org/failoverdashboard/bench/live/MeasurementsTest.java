@@ -9,21 +9,21 @@ class MeasurementsTest {
   private final Measurements measurements = new Measurements();
 
   @Test
-  void theTableSaysWhatWasAskedForAndWhetherItIsMet() {
-    measurements.ask("push", "committed to received, p99", 41.2, "ms", 40);
-    measurements.ask("push", "changes lost", 0, "", 0);
-    measurements.state("push", "sessions", 1_000, "");
+  void tableShowsTargetsAndWhetherTheyAreMet() {
+    measurements.recordWithLimit("push", "committed to received, p99", 41.2, "ms", 40);
+    measurements.recordWithLimit("push", "changes lost", 0, "", 0);
+    measurements.recordValue("push", "sessions", 1_000, "");
 
-    assertThat(measurements.table())
+    assertThat(measurements.formatTable())
         .containsPattern("push +committed to received, p99 +41.2 ms +at most 40 +MISSED")
         .containsPattern("push +changes lost +0 +at most 0 +met")
         .containsPattern("push +sessions +1000\\R");
   }
 
   @Test
-  void whatCouldNotBeMeasuredIsNotMet() {
-    measurements.times("two", "received", new Histogram(), 0.99, 60);
+  void missingMeasurementMissesTarget() {
+    measurements.recordPercentiles("two", "received", new Histogram(), 0.99, 60);
 
-    assertThat(measurements.table()).contains("MISSED");
+    assertThat(measurements.formatTable()).contains("MISSED");
   }
 }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 /** The program's own monitoring, and the driver, take a stand-in for a server. */
 @Timeout(60)
 class FakePostgresTest {
-  private static final Duration LIMIT = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final Time time = new SystemTime();
   private final FakePostgresServers servers = new FakePostgresServers(List.of(2, 1), time);
@@ -41,12 +41,12 @@ class FakePostgresTest {
   }
 
   @AfterEach
-  void end() {
+  void stop() {
     servers.close();
   }
 
   @Test
-  void isWatchedAsAPrimaryThatTakesWritesAndShowsWhenItIsReadOnly() throws Exception {
+  void appearsAsWritablePrimaryUntilSetReadOnly() throws Exception {
     MonitoringAssembly monitoring =
         new MonitoringAssembly(
             new OneNode(servers.address(0)),
@@ -62,9 +62,9 @@ class FakePostgresTest {
       await(monitoring, view -> position(view) > position(first));
 
       servers.groups().getFirst().readOnly(true);
-      await(monitoring, in(NodeState.FENCED));
+      await(monitoring, hasState(NodeState.FENCED));
       servers.groups().getFirst().readOnly(false);
-      await(monitoring, in(NodeState.PRIMARY));
+      await(monitoring, hasState(NodeState.PRIMARY));
     } finally {
       monitoring.stop();
     }
@@ -80,13 +80,13 @@ class FakePostgresTest {
   }
 
   @Test
-  void refusesWhatItDoesNotKnowAndGoesOn() throws SQLException {
+  void rejectsUnknownStatementAndKeepsConnection() throws SQLException {
     try (Connection connection = connect(0);
         Statement statement = connection.createStatement()) {
       connection.setAutoCommit(false);
       assertThatThrownBy(() -> statement.execute("drop table customers"))
           .isInstanceOfSatisfying(
-              SQLException.class, refused -> assertThat(refused.getSQLState()).isEqualTo("0A000"));
+              SQLException.class, error -> assertThat(error.getSQLState()).isEqualTo("0A000"));
       connection.rollback();
 
       assertThat(show(connection, "default_transaction_read_only")).isEqualTo("off");
@@ -96,7 +96,7 @@ class FakePostgresTest {
 
   private ClusterView await(MonitoringAssembly monitoring, Predicate<ClusterView> condition)
       throws InterruptedException {
-    long limit = time.nanoTime() + LIMIT.toNanos();
+    long limit = time.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       ClusterView view = monitoring.liveState().cluster(OneNode.CLUSTER).orElseThrow();
       if (condition.test(view)) {
@@ -107,7 +107,7 @@ class FakePostgresTest {
     }
   }
 
-  private static Predicate<ClusterView> in(NodeState state) {
+  private static Predicate<ClusterView> hasState(NodeState state) {
     return view -> node(view).state() == state;
   }
 

@@ -39,13 +39,13 @@ class RealServersIT {
   }
 
   @AfterEach
-  void end() throws Exception {
+  void stop() throws Exception {
     servers.close();
     BinaryCache.deleteTree(directory);
   }
 
   @Test
-  void everyNodeHasAnAddressOfItsOwnAtWhichARealServerAnswers() throws SQLException {
+  void everyNodeHasOwnAddressOnRealServer() throws SQLException {
     List<HostPort> addresses = IntStream.range(0, 3).mapToObj(servers::address).toList();
 
     assertThat(addresses).doesNotHaveDuplicates();
@@ -55,8 +55,8 @@ class RealServersIT {
   }
 
   @Test
-  void aChangeShowsAtEveryNodeOfTheGroupAndNoOtherAndIsUndoneAtTheEnd() throws Exception {
-    try (ReadOnlyToggler changes = ReadOnlyToggler.start(servers.groups().subList(0, 1), time)) {
+  void toggleAffectsOnlyItsGroupAndIsUndoneOnClose() throws Exception {
+    try (ReadOnlyToggler toggler = ReadOnlyToggler.start(servers.groups().subList(0, 1), time)) {
       awaitReadOnly(0, "on");
       awaitReadOnly(1, "on");
       assertThat(show(2, "default_transaction_read_only")).isEqualTo("off");

@@ -25,14 +25,14 @@ enum Fault {
   }),
   FIREWALL_REJECT((simulationRun, about) -> simulationRun.reject(about.node())),
   SHORT_OUTAGE((simulationRun, about) -> {
-    List<String> others = simulationRun.othersThan(about.node());
+    List<String> otherHosts = simulationRun.othersThan(about.node());
     simulationRun.fault(
-        about.node(), "briefly isolated:", () -> simulationRun.isolate(about.node(), others));
+        about.node(), "briefly isolated:", () -> simulationRun.isolate(about.node(), otherHosts));
     simulationRun
         .scheduler()
         .after(
             about.recovery().dividedBy(2),
-            () -> others.forEach(other -> simulationRun.heal(about.node(), other)));
+            () -> otherHosts.forEach(other -> simulationRun.heal(about.node(), other)));
     return () -> {};
   }),
   /** Only in a healthy cluster: the loss of a volume that has the only copy cannot be survived. */
@@ -73,10 +73,10 @@ enum Fault {
   }),
 
   ISOLATE((simulationRun, about) -> {
-    List<String> others = simulationRun.othersThan(about.node());
+    List<String> otherHosts = simulationRun.othersThan(about.node());
     simulationRun.fault(
-        about.node(), "cut from everybody:", () -> simulationRun.isolate(about.node(), others));
-    return () -> others.forEach(other -> simulationRun.heal(about.node(), other));
+        about.node(), "cut from everybody:", () -> simulationRun.isolate(about.node(), otherHosts));
+    return () -> otherHosts.forEach(other -> simulationRun.heal(about.node(), other));
   }),
 
   OBSERVERS_LOSE((simulationRun, about) -> {
@@ -87,7 +87,7 @@ enum Fault {
   }),
 
   OBSERVER_LOSES((simulationRun, about) -> {
-    String host = about.machine(simulationRun).host();
+    String host = about.instanceHost(simulationRun).host();
     simulationRun.fault(
         about.node(), "cut from " + host + ":", () -> simulationRun.cut(about.node(), host, true));
     return () -> simulationRun.heal(about.node(), host);
@@ -104,7 +104,7 @@ enum Fault {
   }),
 
   OBSERVER_PAUSED((simulationRun, about) -> {
-    InstanceHost instanceHost = about.machine(simulationRun);
+    InstanceHost instanceHost = about.instanceHost(simulationRun);
     simulationRun.fault(
         instanceHost.host() + " is paused for " + about.lasts().toMillis() + " ms",
         () -> instanceHost.process().pause(about.lasts()));
@@ -112,35 +112,35 @@ enum Fault {
   }),
 
   OBSERVER_CRASHES((simulationRun, about) -> {
-    InstanceHost instanceHost = about.machine(simulationRun);
+    InstanceHost instanceHost = about.instanceHost(simulationRun);
     simulationRun.fault(instanceHost.host() + " crashes", instanceHost::crash);
     return instanceHost::start;
   }),
 
   /** Before its n-th call from now on: in the middle of a plan, if there is one. */
   OBSERVER_PAUSED_AT_CALL((simulationRun, about) -> {
-    InstanceHost instanceHost = about.machine(simulationRun);
-    about.atCall(simulationRun, instanceHost, () -> instanceHost.process().pause(about.lasts()));
+    InstanceHost instanceHost = about.instanceHost(simulationRun);
+    about.runAtCall(simulationRun, instanceHost, () -> instanceHost.process().pause(about.lasts()));
     return () -> {};
   }),
 
   OBSERVER_DIES_AT_CALL((simulationRun, about) -> {
-    InstanceHost instanceHost = about.machine(simulationRun);
-    about.atCall(simulationRun, instanceHost, instanceHost::crash);
+    InstanceHost instanceHost = about.instanceHost(simulationRun);
+    about.runAtCall(simulationRun, instanceHost, instanceHost::crash);
     return instanceHost::start;
   }),
 
   OBSERVER_LOSES_RECORDS((simulationRun, about) -> {
-    String host = about.machine(simulationRun).host();
+    String host = about.instanceHost(simulationRun).host();
     simulationRun.fault(
         host + " is cut from the control database",
         () -> simulationRun.cut(host, SimulatedControlDatabase.HOST, true));
     return () -> simulationRun.heal(host, SimulatedControlDatabase.HOST);
   }),
 
-  RECORDS_DOWN((simulationRun, about) -> phase(simulationRun, Phase.DOWN)),
-  RECORDS_SLOW((simulationRun, about) -> phase(simulationRun, Phase.SLOW)),
-  RECORDS_READ_ONLY((simulationRun, about) -> phase(simulationRun, Phase.READ_ONLY)),
+  RECORDS_DOWN((simulationRun, about) -> enterPhase(simulationRun, Phase.DOWN)),
+  RECORDS_SLOW((simulationRun, about) -> enterPhase(simulationRun, Phase.SLOW)),
+  RECORDS_READ_ONLY((simulationRun, about) -> enterPhase(simulationRun, Phase.READ_ONLY)),
 
   RECORDS_CLOCK_JUMPS((simulationRun, about) -> {
     simulationRun.controlClock(about.jump());
@@ -148,7 +148,7 @@ enum Fault {
   }),
 
   OBSERVER_CLOCK_JUMPS((simulationRun, about) -> {
-    InstanceHost instanceHost = about.machine(simulationRun);
+    InstanceHost instanceHost = about.instanceHost(simulationRun);
     simulationRun.fault(
         "the wall clock of " + instanceHost.host() + " jumps",
         () -> instanceHost.process().time().jump(about.jump()));
@@ -225,7 +225,7 @@ enum Fault {
       int calls) {
 
     static About draw(Draw draw, SplittableRandom random) {
-      ClusterSpec spec = draw.cluster(random);
+      ClusterSpec spec = draw.randomCluster(random);
       List<String> names = spec.names();
       boolean primary = random.nextInt(3) > 0;
       String node = primary ? names.getFirst() : names.get(random.nextInt(names.size()));
@@ -243,20 +243,20 @@ enum Fault {
           random.nextInt(1, 60));
     }
 
-    InstanceHost machine(SimulationRun simulationRun) {
+    InstanceHost instanceHost(SimulationRun simulationRun) {
       return simulationRun.machines().get(observer);
     }
 
-    void atCall(SimulationRun simulationRun, InstanceHost instanceHost, Runnable what) {
+    void runAtCall(SimulationRun simulationRun, InstanceHost instanceHost, Runnable action) {
       if (!instanceHost.running()) {
         return;
       }
-      int then = instanceHost.process().calls() + calls;
+      int targetCall = instanceHost.process().calls() + calls;
       instanceHost
           .process()
           .beforeCall(() -> {
-            if (instanceHost.process().calls() == then) {
-              simulationRun.fault(instanceHost.host() + " is hit before its call", what);
+            if (instanceHost.process().calls() == targetCall) {
+              simulationRun.fault(instanceHost.host() + " is hit before its call", action);
             }
           });
     }
@@ -274,11 +274,11 @@ enum Fault {
     this.deed = deed;
   }
 
-  Runnable begin(SimulationRun simulationRun, About about) {
+  Runnable inject(SimulationRun simulationRun, About about) {
     return deed.in(simulationRun, about);
   }
 
-  private static Runnable phase(SimulationRun simulationRun, Phase phase) {
+  private static Runnable enterPhase(SimulationRun simulationRun, Phase phase) {
     simulationRun.fault(
         "the control database is " + phase, () -> simulationRun.control().phase(phase));
     return () -> simulationRun.control().phase(Phase.UP);
@@ -286,7 +286,7 @@ enum Fault {
 
   /** From what faults may choose. */
   record Draw(List<ClusterSpec> clusters, int observers) {
-    ClusterSpec cluster(SplittableRandom random) {
+    ClusterSpec randomCluster(SplittableRandom random) {
       return clusters.get(random.nextInt(clusters.size()));
     }
   }

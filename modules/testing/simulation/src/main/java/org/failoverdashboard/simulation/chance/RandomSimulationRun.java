@@ -19,15 +19,15 @@ import org.failoverdashboard.simulation.world.SimulationStats;
  * cleared, the clusters must reach a stable state.
  */
 public final class RandomSimulationRun {
-  private static final Duration QUIET = Duration.ofSeconds(4);
-  private static final Duration TROUBLED = Duration.ofSeconds(24);
-  private static final Duration STEP = Duration.ofSeconds(2);
-  private static final int STEPS = 75;
+  private static final Duration WARM_UP_DURATION = Duration.ofSeconds(4);
+  private static final Duration FAULT_DURATION = Duration.ofSeconds(24);
+  private static final Duration SETTLE_STEP = Duration.ofSeconds(2);
+  private static final int MAX_SETTLE_STEPS = 75;
 
   private final long seed;
   private final DisabledSafeguard disabledSafeguard;
   private final SplittableRandom random;
-  private final List<Runnable> mending = new ArrayList<>();
+  private final List<Runnable> recoveryActions = new ArrayList<>();
 
   private RandomSimulationRun(long seed, DisabledSafeguard disabledSafeguard) {
     this.seed = seed;
@@ -50,7 +50,7 @@ public final class RandomSimulationRun {
   /** The trace of the same world, whether or not it failed. */
   public static String trace(long seed) {
     try {
-      return new RandomSimulationRun(seed, DisabledSafeguard.NONE).traced();
+      return new RandomSimulationRun(seed, DisabledSafeguard.NONE).runWithTrace();
     } catch (FailedWorld failed) {
       return String.valueOf(failed.getMessage());
     }
@@ -62,7 +62,7 @@ public final class RandomSimulationRun {
     SimulationRunSpec spec = RandomSpec.drawManaged(seed, run.random);
     try (SimulationRun simulation = new SimulationRun(spec, DisabledSafeguard.NONE)) {
       run.planMembershipChanges(simulation, spec);
-      run.live(simulation, spec);
+      run.simulate(simulation, spec);
       simulation.tally().world(simulation.scheduler().done(), simulation);
       return simulation.tally();
     }
@@ -72,11 +72,11 @@ public final class RandomSimulationRun {
     ClusterSpec cluster = spec.clusters().getFirst();
     for (int i = random.nextInt(1, 5); i > 0; i--) {
       String node = cluster.names().get(random.nextInt(cluster.names().size()));
-      Duration removed = Duration.ofMillis(random.nextInt(1_000, 14_000));
+      Duration removalDelay = Duration.ofMillis(random.nextInt(1_000, 14_000));
       simulation
           .scheduler()
           .after(
-              removed,
+              removalDelay,
               () -> {
                 if (simulation.server(node).standby()
                     && !simulation.published(cluster).name().equals(node)
@@ -87,85 +87,86 @@ public final class RandomSimulationRun {
       simulation
           .scheduler()
           .after(
-              removed.plusMillis(random.nextInt(1, 13_000)),
+              removalDelay.plusMillis(random.nextInt(1, 13_000)),
               () -> simulation.setMember(cluster, node, true));
     }
     // The other faults mostly come before the first change of the list.
     for (int i = 0; i < 3; i++) {
-      Fault fault = random.nextBoolean() ? grave() : any();
+      Fault fault = random.nextBoolean() ? randomSevereFault() : randomFault();
       About about = About.draw(new Fault.Draw(spec.clusters(), spec.observers()), random);
       simulation
           .scheduler()
           .after(
-              QUIET.plusMillis(random.nextInt(3_000, 20_000)),
-              () -> begin(simulation, fault, about));
+              WARM_UP_DURATION.plusMillis(random.nextInt(3_000, 20_000)),
+              () -> injectFault(simulation, fault, about));
     }
   }
 
   private SimulationStats run() {
     SimulationRunSpec spec = RandomSpec.draw(seed, random);
     try (SimulationRun simulationRun = new SimulationRun(spec, disabledSafeguard)) {
-      live(simulationRun, spec);
+      simulate(simulationRun, spec);
       simulationRun.tally().world(simulationRun.scheduler().done(), simulationRun);
       return simulationRun.tally();
     }
   }
 
-  private String traced() {
+  private String runWithTrace() {
     SimulationRunSpec spec = RandomSpec.draw(seed, random);
     try (SimulationRun simulationRun = new SimulationRun(spec, disabledSafeguard)) {
-      live(simulationRun, spec);
+      simulate(simulationRun, spec);
       return simulationRun.trace().toString();
     }
   }
 
-  private void live(SimulationRun simulationRun, SimulationRunSpec spec) {
+  private void simulate(SimulationRun simulationRun, SimulationRunSpec spec) {
     try {
-      plan(simulationRun, spec);
-      simulationRun.run(QUIET.plus(TROUBLED));
-      mend(simulationRun);
-      FinalState ending = settle(simulationRun);
-      simulationRun.tally().ending(ending.name());
-    } catch (RuntimeException broken) {
+      planFaults(simulationRun, spec);
+      simulationRun.run(WARM_UP_DURATION.plus(FAULT_DURATION));
+      clearFaults(simulationRun);
+      FinalState finalState = awaitFinalState(simulationRun);
+      simulationRun.tally().ending(finalState.name());
+    } catch (RuntimeException failure) {
       throw new FailedWorld(
-          seed, spec + "\n" + simulationRun.trace() + "\n" + simulationRun.state(), broken);
+          seed, spec + "\n" + simulationRun.trace() + "\n" + simulationRun.state(), failure);
     }
   }
 
-  private void plan(SimulationRun simulationRun, SimulationRunSpec spec) {
+  private void planFaults(SimulationRun simulationRun, SimulationRunSpec spec) {
     Fault.Draw draw = new Fault.Draw(spec.clusters(), spec.observers());
     if (random.nextInt(3) == 0) {
-      ClusterSpec cluster = draw.cluster(random);
+      ClusterSpec cluster = draw.randomCluster(random);
       boolean local = random.nextBoolean();
       String server = cluster.names().getFirst();
       simulationRun.stubbornClient(local ? server : "stubborn client", server);
     }
-    order(simulationRun, draw);
-    int faults = random.nextInt(10) == 0 ? 0 : random.nextInt(1, 7);
-    for (int i = 0; i < faults; i++) {
-      Fault fault = i == 0 && random.nextInt(3) > 0 ? grave() : any();
+    planOperations(simulationRun, draw);
+    int faultCount = random.nextInt(10) == 0 ? 0 : random.nextInt(1, 7);
+    for (int i = 0; i < faultCount; i++) {
+      Fault fault = i == 0 && random.nextInt(3) > 0 ? randomSevereFault() : randomFault();
       About about = About.draw(draw, random);
-      Duration at = QUIET.plusMillis(clustered());
-      simulationRun.scheduler().after(at, () -> begin(simulationRun, fault, about));
+      Duration startTime = WARM_UP_DURATION.plusMillis(randomFaultDelayMillis());
+      simulationRun.scheduler().after(startTime, () -> injectFault(simulationRun, fault, about));
     }
   }
 
   /** In one world of three an operator requests something, whatever else happens. */
-  private void order(SimulationRun simulationRun, Fault.Draw draw) {
-    SplittableRandom orders = new SplittableRandom(seed ^ 0x0de5);
-    if (orders.nextInt(3) > 0) {
+  private void planOperations(SimulationRun simulationRun, Fault.Draw draw) {
+    SplittableRandom operationRandom = new SplittableRandom(seed ^ 0x0de5);
+    if (operationRandom.nextInt(3) > 0) {
       return;
     }
-    for (int i = orders.nextInt(1, 4); i > 0; i--) {
-      ClusterSpec cluster = draw.cluster(orders);
+    for (int i = operationRandom.nextInt(1, 4); i > 0; i--) {
+      ClusterSpec cluster = draw.randomCluster(operationRandom);
       List<String> names = cluster.names();
-      String target = orders.nextBoolean() ? null : names.get(orders.nextInt(names.size()));
-      boolean switchover = orders.nextInt(4) > 0;
-      Duration at = QUIET.plusMillis(orders.nextInt(8_000));
+      String target =
+          operationRandom.nextBoolean() ? null : names.get(operationRandom.nextInt(names.size()));
+      boolean switchover = operationRandom.nextInt(4) > 0;
+      Duration requestTime = WARM_UP_DURATION.plusMillis(operationRandom.nextInt(8_000));
       simulationRun
           .scheduler()
           .after(
-              at,
+              requestTime,
               () -> {
                 if (switchover) {
                   simulationRun.switchOver(cluster, target);
@@ -176,13 +177,13 @@ public final class RandomSimulationRun {
     }
   }
 
-  private Fault any() {
+  private Fault randomFault() {
     return Fault.values()[random.nextInt(Fault.values().length)];
   }
 
   /** What usually costs a cluster its primary. */
-  private Fault grave() {
-    List<Fault> graves =
+  private Fault randomSevereFault() {
+    List<Fault> severeFaults =
         List.of(
             Fault.KILL,
             Fault.POWER_OFF,
@@ -191,20 +192,20 @@ public final class RandomSimulationRun {
             Fault.RESTART,
             Fault.FIREWALL_REJECT,
             Fault.OLD_DATA);
-    return graves.get(random.nextInt(graves.size()));
+    return severeFaults.get(random.nextInt(severeFaults.size()));
   }
 
   /** Many faults come soon after each other: that is where it gets interesting. */
-  private int clustered() {
+  private int randomFaultDelayMillis() {
     return random.nextInt(3) == 0
-        ? random.nextInt((int) TROUBLED.toMillis())
+        ? random.nextInt((int) FAULT_DURATION.toMillis())
         : random.nextInt(4_000);
   }
 
-  private void begin(SimulationRun simulationRun, Fault fault, About about) {
-    Runnable end = fault.begin(simulationRun, about);
+  private void injectFault(SimulationRun simulationRun, Fault fault, About about) {
+    Runnable end = fault.inject(simulationRun, about);
     boolean[] ended = {false};
-    Runnable once =
+    Runnable endOnce =
         () -> {
           if (!ended[0]) {
             ended[0] = true;
@@ -212,29 +213,29 @@ public final class RandomSimulationRun {
             end.run();
           }
         };
-    mending.add(once);
-    simulationRun.scheduler().after(about.lasts(), once);
+    recoveryActions.add(endOnce);
+    simulationRun.scheduler().after(about.lasts(), endOnce);
   }
 
-  private void mend(SimulationRun simulationRun) {
-    mending.forEach(Runnable::run);
+  private void clearFaults(SimulationRun simulationRun) {
+    recoveryActions.forEach(Runnable::run);
     simulationRun.network().healAll();
     simulationRun.machines().forEach(instanceHost -> instanceHost.start());
   }
 
-  private FinalState settle(SimulationRun simulationRun) {
-    FinalState ending = FinalState.UNSETTLED;
-    for (int step = 0; step < STEPS && ending == FinalState.UNSETTLED; step++) {
-      simulationRun.run(STEP);
+  private FinalState awaitFinalState(SimulationRun simulationRun) {
+    FinalState finalState = FinalState.UNSETTLED;
+    for (int step = 0; step < MAX_SETTLE_STEPS && finalState == FinalState.UNSETTLED; step++) {
+      simulationRun.run(SETTLE_STEP);
       // A fault that waits for a call can crash an instance after the others have ended.
       simulationRun.machines().forEach(InstanceHost::start);
-      ending = FinalState.of(simulationRun);
+      finalState = FinalState.of(simulationRun);
     }
-    if (ending == FinalState.UNSETTLED) {
-      ending = FinalState.afterLong(simulationRun);
+    if (finalState == FinalState.UNSETTLED) {
+      finalState = FinalState.afterLong(simulationRun);
     }
     simulationRun.complete();
-    return ending;
+    return finalState;
   }
 
   /** A world in which an invariant was broken; its message says how to see it again. */

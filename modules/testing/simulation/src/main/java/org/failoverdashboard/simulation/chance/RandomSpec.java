@@ -16,43 +16,45 @@ import org.failoverdashboard.simulation.world.SimulationRunSpec;
 
 /** Generates a random initial configuration for a simulation run. */
 final class RandomSpec {
-  private static final List<String> NAMES =
+  private static final List<String> CLUSTER_NAMES =
       List.of("orders", "catalog", "billing", "stock", "users", "mail");
 
   private RandomSpec() {}
 
   static SimulationRunSpec draw(long seed, SplittableRandom random) {
-    int observers = random.nextInt(1, 4);
+    int instanceCount = random.nextInt(1, 4);
     int clusters = random.nextInt(8) == 0 ? random.nextInt(3, 7) : 1;
     List<ClusterSpec> specs = new ArrayList<>();
     for (int i = 0; i < clusters; i++) {
-      specs.add(cluster(NAMES.get(i), observers, random));
+      specs.add(randomCluster(CLUSTER_NAMES.get(i), instanceCount, random));
     }
     Duration delay = Duration.ofMillis(pick(random, 0, 1, 1, 2, 10, 40));
     Duration jitter = Duration.ofMillis(pick(random, 0, 0, 1, 5, 50));
-    return new SimulationRunSpec(seed, specs, observers, delay, jitter);
+    return new SimulationRunSpec(seed, specs, instanceCount, delay, jitter);
   }
 
-  private static ClusterSpec cluster(String name, int observers, SplittableRandom random) {
-    int nodes = pick(random, 2, 3, 3, 3, 3, 4, 5);
+  private static ClusterSpec randomCluster(
+      String name, int instanceCount, SplittableRandom random) {
+    int nodeCount = pick(random, 2, 3, 3, 3, 3, 4, 5);
     List<String> names = new ArrayList<>();
-    for (int i = 1; i <= nodes; i++) {
+    for (int i = 1; i <= nodeCount; i++) {
       names.add(name + "-" + i);
     }
     SynchronousNames synchronous =
         switch (random.nextInt(6)) {
           case 0, 1, 2 -> SynchronousNames.any(1, names);
-          case 3 -> SynchronousNames.any(Math.min(2, nodes - 1), names);
+          case 3 -> SynchronousNames.any(Math.min(2, nodeCount - 1), names);
           case 4 -> SynchronousNames.first(1, names);
           default -> SynchronousNames.NONE;
         };
-    boolean mayLose = synchronous.count() == 0 && random.nextBoolean();
-    int required = random.nextInt(1, observers + 1);
-    Policy policy = Policies.of(required, mayLose ? 1 << 20 : 0, Duration.ofSeconds(10));
+    boolean lossAllowed = synchronous.count() == 0 && random.nextBoolean();
+    int requiredInstances = random.nextInt(1, instanceCount + 1);
+    Policy policy =
+        Policies.of(requiredInstances, lossAllowed ? 1 << 20 : 0, Duration.ofSeconds(10));
     TimingProfile profile = random.nextInt(3) == 0 ? TimingProfile.BALANCED : TimingProfile.FASTEST;
-    ClusterSpec spec = ClusterSpec.of(name, nodes, synchronous, profile.applyTo(policy));
+    ClusterSpec spec = ClusterSpec.of(name, nodeCount, synchronous, profile.applyTo(policy));
     return random.nextInt(6) == 0
-        ? spec.with(name + "-" + nodes, random.nextBoolean(), Promotion.NEVER)
+        ? spec.with(name + "-" + nodeCount, random.nextBoolean(), Promotion.NEVER)
         : spec;
   }
 
@@ -62,11 +64,14 @@ final class RandomSpec {
 
   /** Draws one cluster with managed synchronous replication in up to three regions. */
   static SimulationRunSpec drawManaged(long seed, SplittableRandom random) {
-    int nodes = pick(random, 2, 3, 3, 4, 4, 5);
+    int nodeCount = pick(random, 2, 3, 3, 4, 4, 5);
     ClusterSpec cluster =
         ClusterSpec.of(
-                "orders", nodes, SynchronousNames.NONE, Policies.of(1, 0, Duration.ofSeconds(2)))
-            .over(random.ints(nodes, 0, 3).mapToObj(i -> "region-" + i).toArray(String[]::new))
+                "orders",
+                nodeCount,
+                SynchronousNames.NONE,
+                Policies.of(1, 0, Duration.ofSeconds(2)))
+            .over(random.ints(nodeCount, 0, 3).mapToObj(i -> "region-" + i).toArray(String[]::new))
             .managed(
                 random.nextInt(3) == 0 ? SynchronousGoal.NODE : SynchronousGoal.REGION,
                 random.nextBoolean() ? NoStandbyAction.BLOCK : NoStandbyAction.CONTINUE);

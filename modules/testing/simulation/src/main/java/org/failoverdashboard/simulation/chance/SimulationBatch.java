@@ -8,7 +8,7 @@ import org.failoverdashboard.simulation.world.SimulationStats;
 /** Runs simulations for many seeds in parallel. */
 public final class SimulationBatch {
   /** So many failing worlds are enough to look at. */
-  private static final int ENOUGH = 5;
+  private static final int MAX_FAILURES = 5;
 
   private final long from;
   private final int count;
@@ -24,21 +24,21 @@ public final class SimulationBatch {
 
   /** Those of the seeds {@code from}, {@code from + 1} and so on. */
   public static SimulationBatch run(long from, int count) throws InterruptedException {
-    SimulationBatch worlds = new SimulationBatch(from, count);
+    SimulationBatch batch = new SimulationBatch(from, count);
     List<Thread> runners = new ArrayList<>();
     for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
-      runners.add(Thread.ofVirtual().start(worlds::runSome));
+      runners.add(Thread.ofVirtual().start(batch::runRemainingSeeds));
     }
     for (Thread runner : runners) {
       runner.join();
     }
-    return worlds;
+    return batch;
   }
 
-  private void runSome() {
+  private void runRemainingSeeds() {
     while (true) {
       long seed = next.getAndIncrement();
-      if (seed >= from + count || failed().size() >= ENOUGH) {
+      if (seed >= from + count || failed().size() >= MAX_FAILURES) {
         return;
       }
       try {

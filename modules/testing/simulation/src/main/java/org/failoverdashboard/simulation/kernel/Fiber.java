@@ -14,11 +14,11 @@ public final class Fiber {
   private final Scheduler scheduler;
   private final SimulatedProcess process;
   private final String name;
-  private final Semaphore baton = new Semaphore(0);
+  private final Semaphore runPermit = new Semaphore(0);
   private final Promise<Boolean> end;
   private boolean ended;
   private boolean interrupted;
-  private long waiting;
+  private long currentTicket;
   private @Nullable Throwable failure;
 
   Fiber(Scheduler scheduler, SimulatedProcess process, String name, Body body) {
@@ -30,20 +30,20 @@ public final class Fiber {
   }
 
   private void run(Body body) {
-    baton.acquireUninterruptibly();
+    runPermit.acquireUninterruptibly();
     try {
       if (!process.dead()) {
         body.run();
       }
     } catch (Killed killed) {
       // its process is gone
-    } catch (InterruptedException cancelled) {
+    } catch (InterruptedException interruption) {
       // it was asked to end
-    } catch (RuntimeException | Error unexpected) {
-      failure = unexpected;
+    } catch (RuntimeException | Error thrown) {
+      failure = thrown;
     } finally {
       ended = true;
-      scheduler.handBack();
+      scheduler.switchToScheduler();
     }
   }
 
@@ -52,12 +52,12 @@ public final class Fiber {
     if (ended) {
       return;
     }
-    process.running(this);
-    scheduler.handTo(baton, name);
-    process.running(null);
+    process.setRunningFiber(this);
+    scheduler.switchToFiber(runPermit, name);
+    process.setRunningFiber(null);
     if (ended) {
       end.complete(true);
-      process.ended(this, failure);
+      process.onFiberEnded(this, failure);
     }
   }
 
@@ -67,8 +67,8 @@ public final class Fiber {
    * @throws Killed when its process was killed meanwhile
    */
   void park() {
-    scheduler.handBack();
-    baton.acquireUninterruptibly();
+    scheduler.switchToScheduler();
+    runPermit.acquireUninterruptibly();
     if (process.dead()) {
       throw new Killed();
     }
@@ -76,30 +76,30 @@ public final class Fiber {
 
   /** A ticket for one wait: whoever comes later with it finds the fiber gone. */
   long newTicket() {
-    return ++waiting;
+    return ++currentTicket;
   }
 
   /** Wakes it if it still waits for that; its process may be paused. */
   void wake(long ticket) {
-    if (ended || ticket != waiting) {
+    if (ended || ticket != currentTicket) {
       return;
     }
-    long until = process.pausedUntil();
-    if (until > scheduler.now()) {
-      scheduler.at(until, () -> wake(ticket));
+    long pausedUntil = process.pausedUntil();
+    if (pausedUntil > scheduler.now()) {
+      scheduler.at(pausedUntil, () -> wake(ticket));
       return;
     }
-    waiting++;
+    currentTicket++;
     resume();
   }
 
   public void interrupt() {
     interrupted = true;
-    long ticket = waiting;
+    long ticket = currentTicket;
     scheduler.at(scheduler.now(), () -> wake(ticket));
   }
 
-  void remember() {
+  void markInterrupted() {
     interrupted = true;
   }
 

@@ -21,10 +21,10 @@ public final class Promise<T> {
       return;
     }
     value = result;
-    Fiber waiting = waiter;
-    if (waiting != null) {
-      long valid = ticket;
-      process.scheduler().at(process.scheduler().now(), () -> waiting.wake(valid));
+    Fiber fiber = waiter;
+    if (fiber != null) {
+      long waitTicket = ticket;
+      process.scheduler().at(process.scheduler().now(), () -> fiber.wake(waitTicket));
     }
   }
 
@@ -35,33 +35,33 @@ public final class Promise<T> {
   /** Empty when the time was over before it was there. */
   public Optional<T> await(Duration timeout) throws InterruptedException {
     if (value == null) {
-      long valid = prepare();
-      Fiber waiting = process.current();
-      process.scheduler().after(timeout, () -> waiting.wake(valid));
-      park(waiting);
+      long waitTicket = registerWaiter();
+      Fiber fiber = process.currentFiber();
+      process.scheduler().after(timeout, () -> fiber.wake(waitTicket));
+      park(fiber);
     }
     return Optional.ofNullable(value);
   }
 
   public T await() throws InterruptedException {
     while (value == null) {
-      prepare();
-      park(process.current());
+      registerWaiter();
+      park(process.currentFiber());
     }
     return value;
   }
 
-  private long prepare() {
-    Fiber waiting = process.current();
-    waiter = waiting;
-    ticket = waiting.newTicket();
+  private long registerWaiter() {
+    Fiber fiber = process.currentFiber();
+    waiter = fiber;
+    ticket = fiber.newTicket();
     return ticket;
   }
 
-  private void park(Fiber waiting) throws InterruptedException {
-    waiting.throwIfInterrupted();
-    waiting.park();
+  private void park(Fiber fiber) throws InterruptedException {
+    fiber.throwIfInterrupted();
+    fiber.park();
     waiter = null;
-    waiting.throwIfInterrupted();
+    fiber.throwIfInterrupted();
   }
 }

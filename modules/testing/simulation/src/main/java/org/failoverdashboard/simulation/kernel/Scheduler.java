@@ -25,11 +25,11 @@ public final class Scheduler {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final PriorityQueue<Event> events = new PriorityQueue<>();
-  private final Semaphore baton = new Semaphore(0);
+  private final Semaphore runPermit = new Semaphore(0);
   private final SplittableRandom random;
   private long now;
-  private long order;
-  private final AtomicLong done = new AtomicLong();
+  private long nextSequence;
+  private final AtomicLong processedEvents = new AtomicLong();
 
   public Scheduler(SplittableRandom random) {
     this.random = random;
@@ -42,7 +42,7 @@ public final class Scheduler {
 
   /** How many events have happened. */
   public long done() {
-    return done.get();
+    return processedEvents.get();
   }
 
   public SplittableRandom random() {
@@ -50,7 +50,7 @@ public final class Scheduler {
   }
 
   public void at(long nanos, Runnable action) {
-    events.add(new Event(Math.max(nanos, now), order++, action));
+    events.add(new Event(Math.max(nanos, now), nextSequence++, action));
   }
 
   public void after(Duration delay, Runnable action) {
@@ -77,40 +77,40 @@ public final class Scheduler {
    * <p>The events run on a virtual thread, which switches to a fiber without a system call. The
    * caller watches for hangs, which is cheaper than a timeout on every switch.
    */
-  public void runUntil(long until, Runnable afterEach) {
-    FutureTask<Boolean> loop = new FutureTask<>(() -> runEvents(until, afterEach), true);
-    Thread thread = Thread.ofVirtual().name("scheduler").start(loop);
+  public void runUntil(long deadline, Runnable afterEach) {
+    FutureTask<Boolean> eventLoop = new FutureTask<>(() -> runEvents(deadline, afterEach), true);
+    Thread thread = Thread.ofVirtual().name("scheduler").start(eventLoop);
     try {
-      for (long seen = done(); !thread.join(TIMEOUT); seen = done()) {
-        if (done() == seen) {
+      for (long lastEventCount = done(); !thread.join(TIMEOUT); lastEventCount = done()) {
+        if (done() == lastEventCount) {
           // The interrupted loop reports which fiber is blocked.
           thread.interrupt();
         }
       }
-      loop.get();
-    } catch (InterruptedException stopped) {
+      eventLoop.get();
+    } catch (InterruptedException interrupted) {
       thread.interrupt();
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("The simulation was interrupted", stopped);
-    } catch (ExecutionException failed) {
-      if (failed.getCause() instanceof Error error) {
+      throw new IllegalStateException("The simulation was interrupted", interrupted);
+    } catch (ExecutionException failure) {
+      if (failure.getCause() instanceof Error error) {
         throw error;
       }
-      throw failed.getCause() instanceof RuntimeException cause
+      throw failure.getCause() instanceof RuntimeException cause
           ? cause
-          : new IllegalStateException(failed);
+          : new IllegalStateException(failure);
     }
   }
 
-  private void runEvents(long until, Runnable afterEach) {
-    while (!events.isEmpty() && events.peek().at() <= until) {
+  private void runEvents(long deadline, Runnable afterEach) {
+    while (!events.isEmpty() && events.peek().at() <= deadline) {
       Event next = events.poll();
       now = next.at();
-      done.incrementAndGet();
+      processedEvents.incrementAndGet();
       next.action().run();
       afterEach.run();
     }
-    now = Math.max(now, until);
+    now = Math.max(now, deadline);
   }
 
   /** Forgets everything that was to happen. */
@@ -119,19 +119,19 @@ public final class Scheduler {
   }
 
   /** Lets that fiber run until it waits or ends. */
-  void handTo(Semaphore fiber, String name) {
-    fiber.release();
+  void switchToFiber(Semaphore fiberPermit, String name) {
+    fiberPermit.release();
     try {
-      baton.acquire();
-    } catch (InterruptedException stopped) {
+      runPermit.acquire();
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(
           "Interrupted while waiting for " + name + ", which may be blocked outside the simulation",
-          stopped);
+          interrupted);
     }
   }
 
-  void handBack() {
-    baton.release();
+  void switchToScheduler() {
+    runPermit.release();
   }
 }

@@ -14,22 +14,23 @@ import org.jspecify.annotations.Nullable;
 public final class SimulatedProcess {
   private final String name;
   private final Scheduler scheduler;
-  private final BiConsumer<String, Throwable> broken;
+  private final BiConsumer<String, Throwable> failureHandler;
   private final Set<Fiber> fibers = new LinkedHashSet<>();
   private final ProcessTime time;
-  private @Nullable Fiber running;
+  private @Nullable Fiber runningFiber;
   private boolean dead;
   private long pausedUntil;
-  private int calls;
+  private int callCount;
   private Runnable beforeCall = () -> {};
 
   /**
-   * @param broken is told of a fiber that ended by an exception nobody expects
+   * @param failureHandler is told of a fiber that ended by an exception nobody expects
    */
-  public SimulatedProcess(String name, Scheduler scheduler, BiConsumer<String, Throwable> broken) {
+  public SimulatedProcess(
+      String name, Scheduler scheduler, BiConsumer<String, Throwable> failureHandler) {
     this.name = name;
     this.scheduler = scheduler;
-    this.broken = broken;
+    this.failureHandler = failureHandler;
     this.time = new ProcessTime(this, scheduler);
   }
 
@@ -58,11 +59,11 @@ public final class SimulatedProcess {
   }
 
   /** Starts a thread of it. */
-  public Fiber start(String what, Fiber.Body body) {
+  public Fiber start(String taskName, Fiber.Body body) {
     if (dead) {
       throw new Fiber.Killed();
     }
-    Fiber fiber = new Fiber(scheduler, this, name + "/" + what, body);
+    Fiber fiber = new Fiber(scheduler, this, name + "/" + taskName, body);
     fibers.add(fiber);
     long ticket = fiber.newTicket();
     scheduler.at(scheduler.now(), () -> fiber.wake(ticket));
@@ -82,13 +83,13 @@ public final class SimulatedProcess {
   }
 
   /** What happens before its next calls to the outside: a pause or its end, for example. */
-  public void beforeCall(Runnable what) {
-    beforeCall = what;
+  public void beforeCall(Runnable action) {
+    beforeCall = action;
   }
 
   /** How many calls to the outside it has made. */
   public int calls() {
-    return calls;
+    return callCount;
   }
 
   /** Every call to the outside begins here: the process may be slow, paused or killed before it. */
@@ -96,7 +97,7 @@ public final class SimulatedProcess {
     if (dead) {
       throw new Fiber.Killed();
     }
-    calls++;
+    callCount++;
     beforeCall.run();
     if (dead) {
       throw new Fiber.Killed();
@@ -108,21 +109,21 @@ public final class SimulatedProcess {
 
   /** The thread that runs was interrupted where it could not say so; its next wait will. */
   public void interruptAgain() {
-    current().remember();
+    currentFiber().markInterrupted();
   }
 
-  Fiber current() {
-    return Objects.requireNonNull(running, "only a fiber of " + name + " may wait");
+  Fiber currentFiber() {
+    return Objects.requireNonNull(runningFiber, "only a fiber of " + name + " may wait");
   }
 
-  void running(@Nullable Fiber fiber) {
-    running = fiber;
+  void setRunningFiber(@Nullable Fiber fiber) {
+    runningFiber = fiber;
   }
 
-  void ended(Fiber fiber, @Nullable Throwable failure) {
+  void onFiberEnded(Fiber fiber, @Nullable Throwable failure) {
     fibers.remove(fiber);
     if (failure != null) {
-      broken.accept(fiber.toString(), failure);
+      failureHandler.accept(fiber.toString(), failure);
     }
   }
 
@@ -131,10 +132,10 @@ public final class SimulatedProcess {
    * an operator sets it.
    */
   public static final class ProcessTime implements Time {
-    private static final Instant BEGINNING = Instant.parse("2026-01-01T00:00:00Z");
+    private static final Instant START_TIME = Instant.parse("2026-01-01T00:00:00Z");
 
     /** A century in nanoseconds. */
-    private static final long FARTHEST = 3_000_000_000_000_000_000L;
+    private static final long MAX_CLOCK_OFFSET_NANOS = 3_000_000_000_000_000_000L;
 
     private final SimulatedProcess process;
     private final Scheduler scheduler;
@@ -144,18 +145,19 @@ public final class SimulatedProcess {
     ProcessTime(SimulatedProcess process, Scheduler scheduler) {
       this.process = process;
       this.scheduler = scheduler;
-      this.monotonicOffset = scheduler.random().nextLong(-FARTHEST, FARTHEST);
+      this.monotonicOffset =
+          scheduler.random().nextLong(-MAX_CLOCK_OFFSET_NANOS, MAX_CLOCK_OFFSET_NANOS);
       this.wallOffset = Duration.ofMillis(scheduler.random().nextLong(-500, 500));
     }
 
     /** An operator sets the wall clock. */
-    public void jump(Duration by) {
-      wallOffset = wallOffset.plus(by);
+    public void jump(Duration offset) {
+      wallOffset = wallOffset.plus(offset);
     }
 
     @Override
     public Instant now() {
-      return BEGINNING.plusNanos(scheduler.now()).plus(wallOffset);
+      return START_TIME.plusNanos(scheduler.now()).plus(wallOffset);
     }
 
     @Override

@@ -20,82 +20,82 @@ public final class HostNetwork {
 
   private final Scheduler scheduler;
   private final Map<Link, Duration> delays = new HashMap<>();
-  private final Set<Link> cuts = new HashSet<>();
+  private final Set<Link> cutLinks = new HashSet<>();
   private final Map<Link, Long> healedAt = new HashMap<>();
   private final Map<Link, List<Held>> held = new HashMap<>();
-  private final Set<String> rejecting = new HashSet<>();
-  private Duration usual = Duration.ofMillis(1);
+  private final Set<String> rejectingHosts = new HashSet<>();
+  private Duration defaultDelay = Duration.ofMillis(1);
   private Duration jitter = Duration.ZERO;
-  private double loss;
+  private double lossRate;
 
   public HostNetwork(Scheduler scheduler) {
     this.scheduler = scheduler;
   }
 
   /** The delay of every link that was not given one of its own. */
-  public void usualDelay(Duration oneWay) {
-    usual = oneWay;
+  public void usualDelay(Duration oneWayDelay) {
+    defaultDelay = oneWayDelay;
   }
 
   /** The delay between two hosts, in both directions. */
-  public void delay(String one, String other, Duration oneWay) {
-    delays.put(new Link(one, other), oneWay);
-    delays.put(new Link(other, one), oneWay);
+  public void delay(String host, String other, Duration oneWayDelay) {
+    delays.put(new Link(host, other), oneWayDelay);
+    delays.put(new Link(other, host), oneWayDelay);
   }
 
   /** Every message takes up to so much longer. */
-  public void jitter(Duration upTo) {
-    jitter = upTo;
+  public void jitter(Duration maxJitter) {
+    jitter = maxJitter;
   }
 
   /** This share of the messages is sent again after a while. */
-  public void loss(double share) {
-    loss = share;
+  public void loss(double rate) {
+    lossRate = rate;
   }
 
   /** From now on nothing gets from the one to the other. */
   public void cut(String from, String to) {
-    cuts.add(new Link(from, to));
+    cutLinks.add(new Link(from, to));
   }
 
   public void heal(String from, String to) {
     Link link = new Link(from, to);
-    cuts.remove(link);
+    cutLinks.remove(link);
     healedAt.put(link, scheduler.now());
-    List<Held> waiting = held.remove(link);
-    if (waiting != null) {
-      waiting.forEach(message -> send(from, to, message.delivery()));
+    List<Held> heldMessages = held.remove(link);
+    if (heldMessages != null) {
+      heldMessages.forEach(message -> send(from, to, message.delivery()));
     }
   }
 
   /** Makes the firewall of an isolated host answer with resets instead of dropping packets. */
-  public void reject(String host, boolean on) {
-    if (on) {
-      rejecting.add(host);
+  public void reject(String host, boolean enabled) {
+    if (enabled) {
+      rejectingHosts.add(host);
     } else {
-      rejecting.remove(host);
+      rejectingHosts.remove(host);
     }
   }
 
   public boolean rejects(String host) {
-    return rejecting.contains(host);
+    return rejectingHosts.contains(host);
   }
 
   public void healAll() {
-    rejecting.clear();
-    List.copyOf(cuts).forEach(link -> heal(link.from(), link.to()));
-    loss = 0;
+    rejectingHosts.clear();
+    List.copyOf(cutLinks).forEach(link -> heal(link.from(), link.to()));
+    lossRate = 0;
     jitter = Duration.ZERO;
   }
 
   /** True when both directions have been whole for so long. */
-  public boolean openFor(Duration duration, String one, String other) {
+  public boolean openFor(Duration duration, String host, String other) {
     long since = scheduler.now() - duration.toNanos();
-    return openSince(since, new Link(one, other)) && openSince(since, new Link(other, one));
+    return isOpenSince(since, new Link(host, other)) && isOpenSince(since, new Link(other, host));
   }
 
-  private boolean openSince(long since, Link link) {
-    return !cuts.contains(link) && healedAt.getOrDefault(link, Long.MIN_VALUE) <= since;
+  private boolean isOpenSince(long since, Link link) {
+    return !cutLinks.contains(link) && healedAt.getOrDefault(link, Long.MIN_VALUE) <= since;
   }
 
   /** The host lost its power: what its kernel still held is gone. */
@@ -110,14 +110,14 @@ public final class HostNetwork {
       return;
     }
     Link link = new Link(from, to);
-    if (cuts.contains(link)) {
+    if (cutLinks.contains(link)) {
       held.computeIfAbsent(link, key -> new ArrayList<>()).add(new Held(delivery));
       return;
     }
     scheduler.afterNanos(
-        travel(link),
+        transitNanos(link),
         () -> {
-          if (cuts.contains(link)) {
+          if (cutLinks.contains(link)) {
             held.computeIfAbsent(link, key -> new ArrayList<>()).add(new Held(delivery));
           } else {
             delivery.run();
@@ -125,11 +125,11 @@ public final class HostNetwork {
         });
   }
 
-  private long travel(Link link) {
-    long base = delays.getOrDefault(link, usual).toNanos();
-    long extra = base / 10 + jitter.toNanos();
-    long nanos = base + (extra > 0 ? scheduler.random().nextLong(extra) : 0);
-    boolean again = loss > 0 && scheduler.random().nextDouble() < loss;
-    return again ? nanos + Duration.ofMillis(200).toNanos() + base * 2 : nanos;
+  private long transitNanos(Link link) {
+    long baseNanos = delays.getOrDefault(link, defaultDelay).toNanos();
+    long maxJitterNanos = baseNanos / 10 + jitter.toNanos();
+    long nanos = baseNanos + (maxJitterNanos > 0 ? scheduler.random().nextLong(maxJitterNanos) : 0);
+    boolean retransmitted = lossRate > 0 && scheduler.random().nextDouble() < lossRate;
+    return retransmitted ? nanos + Duration.ofMillis(200).toNanos() + baseNanos * 2 : nanos;
   }
 }

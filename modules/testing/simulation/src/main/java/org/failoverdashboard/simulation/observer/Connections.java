@@ -25,10 +25,10 @@ final class Connections {
     private @Nullable ServerSession session;
   }
 
-  private static final Duration BETWEEN_TRIES = Duration.ofMillis(1);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(1);
 
   /** The driver's shortest connect timeout. */
-  private static final Duration CONNECT = Duration.ofSeconds(1);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
   private final SimulatedProcess process;
   private final HostNetwork network;
@@ -42,9 +42,10 @@ final class Connections {
   }
 
   /** The connection is thrown away when the work fails. */
-  <T> T with(Node node, Duration timeout, Work<T> work) throws NodeException, InterruptedException {
+  <T> T withSession(Node node, Duration timeout, Work<T> work)
+      throws NodeException, InterruptedException {
     Slot slot = slots.computeIfAbsent(node.name(), name -> new Slot());
-    enter(slot, node, timeout);
+    acquireSlot(slot, node, timeout);
     try {
       ServerSession session = slot.session;
       if (session == null || !session.open()) {
@@ -53,7 +54,7 @@ final class Connections {
       }
       return work.on(session);
     } catch (NodeException | InterruptedException failure) {
-      throwAway(slot);
+      discardSession(slot);
       throw failure;
     } finally {
       slot.busy = false;
@@ -62,24 +63,24 @@ final class Connections {
 
   /** A connection of its own for whoever asks. */
   ServerSession open(Node node) throws NodeException, InterruptedException {
-    return ServerSession.open(process, network, server(node), CONNECT);
+    return ServerSession.open(process, network, server(node), CONNECT_TIMEOUT);
   }
 
-  private static void throwAway(Slot slot) {
+  private static void discardSession(Slot slot) {
     if (slot.session != null) {
       slot.session.close();
       slot.session = null;
     }
   }
 
-  private void enter(Slot slot, Node node, Duration timeout)
+  private void acquireSlot(Slot slot, Node node, Duration timeout)
       throws NodeException, InterruptedException {
-    long begun = process.time().nanoTime();
+    long startNanos = process.time().nanoTime();
     while (slot.busy) {
-      if (process.time().nanoTime() - begun > timeout.toNanos()) {
+      if (process.time().nanoTime() - startNanos > timeout.toNanos()) {
         throw new NodeException(FailureKind.ERROR, node.name() + ": its connection stayed busy");
       }
-      process.time().sleep(BETWEEN_TRIES);
+      process.time().sleep(RETRY_INTERVAL);
     }
     slot.busy = true;
   }

@@ -50,37 +50,37 @@ public enum DisabledSafeguard {
   /** Every later timeline is said to go on from all that there was. */
   HISTORIES_INVENTED;
 
-  private final Set<Kind> takenForDead;
-  private final UnaryOperator<Cluster> reading;
+  private final Set<Kind> kindsTreatedAsDead;
+  private final UnaryOperator<Cluster> clusterTransform;
 
-  DisabledSafeguard(Kind... takenForDead) {
-    this.takenForDead = Set.of(takenForDead);
-    this.reading = UnaryOperator.identity();
+  DisabledSafeguard(Kind... kindsTreatedAsDead) {
+    this.kindsTreatedAsDead = Set.of(kindsTreatedAsDead);
+    this.clusterTransform = UnaryOperator.identity();
   }
 
-  DisabledSafeguard(UnaryOperator<Cluster> reading) {
-    this.takenForDead = Set.of();
-    this.reading = reading;
+  DisabledSafeguard(UnaryOperator<Cluster> clusterTransform) {
+    this.kindsTreatedAsDead = Set.of();
+    this.clusterTransform = clusterTransform;
   }
 
   /** What the observer makes of a cluster. */
-  Diagnosis of(Diagnosis diagnosis) {
-    return takenForDead.contains(diagnosis.kind())
+  Diagnosis applyTo(Diagnosis diagnosis) {
+    return kindsTreatedAsDead.contains(diagnosis.kind())
         ? new Diagnosis(Kind.PRIMARY_DEAD, diagnosis.primary(), diagnosis.evidence())
         : diagnosis;
   }
 
   /** The history of a timeline as the observer reads it. */
-  String of(String history) {
+  String applyTo(String history) {
     return this == HISTORIES_INVENTED ? history.replaceAll("\\t\\S+\\t", "\tFFFF/0\t") : history;
   }
 
   /** The inventory as the observer reads it. */
-  Cluster of(Cluster cluster) {
-    return reading.apply(cluster);
+  Cluster applyTo(Cluster cluster) {
+    return clusterTransform.apply(cluster);
   }
 
-  MassFailureDetector.Limits stormLimits() {
+  MassFailureDetector.Limits massFailureLimits() {
     return this == STORM_IGNORED
         ? new MassFailureDetector.Limits(
             1, Integer.MAX_VALUE, Duration.ofSeconds(10), Duration.ofMinutes(1))

@@ -21,20 +21,20 @@ final class FiberExecutor implements ParallelExecutor {
 
   @Override
   public <T> Pending<T> begin(Collection<Node> nodes, Task<T> task) {
-    Map<Node, T> done = new LinkedHashMap<>();
-    List<Fiber> running = new ArrayList<>();
+    Map<Node, T> results = new LinkedHashMap<>();
+    List<Fiber> fibers = new ArrayList<>();
     for (Node node : nodes) {
-      running.add(process.start("act-" + node.name(), () -> run(node, task, done)));
+      fibers.add(process.start("act-" + node.name(), () -> run(node, task, results)));
     }
-    return new Running<>(running, done);
+    return new Running<>(fibers, results);
   }
 
-  private static <T> void run(Node node, Task<T> task, Map<Node, T> done)
+  private static <T> void run(Node node, Task<T> task, Map<Node, T> results)
       throws InterruptedException {
     try {
-      done.put(node, task.with(node));
-    } catch (NodeOperationException missing) {
-      done.remove(node);
+      results.put(node, task.with(node));
+    } catch (NodeOperationException failure) {
+      results.remove(node);
     }
   }
 

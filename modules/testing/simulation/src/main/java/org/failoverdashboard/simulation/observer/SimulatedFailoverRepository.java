@@ -51,30 +51,30 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
 
   private final Map<NodeId, RejoinFailure> rejoinFailures = new LinkedHashMap<>();
   private final SimulatedProcess process;
-  private final String holder;
+  private final String leaseHolder;
   private final SimulatedControlDatabase control;
   private final ControlStatements sql;
   private final Published published;
-  private final BiConsumer<ClusterId, SynchronousQuorum> quorumRecorded;
-  private final Supplier<Collection<Cluster>> remembered;
+  private final BiConsumer<ClusterId, SynchronousQuorum> onQuorumRecorded;
+  private final Supplier<Collection<Cluster>> cachedClusters;
   private final DisabledSafeguard disabledSafeguard;
 
   SimulatedFailoverRepository(
       SimulatedProcess process,
-      String holder,
+      String leaseHolder,
       SimulatedControlDatabase control,
       ControlStatements sql,
       Published published,
-      BiConsumer<ClusterId, SynchronousQuorum> quorumRecorded,
-      Supplier<Collection<Cluster>> remembered,
+      BiConsumer<ClusterId, SynchronousQuorum> onQuorumRecorded,
+      Supplier<Collection<Cluster>> cachedClusters,
       DisabledSafeguard disabledSafeguard) {
     this.process = process;
-    this.holder = holder;
+    this.leaseHolder = leaseHolder;
     this.control = control;
     this.sql = sql;
     this.published = published;
-    this.quorumRecorded = quorumRecorded;
-    this.remembered = remembered;
+    this.onQuorumRecorded = onQuorumRecorded;
+    this.cachedClusters = cachedClusters;
     this.disabledSafeguard = disabledSafeguard;
   }
 
@@ -86,7 +86,8 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
       Decision decision,
       long token)
       throws FailoverLogException {
-    change(tables -> sql.claim(tables, id, incident, preFailoverTopology, decision, holder, token));
+    update(tables ->
+        sql.claim(tables, id, incident, preFailoverTopology, decision, leaseHolder, token));
     NodeId target = ControlStatements.target(decision);
     return new FailoverClaim(
         id, incident, preFailoverTopology.cluster().term() + 1, preFailoverTopology, token, target);
@@ -98,7 +99,7 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
   }
 
   @Override
-  public void handToPatroni(PendingOperation ordered, UUID incident, long token) {
+  public void handToPatroni(PendingOperation operation, UUID incident, long token) {
     throw new UnsupportedOperationException("no world has a Patroni");
   }
 
@@ -108,19 +109,19 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
   }
 
   @Override
-  public void intend(PendingOperation ordered, ClusterSwitchover.Begun next, long token) {
+  public void intend(PendingOperation operation, ClusterSwitchover.Begun next, long token) {
     throw new UnsupportedOperationException("no world has a Patroni");
   }
 
   @Override
-  public void recordResult(PendingOperation ordered, Decision decision, long token)
+  public void recordResult(PendingOperation operation, Decision decision, long token)
       throws FailoverLogException {
-    change(tables -> sql.refuse(tables, ordered, holder, token));
+    update(tables -> sql.refuse(tables, operation, leaseHolder, token));
   }
 
   @Override
   public void adopt(Cluster cluster, NodeId primary, long token) throws FailoverLogException {
-    change(tables -> sql.adopt(tables, cluster, primary, holder, token));
+    update(tables -> sql.adopt(tables, cluster, primary, leaseHolder, token));
     published.now(cluster.id(), cluster.term() + 1, primary);
   }
 
@@ -151,8 +152,8 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
   }
 
   @Override
-  public boolean markCommitsResumed(UUID failover) throws FailoverLogException {
-    return write(tables -> sql.markCommitsResumed(tables, failover));
+  public boolean markCommitsResumed(UUID failoverId) throws FailoverLogException {
+    return write(tables -> sql.markCommitsResumed(tables, failoverId));
   }
 
   @Override
@@ -164,14 +165,15 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
   public void recordIntent(FailoverClaim claim, Map<FailoverStep, List<Node>> steps)
       throws FailoverLogException {
     if (disabledSafeguard != DisabledSafeguard.INTENT_SKIPPED) {
-      change(tables -> sql.intend(tables, claim, steps, holder), FailoverLog.WRITE_TIMEOUT);
+      update(tables -> sql.intend(tables, claim, steps, leaseHolder), FailoverLog.WRITE_TIMEOUT);
     }
   }
 
   @Override
   public void recordDetachIntent(FailoverClaim claim, Map<Node, String> upstreams)
       throws FailoverLogException {
-    change(tables -> sql.intendCut(tables, claim, upstreams, holder), FailoverLog.WRITE_TIMEOUT);
+    update(
+        tables -> sql.intendCut(tables, claim, upstreams, leaseHolder), FailoverLog.WRITE_TIMEOUT);
   }
 
   @Override
@@ -180,26 +182,27 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
   }
 
   @Override
-  public void publish(FailoverClaim claim, Node primary, boolean nothingLost)
+  public void publish(FailoverClaim claim, Node primary, boolean lossless)
       throws FailoverLogException {
-    change(tables -> sql.publish(tables, claim, primary, nothingLost, holder));
+    update(tables -> sql.publish(tables, claim, primary, lossless, leaseHolder));
     published.now(claim.electorate().cluster().id(), claim.term(), primary.id());
   }
 
   @Override
   public void completed(FailoverClaim claim) throws FailoverLogException {
-    change(tables -> sql.end(tables, claim, "COMPLETED", holder));
+    update(tables -> sql.end(tables, claim, "COMPLETED", leaseHolder));
   }
 
   @Override
   public void abandoned(FailoverClaim claim, String reason) throws FailoverLogException {
-    change(tables -> sql.end(tables, claim, "ABANDONED", holder));
+    update(tables -> sql.end(tables, claim, "ABANDONED", leaseHolder));
   }
 
   @Override
-  public List<InstanceVote> castAndRead(ClusterId cluster, NodeId about, Diagnosis diagnosis)
+  public List<InstanceVote> castAndRead(ClusterId cluster, NodeId subjectNode, Diagnosis diagnosis)
       throws FailoverLogException {
-    return write(tables -> tables.castAndRead(cluster, about, process.name(), diagnosis.kind()));
+    return write(
+        tables -> tables.castAndRead(cluster, subjectNode, process.name(), diagnosis.kind()));
   }
 
   @Override
@@ -220,42 +223,43 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
   @Override
   public void recordQuorum(Cluster cluster, @Nullable SynchronousQuorum quorum, long token)
       throws FailoverLogException {
-    change(tables -> sql.recordQuorum(tables, cluster, quorum, holder, token));
+    update(tables -> sql.recordQuorum(tables, cluster, quorum, leaseHolder, token));
     if (quorum != null) {
-      quorumRecorded.accept(cluster.id(), quorum);
+      onQuorumRecorded.accept(cluster.id(), quorum);
     }
   }
 
   @Override
-  public void intendFence(Cluster cluster, Node stray, long token) throws FailoverLogException {
-    change(tables -> sql.intendFence(tables, cluster, stray, holder, token));
+  public void intendFence(Cluster cluster, Node strayPrimary, long token)
+      throws FailoverLogException {
+    update(tables -> sql.intendFence(tables, cluster, strayPrimary, leaseHolder, token));
   }
 
   @Override
   public String intendFollow(Cluster cluster, Node standby, long token)
       throws FailoverLogException {
-    change(tables -> sql.intendFollow(tables, cluster, standby, holder, token));
+    update(tables -> sql.intendFollow(tables, cluster, standby, leaseHolder, token));
     return lastUpstream(standby);
   }
 
   @Override
   public void confirmFollow(Cluster cluster, Node standby, long token) throws FailoverLogException {
-    change(tables -> sql.confirmFollow(tables, cluster, standby, holder, token));
+    update(tables -> sql.confirmFollow(tables, cluster, standby, leaseHolder, token));
   }
 
   @Override
   public String lastUpstream(Node standby) throws FailoverLogException {
     try {
       return read(tables -> ControlStatements.lastUpstream(tables.clusters(), standby));
-    } catch (FailoverLogException away) {
-      return ControlStatements.lastUpstream(remembered.get(), standby);
+    } catch (FailoverLogException unavailable) {
+      return ControlStatements.lastUpstream(cachedClusters.get(), standby);
     }
   }
 
   @Override
-  public boolean missedReplacement(ClusterId cluster, NodeId replaced, NodeId standby)
+  public boolean missedReplacement(ClusterId cluster, NodeId replacedPrimary, NodeId standby)
       throws FailoverLogException {
-    return read(tables -> sql.missedReplacement(tables, cluster, replaced, standby));
+    return read(tables -> sql.missedReplacement(tables, cluster, replacedPrimary, standby));
   }
 
   @Override
@@ -275,7 +279,7 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
 
   @Override
   public void awaitsStandby(FailoverClaim claim) throws FailoverLogException {
-    change(tables -> sql.awaitsStandby(tables, claim, holder));
+    update(tables -> sql.awaitsStandby(tables, claim, leaseHolder));
   }
 
   @Override
@@ -293,16 +297,16 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
     return read(ControlTables::incidents);
   }
 
-  private void change(Function<ControlTables, Boolean> statement) throws FailoverLogException {
-    requireDone(write(statement));
+  private void update(Function<ControlTables, Boolean> statement) throws FailoverLogException {
+    requireUpdated(write(statement));
   }
 
-  private void change(Function<ControlTables, Boolean> statement, Duration timeout)
+  private void update(Function<ControlTables, Boolean> statement, Duration timeout)
       throws FailoverLogException {
-    requireDone(asking(() -> control.write(process, statement, timeout)));
+    requireUpdated(translateErrors(() -> control.write(process, statement, timeout)));
   }
 
-  private static void requireDone(boolean changed) throws FailoverLogException {
+  private static void requireUpdated(boolean changed) throws FailoverLogException {
     if (!changed) {
       throw new FailoverLogException(
           NOT_LEADING, "another observer leads, or the term has moved on");
@@ -310,11 +314,11 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
   }
 
   private <T> T write(Function<ControlTables, T> statement) throws FailoverLogException {
-    return asking(() -> control.write(process, statement));
+    return translateErrors(() -> control.write(process, statement));
   }
 
-  private <T> T read(Function<ControlTables, T> question) throws FailoverLogException {
-    return asking(() -> control.read(process, question));
+  private <T> T read(Function<ControlTables, T> query) throws FailoverLogException {
+    return translateErrors(() -> control.read(process, query));
   }
 
   @FunctionalInterface
@@ -322,12 +326,12 @@ final class SimulatedFailoverRepository implements FailoverRepository, Voters {
     T ask() throws SimulatedDatabaseException, InterruptedException;
   }
 
-  private <T> T asking(Asking<T> question) throws FailoverLogException {
+  private <T> T translateErrors(Asking<T> query) throws FailoverLogException {
     try {
-      return question.ask();
+      return query.ask();
     } catch (SimulatedDatabaseException failure) {
       throw new FailoverLogException(UNAVAILABLE, "the control database: " + failure.reason());
-    } catch (InterruptedException cancelled) {
+    } catch (InterruptedException interrupted) {
       process.interruptAgain();
       throw new FailoverLogException(UNAVAILABLE, "interrupted");
     }

@@ -48,71 +48,76 @@ import org.failoverdashboard.simulation.records.SimulatedDatabaseException;
 /** A simulated Failover Dashboard instance that runs the production supervision code. */
 public final class SimulatedInstance {
 
-  private static final Duration RECORDS_EVERY = Duration.ofSeconds(1);
-  private static final Duration RECONSIDER_EVERY = Duration.ofMillis(250);
-  private static final Duration REFRESH_EVERY = Duration.ofSeconds(5);
+  private static final Duration RECORD_READ_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration REEVALUATION_INTERVAL = Duration.ofMillis(250);
+  private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(5);
 
   private final SimulatedProcess process;
-  private final InstanceEnvironment around;
+  private final InstanceEnvironment environment;
   private final ControlStatus database = new ControlStatus();
   private final Connections connections;
   private final Memory memory;
   private final SimulatedMonitoringService monitoringService;
   private final KeepaliveRequester keepaliveRequester;
   private final SimulatedLease lease;
-  private final SimulatedFailoverRepository records;
+  private final SimulatedFailoverRepository repository;
   private final SnapshotFactory snapshotFactory;
   private final EventEmitter emitter;
   private final PendingWorkDispatcher workDispatcher;
   private final RejoinCoordinator rejoinCoordinator;
-  private final Map<ClusterId, ClusterSupervisor> supervised = new LinkedHashMap<>();
-  private final Set<NodeId> monitored = new HashSet<>();
+  private final Map<ClusterId, ClusterSupervisor> supervisors = new LinkedHashMap<>();
+  private final Set<NodeId> monitoredNodes = new HashSet<>();
 
   /**
-   * @param run how many runs of Failover Dashboard there were on that host, this one included
+   * @param runNumber how many runs of Failover Dashboard there were on that host, this one included
    */
-  public SimulatedInstance(SimulatedProcess process, int run, InstanceEnvironment around) {
-    String holder = process.name() + "#" + run;
+  public SimulatedInstance(
+      SimulatedProcess process, int runNumber, InstanceEnvironment environment) {
+    String leaseHolder = process.name() + "#" + runNumber;
     this.process = process;
-    this.around = around;
-    this.connections = new Connections(process, around.network(), around.servers());
+    this.environment = environment;
+    this.connections = new Connections(process, environment.network(), environment.servers());
     this.monitoringService =
-        new SimulatedMonitoringService(process, connections, around.sabotage(), this::observed);
-    this.memory = new Memory(cluster -> monitoringService.changed(around.sabotage().of(cluster)));
+        new SimulatedMonitoringService(
+            process, connections, environment.sabotage(), this::onObserved);
+    this.memory =
+        new Memory(
+            cluster -> monitoringService.onClusterChanged(environment.sabotage().applyTo(cluster)));
     this.keepaliveRequester =
         new KeepaliveRequester(
             new SimulatedReceiverTimeouts(process, connections, monitoringService), process.time());
-    this.lease = new SimulatedLease(around.control(), process, holder);
-    this.records =
+    this.lease = new SimulatedLease(environment.control(), process, leaseHolder);
+    this.repository =
         new SimulatedFailoverRepository(
             process,
-            holder,
-            around.control(),
-            around.statements(),
-            memory::published,
-            memory::quorumRecorded,
+            leaseHolder,
+            environment.control(),
+            environment.statements(),
+            memory::onPublished,
+            memory::onQuorumRecorded,
             memory::clusters,
-            around.sabotage());
-    this.emitter = new EventEmitter(around.events(), this::newId, process.time());
+            environment.sabotage());
+    this.emitter = new EventEmitter(environment.events(), this::newId, process.time());
     FailoverCircuitBreaker breaker =
         new FailoverCircuitBreaker(
-            new MassFailureDetector(around.sabotage().stormLimits()),
-            around::regions,
+            new MassFailureDetector(environment.sabotage().massFailureLimits()),
+            environment::regions,
             lease,
             emitter,
             Actor.observer(process.name()),
             process.time());
     this.snapshotFactory =
-        new SnapshotFactory(monitoringService, database, lease, records, breaker, process.time());
-    this.workDispatcher = new PendingWorkDispatcher(records, lease, snapshotFactory);
+        new SnapshotFactory(
+            monitoringService, database, lease, repository, breaker, process.time());
+    this.workDispatcher = new PendingWorkDispatcher(repository, lease, snapshotFactory);
     this.rejoinCoordinator =
         new RejoinCoordinator(
-            records,
+            repository,
             monitoringService,
             lease,
             snapshotFactory,
             PreflightChecks.NONE,
-            Optional.of(around.rejoinAction()),
+            Optional.of(environment.rejoinAction()),
             emitter,
             process.time());
   }
@@ -145,42 +150,44 @@ public final class SimulatedInstance {
     while (!refresh()) {
       process.time().sleep(Duration.ofSeconds(1));
     }
-    every("lead", LocalLeaseState.RENEWAL_INTERVAL, () -> asking(lease::renew));
-    every("records", RECORDS_EVERY, this::readRecords);
-    every("refresh", REFRESH_EVERY, this::refresh);
-    every(
+    scheduleEvery("lead", LocalLeaseState.RENEWAL_INTERVAL, () -> tryQuery(lease::renew));
+    scheduleEvery("records", RECORD_READ_INTERVAL, this::readRecords);
+    scheduleEvery("refresh", REFRESH_INTERVAL, this::refresh);
+    scheduleEvery(
         "reconsider",
-        RECONSIDER_EVERY,
+        REEVALUATION_INTERVAL,
         () -> {
-          monitoringService.reconsider();
-          supervised.values().forEach(ClusterSupervisor::onTick);
+          monitoringService.reevaluate();
+          supervisors.values().forEach(ClusterSupervisor::onTick);
         });
   }
 
   private boolean refresh() throws InterruptedException {
-    return asking(() -> {
-      memory.refresh(around.control().read(process, ControlTables::clusters));
-      monitoringService.all().forEach(seen -> begin(seen.observations().cluster()));
+    return tryQuery(() -> {
+      memory.refresh(environment.control().read(process, ControlTables::clusters));
+      monitoringService
+          .all()
+          .forEach(observed -> startSupervising(observed.observations().cluster()));
     });
   }
 
   /** Watches and supervises a cluster of which it did not know. */
-  private void begin(Cluster cluster) {
-    if (supervised.containsKey(cluster.id())) {
+  private void startSupervising(Cluster cluster) {
+    if (supervisors.containsKey(cluster.id())) {
       monitorNewNodes(cluster);
       return;
     }
     SupervisorContext supervisorContext =
         new SupervisorContext(
             monitoringService,
-            records,
+            repository,
             lease,
-            servers(cluster.id()),
+            nodeOperations(cluster.id()),
             new FiberExecutor(process),
             emitter,
             process.time(),
             StepTimeouts.DEFAULT);
-    ClusterSupervisor one =
+    ClusterSupervisor supervisor =
         new ClusterSupervisor(
             cluster.id(),
             supervisorContext,
@@ -188,7 +195,7 @@ public final class SimulatedInstance {
             PreflightChecks.NONE,
             ClusterSupervisor.DecisionListener.NONE,
             new Bell(process));
-    supervised.put(cluster.id(), one);
+    supervisors.put(cluster.id(), supervisor);
     WriteProbe writes =
         new WriteProbe(
             () -> monitoringService.observations(cluster.id()),
@@ -200,15 +207,15 @@ public final class SimulatedInstance {
     process.start(
         "supervise-" + cluster.name(),
         () ->
-            one.run(unexpected -> {
-              throw unexpected;
+            supervisor.run(failure -> {
+              throw failure;
             }));
     monitorNewNodes(cluster);
   }
 
   private void monitorNewNodes(Cluster cluster) {
     for (Node node : cluster.nodes()) {
-      if (!monitored.add(node.id())) {
+      if (!monitoredNodes.add(node.id())) {
         continue;
       }
       ExitEvidence evidence = new ExitEvidence();
@@ -217,14 +224,14 @@ public final class SimulatedInstance {
               () -> connections.open(node),
               cluster.policy(),
               evidence,
-              (result, at) -> monitoringService.record(cluster.id(), node, result, at),
+              (result, atNanos) -> monitoringService.record(cluster.id(), node, result, atNanos),
               process.time());
       process.start("watch-" + node.name(), monitor::run);
       ConnectionProbe probe =
           new ConnectionProbe(
               node.id(),
               () -> connections.open(node),
-              monitoringService.watch(cluster.id()).orElseThrow(),
+              monitoringService.findMonitor(cluster.id()).orElseThrow(),
               evidence,
               monitor::reconnect,
               process.time());
@@ -232,36 +239,37 @@ public final class SimulatedInstance {
     }
   }
 
-  private SimulatedNodeOperations servers(ClusterId cluster) {
-    ObservedNodeState knowledge = new ObservedNodeState(monitoringService, cluster);
+  private SimulatedNodeOperations nodeOperations(ClusterId cluster) {
+    ObservedNodeState observedState = new ObservedNodeState(monitoringService, cluster);
     return new SimulatedNodeOperations(
         process,
         connections,
-        knowledge::isDown,
-        knowledge::timeline,
-        around.effects(),
-        around.sabotage());
+        observedState::isDown,
+        observedState::timeline,
+        environment.effects(),
+        environment.sabotage());
   }
 
-  private void observed(ClusterObserved observed) {
+  private void onObserved(ClusterObserved observed) {
     keepaliveRequester.observed(observed.observations());
-    ClusterSupervisor one = supervised.get(observed.observations().cluster().id());
-    if (one != null) {
-      one.observed(observed);
+    ClusterSupervisor supervisor = supervisors.get(observed.observations().cluster().id());
+    if (supervisor != null) {
+      supervisor.observed(observed);
     }
   }
 
   private void readRecords() throws InterruptedException {
-    asking(() -> {
-      String place = around.places().get(process.name());
-      if (place != null) {
+    tryQuery(() -> {
+      String region = environment.places().get(process.name());
+      if (region != null) {
         snapshotFactory.observers(
-            around.control().write(process, tables -> tables.runs(process.name(), place)));
+            environment.control().write(process, tables -> tables.runs(process.name(), region)));
       }
       workDispatcher.read(new Heirs());
-      if (around.ordering().getAsBoolean()) {
-        workDispatcher.dispatchOperations((cluster, ordered) ->
-            Optional.ofNullable(supervised.get(cluster)).ifPresent(one -> one.submit(ordered)));
+      if (environment.ordering().getAsBoolean()) {
+        workDispatcher.dispatchOperations((cluster, operation) ->
+            Optional.ofNullable(supervisors.get(cluster))
+                .ifPresent(supervisor -> supervisor.submit(operation)));
       }
       rejoinCoordinator.reconcile();
     });
@@ -270,12 +278,14 @@ public final class SimulatedInstance {
   private final class Heirs implements PendingWorkDispatcher.WorkReceiver {
     @Override
     public void resume(ClusterId cluster, FailoverClaim claim) {
-      Optional.ofNullable(supervised.get(cluster)).ifPresent(one -> one.resume(claim));
+      Optional.ofNullable(supervisors.get(cluster))
+          .ifPresent(supervisor -> supervisor.resume(claim));
     }
 
     @Override
     public void takeOverIncident(ClusterId cluster, RecordedIncident incident) {
-      Optional.ofNullable(supervised.get(cluster)).ifPresent(one -> one.takeOverIncident(incident));
+      Optional.ofNullable(supervisors.get(cluster))
+          .ifPresent(supervisor -> supervisor.takeOverIncident(incident));
     }
   }
 
@@ -284,7 +294,7 @@ public final class SimulatedInstance {
     void ask() throws SimulatedDatabaseException, FailoverLogException, InterruptedException;
   }
 
-  private boolean asking(Question question) throws InterruptedException {
+  private boolean tryQuery(Question question) throws InterruptedException {
     try {
       question.ask();
       database.reportAvailable();
@@ -303,9 +313,9 @@ public final class SimulatedInstance {
     void now() throws InterruptedException;
   }
 
-  private void every(String what, Duration period, Duty duty) {
+  private void scheduleEvery(String taskName, Duration period, Duty duty) {
     process.start(
-        what,
+        taskName,
         () -> {
           while (true) {
             duty.now();
@@ -316,22 +326,22 @@ public final class SimulatedInstance {
 
   private static final class Bell implements ClusterSupervisor.WakeSignal {
     private final SimulatedProcess process;
-    private Promise<Boolean> rung;
+    private Promise<Boolean> signal;
 
     Bell(SimulatedProcess process) {
       this.process = process;
-      this.rung = new Promise<>(process);
+      this.signal = new Promise<>(process);
     }
 
     @Override
     public void signal() {
-      rung.complete(true);
+      signal.complete(true);
     }
 
     @Override
     public void await() throws InterruptedException {
-      rung.await();
-      rung = new Promise<>(process);
+      signal.await();
+      signal = new Promise<>(process);
     }
   }
 
@@ -359,58 +369,59 @@ public final class SimulatedInstance {
   private static final class SimulatedLease extends LocalLeaseState {
     private final SimulatedControlDatabase control;
     private final SimulatedProcess process;
-    private final String holder;
+    private final String leaseHolder;
 
-    SimulatedLease(SimulatedControlDatabase control, SimulatedProcess process, String holder) {
+    SimulatedLease(SimulatedControlDatabase control, SimulatedProcess process, String leaseHolder) {
       super(process.time());
       this.control = control;
       this.process = process;
-      this.holder = holder;
+      this.leaseHolder = leaseHolder;
     }
 
     void renew() throws SimulatedDatabaseException, InterruptedException {
-      long asked = process.time().nanoTime();
-      renewed(asked, control.write(process, tables -> tables.renewLease(holder, TTL)));
+      long requestedAt = process.time().nanoTime();
+      recordRenewal(
+          requestedAt, control.write(process, tables -> tables.renewLease(leaseHolder, TTL)));
     }
   }
 
   /** The inventory as one observer last read it. */
   private static final class Memory {
     private final Map<ClusterId, Cluster> clusters = new LinkedHashMap<>();
-    private final Consumer<Cluster> changed;
+    private final Consumer<Cluster> onChange;
 
-    Memory(Consumer<Cluster> changed) {
-      this.changed = changed;
+    Memory(Consumer<Cluster> onChange) {
+      this.onChange = onChange;
     }
 
     /** Never goes back to an earlier term: the answer may be older than what is known. */
-    void refresh(List<Cluster> read) {
-      for (Cluster cluster : read) {
-        Cluster known = clusters.get(cluster.id());
-        if (known == null || known.term() <= cluster.term()) {
-          take(known == null ? cluster : cluster.withLatest(known.quorum()));
+    void refresh(List<Cluster> loadedClusters) {
+      for (Cluster cluster : loadedClusters) {
+        Cluster cached = clusters.get(cluster.id());
+        if (cached == null || cached.term() <= cluster.term()) {
+          store(cached == null ? cluster : cluster.withLatest(cached.quorum()));
         }
       }
     }
 
-    void published(ClusterId id, long term, NodeId primary) {
-      Cluster known = clusters.get(id);
-      if (known != null && known.term() <= term) {
-        take(known.withTerm(term, primary));
+    void onPublished(ClusterId id, long term, NodeId primary) {
+      Cluster cached = clusters.get(id);
+      if (cached != null && cached.term() <= term) {
+        store(cached.withTerm(term, primary));
       }
     }
 
-    void quorumRecorded(ClusterId id, SynchronousQuorum quorum) {
-      take(Objects.requireNonNull(clusters.get(id)).withLatest(quorum));
+    void onQuorumRecorded(ClusterId id, SynchronousQuorum quorum) {
+      store(Objects.requireNonNull(clusters.get(id)).withLatest(quorum));
     }
 
     Collection<Cluster> clusters() {
       return clusters.values();
     }
 
-    private void take(Cluster cluster) {
+    private void store(Cluster cluster) {
       clusters.put(cluster.id(), cluster);
-      changed.accept(cluster);
+      onChange.accept(cluster);
     }
   }
 }

@@ -35,13 +35,13 @@ import org.failoverdashboard.simulation.postgres.SimulatedServer;
 
 /** Holds the cluster monitors of one simulated instance. */
 final class SimulatedMonitoringService implements MonitoringService, MonitoringListener {
-  private static final Duration ANSWER = Duration.ofSeconds(1);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
 
   private final SimulatedProcess process;
   private final Connections connections;
   private final Consumer<ClusterObserved> listener;
   private final DisabledSafeguard disabledSafeguard;
-  private final TimelineReader histories;
+  private final TimelineReader timelineReader;
   private final Map<ClusterId, ClusterMonitor> monitors = new LinkedHashMap<>();
 
   /**
@@ -56,99 +56,105 @@ final class SimulatedMonitoringService implements MonitoringService, MonitoringL
     this.connections = connections;
     this.listener = listener;
     this.disabledSafeguard = disabledSafeguard;
-    this.histories =
+    this.timelineReader =
         new TimelineReader(
-            this::history, (name, work) -> process.start(name, work::run), process.time());
+            this::readHistory, (name, task) -> process.start(name, task::run), process.time());
   }
 
-  private TimelineHistory history(Node node, int timeline)
+  private TimelineHistory readHistory(Node node, int timeline)
       throws NodeException, InterruptedException {
-    String written =
-        connections.with(node, ANSWER, session -> session.call(ANSWER, SimulatedServer::history));
-    return TimelineHistory.parse(timeline, disabledSafeguard.of(written));
+    String historyText =
+        connections.withSession(
+            node, QUERY_TIMEOUT, session -> session.call(QUERY_TIMEOUT, SimulatedServer::history));
+    return TimelineHistory.parse(timeline, disabledSafeguard.applyTo(historyText));
   }
 
-  void changed(Cluster cluster) {
+  void onClusterChanged(Cluster cluster) {
     monitors
         .computeIfAbsent(cluster.id(), id -> new ClusterMonitor(cluster, this, process.time()))
         .changed(cluster);
   }
 
   void record(ClusterId cluster, Node node, ProbeResult result, long atNanos) {
-    ClusterMonitor watch = monitors.get(cluster);
-    if (watch == null) {
+    ClusterMonitor monitor = monitors.get(cluster);
+    if (monitor == null) {
       return;
     }
-    watch.observed(
+    monitor.observed(
         new Observation(node.id(), process.name(), process.time().now(), atNanos, result));
     if (result instanceof ProbeResult.Answered answered) {
-      watch.observations().node(node.id()).ifPresent(histories::invalidateIfLost);
-      histories.seenOn(
+      monitor.observations().node(node.id()).ifPresent(timelineReader::invalidateIfLost);
+      timelineReader.seenOn(
           node,
           answered.state().timeline(),
-          (read, history) -> watch.recordHistory(read.id(), history));
+          (sourceNode, history) -> monitor.recordHistory(sourceNode.id(), history));
     }
   }
 
   void checked(ClusterId cluster, Node node, WriteCheck check) {
-    watch(cluster).ifPresent(watch -> watch.recordWriteCheck(node.id(), check));
+    findMonitor(cluster).ifPresent(monitor -> monitor.recordWriteCheck(node.id(), check));
   }
 
   @Override
   public void recordStreaming(ClusterId cluster, NodeId standby, HostPort from) {
-    watch(cluster).ifPresent(watch -> watch.recordStreaming(standby, from));
+    findMonitor(cluster).ifPresent(monitor -> monitor.recordStreaming(standby, from));
   }
 
   @Override
   public void setFormerPrimaries(ClusterId cluster, Set<NodeId> nodes) {
-    watch(cluster).ifPresent(watch -> watch.setFormerPrimaries(nodes));
+    findMonitor(cluster).ifPresent(monitor -> monitor.setFormerPrimaries(nodes));
   }
 
   /** Silence grows by itself. */
-  void reconsider() {
+  void reevaluate() {
     monitors.values().forEach(ClusterMonitor::reevaluate);
   }
 
-  Optional<ClusterMonitor> watch(ClusterId cluster) {
+  Optional<ClusterMonitor> findMonitor(ClusterId cluster) {
     return Optional.ofNullable(monitors.get(cluster));
   }
 
   @Override
   public void observed(ClusterObserved observed) {
-    listener.accept(sabotaged(observed));
+    listener.accept(applyDisabledSafeguard(observed));
   }
 
   @Override
   public void changed(ClusterView before, ClusterViewChanged after) {}
 
-  private ClusterObserved sabotaged(ClusterObserved observed) {
-    return new ClusterObserved(observed.observations(), disabledSafeguard.of(observed.diagnosis()));
+  private ClusterObserved applyDisabledSafeguard(ClusterObserved observed) {
+    return new ClusterObserved(
+        observed.observations(), disabledSafeguard.applyTo(observed.diagnosis()));
   }
 
   ClusterObservations observations(ClusterId cluster) {
-    return watch(cluster).orElseThrow().observations();
+    return findMonitor(cluster).orElseThrow().observations();
   }
 
   @Override
   public List<ClusterObserved> all() {
-    return monitors.values().stream().map(ClusterMonitor::current).map(this::sabotaged).toList();
+    return monitors.values().stream()
+        .map(ClusterMonitor::current)
+        .map(this::applyDisabledSafeguard)
+        .toList();
   }
 
   @Override
   public Optional<ClusterObserved> cluster(ClusterId id) {
-    return watch(id).map(ClusterMonitor::current).map(this::sabotaged);
+    return findMonitor(id).map(ClusterMonitor::current).map(this::applyDisabledSafeguard);
   }
 
   @Override
   public Diagnosis diagnosisOf(ClusterObservations observations) {
-    return disabledSafeguard.of(ClusterDiagnoser.diagnose(observations, process.time().nanoTime()));
+    return disabledSafeguard.applyTo(
+        ClusterDiagnoser.diagnose(observations, process.time().nanoTime()));
   }
 
   @Override
   public void probeNow(ClusterId cluster, Collection<Node> nodes, Duration timeout)
       throws InterruptedException {
-    Promise<Boolean> all = new Promise<>(process);
-    int[] missing = {nodes.size()};
+    Promise<Boolean> allProbed = new Promise<>(process);
+    int[] remaining = {nodes.size()};
     if (nodes.isEmpty()) {
       return;
     }
@@ -156,27 +162,27 @@ final class SimulatedMonitoringService implements MonitoringService, MonitoringL
       process.start(
           "look-" + node.name(),
           () -> {
-            lookAt(cluster, node, timeout);
-            if (--missing[0] == 0) {
-              all.complete(true);
+            probe(cluster, node, timeout);
+            if (--remaining[0] == 0) {
+              allProbed.complete(true);
             }
           });
     }
-    if (all.await(timeout).isEmpty()) {
-      reconsider();
+    if (allProbed.await(timeout).isEmpty()) {
+      reevaluate();
     }
   }
 
   /** Only an answer is recorded: whether a node is down is for its own watch to say. */
-  Optional<ServerState> lookAt(ClusterId cluster, Node node, Duration timeout)
+  Optional<ServerState> probe(ClusterId cluster, Node node, Duration timeout)
       throws InterruptedException {
-    long sent = process.time().nanoTime();
+    long sentNanos = process.time().nanoTime();
     try {
-      ServerState state = connections.with(node, timeout, session -> session.probe(timeout));
-      record(cluster, node, new ProbeResult.Answered(state), sent);
+      ServerState state = connections.withSession(node, timeout, session -> session.probe(timeout));
+      record(cluster, node, new ProbeResult.Answered(state), sentNanos);
       return Optional.of(state);
-    } catch (NodeException noAnswer) {
-      reconsider();
+    } catch (NodeException failure) {
+      reevaluate();
       return Optional.empty();
     }
   }

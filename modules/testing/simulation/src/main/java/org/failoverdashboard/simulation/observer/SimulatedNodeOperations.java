@@ -24,17 +24,17 @@ import org.failoverdashboard.simulation.postgres.SynchronousNames;
  * statement.
  */
 final class SimulatedNodeOperations implements NodeOperations {
-  private static final Duration ANSWER = Duration.ofSeconds(2);
-  private static final Duration POLL = Duration.ofMillis(3);
-  private static final Duration RELOAD_EVERY = Duration.ofMillis(20);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(3);
+  private static final Duration RELOAD_INTERVAL = Duration.ofMillis(20);
 
   /** A server's name is all that a connection string holds here. */
-  private static final String HOST = "host=";
+  private static final String HOST_PREFIX = "host=";
 
   private final SimulatedProcess process;
   private final Connections connections;
-  private final Predicate<Node> gone;
-  private final ToIntFunction<Node> timelineSeen;
+  private final Predicate<Node> isNodeDown;
+  private final ToIntFunction<Node> observedTimeline;
   private final InstanceEnvironment.Effects effects;
   private final DisabledSafeguard disabledSafeguard;
 
@@ -44,51 +44,56 @@ final class SimulatedNodeOperations implements NodeOperations {
   SimulatedNodeOperations(
       SimulatedProcess process,
       Connections connections,
-      Predicate<Node> gone,
-      ToIntFunction<Node> timelineSeen,
+      Predicate<Node> isNodeDown,
+      ToIntFunction<Node> observedTimeline,
       InstanceEnvironment.Effects effects,
       DisabledSafeguard disabledSafeguard) {
     this.process = process;
     this.connections = connections;
-    this.gone = gone;
-    this.timelineSeen = timelineSeen;
+    this.isNodeDown = isNodeDown;
+    this.observedTimeline = observedTimeline;
     this.effects = effects;
     this.disabledSafeguard = disabledSafeguard;
   }
 
   @Override
   public Upstream upstream(Node standby) throws NodeOperationException {
-    return on(standby, ANSWER, SimulatedNodeOperations::upstream);
+    return query(standby, QUERY_TIMEOUT, SimulatedNodeOperations::upstream);
   }
 
   private static Upstream upstream(SimulatedServer server) {
     String name = server.settings().upstream();
-    return new Upstream(name.isEmpty() ? "" : HOST + name, server.systemIdentifier());
+    return new Upstream(name.isEmpty() ? "" : HOST_PREFIX + name, server.systemIdentifier());
   }
 
   @Override
   public StandbyPosition detach(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException {
     if (disabledSafeguard == DisabledSafeguard.CUT_SKIPPED) {
-      Cut uncut = on(standby, ANSWER, SimulatedNodeOperations::read);
-      return new StandbyPosition(standby, uncut.position(), uncut.timeline(), uncut.paused());
+      Cut stateBeforeDetach =
+          query(standby, QUERY_TIMEOUT, SimulatedNodeOperations::readDetachState);
+      return new StandbyPosition(
+          standby,
+          stateBeforeDetach.position(),
+          stateBeforeDetach.timeline(),
+          stateBeforeDetach.paused());
     }
-    on(standby, ANSWER, server -> setUpstream(FailoverStep.CUT, server, ""));
-    long begun = process.time().nanoTime();
-    while (process.time().nanoTime() - begun < timeout.toNanos()) {
-      Cut cut = on(standby, ANSWER, SimulatedNodeOperations::read);
+    query(standby, QUERY_TIMEOUT, server -> setUpstream(FailoverStep.CUT, server, ""));
+    long startNanos = process.time().nanoTime();
+    while (process.time().nanoTime() - startNanos < timeout.toNanos()) {
+      Cut cut = query(standby, QUERY_TIMEOUT, SimulatedNodeOperations::readDetachState);
       if (!cut.inRecovery()) {
         throw new NodeOperationException(false, standby.name() + " is not a standby any more");
       }
       if (!cut.receiving()) {
-        int timeline = Math.max(cut.timeline(), timelineSeen.applyAsInt(standby));
+        int timeline = Math.max(cut.timeline(), observedTimeline.applyAsInt(standby));
         Lsn position =
             disabledSafeguard == DisabledSafeguard.POSITIONS_INVENTED
                 ? new Lsn(Long.MAX_VALUE)
                 : cut.position();
         return new StandbyPosition(standby, position, timeline, cut.paused());
       }
-      process.time().sleep(POLL);
+      process.time().sleep(POLL_INTERVAL);
     }
     throw new NodeOperationException(false, standby.name() + " still receives WAL");
   }
@@ -96,7 +101,7 @@ final class SimulatedNodeOperations implements NodeOperations {
   private record Cut(
       boolean inRecovery, boolean receiving, Lsn position, int timeline, boolean paused) {}
 
-  private static Cut read(SimulatedServer server) {
+  private static Cut readDetachState(SimulatedServer server) {
     return new Cut(
         server.standby(),
         server.receiver().running(),
@@ -106,34 +111,34 @@ final class SimulatedNodeOperations implements NodeOperations {
   }
 
   @Override
-  public StandbyPosition awaitPromotable(StandbyPosition cut, Duration timeout) {
-    return cut;
+  public StandbyPosition awaitPromotable(StandbyPosition detachPosition, Duration timeout) {
+    return detachPosition;
   }
 
   @Override
   public Promoted promote(Node standby, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    boolean allowed = on(standby, ANSWER, this::promoteUnlessFollowing);
+    boolean allowed = query(standby, QUERY_TIMEOUT, this::promoteUnlessFollowing);
     if (!allowed) {
       throw new NodeOperationException(
           false, standby.name() + " has an upstream again: not promoted");
     }
-    long begun = process.time().nanoTime();
-    while (process.time().nanoTime() - begun < timeout.toNanos()) {
-      Promoted promoted = on(standby, ANSWER, SimulatedNodeOperations::promoted);
+    long startNanos = process.time().nanoTime();
+    while (process.time().nanoTime() - startNanos < timeout.toNanos()) {
+      Promoted promoted = query(standby, QUERY_TIMEOUT, SimulatedNodeOperations::completePromotion);
       if (promoted.timeline() > 0) {
         return promoted;
       }
-      process.time().sleep(POLL);
+      process.time().sleep(POLL_INTERVAL);
     }
     throw new NodeOperationException(false, standby.name() + " is still in recovery");
   }
 
   private boolean promoteUnlessFollowing(SimulatedServer server) {
-    boolean cut =
+    boolean detached =
         server.settings().upstream().isEmpty()
             || disabledSafeguard == DisabledSafeguard.CUT_SKIPPED;
-    if (server.standby() && !cut) {
+    if (server.standby() && !detached) {
       return false;
     }
     effects.taken(FailoverStep.PROMOTE, server);
@@ -141,7 +146,7 @@ final class SimulatedNodeOperations implements NodeOperations {
     return true;
   }
 
-  private static Promoted promoted(SimulatedServer server) {
+  private static Promoted completePromotion(SimulatedServer server) {
     if (server.standby()) {
       return new Promoted(0, Lsn.ZERO);
     }
@@ -152,20 +157,22 @@ final class SimulatedNodeOperations implements NodeOperations {
   @Override
   public WriteDurability verifyWrite(Node primary, boolean standbys, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    return doing(
+    return translateErrors(
         primary,
-        () -> connections.with(primary, timeout, session -> prove(session, standbys, timeout)));
+        () ->
+            connections.withSession(
+                primary, timeout, session -> prove(session, standbys, timeout)));
   }
 
   private WriteDurability prove(ServerSession session, boolean standbys, Duration timeout)
       throws NodeException, InterruptedException {
-    session.call(timeout, server -> noted(FailoverStep.PROVE, server));
+    session.call(timeout, server -> recordStep(FailoverStep.PROVE, server));
     if (standbys) {
       session.commit("proof", timeout);
       return WriteDurability.ACKNOWLEDGED;
     }
-    boolean waits = session.call(timeout, server -> server.commitLocally("local proof"));
-    return waits ? WriteDurability.LOCAL : WriteDurability.ACKNOWLEDGED;
+    boolean waitsForStandbys = session.call(timeout, server -> server.commitLocally("local proof"));
+    return waitsForStandbys ? WriteDurability.LOCAL : WriteDurability.ACKNOWLEDGED;
   }
 
   @Override
@@ -174,31 +181,34 @@ final class SimulatedNodeOperations implements NodeOperations {
     if (upstream.isEmpty()) {
       throw new NodeOperationException(false, standby.name() + " had no primary_conninfo to go by");
     }
-    on(standby, ANSWER, server -> setUpstream(FailoverStep.REPOINT, server, primary.name()));
-    long begun = process.time().nanoTime();
-    while (process.time().nanoTime() - begun < timeout.toNanos()) {
-      if (on(standby, ANSWER, server -> streams(server, after))) {
+    query(
+        standby,
+        QUERY_TIMEOUT,
+        server -> setUpstream(FailoverStep.REPOINT, server, primary.name()));
+    long startNanos = process.time().nanoTime();
+    while (process.time().nanoTime() - startNanos < timeout.toNanos()) {
+      if (query(standby, QUERY_TIMEOUT, server -> isStreaming(server, after))) {
         return;
       }
-      if (!on(standby, ANSWER, SimulatedServer::standby)) {
+      if (!query(standby, QUERY_TIMEOUT, SimulatedServer::standby)) {
         throw new NodeOperationException(false, standby.name() + " is not a standby any more");
       }
-      process.time().sleep(RELOAD_EVERY);
+      process.time().sleep(RELOAD_INTERVAL);
     }
     throw new NodeOperationException(false, standby.name() + " does not stream");
   }
 
-  private static boolean streams(SimulatedServer server, int after) {
-    boolean there = server.receiver().streaming() && server.timeline() > after;
-    if (!there) {
+  private static boolean isStreaming(SimulatedServer server, int after) {
+    boolean streaming = server.receiver().streaming() && server.timeline() > after;
+    if (!streaming) {
       server.receiver().reloaded();
     }
-    return there;
+    return streaming;
   }
 
   @Override
   public int fence(Node node) throws NodeOperationException {
-    return uninterrupted(
+    return queryUninterruptibly(
         node,
         server -> {
           effects.fenced(server);
@@ -213,12 +223,12 @@ final class SimulatedNodeOperations implements NodeOperations {
   @Override
   public boolean fenceInRecovery(Node standby) throws NodeOperationException {
     fence(standby);
-    return uninterrupted(standby, SimulatedServer::standby);
+    return queryUninterruptibly(standby, SimulatedServer::standby);
   }
 
   @Override
   public void unfence(Node node) throws NodeOperationException {
-    uninterrupted(
+    queryUninterruptibly(
         node,
         server -> {
           effects.taken(FailoverStep.LIFT, server);
@@ -229,7 +239,7 @@ final class SimulatedNodeOperations implements NodeOperations {
 
   @Override
   public Lsn quiesce(Node primary, long term, Duration timeout) throws NodeOperationException {
-    return uninterrupted(
+    return queryUninterruptibly(
         primary,
         server -> {
           effects.taken(FailoverStep.QUIESCE, server);
@@ -250,18 +260,19 @@ final class SimulatedNodeOperations implements NodeOperations {
   @Override
   public Lsn catchUp(Node standby, Lsn position, Duration timeout)
       throws NodeOperationException, InterruptedException {
-    long begun = process.time().nanoTime();
-    Lsn held = on(standby, ANSWER, SimulatedServer::position);
-    while (held.compareTo(position) < 0 && process.time().nanoTime() - begun < timeout.toNanos()) {
-      process.time().sleep(POLL);
-      held = on(standby, ANSWER, SimulatedServer::position);
+    long startNanos = process.time().nanoTime();
+    Lsn standbyPosition = query(standby, QUERY_TIMEOUT, SimulatedServer::position);
+    while (standbyPosition.compareTo(position) < 0
+        && process.time().nanoTime() - startNanos < timeout.toNanos()) {
+      process.time().sleep(POLL_INTERVAL);
+      standbyPosition = query(standby, QUERY_TIMEOUT, SimulatedServer::position);
     }
-    return held;
+    return standbyPosition;
   }
 
   @Override
   public void release(Node primary, long term) throws NodeOperationException {
-    uninterrupted(
+    queryUninterruptibly(
         primary,
         server -> {
           effects.taken(FailoverStep.RELEASE, server);
@@ -280,8 +291,9 @@ final class SimulatedNodeOperations implements NodeOperations {
 
   @Override
   public void reattach(Node standby, String upstream) throws NodeOperationException {
-    uninterrupted(
-        standby, server -> setUpstream(FailoverStep.RESTORE, server, upstream.replace(HOST, "")));
+    queryUninterruptibly(
+        standby,
+        server -> setUpstream(FailoverStep.RESTORE, server, upstream.replace(HOST_PREFIX, "")));
   }
 
   @Override
@@ -289,7 +301,7 @@ final class SimulatedNodeOperations implements NodeOperations {
       Node node, ServerState observed, String names, Authorization authorization)
       throws NodeOperationException {
     int session =
-        uninterrupted(
+        queryUninterruptibly(
             node,
             server -> {
               String now = server.settings().synchronous().setting();
@@ -301,7 +313,7 @@ final class SimulatedNodeOperations implements NodeOperations {
             });
     authorization.require();
     Lsn position =
-        uninterrupted(
+        queryUninterruptibly(
             node, server -> server.setSynchronous(session, SynchronousNames.managed(names)));
     return observed.inRecovery() || names.isEmpty() ? Optional.empty() : Optional.of(position);
   }
@@ -313,7 +325,7 @@ final class SimulatedNodeOperations implements NodeOperations {
     return true;
   }
 
-  private boolean noted(FailoverStep step, SimulatedServer server) {
+  private boolean recordStep(FailoverStep step, SimulatedServer server) {
     effects.taken(step, server);
     return true;
   }
@@ -329,34 +341,38 @@ final class SimulatedNodeOperations implements NodeOperations {
     T now() throws NodeException, InterruptedException;
   }
 
-  private <T> T on(Node node, Duration timeout, Question<T> question)
+  private <T> T query(Node node, Duration timeout, Question<T> question)
       throws NodeOperationException {
-    return uninterrupted(node, question, timeout);
+    return queryUninterruptibly(node, question, timeout);
   }
 
-  private <T> T uninterrupted(Node node, Question<T> question) throws NodeOperationException {
-    return uninterrupted(node, question, ANSWER);
+  private <T> T queryUninterruptibly(Node node, Question<T> question)
+      throws NodeOperationException {
+    return queryUninterruptibly(node, question, QUERY_TIMEOUT);
   }
 
   /** A driver that is interrupted in a read gives its connection up. */
-  private <T> T uninterrupted(Node node, Question<T> question, Duration timeout)
+  private <T> T queryUninterruptibly(Node node, Question<T> question, Duration timeout)
       throws NodeOperationException {
     try {
-      return doing(
+      return translateErrors(
           node,
-          () -> connections.with(node, timeout, session -> session.call(timeout, question::of)));
-    } catch (InterruptedException cancelled) {
+          () ->
+              connections.withSession(
+                  node, timeout, session -> session.call(timeout, question::of)));
+    } catch (InterruptedException interrupted) {
       process.interruptAgain();
       throw new NodeOperationException(false, node.name() + ": interrupted");
     }
   }
 
-  private <T> T doing(Node node, Doing<T> work)
+  private <T> T translateErrors(Node node, Doing<T> action)
       throws NodeOperationException, InterruptedException {
     try {
-      return work.now();
+      return action.now();
     } catch (NodeException failure) {
-      throw new NodeOperationException(gone.test(node), node.name() + ": " + failure.detail());
+      throw new NodeOperationException(
+          isNodeDown.test(node), node.name() + ": " + failure.detail());
     }
   }
 }

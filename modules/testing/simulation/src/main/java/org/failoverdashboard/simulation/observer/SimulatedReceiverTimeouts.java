@@ -15,18 +15,18 @@ import org.jspecify.annotations.Nullable;
 record SimulatedReceiverTimeouts(
     SimulatedProcess process, Connections connections, SimulatedMonitoringService monitors)
     implements KeepaliveRequester.Standbys {
-  private static final Duration ANSWER = Duration.ofSeconds(1);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
 
   @Override
   public @Nullable String timeout(Node standby) throws NodeException, InterruptedException {
-    return on(standby, server -> Optional.ofNullable(server.settings().receiverTimeout()))
+    return query(standby, server -> Optional.ofNullable(server.settings().receiverTimeout()))
         .orElse(null);
   }
 
   @Override
   public void timeout(Node standby, @Nullable String setting)
       throws NodeException, InterruptedException {
-    on(
+    query(
         standby,
         server -> {
           server.settings().receiverTimeout(setting);
@@ -36,7 +36,7 @@ record SimulatedReceiverTimeouts(
 
   @Override
   public void reload(Node standby) throws NodeException, InterruptedException {
-    on(
+    query(
         standby,
         server -> {
           server.receiver().reloaded();
@@ -46,7 +46,7 @@ record SimulatedReceiverTimeouts(
 
   @Override
   public Optional<ServerState> probe(ClusterId cluster, Node standby) throws InterruptedException {
-    return monitors.lookAt(cluster, standby, ANSWER);
+    return monitors.probe(cluster, standby, QUERY_TIMEOUT);
   }
 
   @Override
@@ -56,14 +56,15 @@ record SimulatedReceiverTimeouts(
         () -> {
           try {
             task.run();
-          } catch (NodeException noTestimony) {
+          } catch (NodeException failure) {
             // the observations say what can be said without it
           }
         });
   }
 
-  private <T> T on(Node standby, ServerSession.Statement<T> statement)
+  private <T> T query(Node standby, ServerSession.Statement<T> statement)
       throws NodeException, InterruptedException {
-    return connections.with(standby, ANSWER, session -> session.call(ANSWER, statement));
+    return connections.withSession(
+        standby, QUERY_TIMEOUT, session -> session.call(QUERY_TIMEOUT, statement));
   }
 }

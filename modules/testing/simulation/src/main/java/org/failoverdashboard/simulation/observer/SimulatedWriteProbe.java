@@ -13,42 +13,42 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs write probes on a simulated primary over a persistent connection. */
 final class SimulatedWriteProbe implements WriteProbe.Connection {
-  private static final Duration ANSWER = Duration.ofSeconds(1);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
 
   private final SimulatedProcess process;
   private final Connections connections;
-  private final String what;
+  private final String label;
   private @Nullable ServerSession session;
-  private @Nullable Node connectedTo;
+  private @Nullable Node connectedNode;
 
   SimulatedWriteProbe(SimulatedProcess process, Connections connections) {
     this.process = process;
     this.connections = connections;
-    this.what = "write probe of " + process.name();
+    this.label = "write probe of " + process.name();
   }
 
   @Override
   public WriteProbe.Write write(Node primary) throws NodeException, InterruptedException {
-    return new Write(primary, connected(primary).commit(what));
+    return new Write(primary, ensureConnected(primary).commit(label));
   }
 
   @Override
   public WriteCheck.Result checkDiskSpace(Node primary, Duration timeout)
       throws NodeException, InterruptedException {
-    return connected(primary).call(timeout, SimulatedServer::full)
+    return ensureConnected(primary).call(timeout, SimulatedServer::full)
         ? new WriteCheck.Refused("53100", "No space left on device")
         : new WriteCheck.Accepted(Duration.ZERO);
   }
 
-  private ServerSession connected(Node primary) throws NodeException, InterruptedException {
-    ServerSession open = session;
-    if (open == null || !open.open() || !primary.equals(connectedTo)) {
+  private ServerSession ensureConnected(Node primary) throws NodeException, InterruptedException {
+    ServerSession currentSession = session;
+    if (currentSession == null || !currentSession.open() || !primary.equals(connectedNode)) {
       drop();
-      open = connections.open(primary);
-      session = open;
-      connectedTo = primary;
+      currentSession = connections.open(primary);
+      session = currentSession;
+      connectedNode = primary;
     }
-    return open;
+    return currentSession;
   }
 
   @Override
@@ -60,7 +60,7 @@ final class SimulatedWriteProbe implements WriteProbe.Connection {
   }
 
   private final class Write implements WriteProbe.Write {
-    private final long begunNanos = process.time().nanoTime();
+    private final long startNanos = process.time().nanoTime();
     private final Node primary;
     private final ServerSession.Commit commit;
     private boolean cancelled;
@@ -83,15 +83,17 @@ final class SimulatedWriteProbe implements WriteProbe.Connection {
 
     @Override
     public String waitsFor() throws NodeException, InterruptedException {
-      return connections.with(
-          primary, ANSWER, asking -> asking.call(ANSWER, server -> server.waitsFor(what)));
+      return connections.withSession(
+          primary,
+          QUERY_TIMEOUT,
+          querySession -> querySession.call(QUERY_TIMEOUT, server -> server.waitsFor(label)));
     }
 
     @Override
     public void cancel() throws NodeException, InterruptedException {
       cancelled = true;
       ServerSession other = connections.open(primary);
-      other.call(ANSWER, server -> server.cancelWait(what));
+      other.call(QUERY_TIMEOUT, server -> server.cancelWait(label));
       other.close();
     }
 
@@ -99,7 +101,7 @@ final class SimulatedWriteProbe implements WriteProbe.Connection {
     public WriteCheck.Result result() throws NodeException {
       NodeException failed = failure;
       if (failed == null) {
-        return new WriteCheck.Accepted(Duration.ofNanos(process.time().nanoTime() - begunNanos));
+        return new WriteCheck.Accepted(Duration.ofNanos(process.time().nanoTime() - startNanos));
       }
       if (failed.kind() != FailureKind.ERROR) {
         throw failed;

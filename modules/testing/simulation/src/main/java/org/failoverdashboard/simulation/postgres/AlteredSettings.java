@@ -49,19 +49,19 @@ public final class AlteredSettings {
   /**
    * Fences an old primary.
    *
-   * @param holding false when it is read-only, and nothing else
+   * @param holdCommits false when it is read-only, and nothing else
    */
-  public void fence(boolean holding) {
-    if (holding) {
+  public void fence(boolean holdCommits) {
+    if (holdCommits) {
       quiesce("fenced");
     }
     readOnly = true;
   }
 
-  private void quiesce(String whom) {
+  private void quiesce(String owner) {
     SynchronousNames before = quiesced == null ? synchronous : quiesced.instead();
-    quiesced = new Quiesced(whom, before);
-    synchronous = SynchronousNames.nobody(whom);
+    quiesced = new Quiesced(owner, before);
+    synchronous = SynchronousNames.blockingAllCommits(owner);
     readOnly = true;
   }
 

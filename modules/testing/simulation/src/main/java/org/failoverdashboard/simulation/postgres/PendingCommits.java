@@ -23,15 +23,15 @@ final class PendingCommits {
   }
 
   /**
-   * @param answer true when it is acknowledged; false when the client is told that it failed, which
-   *     says nothing of whether it is in the log
+   * @param callback true when it is acknowledged; false when the client is told that it failed,
+   *     which says nothing of whether it is in the log
    */
-  void commit(String what, boolean insists, Consumer<Boolean> answer) {
-    if (!server.takesWrites() && !(insists && server.works() && !server.standby())) {
-      answer.accept(false);
+  void commit(String label, boolean forceWrite, Consumer<Boolean> callback) {
+    if (!server.takesWrites() && !(forceWrite && server.works() && !server.standby())) {
+      callback.accept(false);
       return;
     }
-    unwritten.add(new Unwritten(what, answer));
+    unwritten.add(new Unwritten(label, callback));
     flush();
   }
 
@@ -47,17 +47,20 @@ final class PendingCommits {
     }
     unwritten.clear();
     server.senders().send();
-    release();
+    releaseReplicated();
   }
 
   /** Acknowledges what enough standbys hold by now. */
-  void release() {
+  void releaseReplicated() {
     SynchronousNames names = server.settings().synchronous();
-    int upTo =
-        names.count() == 0 ? Integer.MAX_VALUE : names.replicated(server.senders().flushed());
-    List<Waiting> done = waiting.stream().filter(commit -> commit.index() < upTo).toList();
-    waiting.removeAll(done);
-    for (Waiting commit : done) {
+    int replicatedRows =
+        names.count() == 0
+            ? Integer.MAX_VALUE
+            : names.replicatedRows(server.senders().flushedByStandby());
+    List<Waiting> replicatedCommits =
+        waiting.stream().filter(commit -> commit.index() < replicatedRows).toList();
+    waiting.removeAll(replicatedCommits);
+    for (Waiting commit : replicatedCommits) {
       serverEventListener.acknowledged(server, commit.row(), commit.index());
       commit.answer().accept(true);
     }
@@ -74,27 +77,28 @@ final class PendingCommits {
   }
 
   /** Cancels the wait of that commit, if it is the standbys that it waits for. */
-  boolean cancel(String what) {
-    List<Waiting> cancelled = waiting.stream().filter(one -> one.row().is(what)).toList();
-    waiting.removeAll(cancelled);
-    cancelled.forEach(one -> one.answer().accept(false));
-    return !cancelled.isEmpty();
+  boolean cancel(String label) {
+    List<Waiting> cancelledCommits =
+        waiting.stream().filter(commit -> commit.row().hasLabel(label)).toList();
+    waiting.removeAll(cancelledCommits);
+    cancelledCommits.forEach(commit -> commit.answer().accept(false));
+    return !cancelledCommits.isEmpty();
   }
 
-  String waitsFor(String what) {
-    if (unwritten.stream().anyMatch(one -> one.what().equals(what))) {
+  String waitEvent(String label) {
+    if (unwritten.stream().anyMatch(commit -> commit.what().equals(label))) {
       return "IO/WALSync";
     }
-    return waiting.stream().anyMatch(one -> one.row().is(what))
-        ? WriteStallDetector.WAITS_FOR_STANDBYS
-        : WriteProbe.WAITS_FOR_CLIENT;
+    return waiting.stream().anyMatch(commit -> commit.row().hasLabel(label))
+        ? WriteStallDetector.SYNC_REP_WAIT_EVENT
+        : WriteProbe.CLIENT_WAIT_PREFIX;
   }
 
   /** Ends all that wait without a word. Returns how many there were. */
-  int lose() {
-    int ended = waiting.size() + unwritten.size();
+  int discardAll() {
+    int discardedCount = waiting.size() + unwritten.size();
     waiting.clear();
     unwritten.clear();
-    return ended;
+    return discardedCount;
   }
 }

@@ -3,14 +3,14 @@ package org.failoverdashboard.simulation.postgres;
 /** A simulated replication connection, valid until either server restarts. */
 final class ReplicationConnection {
   private final SimulatedServer from;
-  private final int fromLife;
+  private final int senderGeneration;
   private final SimulatedServer to;
-  private final int toLife;
-  private int sent;
-  private int flushed;
+  private final int receiverGeneration;
+  private int sentRows;
+  private int flushedRows;
   private boolean open;
   private boolean sending;
-  private long lastReply;
+  private long lastReplyNanos;
 
   /** Negative before anything was. */
   private long sentAt = -1;
@@ -18,70 +18,71 @@ final class ReplicationConnection {
   private long roundTrip = -1;
 
   /**
-   * @param has how many rows the standby holds already
+   * @param initialRows how many rows the standby holds already
    */
-  ReplicationConnection(SimulatedServer from, SimulatedServer to, int toLife, int has, long now) {
+  ReplicationConnection(
+      SimulatedServer from, SimulatedServer to, int receiverGeneration, int initialRows, long now) {
     this.from = from;
-    this.fromLife = from.lives();
+    this.senderGeneration = from.generation();
     this.to = to;
-    this.toLife = toLife;
-    this.sent = has;
-    this.flushed = has;
-    this.lastReply = now;
+    this.receiverGeneration = receiverGeneration;
+    this.sentRows = initialRows;
+    this.flushedRows = initialRows;
+    this.lastReplyNanos = now;
   }
 
-  SimulatedServer from() {
+  SimulatedServer sender() {
     return from;
   }
 
-  int fromLife() {
-    return fromLife;
+  int senderGeneration() {
+    return senderGeneration;
   }
 
-  SimulatedServer to() {
+  SimulatedServer receiver() {
     return to;
   }
 
-  int toLife() {
-    return toLife;
+  int receiverGeneration() {
+    return receiverGeneration;
   }
 
-  int sent() {
-    return sent;
+  int sentRows() {
+    return sentRows;
   }
 
-  int flushed() {
-    return flushed;
+  int flushedRows() {
+    return flushedRows;
   }
 
-  long lastReply() {
-    return lastReply;
+  long lastReplyNanos() {
+    return lastReplyNanos;
   }
 
   /** In ns; negative before it was measured. */
-  long roundTrip() {
+  long roundTripNanos() {
     return roundTrip;
   }
 
   /** Nothing is sent now: the standby has not answered yet, or something is on its way to it. */
-  boolean busy() {
+  boolean isBusy() {
     return !open || sending;
   }
 
-  void send(int upTo, long now) {
+  void markSent(int rowCount, long now) {
     sending = true;
-    sent = upTo;
+    sentRows = rowCount;
     sentAt = now;
   }
 
-  void delivered() {
+  void markDelivered() {
     sending = false;
   }
 
-  void replied(int upTo, long now) {
+  void recordReply(int rowCount, long now) {
     open = true;
-    flushed = Math.max(flushed, upTo);
-    lastReply = now;
+    flushedRows = Math.max(flushedRows, rowCount);
+    lastReplyNanos = now;
     if (sentAt >= 0) {
       roundTrip = now - sentAt;
     }

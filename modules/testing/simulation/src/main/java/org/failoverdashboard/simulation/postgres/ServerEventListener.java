@@ -2,7 +2,7 @@ package org.failoverdashboard.simulation.postgres;
 
 /** Receives events from simulated servers for invariant checking. */
 public interface ServerEventListener {
-  WalRecord newRow(SimulatedServer server, String what);
+  WalRecord newRow(SimulatedServer server, String label);
 
   /**
    * A commit was acknowledged to a client, who may rely on it.
@@ -11,7 +11,7 @@ public interface ServerEventListener {
    */
   void acknowledged(SimulatedServer server, WalRecord walRecord, int index);
 
-  void promotionBegins(SimulatedServer server, String why);
+  void promotionBegins(SimulatedServer server, String reason);
 
   /** It has left recovery. */
   void promoted(SimulatedServer server);

@@ -33,17 +33,17 @@ public final class ServerSession implements NodeMonitor.Session {
   private final SimulatedProcess process;
   private final HostNetwork network;
   private final SimulatedServer server;
-  private final int life;
+  private final int serverGeneration;
   private final Promise<NodeException> closed;
-  private @Nullable Runnable abandon;
+  private @Nullable Runnable abandonAction;
   private NodeException.Exit exit = NodeException.Exit.NOT_SEEN;
 
   private ServerSession(
-      SimulatedProcess process, HostNetwork network, SimulatedServer server, int life) {
+      SimulatedProcess process, HostNetwork network, SimulatedServer server, int serverGeneration) {
     this.process = process;
     this.network = network;
     this.server = server;
-    this.life = life;
+    this.serverGeneration = serverGeneration;
     this.closed = new Promise<>(process);
   }
 
@@ -55,19 +55,19 @@ public final class ServerSession implements NodeMonitor.Session {
     if (network.rejects(server.name())) {
       throw new NodeException(FailureKind.REFUSED, "rejected by a firewall");
     }
-    Promise<Reply<Integer>> signedIn = new Promise<>(process);
-    String here = process.name();
+    Promise<Reply<Integer>> loginReply = new Promise<>(process);
+    String clientHost = process.name();
     network.send(
-        here,
+        clientHost,
         server.name(),
         () ->
-            server.connect(
-                answer -> network.send(server.name(), here, () -> signedIn.complete(answer))));
-    Reply<Integer> answer =
-        signedIn
+            server.connect(reply ->
+                network.send(server.name(), clientHost, () -> loginReply.complete(reply))));
+    Reply<Integer> reply =
+        loginReply
             .await(timeout)
             .orElseThrow(() -> new NodeException(FailureKind.TIMED_OUT, "no answer to a connect"));
-    ServerSession session = new ServerSession(process, network, server, answer.get());
+    ServerSession session = new ServerSession(process, network, server, reply.get());
     server.attach(session);
     return session;
   }
@@ -75,19 +75,19 @@ public final class ServerSession implements NodeMonitor.Session {
   @Override
   public ServerState probe(Duration timeout) throws NodeException, InterruptedException {
     Scheduler scheduler = process.scheduler();
-    long sent = scheduler.now();
-    Function<Duration, ServerState> seen =
-        call(timeout, there -> SimulatedProbeRow.of(there, scheduler.now()));
-    return seen.apply(Duration.ofNanos(scheduler.now() - sent));
+    long sentNanos = scheduler.now();
+    Function<Duration, ServerState> stateFactory =
+        call(timeout, target -> SimulatedProbeRow.capture(target, scheduler.now()));
+    return stateFactory.apply(Duration.ofNanos(scheduler.now() - sentNanos));
   }
 
   public <T> T call(Duration timeout, Statement<T> statement)
       throws NodeException, InterruptedException {
-    return slowly(
+    return callSlowStatement(
         timeout,
-        (there, reply) -> {
+        (target, reply) -> {
           try {
-            reply.accept(new Reply.Result<>(statement.on(there)));
+            reply.accept(new Reply.Result<>(statement.on(target)));
           } catch (NodeException failure) {
             reply.accept(new Reply.Error<>(failure));
           }
@@ -96,10 +96,10 @@ public final class ServerSession implements NodeMonitor.Session {
 
   /** A commit that was sent. */
   public static final class Commit {
-    private final Promise<Reply<Boolean>> answered;
+    private final Promise<Reply<Boolean>> pendingReply;
 
-    private Commit(Promise<Reply<Boolean>> answered) {
-      this.answered = answered;
+    private Commit(Promise<Reply<Boolean>> pendingReply) {
+      this.pendingReply = pendingReply;
     }
 
     /**
@@ -108,17 +108,17 @@ public final class ServerSession implements NodeMonitor.Session {
      * @throws NodeException when it never will be
      */
     public boolean await(Duration timeout) throws NodeException, InterruptedException {
-      Reply<Boolean> answer = answered.await(timeout).orElse(null);
-      return answer != null && answer.get();
+      Reply<Boolean> reply = pendingReply.await(timeout).orElse(null);
+      return reply != null && reply.get();
     }
   }
 
   /** Sends a commit; as many can be waited for as there are sessions. */
-  public Commit commit(String what) throws NodeException, InterruptedException {
+  public Commit commit(String label) throws NodeException, InterruptedException {
     return new Commit(
-        send((there, reply) ->
-            there.commit(
-                what,
+        send((target, reply) ->
+            target.commit(
+                label,
                 false,
                 acknowledged ->
                     reply.accept(
@@ -129,9 +129,9 @@ public final class ServerSession implements NodeMonitor.Session {
   }
 
   /** Commits something, and returns when that is acknowledged. */
-  public void commit(String what, Duration timeout) throws NodeException, InterruptedException {
-    Commit sent = commit(what);
-    if (!sent.await(timeout)) {
+  public void commit(String label, Duration timeout) throws NodeException, InterruptedException {
+    Commit pendingCommit = commit(label);
+    if (!pendingCommit.await(timeout)) {
       close();
       throw new NodeException(FailureKind.TIMED_OUT, "no answer for " + timeout.toMillis() + " ms");
     }
@@ -144,29 +144,33 @@ public final class ServerSession implements NodeMonitor.Session {
       close();
     }
     failIfClosed();
-    Promise<Reply<T>> answered = new Promise<>(process);
-    abandon = () -> answered.complete(new Reply.Error<>(lost()));
+    Promise<Reply<T>> pendingReply = new Promise<>(process);
+    abandonAction = () -> pendingReply.complete(new Reply.Error<>(connectionLostError()));
     network.send(
         process.name(),
         server.name(),
-        () -> server.arrive(life, () -> statement.on(server, reply(answered)), this::reset));
-    return answered;
+        () ->
+            server.arrive(
+                serverGeneration,
+                () -> statement.on(server, replySender(pendingReply)),
+                this::reset));
+    return pendingReply;
   }
 
-  private <T> T slowly(Duration timeout, SlowStatement<T> statement)
+  private <T> T callSlowStatement(Duration timeout, SlowStatement<T> statement)
       throws NodeException, InterruptedException {
-    Promise<Reply<T>> answered = send(statement);
-    Reply<T> answer = answered.await(timeout).orElse(null);
-    abandon = null;
-    if (answer == null) {
+    Promise<Reply<T>> pendingReply = send(statement);
+    Reply<T> reply = pendingReply.await(timeout).orElse(null);
+    abandonAction = null;
+    if (reply == null) {
       close();
       throw new NodeException(FailureKind.TIMED_OUT, "no answer for " + timeout.toMillis() + " ms");
     }
-    return answer.get();
+    return reply.get();
   }
 
-  private <T> Consumer<Reply<T>> reply(Promise<Reply<T>> answered) {
-    return answer -> network.send(server.name(), process.name(), () -> answered.complete(answer));
+  private <T> Consumer<Reply<T>> replySender(Promise<Reply<T>> pendingReply) {
+    return reply -> network.send(server.name(), process.name(), () -> pendingReply.complete(reply));
   }
 
   @Override
@@ -178,30 +182,30 @@ public final class ServerSession implements NodeMonitor.Session {
 
   /** The server's kernel says that the connection is no more. */
   void reset() {
-    network.send(server.name(), process.name(), this::ended);
+    network.send(server.name(), process.name(), this::onConnectionLost);
   }
 
   /** The backend exits, and the client learns how. */
-  void exited(NodeException.Exit how) {
+  void onBackendExit(NodeException.Exit exitKind) {
     network.send(
         server.name(),
         process.name(),
         () -> {
-          exit = how;
-          ended();
+          exit = exitKind;
+          onConnectionLost();
         });
   }
 
-  private void ended() {
-    closed.complete(lost());
-    if (abandon != null) {
-      abandon.run();
+  private void onConnectionLost() {
+    closed.complete(connectionLostError());
+    if (abandonAction != null) {
+      abandonAction.run();
     }
   }
 
   @Override
   public void close() {
-    closed.complete(lost());
+    closed.complete(connectionLostError());
     server.detach(this);
   }
 
@@ -211,11 +215,11 @@ public final class ServerSession implements NodeMonitor.Session {
 
   private void failIfClosed() throws NodeException {
     if (closed.done()) {
-      throw lost();
+      throw connectionLostError();
     }
   }
 
-  private NodeException lost() {
+  private NodeException connectionLostError() {
     return new NodeException(FailureKind.RESET, server.name() + " closed the connection", exit);
   }
 }

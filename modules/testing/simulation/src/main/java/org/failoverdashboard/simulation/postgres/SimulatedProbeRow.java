@@ -9,22 +9,22 @@ import org.failoverdashboard.monitoring.api.observations.ServerState;
 
 /** The result of a probe query on a simulated server. */
 final class SimulatedProbeRow {
-  private static final Instant BEGINNING = Instant.parse("2026-01-01T00:00:00Z");
+  private static final Instant START_TIME = Instant.parse("2026-01-01T00:00:00Z");
 
   private SimulatedProbeRow() {}
 
   /** As it is now; whoever asked adds how long the answer took. */
-  static Function<Duration, ServerState> of(SimulatedServer server, long now) {
+  static Function<Duration, ServerState> capture(SimulatedServer server, long now) {
     boolean standby = server.standby();
     int timeline = server.timeline();
     Lsn position = server.position();
     ServerState.Receiver receiver = standby ? server.receiver().view() : null;
     List<ServerState.Sender> senders = standby ? List.of() : server.senders().view();
     boolean readOnly = server.settings().readOnly();
-    String synchronous = server.settings().synchronous().setting();
+    String standbyNames = server.settings().synchronous().setting();
     boolean replayPaused = server.replayPaused();
     boolean hasUpstream = !server.settings().upstream().isEmpty();
-    Instant startedAt = BEGINNING.plusNanos(server.startedAt());
+    Instant startedAt = START_TIME.plusNanos(server.startedAt());
     return roundTrip ->
         new ServerState(
             standby,
@@ -34,13 +34,13 @@ final class SimulatedProbeRow {
             receiver,
             senders,
             readOnly,
-            synchronous,
+            standbyNames,
             "on",
             replayPaused,
             hasUpstream,
             server.systemIdentifier(),
             180_006,
-            BEGINNING.plusNanos(now),
+            START_TIME.plusNanos(now),
             startedAt,
             roundTrip,
             null,

@@ -36,20 +36,20 @@ public final class SimulatedServer {
   private final SimulatedWalReceiver receiver;
   private final PendingCommits commits;
   private final AlteredSettings settings = new AlteredSettings();
-  private int settingSession;
+  private int settingSessionCounter;
   private final Set<ServerSession> sessions = new LinkedHashSet<>();
-  private final List<Runnable> frozen = new ArrayList<>();
+  private final List<Runnable> deferredTasks = new ArrayList<>();
   private Life life = Life.RUNNING;
-  private int lives = 1;
+  private int generation = 1;
   private long startedAt;
   private boolean hung;
-  private boolean wedged;
-  private boolean full;
+  private boolean diskStalled;
+  private boolean diskFull;
   private boolean standby;
   private boolean promoting;
   private boolean replayPaused;
-  private long worksSince;
-  private @Nullable FailureKind rejecting;
+  private long availableSince;
+  private @Nullable FailureKind rejectionKind;
 
   /**
    * @param systemIdentifier what all copies of one database share
@@ -114,7 +114,7 @@ public final class SimulatedServer {
     return wal;
   }
 
-  ServerEventListener happenings() {
+  ServerEventListener eventListener() {
     return serverEventListener;
   }
 
@@ -128,16 +128,16 @@ public final class SimulatedServer {
   }
 
   public Lsn position() {
-    return wal.end();
+    return wal.endLsn();
   }
 
   /** Tells its lives apart: whoever is connected to an earlier one is connected no more. */
   public int currentLife() {
-    return lives;
+    return generation;
   }
 
-  int lives() {
-    return lives;
+  int generation() {
+    return generation;
   }
 
   public boolean works() {
@@ -145,25 +145,25 @@ public final class SimulatedServer {
   }
 
   public boolean rejecting() {
-    return rejecting != null;
+    return rejectionKind != null;
   }
 
   /** A row written here now. */
-  public WalRecord newRow(long id, String what) {
-    return new WalRecord(id, wal.timeline(), what);
+  public WalRecord newRow(long id, String label) {
+    return new WalRecord(id, wal.timeline(), label);
   }
 
-  boolean recovers() {
+  boolean isRecovering() {
     return works() && standby && !promoting;
   }
 
   /** Since when it has run without a break; meaningless while it does not. */
   public long worksSince() {
-    return worksSince;
+    return availableSince;
   }
 
   public boolean wedged() {
-    return wedged;
+    return diskStalled;
   }
 
   /** It runs, and a client that asks for a write gets one. */
@@ -172,7 +172,7 @@ public final class SimulatedServer {
   }
 
   public boolean holds(WalRecord walRecord, int index) {
-    return wal.holds(walRecord, index);
+    return wal.containsAt(walRecord, index);
   }
 
   // ---- what arrives over the network
@@ -183,13 +183,13 @@ public final class SimulatedServer {
       case DARK -> {}
       case STOPPED -> reply.accept(refusal(FailureKind.REFUSED));
       case STARTING -> reply.accept(refusal(FailureKind.STARTING_UP));
-      case RUNNING -> whenThawed(() -> signIn(reply));
+      case RUNNING -> runOrDefer(() -> authenticate(reply));
     }
   }
 
-  private void signIn(Consumer<Reply<Integer>> reply) {
-    FailureKind reason = rejecting;
-    reply.accept(reason == null ? new Reply.Result<>(lives) : refusal(reason));
+  private void authenticate(Consumer<Reply<Integer>> reply) {
+    FailureKind reason = rejectionKind;
+    reply.accept(reason == null ? new Reply.Result<>(generation) : refusal(reason));
   }
 
   private Reply<Integer> refusal(FailureKind kind) {
@@ -197,22 +197,22 @@ public final class SimulatedServer {
   }
 
   /** Something arrives on a connection to that life of the server. */
-  public void arrive(int toLife, Runnable work, Runnable reset) {
+  public void arrive(int expectedGeneration, Runnable task, Runnable onReset) {
     if (life == Life.DARK) {
       return;
     }
-    if (life != Life.RUNNING || toLife != lives) {
-      reset.run();
+    if (life != Life.RUNNING || expectedGeneration != generation) {
+      onReset.run();
       return;
     }
-    whenThawed(work);
+    runOrDefer(task);
   }
 
-  private void whenThawed(Runnable work) {
+  private void runOrDefer(Runnable task) {
     if (hung) {
-      frozen.add(work);
+      deferredTasks.add(task);
     } else {
-      work.run();
+      task.run();
     }
   }
 
@@ -242,16 +242,16 @@ public final class SimulatedServer {
     wal.truncate(wal.size());
   }
 
-  private void exit(NodeException.Exit how) {
+  private void exit(NodeException.Exit exitKind) {
     if (life == Life.STOPPED || life == Life.DARK) {
       return;
     }
     stop(Life.STOPPED);
-    List.copyOf(sessions).forEach(session -> session.exited(how));
-    senders.hostSaysBye();
-    receiver.hostSaysBye();
+    List.copyOf(sessions).forEach(session -> session.onBackendExit(exitKind));
+    senders.closeOnProcessExit();
+    receiver.closeOnProcessExit();
     sessions.clear();
-    forgetConnections();
+    clearConnections();
   }
 
   /** The host loses its power: nobody is told anything. */
@@ -259,38 +259,38 @@ public final class SimulatedServer {
     stop(Life.DARK);
     network.forgetHeldBy(name);
     sessions.clear();
-    forgetConnections();
+    clearConnections();
   }
 
   private void stop(Life to) {
     life = to;
-    lives++;
+    generation++;
     hung = false;
     promoting = false;
-    frozen.clear();
-    commits.lose();
+    deferredTasks.clear();
+    commits.discardAll();
   }
 
-  private void forgetConnections() {
-    senders.forget();
-    receiver.forget();
+  private void clearConnections() {
+    senders.clearConnections();
+    receiver.clearConnection();
   }
 
   /** The host is there again, and the server starts: crash recovery takes a while. */
-  public void start(Duration recovery) {
+  public void start(Duration recoveryTime) {
     if (life == Life.RUNNING || life == Life.STARTING) {
       return;
     }
     life = Life.STARTING;
-    int starting = lives;
+    int startGeneration = generation;
     scheduler.after(
-        recovery,
+        recoveryTime,
         () -> {
-          if (life == Life.STARTING && lives == starting) {
+          if (life == Life.STARTING && generation == startGeneration) {
             life = Life.RUNNING;
             startedAt = scheduler.now();
-            worksSince = startedAt;
-            receiver.started();
+            availableSince = startedAt;
+            receiver.onServerStart();
           }
         });
   }
@@ -304,41 +304,41 @@ public final class SimulatedServer {
       return;
     }
     hung = false;
-    worksSince = scheduler.now();
-    List<Runnable> waiting = List.copyOf(frozen);
-    frozen.clear();
-    waiting.forEach(work -> scheduler.at(scheduler.now(), () -> thawed(work)));
+    availableSince = scheduler.now();
+    List<Runnable> pendingTasks = List.copyOf(deferredTasks);
+    deferredTasks.clear();
+    pendingTasks.forEach(task -> scheduler.at(scheduler.now(), () -> runDeferred(task)));
     receiver.tick();
   }
 
-  private void thawed(Runnable work) {
+  private void runDeferred(Runnable task) {
     if (life == Life.RUNNING) {
-      whenThawed(work);
+      runOrDefer(task);
     }
   }
 
   /** Its disk takes no writes any more, or takes them again. */
-  public void wedge(boolean on) {
-    wedged = on;
+  public void wedge(boolean stalled) {
+    diskStalled = stalled;
     commits.flush();
   }
 
   /** Its tables have no room left; its WAL is on another disk. */
   public void fill() {
-    full = true;
+    diskFull = true;
   }
 
   public boolean full() {
-    return full;
+    return diskFull;
   }
 
-  public void pauseReplay(boolean on) {
-    replayPaused = on;
+  public void pauseReplay(boolean paused) {
+    replayPaused = paused;
   }
 
   /** From now on it takes no new connection, and says why; null: it takes them again. */
   public void reject(@Nullable FailureKind kind) {
-    rejecting = kind;
+    rejectionKind = kind;
   }
 
   /** It takes no new connection, and those there are end too. */
@@ -359,29 +359,29 @@ public final class SimulatedServer {
   }
 
   /** {@code pg_promote(false)}. */
-  public void promote(String why) {
+  public void promote(String reason) {
     if (!standby || promoting) {
       return;
     }
     promoting = true;
-    int now = lives;
+    int now = generation;
     receiver.stop();
-    serverEventListener.promotionBegins(this, why);
+    serverEventListener.promotionBegins(this, reason);
     scheduler.afterNanos(
         scheduler.random().nextLong(5_000_000, 80_000_000), () -> finishPromotion(now));
   }
 
-  private void finishPromotion(int promoted) {
-    if (lives != promoted || !promoting) {
+  private void finishPromotion(int promotionGeneration) {
+    if (generation != promotionGeneration || !promoting) {
       return;
     }
-    if (hung || replayPaused || wedged) {
-      scheduler.after(Duration.ofMillis(20), () -> finishPromotion(promoted));
+    if (hung || replayPaused || diskStalled) {
+      scheduler.after(Duration.ofMillis(20), () -> finishPromotion(promotionGeneration));
       return;
     }
     promoting = false;
     standby = false;
-    wal.fork();
+    wal.startNewTimeline();
     wal.append(serverEventListener.newRow(this, "end of recovery"));
     serverEventListener.promoted(this);
     senders.send();
@@ -390,11 +390,11 @@ public final class SimulatedServer {
   /**
    * A client asks for a commit.
    *
-   * @param insists it sets its transactions to read-write, whatever the default is
-   * @param answer true when it is acknowledged; false when the client is told that it failed
+   * @param forceWrite it sets its transactions to read-write, whatever the default is
+   * @param callback true when it is acknowledged; false when the client is told that it failed
    */
-  public void commit(String what, boolean insists, Consumer<Boolean> answer) {
-    commits.commit(what, insists, answer);
+  public void commit(String label, boolean forceWrite, Consumer<Boolean> callback) {
+    commits.commit(label, forceWrite, callback);
   }
 
   /**
@@ -403,11 +403,11 @@ public final class SimulatedServer {
    * @return whether other commits wait for standbys
    * @throws NodeException when it takes no writes, or its disk none
    */
-  public boolean commitLocally(String what) throws NodeException {
-    if (!takesWrites() || wedged) {
+  public boolean commitLocally(String label) throws NodeException {
+    if (!takesWrites() || diskStalled) {
       throw new NodeException(FailureKind.ERROR, name + " takes no writes");
     }
-    wal.append(serverEventListener.newRow(this, what));
+    wal.append(serverEventListener.newRow(this, label));
     senders.send();
     return settings.synchronous().count() > 0;
   }
@@ -418,23 +418,23 @@ public final class SimulatedServer {
    * @return the end of its WAL after that
    * @throws NodeException when it is no primary, or its disk takes nothing
    */
-  public Lsn writeOnItsOwn(String what) throws NodeException {
-    if (standby || wedged) {
+  public Lsn writeOnItsOwn(String label) throws NodeException {
+    if (standby || diskStalled) {
       throw new NodeException(FailureKind.ERROR, name + " writes nothing");
     }
-    wal.append(serverEventListener.newRow(this, what));
+    wal.append(serverEventListener.newRow(this, label));
     senders.send();
     return position();
   }
 
   /** The wait event of the session that commits that, as {@code pg_stat_activity} has it. */
-  public String waitsFor(String what) {
-    return commits.waitsFor(what);
+  public String waitsFor(String label) {
+    return commits.waitEvent(label);
   }
 
   /** {@code pg_cancel_backend} of the session that commits that. */
-  public boolean cancelWait(String what) {
-    return commits.cancel(what);
+  public boolean cancelWait(String label) {
+    return commits.cancel(label);
   }
 
   public void cancelOldestWait() {
@@ -448,7 +448,7 @@ public final class SimulatedServer {
             name,
             life,
             hung ? " hung" : "",
-            wedged ? " wedged" : "",
+            diskStalled ? " wedged" : "",
             standby ? " standby" : " primary",
             settings.readOnly() ? " read-only" : "",
             wal.timeline(),
@@ -459,7 +459,7 @@ public final class SimulatedServer {
 
   /** Every session of a client is ended; what waited is never acknowledged. */
   public int endClients() {
-    return commits.lose();
+    return commits.discardAll();
   }
 
   /**
@@ -474,7 +474,7 @@ public final class SimulatedServer {
     settings.lower();
     settings.upstream("");
     wal.truncate(rows);
-    wal.fork();
+    wal.startNewTimeline();
     wal.append(serverEventListener.newRow(this, "end of recovery"));
     start(Duration.ofMillis(300));
   }
@@ -502,23 +502,23 @@ public final class SimulatedServer {
   public void beginAsStandbyOf(SimulatedServer primary) {
     standby = true;
     settings.upstream(primary.name());
-    receiver.started();
+    receiver.onServerStart();
   }
 
   /** Starts a session that changes the synchronous standbys, and terminates any earlier one. */
   public int openSettingSession() {
-    return ++settingSession;
+    return ++settingSessionCounter;
   }
 
   /**
    * Changes the synchronous standbys, unless a later session or a fence has terminated this one.
    */
   public Lsn setSynchronous(int session, SynchronousNames names) throws NodeException {
-    if (session != settingSession || settings.readOnly()) {
+    if (session != settingSessionCounter || settings.readOnly()) {
       throw new NodeException(FailureKind.RESET, "the session was terminated");
     }
     settings.synchronous(names);
-    commits().release();
+    commits().releaseReplicated();
     return position();
   }
 }

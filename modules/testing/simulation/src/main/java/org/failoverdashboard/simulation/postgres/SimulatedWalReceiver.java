@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 /** The WAL receiver of a standby. */
 public final class SimulatedWalReceiver {
   /** PostgreSQL's own default of {@code wal_retrieve_retry_interval}. */
-  private static final Duration RETRY = Duration.ofSeconds(5);
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
 
   /** PostgreSQL's own default of {@code wal_receiver_timeout} (manual, 19.6.3). */
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private static final Instant BEGINNING = Instant.parse("2026-01-01T00:00:00Z");
+  private static final Instant START_TIME = Instant.parse("2026-01-01T00:00:00Z");
 
   private final SimulatedServer server;
   private final Scheduler scheduler;
@@ -30,10 +30,10 @@ public final class SimulatedWalReceiver {
   private Duration timeout = TIMEOUT;
 
   private boolean connecting;
-  private long lastMessage;
-  private boolean asked;
-  private long streamsSince;
-  private long nextAttempt;
+  private long lastMessageNanos;
+  private boolean keepaliveRequested;
+  private long streamingSince;
+  private long nextAttemptNanos;
   private int attempt;
 
   SimulatedWalReceiver(SimulatedServer server, Scheduler scheduler, HostNetwork network) {
@@ -44,16 +44,16 @@ public final class SimulatedWalReceiver {
 
   /** It connects anew at the next occasion. */
   public void connectSoon() {
-    nextAttempt = scheduler.now();
+    nextAttemptNanos = scheduler.now();
     scheduler.afterNanos(scheduler.random().nextLong(1_000_000), this::connect);
   }
 
   /** The settings were read again: a receiver that streams from elsewhere ends, in a moment. */
   public void reloaded() {
-    scheduler.afterNanos(scheduler.random().nextLong(100_000, 5_000_000), this::heedSettings);
+    scheduler.afterNanos(scheduler.random().nextLong(100_000, 5_000_000), this::applySettings);
   }
 
-  private void heedSettings() {
+  private void applySettings() {
     timeout = readTimeout();
     if (!upstream.equals(server.settings().upstream())) {
       upstream = server.settings().upstream();
@@ -65,61 +65,63 @@ public final class SimulatedWalReceiver {
   }
 
   /** The server starts: it reads its settings, and connects. */
-  void started() {
+  void onServerStart() {
     timeout = readTimeout();
     upstream = server.settings().upstream();
     connectSoon();
   }
 
   private Duration readTimeout() {
-    String written = server.settings().receiverTimeout();
-    return written == null
+    String setting = server.settings().receiverTimeout();
+    return setting == null
         ? TIMEOUT
-        : Duration.of(Long.parseLong(written.replace("us", "")), ChronoUnit.MICROS);
+        : Duration.of(Long.parseLong(setting.replace("us", "")), ChronoUnit.MICROS);
   }
 
   private void connect() {
-    if (!server.recovers() || upstream.isEmpty() || connection != null) {
+    if (!server.isRecovering() || upstream.isEmpty() || connection != null) {
       return;
     }
     connecting = true;
-    nextAttempt = scheduler.now() + RETRY.toNanos();
-    int mine = ++attempt;
-    int life = server.lives();
-    SimulatedServer primary = server.happenings().server(upstream);
+    nextAttemptNanos = scheduler.now() + RETRY_INTERVAL.toNanos();
+    int attemptId = ++attempt;
+    int generation = server.generation();
+    SimulatedServer primary = server.eventListener().server(upstream);
     network.send(
         server.name(),
         upstream,
         () ->
             primary.arrive(
-                primary.lives(),
-                () -> primary.senders().accept(server, life, mine),
-                () -> refused(primary, life, mine)));
+                primary.generation(),
+                () -> primary.senders().accept(server, generation, attemptId),
+                () -> onRefused(primary, generation, attemptId)));
   }
 
   /** Nothing listens there, or it holds another history. */
-  void refused(SimulatedServer primary, int life, int mine) {
+  void onRefused(SimulatedServer primary, int generation, int attemptId) {
     network.send(
-        primary.name(), server.name(), () -> server.arrive(life, () -> failed(mine), () -> {}));
+        primary.name(),
+        server.name(),
+        () -> server.arrive(generation, () -> onAttemptFailed(attemptId), () -> {}));
   }
 
-  private void failed(int mine) {
-    connecting = connecting && attempt != mine;
+  private void onAttemptFailed(int attemptId) {
+    connecting = connecting && attempt != attemptId;
   }
 
-  void connected(ReplicationConnection made, int mine) {
-    if (!server.recovers() || connection != null || attempt != mine) {
-      bye(made);
+  void onConnected(ReplicationConnection newConnection, int attemptId) {
+    if (!server.isRecovering() || connection != null || attempt != attemptId) {
+      sendDisconnect(newConnection);
       return;
     }
     connecting = false;
-    connection = made;
-    streamsSince = scheduler.now();
-    heard(made);
-    acknowledge(made);
+    connection = newConnection;
+    streamingSince = scheduler.now();
+    onMessage(newConnection);
+    acknowledge(newConnection);
   }
 
-  void received(ReplicationConnection from, int first, List<WalRecord> rows) {
+  void onRowsReceived(ReplicationConnection from, int first, List<WalRecord> rows) {
     if (connection != from) {
       return;
     }
@@ -128,29 +130,31 @@ public final class SimulatedWalReceiver {
       return;
     }
     server.wal().receive(first, rows);
-    heard(from);
+    onMessage(from);
     acknowledge(from);
     server.senders().send();
   }
 
-  void heard(ReplicationConnection from) {
+  void onMessage(ReplicationConnection from) {
     if (connection == from) {
-      lastMessage = scheduler.now();
-      asked = false;
+      lastMessageNanos = scheduler.now();
+      keepaliveRequested = false;
     }
   }
 
   private void acknowledge(ReplicationConnection to) {
-    int flushed = server.wal().size();
-    SimulatedServer primary = to.from();
+    int flushedRows = server.wal().size();
+    SimulatedServer primary = to.sender();
     network.send(
         server.name(),
         primary.name(),
-        () -> primary.arrive(to.fromLife(), () -> primary.senders().reply(to, flushed), () -> {}));
+        () ->
+            primary.arrive(
+                to.senderGeneration(), () -> primary.senders().onReply(to, flushedRows), () -> {}));
   }
 
-  void lost(ReplicationConnection by) {
-    if (connection == by) {
+  void onConnectionLost(ReplicationConnection lostConnection) {
+    if (connection == lostConnection) {
       connection = null;
       connectSoon();
     }
@@ -160,26 +164,30 @@ public final class SimulatedWalReceiver {
   void stop() {
     attempt++;
     connecting = false;
-    ReplicationConnection ended = connection;
+    ReplicationConnection closedConnection = connection;
     connection = null;
-    if (ended != null) {
-      bye(ended);
+    if (closedConnection != null) {
+      sendDisconnect(closedConnection);
     }
   }
 
-  private void bye(ReplicationConnection ended) {
-    SimulatedServer primary = ended.from();
+  private void sendDisconnect(ReplicationConnection closedConnection) {
+    SimulatedServer primary = closedConnection.sender();
     network.send(
         server.name(),
         primary.name(),
-        () -> primary.arrive(ended.fromLife(), () -> primary.senders().gone(ended), () -> {}));
+        () ->
+            primary.arrive(
+                closedConnection.senderGeneration(),
+                () -> primary.senders().removeConnection(closedConnection),
+                () -> {}));
   }
 
-  void hostSaysBye() {
+  void closeOnProcessExit() {
     stop();
   }
 
-  void forget() {
+  void clearConnection() {
     connection = null;
     connecting = false;
     attempt++;
@@ -189,22 +197,24 @@ public final class SimulatedWalReceiver {
   void tick() {
     ReplicationConnection now = connection;
     if (now == null) {
-      if (scheduler.now() >= nextAttempt) {
+      if (scheduler.now() >= nextAttemptNanos) {
         connect();
       }
       return;
     }
-    long silence = scheduler.now() - lastMessage;
-    if (silence >= timeout.toNanos()) {
+    long silenceNanos = scheduler.now() - lastMessageNanos;
+    if (silenceNanos >= timeout.toNanos()) {
       stop();
       connectSoon();
-    } else if (silence >= timeout.toNanos() / 2 && !asked) {
-      asked = true;
-      SimulatedServer primary = now.from();
+    } else if (silenceNanos >= timeout.toNanos() / 2 && !keepaliveRequested) {
+      keepaliveRequested = true;
+      SimulatedServer primary = now.sender();
       network.send(
           server.name(),
           primary.name(),
-          () -> primary.arrive(now.fromLife(), () -> primary.senders().signOfLife(now), () -> {}));
+          () ->
+              primary.arrive(
+                  now.senderGeneration(), () -> primary.senders().sendKeepalive(now), () -> {}));
     }
   }
 
@@ -215,7 +225,7 @@ public final class SimulatedWalReceiver {
 
   /** Since when it has streamed without a break; meaningless while it does not. */
   public long streamsSince() {
-    return streamsSince;
+    return streamingSince;
   }
 
   public boolean streaming() {
@@ -225,14 +235,14 @@ public final class SimulatedWalReceiver {
   /** True when it streams from the present life of that server. */
   public boolean streamsFrom(SimulatedServer other) {
     return connection != null
-        && connection.from() == other
-        && connection.fromLife() == other.lives();
+        && connection.sender() == other
+        && connection.senderGeneration() == other.generation();
   }
 
   @Override
   public String toString() {
     ReplicationConnection now = connection;
-    return now == null ? (connecting ? "connecting" : "none") : "from " + now.from().name();
+    return now == null ? (connecting ? "connecting" : "none") : "from " + now.sender().name();
   }
 
   /**
@@ -246,10 +256,10 @@ public final class SimulatedWalReceiver {
     }
     return new ServerState.Receiver(
         "streaming",
-        now.from().name(),
+        now.sender().name(),
         5432,
         server.timeline(),
-        Duration.ofNanos(scheduler.now() - lastMessage),
-        BEGINNING.plusNanos(lastMessage));
+        Duration.ofNanos(scheduler.now() - lastMessageNanos),
+        START_TIME.plusNanos(lastMessageNanos));
   }
 }

@@ -20,8 +20,8 @@ public record SynchronousNames(int count, boolean any, List<String> names) {
   public static final SynchronousNames NONE = new SynchronousNames(0, false, List.of());
 
   /** No standby is ever named so: no commit is acknowledged. */
-  static SynchronousNames nobody(String whom) {
-    return any(1, List.of("\"failover-dashboard: nobody, " + whom + "\""));
+  static SynchronousNames blockingAllCommits(String owner) {
+    return any(1, List.of("\"failover-dashboard: nobody, " + owner + "\""));
   }
 
   public SynchronousNames {
@@ -52,18 +52,19 @@ public record SynchronousNames(int count, boolean any, List<String> names) {
   /**
    * How many rows are held by as many standbys as a commit waits for.
    *
-   * @param flushed of each standby that streams now: how many rows it holds
+   * @param flushedByStandby of each standby that streams now: how many rows it holds
    */
-  int replicated(Map<String, Integer> flushed) {
-    List<Integer> listed = names.stream().map(flushed::get).filter(Objects::nonNull).toList();
-    if (listed.size() < count) {
+  int replicatedRows(Map<String, Integer> flushedByStandby) {
+    List<Integer> listedPositions =
+        names.stream().map(flushedByStandby::get).filter(Objects::nonNull).toList();
+    if (listedPositions.size() < count) {
       return 0;
     }
-    Stream<Integer> deciding =
+    Stream<Integer> quorumPositions =
         any
-            ? listed.stream().sorted(Comparator.reverseOrder()).limit(count)
-            : listed.stream().limit(count);
-    return deciding.min(Comparator.naturalOrder()).orElse(0);
+            ? listedPositions.stream().sorted(Comparator.reverseOrder()).limit(count)
+            : listedPositions.stream().limit(count);
+    return quorumPositions.min(Comparator.naturalOrder()).orElse(0);
   }
 
   /** Parses an empty or managed setting. */

@@ -11,7 +11,7 @@ import org.failoverdashboard.common.postgres.Lsn;
  * all that the other holds before it.
  */
 final class Wal {
-  private static final long BEGINNING = 0x3000000;
+  private static final long START_LSN = 0x3000000;
   private static final long ROW_BYTES = 0x80;
 
   private final List<WalRecord> rows = new ArrayList<>();
@@ -25,24 +25,24 @@ final class Wal {
     return rows.size();
   }
 
-  Lsn end() {
+  Lsn endLsn() {
     return lsn(rows.size());
   }
 
   static Lsn lsn(int size) {
-    return new Lsn(BEGINNING + size * ROW_BYTES);
+    return new Lsn(START_LSN + size * ROW_BYTES);
   }
 
   void append(WalRecord walRecord) {
     rows.add(walRecord);
   }
 
-  boolean holds(WalRecord walRecord, int index) {
+  boolean containsAt(WalRecord walRecord, int index) {
     return index < rows.size() && rows.get(index) == walRecord;
   }
 
   /** The server left recovery: whatever follows is on another timeline. */
-  void fork() {
+  void startNewTimeline() {
     timeline++;
   }
 
@@ -51,34 +51,34 @@ final class Wal {
     StringBuilder lines = new StringBuilder();
     int before = 1;
     for (int index = 0; index < rows.size(); index++) {
-      int here = rows.get(index).timeline();
-      if (here != before) {
+      int rowTimeline = rows.get(index).timeline();
+      if (rowTimeline != before) {
         lines.append("%d\t%s\tno recovery target specified\n".formatted(before, lsn(index)));
-        before = here;
+        before = rowTimeline;
       }
     }
     return lines.toString();
   }
 
   /** Loses its last rows. */
-  void truncate(int lost) {
-    rows.subList(Math.max(0, rows.size() - lost), rows.size()).clear();
+  void truncate(int rowCount) {
+    rows.subList(Math.max(0, rows.size() - rowCount), rows.size()).clear();
   }
 
   /** True when everything here is there as well, so that it may be streamed from there. */
   boolean isPrefixOf(Wal other) {
     return rows.isEmpty()
-        || (other.timeline >= timeline && other.holds(rows.getLast(), rows.size() - 1));
+        || (other.timeline >= timeline && other.containsAt(rows.getLast(), rows.size() - 1));
   }
 
-  List<WalRecord> from(int index) {
+  List<WalRecord> recordsFrom(int index) {
     return List.copyOf(rows.subList(Math.min(index, rows.size()), rows.size()));
   }
 
   /** Takes over what follows on what is here already. */
-  void receive(int from, List<WalRecord> received) {
-    for (int index = rows.size(); index - from < received.size() && index >= from; index++) {
-      rows.add(received.get(index - from));
+  void receive(int from, List<WalRecord> records) {
+    for (int index = rows.size(); index - from < records.size() && index >= from; index++) {
+      rows.add(records.get(index - from));
     }
     if (!rows.isEmpty()) {
       timeline = Math.max(timeline, rows.getLast().timeline());

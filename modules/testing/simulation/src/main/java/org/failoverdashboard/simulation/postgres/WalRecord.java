@@ -6,24 +6,24 @@ package org.failoverdashboard.simulation.postgres;
 public final class WalRecord {
   private final long id;
   private final int timeline;
-  private final String what;
+  private final String label;
 
-  WalRecord(long id, int timeline, String what) {
+  WalRecord(long id, int timeline, String label) {
     this.id = id;
     this.timeline = timeline;
-    this.what = what;
+    this.label = label;
   }
 
   public int timeline() {
     return timeline;
   }
 
-  boolean is(String other) {
-    return what.equals(other);
+  boolean hasLabel(String other) {
+    return label.equals(other);
   }
 
   @Override
   public String toString() {
-    return what + "#" + id + "@" + timeline;
+    return label + "#" + id + "@" + timeline;
   }
 }

@@ -27,22 +27,24 @@ public final class WalSenders {
   }
 
   /** A standby asks for a stream; it gets one only if it is a copy of what is here. */
-  void accept(SimulatedServer standby, int itsLife, int attempt) {
+  void accept(SimulatedServer standby, int standbyGeneration, int attempt) {
     if (!standby.wal().isPrefixOf(server.wal())) {
-      standby.receiver().refused(server, itsLife, attempt);
+      standby.receiver().onRefused(server, standbyGeneration, attempt);
       return;
     }
-    int has = standby.wal().size();
+    int standbyRows = standby.wal().size();
     ReplicationConnection connection =
-        new ReplicationConnection(server, standby, itsLife, has, scheduler.now());
+        new ReplicationConnection(server, standby, standbyGeneration, standbyRows, scheduler.now());
     connections.add(connection);
     network.send(
         server.name(),
         standby.name(),
         () ->
             standby.arrive(
-                itsLife, () -> standby.receiver().connected(connection, attempt), () -> {}));
-    server.commits().release();
+                standbyGeneration,
+                () -> standby.receiver().onConnected(connection, attempt),
+                () -> {}));
+    server.commits().releaseReplicated();
   }
 
   /** Sends what is new to everybody. */
@@ -51,38 +53,40 @@ public final class WalSenders {
   }
 
   private void send(ReplicationConnection connection) {
-    if (connection.busy() || connection.sent() == server.wal().size() || !server.works()) {
+    if (connection.isBusy() || connection.sentRows() == server.wal().size() || !server.works()) {
       return;
     }
     deliver(connection);
   }
 
   /** Also what the receiver has already, when it asks for a sign of life. */
-  void signOfLife(ReplicationConnection connection) {
+  void sendKeepalive(ReplicationConnection connection) {
     if (connections.contains(connection)) {
-      SimulatedServer standby = connection.to();
+      SimulatedServer standby = connection.receiver();
       network.send(
           server.name(),
           standby.name(),
           () ->
               standby.arrive(
-                  connection.toLife(), () -> standby.receiver().heard(connection), () -> {}));
+                  connection.receiverGeneration(),
+                  () -> standby.receiver().onMessage(connection),
+                  () -> {}));
     }
   }
 
   private void deliver(ReplicationConnection connection) {
-    int from = connection.sent();
-    List<WalRecord> rows = server.wal().from(from);
-    SimulatedServer standby = connection.to();
-    connection.send(server.wal().size(), scheduler.now());
+    int from = connection.sentRows();
+    List<WalRecord> rows = server.wal().recordsFrom(from);
+    SimulatedServer standby = connection.receiver();
+    connection.markSent(server.wal().size(), scheduler.now());
     network.send(
         server.name(),
         standby.name(),
         () -> {
-          connection.delivered();
+          connection.markDelivered();
           standby.arrive(
-              connection.toLife(),
-              () -> standby.receiver().received(connection, from, rows),
+              connection.receiverGeneration(),
+              () -> standby.receiver().onRowsReceived(connection, from, rows),
               () -> {});
           if (connections.contains(connection)) {
             send(connection);
@@ -91,66 +95,68 @@ public final class WalSenders {
   }
 
   /** A standby says how far it has everything on disk. */
-  void reply(ReplicationConnection connection, int upTo) {
+  void onReply(ReplicationConnection connection, int flushedRows) {
     if (!connections.contains(connection)) {
       return;
     }
-    connection.replied(upTo, scheduler.now());
-    server.commits().release();
+    connection.recordReply(flushedRows, scheduler.now());
+    server.commits().releaseReplicated();
     send(connection);
   }
 
-  void gone(ReplicationConnection connection) {
+  void removeConnection(ReplicationConnection connection) {
     connections.remove(connection);
   }
 
   void tick() {
     long limit = scheduler.now() - SENDER_TIMEOUT.toNanos();
-    connections.removeIf(connection -> connection.lastReply() < limit);
+    connections.removeIf(connection -> connection.lastReplyNanos() < limit);
   }
 
   /** The kernel closes the connections of a killed server. */
-  void hostSaysBye() {
+  void closeOnProcessExit() {
     for (ReplicationConnection connection : connections) {
-      SimulatedServer standby = connection.to();
+      SimulatedServer standby = connection.receiver();
       network.send(
           server.name(),
           standby.name(),
           () ->
               standby.arrive(
-                  connection.toLife(), () -> standby.receiver().lost(connection), () -> {}));
+                  connection.receiverGeneration(),
+                  () -> standby.receiver().onConnectionLost(connection),
+                  () -> {}));
     }
   }
 
-  void forget() {
+  void clearConnections() {
     connections.clear();
   }
 
   /** How many rows each standby holds that streams now. */
-  Map<String, Integer> flushed() {
-    Map<String, Integer> flushed = new LinkedHashMap<>();
-    connections.forEach(
-        connection -> flushed.merge(connection.to().name(), connection.flushed(), Math::max));
-    return flushed;
+  Map<String, Integer> flushedByStandby() {
+    Map<String, Integer> flushedByStandby = new LinkedHashMap<>();
+    connections.forEach(connection ->
+        flushedByStandby.merge(connection.receiver().name(), connection.flushedRows(), Math::max));
+    return flushedByStandby;
   }
 
   /** As {@code pg_stat_replication} shows them. */
   public List<Sender> view() {
     SynchronousNames names = server.settings().synchronous();
-    return connections.stream().map(connection -> view(connection, names)).toList();
+    return connections.stream().map(connection -> toSenderState(connection, names)).toList();
   }
 
-  private static Sender view(ReplicationConnection connection, SynchronousNames names) {
-    boolean counts = names.count() > 0 && names.names().contains(connection.to().name());
-    var flushed = Wal.lsn(connection.flushed());
+  private static Sender toSenderState(ReplicationConnection connection, SynchronousNames names) {
+    boolean synchronous = names.count() > 0 && names.names().contains(connection.receiver().name());
+    var flushLsn = Wal.lsn(connection.flushedRows());
     return new Sender(
-        connection.to().name(),
+        connection.receiver().name(),
         "streaming",
-        counts ? (names.any() ? "quorum" : "sync") : "async",
-        Wal.lsn(connection.sent()),
-        flushed,
-        flushed,
-        flushed,
-        connection.roundTrip() < 0 ? null : Duration.ofNanos(connection.roundTrip()));
+        synchronous ? (names.any() ? "quorum" : "sync") : "async",
+        Wal.lsn(connection.sentRows()),
+        flushLsn,
+        flushLsn,
+        flushLsn,
+        connection.roundTripNanos() < 0 ? null : Duration.ofNanos(connection.roundTripNanos()));
   }
 }

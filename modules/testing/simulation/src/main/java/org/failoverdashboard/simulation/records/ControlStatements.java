@@ -45,7 +45,7 @@ public final class ControlStatements {
     this.termsCompared = termsCompared;
   }
 
-  private boolean held(ControlTables tables, String holder, long token) {
+  private boolean holdsLease(ControlTables tables, String holder, long token) {
     return !tokensChecked || tables.held(holder, token);
   }
 
@@ -57,19 +57,19 @@ public final class ControlStatements {
       Decision decision,
       String holder,
       long token) {
-    ControlTables.ClusterRow row = tables.row(preFailoverTopology.cluster().id());
+    ControlTables.ClusterRow row = tables.rowForUpdate(preFailoverTopology.cluster().id());
     Cluster now = row.cluster();
     boolean next =
         !termsCompared
             || now.term() == preFailoverTopology.cluster().term() && !running(tables, now.id());
-    boolean ours =
+    boolean allowed =
         next
             && !now.paused()
             && now.quorumRevision() <= preFailoverTopology.cluster().quorumRevision();
-    if (!ours || !held(tables, holder, token)) {
+    if (!allowed || !holdsLease(tables, holder, token)) {
       return false;
     }
-    row.raiseTerm();
+    row.incrementTerm();
     NodeId target = target(decision);
     tables
         .failovers()
@@ -85,28 +85,29 @@ public final class ControlStatements {
 
   /** What was ordered and nobody has begun. */
   public List<PendingOperation> waiting(ControlTables tables) {
-    return tables.orders().stream()
-        .filter(ordered -> find(tables, ordered.id()).isEmpty())
+    return tables.pendingOperations().stream()
+        .filter(operation -> find(tables, operation.id()).isEmpty())
         .toList();
   }
 
-  public boolean refuse(ControlTables tables, PendingOperation ordered, String holder, long token) {
-    boolean ours = find(tables, ordered.id()).isEmpty() && held(tables, holder, token);
-    return ours && tables.refused(ordered);
+  public boolean refuse(
+      ControlTables tables, PendingOperation operation, String holder, long token) {
+    boolean allowed = find(tables, operation.id()).isEmpty() && holdsLease(tables, holder, token);
+    return allowed && tables.markRefused(operation);
   }
 
   public boolean adopt(
       ControlTables tables, Cluster cluster, NodeId primary, String holder, long token) {
-    ControlTables.ClusterRow row = tables.row(cluster.id());
-    boolean ours =
+    ControlTables.ClusterRow row = tables.rowForUpdate(cluster.id());
+    boolean allowed =
         row.cluster().term() == cluster.term()
             && Objects.equals(row.cluster().primary(), cluster.primary())
             && !row.cluster().paused();
-    if (running(tables, cluster.id()) || !ours || !held(tables, holder, token)) {
+    if (running(tables, cluster.id()) || !allowed || !holdsLease(tables, holder, token)) {
       return false;
     }
-    row.raiseTerm();
-    row.primary(primary);
+    row.incrementTerm();
+    row.setPrimary(primary);
     books.published(row.cluster(), primary, "adopted by " + holder);
     return true;
   }
@@ -116,21 +117,21 @@ public final class ControlStatements {
       FailoverClaim claim,
       Map<FailoverStep, List<Node>> steps,
       String holder) {
-    FailoverRow row = running(tables, claim, holder).orElse(null);
+    FailoverRow row = findRunning(tables, claim, holder).orElse(null);
     if (row == null) {
       return false;
     }
-    steps.forEach((step, nodes) -> nodes.forEach(node -> row.intend(step, node.id(), null)));
+    steps.forEach((step, nodes) -> nodes.forEach(node -> row.recordIntent(step, node.id(), null)));
     return true;
   }
 
   public boolean intendCut(
       ControlTables tables, FailoverClaim claim, Map<Node, String> upstreams, String holder) {
-    FailoverRow row = running(tables, claim, holder).orElse(null);
+    FailoverRow row = findRunning(tables, claim, holder).orElse(null);
     if (row == null) {
       return false;
     }
-    upstreams.forEach((node, upstream) -> row.intend(FailoverStep.CUT, node.id(), upstream));
+    upstreams.forEach((node, upstream) -> row.recordIntent(FailoverStep.CUT, node.id(), upstream));
     return true;
   }
 
@@ -139,31 +140,31 @@ public final class ControlStatements {
   }
 
   public boolean publish(
-      ControlTables tables, FailoverClaim claim, Node primary, boolean nothingLost, String holder) {
-    ControlTables.ClusterRow row = tables.row(claim.electorate().cluster().id());
-    FailoverRow failover = running(tables, claim, holder).orElse(null);
+      ControlTables tables, FailoverClaim claim, Node primary, boolean lossless, String holder) {
+    ControlTables.ClusterRow row = tables.rowForUpdate(claim.electorate().cluster().id());
+    FailoverRow failover = findRunning(tables, claim, holder).orElse(null);
     if (failover == null || row.cluster().term() != claim.term()) {
       return false;
     }
-    failover.published(nothingLost);
-    row.primary(primary.id());
+    failover.markPublished(lossless);
+    row.setPrimary(primary.id());
     books.published(row.cluster(), primary.id(), "published by " + holder);
     return true;
   }
 
-  public boolean end(ControlTables tables, FailoverClaim claim, String how, String holder) {
-    FailoverRow row = running(tables, claim, holder).orElse(null);
+  public boolean end(ControlTables tables, FailoverClaim claim, String endState, String holder) {
+    FailoverRow row = findRunning(tables, claim, holder).orElse(null);
     if (row == null) {
       return false;
     }
-    row.end(how, tables.now());
-    books.ended(claim.electorate().cluster(), claim.term(), how);
+    row.end(endState, tables.now());
+    books.ended(claim.electorate().cluster(), claim.term(), endState);
     return true;
   }
 
   public boolean awaitsStandby(ControlTables tables, FailoverClaim claim, String holder) {
-    Optional<FailoverRow> row = running(tables, claim, holder);
-    row.ifPresent(FailoverRow::awaitStandby);
+    Optional<FailoverRow> row = findRunning(tables, claim, holder);
+    row.ifPresent(FailoverRow::markAwaitingStandby);
     return row.isPresent();
   }
 
@@ -180,7 +181,7 @@ public final class ControlStatements {
             && now.version() == cluster.version()
             && !now.paused()
             && !running(tables, now.id())
-            && held(tables, holder, token)
+            && holdsLease(tables, holder, token)
             && (quorum == null || now.quorumRevision() < quorum.revision());
     if (allowed) {
       tables.change(now.withLatest(quorum));
@@ -189,14 +190,14 @@ public final class ControlStatements {
   }
 
   public boolean intendFence(
-      ControlTables tables, Cluster cluster, Node stray, String holder, long token) {
-    return correct(tables, cluster, FailoverStep.FENCE, stray, holder, token);
+      ControlTables tables, Cluster cluster, Node strayPrimary, String holder, long token) {
+    return recordCorrection(tables, cluster, FailoverStep.FENCE, strayPrimary, holder, token);
   }
 
   public boolean intendFollow(
       ControlTables tables, Cluster cluster, Node standby, String holder, long token) {
     return !running(tables, cluster.id())
-        && correct(tables, cluster, FailoverStep.REPOINT, standby, holder, token);
+        && recordCorrection(tables, cluster, FailoverStep.REPOINT, standby, holder, token);
   }
 
   public boolean confirmFollow(
@@ -208,7 +209,7 @@ public final class ControlStatements {
     return recorded;
   }
 
-  private boolean correct(
+  private boolean recordCorrection(
       ControlTables tables,
       Cluster cluster,
       FailoverStep step,
@@ -216,31 +217,32 @@ public final class ControlStatements {
       String holder,
       long token) {
     Cluster now = tables.cluster(cluster.id());
-    boolean ours = now.term() == cluster.term() && !now.paused();
-    if (!ours || node.id().equals(now.primary()) || !held(tables, holder, token)) {
+    boolean allowed = now.term() == cluster.term() && !now.paused();
+    if (!allowed || node.id().equals(now.primary()) || !holdsLease(tables, holder, token)) {
       return false;
     }
-    tables.intend(cluster.id(), step, node.id());
+    tables.recordIntent(cluster.id(), step, node.id());
     return true;
   }
 
   /** Whether that primary was replaced while that standby was away, which nobody turned since. */
   public boolean missedReplacement(
-      ControlTables tables, ClusterId cluster, NodeId replaced, NodeId standby) {
-    List<FailoverRow> all =
+      ControlTables tables, ClusterId cluster, NodeId replacedPrimary, NodeId standby) {
+    List<FailoverRow> clusterFailovers =
         tables.failovers().stream()
             .filter(row -> row.preFailoverTopology.cluster().id().equals(cluster))
             .toList();
-    long turned =
-        all.stream()
+    long lastRepointTerm =
+        clusterFailovers.stream()
             .filter(row ->
-                row.intends(FailoverStep.REPOINT, standby)
-                    || row.completed() && row.preFailoverTopology.oldPrimary().equals(standby))
+                row.hasIntent(FailoverStep.REPOINT, standby)
+                    || row.isCompleted() && row.preFailoverTopology.oldPrimary().equals(standby))
             .mapToLong(row -> row.term)
-            .reduce(tables.pointedIn(standby), Math::max);
-    return all.stream()
-        .filter(row -> row.completed() && row.preFailoverTopology.oldPrimary().equals(replaced))
-        .anyMatch(row -> row.term > turned);
+            .reduce(tables.repointTerm(standby), Math::max);
+    return clusterFailovers.stream()
+        .filter(row ->
+            row.isCompleted() && row.preFailoverTopology.oldPrimary().equals(replacedPrimary))
+        .anyMatch(row -> row.term > lastRepointTerm);
   }
 
   /** What it streamed from while all was calm: in no world anybody turns a standby by hand. */
@@ -256,7 +258,7 @@ public final class ControlStatements {
   public Set<Integer> ambiguousTimelines(ControlTables tables, ClusterId cluster) {
     return tables.failovers().stream()
         .filter(row -> row.preFailoverTopology.cluster().id().equals(cluster))
-        .filter(row -> !row.passedOver().isEmpty())
+        .filter(row -> !row.skippedCandidates().isEmpty())
         .map(row -> row.preFailoverTopology.timeline() + 1)
         .collect(Collectors.toSet());
   }
@@ -264,17 +266,17 @@ public final class ControlStatements {
   public boolean undone(ControlTables tables, ClusterId cluster, long term) {
     return tables.failovers().stream()
         .filter(row -> row.preFailoverTopology.cluster().id().equals(cluster))
-        .anyMatch(row -> row.term == term && row.abandoned());
+        .anyMatch(row -> row.term == term && row.isAbandoned());
   }
 
   public Set<Integer> timelinesLeftWhole(ControlTables tables, ClusterId cluster) {
     return tables.failovers().stream()
         .filter(row -> row.preFailoverTopology.cluster().id().equals(cluster))
-        .filter(FailoverRow::completed)
+        .filter(FailoverRow::isCompleted)
         .collect(
             Collectors.groupingBy(
                 row -> row.preFailoverTopology.timeline(),
-                Collectors.reducing(true, FailoverRow::nothingLost, Boolean::logicalAnd)))
+                Collectors.reducing(true, FailoverRow::isLossless, Boolean::logicalAnd)))
         .entrySet()
         .stream()
         .filter(Map.Entry::getValue)
@@ -284,19 +286,20 @@ public final class ControlStatements {
 
   /** Whom each failover that has not ended is about to promote. */
   public Map<ClusterId, NodeId> promoting(ControlTables tables) {
-    Map<ClusterId, NodeId> promoting = new LinkedHashMap<>();
+    Map<ClusterId, NodeId> promotingByCluster = new LinkedHashMap<>();
     tables.failovers().stream()
-        .filter(FailoverRow::running)
+        .filter(FailoverRow::isRunning)
         .forEach(row ->
             row.progress()
                 .promotingNode()
-                .ifPresent(node -> promoting.put(row.preFailoverTopology.cluster().id(), node)));
-    return promoting;
+                .ifPresent(
+                    node -> promotingByCluster.put(row.preFailoverTopology.cluster().id(), node)));
+    return promotingByCluster;
   }
 
   public Set<ClusterId> failingOver(ControlTables tables) {
     return tables.failovers().stream()
-        .filter(FailoverRow::running)
+        .filter(FailoverRow::isRunning)
         .map(row -> row.preFailoverTopology.cluster().id())
         .collect(Collectors.toSet());
   }
@@ -304,37 +307,37 @@ public final class ControlStatements {
   /** Those that have begun and not ended, to be carried on under that token. */
   public List<FailoverClaim> running(ControlTables tables, long token) {
     return tables.failovers().stream()
-        .filter(FailoverRow::running)
+        .filter(FailoverRow::isRunning)
         .map(row ->
             new FailoverClaim(
-                row.id, row.incident, row.term, electorate(tables, row), token, row.target))
+                row.id, row.incident, row.term, currentTopology(tables, row), token, row.target))
         .toList();
   }
 
   /** With the cluster as it is now. */
-  private static PreFailoverTopology electorate(ControlTables tables, FailoverRow row) {
-    PreFailoverTopology then = row.preFailoverTopology;
+  private static PreFailoverTopology currentTopology(ControlTables tables, FailoverRow row) {
+    PreFailoverTopology recordedTopology = row.preFailoverTopology;
     return new PreFailoverTopology(
-        tables.cluster(then.cluster().id()),
-        then.oldPrimary(),
-        then.database(),
-        then.position(),
-        then.timeline(),
-        then.waited(),
-        then.mayLive(),
-        then.order());
+        tables.cluster(recordedTopology.cluster().id()),
+        recordedTopology.oldPrimary(),
+        recordedTopology.database(),
+        recordedTopology.position(),
+        recordedTopology.timeline(),
+        recordedTopology.waited(),
+        recordedTopology.mayLive(),
+        recordedTopology.order());
   }
 
   public Map<ClusterId, Duration> sinceLast(ControlTables tables) {
     Map<ClusterId, Long> last = new LinkedHashMap<>();
     tables.failovers().stream()
-        .filter(row -> row.completed() && row.target == null)
+        .filter(row -> row.isCompleted() && row.target == null)
         .forEach(
             row -> last.merge(row.preFailoverTopology.cluster().id(), row.endedAt(), Math::max));
-    Map<ClusterId, Duration> since = new LinkedHashMap<>();
-    last.forEach(
-        (cluster, at) -> since.put(cluster, Duration.ofNanos(Math.max(0, tables.now() - at))));
-    return since;
+    Map<ClusterId, Duration> elapsedByCluster = new LinkedHashMap<>();
+    last.forEach((cluster, atNanos) ->
+        elapsedByCluster.put(cluster, Duration.ofNanos(Math.max(0, tables.now() - atNanos))));
+    return elapsedByCluster;
   }
 
   /** Whether a failover of that cluster has begun and not ended. */
@@ -346,14 +349,15 @@ public final class ControlStatements {
   public int runningOf(ControlTables tables, ClusterId cluster) {
     return (int)
         tables.failovers().stream()
-            .filter(row -> row.running() && row.preFailoverTopology.cluster().id().equals(cluster))
+            .filter(
+                row -> row.isRunning() && row.preFailoverTopology.cluster().id().equals(cluster))
             .count();
   }
 
   /** Whether a failover that replaces that primary has begun and not ended. */
   public boolean replacing(ControlTables tables, NodeId primary) {
     return tables.failovers().stream()
-        .anyMatch(row -> row.running() && row.preFailoverTopology.oldPrimary().equals(primary));
+        .anyMatch(row -> row.isRunning() && row.preFailoverTopology.oldPrimary().equals(primary));
   }
 
   /**
@@ -364,81 +368,84 @@ public final class ControlStatements {
   public List<RejoinCandidate> leftovers(ControlTables tables) {
     Map<NodeId, FailoverRow> last = new HashMap<>();
     tables.failovers().stream()
-        .filter(FailoverRow::completed)
+        .filter(FailoverRow::isCompleted)
         .forEach(row -> last.put(row.preFailoverTopology.oldPrimary(), row));
     List<RejoinCandidate> left =
         tables.failovers().stream()
-            .filter(FailoverRow::completed)
+            .filter(FailoverRow::isCompleted)
             .filter(row -> !running(tables, row.preFailoverTopology.cluster().id()))
-            .flatMap(row -> leftovers(tables, row, last))
-            .filter(rejoinCandidate -> !rejoinedAlready(tables, rejoinCandidate))
+            .flatMap(row -> rejoinCandidates(tables, row, last))
+            .filter(rejoinCandidate -> !hasRejoined(tables, rejoinCandidate))
             .toList();
-    Stream<RejoinCandidate> fenced =
-        tables.fenced().entrySet().stream()
+    Stream<RejoinCandidate> fencedCandidates =
+        tables.fencedNodes().entrySet().stream()
             .filter(entry -> !running(tables, entry.getValue()))
             .filter(entry -> left.stream().noneMatch(it -> it.node().equals(entry.getKey())))
-            .map(entry -> fenced(tables.cluster(entry.getValue()), entry.getKey()));
-    return Stream.concat(left.stream(), fenced).toList();
+            .map(entry -> fencedCandidate(tables.cluster(entry.getValue()), entry.getKey()));
+    return Stream.concat(left.stream(), fencedCandidates).toList();
   }
 
-  private static RejoinCandidate fenced(Cluster now, NodeId node) {
+  private static RejoinCandidate fencedCandidate(Cluster now, NodeId node) {
     NodeId primary = Objects.requireNonNull(now.primary());
     return new RejoinCandidate(null, null, now.id(), now.term(), primary, node, false, false);
   }
 
-  private static Stream<RejoinCandidate> leftovers(
+  private static Stream<RejoinCandidate> rejoinCandidates(
       ControlTables tables, FailoverRow row, Map<NodeId, FailoverRow> last) {
-    NodeId old = row.preFailoverTopology.oldPrimary();
-    Stream<RejoinCandidate> replaced =
-        last.get(old) == row
-            ? Stream.of(leftover(tables, row, old, false, row.awaitsStandby()))
+    NodeId oldPrimary = row.preFailoverTopology.oldPrimary();
+    Stream<RejoinCandidate> replacedCandidates =
+        last.get(oldPrimary) == row
+            ? Stream.of(rejoinCandidate(tables, row, oldPrimary, false, row.awaitsStandby()))
             : Stream.empty();
-    Stream<RejoinCandidate> passedOver =
-        row.passedOver().stream()
+    Stream<RejoinCandidate> skippedCandidates =
+        row.skippedCandidates().stream()
             .filter(node -> !last.containsKey(node) || last.get(node).term <= row.term)
-            .map(node -> leftover(tables, row, node, true, false));
-    return Stream.concat(replaced, passedOver);
+            .map(node -> rejoinCandidate(tables, row, node, true, false));
+    return Stream.concat(replacedCandidates, skippedCandidates);
   }
 
-  private static RejoinCandidate leftover(
-      ControlTables tables, FailoverRow row, NodeId node, boolean passedOver, boolean awaited) {
+  private static RejoinCandidate rejoinCandidate(
+      ControlTables tables, FailoverRow row, NodeId node, boolean skipped, boolean awaited) {
     ClusterId cluster = row.preFailoverTopology.cluster().id();
     Cluster now = tables.cluster(cluster);
     NodeId primary = Objects.requireNonNull(now.primary());
     return new RejoinCandidate(
-        row.id, row.incident, cluster, now.term(), primary, node, passedOver, awaited);
+        row.id, row.incident, cluster, now.term(), primary, node, skipped, awaited);
   }
 
-  private boolean rejoinedAlready(ControlTables tables, RejoinCandidate rejoinCandidate) {
+  private boolean hasRejoined(ControlTables tables, RejoinCandidate rejoinCandidate) {
     return find(tables, Objects.requireNonNull(rejoinCandidate.failover()))
-        .filter(row -> row.rejoined(rejoinCandidate.node()))
+        .filter(row -> row.hasRejoined(rejoinCandidate.node()))
         .isPresent();
   }
 
-  public boolean markCommitsResumed(ControlTables tables, UUID failover) {
-    return find(tables, failover).map(FailoverRow::resumeCommits).orElse(false);
+  public boolean markCommitsResumed(ControlTables tables, UUID failoverId) {
+    return find(tables, failoverId).map(FailoverRow::resumeCommits).orElse(false);
   }
 
   public boolean rejoined(ControlTables tables, RejoinCandidate rejoinCandidate) {
-    boolean fenced = tables.fenced().remove(rejoinCandidate.node()) != null;
-    UUID failover = rejoinCandidate.failover();
-    return failover == null
-        ? fenced
-        : find(tables, failover).map(row -> row.rejoin(rejoinCandidate.node())).orElse(false);
+    boolean wasFenced = tables.fencedNodes().remove(rejoinCandidate.node()) != null;
+    UUID failoverId = rejoinCandidate.failover();
+    return failoverId == null
+        ? wasFenced
+        : find(tables, failoverId)
+            .map(row -> row.markRejoined(rejoinCandidate.node()))
+            .orElse(false);
   }
 
   /** For the books: whether that step of the cluster's latest term was recorded as intended. */
   public boolean intended(ControlTables tables, ClusterId cluster, FailoverStep step, NodeId node) {
-    return tables.intends(cluster, step, node)
+    return tables.hasIntent(cluster, step, node)
         || tables.failovers().stream()
             .filter(row -> row.preFailoverTopology.cluster().id().equals(cluster))
-            .anyMatch(row -> row.intends(step, node));
+            .anyMatch(row -> row.hasIntent(step, node));
   }
 
-  private Optional<FailoverRow> running(ControlTables tables, FailoverClaim claim, String holder) {
+  private Optional<FailoverRow> findRunning(
+      ControlTables tables, FailoverClaim claim, String holder) {
     return find(tables, claim.id())
-        .filter(FailoverRow::running)
-        .filter(row -> held(tables, holder, claim.token()));
+        .filter(FailoverRow::isRunning)
+        .filter(row -> holdsLease(tables, holder, claim.token()));
   }
 
   private static Optional<FailoverRow> find(ControlTables tables, UUID id) {
@@ -448,11 +455,12 @@ public final class ControlStatements {
   /** Who is told of every change of the records: the world, which keeps the books. */
   public interface Books {
     /** A failover exists from now on. */
-    void claimed(PreFailoverTopology preFailoverTopology, long term, String rule, String observer);
+    void claimed(
+        PreFailoverTopology preFailoverTopology, long term, String rule, String instanceName);
 
     /** Another node is named the primary. */
-    void published(Cluster cluster, NodeId primary, String why);
+    void published(Cluster cluster, NodeId primary, String reason);
 
-    void ended(Cluster cluster, long term, String how);
+    void ended(Cluster cluster, long term, String endState);
   }
 }

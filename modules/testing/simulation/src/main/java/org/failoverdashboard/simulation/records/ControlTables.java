@@ -24,17 +24,17 @@ import org.jspecify.annotations.Nullable;
 /** The contents of the simulated control database. */
 public final class ControlTables {
   /** A vote older than this no longer counts. */
-  private static final Duration FRESH = Duration.ofSeconds(2);
+  private static final Duration MAX_VOTE_AGE = Duration.ofSeconds(2);
 
   private record Cast(InstanceVote vote, NodeId about, long at) {}
 
   /** What was ordered and not begun by then is not done any more. */
-  private static final Duration EXPIRES = Duration.ofSeconds(20);
+  private static final Duration OPERATION_EXPIRY = Duration.ofSeconds(20);
 
   private record Order(PendingOperation ordered, long expiresAt) {}
 
   /** An observer that has not said for so long that it runs is silent. */
-  private static final Duration SILENT = Duration.ofSeconds(3);
+  private static final Duration INSTANCE_TIMEOUT = Duration.ofSeconds(3);
 
   private record Present(String region, long at) {}
 
@@ -42,22 +42,22 @@ public final class ControlTables {
   private record Correction(ClusterId cluster, FailoverStep step, NodeId node) {}
 
   private final LongSupplier clock;
-  private long changes;
+  private long changeCount;
   private final LeaseRow lease = new LeaseRow();
   private final Map<ClusterId, ClusterRow> clusters = new LinkedHashMap<>();
   private final Map<ClusterId, Map<String, Cast>> votes = new LinkedHashMap<>();
   private final List<FailoverRow> failovers = new ArrayList<>();
   private final Map<ClusterId, RecordedIncident> incidents = new LinkedHashMap<>();
-  private final List<Order> orders = new ArrayList<>();
+  private final List<Order> operations = new ArrayList<>();
   private final Set<Correction> corrections = new LinkedHashSet<>();
 
   /** Those that were fenced outside of a failover, and were not seen back since. */
-  private final Map<NodeId, ClusterId> fenced = new LinkedHashMap<>();
+  private final Map<NodeId, ClusterId> fencedNodes = new LinkedHashMap<>();
 
   /** The term in which each lost standby was pointed to the primary last. */
-  private final Map<NodeId, Long> pointed = new LinkedHashMap<>();
+  private final Map<NodeId, Long> repointTerms = new LinkedHashMap<>();
 
-  private final Map<String, Present> observers = new LinkedHashMap<>();
+  private final Map<String, Present> instances = new LinkedHashMap<>();
 
   /**
    * @param clock of its own host, in ns; it may jump
@@ -84,32 +84,35 @@ public final class ControlTables {
 
   /** Grows whenever a cluster's row may have been changed. */
   public long changes() {
-    return changes;
+    return changeCount;
   }
 
   /** An operator changes something. */
-  public void change(Cluster changed) {
-    row(changed.id()).change(changed);
+  public void change(Cluster updatedCluster) {
+    rowForUpdate(updatedCluster.id()).update(updatedCluster);
   }
 
   /** An operator requests something. */
-  public void order(PendingOperation ordered) {
-    orders.add(new Order(ordered, now() + EXPIRES.toNanos()));
+  public void order(PendingOperation operation) {
+    operations.add(new Order(operation, now() + OPERATION_EXPIRY.toNanos()));
   }
 
   /** Those that were not refused and have not expired. */
-  List<PendingOperation> orders() {
-    return orders.stream().filter(order -> order.expiresAt() > now()).map(Order::ordered).toList();
+  List<PendingOperation> pendingOperations() {
+    return operations.stream()
+        .filter(entry -> entry.expiresAt() > now())
+        .map(Order::ordered)
+        .toList();
   }
 
   /** True for the first who says so. */
-  boolean refused(PendingOperation ordered) {
-    return orders.removeIf(order -> order.ordered().id().equals(ordered.id()));
+  boolean markRefused(PendingOperation operation) {
+    return operations.removeIf(entry -> entry.ordered().id().equals(operation.id()));
   }
 
   /** To change it. */
-  ClusterRow row(ClusterId id) {
-    changes++;
+  ClusterRow rowForUpdate(ClusterId id) {
+    changeCount++;
     return Objects.requireNonNull(clusters.get(id));
   }
 
@@ -118,7 +121,7 @@ public final class ControlTables {
   }
 
   public void forgetRunning() {
-    failovers.removeIf(FailoverRow::running);
+    failovers.removeIf(FailoverRow::isRunning);
   }
 
   public long renewLease(String holder, Duration ttl) {
@@ -126,42 +129,44 @@ public final class ControlTables {
   }
 
   public boolean held(String holder, long token) {
-    return lease.heldBy(holder, token, now());
+    return lease.isHeldBy(holder, token, now());
   }
 
-  void intend(ClusterId cluster, FailoverStep step, NodeId node) {
+  void recordIntent(ClusterId cluster, FailoverStep step, NodeId node) {
     corrections.add(new Correction(cluster, step, node));
     if (step == FailoverStep.FENCE) {
-      fenced.put(node, cluster);
+      fencedNodes.put(node, cluster);
     }
   }
 
   void confirmFollow(NodeId standby, long term) {
-    pointed.put(standby, term);
+    repointTerms.put(standby, term);
   }
 
   /** 0 where it never was. */
-  long pointedIn(NodeId standby) {
-    return pointed.getOrDefault(standby, 0L);
+  long repointTerm(NodeId standby) {
+    return repointTerms.getOrDefault(standby, 0L);
   }
 
-  Map<NodeId, ClusterId> fenced() {
-    return fenced;
+  Map<NodeId, ClusterId> fencedNodes() {
+    return fencedNodes;
   }
 
-  boolean intends(ClusterId cluster, FailoverStep step, NodeId node) {
+  boolean hasIntent(ClusterId cluster, FailoverStep step, NodeId node) {
     // Whoever is pointed to the primary may get back what it had.
-    FailoverStep recorded = step == FailoverStep.RESTORE ? FailoverStep.REPOINT : step;
-    return corrections.contains(new Correction(cluster, recorded, node));
+    FailoverStep recordedStep = step == FailoverStep.RESTORE ? FailoverStep.REPOINT : step;
+    return corrections.contains(new Correction(cluster, recordedStep, node));
   }
 
   /** An observer says that it runs, and where; it is told who else has said so. */
-  public List<SnapshotFactory.KnownInstance> runs(String observer, String region) {
-    observers.put(observer, new Present(region, now()));
-    return observers.entrySet().stream()
+  public List<SnapshotFactory.KnownInstance> runs(String instanceName, String region) {
+    instances.put(instanceName, new Present(region, now()));
+    return instances.entrySet().stream()
         .map(it ->
             new SnapshotFactory.KnownInstance(
-                it.getKey(), it.getValue().region(), it.getValue().at() < now() - SILENT.toNanos()))
+                it.getKey(),
+                it.getValue().region(),
+                it.getValue().at() < now() - INSTANCE_TIMEOUT.toNanos()))
         .toList();
   }
 
@@ -170,7 +175,7 @@ public final class ControlTables {
   }
 
   public boolean ended(UUID incident) {
-    return incidents.values().removeIf(open -> open.id().equals(incident));
+    return incidents.values().removeIf(openIncident -> openIncident.id().equals(incident));
   }
 
   public List<RecordedIncident> incidents() {
@@ -178,29 +183,32 @@ public final class ControlTables {
   }
 
   /** Of which clusters another observer has lately lost the primary. */
-  public Set<ClusterId> suspectedByOthersThan(String observer) {
-    Set<ClusterId> suspected = new LinkedHashSet<>();
+  public Set<ClusterId> suspectedByOthersThan(String instanceName) {
+    Set<ClusterId> suspectedClusters = new LinkedHashSet<>();
     votes.forEach((cluster, cast) -> {
-      if (cast.values().stream().anyMatch(vote -> suspects(vote, observer))) {
-        suspected.add(cluster);
+      if (cast.values().stream().anyMatch(vote -> isSuspicionFromOther(vote, instanceName))) {
+        suspectedClusters.add(cluster);
       }
     });
-    return suspected;
+    return suspectedClusters;
   }
 
-  private boolean suspects(Cast cast, String observer) {
-    return !cast.vote().observer().equals(observer)
-        && cast.at() > now() - FRESH.toNanos()
+  private boolean isSuspicionFromOther(Cast cast, String instanceName) {
+    return !cast.vote().observer().equals(instanceName)
+        && cast.at() > now() - MAX_VOTE_AGE.toNanos()
         && cast.vote().diagnosis().primaryLost();
   }
 
   /** Votes about another node do not count. */
   public List<InstanceVote> castAndRead(
-      ClusterId cluster, NodeId about, String observer, Diagnosis.Kind diagnosis) {
+      ClusterId cluster, NodeId subjectNode, String instanceName, Diagnosis.Kind diagnosis) {
     Map<String, Cast> cast = votes.computeIfAbsent(cluster, key -> new LinkedHashMap<>());
-    cast.put(observer + " " + about, new Cast(new InstanceVote(observer, diagnosis), about, now()));
+    cast.put(
+        instanceName + " " + subjectNode,
+        new Cast(new InstanceVote(instanceName, diagnosis), subjectNode, now()));
     return cast.values().stream()
-        .filter(vote -> vote.about().equals(about) && vote.at() > now() - FRESH.toNanos())
+        .filter(
+            vote -> vote.about().equals(subjectNode) && vote.at() > now() - MAX_VOTE_AGE.toNanos())
         .map(Cast::vote)
         .toList();
   }
@@ -212,19 +220,19 @@ public final class ControlTables {
     private long expiresAt = Long.MIN_VALUE;
 
     /** The token of whoever may lead now; 0 when it is another. */
-    long renew(String asking, Duration ttl, long now) {
-      boolean held = expiresAt > now;
-      if (held && !holder.equals(asking)) {
+    long renew(String requester, Duration ttl, long now) {
+      boolean active = expiresAt > now;
+      if (active && !holder.equals(requester)) {
         return 0;
       }
-      token = held ? token : token + 1;
-      holder = asking;
+      token = active ? token : token + 1;
+      holder = requester;
       expiresAt = now + ttl.toNanos();
       return token;
     }
 
-    boolean heldBy(String asking, long withToken, long now) {
-      return holder.equals(asking) && token == withToken && expiresAt > now;
+    boolean isHeldBy(String requester, long expectedToken, long now) {
+      return holder.equals(requester) && token == expectedToken && expiresAt > now;
     }
   }
 
@@ -240,15 +248,15 @@ public final class ControlTables {
       return cluster;
     }
 
-    void change(Cluster changed) {
-      cluster = changed;
+    void update(Cluster updatedCluster) {
+      cluster = updatedCluster;
     }
 
-    void raiseTerm() {
+    void incrementTerm() {
       cluster = cluster.withTerm(cluster.term() + 1, cluster.primary());
     }
 
-    void primary(@Nullable NodeId primary) {
+    void setPrimary(@Nullable NodeId primary) {
       cluster = cluster.withTerm(cluster.term(), primary);
     }
   }

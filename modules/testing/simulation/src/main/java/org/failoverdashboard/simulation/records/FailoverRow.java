@@ -25,11 +25,11 @@ final class FailoverRow {
   final @Nullable NodeId target;
   private final Map<Taken, Intent> intents = new LinkedHashMap<>();
   private String state = "RUNNING";
-  private long orders;
+  private long intentCount;
   private long endedAt;
-  private final Set<NodeId> rejoined = new HashSet<>();
+  private final Set<NodeId> rejoinedNodes = new HashSet<>();
   private boolean awaitsStandby;
-  private boolean nothingLost;
+  private boolean lossless;
 
   /**
    * @param target of a switchover; null for a failover
@@ -47,15 +47,15 @@ final class FailoverRow {
     this.target = target;
   }
 
-  boolean running() {
+  boolean isRunning() {
     return state.equals("RUNNING");
   }
 
-  boolean completed() {
+  boolean isCompleted() {
     return state.equals("COMPLETED");
   }
 
-  boolean abandoned() {
+  boolean isAbandoned() {
     return state.equals("ABANDONED");
   }
 
@@ -63,27 +63,27 @@ final class FailoverRow {
     return endedAt;
   }
 
-  void end(String how, long now) {
-    state = how;
+  void end(String endState, long now) {
+    state = endState;
     endedAt = now;
   }
 
   /** An upstream that was kept before stays. */
-  void intend(FailoverStep step, NodeId node, @Nullable String upstream) {
-    long order = ++orders;
+  void recordIntent(FailoverStep step, NodeId node, @Nullable String upstream) {
+    long sequence = ++intentCount;
     intents.merge(
         new Taken(step, node),
-        new Intent(upstream, order),
-        (before, now) -> new Intent(before.upstream(), order));
+        new Intent(upstream, sequence),
+        (before, now) -> new Intent(before.upstream(), sequence));
   }
 
-  boolean intends(FailoverStep step, NodeId node) {
+  boolean hasIntent(FailoverStep step, NodeId node) {
     return intents.containsKey(new Taken(step, node));
   }
 
   FailoverProgress progress() {
     Map<NodeId, String> upstreams = new LinkedHashMap<>();
-    NodeId promoting = null;
+    NodeId promotingNode = null;
     boolean fencing = false;
     long last = 0;
     for (Map.Entry<Taken, Intent> entry : intents.entrySet()) {
@@ -94,53 +94,53 @@ final class FailoverRow {
       }
       fencing |= entry.getKey().step() == FailoverStep.FENCE;
       if (entry.getKey().step() == FailoverStep.PROMOTE && intent.order() > last) {
-        promoting = node;
+        promotingNode = node;
         last = intent.order();
       }
     }
-    long promoted = last;
+    long promotionSequence = last;
     boolean heldBack =
-        promoting != null
+        promotingNode != null
             && intents.entrySet().stream()
                 .anyMatch(entry ->
                     entry.getKey().step() == FailoverStep.RESTORE
-                        && entry.getValue().order() > promoted);
-    return new FailoverProgress(promoting, fencing, upstreams, heldBack);
+                        && entry.getValue().order() > promotionSequence);
+    return new FailoverProgress(promotingNode, fencing, upstreams, heldBack);
   }
 
-  void published(boolean withAll) {
-    nothingLost = withAll;
+  void markPublished(boolean withoutLoss) {
+    lossless = withoutLoss;
   }
 
-  boolean nothingLost() {
-    return nothingLost;
+  boolean isLossless() {
+    return lossless;
   }
 
-  void awaitStandby() {
+  void markAwaitingStandby() {
     awaitsStandby = true;
   }
 
   boolean resumeCommits() {
-    boolean waited = awaitsStandby;
+    boolean wasWaiting = awaitsStandby;
     awaitsStandby = false;
-    return waited;
+    return wasWaiting;
   }
 
   boolean awaitsStandby() {
     return awaitsStandby;
   }
 
-  boolean rejoined(NodeId node) {
-    return rejoined.contains(node);
+  boolean hasRejoined(NodeId node) {
+    return rejoinedNodes.contains(node);
   }
 
   /** True for the first who says so. */
-  boolean rejoin(NodeId node) {
-    return rejoined.add(node);
+  boolean markRejoined(NodeId node) {
+    return rejoinedNodes.add(node);
   }
 
   /** Those that were promoted before the last one. */
-  List<NodeId> passedOver() {
+  List<NodeId> skippedCandidates() {
     NodeId last = progress().promoting();
     return intents.keySet().stream()
         .filter(taken -> taken.step() == FailoverStep.PROMOTE && !taken.node().equals(last))

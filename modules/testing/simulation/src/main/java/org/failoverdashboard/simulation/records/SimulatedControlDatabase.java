@@ -45,9 +45,9 @@ public final class SimulatedControlDatabase {
   }
 
   /** Asks something that changes nothing. */
-  public <T> T read(SimulatedProcess asking, Function<ControlTables, T> question)
+  public <T> T read(SimulatedProcess caller, Function<ControlTables, T> query)
       throws SimulatedDatabaseException, InterruptedException {
-    return ask(asking, false, question, TIMEOUT);
+    return execute(caller, false, query, TIMEOUT);
   }
 
   /**
@@ -55,56 +55,53 @@ public final class SimulatedControlDatabase {
    *
    * @throws SimulatedDatabaseException also when it was changed and the answer got lost
    */
-  public <T> T write(SimulatedProcess asking, Function<ControlTables, T> change)
+  public <T> T write(SimulatedProcess caller, Function<ControlTables, T> update)
       throws SimulatedDatabaseException, InterruptedException {
-    return write(asking, change, TIMEOUT);
+    return write(caller, update, TIMEOUT);
   }
 
   /** Writes for whoever does not wait so long. */
-  public <T> T write(SimulatedProcess asking, Function<ControlTables, T> change, Duration timeout)
+  public <T> T write(SimulatedProcess caller, Function<ControlTables, T> update, Duration timeout)
       throws SimulatedDatabaseException, InterruptedException {
-    return ask(asking, true, change, timeout);
+    return execute(caller, true, update, timeout);
   }
 
-  private <T> T ask(
-      SimulatedProcess asking,
-      boolean writes,
-      Function<ControlTables, T> question,
-      Duration timeout)
+  private <T> T execute(
+      SimulatedProcess caller, boolean isWrite, Function<ControlTables, T> query, Duration timeout)
       throws SimulatedDatabaseException, InterruptedException {
-    asking.call();
-    Promise<Answer<T>> answered = new Promise<>(asking);
-    network.send(asking.name(), HOST, () -> arrived(asking, writes, question, answered));
+    caller.call();
+    Promise<Answer<T>> response = new Promise<>(caller);
+    network.send(caller.name(), HOST, () -> handleRequest(caller, isWrite, query, response));
     Answer<T> answer =
-        answered
+        response
             .await(timeout)
             .orElseThrow(() ->
                 new SimulatedDatabaseException("no answer for " + timeout.toMillis() + " ms"));
     return answer.value().orElseThrow(() -> new SimulatedDatabaseException(answer.failure()));
   }
 
-  private <T> void arrived(
-      SimulatedProcess asking,
-      boolean writes,
-      Function<ControlTables, T> question,
-      Promise<Answer<T>> answered) {
+  private <T> void handleRequest(
+      SimulatedProcess caller,
+      boolean isWrite,
+      Function<ControlTables, T> query,
+      Promise<Answer<T>> response) {
     long delay = phase == Phase.SLOW ? scheduler.random().nextLong(6_000_000_000L) : 200_000;
     scheduler.afterNanos(
         delay,
         () -> {
-          Answer<T> answer = carryOut(writes, question);
-          network.send(HOST, asking.name(), () -> answered.complete(answer));
+          Answer<T> answer = runQuery(isWrite, query);
+          network.send(HOST, caller.name(), () -> response.complete(answer));
         });
   }
 
-  private <T> Answer<T> carryOut(boolean writes, Function<ControlTables, T> question) {
+  private <T> Answer<T> runQuery(boolean isWrite, Function<ControlTables, T> query) {
     return switch (phase) {
       case DOWN -> new Answer<>(Optional.empty(), "connection refused");
       case READ_ONLY ->
-          writes
+          isWrite
               ? new Answer<>(Optional.empty(), "cannot execute in a read-only transaction")
-              : new Answer<>(Optional.of(question.apply(tables)), "");
-      case UP, SLOW -> new Answer<>(Optional.of(question.apply(tables)), "");
+              : new Answer<>(Optional.of(query.apply(tables)), "");
+      case UP, SLOW -> new Answer<>(Optional.of(query.apply(tables)), "");
     };
   }
 }

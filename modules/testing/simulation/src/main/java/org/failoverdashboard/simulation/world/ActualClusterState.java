@@ -9,7 +9,7 @@ import org.failoverdashboard.simulation.postgres.SimulatedServer;
 /** The actual state of a simulated cluster, regardless of what instances observe. */
 final class ActualClusterState implements ClusterInvariantChecker.Ground {
   /** Longer than any observation or lease may be old when it is acted on. */
-  private static final Duration LONG = Duration.ofSeconds(8);
+  private static final Duration MIN_STABLE_DURATION = Duration.ofSeconds(8);
 
   private final SimulationRun simulationRun;
   private final ClusterSpec spec;
@@ -52,24 +52,28 @@ final class ActualClusterState implements ClusterInvariantChecker.Ground {
   }
 
   @Override
-  public String witnessAgainst(SimulatedServer primary, String observer) {
-    String host = observer.substring(0, observer.indexOf('#'));
-    boolean wellForLong = worksForLong(primary) && primary.takesWrites() && !primary.wedged();
-    return !wellForLong
+  public String witnessAgainst(SimulatedServer primary, String instanceName) {
+    String host = instanceName.substring(0, instanceName.indexOf('#'));
+    boolean stablyHealthy = isStable(primary) && primary.takesWrites() && !primary.wedged();
+    return !stablyHealthy
         ? ""
         : spec.names().stream()
             .map(simulationRun::server)
-            .filter(standby -> standby != primary && standby.standby() && worksForLong(standby))
+            .filter(standby -> standby != primary && standby.standby() && isStable(standby))
             .filter(standby -> standby.receiver().streamsFrom(primary))
-            .filter(standby -> standby.receiver().streamsSince() <= now() - LONG.toNanos())
+            .filter(standby ->
+                standby.receiver().streamsSince() <= now() - MIN_STABLE_DURATION.toNanos())
             .map(SimulatedServer::name)
-            .filter(name -> simulationRun.network().openFor(LONG, name, primary.name()))
-            .filter(name -> simulationRun.network().openFor(LONG, name, host))
+            .filter(
+                name -> simulationRun.network().openFor(MIN_STABLE_DURATION, name, primary.name()))
+            .filter(name -> simulationRun.network().openFor(MIN_STABLE_DURATION, name, host))
             .findFirst()
             .orElse("");
   }
 
-  private boolean worksForLong(SimulatedServer server) {
-    return server.works() && !server.rejecting() && server.worksSince() <= now() - LONG.toNanos();
+  private boolean isStable(SimulatedServer server) {
+    return server.works()
+        && !server.rejecting()
+        && server.worksSince() <= now() - MIN_STABLE_DURATION.toNanos();
   }
 }

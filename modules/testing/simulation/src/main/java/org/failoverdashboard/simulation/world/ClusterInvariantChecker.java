@@ -19,39 +19,39 @@ import org.jspecify.annotations.Nullable;
 final class ClusterInvariantChecker {
   /** A commit that a client may rely on. */
   private record Acknowledged(WalRecord row, int index, String by) {
-    boolean in(SimulatedServer server) {
+    boolean isStoredOn(SimulatedServer server) {
       return server.holds(row, index);
     }
   }
 
   /** The rule of a switchover. */
-  private static final String SWITCHOVER = "switchover-ordered";
+  private static final String SWITCHOVER_RULE = "switchover-ordered";
 
   /** For so long a server must have been there again before it counts as never gone. */
-  private static final Duration RETURNED = Duration.ofSeconds(10);
+  private static final Duration RECENT_RESTART_WINDOW = Duration.ofSeconds(10);
 
   private final ClusterSpec spec;
   private final Ground ground;
   private final List<Acknowledged> acknowledged = new ArrayList<>();
 
   /** Those that an operator restored to an older state, and has take writes of another history. */
-  private final Set<SimulatedServer> restored = new HashSet<>();
+  private final Set<SimulatedServer> restoredServers = new HashSet<>();
 
-  private SimulatedServer head;
-  private SimulatedServer promoting;
-  private Cluster recorded;
+  private SimulatedServer lastPromoted;
+  private SimulatedServer promotingServer;
+  private Cluster recordedCluster;
   private long term;
 
   /** Who was published last. To name a primary is to intend that it has its writers. */
-  private @Nullable NodeId named;
+  private @Nullable NodeId publishedPrimary;
 
   private long promotedInTerm;
   private boolean switchover;
-  private boolean faulted;
-  private boolean outOfHands;
-  private boolean refused;
-  private long diverged;
-  private long lost;
+  private boolean faultInjected;
+  private boolean changedManually;
+  private boolean refusalReported;
+  private long divergedRows;
+  private long lostRows;
 
   /** What is true, whoever knows it. */
   interface Ground {
@@ -73,16 +73,16 @@ final class ClusterInvariantChecker {
      * A standby that has streamed from that primary for long without a break, and reached the
      * observer as long; empty when there is none.
      */
-    String witnessAgainst(SimulatedServer primary, String observer);
+    String witnessAgainst(SimulatedServer primary, String instanceName);
   }
 
   ClusterInvariantChecker(ClusterSpec spec, Ground ground) {
     this.spec = spec;
     this.ground = ground;
-    this.head = ground.server(spec.names().getFirst());
-    this.promoting = head;
-    this.recorded = spec.cluster();
-    this.term = recorded.term();
+    this.lastPromoted = ground.server(spec.names().getFirst());
+    this.promotingServer = lastPromoted;
+    this.recordedCluster = spec.cluster();
+    this.term = recordedCluster.term();
   }
 
   ClusterSpec spec() {
@@ -90,18 +90,18 @@ final class ClusterInvariantChecker {
   }
 
   /** The server whose history counts: the last one that was promoted. */
-  SimulatedServer head() {
-    return head;
+  SimulatedServer lastPromoted() {
+    return lastPromoted;
   }
 
   /** Rows that an old primary acknowledged beside the new one; only where loss is allowed. */
-  long diverged() {
-    return diverged;
+  long divergedRows() {
+    return divergedRows;
   }
 
   /** Acknowledged rows that the new primary did not hold; only where loss is allowed. */
-  long lost() {
-    return lost;
+  long lostRows() {
+    return lostRows;
   }
 
   int acknowledgedRows() {
@@ -109,30 +109,30 @@ final class ClusterInvariantChecker {
   }
 
   /** An operator was told why nothing is done. */
-  void refused() {
-    refused = true;
+  void markRefusalReported() {
+    refusalReported = true;
   }
 
   boolean wasChangedManually() {
-    return outOfHands || !restored.isEmpty();
+    return changedManually || !restoredServers.isEmpty();
   }
 
-  boolean toldOfRefusal() {
-    return refused;
+  boolean wasRefusalReported() {
+    return refusalReported;
   }
 
   /** From now on the cluster may be touched. */
-  void faulted() {
-    faulted = true;
+  void markFaultInjected() {
+    faultInjected = true;
   }
 
   /** From now on an operator answers for what is lost. */
-  void outOfHands() {
-    outOfHands = true;
+  void markChangedManually() {
+    changedManually = true;
   }
 
   /** The latest term was claimed by a switchover. */
-  boolean switchover() {
+  boolean isSwitchover() {
     return switchover;
   }
 
@@ -140,45 +140,50 @@ final class ClusterInvariantChecker {
    * Where nothing allows a loss there is none: with a synchronous quorum by the quorum, without one
    * since only switchovers replace the primary.
    */
-  private boolean promisesNoLoss() {
-    return spec.cluster().policy().maxLossBytes() == 0 && !outOfHands;
+  private boolean guaranteesNoLoss() {
+    return spec.cluster().policy().maxLossBytes() == 0 && !changedManually;
   }
 
   /** After every event. */
-  void look() {
+  void check() {
     Cluster now = ground.recorded();
-    if (now != recorded && now.term() < recorded.term()) {
+    if (now != recordedCluster && now.term() < recordedCluster.term()) {
       throw new InvariantViolation(
-          "terms-grow", "term " + now.term() + " follows " + recorded.term());
+          "terms-grow", "term " + now.term() + " follows " + recordedCluster.term());
     }
-    recorded = now;
+    recordedCluster = now;
   }
 
-  void acknowledged(SimulatedServer by, WalRecord walRecord, int index) {
-    if (by.settings().readOnly()) {
+  void onAcknowledged(SimulatedServer server, WalRecord walRecord, int index) {
+    if (server.settings().readOnly()) {
       throw new InvariantViolation(
-          "fenced", by.name() + " is fenced, and acknowledged " + walRecord);
+          "fenced", server.name() + " is fenced, and acknowledged " + walRecord);
     }
-    if (restored.contains(by)) {
-      diverged++;
+    if (restoredServers.contains(server)) {
+      divergedRows++;
       return;
     }
-    Acknowledged commit = new Acknowledged(walRecord, index, by.name());
-    if (commit.in(head)) {
+    Acknowledged commit = new Acknowledged(walRecord, index, server.name());
+    if (commit.isStoredOn(lastPromoted)) {
       acknowledged.add(commit);
       return;
     }
-    if (promisesNoLoss()) {
+    if (guaranteesNoLoss()) {
       throw new InvariantViolation(
           "one-primary",
-          by.name() + " acknowledged " + walRecord + ", which " + head.name() + " does not hold");
+          server.name()
+              + " acknowledged "
+              + walRecord
+              + ", which "
+              + lastPromoted.name()
+              + " does not hold");
     }
-    diverged++;
+    divergedRows++;
   }
 
-  void claimed(
-      PreFailoverTopology preFailoverTopology, long newTerm, String rule, String observer) {
-    untouched("a failover was claimed by rule " + rule);
+  void onClaimed(
+      PreFailoverTopology preFailoverTopology, long newTerm, String rule, String instanceName) {
+    requireFaultInjected("a failover was claimed by rule " + rule);
     if (newTerm != term + 1) {
       throw new InvariantViolation("terms-grow", "term " + newTerm + " follows " + term);
     }
@@ -187,17 +192,18 @@ final class ClusterInvariantChecker {
       throw new InvariantViolation(
           "one-failover", "term " + newTerm + " began before the last had ended");
     }
-    switchover = rule.equals(SWITCHOVER);
+    switchover = rule.equals(SWITCHOVER_RULE);
     if (rule.isBlank()) {
       throw new InvariantViolation("rule-named", "term " + newTerm + " has no rule");
     }
-    SimulatedServer old = ground.server(name(preFailoverTopology.oldPrimary()));
-    String witness = needsProof(preFailoverTopology) ? ground.witnessAgainst(old, observer) : "";
+    SimulatedServer oldPrimary = ground.server(name(preFailoverTopology.oldPrimary()));
+    String witness =
+        needsProof(preFailoverTopology) ? ground.witnessAgainst(oldPrimary, instanceName) : "";
     if (!witness.isEmpty()) {
       throw new InvariantViolation(
           "evidence",
           "a failover was claimed by %s while %s streams from %s, and could be asked"
-              .formatted(observer, witness, old.name()));
+              .formatted(instanceName, witness, oldPrimary.name()));
     }
   }
 
@@ -205,33 +211,33 @@ final class ClusterInvariantChecker {
     return !switchover && !preFailoverTopology.isOverridden("not-proved");
   }
 
-  void published(Cluster cluster, NodeId primary, String why) {
-    untouched(name(primary) + " was " + why);
+  void onPublished(Cluster cluster, NodeId primary, String reason) {
+    requireFaultInjected(name(primary) + " was " + reason);
     SimulatedServer server = ground.server(name(primary));
-    if (!outOfHands && !acknowledged.stream().allMatch(commit -> commit.in(server))) {
-      throw new InvariantViolation("followed", server.name() + " lacks rows, and was " + why);
+    if (!changedManually && !acknowledged.stream().allMatch(commit -> commit.isStoredOn(server))) {
+      throw new InvariantViolation("followed", server.name() + " lacks rows, and was " + reason);
     }
     if (cluster.term() < term) {
       throw new InvariantViolation("terms-grow", "term " + cluster.term() + " follows " + term);
     }
     term = cluster.term();
-    named = primary;
+    publishedPrimary = primary;
   }
 
-  void taken(FailoverStep step, SimulatedServer server) {
-    untouched(step + " was done to " + server.name());
+  void onStepTaken(FailoverStep step, SimulatedServer server) {
+    requireFaultInjected(step + " was done to " + server.name());
     Node node = node(server);
-    boolean givenBack = step == FailoverStep.RELEASE && node.id().equals(named);
-    if (!givenBack && !ground.intended(step, node.id())) {
+    boolean releasesPrimary = step == FailoverStep.RELEASE && node.id().equals(publishedPrimary);
+    if (!releasesPrimary && !ground.intended(step, node.id())) {
       throw new InvariantViolation(
           "intent-first", step + " of " + server.name() + " was never intended");
     }
-    respected(step.name(), server);
+    requireNotInMaintenance(step.name(), server);
   }
 
-  void fenced(SimulatedServer server) {
-    untouched(server.name() + " was fenced");
-    respected("fencing", server);
+  void onFenced(SimulatedServer server) {
+    requireFaultInjected(server.name() + " was fenced");
+    requireNotInMaintenance("fencing", server);
     Node node = node(server);
     if (!ground.intended(FailoverStep.FENCE, node.id())) {
       throw new InvariantViolation(
@@ -244,87 +250,90 @@ final class ClusterInvariantChecker {
     }
   }
 
-  void restored(SimulatedServer server) {
-    restored.add(server);
+  void onRestored(SimulatedServer server) {
+    restoredServers.add(server);
   }
 
   /** On its host an operator begins to make it a standby. */
-  void rejoins(SimulatedServer server) {
-    untouched(server.name() + " is made a standby");
-    restored.remove(server);
+  void onRejoinStarted(SimulatedServer server) {
+    requireFaultInjected(server.name() + " is made a standby");
+    restoredServers.remove(server);
     boolean primary = node(server).id().equals(ground.recorded().primary());
-    if (primary && server == head && server.takesWrites()) {
+    if (primary && server == lastPromoted && server.takesWrites()) {
       throw new InvariantViolation(
           "primary-kept", "the primary " + server.name() + " was made a standby");
     }
   }
 
-  private void respected(String what, SimulatedServer server) {
+  private void requireNotInMaintenance(String action, SimulatedServer server) {
     if (node(server).maintenance()) {
       throw new InvariantViolation(
-          "maintenance", what + " of " + server.name() + ", which is maintained");
+          "maintenance", action + " of " + server.name() + ", which is maintained");
     }
   }
 
-  void promotionBegins(SimulatedServer server, boolean byHand) {
-    if (byHand) {
-      outOfHands();
+  void onPromotionStarted(SimulatedServer server, boolean manual) {
+    if (manual) {
+      markChangedManually();
       return;
     }
-    respected("promotion", server);
+    requireNotInMaintenance("promotion", server);
     if (node(server).promotion() == Promotion.NEVER) {
       throw new InvariantViolation("never-promote", server.name() + " is promoted");
     }
-    if (promotedInTerm == term && promoting != server && neverGone(promoting)) {
+    if (promotedInTerm == term
+        && promotingServer != server
+        && hasRunContinuously(promotingServer)) {
       throw new InvariantViolation(
           "one-promotion",
           "%s is promoted in term %d, in which %s was, which is there"
-              .formatted(server.name(), term, promoting.name()));
+              .formatted(server.name(), term, promotingServer.name()));
     }
     if (spec.synchronous().count() == 0
         && !spec.cluster().policy().managesSynchronousStandbys()
         && spec.cluster().policy().maxLossBytes() == 0
         && !switchover
-        && !outOfHands) {
+        && !changedManually) {
       throw new InvariantViolation(
           "loss", server.name() + " is promoted, and nothing says what is lost");
     }
     promotedInTerm = term;
-    promoting = server;
+    promotingServer = server;
   }
 
-  private boolean neverGone(SimulatedServer server) {
+  private boolean hasRunContinuously(SimulatedServer server) {
     return server.life() == SimulatedServer.Life.RUNNING
-        && ground.now() - server.startedAt() > RETURNED.toNanos();
+        && ground.now() - server.startedAt() > RECENT_RESTART_WINDOW.toNanos();
   }
 
-  void promoted(SimulatedServer server) {
+  void onPromoted(SimulatedServer server) {
     for (Acknowledged commit : List.copyOf(acknowledged)) {
-      if (!commit.in(server)) {
-        if (promisesNoLoss()) {
+      if (!commit.isStoredOn(server)) {
+        if (guaranteesNoLoss()) {
           throw new InvariantViolation(
               "durable",
               commit.row() + ", acknowledged by " + commit.by() + ", is not on " + server.name());
         }
         acknowledged.remove(commit);
-        lost++;
+        lostRows++;
       }
     }
-    head = server;
+    lastPromoted = server;
   }
 
   /** At the end: whoever is published holds everything. */
-  void complete(SimulatedServer primary) {
+  void requireAllCommitsPresent(SimulatedServer primary) {
     for (Acknowledged commit : acknowledged) {
-      if (promisesNoLoss() && !commit.in(primary)) {
+      if (guaranteesNoLoss() && !commit.isStoredOn(primary)) {
         throw new InvariantViolation("durable", commit.row() + " is not on " + primary.name());
       }
     }
   }
 
-  private void untouched(String what) {
-    if (!faulted) {
-      throw new InvariantViolation("untouched", what + ", and nothing had happened to the cluster");
+  private void requireFaultInjected(String action) {
+    if (!faultInjected) {
+      throw new InvariantViolation(
+          "untouched", action + ", and nothing had happened to the cluster");
     }
   }
 

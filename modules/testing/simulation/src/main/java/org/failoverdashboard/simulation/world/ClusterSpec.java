@@ -24,10 +24,12 @@ public record ClusterSpec(Cluster cluster, SynchronousNames synchronous) {
 
   /** Of that many nodes, named {@code orders-1} and so on. */
   public static ClusterSpec of(
-      String name, int nodes, SynchronousNames synchronous, Policy policy) {
-    List<Node> all = IntStream.rangeClosed(1, nodes).mapToObj(i -> node(name + "-" + i)).toList();
+      String name, int nodeCount, SynchronousNames synchronous, Policy policy) {
+    List<Node> nodes =
+        IntStream.rangeClosed(1, nodeCount).mapToObj(i -> node(name + "-" + i)).toList();
     Cluster cluster =
-        new Cluster(new ClusterId(id(name)), name, policy, all, 1, all.getFirst().id(), false, 1);
+        new Cluster(
+            new ClusterId(id(name)), name, policy, nodes, 1, nodes.getFirst().id(), false, 1);
     return new ClusterSpec(cluster, synchronous);
   }
 
@@ -59,19 +61,19 @@ public record ClusterSpec(Cluster cluster, SynchronousNames synchronous) {
             .map(node ->
                 node.name().equals(name) ? node.with(promotion).withMaintenance(maintenance) : node)
             .toList();
-    return new ClusterSpec(with(cluster, nodes, cluster.paused()), synchronous);
+    return new ClusterSpec(withNodesAndPause(cluster, nodes, cluster.paused()), synchronous);
   }
 
   /** This cluster with its nodes in these regions, the primary's first. */
   public ClusterSpec over(String... regions) {
     List<Node> nodes =
         IntStream.range(0, regions.length)
-            .mapToObj(i -> standing(cluster.nodes().get(i), regions[i]))
+            .mapToObj(i -> withRegion(cluster.nodes().get(i), regions[i]))
             .toList();
-    return new ClusterSpec(with(cluster, nodes, cluster.paused()), synchronous);
+    return new ClusterSpec(withNodesAndPause(cluster, nodes, cluster.paused()), synchronous);
   }
 
-  private static Node standing(Node node, String region) {
+  private static Node withRegion(Node node, String region) {
     return new Node(
         node.id(),
         node.name(),
@@ -83,7 +85,7 @@ public record ClusterSpec(Cluster cluster, SynchronousNames synchronous) {
         node.maintenance());
   }
 
-  static Cluster with(Cluster cluster, List<Node> nodes, boolean paused) {
+  static Cluster withNodesAndPause(Cluster cluster, List<Node> nodes, boolean paused) {
     return new Cluster(
             cluster.id(),
             cluster.name(),

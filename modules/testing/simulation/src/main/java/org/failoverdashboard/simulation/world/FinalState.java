@@ -17,8 +17,9 @@ public enum FinalState {
 
   /** While the world may still settle by itself. */
   public static FinalState of(SimulationRun simulationRun) {
-    boolean all = simulationRun.books().stream().allMatch(books -> healthy(simulationRun, books));
-    return all ? HEALTHY : UNSETTLED;
+    boolean allHealthy =
+        simulationRun.checkers().stream().allMatch(checker -> isHealthy(simulationRun, checker));
+    return allHealthy ? HEALTHY : UNSETTLED;
   }
 
   /**
@@ -28,24 +29,29 @@ public enum FinalState {
    *     again
    */
   public static FinalState afterLong(SimulationRun simulationRun) {
-    for (ClusterInvariantChecker books : simulationRun.books()) {
-      if (simulationRun.statements().running(simulationRun.tables(), books.spec().cluster().id())) {
+    for (ClusterInvariantChecker checker : simulationRun.checkers()) {
+      if (simulationRun
+          .statements()
+          .running(simulationRun.tables(), checker.spec().cluster().id())) {
         throw new InvariantViolation(
-            "ends", "a failover of " + books.spec().cluster().name() + " does not end");
+            "ends", "a failover of " + checker.spec().cluster().name() + " does not end");
       }
     }
-    simulationRun.books().stream()
-        .filter(cluster -> writing(simulationRun, cluster))
+    simulationRun.checkers().stream()
+        .filter(cluster -> isWritable(simulationRun, cluster))
         .forEach(cluster -> requireStreaming(simulationRun, cluster));
-    List<ClusterInvariantChecker> without =
-        simulationRun.books().stream().filter(books -> !writing(simulationRun, books)).toList();
-    if (without.isEmpty()) {
+    List<ClusterInvariantChecker> unwritableClusters =
+        simulationRun.checkers().stream()
+            .filter(checker -> !isWritable(simulationRun, checker))
+            .toList();
+    if (unwritableClusters.isEmpty()) {
       return DEGRADED;
     }
-    for (ClusterInvariantChecker books : without) {
-      if (!books.toldOfRefusal()) {
+    for (ClusterInvariantChecker checker : unwritableClusters) {
+      if (!checker.wasRefusalReported()) {
         throw new InvariantViolation(
-            "told", books.spec().cluster().name() + " has no primary, and no reason was reported");
+            "told",
+            checker.spec().cluster().name() + " has no primary, and no reason was reported");
       }
     }
     return LEFT_TO_AN_OPERATOR;
@@ -59,12 +65,12 @@ public enum FinalState {
       SimulatedServer server = run.server(name);
       boolean inMaintenance =
           run.recorded(cluster.spec()).node(name).filter(Node::maintenance).isPresent();
-      boolean excused =
+      boolean exempt =
           inMaintenance
               || cluster.wasChangedManually()
               || (allowsLoss && run.isLeftToOperator(name));
       if (server != primary
-          && !excused
+          && !exempt
           && !(server.standby() && server.receiver().streamsFrom(primary))) {
         throw new InvariantViolation(
             "streams-again",
@@ -73,15 +79,17 @@ public enum FinalState {
     }
   }
 
-  private static boolean writing(SimulationRun simulationRun, ClusterInvariantChecker books) {
-    return simulationRun.published(books.spec()).takesWrites();
+  private static boolean isWritable(SimulationRun simulationRun, ClusterInvariantChecker checker) {
+    return simulationRun.published(checker.spec()).takesWrites();
   }
 
-  private static boolean healthy(SimulationRun simulationRun, ClusterInvariantChecker books) {
-    SimulatedServer primary = simulationRun.published(books.spec());
+  private static boolean isHealthy(SimulationRun simulationRun, ClusterInvariantChecker checker) {
+    SimulatedServer primary = simulationRun.published(checker.spec());
     return primary.takesWrites()
-        && !simulationRun.statements().running(simulationRun.tables(), books.spec().cluster().id())
-        && books.spec().names().stream()
+        && !simulationRun
+            .statements()
+            .running(simulationRun.tables(), checker.spec().cluster().id())
+        && checker.spec().names().stream()
             .map(simulationRun::server)
             .filter(server -> server != primary)
             .allMatch(server -> server.standby() && server.receiver().streamsFrom(primary));

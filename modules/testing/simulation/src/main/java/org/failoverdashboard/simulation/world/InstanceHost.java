@@ -12,20 +12,20 @@ import org.jspecify.annotations.Nullable;
 public final class InstanceHost {
   private final String host;
   private final Scheduler scheduler;
-  private final Supplier<InstanceEnvironment> surroundings;
-  private final BiConsumer<String, Throwable> broken;
+  private final Supplier<InstanceEnvironment> environment;
+  private final BiConsumer<String, Throwable> failureHandler;
   private @Nullable SimulatedInstance simulatedInstance;
-  private int runs;
+  private int runCount;
 
   InstanceHost(
       String host,
       Scheduler scheduler,
-      Supplier<InstanceEnvironment> surroundings,
-      BiConsumer<String, Throwable> broken) {
+      Supplier<InstanceEnvironment> environment,
+      BiConsumer<String, Throwable> failureHandler) {
     this.host = host;
     this.scheduler = scheduler;
-    this.surroundings = surroundings;
-    this.broken = broken;
+    this.environment = environment;
+    this.failureHandler = failureHandler;
   }
 
   public String host() {
@@ -57,8 +57,8 @@ public final class InstanceHost {
     if (running()) {
       return;
     }
-    SimulatedProcess process = new SimulatedProcess(host, scheduler, broken);
-    simulatedInstance = new SimulatedInstance(process, ++runs, surroundings.get());
+    SimulatedProcess process = new SimulatedProcess(host, scheduler, failureHandler);
+    simulatedInstance = new SimulatedInstance(process, ++runCount, environment.get());
     simulatedInstance.start();
   }
 

@@ -6,8 +6,8 @@ public final class InvariantViolation extends RuntimeException {
 
   private final String invariant;
 
-  InvariantViolation(String invariant, String what) {
-    super(invariant + ": " + what);
+  InvariantViolation(String invariant, String detail) {
+    super(invariant + ": " + detail);
     this.invariant = invariant;
   }
 

@@ -16,36 +16,36 @@ final class SimulatedClient {
   private final Scheduler scheduler;
   private final HostNetwork network;
   private final Supplier<SimulatedServer> target;
-  private final long pause;
-  private final boolean insists;
+  private final long pauseNanos;
+  private final boolean forceWrite;
   private int number;
 
   /**
    * @param host where it runs
-   * @param pause in ns between two rows, on average
-   * @param insists its role has a setting of its own, and writes where others may only read
+   * @param pauseNanos in ns between two rows, on average
+   * @param forceWrite its role has a setting of its own, and writes where others may only read
    */
   SimulatedClient(
       String host,
       Scheduler scheduler,
       HostNetwork network,
       Supplier<SimulatedServer> target,
-      long pause,
-      boolean insists) {
+      long pauseNanos,
+      boolean forceWrite) {
     this.host = host;
     this.scheduler = scheduler;
     this.network = network;
     this.target = target;
-    this.pause = pause;
-    this.insists = insists;
+    this.pauseNanos = pauseNanos;
+    this.forceWrite = forceWrite;
   }
 
   void start() {
-    scheduler.afterNanos(scheduler.random().nextLong(pause), this::write);
+    scheduler.afterNanos(scheduler.random().nextLong(pauseNanos), this::write);
   }
 
   private void write() {
-    int mine = ++number;
+    int writeNumber = ++number;
     SimulatedServer server = target.get();
     network.send(
         host,
@@ -56,17 +56,18 @@ final class SimulatedClient {
                 () ->
                     server.commit(
                         host,
-                        insists,
-                        acknowledged -> network.send(server.name(), host, () -> answered(mine))),
-                () -> network.send(server.name(), host, () -> answered(mine))));
-    scheduler.afterNanos(TIMEOUT, () -> next(mine));
+                        forceWrite,
+                        acknowledged ->
+                            network.send(server.name(), host, () -> onResponse(writeNumber))),
+                () -> network.send(server.name(), host, () -> onResponse(writeNumber))));
+    scheduler.afterNanos(TIMEOUT, () -> writeNext(writeNumber));
   }
 
-  private void answered(int which) {
-    scheduler.afterNanos(scheduler.random().nextLong(2 * pause), () -> next(which));
+  private void onResponse(int writeNumber) {
+    scheduler.afterNanos(scheduler.random().nextLong(2 * pauseNanos), () -> writeNext(writeNumber));
   }
 
-  private void next(int after) {
+  private void writeNext(int after) {
     if (after == number) {
       write();
     }

@@ -8,7 +8,7 @@ import org.failoverdashboard.simulation.postgres.SimulatedServer;
 
 /** Simulates the rejoin command, which rebuilds a former primary from a base backup. */
 final class SimulatedRejoinCommand implements RejoinAction {
-  private static final Duration TAKES = Duration.ofSeconds(2);
+  private static final Duration REJOIN_DURATION = Duration.ofSeconds(2);
 
   private final SimulationRun simulationRun;
 
@@ -17,31 +17,37 @@ final class SimulatedRejoinCommand implements RejoinAction {
   }
 
   @Override
-  public void begin(Request request, Consumer<Result> ended) {
+  public void begin(Request request, Consumer<Result> callback) {
     SimulatedServer server = simulationRun.server(request.node().name());
     simulationRun
         .scheduler()
-        .at(simulationRun.scheduler().now(), () -> begin(server, request.primary(), ended));
+        .at(
+            simulationRun.scheduler().now(),
+            () -> startRejoin(server, request.primary(), callback));
   }
 
-  private void begin(SimulatedServer server, Node primary, Consumer<Result> ended) {
-    if (server.life() == SimulatedServer.Life.DARK || !simulationRun.rejoins()) {
-      ended.accept(new Result(false, "the host does not answer"));
+  private void startRejoin(SimulatedServer server, Node primary, Consumer<Result> callback) {
+    if (server.life() == SimulatedServer.Life.DARK || !simulationRun.isRejoinEnabled()) {
+      callback.accept(new Result(false, "the host does not answer"));
       return;
     }
-    simulationRun.booksOf(server.name()).rejoins(server);
+    simulationRun.checkerFor(server.name()).onRejoinStarted(server);
     simulationRun.trace().add(server.name(), "gets a new base backup of " + primary.name());
     server.kill();
     simulationRun
         .scheduler()
-        .after(TAKES, () -> finish(server, simulationRun.server(primary.name()), ended));
+        .after(
+            REJOIN_DURATION,
+            () -> finishRejoin(server, simulationRun.server(primary.name()), callback));
   }
 
-  private void finish(SimulatedServer server, SimulatedServer primary, Consumer<Result> ended) {
-    boolean possible = primary.takesWrites() && server.life() == SimulatedServer.Life.STOPPED;
-    if (possible) {
+  private void finishRejoin(
+      SimulatedServer server, SimulatedServer primary, Consumer<Result> callback) {
+    boolean canRejoin = primary.takesWrites() && server.life() == SimulatedServer.Life.STOPPED;
+    if (canRejoin) {
       server.copyOf(primary);
     }
-    ended.accept(new Result(possible, possible ? "" : primary.name() + " gives no base backup"));
+    callback.accept(
+        new Result(canRejoin, canRejoin ? "" : primary.name() + " gives no base backup"));
   }
 }

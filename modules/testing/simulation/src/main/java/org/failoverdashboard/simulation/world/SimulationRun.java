@@ -45,8 +45,8 @@ public final class SimulationRun
         ControlStatements.Books,
         InstanceEnvironment.Effects,
         AutoCloseable {
-  private static final Duration SERVER_TICK = Duration.ofMillis(100);
-  private static final String BY_HAND = "by hand";
+  private static final Duration SERVER_TICK_INTERVAL = Duration.ofMillis(100);
+  private static final String MANUAL_REASON = "by hand";
 
   private final Scheduler scheduler;
   private final HostNetwork network;
@@ -55,21 +55,21 @@ public final class SimulationRun
   private final SimulatedControlDatabase control;
   private final ControlStatements statements;
   private final Map<String, SimulatedServer> servers = new LinkedHashMap<>();
-  private final Map<String, ClusterInvariantChecker> booksByNode = new LinkedHashMap<>();
-  private final List<ClusterInvariantChecker> books = new ArrayList<>();
-  private final List<InstanceHost> machines = new ArrayList<>();
-  private final Map<String, String> places = new LinkedHashMap<>();
+  private final Map<String, ClusterInvariantChecker> checkersByNode = new LinkedHashMap<>();
+  private final List<ClusterInvariantChecker> checkers = new ArrayList<>();
+  private final List<InstanceHost> instanceHosts = new ArrayList<>();
+  private final Map<String, String> regionsByInstance = new LinkedHashMap<>();
   private final List<Region> regions = new ArrayList<>();
   private final SimulationStats simulationStats = new SimulationStats();
   private final TimedInvariantChecker invariantChecker;
   private final DisabledSafeguard disabledSafeguard;
   private Consumer<DomainEvent> listener = event -> {};
-  private Consumer<SimulatedServer> atPromotion = server -> {};
+  private Consumer<SimulatedServer> onNextPromotion = server -> {};
   private long controlClockOffset;
   private long rows;
   private final Set<String> leftToOperator = new HashSet<>();
-  private boolean rejoins = true;
-  private boolean ordering;
+  private boolean rejoinEnabled = true;
+  private boolean operationRequested;
 
   /**
    * @param disabledSafeguard a guard of Failover Dashboard that is missing there
@@ -88,16 +88,17 @@ public final class SimulationRun
             this,
             disabledSafeguard != DisabledSafeguard.TOKEN_IGNORED,
             disabledSafeguard != DisabledSafeguard.TERM_NOT_COMPARED);
-    spec.clusters().forEach(this::found);
+    spec.clusters().forEach(this::createCluster);
     this.invariantChecker = new TimedInvariantChecker(this);
     for (int i = 1; i <= spec.observers(); i++) {
-      machines.add(new InstanceHost("observer-" + i, scheduler, this::surroundings, this::broken));
+      instanceHosts.add(
+          new InstanceHost("observer-" + i, scheduler, this::environment, this::onFiberFailure));
     }
-    machines.forEach(InstanceHost::start);
-    scheduler.every(SERVER_TICK, () -> servers.values().forEach(SimulatedServer::tick));
+    instanceHosts.forEach(InstanceHost::start);
+    scheduler.every(SERVER_TICK_INTERVAL, () -> servers.values().forEach(SimulatedServer::tick));
   }
 
-  private void found(ClusterSpec spec) {
+  private void createCluster(ClusterSpec spec) {
     tables.add(spec.cluster());
     for (String name : spec.names()) {
       SimulatedServer server =
@@ -107,26 +108,26 @@ public final class SimulationRun
     }
     SimulatedServer primary = server(spec.names().getFirst());
     spec.names().stream().skip(1).forEach(name -> server(name).beginAsStandbyOf(primary));
-    ClusterInvariantChecker kept =
+    ClusterInvariantChecker checker =
         new ClusterInvariantChecker(spec, new ActualClusterState(this, spec));
-    books.add(kept);
-    spec.names().forEach(name -> booksByNode.put(name, kept));
+    checkers.add(checker);
+    spec.names().forEach(name -> checkersByNode.put(name, checker));
     client(spec, "client of " + spec.cluster().name());
   }
 
-  private InstanceEnvironment surroundings() {
+  private InstanceEnvironment environment() {
     RejoinAction hosts = new SimulatedRejoinCommand(this);
     return new InstanceEnvironment(
         network,
         servers,
-        places,
+        regionsByInstance,
         regions,
         control,
         statements,
         hosts,
         this,
-        this::happened,
-        () -> ordering,
+        this::onEvent,
+        () -> operationRequested,
         disabledSafeguard);
   }
 
@@ -159,11 +160,11 @@ public final class SimulationRun
   }
 
   public InstanceHost machine(int number) {
-    return machines.get(number - 1);
+    return instanceHosts.get(number - 1);
   }
 
   public List<InstanceHost> machines() {
-    return machines;
+    return instanceHosts;
   }
 
   public HostNetwork network() {
@@ -193,12 +194,12 @@ public final class SimulationRun
     return simulationStats;
   }
 
-  List<ClusterInvariantChecker> books() {
-    return books;
+  List<ClusterInvariantChecker> checkers() {
+    return checkers;
   }
 
-  ClusterInvariantChecker booksOf(String node) {
-    return Objects.requireNonNull(booksByNode.get(node), node);
+  ClusterInvariantChecker checkerFor(String node) {
+    return Objects.requireNonNull(checkersByNode.get(node), node);
   }
 
   ControlStatements statements() {
@@ -210,22 +211,24 @@ public final class SimulationRun
   }
 
   /** Something happens to that node, or between it and others: its cluster may be touched now. */
-  public void fault(String node, String what, Runnable fault) {
-    booksOf(node).faulted();
-    trace.add("FAULT", what + " " + node);
+  public void fault(String node, String description, Runnable fault) {
+    checkerFor(node).markFaultInjected();
+    trace.add("FAULT", description + " " + node);
     fault.run();
   }
 
   /** Something happens to everything. */
-  public void fault(String what, Runnable fault) {
-    books.forEach(ClusterInvariantChecker::faulted);
-    trace.add("FAULT", what);
+  public void fault(String description, Runnable fault) {
+    checkers.forEach(ClusterInvariantChecker::markFaultInjected);
+    trace.add("FAULT", description);
     fault.run();
   }
 
   /** The clock of the control database's host is set. */
-  public void controlClock(Duration by) {
-    fault("the control database's clock jumps by " + by, () -> controlClockOffset += by.toNanos());
+  public void controlClock(Duration offset) {
+    fault(
+        "the control database's clock jumps by " + offset,
+        () -> controlClockOffset += offset.toNanos());
   }
 
   /**
@@ -243,28 +246,28 @@ public final class SimulationRun
         () -> {
           SimulatedServer server = server(node);
           server.settings().upstream("");
-          server.promote(BY_HAND);
+          server.promote(MANUAL_REASON);
         });
   }
 
   /** An operator restores a standby to an older state, and has it take writes. */
   public void restore(String node, int rows) {
-    booksOf(node).restored(server(node));
+    checkerFor(node).onRestored(server(node));
     fault(node, "restored without its last " + rows + " rows:", () -> server(node).restore(rows));
   }
 
   /** Whether a failover or switchover of that node's cluster is under way. */
   public boolean isFailingOver(String node) {
-    return statements.running(tables, booksOf(node).spec().cluster().id());
+    return statements.running(tables, checkerFor(node).spec().cluster().id());
   }
 
   /**
    * Restarts a primary from an old snapshot. What it acknowledges from now on is another history.
    */
-  public void restartWithOldData(String node, Duration recovery) {
-    booksOf(node).restored(server(node));
+  public void restartWithOldData(String node, Duration recoveryTime) {
+    checkerFor(node).onRestored(server(node));
     fault(node, "restarted with old data:", server(node)::loseVolume);
-    server(node).start(recovery);
+    server(node).start(recoveryTime);
   }
 
   /**
@@ -294,7 +297,7 @@ public final class SimulationRun
    * @param target null for the best one
    */
   public void switchOver(ClusterSpec spec, @Nullable String target) {
-    order(spec, PendingOperation.Kind.SWITCHOVER, target, Set.of());
+    submitOperation(spec, PendingOperation.Kind.SWITCHOVER, target, Set.of());
   }
 
   /**
@@ -302,44 +305,47 @@ public final class SimulationRun
    *
    * @param target null for the best one
    */
-  public void failOver(ClusterSpec spec, @Nullable String target, Set<String> lifts) {
-    order(spec, PendingOperation.Kind.FAILOVER, target, lifts);
+  public void failOver(ClusterSpec spec, @Nullable String target, Set<String> overrides) {
+    submitOperation(spec, PendingOperation.Kind.FAILOVER, target, overrides);
   }
 
-  private void order(
-      ClusterSpec spec, PendingOperation.Kind kind, @Nullable String target, Set<String> lifts) {
-    ordering = true;
-    ClusterInvariantChecker kept = booksOf(spec.cluster());
-    kept.faulted();
-    if (!lifts.isEmpty()) {
-      kept.outOfHands();
+  private void submitOperation(
+      ClusterSpec spec,
+      PendingOperation.Kind kind,
+      @Nullable String target,
+      Set<String> overrides) {
+    operationRequested = true;
+    ClusterInvariantChecker checker = checkerFor(spec.cluster());
+    checker.markFaultInjected();
+    if (!overrides.isEmpty()) {
+      checker.markChangedManually();
     }
-    trace.add("ORDERED", kind + " of " + spec.cluster().name() + " to " + target + " " + lifts);
-    NodeId node = target == null ? null : recordedNode(spec, target);
+    trace.add("ORDERED", kind + " of " + spec.cluster().name() + " to " + target + " " + overrides);
+    NodeId node = target == null ? null : nodeId(spec, target);
     UUID id = new UUID(scheduler.random().nextLong(), scheduler.random().nextLong());
     Actor operator = Actor.person("operator");
     tables.order(
         new PendingOperation(
-            id, spec.cluster().id(), kind, node, lifts, operator, "it is ordered"));
+            id, spec.cluster().id(), kind, node, overrides, operator, "it is ordered"));
   }
 
-  private NodeId recordedNode(ClusterSpec spec, String name) {
+  private NodeId nodeId(ClusterSpec spec, String name) {
     return spec.cluster().node(name).orElseThrow().id();
   }
 
   /** That observer's host stands in a region, and says so. */
   public void place(InstanceHost instanceHost, String region) {
-    places.put(instanceHost.host(), region);
+    regionsByInstance.put(instanceHost.host(), region);
   }
 
   /** The region where that observer's host stands; empty where it does not say. */
   public String place(InstanceHost instanceHost) {
-    return places.getOrDefault(instanceHost.host(), "");
+    return regionsByInstance.getOrDefault(instanceHost.host(), "");
   }
 
   /** Regions that may fail together, as the inventory says. */
-  public void failureDomain(String name, String... codes) {
-    for (String code : codes) {
+  public void failureDomain(String name, String... regionCodes) {
+    for (String code : regionCodes) {
       regions.add(new Region(code, code, 0, 0, name, List.of(), 1));
     }
   }
@@ -348,18 +354,18 @@ public final class SimulationRun
   public void pauseCluster(ClusterSpec spec, boolean paused) {
     trace.add("FAULT", (paused ? "paused: " : "resumed: ") + spec.cluster().name());
     Cluster now = recorded(spec);
-    tables.change(ClusterSpec.with(now, now.nodes(), paused));
+    tables.change(ClusterSpec.withNodesAndPause(now, now.nodes(), paused));
   }
 
   /** An operator works on a node, or has done so. */
-  public void maintain(ClusterSpec spec, String name, boolean on) {
-    trace.add("FAULT", (on ? "maintenance of " : "no more maintenance of ") + name);
+  public void maintain(ClusterSpec spec, String name, boolean enabled) {
+    trace.add("FAULT", (enabled ? "maintenance of " : "no more maintenance of ") + name);
     Cluster now = recorded(spec);
     List<Node> nodes =
         now.nodes().stream()
-            .map(node -> node.name().equals(name) ? node.withMaintenance(on) : node)
+            .map(node -> node.name().equals(name) ? node.withMaintenance(enabled) : node)
             .toList();
-    tables.change(ClusterSpec.with(now, nodes, now.paused()));
+    tables.change(ClusterSpec.withNodesAndPause(now, nodes, now.paused()));
   }
 
   /** Adds a node to the inventory or removes it. Its server keeps running. */
@@ -376,7 +382,7 @@ public final class SimulationRun
     fault(
         name,
         member ? "added to the inventory:" : "removed from the inventory:",
-        () -> tables().change(ClusterSpec.with(now, nodes, now.paused())));
+        () -> tables().change(ClusterSpec.withNodesAndPause(now, nodes, now.paused())));
   }
 
   /** Cuts everything between the two, or only what goes one way. */
@@ -387,9 +393,9 @@ public final class SimulationRun
     }
   }
 
-  public void heal(String one, String other) {
-    network.heal(one, other);
-    network.heal(other, one);
+  public void heal(String host, String other) {
+    network.heal(host, other);
+    network.heal(other, host);
   }
 
   /** Cuts a node off from everybody but who runs on its own host. */
@@ -399,12 +405,12 @@ public final class SimulationRun
 
   /** Every other host: of all servers, observers, clients and the control database. */
   public List<String> othersThan(String node) {
-    List<String> all = new ArrayList<>(servers.keySet());
-    machines.forEach(instanceHost -> all.add(instanceHost.host()));
-    books.forEach(cluster -> all.add("client of " + cluster.spec().cluster().name()));
-    all.add(SimulatedControlDatabase.HOST);
-    all.remove(node);
-    return all;
+    List<String> hosts = new ArrayList<>(servers.keySet());
+    instanceHosts.forEach(instanceHost -> hosts.add(instanceHost.host()));
+    checkers.forEach(cluster -> hosts.add("client of " + cluster.spec().cluster().name()));
+    hosts.add(SimulatedControlDatabase.HOST);
+    hosts.remove(node);
+    return hosts;
   }
 
   public void listen(Consumer<DomainEvent> to) {
@@ -412,18 +418,18 @@ public final class SimulationRun
   }
 
   /** What happens once, in the moment in which a promotion begins. */
-  public void onPromotion(Consumer<SimulatedServer> what) {
-    atPromotion = what;
+  public void onPromotion(Consumer<SimulatedServer> action) {
+    onNextPromotion = action;
   }
 
   /** From now on nobody makes an old primary a standby. */
   public void withoutRejoin() {
-    rejoins = false;
+    rejoinEnabled = false;
   }
 
   /** From now on old primaries are made standbys again. */
   public void withRejoin() {
-    rejoins = true;
+    rejoinEnabled = true;
   }
 
   /** Whether an event has asked an operator to rebuild the node. */
@@ -431,17 +437,17 @@ public final class SimulationRun
     return leftToOperator.contains(node);
   }
 
-  boolean rejoins() {
-    return rejoins;
+  boolean isRejoinEnabled() {
+    return rejoinEnabled;
   }
 
   public void run(Duration time) {
-    scheduler.runUntil(scheduler.now() + time.toNanos(), invariantChecker::look);
+    scheduler.runUntil(scheduler.now() + time.toNanos(), invariantChecker::check);
   }
 
   /** At the very end: what was acknowledged is there. */
   public void complete() {
-    books.forEach(cluster -> cluster.complete(dataHolder(cluster)));
+    checkers.forEach(cluster -> cluster.requireAllCommitsPresent(dataHolder(cluster)));
   }
 
   /**
@@ -450,19 +456,20 @@ public final class SimulationRun
    */
   private SimulatedServer dataHolder(ClusterInvariantChecker cluster) {
     SimulatedServer primary = published(cluster.spec());
-    boolean rejected =
-        machines.stream()
+    boolean rejectedByAll =
+        instanceHosts.stream()
             .flatMap(instanceHost ->
                 instanceHost.observer().sees(cluster.spec().cluster().id()).stream())
-            .allMatch(seen ->
-                seen.observations()
+            .allMatch(observed ->
+                observed
+                    .observations()
                     .primary()
                     .flatMap(NodeObservations::failure)
                     .filter(it ->
                         it.kind() == FailureKind.DATA_MISSING
                             || it.kind() == FailureKind.DATA_REPLACED)
                     .isPresent());
-    return rejected
+    return rejectedByAll
         ? cluster.spec().names().stream()
             .map(this::server)
             .filter(SimulatedServer::standby)
@@ -474,91 +481,93 @@ public final class SimulationRun
   @Override
   public void close() {
     scheduler.clear();
-    machines.forEach(InstanceHost::close);
+    instanceHosts.forEach(InstanceHost::close);
   }
 
-  private void broken(String fiber, Throwable failure) {
-    throw new IllegalStateException(fiber + " ended by an exception", failure);
+  private void onFiberFailure(String fiberName, Throwable failure) {
+    throw new IllegalStateException(fiberName + " ended by an exception", failure);
   }
 
   // ---- what happens
 
-  private void happened(DomainEvent event) {
-    simulationStats.event(event);
+  private void onEvent(DomainEvent event) {
+    simulationStats.recordEvent(event);
     if (event.type().equals("node.rejoin_needed")) {
       leftToOperator.add(String.valueOf(event.payload().get("node")));
     }
     if (event.type().endsWith(".blocked")) {
-      books.stream()
-          .filter(kept ->
-              event.stream().equals(DomainEvent.clusterStream(kept.spec().cluster().name())))
-          .forEach(ClusterInvariantChecker::refused);
+      checkers.stream()
+          .filter(checker ->
+              event.stream().equals(DomainEvent.clusterStream(checker.spec().cluster().name())))
+          .forEach(ClusterInvariantChecker::markRefusalReported);
     }
     trace.add(event.actor().name(), event.type() + ": " + event.reason());
     listener.accept(event);
   }
 
   @Override
-  public WalRecord newRow(SimulatedServer server, String what) {
-    return server.newRow(++rows, what);
+  public WalRecord newRow(SimulatedServer server, String label) {
+    return server.newRow(++rows, label);
   }
 
   @Override
   public void acknowledged(SimulatedServer server, WalRecord walRecord, int index) {
-    booksOf(server.name()).acknowledged(server, walRecord, index);
+    checkerFor(server.name()).onAcknowledged(server, walRecord, index);
   }
 
   @Override
-  public void promotionBegins(SimulatedServer server, String why) {
-    trace.add(server.name(), "is promoted, " + why);
-    booksOf(server.name()).promotionBegins(server, why.equals(BY_HAND));
-    Consumer<SimulatedServer> what = atPromotion;
-    atPromotion = later -> {};
-    scheduler.at(scheduler.now(), () -> what.accept(server));
+  public void promotionBegins(SimulatedServer server, String reason) {
+    trace.add(server.name(), "is promoted, " + reason);
+    checkerFor(server.name()).onPromotionStarted(server, reason.equals(MANUAL_REASON));
+    Consumer<SimulatedServer> action = onNextPromotion;
+    onNextPromotion = ignored -> {};
+    scheduler.at(scheduler.now(), () -> action.accept(server));
   }
 
   @Override
   public void promoted(SimulatedServer server) {
     trace.add(server.name(), "left recovery, on timeline " + server.timeline());
-    booksOf(server.name()).promoted(server);
+    checkerFor(server.name()).onPromoted(server);
   }
 
   @Override
   public void taken(FailoverStep step, SimulatedServer server) {
     trace.add(server.name(), step + " arrives");
-    booksOf(server.name()).taken(step, server);
+    checkerFor(server.name()).onStepTaken(step, server);
   }
 
   @Override
   public void fenced(SimulatedServer server) {
     trace.add(server.name(), "is fenced");
-    booksOf(server.name()).fenced(server);
+    checkerFor(server.name()).onFenced(server);
   }
 
   @Override
   public void claimed(
-      PreFailoverTopology preFailoverTopology, long term, String rule, String observer) {
-    simulationStats.claimed(rule);
+      PreFailoverTopology preFailoverTopology, long term, String rule, String instanceName) {
+    simulationStats.recordClaim(rule);
     Cluster cluster = preFailoverTopology.cluster();
-    trace.add("records", "term " + term + " of " + cluster.name() + " is claimed by " + observer);
-    booksOf(cluster).claimed(preFailoverTopology, term, rule, observer);
+    trace.add(
+        "records", "term " + term + " of " + cluster.name() + " is claimed by " + instanceName);
+    checkerFor(cluster).onClaimed(preFailoverTopology, term, rule, instanceName);
   }
 
   @Override
-  public void published(Cluster cluster, NodeId primary, String why) {
-    String name = booksOf(cluster).spec().cluster().node(primary).map(Node::name).orElseThrow();
-    trace.add("records", name + " is " + why + " in term " + cluster.term());
-    booksOf(cluster).published(cluster, primary, why);
+  public void published(Cluster cluster, NodeId primary, String reason) {
+    String name = checkerFor(cluster).spec().cluster().node(primary).map(Node::name).orElseThrow();
+    trace.add("records", name + " is " + reason + " in term " + cluster.term());
+    checkerFor(cluster).onPublished(cluster, primary, reason);
   }
 
   @Override
-  public void ended(Cluster cluster, long term, String how) {
-    simulationStats.ended(booksOf(cluster).switchover() ? "SWITCHOVER_" + how : how);
-    trace.add("records", "term " + term + " of " + cluster.name() + " is " + how);
+  public void ended(Cluster cluster, long term, String endState) {
+    simulationStats.recordFailoverEnd(
+        checkerFor(cluster).isSwitchover() ? "SWITCHOVER_" + endState : endState);
+    trace.add("records", "term " + term + " of " + cluster.name() + " is " + endState);
   }
 
-  private ClusterInvariantChecker booksOf(Cluster cluster) {
-    return booksOf(cluster.nodes().getFirst().name());
+  private ClusterInvariantChecker checkerFor(Cluster cluster) {
+    return checkerFor(cluster.nodes().getFirst().name());
   }
 
   /** What happened in a world, a line each, for people. */
@@ -570,9 +579,10 @@ public final class SimulationRun
       this.scheduler = scheduler;
     }
 
-    public void add(String who, String what) {
+    public void add(String source, String message) {
       lines.add(
-          String.format(Locale.ROOT, "%10.3f ms  %-12s %s", scheduler.now() / 1e6, who, what));
+          String.format(
+              Locale.ROOT, "%10.3f ms  %-12s %s", scheduler.now() / 1e6, source, message));
     }
 
     @Override

@@ -6,73 +6,73 @@ import org.failoverdashboard.common.events.DomainEvent;
 
 /** Counts events in one or more simulation runs. */
 public final class SimulationStats {
-  private long worlds;
+  private long runCount;
   private long events;
-  private long claimed;
-  private long acknowledged;
-  private long lost;
-  private long diverged;
-  private final Map<String, Long> claims = new TreeMap<>();
-  private final Map<String, Long> ended = new TreeMap<>();
-  private final Map<String, Long> refusals = new TreeMap<>();
-  private final Map<String, Long> told = new TreeMap<>();
-  private final Map<String, Long> endings = new TreeMap<>();
+  private long claimCount;
+  private long acknowledgedRows;
+  private long lostRows;
+  private long divergedRows;
+  private final Map<String, Long> claimsByRule = new TreeMap<>();
+  private final Map<String, Long> failoversByState = new TreeMap<>();
+  private final Map<String, Long> refusalsByRule = new TreeMap<>();
+  private final Map<String, Long> eventsByType = new TreeMap<>();
+  private final Map<String, Long> runsByFinalState = new TreeMap<>();
 
-  void event(DomainEvent event) {
-    told.merge(event.type(), 1L, Long::sum);
+  void recordEvent(DomainEvent event) {
+    eventsByType.merge(event.type(), 1L, Long::sum);
     if (event.payload().get("rule") instanceof String rule && event.type().endsWith(".blocked")) {
-      refusals.merge(rule, 1L, Long::sum);
+      refusalsByRule.merge(rule, 1L, Long::sum);
     }
   }
 
-  void claimed(String rule) {
-    claimed++;
-    claims.merge(rule, 1L, Long::sum);
+  void recordClaim(String rule) {
+    claimCount++;
+    claimsByRule.merge(rule, 1L, Long::sum);
   }
 
-  void ended(String how) {
-    ended.merge(how, 1L, Long::sum);
+  void recordFailoverEnd(String endState) {
+    failoversByState.merge(endState, 1L, Long::sum);
   }
 
   /** How a world ended. */
-  public void ending(String how) {
-    endings.merge(how, 1L, Long::sum);
+  public void ending(String finalState) {
+    runsByFinalState.merge(finalState, 1L, Long::sum);
   }
 
-  public void world(long happened, SimulationRun simulationRun) {
-    worlds++;
-    events += happened;
-    for (ClusterInvariantChecker books : simulationRun.books()) {
-      acknowledged += books.acknowledgedRows();
-      lost += books.lost();
-      diverged += books.diverged();
+  public void world(long eventCount, SimulationRun simulationRun) {
+    runCount++;
+    events += eventCount;
+    for (ClusterInvariantChecker checker : simulationRun.checkers()) {
+      acknowledgedRows += checker.acknowledgedRows();
+      lostRows += checker.lostRows();
+      divergedRows += checker.divergedRows();
     }
   }
 
   public synchronized void add(SimulationStats other) {
-    worlds += other.worlds;
+    runCount += other.runCount;
     events += other.events;
-    claimed += other.claimed;
-    acknowledged += other.acknowledged;
-    lost += other.lost;
-    diverged += other.diverged;
-    other.claims.forEach((key, count) -> claims.merge(key, count, Long::sum));
-    other.ended.forEach((key, count) -> ended.merge(key, count, Long::sum));
-    other.refusals.forEach((key, count) -> refusals.merge(key, count, Long::sum));
-    other.told.forEach((key, count) -> told.merge(key, count, Long::sum));
-    other.endings.forEach((key, count) -> endings.merge(key, count, Long::sum));
+    claimCount += other.claimCount;
+    acknowledgedRows += other.acknowledgedRows;
+    lostRows += other.lostRows;
+    divergedRows += other.divergedRows;
+    other.claimsByRule.forEach((key, count) -> claimsByRule.merge(key, count, Long::sum));
+    other.failoversByState.forEach((key, count) -> failoversByState.merge(key, count, Long::sum));
+    other.refusalsByRule.forEach((key, count) -> refusalsByRule.merge(key, count, Long::sum));
+    other.eventsByType.forEach((key, count) -> eventsByType.merge(key, count, Long::sum));
+    other.runsByFinalState.forEach((key, count) -> runsByFinalState.merge(key, count, Long::sum));
   }
 
   public long worlds() {
-    return worlds;
+    return runCount;
   }
 
   public long failovers() {
-    return ended.getOrDefault("COMPLETED", 0L);
+    return failoversByState.getOrDefault("COMPLETED", 0L);
   }
 
   public long switchovers() {
-    return ended.getOrDefault("SWITCHOVER_COMPLETED", 0L);
+    return failoversByState.getOrDefault("SWITCHOVER_COMPLETED", 0L);
   }
 
   /** Everything, as JSON. */
@@ -93,20 +93,20 @@ public final class SimulationStats {
     }
     """
         .formatted(
-            worlds,
+            runCount,
             events,
-            acknowledged,
-            lost,
-            diverged,
-            claimed,
-            json(claims),
-            json(ended),
-            json(refusals),
-            json(endings),
-            json(told));
+            acknowledgedRows,
+            lostRows,
+            divergedRows,
+            claimCount,
+            toJson(claimsByRule),
+            toJson(failoversByState),
+            toJson(refusalsByRule),
+            toJson(runsByFinalState),
+            toJson(eventsByType));
   }
 
-  private static String json(Map<String, Long> counts) {
+  private static String toJson(Map<String, Long> counts) {
     StringBuilder text = new StringBuilder("{");
     counts.forEach((key, count) ->
         text.append(text.length() == 1 ? "" : ", ")

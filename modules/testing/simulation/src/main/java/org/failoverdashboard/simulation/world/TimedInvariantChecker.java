@@ -11,65 +11,69 @@ import org.failoverdashboard.simulation.records.SimulatedControlDatabase;
 /** Checks the invariants that depend on elapsed time rather than on one event. */
 final class TimedInvariantChecker {
   /** How long an old primary may take writes that the leader could reach and fence. */
-  private static final Duration UNFENCED = Duration.ofSeconds(20);
+  private static final Duration MAX_UNFENCED_DURATION = Duration.ofSeconds(20);
 
   private final SimulationRun simulationRun;
-  private final Map<String, Long> strayingSince = new LinkedHashMap<>();
-  private long nextLook;
-  private long seen;
+  private final Map<String, Long> strayPrimarySince = new LinkedHashMap<>();
+  private long nextCheckNanos;
+  private long lastChangeCount;
 
   TimedInvariantChecker(SimulationRun simulationRun) {
     this.simulationRun = simulationRun;
   }
 
-  void look() {
-    if (simulationRun.tables().changes() != seen) {
-      seen = simulationRun.tables().changes();
-      simulationRun.books().forEach(ClusterInvariantChecker::look);
+  void check() {
+    if (simulationRun.tables().changes() != lastChangeCount) {
+      lastChangeCount = simulationRun.tables().changes();
+      simulationRun.checkers().forEach(ClusterInvariantChecker::check);
     }
-    if (simulationRun.scheduler().now() >= nextLook) {
-      nextLook = simulationRun.scheduler().now() + Duration.ofMillis(500).toNanos();
-      simulationRun.books().forEach(this::straysAreFenced);
+    if (simulationRun.scheduler().now() >= nextCheckNanos) {
+      nextCheckNanos = simulationRun.scheduler().now() + Duration.ofMillis(500).toNanos();
+      simulationRun.checkers().forEach(this::checkStrayPrimariesFenced);
     }
   }
 
-  private void straysAreFenced(ClusterInvariantChecker books) {
-    Cluster cluster = simulationRun.recorded(books.spec());
+  private void checkStrayPrimariesFenced(ClusterInvariantChecker checker) {
+    Cluster cluster = simulationRun.recorded(checker.spec());
     long now = simulationRun.scheduler().now();
     for (Node node : cluster.nodes()) {
-      if (!straysInReach(books, cluster, node)) {
-        strayingSince.remove(node.name());
-      } else if (now - strayingSince.computeIfAbsent(node.name(), key -> now)
-          > UNFENCED.toNanos()) {
+      if (!isReachableStrayPrimary(checker, cluster, node)) {
+        strayPrimarySince.remove(node.name());
+      } else if (now - strayPrimarySince.computeIfAbsent(node.name(), key -> now)
+          > MAX_UNFENCED_DURATION.toNanos()) {
         throw new InvariantViolation("fenced", node.name() + " came back and takes writes still");
       }
     }
   }
 
-  private boolean straysInReach(ClusterInvariantChecker books, Cluster cluster, Node node) {
+  private boolean isReachableStrayPrimary(
+      ClusterInvariantChecker checker, Cluster cluster, Node node) {
     SimulatedServer server = simulationRun.server(node.name());
-    boolean strays =
+    boolean isStrayPrimary =
         server.takesWrites()
-            && server != books.head()
+            && server != checker.lastPromoted()
             && !node.id().equals(cluster.primary())
-            && server.timeline() < books.head().timeline();
-    return strays
-        && books.head().takesWrites()
-        && simulationRun.published(books.spec()) == books.head()
+            && server.timeline() < checker.lastPromoted().timeline();
+    return isStrayPrimary
+        && checker.lastPromoted().takesWrites()
+        && simulationRun.published(checker.spec()) == checker.lastPromoted()
         && !cluster.paused()
         && !node.maintenance()
         && !server.rejecting()
         && simulationRun.control().phase() == SimulatedControlDatabase.Phase.UP
         && simulationRun.machines().stream()
-            .anyMatch(instanceHost -> reaches(instanceHost, server, books.head()));
+            .anyMatch(instanceHost -> canReach(instanceHost, server, checker.lastPromoted()));
   }
 
-  private boolean reaches(InstanceHost instanceHost, SimulatedServer server, SimulatedServer head) {
+  private boolean canReach(
+      InstanceHost instanceHost, SimulatedServer server, SimulatedServer primary) {
     return instanceHost.leading()
         && simulationRun
             .network()
             .openFor(Duration.ofSeconds(5), instanceHost.host(), server.name())
-        && simulationRun.network().openFor(Duration.ofSeconds(5), instanceHost.host(), head.name())
+        && simulationRun
+            .network()
+            .openFor(Duration.ofSeconds(5), instanceHost.host(), primary.name())
         && simulationRun
             .network()
             .openFor(Duration.ofSeconds(5), instanceHost.host(), SimulatedControlDatabase.HOST);
