@@ -7,7 +7,7 @@ import java.util.UUID;
 import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.common.postgres.Lsn;
-import org.failoverdashboard.history.domain.past.ViewEvents;
+import org.failoverdashboard.history.domain.playback.ViewEvents;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.views.ClusterView;

@@ -26,7 +26,7 @@ import org.failoverdashboard.alerting.api.AlertSilence;
 import org.failoverdashboard.alerting.api.ChannelService;
 import org.failoverdashboard.web.access.Authorizer;
 import org.failoverdashboard.web.access.Caller;
-import org.failoverdashboard.web.act.ReasonForm;
+import org.failoverdashboard.web.operations.ReasonForm;
 import org.failoverdashboard.web.rest.PathIds;
 import org.failoverdashboard.web.rest.TimestampParser;
 import org.jspecify.annotations.Nullable;

@@ -21,7 +21,7 @@ import org.failoverdashboard.failover.api.PredictionService;
 import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.inventory.Inventory;
-import org.failoverdashboard.web.act.ReasonForm;
+import org.failoverdashboard.web.operations.ReasonForm;
 import org.failoverdashboard.web.rest.TimestampParser;
 import org.jspecify.annotations.Nullable;
 

@@ -17,10 +17,10 @@ import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.RoleGrant;
 import org.failoverdashboard.access.api.SessionService;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.web.company.ExternalUserRules;
-import org.failoverdashboard.web.company.SignInRefusal;
-import org.failoverdashboard.web.company.SignInRefusedException;
-import org.failoverdashboard.web.company.TlsSocketFactories;
+import org.failoverdashboard.web.sso.ExternalUserRules;
+import org.failoverdashboard.web.sso.SignInRefusal;
+import org.failoverdashboard.web.sso.SignInRefusedException;
+import org.failoverdashboard.web.sso.TlsSocketFactories;
 import org.failoverdashboard.web.start.SettingValues;
 import org.jspecify.annotations.Nullable;
 

@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.web.company.SignInRefusal;
-import org.failoverdashboard.web.company.SignInRefusedException;
+import org.failoverdashboard.web.sso.SignInRefusal;
+import org.failoverdashboard.web.sso.SignInRefusedException;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.failoverdashboard.common.network.HostPort;
-import org.failoverdashboard.web.company.IdentityProviderSettings;
 import org.failoverdashboard.web.ldap.LdapSettings.LdapTlsMode;
+import org.failoverdashboard.web.sso.IdentityProviderSettings;
 
 /** Parses the LDAP settings and collects all errors, each with the name of its variable. */
 final class LdapSettingsReader {

@@ -19,10 +19,10 @@ import org.failoverdashboard.access.api.SessionService;
 import org.failoverdashboard.access.api.SessionService.ProviderLogout;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.events.Actor;
-import org.failoverdashboard.web.company.SignInRefusal;
-import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.oidc.OidcConfiguration.OidcClient;
 import org.failoverdashboard.web.security.AuthenticationEvents;
+import org.failoverdashboard.web.sso.SignInRefusal;
+import org.failoverdashboard.web.sso.SignInRefusedException;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -20,15 +20,15 @@ import org.failoverdashboard.access.api.SessionService.OidcSession;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.web.company.ExternalUserRules;
-import org.failoverdashboard.web.company.SignInRefusal;
-import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.oidc.OidcConfiguration.OidcClient;
 import org.failoverdashboard.web.problem.PlainPage;
 import org.failoverdashboard.web.problem.ProblemFactory;
 import org.failoverdashboard.web.security.AuthenticationEvents;
 import org.failoverdashboard.web.security.BrowserSessions;
 import org.failoverdashboard.web.security.ConcurrencyLimiter;
+import org.failoverdashboard.web.sso.ExternalUserRules;
+import org.failoverdashboard.web.sso.SignInRefusal;
+import org.failoverdashboard.web.sso.SignInRefusedException;
 import org.jspecify.annotations.Nullable;
 
 /**

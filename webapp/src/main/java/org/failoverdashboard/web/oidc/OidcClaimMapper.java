@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.failoverdashboard.access.api.ExternalUser;
 import org.failoverdashboard.access.api.RoleGrant;
-import org.failoverdashboard.web.company.ExternalUserRules;
-import org.failoverdashboard.web.company.SignInRefusal;
-import org.failoverdashboard.web.company.SignInRefusedException;
+import org.failoverdashboard.web.sso.ExternalUserRules;
+import org.failoverdashboard.web.sso.SignInRefusal;
+import org.failoverdashboard.web.sso.SignInRefusedException;
 import org.jspecify.annotations.Nullable;
 
 /** Maps the claims of a verified ID token to a username and roles. */

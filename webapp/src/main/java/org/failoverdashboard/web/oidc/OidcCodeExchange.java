@@ -30,8 +30,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
-import org.failoverdashboard.web.company.SignInRefusal;
-import org.failoverdashboard.web.company.SignInRefusedException;
+import org.failoverdashboard.web.sso.SignInRefusal;
+import org.failoverdashboard.web.sso.SignInRefusedException;
 import org.jspecify.annotations.Nullable;
 
 /** Exchanges an OIDC authorization code for an ID token and validates the token. */

@@ -12,10 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.web.company.SignInRefusal;
-import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.oidc.OidcSettings.SettingsReader;
 import org.failoverdashboard.web.security.AuthenticationService;
+import org.failoverdashboard.web.sso.SignInRefusal;
+import org.failoverdashboard.web.sso.SignInRefusedException;
 import org.failoverdashboard.web.start.SettingValues;
 import org.jspecify.annotations.Nullable;
 

@@ -8,7 +8,7 @@ import com.nimbusds.oauth2.sdk.http.HTTPResponse;
 import java.io.IOException;
 import java.util.Optional;
 import javax.net.ssl.SSLSocketFactory;
-import org.failoverdashboard.web.company.TlsSocketFactories;
+import org.failoverdashboard.web.sso.TlsSocketFactories;
 
 /**
  * The HTTP client for the OpenID provider. It follows no redirects and uses short timeouts, because

@@ -30,9 +30,9 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.secrets.SecretCipher;
-import org.failoverdashboard.web.company.SignInRefusal;
-import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.oidc.OidcConfiguration.OidcClient;
+import org.failoverdashboard.web.sso.SignInRefusal;
+import org.failoverdashboard.web.sso.SignInRefusedException;
 import org.jspecify.annotations.Nullable;
 
 /**

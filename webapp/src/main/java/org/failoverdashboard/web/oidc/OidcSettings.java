@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import org.failoverdashboard.access.api.GroupRoleMapping;
-import org.failoverdashboard.web.company.IdentityProviderSettings;
+import org.failoverdashboard.web.sso.IdentityProviderSettings;
 
 /**
  * The settings for OpenID Connect sign-in, read by {@link SettingsReader}.

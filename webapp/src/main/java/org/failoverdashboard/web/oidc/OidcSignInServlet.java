@@ -10,8 +10,8 @@ import java.net.URI;
 import java.util.Optional;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.security.PageType;
+import org.failoverdashboard.web.sso.SignInRefusedException;
 
 /** Starts an OIDC sign-in by redirecting the browser to the identity provider. */
 @WebServlet("/oidc/sign-in")

@@ -14,10 +14,10 @@ import java.text.ParseException;
 import java.util.Optional;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.SessionService;
-import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.oidc.OidcConfiguration.OidcClient;
 import org.failoverdashboard.web.problem.PlainPage;
 import org.failoverdashboard.web.security.RequestIdentity;
+import org.failoverdashboard.web.sso.SignInRefusedException;
 import org.jspecify.annotations.Nullable;
 
 /** Signs a user out at the identity provider (OpenID Connect RP-Initiated Logout 1.0). */

@@ -17,9 +17,9 @@ import org.failoverdashboard.common.events.Actor;
 import org.failoverdashboard.common.secrets.MissingSecretException;
 import org.failoverdashboard.common.secrets.SecretCipher;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.security.AuthenticationEvents;
 import org.failoverdashboard.web.security.RequestRateLimiter;
+import org.failoverdashboard.web.sso.SignInRefusedException;
 import org.jspecify.annotations.Nullable;
 
 /** Records failed identity provider sign-ins and shows the reason to the user. */

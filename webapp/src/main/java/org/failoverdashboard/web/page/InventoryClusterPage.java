@@ -21,7 +21,7 @@ import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
-import org.failoverdashboard.web.act.SynchronousReplicationResource;
+import org.failoverdashboard.web.operations.SynchronousReplicationResource;
 import org.jspecify.annotations.Nullable;
 
 /** Backing bean for creating, editing, pausing and deleting a cluster. */

@@ -13,7 +13,7 @@ import org.failoverdashboard.history.api.incidents.IncidentService;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.VisibleRegions;
-import org.failoverdashboard.web.act.RegionMoveFinder;
+import org.failoverdashboard.web.operations.RegionMoveFinder;
 
 /** Resolves the cluster, node, region or incident named in a page URL. */
 @ApplicationScoped

@@ -18,8 +18,6 @@ import java.util.stream.Stream;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.common.ControlDatabaseException;
 import org.failoverdashboard.web.access.PermissionHolders;
-import org.failoverdashboard.web.company.SignInRefusal;
-import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.ldap.LdapAuthenticator;
 import org.failoverdashboard.web.ldap.LdapUnavailableException;
 import org.failoverdashboard.web.oidc.OidcConfiguration;
@@ -29,6 +27,8 @@ import org.failoverdashboard.web.security.AuthenticationResult;
 import org.failoverdashboard.web.security.AuthenticationService;
 import org.failoverdashboard.web.security.PageType;
 import org.failoverdashboard.web.security.SessionEndReason;
+import org.failoverdashboard.web.sso.SignInRefusal;
+import org.failoverdashboard.web.sso.SignInRefusedException;
 import org.jspecify.annotations.Nullable;
 
 /** Backing bean of the sign-in form and the sign-out button. */

@@ -14,10 +14,10 @@ import org.failoverdashboard.access.api.IdentityResolver;
 import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.monitoring.api.sharing.SharedCounters;
-import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.ldap.LdapAuthenticator;
 import org.failoverdashboard.web.ldap.LdapUnavailableException;
 import org.failoverdashboard.web.security.AuthenticationEvents.Rejection;
+import org.failoverdashboard.web.sso.SignInRefusedException;
 
 /**
  * Authenticates requests by password, API key, bearer token or cookie, and signs users in and out.

@@ -10,7 +10,7 @@ import java.util.Base64;
 import java.util.Optional;
 import org.failoverdashboard.embedded.DashboardServer;
 import org.failoverdashboard.web.Programs;
-import org.failoverdashboard.web.elsewhere.OtherServer;
+import org.failoverdashboard.web.remote.OtherServer;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;

@@ -13,11 +13,11 @@ import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.Session;
 import org.failoverdashboard.access.api.SessionClient;
 import org.failoverdashboard.fixtures.ManualTime;
-import org.failoverdashboard.web.company.SignInRefusedException;
 import org.failoverdashboard.web.ldap.LdapAuthenticator;
 import org.failoverdashboard.web.ldap.LdapUnavailableException;
 import org.failoverdashboard.web.security.AccessTokens.Groups;
 import org.failoverdashboard.web.security.AuthenticationEvents.Rejection;
+import org.failoverdashboard.web.sso.SignInRefusedException;
 import org.junit.jupiter.api.Test;
 
 class AuthenticationServiceTest {

@@ -20,7 +20,7 @@ import org.failoverdashboard.core.plan.NodeOperationException;
 import org.failoverdashboard.core.plan.NodeOperations;
 import org.failoverdashboard.core.plan.StepTimeouts;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
-import org.failoverdashboard.core.supervise.orders.PendingOperation;
+import org.failoverdashboard.core.supervise.operations.PendingOperation;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ServerState;

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
-import org.failoverdashboard.core.supervise.orders.PendingOperation;
+import org.failoverdashboard.core.supervise.operations.PendingOperation;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

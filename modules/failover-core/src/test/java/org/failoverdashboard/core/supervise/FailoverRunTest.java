@@ -15,7 +15,7 @@ import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.supervise.ClusterSupervisor.NextEvaluation;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
-import org.failoverdashboard.core.supervise.orders.PendingOperation;
+import org.failoverdashboard.core.supervise.operations.PendingOperation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

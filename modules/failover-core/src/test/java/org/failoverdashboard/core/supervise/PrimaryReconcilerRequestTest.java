@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Queue;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.domain.FencingStandbyNames;
-import org.failoverdashboard.core.supervise.orders.PendingOperation;
+import org.failoverdashboard.core.supervise.operations.PendingOperation;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.Test;
 

@@ -10,7 +10,7 @@ import org.failoverdashboard.common.ControlDatabase;
 import org.failoverdashboard.common.events.DomainEvent;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.plan.FailoverClaim;
-import org.failoverdashboard.core.supervise.orders.PendingOperation;
+import org.failoverdashboard.core.supervise.operations.PendingOperation;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.regions.api.inventory.NodeId;

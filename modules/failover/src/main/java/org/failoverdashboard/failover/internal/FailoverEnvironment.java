@@ -14,7 +14,7 @@ import org.failoverdashboard.common.settings.Setting;
 import org.failoverdashboard.common.tasks.PeriodicTask;
 import org.failoverdashboard.common.time.IdGenerator;
 import org.failoverdashboard.common.time.Time;
-import org.failoverdashboard.failover.internal.observers.InstanceHeartbeat;
+import org.failoverdashboard.failover.internal.instances.InstanceHeartbeat;
 import org.failoverdashboard.monitoring.api.simulation.FaultSimulationService;
 import org.failoverdashboard.regions.api.hooks.HookSettings;
 

@@ -14,8 +14,8 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.failover.internal.clients.ClientRouter;
 import org.failoverdashboard.failover.internal.hooks.ConfiguredHooks;
-import org.failoverdashboard.failover.internal.observers.LeaderElection;
-import org.failoverdashboard.failover.internal.observers.LeaderLease;
+import org.failoverdashboard.failover.internal.instances.LeaderElection;
+import org.failoverdashboard.failover.internal.instances.LeaderLease;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 
 /**

@@ -17,7 +17,7 @@ import org.failoverdashboard.core.supervise.SupervisorContext;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
-import org.failoverdashboard.core.supervise.orders.ManagerClient;
+import org.failoverdashboard.core.supervise.operations.ManagerClient;
 import org.failoverdashboard.failover.internal.servers.JdbcNodeOperations;
 import org.failoverdashboard.failover.internal.servers.RejoinCommand;
 import org.failoverdashboard.failover.internal.servers.VirtualThreadExecutor;

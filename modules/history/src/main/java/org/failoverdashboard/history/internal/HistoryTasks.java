@@ -18,7 +18,7 @@ import org.failoverdashboard.history.domain.charts.NodeSampler;
 import org.failoverdashboard.history.internal.charts.ReplicaRoutingDataSource;
 import org.failoverdashboard.history.internal.events.JdbcEventStore;
 import org.failoverdashboard.history.internal.incidents.ProtectionTracker;
-import org.failoverdashboard.history.internal.past.ClusterViewRecorder;
+import org.failoverdashboard.history.internal.playback.ClusterViewRecorder;
 import org.failoverdashboard.history.internal.retention.EventRetention;
 import org.failoverdashboard.history.internal.samples.SampleMaintenance;
 import org.failoverdashboard.history.internal.samples.SampleQueue;

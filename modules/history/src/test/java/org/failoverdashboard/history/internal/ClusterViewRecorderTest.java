@@ -12,7 +12,7 @@ import org.failoverdashboard.history.TestViews;
 import org.failoverdashboard.history.internal.events.EventQueue;
 import org.failoverdashboard.history.internal.events.EventRecorder;
 import org.failoverdashboard.history.internal.events.RecentHistory;
-import org.failoverdashboard.history.internal.past.ClusterViewRecorder;
+import org.failoverdashboard.history.internal.playback.ClusterViewRecorder;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
 import org.failoverdashboard.monitoring.api.views.LiveClusterViews;

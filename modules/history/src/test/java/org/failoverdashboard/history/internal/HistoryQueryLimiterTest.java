@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
-import org.failoverdashboard.history.internal.past.HistoryQueryLimiter;
+import org.failoverdashboard.history.internal.playback.HistoryQueryLimiter;
 import org.junit.jupiter.api.Test;
 
 class HistoryQueryLimiterTest {

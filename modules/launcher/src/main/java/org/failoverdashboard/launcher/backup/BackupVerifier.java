@@ -12,7 +12,7 @@ import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.history.api.StandaloneHistory;
-import org.failoverdashboard.history.api.past.InventoryVerification;
+import org.failoverdashboard.history.api.playback.InventoryVerification;
 import org.failoverdashboard.launcher.CommandContext;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StateDirectory;

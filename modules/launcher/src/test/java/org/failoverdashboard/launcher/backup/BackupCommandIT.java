@@ -40,7 +40,7 @@ import org.failoverdashboard.fixtures.TempDirectories;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.charts.NodeSample;
 import org.failoverdashboard.history.api.charts.SampleResolution;
-import org.failoverdashboard.history.api.past.InventoryVerification;
+import org.failoverdashboard.history.api.playback.InventoryVerification;
 import org.failoverdashboard.lab.SqlClient;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.inventory.NodeId;

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import org.failoverdashboard.common.postgres.Lsn;
 import org.failoverdashboard.core.api.ReplicaTopology;
-import org.failoverdashboard.core.supervise.orders.ManagerClient.ManagerResponse;
+import org.failoverdashboard.core.supervise.operations.ManagerClient.ManagerResponse;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;

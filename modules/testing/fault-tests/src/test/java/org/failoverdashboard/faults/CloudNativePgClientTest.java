@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.failoverdashboard.core.api.ManagerStatus;
-import org.failoverdashboard.core.supervise.orders.ManagerClient.ManagerResponse;
+import org.failoverdashboard.core.supervise.operations.ManagerClient.ManagerResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -10,7 +10,7 @@ import org.failoverdashboard.common.time.SystemTime;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.ReplicaTopology;
-import org.failoverdashboard.core.supervise.orders.ManagerClient.ManagerResponse;
+import org.failoverdashboard.core.supervise.operations.ManagerClient.ManagerResponse;
 import org.failoverdashboard.failover.internal.kubernetes.CloudNativePgClient;
 import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.fixtures.NodeFixtures;

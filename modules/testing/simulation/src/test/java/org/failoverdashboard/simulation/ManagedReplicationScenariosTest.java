@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import org.failoverdashboard.common.postgres.ManagedStandbyNames;
 import org.failoverdashboard.regions.api.policy.NoStandbyAction;
 import org.failoverdashboard.regions.api.policy.SynchronousGoal;
-import org.failoverdashboard.simulation.chance.RandomSimulationRun;
+import org.failoverdashboard.simulation.random.RandomSimulationRun;
 import org.failoverdashboard.simulation.world.ClusterSpec;
 import org.failoverdashboard.simulation.world.InstanceHost;
 import org.junit.jupiter.api.Tag;

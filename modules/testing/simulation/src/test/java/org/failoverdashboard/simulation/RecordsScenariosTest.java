@@ -3,7 +3,7 @@ package org.failoverdashboard.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.simulation.Stage.ANY_1;
 
-import org.failoverdashboard.simulation.records.SimulatedControlDatabase.Phase;
+import org.failoverdashboard.simulation.control.SimulatedControlDatabase.Phase;
 import org.failoverdashboard.simulation.world.InstanceHost;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

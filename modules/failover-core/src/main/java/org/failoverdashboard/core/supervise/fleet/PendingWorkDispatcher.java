@@ -9,7 +9,7 @@ import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.supervise.FailoverRepository;
 import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
-import org.failoverdashboard.core.supervise.orders.PendingOperation;
+import org.failoverdashboard.core.supervise.operations.PendingOperation;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /**

@@ -14,7 +14,7 @@ import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.FailoverManager;
 import org.failoverdashboard.core.api.ManagerStatus;
-import org.failoverdashboard.core.supervise.orders.ManagerClient;
+import org.failoverdashboard.core.supervise.operations.ManagerClient;
 import org.failoverdashboard.failover.internal.kubernetes.KubernetesApi.RequestException;
 import org.failoverdashboard.regions.api.inventory.CloudNativePgRef;
 import org.failoverdashboard.regions.api.inventory.Cluster;

@@ -16,7 +16,7 @@ import org.failoverdashboard.failover.api.MaintenanceJob;
 import org.failoverdashboard.failover.api.MaintenanceJob.JobKind;
 import org.failoverdashboard.failover.internal.hosts.HostMonitor;
 import org.failoverdashboard.failover.internal.hosts.HostScript;
-import org.failoverdashboard.failover.internal.orders.DefaultOperationService;
+import org.failoverdashboard.failover.internal.operations.DefaultOperationService;
 import org.failoverdashboard.failover.internal.servers.RejoinCommand;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;

@@ -11,8 +11,8 @@ import org.failoverdashboard.failover.api.MaintenanceJobService.JobRequest;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.internal.maintenance.JobRun.StepException;
-import org.failoverdashboard.failover.internal.orders.OperationParent;
-import org.failoverdashboard.failover.internal.orders.Submission;
+import org.failoverdashboard.failover.internal.operations.OperationParent;
+import org.failoverdashboard.failover.internal.operations.Submission;
 import org.failoverdashboard.regions.api.hooks.Hook;
 import org.jspecify.annotations.Nullable;
 

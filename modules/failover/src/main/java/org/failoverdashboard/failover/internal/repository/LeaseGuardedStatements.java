@@ -13,7 +13,7 @@ import javax.sql.DataSource;
 import org.failoverdashboard.common.postgres.Sql;
 import org.failoverdashboard.common.postgres.Transactions;
 import org.failoverdashboard.core.plan.FailoverLogException;
-import org.failoverdashboard.failover.internal.observers.LeaderLease;
+import org.failoverdashboard.failover.internal.instances.LeaderLease;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -7,7 +7,7 @@ import org.failoverdashboard.common.SingletonBean;
 import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.FailoverManager;
 import org.failoverdashboard.core.api.ManagerStatus;
-import org.failoverdashboard.core.supervise.orders.ManagerClient;
+import org.failoverdashboard.core.supervise.operations.ManagerClient;
 import org.failoverdashboard.failover.internal.kubernetes.CloudNativePgClient;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;

@@ -26,7 +26,7 @@ import org.failoverdashboard.common.threads.LoopProgress;
 import org.failoverdashboard.common.time.Time;
 import org.failoverdashboard.failover.api.InstanceProgress;
 import org.failoverdashboard.failover.internal.FailoverLifecycle;
-import org.failoverdashboard.failover.internal.observers.InstanceHeartbeat;
+import org.failoverdashboard.failover.internal.instances.InstanceHeartbeat;
 import org.failoverdashboard.monitoring.api.ProbeProgress;
 import org.jspecify.annotations.Nullable;
 

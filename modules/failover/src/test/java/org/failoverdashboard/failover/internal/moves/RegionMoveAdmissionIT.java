@@ -11,8 +11,8 @@ import org.failoverdashboard.failover.api.OperationService;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.State;
 import org.failoverdashboard.failover.api.RegionMoveService;
-import org.failoverdashboard.failover.internal.orders.OperationParent;
-import org.failoverdashboard.failover.internal.orders.Submission;
+import org.failoverdashboard.failover.internal.operations.OperationParent;
+import org.failoverdashboard.failover.internal.operations.Submission;
 import org.junit.jupiter.api.Test;
 
 /** Only a running move submits its operations. A client's idempotency key has no effect on it. */

@@ -25,7 +25,7 @@ import org.failoverdashboard.core.readiness.DeploymentFacts;
 import org.failoverdashboard.core.readiness.OwnershipMarker;
 import org.failoverdashboard.core.readiness.OwnershipRecord;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
-import org.failoverdashboard.core.supervise.orders.ManagerClient;
+import org.failoverdashboard.core.supervise.operations.ManagerClient;
 import org.failoverdashboard.failover.internal.FakeLeaderInstance;
 import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.failover.internal.hosts.FakeHostScript;

@@ -9,7 +9,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.failoverdashboard.common.postgres.Sql;
-import org.failoverdashboard.failover.internal.observers.LeaderLease;
+import org.failoverdashboard.failover.internal.instances.LeaderLease;
 import org.failoverdashboard.fixtures.Eventually;
 import org.failoverdashboard.lab.SqlClient;
 import org.junit.jupiter.api.Test;

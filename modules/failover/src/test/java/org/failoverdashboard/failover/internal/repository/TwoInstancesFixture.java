@@ -18,7 +18,7 @@ import org.failoverdashboard.core.plan.FailoverClaim;
 import org.failoverdashboard.core.plan.FailoverLogException;
 import org.failoverdashboard.core.plan.FailoverLogException.Kind;
 import org.failoverdashboard.failover.internal.OneCluster;
-import org.failoverdashboard.failover.internal.observers.LeaderLease;
+import org.failoverdashboard.failover.internal.instances.LeaderLease;
 import org.failoverdashboard.fixtures.FixedInventory;
 import org.failoverdashboard.fixtures.PlaintextCipher;
 import org.failoverdashboard.lab.SqlClient;

@@ -16,7 +16,7 @@ import org.failoverdashboard.common.network.HostPort;
 import org.failoverdashboard.common.network.ServerTls;
 import org.failoverdashboard.common.network.TrustedCertificates;
 import org.failoverdashboard.core.api.ManagerStatus;
-import org.failoverdashboard.core.supervise.orders.ManagerClient.ManagerResponse;
+import org.failoverdashboard.core.supervise.operations.ManagerClient.ManagerResponse;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.failover.api.PatroniClientCertificate;
 import org.failoverdashboard.fixtures.FixedInventory;

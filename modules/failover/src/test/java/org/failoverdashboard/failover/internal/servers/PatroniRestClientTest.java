@@ -18,7 +18,7 @@ import org.failoverdashboard.core.api.DecisionOutcome;
 import org.failoverdashboard.core.api.ManagerStatus;
 import org.failoverdashboard.core.api.ManagerStatus.Member;
 import org.failoverdashboard.core.domain.PatroniStandbyConfig;
-import org.failoverdashboard.core.supervise.orders.ManagerClient.ManagerResponse;
+import org.failoverdashboard.core.supervise.operations.ManagerClient.ManagerResponse;
 import org.failoverdashboard.failover.api.PatroniClientCertificate;
 import org.failoverdashboard.fixtures.NodeFixtures;
 import org.failoverdashboard.regions.api.inventory.Cluster;

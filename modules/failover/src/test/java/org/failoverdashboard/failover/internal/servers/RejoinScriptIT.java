@@ -14,7 +14,7 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.failover.api.LostRowsSql;
 import org.failoverdashboard.failover.api.LostTransactionReport;
 import org.failoverdashboard.failover.api.LostTransactionReport.LostChange;
-import org.failoverdashboard.failover.internal.lost.ScriptReport;
+import org.failoverdashboard.failover.internal.losttransactions.ScriptReport;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.failoverdashboard.history.domain.past.ViewEvents;
+import org.failoverdashboard.history.domain.playback.ViewEvents;
 
 /**
  * Tracks the payload version of each event type and converts older payloads to the current version.

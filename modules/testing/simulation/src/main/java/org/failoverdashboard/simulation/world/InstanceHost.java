@@ -2,10 +2,10 @@ package org.failoverdashboard.simulation.world;
 
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.failoverdashboard.simulation.instance.InstanceEnvironment;
+import org.failoverdashboard.simulation.instance.SimulatedInstance;
 import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.kernel.SimulatedProcess;
-import org.failoverdashboard.simulation.observer.InstanceEnvironment;
-import org.failoverdashboard.simulation.observer.SimulatedInstance;
 import org.jspecify.annotations.Nullable;
 
 /** The host of a simulated instance, on which it can crash and restart. */

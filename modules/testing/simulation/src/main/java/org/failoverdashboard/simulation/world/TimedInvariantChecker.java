@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.simulation.control.SimulatedControlDatabase;
 import org.failoverdashboard.simulation.postgres.SimulatedServer;
-import org.failoverdashboard.simulation.records.SimulatedControlDatabase;
 
 /** Checks the invariants that depend on elapsed time rather than on one event. */
 final class TimedInvariantChecker {

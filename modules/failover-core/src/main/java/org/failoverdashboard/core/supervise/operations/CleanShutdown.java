@@ -1,0 +1,110 @@
+package org.failoverdashboard.core.supervise.operations;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.failoverdashboard.common.text.UnitFormat;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.domain.StandbyNameResolver;
+import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.core.plan.PrimaryShutdown;
+import org.failoverdashboard.core.supervise.SupervisorContext;
+import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.jspecify.annotations.Nullable;
+
+/** Stops a primary that could not be rewound after a switchover, through the rejoin command. */
+record CleanShutdown(SupervisorContext context, RejoinAction action, RejoinAction.Request request)
+    implements PrimaryShutdown {
+  /** The supervisor waits for it, so it must be short. The checkpoint continues afterwards. */
+  private static final Duration CHECKPOINT_TIMEOUT = Duration.ofSeconds(10);
+
+  /** The time for the command to reach the host. Writes are interrupted meanwhile. */
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration PROBE_TIMEOUT = Duration.ofMillis(400);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+  /**
+   * Decides whether the primary must be stopped. Call it while the primary still accepts writes.
+   */
+  static PrimaryShutdown prepare(
+      SupervisorContext context,
+      ClusterObservations observations,
+      Node target,
+      Readiness readiness) {
+    NodeObservations primary = observations.primary().orElseThrow();
+    RejoinAction action = context.rejoin().filter(it -> it.canStop(primary.node())).orElse(null);
+    if (action == null || !readiness.rewindMayFail(target)) {
+      return NONE;
+    }
+    try {
+      context.servers().checkpoint(primary.node(), CHECKPOINT_TIMEOUT);
+    } catch (NodeOperationException error) {
+      context.errors().failed("run a checkpoint before the switchover", error);
+    }
+    return new CleanShutdown(
+        context,
+        action,
+        new RejoinAction.Request(
+            observations.cluster(),
+            primary.node(),
+            target,
+            StandbyNameResolver.of(primary, observations),
+            null,
+            false));
+  }
+
+  /**
+   * A WAL sender exits once its standby has flushed the shutdown checkpoint (PostgreSQL's
+   * walsender.c, {@code WalSndDone}). The server itself may wait much longer, for its archiver or
+   * another standby.
+   */
+  @Override
+  public void run() throws NodeOperationException, InterruptedException {
+    AtomicReference<RejoinAction.@Nullable Result> result = new AtomicReference<>();
+    long startNanos = context.time().nanoTime();
+    action.stopForSwitchover(request, result::set);
+    while (targetStillStreams()) {
+      RejoinAction.Result stopResult = result.get();
+      if (stopResult != null) {
+        throw stopFailure(stopResult.cause());
+      }
+      Duration timeout =
+          currentState(request.node()).isPresent() ? START_TIMEOUT : SHUTDOWN_TIMEOUT;
+      if (context.time().nanoTime() - startNanos >= timeout.toNanos()) {
+        throw stopFailure("it was still running after " + UnitFormat.time(timeout));
+      }
+      context.time().sleep(POLL_INTERVAL);
+    }
+  }
+
+  private boolean targetStillStreams() throws InterruptedException {
+    context.monitors().probeNow(request.cluster().id(), List.of(request.primary()), PROBE_TIMEOUT);
+    return currentState(request.primary())
+        .map(ServerState::receiver)
+        .filter(ServerState.Receiver::streaming)
+        .isPresent();
+  }
+
+  private Optional<ServerState> currentState(Node node) {
+    return context
+        .monitors()
+        .cluster(request.cluster().id())
+        .flatMap(it -> it.observations().node(node.id()))
+        .flatMap(NodeObservations::current);
+  }
+
+  private NodeOperationException stopFailure(String cause) {
+    return new NodeOperationException(
+        false,
+        request.node().name()
+            + " was not stopped before the promotion, and may need a full copy: "
+            + cause);
+  }
+}

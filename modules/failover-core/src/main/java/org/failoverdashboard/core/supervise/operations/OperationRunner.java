@@ -1,0 +1,172 @@
+package org.failoverdashboard.core.supervise.operations;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.DecisionSnapshot;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.domain.DecisionFacts;
+import org.failoverdashboard.core.domain.SwitchoverRules;
+import org.failoverdashboard.core.plan.FailoverClaim;
+import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.core.plan.PrimaryShutdown;
+import org.failoverdashboard.core.plan.SlotHandover;
+import org.failoverdashboard.core.slots.LogicalSlotRules;
+import org.failoverdashboard.core.supervise.PreflightChecks;
+import org.failoverdashboard.core.supervise.SupervisedCluster;
+import org.failoverdashboard.core.supervise.SupervisorContext;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.jspecify.annotations.Nullable;
+
+/** Holds one cluster's pending operation, executes switchovers and records refusals. */
+public final class OperationRunner {
+  private final SupervisorContext supervisorContext;
+  private final SnapshotFactory snapshotFactory;
+  private final SupervisedCluster state;
+  private final PreflightChecks preflightChecks;
+  private final AtomicReference<@Nullable PendingOperation> queuedOperation =
+      new AtomicReference<>();
+
+  public OperationRunner(
+      SupervisorContext supervisorContext,
+      SnapshotFactory snapshotFactory,
+      SupervisedCluster state,
+      PreflightChecks preflightChecks) {
+    this.supervisorContext = supervisorContext;
+    this.snapshotFactory = snapshotFactory;
+    this.state = state;
+    this.preflightChecks = preflightChecks;
+  }
+
+  /** Queues an operation. Any thread may call this, also repeatedly. */
+  public void offer(PendingOperation operation) {
+    queuedOperation.set(operation);
+  }
+
+  /** Removes and returns the queued operation. It is queued again while it is stored as pending. */
+  public Optional<PendingOperation> take() {
+    return Optional.ofNullable(queuedOperation.getAndSet(null));
+  }
+
+  /** Returns the queued operation if it is an adoption. */
+  public Optional<PendingOperation> pendingAdoption() {
+    return Optional.ofNullable(queuedOperation.get())
+        .filter(it -> it.kind() == PendingOperation.Kind.ADOPT);
+  }
+
+  /** Records that the operation is refused. */
+  public void refuse(PendingOperation operation, Decision decision, long token) {
+    try {
+      supervisorContext.records().recordResult(operation, decision, token);
+      state.refused(operation, decision);
+    } catch (FailoverLogException error) {
+      supervisorContext.errors().failed("record a refused operation", error);
+      // The operation stays pending, and is retried until it expires.
+    }
+  }
+
+  private static Decision decide(
+      PendingOperation operation, DecisionSnapshot snapshot, Readiness readiness) {
+    return operation.kind() == PendingOperation.Kind.DRILL
+        ? SwitchoverRules.drill(snapshot, operation.target(), readiness, operation.lifts())
+        : SwitchoverRules.decide(snapshot, operation.target(), readiness, operation.lifts());
+  }
+
+  /** Checks readiness before writes are stopped, then executes the switchover. */
+  public void switchOver(PendingOperation operation, ClusterObserved observed)
+      throws InterruptedException {
+    Readiness readiness = preflightChecks.checkNow(observed);
+    long token = supervisorContext.leadership().token();
+    DecisionSnapshot snapshot = snapshotFactory.snapshot(observed);
+    Decision decision = decide(operation, snapshot, readiness);
+    PreFailoverTopology preFailoverTopology = DecisionFacts.electorate(snapshot).orElse(null);
+    if (decision.outcome() != DecisionOutcome.SWITCH_OVER || preFailoverTopology == null) {
+      refuse(operation, decision, token);
+      return;
+    }
+    if (preflightChecks.claimOwnership(observed).watchedOnly()) {
+      return; // The next attempt refuses the operation with the reason.
+    }
+    Cluster cluster = observed.observations().cluster();
+    Node target = cluster.node(Objects.requireNonNull(decision.subject())).orElseThrow();
+    PrimaryShutdown shutdown =
+        CleanShutdown.prepare(supervisorContext, observed.observations(), target, readiness);
+    SlotHandover slots;
+    try {
+      slots =
+          supervisorContext
+              .slots()
+              .prepare(
+                  cluster, target, operation.lifts().contains(LogicalSlotRules.SLOT_LOSS_RULE));
+    } catch (NodeOperationException error) {
+      refuse(
+          operation, toRefusal(LogicalSlotRules.SLOT_LOSS_RULE, decision, error.reason()), token);
+      return;
+    }
+    Runnable resumePoolers = () -> supervisorContext.poolers().resume(operation.cluster());
+    try (slots) {
+      if (supervisorContext.poolers().pause(cluster, decision.subject())) {
+        // Draining can take seconds, in which the cluster may have changed.
+        snapshot = snapshotFactory.snapshot(state.observed().orElse(observed));
+        decision =
+            SwitchoverRules.decide(snapshot, decision.subject(), readiness, operation.lifts())
+                        .outcome()
+                    == DecisionOutcome.SWITCH_OVER
+                ? decision
+                : toRefusal(
+                    decision, "the cluster changed while its poolers were draining; try again");
+        preFailoverTopology = DecisionFacts.electorate(snapshot).orElse(preFailoverTopology);
+        if (decision.outcome() == DecisionOutcome.REFUSE) {
+          refuse(operation, decision, token);
+          return;
+        }
+      }
+
+      UUID incident = supervisorContext.emitter().newId();
+      FailoverClaim claim =
+          supervisorContext
+              .records()
+              .claim(operation.id(), incident, preFailoverTopology, decision, token);
+      state.takeClaim(claim);
+      state.switchOver(
+          claim,
+          state.openRequestedIncident(operation, decision, claim),
+          switchover -> switchover.begin(slots, shutdown, resumePoolers));
+    } catch (FailoverLogException error) {
+      supervisorContext.errors().failed("start a switchover", error);
+      // The operation stays pending, and is retried until it expires.
+    } catch (NodeOperationException pauseFailure) {
+      resumePoolers.run();
+      refuse(operation, toRefusal(decision, pauseFailure.reason()), token);
+    } finally {
+      resumePoolers.run();
+    }
+  }
+
+  /** Turns an accepted switchover into a refusal because of its poolers. */
+  static Decision toRefusal(Decision acceptedDecision, String reason) {
+    return toRefusal("pooler-not-paused", acceptedDecision, reason);
+  }
+
+  private static Decision toRefusal(String rule, Decision acceptedDecision, String reason) {
+    return new Decision(
+        rule,
+        DecisionOutcome.REFUSE,
+        reason,
+        acceptedDecision.subject(),
+        acceptedDecision.candidates(),
+        acceptedDecision.loss(),
+        List.of(),
+        List.of(),
+        acceptedDecision.votes());
+  }
+}

@@ -1,0 +1,77 @@
+package org.failoverdashboard.core.supervise.operations;
+
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.core.api.ManualFailoverRequest;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An operation that a user has requested and that is waiting to be executed.
+ *
+ * @param id also the id of the resulting failover or switchover, so that it runs only once
+ * @param target the node to promote or adopt; null for the best candidate
+ * @param lifts the ids of the overridden guards
+ * @param approved whether a second user approved possible data loss
+ * @param across the state of a switchover to another cluster; otherwise null
+ */
+public record PendingOperation(
+    UUID id,
+    ClusterId cluster,
+    Kind kind,
+    @Nullable NodeId target,
+    Set<String> lifts,
+    Actor by,
+    String reason,
+    boolean approved,
+    @Nullable ClusterSwitchover across) {
+
+  public enum Kind {
+    SWITCHOVER,
+    FAILOVER,
+    /** A test switchover, followed by a switchover back. */
+    DRILL,
+    /** Publishes the named node as the primary. */
+    ADOPT,
+    /** Lets the primary acknowledge commits without a synchronous standby. */
+    COMMIT_ALONE
+  }
+
+  /** Creates an operation without an approval. */
+  public PendingOperation(
+      UUID id,
+      ClusterId cluster,
+      Kind kind,
+      @Nullable NodeId target,
+      Set<String> overrides,
+      Actor actor,
+      String reason) {
+    this(id, cluster, kind, target, overrides, actor, reason, false, null);
+  }
+
+  public PendingOperation {
+    lifts = Set.copyOf(lifts);
+  }
+
+  /** Returns a copy at the given step. */
+  PendingOperation atStep(ClusterSwitchover.Begun begun) {
+    return new PendingOperation(
+        id,
+        cluster,
+        kind,
+        target,
+        lifts,
+        by,
+        reason,
+        approved,
+        new ClusterSwitchover(Objects.requireNonNull(across).to(), begun));
+  }
+
+  /** Returns the request in the form that the rules use. */
+  public ManualFailoverRequest toFailoverRequest() {
+    return new ManualFailoverRequest(by, reason, target, lifts);
+  }
+}

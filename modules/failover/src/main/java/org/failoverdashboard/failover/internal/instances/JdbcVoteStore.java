@@ -1,0 +1,140 @@
+package org.failoverdashboard.failover.internal.instances;
+
+import jakarta.inject.Inject;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import javax.sql.DataSource;
+import org.failoverdashboard.common.SingletonBean;
+import org.failoverdashboard.common.settings.Setting;
+import org.failoverdashboard.core.api.InstanceVote;
+import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.core.supervise.fleet.Voters;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+
+/** Stores the instances' votes on a primary's health in the control database. */
+@SingletonBean
+public final class JdbcVoteStore implements Voters {
+  /** A vote older than this, by the database's clock, no longer counts. */
+  private static final Duration MAX_VOTE_AGE = Duration.ofSeconds(2);
+
+  /**
+   * A vote is repeated until it is obsolete, so its commit does not wait for a disk or a standby.
+   */
+  private static final String CAST_AND_READ_SQL =
+      """
+      with cast_now as (
+        insert into vote (cluster_id, observer, about, diagnosis) values (?, ?, ?, ?)
+        on conflict (cluster_id, observer, about)
+          do update set diagnosis = excluded.diagnosis, cast_at = clock_timestamp()
+        returning observer, diagnosis, set_config('synchronous_commit', 'off', true))
+      select observer, diagnosis from cast_now
+      union all
+      select observer, diagnosis from vote
+      where cluster_id = ? and observer <> ? and about = ?
+        and cast_at > clock_timestamp() - ? * interval '1 ms'
+      """;
+
+  private static final String SUSPECTED_CLUSTERS_SQL =
+      """
+      select distinct cluster_id from vote
+      where observer <> ? and cast_at > clock_timestamp() - ? * interval '1 ms'
+        and diagnosis in (%s)
+      """
+          .formatted(
+              Arrays.stream(Diagnosis.Kind.values())
+                  .filter(Diagnosis.Kind::primaryLost)
+                  .map(kind -> "'" + kind + "'")
+                  .collect(Collectors.joining(", ")));
+
+  /** Instances write a heartbeat every second. */
+  private static final String INSTANCES_SQL =
+      """
+      select name, region, seen_at < clock_timestamp() - interval '3 s' from observer
+      """;
+
+  private final DataSource database;
+  private final String instanceName;
+
+  @Inject
+  public JdbcVoteStore(DataSource database, @Setting.Value(Setting.INSTANCE) String instanceName) {
+    this.database = database;
+    this.instanceName = instanceName;
+  }
+
+  @Override
+  public List<InstanceVote> castAndRead(ClusterId cluster, NodeId nodeId, Diagnosis diagnosis)
+      throws FailoverLogException {
+    UUID id = cluster.value();
+    try (Connection connection = database.getConnection();
+        PreparedStatement statement = connection.prepareStatement(CAST_AND_READ_SQL)) {
+      statement.setObject(1, id);
+      statement.setString(2, instanceName);
+      statement.setObject(3, nodeId.value());
+      statement.setString(4, diagnosis.kind().name());
+      statement.setObject(5, id);
+      statement.setString(6, instanceName);
+      statement.setObject(7, nodeId.value());
+      statement.setLong(8, MAX_VOTE_AGE.toMillis());
+      List<InstanceVote> votes = new ArrayList<>();
+      try (ResultSet row = statement.executeQuery()) {
+        while (row.next()) {
+          votes.add(new InstanceVote(row.getString(1), Diagnosis.Kind.valueOf(row.getString(2))));
+        }
+      }
+      return votes;
+    } catch (SQLException failure) {
+      throw unavailable(failure);
+    }
+  }
+
+  @Override
+  public Set<ClusterId> suspected() throws FailoverLogException {
+    try (Connection connection = database.getConnection();
+        PreparedStatement statement = connection.prepareStatement(SUSPECTED_CLUSTERS_SQL)) {
+      statement.setString(1, instanceName);
+      statement.setLong(2, MAX_VOTE_AGE.toMillis());
+      Set<ClusterId> clusters = new HashSet<>();
+      try (ResultSet row = statement.executeQuery()) {
+        while (row.next()) {
+          clusters.add(new ClusterId(row.getObject(1, UUID.class)));
+        }
+      }
+      return clusters;
+    } catch (SQLException failure) {
+      throw unavailable(failure);
+    }
+  }
+
+  /** Returns all registered instances, including unresponsive ones. */
+  public List<SnapshotFactory.KnownInstance> observers() throws SQLException {
+    List<SnapshotFactory.KnownInstance> instances = new ArrayList<>();
+    try (Connection connection = database.getConnection();
+        PreparedStatement statement = connection.prepareStatement(INSTANCES_SQL);
+        ResultSet row = statement.executeQuery()) {
+      while (row.next()) {
+        instances.add(
+            new SnapshotFactory.KnownInstance(
+                row.getString(1), row.getString(2), row.getBoolean(3)));
+      }
+    }
+    return instances;
+  }
+
+  private static FailoverLogException unavailable(SQLException failure) {
+    String message = String.valueOf(failure.getMessage());
+    return new FailoverLogException(FailoverLogException.Kind.UNAVAILABLE, message, failure);
+  }
+}

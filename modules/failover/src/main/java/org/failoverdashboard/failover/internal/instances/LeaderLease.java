@@ -1,0 +1,99 @@
+package org.failoverdashboard.failover.internal.instances;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import javax.sql.DataSource;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.supervise.fleet.LocalLeaseState;
+
+/**
+ * The leader lease: a row in the control database that the leader instance renews.
+ *
+ * <p>Invariants: only the database's clock decides on expiry, and an impossibly long lease predates
+ * a clock correction. The token increases with each new holder, and every failover write checks it
+ * in the same statement.
+ */
+public final class LeaderLease extends LocalLeaseState {
+  public static final String NAME = "leader";
+
+  /**
+   * A lock lasts until a synchronous standby confirms the commit, so only a change of leader takes
+   * one that blocks failover steps. A follower's shared lock is still a write, which shows that the
+   * database can commit.
+   */
+  private static final String RENEW_SQL =
+      """
+      with wanted (name, holder, ttl) as (values (?, ?, ? * interval '1 ms')),
+      renewed as (
+        update lease set expires_at = clock_timestamp() + ttl from wanted
+        where lease.name = wanted.name and lease.holder = wanted.holder
+          and expires_at > clock_timestamp()
+        returning token),
+      acquired as (
+        insert into lease as held (name, holder, token, expires_at)
+        select name, holder, 1, clock_timestamp() + ttl from wanted
+        where not exists (select from renewed) and not exists (
+          select from lease where lease.name = wanted.name
+            and expires_at between clock_timestamp() and clock_timestamp() + 2 * ttl
+          for key share)
+        on conflict (name) do update
+        set holder = excluded.holder, token = held.token + 1, expires_at = excluded.expires_at
+        where held.expires_at <= clock_timestamp()
+           or held.expires_at > clock_timestamp() + 2 * (select ttl from wanted)
+        returning token)
+      select token from renewed union all select token from acquired
+      """;
+
+  private final DataSource database;
+  private final String holder;
+  private final Time time;
+
+  /**
+   * @param holder unique to this run of this instance
+   */
+  public LeaderLease(DataSource database, String holder, Time time) {
+    this(database, holder, time, TTL);
+  }
+
+  public LeaderLease(DataSource database, String holder, Time time, Duration ttl) {
+    super(time, ttl);
+    this.database = database;
+    this.holder = holder;
+    this.time = time;
+  }
+
+  public String holder() {
+    return holder;
+  }
+
+  /** Takes the lease or holds it longer. */
+  public void renew() throws SQLException {
+    long startNanos = time.nanoTime();
+    try (Connection connection = database.getConnection();
+        PreparedStatement statement = connection.prepareStatement(RENEW_SQL)) {
+      statement.setString(1, NAME);
+      statement.setString(2, holder);
+      statement.setLong(3, ttl.toMillis());
+
+      try (ResultSet row = statement.executeQuery()) {
+        recordRenewal(startNanos, row.next() ? row.getLong(1) : 0);
+      }
+    }
+  }
+
+  /** Releases the lease, so that another instance can take it at once. */
+  public void release() throws SQLException {
+    recordRenewal(time.nanoTime(), 0);
+    try (Connection connection = database.getConnection();
+        PreparedStatement statement =
+            connection.prepareStatement(
+                "update lease set expires_at = clock_timestamp() where name = ? and holder = ?")) {
+      statement.setString(1, NAME);
+      statement.setString(2, holder);
+      statement.executeUpdate();
+    }
+  }
+}

@@ -1,0 +1,297 @@
+package org.failoverdashboard.failover.internal.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.security.SecureRandom;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import org.failoverdashboard.common.ControlDatabaseException;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.events.Actor;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.events.EventStore;
+import org.failoverdashboard.common.time.SystemTime;
+import org.failoverdashboard.common.time.UuidV7;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.plan.FailoverLogException;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.core.supervise.operations.PendingOperation;
+import org.failoverdashboard.failover.api.ApprovalService.Assessment;
+import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.Operation.Kind;
+import org.failoverdashboard.failover.api.Operation.State;
+import org.failoverdashboard.failover.api.OperationService.Request;
+import org.failoverdashboard.failover.internal.OneCluster;
+import org.failoverdashboard.failover.internal.repository.AuditedDatabase;
+import org.failoverdashboard.failover.internal.repository.LeaseGuardedStatements;
+import org.failoverdashboard.failover.internal.repository.PendingOperationStore;
+import org.failoverdashboard.fixtures.FixedInventory;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.PolicyField;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests approvals on a real control database. */
+class ApprovalServiceIT extends OneCluster {
+  private static final Actor ANN = Actor.person("ann");
+  private static final Actor BOB = Actor.person("bob");
+  private static final Policy APPROVAL_POLICY =
+      Policy.FASTEST
+          .with(PolicyField.APPROVAL_REQUIRED, true)
+          .with(PolicyField.APPROVAL_MINUTES, 7);
+
+  private static final Cluster ORDERS_CLUSTER =
+      new Cluster(new ClusterId(CLUSTER), "orders", APPROVAL_POLICY, List.of(), 0, null, false, 0);
+
+  private final List<DomainEvent> events = new ArrayList<>();
+  private EventStore eventStore = (_, _) -> {};
+  private @Nullable DataLoss loss = new DataLoss.AtRisk(1_000, "no quorum");
+
+  @BeforeEach
+  void resetState() {
+    events.clear();
+    eventStore = (_, _) -> {};
+    loss = new DataLoss.AtRisk(1_000, "no quorum");
+  }
+
+  @Test
+  void lossyFailoverWaitsForApproval() throws FailoverLogException {
+    UUID id = submitFailover(ANN);
+
+    assertThat(operation(id).state()).isEqualTo(State.AWAITS_APPROVAL);
+    assertThat(approval(id).bytesAtRisk()).isEqualTo(1_000);
+    assertThat(approvalService().waiting()).extracting(Operation::id).containsExactly(id);
+    assertThat(pendingOperations()).isEmpty();
+
+    approvalService().approve(id, BOB, 1_000L, "ann is right");
+
+    assertThat(operation(id).state()).isEqualTo(State.WAITING);
+    assertThat(approval(id).answeredBy()).isEqualTo("bob");
+    assertThat(pendingOperations()).singleElement().matches(PendingOperation::approved);
+    assertThat(approvalService().waiting()).isEmpty();
+    assertThat(eventTypes())
+        .containsExactly("operation.ordered", "operation.awaits_approval", "operation.approved");
+    assertThat(events.getLast().actor()).isEqualTo(BOB);
+    assertThat(events.getLast().reason()).isEqualTo("ann is right");
+  }
+
+  @Test
+  void approvalResponseIsAtomicWithItsEvent() {
+    UUID id = submitFailover(ANN);
+    eventStore = OneCluster::killSession;
+
+    assertThatThrownBy(() -> approvalService().approve(id, BOB, 1_000L, "ann is right"))
+        .isInstanceOf(ControlDatabaseException.class);
+    assertThatThrownBy(() -> approvalService().deny(id, BOB, "ann is wrong"))
+        .isInstanceOf(ControlDatabaseException.class);
+
+    assertThat(operation(id).state()).isEqualTo(State.AWAITS_APPROVAL);
+    assertThat(eventTypes()).containsExactly("operation.ordered", "operation.awaits_approval");
+  }
+
+  @Test
+  void losslessOrRefusedFailoverNeedsNoApproval() throws FailoverLogException {
+    loss = new DataLoss.None();
+
+    UUID id = submitFailover(ANN);
+
+    assertThat(operation(id).state()).isEqualTo(State.WAITING);
+    assertThat(operation(id).approval()).isNull();
+    assertThat(pendingOperations()).singleElement().matches(pending -> !pending.approved());
+  }
+
+  @Test
+  void requesterCannotApprove() {
+    UUID id =
+        operationService()
+            .submit(failoverRequest(), new Actor("key", "deploy"), Set.of("deploy", "ann"), null);
+
+    assertThat(assess(id, "ann").yours()).isTrue();
+    assertThat(assess(id, "bob").yours()).isFalse();
+    assertThatThrownBy(() -> approvalService().approve(id, ANN, 1_000L, "I am sure"))
+        .isInstanceOf(InventoryConflictException.class)
+        .hasMessageContaining("another user");
+    assertThat(operation(id).state()).isEqualTo(State.AWAITS_APPROVAL);
+  }
+
+  @Test
+  void rejectsApprovalWhenTheLossHasGrown() {
+    UUID id = submitFailover(ANN);
+    loss = new DataLoss.AtRisk(5_000, "no quorum");
+
+    assertThat(assess(id, "bob").grown()).isTrue();
+    assertThat(assess(id, "bob").bytesAtRisk()).isEqualTo(5_000);
+    assertThatThrownBy(() -> approvalService().approve(id, BOB, 1_000L, "yes"))
+        .isInstanceOf(InventoryConflictException.class)
+        .hasMessageContaining("has grown")
+        .hasMessageContaining("4.9 kB");
+
+    approvalService().approve(id, BOB, 5_000L, "yes, all of it");
+
+    assertThat(approval(id).bytesAtRisk()).isEqualTo(5_000);
+  }
+
+  @Test
+  void unknownLossCountsAsIncreasedLoss() {
+    UUID id = submitFailover(ANN);
+    loss = null;
+
+    assertThatThrownBy(() -> approvalService().approve(id, BOB, 1_000L, "yes"))
+        .hasMessageContaining("unknown");
+    approvalService().approve(id, BOB, null, "whatever it is");
+
+    assertThat(approval(id).bytesAtRisk()).isNull();
+  }
+
+  @Test
+  void deniedOrWithdrawnRequestIsNotExecuted() throws FailoverLogException {
+    UUID deniedId = submitFailover(ANN);
+    approvalService().deny(deniedId, BOB, "wait for the disk");
+    UUID withdrawnId = submitFailover(ANN);
+    approvalService().deny(withdrawnId, ANN, "my mistake");
+
+    assertThat(operation(deniedId).state()).isEqualTo(State.DENIED);
+    assertThat(operation(deniedId).outcome()).isEqualTo("denied by bob: wait for the disk");
+    assertThat(operation(withdrawnId).state()).isEqualTo(State.DENIED);
+    assertThat(pendingOperations()).isEmpty();
+    assertThat(eventTypes()).contains("operation.denied");
+    assertThatThrownBy(() -> approvalService().approve(deniedId, BOB, 1_000L, "after all"))
+        .hasMessageContaining("no longer awaits approval");
+  }
+
+  @Test
+  void unansweredRequestExpiresWithOneEvent() throws SQLException {
+    UUID id = submitFailover(ANN);
+    control.execute("update operation set approval_until = now(), expires_at = now()");
+
+    assertThat(operation(id).state()).isEqualTo(State.EXPIRED);
+    assertThatThrownBy(() -> approvalService().approve(id, BOB, 1_000L, "late"))
+        .hasMessageContaining("no longer awaits approval");
+    approvalService().expire();
+    approvalService().expire();
+
+    assertThat(eventTypes())
+        .containsExactly("operation.ordered", "operation.awaits_approval", "operation.expired");
+    assertThat(operation(id).state()).isEqualTo(State.EXPIRED);
+    assertThat(operation(id).outcome()).contains("not approved in time");
+  }
+
+  @Test
+  void expiryFollowsThePolicy() {
+    Operation operation = operation(submitFailover(ANN));
+
+    assertThat(Objects.requireNonNull(operation.approval()).until())
+        .isEqualTo(operation.expiresAt())
+        .isBetween(
+            operation.orderedAt().plusSeconds(7 * 60 - 5),
+            operation.orderedAt().plusSeconds(7 * 60 + 5));
+  }
+
+  @Test
+  void pendingApprovalAllowsASwitchoverButNoSecondFailover() {
+    UUID first = submitFailover(ANN);
+    Request switchoverRequest =
+        new Request("orders", Kind.SWITCHOVER, null, List.of(), "it is back");
+
+    assertThatThrownBy(() -> submitFailover(BOB)).hasMessageContaining("awaits approval");
+    UUID other = operationService().submit(switchoverRequest, ANN, null);
+
+    assertThat(operation(other).state()).isEqualTo(State.WAITING);
+    assertThatThrownBy(() -> approvalService().approve(first, BOB, 1_000L, "now"))
+        .hasMessageContaining("is pending or running");
+  }
+
+  @Test
+  void responseRequiresAReasonAndAnExistingOperation() {
+    UUID id = submitFailover(ANN);
+
+    assertThatThrownBy(() -> approvalService().approve(id, BOB, 1_000L, " "))
+        .isInstanceOf(InvalidInputException.class);
+    assertThatThrownBy(() -> approvalService().deny(id, BOB, null))
+        .isInstanceOf(InvalidInputException.class);
+    assertThatThrownBy(() -> approvalService().approve(new UUID(0, 1), BOB, 1L, "yes"))
+        .isInstanceOf(NotInInventoryException.class);
+  }
+
+  private UUID submitFailover(Actor actor) {
+    return operationService().submit(failoverRequest(), actor, null);
+  }
+
+  private static Request failoverRequest() {
+    return new Request("orders", Kind.FAILOVER, null, List.of(), "the host burns");
+  }
+
+  private Assessment assess(UUID id, String userName) {
+    return approvalService().assess(id, userName);
+  }
+
+  private Operation.Approval approval(UUID id) {
+    return Objects.requireNonNull(operation(id).approval());
+  }
+
+  private Operation operation(UUID id) {
+    return operationService().operation(id).orElseThrow();
+  }
+
+  private List<PendingOperation> pendingOperations() throws FailoverLogException {
+    return new PendingOperationStore(new LeaseGuardedStatements(database, "here")).waiting();
+  }
+
+  private List<String> eventTypes() {
+    return events.stream().map(DomainEvent::type).toList();
+  }
+
+  private DefaultApprovalService approvalService() {
+    return new DefaultApprovalService(
+        operationService(),
+        new OperationReader(audited()),
+        new ApprovalStore(audited()),
+        emitter(),
+        () -> {});
+  }
+
+  private DefaultOperationService operationService() {
+    return new DefaultOperationService(
+        new FixedInventory(ORDERS_CLUSTER),
+        new OperationValidator(Set.of("cool-down")),
+        (cluster, request, checked, actor) -> decision(),
+        new OperationStore(audited()),
+        new OperationReader(audited()),
+        emitter(),
+        () -> {});
+  }
+
+  private AuditedDatabase audited() {
+    return new AuditedDatabase(database, eventStore, emitter());
+  }
+
+  private EventEmitter emitter() {
+    SystemTime time = new SystemTime();
+    return new EventEmitter(events::add, new UuidV7(time, new SecureRandom()), time);
+  }
+
+  private Decision decision() {
+    return new Decision(
+        "a-rule",
+        DecisionOutcome.FAIL_OVER,
+        "because",
+        null,
+        List.of(),
+        loss,
+        List.of(),
+        List.of(),
+        List.of());
+  }
+}

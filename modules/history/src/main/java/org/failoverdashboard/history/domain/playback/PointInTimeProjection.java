@@ -1,0 +1,100 @@
+package org.failoverdashboard.history.domain.playback;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.failoverdashboard.history.api.playback.PastCluster;
+import org.failoverdashboard.history.api.playback.PastNode;
+import org.failoverdashboard.history.api.playback.PastNode.SampledMetrics;
+
+/** Computes cluster states at a past time from the preceding views and samples. */
+public final class PointInTimeProjection {
+  /** Samples are taken every second, so a gap this long means that monitoring had stopped. */
+  public static final Duration MONITORING_TIMEOUT = Duration.ofSeconds(15);
+
+  private static final String CLUSTER_CREATED = "inventory.cluster_created";
+  private static final String CLUSTER_DELETED = "inventory.cluster_deleted";
+
+  /** Whose samples, and of which node. */
+  public record Series(String observer, String node) {}
+
+  /**
+   * When clusters were created and deleted last at or before the moment, by name.
+   *
+   * <p>Another observer can still record a view a moment after the deletion, of what it had not yet
+   * heard is gone: only a creation brings a cluster back.
+   */
+  public record Existence(Map<String, Instant> created, Map<String, Instant> deleted) {
+    public Existence {
+      created = Map.copyOf(created);
+      deleted = Map.copyOf(deleted);
+    }
+
+    private boolean isDeleted(PastCluster view) {
+      Instant end = deleted.get(view.name());
+      if (end == null) {
+        return false;
+      }
+      Instant createdAt = created.get(view.name());
+      return createdAt == null || !createdAt.isAfter(end) || view.changedAt().isBefore(createdAt);
+    }
+  }
+
+  private PointInTimeProjection() {}
+
+  /** The type of the event after which there is a cluster of that name. */
+  public static String creation() {
+    return CLUSTER_CREATED;
+  }
+
+  /** The type of the event after which there is no cluster of that name. */
+  public static String deletion() {
+    return CLUSTER_DELETED;
+  }
+
+  /**
+   * Selects one view per cluster. It prefers an instance that was still monitoring, then this
+   * instance, then the latest change.
+   *
+   * @param views the latest view of each cluster and instance
+   * @param metrics the preceding samples within {@link #MONITORING_TIMEOUT}
+   * @param localInstance this instance's name
+   */
+  public static List<PastCluster> clusters(
+      Collection<PastCluster> views,
+      Existence existence,
+      Map<Series, SampledMetrics> metrics,
+      String localInstance,
+      Instant instant) {
+    Comparator<PastCluster> preference =
+        Comparator.comparing(PastCluster::watched)
+            .thenComparing(view -> view.observer().equals(localInstance))
+            .thenComparing(PastCluster::changedAt);
+    return views.stream()
+        .filter(view -> !existence.isDeleted(view))
+        .map(view -> withMetrics(view, metrics, instant))
+        .collect(
+            Collectors.groupingBy(PastCluster::name, TreeMap::new, Collectors.maxBy(preference)))
+        .values()
+        .stream()
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static PastCluster withMetrics(
+      PastCluster view, Map<Series, SampledMetrics> metrics, Instant instant) {
+    List<PastNode> nodes =
+        view.nodes().stream()
+            .map(node -> node.with(metrics.get(new Series(view.observer(), node.id()))))
+            .toList();
+    boolean recentlyChanged = !view.changedAt().isBefore(instant.minus(MONITORING_TIMEOUT));
+    boolean monitored = recentlyChanged || nodes.stream().anyMatch(node -> node.numbers() != null);
+    return view.with(nodes, monitored);
+  }
+}

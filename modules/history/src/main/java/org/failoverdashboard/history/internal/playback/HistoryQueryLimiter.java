@@ -1,0 +1,47 @@
+package org.failoverdashboard.history.internal.playback;
+
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.failoverdashboard.history.api.HistoryUnavailableException;
+
+/** Limits concurrent memory-intensive history queries, so that they cannot starve a failover. */
+public final class HistoryQueryLimiter {
+  private final Semaphore semaphore;
+  private final Duration timeout;
+
+  /**
+   * @param permits how many may at a time
+   * @param timeout how long one waits for a place
+   */
+  public HistoryQueryLimiter(int permits, Duration timeout) {
+    this.semaphore = new Semaphore(permits, true);
+    this.timeout = timeout;
+  }
+
+  /**
+   * Does it as soon as there is a place.
+   *
+   * @throws HistoryUnavailableException when there was none in time
+   */
+  public <T> T with(Supplier<T> query) {
+    acquirePermit();
+    try {
+      return query.get();
+    } finally {
+      semaphore.release();
+    }
+  }
+
+  private void acquirePermit() {
+    try {
+      if (semaphore.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+        return;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    throw new HistoryUnavailableException("Too many history queries are running. Try again later.");
+  }
+}

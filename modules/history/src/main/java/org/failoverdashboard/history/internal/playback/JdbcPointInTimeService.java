@@ -1,0 +1,216 @@
+package org.failoverdashboard.history.internal.playback;
+
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.history.api.HistoryUnavailableException;
+import org.failoverdashboard.history.api.charts.Chart;
+import org.failoverdashboard.history.api.charts.ChartService;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.history.api.playback.ClusterPlayback;
+import org.failoverdashboard.history.api.playback.PastCluster;
+import org.failoverdashboard.history.api.playback.PastFleet;
+import org.failoverdashboard.history.api.playback.PointInTimeService;
+import org.failoverdashboard.history.api.playback.TimeOutOfRangeException;
+import org.failoverdashboard.history.domain.events.StoredEvent;
+import org.failoverdashboard.history.domain.incidents.IncidentEventCache;
+import org.failoverdashboard.history.domain.playback.PastRegions;
+import org.failoverdashboard.history.domain.playback.PointInTimeProjection;
+import org.failoverdashboard.history.domain.playback.PointInTimeProjection.Existence;
+import org.failoverdashboard.history.domain.playback.ViewEvents;
+import org.failoverdashboard.history.internal.events.EventReader;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.Region;
+import org.jspecify.annotations.Nullable;
+
+/** Reconstructs past states from stored views, events and samples. */
+public final class JdbcPointInTimeService implements PointInTimeService {
+  private static final int MAX_INCIDENTS = 20;
+  private static final int MAX_EVENTS = 60;
+  private static final int MAX_FRAMES = 2_000;
+  private static final int CHART_POINTS = 1_200;
+
+  private final EventReader events;
+  private final ClusterViewReader views;
+  private final PastSampleReader sampleReader;
+  private final ChartService chartService;
+  private final Supplier<List<Region>> regions;
+  private final HistoryQueryLimiter queryLimiter;
+  private final String localInstance;
+  private final Time time;
+
+  /**
+   * @param regions the current regions
+   * @param queryLimiter limits concurrent playbacks
+   * @param localInstance this instance's name
+   */
+  public JdbcPointInTimeService(
+      EventReader events,
+      ClusterViewReader views,
+      PastSampleReader sampleReader,
+      ChartService chartService,
+      Supplier<List<Region>> regions,
+      HistoryQueryLimiter queryLimiter,
+      String localInstance,
+      Time time) {
+    this.events = events;
+    this.views = views;
+    this.sampleReader = sampleReader;
+    this.chartService = chartService;
+    this.regions = regions;
+    this.queryLimiter = queryLimiter;
+    this.localInstance = localInstance;
+    this.time = time;
+  }
+
+  @Override
+  public PastFleet fleet(Instant instant) {
+    try {
+      requireWithinHistory(instant, instant);
+      return new PastFleet(
+          instant,
+          clustersAt(null, instant),
+          PastRegions.before(
+              toDomainEvents(views.eventsSince(PastRegions.types(), instant)), regions.get()),
+          incidentsAt(instant),
+          toDomainEvents(events.until(instant, MAX_EVENTS)));
+    } catch (SQLException e) {
+      throw new HistoryUnavailableException(e);
+    }
+  }
+
+  @Override
+  public Optional<PastCluster> cluster(String name, Instant instant) {
+    try {
+      requireWithinHistory(instant, instant);
+      return clustersAt(DomainEvent.viewStream(name), instant).stream().findFirst();
+    } catch (SQLException e) {
+      throw new HistoryUnavailableException(e);
+    }
+  }
+
+  @Override
+  public Optional<ClusterPlayback> playback(String name, Instant from, Instant to) {
+    return queryLimiter.with(() -> loadPlayback(DomainEvent.viewStream(name), from, to));
+  }
+
+  private Optional<ClusterPlayback> loadPlayback(String stream, Instant from, Instant to) {
+    try {
+      Instant now = time.now();
+      Instant end = to.isAfter(now) ? now : to;
+      requireWithinHistory(from, end);
+      Optional<String> instanceName = selectInstance(stream, from, end);
+      return instanceName.isEmpty()
+          ? Optional.empty()
+          : Optional.of(buildPlayback(stream, instanceName.get(), from, end));
+    } catch (SQLException e) {
+      throw new HistoryUnavailableException(e);
+    }
+  }
+
+  /**
+   * Selects this instance if it was monitoring, otherwise the instance that saw the most changes.
+   * Returns empty if there are no views.
+   */
+  private Optional<String> selectInstance(String stream, Instant from, Instant to)
+      throws SQLException {
+    Map<String, Long> changeCounts = views.countChangesByInstance(stream, from, to);
+    List<PastCluster> lastViews =
+        toDomainEvents(views.lastViews(stream, to)).stream().map(ViewEvents::read).toList();
+    Set<String> monitoringInstances =
+        sampleReader.monitoringInstances(lastViews, from, to, time.now());
+    Long localChangeCount = changeCounts.get(localInstance);
+    if (localChangeCount != null
+        && (localChangeCount > 0 || monitoringInstances.contains(localInstance))) {
+      return Optional.of(localInstance);
+    }
+    Comparator<Map.Entry<String, Long>> preference =
+        Map.Entry.<String, Long>comparingByValue()
+            .thenComparing(entry -> monitoringInstances.contains(entry.getKey()))
+            .thenComparing(entry -> entry.getKey().equals(localInstance));
+    return changeCounts.entrySet().stream().max(preference).map(Map.Entry::getKey);
+  }
+
+  private ClusterPlayback buildPlayback(
+      String stream, String instanceName, Instant from, Instant to) throws SQLException {
+    Stream<StoredEvent> before =
+        views.lastViews(stream, from).stream()
+            .filter(event -> event.content().actor().name().equals(instanceName));
+    List<StoredEvent> viewChanges =
+        views.viewsBetween(stream, instanceName, from, to, MAX_FRAMES + 1);
+    List<PastCluster> frames =
+        Stream.concat(before, viewChanges.stream().limit(MAX_FRAMES))
+            .map(event -> ViewEvents.read(event.content().toDomainEvent()))
+            .toList();
+    List<Chart> nodeCharts =
+        frames.stream()
+            .flatMap(frame -> frame.nodes().stream())
+            .map(node -> NodeId.of(node.id()))
+            .distinct()
+            .map(node -> chartService.chart(node, instanceName, from, to, CHART_POINTS))
+            .toList();
+    return new ClusterPlayback(from, to, frames, viewChanges.size() <= MAX_FRAMES, nodeCharts);
+  }
+
+  private List<PastCluster> clustersAt(@Nullable String stream, Instant instant)
+      throws SQLException {
+    List<PastCluster> lastViews =
+        toDomainEvents(views.lastViews(stream, instant)).stream().map(ViewEvents::read).toList();
+    Existence existence =
+        new Existence(
+            lastEventTimesByName(PointInTimeProjection.creation(), instant),
+            lastEventTimesByName(PointInTimeProjection.deletion(), instant));
+    return PointInTimeProjection.clusters(
+        lastViews,
+        existence,
+        sampleReader.metricsAt(lastViews, instant, time.now()),
+        localInstance,
+        instant);
+  }
+
+  private Map<String, Instant> lastEventTimesByName(String type, Instant instant)
+      throws SQLException {
+    Map<String, Instant> last = new HashMap<>();
+    for (DomainEvent event : toDomainEvents(views.lastEventsOfType(type, instant))) {
+      last.put(Objects.toString(event.payload().get("name"), ""), event.at());
+    }
+    return last;
+  }
+
+  /** As far as each had come by then. */
+  private List<Incident> incidentsAt(Instant instant) throws SQLException {
+    UUID upperBoundId = EventReader.firstId(instant.plusMillis(1));
+    IncidentEventCache incidentCache = new IncidentEventCache(MAX_INCIDENTS);
+    toDomainEvents(events.ofIncidentsBefore(upperBoundId, MAX_INCIDENTS)).stream()
+        .filter(event -> !event.at().isAfter(instant))
+        .forEach(incidentCache::add);
+    return incidentCache.newestFirst();
+  }
+
+  private void requireWithinHistory(Instant from, Instant to) throws SQLException {
+    Instant now = time.now();
+    if (from.isAfter(now)) {
+      throw new TimeOutOfRangeException("is in the future (the current time is " + now + ")");
+    }
+    Instant historyStart = views.historyStart().orElse(now);
+    if (to.isBefore(historyStart)) {
+      throw new TimeOutOfRangeException(
+          "is before the stored history, which begins at " + historyStart);
+    }
+  }
+
+  private static List<DomainEvent> toDomainEvents(List<StoredEvent> events) {
+    return events.stream().map(event -> event.content().toDomainEvent()).toList();
+  }
+}

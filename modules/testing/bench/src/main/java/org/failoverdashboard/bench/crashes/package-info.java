@@ -1,0 +1,2 @@
+/** Crash durability tests for {@code ./failover bench history --kills N}. */
+package org.failoverdashboard.bench.crashes;

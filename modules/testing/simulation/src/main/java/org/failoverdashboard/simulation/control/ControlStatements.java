@@ -1,0 +1,466 @@
+package org.failoverdashboard.simulation.control;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.DecisionOutcome;
+import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.api.PreFailoverTopology;
+import org.failoverdashboard.core.plan.FailoverClaim;
+import org.failoverdashboard.core.plan.FailoverProgress;
+import org.failoverdashboard.core.supervise.operations.PendingOperation;
+import org.failoverdashboard.core.supervise.rejoin.RejoinCandidate;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.SynchronousQuorum;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Models the production SQL statements on the control database. Each checks the lease and is
+ * atomic.
+ */
+public final class ControlStatements {
+  private final Books books;
+  private final boolean tokensChecked;
+  private final boolean termsCompared;
+
+  /**
+   * @param tokensChecked false only to show what happens then; so is {@code termsCompared}
+   */
+  public ControlStatements(Books books, boolean tokensChecked, boolean termsCompared) {
+    this.books = books;
+    this.tokensChecked = tokensChecked;
+    this.termsCompared = termsCompared;
+  }
+
+  private boolean holdsLease(ControlTables tables, String holder, long token) {
+    return !tokensChecked || tables.held(holder, token);
+  }
+
+  public boolean claim(
+      ControlTables tables,
+      UUID id,
+      UUID incident,
+      PreFailoverTopology preFailoverTopology,
+      Decision decision,
+      String holder,
+      long token) {
+    ControlTables.ClusterRow row = tables.rowForUpdate(preFailoverTopology.cluster().id());
+    Cluster now = row.cluster();
+    boolean next =
+        !termsCompared
+            || now.term() == preFailoverTopology.cluster().term() && !running(tables, now.id());
+    boolean allowed =
+        next
+            && !now.paused()
+            && now.quorumRevision() <= preFailoverTopology.cluster().quorumRevision();
+    if (!allowed || !holdsLease(tables, holder, token)) {
+      return false;
+    }
+    row.incrementTerm();
+    NodeId target = target(decision);
+    tables
+        .failovers()
+        .add(new FailoverRow(id, incident, preFailoverTopology, now.term() + 1, target));
+    books.claimed(preFailoverTopology, now.term() + 1, decision.rule(), holder);
+    return true;
+  }
+
+  /** Whom a switchover is to; null for a failover. */
+  public static @Nullable NodeId target(Decision decision) {
+    return decision.outcome() == DecisionOutcome.SWITCH_OVER ? decision.subject() : null;
+  }
+
+  /** What was ordered and nobody has begun. */
+  public List<PendingOperation> waiting(ControlTables tables) {
+    return tables.pendingOperations().stream()
+        .filter(operation -> find(tables, operation.id()).isEmpty())
+        .toList();
+  }
+
+  public boolean refuse(
+      ControlTables tables, PendingOperation operation, String holder, long token) {
+    boolean allowed = find(tables, operation.id()).isEmpty() && holdsLease(tables, holder, token);
+    return allowed && tables.markRefused(operation);
+  }
+
+  public boolean adopt(
+      ControlTables tables, Cluster cluster, NodeId primary, String holder, long token) {
+    ControlTables.ClusterRow row = tables.rowForUpdate(cluster.id());
+    boolean allowed =
+        row.cluster().term() == cluster.term()
+            && Objects.equals(row.cluster().primary(), cluster.primary())
+            && !row.cluster().paused();
+    if (running(tables, cluster.id()) || !allowed || !holdsLease(tables, holder, token)) {
+      return false;
+    }
+    row.incrementTerm();
+    row.setPrimary(primary);
+    books.published(row.cluster(), primary, "adopted by " + holder);
+    return true;
+  }
+
+  public boolean intend(
+      ControlTables tables,
+      FailoverClaim claim,
+      Map<FailoverStep, List<Node>> steps,
+      String holder) {
+    FailoverRow row = findRunning(tables, claim, holder).orElse(null);
+    if (row == null) {
+      return false;
+    }
+    steps.forEach((step, nodes) -> nodes.forEach(node -> row.recordIntent(step, node.id(), null)));
+    return true;
+  }
+
+  public boolean intendCut(
+      ControlTables tables, FailoverClaim claim, Map<Node, String> upstreams, String holder) {
+    FailoverRow row = findRunning(tables, claim, holder).orElse(null);
+    if (row == null) {
+      return false;
+    }
+    upstreams.forEach((node, upstream) -> row.recordIntent(FailoverStep.CUT, node.id(), upstream));
+    return true;
+  }
+
+  public FailoverProgress progress(ControlTables tables, FailoverClaim claim) {
+    return find(tables, claim.id()).map(FailoverRow::progress).orElse(FailoverProgress.NONE);
+  }
+
+  public boolean publish(
+      ControlTables tables, FailoverClaim claim, Node primary, boolean lossless, String holder) {
+    ControlTables.ClusterRow row = tables.rowForUpdate(claim.electorate().cluster().id());
+    FailoverRow failover = findRunning(tables, claim, holder).orElse(null);
+    if (failover == null || row.cluster().term() != claim.term()) {
+      return false;
+    }
+    failover.markPublished(lossless);
+    row.setPrimary(primary.id());
+    books.published(row.cluster(), primary.id(), "published by " + holder);
+    return true;
+  }
+
+  public boolean end(ControlTables tables, FailoverClaim claim, String endState, String holder) {
+    FailoverRow row = findRunning(tables, claim, holder).orElse(null);
+    if (row == null) {
+      return false;
+    }
+    row.end(endState, tables.now());
+    books.ended(claim.electorate().cluster(), claim.term(), endState);
+    return true;
+  }
+
+  public boolean awaitsStandby(ControlTables tables, FailoverClaim claim, String holder) {
+    Optional<FailoverRow> row = findRunning(tables, claim, holder);
+    row.ifPresent(FailoverRow::markAwaitingStandby);
+    return row.isPresent();
+  }
+
+  public boolean recordQuorum(
+      ControlTables tables,
+      Cluster cluster,
+      @Nullable SynchronousQuorum quorum,
+      String holder,
+      long token) {
+    Cluster now = tables.cluster(cluster.id());
+    boolean allowed =
+        now.term() == cluster.term()
+            && Objects.equals(now.primary(), cluster.primary())
+            && now.version() == cluster.version()
+            && !now.paused()
+            && !running(tables, now.id())
+            && holdsLease(tables, holder, token)
+            && (quorum == null || now.quorumRevision() < quorum.revision());
+    if (allowed) {
+      tables.change(now.withLatest(quorum));
+    }
+    return allowed;
+  }
+
+  public boolean intendFence(
+      ControlTables tables, Cluster cluster, Node strayPrimary, String holder, long token) {
+    return recordCorrection(tables, cluster, FailoverStep.FENCE, strayPrimary, holder, token);
+  }
+
+  public boolean intendFollow(
+      ControlTables tables, Cluster cluster, Node standby, String holder, long token) {
+    return !running(tables, cluster.id())
+        && recordCorrection(tables, cluster, FailoverStep.REPOINT, standby, holder, token);
+  }
+
+  public boolean confirmFollow(
+      ControlTables tables, Cluster cluster, Node standby, String holder, long token) {
+    boolean recorded = intendFollow(tables, cluster, standby, holder, token);
+    if (recorded) {
+      tables.confirmFollow(standby.id(), cluster.term());
+    }
+    return recorded;
+  }
+
+  private boolean recordCorrection(
+      ControlTables tables,
+      Cluster cluster,
+      FailoverStep step,
+      Node node,
+      String holder,
+      long token) {
+    Cluster now = tables.cluster(cluster.id());
+    boolean allowed = now.term() == cluster.term() && !now.paused();
+    if (!allowed || node.id().equals(now.primary()) || !holdsLease(tables, holder, token)) {
+      return false;
+    }
+    tables.recordIntent(cluster.id(), step, node.id());
+    return true;
+  }
+
+  /** Whether that primary was replaced while that standby was away, which nobody turned since. */
+  public boolean missedReplacement(
+      ControlTables tables, ClusterId cluster, NodeId replacedPrimary, NodeId standby) {
+    List<FailoverRow> clusterFailovers =
+        tables.failovers().stream()
+            .filter(row -> row.preFailoverTopology.cluster().id().equals(cluster))
+            .toList();
+    long lastRepointTerm =
+        clusterFailovers.stream()
+            .filter(row ->
+                row.hasIntent(FailoverStep.REPOINT, standby)
+                    || row.isCompleted() && row.preFailoverTopology.oldPrimary().equals(standby))
+            .mapToLong(row -> row.term)
+            .reduce(tables.repointTerm(standby), Math::max);
+    return clusterFailovers.stream()
+        .filter(row ->
+            row.isCompleted() && row.preFailoverTopology.oldPrimary().equals(replacedPrimary))
+        .anyMatch(row -> row.term > lastRepointTerm);
+  }
+
+  /** What it streamed from while all was calm: in no world anybody turns a standby by hand. */
+  public static String lastUpstream(Collection<Cluster> clusters, Node standby) {
+    return clusters.stream()
+        .filter(cluster -> cluster.node(standby.id()).isPresent())
+        .flatMap(cluster -> Optional.ofNullable(cluster.primary()).flatMap(cluster::node).stream())
+        .map(primary -> "host=" + primary.name())
+        .findFirst()
+        .orElse("");
+  }
+
+  public Set<Integer> ambiguousTimelines(ControlTables tables, ClusterId cluster) {
+    return tables.failovers().stream()
+        .filter(row -> row.preFailoverTopology.cluster().id().equals(cluster))
+        .filter(row -> !row.skippedCandidates().isEmpty())
+        .map(row -> row.preFailoverTopology.timeline() + 1)
+        .collect(Collectors.toSet());
+  }
+
+  public boolean undone(ControlTables tables, ClusterId cluster, long term) {
+    return tables.failovers().stream()
+        .filter(row -> row.preFailoverTopology.cluster().id().equals(cluster))
+        .anyMatch(row -> row.term == term && row.isAbandoned());
+  }
+
+  public Set<Integer> timelinesLeftWhole(ControlTables tables, ClusterId cluster) {
+    return tables.failovers().stream()
+        .filter(row -> row.preFailoverTopology.cluster().id().equals(cluster))
+        .filter(FailoverRow::isCompleted)
+        .collect(
+            Collectors.groupingBy(
+                row -> row.preFailoverTopology.timeline(),
+                Collectors.reducing(true, FailoverRow::isLossless, Boolean::logicalAnd)))
+        .entrySet()
+        .stream()
+        .filter(Map.Entry::getValue)
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
+  }
+
+  /** Whom each failover that has not ended is about to promote. */
+  public Map<ClusterId, NodeId> promoting(ControlTables tables) {
+    Map<ClusterId, NodeId> promotingByCluster = new LinkedHashMap<>();
+    tables.failovers().stream()
+        .filter(FailoverRow::isRunning)
+        .forEach(row ->
+            row.progress()
+                .promotingNode()
+                .ifPresent(
+                    node -> promotingByCluster.put(row.preFailoverTopology.cluster().id(), node)));
+    return promotingByCluster;
+  }
+
+  public Set<ClusterId> failingOver(ControlTables tables) {
+    return tables.failovers().stream()
+        .filter(FailoverRow::isRunning)
+        .map(row -> row.preFailoverTopology.cluster().id())
+        .collect(Collectors.toSet());
+  }
+
+  /** Those that have begun and not ended, to be carried on under that token. */
+  public List<FailoverClaim> running(ControlTables tables, long token) {
+    return tables.failovers().stream()
+        .filter(FailoverRow::isRunning)
+        .map(row ->
+            new FailoverClaim(
+                row.id, row.incident, row.term, currentTopology(tables, row), token, row.target))
+        .toList();
+  }
+
+  /** With the cluster as it is now. */
+  private static PreFailoverTopology currentTopology(ControlTables tables, FailoverRow row) {
+    PreFailoverTopology recordedTopology = row.preFailoverTopology;
+    return new PreFailoverTopology(
+        tables.cluster(recordedTopology.cluster().id()),
+        recordedTopology.oldPrimary(),
+        recordedTopology.database(),
+        recordedTopology.position(),
+        recordedTopology.timeline(),
+        recordedTopology.waited(),
+        recordedTopology.mayLive(),
+        recordedTopology.order());
+  }
+
+  public Map<ClusterId, Duration> sinceLast(ControlTables tables) {
+    Map<ClusterId, Long> last = new LinkedHashMap<>();
+    tables.failovers().stream()
+        .filter(row -> row.isCompleted() && row.target == null)
+        .forEach(
+            row -> last.merge(row.preFailoverTopology.cluster().id(), row.endedAt(), Math::max));
+    Map<ClusterId, Duration> elapsedByCluster = new LinkedHashMap<>();
+    last.forEach((cluster, atNanos) ->
+        elapsedByCluster.put(cluster, Duration.ofNanos(Math.max(0, tables.now() - atNanos))));
+    return elapsedByCluster;
+  }
+
+  /** Whether a failover of that cluster has begun and not ended. */
+  public boolean running(ControlTables tables, ClusterId cluster) {
+    return runningOf(tables, cluster) > 0;
+  }
+
+  /** How many failovers of that cluster have begun and not ended. */
+  public int runningOf(ControlTables tables, ClusterId cluster) {
+    return (int)
+        tables.failovers().stream()
+            .filter(
+                row -> row.isRunning() && row.preFailoverTopology.cluster().id().equals(cluster))
+            .count();
+  }
+
+  /** Whether a failover that replaces that primary has begun and not ended. */
+  public boolean replacing(ControlTables tables, NodeId primary) {
+    return tables.failovers().stream()
+        .anyMatch(row -> row.isRunning() && row.preFailoverTopology.oldPrimary().equals(primary));
+  }
+
+  /**
+   * Of each old primary the last failover that replaced it, if it did not come back since; and
+   * those that were promoted and passed over. Who was fenced is left by itself where no failover
+   * left it. None of a cluster while a failover of it runs.
+   */
+  public List<RejoinCandidate> leftovers(ControlTables tables) {
+    Map<NodeId, FailoverRow> last = new HashMap<>();
+    tables.failovers().stream()
+        .filter(FailoverRow::isCompleted)
+        .forEach(row -> last.put(row.preFailoverTopology.oldPrimary(), row));
+    List<RejoinCandidate> left =
+        tables.failovers().stream()
+            .filter(FailoverRow::isCompleted)
+            .filter(row -> !running(tables, row.preFailoverTopology.cluster().id()))
+            .flatMap(row -> rejoinCandidates(tables, row, last))
+            .filter(rejoinCandidate -> !hasRejoined(tables, rejoinCandidate))
+            .toList();
+    Stream<RejoinCandidate> fencedCandidates =
+        tables.fencedNodes().entrySet().stream()
+            .filter(entry -> !running(tables, entry.getValue()))
+            .filter(entry -> left.stream().noneMatch(it -> it.node().equals(entry.getKey())))
+            .map(entry -> fencedCandidate(tables.cluster(entry.getValue()), entry.getKey()));
+    return Stream.concat(left.stream(), fencedCandidates).toList();
+  }
+
+  private static RejoinCandidate fencedCandidate(Cluster now, NodeId node) {
+    NodeId primary = Objects.requireNonNull(now.primary());
+    return new RejoinCandidate(null, null, now.id(), now.term(), primary, node, false, false);
+  }
+
+  private static Stream<RejoinCandidate> rejoinCandidates(
+      ControlTables tables, FailoverRow row, Map<NodeId, FailoverRow> last) {
+    NodeId oldPrimary = row.preFailoverTopology.oldPrimary();
+    Stream<RejoinCandidate> replacedCandidates =
+        last.get(oldPrimary) == row
+            ? Stream.of(rejoinCandidate(tables, row, oldPrimary, false, row.awaitsStandby()))
+            : Stream.empty();
+    Stream<RejoinCandidate> skippedCandidates =
+        row.skippedCandidates().stream()
+            .filter(node -> !last.containsKey(node) || last.get(node).term <= row.term)
+            .map(node -> rejoinCandidate(tables, row, node, true, false));
+    return Stream.concat(replacedCandidates, skippedCandidates);
+  }
+
+  private static RejoinCandidate rejoinCandidate(
+      ControlTables tables, FailoverRow row, NodeId node, boolean skipped, boolean awaited) {
+    ClusterId cluster = row.preFailoverTopology.cluster().id();
+    Cluster now = tables.cluster(cluster);
+    NodeId primary = Objects.requireNonNull(now.primary());
+    return new RejoinCandidate(
+        row.id, row.incident, cluster, now.term(), primary, node, skipped, awaited);
+  }
+
+  private boolean hasRejoined(ControlTables tables, RejoinCandidate rejoinCandidate) {
+    return find(tables, Objects.requireNonNull(rejoinCandidate.failover()))
+        .filter(row -> row.hasRejoined(rejoinCandidate.node()))
+        .isPresent();
+  }
+
+  public boolean markCommitsResumed(ControlTables tables, UUID failoverId) {
+    return find(tables, failoverId).map(FailoverRow::resumeCommits).orElse(false);
+  }
+
+  public boolean rejoined(ControlTables tables, RejoinCandidate rejoinCandidate) {
+    boolean wasFenced = tables.fencedNodes().remove(rejoinCandidate.node()) != null;
+    UUID failoverId = rejoinCandidate.failover();
+    return failoverId == null
+        ? wasFenced
+        : find(tables, failoverId)
+            .map(row -> row.markRejoined(rejoinCandidate.node()))
+            .orElse(false);
+  }
+
+  /** For the books: whether that step of the cluster's latest term was recorded as intended. */
+  public boolean intended(ControlTables tables, ClusterId cluster, FailoverStep step, NodeId node) {
+    return tables.hasIntent(cluster, step, node)
+        || tables.failovers().stream()
+            .filter(row -> row.preFailoverTopology.cluster().id().equals(cluster))
+            .anyMatch(row -> row.hasIntent(step, node));
+  }
+
+  private Optional<FailoverRow> findRunning(
+      ControlTables tables, FailoverClaim claim, String holder) {
+    return find(tables, claim.id())
+        .filter(FailoverRow::isRunning)
+        .filter(row -> holdsLease(tables, holder, claim.token()));
+  }
+
+  private static Optional<FailoverRow> find(ControlTables tables, UUID id) {
+    return tables.failovers().stream().filter(row -> row.id.equals(id)).findFirst();
+  }
+
+  /** Who is told of every change of the records: the world, which keeps the books. */
+  public interface Books {
+    /** A failover exists from now on. */
+    void claimed(
+        PreFailoverTopology preFailoverTopology, long term, String rule, String instanceName);
+
+    /** Another node is named the primary. */
+    void published(Cluster cluster, NodeId primary, String reason);
+
+    void ended(Cluster cluster, long term, String endState);
+  }
+}

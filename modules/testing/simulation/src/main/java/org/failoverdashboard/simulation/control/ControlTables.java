@@ -1,0 +1,263 @@
+package org.failoverdashboard.simulation.control;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.api.InstanceVote;
+import org.failoverdashboard.core.supervise.fleet.SnapshotFactory;
+import org.failoverdashboard.core.supervise.incidents.RecordedIncident;
+import org.failoverdashboard.core.supervise.operations.PendingOperation;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/** The contents of the simulated control database. */
+public final class ControlTables {
+  /** A vote older than this no longer counts. */
+  private static final Duration MAX_VOTE_AGE = Duration.ofSeconds(2);
+
+  private record Cast(InstanceVote vote, NodeId about, long at) {}
+
+  /** What was ordered and not begun by then is not done any more. */
+  private static final Duration OPERATION_EXPIRY = Duration.ofSeconds(20);
+
+  private record Order(PendingOperation ordered, long expiresAt) {}
+
+  /** An observer that has not said for so long that it runs is silent. */
+  private static final Duration INSTANCE_TIMEOUT = Duration.ofSeconds(3);
+
+  private record Present(String region, long at) {}
+
+  /** Something to be done outside of a failover. */
+  private record Correction(ClusterId cluster, FailoverStep step, NodeId node) {}
+
+  private final LongSupplier clock;
+  private long changeCount;
+  private final LeaseRow lease = new LeaseRow();
+  private final Map<ClusterId, ClusterRow> clusters = new LinkedHashMap<>();
+  private final Map<ClusterId, Map<String, Cast>> votes = new LinkedHashMap<>();
+  private final List<FailoverRow> failovers = new ArrayList<>();
+  private final Map<ClusterId, RecordedIncident> incidents = new LinkedHashMap<>();
+  private final List<Order> operations = new ArrayList<>();
+  private final Set<Correction> corrections = new LinkedHashSet<>();
+
+  /** Those that were fenced outside of a failover, and were not seen back since. */
+  private final Map<NodeId, ClusterId> fencedNodes = new LinkedHashMap<>();
+
+  /** The term in which each lost standby was pointed to the primary last. */
+  private final Map<NodeId, Long> repointTerms = new LinkedHashMap<>();
+
+  private final Map<String, Present> instances = new LinkedHashMap<>();
+
+  /**
+   * @param clock of its own host, in ns; it may jump
+   */
+  public ControlTables(LongSupplier clock) {
+    this.clock = clock;
+  }
+
+  long now() {
+    return clock.getAsLong();
+  }
+
+  public void add(Cluster cluster) {
+    clusters.put(cluster.id(), new ClusterRow(cluster));
+  }
+
+  public List<Cluster> clusters() {
+    return clusters.values().stream().map(ClusterRow::cluster).toList();
+  }
+
+  public Cluster cluster(ClusterId id) {
+    return Objects.requireNonNull(clusters.get(id)).cluster();
+  }
+
+  /** Grows whenever a cluster's row may have been changed. */
+  public long changes() {
+    return changeCount;
+  }
+
+  /** An operator changes something. */
+  public void change(Cluster updatedCluster) {
+    rowForUpdate(updatedCluster.id()).update(updatedCluster);
+  }
+
+  /** An operator requests something. */
+  public void order(PendingOperation operation) {
+    operations.add(new Order(operation, now() + OPERATION_EXPIRY.toNanos()));
+  }
+
+  /** Those that were not refused and have not expired. */
+  List<PendingOperation> pendingOperations() {
+    return operations.stream()
+        .filter(entry -> entry.expiresAt() > now())
+        .map(Order::ordered)
+        .toList();
+  }
+
+  /** True for the first who says so. */
+  boolean markRefused(PendingOperation operation) {
+    return operations.removeIf(entry -> entry.ordered().id().equals(operation.id()));
+  }
+
+  /** To change it. */
+  ClusterRow rowForUpdate(ClusterId id) {
+    changeCount++;
+    return Objects.requireNonNull(clusters.get(id));
+  }
+
+  List<FailoverRow> failovers() {
+    return failovers;
+  }
+
+  public void forgetRunning() {
+    failovers.removeIf(FailoverRow::isRunning);
+  }
+
+  public long renewLease(String holder, Duration ttl) {
+    return lease.renew(holder, ttl, now());
+  }
+
+  public boolean held(String holder, long token) {
+    return lease.isHeldBy(holder, token, now());
+  }
+
+  void recordIntent(ClusterId cluster, FailoverStep step, NodeId node) {
+    corrections.add(new Correction(cluster, step, node));
+    if (step == FailoverStep.FENCE) {
+      fencedNodes.put(node, cluster);
+    }
+  }
+
+  void confirmFollow(NodeId standby, long term) {
+    repointTerms.put(standby, term);
+  }
+
+  /** 0 where it never was. */
+  long repointTerm(NodeId standby) {
+    return repointTerms.getOrDefault(standby, 0L);
+  }
+
+  Map<NodeId, ClusterId> fencedNodes() {
+    return fencedNodes;
+  }
+
+  boolean hasIntent(ClusterId cluster, FailoverStep step, NodeId node) {
+    // Whoever is pointed to the primary may get back what it had.
+    FailoverStep recordedStep = step == FailoverStep.RESTORE ? FailoverStep.REPOINT : step;
+    return corrections.contains(new Correction(cluster, recordedStep, node));
+  }
+
+  /** An observer says that it runs, and where; it is told who else has said so. */
+  public List<SnapshotFactory.KnownInstance> runs(String instanceName, String region) {
+    instances.put(instanceName, new Present(region, now()));
+    return instances.entrySet().stream()
+        .map(it ->
+            new SnapshotFactory.KnownInstance(
+                it.getKey(),
+                it.getValue().region(),
+                it.getValue().at() < now() - INSTANCE_TIMEOUT.toNanos()))
+        .toList();
+  }
+
+  public boolean opened(RecordedIncident incident) {
+    return incidents.putIfAbsent(incident.cluster(), incident) == null;
+  }
+
+  public boolean ended(UUID incident) {
+    return incidents.values().removeIf(openIncident -> openIncident.id().equals(incident));
+  }
+
+  public List<RecordedIncident> incidents() {
+    return List.copyOf(incidents.values());
+  }
+
+  /** Of which clusters another observer has lately lost the primary. */
+  public Set<ClusterId> suspectedByOthersThan(String instanceName) {
+    Set<ClusterId> suspectedClusters = new LinkedHashSet<>();
+    votes.forEach((cluster, cast) -> {
+      if (cast.values().stream().anyMatch(vote -> isSuspicionFromOther(vote, instanceName))) {
+        suspectedClusters.add(cluster);
+      }
+    });
+    return suspectedClusters;
+  }
+
+  private boolean isSuspicionFromOther(Cast cast, String instanceName) {
+    return !cast.vote().observer().equals(instanceName)
+        && cast.at() > now() - MAX_VOTE_AGE.toNanos()
+        && cast.vote().diagnosis().primaryLost();
+  }
+
+  /** Votes about another node do not count. */
+  public List<InstanceVote> castAndRead(
+      ClusterId cluster, NodeId subjectNode, String instanceName, Diagnosis.Kind diagnosis) {
+    Map<String, Cast> cast = votes.computeIfAbsent(cluster, key -> new LinkedHashMap<>());
+    cast.put(
+        instanceName + " " + subjectNode,
+        new Cast(new InstanceVote(instanceName, diagnosis), subjectNode, now()));
+    return cast.values().stream()
+        .filter(
+            vote -> vote.about().equals(subjectNode) && vote.at() > now() - MAX_VOTE_AGE.toNanos())
+        .map(Cast::vote)
+        .toList();
+  }
+
+  /** The row of leadership, judged by the control database's own clock. */
+  private static final class LeaseRow {
+    private String holder = "";
+    private long token;
+    private long expiresAt = Long.MIN_VALUE;
+
+    /** The token of whoever may lead now; 0 when it is another. */
+    long renew(String requester, Duration ttl, long now) {
+      boolean active = expiresAt > now;
+      if (active && !holder.equals(requester)) {
+        return 0;
+      }
+      token = active ? token : token + 1;
+      holder = requester;
+      expiresAt = now + ttl.toNanos();
+      return token;
+    }
+
+    boolean isHeldBy(String requester, long expectedToken, long now) {
+      return holder.equals(requester) && token == expectedToken && expiresAt > now;
+    }
+  }
+
+  /** A cluster as the control database has it. */
+  static final class ClusterRow {
+    private Cluster cluster;
+
+    ClusterRow(Cluster cluster) {
+      this.cluster = cluster;
+    }
+
+    Cluster cluster() {
+      return cluster;
+    }
+
+    void update(Cluster updatedCluster) {
+      cluster = updatedCluster;
+    }
+
+    void incrementTerm() {
+      cluster = cluster.withTerm(cluster.term() + 1, cluster.primary());
+    }
+
+    void setPrimary(@Nullable NodeId primary) {
+      cluster = cluster.withTerm(cluster.term(), primary);
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package org.failoverdashboard.simulation.instance;
+
+import java.time.Duration;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.failoverdashboard.core.domain.MassFailureDetector;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.Promotion;
+
+/** Disables one safety mechanism, to verify that the simulation detects the resulting violation. */
+public enum DisabledSafeguard {
+  NONE,
+  /** A primary that only observers have lost is called dead. */
+  WITNESSES_IGNORED(Kind.PRIMARY_UNREACHABLE),
+  /** One that is full, starting, or refuses our password is called dead. */
+  REJECTION_IS_DEATH(Kind.PRIMARY_REJECTING),
+  /** One whose disk is stuck is called dead. */
+  STALLED_WRITES_ARE_DEATH(Kind.WRITES_STALLED),
+  /** One whose commits wait for its standbys is called dead. */
+  STALLED_COMMITS_ARE_DEATH(Kind.COMMITS_STALLED),
+  /** Whoever is suspected is taken for dead. */
+  SUSPICION_IS_PROOF(Kind.PRIMARY_UNREACHABLE, Kind.PRIMARY_SUSPECTED),
+  /** Nobody looks whether the lease is still held. */
+  TOKEN_IGNORED,
+  /** A failover may begin although one has begun. */
+  TERM_NOT_COMPARED,
+  /** Steps are taken without a word. */
+  INTENT_SKIPPED,
+  /** Receivers are left connected. */
+  CUT_SKIPPED,
+  /** Every standby is said to hold as much as any. */
+  POSITIONS_INVENTED,
+  /** Any loss is allowed. */
+  LOSS_IGNORED(cluster -> cluster.with(Policies.withAnyLoss(cluster.policy()))),
+  /** A failover may follow another at once. */
+  COOL_DOWN_IGNORED(cluster -> cluster.with(Policies.withoutCoolDown(cluster.policy()))),
+  NEVER_PROMOTE_IGNORED(cluster -> withNodes(cluster, node -> node.with(Promotion.ALLOWED))),
+  MAINTENANCE_IGNORED(cluster -> withNodes(cluster, node -> node.withMaintenance(false))),
+  /** However much of the fleet goes dark at once. */
+  STORM_IGNORED,
+  /** An old primary that comes back is left alone. */
+  FENCE_SKIPPED,
+  /** In a switchover the primary keeps its writers. */
+  QUIESCE_SKIPPED,
+  /** A fence is a default that whoever insists does not heed. */
+  FENCE_FOR_THE_OBEDIENT,
+  /** Every later timeline is said to go on from all that there was. */
+  HISTORIES_INVENTED;
+
+  private final Set<Kind> kindsTreatedAsDead;
+  private final UnaryOperator<Cluster> clusterTransform;
+
+  DisabledSafeguard(Kind... kindsTreatedAsDead) {
+    this.kindsTreatedAsDead = Set.of(kindsTreatedAsDead);
+    this.clusterTransform = UnaryOperator.identity();
+  }
+
+  DisabledSafeguard(UnaryOperator<Cluster> clusterTransform) {
+    this.kindsTreatedAsDead = Set.of();
+    this.clusterTransform = clusterTransform;
+  }
+
+  /** What the observer makes of a cluster. */
+  Diagnosis applyTo(Diagnosis diagnosis) {
+    return kindsTreatedAsDead.contains(diagnosis.kind())
+        ? new Diagnosis(Kind.PRIMARY_DEAD, diagnosis.primary(), diagnosis.evidence())
+        : diagnosis;
+  }
+
+  /** The history of a timeline as the observer reads it. */
+  String applyTo(String history) {
+    return this == HISTORIES_INVENTED ? history.replaceAll("\\t\\S+\\t", "\tFFFF/0\t") : history;
+  }
+
+  /** The inventory as the observer reads it. */
+  Cluster applyTo(Cluster cluster) {
+    return clusterTransform.apply(cluster);
+  }
+
+  MassFailureDetector.Limits massFailureLimits() {
+    return this == STORM_IGNORED
+        ? new MassFailureDetector.Limits(
+            1, Integer.MAX_VALUE, Duration.ofSeconds(10), Duration.ofMinutes(1))
+        : MassFailureDetector.Limits.DEFAULT;
+  }
+
+  private static Cluster withNodes(Cluster cluster, UnaryOperator<Node> change) {
+    return cluster.with(cluster.nodes().stream().map(change).toList());
+  }
+}

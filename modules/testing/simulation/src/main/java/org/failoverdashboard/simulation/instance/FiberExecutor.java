@@ -1,0 +1,56 @@
+package org.failoverdashboard.simulation.instance;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.core.plan.ParallelExecutor;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.simulation.kernel.Fiber;
+import org.failoverdashboard.simulation.kernel.SimulatedProcess;
+
+/** Runs operations on several nodes in parallel, with one fiber each. */
+final class FiberExecutor implements ParallelExecutor {
+  private final SimulatedProcess process;
+
+  FiberExecutor(SimulatedProcess process) {
+    this.process = process;
+  }
+
+  @Override
+  public <T> Pending<T> begin(Collection<Node> nodes, Task<T> task) {
+    Map<Node, T> results = new LinkedHashMap<>();
+    List<Fiber> fibers = new ArrayList<>();
+    for (Node node : nodes) {
+      fibers.add(process.start("act-" + node.name(), () -> run(node, task, results)));
+    }
+    return new Running<>(fibers, results);
+  }
+
+  private static <T> void run(Node node, Task<T> task, Map<Node, T> results)
+      throws InterruptedException {
+    try {
+      results.put(node, task.with(node));
+    } catch (NodeOperationException failure) {
+      results.remove(node);
+    }
+  }
+
+  private record Running<T>(List<Fiber> fibers, Map<Node, T> done) implements Pending<T> {
+    @Override
+    public Map<Node, T> await() throws InterruptedException {
+      for (Fiber fiber : fibers) {
+        fiber.end().await();
+      }
+      return done;
+    }
+
+    @Override
+    public void cancel() throws InterruptedException {
+      fibers.forEach(Fiber::interrupt);
+      await();
+    }
+  }
+}

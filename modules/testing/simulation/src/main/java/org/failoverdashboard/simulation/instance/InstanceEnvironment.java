@@ -1,0 +1,45 @@
+package org.failoverdashboard.simulation.instance;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.failoverdashboard.common.events.DomainEvent;
+import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
+import org.failoverdashboard.regions.api.inventory.Region;
+import org.failoverdashboard.simulation.control.ControlStatements;
+import org.failoverdashboard.simulation.control.SimulatedControlDatabase;
+import org.failoverdashboard.simulation.net.HostNetwork;
+import org.failoverdashboard.simulation.postgres.SimulatedServer;
+
+/**
+ * The environment of a simulated instance.
+ *
+ * @param servers all servers by name
+ * @param places the region of each instance that declares one
+ * @param rejoining turns a former primary into a standby
+ * @param ordering whether the run has operator requests to poll for
+ * @param sabotage the disabled safety mechanism
+ * @param events receives all domain events
+ */
+public record InstanceEnvironment(
+    HostNetwork network,
+    Map<String, SimulatedServer> servers,
+    Map<String, String> places,
+    List<Region> regions,
+    SimulatedControlDatabase control,
+    ControlStatements statements,
+    RejoinAction rejoinAction,
+    Effects effects,
+    Consumer<DomainEvent> events,
+    BooleanSupplier ordering,
+    DisabledSafeguard sabotage) {
+
+  /** Who is told of every effect in the moment in which a server takes it. */
+  public interface Effects {
+    void taken(FailoverStep step, SimulatedServer server);
+
+    void fenced(SimulatedServer server);
+  }
+}

@@ -1,0 +1,378 @@
+package org.failoverdashboard.simulation.instance;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+import org.failoverdashboard.common.postgres.Lsn;
+import org.failoverdashboard.core.api.FailoverStep;
+import org.failoverdashboard.core.api.StandbyPosition;
+import org.failoverdashboard.core.plan.NodeOperationException;
+import org.failoverdashboard.core.plan.NodeOperations;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.domain.NodeException;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.simulation.kernel.SimulatedProcess;
+import org.failoverdashboard.simulation.postgres.ServerSession;
+import org.failoverdashboard.simulation.postgres.SimulatedServer;
+import org.failoverdashboard.simulation.postgres.SynchronousNames;
+
+/**
+ * Implements node operations on simulated servers, mirroring the production SQL statement by
+ * statement.
+ */
+final class SimulatedNodeOperations implements NodeOperations {
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(3);
+  private static final Duration RELOAD_INTERVAL = Duration.ofMillis(20);
+
+  /** A server's name is all that a connection string holds here. */
+  private static final String HOST_PREFIX = "host=";
+
+  private final SimulatedProcess process;
+  private final Connections connections;
+  private final Predicate<Node> isNodeDown;
+  private final ToIntFunction<Node> observedTimeline;
+  private final InstanceEnvironment.Effects effects;
+  private final DisabledSafeguard disabledSafeguard;
+
+  /**
+   * @param effects is told of every effect in the moment in which a server takes it
+   */
+  SimulatedNodeOperations(
+      SimulatedProcess process,
+      Connections connections,
+      Predicate<Node> isNodeDown,
+      ToIntFunction<Node> observedTimeline,
+      InstanceEnvironment.Effects effects,
+      DisabledSafeguard disabledSafeguard) {
+    this.process = process;
+    this.connections = connections;
+    this.isNodeDown = isNodeDown;
+    this.observedTimeline = observedTimeline;
+    this.effects = effects;
+    this.disabledSafeguard = disabledSafeguard;
+  }
+
+  @Override
+  public Upstream upstream(Node standby) throws NodeOperationException {
+    return query(standby, QUERY_TIMEOUT, SimulatedNodeOperations::upstream);
+  }
+
+  private static Upstream upstream(SimulatedServer server) {
+    String name = server.settings().upstream();
+    return new Upstream(name.isEmpty() ? "" : HOST_PREFIX + name, server.systemIdentifier());
+  }
+
+  @Override
+  public StandbyPosition detach(Node standby, Duration timeout)
+      throws NodeOperationException, InterruptedException {
+    if (disabledSafeguard == DisabledSafeguard.CUT_SKIPPED) {
+      Cut stateBeforeDetach =
+          query(standby, QUERY_TIMEOUT, SimulatedNodeOperations::readDetachState);
+      return new StandbyPosition(
+          standby,
+          stateBeforeDetach.position(),
+          stateBeforeDetach.timeline(),
+          stateBeforeDetach.paused());
+    }
+    query(standby, QUERY_TIMEOUT, server -> setUpstream(FailoverStep.CUT, server, ""));
+    long startNanos = process.time().nanoTime();
+    while (process.time().nanoTime() - startNanos < timeout.toNanos()) {
+      Cut cut = query(standby, QUERY_TIMEOUT, SimulatedNodeOperations::readDetachState);
+      if (!cut.inRecovery()) {
+        throw new NodeOperationException(false, standby.name() + " is not a standby any more");
+      }
+      if (!cut.receiving()) {
+        int timeline = Math.max(cut.timeline(), observedTimeline.applyAsInt(standby));
+        Lsn position =
+            disabledSafeguard == DisabledSafeguard.POSITIONS_INVENTED
+                ? new Lsn(Long.MAX_VALUE)
+                : cut.position();
+        return new StandbyPosition(standby, position, timeline, cut.paused());
+      }
+      process.time().sleep(POLL_INTERVAL);
+    }
+    throw new NodeOperationException(false, standby.name() + " still receives WAL");
+  }
+
+  private record Cut(
+      boolean inRecovery, boolean receiving, Lsn position, int timeline, boolean paused) {}
+
+  private static Cut readDetachState(SimulatedServer server) {
+    return new Cut(
+        server.standby(),
+        server.receiver().running(),
+        server.position(),
+        server.timeline(),
+        server.replayPaused());
+  }
+
+  @Override
+  public StandbyPosition awaitPromotable(StandbyPosition detachPosition, Duration timeout) {
+    return detachPosition;
+  }
+
+  @Override
+  public Promoted promote(Node standby, Duration timeout)
+      throws NodeOperationException, InterruptedException {
+    boolean allowed = query(standby, QUERY_TIMEOUT, this::promoteUnlessFollowing);
+    if (!allowed) {
+      throw new NodeOperationException(
+          false, standby.name() + " has an upstream again: not promoted");
+    }
+    long startNanos = process.time().nanoTime();
+    while (process.time().nanoTime() - startNanos < timeout.toNanos()) {
+      Promoted promoted = query(standby, QUERY_TIMEOUT, SimulatedNodeOperations::completePromotion);
+      if (promoted.timeline() > 0) {
+        return promoted;
+      }
+      process.time().sleep(POLL_INTERVAL);
+    }
+    throw new NodeOperationException(false, standby.name() + " is still in recovery");
+  }
+
+  private boolean promoteUnlessFollowing(SimulatedServer server) {
+    boolean detached =
+        server.settings().upstream().isEmpty()
+            || disabledSafeguard == DisabledSafeguard.CUT_SKIPPED;
+    if (server.standby() && !detached) {
+      return false;
+    }
+    effects.taken(FailoverStep.PROMOTE, server);
+    server.promote(process.name());
+    return true;
+  }
+
+  private static Promoted completePromotion(SimulatedServer server) {
+    if (server.standby()) {
+      return new Promoted(0, Lsn.ZERO);
+    }
+    server.settings().lower();
+    return new Promoted(server.timeline(), server.position());
+  }
+
+  @Override
+  public WriteDurability verifyWrite(Node primary, boolean standbys, Duration timeout)
+      throws NodeOperationException, InterruptedException {
+    return translateErrors(
+        primary,
+        () ->
+            connections.withSession(
+                primary, timeout, session -> prove(session, standbys, timeout)));
+  }
+
+  private WriteDurability prove(ServerSession session, boolean standbys, Duration timeout)
+      throws NodeException, InterruptedException {
+    session.call(timeout, server -> recordStep(FailoverStep.PROVE, server));
+    if (standbys) {
+      session.commit("proof", timeout);
+      return WriteDurability.ACKNOWLEDGED;
+    }
+    boolean waitsForStandbys = session.call(timeout, server -> server.commitLocally("local proof"));
+    return waitsForStandbys ? WriteDurability.LOCAL : WriteDurability.ACKNOWLEDGED;
+  }
+
+  @Override
+  public void repoint(Node standby, String upstream, Node primary, int after, Duration timeout)
+      throws NodeOperationException, InterruptedException {
+    if (upstream.isEmpty()) {
+      throw new NodeOperationException(false, standby.name() + " had no primary_conninfo to go by");
+    }
+    query(
+        standby,
+        QUERY_TIMEOUT,
+        server -> setUpstream(FailoverStep.REPOINT, server, primary.name()));
+    long startNanos = process.time().nanoTime();
+    while (process.time().nanoTime() - startNanos < timeout.toNanos()) {
+      if (query(standby, QUERY_TIMEOUT, server -> isStreaming(server, after))) {
+        return;
+      }
+      if (!query(standby, QUERY_TIMEOUT, SimulatedServer::standby)) {
+        throw new NodeOperationException(false, standby.name() + " is not a standby any more");
+      }
+      process.time().sleep(RELOAD_INTERVAL);
+    }
+    throw new NodeOperationException(false, standby.name() + " does not stream");
+  }
+
+  private static boolean isStreaming(SimulatedServer server, int after) {
+    boolean streaming = server.receiver().streaming() && server.timeline() > after;
+    if (!streaming) {
+      server.receiver().reloaded();
+    }
+    return streaming;
+  }
+
+  @Override
+  public int fence(Node node) throws NodeOperationException {
+    return queryUninterruptibly(
+        node,
+        server -> {
+          effects.fenced(server);
+          if (disabledSafeguard == DisabledSafeguard.FENCE_SKIPPED) {
+            return 0;
+          }
+          server.settings().fence(disabledSafeguard != DisabledSafeguard.FENCE_FOR_THE_OBEDIENT);
+          return server.endClients();
+        });
+  }
+
+  @Override
+  public boolean fenceInRecovery(Node standby) throws NodeOperationException {
+    fence(standby);
+    return queryUninterruptibly(standby, SimulatedServer::standby);
+  }
+
+  @Override
+  public void unfence(Node node) throws NodeOperationException {
+    queryUninterruptibly(
+        node,
+        server -> {
+          effects.taken(FailoverStep.LIFT, server);
+          server.settings().lower();
+          return true;
+        });
+  }
+
+  @Override
+  public Lsn quiesce(Node primary, long term, Duration timeout) throws NodeOperationException {
+    return queryUninterruptibly(
+        primary,
+        server -> {
+          effects.taken(FailoverStep.QUIESCE, server);
+          if (disabledSafeguard != DisabledSafeguard.QUIESCE_SKIPPED) {
+            server.settings().quiesce(term);
+            server.endClients();
+          }
+          return server.writeOnItsOwn("quiesced");
+        });
+  }
+
+  /** No receiver of any world outlives its cut. */
+  @Override
+  public int endSenders(Node primary, Collection<String> receivers) {
+    throw new UnsupportedOperationException("a cut standby receives nothing in a world");
+  }
+
+  @Override
+  public Lsn catchUp(Node standby, Lsn position, Duration timeout)
+      throws NodeOperationException, InterruptedException {
+    long startNanos = process.time().nanoTime();
+    Lsn standbyPosition = query(standby, QUERY_TIMEOUT, SimulatedServer::position);
+    while (standbyPosition.compareTo(position) < 0
+        && process.time().nanoTime() - startNanos < timeout.toNanos()) {
+      process.time().sleep(POLL_INTERVAL);
+      standbyPosition = query(standby, QUERY_TIMEOUT, SimulatedServer::position);
+    }
+    return standbyPosition;
+  }
+
+  @Override
+  public void release(Node primary, long term) throws NodeOperationException {
+    queryUninterruptibly(
+        primary,
+        server -> {
+          effects.taken(FailoverStep.RELEASE, server);
+          if (server.settings().quiescedIn(term)) {
+            server.settings().lower();
+          }
+          return true;
+        });
+  }
+
+  /** No operator of any world orders that. */
+  @Override
+  public void setSynchronousStandbys(Node primary, String before, String names) {
+    throw new UnsupportedOperationException("for whom commits wait is not changed in a world");
+  }
+
+  @Override
+  public void reattach(Node standby, String upstream) throws NodeOperationException {
+    queryUninterruptibly(
+        standby,
+        server -> setUpstream(FailoverStep.RESTORE, server, upstream.replace(HOST_PREFIX, "")));
+  }
+
+  @Override
+  public Optional<Lsn> setManagedStandbys(
+      Node node, ServerState observed, String names, Authorization authorization)
+      throws NodeOperationException {
+    int session =
+        queryUninterruptibly(
+            node,
+            server -> {
+              String now = server.settings().synchronous().setting();
+              if (server.standby() != observed.inRecovery()
+                  || !(now.equals(observed.synchronousStandbyNames()) || now.equals(names))) {
+                throw new NodeException(FailureKind.ERROR, "its role or setting has changed");
+              }
+              return server.openSettingSession();
+            });
+    authorization.require();
+    Lsn position =
+        queryUninterruptibly(
+            node, server -> server.setSynchronous(session, SynchronousNames.managed(names)));
+    return observed.inRecovery() || names.isEmpty() ? Optional.empty() : Optional.of(position);
+  }
+
+  private boolean setUpstream(FailoverStep step, SimulatedServer server, String upstream) {
+    effects.taken(step, server);
+    server.settings().upstream(upstream);
+    server.receiver().reloaded();
+    return true;
+  }
+
+  private boolean recordStep(FailoverStep step, SimulatedServer server) {
+    effects.taken(step, server);
+    return true;
+  }
+
+  /** What is asked of a server. */
+  @FunctionalInterface
+  private interface Question<T> {
+    T of(SimulatedServer server) throws NodeException;
+  }
+
+  @FunctionalInterface
+  private interface Doing<T> {
+    T now() throws NodeException, InterruptedException;
+  }
+
+  private <T> T query(Node node, Duration timeout, Question<T> question)
+      throws NodeOperationException {
+    return queryUninterruptibly(node, question, timeout);
+  }
+
+  private <T> T queryUninterruptibly(Node node, Question<T> question)
+      throws NodeOperationException {
+    return queryUninterruptibly(node, question, QUERY_TIMEOUT);
+  }
+
+  /** A driver that is interrupted in a read gives its connection up. */
+  private <T> T queryUninterruptibly(Node node, Question<T> question, Duration timeout)
+      throws NodeOperationException {
+    try {
+      return translateErrors(
+          node,
+          () ->
+              connections.withSession(
+                  node, timeout, session -> session.call(timeout, question::of)));
+    } catch (InterruptedException interrupted) {
+      process.interruptAgain();
+      throw new NodeOperationException(false, node.name() + ": interrupted");
+    }
+  }
+
+  private <T> T translateErrors(Node node, Doing<T> action)
+      throws NodeOperationException, InterruptedException {
+    try {
+      return action.now();
+    } catch (NodeException failure) {
+      throw new NodeOperationException(
+          isNodeDown.test(node), node.name() + ": " + failure.detail());
+    }
+  }
+}

@@ -1,0 +1,293 @@
+package org.failoverdashboard.simulation.random;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.simulation.control.SimulatedControlDatabase;
+import org.failoverdashboard.simulation.control.SimulatedControlDatabase.Phase;
+import org.failoverdashboard.simulation.world.ClusterSpec;
+import org.failoverdashboard.simulation.world.FinalState;
+import org.failoverdashboard.simulation.world.InstanceHost;
+import org.failoverdashboard.simulation.world.SimulationRun;
+
+/** The temporary faults that a simulation run can inject. */
+enum Fault {
+  KILL((simulationRun, about) -> {
+    simulationRun.fault(about.node(), "killed:", () -> simulationRun.server(about.node()).kill());
+    return () -> simulationRun.server(about.node()).start(about.recovery());
+  }),
+
+  RESTART((simulationRun, about) -> {
+    simulationRun.fault(
+        about.node(), "shut down:", () -> simulationRun.server(about.node()).shutDown());
+    return () -> simulationRun.server(about.node()).start(about.recovery());
+  }),
+  FIREWALL_REJECT((simulationRun, about) -> simulationRun.reject(about.node())),
+  SHORT_OUTAGE((simulationRun, about) -> {
+    List<String> otherHosts = simulationRun.othersThan(about.node());
+    simulationRun.fault(
+        about.node(), "briefly isolated:", () -> simulationRun.isolate(about.node(), otherHosts));
+    simulationRun
+        .scheduler()
+        .after(
+            about.recovery().dividedBy(2),
+            () -> otherHosts.forEach(other -> simulationRun.heal(about.node(), other)));
+    return () -> {};
+  }),
+  /** Only in a healthy cluster: the loss of a volume that has the only copy cannot be survived. */
+  OLD_DATA((simulationRun, about) -> {
+    if (FinalState.of(simulationRun) == FinalState.HEALTHY
+        && !simulationRun.server(about.node()).standby()
+        && about.spec().synchronous().count() > 0
+        && about.spec().names().size() > 2) {
+      simulationRun.restartWithOldData(about.node(), about.recovery());
+    }
+    return () -> {};
+  }),
+  POWER_OFF((simulationRun, about) -> {
+    simulationRun.fault(
+        about.node(), "without power:", () -> simulationRun.server(about.node()).powerOff());
+    return () -> simulationRun.server(about.node()).start(about.recovery());
+  }),
+
+  HANG((simulationRun, about) -> {
+    simulationRun.fault(about.node(), "hangs:", () -> simulationRun.server(about.node()).hang());
+    return () -> simulationRun.server(about.node()).thaw();
+  }),
+
+  CUT((simulationRun, about) -> {
+    simulationRun.fault(
+        about.node(),
+        "cut from " + about.other() + ":",
+        () -> simulationRun.cut(about.node(), about.other(), about.bothWays()));
+    return () -> simulationRun.heal(about.node(), about.other());
+  }),
+
+  CUT_TOWARDS((simulationRun, about) -> {
+    simulationRun.fault(
+        about.node(),
+        "nothing comes from " + about.other() + " to",
+        () -> simulationRun.cut(about.other(), about.node(), false));
+    return () -> simulationRun.heal(about.node(), about.other());
+  }),
+
+  ISOLATE((simulationRun, about) -> {
+    List<String> otherHosts = simulationRun.othersThan(about.node());
+    simulationRun.fault(
+        about.node(), "cut from everybody:", () -> simulationRun.isolate(about.node(), otherHosts));
+    return () -> otherHosts.forEach(other -> simulationRun.heal(about.node(), other));
+  }),
+
+  OBSERVERS_LOSE((simulationRun, about) -> {
+    List<String> hosts = simulationRun.machines().stream().map(InstanceHost::host).toList();
+    simulationRun.fault(
+        about.node(), "cut from all observers:", () -> simulationRun.isolate(about.node(), hosts));
+    return () -> hosts.forEach(host -> simulationRun.heal(about.node(), host));
+  }),
+
+  OBSERVER_LOSES((simulationRun, about) -> {
+    String host = about.instanceHost(simulationRun).host();
+    simulationRun.fault(
+        about.node(), "cut from " + host + ":", () -> simulationRun.cut(about.node(), host, true));
+    return () -> simulationRun.heal(about.node(), host);
+  }),
+
+  STANDBYS_LOSE((simulationRun, about) -> {
+    List<String> standbys =
+        about.spec().names().stream().filter(name -> !name.equals(about.node())).toList();
+    simulationRun.fault(
+        about.node(),
+        "cut from all standbys:",
+        () -> simulationRun.isolate(about.node(), standbys));
+    return () -> standbys.forEach(name -> simulationRun.heal(about.node(), name));
+  }),
+
+  OBSERVER_PAUSED((simulationRun, about) -> {
+    InstanceHost instanceHost = about.instanceHost(simulationRun);
+    simulationRun.fault(
+        instanceHost.host() + " is paused for " + about.lasts().toMillis() + " ms",
+        () -> instanceHost.process().pause(about.lasts()));
+    return () -> {};
+  }),
+
+  OBSERVER_CRASHES((simulationRun, about) -> {
+    InstanceHost instanceHost = about.instanceHost(simulationRun);
+    simulationRun.fault(instanceHost.host() + " crashes", instanceHost::crash);
+    return instanceHost::start;
+  }),
+
+  /** Before its n-th call from now on: in the middle of a plan, if there is one. */
+  OBSERVER_PAUSED_AT_CALL((simulationRun, about) -> {
+    InstanceHost instanceHost = about.instanceHost(simulationRun);
+    about.runAtCall(simulationRun, instanceHost, () -> instanceHost.process().pause(about.lasts()));
+    return () -> {};
+  }),
+
+  OBSERVER_DIES_AT_CALL((simulationRun, about) -> {
+    InstanceHost instanceHost = about.instanceHost(simulationRun);
+    about.runAtCall(simulationRun, instanceHost, instanceHost::crash);
+    return instanceHost::start;
+  }),
+
+  OBSERVER_LOSES_RECORDS((simulationRun, about) -> {
+    String host = about.instanceHost(simulationRun).host();
+    simulationRun.fault(
+        host + " is cut from the control database",
+        () -> simulationRun.cut(host, SimulatedControlDatabase.HOST, true));
+    return () -> simulationRun.heal(host, SimulatedControlDatabase.HOST);
+  }),
+
+  RECORDS_DOWN((simulationRun, about) -> enterPhase(simulationRun, Phase.DOWN)),
+  RECORDS_SLOW((simulationRun, about) -> enterPhase(simulationRun, Phase.SLOW)),
+  RECORDS_READ_ONLY((simulationRun, about) -> enterPhase(simulationRun, Phase.READ_ONLY)),
+
+  RECORDS_CLOCK_JUMPS((simulationRun, about) -> {
+    simulationRun.controlClock(about.jump());
+    return () -> {};
+  }),
+
+  OBSERVER_CLOCK_JUMPS((simulationRun, about) -> {
+    InstanceHost instanceHost = about.instanceHost(simulationRun);
+    simulationRun.fault(
+        "the wall clock of " + instanceHost.host() + " jumps",
+        () -> instanceHost.process().time().jump(about.jump()));
+    return () -> {};
+  }),
+
+  DISK_WEDGED((simulationRun, about) -> {
+    simulationRun.fault(
+        about.node(), "disk wedged:", () -> simulationRun.server(about.node()).wedge(true));
+    return () -> simulationRun.server(about.node()).wedge(false);
+  }),
+
+  REPLAY_PAUSED((simulationRun, about) -> {
+    simulationRun.fault(
+        about.node(), "replay paused:", () -> simulationRun.server(about.node()).pauseReplay(true));
+    return () -> simulationRun.server(about.node()).pauseReplay(false);
+  }),
+
+  REJECTING((simulationRun, about) -> {
+    FailureKind kind =
+        about.bothWays() ? FailureKind.TOO_MANY_CONNECTIONS : FailureKind.AUTHENTICATION;
+    simulationRun.fault(
+        about.node(), kind + ":", () -> simulationRun.server(about.node()).rejectAll(kind));
+    return () -> simulationRun.server(about.node()).reject(null);
+  }),
+
+  PROMOTED_BY_HAND((simulationRun, about) -> {
+    if (simulationRun.server(about.node()).standby()) {
+      simulationRun.promoteByHand(about.node());
+    }
+    return () -> {};
+  }),
+
+  /**
+   * Another history than the cluster's, on a later timeline. To restore a server takes minutes:
+   * nobody gives the standby that is just being promoted other data.
+   */
+  RESTORED((simulationRun, about) -> {
+    if (simulationRun.server(about.node()).standby()
+        && !simulationRun.isFailingOver(about.node())) {
+      simulationRun.restore(about.node(), about.calls());
+    }
+    return () -> {};
+  }),
+
+  PAUSED_BY_OPERATOR((simulationRun, about) -> {
+    simulationRun.pauseCluster(about.spec(), true);
+    return () -> simulationRun.pauseCluster(about.spec(), false);
+  }),
+
+  LOSSY_NETWORK((simulationRun, about) -> {
+    simulationRun.fault("the network loses a tenth", () -> simulationRun.network().loss(0.1));
+    return () -> simulationRun.network().loss(0);
+  }),
+
+  WAIT_CANCELLED((simulationRun, about) -> {
+    simulationRun.fault(
+        about.node(),
+        "a wait for synchronous standbys is cancelled:",
+        () -> simulationRun.server(about.node()).cancelOldestWait());
+    return () -> {};
+  });
+
+  /** Whom it concerns, and how. */
+  record About(
+      ClusterSpec spec,
+      String node,
+      String other,
+      int observer,
+      boolean bothWays,
+      Duration lasts,
+      Duration recovery,
+      Duration jump,
+      int calls) {
+
+    static About draw(Draw draw, SplittableRandom random) {
+      ClusterSpec spec = draw.randomCluster(random);
+      List<String> names = spec.names();
+      boolean primary = random.nextInt(3) > 0;
+      String node = primary ? names.getFirst() : names.get(random.nextInt(names.size()));
+      String other = names.get(random.nextInt(names.size()));
+      return new About(
+          spec,
+          node,
+          other.equals(node) ? names.getLast() : other,
+          random.nextInt(draw.observers()),
+          random.nextBoolean(),
+          Duration.ofMillis(
+              random.nextInt(4) == 0 ? random.nextInt(30_000) : random.nextInt(6_000)),
+          Duration.ofMillis(random.nextInt(100, 4_000)),
+          Duration.ofMinutes(random.nextInt(-60, 61)),
+          random.nextInt(1, 60));
+    }
+
+    InstanceHost instanceHost(SimulationRun simulationRun) {
+      return simulationRun.machines().get(observer);
+    }
+
+    void runAtCall(SimulationRun simulationRun, InstanceHost instanceHost, Runnable action) {
+      if (!instanceHost.running()) {
+        return;
+      }
+      int targetCall = instanceHost.process().calls() + calls;
+      instanceHost
+          .process()
+          .beforeCall(() -> {
+            if (instanceHost.process().calls() == targetCall) {
+              simulationRun.fault(instanceHost.host() + " is hit before its call", action);
+            }
+          });
+    }
+  }
+
+  /** Makes it happen; what it returns ends it. */
+  @FunctionalInterface
+  interface Deed {
+    Runnable in(SimulationRun simulationRun, About about);
+  }
+
+  private final Deed deed;
+
+  Fault(Deed deed) {
+    this.deed = deed;
+  }
+
+  Runnable inject(SimulationRun simulationRun, About about) {
+    return deed.in(simulationRun, about);
+  }
+
+  private static Runnable enterPhase(SimulationRun simulationRun, Phase phase) {
+    simulationRun.fault(
+        "the control database is " + phase, () -> simulationRun.control().phase(phase));
+    return () -> simulationRun.control().phase(Phase.UP);
+  }
+
+  /** From what faults may choose. */
+  record Draw(List<ClusterSpec> clusters, int observers) {
+    ClusterSpec randomCluster(SplittableRandom random) {
+      return clusters.get(random.nextInt(clusters.size()));
+    }
+  }
+}

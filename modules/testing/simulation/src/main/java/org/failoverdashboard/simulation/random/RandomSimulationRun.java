@@ -1,0 +1,252 @@
+package org.failoverdashboard.simulation.random;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.failoverdashboard.simulation.instance.DisabledSafeguard;
+import org.failoverdashboard.simulation.random.Fault.About;
+import org.failoverdashboard.simulation.world.ClusterSpec;
+import org.failoverdashboard.simulation.world.FinalState;
+import org.failoverdashboard.simulation.world.InstanceHost;
+import org.failoverdashboard.simulation.world.SimulationRun;
+import org.failoverdashboard.simulation.world.SimulationRunSpec;
+import org.failoverdashboard.simulation.world.SimulationStats;
+
+/**
+ * A simulation run whose configuration, faults and delays derive from a seed. After the faults are
+ * cleared, the clusters must reach a stable state.
+ */
+public final class RandomSimulationRun {
+  private static final Duration WARM_UP_DURATION = Duration.ofSeconds(4);
+  private static final Duration FAULT_DURATION = Duration.ofSeconds(24);
+  private static final Duration SETTLE_STEP = Duration.ofSeconds(2);
+  private static final int MAX_SETTLE_STEPS = 75;
+
+  private final long seed;
+  private final DisabledSafeguard disabledSafeguard;
+  private final SplittableRandom random;
+  private final List<Runnable> recoveryActions = new ArrayList<>();
+
+  private RandomSimulationRun(long seed, DisabledSafeguard disabledSafeguard) {
+    this.seed = seed;
+    this.disabledSafeguard = disabledSafeguard;
+    this.random = new SplittableRandom(seed ^ 0x5eed);
+  }
+
+  /**
+   * @throws FailedWorld when an invariant was broken
+   */
+  public static SimulationStats run(long seed) {
+    return run(seed, DisabledSafeguard.NONE);
+  }
+
+  /** Runs the world of that seed with a guard of Failover Dashboard missing. */
+  public static SimulationStats run(long seed, DisabledSafeguard disabledSafeguard) {
+    return new RandomSimulationRun(seed, disabledSafeguard).run();
+  }
+
+  /** The trace of the same world, whether or not it failed. */
+  public static String trace(long seed) {
+    try {
+      return new RandomSimulationRun(seed, DisabledSafeguard.NONE).runWithTrace();
+    } catch (FailedWorld failed) {
+      return String.valueOf(failed.getMessage());
+    }
+  }
+
+  /** Runs a cluster with managed synchronous replication whose members change during the faults. */
+  public static SimulationStats runManaged(long seed) {
+    RandomSimulationRun run = new RandomSimulationRun(seed, DisabledSafeguard.NONE);
+    SimulationRunSpec spec = RandomSpec.drawManaged(seed, run.random);
+    try (SimulationRun simulation = new SimulationRun(spec, DisabledSafeguard.NONE)) {
+      run.planMembershipChanges(simulation, spec);
+      run.simulate(simulation, spec);
+      simulation.tally().world(simulation.scheduler().done(), simulation);
+      return simulation.tally();
+    }
+  }
+
+  private void planMembershipChanges(SimulationRun simulation, SimulationRunSpec spec) {
+    ClusterSpec cluster = spec.clusters().getFirst();
+    for (int i = random.nextInt(1, 5); i > 0; i--) {
+      String node = cluster.names().get(random.nextInt(cluster.names().size()));
+      Duration removalDelay = Duration.ofMillis(random.nextInt(1_000, 14_000));
+      simulation
+          .scheduler()
+          .after(
+              removalDelay,
+              () -> {
+                if (simulation.server(node).standby()
+                    && !simulation.published(cluster).name().equals(node)
+                    && simulation.recorded(cluster).nodes().size() > 1) {
+                  simulation.setMember(cluster, node, false);
+                }
+              });
+      simulation
+          .scheduler()
+          .after(
+              removalDelay.plusMillis(random.nextInt(1, 13_000)),
+              () -> simulation.setMember(cluster, node, true));
+    }
+    // The other faults mostly come before the first change of the list.
+    for (int i = 0; i < 3; i++) {
+      Fault fault = random.nextBoolean() ? randomSevereFault() : randomFault();
+      About about = About.draw(new Fault.Draw(spec.clusters(), spec.observers()), random);
+      simulation
+          .scheduler()
+          .after(
+              WARM_UP_DURATION.plusMillis(random.nextInt(3_000, 20_000)),
+              () -> injectFault(simulation, fault, about));
+    }
+  }
+
+  private SimulationStats run() {
+    SimulationRunSpec spec = RandomSpec.draw(seed, random);
+    try (SimulationRun simulationRun = new SimulationRun(spec, disabledSafeguard)) {
+      simulate(simulationRun, spec);
+      simulationRun.tally().world(simulationRun.scheduler().done(), simulationRun);
+      return simulationRun.tally();
+    }
+  }
+
+  private String runWithTrace() {
+    SimulationRunSpec spec = RandomSpec.draw(seed, random);
+    try (SimulationRun simulationRun = new SimulationRun(spec, disabledSafeguard)) {
+      simulate(simulationRun, spec);
+      return simulationRun.trace().toString();
+    }
+  }
+
+  private void simulate(SimulationRun simulationRun, SimulationRunSpec spec) {
+    try {
+      planFaults(simulationRun, spec);
+      simulationRun.run(WARM_UP_DURATION.plus(FAULT_DURATION));
+      clearFaults(simulationRun);
+      FinalState finalState = awaitFinalState(simulationRun);
+      simulationRun.tally().ending(finalState.name());
+    } catch (RuntimeException failure) {
+      throw new FailedWorld(
+          seed, spec + "\n" + simulationRun.trace() + "\n" + simulationRun.state(), failure);
+    }
+  }
+
+  private void planFaults(SimulationRun simulationRun, SimulationRunSpec spec) {
+    Fault.Draw draw = new Fault.Draw(spec.clusters(), spec.observers());
+    if (random.nextInt(3) == 0) {
+      ClusterSpec cluster = draw.randomCluster(random);
+      boolean local = random.nextBoolean();
+      String server = cluster.names().getFirst();
+      simulationRun.stubbornClient(local ? server : "stubborn client", server);
+    }
+    planOperations(simulationRun, draw);
+    int faultCount = random.nextInt(10) == 0 ? 0 : random.nextInt(1, 7);
+    for (int i = 0; i < faultCount; i++) {
+      Fault fault = i == 0 && random.nextInt(3) > 0 ? randomSevereFault() : randomFault();
+      About about = About.draw(draw, random);
+      Duration startTime = WARM_UP_DURATION.plusMillis(randomFaultDelayMillis());
+      simulationRun.scheduler().after(startTime, () -> injectFault(simulationRun, fault, about));
+    }
+  }
+
+  /** In one world of three an operator requests something, whatever else happens. */
+  private void planOperations(SimulationRun simulationRun, Fault.Draw draw) {
+    SplittableRandom operationRandom = new SplittableRandom(seed ^ 0x0de5);
+    if (operationRandom.nextInt(3) > 0) {
+      return;
+    }
+    for (int i = operationRandom.nextInt(1, 4); i > 0; i--) {
+      ClusterSpec cluster = draw.randomCluster(operationRandom);
+      List<String> names = cluster.names();
+      String target =
+          operationRandom.nextBoolean() ? null : names.get(operationRandom.nextInt(names.size()));
+      boolean switchover = operationRandom.nextInt(4) > 0;
+      Duration requestTime = WARM_UP_DURATION.plusMillis(operationRandom.nextInt(8_000));
+      simulationRun
+          .scheduler()
+          .after(
+              requestTime,
+              () -> {
+                if (switchover) {
+                  simulationRun.switchOver(cluster, target);
+                } else {
+                  simulationRun.failOver(cluster, target, Set.of());
+                }
+              });
+    }
+  }
+
+  private Fault randomFault() {
+    return Fault.values()[random.nextInt(Fault.values().length)];
+  }
+
+  /** What usually costs a cluster its primary. */
+  private Fault randomSevereFault() {
+    List<Fault> severeFaults =
+        List.of(
+            Fault.KILL,
+            Fault.POWER_OFF,
+            Fault.HANG,
+            Fault.ISOLATE,
+            Fault.RESTART,
+            Fault.FIREWALL_REJECT,
+            Fault.OLD_DATA);
+    return severeFaults.get(random.nextInt(severeFaults.size()));
+  }
+
+  /** Many faults come soon after each other: that is where it gets interesting. */
+  private int randomFaultDelayMillis() {
+    return random.nextInt(3) == 0
+        ? random.nextInt((int) FAULT_DURATION.toMillis())
+        : random.nextInt(4_000);
+  }
+
+  private void injectFault(SimulationRun simulationRun, Fault fault, About about) {
+    Runnable end = fault.inject(simulationRun, about);
+    boolean[] ended = {false};
+    Runnable endOnce =
+        () -> {
+          if (!ended[0]) {
+            ended[0] = true;
+            simulationRun.trace().add("MENDED", fault.name());
+            end.run();
+          }
+        };
+    recoveryActions.add(endOnce);
+    simulationRun.scheduler().after(about.lasts(), endOnce);
+  }
+
+  private void clearFaults(SimulationRun simulationRun) {
+    recoveryActions.forEach(Runnable::run);
+    simulationRun.network().healAll();
+    simulationRun.machines().forEach(instanceHost -> instanceHost.start());
+  }
+
+  private FinalState awaitFinalState(SimulationRun simulationRun) {
+    FinalState finalState = FinalState.UNSETTLED;
+    for (int step = 0; step < MAX_SETTLE_STEPS && finalState == FinalState.UNSETTLED; step++) {
+      simulationRun.run(SETTLE_STEP);
+      // A fault that waits for a call can crash an instance after the others have ended.
+      simulationRun.machines().forEach(InstanceHost::start);
+      finalState = FinalState.of(simulationRun);
+    }
+    if (finalState == FinalState.UNSETTLED) {
+      finalState = FinalState.afterLong(simulationRun);
+    }
+    simulationRun.complete();
+    return finalState;
+  }
+
+  /** A world in which an invariant was broken; its message says how to see it again. */
+  public static final class FailedWorld extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    FailedWorld(long seed, String trace, Throwable cause) {
+      super(
+          "%s%n%nTo reproduce the run with seed %d: -Dsimulation.seed=%d%n%s"
+              .formatted(cause.getMessage(), seed, seed, trace),
+          cause);
+    }
+  }
+}

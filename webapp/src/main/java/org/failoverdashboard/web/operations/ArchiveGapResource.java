@@ -1,0 +1,51 @@
+package org.failoverdashboard.web.operations;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.NotFoundException;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.MediaType;
+import org.eclipse.microprofile.openapi.annotations.Operation;
+import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
+import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+import org.failoverdashboard.failover.api.ArchiveGapService;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.web.access.Caller;
+import org.jspecify.annotations.Nullable;
+
+/** REST resource for dismissing a possible gap in the WAL archive. */
+@Path("clusters/{name}/archive-gap/dismiss")
+@Consumes(MediaType.APPLICATION_JSON)
+@Produces(MediaType.APPLICATION_JSON)
+@Tag(name = "Act")
+@ApplicationScoped
+public class ArchiveGapResource {
+  @Inject private ArchiveGapService gaps;
+  @Inject private Inventory inventory;
+  @Inject private Caller caller;
+
+  /** The result of a dismissal. */
+  public record ArchiveGapDismissed(String cluster) {}
+
+  @POST
+  @Operation(
+      summary = "Dismiss a cluster's possible gaps in the WAL archive",
+      description =
+          "Ends their readiness findings and their alert, and does not change the archive. Check the archive or take a new full backup first.")
+  @APIResponse(responseCode = "200", description = "The gaps are dismissed")
+  @APIResponse(responseCode = "409", ref = "Problem")
+  public ArchiveGapDismissed dismissArchiveGap(
+      @PathParam("name") String name, @Nullable ReasonForm form) {
+    Cluster cluster =
+        inventory
+            .cluster(name)
+            .orElseThrow(() -> new NotFoundException("There is no cluster called " + name + "."));
+    gaps.dismiss(cluster, caller.actor(), ReasonForm.given(form));
+    return new ArchiveGapDismissed(name);
+  }
+}

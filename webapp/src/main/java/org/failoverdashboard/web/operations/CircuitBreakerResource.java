@@ -1,0 +1,97 @@
+package org.failoverdashboard.web.operations;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.MediaType;
+import org.eclipse.microprofile.openapi.annotations.Operation;
+import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
+import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+import org.failoverdashboard.core.api.MassFailure;
+import org.failoverdashboard.failover.api.CircuitBreakerService;
+import org.failoverdashboard.failover.api.CircuitBreakerState;
+import org.failoverdashboard.web.access.Caller;
+import org.jspecify.annotations.Nullable;
+
+/** REST resource for the mass-failover circuit breaker. */
+@Path("storm-brake")
+@Consumes(MediaType.APPLICATION_JSON)
+@Produces(MediaType.APPLICATION_JSON)
+@Tag(name = "Act")
+@ApplicationScoped
+public class CircuitBreakerResource {
+  /**
+   * The state of the circuit breaker.
+   *
+   * @param on whether it blocks automatic failovers
+   * @param observer the responding instance; each has its own breaker
+   * @param leads whether that is the leader instance
+   * @param failing how many clusters failed together; null unless tripped
+   * @param watched how many are monitored; null unless tripped
+   * @param lastingMs the time since it tripped; null unless tripped
+   * @param reason a description
+   */
+  public record BrakeItem(
+      boolean on,
+      String observer,
+      boolean leads,
+      @Nullable Integer failing,
+      @Nullable Integer watched,
+      @Nullable Long lastingMs,
+      String reason) {
+    static BrakeItem from(CircuitBreakerState state) {
+      MassFailure massFailure = state.storm();
+      return massFailure == null
+          ? new BrakeItem(
+              false,
+              state.observer(),
+              state.leads(),
+              null,
+              null,
+              null,
+              "the circuit breaker has not tripped")
+          : new BrakeItem(
+              true,
+              state.observer(),
+              state.leads(),
+              massFailure.failing(),
+              massFailure.watched(),
+              massFailure.lasting().toMillis(),
+              massFailure.describe()
+                  + ": automatic failover is blocked until the circuit breaker is released");
+    }
+  }
+
+  @Inject private CircuitBreakerService circuitBreaker;
+  @Inject private Caller caller;
+
+  @GET
+  @Operation(
+      summary = "Get the state of the mass-failover circuit breaker",
+      description =
+          "It trips when a third of all clusters, and at least three, fail together and"
+              + " no region or failure domain outage explains it. It resets when such an"
+              + " outage does, or after all clusters have been healthy for a while. Each"
+              + " instance has its own state.")
+  @APIResponse(responseCode = "200", description = "The state and the number of failing clusters")
+  public BrakeItem state() {
+    return BrakeItem.from(circuitBreaker.state());
+  }
+
+  @POST
+  @Path("release")
+  @Operation(
+      summary = "Release the circuit breaker for the clusters that are failing now",
+      description =
+          "Takes effect on this instance at once, and on the others in about a second."
+              + " Later failures can trip it again.")
+  @APIResponse(responseCode = "200", description = "The released circuit breaker")
+  @APIResponse(responseCode = "409", ref = "Problem")
+  public BrakeItem release(@Nullable ReasonForm form) {
+    return BrakeItem.from(circuitBreaker.release(caller.actor(), ReasonForm.given(form)));
+  }
+}

@@ -1,0 +1,168 @@
+package org.failoverdashboard.web.operations;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.failoverdashboard.common.text.UnitFormat;
+import org.failoverdashboard.core.api.DataLoss;
+import org.failoverdashboard.core.api.FailoverVerdict;
+import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.failover.api.FailoverPrediction;
+import org.failoverdashboard.failover.api.FailureScope;
+import org.failoverdashboard.failover.api.RegionComponents;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.history.api.moves.OutageEstimate;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one kind of failure would mean for a cluster now.
+ *
+ * @param failure the failure, for display
+ * @param automatic whether writes would resume without an operator
+ * @param verified false if that depends on the unknown region of an instance
+ * @param recovery what would happen, or what prevents it
+ * @param outageMs the median of earlier failovers of this kind; null without one
+ * @param lastProvedAt the start of the latest such failover; null if no recent incident is one
+ */
+public record FailureCoverage(
+    FailureScope scope,
+    String failure,
+    boolean automatic,
+    boolean verified,
+    String recovery,
+    String dataLoss,
+    String outage,
+    @Nullable Long outageMs,
+    @Nullable Instant lastProvedAt) {
+
+  /**
+   * @param components what runs in the primary's region
+   * @param incidents the cluster's incidents, newest first
+   */
+  static FailureCoverage assess(
+      FailureScope scope,
+      FailoverPrediction prediction,
+      FailoverVerdict verdict,
+      RegionComponents components,
+      List<Incident> incidents) {
+    Cluster cluster = prediction.cluster();
+    Optional<String> obstacle =
+        findObstacle(prediction, verdict)
+            .or(() ->
+                scope == FailureScope.REGION
+                        && !components.observers().isEmpty()
+                        && components.observersElsewhere() + components.observersUnplaced() == 0
+                    ? Optional.of("every Failover Dashboard instance runs in that region")
+                    : Optional.empty());
+    boolean verified = scope != FailureScope.REGION || components.observersElsewhere() > 0;
+    List<Incident> evidenceIncidents =
+        incidents.stream().filter(it -> verified && provesCoverage(it, scope, cluster)).toList();
+    Long measuredMs =
+        OutageEstimate.of(cluster.name(), obstacle.isEmpty(), evidenceIncidents).durationMs();
+    String condition =
+        verified
+            ? ""
+            : " if Failover Dashboard runs in another region; set FAILOVER_OBSERVER_REGION to confirm that";
+    return new FailureCoverage(
+        scope,
+        switch (scope) {
+          case PROCESS -> "PostgreSQL crashes";
+          case HOST -> "The host is lost";
+          case REGION -> "The region is lost";
+        },
+        obstacle.isEmpty(),
+        verified || obstacle.isPresent(),
+        obstacle.orElseGet(() ->
+            prediction.decision().bestCandidate().map(it -> it.node().name()).orElse("a standby")
+                + " is promoted"
+                + condition),
+        describeDataLoss(prediction.decision().loss()),
+        obstacle.isPresent()
+            ? "until an operator acts"
+            : describeOutage(failoverDelay(scope, prediction), measuredMs),
+        measuredMs,
+        evidenceIncidents.isEmpty() ? null : evidenceIncidents.getFirst().startedAt());
+  }
+
+  private static Optional<String> findObstacle(
+      FailoverPrediction prediction, FailoverVerdict verdict) {
+    if (verdict.state() != FailoverVerdict.FailoverState.READY) {
+      return Optional.of("the cluster is not ready for failover");
+    }
+    return prediction.failsOver()
+        ? Optional.ofNullable(prediction.writesWait())
+            .map(reason -> "writes would block: " + reason)
+        : Optional.of(prediction.decision().reason());
+  }
+
+  private static String describeDataLoss(@Nullable DataLoss loss) {
+    if (loss == null) {
+      return "unknown: no standby can be promoted";
+    }
+    if (loss.isAtRisk()) {
+      return "recent commits"
+          + (loss.bytes() > 0 ? ", now " + UnitFormat.bytes(loss.bytes()) + " of WAL" : "");
+    }
+    return loss.isExcluded()
+        ? "nothing committed synchronously"
+        : "commits of " + String.join(", ", loss.exempt());
+  }
+
+  /** The waits of the policy all start at the failure, so the longest one counts. */
+  private static Duration failoverDelay(FailureScope scope, FailoverPrediction prediction) {
+    Policy policy = prediction.cluster().policy();
+    DataLoss loss = prediction.decision().loss();
+    return Collections.max(
+        List.of(
+            Objects.requireNonNullElse(prediction.actsIn(), Duration.ZERO),
+            scope == FailureScope.PROCESS ? Duration.ZERO : policy.silenceLimit(),
+            loss == null || loss.isExcluded() ? Duration.ZERO : policy.dataLossDelay()));
+  }
+
+  private static String describeOutage(Duration delay, @Nullable Long measuredMs) {
+    if (measuredMs != null && measuredMs >= delay.toMillis()) {
+      return "about " + UnitFormat.time(Duration.ofMillis(measuredMs)) + " (measured)";
+    }
+    return delay.isZero() ? "the promotion only" : UnitFormat.time(delay) + " plus the promotion";
+  }
+
+  /** A lost host stands for its region only if the cluster has no other node there. */
+  private static boolean provesCoverage(Incident incident, FailureScope scope, Cluster cluster) {
+    if (incident.newPrimary() == null
+        || incident.rtoMs() == null
+        || incident.reached(IncidentPhase.ORDERED).isPresent()) {
+      return false;
+    }
+    return switch (scope) {
+      case PROCESS ->
+          wasConfirmedAs(incident, FailureKind.REFUSED, FailureKind.RESET)
+              && !wasConfirmedAs(incident, FailureKind.BLOCKED);
+      case HOST ->
+          wasConfirmedAs(
+              incident, FailureKind.TIMED_OUT, FailureKind.UNROUTABLE, FailureKind.UNRESOLVED);
+      case REGION ->
+          provesCoverage(incident, FailureScope.HOST, cluster)
+              && cluster.nodes().stream()
+                      .filter(node -> node.region().equals(incident.region()))
+                      .count()
+                  == 1;
+    };
+  }
+
+  /** The history records the kind of failure only in the evidence. */
+  private static boolean wasConfirmedAs(Incident incident, FailureKind... kinds) {
+    return incident.phases().stream()
+        .filter(phase -> phase.phase() == IncidentPhase.CONFIRMED)
+        .anyMatch(phase ->
+            Stream.of(kinds)
+                .anyMatch(kind ->
+                    phase.reason().startsWith(incident.oldPrimary() + " " + kind.description())));
+  }
+}

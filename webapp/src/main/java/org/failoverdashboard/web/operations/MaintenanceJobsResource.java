@@ -1,0 +1,228 @@
+package org.failoverdashboard.web.operations;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.HeaderParam;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.UriInfo;
+import java.util.List;
+import java.util.UUID;
+import org.eclipse.microprofile.openapi.annotations.Operation;
+import org.eclipse.microprofile.openapi.annotations.media.Content;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
+import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
+import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.common.text.ReasonValidator;
+import org.failoverdashboard.failover.api.MaintenanceJob;
+import org.failoverdashboard.failover.api.MaintenanceJob.JobKind;
+import org.failoverdashboard.failover.api.MaintenanceJobService;
+import org.failoverdashboard.failover.api.MaintenanceJobService.JobRequest;
+import org.failoverdashboard.failover.api.MaintenancePlan;
+import org.failoverdashboard.failover.api.NodeVersion;
+import org.failoverdashboard.web.access.Caller;
+import org.failoverdashboard.web.rest.PathIds;
+import org.jspecify.annotations.Nullable;
+
+/** REST resource for rolling restarts, standby rebuilds and node versions. */
+@Path("/")
+@Consumes(MediaType.APPLICATION_JSON)
+@Produces(MediaType.APPLICATION_JSON)
+@Tag(name = "Act")
+@ApplicationScoped
+public class MaintenanceJobsResource {
+  /** The request body of a rolling restart. Only the reason is required. */
+  public record RestartForm(
+      @Nullable String reason,
+      @Nullable Boolean dryRun,
+      @Nullable String target,
+      @Nullable Boolean switchBack,
+      @Nullable Boolean pendingOnly,
+      @Nullable Boolean inPlace,
+      @Nullable List<@Nullable String> override) {}
+
+  /** The request body of a rebuild. The reason is required. */
+  public record RebuildForm(@Nullable String reason, @Nullable Boolean dryRun) {}
+
+  public record RejoinAccepted(String cluster, String node) {}
+
+  public record JobList(List<MaintenanceJob> items) {}
+
+  public record VersionList(List<NodeVersion> items) {}
+
+  @Inject private MaintenanceJobService service;
+  @Inject private Caller caller;
+  @Context private UriInfo uri;
+
+  @POST
+  @Path("clusters/{name}/restart")
+  @Operation(
+      summary = "Restart a cluster's nodes one at a time",
+      description =
+          "Runs the restart command on each standby, switches over to target or the best standby,"
+              + " and restarts the former primary. switch_back returns to the original primary."
+              + " pending_only skips nodes without a pending restart. in_place restarts the primary"
+              + " without a switchover, which lowering max_connections requires. override applies to the switchovers.")
+  @APIResponse(
+      responseCode = "200",
+      description = "Dry run: the steps, blockers and warnings",
+      content = @Content(schema = @Schema(implementation = MaintenancePlan.class)))
+  @APIResponse(
+      responseCode = "202",
+      description = "Accepted; Location has the job's URL",
+      content = @Content(schema = @Schema(implementation = MaintenanceJob.class)))
+  @APIResponse(responseCode = "409", ref = "Problem")
+  public Response restart(
+      @PathParam("name") String name,
+      @HeaderParam("Idempotency-Key") @Nullable String key,
+      @Nullable RestartForm form) {
+    RestartForm body = requireBody(form);
+    JobRequest request =
+        new JobRequest(
+            JobKind.RESTART,
+            ReasonValidator.stripped(body.reason()),
+            body.target(),
+            isSet(body.switchBack()),
+            isSet(body.pendingOnly()),
+            isSet(body.inPlace()),
+            OperationRequestParser.parseOverrides(body.override()));
+    return submit(name, request, isSet(body.dryRun()), key);
+  }
+
+  @POST
+  @Path("clusters/{cluster}/nodes/{node}/rebuild")
+  @Operation(
+      summary = "Rebuild a standby from a base backup, or build a new one",
+      description =
+          "Runs the rejoin command, which replaces the node's data. For a new standby,"
+              + " first add the node with check=false.")
+  @APIResponse(
+      responseCode = "200",
+      description = "Dry run: the steps, blockers and warnings",
+      content = @Content(schema = @Schema(implementation = MaintenancePlan.class)))
+  @APIResponse(
+      responseCode = "202",
+      description = "Accepted; Location has the job's URL",
+      content = @Content(schema = @Schema(implementation = MaintenanceJob.class)))
+  @APIResponse(responseCode = "409", ref = "Problem")
+  public Response rebuild(
+      @PathParam("cluster") String cluster,
+      @PathParam("node") String node,
+      @HeaderParam("Idempotency-Key") @Nullable String key,
+      @Nullable RebuildForm form) {
+    RebuildForm body = requireBody(form);
+    return submit(
+        cluster,
+        JobRequest.rebuild(node, ReasonValidator.stripped(body.reason())),
+        isSet(body.dryRun()),
+        key);
+  }
+
+  @POST
+  @Path("clusters/{cluster}/nodes/{node}/rejoin")
+  @Operation(
+      summary = "Retry a failed rejoin now",
+      description = "The node's status and the cluster's events show the result.")
+  @APIResponse(
+      responseCode = "202",
+      description = "The leader instance runs the rejoin command",
+      content = @Content(schema = @Schema(implementation = RejoinAccepted.class)))
+  @APIResponse(responseCode = "409", ref = "Problem")
+  public Response retryRejoin(
+      @PathParam("cluster") String cluster,
+      @PathParam("node") String node,
+      @Nullable ReasonForm form) {
+    service.retryRejoin(cluster, node, caller.actor(), ReasonForm.given(form));
+    return Response.accepted(new RejoinAccepted(cluster, node)).build();
+  }
+
+  @GET
+  @Path("clusters/{name}/jobs")
+  @Operation(summary = "List a cluster's rolling restarts and rebuilds")
+  @APIResponse(
+      responseCode = "200",
+      description = "Up to 20 jobs: the running one, then the newest")
+  public JobList jobs(@PathParam("name") String name) {
+    return new JobList(service.jobs(name));
+  }
+
+  @GET
+  @Path("clusters/{name}/jobs/{id}")
+  @Operation(summary = "Get a rolling restart or rebuild")
+  @APIResponse(responseCode = "200", description = "Its state, steps and progress")
+  public MaintenanceJob job(@PathParam("name") String name, @PathParam("id") String id) {
+    return service.job(name, parseJobId(id));
+  }
+
+  @POST
+  @Path("clusters/{name}/jobs/{id}/cancel")
+  @Operation(
+      summary = "Cancel a running or failed job",
+      description = "A running restart command or switchover finishes first. A rebuild is stopped.")
+  @APIResponse(responseCode = "200", description = "The job, in state CANCELING or CANCELED")
+  @APIResponse(responseCode = "409", ref = "Problem")
+  public MaintenanceJob cancel(
+      @PathParam("name") String name, @PathParam("id") String id, @Nullable ReasonForm form) {
+    return service.cancel(name, parseJobId(id), caller.actor(), ReasonForm.given(form));
+  }
+
+  @POST
+  @Path("clusters/{name}/jobs/{id}/resume")
+  @Operation(
+      summary = "Resume a failed job",
+      description =
+          "Repeats the failed step. If the primary has changed, plans the remaining steps again.")
+  @APIResponse(responseCode = "200", description = "The running job")
+  @APIResponse(responseCode = "409", ref = "Problem")
+  public MaintenanceJob resume(
+      @PathParam("name") String name, @PathParam("id") String id, @Nullable ReasonForm form) {
+    return service.resume(name, parseJobId(id), caller.actor(), ReasonForm.given(form));
+  }
+
+  @GET
+  @Path("clusters/{name}/versions")
+  @Operation(summary = "Get each node's PostgreSQL version and the settings that need a restart")
+  @APIResponse(responseCode = "200", description = "One item per node, at most 5 seconds old")
+  public VersionList versions(@PathParam("name") String name) {
+    return new VersionList(service.versions(name));
+  }
+
+  private Response submit(
+      String cluster, JobRequest request, boolean dryRun, @Nullable String key) {
+    if (dryRun) {
+      return Response.ok(service.plan(cluster, request)).build();
+    }
+    MaintenanceJob job =
+        service.start(
+            cluster, request, caller.actor(), OperationRequestParser.parseIdempotencyKey(key));
+    return Response.accepted(job)
+        .location(
+            uri.getBaseUriBuilder()
+                .path("clusters/{name}/jobs/{id}")
+                .build(cluster, job.id().toString()))
+        .build();
+  }
+
+  private static <T> T requireBody(@Nullable T form) {
+    if (form == null) {
+      throw new InvalidInputException("", "The request has no body; send at least a reason.");
+    }
+    return form;
+  }
+
+  private static boolean isSet(@Nullable Boolean flag) {
+    return flag != null && flag;
+  }
+
+  private static UUID parseJobId(String id) {
+    return PathIds.uuid("id", "a job's", id);
+  }
+}

@@ -1,0 +1,221 @@
+package org.failoverdashboard.web.operations;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.DefaultValue;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.NotFoundException;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.MediaType;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.eclipse.microprofile.openapi.annotations.Operation;
+import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
+import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+import org.failoverdashboard.common.time.Time;
+import org.failoverdashboard.core.api.FailoverVerdict;
+import org.failoverdashboard.core.api.Finding;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.WalRemovalForecast;
+import org.failoverdashboard.failover.api.ClusterAssessment;
+import org.failoverdashboard.failover.api.FailoverPrediction;
+import org.failoverdashboard.failover.api.InstanceRegistry;
+import org.failoverdashboard.failover.api.PredictionService;
+import org.failoverdashboard.failover.api.ReadinessService;
+import org.failoverdashboard.failover.api.RegionComponents;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.history.api.incidents.IncidentService;
+import org.failoverdashboard.monitoring.api.views.LiveClusterViews;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.web.access.Caller;
+import org.failoverdashboard.web.operations.ExplainResource.ExplanationItem;
+import org.jspecify.annotations.Nullable;
+
+/** REST resource for the failover readiness of clusters. */
+@Path("/")
+@Produces(MediaType.APPLICATION_JSON)
+@Tag(name = "Act")
+@ApplicationScoped
+public class ReadinessResource {
+  @Inject private ReadinessService readinessService;
+  @Inject private Inventory inventory;
+  @Inject private Caller caller;
+  @Inject private PredictionService predictionService;
+  @Inject private IncidentService incidentService;
+  @Inject private InstanceRegistry instances;
+  @Inject private LiveClusterViews live;
+  @Inject private Time time;
+
+  /**
+   * The readiness of one cluster.
+   *
+   * @param ready whether the verdict is READY; null before the first check
+   * @param needsSomebody whether an operator must act
+   * @param watchedOnly whether the cluster is only monitored
+   * @param findings most severe first
+   * @param verdict the overall state, from which the flags are derived
+   * @param explanation the predicted decision behind the verdict; null in lists and while there is
+   *     no working primary
+   * @param unverified the checks that could not run, each with its reason
+   * @param coverage the effect of each kind of failure; empty whenever there is no explanation
+   * @param lastDrillAt the latest completed drill or switchover among the recent incidents; null in
+   *     lists
+   * @param walRemoval when absent or lagging standbys can lose their WAL; empty in lists
+   */
+  public record ReadinessItem(
+      String cluster,
+      @Nullable Boolean ready,
+      boolean needsSomebody,
+      boolean watchedOnly,
+      @Nullable Instant askedAt,
+      List<Finding> findings,
+      FailoverVerdict verdict,
+      @Nullable ExplanationItem explanation,
+      List<Finding> unverified,
+      List<FailureCoverage> coverage,
+      @Nullable Instant lastDrillAt,
+      List<WalRemovalForecast> walRemoval) {
+    static ReadinessItem from(
+        Cluster cluster,
+        ClusterAssessment assessment,
+        @Nullable ExplanationItem explanation,
+        List<FailureCoverage> coverage,
+        List<Incident> incidents,
+        List<WalRemovalForecast> walRemoval) {
+      Readiness readiness = assessment.readiness();
+      return new ReadinessItem(
+          cluster.name(),
+          assessment.ready(),
+          assessment.needsOperator(),
+          readiness != null && readiness.watchedOnly(),
+          readiness == null ? null : readiness.askedAt(),
+          readiness == null ? List.of() : readiness.findings(),
+          assessment.verdict(),
+          explanation,
+          readiness == null ? List.of() : readiness.unverified(),
+          coverage,
+          incidents.stream()
+              .filter(
+                  it -> it.kind() == Incident.Kind.DRILL || it.kind() == Incident.Kind.SWITCHOVER)
+              .filter(it -> it.state() == Incident.State.RESOLVED)
+              .map(Incident::startedAt)
+              .findFirst()
+              .orElse(null),
+          walRemoval);
+    }
+  }
+
+  /**
+   * The readiness of all clusters.
+   *
+   * @param sentence a summary of the counts
+   * @param items most urgent first
+   */
+  public record FleetReadiness(
+      String sentence, int clusters, long ready, long needSomebody, List<ReadinessItem> items) {
+    static FleetReadiness from(List<ReadinessItem> items) {
+      long readyCount = items.stream().filter(item -> Boolean.TRUE.equals(item.ready())).count();
+      long attentionCount = items.stream().filter(ReadinessItem::needsSomebody).count();
+      String summary =
+          "%d of %d clusters are ready for failover; %d need%s attention"
+              .formatted(readyCount, items.size(), attentionCount, attentionCount == 1 ? "s" : "");
+      return new FleetReadiness(summary, items.size(), readyCount, attentionCount, items);
+    }
+  }
+
+  @GET
+  @Path("clusters/{name}/readiness")
+  @Operation(
+      summary = "Get a cluster's failover verdict and readiness findings",
+      description =
+          "The verdict always reflects the current state. The checks use a new"
+              + " connection to every server, about every 30 seconds or at once with"
+              + " now=true. Each finding has the impact, the fix and the SQL to run. The"
+              + " checks are listed in docs/reference/rules-and-checks.md.")
+  @APIResponse(
+      responseCode = "200",
+      description = "The verdict and the findings, most severe first")
+  public ReadinessItem cluster(
+      @PathParam("name") String name, @QueryParam("now") @DefaultValue("false") boolean now)
+      throws InterruptedException {
+    Cluster cluster =
+        inventory
+            .cluster(name)
+            .orElseThrow(() -> new NotFoundException("There is no cluster called " + name + "."));
+    if (now) {
+      readinessService.now(cluster.id());
+    }
+    ClusterAssessment assessment = predictionService.assess(cluster.id());
+    FailoverPrediction prediction = assessment.explanation();
+    List<Incident> incidents =
+        incidentService.recent(ExplainResource.MAX_INCIDENTS).stream()
+            .filter(it -> it.cluster().equals(name))
+            .toList();
+    List<WalRemovalForecast> walRemoval =
+        live.cluster(name)
+            .map(view -> WalRemovalForecast.of(view, assessment.readiness(), time.now()))
+            .orElse(List.of());
+    return prediction == null
+        ? ReadinessItem.from(cluster, assessment, null, List.of(), incidents, walRemoval)
+        : ReadinessItem.from(
+            cluster,
+            assessment,
+            ExplainResource.toItem(prediction, incidents),
+            coverage(cluster, assessment.verdict(), incidents),
+            incidents,
+            walRemoval);
+  }
+
+  private List<FailureCoverage> coverage(
+      Cluster cluster, FailoverVerdict verdict, List<Incident> incidents) {
+    String region =
+        Optional.ofNullable(cluster.primary()).flatMap(cluster::node).map(Node::region).orElse("");
+    RegionComponents components =
+        RegionComponents.of(region, instances.all(), Optional.empty(), Optional.empty());
+    return predictionService.byScope(cluster.id()).entrySet().stream()
+        .map(it ->
+            FailureCoverage.assess(it.getKey(), it.getValue(), verdict, components, incidents))
+        .toList();
+  }
+
+  @GET
+  @Path("readiness")
+  @Operation(
+      summary = "Get the readiness of all clusters",
+      description = "Returns the verdict and findings of every cluster you can view.")
+  @APIResponse(responseCode = "200", description = "The counts and one item per cluster")
+  public FleetReadiness fleet() {
+    Map<ClusterId, ClusterAssessment> assessments = predictionService.assessAll();
+    return FleetReadiness.from(
+        inventory.clusters().stream()
+            .filter(cluster -> caller.visible().sees(cluster.name()))
+            .map(cluster ->
+                ReadinessItem.from(
+                    cluster,
+                    assessments.getOrDefault(cluster.id(), ClusterAssessment.PENDING),
+                    null,
+                    List.of(),
+                    List.of(),
+                    List.of()))
+            .sorted(
+                Comparator.comparing((ReadinessItem item) -> !Boolean.FALSE.equals(item.ready()))
+                    .thenComparing(ReadinessResource::urgency)
+                    .thenComparing(ReadinessItem::cluster))
+            .toList());
+  }
+
+  private static int urgency(ReadinessItem item) {
+    return item.findings().isEmpty()
+        ? Finding.Severity.values().length
+        : item.findings().getFirst().severity().ordinal();
+  }
+}

@@ -1,0 +1,263 @@
+package org.failoverdashboard.web.operations;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.HeaderParam;
+import jakarta.ws.rs.NotFoundException;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.UriInfo;
+import java.net.URI;
+import java.util.List;
+import java.util.UUID;
+import org.eclipse.microprofile.openapi.annotations.Operation;
+import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
+import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
+import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+import org.failoverdashboard.common.errors.InvalidInputException;
+import org.failoverdashboard.failover.api.RegionMove;
+import org.failoverdashboard.failover.api.RegionMoveService;
+import org.failoverdashboard.history.api.incidents.IncidentService;
+import org.failoverdashboard.history.api.moves.RegionMovePreview;
+import org.failoverdashboard.history.api.moves.RegionMoveReport;
+import org.failoverdashboard.web.access.Caller;
+import org.failoverdashboard.web.access.PrincipalChain;
+import org.failoverdashboard.web.live.status.SimulationItem;
+import org.failoverdashboard.web.rest.PathIds;
+import org.jspecify.annotations.Nullable;
+
+/** REST resource for region evacuation, failback and drills. */
+@Path("/")
+@Consumes(MediaType.APPLICATION_JSON)
+@Produces(MediaType.APPLICATION_JSON)
+@Tag(name = "Act")
+@ApplicationScoped
+public class RegionMovesResource {
+  /**
+   * The request body of an evacuation or failback.
+   *
+   * @param reason required
+   * @param dryRun only preview the result; default false
+   * @param failureDomain include every region of the same failure domain; default false
+   */
+  public record MoveForm(
+      @Nullable String reason, @Nullable Boolean dryRun, @Nullable Boolean failureDomain) {}
+
+  /**
+   * The request body of a region drill.
+   *
+   * @param reason required
+   * @param dryRun as in {@link MoveForm}
+   * @param failureDomain as in {@link MoveForm}
+   * @param fault in a lab, {@code outage} or {@code silence} to inject; by default the region is
+   *     evacuated and failed back
+   */
+  public record DrillForm(
+      @Nullable String reason,
+      @Nullable Boolean dryRun,
+      @Nullable Boolean failureDomain,
+      @Nullable String fault) {}
+
+  private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+  private static final int MAX_INCIDENTS = 200;
+
+  @Inject private RegionMoveService moveService;
+  @Inject private RegionMoveFinder regionMoveFinder;
+  @Inject private LabDrillService labDrillService;
+  @Inject private IncidentService incidentService;
+  @Inject private Caller caller;
+  @Inject private PrincipalChain principalChain;
+  @Context private UriInfo uri;
+
+  /** Moves, the newest first. */
+  public record Page(List<RegionMove> items) {
+    public Page {
+      items = List.copyOf(items);
+    }
+  }
+
+  @POST
+  @Path("regions/{code}/evacuate")
+  @Operation(
+      summary = "Evacuate a region: switch every primary over to another region",
+      description =
+          "The leader instance moves a few clusters at a time. The region is closed to"
+              + " promotions until failback. With dry_run, returns the expected result for"
+              + " each cluster.")
+  @APIResponse(responseCode = "200", description = "Dry run: the expected result for each cluster")
+  @APIResponse(responseCode = "202", description = "Accepted; Location has the status URL")
+  @APIResponse(responseCode = "409", ref = "Problem")
+  public Response evacuate(
+      @PathParam("code") String code,
+      @HeaderParam(IDEMPOTENCY_KEY) @Nullable String key,
+      @Nullable MoveForm form) {
+    return submit(RegionMove.Kind.EVACUATE, code, key, form, false);
+  }
+
+  @POST
+  @Path("regions/{code}/return")
+  @Operation(
+      summary = "Fail back to a region: return the primaries that were moved out of it",
+      description =
+          "Reopens the region. Each cluster is switched back once its former primary"
+              + " has caught up.")
+  @APIResponse(responseCode = "200", description = "Dry run: the expected result for each cluster")
+  @APIResponse(responseCode = "202", description = "Accepted; Location has the status URL")
+  @APIResponse(responseCode = "409", ref = "Problem")
+  public Response bringHome(
+      @PathParam("code") String code,
+      @HeaderParam(IDEMPOTENCY_KEY) @Nullable String key,
+      @Nullable MoveForm form) {
+    return submit(RegionMove.Kind.RETURN, code, key, form, false);
+  }
+
+  @POST
+  @Path("regions/{code}/drill")
+  @Operation(
+      summary = "Run a region drill: evacuate, then fail back",
+      description =
+          "Includes only clusters whose policy allows drills. In a lab, fault (outage"
+              + " or silence) instead injects a real fault into the region's servers for 30"
+              + " seconds and returns the simulation; Idempotency-Key is then not supported.")
+  @APIResponse(responseCode = "200", description = "Dry run: the expected result for each cluster")
+  @APIResponse(responseCode = "202", description = "Accepted; Location has the status URL")
+  @APIResponse(responseCode = "409", ref = "Problem")
+  public Response drill(
+      @PathParam("code") String code,
+      @HeaderParam(IDEMPOTENCY_KEY) @Nullable String key,
+      @Nullable DrillForm form) {
+    if (form != null && form.fault() != null) {
+      OperationRequestParser.rejectIdempotencyKey(key);
+      return Response.accepted(
+              SimulationItem.of(labDrillService.startDrill(code, form, caller.actor())))
+          .build();
+    }
+    return submit(
+        RegionMove.Kind.EVACUATE,
+        code,
+        key,
+        form == null ? null : new MoveForm(form.reason(), form.dryRun(), form.failureDomain()),
+        true);
+  }
+
+  private Response submit(
+      RegionMove.Kind kind,
+      String code,
+      @Nullable String key,
+      @Nullable MoveForm form,
+      boolean drill) {
+    if (form == null) {
+      throw new InvalidInputException("", "The request has no body; send at least a reason.");
+    }
+    RegionMoveService.Request request =
+        new RegionMoveService.Request(
+            kind, code, Boolean.TRUE.equals(form.failureDomain()), form.reason(), drill);
+    if (Boolean.TRUE.equals(form.dryRun())) {
+      return Response.ok(
+              RegionMovePreview.of(
+                  moveService.preview(request), incidentService.recent(MAX_INCIDENTS)))
+          .build();
+    }
+    UUID id =
+        moveService.begin(
+            request,
+            caller.actor(),
+            principalChain.names(),
+            OperationRequestParser.parseIdempotencyKey(key));
+    URI location = uri.getBaseUriBuilder().path("moves").path(id.toString()).build();
+    return Response.accepted(requireReport(id)).location(location).build();
+  }
+
+  @GET
+  @Path("moves")
+  @Operation(
+      summary = "List region evacuations, failbacks and failures",
+      description =
+          "A region failure (LOSS) means that at least two primaries in one region or"
+              + " failure domain failed within ten seconds of each other.")
+  @APIResponse(
+      responseCode = "200",
+      description =
+          "Newest first: up to 100 evacuations and failbacks, or the region failures"
+              + " among recent incidents")
+  public Page moves(
+      @Parameter(description = "EVACUATE, RETURN or LOSS; by default EVACUATE and RETURN")
+          @QueryParam("kind")
+          @Nullable String kind) {
+    return new Page(regionMoveFinder.listNewest(kind));
+  }
+
+  @GET
+  @Path("moves/{id}")
+  @Operation(
+      summary = "Get the progress or report of a region move",
+      description =
+          "Includes the requester or first symptom, each cluster's RTO and RPO, and why"
+              + " any cluster was not moved.")
+  @APIResponse(responseCode = "200", description = "The move with its clusters")
+  public RegionMoveReport move(@PathParam("id") String id) {
+    return requireReport(parseId(id));
+  }
+
+  @POST
+  @Path("moves/{id}/hold")
+  @Operation(summary = "Pause a region move; running switchovers finish")
+  @APIResponse(responseCode = "200", description = "The paused move")
+  @APIResponse(responseCode = "409", ref = "Problem")
+  public RegionMoveReport hold(@PathParam("id") String id) {
+    moveService.setPaused(parseId(id), true, caller.actor());
+    return requireReport(parseId(id));
+  }
+
+  @POST
+  @Path("moves/{id}/go-on")
+  @Operation(summary = "Resume a paused region move")
+  @APIResponse(responseCode = "200", description = "The resumed move")
+  @APIResponse(responseCode = "409", ref = "Problem")
+  public RegionMoveReport goOn(@PathParam("id") String id) {
+    moveService.setPaused(parseId(id), false, caller.actor());
+    return requireReport(parseId(id));
+  }
+
+  @POST
+  @Path("moves/{id}/end")
+  @Operation(
+      summary = "End a paused region move early",
+      description =
+          "Waiting clusters stay where they are. Refused while a switchover is running."
+              + " Use try-again to continue later.")
+  @APIResponse(responseCode = "200", description = "The move, ended")
+  @APIResponse(responseCode = "409", ref = "Problem")
+  public RegionMoveReport end(@PathParam("id") String id) {
+    moveService.end(parseId(id), caller.actor());
+    return requireReport(parseId(id));
+  }
+
+  @POST
+  @Path("moves/{id}/try-again")
+  @Operation(summary = "Retry the clusters that were not moved or have moved back")
+  @APIResponse(responseCode = "200", description = "The resumed move")
+  @APIResponse(responseCode = "409", ref = "Problem")
+  public RegionMoveReport tryAgain(@PathParam("id") String id) {
+    moveService.retry(parseId(id), caller.actor());
+    return requireReport(parseId(id));
+  }
+
+  private RegionMoveReport requireReport(UUID id) {
+    return regionMoveFinder
+        .find(id)
+        .orElseThrow(() -> new NotFoundException("There is no move " + id + "."));
+  }
+
+  private static UUID parseId(String id) {
+    return PathIds.uuid("id", "a move's", id);
+  }
+}

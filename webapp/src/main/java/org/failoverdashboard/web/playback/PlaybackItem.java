@@ -1,0 +1,74 @@
+package org.failoverdashboard.web.playback;
+
+import java.time.Instant;
+import java.util.List;
+import org.failoverdashboard.history.api.charts.Chart;
+import org.failoverdashboard.history.api.charts.Chart.Band;
+import org.failoverdashboard.history.api.playback.ClusterPlayback;
+import org.failoverdashboard.web.live.status.ClusterStatus;
+import org.failoverdashboard.web.live.status.PastDashboardStateService;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cluster's recorded states over a time range, for playback.
+ *
+ * @param observer the recording instance; null if there was none
+ * @param complete false if the changes were truncated
+ * @param frames each is valid until the next
+ * @param numbers the samples of each node
+ */
+record PlaybackItem(
+    Instant from,
+    Instant to,
+    @Nullable String observer,
+    boolean complete,
+    List<Frame> frames,
+    List<NodeNumbers> numbers) {
+
+  /** From this moment on the cluster looked so. */
+  record Frame(Instant at, ClusterStatus cluster) {}
+
+  /**
+   * @param node its id
+   * @param stepMs for how long a point stands
+   */
+  record NodeNumbers(String node, long stepMs, List<Point> points) {}
+
+  /** The greatest lag and the mean of the others in a step; null what was not known. */
+  record Point(
+      Instant at, @Nullable Long lagBytes, @Nullable Double lagMs, @Nullable Double roundTripMs) {}
+
+  static PlaybackItem of(ClusterPlayback playback) {
+    return new PlaybackItem(
+        playback.from(),
+        playback.to(),
+        playback.frames().isEmpty() ? null : playback.frames().getFirst().observer(),
+        playback.complete(),
+        playback.frames().stream()
+            .map(frame -> new Frame(frame.changedAt(), PastDashboardStateService.status(frame)))
+            .toList(),
+        playback.charts().stream().map(PlaybackItem::toNodeNumbers).toList());
+  }
+
+  private static NodeNumbers toNodeNumbers(Chart chart) {
+    return new NodeNumbers(
+        chart.node().toString(),
+        chart.stepMs(),
+        chart.points().stream().map(PlaybackItem::toPoint).toList());
+  }
+
+  private static Point toPoint(Chart.Point point) {
+    Band lag = point.lagBytes();
+    Band delay = point.lagMs();
+    Band roundTrip = point.latencyMs();
+    return new Point(
+        point.at(),
+        lag == null ? null : Long.valueOf(Math.round(lag.max())),
+        delay == null ? null : roundMillis(delay.max()),
+        roundTrip == null ? null : roundMillis(roundTrip.mean()));
+  }
+
+  private static Double roundMillis(double ms) {
+    return Math.round(ms * 1e3) / 1e3;
+  }
+}

@@ -1,0 +1,39 @@
+package org.failoverdashboard.web.sso;
+
+import org.jspecify.annotations.Nullable;
+
+/** Thrown when an OIDC or LDAP sign-in is refused. */
+public final class SignInRefusedException extends Exception {
+  private static final long serialVersionUID = 1;
+
+  private final SignInRefusal refusal;
+  private final @Nullable String name;
+
+  /**
+   * @param detail for the audit event and the log; must not contain secrets or untrusted text
+   */
+  public SignInRefusedException(SignInRefusal refusal, String detail) {
+    this(refusal, detail, null);
+  }
+
+  /**
+   * @param name the username, if it has been verified
+   */
+  public SignInRefusedException(SignInRefusal refusal, String detail, @Nullable String name) {
+    super(detail);
+    this.refusal = refusal;
+    this.name = name;
+  }
+
+  public SignInRefusal refusal() {
+    return refusal;
+  }
+
+  public @Nullable String name() {
+    return name;
+  }
+
+  public String detail() {
+    return String.valueOf(getMessage());
+  }
+}
